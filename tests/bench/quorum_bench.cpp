@@ -48,7 +48,7 @@ constexpr const char* kOrders = R"({
                 "mix": { "place": 0.05, "get": 0.9, "update": 0.05 } }
 })";
 
-/// Requests and events, and the CPU time that they took.
+/// The request and event counts of a benchmark run, and its CPU time.
 struct Work {
   double requests{};
   double events{};
@@ -90,7 +90,7 @@ void orders_beside_floor(benchmark::State& state) {
 }
 BENCHMARK(orders_beside_floor)->Name("orders/thousand_nodes")->Unit(benchmark::kSecond);
 
-/// Node jobs, and the CPU time that they took.
+/// The node job count of a benchmark run, and its CPU time.
 struct Jobs {
   double count{};
   double s{};

@@ -58,7 +58,7 @@ TEST(Advise, WrittenConfigReproducesTheReportedResult) {
   EXPECT_EQ(before["remedies"].size(), 0u);
   EXPECT_EQ(before["kept"], 0);
   EXPECT_EQ(best["kept"], 10);
-  // The change adds no node.
+  // The recommended change adds no node.
   EXPECT_EQ(best["cost"]["node_hours"], before["cost"]["node_hours"]);
 
   EXPECT_GT(max_cpu_of("c.json"), 0.7);
@@ -108,7 +108,7 @@ TEST(Advise, UsesSweptValuesOfTheConfigAsCandidateChanges) {
   const auto& best = found["trials"][found["best"].get<std::size_t>()];
   EXPECT_EQ(best["remedies"], nlohmann::json::array({"partition_by w_choices"}));
   EXPECT_EQ(found["ended"], "holds");
-  // It ends there: nothing but the sweep's three values was tried.
+  // The search stops after trying only the sweep's three values.
   EXPECT_EQ(found["trials"].size(), 3u);
 }
 
@@ -211,7 +211,7 @@ TEST(Advise, RejectsLabStudyConfig) {
             "\"system\"\n");
 }
 
-/// Every combination of up to three changes that gives a valid config.
+/// The exhaustive search space: every valid combination of up to three candidate changes.
 class Grid {
  public:
   Grid(const ConfigFile& config, const std::vector<Expectation>& objective)
@@ -230,7 +230,7 @@ class Grid {
   }
   std::size_t size() const { return points_.size(); }
 
-  /// The best combination. All run under one seed, and the first ten then under eight others.
+  /// The best combination of changes. All run with one seed, the top ten with eight more.
   ChangeSet best() const {
     std::vector<ChangeSet> first = ordered(points_, {1});
     first.resize(std::min<std::size_t>(first.size(), 10));
@@ -248,7 +248,7 @@ class Grid {
     for (const std::size_t r : chosen) names.push_back(changes_.all()[r].name);
     return fmt::format("{}", fmt::join(names, " + "));
   }
-  /// The SLO usage of two combinations, under seeds that chose neither of them.
+  /// The SLO usage of two combinations of changes, under seeds not used to select either.
   std::vector<double> compared(const ChangeSet& a, const ChangeSet& b) const {
     std::vector<std::uint32_t> fresh(24);
     std::iota(fresh.begin(), fresh.end(), 100U);
@@ -274,7 +274,7 @@ class Grid {
     }
     return false;
   }
-  /// The mean over these replications of the worst part of the objective.
+  /// The usage of the tightest SLO bound, averaged over these replications.
   std::vector<double> used(const std::vector<ChangeSet>& all,
                            const std::vector<std::uint32_t>& replications) const {
     std::vector<double> found(all.size());
@@ -299,7 +299,7 @@ class Grid {
   std::vector<ChangeSet> points_;
 };
 
-/// A built-in scenario and the duration of its runs here, for some 20,000 requests.
+/// A built-in scenario and a run duration that gives about 20,000 requests.
 struct Ready {
   const char* file;
   const char* duration;
@@ -335,7 +335,7 @@ class AdviseSlow : public testing::TestWithParam<Ready> {};
 TEST_P(AdviseSlow, RecommendationIsWithin5PercentOfExhaustiveSearchInATenthOfTheRuns) {
   const Search found = search(GetParam());
   EXPECT_LE(found.chosen, 1.05 * found.best);
-  // The grid is as certain only if each of its points runs under as many seeds.
+  // For equal confidence, exhaustive search must run each grid point with as many seeds.
   EXPECT_LE(10 * found.runs, found.points * found.seeds);
 }
 

@@ -23,7 +23,7 @@ namespace {
 
 using Json = nlohmann::json;
 
-// A node joins: a ring moves a tenth of the keys, and modulo nearly all.
+// A sweep in which a node joins: a ring moves a tenth of the keys, and modulo nearly all.
 constexpr const char* kMoves = R"({
   "name": "moves", "question": "What moves when a node joins?", "duration": "400ms",
   "cluster": { "nodes": 9 },
@@ -100,7 +100,7 @@ TEST(Answer, SummaryUsesTheConfigsAnswerTemplateUnlessAnExpectationFails) {
   EXPECT_TRUE(answer.ends_with(" times what modulo moves.\n")) << all;
   EXPECT_EQ(answer.find('{'), std::string::npos) << all;
 
-  // If an expectation fails, the config's answer is untrue and is left out.
+  // If an expectation fails, the summary omits the config's `answer` text, which would be untrue.
   std::string failing = kMoves;
   std::ofstream{"moves.json"} << failing.replace(failing.find("< 1s"), 4, "< 1us");
   const Spoken other = say({"sweep", "moves.json", "-q"});
@@ -139,14 +139,14 @@ TEST(Answer, SingleRunSummaryReportsBackgroundWorkBacklog) {
   }
 }
 
-/// A hand-made design, with a run for each of its max throughputs.
+/// A synthetic design, with one run for each listed max throughput.
 struct Design {
   std::vector<double> max_throughputs;
   double p99_us{5000};
   Numbers others{};
 };
 
-/// The runs of designs that are named "a", "b", and so on, and also have the values `shared`.
+/// Synthetic runs of designs named "a", "b", and so on, which all have the settings `shared`.
 std::vector<RunRecord> runs_of(const std::vector<Design>& designs, const Selection& shared = {}) {
   std::vector<RunRecord> runs;
   for (std::size_t d = 0; d < designs.size(); ++d) {
@@ -161,7 +161,7 @@ std::vector<RunRecord> runs_of(const std::vector<Design>& designs, const Selecti
   return runs;
 }
 
-/// The summary of the ranking, one line after the other.
+/// The summary lines of the designs' ranking, joined into one string.
 std::string recommended(const std::vector<Design>& designs, const RankingCriteria& criteria = {}) {
   const std::vector<RunRecord> runs = runs_of(designs);
   return fmt::format("{}", fmt::join(summarize(rank_designs(runs, criteria)).lines, "\n"));

@@ -18,7 +18,7 @@ struct Mistake {
 
 TEST(BadStorage, InvalidStorageSettingErrorSaysWhatToChange) {
   const InFreshFolder folder{"bad_storage"};
-  // Each of 10 nodes has 300,000 records of 1 KiB.
+  // Invalid storage settings for a cluster of 10 nodes with 300,000 records of 1 KiB each.
   constexpr Mistake kMistakes[] = {
       {R"("disk": {})",
        "/cluster/node/disk: all records are in memory, so the disk would never be read"},

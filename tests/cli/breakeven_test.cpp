@@ -67,7 +67,7 @@ TEST(Breakeven, PrefersHigherAvailabilityAndKeepsQuorumsIntegral) {
 
 TEST(Breakeven, TwoSettingsGiveAMapOfTheBestDesign) {
   const InFreshFolder folder{"breakeven_map"};
-  // A read from a quorum saves the work of the third replica, whatever else a request costs.
+  // A quorum read saves the work of the third replica, whatever the other service times are.
   std::ofstream{"c.json"} << R"({ "duration": "300ms", "cluster": { "nodes": 10 },
     "workload": { "arrivals": { "rate": "2k/s" }, "keys": { "count": "10k" } },
     "sweep": { "grid": { "/store/replication/read_from": ["all", "quorum"] } } })";
@@ -78,7 +78,7 @@ TEST(Breakeven, TwoSettingsGiveAMapOfTheBestDesign) {
                                        "--seeds",   "2"};
   const Spoken said = say(asked);
   ASSERT_EQ(said.status, 0) << said.err;
-  // The map has five rows of five values.
+  // The map of the best design has five rows and five columns.
   std::size_t best = 0;
   for (std::size_t at = 0; (at = said.out.find(" quorum", at)) != std::string::npos; ++at) ++best;
   EXPECT_GE(best, 25u) << said.out;
@@ -93,7 +93,7 @@ TEST(Breakeven, TwoSettingsGiveAMapOfTheBestDesign) {
   EXPECT_TRUE(say(json).out.starts_with("\"get, by nodes\",5,6,7,8,9,turns at\n0.8,quorum"));
 }
 
-// Searches compute the metric `chance` only on request, because it is expensive.
+// Searches compute the random hash baseline (`chance`) only on request, because it is expensive.
 TEST(Breakeven, ComputesTheRandomHashBaselineOnRequest) {
   const InFreshFolder folder{"breakeven_chance"};
   std::ofstream{"c.json"} << R"({ "duration": "100ms", "workload": { "keys": {

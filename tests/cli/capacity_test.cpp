@@ -52,7 +52,7 @@ TEST(CapacitySlow, IntervalCoversTheTrueMaxThroughputOfOneServer) {
     const Estimate rate = capacities(config, options).points.front().limit;
     covered += std::abs(rate.value - kTrueRate) <= rate.within ? 1 : 0;
   }
-  // Of 50 events of probability 0.95, at least 38 happen, except once in a million.
+  // At least 38 of 50 intervals with 95% coverage contain the true value, except with p = 1e-6.
   EXPECT_GE(covered, 38u);
 }
 
@@ -140,7 +140,7 @@ bool holds(const std::string& config, double rate, std::uint32_t nodes) {
 // Utilization varies by about 0.5% (one standard deviation) between runs of 20,000 requests, so the
 // 5% margin is ten standard deviations.
 TEST(CapacitySlow, RandomConfigsMeetSloBelowMaxThroughputAndMissItAbove) {
-  // Some configs take minutes, so the seed is fixed, as that of properties is.
+  // The default seed is fixed, as in property tests, because some random configs take minutes.
   const char* const other = std::getenv("RANDOM_SEED");
   const std::uint64_t seed = other != nullptr ? std::stoull(other) : 1;
   std::mt19937_64 draw{seed};
@@ -165,7 +165,7 @@ TEST(CapacitySlow, RandomConfigsMeetSloBelowMaxThroughputAndMissItAbove) {
   }
 }
 
-/// Single-core nodes that each hold a replica of every key. A get takes 1 ms on average.
+/// A config of single-core nodes that each replicate every key. A get takes 1 ms on average.
 std::string fully_replicated(std::uint32_t nodes, std::uint32_t quorum,
                              const std::string& more = "") {
   return fmt::format(R"({{
@@ -199,7 +199,7 @@ TEST(Capacity, MaxThroughputWithoutAnSloIsTheSaturationPoint) {
   const Spoken run = say({"run", "c.json", "--json", "--set", "workload.arrivals.rate=1500/s"});
   const auto carried = nlohmann::json::parse(run.out)["metrics"]["hotspot"]["carried_per_s"];
   EXPECT_NEAR(carried.get<double>(), 3000, 150) << "run says the same";
-  // A get is all that costs time, so twice its cost halves the load.
+  // Only gets use CPU time, so doubling their service time halves the max throughput.
   ASSERT_EQ(found["costs"].size(), 1u);
   EXPECT_EQ(found["costs"][0]["setting"], "/cluster/node/service/get");
   EXPECT_NEAR(found["costs"][0]["rate_if_twice"].get<double>(), 0.5, 0.03);
@@ -219,7 +219,7 @@ TEST(CapacitySlow, SpareNodesServeNoLoad) {
   EXPECT_NEAR(rate("1"), 2000, 100);
   EXPECT_NEAR(rate("2"), 1000, 50);
   EXPECT_NEAR(rate("zone"), 2000, 100) << "three nodes in three zones";
-  // Gets need two answers, and with two nodes down there is one.
+  // The read quorum is two, and with two nodes down only one replica can reply.
   std::ofstream{"c.json"} << fully_replicated(3, 2);
   const Spoken none = say({"capacity", "c.json", "-q", "--spare", "2"});
   EXPECT_EQ(none.status, 3);
@@ -289,7 +289,7 @@ TEST(Capacity, EvenLoadEstimateMentionsKeySkewOnlyIfKeysAreSkewed) {
   EXPECT_TRUE(uniform.ends_with("comes from placement (/store/placement)")) << uniform;
 }
 
-/// The last summary line for the designs "ring" and "jump" with these limits under two seeds.
+/// The last summary line for designs "ring" and "jump" with these max throughputs under two seeds.
 std::string verdict_on_limits(const std::array<std::vector<double>, 2>& limits,
                               std::optional<Rate> rate = {}) {
   const ConfigFile config = config_from_text(
@@ -353,7 +353,7 @@ TEST(Capacity, ReportsAnSloThatIsNeverOrAlwaysMet) {
   const Spoken everything =
       say({"capacity", "c.json", "-q", "--seeds", "2", "--objective", "ops.get.offered > 1"});
   EXPECT_EQ(everything.out, "No result: every rate tried meets the SLO\n");
-  // A latency does not show one second of overload, but it would show an hour.
+  // One second of overload does not show in the latency, but an hour would.
   const Spoken full = say({"capacity", "c.json", "--json", "--objective", "ops.get.p99 < 9s"});
   const auto found = nlohmann::json::parse(full.out)["strategies"][0];
   EXPECT_LT(found["rate_per_s"]["value"], 1100);
@@ -363,7 +363,7 @@ TEST(Capacity, ReportsAnSloThatIsNeverOrAlwaysMet) {
             "\"get\"?\n");
 }
 
-/// One node that serves 1,000 gets a second.
+/// A config with one node whose max throughput is 1,000 gets/s.
 std::string one_node(const char* arrivals, const char* events) {
   return fmt::format(R"({{ "duration": "20s", "cluster": {{ "nodes": 1, "node": {{ "servers": 1,
       "service": {{ "coordinate": "0s", "get": "1ms", "read_kib": "0s" }} }} }},
@@ -385,7 +385,7 @@ TEST(Capacity, SearchIncludesTheEventsOfTheConfig) {
   EXPECT_NEAR(max_throughput(R"({"at": "5s", "crash": [0], "for": "2s"})"), 1000, 100);
 }
 
-// With an event, each run takes the whole day.
+// With an event in the config, each run of the search simulates the whole day.
 TEST(Capacity, AnnouncesTheEstimatedTimeOfALongSearch) {
   const ConfigFile config = config_from_text(
       R"({ "duration": "24h", "events": [{ "at": "1h", "crash": [0], "for": "1s" }] })", "c.json",

@@ -85,7 +85,7 @@ TEST(LatencyChart, CountsFailedRequestsAsNeverAnswered) {
   EXPECT_TRUE(line_with("never", text).ends_with("50.0%  p90 p95 p99 p99.9 p99.99")) << text;
 }
 
-/// 250 key ranges over 400 columns of 10 ms, three requests each.
+/// A uniform heatmap: 250 key ranges by 400 columns of 10 ms, with three requests per cell.
 Metrics even_map() {
   Metrics map{{"column_s", 0.01}, {"rows", 250}, {"columns", 400}};
   map["requests"] = std::vector<std::vector<int>>(250, std::vector<int>(400, 3));
@@ -104,7 +104,7 @@ TEST(HeatStrip, ShowsWhereAndWhenKeysAreHot) {
   const std::string hot = line_with("60%", text);
   const std::string half((hot.size() - 7) / 2, '.');
   EXPECT_EQ(hot.substr(7, half.size()), half);
-  // The column in the middle may have both kinds of time.
+  // The middle column of the strip may cover both the even and the skewed period.
   EXPECT_EQ(hot.substr(hot.size() - half.size() + 1), std::string(half.size() - 1, '#'));
   const std::string calm = line_with("70%", text);
   EXPECT_EQ(calm.find_first_not_of('.', 7), std::string::npos) << calm;

@@ -138,7 +138,7 @@ TEST_F(Commands, RerunFindsItsTraceFromAnyResultFolder) {
     "name": "traced", "duration": "3s", "workload": {"trace": {"file": "trace.csv"}}})";
   EXPECT_EQ(say({"run", "configs/traced.json", "--quiet"}).status, 0);
   EXPECT_EQ(say({"run", "configs/traced.json", "--quiet", "--out", "a/b/traced.json"}).status, 0);
-  // Results of reruns run again, also after their folders have moved together.
+  // The result of a rerun can itself be rerun, even after both folders have moved together.
   EXPECT_EQ(say({"run", "a/b/traced.json", "--quiet", "--out", "again.json"}).status, 0);
   std::filesystem::create_directory("moved");
   for (const char* name : {"configs", "results", "a", "again.json"}) {

@@ -220,7 +220,7 @@ class DrawnPairs : public testing::Test {
   };
   DrawnPairs() : folder_(testing::UnitTest::GetInstance()->current_test_info()->name()) {}
 
-  /// How many of 1,000 pairs differ significantly.
+  /// The number of pairs, out of 1,000, that differ significantly.
   static std::uint32_t significant_pairs(const Side& a, const Side& b) {
     std::uint32_t apart = 0;
     for (std::uint64_t pair = 0; pair < 1000; ++pair) {

@@ -17,7 +17,7 @@
 namespace shardsim {
 namespace {
 
-// 200 requests a second for 100 ms: a p99 of some 20 requests. The nodes are idle, too.
+// An idle config with 200 requests/s for 100 ms, so its p99 rests on about 20 requests.
 constexpr const char* kFew = R"({
   "name": "few", "duration": "100ms",
   "workload": {"arrivals": {"rate": 200}, "mix": {"get": 1}}})";
@@ -48,7 +48,7 @@ TEST_F(Doubts, StrictTurnsWarningsIntoErrors) {
       << strict.err;
 }
 
-// A folder in place of the result's file ends the command before it simulates.
+// A folder at the result file's path makes the command fail before it simulates.
 TEST_F(Doubts, LongRunIsAnnouncedBeforeItStarts) {
   const auto said = [](const std::string& duration) {
     return say({"run", "few.json", "--out", ".", "--set", "workload.arrivals.rate=20k/s", "--set",
@@ -100,7 +100,7 @@ TEST_F(Doubts, AcceptListSuppressesWarnings) {
   EXPECT_EQ(strict.status, 0) << strict.err;
   EXPECT_EQ(strict.err, "");
   EXPECT_EQ(say({"run", "accepts.json"}).out.find("Warning:"), std::string::npos);
-  // The warning is not reported when the result runs again, either.
+  // The warning stays suppressed in a rerun of the result.
   EXPECT_EQ(say({"run", "results/few.json"}).out.find("Warning:"), std::string::npos);
 }
 
@@ -141,7 +141,7 @@ TEST_F(Doubts, HotKeyReplicationRemovesTheSkewNote) {
 TEST_F(Doubts, CheckEstimatesTheNumberOfRuns) {
   std::ofstream{"two.json"} << R"({"duration": "1s", "workload": {"arrivals": {"rate": "100k/s"}},
       "cluster": {"nodes": 50}, "sweep": {"grid": {"/store/placement/strategy": ["ring", "jump"]}}})";
-  // Two points take 200,000 requests, and the budget is 6 million.
+  // One run of both sweep points takes 200,000 requests, and the budget is 6 million.
   EXPECT_NE(say({"check", "two.json"}).out.find("; 14 to 60 runs, about "), std::string::npos);
   EXPECT_NE(say({"check", "two.json", "--set", "replications=5"}).out.find("; 10 runs, about "),
             std::string::npos);
@@ -170,7 +170,7 @@ TEST_F(Doubts, CheckListsSkippedChecksOnlyForFeaturesInTheConfig) {
   EXPECT_EQ(second_line(R"("seed": 2)"), "");
 }
 
-// Every other point has nodes that are overloaded.
+// Every second sweep point has overloaded nodes.
 TEST_F(Doubts, LargeSweepIsCheckedAtAHundredPoints) {
   std::string seeds = "0";
   for (int seed = 1; seed < 100; ++seed) seeds += fmt::format(", {}", seed);
@@ -185,7 +185,7 @@ TEST_F(Doubts, LargeSweepIsCheckedAtAHundredPoints) {
   EXPECT_NE(said.out.find("; 200 runs, about "), std::string::npos) << said.out;
 }
 
-// To fill this table takes several seconds, and `check` takes a hundredth of one.
+// Filling this Maglev table takes several seconds, whereas `check` takes about 10 ms.
 TEST_F(Doubts, CheckDoesNotBuildALargeMaglevTable) {
   std::ofstream{"large.json"} << R"({"duration": "100ms", "cluster": {"nodes": 200},
       "store": {"placement": {"strategy": "maglev", "table_size": 16777213}}})";

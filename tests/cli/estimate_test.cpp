@@ -153,7 +153,7 @@ Case evening(const std::string& settings) {
 
 TEST(EstimatedOverload, OverloadPeriodOfALongRunIsFullySimulated) {
   const Scenario e = scenario_of(evening(""));
-  // 200,000 a second for 20 minutes.
+  // 200,000 requests/s for 20 minutes.
   EXPECT_GT(estimate(e).requests, 240e6);
   EXPECT_LT(estimate(e).requests, 300e6);
   std::string why;
@@ -189,7 +189,7 @@ TEST(EstimatedOverload, PredictedOverloadEndsWhenNodesJoinOrBecomeLarger) {
   EXPECT_LT(requests(R"({"at": "20min", "resize": [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13,
       14, 15, 16, 17, 18, 19], "servers": 12})"),
             24e6);
-  // Half of the overload is over when they join.
+  // The new nodes join halfway through the overload.
   EXPECT_NEAR(requests(R"({"at": "40min", "add_nodes": 40})"), 120e6, 24e6);
 }
 

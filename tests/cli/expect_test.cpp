@@ -116,7 +116,7 @@ TEST(Expect, BoundsAreInclusive) {
   }
 }
 
-// Of the reads, 1% fail with ring, 0.1% with jump and 20% with modulo.
+// Runs whose read error rate is 1% with ring, 0.1% with jump and 20% with modulo.
 std::vector<RunRecord> runs_with_failures() {
   const auto run = [](const char* strategy, double p99, double failed) {
     return finished_run({{kStrategy, strategy}}, {{"/metrics/ops/get/latency_us/p99", p99},

@@ -76,13 +76,13 @@ std::set<std::string> files_in(const std::filesystem::path& folder) {
   return names;
 }
 
-// A run of days, so that only the signal ends it.
+// A config that runs for days, so that only the signal ends it.
 constexpr const char* kLong = R"({"name": "long", "duration": "100h", "cluster": {"nodes": 5}})";
-// Two points that end at once, then one that runs for days.
+// A sweep with two points that finish at once, then one that runs for days.
 constexpr const char* kLongSweep = R"({"name": "long", "cluster": {"nodes": 5},
   "workload": {"arrivals": {"rate": 1000}},
   "sweep": {"grid": {"/duration": ["10ms", "20ms", "100h"]}}})";
-// Points of some milliseconds each.
+// A sweep whose points each take a few milliseconds.
 constexpr const char* kShortSweep = R"({"name": "short", "cluster": {"nodes": 5}, "duration": "2ms",
   "workload": {"arrivals": {"rate": 1000}, "keys": {"count": 100}}, "replications": 1000})";
 
@@ -91,7 +91,7 @@ INSTANTIATE_TEST_SUITE_P(By, Interrupt, testing::Values(SIGINT, SIGTERM),
                          [](const auto& i) { return i.param == SIGINT ? "CtrlC" : "Kill"; });
 
 TEST_P(Interrupt, SignalEndsARunWithoutAResult) {
-  // Tests run side by side.
+  // The folder name is unique because tests run in parallel.
   const InFreshFolder folder{"interrupt_run_" + std::to_string(GetParam())};
   std::ofstream{"config.json"} << kLong;
   RunningCommand command{"run"};
@@ -154,9 +154,9 @@ TEST(Interrupts, InterruptedSweepLeavesNoStaleIndexOfAnEarlierSweep) {
     EXPECT_EQ(files_in("results/long"),
               (std::set<std::string>{".shardsim-sweep", "000_10ms.json", "001_20ms.json",
                                      "001_30ms.json", "002_40ms.json", "003_50ms.json"}));
-    // Cached points do not run again.
+    // Cached sweep points do not run again.
     EXPECT_EQ(read_whole("results/long/000_10ms.json"), before);
-    // The next sweep that finishes removes the files of others.
+    // The next sweep that finishes removes the files of earlier sweeps.
     ASSERT_EQ(say({"sweep", "config.json", "--quiet", "--set", R"(sweep={"list": [{"/seed": 3}]})",
                    "--set", "duration=10ms"})
                   .status,

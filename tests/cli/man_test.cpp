@@ -1,4 +1,4 @@
-// The manual page: `shardsim man` prints it from the descriptions that --help has.
+// Tests the manual page, which `shardsim man` generates from the --help descriptions.
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-// Goal: a setting of the command line holds at every point, and none is lost silently.
+// Goal: a command-line override applies at every sweep point, and none is silently dropped.
 
 #include <gtest/gtest.h>
 
@@ -30,7 +30,7 @@ std::string complaint(const std::string& text, std::vector<std::string> set) {
   }
 }
 
-/// "ring 10, jump 10": the strategy and the node count of each point.
+/// Lists the strategy and node count of each sweep point, such as "ring 10, jump 10".
 std::string points_of(const ConfigFile& c) {
   std::string all;
   for (std::size_t i = 0; i < c.points.size(); ++i) {
@@ -101,7 +101,7 @@ TEST(Override, SkipsExpectationsOfRemovedPointsWithAWarning) {
             std::vector<std::string>{
                 "c.json:5: /expect/1/than: no point has \"jump\" at /store/placement/strategy; one "
                 "of \"ring\"; the expectation is skipped, since --set removed these points"});
-  // A selection that matched no point before is still an error.
+  // An expectation whose selector matches no sweep point even without the override is an error.
   EXPECT_EQ(complaint(R"({"sweep": {"grid": {"/cluster/nodes": [10, 20]}}, "expect": [
                           {"metric": "ops.get.latency_us.p99", "of": {"/cluster/nodes": 30},
                            "at_most": 1}]})",
@@ -142,7 +142,7 @@ TEST(Override, SweptSettingThatOverwritesAnotherIsAnError) {
             "swept before it; put it first");
 }
 
-// The line and the reason of the warning may differ between points, but it is one setting.
+// The warning's line and reason may differ between sweep points, but it concerns one setting.
 TEST(Override, SweptSettingWithoutEffectGetsOneWarning) {
   const ConfigFile c =
       overridden(R"({"clients": {"retries": 0}, "sweep": {"grid": {"/clients/backoff": [

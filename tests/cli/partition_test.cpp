@@ -197,7 +197,7 @@ TEST(Partition, SummarySaysWhenMoreVnodesCannotHelp) {
   expect_parts(ring("0", "ring:virtual_nodes=1,ring:virtual_nodes=512"), {"Cause"}, false);
 }
 
-// One key has 80% of the load and 4 salts, so a read asks 0.8 * 4 + 0.2 = 3.4 names.
+// One key has 80% of the load and 4 salts, so a read fetches 0.8 * 4 + 0.2 = 3.4 salted keys.
 TEST(Partition, ReportsSaltedWritesAndReadsSeparately) {
   const InFreshFolder folder{"partition_salts"};
   std::ofstream{"keys.csv"} << "key,requests\nhot,8\na,1\nb,1\n";
@@ -210,7 +210,8 @@ TEST(Partition, ReportsSaltedWritesAndReadsSeparately) {
   expect_parts(salted({"--nodes", "2", "--strategies", "modulo"}),
                {"Salted writes: imbalance 1.20x\n",
                 "Salted reads: read amplification 3.40x; max load over the unsalted mean 3.60x\n"});
-  // The node with 3/4 of the weight has all names: 1 / 0.75 for writes, and 3.4 / 0.75 for reads.
+  // The node with 3/4 of the weight owns all salted keys: 1 / 0.75 for writes, 3.4 / 0.75 for
+  // reads.
   expect_parts(salted({"--nodes", "2", "--weights", "3", "--strategies", "rendezvous"}),
                {"Salted writes: imbalance 1.33x\n", "unsalted mean 4.53x\n"});
   // Above 1,000 nodes the metrics have no per-node shares.

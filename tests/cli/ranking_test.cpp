@@ -24,7 +24,7 @@ namespace {
 
 using RankedValues = std::map<std::string, std::vector<double>>;
 
-/// Hand-made runs of a sweep.
+/// Synthetic runs of a sweep, as input for the ranking.
 struct MadeSweep {
   std::vector<RunRecord> runs;
   RankingCriteria criteria;
@@ -163,7 +163,7 @@ TEST(MetricValuesDeathTest, UndeclaredMetricPathAborts) {
   EXPECT_DEATH(static_cast<void>(none["/metrics/requests/p99"]), "undeclared metric");
 }
 
-// The whole command.
+// End-to-end tests of the run command.
 
 constexpr const char* kJoinSweep = R"({ "duration": "2s", "replications": 2,
   "store": { "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
@@ -253,7 +253,7 @@ TEST(SingleRun, UnfinishedRebalancingIsExtrapolatedAndEmptyNodesAreLeftOut) {
   EXPECT_NE(s.out.find("imbalance 1.00x"), std::string::npos) << s.out;
 }
 
-// Random sweeps.
+// Tests on randomly generated sweeps.
 
 struct SweptSystem {
   const char* system;
@@ -318,7 +318,7 @@ TEST_P(RandomSweepSlow, WinnerIsTheBestPassingRowAndTheSummaryQuotesTheTable) {
     SCOPED_TRACE(fmt::format("seed {}\n{}{}{}", seed, table, quiet.out, quiet.err));
     ASSERT_EQ(quiet.status, 0);
 
-    // Values stand in parentheses; what follows an SLO's sign is its bound.
+    // Matches measured values, which are in parentheses; a number after an SLO's sign is its bound.
     const std::regex value{R"((?:\(|\(p99 |against )([0-9][0-9.]*))"};
     for (std::sregex_iterator v{quiet.out.begin(), quiet.out.end(), value};
          v != std::sregex_iterator{}; ++v) {

@@ -35,7 +35,7 @@ void expect_same_files(const std::filesystem::path& a, const std::filesystem::pa
     if (name.front() == '.' || !name.starts_with('0')) continue;
     const std::string one = read_whole(a / name);
     const std::string other = read_whole(b / name);
-    // The member `run` has wall-clock times.
+    // Skip the JSON member `run`, which holds wall-clock times.
     EXPECT_EQ(one.substr(0, one.find("\"run\": ")), other.substr(0, other.find("\"run\": ")));
   }
 }

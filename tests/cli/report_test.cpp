@@ -30,7 +30,7 @@ class Report : public testing::Test {
     const Spoken s = say({"run", "c.json", "-q", "--out", out, "--set", set});
     ASSERT_EQ(s.status, 0) << s.err;
   }
-  /// The data that the page received.
+  /// The JSON data embedded in the HTML report.
   static nlohmann::json shown(const std::string& file = "report.html") {
     const std::string page = read_whole(file);
     return nlohmann::json::parse(page.substr(3, page.size() - 7));

@@ -24,7 +24,7 @@ namespace {
 
 using Json = nlohmann::json;
 
-/// Five busy nodes; each test adds its own settings.
+/// A base config with five busy nodes; each test adds its own settings.
 constexpr const char* kBusy = R"({
   "name": "busy", "duration": "2s", "cluster": { "nodes": 5 },
   "store": { "replication": { "replicas": 3, "read_quorum": 2, "write_quorum": 2 } },
@@ -51,7 +51,7 @@ Duration time_on(const TracedRequest& r, LatencySegment::On what) {
   return sum;
 }
 
-// With RF 1 a request has a single path, whose parts the store also sums up independently.
+// With RF 1 a request has a single path, for which the store computes its own latency breakdown.
 TEST(RequestTrace, SegmentsMatchTheStoresLatencyBreakdown) {
   const RequestTrace trace = traced(
       scenario({R"(store.replication={"replicas": 1, "read_quorum": 1, "write_quorum": 1})"}));
@@ -104,7 +104,7 @@ TEST(RequestTrace, TraceOfAWriteHasAJobOnEachReplica) {
   }
 }
 
-/// Reads a trace as viewers do, and fails where one would drop something.
+/// Parses a trace file as trace viewers do, and fails on anything that a viewer would drop.
 struct Viewer {
   explicit Viewer(const Json& trace) {
     std::vector<Json> events(trace.at("traceEvents").begin(), trace.at("traceEvents").end());
@@ -165,7 +165,7 @@ TEST(TraceOut, TraceFileHasViewerFormatAndDoesNotChangeTheResult) {
   EXPECT_TRUE(viewer.names.contains("node 4 in region0/zone1/rack1"));
   EXPECT_GT(viewer.count.at("queue"), 0);
   EXPECT_GT(viewer.count.at("service"), 30);
-  // The slowest of the trace is the slowest of the run.
+  // The slowest request in the trace is the slowest request of the run.
   double slowest = 0;
   for (const Json& e : trace.at("traceEvents")) {
     if (e.contains("args") && e["args"].contains("latency_us")) {

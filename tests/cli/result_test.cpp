@@ -83,7 +83,8 @@ TEST_F(WholeFile, WritabilityCheckLeavesNoFile) {
   EXPECT_TRUE(std::filesystem::is_empty(path_ / "deep/folder"));
 }
 
-// Draft files of a killed and a running writer block nobody. Only the unlocked draft is removed.
+// Temporary files of a killed and a running writer block no write. Only the unlocked one is
+// removed.
 TEST_F(WholeFile, RemovesStaleTemporaryFilesAndKeepsLockedOnes) {
   std::optional<LockedFile> living;
   living.emplace(path_ / ".shardsim-draft-0", O_WRONLY | O_CREAT);
@@ -99,7 +100,7 @@ TEST_F(WholeFile, RemovesStaleTemporaryFilesAndKeepsLockedOnes) {
 }
 
 TEST_F(WholeFile, SkipsTemporaryFileNamesInUse) {
-  // Every process numbers its drafts from 0.
+  // Every process numbers its temporary files from 0.
   for (int i = 0; i < 100; ++i) {
     std::ofstream{path_ / fmt::format(".shardsim-draft-{}", i)} << "taken";
   }

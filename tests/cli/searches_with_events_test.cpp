@@ -19,7 +19,7 @@
 namespace shardsim {
 namespace {
 
-/// 1,000 rows/s for two seconds, after `quiet_s` seconds at 10 rows/s.
+/// Writes a trace of 1,000 rows/s for two seconds, after `quiet_s` seconds at 10 rows/s.
 void write_even_trace(int quiet_s) {
   std::string rows = "time_ms,key\n";
   for (int ms = 0; ms < (quiet_s + 2) * 1000; ms += ms < quiet_s * 1000 ? 100 : 1) {
@@ -118,7 +118,7 @@ TEST(PilotOfAMitigation, PilotRunCountsMitigationWorkAfterHotKeysAreDetected) {
         mitigations));
     return estimate(*config.first).pilot.events_of_request;
   };
-  // After the first second, each write goes to 64 copies of its key.
+  // After the first second, each write goes to 64 replicas of its hot key.
   EXPECT_NEAR(events_per_request(R"({"kind": "key_copies", "salts": 64})") / events_per_request(""),
               64, 8);
 }

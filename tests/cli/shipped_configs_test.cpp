@@ -60,7 +60,7 @@ TEST(ShippedSchema, SchemaFileMatchesOutputOfSchemaCommand) {
                        "  ./shardsim schema config > configs/config.schema.json";
 }
 
-/// The scenarios, other than studies, whose expectations compare points.
+/// The built-in scenarios, other than lab studies, whose expectations compare sweep points.
 std::vector<std::string> comparing() {
   std::vector<std::string> files = shipped();
   std::erase_if(files, [](const std::string& file) {

@@ -21,7 +21,7 @@ class Shorthands : public testing::Test {
                             built_in());
   }
 
-  /// "R/W/read_from" at each point, such as "1/1/quorum 3/3/".
+  /// Lists "R/W/read_from" for each sweep point, such as "1/1/quorum 3/3/".
   static std::string quorums(const std::string& members, std::vector<std::string> set = {}) {
     const ConfigFile config = load(members, std::move(set));
     EXPECT_EQ(texts_of(config.without_effect), std::vector<std::string>{}) << members;
@@ -89,7 +89,7 @@ TEST_F(Shorthands, CommandLineOverridesSweepWhichOverridesFile) {
   EXPECT_EQ(quorums(levels, {"store.replication.write_quorum=3"}), "1/3/quorum 2/3/quorum");
   EXPECT_EQ(quorums(R"("consistency": "ALL")", {"consistency.read=ONE"}), "1/3/quorum");
   EXPECT_EQ(quorums(R"("consistency": "ONE")", {"consistency.read=ALL"}), "3/1/");
-  // The swept points become equal, so only one remains, with the value that it runs with.
+  // The override makes the sweep points equal, so one remains, with the overriding value.
   EXPECT_EQ(quorums(reads, {"consistency=ALL"}), "3/3/");
   EXPECT_EQ(load(reads, {"consistency=ALL"}).points[0].values[0].second, "3");
 }

@@ -18,7 +18,7 @@
 namespace shardsim {
 namespace {
 
-// Of n runs without an event, Clopper and Pearson's upper bound is 1 - (alpha / 2)^(1 / n).
+// If an event occurs in none of n runs, the Clopper-Pearson upper bound is 1 - (alpha / 2)^(1 / n).
 TEST(Shown, FractionOfRunsHasClopperPearsonInterval) {
   const Estimate none = mean_of({.values = std::vector<double>(20, 0), .share = true}, 0.05);
   EXPECT_EQ(none.low, 0);

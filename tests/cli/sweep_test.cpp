@@ -237,7 +237,7 @@ TEST(Sweep, IndexHasPlainNumbersAndDottedNames) {
   EXPECT_EQ(cells("workload.value_size"), "4096 1000");
 }
 
-// Student's t for three runs is 4.303.
+// The 97.5% quantile of Student's t for three runs (2 degrees of freedom) is 4.303.
 TEST(Sweep, IndexAndPointsCsvHaveConfidenceIntervals) {
   const InFreshFolder folder{"sweep_within"};
   execute_sweep(config(R"({"duration": "50ms", "cluster": {"nodes": 3}, "replications": 3,
@@ -351,7 +351,7 @@ TEST(Sweep, WorkIsSharedByJobsWithShardAndMerge) {
             "command with --merge instead of --shard writes the index and the summary.\n");
   EXPECT_EQ(part("1/4").status, 0);
   EXPECT_EQ(part("3/4").status, 0);
-  // Part 4 has not run, and one result is truncated.
+  // Shard 4 of the sweep has not run, and one result file is truncated.
   const std::string cut = "shared/001_seed-1_nodes-5.json";
   std::filesystem::resize_file(cut, std::filesystem::file_size(cut) / 2);
   const auto merge = [] { return say({"sweep", "c.json", "--merge", "--out", "shared"}); };

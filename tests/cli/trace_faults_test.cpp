@@ -34,7 +34,7 @@ TEST(TraceFaults, TraceShowsFaultIntervalsAndRetryReasons) {
     if (name == "messages get lost") loss = true;
     if (name == "crash: node 1") {
       crash_at = e.at("ts");
-      // Nothing else is on the track before this ends.
+      // No other trace event is on this track before this one ends.
       for (const auto& other : trace.at("traceEvents")) {
         if (crash_until == 0 && other.value("ph", "") == "E" && other.at("pid") == e.at("pid")) {
           crash_until = other.at("ts");

@@ -84,7 +84,7 @@ TEST_P(PlantedBottleneck, WhyCommandIdentifiesTheInjectedBottleneck) {
   const std::string cause = point["cause"];
   EXPECT_LE(cause.size(), 110u) << cause;
   EXPECT_TRUE(cause.at(0) >= 'a' && cause.at(0) <= 'z') << cause;
-  // The slowest requests come first, and the parts of each add up to its latency.
+  // The slowest requests come first, and each one's latency breakdown sums to its latency.
   ASSERT_EQ(point["slowest"].size(), 3u);
   double before = 1e18;
   for (const auto& slow : point["slowest"]) {
@@ -99,7 +99,7 @@ TEST_P(PlantedBottleneck, WhyCommandIdentifiesTheInjectedBottleneck) {
   }
 }
 
-/// A config with one thing wrong, and the setting that fixes it.
+/// A config with one misconfiguration, and the setting that fixes it.
 struct Wrong {
   const char* name;
   const char* setting;  ///< the beginning of its pointer

@@ -283,7 +283,7 @@ TEST_F(Words, CompletionKnowsSettingsAndNames) {
 }
 
 TEST_F(Words, CompletionKnowsEveryCommandAndItsOptions) {
-  // A shell that completes these words prints what it offers.
+  // Returns the shell completions offered for `words` at `position`.
   const auto offered = [](const std::string& words, int position) {
     write_atomically("script", say({"completion", "bash"}).out);
     write_atomically("ask", "source ./script\nCOMP_WORDS=(" + words +

@@ -59,7 +59,7 @@ Process serve(Cluster& cluster, NodeId node, Duration demand) {
   co_await cluster[node].serve(demand);
 }
 
-/// Keeps each of the first four nodes busy for `part` of every 100 ms, until `end`.
+/// Keeps each of the first four nodes busy for the fraction `part` of every 100 ms, until `end`.
 Process keep_nodes_busy(Cluster& cluster, double part, Time end) {
   while (cluster.simulation().now() < end) {
     const Duration demand{static_cast<std::int64_t>(part * 1e8)};

@@ -184,7 +184,7 @@ TEST(Clients, RetriesAreLimitedByRetryBudget) {
   // A request ends when its first retry is refused.
   EXPECT_EQ(r.counters.retries_refused, 1000u);
   EXPECT_EQ(r.attempts.size(), 1100u);
-  // The minimum is allowed in addition: 5 a second, which is 50 in a window.
+  // The budget's minimum rate is allowed in addition: 5 retries/s, or 50 per window.
   c.retry_budget.minimum = Rate{5};
   EXPECT_EQ(run_clients(c, always_rejects, 1000, 10ms).counters.retries, 150u);
 }
@@ -195,7 +195,7 @@ TEST(AttemptBudget, UnusedAllowanceExpiresAfterWindow) {
   EXPECT_TRUE(b.take(kStart + 9s));
   EXPECT_FALSE(b.take(kStart + 10s));
   for (int i = 0; i < 2; ++i) b.request(kStart + 60s);
-  // The budget has also forgotten the retry that it paid for at 9 s.
+  // The retry at 9 s has also expired from the budget's window.
   EXPECT_TRUE(b.take(kStart + 60s));
   EXPECT_FALSE(b.take(kStart + 60s));
 }
@@ -341,7 +341,7 @@ TEST(Clients, OpenBreakerRoutesAroundNodeUntilProbeSucceeds) {
                        .attempts = 10,
                        .window = 10s,
                        .cool_down = 5s};
-  // Node 0 refuses everything for the first 20 s.
+  // Node 0 rejects every attempt for the first 20 s.
   const auto script = [](const Attempt& a, NodeId node) {
     return node == NodeId{0} && a.sent < kStart + 20s ? Answer{.failure = Failure::rejected}
                                                       : Answer{};

@@ -335,7 +335,7 @@ TEST(RandomFaults, OverlappingFaultsLeaveNodesHealthyAtEnd) {
   }
 }
 
-// Whole runs.
+// End-to-end runs with faults.
 
 using Json = nlohmann::json;
 

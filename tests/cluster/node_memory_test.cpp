@@ -58,7 +58,7 @@ RC_GTEST_PROP(NodeMemory, MatchesExactLruCacheAfterCrash, ()) {
   }
 }
 
-/// 20,000 records with Zipf(0.9) popularity.
+/// A table of 20,000 records with Zipf(0.9) popularity.
 struct Skewed {
   static constexpr std::size_t kRecords = 20'000;
   Popularity popularity;

@@ -100,7 +100,7 @@ TEST(Topology, LatencyIsShortestPathForRandomLinks) {
         const Duration shortest{distance[t.regions + zones + from][rack] / 2};
         ASSERT_EQ(topology.latency(RackId{from}, RackId{to}), from == to ? n.same_rack : shortest);
       }
-      // Clients are same_zone / 2 from their zone.
+      // The latency between clients and their zone is same_zone / 2.
       for (std::uint32_t zone = 0; zone < zones; ++zone) {
         const Duration shortest{(distance[t.regions + zone][rack] + n.same_zone.count()) / 2};
         ASSERT_EQ(topology.latency(ZoneId{zone}, RackId{to}), shortest);

@@ -362,7 +362,7 @@ TEST(Patterns, SchemaRegexAgreesWithParser) {
 }
 
 RC_GTEST_PROP(Decimals, DecimalScalingMatchesExactIntegerArithmetic, ()) {
-  // Against 128-bit arithmetic: n * 10^-places * factor.
+  // The reference is n * 10^-places * factor in 128-bit arithmetic.
   const auto n = *rc::gen::arbitrary<std::uint32_t>();
   const int places = *rc::gen::inRange(0, 10);
   const auto factor = *rc::gen::element<std::uint64_t>(1, 60, 1000, 1024, 86'400'000'000'000);

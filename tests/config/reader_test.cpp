@@ -127,7 +127,7 @@ struct BadConfig {
 TEST(Reader, InvalidConfigsGiveExactErrorMessages) {
   const std::string whole = " is not a whole number such as 1000, \"10k\" or \"1G\"; ";
   const std::vector<BadConfig> table{
-      // Unknown keys.
+      // Test cases: unknown keys.
       {R"({"noodes": 1})",
        {R"(c.json:1: /noodes: there is no such setting; did you mean "nodes"?)"}},
       {R"({"zebra": 1})", {"c.json:1: /zebra: there is no such setting"}},
@@ -139,7 +139,7 @@ TEST(Reader, InvalidConfigsGiveExactErrorMessages) {
        {"c.json:1: /disk/$schema: there is no such setting; there are size, seek"}},
       {"{\n\"disk\":\n{\"siez\":\n1}}",
        {R"(c.json:4: /disk/siez: there is no such setting; did you mean "size"?)"}},
-      // Wrong types.
+      // Test cases: values of the wrong type.
       {R"({"on": 1})", {"c.json:1: /on: 1 is not true or false"}},
       {R"({"on": "true"})", {R"(c.json:1: /on: "true" is not true or false; remove the quotes)"}},
       {R"({"name": 3})", {"c.json:1: /name: 3 is not a quoted string"}},
@@ -154,7 +154,7 @@ TEST(Reader, InvalidConfigsGiveExactErrorMessages) {
       {R"({"colour": 3})", {R"(c.json:1: /colour: 3 is not one of "red", "green", "blue")"}},
       {R"({"events": [{"crash": 3}]})",
        {"c.json:1: /events/0/crash: 3 is not a list of numbers such as [3, 17]"}},
-      // Ranges.
+      // Test cases: values out of range.
       {R"({"nodes": 0})", {"c.json:1: /nodes: 0 is out of range; 1 to 1000000"}},
       {R"({"nodes": 4294967297})", {"c.json:1: /nodes: 4294967297 is out of range; 1 to 1000000"}},
       {R"({"nodes": -1})", {"c.json:1: /nodes: -1" + whole + "1 to 1000000"}},
@@ -190,7 +190,7 @@ TEST(Reader, InvalidConfigsGiveExactErrorMessages) {
        {"c.json:1: /events/0/factor: 0 is out of range; above 0 and at most 100"}},
       {"{\"events\": [{\"add\": 1},\n{\"crash\": [1,\n1000]}]}",
        {"c.json:3: /events/1/crash/1: 1000 is out of range; 0 to 999"}},
-      // Enums and alternatives.
+      // Test cases: invalid enum values and alternatives.
       {R"({"colour": "gren"})",
        {R"(c.json:1: /colour: there is no "gren"; one of "red", "green", "blue"; did you mean "green"?)"}},
       {R"({"placement": "rign"})",
@@ -210,13 +210,13 @@ TEST(Reader, InvalidConfigsGiveExactErrorMessages) {
        {R"(c.json:1: /distribution/uniform: "uniform" has no settings; { "uniform": {} })"}},
       {R"({"distribution": {"zipf": {"exponnt": 1}}})",
        {R"(c.json:1: /distribution/zipf/exponnt: there is no such setting; did you mean "exponent"?)"}},
-      // Shares.
+      // Test cases: invalid operation shares.
       {R"({"mix": {"gte": 1}})",
        {R"(c.json:1: /mix/gte: there is no "gte"; one of "get", "put", "scan"; did you mean "get"?)"}},
       {R"({"mix": {"get": -1}})", {"c.json:1: /mix/get: -1 is out of range; at least 0"}},
       {R"({"mix": {"get": "nan"}})",
        {R"(c.json:1: /mix/get: "nan" is not a number such as 0.99, 1000 or "10k")"}},
-      // Cross-field conflicts.
+      // Test cases: conflicts between fields.
       {R"({"keys": 5})", {"c.json:1: /keys: fewer keys than nodes; at least one for each"}},
       {"{\n\"trace\": {}}", {"c.json:2: /trace/file: name the file that has the trace"}},
       {"{\"events\": [\n{\"at\": \"1s\"}]}",

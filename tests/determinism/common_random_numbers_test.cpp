@@ -112,7 +112,7 @@ constexpr const char* kBusy = R"({
                 "value_size": { "lognormal": { "mean": "1KiB", "cv": 1.5 } } },
   "clients": { "timeout": "20ms", "retries": 2, "backoff": "2ms" }
 })";
-// One request every 50 ms, so that requests never overlap.
+// A config with one request every 50 ms, so that requests never overlap.
 constexpr const char* kIdle = R"({
   "name": "idle", "duration": "100s",
   "cluster": { "nodes": 8 },

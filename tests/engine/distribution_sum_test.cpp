@@ -22,7 +22,7 @@ constexpr std::size_t kSums = 400'000;
 // By the Dvoretzky-Kiefer-Wolfowitz-Massart inequality, the empirical CDF of correct sums deviates
 // by more than this once in 10^6 runs.
 const double kDkwBound = std::sqrt(std::log(2e6) / (2.0 * kSums));
-// The error of draw_sum() where it is an approximation, as distribution.cpp states it.
+// The error bound of draw_sum() where it approximates, as stated in distribution.cpp.
 constexpr double kError = 0.005;
 
 std::vector<double> sums(const Distribution& d, std::uint64_t n) {

@@ -15,7 +15,7 @@
 namespace shardsim {
 namespace {
 
-// Bits at the extremes and between them.
+// Random-bit inputs: the extreme values and some between them.
 constexpr std::array<std::uint64_t, 5> kBits{0, 1, UINT64_MAX / 2, UINT64_MAX - 1, UINT64_MAX};
 
 TEST(Draws, ExtremeParametersAreCappedAtDocumentedMax) {

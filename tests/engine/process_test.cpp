@@ -203,7 +203,7 @@ RC_GTEST_PROP(Join, QuorumWaitEndsAtTheKthSmallestDelayOrTheTimeOutWhicheverIsFi
   std::ranges::sort(sorted);
   const int kth = sorted[need - 1];
   s.run();
-  // At equal times, what was scheduled first comes first, and branches begin before the timeout.
+  // Simultaneous events run in scheduling order, and the branches are scheduled before the timeout.
   RC_ASSERT(w.how == (kth <= timeout ? Joined::reached : Joined::timed_out));
   RC_ASSERT(w.when == at(std::min(kth, timeout)));
   RC_ASSERT(s.frames().in_use() == 0u);

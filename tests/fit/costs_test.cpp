@@ -25,7 +25,7 @@ bool says(const std::string& text, const std::string& part) {
   return text.find(part) != std::string::npos;
 }
 
-/// An M/M/1 queue with a network round trip.
+/// An analytic M/M/1 queue plus a network round trip.
 struct Queue {
   double cost_us{};
   double way_us{};
@@ -61,7 +61,7 @@ TEST(LeastSquares, FitRecoversExactCoefficients) {
 }
 
 TEST(LeastSquares, CoefficientsAreNonNegative) {
-  // Without the bound the line through these is 4 - x.
+  // Without the non-negativity constraint, the fitted line would be 4 - x.
   const auto found = non_negative_least_squares(
       std::vector<std::vector<double>>{{1, 1}, {2, 1}, {3, 1}}, std::vector<double>{3, 2, 1});
   ASSERT_TRUE(found);
@@ -168,7 +168,7 @@ class Lines {
 
 constexpr double kFirstMoment = 1.7e9;
 
-/// Requests with a cost of 100 us on one core, for ten seconds at each of four loads.
+/// Writes a request log: 100 us service time on one core, ten seconds at each of four loads.
 void write_log(const std::string& name, bool pgbench) {
   Lines log{name};
   if (!pgbench) log.add("time;operation;latency_ms");
@@ -236,7 +236,7 @@ void write_statements(const std::string& name) {
   });
 }
 
-/// The same work, in transactions that the client begins and ends.
+/// Writes a log of the same workload, in transactions that the client begins and ends.
 void write_transactions(const std::string& name) {
   Lines file{name};
   file.add("query,calls,total_exec_time,rows,now");
@@ -260,7 +260,7 @@ void write_table(const std::string& name) {
   }
 }
 
-/// The mean cost of a get in the config that fit wrote, in microseconds.
+/// The mean service time of a get in the config that `fit` wrote, in microseconds.
 double cost_in(const std::string& config) {
   const std::string text = read_whole(config);
   const std::size_t get = text.find("\"get\": {");
@@ -293,7 +293,7 @@ TEST(FitCosts, ReadsTheFilesThatDatabasesAndTheirToolsWrite) {
   EXPECT_EQ(run.status, 0) << run.err;
 }
 
-/// A load tester's output, with a column `scenario` that `fit` does not recognize.
+/// Writes a load tester's output, with a column `scenario` that `fit` does not recognize.
 void write_tester(const std::string& name) {
   Lines file{name};
   file.add("scenario;rps;avg_ms;median_ms;p99_ms");

@@ -44,7 +44,8 @@ TEST(ZipfFit, FindsTheExponentOfAMillionRowsWithinTwoPercent) {
       const ZipfFit fit = fit_zipf(curve);
       EXPECT_NEAR(fit.exponent / exponent, 1, 0.02) << keys << " keys, seed " << kSeed;
       EXPECT_LT(max_cdf_error(curve, fit), 0.005) << exponent << ", " << keys << " keys";
-      // Below 1, many requests go to rare keys, so unobserved keys can be estimated.
+      // With a Zipf exponent below 1, many requests go to rare keys, so unobserved keys can be
+      // estimated.
       if (exponent < 1) {
         EXPECT_NEAR(fit.keys / static_cast<double>(keys), 1, 0.05);
       }
@@ -53,7 +54,7 @@ TEST(ZipfFit, FindsTheExponentOfAMillionRowsWithinTwoPercent) {
 }
 
 TEST(ZipfFit, ReportsLargeErrorForNonZipfKeys) {
-  // A fifth of the keys has four fifths of the requests, evenly.
+  // A fifth of the keys share four fifths of the requests evenly.
   KeyCurve curve{{400, 200}, {25, 800}};
   EXPECT_GT(max_cdf_error(curve, fit_zipf(curve)), 0.05);
 }
@@ -76,7 +77,7 @@ TEST(KeyCensus, SamplesKeysWhenThereAreTooManyToCount) {
   EXPECT_NEAR(total_rows(census.curve()) / static_cast<double>(census.rows()), 1, 0.01);
 }
 
-// Rows whose rate alternates between two levels, each for an exponential time.
+// The rate profile of arrivals that alternate between two rates, each for an exponential time.
 RateProfile bursts(double on_s, double off_s, double on_rate, double off_rate, double length_s) {
   const RandomStream stream{kSeed, Purpose::arrival};
   RateProfile profile;

@@ -142,7 +142,7 @@ TEST(ReadMeasurements, RejectsAmbiguousMultiCorePercentages) {
     EXPECT_NE(std::string{refused.what()}.find("one core or all 4"), std::string::npos)
         << refused.what();
   }
-  // More than 100% can only be of one core.
+  // A CPU percentage above 100 can only be relative to one core.
   write_file("table.csv", "rps,cpu_percent,p99_ms\n1000,80,2\n3000,240,3\n");
   EXPECT_NEAR(read_measurements({.files = {"table.csv"}, .cores = 4})[1].processor_s, 2.4, 1e-9);
 }

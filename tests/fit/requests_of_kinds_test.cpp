@@ -49,7 +49,7 @@ struct Server {
   double wake_us{};   ///< for a request that finds the core idle
   double pause_us{};  ///< mean length of pauses, which take 2% of the time
 
-  /// Measures an operation at some rate, with the records that each request has.
+  /// Measures an operation at a given request rate and number of records per request.
   MeasuredSpan measure(const std::string& operation, double cost_us, double rate,
                        double records = 1) const {
     const int requests = pause_us > 0 ? 2'000'000 : 100'000;
@@ -153,7 +153,7 @@ TEST(LearnPauses, InfersNoPausesIfQueueingExplainsTheLatencies) {
   EXPECT_FALSE(costs.wake.known);
 }
 
-// The mean of 100,000 costs is accurate to 0.3 us, and a line through four means to about 2 us.
+// The mean of 100,000 service times is accurate to 0.3 us; a line through four means, to 2 us.
 TEST(LearnCosts, CalibrationSeparatesWakeUpTimeFromRequestServiceTime) {
   const CalibratedCosts costs =
       calibrate_costs(reads_of({.wake_us = 40}), 1, "measured", built_in());
@@ -191,7 +191,7 @@ TEST(FitCosts, WritesAConfigWithGroupCommit) {
   EXPECT_TRUE(holds(read_whole("measured.json"), "\"log\": { \"flush\": \"")) << fitted.out;
   const nlohmann::json metrics = metrics_of("measured.json");
   const nlohmann::json& ops = metrics.at("ops");
-  // A write waits for 1 to 1.5 flushes more than a read, and costs 20 us less.
+  // A write waits for 1 to 1.5 flushes more than a read, and its service time is 20 us shorter.
   const double more_us = ops.at("put").at("latency_us").at("mean").get<double>() -
                          ops.at("get").at("latency_us").at("mean").get<double>();
   EXPECT_GT(more_us, 1.0 * 400 * 0.9 - 20);
@@ -244,7 +244,7 @@ TEST(FitCosts, KeepsTheMeasuredKeysPerRequest) {
   one.insert(one.end(), ten.begin(), ten.end());
   write_measured("both.csv", one);
 
-  // With only ten-record requests, the total cost is known but not the cost per record.
+  // With only ten-record requests, the total service time is known but not the time per record.
   ASSERT_EQ(say({"fit", "ten.csv", "--rate", "4k/s"}).status, 0);
   EXPECT_TRUE(holds(read_whole("ten.json"), R"("mix": { "multi_get": 1 },)"));
   EXPECT_TRUE(holds(read_whole("ten.json"), R"("multi_keys": 10,)"));

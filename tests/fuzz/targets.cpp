@@ -48,7 +48,7 @@ class TemporaryFile {
       std::filesystem::temp_directory_path() / fmt::format("shardsim_fuzz_{}", ::getpid());
 };
 
-/// Decompression, encodings, CSV, JSON lines, web logs and column detection, as `fit` uses them.
+/// Parses a table as `fit` does: decompression, encodings, CSV, JSON lines, web logs, columns.
 void parse_table(std::string_view input) {
   const TemporaryFile file{input};
   look_at_file({.file = file.path(), .key_words = {"customer", "key"}});
@@ -91,7 +91,7 @@ void parse_measurements(std::string_view input) {
   read_measurements({.files = {file.path()}});
 }
 
-/// Single values: dates, numbers, quantities with units, distributions and SLO bounds.
+/// Parses single values: dates, numbers, quantities with units, distributions and SLO bounds.
 void parse_value(std::string_view input) {
   std::int64_t ns = 0;
   for (const TimeUnit unit : {TimeUnit::s, TimeUnit::ns, TimeUnit::days}) {

@@ -52,7 +52,7 @@ std::vector<Selection> points_of(const std::vector<RunRecord>& runs) {
   return points;
 }
 
-/// Relabels the runs of each point as those of the point `by` positions later.
+/// Relabels the runs of each sweep point as those of the point `by` positions later.
 std::vector<RunRecord> rotated(std::vector<RunRecord> runs, std::size_t by) {
   const std::vector<Selection> points = points_of(runs);
   for (RunRecord& r : runs) {
@@ -82,7 +82,7 @@ TEST_P(GallerySlow, ReproducesPublishedValuesWithExpectationsThatCanFail) {
               read_whole(SHARDSIM_SOURCE_DIR "/results/reference/gallery/" + GetParam() + ".json"));
   }
 
-  // An expectation that passes at every point proves nothing.
+  // An expectation that passes at every sweep point proves nothing.
   const std::size_t points = points_of(runs).size();
   ASSERT_GE(points, 2U) << "a sweep needs points to compare";
   std::vector<bool> could_fail(verdicts.size(), false);

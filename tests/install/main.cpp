@@ -23,7 +23,7 @@ struct DealtParameters {
   }
 };
 
-/// A fixed number of partitions by hash, dealt to the nodes in turn.
+/// An example placement: a fixed number of hash partitions, assigned to nodes round-robin.
 class Dealt final : public Placement {
  public:
   Dealt(const DealtParameters& parameters, const PlacementInput& input)

@@ -12,14 +12,14 @@ namespace {
 
 using namespace shardsim;
 
-// What clients ask, in the order of OperationId.
+// The client operations, in the order of OperationId.
 enum class Op : std::uint8_t { log_in, see_page };
 constexpr std::array<Operation, 2> kOperations{{
     {{"log_in", "write a new session"}, Access::write, 0.05},
     {{"see_page", "read a session"}, Access::read, 0.95},
 }};
 
-// Its tables, and what each operation does there.
+// The example service: its tables, and how each operation accesses them.
 class Sessions final : public Service {
  public:
   Sessions(const StoreConfig& store, const SystemInput& input)
@@ -42,7 +42,7 @@ class Sessions final : public Service {
   Table& sessions_;
 };
 
-// How it is built from a config.
+// Builds the example service from a config.
 class SessionsFactory final : public StoreFactory {
  public:
   using StoreFactory::StoreFactory;

@@ -73,7 +73,7 @@ TEST(BallsInBins, ResultIsDeterminedByTheSeed) {
   EXPECT_NE(run_balls_in_bins(p, 4), run_balls_in_bins(p, 5));
 }
 
-/// Mean of max_minus_mean over 20 seeds, and its standard error.
+/// The gap between max and mean bin load, averaged over 20 seeds, and its standard error.
 struct Gap {
   double mean{};
   double error{};

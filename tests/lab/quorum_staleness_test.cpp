@@ -79,7 +79,7 @@ TEST(QuorumStaleness, DrawsDelaysFromThePublishedDistributions) {
 }
 
 TEST(QuorumStaleness, OneReadInThreeHitsTheWriteCoordinator) {
-  // The replica that coordinates has the write at once, and one read in three asks this replica.
+  // The coordinating replica has the write immediately, and one read in three goes to it.
   const auto remote = staleness(R"("latencies": "lnkd_disk")");
   const auto replica = staleness(R"("latencies": "lnkd_disk", "coordinator": "replica")");
   EXPECT_NEAR(replica["consistent"]["at_0"].get<double>(), 1.0 / 3,

@@ -43,7 +43,7 @@ bool satisfies_constraints(std::uint32_t set, std::size_t nodes, const ReplicaCo
   return true;
 }
 
-// The minimum max/mean over all placements that satisfy the constraints.
+// The minimum load imbalance (max/mean) over all placements that satisfy the constraints.
 double brute_force(std::vector<double> keys, const std::vector<double>& weights,
                    const ReplicaConstraints& rules) {
   std::ranges::sort(keys, std::greater{});

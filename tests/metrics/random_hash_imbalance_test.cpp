@@ -56,7 +56,7 @@ Mean reference_imbalance(const Popularity& p, const std::vector<double>& weights
     std::uint64_t key = 0;
     for (const auto& g : p.groups) {
       for (double k = 0; k < g.keys; ++k, ++key) {
-        // The order only needs as many nodes as the rules may look at.
+        // The node order needs only as many nodes as the placement rules may examine.
         order.clear();
         const std::size_t length = rules.places.empty() ? rules.copies : n;
         for (std::uint16_t attempt = 0; order.size() < length; ++attempt) {

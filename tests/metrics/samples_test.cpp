@@ -105,7 +105,7 @@ TEST(SampleErrors, IntervalOfFullySimulatedSpanCoversIndependentRun) {
     const std::optional<double> error = spans[0].percentile_error(spans[0].every_operation(), 0.95);
     ASSERT_TRUE(error);
     covered += std::abs(found(spans[1]) / found(spans[0]) - 1) <= *error ? 1 : 0;
-    // More samples would not help.
+    // More samples would not reduce this error.
     EXPECT_LT(*spans[0].percentile_error(spans[0].every_operation(), 0.95,
                                          Samples::ErrorScope::of_time_left_out),
               0.01);

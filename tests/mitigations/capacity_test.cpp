@@ -176,7 +176,7 @@ TEST(SplitForHeat, SplittingHelpsSeveralHotKeysButNotASingleOne) {
   CapacityWithRules of_one{config, {&mitigation::split_for_heat}};
   EXPECT_NEAR(offer_demand(of_one.capacity, one, 20).last[0], 550, 1);
   EXPECT_EQ(of_one.capacity.budgets().size(), 1u) << "ATC 2022, section 4.4";
-  // The same with 200 requests a second for other keys.
+  // The same hot key, plus 200 requests/s for other keys.
   CapacityWithRules of_one_and_more{config, {&mitigation::split_for_heat}};
   offer_demand(of_one_and_more.capacity, {{{0.1}, 1000}, {{0.2, 0.4, 0.6, 0.8}, 200}}, 20);
   EXPECT_EQ(of_one_and_more.capacity.budgets().size(), 1u);

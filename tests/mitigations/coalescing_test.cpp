@@ -63,7 +63,7 @@ TEST(Coalescing, BehindACacheOnlyTheFirstMissIsFetched) {
   const Metrics both = run(kOneKey, {"store.mitigations=[" + cache + R"(,"coalescing"])"});
   EXPECT_LT(both["/hotspot/node_requests/mean"], 0.5 * alone["/hotspot/node_requests/mean"]);
   EXPECT_EQ(both["/mitigations/coalescing/reads"], both["/mitigations/front_cache/misses"]);
-  // A cycle is a fetch of 1 ms and 10 ms of hits.
+  // Each cache cycle is a 1 ms fetch followed by 10 ms of hits.
   EXPECT_NEAR(both["/hotspot/node_requests/mean"], 60'000 / 11.5, 60'000 / 11.5 * 0.05);
 }
 

@@ -14,7 +14,7 @@
 
 namespace shardsim::mitigation_tests {
 
-/// The metrics of one run, by pointer.
+/// The metrics of one run, looked up by JSON pointer.
 class Metrics {
  public:
   explicit Metrics(const std::string& json) : root_(parse_json(json, "metrics")) {}

@@ -12,7 +12,7 @@
 namespace shardsim::mitigation_tests {
 namespace {
 
-// 64 partitions on 64 nodes, RF 1; the hottest of a million keys gets 6.5% of the requests.
+// A skewed config: 64 partitions on 64 nodes, RF 1; the hottest of 1M keys gets 6.5% of requests.
 constexpr const char* kSkewed = R"({
   "duration": "6s", "warmup": "2500ms",
   "cluster": { "nodes": 64 },
@@ -177,7 +177,7 @@ TEST(Salting, UpstreamCacheSeesNewestVersionOfAllSalts) {
     "workload": { "arrivals": { "process": "poisson", "rate": 10 },
                   "keys": { "count": 1, "distribution": "uniform" },
                   "mix": { "get": 0.5, "put": 0.5 } } })");
-  // Two thirds, as without salting (front_cache_test.cpp); for 7,500 hits, 4.9 sigma is 0.046.
+  // Two thirds of hits are stale, as without salting; for 7,500 hits, 4.9 sigma is 0.046.
   EXPECT_NEAR(m["/mitigations/front_cache/stale_reads"] / m["/mitigations/front_cache/hits"],
               2.0 / 3, 0.066);
 }

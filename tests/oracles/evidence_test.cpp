@@ -33,7 +33,7 @@ class Normals {
   RandomStream stream_{20261218, Purpose::test};
 };
 
-/// The runs of one point. Part of a result comes from the seed and is the same for all points.
+/// Synthetic runs of one sweep point. Each value has a per-seed component common to all points.
 Series runs_of(const Normals& draw, std::uint64_t scenario, std::uint32_t point, std::uint32_t runs,
                double mean) {
   Series s;
@@ -85,7 +85,7 @@ double ring_imbalance(std::uint64_t seed) {
   return 10 * *std::ranges::max_element(shares);
 }
 
-// A run measures the share with some noise. The share itself can be predicted for every seed.
+// Each run measures a key share with noise. The true share can be predicted for every seed.
 TEST(Evidence, PredictionsNarrowConfidenceIntervalsAndKeepCoverage) {
   const Normals draw;
   std::vector<double> shares;

@@ -129,12 +129,12 @@ Movement moved(const PlacementFactory& factory, const PlacementInput& before,
   return movement(*factory.build(before), *factory.build(after), keys);
 }
 
-// kKeys independent keys, each of which moves one of its `rf` replicas with probability p.
+// Checks a moved fraction: each of kKeys keys moves one of its `rf` replicas with probability p.
 void expect_binomial(double fraction, double p, double rf = 1) {
   EXPECT_NEAR(fraction, p / rf, kSigmas * std::sqrt(p * (1 - p) / static_cast<double>(kKeys)) / rf);
 }
 
-// From a to b nodes a key stays with probability min(a,b)/lcm(a,b).
+// When a nodes become b nodes, a key stays on its node with probability min(a,b)/lcm(a,b).
 TEST(ModuloOracle, NodeCountChangeMovesNearlyAllKeys) {
   const auto modulo = strategy("modulo");
   expect_binomial(moved(*modulo, cluster_of(10), cluster_of(11)).keys_moved_fraction, 10.0 / 11);

@@ -59,7 +59,7 @@ TEST(Queue, MeanSojournWithPausesMatchesMG1WithBreakdowns) {
     const double r = length.mean() * 1e-9;
     const double r2 = r * r * (1 + length.squared_cv());
     const double breakdowns = paused / (1 - paused) / r;  // per second of uptime
-    // A service together with the pauses within it.
+    // The mean service time including the pauses that interrupt it.
     const double c = 1e-3 / (1 - paused);
     const double c2 = c * c * (1 + service.squared_cv()) + breakdowns * 1e-3 * r2;
     const double sojourn = c + rate * c2 / (2 * (1 - rate * c)) + paused * r2 / (2 * r);

@@ -69,7 +69,7 @@ class OneNode final : public System {
   }
   Simulation& simulation() { return simulation_; }
 
-  /// Runs about this many requests until all are answered.
+  /// Runs approximately `requests` requests, until all are answered.
   void run(double requests) {
     Log log;
     Clients clients{simulation_, *this, workload_, {.timeout = 1000s, .retries = 0}, 3, log};

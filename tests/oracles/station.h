@@ -11,7 +11,7 @@
 
 namespace shardsim {
 
-/// Compares the share of a series that exceeds a threshold with theory.
+/// Compares the fraction of a series that exceeds a threshold with its theoretical value.
 inline void expect_share_above(const std::vector<double>& series, double threshold, double theory,
                                const char* what) {
   std::vector<double> above;
@@ -20,7 +20,7 @@ inline void expect_share_above(const std::vector<double>& series, double thresho
   expect_mean(above, theory, what, 0.15);
 }
 
-/// A node that serves customers, and a record of what happened to each of them.
+/// A queueing station: a node that serves customers and records the outcome for each.
 struct Station {
   Simulation simulation;
   Node node;
@@ -43,7 +43,7 @@ inline Process customer(Simulation& s, Station& at, Duration demand) {
   at.sojourns.push_back(seconds(s.now() - came));
 }
 
-/// Lets `n` customers arrive, with exponential gaps of the given mean.
+/// Generates `n` arrivals with exponential interarrival times of the given mean.
 inline Process source(Simulation& s, Station& at, Duration gap, Distribution service,
                       std::uint64_t n) {
   const Durations gaps{Distribution::exponential(static_cast<double>(gap.count()))};

@@ -114,7 +114,7 @@ TEST(Station, SojournWithBreakdownsMatchesMarkovChain) {
   expect_mean(station.sojourns, customers / arrive * kService, "breakdowns");
 }
 
-/// Clients that wait for the answer to each request and then think for an exponential time.
+/// Closed-loop clients: each waits for its reply and then for an exponential think time.
 class ClosedLoopWorkload final : public Workload {
  public:
   ClosedLoopWorkload(std::uint32_t clients, double think_ns)

@@ -26,7 +26,7 @@ double p_value(double chi_square, double degrees) {
   return boost::math::cdf(boost::math::complement(boost::math::chi_squared{degrees}, chi_square));
 }
 
-/// Cells of ranks [first, last) and the probability of each cell.
+/// A histogram cell: the popularity ranks [first, last) and their total probability.
 struct Cell {
   std::uint64_t end{};
   double probability{};
@@ -104,7 +104,8 @@ TEST(Zipf, RanksFollowTheExactProbabilities) {
   }
 }
 
-// p_1, the share of the 100 most popular keys and of the top 1%, from the closed form H(n, s).
+// Checks the request shares of the top key, top 100 keys and top 1% against the closed form H(n,
+// s).
 TEST(Zipf, TopKeySharesMatchClosedForm) {
   struct Row {
     double n, s, first, hundred, percent;
@@ -381,7 +382,7 @@ TEST(Diurnal, ArrivalCountsFollowTheSinusoidalRate) {
   const double turn = 2 * 3.14159265358979323846;
   double chi = 0;
   for (int i = 0; i < kParts; ++i) {
-    // Integral of 1 + 0.8 cos over the part.
+    // The integral of 1 + 0.8 cos over this interval of the period.
     const double a = turn * i / kParts;
     const double b = turn * (i + 1) / kParts;
     const double expected =
@@ -391,7 +392,7 @@ TEST(Diurnal, ArrivalCountsFollowTheSinusoidalRate) {
   }
   EXPECT_GE(p_value(chi, kParts), 1e-6);  // the total is not fixed, so all kParts are free
   EXPECT_NEAR(mean_rate(c, 10s).per_second, 1000, 1e-9);
-  // A quarter from the peak on: 1 + 0.8 * 2 / pi.
+  // The mean rate factor over the quarter period after the peak is 1 + 0.8 * 2 / pi.
   EXPECT_NEAR(mean_rate(c, 2500ms).per_second, 1000 * (1 + 0.8 * 4 / turn), 1e-6);
 }
 

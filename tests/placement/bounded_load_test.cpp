@@ -203,7 +203,7 @@ TEST(BoundedCaps, LoadCapsHandleExtremeEpsilonAndWeights) {
 }
 
 TEST(BoundedLoad, CapIsExactForDecimalEpsilon) {
-  // (1 + 0.1) 1,000 is above 1,100 in binary.
+  // In floating point, (1 + 0.1) * 1,000 is slightly above 1,100.
   const auto placement = bounded(0.1, 1, 100'000)->build(cluster_of(100));
   const std::vector<double> of_nodes = loads(owners(*placement), 100);
   EXPECT_EQ(*std::ranges::max_element(of_nodes), 1100);

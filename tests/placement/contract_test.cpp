@@ -49,7 +49,7 @@ void expect_well_spread(const ReplicaSet& replicas, const PlacementInput& input)
     ++copies[domain(*m, input.spread)];
   }
   EXPECT_EQ(copies.size(), std::min(replicas.size(), nodes.size())) << "too few domains";
-  // No domain with nodes left has two replicas fewer than another one.
+  // No failure domain with unused nodes has two replicas fewer than another domain.
   std::size_t max_held = 0;
   for (const auto& [name, held] : copies) max_held = std::max(max_held, held);
   for (const auto& [name, size] : nodes) {

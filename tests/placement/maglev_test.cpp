@@ -1,4 +1,4 @@
-// Maglev's table against the paper's and go-maglev's examples, its shares, and its validation.
+// Tests Maglev's table against the paper's and go-maglev's examples, its shares and validation.
 #include "models/placement/maglev.h"
 
 #include <gtest/gtest.h>

@@ -45,7 +45,7 @@ double efficiency(const Placement& placement, std::uint32_t nodes) {
 TEST(PartitionedRing, LoadBalancingEfficiencyMatchesTheReferenceSimulation) {
   struct Row {
     const char* tokens;
-    // With 1, 4, 16, 64 and 256 tokens per node, Q = 30 times that.
+    // Load-balancing efficiency with 1, 4, 16, 64 and 256 tokens per node; Q is 30 times that.
     std::array<double, 5> efficiency;
   };
   constexpr std::uint32_t kNodes = 30;

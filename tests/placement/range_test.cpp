@@ -40,7 +40,7 @@ TEST(Range, SplitsAKeySampleIntoRangesOfEqualKeyCount) {
   for (const auto& [partition, count] : counts) EXPECT_EQ(count, 500u) << partition;
 }
 
-// The positions are those that generated keys have.
+// The sample consists of the key positions of generated keys.
 RC_GTEST_PROP(Range, KeyCountsPerRangeDifferByAtMostOne, ()) {
   const auto keys = *rc::gen::inRange<std::uint64_t>(1, 2000);
   const auto ranges = *rc::gen::inRange<std::uint64_t>(1, keys + 1);

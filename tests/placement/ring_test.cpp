@@ -51,7 +51,7 @@ TEST(Ring, MatchesNaiveTokenWalk) {
   for (const Key& key : random_keys(500)) {
     EXPECT_EQ(ring->locate(key).replicas, replicas_by_naive_walk(input, 8, key.hash));
   }
-  // A hash after the last token, and one at it.
+  // Look up a hash after the last token, and a hash equal to it.
   const auto pieces = ring->pieces();
   const std::uint64_t last_token = pieces[pieces.size() - 2].last;
   for (const std::uint64_t hash : {last_token, last_token + 1, UINT64_MAX, std::uint64_t{0}}) {

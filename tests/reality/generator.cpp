@@ -48,7 +48,7 @@ enum Frame : char { kData = 0, kHeaders = 1, kSettings = 4, kWindowUpdate = 8 };
 constexpr char kEndStream = 1;
 constexpr char kEndHeaders = 4;
 
-/// Whether the frames have the end of an answer. One without data is an error.
+/// Whether the HTTP/2 frames include the end of a response. A response without data is an error.
 bool ends_stream(const std::string& frames) {
   bool data = false;
   const auto byte = [&](std::size_t at) {
@@ -65,7 +65,7 @@ bool ends_stream(const std::string& frames) {
   return false;
 }
 
-/// What is sent for a request, and how its answer begins and ends.
+/// An operation's request bytes, and the expected start and end of its response.
 struct Operation {
   std::string protocol{};
   std::string name{};
@@ -80,7 +80,7 @@ struct Operation {
     if (lines > 0) return std::count(answer.begin(), answer.end(), '\n') == lines;
     return size > 0 ? answer.size() >= size : answer.ends_with(ends);
   }
-  /// `sent`: how many requests the connection has had.
+  /// Builds a request. `sent` is the number of requests already sent on the connection.
   std::string request(std::uint32_t group, std::uint32_t sent) const;
 };
 
@@ -106,7 +106,7 @@ std::string frame(Frame type, char flags, std::uint32_t stream, const std::strin
          big_endian(stream) + body;
 }
 
-/// A put of etcd, or a linearizable get where the value is empty.
+/// Encodes an etcd put, or a linearizable get if the value is empty.
 std::string etcd_call(std::uint32_t stream, const std::string& key, const std::string& value) {
   std::string headers;
   const auto add = [&](const std::string& name, const std::string& text) {
@@ -125,7 +125,7 @@ std::string etcd_call(std::uint32_t stream, const std::string& key, const std::s
                kZero + big_endian(static_cast<std::uint32_t>(message.size())) + message);
 }
 
-/// What begins a connection: the server may send as much as it likes.
+/// The HTTP/2 connection preface, with a flow-control window that never limits the server.
 std::string http2_greeting() {
   return "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(kSettings, 0, 0, "") +
          frame(kWindowUpdate, 0, 0, big_endian(1u << 30));
@@ -133,7 +133,7 @@ std::string http2_greeting() {
 
 std::string Operation::request(std::uint32_t group, std::uint32_t sent) const {
   static const std::string value(kValue, 'v');
-  // Records of one group are on one shard, since braces name what decides the slot.
+  // Records of one group are on one shard, since the hash tag in braces determines the hash slot.
   const auto key = [group](int i) {
     return "{" + std::to_string(group) + "}:" + std::to_string(i);
   };
@@ -191,7 +191,7 @@ Operation operation(const std::string& protocol, const std::string& name, int re
   return o;
 }
 
-/// The slot of a key in Redis Cluster: the CRC16 of what stands in braces.
+/// The hash slot of a key in Redis Cluster: the CRC16 of its hash tag.
 std::uint32_t slot_of(std::uint32_t group) {
   std::uint32_t crc = 0;
   for (const char c : std::to_string(group)) {
@@ -219,7 +219,7 @@ void send_all(const Connection& c, const std::string& text) {
   }
 }
 
-/// Reads what has come. Returns whether the answer is whole.
+/// Reads the available bytes. Returns whether the response is complete.
 bool receive(Connection& c, const Operation& o) {
   static std::array<char, 1 << 17> buffer;
   const ssize_t got = recv(c.socket, buffer.data(), buffer.size(), MSG_DONTWAIT);
@@ -250,7 +250,7 @@ void prepare(Connection& c, const Operation& o) {
     c.answer.clear();
   };
   ask(big_endian(static_cast<std::uint32_t>(hello.size() + 4)) + hello, greeting);
-  // A new process of the server has no page of the table mapped, and would be slow at first.
+  // Warm up: a new server process has no page of the table mapped, and would be slow at first.
   ask(postgres_message('Q', "select sum(length(value)) from records" + kZero), warmed);
   ask(postgres_message('P', "q" + kZero + sql + kZero + big_endian(0, 2)) +
           postgres_message('S', ""),

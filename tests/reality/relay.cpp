@@ -25,14 +25,14 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-/// Bytes on their way; none stand for the end of the connection.
+/// A chunk of bytes in transit; an empty chunk marks the end of the connection.
 struct Piece {
   Clock::time_point due{};
   int to{};
   std::string bytes{};
 };
 
-/// Binds or connects a new socket to the port; -1 where that fails.
+/// Binds or connects a new socket to the port. Returns -1 on failure.
 int socket_at(int port, int (*use)(int, const sockaddr*, socklen_t)) {
   const int made = socket(AF_INET, SOCK_STREAM, 0);
   const int on = 1;

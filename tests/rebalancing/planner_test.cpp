@@ -152,7 +152,7 @@ RC_GTEST_PROP(Planners, ThresholdPlannerActsOnlyOutsideTheBand, ()) {
   }
   const auto moves = planner::threshold.plan(world.input(threshold));
   if (within) RC_ASSERT(moves.empty());
-  // Each move was made while one of its ends was outside the band, and towards the mean.
+  // Each move had a source or target outside the tolerance band, and moved load towards the mean.
   for (std::size_t i = 0; i < moves.size(); ++i) {
     const auto now = world.after({moves.begin(), moves.begin() + static_cast<std::ptrdiff_t>(i)});
     const double from = world.level(now, moves[i].from.index());

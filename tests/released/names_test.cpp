@@ -111,7 +111,7 @@ TEST(ReleasedLists, EveryReleasedListEntryStillExists) {
 TEST(ReleasedConfigs, AreAccepted) {
   for (const std::string& line : lines_of_file(kLists / "configs.txt")) {
     const auto [hash, path] = split_first_word(line);
-    // The text of the first release is in configs/, later ones in second/ and third/.
+    // The first release's version of a config is in configs/, later ones in second/ and third/.
     const std::array places{kSource / path, kLists / path, kLists / "second" / path,
                             kLists / "third" / path};
     const auto* const text = std::ranges::find_if(places, [&](const std::filesystem::path& file) {

@@ -173,7 +173,7 @@ TEST(Sessions, OnlyPartialQuorumsViolateMonotonicReads) {
   EXPECT_GT(partial.at("/metrics/replication/monotonic_violations"), 10);
 }
 
-// ---- PBS: the whole simulator against the study ----
+// Probabilistically bounded staleness (PBS): full simulation against the Monte Carlo study.
 
 constexpr const char* kSsd =
     R"({ "mixture": [ { "share": 0.9122, "of": { "pareto": { "least": "235us", "shape": 10 } } },

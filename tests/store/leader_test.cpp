@@ -300,7 +300,7 @@ TEST(ReadIndex, ConcurrentReadsShareTheNextHeartbeatRound) {
   std::vector<Duration> waits;
   for (const LeaderReply& get : fixture.gets) waits.push_back(get.reply.parts.straggler);
   std::ranges::sort(waits);
-  // Rounds take 10 ms, and begin at 1, 11 and 30 ms.
+  // Heartbeat rounds take 10 ms, and begin at 1, 11 and 30 ms.
   EXPECT_EQ(waits, (std::vector<Duration>{10ms, 10ms, 14ms, 18ms}));
 }
 

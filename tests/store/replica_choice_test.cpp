@@ -46,7 +46,8 @@ std::vector<std::string> with_replica_choice(const std::string& name,
 double availability(const Numbers& m) { return m.at("/metrics/replication/availability"); }
 
 TEST(ReplicaChoice, LoadAwareStrategiesAvoidSlowNode) {
-  // A ninth of the reads wait for a queue that grows by 0.8 s a second, until they time out.
+  // A ninth of the reads wait in a queue whose delay grows by 0.8 s per second, until they time
+  // out.
   EXPECT_LT(availability(numbers(with_replica_choice("random"))), 1 - 0.9 / 9);
   for (const char* name : {"two_choices", "least_outstanding", "c3"}) {
     EXPECT_GT(availability(numbers(with_replica_choice(name))), 0.999) << name;

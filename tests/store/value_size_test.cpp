@@ -14,7 +14,7 @@
 namespace shardsim {
 namespace {
 
-/// Interfaces run at 100 MB/s, and a message takes 100 us each way. Scans have 10 rows.
+/// A deterministic config: 100 MB/s interfaces, 100 us one-way latency, and scans of 10 rows.
 constexpr const char* kDeterministicConfig = R"({
   "name": "sizes", "duration": "20s",
   "cluster": { "nodes": 1, "topology": { "zones": 1, "racks": 1 },

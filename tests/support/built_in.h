@@ -9,7 +9,7 @@
 
 namespace shardsim {
 
-/// Everything that comes with the simulator, as main.cpp passes it to the command line.
+/// The registries of all built-in components, as main.cpp passes them to the command line.
 inline const Registries& built_in() {
   static const Registries all{.placements = built_in_placements(),
                               .systems = built_in_systems(),

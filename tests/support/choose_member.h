@@ -7,7 +7,7 @@
 
 namespace shardsim {
 
-/// Chooses a member of a family by its name, such as a placement strategy, as a config does.
+/// Selects a variant by name, such as a placement strategy, as a config would.
 class ChooseMember final : public SilentFields {
  public:
   explicit ChooseMember(std::string_view name) : name_(name) {}

@@ -4,7 +4,7 @@
 
 namespace shardsim {
 
-/// How a job at a node ended, for tests that look at it when the job is gone.
+/// The outcome of a node job, kept for inspection after the job is destroyed.
 struct JobOutcome {
   JobEnd end{JobEnd::served};
   Duration queued{};

@@ -130,7 +130,7 @@ class Audit final : public RunObserver {
   const Workload* workload_{};
   const System* system_{};
   std::size_t frames_{};  ///< coroutine frames in use before the first request
-  /// By key hash; empty if the workload has too many keys.
+  /// Initial replicas by key hash; empty if the workload has too many keys.
   std::unordered_map<std::uint64_t, InitialReplicas> initial_replicas_;
 };
 

@@ -68,7 +68,7 @@ std::vector<Arguments> calls_of(const std::string& command, std::uint64_t seed) 
   return {{command, "c.json"}};
 }
 
-/// Returns "ok", "refused", or what went wrong.
+/// Runs the command under test. Returns "ok", "refused", or a description of the failure.
 std::string drive(const std::string& command, std::uint64_t seed) {
   write_config(seed);
   for (const Arguments& call : calls_of(command, seed)) {

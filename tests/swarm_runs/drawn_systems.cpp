@@ -70,7 +70,7 @@ bool use_time_series_system(Plan& p, Draws& d) {
   p.set("/system", "\"time_series\"");
   p.non_kv_system = true;
   p.set("/time_series/partition_by", one_of(d, kBy));
-  // The last write of a device is all that is stored of it.
+  // Only the latest write of each device is stored.
   for (const char* field : {"window", "retention", "interval", "resolution"}) {
     p.set(fmt::format("/time_series/{}", field), "\"2h\"");
   }

@@ -29,7 +29,7 @@ class Draws {
   }
 
  private:
-  // FNV-1a.
+  // The FNV-1a hash of `name`.
   static std::uint32_t name_hash(std::string_view name) {
     std::uint32_t h = 2166136261u;
     for (const char c : name) h = (h ^ static_cast<unsigned char>(c)) * 16777619u;

@@ -32,11 +32,11 @@ class FeedAudit {
 
   const SocialGraph& graph_;
   std::unordered_map<std::uint64_t, std::uint64_t> authors_;  ///< by post number
-  /// By author: number of the newest acknowledged post.
+  /// The number of each author's newest acknowledged post.
   std::unordered_map<std::uint64_t, std::uint64_t> newest_;
-  /// By reader: the newest post seen so far.
+  /// The newest post that each reader has seen so far.
   std::unordered_map<std::uint64_t, std::uint64_t> seen_;
-  /// By request id: the reader's entry in seen_ when the request began.
+  /// For each request id, the reader's entry in seen_ when the request began.
   std::unordered_map<std::uint64_t, std::uint64_t> before_;
   std::vector<Request> readers_;
 };

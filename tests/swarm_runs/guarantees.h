@@ -22,7 +22,7 @@ struct Guarantees {
   std::set<std::uint32_t> members{};  ///< node ids at the end of the run
   std::size_t changes{};              ///< number of times that nodes join or leave
   std::span<const Operation> operations{};
-  /// For the system `orders`, whose requests name an order that is stored in several tables.
+  /// Guarantees of the system `orders`, which stores each order in several tables.
   struct Orders {
     std::uint32_t tables{};
     bool found_by_id{};  ///< reads return the version of the order

@@ -23,7 +23,7 @@ class Plan {
   std::uint64_t keys{};
   std::uint64_t value_bytes{1000};
   std::uint64_t rate{};  ///< requests/s
-  /// Chosen so that the run has about the requested number of operations.
+  /// The run's duration, chosen to give about the requested number of operations.
   std::uint64_t duration_us{};
   std::string placement;
   JsonValue config;

@@ -205,7 +205,7 @@ class Swarm {
   std::uint64_t runs_{};
   std::uint64_t requests_{};
   std::map<std::string, std::uint64_t> occurred_;
-  /// Violations by seed.
+  /// The invariant violations found, by seed.
   std::map<std::uint64_t, Violation> violations_;
 };
 

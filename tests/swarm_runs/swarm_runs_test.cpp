@@ -115,7 +115,7 @@ std::unique_ptr<System> wrap(std::unique_ptr<System> store, const SystemInput& i
 }
 const Registries& faulty() { return with_wrapped_store<wrap>(); }
 
-// Clients read and write few keys while a node leaves. There are no failures.
+// A fault-free config in which clients read and write a few keys while a node leaves.
 constexpr const char* kConfig = R"({
   "name": "judged", "duration": "500ms",
   "cluster": { "nodes": 5 },

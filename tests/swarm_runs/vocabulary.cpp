@@ -217,7 +217,7 @@ constexpr std::array kVocabulary{
     Feature{"operation", "multi_put", 15,
             [](Plan& p, Draws& d) { return add_multi_key_operation(p, d, "multi_put"); }},
 
-    // Arrival process, keys and client behavior.
+    // Features of the workload: arrival process, keys and client behavior.
     Feature{"workload", "closed loop", 25,
             [](Plan& p, Draws& d) {
               const std::uint64_t clients = d.spread(1, 64);
@@ -282,7 +282,7 @@ constexpr std::array kVocabulary{
               return true;
             }},
 
-    // The machines, their zones and racks, and the network.
+    // Features of the cluster: machines, zones and racks, and the network.
     Feature{"cluster", "zones", 60,
             [](Plan& p, Draws& d) {
               p.set("/cluster/topology/zones", fmt::format("{}", d.between(1, 4)));
@@ -355,7 +355,7 @@ constexpr std::array kVocabulary{
               return true;
             }},
 
-    // Replication.
+    // Features of replication.
     Feature{"scheme", "reads ask a quorum", 40,
             [](Plan& p, Draws&) {
               p.set("/store/replication/read_from", "\"quorum\"");
@@ -422,7 +422,7 @@ constexpr std::array kVocabulary{
     Feature{"membership", "leave", 30, nodes_leave},
     Feature{"membership", "larger nodes", 20, resize_nodes},
 
-    // Faults.
+    // Features that inject faults.
     Feature{"fault", "loss", 30,
             [](Plan& p, Draws& d) {
               p.set("/cluster/network/loss", fmt::format("0.{:04}", d.spread(1, 500)));

@@ -121,7 +121,7 @@ TEST(Analytics, DistinctUserCountSurvivesReplayAfterCrash) {
   // users has no event. The standard deviation is below 60.
   const double none = std::exp(-exact["events"].get<double>() / 20'000);
   EXPECT_NEAR(exact["distinct_users"].get<double>(), 20'000 * (1 - none), 400);
-  // Six standard deviations.
+  // The tolerance is six standard errors of the HyperLogLog estimate.
   EXPECT_LT(sketch["distinct_users_error"], 6 * 1.04 / 64);
   EXPECT_GT(sketch["distinct_users_error"], 0);
   EXPECT_LT(sketch["count_bytes"], exact["count_bytes"]);

@@ -88,12 +88,12 @@ TEST(Leaders, LeadershipIsRebalancedAfterRecoveryOnlyIfConfigured) {
     EXPECT_EQ(m["replication"]["leaders"]["dropped_writes"], 0);
     return m["replication"]["leaders"]["max_over_mean"].get<double>();
   };
-  // Two nodes share the groups of the third: each leads half of all, 1.5 times the mean.
+  // Two nodes take over the third's replica groups: each leads half of all, 1.5 times the mean.
   EXPECT_GT(leader_imbalance(""), 1.35);
   EXPECT_LT(leader_imbalance(R"(, "return_leaders_every": "1s")"), 1.1);
 }
 
-// Elasticsearch's issue 37638: an index of 25 shards a day, and new nodes beside 20 old ones.
+// Reproduces Elasticsearch's issue 37638: 25 new shards a day, and new nodes beside 20 old ones.
 Json run_with_added_nodes(const std::string& new_windows, const std::string& planner,
                           const std::string& retention = "10min") {
   return metrics_of("time_series",
@@ -129,7 +129,7 @@ TEST(LargerNodes, ResizedNodesGetDataInProportionToTheirNewWeight) {
                "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
     "workload": { "arrivals": { "rate": 1000 }, "keys": { "count": 10000 } },
     "events": [ { "at": "1s", "resize": [3], "servers": 8, "weight": 3 } ] })");
-  // From 1/4 of the data to 3/6.
+  // The node's share of the data grows from 1/4 to 3/6.
   EXPECT_NEAR(m["rebalance"]["keys_moved_over_all"].get<double>(), 0.25, 0.01);
   EXPECT_LT(m["hotspot"]["storage"]["max_over_mean"].get<double>(), 1.1);
 }
@@ -413,7 +413,7 @@ const BadConfig kBadGrowth[] = {
 // clang-format on
 INSTANTIATE_TEST_SUITE_P(Every, BadGrowth, testing::ValuesIn(kBadGrowth), name_of_config);
 
-// A table of 10,000 records of 1 KiB gets 2,000 new ones a second.
+// A config whose table of 10,000 records of 1 KiB gets 2,000 inserts/s.
 std::string growing_table_config(const std::string& placement, const std::string& events) {
   return R"({ "system": "kv_store", "duration": "10s", "cluster": { "nodes": 4 },
     "store": { "placement": ")" +

@@ -137,7 +137,7 @@ TEST(ScansStored, DashboardTakesOneDiskAccessPerDevice) {
   }
 }
 
-// 1,000 rows of 1,000 bytes are 7.6 times 128 KiB, however many of them make a page.
+// 1,000 rows of 1,000 bytes are 7.6 times 128 KiB, whatever the page size.
 TEST(ScansStored, ContiguousScanTakesOneDiskAccessPer128KiB) {
   for (const char* page : {"1000", "100", "7"}) {
     const std::string store = fmt::format(

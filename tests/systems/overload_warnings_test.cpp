@@ -181,7 +181,7 @@ TEST(OverloadWarnings, WarnsIfPeakRateOfATraceOverloadsTheCluster) {
   std::filesystem::remove(path);
 }
 
-/// Nodes are at 30% utilization until node 0 slows down.
+/// A case in which nodes are at 30% utilization until node 0 slows down by `factor`.
 OverloadCase slowed_by(int factor, std::string_view replica_choice = "random",
                        std::string_view clients = "") {
   return OverloadCase{fmt::format(R"({}, "events": [{{"at": "1s", "slow": [0], "factor": {}}}],
@@ -207,7 +207,7 @@ TEST(OverloadWarnings, SlowNodeThatRequestsCanAvoidGivesANote) {
   expect_note(slowed_by(10, "random", R"(, "hedge": {"after": "5ms", "at_most_extra": 1})"));
 }
 
-/// One client sends 3,000 events/s, and a consumer aggregates about 2,000 events/s.
+/// A case in which one client sends 3,000 events/s; a consumer aggregates about 2,000 events/s.
 OverloadCase one_client_salted(int salts) {
   return OverloadCase{fmt::format(
       R"("system": "analytics", "analytics": {{"partition_by": "client", "salts": {}}},

@@ -139,7 +139,8 @@ TEST(BestSlow, ImbalanceLowerBoundNeverExceedsMeasuredImbalance) {
           const nlohmann::json& found = hotspot.at(load);
           if (!found.at("best").is_number()) continue;
           ++compared;
-          // The hottest partition may have few requests: 4.9 standard deviations of their number.
+          // The hottest partition may have few requests; allow 4.9 standard deviations of their
+          // count.
           const double tolerance = std::string_view{load} == "partition"
                                        ? 4.9 / std::sqrt(found.at("max").get<double>())
                                        : 0.1;

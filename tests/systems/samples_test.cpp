@@ -127,7 +127,7 @@ struct Agreement {
   int in_interval{};  ///< estimates within their confidence intervals
 };
 
-/// Results have "inf" for a percentile that too few requests reach.
+/// Parses a metric value; results have "inf" for a percentile that too few requests reach.
 double number(const Json& value) {
   return value.is_number() ? value.get<double>() : std::numeric_limits<double>::infinity();
 }
@@ -170,7 +170,7 @@ void compare_with_full_run(const Case& c, const std::string& detail, Agreement& 
   }
 }
 
-/// The case is the parameter, so that each can run alone.
+/// Parameterized by test case, so that each case can run alone.
 class SamplesSlow : public testing::TestWithParam<Case> {};
 
 TEST_P(SamplesSlow, SampledRunsAgreeWithFullRuns) {
@@ -192,7 +192,7 @@ TEST(Samples, SampledRunsAreBitIdenticalForTheSameSeed) {
   const Outcome first = run(c, "\"4M\"", 7);
   const Outcome again = run(c, "\"4M\"", 7);
   EXPECT_FALSE(first.sampling.is_null());
-  // Not EXPECT_EQ, which would print both.
+  // EXPECT_EQ would print both long results on failure.
   EXPECT_TRUE(first.bytes == again.bytes);
   EXPECT_TRUE(first.bytes != run(c, "\"4M\"", 8).bytes);
 }

@@ -108,7 +108,7 @@ TEST(TimeSeries, ReplaysCsvTrace) {
   EXPECT_EQ(m["hotspot"]["key"]["hottest"].size(), 7);
 }
 
-/// The time_series metrics of a run with 10 points per write.
+/// The time_series metrics of a run with 10 data points per write.
 Json late_points(const char* points) {
   return metrics_of("time_series", points,
                     R"("duration": "5s", "cluster": { "nodes": 6 },
@@ -137,7 +137,7 @@ TEST(TimeSeries, CountsPointsThatArriveAfterBlockIsSealed) {
   EXPECT_NEAR(sealed["blocks_merged"].get<double>(), sealed["too_late_points"].get<double>() / 10,
               10);
 
-  // With an hour more to wait, only e^-1 of these points are too late.
+  // With blocks open an hour longer, only e^-1 of these data points arrive too late.
   const Json patient = late_points(
       R"("partition_by": "device", "staggered": true, "compression": 1000,
          "late_share": 0.2, "late_by": { "exponential": "1h" }, "wait_for_late": "1h")");

@@ -144,7 +144,7 @@ TEST_P(TimesOfSystems, LatencyPercentileIsInfiniteIfTooManyNeverFinish) {
   EXPECT_GT(infinite, 0) << "the lost nodes must matter";
 }
 
-/// A number of a result, which may be infinite.
+/// Parses a metric value, which may be "inf".
 double number_of(const Json& value) { return value == "Infinity" ? INFINITY : value.get<double>(); }
 
 TEST(TimesOfSystems, EveryLatencyPercentileComesWithTheFractionThatNeverFinished) {

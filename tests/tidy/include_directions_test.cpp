@@ -31,7 +31,7 @@ const std::vector<Rule> kRules = {
     {"sim/metrics/", {"sim/engine/", "sim/config/", "sim/records/", "sim/cluster/"}},
     {"sim/scenario/",
      {"sim/engine/", "sim/config/", "sim/records/", "sim/cluster/", "sim/metrics/"}},
-    // Tools know scenarios, results, and what a system says of itself.
+    // Tools may depend on scenarios, results, and the descriptions that systems provide.
     {"sim/tools/",
      {"sim/engine/", "sim/config/", "sim/records/", "sim/metrics/", "sim/scenario/",
       "sim/cluster/cluster_config.h", "sim/cluster/system_kind.h", "sim/tools/"}},
@@ -46,7 +46,7 @@ const std::vector<Rule> kRules = {
     {"workloads/", {"sim/"}},
 };
 
-/// The part that a file belongs to, such as sim/engine/, models/kv_store/, or workloads/.
+/// The layer that a file belongs to, such as sim/engine/, models/kv_store/, or workloads/.
 std::string_view part_of(std::string_view path) {
   const std::size_t first = path.find('/');
   const std::size_t second = path.find('/', first + 1);
@@ -89,7 +89,7 @@ const std::vector<Barrier> kBarriers = {
      {"models/", "workloads/", "sim/compat/", "sim/cluster/node.h", "sim/cluster/cluster.h"}},
 };
 
-/// Each complaint is a chain of includes: "a.cpp > b.h > c.h".
+/// Finds transitive includes across a forbidden boundary, each reported as "a.cpp > b.h > c.h".
 Complaints crossed_barriers(const std::vector<SourceFile>& files) {
   std::map<std::string, std::vector<std::string>> includes;
   for (const SourceFile& file : files) {
@@ -120,7 +120,7 @@ Complaints crossed_barriers(const std::vector<SourceFile>& files) {
   return complaints;
 }
 
-/// Each of these headers adds a second or more to the compile time of every file that includes it.
+/// Finds disallowed includes of headers that each add a second or more of compile time.
 Complaints heavy_headers(const std::vector<SourceFile>& files) {
   Complaints complaints;
   for (const SourceFile& file : files) {

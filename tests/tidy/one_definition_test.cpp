@@ -13,7 +13,7 @@ namespace shardsim::tidy {
 namespace {
 
 Complaints duplicate_types(const std::vector<SourceFile>& files) {
-  // Only at the beginning of a line, since nested types are indented.
+  // Matches type definitions only at the start of a line, since nested types are indented.
   const std::regex defined{R"(^(struct|class) (alignas\(\d+\) )?(\w+)( final)?( :.*)? \{.*)"};
   std::map<std::string, std::string>
       first;  // by namespace and name: the file that defines the type first

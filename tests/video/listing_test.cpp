@@ -16,7 +16,7 @@ Request request_with_id(std::uint64_t id) {
   return {.id = RequestId{id}, .key = {.hash = spread_bits(id), .position = 0}};
 }
 
-/// Each video has 3 of 30 tags.
+/// A config in which each video has 3 of 30 tags.
 VideoConfig config_with_few_tags() {
   VideoConfig config;
   config.by_creator = config.by_tag = VideoIndex::global;

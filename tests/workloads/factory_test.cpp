@@ -90,7 +90,7 @@ TEST(Presets, ExplicitSettingsOverrideTheWorkloadPreset) {
 }
 
 TEST(Presets, PresetValuesAreUnchangedBySecondPassOverConfigFields) {
-  // The writer of resolved configs visits the same description again.
+  // Writing the resolved config visits the same fields a second time.
   Section section{R"({ "preset": "ycsb_a", "mix": { "get": 1 } })"};
   const ReadReport again = read_fields(JsonValue::of_object(), "again", [&](Fields& f) {
     section.factory->describe(f, kOperations);

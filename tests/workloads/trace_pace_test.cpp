@@ -10,7 +10,7 @@ namespace {
 
 using namespace workload_tests;
 
-/// Two hours at 1 row/s, with a peak of 10 rows/s from 01:00 to 01:10.
+/// A two-hour trace at 1 row/s, with a peak of 10 rows/s from 01:00 to 01:10.
 std::string trace_with_peak() {
   std::string text = "time,key\n";
   int row = 0;

@@ -556,7 +556,7 @@ TEST(Trace, EstimatesDistinctKeysBeyondSketchSize) {
   std::string text = "t,k\n";
   for (int i = 0; i < kKeys; ++i) text += "1,user:" + std::to_string(i) + "\n1,user:7\n";
   const auto w = make(trace_section(folder.file("t.csv", text), kNamedColumns));
-  // k minimum values: the relative standard error is 1 / sqrt(k - 2).
+  // The k-minimum-values sketch has a relative standard error of 1 / sqrt(k - 2).
   EXPECT_NEAR(w->key_count() / kKeys, 1, 5.5 / std::sqrt(65534.0));
   EXPECT_TRUE(w->popularity().groups.empty());
   EXPECT_LE(w->sorted_positions().size(), 65'536u);
