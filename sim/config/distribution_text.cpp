@@ -36,21 +36,21 @@ Parsed<Distribution> parse_mixture(
   if (!list.is_array() || list.elements.size() < 2) {
     return distribution_error(
         fmt::format("a mixture needs two parts or more, [{{ \"share\": p, \"of\": … }}, …], not {}",
-                    compact(list)));
+                    compact_json_text(list)));
   }
   std::vector<MixturePart> parts;
   double sum = 0;
   for (const JsonValue& part : list.elements) {
     if (!part.is_object() || part.members.size() != 2 || !part.find("share") || !part.find("of")) {
       return distribution_error(fmt::format(
-          "a mixture's part needs {{ \"share\": …, \"of\": … }}, not {}", compact(part)));
+          "a mixture's part needs {{ \"share\": …, \"of\": … }}, not {}", compact_json_text(part)));
     }
     const Parsed<double> share = parse_real(*part.find("share"));
     if (!share.value) return {.wrong = share.wrong};
     if (!(*share.value > 0 && *share.value < 1)) {
       return distribution_error(
           fmt::format("the share of a mixture's part must be between 0 and 1, not {}",
-                      compact(*part.find("share"))));
+                      compact_json_text(*part.find("share"))));
     }
     Parsed<Distribution> of = one(*part.find("of"));
     if (!of.value) return of;
@@ -72,24 +72,26 @@ using QuantityParser = Parsed<double> (*)(const JsonValue&);
 
 /// Parses the parameter `name` of the distribution `kind`, which must be positive.
 Parsed<double> parse_positive_parameter(const JsonValue& v, std::string_view kind,
-                                        std::string_view name, QuantityParser value) {
-  Parsed<double> p = value(v);
+                                        std::string_view name, QuantityParser parse_quantity) {
+  Parsed<double> p = parse_quantity(v);
   if (p.value && *p.value <= 0) {
     return {.wrong = {.what = fmt::format("the {} of the {} must be above 0, not {}", name, kind,
-                                          compact(v))}};
+                                          compact_json_text(v))}};
   }
   return p;
 }
 
-Parsed<Distribution> parse_uniform(const JsonValue& v, QuantityParser value) {
+Parsed<Distribution> parse_uniform(const JsonValue& v, QuantityParser parse_quantity) {
   if (!v.is_array() || v.elements.size() != 2) {
-    return distribution_error(fmt::format("a uniform needs [min, max], not {}", compact(v)));
+    return distribution_error(
+        fmt::format("a uniform needs [min, max], not {}", compact_json_text(v)));
   }
-  const Parsed<double> min = value(v.elements[0]);
-  const Parsed<double> max = value(v.elements[1]);
+  const Parsed<double> min = parse_quantity(v.elements[0]);
+  const Parsed<double> max = parse_quantity(v.elements[1]);
   if (!min.value || !max.value) return {.wrong = min.value ? max.wrong : min.wrong};
   if (*min.value < 0 || *min.value > *max.value) {
-    return distribution_error(fmt::format("a uniform needs 0 <= min <= max, not {}", compact(v)));
+    return distribution_error(
+        fmt::format("a uniform needs 0 <= min <= max, not {}", compact_json_text(v)));
   }
   return {.value = Distribution::uniform(*min.value, *max.value)};
 }
@@ -112,14 +114,17 @@ constexpr std::array<TwoParameterKind, 4> kTwoParameterKinds{
      {"pareto", "least", "shape", 0, kNoUpperLimit, &Distribution::pareto}}};
 
 Parsed<Distribution> parse_two_parameter_distribution(const TwoParameterKind& kind,
-                                                      const JsonValue& v, QuantityParser value) {
+                                                      const JsonValue& v,
+                                                      QuantityParser parse_quantity) {
   const JsonValue* first = v.find(kind.value);
   const JsonValue* second = v.find(kind.spread);
   if (!v.is_object() || v.members.size() != 2 || first == nullptr || second == nullptr) {
     return distribution_error(fmt::format("a {} needs {{ \"{}\": …, \"{}\": … }}, not {}",
-                                          kind.name, kind.value, kind.spread, compact(v)));
+                                          kind.name, kind.value, kind.spread,
+                                          compact_json_text(v)));
   }
-  const Parsed<double> size = parse_positive_parameter(*first, kind.name, kind.value, value);
+  const Parsed<double> size =
+      parse_positive_parameter(*first, kind.name, kind.value, parse_quantity);
   const Parsed<double> spread =
       parse_positive_parameter(*second, kind.name, kind.spread, &parse_real);
   if (!size.value || !spread.value) return {.wrong = size.value ? spread.wrong : size.wrong};
@@ -127,39 +132,41 @@ Parsed<Distribution> parse_two_parameter_distribution(const TwoParameterKind& ki
   if (small || *spread.value > kind.max) {
     return distribution_error(fmt::format("the {} of the {} must be at {} {}, not {}", kind.spread,
                                           kind.name, small ? "least" : "most",
-                                          small ? kind.min : kind.max, compact(*second)));
+                                          small ? kind.min : kind.max, compact_json_text(*second)));
   }
   return {.value = kind.make(*size.value, *spread.value)};
 }
 
-Parsed<Distribution> parse_distribution(const JsonValue& v, QuantityParser value) {
+Parsed<Distribution> parse_distribution(const JsonValue& v, QuantityParser parse_quantity) {
   if (!v.is_object()) {
-    const Parsed<double> constant = value(v);
+    const Parsed<double> constant = parse_quantity(v);
     if (!constant.value) return {.wrong = constant.wrong};
     if (*constant.value < 0) {
-      return distribution_error(fmt::format("{} is out of range; at least 0", compact(v)));
+      return distribution_error(
+          fmt::format("{} is out of range; at least 0", compact_json_text(v)));
     }
     return {.value = Distribution::constant(*constant.value)};
   }
   if (v.members.size() != 1) {
     return distribution_error(
-        fmt::format("{} is not a distribution; {}", compact(v), kDistributionSyntax));
+        fmt::format("{} is not a distribution; {}", compact_json_text(v), kDistributionSyntax));
   }
   const auto& [kind, inner] = v.members.front();
   const auto spread = std::ranges::find(kTwoParameterKinds, kind, &TwoParameterKind::name);
   if (spread != kTwoParameterKinds.end())
-    return parse_two_parameter_distribution(*spread, inner, value);
-  if (kind == "constant") return parse_distribution(inner, value);
+    return parse_two_parameter_distribution(*spread, inner, parse_quantity);
+  if (kind == "constant") return parse_distribution(inner, parse_quantity);
   if (kind == "exponential" || kind == "poisson") {
-    const Parsed<double> mean = parse_positive_parameter(inner, kind, "mean", value);
+    const Parsed<double> mean = parse_positive_parameter(inner, kind, "mean", parse_quantity);
     if (!mean.value) return {.wrong = mean.wrong};
     return {.value = kind == "poisson" ? Distribution::poisson(*mean.value)
                                        : Distribution::exponential(*mean.value)};
   }
-  if (kind == "uniform") return parse_uniform(inner, value);
+  if (kind == "uniform") return parse_uniform(inner, parse_quantity);
   if (kind == "mixture") {
-    return parse_mixture(
-        inner, [value](const JsonValue& part) { return parse_distribution(part, value); });
+    return parse_mixture(inner, [parse_quantity](const JsonValue& part) {
+      return parse_distribution(part, parse_quantity);
+    });
   }
   return distribution_error(fmt::format("there is no distribution \"{}\"; {}{}", kind,
                                         kDistributionSyntax, did_you_mean(kind, kKinds)));

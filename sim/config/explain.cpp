@@ -12,7 +12,7 @@ namespace {
 
 using Kind = OutlineNode::Kind;
 
-std::string comma_separated_options(const OutlineNode& n) {
+std::string format_option_names(const OutlineNode& n) {
   std::string all;
   for (const auto& [name, meaning] : n.options) all += (all.empty() ? "" : ", ") + name;
   return all;
@@ -22,7 +22,7 @@ void add_field_rows(const std::vector<OutlineNode>& nodes, const std::string& pr
                     std::vector<FieldRow>& rows) {
   for (const OutlineNode& n : nodes) {
     const std::string at = prefix + "/" + n.name;
-    FieldRow row{at, n.type, n.value ? compact(*n.value) : "", n.range, n.meaning};
+    FieldRow row{at, n.type, n.value ? compact_json_text(*n.value) : "", n.range, n.meaning};
     switch (n.kind) {
       case Kind::object:
         rows.push_back(row);
@@ -34,24 +34,24 @@ void add_field_rows(const std::vector<OutlineNode>& nodes, const std::string& pr
         break;
       case Kind::choice:
       case Kind::shares:
-        row.type = fmt::format("{} {}", n.type, comma_separated_options(n));
+        row.type = fmt::format("{} {}", n.type, format_option_names(n));
         row.options = n.options;
         rows.push_back(row);
         break;
       case Kind::family:
         rows.push_back({at, "object", "", "", n.meaning});
-        rows.push_back({at + "/" + n.tag, "one of " + comma_separated_options(n),
+        rows.push_back({at + "/" + n.tag, "one of " + format_option_names(n),
                         "\"" + n.options[n.chosen].first + "\"", "", n.meaning, n.options});
         for (const auto& member : n.members) add_field_rows(member, at, rows);
         break;
       case Kind::families:
         rows.push_back({at, "list", "", "", n.meaning});
-        rows.push_back({at + "/#/" + n.tag, "one of " + comma_separated_options(n), "", "",
-                        n.meaning, n.options});
+        rows.push_back(
+            {at + "/#/" + n.tag, "one of " + format_option_names(n), "", "", n.meaning, n.options});
         for (const auto& member : n.members) add_field_rows(member, at + "/#", rows);
         break;
       case Kind::keyed:
-        row.type = "one of " + comma_separated_options(n);
+        row.type = "one of " + format_option_names(n);
         row.default_value = "\"" + n.options[n.chosen].first + "\"";
         row.options = n.options;
         rows.push_back(row);
@@ -123,7 +123,7 @@ std::vector<FieldRow> field_rows(const Fields::Describe& describe) {
   return rows;
 }
 
-std::vector<std::string> all_pointers(const Fields::Describe& describe) {
+std::vector<std::string> all_setting_pointers(const Fields::Describe& describe) {
   std::vector<std::string> pointers;
   for (FieldRow& r : field_rows(describe)) {
     if (std::ranges::find(pointers, r.pointer) == pointers.end()) {
@@ -133,21 +133,21 @@ std::vector<std::string> all_pointers(const Fields::Describe& describe) {
   return pointers;
 }
 
-bool pointer_matches(std::string_view known, std::string_view pointer) {
-  while (!known.empty() && !pointer.empty()) {
-    const std::string_view k = known.substr(0, known.find('/', 1));
+bool pointer_matches(std::string_view setting_pointer, std::string_view pointer) {
+  while (!setting_pointer.empty() && !pointer.empty()) {
+    const std::string_view k = setting_pointer.substr(0, setting_pointer.find('/', 1));
     const std::string_view p = pointer.substr(0, pointer.find('/', 1));
     const bool index =
         k == "/#" && p.size() > 1 && p.find_first_not_of("0123456789", 1) == std::string_view::npos;
     if (k != p && !index) return false;
-    known.remove_prefix(k.size());
+    setting_pointer.remove_prefix(k.size());
     pointer.remove_prefix(p.size());
   }
   return pointer.empty();
 }
 
-JsonValue resolved(const Fields::Describe& describe) {
-  return resolved_object_of(outline_as_chosen(describe).children);
+JsonValue resolved_config_json(const Fields::Describe& describe) {
+  return resolved_object_of(outline_of_selected_alternatives(describe).children);
 }
 
 }  // namespace shardsim

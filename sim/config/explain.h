@@ -28,14 +28,23 @@ struct FieldRow {
 std::vector<FieldRow> field_rows(const Fields::Describe& describe);
 
 /// The JSON pointers of all settings that `describe` declares, without duplicates.
-std::vector<std::string> all_pointers(const Fields::Describe& describe);
+std::vector<std::string> all_setting_pointers(const Fields::Describe& describe);
 
-/// Whether `pointer` addresses the setting `known` or one of its ancestors. `known` is one of
-/// all_pointers(), where "#" matches any index: "/events/0/at" matches "/events/#/at".
-bool pointer_matches(std::string_view known, std::string_view pointer);
+/// Whether `pointer` addresses the setting `setting_pointer` or one of its ancestors.
+/// `setting_pointer` is one of all_setting_pointers(), where "#" matches any index: "/events/0/at"
+/// matches "/events/#/at".
+bool pointer_matches(std::string_view setting_pointer, std::string_view pointer);
 
 /// The resolved config: every setting with its current value and unit. Parsing the result
 /// reproduces the same values.
-JsonValue resolved(const Fields::Describe& describe);
+JsonValue resolved_config_json(const Fields::Describe& describe);
+
+// Compatibility aliases.
+inline JsonValue resolved(const Fields::Describe& describe) {
+  return resolved_config_json(describe);
+}
+inline std::vector<std::string> all_pointers(const Fields::Describe& describe) {
+  return all_setting_pointers(describe);
+}
 
 }  // namespace shardsim

@@ -68,16 +68,16 @@ class Objections {
 
   /// Reports an error: `field` conflicts with another setting, e.g. a read_quorum of 4 with 3
   /// replicas. `field` may be a relative path, "object/field".
-  virtual void objection(std::string_view field, const std::string& text) {
+  virtual void objection(std::string_view field, const std::string& error_message) {
     static_cast<void>(field);
-    static_cast<void>(text);
+    static_cast<void>(error_message);
   }
 
   /// Reports that `field` has no effect in this config, and why. If the config sets the field,
   /// every run prints a warning and `check --strict` fails.
-  virtual void without_effect(std::string_view field, const std::string& why) {
+  virtual void without_effect(std::string_view field, const std::string& reason) {
     static_cast<void>(field);
-    static_cast<void>(why);
+    static_cast<void>(reason);
   }
 };
 
@@ -250,17 +250,18 @@ class Fields : public Objections {
 
   /// Whether the config being read sets the field explicitly, so that other defaults can depend on
   /// it. False for visitors that read no config.
-  virtual bool sets(std::string_view name) const {
-    static_cast<void>(name);
+  virtual bool sets(std::string_view field_name) const {
+    static_cast<void>(field_name);
     return false;
   }
 
-  /// Declares fields that exist only if `here` is true. Otherwise they belong to the unselected
-  /// alternative `whose`, and the reader warns that they have no effect instead of rejecting them
-  /// as unknown.
-  virtual void only_where(bool here, std::string_view whose, const Describe& describe) {
-    static_cast<void>(whose);
-    if (here) describe(*this);
+  /// Declares fields that exist only if `is_selected` is true. Otherwise they belong to the
+  /// unselected alternative `alternative`, and the reader warns that they have no effect instead of
+  /// rejecting them as unknown.
+  virtual void only_where(bool is_selected, std::string_view alternative,
+                          const Describe& describe) {
+    static_cast<void>(alternative);
+    if (is_selected) describe(*this);
   }
 };
 

@@ -45,7 +45,7 @@ Parsed<T> in_range(const JsonValue& j, Parsed<T> parsed, const Range<T>& range, 
   const bool too_large = range.most < v;
   const bool too_small = v < range.least || (range.above && !(range.least < v));
   if (!too_large && !too_small) return parsed;
-  return {.wrong = {.what = fmt::format("{} is out of range", compact(j)),
+  return {.wrong = {.what = fmt::format("{} is out of range", compact_json_text(j)),
                     .instead = allowed_range_text(range, too_large, text)}};
 }
 
@@ -58,7 +58,7 @@ Parsed<T> parse_uint_in_range(const JsonValue& j, Range<T> range, std::string_vi
   if (p.value && *p.value >= range.least && *p.value <= range.most) {
     return {.value = static_cast<T>(*p.value)};
   }
-  if (p.value) p.wrong.what = fmt::format("{} is out of range", compact(j));
+  if (p.value) p.wrong.what = fmt::format("{} is out of range", compact_json_text(j));
   // Omit the range if the error already has a suggestion ("did you mean …?").
   if (p.wrong.instead.empty()) {
     const bool too_large = parse_real(j).value.value_or(0) >= static_cast<double>(range.most);

@@ -13,8 +13,8 @@ namespace shardsim {
 
 namespace {
 
-auto line_at(std::string_view text, std::size_t at) {
-  return 1 + std::ranges::count(text.substr(0, at), '\n');
+auto line_number_at(std::string_view text, std::size_t offset) {
+  return 1 + std::ranges::count(text.substr(0, offset), '\n');
 }
 
 bool is_space(char c) { return c == ' ' || c == '\t' || c == '\n' || c == '\r'; }
@@ -35,27 +35,27 @@ struct Token {
   std::size_t end{};
 };
 
-/// The first token at or after offset `at`, skipping whitespace and comments. An unterminated
+/// The first token at or after offset `offset`, skipping whitespace and comments. An unterminated
 /// string ends at the end of its line.
-Token token_after(std::string_view text, std::size_t at) {
-  for (; at < text.size(); ++at) {
-    const std::string_view rest = text.substr(at);
+Token token_after(std::string_view text, std::size_t offset) {
+  for (; offset < text.size(); ++offset) {
+    const std::string_view rest = text.substr(offset);
     if (is_space(rest[0])) continue;
     const bool line = rest.starts_with("//");
     if (!line && !rest.starts_with("/*")) break;
     const std::size_t end = rest.find(line ? "\n" : "*/", 2);
-    if (end == rest.npos && !line) return {Token::Kind::open_comment, at, text.size()};
-    at = end == rest.npos ? text.size() - 1 : at + end + (line ? 0 : 1);
+    if (end == rest.npos && !line) return {Token::Kind::open_comment, offset, text.size()};
+    offset = end == rest.npos ? text.size() - 1 : offset + end + (line ? 0 : 1);
   }
-  if (at >= text.size()) return {Token::Kind::end, text.size(), text.size()};
-  Token t{Token::Kind::character, at, at + 1};
-  if (text[at] == '"') {
+  if (offset >= text.size()) return {Token::Kind::end, text.size(), text.size()};
+  Token t{Token::Kind::character, offset, offset + 1};
+  if (text[offset] == '"') {
     t.kind = Token::Kind::text;
     while (t.end < text.size() && text[t.end] != '"' && text[t.end] != '\n') {
       t.end += text[t.end] == '\\' ? 2 : 1;
     }
     t.end = std::min(t.end + 1, text.size());
-  } else if (is_unquoted_token_char(text[at])) {
+  } else if (is_unquoted_token_char(text[offset])) {
     t.kind = Token::Kind::word;
     while (t.end < text.size() && is_unquoted_token_char(text[t.end])) ++t.end;
   } else {
@@ -134,7 +134,7 @@ class SyntaxErrorDiagnoser {
   std::string_view token_text() const {
     return text_.substr(token_.begin, token_.end - token_.begin);
   }
-  auto open_bracket_line() const { return line_at(text_, open_.back()); }
+  auto open_bracket_line() const { return line_number_at(text_, open_.back()); }
 
   std::string unexpected_end_message() const {
     if (open_.empty()) return "the input is empty";
@@ -236,27 +236,29 @@ class SyntaxErrorDiagnoser {
 };
 
 /// Sanitizes text for a message: replaces invalid UTF-8, and turns control characters into spaces.
-std::string printable(std::string_view text) {
+std::string sanitize_for_message(std::string_view text) {
   std::string plain =
       nlohmann::ordered_json::parse(json_text(nlohmann::ordered_json(text))).get<std::string>();
   for (char& c : plain) c = static_cast<unsigned char>(c) < ' ' || c == '\x7f' ? ' ' : c;
   return plain;
 }
 
-/// The source line around offset `at`, truncated on both sides if long, and a line with a caret
+/// The source line around offset `offset`, truncated on both sides if long, and a line with a caret
 /// under that offset. Each of the two lines is preceded by a newline.
-std::string caret_lines(std::string_view text, std::size_t at) {
+std::string format_source_line_with_caret(std::string_view text, std::size_t offset) {
   constexpr std::size_t kBefore = 60;
   constexpr std::size_t kAfter = 40;
-  const std::size_t newline = at == 0 ? std::string_view::npos : text.rfind('\n', at - 1);
+  const std::size_t newline = offset == 0 ? std::string_view::npos : text.rfind('\n', offset - 1);
   const std::size_t first = newline == std::string_view::npos ? 0 : newline + 1;
-  const std::size_t end = std::min(text.find('\n', at), text.size());
-  std::size_t from = at - first > kBefore ? at - kBefore : first;
-  std::size_t to = end - at > kAfter ? at + kAfter : end;
+  const std::size_t end = std::min(text.find('\n', offset), text.size());
+  std::size_t from = offset - first > kBefore ? offset - kBefore : first;
+  std::size_t to = end - offset > kAfter ? offset + kAfter : end;
   while (from > first && is_utf8_continuation_byte(text[from])) --from;
   while (to < end && is_utf8_continuation_byte(text[to])) ++to;
-  const std::string before = (from > first ? "…" : "") + printable(text.substr(from, at - from));
-  const std::string after = printable(text.substr(at, to - at)) + (to < end ? "…" : "");
+  const std::string before =
+      (from > first ? "…" : "") + sanitize_for_message(text.substr(from, offset - from));
+  const std::string after =
+      sanitize_for_message(text.substr(offset, to - offset)) + (to < end ? "…" : "");
   const auto columns =
       std::ranges::count_if(before, [](char c) { return !is_utf8_continuation_byte(c); });
   return fmt::format("\n  {}{}\n  {:{}}^", before, after, "", columns);
@@ -311,17 +313,17 @@ class JsonValueBuilder : public nlohmann::json_sax<nlohmann::ordered_json> {
 
   JsonValue root;
 
-  bool null() override { return put({}); }
-  bool boolean(bool v) override { return put(JsonValue::of_bool(v)); }
-  bool number_integer(number_integer_t v) override { return put_number(fmt::format("{}", v)); }
-  bool number_unsigned(number_unsigned_t v) override { return put_number(fmt::format("{}", v)); }
-  bool number_float(number_float_t, const string_t& s) override { return put_number(s); }
-  bool string(string_t& s) override { return put(JsonValue::of_string(s)); }
+  bool null() override { return append_scalar({}); }
+  bool boolean(bool v) override { return append_scalar(JsonValue::of_bool(v)); }
+  bool number_integer(number_integer_t v) override { return append_number(fmt::format("{}", v)); }
+  bool number_unsigned(number_unsigned_t v) override { return append_number(fmt::format("{}", v)); }
+  bool number_float(number_float_t, const string_t& s) override { return append_number(s); }
+  bool string(string_t& s) override { return append_scalar(JsonValue::of_string(s)); }
   bool binary(binary_t&) override { return false; }
-  bool start_object(std::size_t) override { return open(JsonValue::Kind::object); }
-  bool start_array(std::size_t) override { return open(JsonValue::Kind::array); }
-  bool end_object() override { return close(); }
-  bool end_array() override { return close(); }
+  bool start_object(std::size_t) override { return begin_container(JsonValue::Kind::object); }
+  bool start_array(std::size_t) override { return begin_container(JsonValue::Kind::array); }
+  bool end_object() override { return end_container(); }
+  bool end_array() override { return end_container(); }
   bool key(string_t& k) override {
     key_ = k;
     if (stack_.back()->members.size() == kMaxObjectKeys) {
@@ -342,8 +344,9 @@ class JsonValueBuilder : public nlohmann::json_sax<nlohmann::ordered_json> {
     const std::size_t stop_offset = std::min(position > 0 ? position - 1 : 0, text_.size());
     const JsonSyntaxError error = SyntaxErrorDiagnoser{text_, stop_offset}.diagnose();
     const bool empty = std::ranges::all_of(text_, is_space);
-    add_error(line_at(text_, error.at),
-              "not JSON: " + error.what + (empty ? "" : caret_lines(text_, error.at)));
+    add_error(
+        line_number_at(text_, error.at),
+        "not JSON: " + error.what + (empty ? "" : format_source_line_with_caret(text_, error.at)));
     return false;
   }
   std::vector<Problem>& errors() { return errors_; }
@@ -354,7 +357,7 @@ class JsonValueBuilder : public nlohmann::json_sax<nlohmann::ordered_json> {
                        .instead = std::move(instead),
                        .place = fmt::format("{}:{}", file_, line)});
   }
-  JsonValue* add(JsonValue v, int line) {
+  JsonValue* append_value(JsonValue v, int line) {
     v.line = line;
     if (stack_.empty()) {
       root = std::move(v);
@@ -364,17 +367,18 @@ class JsonValueBuilder : public nlohmann::json_sax<nlohmann::ordered_json> {
     if (in.is_array()) return &in.elements.emplace_back(std::move(v));
     return &in.members.emplace_back(key_, std::move(v)).second;
   }
-  bool put(JsonValue v) {
-    add(std::move(v), progress_.line);
+  bool append_scalar(JsonValue v) {
+    append_value(std::move(v), progress_.line);
     return true;
   }
   /// Adds a number. The parser reads one character past a number; if that is a newline, the line
   /// count is already one too high.
-  bool put_number(std::string text) {
-    add(JsonValue::of_number(std::move(text)), progress_.line - (progress_.last == '\n' ? 1 : 0));
+  bool append_number(std::string text) {
+    append_value(JsonValue::of_number(std::move(text)),
+                 progress_.line - (progress_.last == '\n' ? 1 : 0));
     return true;
   }
-  bool open(JsonValue::Kind kind) {
+  bool begin_container(JsonValue::Kind kind) {
     if (stack_.size() == kMaxJsonDepth) {
       add_error(progress_.line,
                 fmt::format("objects and lists are nested more than {} deep", kMaxJsonDepth));
@@ -382,10 +386,10 @@ class JsonValueBuilder : public nlohmann::json_sax<nlohmann::ordered_json> {
     }
     JsonValue v;
     v.kind = kind;
-    stack_.push_back(add(std::move(v), progress_.line));
+    stack_.push_back(append_value(std::move(v), progress_.line));
     return true;
   }
-  bool close() {
+  bool end_container() {
     stack_.pop_back();
     return true;
   }

@@ -15,7 +15,7 @@ namespace shardsim {
 
 namespace {
 
-std::string quoted(const std::string& s) { return json_text(nlohmann::ordered_json(s)); }
+std::string json_quoted_text(const std::string& s) { return json_text(nlohmann::ordered_json(s)); }
 
 void append_json(const JsonValue& v, int indent, int depth, std::string& out) {
   const auto line = [&](int d) {
@@ -34,7 +34,7 @@ void append_json(const JsonValue& v, int indent, int depth, std::string& out) {
       out += v.text;
       break;
     case JsonValue::Kind::string:
-      out += quoted(v.text);
+      out += json_quoted_text(v.text);
       break;
     case JsonValue::Kind::array:
       out += '[';
@@ -53,7 +53,7 @@ void append_json(const JsonValue& v, int indent, int depth, std::string& out) {
         line(depth + 1);
         SHARDSIM_CHECK(v.find(v.members[i].first) == &v.members[i].second,
                        "object keys are unique");
-        out += quoted(v.members[i].first) + ": ";
+        out += json_quoted_text(v.members[i].first) + ": ";
         append_json(v.members[i].second, indent, depth + 1, out);
       }
       if (!v.members.empty()) line(depth);
@@ -63,7 +63,7 @@ void append_json(const JsonValue& v, int indent, int depth, std::string& out) {
 }
 
 /// Unescapes a JSON pointer segment: "a~1b" becomes "a/b".
-std::string unescape_pointer_step(std::string_view step) {
+std::string unescape_pointer_segment(std::string_view step) {
   std::string key;
   for (std::size_t i = 0; i < step.size(); ++i) {
     const bool escape = step[i] == '~' && i + 1 < step.size();
@@ -101,7 +101,7 @@ JsonValue& find_or_create_child(JsonValue& at, std::string_view step, const std:
     throw UsageError(fmt::format("{} is a list of {}; there is no \"{}\" in it", here,
                                  at.elements.size(), step));
   }
-  const std::string key = unescape_pointer_step(step);
+  const std::string key = unescape_pointer_segment(step);
   if (!at.is_object()) {
     throw UsageError(fmt::format("{} is {}; it has no \"{}\"", here.empty() ? "/" : here,
                                  json_type_name(at), key));
@@ -148,13 +148,13 @@ JsonValue* JsonValue::find(std::string_view name) {
   return const_cast<JsonValue*>(std::as_const(*this).find(name));
 }
 
-std::string compact(const JsonValue& value) {
+std::string compact_json_text(const JsonValue& value) {
   std::string out;
   append_json(value, 0, 0, out);
   return out;
 }
 
-std::string pretty(const JsonValue& value) {
+std::string pretty_json_text(const JsonValue& value) {
   std::string out;
   append_json(value, 2, 0, out);
   return out;
@@ -178,7 +178,7 @@ std::string_view json_type_name(const JsonValue& value) {
   return "an object";
 }
 
-std::string as_pointer(std::string_view path) {
+std::string to_json_pointer(std::string_view path) {
   std::string pointer{path};
   if (!path.starts_with('/')) {
     std::ranges::replace(pointer, '.', '/');
@@ -193,17 +193,17 @@ const JsonValue* value_at(const JsonValue& root, std::string_view pointer) {
     pointer.remove_prefix(1);
     const std::string_view step = pointer.substr(0, pointer.find('/'));
     pointer.remove_prefix(step.size());
-    at = at->is_array() ? array_element_at(*at, step) : at->find(unescape_pointer_step(step));
+    at = at->is_array() ? array_element_at(*at, step) : at->find(unescape_pointer_segment(step));
   }
   return at;
 }
 
-std::string source_of(const JsonValue& value, const std::string& file) {
+std::string value_origin_text(const JsonValue& value, const std::string& file) {
   if (!value.origin.empty()) return value.origin;
   return value.line > 0 ? fmt::format("{}:{}", file, value.line) : file;
 }
 
-std::string pointer_step(std::string_view key) {
+std::string escape_pointer_segment(std::string_view key) {
   std::string step;
   for (const char c : key) {
     if (c == '~' || c == '/') {
@@ -216,7 +216,7 @@ std::string pointer_step(std::string_view key) {
 }
 
 void set_value(JsonValue& root, std::string_view path, JsonValue value) {
-  const std::string pointer = as_pointer(path);
+  const std::string pointer = to_json_pointer(path);
   if (static_cast<std::size_t>(std::ranges::count(pointer, '/')) > kMaxJsonDepth) {
     throw UsageError(
         fmt::format("{}… is more than {} levels deep", pointer.substr(0, 40), kMaxJsonDepth));

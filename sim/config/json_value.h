@@ -44,9 +44,9 @@ struct JsonValue {
 inline constexpr std::size_t kMaxJsonDepth = 100;
 
 /// The value as JSON on one line.
-std::string compact(const JsonValue& value);
+std::string compact_json_text(const JsonValue& value);
 /// The value as JSON on several lines, indented by two.
-std::string pretty(const JsonValue& value);
+std::string pretty_json_text(const JsonValue& value);
 
 /// The value's JSON type for use in messages: "a number", "text", "an object" …
 std::string_view json_type_name(const JsonValue& value);
@@ -60,14 +60,14 @@ void set_value(JsonValue& root, std::string_view path, JsonValue value);
 const JsonValue* value_at(const JsonValue& root, std::string_view pointer);
 
 /// The origin of a value for messages: "file:line", or the option that gave it.
-std::string source_of(const JsonValue& value, const std::string& file);
+std::string value_origin_text(const JsonValue& value, const std::string& file);
 
 /// Converts the dotted path "a.b" to the JSON pointer "/a/b"; also accepts a pointer. Deprecated
 /// setting names are mapped to the current ones.
-std::string as_pointer(std::string_view path);
+std::string to_json_pointer(std::string_view path);
 
 /// Escapes "/" and "~" in a key for use as a JSON pointer segment: "a/b" becomes "a~1b".
-std::string pointer_step(std::string_view key);
+std::string escape_pointer_segment(std::string_view key);
 
 /// Parses JSON with comments. Throws UsageError with `file:line: …` for a syntax error (showing the
 /// line) and for duplicate keys. Parsing stops at a syntax error, so later duplicates are not
@@ -77,5 +77,12 @@ JsonValue parse_json(std::string_view text, const std::string& file);
 // Compatibility aliases.
 inline constexpr auto kMostJsonDepth = kMaxJsonDepth;
 inline constexpr auto& kind_word = json_type_name;
+inline std::string compact(const JsonValue& value) { return compact_json_text(value); }
+inline std::string pretty(const JsonValue& value) { return pretty_json_text(value); }
+inline std::string source_of(const JsonValue& value, const std::string& file) {
+  return value_origin_text(value, file);
+}
+inline std::string as_pointer(std::string_view path) { return to_json_pointer(path); }
+inline std::string pointer_step(std::string_view key) { return escape_pointer_segment(key); }
 
 }  // namespace shardsim

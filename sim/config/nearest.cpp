@@ -165,8 +165,8 @@ std::size_t count_unmatched_segments(const std::vector<std::string_view>& steps,
 
 std::span<const NameSynonym> name_synonyms() { return kNameSynonyms; }
 
-std::optional<std::string_view> nearest(std::string_view word,
-                                        const std::vector<std::string_view>& candidates) {
+std::optional<std::string_view> most_similar_name(std::string_view word,
+                                                  const std::vector<std::string_view>& candidates) {
   const std::string written = normalized_name(word);
   const std::string_view canonical = resolve_synonym(written);
   const auto known = std::ranges::find(candidates, canonical);
@@ -183,9 +183,9 @@ std::optional<std::string_view> nearest(std::string_view word,
   return best;
 }
 
-std::optional<std::string_view> nearest_path(std::string_view written,
+std::optional<std::string_view> nearest_path(std::string_view unknown_path,
                                              const std::vector<std::string>& paths) {
-  const std::vector<std::string_view> steps = path_segments(written);
+  const std::vector<std::string_view> steps = path_segments(unknown_path);
   if (steps.empty()) return {};
   const std::string last = normalized_name(steps.back());
   const std::string_view canonical = resolve_synonym(last);
@@ -210,8 +210,9 @@ std::optional<std::string_view> nearest_path(std::string_view written,
   return best;
 }
 
-std::string did_you_mean_path(std::string_view written, const std::vector<std::string>& paths) {
-  const auto found = nearest_path(written, paths);
+std::string did_you_mean_path(std::string_view unknown_path,
+                              const std::vector<std::string>& paths) {
+  const auto found = nearest_path(unknown_path, paths);
   if (!found) return {};
   std::string path{*found};
   constexpr std::string_view any = "<index>";

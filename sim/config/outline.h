@@ -32,8 +32,8 @@ struct OutlineNode {
     object,
     list,    ///< a list of objects; `children` are the fields of an element
     family,  ///< a tagged union, see Fields::family(); `members` has each one's fields
-    /// A list of tagged unions. In outline_as_chosen(), `members` has the fields of each list
-    /// element, starting with the tag.
+    /// A list of tagged unions. In outline_of_selected_alternatives(), `members` has the fields of
+    /// each list element, starting with the tag.
     families,
     keyed,  ///< a tagged union whose tag is the only key: { "zipf": … }
     json,   ///< raw JSON described by `form`; `children` are its nested fields
@@ -64,10 +64,18 @@ struct OutlineNode {
 OutlineNode outline(const Fields::Describe& describe);
 
 /// The names of the top-level fields that `describe` declares.
-std::vector<std::string> top_names(const Fields::Describe& describe);
+std::vector<std::string> top_level_field_names(const Fields::Describe& describe);
 
 /// The tree of settings with only the currently selected alternatives. Does not modify the
 /// described structs.
-OutlineNode outline_as_chosen(const Fields::Describe& describe);
+OutlineNode outline_of_selected_alternatives(const Fields::Describe& describe);
+
+// Compatibility aliases.
+inline std::vector<std::string> top_names(const Fields::Describe& describe) {
+  return top_level_field_names(describe);
+}
+inline OutlineNode outline_as_chosen(const Fields::Describe& describe) {
+  return outline_of_selected_alternatives(describe);
+}
 
 }  // namespace shardsim

@@ -113,27 +113,32 @@ struct Amount {
 };
 
 Problem wrong_type_error(const JsonValue& v, std::string_view what, std::string instead = {}) {
-  return {.what = fmt::format("{} is not {}", compact(v), what), .instead = std::move(instead)};
+  return {.what = fmt::format("{} is not {}", compact_json_text(v), what),
+          .instead = std::move(instead)};
 }
 
 Problem duration_too_long_error(const JsonValue& v) {
-  return {.what = fmt::format("{} is too long", compact(v)), .instead = "at most 292 years"};
+  return {.what = fmt::format("{} is too long", compact_json_text(v)),
+          .instead = "at most 292 years"};
 }
 Problem size_too_large_error(const JsonValue& v) {
-  return {.what = fmt::format("{} is too large", compact(v)), .instead = "at most 8388607TiB"};
+  return {.what = fmt::format("{} is too large", compact_json_text(v)),
+          .instead = "at most 8388607TiB"};
 }
 
 /// Parses a number and its unit from `text`, which is `v.text` without the suffix `ending`;
-/// suggestions append that suffix again. `bare` allows a number without a unit; zero never needs
-/// one.
+/// suggestions append that suffix again. `unit_is_optional` allows a number without a unit; zero
+/// never needs one.
 Parsed<Amount> parse_amount(const JsonValue& v, std::string_view text, const Units& units,
-                            bool bare, std::string_view what, std::string_view ending = {}) {
+                            bool unit_is_optional, std::string_view what,
+                            std::string_view ending = {}) {
   const std::string_view all = text;
   const auto number = v.is_number() || v.is_string() ? take_decimal(text) : std::nullopt;
   if (!number) return {.wrong = wrong_type_error(v, what)};
   while (text.starts_with(' ')) text.remove_prefix(1);
   const Unit* base = &units.all.front();
-  if (text.empty() && (bare || number->digits.empty())) return {.value = Amount{*number, base}};
+  if (text.empty() && (unit_is_optional || number->digits.empty()))
+    return {.value = Amount{*number, base}};
   if (!text.empty()) {
     if (const Unit* unit = find_unit(units, text)) return {.value = Amount{*number, unit}};
     if (const Unit* suggestion = suggested_unit(units, text)) {
@@ -148,30 +153,31 @@ Parsed<Amount> parse_amount(const JsonValue& v, std::string_view text, const Uni
 
 /// The amount in base units as the nearest double, or an error on overflow or underflow.
 Parsed<double> amount_to_double(const JsonValue& v, const Amount& a) {
-  const Scaled exact = scaled(a.number, a.unit->factor);
-  double x = real(a.number) * static_cast<double>(a.unit->factor);
+  const Scaled exact = multiply_exactly(a.number, a.unit->factor);
+  double x = decimal_to_double(a.number) * static_cast<double>(a.unit->factor);
   if (exact.kind == Scaled::Kind::whole) {
     x = static_cast<double>(exact.magnitude);
     if (a.number.negative) x = -x;
   }
   if (!std::isfinite(x)) {
-    return {.wrong = {.what = fmt::format("{} is too large for a number", compact(v)),
+    return {.wrong = {.what = fmt::format("{} is too large for a number", compact_json_text(v)),
                       .instead = "at most 1.8e308"}};
   }
   if (x == 0 && !a.number.digits.empty()) {
-    return {.wrong = {.what = fmt::format("{} is too small; it underflows to 0", compact(v))}};
+    return {.wrong = {
+                .what = fmt::format("{} is too small; it underflows to 0", compact_json_text(v))}};
   }
   return {.value = x};
 }
 
-Parsed<double> parse_real_with_unit(const JsonValue& v, const Units& units, bool bare,
+Parsed<double> parse_real_with_unit(const JsonValue& v, const Units& units, bool unit_is_optional,
                                     std::string_view what) {
-  const Parsed<Amount> a = parse_amount(v, v.text, units, bare, what);
+  const Parsed<Amount> a = parse_amount(v, v.text, units, unit_is_optional, what);
   if (!a.value) return {.wrong = a.wrong};
   return amount_to_double(v, *a.value);
 }
 
-std::int64_t with_sign(std::uint64_t magnitude, bool negative) {
+std::int64_t signed_from_magnitude(std::uint64_t magnitude, bool negative) {
   const auto n = static_cast<std::int64_t>(magnitude);
   return negative ? -n : n;
 }
@@ -186,7 +192,7 @@ std::size_t readability_cost(std::string_view number, std::string_view unit) {
 /// Keeps the candidate with the lowest readability_cost(); the last one wins ties.
 class MostReadableText {
  public:
-  void offer(const std::string& number, std::string_view unit, std::size_t penalty = 0) {
+  void add_candidate(const std::string& number, std::string_view unit, std::size_t penalty = 0) {
     const std::size_t b = readability_cost(number, unit) + penalty;
     if (b > min_cost_) return;
     min_cost_ = b;
@@ -207,7 +213,8 @@ std::string format_integer_with_unit(std::int64_t count, const Units& units) {
   MostReadableText best;
   for (const Unit& u : units.all.first(units.printed)) {
     if (u.factor != 1 && magnitude < u.factor) continue;
-    if (const auto number = exact_quotient_text(magnitude, u.factor)) best.offer(*number, u.name);
+    if (const auto number = exact_quotient_text(magnitude, u.factor))
+      best.add_candidate(*number, u.name);
   }
   return (negative ? "-" : "") + best.text();
 }
@@ -215,15 +222,15 @@ std::string format_integer_with_unit(std::int64_t count, const Units& units) {
 /// Offers `best` one candidate per unit for the value `base`, skipping candidates that do not
 /// round-trip through `parse`.
 template <class Parse>
-void offer_in_each_unit(double base, const Units& units, std::string_view per, std::size_t penalty,
-                        const Parse& parse, MostReadableText& best) {
+void add_candidate_per_unit(double base, const Units& units, std::string_view per,
+                            std::size_t penalty, const Parse& parse, MostReadableText& best) {
   for (const Unit& u : units.all.first(units.printed)) {
     const double x = base / static_cast<double>(u.factor);
     if (u.factor != 1 && std::abs(x) < 1) continue;
     const std::string number = text_of_real(x);
     const std::string unit = fmt::format("{}{}", u.name, per);
     const auto back = parse(JsonValue::of_string(number + unit));
-    if (back.value && *back.value == base) best.offer(number, unit, penalty);
+    if (back.value && *back.value == base) best.add_candidate(number, unit, penalty);
   }
 }
 
@@ -233,8 +240,8 @@ std::string format_real_with_unit(double base, const Units& units, const Parse& 
     return format_integer_with_unit(static_cast<std::int64_t>(base), units);
   }
   MostReadableText best;
-  best.offer(text_of_real(base), units.all.front().name, 1000);
-  offer_in_each_unit(base, units, "", 0, parse, best);
+  best.add_candidate(text_of_real(base), units.all.front().name, 1000);
+  add_candidate_per_unit(base, units, "", 0, parse, best);
   return best.text();
 }
 
@@ -274,7 +281,7 @@ std::optional<Decimal> take_decimal(std::string_view& text) {
   return d;
 }
 
-Scaled scaled(const Decimal& d, std::uint64_t factor) {
+Scaled multiply_exactly(const Decimal& d, std::uint64_t factor) {
   using ScaledKind = Scaled::Kind;
   if (d.digits.empty()) return {};
   const auto digits_before_point = static_cast<std::int64_t>(d.digits.size()) + d.exponent;
@@ -298,7 +305,7 @@ Scaled scaled(const Decimal& d, std::uint64_t factor) {
   return {.magnitude = static_cast<std::uint64_t>(value)};
 }
 
-double real(const Decimal& d) {
+double decimal_to_double(const Decimal& d) {
   if (d.digits.empty()) return 0;
   const std::string text = fmt::format("{}{}e{}", d.negative ? "-" : "", d.digits, d.exponent);
   return std::strtod(text.c_str(), nullptr);
@@ -354,12 +361,12 @@ Parsed<double> parse_real(const JsonValue& v) {
 Parsed<std::uint64_t> parse_count(const JsonValue& v) {
   const Parsed<Amount> a = parse_amount(v, v.text, kCounts, true, kExpectedInteger);
   if (!a.value) return {.wrong = a.wrong};
-  const Scaled n = scaled(a.value->number, a.value->unit->factor);
+  const Scaled n = multiply_exactly(a.value->number, a.value->unit->factor);
   if (n.kind == Scaled::Kind::fraction || (a.value->number.negative && n.magnitude != 0)) {
     return {.wrong = wrong_type_error(v, kExpectedInteger)};
   }
   if (n.kind == Scaled::Kind::too_large) {
-    return {.wrong = {.what = fmt::format("{} is too large", compact(v))}};
+    return {.wrong = {.what = fmt::format("{} is too large", compact_json_text(v))}};
   }
   return {.value = n.magnitude};
 }
@@ -375,7 +382,7 @@ Parsed<double> parse_nanoseconds(const JsonValue& v) {
 Parsed<Duration> parse_duration(const JsonValue& v) {
   const Parsed<Amount> a = parse_amount(v, v.text, kTimes, false, kExpectedDuration);
   if (!a.value) return {.wrong = a.wrong};
-  const Scaled n = scaled(a.value->number, a.value->unit->factor);
+  const Scaled n = multiply_exactly(a.value->number, a.value->unit->factor);
   if (n.kind == Scaled::Kind::fraction) {
     return {.wrong = wrong_type_error(
                 v, "a whole number of nanoseconds, the resolution of simulated time")};
@@ -383,7 +390,7 @@ Parsed<Duration> parse_duration(const JsonValue& v) {
   if (n.kind == Scaled::Kind::too_large || n.magnitude > kMaxSignedMagnitude) {
     return {.wrong = duration_too_long_error(v)};
   }
-  return {.value = Duration{with_sign(n.magnitude, a.value->number.negative)}};
+  return {.value = Duration{signed_from_magnitude(n.magnitude, a.value->number.negative)}};
 }
 
 Parsed<double> parse_byte_count(const JsonValue& v) {
@@ -397,14 +404,14 @@ Parsed<double> parse_byte_count(const JsonValue& v) {
 Parsed<Bytes> parse_bytes(const JsonValue& v) {
   const Parsed<Amount> a = parse_amount(v, v.text, kSizes, true, kExpectedSize);
   if (!a.value) return {.wrong = a.wrong};
-  const Scaled n = scaled(a.value->number, a.value->unit->factor);
+  const Scaled n = multiply_exactly(a.value->number, a.value->unit->factor);
   if (n.kind == Scaled::Kind::fraction) {
     return {.wrong = wrong_type_error(v, "a whole number of bytes")};
   }
   if (n.kind == Scaled::Kind::too_large || n.magnitude > kMaxSignedMagnitude) {
     return {.wrong = size_too_large_error(v)};
   }
-  return {.value = Bytes{with_sign(n.magnitude, a.value->number.negative)}};
+  return {.value = Bytes{signed_from_magnitude(n.magnitude, a.value->number.negative)}};
 }
 
 Parsed<Rate> parse_rate(const JsonValue& v) {
@@ -451,7 +458,7 @@ std::string text_of_byte_count(double bytes) {
 
 std::string text_of(Rate r) {
   MostReadableText best;
-  best.offer(text_of_real(r.per_second), "/s", 1000);
+  best.add_candidate(text_of_real(r.per_second), "/s", 1000);
   // Prefer "/s" unless another denominator is much more readable.
   std::size_t penalty = 0;
   for (const Unit& per : kRateDenominators) {
@@ -461,7 +468,7 @@ std::string text_of(Rate r) {
       const bool same = p.value && *p.value == r;
       return same ? Parsed<double>{.value = amount_per} : Parsed<double>{};
     };
-    offer_in_each_unit(amount_per, kCounts, per.name, penalty, parse, best);
+    add_candidate_per_unit(amount_per, kCounts, per.name, penalty, parse, best);
     penalty += 3;
   }
   return best.text();
@@ -480,7 +487,7 @@ bool allows_bare_number(std::string_view quantity) {
   return quantity != "duration" && quantity != "bandwidth";
 }
 
-std::string text_pattern(std::string_view quantity) {
+std::string quantity_schema_regex(std::string_view quantity) {
   constexpr std::string_view kNumber = "([0-9]+\\.?[0-9]*|\\.[0-9]+)([eE][+-]?[0-9]+)? *";
   if (quantity == "rate") {
     return fmt::format("^{}({})?({})?$", kNumber, unit_names_regex(kCounts.all),
@@ -495,7 +502,7 @@ std::string text_pattern(std::string_view quantity) {
   return fmt::format("^({}|[0.]+)$", text);
 }
 
-std::optional<PlainNumber> plain_number(const JsonValue& v) {
+std::optional<PlainNumber> parse_any_quantity(const JsonValue& v) {
   if (const auto x = parse_real(v); x.value) return PlainNumber{*x.value};
   if (const auto ns = parse_nanoseconds(v); ns.value) return PlainNumber{*ns.value / 1e9, true};
   if (const auto size = parse_byte_count(v); size.value) return PlainNumber{*size.value};

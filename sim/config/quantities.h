@@ -35,10 +35,10 @@ struct Scaled {
 
 /// Computes |d| * factor exactly; results above 2^64 - 1 are `too_large`. Requires 0 < factor <
 /// 2^47.
-Scaled scaled(const Decimal& d, std::uint64_t factor);
+Scaled multiply_exactly(const Decimal& d, std::uint64_t factor);
 
 /// The nearest double; infinite on overflow.
-double real(const Decimal& d);
+double decimal_to_double(const Decimal& d);
 
 /// The exact quotient `count / factor` as text, or nullopt if it needs more than nine decimals.
 std::optional<std::string> exact_quotient_text(std::uint64_t count, std::uint64_t factor);
@@ -104,7 +104,7 @@ struct PlainNumber {
 };
 /// Parses a quantity of any type. The unit determines the type, since no two types share a unit.
 /// Returns nullopt for other text.
-std::optional<PlainNumber> plain_number(const JsonValue& v);
+std::optional<PlainNumber> parse_any_quantity(const JsonValue& v);
 
 // These format a value in its most readable unit. The text parses back to exactly the same value.
 std::string text_of(Duration d);
@@ -120,7 +120,7 @@ JsonValue json_of(const RateSteps& r);
 
 /// The JSON Schema `pattern` for the string form of a "duration", "size", "rate", "bandwidth" or
 /// "number".
-std::string text_pattern(std::string_view quantity);
+std::string quantity_schema_regex(std::string_view quantity);
 /// Whether a quantity may be written as a number without a unit. Zero always may.
 bool allows_bare_number(std::string_view quantity);
 
@@ -130,6 +130,12 @@ inline constexpr auto& may_be_plain = allows_bare_number;
 inline constexpr auto& kPer = kRateDenominators;
 inline std::optional<std::string> divided(std::uint64_t count, std::uint64_t factor) {
   return exact_quotient_text(count, factor);
+}
+inline Scaled scaled(const Decimal& d, std::uint64_t factor) { return multiply_exactly(d, factor); }
+inline double real(const Decimal& d) { return decimal_to_double(d); }
+inline std::optional<PlainNumber> plain_number(const JsonValue& v) { return parse_any_quantity(v); }
+inline std::string text_pattern(std::string_view quantity) {
+  return quantity_schema_regex(quantity);
 }
 
 }  // namespace shardsim

@@ -32,15 +32,16 @@ Parsed<RateSteps> parse_rate_steps(const JsonValue& v) {
     if (!step.is_array() || step.elements.size() != 2) {
       return {.wrong = {.what = fmt::format("{} is not a step, which is [time, rate], such as "
                                             "[\"1h\", \"30k/s\"]",
-                                            compact(step))}};
+                                            compact_json_text(step))}};
     }
     const Parsed<Duration> at = parse_duration(step.elements[0]);
     if (!at.value) return {.wrong = at.wrong};
     const Parsed<Rate> rate = parse_rate(step.elements[1]);
     if (!rate.value) return {.wrong = rate.wrong};
     if (!(rate.value->per_second >= 0 && rate.value->per_second <= 1e12)) {
-      return {.wrong = {.what = fmt::format("{} is out of range", compact(step.elements[1])),
-                        .instead = "0/s to 1T/s"}};
+      return {
+          .wrong = {.what = fmt::format("{} is out of range", compact_json_text(step.elements[1])),
+                    .instead = "0/s to 1T/s"}};
     }
     all.steps.push_back({*at.value, *rate.value});
   }

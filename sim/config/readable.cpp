@@ -15,7 +15,7 @@ namespace {
 
 /// Formats with three significant digits, without an exponent between 1e-4 and 1e15. NaN becomes
 /// "-".
-std::string three_significant_digits(double value) {
+std::string format_three_significant_digits(double value) {
   if (!std::isfinite(value)) return value > 0 ? "inf" : (value < 0 ? "-inf" : "-");
   if (value == 0) return "0";
   const double size = std::abs(value);
@@ -27,40 +27,42 @@ std::string three_significant_digits(double value) {
 }
 
 template <std::size_t N>
-std::string with_scaled_unit(double value, double step, const std::array<const char*, N>& units) {
+std::string format_with_scaled_unit(double value, double step,
+                                    const std::array<const char*, N>& units) {
   if (!std::isfinite(value))
-    return three_significant_digits(value);  // infinite and unknown values get no unit
+    return format_three_significant_digits(value);  // infinite and unknown values get no unit
   std::size_t unit = 0;
   while (unit + 1 < N && std::abs(value) >= step * 0.9995) {
     value /= step;
     ++unit;
   }
-  return three_significant_digits(value) + units[unit];
+  return format_three_significant_digits(value) + units[unit];
 }
 
 }  // namespace
 
 std::string readable_us(double microseconds) {
   if (std::isinf(microseconds)) return "never";
-  return with_scaled_unit(microseconds, 1000, std::array{"us", "ms", "s"});
+  return format_with_scaled_unit(microseconds, 1000, std::array{"us", "ms", "s"});
 }
 std::string readable_count(double count) {
   if (std::isfinite(count) && std::abs(count) < 1000 && count == std::floor(count)) {
     return fmt::format("{:.0f}", count);
   }
-  return with_scaled_unit(count, 1000, std::array{"", "k", "M", "G", "T"});
+  return format_with_scaled_unit(count, 1000, std::array{"", "k", "M", "G", "T"});
 }
 std::string readable_bytes(double bytes) {
   if (std::isfinite(bytes) && std::abs(bytes) < 1024) return fmt::format("{:.0f} B", bytes);
-  return with_scaled_unit(bytes, 1024, std::array{" B", " KiB", " MiB", " GiB", " TiB", " PiB"});
+  return format_with_scaled_unit(bytes, 1024,
+                                 std::array{" B", " KiB", " MiB", " GiB", " TiB", " PiB"});
 }
 std::string readable_percent(double ratio) {
-  return std::isfinite(ratio) ? three_significant_digits(ratio * 100) + "%"
-                              : three_significant_digits(ratio);
+  return std::isfinite(ratio) ? format_three_significant_digits(ratio * 100) + "%"
+                              : format_three_significant_digits(ratio);
 }
-std::string readable_ratio(double ratio) { return three_significant_digits(ratio); }
+std::string readable_ratio(double ratio) { return format_three_significant_digits(ratio); }
 
-std::string with_commas(double value, double step) {
+std::string format_with_thousands_separators(double value, double step) {
   std::string text = fmt::format("{:.0f}", std::round(value / step) * step);
   const std::size_t first = text.starts_with('-') ? 1 : 0;
   for (std::size_t i = text.size(); i > first + 3;) text.insert(i -= 3, 1, ',');

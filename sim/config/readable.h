@@ -8,7 +8,7 @@ namespace shardsim {
 // "inf", both without a unit.
 
 /// Formats with thousands separators ("37,400"), rounded to a multiple of `step`.
-std::string with_commas(double value, double step);
+std::string format_with_thousands_separators(double value, double step);
 
 std::string readable_us(double microseconds);  ///< "840us", "1.24ms", "3.10s"; infinite: "never"
 std::string readable_count(double count);      ///< "950", "12.4k", "1.20M", "1.00G"
@@ -16,5 +16,10 @@ std::string readable_bytes(double bytes);      ///< "512 B", "4.00 KiB", "1.50 G
 std::string readable_percent(double ratio);    ///< "12.4%", "0.031%"
 std::string readable_ratio(double ratio);      ///< "1.27", "0.0910"
 std::string readable_seconds(double seconds);  ///< "0.4s", "12s", "3m 20s", "1h 05m"
+
+// Compatibility aliases.
+inline std::string with_commas(double value, double step) {
+  return format_with_thousands_separators(value, step);
+}
 
 }  // namespace shardsim

@@ -41,7 +41,8 @@ std::string unknown_option_message(std::string_view name, std::span<const Option
 
 std::string not_a_list_message(const JsonValue& j) {
   if (j.is_object()) return "an object is not a list [ … ]";
-  return fmt::format("{} is not a list; did you mean [{}]?", compact(j), compact(j));
+  return fmt::format("{} is not a list; did you mean [{}]?", compact_json_text(j),
+                     compact_json_text(j));
 }
 
 /// State shared by the Readers of all objects in one config.
@@ -63,83 +64,88 @@ class Reader final : public Fields {
   };
 
   /// Reports the object's unknown keys as errors, and keys in `inactive` as no-effect warnings.
-  /// `chosen` is false if the selected alternative is itself invalid; the warnings are then
-  /// suppressed, since those keys may be correct.
-  void finish(std::vector<InactiveSetting> inactive = {}, bool chosen = true) {
+  /// `choice_is_valid` is false if the selected alternative is itself invalid; the warnings are
+  /// then suppressed, since those keys may be correct.
+  void report_unknown_keys(std::vector<InactiveSetting> inactive = {},
+                           bool choice_is_valid = true) {
     inactive.insert(inactive.end(), inactive_.begin(), inactive_.end());
     for (const auto& [name, value] : object_.members) {
-      if (is_described(name) || (pointer_.empty() && name == "$schema")) continue;
+      if (is_declared_field(name) || (pointer_.empty() && name == "$schema")) continue;
       const auto other = std::ranges::find(inactive, name, &InactiveSetting::name);
       if (other == inactive.end()) {
-        add(report_.errors, pointer_step(name), value,
-            {.what = "there is no such setting" + unknown_key_hint(name, inactive)});
-      } else if (chosen) {
-        add(report_.without_effect, pointer_step(name), value,
-            {.kind = Problem::Kind::warning,
-             .what = fmt::format("it is a setting of \"{}\", which is not chosen here",
-                                 other->member)});
+        append_problem(report_.errors, escape_pointer_segment(name), value,
+                       {.what = "there is no such setting" + unknown_key_hint(name, inactive)});
+      } else if (choice_is_valid) {
+        append_problem(report_.without_effect, escape_pointer_segment(name), value,
+                       {.kind = Problem::Kind::warning,
+                        .what = fmt::format("it is a setting of \"{}\", which is not chosen here",
+                                            other->member)});
       }
     }
   }
 
-  bool sets(std::string_view name) const override { return object_.find(name) != nullptr; }
-  void field(std::string_view name, bool& v, std::string_view) override {
+  bool sets(std::string_view field_name) const override {
+    return object_.find(field_name) != nullptr;
+  }
+  void field(std::string_view name, bool& value, std::string_view) override {
     const JsonValue* j = lookup_field(name);
     if (j != nullptr) {
       if (j->is_bool()) {
-        v = j->boolean;
+        value = j->boolean;
       } else {
         const bool quoted = j->text == "true" || j->text == "false";
         report_error(name, *j,
-                     fmt::format("{} is not true or false{}", compact(*j),
+                     fmt::format("{} is not true or false{}", compact_json_text(*j),
                                  quoted ? "; remove the quotes" : ""));
       }
     }
-    record_value(name, j, v ? "true" : "false");
+    record_value(name, j, value ? "true" : "false");
   }
-  void field(std::string_view name, std::uint32_t& v, std::string_view,
+  void field(std::string_view name, std::uint32_t& value, std::string_view,
              Range<std::uint32_t> range) override {
-    read_integer(name, v, range);
+    read_integer(name, value, range);
   }
-  void field(std::string_view name, std::uint64_t& v, std::string_view,
+  void field(std::string_view name, std::uint64_t& value, std::string_view,
              Range<std::uint64_t> range) override {
-    read_integer(name, v, range);
+    read_integer(name, value, range);
   }
-  void field(std::string_view name, double& v, std::string_view, Range<double> range) override {
+  void field(std::string_view name, double& value, std::string_view, Range<double> range) override {
     read_quantity(
-        name, v, &parse_real, range, [](double x) { return text_of_real(x); }, false);
+        name, value, &parse_real, range, [](double x) { return text_of_real(x); }, false);
   }
-  void field(std::string_view name, std::string& v, std::string_view) override {
+  void field(std::string_view name, std::string& value, std::string_view) override {
     const JsonValue* j = lookup_field(name);
     if (j != nullptr) {
       if (j->is_string()) {
-        v = j->text;
+        value = j->text;
       } else {
-        report_error(name, *j, fmt::format("{} is not a quoted string", compact(*j)));
+        report_error(name, *j, fmt::format("{} is not a quoted string", compact_json_text(*j)));
       }
     }
-    record_value(name, j, compact(JsonValue::of_string(v)));
+    record_value(name, j, compact_json_text(JsonValue::of_string(value)));
   }
-  void field(std::string_view name, Duration& v, std::string_view, Range<Duration> range) override {
-    read_quantity(name, v, &parse_duration, range, [](Duration x) { return text_of(x); });
+  void field(std::string_view name, Duration& value, std::string_view,
+             Range<Duration> range) override {
+    read_quantity(name, value, &parse_duration, range, [](Duration x) { return text_of(x); });
   }
-  void field(std::string_view name, Bytes& v, std::string_view, Range<Bytes> range) override {
-    read_quantity(name, v, &parse_bytes, range, [](Bytes x) { return text_of(x); });
+  void field(std::string_view name, Bytes& value, std::string_view, Range<Bytes> range) override {
+    read_quantity(name, value, &parse_bytes, range, [](Bytes x) { return text_of(x); });
   }
-  void field(std::string_view name, Rate& v, std::string_view, Range<Rate> range) override {
-    read_quantity(name, v, &parse_rate, range, [](Rate x) { return text_of(x); });
+  void field(std::string_view name, Rate& value, std::string_view, Range<Rate> range) override {
+    read_quantity(name, value, &parse_rate, range, [](Rate x) { return text_of(x); });
   }
-  void field(std::string_view name, Bandwidth& v, std::string_view,
+  void field(std::string_view name, Bandwidth& value, std::string_view,
              Range<Bandwidth> range) override {
-    read_quantity(name, v, &parse_bandwidth, range, [](Bandwidth x) { return text_of(x); });
+    read_quantity(name, value, &parse_bandwidth, range, [](Bandwidth x) { return text_of(x); });
   }
-  void field(std::string_view name, Durations& v, std::string_view) override {
-    read_distribution(name, v, &parse_durations);
+  void field(std::string_view name, Durations& value, std::string_view) override {
+    read_distribution(name, value, &parse_durations);
   }
-  void field(std::string_view name, Sizes& v, std::string_view) override {
-    read_distribution(name, v, &parse_sizes);
+  void field(std::string_view name, Sizes& value, std::string_view) override {
+    read_distribution(name, value, &parse_sizes);
   }
-  void field(std::string_view name, Rate& v, RateSteps& steps, std::string_view m) override {
+  void field(std::string_view name, Rate& value, RateSteps& steps,
+             std::string_view meaning) override {
     const JsonValue* j = object_.find(name);
     if (j != nullptr) {
       const Parsed<RateSteps> read = parse_rate_steps(*j);
@@ -147,26 +153,31 @@ class Reader final : public Fields {
       if (!read.value) report_error(name, *j, read.wrong);
     }
     if (j == nullptr || !(j->is_array() || steps.any())) {
-      field(name, v, m, {Rate{0}, Rate{1e12}, true});
+      field(name, value, meaning, {Rate{0}, Rate{1e12}, true});
     } else {
-      record_value(name, lookup_field(name), compact(json_of(steps)));
+      record_value(name, lookup_field(name), compact_json_text(json_of(steps)));
     }
   }
-  void count_or_all(std::string_view name, std::uint64_t& v, std::string_view,
+  void count_or_all(std::string_view name, std::uint64_t& value, std::string_view,
                     Range<std::uint64_t> range) override {
     const JsonValue* j = lookup_field(name);
     if (j != nullptr && j->is_string() && (j->text == "all" || j->text == "auto")) {
-      v = j->text == "all" ? kAll : kAuto;
+      value = j->text == "all" ? kAll : kAuto;
     } else if (j != nullptr) {
-      store_or_report(name, *j, v, parse_uint_in_range(*j, range, ", \"auto\" or \"all\""));
+      store_value_or_report_error(name, *j, value,
+                                  parse_uint_in_range(*j, range, ", \"auto\" or \"all\""));
     }
-    record_value(name, j, v == kAll ? "\"all\"" : v == kAuto ? "\"auto\"" : fmt::format("{}", v));
+    record_value(name, j,
+                 value == kAll    ? "\"all\""
+                 : value == kAuto ? "\"auto\""
+                                  : fmt::format("{}", value));
   }
   void choice(std::string_view name, std::size_t& index, std::span<const Option> options,
               std::string_view) override {
     const JsonValue* j = lookup_field(name);
     if (j != nullptr) read_choice(name, *j, index, options);
-    record_value(name, j, compact(JsonValue::of_string(std::string(options[index].name))));
+    record_value(name, j,
+                 compact_json_text(JsonValue::of_string(std::string(options[index].name))));
   }
   void object(std::string_view name, std::string_view, const Describe& describe) override {
     const JsonValue* j = lookup_object(name);
@@ -206,60 +217,62 @@ class Reader final : public Fields {
       read_nested(at, &element, [&](Fields& f) { describe(i, f); });
     }
   }
-  void field(std::string_view name, std::vector<std::uint32_t>& v, std::string_view,
+  void field(std::string_view name, std::vector<std::uint32_t>& value, std::string_view,
              Range<std::uint32_t> range) override {
     const JsonValue* j = lookup_field(name);
     if (j != nullptr && !j->is_array()) {
-      report_error(name, *j,
-                   fmt::format("{} is not a list of numbers such as [3, 17]", compact(*j)));
+      report_error(
+          name, *j,
+          fmt::format("{} is not a list of numbers such as [3, 17]", compact_json_text(*j)));
     } else if (j != nullptr) {
-      v.clear();
+      value.clear();
       for (std::size_t i = 0; i < j->elements.size(); ++i) {
         const JsonValue& element = j->elements[i];
         const Parsed<std::uint32_t> n = parse_uint_in_range(element, range);
-        if (n.value) v.push_back(*n.value);
+        if (n.value) value.push_back(*n.value);
         if (!n.value) report_error(fmt::format("{}/{}", name, i), element, n.wrong);
       }
     }
-    record_value(name, j, fmt::format("[{}]", fmt::join(v, ", ")));
+    record_value(name, j, fmt::format("[{}]", fmt::join(value, ", ")));
   }
-  void field(std::string_view name, std::vector<std::string>& v, std::string_view) override {
+  void field(std::string_view name, std::vector<std::string>& value, std::string_view) override {
     const JsonValue* j = lookup_field(name);
     if (j != nullptr && !j->is_array()) {
       report_error(name, *j, not_a_list_message(*j));
     } else if (j != nullptr) {
-      v.clear();
+      value.clear();
       for (std::size_t i = 0; i < j->elements.size(); ++i) {
         const JsonValue& element = j->elements[i];
         if (element.is_string()) {
-          v.push_back(element.text);
+          value.push_back(element.text);
         } else if (const Parsed<std::uint32_t> n = parse_uint_in_range<std::uint32_t>(element, {});
                    element.is_number() && n.value) {
-          v.push_back(fmt::format("{}", *n.value));
+          value.push_back(fmt::format("{}", *n.value));
         } else {
-          report_error(
-              fmt::format("{}/{}", name, i), element,
-              fmt::format("{} is neither a name in quotes nor a whole number", compact(element)));
+          report_error(fmt::format("{}/{}", name, i), element,
+                       fmt::format("{} is neither a name in quotes nor a whole number",
+                                   compact_json_text(element)));
         }
       }
     }
     std::string all;
-    for (const std::string& x : v) {
-      all += fmt::format("{}{}", all.empty() ? "" : ", ", compact(JsonValue::of_string(x)));
+    for (const std::string& x : value) {
+      all +=
+          fmt::format("{}{}", all.empty() ? "" : ", ", compact_json_text(JsonValue::of_string(x)));
     }
     record_value(name, j, fmt::format("[{}]", all));
   }
-  void field(std::string_view name, std::optional<std::uint32_t>& v, std::string_view,
+  void field(std::string_view name, std::optional<std::uint32_t>& value, std::string_view,
              Range<std::uint32_t> range) override {
-    read_optional(name, v, [&](std::uint32_t& x) { read_integer(name, x, range); });
+    read_optional(name, value, [&](std::uint32_t& x) { read_integer(name, x, range); });
   }
-  void field(std::string_view name, std::optional<double>& v, std::string_view m,
+  void field(std::string_view name, std::optional<double>& value, std::string_view meaning,
              Range<double> range) override {
-    read_optional(name, v, [&](double& x) { field(name, x, m, range); });
+    read_optional(name, value, [&](double& x) { field(name, x, meaning, range); });
   }
-  void field(std::string_view name, std::optional<Duration>& v, std::string_view m,
+  void field(std::string_view name, std::optional<Duration>& value, std::string_view meaning,
              Range<Duration> range) override {
-    read_optional(name, v, [&](Duration& x) { field(name, x, m, range); });
+    read_optional(name, value, [&](Duration& x) { field(name, x, meaning, range); });
   }
   void shares(std::string_view name, std::map<std::string, double, std::less<>>& values,
               std::span<const Option> allowed, std::string_view) override {
@@ -268,9 +281,10 @@ class Reader final : public Fields {
       const std::size_t errors = report_.errors.size();
       std::map<std::string, double, std::less<>> given;
       for (const auto& [key, value] : j->members) {
-        const std::string at = fmt::format("{}/{}", name, pointer_step(key));
+        const std::string at = fmt::format("{}/{}", name, escape_pointer_segment(key));
         if (std::ranges::find(allowed, key, &Option::name) == allowed.end()) {
-          report_error(at, value, unknown_option_message(key, allowed, pointer_to(name)));
+          report_error(at, value,
+                       unknown_option_message(key, allowed, json_pointer_of_field(name)));
           continue;
         }
         const Parsed<double> share = parse_real(value);
@@ -278,7 +292,7 @@ class Reader final : public Fields {
           report_error(at, value, share.wrong);
         } else if (*share.value < 0 || !std::isfinite(*share.value)) {
           report_error(at, value,
-                       Problem{.what = fmt::format("{} is out of range", compact(value)),
+                       Problem{.what = fmt::format("{} is out of range", compact_json_text(value)),
                                .instead = "at least 0"});
         } else {
           given[key] = *share.value;
@@ -295,7 +309,7 @@ class Reader final : public Fields {
   void family(std::string_view name, std::string_view tag, std::size_t& index,
               std::span<const Option> members, std::string_view,
               const std::function<Describe(std::size_t)>& select) override {
-    read_family_member(name, lookup_field(name), tag, index, members, select);
+    read_selected_alternative(name, lookup_field(name), tag, index, members, select);
   }
   void families(std::string_view name, std::string_view tag, std::vector<std::size_t>& indices,
                 std::span<const Option> members, std::string_view,
@@ -315,8 +329,8 @@ class Reader final : public Fields {
                      fmt::format("has no \"{}\"; one of {}", tag, quoted_option_names(members)));
         continue;
       }
-      read_family_member(at, element, tag, indices[i], members,
-                         [&](std::size_t member) { return select(i, member); });
+      read_selected_alternative(at, element, tag, indices[i], members,
+                                [&](std::size_t member) { return select(i, member); });
     }
   }
   void json(std::string_view name, const JsonValue*& value, const JsonForm&, std::string_view,
@@ -336,16 +350,18 @@ class Reader final : public Fields {
         member = j->members.front().first;
         inner_value = &j->members.front().second;
       } else {
-        report_error(name, *j,
-                     fmt::format("{} must name one of {}, as {{ \"{}\": … }}", compact(*j),
-                                 quoted_option_names(members), members.front().name));
+        report_error(
+            name, *j,
+            fmt::format("{} must name one of {}, as {{ \"{}\": … }}", compact_json_text(*j),
+                        quoted_option_names(members), members.front().name));
         j = nullptr;
       }
     }
     if (j != nullptr) {
       const auto found = std::ranges::find(members, member, &Option::name);
       if (found == members.end()) {
-        report_error(name, *j, unknown_option_message(member, members, pointer_to(name)));
+        report_error(name, *j,
+                     unknown_option_message(member, members, json_pointer_of_field(name)));
         j = nullptr;
         inner_value = nullptr;
       } else {
@@ -353,12 +369,12 @@ class Reader final : public Fields {
       }
     }
     const Describe describe = select(index);
-    JsonValue inner_object = empty_object();
+    JsonValue inner_object = placeholder_for_missing_object();
     if (inner_value != nullptr) {
       if (inner_value->is_object()) {
         inner_object = *inner_value;
       } else {
-        const std::vector<std::string> names = top_names(describe);
+        const std::vector<std::string> names = top_level_field_names(describe);
         if (names.empty()) {
           report_error(fmt::format("{}/{}", name, member), *inner_value,
                        fmt::format("\"{}\" has no settings; {{ \"{}\": {{}} }}", member, member));
@@ -376,43 +392,46 @@ class Reader final : public Fields {
     }
     if (j != nullptr && inner_object.line == object_.line) inner_object.line = j->line;
     Reader inner{inner_object, fmt::format("{}/{}", at, members[index].name), context_};
-    record_value(name, j, compact(JsonValue::of_string(std::string(members[index].name))));
+    record_value(name, j,
+                 compact_json_text(JsonValue::of_string(std::string(members[index].name))));
     describe(inner);
-    inner.finish();
+    inner.report_unknown_keys();
   }
 
-  void only_where(bool here, std::string_view whose, const Describe& describe) override {
-    if (here) {
+  void only_where(bool is_selected, std::string_view alternative,
+                  const Describe& describe) override {
+    if (is_selected) {
       describe(*this);
       return;
     }
-    const auto is_known = [this](const auto& member) { return is_described(member.first); };
-    if (std::ranges::all_of(object_.members, is_known)) return;  // top_names() is slow
-    for (std::string& name : top_names(describe)) inactive_.push_back({std::move(name), whose});
+    const auto is_known = [this](const auto& member) { return is_declared_field(member.first); };
+    if (std::ranges::all_of(object_.members, is_known)) return;  // top_level_field_names() is slow
+    for (std::string& name : top_level_field_names(describe))
+      inactive_.push_back({std::move(name), alternative});
   }
 
-  void objection(std::string_view name, const std::string& text) override {
+  void objection(std::string_view name, const std::string& error_message) override {
     // An invalid field keeps its default. The user did not choose that value, so suppress
     // cross-field errors.
     if (has_field_error_) return;
-    const JsonValue* j = find_nested(name);
-    add(report_.errors, name, j == nullptr ? object_ : *j,
-        {.what = expand_relative_pointers(text)});
+    const JsonValue* j = find_at_relative_path(name);
+    append_problem(report_.errors, name, j == nullptr ? object_ : *j,
+                   {.what = expand_relative_pointers(error_message)});
   }
-  void without_effect(std::string_view name, const std::string& why) override {
-    const JsonValue* j = find_nested(name);
+  void without_effect(std::string_view name, const std::string& reason) override {
+    const JsonValue* j = find_at_relative_path(name);
     if (j == nullptr) return;
-    add(report_.without_effect, name, *j,
-        {.kind = Problem::Kind::warning,
-         .what = "it changes nothing here: " + expand_relative_pointers(why)});
+    append_problem(report_.without_effect, name, *j,
+                   {.kind = Problem::Kind::warning,
+                    .what = "it changes nothing here: " + expand_relative_pointers(reason)});
   }
 
  private:
-  std::string pointer_to(std::string_view name) const {
+  std::string json_pointer_of_field(std::string_view name) const {
     return fmt::format("{}/{}", pointer_, name);
   }
   /// The value at the relative path "a/b", or nullptr.
-  const JsonValue* find_nested(std::string_view path) const {
+  const JsonValue* find_at_relative_path(std::string_view path) const {
     return value_at(object_, fmt::format("/{}", path));
   }
   /// Expands relative references to sibling settings in a message, such as "(./replicas)", to full
@@ -427,7 +446,7 @@ class Reader final : public Fields {
     }
     return text;
   }
-  bool is_described(std::string_view name) const {
+  bool is_declared_field(std::string_view name) const {
     return std::ranges::find(described_, name) != described_.end();
   }
   std::string unknown_key_hint(const std::string& name,
@@ -440,7 +459,7 @@ class Reader final : public Fields {
       text = did_you_mean(name, names);
     }
     if (text.empty() && context_.hints != nullptr) {
-      text = context_.hints->hint_for_key(pointer_to(name));
+      text = context_.hints->hint_for_key(json_pointer_of_field(name));
     }
     if (text.empty() && !described_.empty() && described_.size() <= 12) {
       text = fmt::format("; there are {}", fmt::join(described_, ", "));
@@ -453,17 +472,18 @@ class Reader final : public Fields {
     return line > 0 ? fmt::format("{}:{}", context_.file, line) : context_.file;
   }
   const JsonValue* lookup_field(std::string_view name) {
-    if (!is_described(name)) described_.emplace_back(name);
+    if (!is_declared_field(name)) described_.emplace_back(name);
     return object_.find(name);
   }
   /// Appends a problem for the field `name`, located at the value `at`.
-  void add(std::vector<Problem>& list, std::string_view name, const JsonValue& at, Problem p) {
-    p.setting = pointer_to(name);
+  void append_problem(std::vector<Problem>& list, std::string_view name, const JsonValue& at,
+                      Problem p) {
+    p.setting = json_pointer_of_field(name);
     p.place = source_location_of(at);
     list.push_back(std::move(p));
   }
   void report_error(std::string_view name, const JsonValue& at, Problem p) {
-    add(report_.errors, name, at, std::move(p));
+    append_problem(report_.errors, name, at, std::move(p));
     has_field_error_ = true;
   }
   void report_error(std::string_view name, const JsonValue& at, std::string what) {
@@ -476,49 +496,51 @@ class Reader final : public Fields {
   const JsonValue* lookup_object(std::string_view name) {
     const JsonValue* j = lookup_field(name);
     if (j == nullptr || j->is_object()) return j;
-    report_error(
-        name, *j,
-        fmt::format("{} is not an object {{ … }}{}", compact(*j), scalar_value_hint(name, *j)));
+    report_error(name, *j,
+                 fmt::format("{} is not an object {{ … }}{}", compact_json_text(*j),
+                             scalar_value_hint(name, *j)));
     return nullptr;
   }
   /// A "did you mean" hint for a scalar given where an object is expected; may be empty.
   std::string scalar_value_hint(std::string_view name, const JsonValue& value) const {
-    return context_.hints == nullptr ? std::string{}
-                                     : context_.hints->hint_for_value(pointer_to(name), value);
+    return context_.hints == nullptr
+               ? std::string{}
+               : context_.hints->hint_for_value(json_pointer_of_field(name), value);
   }
   /// A placeholder for a missing object. It has the parent's source location, so that errors have a
   /// line number.
-  JsonValue empty_object() const {
+  JsonValue placeholder_for_missing_object() const {
     JsonValue none = JsonValue::of_object();
     none.line = object_.line;
     none.origin = object_.origin;
     return none;
   }
   void read_nested(std::string_view name, const JsonValue* j, const Describe& describe) {
-    const JsonValue none = empty_object();
+    const JsonValue none = placeholder_for_missing_object();
     Reader inner{j == nullptr ? none : *j, fmt::format("{}/{}", pointer_, name), context_};
     describe(inner);
-    inner.finish();
+    inner.report_unknown_keys();
   }
   bool read_choice(std::string_view name, const JsonValue& j, std::size_t& index,
                    std::span<const Option> options) {
     if (!j.is_string()) {
-      report_error(name, j,
-                   fmt::format("{} is not one of {}", compact(j), quoted_option_names(options)));
+      report_error(
+          name, j,
+          fmt::format("{} is not one of {}", compact_json_text(j), quoted_option_names(options)));
       return false;
     }
     const auto found = std::ranges::find(options, j.text, &Option::name);
     if (found == options.end()) {
-      report_error(name, j, unknown_option_message(j.text, options, pointer_to(name)));
+      report_error(name, j, unknown_option_message(j.text, options, json_pointer_of_field(name)));
       return false;
     }
     index = static_cast<std::size_t>(found - options.begin());
     return true;
   }
 
-  void read_family_member(std::string_view name, const JsonValue* j, std::string_view tag,
-                          std::size_t& index, std::span<const Option> members,
-                          const std::function<Describe(std::size_t)>& select) {
+  void read_selected_alternative(std::string_view name, const JsonValue* j, std::string_view tag,
+                                 std::size_t& index, std::span<const Option> members,
+                                 const std::function<Describe(std::size_t)>& select) {
     JsonValue short_form;
     // In "arrivals": "5k/s" the string is a quantity, not the name of an alternative.
     const auto is_name = [&](const std::string& text) {
@@ -534,8 +556,8 @@ class Reader final : public Fields {
     }
     if (j != nullptr && !j->is_object()) {
       report_error(name, *j,
-                   fmt::format("{} is not an object {{ \"{}\": …, … }}{}", compact(*j), tag,
-                               scalar_value_hint(name, *j)));
+                   fmt::format("{} is not an object {{ \"{}\": …, … }}{}", compact_json_text(*j),
+                               tag, scalar_value_hint(name, *j)));
       j = nullptr;
     }
     bool choice_is_valid = true;
@@ -548,49 +570,52 @@ class Reader final : public Fields {
       const std::size_t chosen = index;
       for (std::size_t i = 0; i < members.size(); ++i) {
         if (i == chosen) continue;
-        for (std::string& other : top_names(select(i))) {
+        for (std::string& other : top_level_field_names(select(i))) {
           inactive.push_back({std::move(other), members[i].name});
         }
       }
       index = chosen;
     }
     const Describe describe = select(index);
-    const JsonValue none = empty_object();
+    const JsonValue none = placeholder_for_missing_object();
     Reader inner{j == nullptr ? none : *j, fmt::format("{}/{}", pointer_, name), context_};
     inner.described_.emplace_back(tag);
     inner.record_value(tag, j == nullptr ? nullptr : j->find(tag),
-                       compact(JsonValue::of_string(std::string(members[index].name))));
+                       compact_json_text(JsonValue::of_string(std::string(members[index].name))));
     describe(inner);
-    inner.finish(inactive, choice_is_valid);
+    inner.report_unknown_keys(inactive, choice_is_valid);
   }
 
   /// Stores the value parsed from `j`, or reports its error.
   template <class T>
-  void store_or_report(std::string_view name, const JsonValue& j, T& v, const Parsed<T>& read) {
+  void store_value_or_report_error(std::string_view name, const JsonValue& j, T& value,
+                                   const Parsed<T>& read) {
     if (read.value) {
-      v = *read.value;
+      value = *read.value;
     } else {
       report_error(name, j, read.wrong);
     }
   }
   template <class T, class Text>
-  void read_quantity(std::string_view name, T& v, Parsed<T> (*parse)(const JsonValue&),
+  void read_quantity(std::string_view name, T& value, Parsed<T> (*parse)(const JsonValue&),
                      const Range<T>& range, const Text& text, bool quoted = true) {
     const JsonValue* j = lookup_field(name);
-    if (j != nullptr) store_or_report(name, *j, v, in_range(*j, parse(*j), range, text));
-    record_value(name, j, quoted ? compact(JsonValue::of_string(text(v))) : text(v));
+    if (j != nullptr)
+      store_value_or_report_error(name, *j, value, in_range(*j, parse(*j), range, text));
+    record_value(name, j,
+                 quoted ? compact_json_text(JsonValue::of_string(text(value))) : text(value));
   }
   template <class T>
-  void read_integer(std::string_view name, T& v, const Range<T>& range) {
+  void read_integer(std::string_view name, T& value, const Range<T>& range) {
     const JsonValue* j = lookup_field(name);
-    if (j != nullptr) store_or_report(name, *j, v, parse_uint_in_range(*j, range));
-    record_value(name, j, fmt::format("{}", v));
+    if (j != nullptr) store_value_or_report_error(name, *j, value, parse_uint_in_range(*j, range));
+    record_value(name, j, fmt::format("{}", value));
   }
   template <class T>
-  void read_distribution(std::string_view name, T& v, Parsed<T> (*parse)(const JsonValue&)) {
+  void read_distribution(std::string_view name, T& value, Parsed<T> (*parse)(const JsonValue&)) {
     const JsonValue* j = lookup_field(name);
-    if (j != nullptr) store_or_report(name, *j, v, parse(*j));
-    record_value(name, j, compact(json_of(v)));
+    if (j != nullptr) store_value_or_report_error(name, *j, value, parse(*j));
+    record_value(name, j, compact_json_text(json_of(value)));
   }
   template <class T, class Read>
   void read_optional(std::string_view name, std::optional<T>& v, const Read& read_it) {
@@ -621,7 +646,7 @@ ReadReport read_fields(const JsonValue& root, const std::string& file,
   const ConfigReadContext context{file, report, hints};
   Reader reader{root, "", context};
   describe(reader);
-  reader.finish();
+  reader.report_unknown_keys();
   report.errors = unique_problems(std::move(report.errors));
   report.without_effect = unique_problems(std::move(report.without_effect));
   return report;

@@ -13,14 +13,14 @@ namespace shardsim {
 namespace {
 
 /// Consumes and returns the first segment of a pointer: "a" for "/a/b".
-std::string_view take_step(std::string_view& pointer) {
+std::string_view take_pointer_segment(std::string_view& pointer) {
   const std::size_t end = pointer.find('/', 1);
   const std::string_view step = pointer.substr(1, end == std::string_view::npos ? end : end - 1);
   pointer.remove_prefix(step.size() + 1);
   return step;
 }
 
-bool is_placeholder_step(std::string_view step) { return step.starts_with('<'); }
+bool is_wildcard_segment(std::string_view step) { return step.starts_with('<'); }
 
 /// Applies one rename to `pointer`. Returns nullopt unless `pointer` is `name.before` or a
 /// descendant.
@@ -28,9 +28,9 @@ std::optional<std::string> apply_rename(std::string_view pointer, const Renamed&
   std::vector<std::string_view> captured;
   for (std::string_view before = name.before; !before.empty();) {
     if (pointer.empty()) return {};
-    const std::string_view wanted = take_step(before);
-    const std::string_view step = take_step(pointer);
-    if (is_placeholder_step(wanted)) {
+    const std::string_view wanted = take_pointer_segment(before);
+    const std::string_view step = take_pointer_segment(pointer);
+    if (is_wildcard_segment(wanted)) {
       captured.push_back(step);
     } else if (wanted != step) {
       return {};
@@ -39,9 +39,9 @@ std::optional<std::string> apply_rename(std::string_view pointer, const Renamed&
   std::string result;
   std::size_t next = 0;
   for (std::string_view now = name.now; !now.empty();) {
-    const std::string_view step = take_step(now);
+    const std::string_view step = take_pointer_segment(now);
     result += '/';
-    result += is_placeholder_step(step) ? captured.at(next++) : step;
+    result += is_wildcard_segment(step) ? captured.at(next++) : step;
   }
   return result.append(pointer);
 }
@@ -59,7 +59,7 @@ void find_aliased_names(const JsonValue& value, const std::string& at,
       find_aliased_names(inner, pointer, found);
     }
   };
-  for (const auto& [name, inner] : value.members) look(pointer_step(name), inner);
+  for (const auto& [name, inner] : value.members) look(escape_pointer_segment(name), inner);
   for (std::size_t i = 0; i < value.elements.size(); ++i) {
     look(fmt::format("{}", i), value.elements[i]);
   }
@@ -97,12 +97,13 @@ void apply_setting_renames(JsonValue& config, const std::string& file) {
     const std::size_t last = name.before.rfind('/');
     auto& siblings = const_cast<JsonValue*>(value_at(config, name.before.substr(0, last)))->members;
     const auto old_member = std::ranges::find_if(siblings, [&](const auto& member) {
-      return pointer_step(member.first) == name.before.substr(last + 1);
+      return escape_pointer_segment(member.first) == name.before.substr(last + 1);
     });
     if (old_member == siblings.end()) continue;
     if (value_at(config, name.now) != nullptr) {
       throw UsageError(fmt::format("{}: {}: is an alias of {}, which is also set; keep only one",
-                                   source_of(old_member->second, file), name.before, name.now));
+                                   value_origin_text(old_member->second, file), name.before,
+                                   name.now));
     }
     JsonValue value = std::move(old_member->second);
     siblings.erase(old_member);

@@ -20,8 +20,8 @@ struct Renamed {
 /// Maps a pointer with a deprecated name to its current name; returns other pointers unchanged.
 std::string with_current_name(std::string pointer, std::span<const Renamed> names);
 
-/// The settings renamed since a release; as_pointer() and configs accept both names. An embedding
-/// program adds its own renames before calling run_command().
+/// The settings renamed since a release; to_json_pointer() and configs accept both names. An
+/// embedding program adds its own renames before calling run_command().
 std::vector<Renamed>& renamed_settings();
 
 /// Moves each value set under a deprecated name to the current name. Throws UsageError if the

@@ -14,7 +14,7 @@ namespace {
 using Json = nlohmann::ordered_json;
 using Kind = OutlineNode::Kind;
 
-Json to_nlohmann_json(const JsonValue& v) { return Json::parse(compact(v)); }
+Json to_nlohmann_json(const JsonValue& v) { return Json::parse(compact_json_text(v)); }
 Json schema_of(const OutlineNode& n);
 
 Json any_of_schema(Json alternatives) { return Json{{"anyOf", std::move(alternatives)}}; }
@@ -43,7 +43,7 @@ Json number_field_schema(const OutlineNode& n, std::string_view type) {
   Json s = Json::object();
   s["type"] = Json::array({type, "string"});
   set_range(s, n);
-  s["pattern"] = text_pattern("number");
+  s["pattern"] = quantity_schema_regex("number");
   return s;
 }
 
@@ -52,7 +52,7 @@ Json number_field_schema(const OutlineNode& n, std::string_view type) {
 Json quantity_schema(const OutlineNode& n) {
   Json text = Json::object();
   text["type"] = "string";
-  text["pattern"] = text_pattern(n.unit);
+  text["pattern"] = quantity_schema_regex(n.unit);
   Json bare = Json::object();
   if (allows_bare_number(n.unit)) {
     bare["type"] = n.unit == "size" ? "integer" : "number";
@@ -131,12 +131,12 @@ Json enum_schema(const std::vector<std::pair<std::string, std::string>>& options
   return Json{{"oneOf", std::move(all)}};
 }
 
-Json shares_schema(const OutlineNode& n) {
+Json weights_by_name_schema(const OutlineNode& n) {
   Json properties = Json::object();
   for (const auto& [name, meaning] : n.options) {
     properties[name] = Json{{"type", Json::array({"number", "string"})},
                             {"minimum", 0},
-                            {"pattern", text_pattern("number")},
+                            {"pattern", quantity_schema_regex("number")},
                             {"description", meaning}};
   }
   return closed_object_schema(std::move(properties));
@@ -145,7 +145,7 @@ Json shares_schema(const OutlineNode& n) {
 /// The schema of a tagged union (Fields::family()). A sweep may use the settings of several
 /// alternatives, so all of them are allowed. A setting name that two alternatives share accepts the
 /// values of either.
-Json family_schema(const OutlineNode& n) {
+Json tagged_union_schema(const OutlineNode& n) {
   Json tag = enum_schema(n.options);
   if (n.kind == Kind::family) tag["default"] = n.options[n.chosen].first;
   Json properties = Json::object();
@@ -171,7 +171,7 @@ Json family_schema(const OutlineNode& n) {
 
 /// The schema of Fields::keyed_family(), where the alternative's name is the object's only key. If
 /// the alternative has one setting, that value may replace the inner object.
-Json keyed_family_schema(const OutlineNode& n) {
+Json keyed_union_schema(const OutlineNode& n) {
   Json all = Json::array();
   for (std::size_t i = 0; i < n.options.size(); ++i) {
     Json member = object_schema(n.members[i]);
@@ -226,17 +226,17 @@ Json type_schema(const OutlineNode& n) {
       return Json{{"type", "array"},
                   {"items", Json{{"type", Json::array({"string", "integer"})}, {"minimum", 0}}}};
     case Kind::shares:
-      return shares_schema(n);
+      return weights_by_name_schema(n);
     case Kind::object:
       return object_schema(n.children);
     case Kind::list:
       return Json{{"type", "array"}, {"items", object_schema(n.children)}};
     case Kind::family:
-      return family_schema(n);
+      return tagged_union_schema(n);
     case Kind::families:
-      return Json{{"type", "array"}, {"items", family_schema(n)}};
+      return Json{{"type", "array"}, {"items", tagged_union_schema(n)}};
     case Kind::keyed:
-      return keyed_family_schema(n);
+      return keyed_union_schema(n);
     case Kind::json:
       return custom_json_schema(n);
   }

@@ -30,7 +30,7 @@ bool has_option(const FieldRow& row, std::string_view name) {
 
 /// Whether the setting at `row` is a choice, such as { "zipf": … }, that has the alternative
 /// `name`.
-bool is_choice_with_member(const FieldRow* row, std::string_view name) {
+bool is_choice_with_alternative(const FieldRow* row, std::string_view name) {
   return row != nullptr && row->type.starts_with("one of") && has_option(*row, name);
 }
 
@@ -68,7 +68,7 @@ std::string SettingHints::hint_for_key(std::string_view pointer) const {
     const std::string member =
         fmt::format("{}/{}{}", here.substr(0, slash), tags.front(), here.substr(slash));
     if (find_row(member) != nullptr) return fmt::format("; did you mean \"{}\"?", member);
-    return fmt::format("; did you mean {{ \"{}\": {} }}?", tags.front(), compact(word));
+    return fmt::format("; did you mean {{ \"{}\": {} }}?", tags.front(), compact_json_text(word));
   }
   return did_you_mean_path(with_index_wildcards(pointer), pointers_);
 }
@@ -102,13 +102,13 @@ std::string SettingHints::hint_for_value(std::string_view pointer, const JsonVal
   }
   // Suggest a much longer sibling only if no child accepts the value: "keys": 1000 means the key
   // count, not "multi_keys".
-  const auto sibling = nearest(name, siblings);
+  const auto sibling = most_similar_name(name, siblings);
   constexpr std::size_t kMaxTypoLength = 2;
   if (sibling && (below.empty() || sibling->size() <= name.size() + kMaxTypoLength)) {
     return fmt::format("; did you mean \"{}\"?", *sibling);
   }
   if (below.empty()) return {};
-  return fmt::format("; did you mean {{ \"{}\": {} }}?", below.front(), compact(value));
+  return fmt::format("; did you mean {{ \"{}\": {} }}?", below.front(), compact_json_text(value));
 }
 
 const FieldRow* SettingHints::find_row(std::string_view pointer) const {
@@ -128,8 +128,9 @@ void SettingHints::expand_short_forms(JsonValue& config, std::string_view pointe
     if (!plain && !other_alone) continue;
     const std::string here = with_index_wildcards(above);
     const std::size_t slash = here.rfind('/');
-    if (is_choice_with_member(find_row(here), next) ||
-        (plain && is_choice_with_member(find_row(here.substr(0, slash)), here.substr(slash + 1)))) {
+    if (is_choice_with_alternative(find_row(here), next) ||
+        (plain &&
+         is_choice_with_alternative(find_row(here.substr(0, slash)), here.substr(slash + 1)))) {
       *at = empty_object_like(*at);  // a new alternative replaces the selected one
     } else if (const auto tags = settings_accepting(here, *at); at->is_string() && !tags.empty()) {
       JsonValue word = *at;

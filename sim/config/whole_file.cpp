@@ -37,7 +37,7 @@ bool path_refers_to_open_file(const std::filesystem::path& path, int file) {
 }
 
 [[noreturn]] void throw_write_error(const std::filesystem::path& path, int error) {
-  throw cannot_write(path, error);
+  throw make_write_error(path, error);
 }
 
 void make_folder(const std::filesystem::path& folder, const std::filesystem::path& reported) {
@@ -152,13 +152,13 @@ class TempOutputFile {
   bool finished_{};
 };
 
-/// The path that last_written() returns. Intentionally leaked, because an interrupt may arrive
+/// The path that last_written_path() returns. Intentionally leaked, because an interrupt may arrive
 /// during process exit.
 struct LastFile {
   std::mutex mutex;
   std::string path;
 };
-LastFile& last_file() {
+LastFile& last_written_file_state() {
   static LastFile& last = *new LastFile;
   return last;
 }
@@ -200,7 +200,7 @@ LockedFile::~LockedFile() {
   if (file_ >= 0) ::close(file_);
 }
 
-RunError cannot_write(const std::filesystem::path& path, int error) {
+RunError make_write_error(const std::filesystem::path& path, int error) {
   return RunError{fmt::format("{}: can't be written: {}", path.string(), std::strerror(error))};
 }
 
@@ -213,39 +213,39 @@ void write_all(int file, std::string_view text, const std::filesystem::path& pat
   }
 }
 
-void mark_as_read(const struct stat& file) {
+void protect_input_file(const struct stat& file) {
   InputFileSet& read = input_file_set();
   const std::lock_guard lock{read.mutex};
   read.files.emplace(file.st_dev, file.st_ino);
 }
 
-void mark_as_read(const std::filesystem::path& file) {
+void protect_input_file(const std::filesystem::path& file) {
   struct stat info {};
-  if (::stat(file.c_str(), &info) == 0) mark_as_read(info);
+  if (::stat(file.c_str(), &info) == 0) protect_input_file(info);
 }
 
-void forget_files_read() {
+void clear_protected_input_files() {
   InputFileSet& read = input_file_set();
   const std::lock_guard lock{read.mutex};
   read.files.clear();
 }
 
-std::shared_mutex& files_being_written() {
+std::shared_mutex& file_write_mutex() {
   static std::shared_mutex mutex;
   return mutex;
 }
 
-void remember_written(const std::filesystem::path& path) {
-  const std::lock_guard lock{last_file().mutex};
-  last_file().path = path.string();
+void set_last_written_path(const std::filesystem::path& path) {
+  const std::lock_guard lock{last_written_file_state().mutex};
+  last_written_file_state().path = path.string();
 }
 
-std::string last_written() {
-  const std::lock_guard lock{last_file().mutex};
-  return last_file().path;
+std::string last_written_path() {
+  const std::lock_guard lock{last_written_file_state().mutex};
+  return last_written_file_state().path;
 }
 
-std::string read_whole(const std::filesystem::path& path) {
+std::string read_entire_file(const std::filesystem::path& path) {
   const auto unreadable = [&](int error) {
     return UsageError(fmt::format("{}: can't be read: {}", path.string(), std::strerror(error)));
   };
@@ -276,14 +276,14 @@ void write_atomically(const std::filesystem::path& path, std::string_view text,
                       const std::function<void()>& before_rename) {
   if (is_device_or_pipe(path)) return write_in_place(path, text);
   throw_if_input_file(path);
-  const std::shared_lock lock{files_being_written()};
+  const std::shared_lock lock{file_write_mutex()};
   make_folder(path.parent_path(), path);
   TempOutputFile temp{path.parent_path(), path};
   temp.write(text);
   temp.sync_to_disk();
   if (before_rename) before_rename();
   temp.rename_to(path);
-  remember_written(path);
+  set_last_written_path(path);
 }
 
 void check_writable(const std::filesystem::path& file) {
@@ -291,7 +291,7 @@ void check_writable(const std::filesystem::path& file) {
   throw_if_input_file(file);
   const std::filesystem::path folder = file.parent_path();
   const std::filesystem::path reported = folder.empty() ? "." : folder;
-  const std::shared_lock lock{files_being_written()};
+  const std::shared_lock lock{file_write_mutex()};
   make_folder(folder, reported);
   remove_stale_temp_files(folder);
   const TempOutputFile probe{folder, reported};

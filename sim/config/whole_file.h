@@ -47,10 +47,10 @@ void write_atomically(const std::filesystem::path& path, std::string_view text,
 
 /// Protects an input file of the current command: from now on, check_writable() and
 /// write_atomically() refuse to overwrite it under any path (matched by device and inode).
-void mark_as_read(const struct stat& file);
-void mark_as_read(const std::filesystem::path& file);
+void protect_input_file(const struct stat& file);
+void protect_input_file(const std::filesystem::path& file);
 /// Clears the set of protected input files, at the start of a command.
-void forget_files_read();
+void clear_protected_input_files();
 
 /// Throws RunError if the file is not writable, so that a run fails at startup instead of at the
 /// end. Creates the folder if missing, and leaves no file behind. Removes temporary files left by
@@ -58,27 +58,37 @@ void forget_files_read();
 void check_writable(const std::filesystem::path& file);
 
 /// The error for a failed write, with the text of the errno `error`.
-RunError cannot_write(const std::filesystem::path& path, int error);
-/// Writes the whole text to an open file. Throws cannot_write(path).
+RunError make_write_error(const std::filesystem::path& path, int error);
+/// Writes the whole text to an open file. Throws make_write_error(path).
 void write_all(int file, std::string_view text, const std::filesystem::path& path);
 
 /// Reads an entire file. Throws UsageError with the reason if it is unreadable.
-std::string read_whole(const std::filesystem::path& path);
+std::string read_entire_file(const std::filesystem::path& path);
 
 /// Every writer holds this lock in shared mode. Code that terminates the process takes it
 /// exclusively first, so that no partial file is left.
-std::shared_mutex& files_being_written();
+std::shared_mutex& file_write_mutex();
 
 /// The path of the last file written, for the message after an interrupt; empty if none.
 /// write_atomically() records it; code that spawns a writing subprocess must call
-/// remember_written().
-std::string last_written();
-void remember_written(const std::filesystem::path& path);
+/// set_last_written_path().
+std::string last_written_path();
+void set_last_written_path(const std::filesystem::path& path);
 
 // Compatibility aliases.
 inline void write_whole(const std::filesystem::path& path, std::string_view text,
                         const std::function<void()>& before_rename = {}) {
   write_atomically(path, text, before_rename);
 }
+inline void mark_as_read(const struct stat& file) { protect_input_file(file); }
+inline void mark_as_read(const std::filesystem::path& file) { protect_input_file(file); }
+inline void forget_files_read() { clear_protected_input_files(); }
+inline RunError cannot_write(const std::filesystem::path& path, int error) {
+  return make_write_error(path, error);
+}
+inline std::string read_whole(const std::filesystem::path& path) { return read_entire_file(path); }
+inline std::shared_mutex& files_being_written() { return file_write_mutex(); }
+inline std::string last_written() { return last_written_path(); }
+inline void remember_written(const std::filesystem::path& path) { set_last_written_path(path); }
 
 }  // namespace shardsim

@@ -68,8 +68,9 @@ void describe_loads(const Hotspot& h, MetricSink& sink) {
   sink.numbers("loads", x, h.load_meaning);
 }
 
-void describe_hottest(const std::vector<HottestEntry>& hottest, const char* load_meaning,
-                      bool in_percent, const HotspotLabels& labels, MetricSink& sink) {
+void describe_most_loaded_entries(const std::vector<HottestEntry>& hottest,
+                                  const char* load_meaning, bool in_percent,
+                                  const HotspotLabels& labels, MetricSink& sink) {
   sink.list("hottest", hottest, "The ten most loaded nodes, partitions or keys.",
             [&](const HottestEntry& p) {
               sink.integer("id", p.id, "The node id, partition id or key hash.");
@@ -84,8 +85,9 @@ void describe_hottest(const std::vector<HottestEntry>& hottest, const char* load
             });
 }
 
-void describe_imbalance_and_baselines(double max_over_mean, double lower_bound, double chance,
-                                      const HotspotLabels& labels, MetricSink& sink) {
+void describe_imbalance_and_baselines(double max_over_mean, double lower_bound,
+                                      double random_hash_baseline, const HotspotLabels& labels,
+                                      MetricSink& sink) {
   sink.members_called(labels.title);
   sink.number("max_over_mean", max_over_mean, "Load imbalance (max/mean); 1 is perfectly balanced.",
               kAtLeastOne);
@@ -95,7 +97,7 @@ void describe_imbalance_and_baselines(double max_over_mean, double lower_bound, 
               "replication factor, failure domain spread, leaders and weights.",
               kAtLeastOne);
   sink.called("the lower bound on " + labels.phrase + " imbalance");
-  sink.number("chance", chance,
+  sink.number("chance", random_hash_baseline,
               "Random-hash baseline: the expected max_over_mean of an ideal hash function.",
               kAtLeastOne);
   sink.called("the " + labels.phrase + " imbalance of a random hash");
@@ -122,7 +124,7 @@ void describe_hotspot(const Hotspot& h, MetricSink& sink) {
   for (const Imbalance::Hot& hot : i.hottest) {
     hottest.push_back({hot.index, h.name_of ? h.name_of(hot.index) : "", hot.x, hot.share});
   }
-  describe_hottest(hottest, h.load_meaning, h.in_percent, h.labels, sink);
+  describe_most_loaded_entries(hottest, h.load_meaning, h.in_percent, h.labels, sink);
   describe_loads(h, sink);
 }
 
@@ -141,15 +143,15 @@ struct NodeLoads {
 
 NodeLoads collect_node_loads(const Recorder& recorder, Bandwidth bandwidth) {
   NodeLoads n;
-  const double window = seconds(recorder.window());
+  const double window = seconds(recorder.measurement_duration());
   for (std::size_t i = 0; i < recorder.nodes(); ++i) {
     const NodeId id{static_cast<std::uint32_t>(i)};
     const NodeCounters c = recorder.counters(id);
     const RecordedNode& node = recorder.node(id);
     n.busy_s.push_back(seconds(Duration{c.busy_ns}));
-    n.capacity_s.push_back(recorder.capacity_s(id));
+    n.capacity_s.push_back(recorder.available_core_seconds(id));
     n.requests.push_back(static_cast<double>(c.requests));
-    const double member = window > 0 ? recorder.member_s(id) / window : 0;
+    const double member = window > 0 ? recorder.node_membership_s(id) / window : 0;
     n.weights.push_back(node.weight * member);
     const Duration through =
         std::max(transmission(Bytes{c.bytes}, bandwidth), Duration{c.receiving_ns});
@@ -159,14 +161,15 @@ NodeLoads collect_node_loads(const Recorder& recorder, Bandwidth bandwidth) {
       n.max_interface_utilization = std::max(n.max_interface_utilization, busy);
     }
     n.stable_membership = n.stable_membership && (member == 0 || member > 1 - 1e-9);
-    n.over_capacity_s += recorder.over_capacity_s(id);
+    n.over_capacity_s += recorder.cpu_saturated_s(id);
   }
   return n;
 }
 
 /// CPU utilization without the nodes that are down at the end of the run, or that joined and still
 /// wait for their data.
-void describe_serving_nodes(const MetricsInput& input, const NodeLoads& nodes, MetricSink& sink) {
+void describe_serving_node_utilization(const MetricsInput& input, const NodeLoads& nodes,
+                                       MetricSink& sink) {
   Time filling_since = kNever;
   for (const RebalanceOperation& o : input.system.rebalances) {
     if (!o.finished) filling_since = std::min(filling_since, o.start);
@@ -199,7 +202,7 @@ void describe_serving_nodes(const MetricsInput& input, const NodeLoads& nodes, M
 /// The highest utilization of any log consumer; NaN if the system has no log.
 double max_consumer_utilization(const MetricsInput& input) {
   const std::optional<Duration> work = input.system.busiest_consumer;
-  return work ? seconds(*work) / seconds(input.recorder->window()) : kUnknown;
+  return work ? seconds(*work) / seconds(input.recorder->measurement_duration()) : kUnknown;
 }
 
 /// The max throughput in requests/s: the offered rate, extrapolated linearly to the point at which
@@ -210,12 +213,13 @@ double estimate_max_throughput(const MetricsInput& input, double bottleneck_util
   constexpr double kMaxUtilization = 0.8;
   constexpr double kMaxErrorRate = 0.001;
   const Recorder& recorder = *input.recorder;
-  const OperationRecord all = all_operations(recorder);
+  const OperationRecord all = merged_operation_record(recorder);
   const auto offered = static_cast<double>(all.offered);
   const bool known = input.steady && input.has_rate && bottleneck_utilization >= kMinUtilization &&
                      bottleneck_utilization <= kMaxUtilization &&
                      static_cast<double>(all.failed()) <= kMaxErrorRate * offered;
-  return known ? offered / seconds(recorder.window()) / bottleneck_utilization : kUnknown;
+  return known ? offered / seconds(recorder.measurement_duration()) / bottleneck_utilization
+               : kUnknown;
 }
 
 /// A hot key, with the bounds on its request share that the sketch guarantees.
@@ -251,9 +255,10 @@ std::vector<HotKey> hottest_keys(const HeavyHitters& sketch, const Popularity& p
   return all;
 }
 
-void describe_keys(const MetricsInput& input, const Popularity& popularity, MetricSink& sink) {
-  const HeavyHitters& sketch = input.recorder->hitters();
-  const auto offered = static_cast<double>(all_operations(*input.recorder).offered);
+void describe_hot_key_metrics(const MetricsInput& input, const Popularity& popularity,
+                              MetricSink& sink) {
+  const HeavyHitters& sketch = input.recorder->hot_key_sketch();
+  const auto offered = static_cast<double>(merged_operation_record(*input.recorder).offered);
   const std::vector<HotKey> top = hottest_keys(sketch, popularity);
   const double expected_share =
       popularity.groups.empty() ? kUnknown : popularity.groups[0].share_each;
@@ -276,8 +281,8 @@ void describe_keys(const MetricsInput& input, const Popularity& popularity, Metr
   sink.number("count_error", error,
               "Maximum absolute error of the key shares, as guaranteed by the Space-Saving sketch.",
               kFraction);
-  describe_hottest(entries, "Estimated requests for the key in the measurement window.", false,
-                   labels, sink);
+  describe_most_loaded_entries(entries, "Estimated requests for the key in the measurement window.",
+                               false, labels, sink);
 }
 
 /// Input for the two imbalance baselines: the metrics `best` (lower bound) and `chance` (random
@@ -301,14 +306,14 @@ ReplicaConstraints replica_constraints_of(const MetricsInput& input) {
   return rules;
 }
 
-/// Builds the baseline input for one kind of load. `unplaced` is the load that is independent of
-/// key placement, and `leaders` is the load that only first replicas serve.
+/// Builds the baseline input for one kind of load. `unplaced_load` is the load that is independent
+/// of key placement, and `leader_only_load` is the load that only first replicas serve.
 BaselineInput baseline_input_of(ReplicaConstraints rules, const NodeLoads& nodes,
-                                const std::vector<double>& loads, double unplaced, double leaders,
-                                double failed) {
+                                const std::vector<double>& loads, double unplaced_load,
+                                double leader_only_load, double failed) {
   const double all = std::accumulate(loads.begin(), loads.end(), 0.0);
-  const double placed = std::max(0.0, all - unplaced);
-  if (placed > 0) rules.first_alone = std::min(1.0, leaders / placed);
+  const double placed = std::max(0.0, all - unplaced_load);
+  if (placed > 0) rules.first_alone = std::min(1.0, leader_only_load / placed);
   return {.rules = std::move(rules),
           .placed = all > 0 ? placed / all : 1,
           .failed = failed,
@@ -347,7 +352,7 @@ Popularity popularity_of(const MetricsInput& input) {
   if (input.popularity != nullptr && !input.popularity->groups.empty()) return *input.popularity;
   // The popularity is unknown: use the sketch's guaranteed counts for the hottest keys, and spread
   // the remaining requests evenly over the other keys.
-  const HeavyHitters& sketch = input.recorder->hitters();
+  const HeavyHitters& sketch = input.recorder->hot_key_sketch();
   Popularity p;
   if (sketch.total() == 0) return p;
   double rest = 1;
@@ -374,7 +379,7 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
   const Popularity placed_load = input.system.diverted ? Popularity{} : popularity;
   const NodeLoads nodes = collect_node_loads(*input.recorder, input.bandwidth);
   const ReplicaConstraints rules = replica_constraints_of(input);
-  const OperationRecord all = all_operations(*input.recorder);
+  const OperationRecord all = merged_operation_record(*input.recorder);
   const double failed =
       all.offered > 0 ? static_cast<double>(all.failed()) / static_cast<double>(all.offered) : 0;
   const auto location_of = [&](std::size_t i) {
@@ -403,7 +408,7 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
     sink.called("the saturated time in node-seconds", "", "time saturated");
   });
 
-  describe_serving_nodes(input, nodes, sink);
+  describe_serving_node_utilization(input, nodes, sink);
 
   const double consumer = max_consumer_utilization(input);
   sink.number("interface_max", nodes.max_interface_utilization,
@@ -445,7 +450,7 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
                      .load_meaning = "Requests in the measurement window.",
                      .name_of = [](std::size_t i) { return "partition " + std::to_string(i); }};
   const std::span<const std::uint64_t> counted = input.system.partition_requests.empty()
-                                                     ? input.recorder->partitions()
+                                                     ? input.recorder->requests_by_partition()
                                                      : input.system.partition_requests;
   partitions.loads.assign(counted.begin(), counted.end());
   // Each completed request touched its key's partition, and possibly others.
@@ -458,7 +463,7 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
               [&] { describe_hotspot(partitions, sink); });
 
   sink.object("key", "Requests per key, from a heavy-hitter sketch; shows hot keys.",
-              [&] { describe_keys(input, popularity, sink); });
+              [&] { describe_hot_key_metrics(input, popularity, sink); });
 
   Hotspot storage{.labels = {.title = "storage", .phrase = "node storage"},
                   .load_meaning = "Bytes stored at the end of the run, per unit of node weight.",

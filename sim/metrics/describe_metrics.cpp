@@ -44,7 +44,8 @@ void describe_replication(const MetricsInput& input, const OperationRecord& all,
   sink.called("acknowledged writes lost", "writes lost");
   describe_consistency(s, sink);
   describe_repairs(s.repair, sink);
-  sink.number("availability", 1 - latencies(all, input.recorder->end()).never_fraction(),
+  sink.number("availability",
+              1 - latency_distribution_of(all, input.recorder->end()).never_fraction(),
               "Fraction of requests that completed or are expected to complete.", kFraction);
   sink.called("the availability");
   sink.more_is_better();
@@ -79,7 +80,7 @@ void describe_network(const NetworkCounters& n, MetricSink& sink) {
 void describe_cost(const MetricsInput& input, MetricSink& sink) {
   double node_seconds = 0;
   for (std::size_t i = 0; i < input.recorder->nodes(); ++i) {
-    node_seconds += input.recorder->member_s(NodeId{static_cast<std::uint32_t>(i)});
+    node_seconds += input.recorder->node_membership_s(NodeId{static_cast<std::uint32_t>(i)});
   }
   sink.number("node_hours", node_seconds / 3600,
               "Node-hours of cluster membership in the measurement window.");
@@ -94,8 +95,8 @@ void describe_cost(const MetricsInput& input, MetricSink& sink) {
 void describe_workload(const MetricsInput& input, MetricSink& sink) {
   const Popularity* expected = input.popularity;
   const bool known = expected != nullptr && !expected->groups.empty();
-  const Recorder::Ranks& ranks = input.recorder->ranks();
-  const HeavyHitters& sketch = input.recorder->hitters();
+  const Recorder::Ranks& ranks = input.recorder->top_key_request_counts();
+  const HeavyHitters& sketch = input.recorder->hot_key_sketch();
   const auto sketched = [&](std::size_t n) {
     double sum = 0;
     for (const HeavyHitters::Hitter& h : sketch.top(n)) sum += static_cast<double>(h.count);
@@ -127,7 +128,7 @@ void describe_workload(const MetricsInput& input, MetricSink& sink) {
 
 }  // namespace
 
-double sending_s(const Recorder& recorder) {
+double measured_sending_duration_s(const Recorder& recorder) {
   const Time from = recorder.setup().measure_from;
   const Time to = std::min(recorder.setup().measure_to, recorder.end());
   return to > from ? seconds(to - from) : 0;
@@ -135,14 +136,14 @@ double sending_s(const Recorder& recorder) {
 
 void describe_metrics(const MetricsInput& input, MetricSink& sink) {
   const Recorder& recorder = *input.recorder;
-  const OperationRecord all = all_operations(recorder);
-  const double sending = sending_s(recorder);
+  const OperationRecord all = merged_operation_record(recorder);
+  const double sending = measured_sending_duration_s(recorder);
 
   sink.object("window", "The measurement window; only requests that start in it are counted.", [&] {
     sink.number("start_s", seconds(recorder.setup().measure_from - kStart), "End of the warm-up.");
     sink.number("end_s", seconds(recorder.end() - kStart), "End of the run.");
     sink.number("sending_s", sending, "Time in the window during which clients sent requests.");
-    sink.number("mean_in_system", recorder.mean_in_system(),
+    sink.number("mean_in_system", recorder.mean_requests_in_system(),
                 "Mean number of requests in the system, from intended start to end (checked "
                 "exactly against Little's law).");
   });

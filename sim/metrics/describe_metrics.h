@@ -23,7 +23,7 @@ inline constexpr OperationLabels kAllOperations{
 
 /// The latency distribution of a run that ended at `end`. Failed requests count as infinite, and
 /// in-flight requests as censored.
-KaplanMeier latencies(const OperationRecord& record, Time end);
+KaplanMeier latency_distribution_of(const OperationRecord& record, Time end);
 /// Describes the metrics of one operation of `run`, or of all of them together.
 void describe_operation(const OperationRecord& record, const Recorder& run, MetricSink& sink,
                         const OperationLabels& labels = {});
@@ -41,9 +41,9 @@ void describe_timeline(const Recorder& recorder, MetricSink& sink);
 void describe_heatmap(const Heatmap& heatmap, MetricSink& sink);
 
 /// The records of all operations, added up.
-OperationRecord all_operations(const Recorder& recorder);
+OperationRecord merged_operation_record(const Recorder& recorder);
 /// The time in the measurement window during which clients sent requests, in seconds.
-double sending_s(const Recorder& recorder);
+double measured_sending_duration_s(const Recorder& recorder);
 /// The workload's expected key popularity or, if that is unknown, the popularity measured by the
 /// heavy-hitter sketch.
 Popularity popularity_of(const MetricsInput& input);
@@ -54,5 +54,12 @@ void describe_repairs(const RepairReport& repairs, MetricSink& sink);
 
 // Compatibility aliases.
 using OperationWords = OperationLabels;
+inline KaplanMeier latencies(const OperationRecord& record, Time end) {
+  return latency_distribution_of(record, end);
+}
+inline OperationRecord all_operations(const Recorder& recorder) {
+  return merged_operation_record(recorder);
+}
+inline double sending_s(const Recorder& recorder) { return measured_sending_duration_s(recorder); }
 
 }  // namespace shardsim

@@ -28,18 +28,18 @@ struct DurationLabels {
   std::string title{};
 };
 
-/// Describes the mean, percentiles and maximum of a duration, over all requests (`all`) or only
-/// completed ones.
-void describe_duration_distribution(const KaplanMeier& times, bool all,
+/// Describes the mean, percentiles and maximum of a duration, over all requests (`all_requests`) or
+/// only completed ones.
+void describe_duration_distribution(const KaplanMeier& times, bool all_requests,
                                     const DurationLabels& labels, MetricSink& sink) {
   const auto called = [&](const char* which) {
     sink.called(labels.phrase.empty() ? "" : fmt::format(fmt::runtime(labels.phrase), which),
                 fmt::format(fmt::runtime(labels.title), which));
   };
-  const Range<double> range = all ? kLatency : Range<double>{};
-  const std::string whose = all ? "the requests" : "the completed requests";
-  const char* note = all ? "; failed requests count as infinite" : "";
-  const double longest = microseconds(times.longest());
+  const Range<double> range = all_requests ? kLatency : Range<double>{};
+  const std::string whose = all_requests ? "the requests" : "the completed requests";
+  const char* note = all_requests ? "; failed requests count as infinite" : "";
+  const double longest = microseconds(times.max_duration());
   sink.number("mean", std::isfinite(longest) ? times.mean_ns() * 1e-3 : longest,
               fmt::format("Mean over {}{}.", whose, note), range);
   called("mean");
@@ -67,7 +67,7 @@ void describe_latency_breakdown(const PartsByLatency& parts, double q, MetricSin
 void describe_latency(const OperationRecord& r, Time end, const OperationLabels& labels,
                       MetricSink& sink) {
   sink.members_called(labels.title);
-  const KaplanMeier times = latencies(r, end);
+  const KaplanMeier times = latency_distribution_of(r, end);
   describe_duration_distribution(times, true,
                                  {.phrase = fmt::format("the {{}} latency of {}", labels.all),
                                   .title = fmt::format("{} {{}}", labels.title)},
@@ -101,7 +101,7 @@ void describe_operation(const OperationRecord& r, const Recorder& run, MetricSin
   const std::string title{labels.title};
   const std::string of = fmt::format(" of {}", labels.all);
   sink.members_called(title);
-  const double sending = sending_s(run);
+  const double sending = measured_sending_duration_s(run);
   const auto per_s = [&](std::uint64_t n) {
     return sending > 0 ? static_cast<double>(n) / sending : kUnknown;
   };
@@ -176,11 +176,11 @@ void describe_operation(const OperationRecord& r, const Recorder& run, MetricSin
               "Mean attempts per finished request.");
 }
 
-KaplanMeier latencies(const OperationRecord& record, Time end) {
+KaplanMeier latency_distribution_of(const OperationRecord& record, Time end) {
   return {record.latency, record.open.ages(end), record.failed()};
 }
 
-OperationRecord all_operations(const Recorder& recorder) {
+OperationRecord merged_operation_record(const Recorder& recorder) {
   OperationRecord all;
   for (std::size_t i = 0; i < recorder.operations(); ++i) {
     const OperationRecord& r = recorder.operation(OperationId{static_cast<std::uint8_t>(i)});

@@ -33,7 +33,7 @@ std::vector<Visibility::Bucket> isotonic_fit(const std::vector<Visibility::Bucke
   return pools;
 }
 
-double visible_at(const std::vector<Visibility::Bucket>& pools, Duration t) {
+double write_visibility_probability_at(const std::vector<Visibility::Bucket>& pools, Duration t) {
   double seen = kUnknown;
   for (const Visibility::Bucket& p : pools) {
     if (p.first <= t) seen = ratio(p.saw, p.reads);
@@ -41,7 +41,8 @@ double visible_at(const std::vector<Visibility::Bucket>& pools, Duration t) {
   return seen;
 }
 
-double time_to_visibility(const std::vector<Visibility::Bucket>& pools, double probability) {
+double time_to_write_visibility_us(const std::vector<Visibility::Bucket>& pools,
+                                   double probability) {
   for (const Visibility::Bucket& p : pools) {
     if (ratio(p.saw, p.reads) >= probability) return microseconds(p.first);
   }
@@ -53,13 +54,13 @@ constexpr std::size_t kMaxListedFlows = 100;
 // A result lists only this many rebalance operations; its totals cover all of them.
 constexpr std::size_t kMaxListedRebalances = 100;
 
-std::uint64_t count(Bytes b) { return static_cast<std::uint64_t>(b.count); }
+std::uint64_t unsigned_byte_count(Bytes b) { return static_cast<std::uint64_t>(b.count); }
 
 /// Describes the fields shared by each listed rebalance operation and by the total.
 void describe_rebalance_amounts(const RebalanceOperation& o, MetricSink& sink) {
   sink.number("keys_moved", o.keys, "Key replicas that moved to another node.");
-  sink.integer("planned_bytes", count(o.bytes_planned), "Bytes planned to move.");
-  sink.integer("moved_bytes", count(o.bytes_moved), "Bytes moved.");
+  sink.integer("planned_bytes", unsigned_byte_count(o.bytes_planned), "Bytes planned to move.");
+  sink.integer("moved_bytes", unsigned_byte_count(o.bytes_moved), "Bytes moved.");
   sink.called("the bytes moved", "", "bytes moved");
   sink.integer("chunks", o.chunks, "Chunks transferred.");
   sink.integer("retries", o.retries, "Chunks resent after a crash.");
@@ -111,7 +112,7 @@ double total_rebalance_s(const std::vector<RebalanceOperation>& operations, Time
   return oldest > longest ? kInfinite : seconds(all);
 }
 
-std::vector<MoveReason> largest_flows(std::vector<MoveReason> reasons) {
+std::vector<MoveReason> largest_migration_flows(std::vector<MoveReason> reasons) {
   std::ranges::sort(reasons, [](const MoveReason& a, const MoveReason& b) {
     if (a.fraction != b.fraction) return a.fraction > b.fraction;
     if (a.source != b.source) return a.source < b.source;
@@ -132,20 +133,20 @@ void describe_consistency(const SystemReport& s, MetricSink& sink) {
       "time t since that write. An isotonic fit over buckets of a quarter octave. Null if no read "
       "started that soon.",
       [&] {
-        sink.number("at_1ms", visible_at(pools, 1ms),
+        sink.number("at_1ms", write_visibility_probability_at(pools, 1ms),
                     "Probability for a read 1 ms after the write.", kFraction);
         sink.more_is_better();
-        sink.number("at_10ms", visible_at(pools, 10ms),
+        sink.number("at_10ms", write_visibility_probability_at(pools, 10ms),
                     "Probability for a read 10 ms after the write.", kFraction);
         sink.more_is_better();
-        sink.number("at_100ms", visible_at(pools, 100ms),
+        sink.number("at_100ms", write_visibility_probability_at(pools, 100ms),
                     "Probability for a read 100 ms after the write.", kFraction);
         sink.more_is_better();
-        sink.number("at_1s", visible_at(pools, 1s), "Probability for a read 1 s after the write.",
-                    kFraction);
+        sink.number("at_1s", write_visibility_probability_at(pools, 1s),
+                    "Probability for a read 1 s after the write.", kFraction);
         sink.more_is_better();
         sink.number(
-            "t_999_us", time_to_visibility(pools, 0.999),
+            "t_999_us", time_to_write_visibility_us(pools, 0.999),
             "Time after a write from which 99.9% of reads return it; null if never reached.");
       });
   std::vector<std::vector<double>> rows;
@@ -237,7 +238,7 @@ void describe_mitigations(const MetricsInput& input, MetricSink& sink) {
 
 void describe_capacity(const MetricsInput& input, MetricSink& sink) {
   const CapacityCounters& c = input.system.capacity;
-  const double window = seconds(input.recorder->window());
+  const double window = seconds(input.recorder->measurement_duration());
   const auto per_s = [&](double units) {
     return c.limited && window > 0 ? units / window : kUnknown;
   };
@@ -312,7 +313,7 @@ void describe_rebalance(const MetricsInput& input, MetricSink& sink) {
             "requests count as infinite.",
             [&](OperationId id) { return recorder.setup().operations[id.index()]; },
             [&](OperationId id) {
-              const LatencyAroundRebalance p99 = recorder.p99_around(id, o.start, end);
+              const LatencyAroundRebalance p99 = recorder.p99_around_rebalance(id, o.start, end);
               sink.number("before", microseconds(p99.before),
                           "p99 in an equally long period before the operation.", kLatency);
               sink.called("the p99 latency of <operation> before rebalancing", "",
@@ -327,7 +328,7 @@ void describe_rebalance(const MetricsInput& input, MetricSink& sink) {
                           "<operation> p99 after");
             });
         sink.list(
-            "largest_flows", largest_flows(o.reasons),
+            "largest_flows", largest_migration_flows(o.reasons),
             "The 100 largest node-to-node flows, each with its reason.", [&](const MoveReason& r) {
               sink.integer("source", r.source.value, "Source node.");
               sink.integer("destination", r.destination.value, "Destination node.");

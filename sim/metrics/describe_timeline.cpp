@@ -61,7 +61,7 @@ void describe_timeline(const Recorder& recorder, MetricSink& sink) {
   std::vector<double> mean;
   for (std::size_t row = 0; row < t.rows(); ++row) {
     start_s.push_back(seconds(t.interval()) * static_cast<double>(row));
-    largest.push_back(t.largest_utilisation(row).value_or(kUnknown));
+    largest.push_back(t.max_node_utilization(row).value_or(kUnknown));
     mean.push_back(t.mean_utilisation(row).value_or(kUnknown));
   }
   sink.numbers("start_s", start_s, "Start time of each interval.");
@@ -99,7 +99,7 @@ void describe_heatmap(const Heatmap& heatmap, MetricSink& sink) {
   while (map.columns() >= 2 * kMinColumns &&
          (digits() > kMaxTextBytes ||
           requests < 2 * static_cast<double>(map.columns() * map.rows()))) {
-    map.halve();
+    map.merge_column_pairs();
   }
   sink.number("column_s", seconds(map.width()), "Time span of a column; the first starts at 0.");
   sink.integer("rows", map.rows(),

@@ -32,7 +32,7 @@ void HeavyHitters::clear() {
 
 // The low bits of the hash select the slot. The high bits are stored as a tag, which rejects most
 // mismatches without loading the counter.
-std::size_t HeavyHitters::find(std::uint64_t hash) const {
+std::size_t HeavyHitters::find_slot(std::uint64_t hash) const {
   const auto tag = static_cast<std::uint32_t>(hash >> 32);
   std::size_t at = hash & mask_;
   while (slots_[at].counter != kNone) {
@@ -44,8 +44,8 @@ std::size_t HeavyHitters::find(std::uint64_t hash) const {
 
 // Linear probing without tombstones: later entries shift back to fill the hole (Knuth, 6.4,
 // algorithm R).
-void HeavyHitters::erase(std::uint64_t hash) {
-  std::size_t hole = find(hash);
+void HeavyHitters::erase_slot(std::uint64_t hash) {
+  std::size_t hole = find_slot(hash);
   for (std::size_t at = (hole + 1) & mask_; slots_[at].counter != kNone; at = (at + 1) & mask_) {
     const std::size_t home = counters_[slots_[at].counter].key.hash & mask_;
     if (((at - home) & mask_) >= ((at - hole) & mask_)) {
@@ -58,7 +58,7 @@ void HeavyHitters::erase(std::uint64_t hash) {
 
 std::uint32_t HeavyHitters::add(const Key& key) {
   ++total_;
-  std::size_t at = find(key.hash);
+  std::size_t at = find_slot(key.hash);
   if (slots_[at].counter != kNone) {
     const Index counter = slots_[at].counter;
     increment(counter);
@@ -69,14 +69,14 @@ std::uint32_t HeavyHitters::add(const Key& key) {
     counter = used_++;
     counters_[counter] = {.key = key};
     if (min_bucket_ == kNone || buckets_[min_bucket_].count != 1)
-      min_bucket_ = new_bucket(1, kNone);
-    link(counter, min_bucket_);
+      min_bucket_ = insert_bucket(1, kNone);
+    link_to_bucket(counter, min_bucket_);
   } else {
     // Evict a key with the minimum count. The new key inherits that count, which becomes its error
     // bound.
     counter = buckets_[min_bucket_].first;
-    erase(counters_[counter].key.hash);
-    at = find(key.hash);
+    erase_slot(counters_[counter].key.hash);
+    at = find_slot(key.hash);
     counters_[counter].key = key;
     counters_[counter].error = buckets_[min_bucket_].count;
     increment(counter);
@@ -96,14 +96,14 @@ void HeavyHitters::increment(Index counter) {
       buckets_[from].count = count;
       return;
     }
-    to = new_bucket(count, from);
+    to = insert_bucket(count, from);
   }
-  unlink(counter);
-  link(counter, to);
-  drop_if_empty(from);
+  unlink_from_bucket(counter);
+  link_to_bucket(counter, to);
+  free_bucket_if_empty(from);
 }
 
-void HeavyHitters::unlink(Index counter) {
+void HeavyHitters::unlink_from_bucket(Index counter) {
   const Counter& c = counters_[counter];
   if (c.previous == kNone) {
     buckets_[c.bucket].first = c.next;
@@ -113,7 +113,7 @@ void HeavyHitters::unlink(Index counter) {
   if (c.next != kNone) counters_[c.next].previous = c.previous;
 }
 
-void HeavyHitters::link(Index counter, Index bucket) {
+void HeavyHitters::link_to_bucket(Index counter, Index bucket) {
   Counter& c = counters_[counter];
   c.bucket = bucket;
   c.previous = kNone;
@@ -122,7 +122,7 @@ void HeavyHitters::link(Index counter, Index bucket) {
   buckets_[bucket].first = counter;
 }
 
-HeavyHitters::Index HeavyHitters::new_bucket(std::uint64_t count, Index after) {
+HeavyHitters::Index HeavyHitters::insert_bucket(std::uint64_t count, Index after) {
   const Index made = free_buckets_;
   SHARDSIM_CHECK(made != kNone, "at most one bucket per counter, plus one spare");
   free_buckets_ = buckets_[made].next;
@@ -133,7 +133,7 @@ HeavyHitters::Index HeavyHitters::new_bucket(std::uint64_t count, Index after) {
   return made;
 }
 
-void HeavyHitters::drop_if_empty(Index bucket) {
+void HeavyHitters::free_bucket_if_empty(Index bucket) {
   Bucket& b = buckets_[bucket];
   if (b.first != kNone) return;
   if (b.previous == kNone) {

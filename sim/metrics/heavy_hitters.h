@@ -58,13 +58,13 @@ class HeavyHitters {
   };
 
   /// The key's slot, or the empty slot for inserting it.
-  std::size_t find(std::uint64_t hash) const;
-  void erase(std::uint64_t hash);
+  std::size_t find_slot(std::uint64_t hash) const;
+  void erase_slot(std::uint64_t hash);
   void increment(Index counter);
-  void unlink(Index counter);
-  void link(Index counter, Index bucket);
-  Index new_bucket(std::uint64_t count, Index after);
-  void drop_if_empty(Index bucket);
+  void unlink_from_bucket(Index counter);
+  void link_to_bucket(Index counter, Index bucket);
+  Index insert_bucket(std::uint64_t count, Index after);
+  void free_bucket_if_empty(Index bucket);
 
   std::size_t capacity_;
   std::uint64_t total_{};

@@ -20,7 +20,7 @@ namespace {
 class CumulativeScaler {
  public:
   explicit CumulativeScaler(double weight) : weight_(weight) {}
-  std::uint64_t next(std::uint64_t n) {
+  std::uint64_t scale_next_count(std::uint64_t n) {
     total_ += n;
     const auto sum =
         static_cast<std::uint64_t>(std::llround(static_cast<double>(total_) * weight_));
@@ -39,7 +39,7 @@ void Histogram::merge(const Histogram& other, double weight) {
   CumulativeScaler counts{weight};
   for (std::size_t b = 0; b < counts_.size(); ++b) {
     if (other.counts_[b] == 0) continue;
-    const std::uint64_t n = counts.next(other.counts_[b]);
+    const std::uint64_t n = counts.scale_next_count(other.counts_[b]);
     counts_[b] += n;
     count_ += n;
   }
@@ -51,9 +51,9 @@ double Histogram::mean_ns() const {
   return count_ == 0 ? 0 : static_cast<double>(sum_ns_) / static_cast<double>(count_);
 }
 
-std::uint64_t percentile_rank(double q, std::uint64_t all) {
+std::uint64_t percentile_rank(double q, std::uint64_t value_count) {
   // Floating-point error may put the product just above an integer, which must not raise the rank.
-  const double exact = q * static_cast<double>(all);
+  const double exact = q * static_cast<double>(value_count);
   return static_cast<std::uint64_t>(std::max(1.0, std::ceil(exact - exact * 1e-14)));
 }
 
@@ -68,7 +68,7 @@ std::optional<Duration> Histogram::percentile(double q, std::uint64_t failed) co
   return std::min(latency_buckets::middle(b), max_);
 }
 
-std::uint64_t Histogram::at_most(Duration d) const {
+std::uint64_t Histogram::count_at_most(Duration d) const {
   const std::size_t end = latency_buckets::of(d);
   std::uint64_t n = 0;
   for (std::size_t b = 0; b <= end; ++b) n += counts_[b];
@@ -95,7 +95,7 @@ void PartsByLatency::merge(const PartsByLatency& other, double weight) {
   CumulativeScaler counts{weight};
   for (std::size_t b = 0; b < buckets_.size(); ++b) {
     if (other.buckets_[b].count == 0) continue;
-    buckets_[b].count += counts.next(other.buckets_[b].count);
+    buckets_[b].count += counts.scale_next_count(other.buckets_[b].count);
     for (std::size_t i = 0; i < 6; ++i) {
       buckets_[b].ns[i] += std::llround(static_cast<double>(other.buckets_[b].ns[i]) * weight);
     }

@@ -46,8 +46,8 @@ inline constexpr auto kMostBits = kMaxBits;
 /// Infinite latency, used for failed requests.
 inline constexpr Duration kForever = Duration::max();
 
-/// The rank, from 1, of the quantile `q` among `all` values in ascending order.
-std::uint64_t percentile_rank(double q, std::uint64_t all);
+/// The rank, from 1, of the quantile `q` among `value_count` values in ascending order.
+std::uint64_t percentile_rank(double q, std::uint64_t value_count);
 
 /// Counts latencies in buckets. Count, mean and maximum are exact; percentiles, by nearest rank,
 /// are within 0.4% of an observed latency. add() is O(1) and takes about 2 ns. A histogram takes 38
@@ -80,7 +80,7 @@ class Histogram {
   /// the result is kForever if the rank falls among them. Returns nullopt if there are no requests.
   std::optional<Duration> percentile(double q, std::uint64_t failed = 0) const;
   /// The number of latencies <= `d`, including the whole bucket of `d`.
-  std::uint64_t at_most(Duration d) const;
+  std::uint64_t count_at_most(Duration d) const;
 
   struct Bucket {
     Duration first{};
@@ -89,6 +89,9 @@ class Histogram {
   };
   /// The buckets that are not empty, in ascending order.
   std::vector<Bucket> buckets() const;
+
+  // Compatibility aliases.
+  std::uint64_t at_most(Duration d) const { return count_at_most(d); }
 
  private:
   __extension__ using Wide = unsigned __int128;

@@ -38,19 +38,19 @@ class CumulativeKeyLoad {
       total_ += n * g.share_each;
     }
   }
-  double keys() const { return keys_; }
-  double total() const { return total_; }
-  double load_of_hottest(double m) const {
-    const auto next = std::ranges::upper_bound(first_, m);
+  double key_count() const { return keys_; }
+  double total_load() const { return total_; }
+  double load_of_hottest(double hot_key_count) const {
+    const auto next = std::ranges::upper_bound(first_, hot_key_count);
     const auto g = static_cast<std::size_t>(next - first_.begin()) - 1;
-    return before_[g] + (m - first_[g]) * each_[g];
+    return before_[g] + (hot_key_count - first_[g]) * each_[g];
   }
   /// The load of the j coldest among the m hottest keys.
-  double load_of_coldest(double j, double m) const {
-    return load_of_hottest(m) - load_of_hottest(m - j);
+  double load_of_coldest(double cold_key_count, double hot_key_count) const {
+    return load_of_hottest(hot_key_count) - load_of_hottest(hot_key_count - cold_key_count);
   }
   /// The cumulative key count at the end of each group that has more than one key.
-  std::vector<double> group_ends() const {
+  std::vector<double> popularity_group_ends() const {
     std::vector<double> e;
     for (std::size_t g = 0; g < first_.size(); ++g) {
       const double end = g + 1 < first_.size() ? first_[g + 1] : keys_;
@@ -140,7 +140,7 @@ std::vector<DomainClass> domain_classes_of(std::span<const double> weights,
 /// Bisects for the smallest level >= `from` at which fits(level) is true. Errs low, by a relative
 /// 1e-12 at most, so the result remains a lower bound.
 template <class Fits>
-double min_feasible_level(double from, const Fits& fits) {
+double min_feasible_load_per_weight(double from, const Fits& fits) {
   if (fits(from)) return from;
   double low = from;
   double high = 2 * from;
@@ -163,7 +163,8 @@ struct ReplicaLoadShares {
 // some of them. So the best case puts as many replicas as possible on nodes that have room for them
 // as first replicas.
 bool fractional_placement_fits(const std::vector<DomainClass>& domains, double replicas,
-                               double total, const ReplicaLoadShares& shares, double level) {
+                               double total, const ReplicaLoadShares& shares,
+                               double load_per_weight) {
   constexpr double kRounding = 1e-12;
   double held = 0;
   double maybe_first = 0;
@@ -172,7 +173,7 @@ bool fractional_placement_fits(const std::vector<DomainClass>& domains, double r
     double room = 0;
     double room_as_first = 0;
     for (const DomainClass::Nodes& n : p.nodes) {
-      const double max_load = level * n.weight / total;
+      const double max_load = load_per_weight * n.weight / total;
       room += n.count * (max_load < shares.each ? max_load / shares.each : 1);
       room_as_first += n.count * std::min(1.0, max_load / (shares.each + shares.first));
     }
@@ -196,11 +197,12 @@ class PigeonholeBound {
       : loads_(loads), domains_(domains), replicas_(replicas) {}
 
   /// The largest bound over many m; `from` if none is larger.
-  double bound(double from) const {
+  double max_pigeonhole_bound(double from) const {
     double max_bound = from;
     const auto try_keys = [&](double m) {
-      if (m > loads_.keys()) return;
-      max_bound = min_feasible_level(max_bound, [&](double level) { return fits(m, level); });
+      if (m > loads_.key_count()) return;
+      max_bound = min_feasible_load_per_weight(
+          max_bound, [&](double level) { return can_place_hottest_keys(m, level); });
     };
     double nodes = 0;
     for (const DomainClass& p : domains_) {
@@ -208,38 +210,38 @@ class PigeonholeBound {
     }
     for (double m = 1; m <= 64; ++m) try_keys(m);
     // With equal weights, these are the smallest m for which some node holds more than j replicas.
-    for (double j = 1; j * nodes / replicas_ < loads_.keys();
+    for (double j = 1; j * nodes / replicas_ < loads_.key_count();
          j = std::max(j + 1, std::floor(j * 1.05))) {
       try_keys(std::floor(j * nodes / replicas_) + 1);
     }
-    for (const double end : loads_.group_ends()) try_keys(end);
+    for (const double end : loads_.popularity_group_ends()) try_keys(end);
     return max_bound;
   }
 
  private:
   // Whether the replicas of the m hottest keys fit if a node of weight w accepts a load of level ×
   // w.
-  bool fits(double m, double level) const {
+  bool can_place_hottest_keys(double hot_key_count, double load_per_weight) const {
     double held = 0;
     for (const DomainClass& p : domains_) {
       double room = 0;
       for (const DomainClass::Nodes& n : p.nodes) {
-        room += n.count * max_keys_on_node(m, level * n.weight);
-        if (room >= p.max_replicas * m) break;
+        room += n.count * max_keys_on_node(hot_key_count, load_per_weight * n.weight);
+        if (room >= p.max_replicas * hot_key_count) break;
       }
-      if (room < p.min_replicas * m) return false;
-      held += p.count * std::min(room, p.max_replicas * m);
+      if (room < p.min_replicas * hot_key_count) return false;
+      held += p.count * std::min(room, p.max_replicas * hot_key_count);
     }
-    return held >= replicas_ * m;
+    return held >= replicas_ * hot_key_count;
   }
   // The maximum number of the m hottest keys that fit within `max_load`, reached by taking the
   // least popular ones.
-  double max_keys_on_node(double m, double max_load) const {
+  double max_keys_on_node(double hot_key_count, double max_load) const {
     double low = 0;
-    double high = m;
+    double high = hot_key_count;
     while (low < high) {
       const double j = std::floor((low + high + 1) / 2);
-      if (loads_.load_of_coldest(j, m) <= max_load) {
+      if (loads_.load_of_coldest(j, hot_key_count) <= max_load) {
         low = j;
       } else {
         high = j - 1;
@@ -267,25 +269,26 @@ double imbalance_lower_bound(const Popularity& popularity, std::span<const doubl
   }
   const CumulativeKeyLoad loads(popularity);
   const std::size_t replica_count = std::min(rules.copies, weights.size());
-  if (loads.keys() == 0 || replica_count == 0) return 1;
+  if (loads.key_count() == 0 || replica_count == 0) return 1;
 
   const std::vector<double> rounded = weights_rounded_up(weights, 64);
   const std::vector<DomainClass> domains = domain_classes_of(rounded, domain_of, replica_count);
   const auto replicas = static_cast<double>(replica_count);
   const ReplicaLoadShares shares{.each = 1 - rules.first_alone,
                                  .first = replicas * rules.first_alone};
-  const double mean = replicas * loads.total() / weight;
-  double level = min_feasible_level(mean, [&](double l) {
-    return fractional_placement_fits(domains, replicas, loads.total(), shares, l);
+  const double mean = replicas * loads.total_load() / weight;
+  double level = min_feasible_load_per_weight(mean, [&](double l) {
+    return fractional_placement_fits(domains, replicas, loads.total_load(), shares, l);
   });
   if (shares.each > 0) {
     const PigeonholeBound all(loads, domains, replicas);
-    level = std::max(level, shares.each * all.bound(level / shares.each));
+    level = std::max(level, shares.each * all.max_pigeonhole_bound(level / shares.each));
   }
   if (shares.first > 0) {
     const std::vector<DomainClass> any = one_domain_per_node(rounded);
     const double of_first = shares.each + shares.first;
-    level = std::max(level, of_first * PigeonholeBound(loads, any, 1).bound(level / of_first));
+    level = std::max(
+        level, of_first * PigeonholeBound(loads, any, 1).max_pigeonhole_bound(level / of_first));
   }
   return level / mean;
 }

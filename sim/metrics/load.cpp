@@ -13,7 +13,7 @@ struct Entry {
   std::size_t index{};
 };
 
-double nearest_rank(const std::vector<Entry>& ascending, double q) {
+double nearest_rank_quantile(const std::vector<Entry>& ascending, double q) {
   const double rank = std::ceil(q * static_cast<double>(ascending.size()) - 1e-9);
   return ascending[static_cast<std::size_t>(std::max(1.0, rank)) - 1].x;
 }
@@ -60,8 +60,8 @@ Imbalance imbalance(std::span<const double> loads, std::span<const double> weigh
   result.cv = std::sqrt(squares / total_weight) / result.mean;
   result.jain = 1 / (1 + result.cv * result.cv);
   result.gini = std::max(0.0, 1 - lorenz / (total_weight * total));
-  const double median = nearest_rank(all, 0.5);
-  if (median > 0) result.p99_over_p50 = nearest_rank(all, 0.99) / median;
+  const double median = nearest_rank_quantile(all, 0.5);
+  if (median > 0) result.p99_over_p50 = nearest_rank_quantile(all, 0.99) / median;
   for (auto e = all.rbegin(); e != all.rend() && result.hottest.size() < 10; ++e) {
     result.hottest.push_back({e->index, e->x, e->weight * e->x / total});
   }

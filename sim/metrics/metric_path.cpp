@@ -17,11 +17,11 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-std::vector<std::string> split(std::string_view text, char at) {
+std::vector<std::string> split(std::string_view text, char separator) {
   std::vector<std::string> steps;
   std::size_t begin = 0;
   for (std::size_t i = 0; i <= text.size(); ++i) {
-    if (i < text.size() && text[i] != at) continue;
+    if (i < text.size() && text[i] != separator) continue;
     steps.emplace_back(text.substr(begin, i - begin));
     begin = i + 1;
   }
@@ -32,17 +32,17 @@ bool is_all_digits(std::string_view text) {
   return !text.empty() && std::ranges::all_of(text, [](char c) { return c >= '0' && c <= '9'; });
 }
 
-void collect_numbers(const Json& value, const std::string& at, Numbers& numbers) {
+void collect_numbers(const Json& value, const std::string& json_pointer, Numbers& numbers) {
   constexpr std::size_t kLongList = 20;
   if (value.is_object()) {
     for (const auto& [name, inner] : value.items())
-      collect_numbers(inner, at + "/" + name, numbers);
+      collect_numbers(inner, json_pointer + "/" + name, numbers);
   } else if (value.is_array() && value.size() <= kLongList) {
     for (std::size_t i = 0; i < value.size(); ++i) {
-      collect_numbers(value[i], fmt::format("{}/{}", at, i), numbers);
+      collect_numbers(value[i], fmt::format("{}/{}", json_pointer, i), numbers);
     }
   } else if (const std::optional<double> number = number_of_json(value)) {
-    numbers.emplace(at, *number);
+    numbers.emplace(json_pointer, *number);
   }
 }
 
@@ -53,25 +53,26 @@ std::string abbreviated_json(const Json* value) {
 }
 
 std::optional<Difference> find_json_difference(const Json& a, const Json& b,
-                                               const std::string& at) {
+                                               const std::string& json_pointer) {
   if (a == b) return {};
   if (a.is_object() && b.is_object()) {
     for (const auto& [name, inner] : a.items()) {
       const auto other = b.find(name);
-      const std::string here = fmt::format("{}/{}", at, name);
+      const std::string here = fmt::format("{}/{}", json_pointer, name);
       if (other == b.end())
         return Difference{here, abbreviated_json(&inner), abbreviated_json(nullptr)};
       if (auto d = find_json_difference(inner, *other, here)) return d;
     }
     for (const auto& [name, inner] : b.items()) {
       if (!a.contains(name))
-        return Difference{at + "/" + name, abbreviated_json(nullptr), abbreviated_json(&inner)};
+        return Difference{json_pointer + "/" + name, abbreviated_json(nullptr),
+                          abbreviated_json(&inner)};
     }
     return {};
   }
   if (a.is_array() && b.is_array()) {
     for (std::size_t i = 0; i < std::max(a.size(), b.size()); ++i) {
-      const std::string here = fmt::format("{}/{}", at, i);
+      const std::string here = fmt::format("{}/{}", json_pointer, i);
       if (i >= a.size())
         return Difference{here, abbreviated_json(nullptr), abbreviated_json(&b[i])};
       if (i >= b.size())
@@ -80,7 +81,7 @@ std::optional<Difference> find_json_difference(const Json& a, const Json& b,
     }
     return {};
   }
-  return Difference{at, abbreviated_json(&a), abbreviated_json(&b)};
+  return Difference{json_pointer, abbreviated_json(&a), abbreviated_json(&b)};
 }
 
 }  // namespace
@@ -96,7 +97,7 @@ std::string expand_metric_shorthand(std::string pointer) {
   const auto is_in = [](const auto& words, const std::string& step) {
     return std::ranges::find(words, step) != words.end();
   };
-  std::vector<std::string> steps = pointer_steps(pointer);
+  std::vector<std::string> steps = split_json_pointer(pointer);
   if (steps.size() < 2 || steps[0] != "metrics") return pointer;
   // A bare "max" or "mean" is not shorthand, because studies have metrics named "max".
   const bool alone = steps.size() == 2;
@@ -116,12 +117,12 @@ std::string expand_metric_shorthand(std::string pointer) {
 
 }  // namespace
 
-std::string metric_pointer(std::string_view written) {
-  if (written.starts_with('/'))
-    return current_metric_name(expand_metric_shorthand(std::string{written}));
+std::string metric_pointer(std::string_view metric_name) {
+  if (metric_name.starts_with('/'))
+    return current_metric_name(expand_metric_shorthand(std::string{metric_name}));
   std::string pointer = "/metrics";
   bool first = true;
-  for (const std::string& step : split(written, '.')) {
+  for (const std::string& step : split(metric_name, '.')) {
     if (first && step == "metrics") {
       first = false;
       continue;
@@ -137,7 +138,7 @@ std::string metric_pointer(std::string_view written) {
   return current_metric_name(expand_metric_shorthand(std::move(pointer)));
 }
 
-std::vector<std::string> pointer_steps(std::string_view pointer) {
+std::vector<std::string> split_json_pointer(std::string_view pointer) {
   if (pointer.starts_with('/')) pointer.remove_prefix(1);
   return split(pointer, '/');
 }
@@ -169,14 +170,15 @@ nlohmann::ordered_json json_of_number(double value) {
   return std::isnan(value) ? Json(nullptr) : Json(value);
 }
 
-Numbers numbers_of(std::string_view metrics, std::span<const std::string> also) {
-  return metric_numbers(Json::parse(metrics, nullptr, false), also);
+Numbers parse_numeric_metrics(std::string_view metrics,
+                              std::span<const std::string> extra_pointers) {
+  return metric_numbers(Json::parse(metrics, nullptr, false), extra_pointers);
 }
 
-Numbers metric_numbers(const Json& all, std::span<const std::string> also) {
+Numbers metric_numbers(const Json& all, std::span<const std::string> extra_pointers) {
   Numbers numbers;
   collect_numbers(all, "/metrics", numbers);
-  for (const std::string& pointer : also) {
+  for (const std::string& pointer : extra_pointers) {
     if (pointer == kFailedShare && numbers.contains("/metrics/requests/offered")) {
       // Older results lack never_fraction; fall back to failed / offered.
       const auto never = numbers.find("/metrics/requests/latency_us/never_fraction");

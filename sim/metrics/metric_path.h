@@ -17,10 +17,10 @@ inline constexpr const char* kFailedShare = "failed";
 /// Converts a metric name as a user writes it, a pointer or a dotted name
 /// ("ops.get.latency_us.p99"), to its JSON pointer in a result ("/metrics/ops/get/latency_us/p99").
 /// Deprecated names are mapped to the current ones.
-std::string metric_pointer(std::string_view written);
+std::string metric_pointer(std::string_view metric_name);
 
 /// Splits a JSON pointer into its segments.
-std::vector<std::string> pointer_steps(std::string_view pointer);
+std::vector<std::string> split_json_pointer(std::string_view pointer);
 
 /// Whether `pointer` matches a pattern with placeholders, as "/metrics/ops/get/offered" matches
 /// "/metrics/ops/<operation>/offered".
@@ -29,12 +29,13 @@ bool metric_matches_pattern(std::string_view pointer, std::string_view pattern);
 using Numbers = std::map<std::string, double, std::less<>>;
 
 /// All numeric metrics of a result, by JSON pointer ("/metrics/…"). Elements of lists longer than
-/// 20, such as timelines and heat maps, are omitted unless `also` names them.
-Numbers numbers_of(std::string_view metrics, std::span<const std::string> also = {});
+/// 20, such as timelines and heat maps, are omitted unless `extra_pointers` names them.
+Numbers parse_numeric_metrics(std::string_view metrics,
+                              std::span<const std::string> extra_pointers = {});
 
-/// As numbers_of(), for already parsed metrics.
+/// As parse_numeric_metrics(), for already parsed metrics.
 Numbers metric_numbers(const nlohmann::ordered_json& metrics,
-                       std::span<const std::string> also = {});
+                       std::span<const std::string> extra_pointers = {});
 
 /// Decodes a number from a result: null is NaN and "Infinity" is infinite. Returns nullopt for any
 /// other non-number.
@@ -52,5 +53,11 @@ std::optional<Difference> first_difference(std::string_view before, std::string_
 
 // Compatibility aliases.
 inline constexpr auto& metric_named_by = metric_matches_pattern;
+inline std::vector<std::string> pointer_steps(std::string_view pointer) {
+  return split_json_pointer(pointer);
+}
+inline Numbers numbers_of(std::string_view metrics, std::span<const std::string> also = {}) {
+  return parse_numeric_metrics(metrics, also);
+}
 
 }  // namespace shardsim

@@ -64,17 +64,17 @@ class MetricSink {
   virtual void rows(std::string_view name, const std::vector<std::vector<double>>& values,
                     std::string_view meaning) = 0;
 
-  /// Sets optional labels for the last emitted metric. `phrase` names it in a sentence ("the
-  /// goodput of <operation>"), `title` is its column name in files ("<operation> goodput/s"), and
-  /// `heading` overrides the title on screen. A placeholder such as <operation> is replaced by the
-  /// matching segment of the metric's path. For a metric inside a list, labels without "<index>"
-  /// apply only to the first element. The default phrase is the dotted name, and the default title
-  /// is the last path segment.
-  virtual void called(std::string_view phrase, std::string_view title = {},
-                      std::string_view heading = {}) {
-    static_cast<void>(phrase);
-    static_cast<void>(title);
-    static_cast<void>(heading);
+  /// Sets optional labels for the last emitted metric. `prose_label` names it in a sentence ("the
+  /// goodput of <operation>"), `column_title` is its column name in files ("<operation>
+  /// goodput/s"), and `screen_heading` overrides the title on screen. A placeholder such as
+  /// <operation> is replaced by the matching segment of the metric's path. For a metric inside a
+  /// list, labels without "<index>" apply only to the first element. The default phrase is the
+  /// dotted name, and the default title is the last path segment.
+  virtual void called(std::string_view prose_label, std::string_view column_title = {},
+                      std::string_view screen_heading = {}) {
+    static_cast<void>(prose_label);
+    static_cast<void>(column_title);
+    static_cast<void>(screen_heading);
   }
   /// Marks the last emitted metric as higher-is-better. The default is lower-is-better.
   virtual void more_is_better() {}
@@ -87,12 +87,13 @@ class MetricSink {
     static_cast<void>(kind);
     static_cast<void>(label);
   }
-  /// Sets labels for the metrics emitted later in the current object. `title` is the prefix of
-  /// default titles ("node" in "node gini"), and `phrase` is the suffix of all phrases (" with the
-  /// <index> strategy").
-  virtual void members_called(std::string_view title, std::string_view phrase = {}) {
-    static_cast<void>(title);
-    static_cast<void>(phrase);
+  /// Sets labels for the metrics emitted later in the current object. `title_prefix` is the prefix
+  /// of default titles ("node" in "node gini"), and `prose_label_suffix` is the suffix of all
+  /// phrases (" with the <index> strategy").
+  virtual void members_called(std::string_view title_prefix,
+                              std::string_view prose_label_suffix = {}) {
+    static_cast<void>(title_prefix);
+    static_cast<void>(prose_label_suffix);
   }
 
   template <class Body>

@@ -13,12 +13,12 @@
 namespace shardsim {
 namespace {
 
-std::string quoted(std::string_view text) {
-  return compact(JsonValue::of_string(std::string{text}));
+std::string json_string_text(std::string_view text) {
+  return compact_json_text(JsonValue::of_string(std::string{text}));
 }
 
 template <class Values, class Text>
-std::string inline_list(const Values& values, const Text& text_of) {
+std::string format_inline_json_list(const Values& values, const Text& text_of) {
   std::string s = "[";
   for (const auto& v : values) {
     if (s.size() > 1) s += ',';
@@ -28,7 +28,7 @@ std::string inline_list(const Values& values, const Text& text_of) {
 }
 
 // JSON has no infinite numbers, so they are written as text.
-std::string json_number(double value) {
+std::string format_json_number(double value) {
   const std::string text = number_text(value);
   return std::isinf(value) ? '"' + text + '"' : text;
 }
@@ -50,7 +50,8 @@ constexpr Unit kUnits[] = {
     {"_bytes", "bytes"},    {"_hours", "hours"}, {"bytes", "bytes"}};
 
 // Infers a metric's unit from the suffix of its name, or else of its enclosing objects.
-std::string_view unit_of(const std::vector<std::string>& path, std::string_view otherwise) {
+std::string_view infer_metric_unit(const std::vector<std::string>& path,
+                                   std::string_view otherwise) {
   for (auto part = path.rbegin(); part != path.rend(); ++part) {
     for (const Unit& u : kUnits) {
       if (part->ends_with(u.suffix)) return u.unit;
@@ -76,7 +77,7 @@ std::string MetricName::unit_and_range() const {
   return range.least > 0 ? fmt::format("{}, at least {}", unit, range.least) : unit;
 }
 
-void JsonSink::member(std::string_view name) {
+void JsonSink::begin_json_member(std::string_view name) {
   Level& level = levels_.back();
   if (!std::exchange(level.empty, false)) text_ += ',';
   text_ += '\n';
@@ -84,11 +85,11 @@ void JsonSink::member(std::string_view name) {
   if (level.shape == Shape::list) return;
   SHARDSIM_CHECK(std::ranges::find(level.keys, name) == level.keys.end(), "object keys are unique");
   level.keys.emplace_back(name);
-  text_ += quoted(name) + ": ";
+  text_ += json_string_text(name) + ": ";
 }
 
 void JsonSink::open(Shape shape, std::string_view name, std::string_view) {
-  if (!levels_.empty()) member(name);
+  if (!levels_.empty()) begin_json_member(name);
   text_ += shape == Shape::list ? '[' : '{';
   levels_.push_back({.shape = shape});
 }
@@ -104,48 +105,50 @@ void JsonSink::close() {
 }
 
 void JsonSink::integer(std::string_view name, std::uint64_t value, std::string_view) {
-  member(name);
+  begin_json_member(name);
   text_ += fmt::format("{}", value);
 }
 
 void JsonSink::number(std::string_view name, double value, std::string_view, Range<double>) {
-  member(name);
-  text_ += json_number(value);
+  begin_json_member(name);
+  text_ += format_json_number(value);
 }
 
 void JsonSink::text(std::string_view name, std::string_view value, std::string_view) {
-  member(name);
-  text_ += quoted(value);
+  begin_json_member(name);
+  text_ += json_string_text(value);
 }
 
 void JsonSink::flag(std::string_view name, bool value, std::string_view) {
-  member(name);
+  begin_json_member(name);
   text_ += value ? "true" : "false";
 }
 
 void JsonSink::numbers(std::string_view name, const std::vector<double>& values, std::string_view,
                        Range<double>) {
-  member(name);
-  text_ += inline_list(values, json_number);
+  begin_json_member(name);
+  text_ += format_inline_json_list(values, format_json_number);
 }
 
 void JsonSink::integers(std::string_view name, const std::vector<std::uint64_t>& values,
                         std::string_view) {
-  member(name);
-  text_ += inline_list(values, [](std::uint64_t v) { return fmt::format("{}", v); });
+  begin_json_member(name);
+  text_ += format_inline_json_list(values, [](std::uint64_t v) { return fmt::format("{}", v); });
 }
 
 void JsonSink::rows(std::string_view name, const std::vector<std::vector<double>>& values,
                     std::string_view) {
-  const auto row_text = [](const std::vector<double>& row) { return inline_list(row, cell_text); };
+  const auto row_text = [](const std::vector<double>& row) {
+    return format_inline_json_list(row, cell_text);
+  };
   if (std::ranges::all_of(values, [](const auto& row) { return row.size() <= 2; })) {
-    member(name);
-    text_ += inline_list(values, row_text);
+    begin_json_member(name);
+    text_ += format_inline_json_list(values, row_text);
     return;
   }
   open(Shape::list, name, "");
   for (const std::vector<double>& row : values) {
-    member("");
+    begin_json_member("");
     text_ += row_text(row);
   }
   close();
@@ -160,15 +163,17 @@ void NamesSink::close() {
   path_.pop_back();
 }
 
-void NamesSink::called(std::string_view phrase, std::string_view title, std::string_view heading) {
-  names_.back().phrase = phrase;
-  names_.back().title = title;
-  names_.back().heading = heading;
+void NamesSink::called(std::string_view prose_label, std::string_view column_title,
+                       std::string_view screen_heading) {
+  names_.back().phrase = prose_label;
+  names_.back().title = column_title;
+  names_.back().heading = screen_heading;
 }
 
-void NamesSink::members_called(std::string_view title, std::string_view phrase) {
-  labels_.push_back(
-      {.depth = path_.size(), .title = std::string(title), .phrase = std::string(phrase)});
+void NamesSink::members_called(std::string_view title_prefix, std::string_view prose_label_suffix) {
+  labels_.push_back({.depth = path_.size(),
+                     .title = std::string(title_prefix),
+                     .phrase = std::string(prose_label_suffix)});
 }
 
 /// The default title of a metric: the prefix from the innermost members_called(), followed by the
@@ -191,7 +196,7 @@ void NamesSink::add(std::string_view name, std::string_view default_unit, std::s
   path_.emplace_back(name);
   std::string pointer;
   for (const std::string& part : path_) pointer += "/" + part;
-  names_.push_back({std::move(pointer), std::string(unit_of(path_, default_unit)),
+  names_.push_back({std::move(pointer), std::string(infer_metric_unit(path_, default_unit)),
                     std::string(meaning), range, "", labels_.empty() ? "" : labels_.back().phrase,
                     "", std::move(title)});
   path_.pop_back();

@@ -35,7 +35,7 @@ class JsonSink final : public MetricSink {
   void open(Shape shape, std::string_view name, std::string_view meaning) override;
   void close() override;
   /// Begins a member of an object: writes the comma, the line break and the key.
-  void member(std::string_view name);
+  void begin_json_member(std::string_view name);
   std::string text_;
   struct Level {
     Shape shape{};
@@ -77,14 +77,15 @@ class NamesSink final : public MetricSink {
             std::string_view meaning) override {
     add(name, "count", meaning);
   }
-  void called(std::string_view phrase, std::string_view title, std::string_view heading) override;
+  void called(std::string_view prose_label, std::string_view column_title,
+              std::string_view screen_heading) override;
   void more_is_better() override { names_.back().more_is_better = true; }
   void in_percent() override { names_.back().in_percent = true; }
   void background(Background kind, std::string_view label) override {
     names_.back().background = kind;
     names_.back().heading = label;
   }
-  void members_called(std::string_view title, std::string_view phrase) override;
+  void members_called(std::string_view title_prefix, std::string_view prose_label_suffix) override;
 
  private:
   void open(Shape shape, std::string_view name, std::string_view meaning) override;

@@ -9,7 +9,7 @@
 namespace shardsim {
 namespace {
 
-void append_line(std::string& text, const std::vector<std::string>& cells) {
+void append_csv_row_text(std::string& text, const std::vector<std::string>& cells) {
   for (std::size_t i = 0; i < cells.size(); ++i) {
     if (i > 0) text += ',';
     text += csv_cell(cells[i]);
@@ -26,14 +26,14 @@ void add_row(CsvTable& table, const Describe& describe) {
   table.rows.push_back(std::move(sink.cells));
 }
 
-OperationId operation(std::size_t i) { return OperationId{static_cast<std::uint8_t>(i)}; }
+OperationId operation_id_at(std::size_t i) { return OperationId{static_cast<std::uint8_t>(i)}; }
 
 CsvTable operations_csv(const Recorder& r) {
   CsvTable table{.name = "operations"};
   for (std::size_t i = 0; i < r.operations(); ++i) {
     add_row(table, [&](MetricSink& sink) {
       sink.text("operation", r.setup().operations[i], "");
-      describe_operation(r.operation(operation(i)), r, sink);
+      describe_operation(r.operation(operation_id_at(i)), r, sink);
     });
   }
   return table;
@@ -46,7 +46,7 @@ CsvTable nodes_csv(const MetricsInput& input) {
     const NodeId id{static_cast<std::uint32_t>(i)};
     const RecordedNode& node = r.node(id);
     const NodeCounters c = r.counters(id);
-    const double capacity = r.capacity_s(id);
+    const double capacity = r.available_core_seconds(id);
     const double busy = seconds(Duration{c.busy_ns});
     add_row(table, [&](MetricSink& sink) {
       sink.integer("node", i, "");
@@ -61,7 +61,7 @@ CsvTable nodes_csv(const MetricsInput& input) {
       sink.number("busy_s", busy, "");
       sink.number("capacity_s", capacity, "");
       sink.number("utilisation", capacity > 0 ? busy / capacity : 0, "");
-      sink.number("over_capacity_s", r.over_capacity_s(id), "");
+      sink.number("over_capacity_s", r.cpu_saturated_s(id), "");
       sink.integer("sent_messages", static_cast<std::uint64_t>(c.messages), "");
       sink.integer("sent_bytes", static_cast<std::uint64_t>(c.bytes), "");
       const auto& stored = input.system.storage_bytes;
@@ -78,16 +78,18 @@ CsvTable timeline_csv(const Recorder& r) {
   const auto share = [](std::optional<double> u) { return u ? number_text(*u) : std::string(); };
   for (std::size_t row = 0; row < t.rows(); ++row) {
     for (std::size_t o = 0; o < t.operations(); ++o) {
-      const Timeline::Cell& c = t.at(row, operation(o));
+      const Timeline::Cell& c = t.at(row, operation_id_at(o));
       add_row(table, [&](MetricSink& sink) {
         sink.number("start_s", seconds(t.interval()) * static_cast<double>(row), "");
         sink.text("operation", r.setup().operations[o], "");
         sink.integer("offered", c.offered, "");
         sink.integer("completed", c.completed, "");
         sink.integer("failed", c.failed, "");
-        sink.number("p50_us", microseconds(t.percentile(row, row + 1, operation(o), 0.5)), "");
-        sink.number("p99_us", microseconds(t.percentile(row, row + 1, operation(o), 0.99)), "");
-        sink.text("max_utilisation", share(t.largest_utilisation(row)), "");
+        sink.number("p50_us", microseconds(t.percentile(row, row + 1, operation_id_at(o), 0.5)),
+                    "");
+        sink.number("p99_us", microseconds(t.percentile(row, row + 1, operation_id_at(o), 0.99)),
+                    "");
+        sink.text("max_utilisation", share(t.max_node_utilization(row)), "");
         sink.text("mean_utilisation", share(t.mean_utilisation(row)), "");
       });
     }
@@ -108,7 +110,7 @@ CsvTable histogram_csv(const Recorder& r) {
   add("", {});  // Dummy row, so that the header exists even if no request completed.
   table.rows.clear();
   for (std::size_t o = 0; o < r.operations(); ++o) {
-    for (const Histogram::Bucket& b : r.operation(operation(o)).latency.buckets()) {
+    for (const Histogram::Bucket& b : r.operation(operation_id_at(o)).latency.buckets()) {
       add(r.setup().operations[o], b);
     }
   }
@@ -141,8 +143,8 @@ CsvTable rebalances_csv(const MetricsInput& input) {
 
 std::string CsvTable::csv() const {
   std::string text;
-  append_line(text, columns);
-  for (const std::vector<std::string>& row : rows) append_line(text, row);
+  append_csv_row_text(text, columns);
+  for (const std::vector<std::string>& row : rows) append_csv_row_text(text, row);
   return text;
 }
 

@@ -22,32 +22,32 @@ class SchemaSink final : public MetricSink {
   Json take() { return std::move(levels_.front().schema); }
 
   void integer(std::string_view name, std::uint64_t, std::string_view meaning) override {
-    add(name, {{"type", "integer"}, {"minimum", 0}, {"description", meaning}});
+    add_property(name, {{"type", "integer"}, {"minimum", 0}, {"description", meaning}});
   }
   void number(std::string_view name, double, std::string_view meaning,
               Range<double> range) override {
     Json schema = number_schema(range);
     schema["description"] = meaning;
-    add(name, schema);
+    add_property(name, schema);
   }
   void text(std::string_view name, std::string_view, std::string_view meaning) override {
-    add(name, {{"type", "string"}, {"description", meaning}});
+    add_property(name, {{"type", "string"}, {"description", meaning}});
   }
   void flag(std::string_view name, bool, std::string_view meaning) override {
-    add(name, {{"type", "boolean"}, {"description", meaning}});
+    add_property(name, {{"type", "boolean"}, {"description", meaning}});
   }
   void numbers(std::string_view name, const std::vector<double>&, std::string_view meaning,
                Range<double> range) override {
-    add(name, list_of(number_schema(range), meaning));
+    add_property(name, array_schema_of(number_schema(range), meaning));
   }
   void integers(std::string_view name, const std::vector<std::uint64_t>&,
                 std::string_view meaning) override {
-    add(name, list_of({{"type", "integer"}, {"minimum", 0}}, meaning));
+    add_property(name, array_schema_of({{"type", "integer"}, {"minimum", 0}}, meaning));
   }
   void rows(std::string_view name, const std::vector<std::vector<double>>&,
             std::string_view meaning) override {
     const Json row = {{"type", "array"}, {"items", {{"type", "number"}}}};
-    add(name, list_of(row, meaning));
+    add_property(name, array_schema_of(row, meaning));
   }
 
  private:
@@ -72,10 +72,10 @@ class SchemaSink final : public MetricSink {
     if (std::isfinite(range.most)) return s;
     return {{"anyOf", Json::array({std::move(s), {{"const", number_text(range.most)}}})}};
   }
-  static Json list_of(const Json& item, std::string_view meaning) {
+  static Json array_schema_of(const Json& item, std::string_view meaning) {
     return {{"type", "array"}, {"description", meaning}, {"items", item}};
   }
-  void add(std::string_view name, const Json& schema) {
+  void add_property(std::string_view name, const Json& schema) {
     Json& in = levels_.back().schema;
     in["properties"][std::string(name)] = schema;
     in["required"].push_back(name);
@@ -91,7 +91,7 @@ class SchemaSink final : public MetricSink {
     levels_.pop_back();
     Level& in = levels_.back();
     if (in.shape == Shape::object) {
-      add(done.name, done.schema);
+      add_property(done.name, done.schema);
     } else {
       in.schema[in.shape == Shape::map ? "additionalProperties" : "items"] = done.schema;
     }

@@ -36,14 +36,14 @@ void truncate_heavily_censored_tail(Steps& steps, std::uint64_t all) {
 }  // namespace
 
 // Merges bins 2i and 2i + 1 into bin i.
-void InFlightStarts::double_spans() {
+void InFlightStarts::double_bin_width() {
   for (std::size_t i = 0; i < kSpans / 2; ++i) counts_[i] = counts_[2 * i] + counts_[2 * i + 1];
   std::fill(counts_.begin() + kSpans / 2, counts_.end(), 0u);
   ++span_bits_;
 }
 
 void InFlightStarts::merge(const InFlightStarts& other) {
-  while (span_bits_ < other.span_bits_) double_spans();
+  while (span_bits_ < other.span_bits_) double_bin_width();
   const int narrower = span_bits_ - other.span_bits_;
   for (std::size_t i = 0; i < kSpans; ++i) counts_[i >> narrower] += other.counts_[i];
 }
@@ -160,7 +160,7 @@ void describe_lag(std::string_view name, const KaplanMeier& lag, std::string_vie
     sink.number("p99", microseconds(lag.percentile(0.99)), "p99 lag.", kLatency);
     called("p99");
     if (!background.empty()) sink.background(Background::lag, background);
-    sink.number("max", microseconds(lag.longest()), "Maximum lag.", kLatency);
+    sink.number("max", microseconds(lag.max_duration()), "Maximum lag.", kLatency);
     called("longest");
     sink.number("never_fraction", lag.never_fraction(),
                 "Fraction that never completes; percentiles that fall among it are infinite.",

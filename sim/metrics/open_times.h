@@ -19,9 +19,9 @@ class InFlightStarts {
  public:
   InFlightStarts() : counts_(kSpans) {}
 
-  void begin(Time start) { ++count(start); }
+  void begin(Time start) { ++bin_count_at(start); }
   /// `start` must be the value passed to begin().
-  void end(Time start) { --count(start); }
+  void end(Time start) { --bin_count_at(start); }
   void merge(const InFlightStarts& other);
 
   struct Age {
@@ -36,14 +36,14 @@ class InFlightStarts {
   static constexpr std::size_t kSpans = 2048;
   static constexpr int kFirstBits = 16;
 
-  std::uint32_t& count(Time start) {
+  std::uint32_t& bin_count_at(Time start) {
     const std::uint64_t ns =
         start < kStart ? 0 : static_cast<std::uint64_t>((start - kStart).count());
     while (ns >> span_bits_ >= kSpans) [[unlikely]]
-      double_spans();
+      double_bin_width();
     return counts_[ns >> span_bits_];
   }
-  void double_spans();
+  void double_bin_width();
 
   int span_bits_{kFirstBits};  ///< a bin is 2^span_bits_ ns wide
   std::vector<std::uint32_t> counts_;
@@ -66,15 +66,16 @@ class KaplanMeier {
   /// As Histogram::percentile(); kForever if the estimated CDF never reaches `q`.
   std::optional<Duration> percentile(double q) const;
   /// The maximum; kForever if some in-flight work is older than every completed duration.
-  std::optional<Duration> longest() const { return percentile(1); }
+  std::optional<Duration> max_duration() const { return percentile(1); }
   /// The fraction with infinite duration: failures plus the estimated fraction of in-flight work
   /// that never completes. NaN if the distribution is empty.
   double never_fraction() const;
-  /// Valid only if longest() is finite.
+  /// Valid only if max_duration() is finite.
   double mean_ns() const;
 
   // Compatibility aliases.
   double never() const { return never_fraction(); }
+  std::optional<Duration> longest() const { return max_duration(); }
 
  private:
   struct Step {
@@ -105,7 +106,10 @@ class Lag {
 
   const Histogram& ended() const { return ended_; }
   /// The lag distribution at `now`, with in-flight work censored.
-  KaplanMeier at(Time now) const { return {ended_, open_.ages(now)}; }
+  KaplanMeier distribution_at(Time now) const { return {ended_, open_.ages(now)}; }
+
+  // Compatibility aliases.
+  KaplanMeier at(Time now) const { return distribution_at(now); }
 
  private:
   Histogram ended_;

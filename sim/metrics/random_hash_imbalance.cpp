@@ -46,7 +46,7 @@ class IdealHash {
         sets_.empty() ? std::min({rules.copies, usable, kMaxReplicas}) : rules.sets[0].size();
     per_domain_ = replicas_per_domain(nodes_in_, replicas_);
   }
-  std::size_t copies() const { return replicas_; }
+  std::size_t replication_factor() const { return replicas_; }
   /// The expected fraction of first replicas on a node.
   double first_replica_share(std::size_t node) const { return weights_[node] / total_; }
 
@@ -55,7 +55,8 @@ class IdealHash {
     if (!sets_.empty()) {
       const std::vector<const ReplicaSet*>& sets = sets_[draw_node_by_weight()];
       size_ = 0;
-      for (const NodeId node : *sets[below(bits(), sets.size())]) chosen_[size_++] = node.value;
+      for (const NodeId node : *sets[below(next_random_bits(), sets.size())])
+        chosen_[size_++] = node.value;
       return {chosen_.data(), size_};
     }
     size_ = domains_with_extra_ = 0;
@@ -76,7 +77,8 @@ class IdealHash {
 
   /// The expected number of replicas per key on each node, estimated from the replica counts after
   /// placing `keys` keys. Pools nodes of equal weight in equivalent failure domains.
-  std::vector<double> mean_replicas(const std::vector<double>& placed_replicas, double keys) const {
+  std::vector<double> mean_replicas_per_key_by_node(const std::vector<double>& placed_replicas,
+                                                    double keys) const {
     std::vector<double> mean(weights_.size());
     if (!sets_.empty()) {
       for (std::size_t i = 0; i < weights_.size(); ++i) {
@@ -106,10 +108,10 @@ class IdealHash {
   }
 
  private:
-  std::uint64_t bits() { return mix64(seed_, drawn_++); }
+  std::uint64_t next_random_bits() { return mix64(seed_, drawn_++); }
   std::uint32_t draw_node_by_weight() {
     for (;;) {
-      const std::uint64_t b = bits();
+      const std::uint64_t b = next_random_bits();
       const auto node = static_cast<std::uint32_t>(((b >> 32) * weights_.size()) >> 32);
       if (static_cast<double>(b & UINT32_MAX) * 0x1p-32 * max_weight_ < weights_[node]) return node;
     }
@@ -190,12 +192,12 @@ RandomHashImbalance simulate_random_hashes(const Popularity& popularity,
   IdealHash hash{usable, rules, seed};
   double total = 0;
   for (const PopularityGroup& g : popularity.groups) total += g.share_each * std::round(g.keys);
-  if (hash.copies() == 0 || !(total > 0)) return {.mean = 1, .hashes = 0};
+  if (hash.replication_factor() == 0 || !(total > 0)) return {.mean = 1, .hashes = 0};
 
   // Place enough keys individually that each node holds at least about 32 of their replicas. The
   // remaining load on a node is then approximately normal.
   const auto n = static_cast<double>(weights.size());
-  const auto copies = static_cast<double>(hash.copies());
+  const auto copies = static_cast<double>(hash.replication_factor());
   const ReducedKeyLoads parts = reduce_key_loads(popularity, 1000 + 64 * n / copies);
   // Budget: about 10 ms and 16 MB, or more for very large clusters.
   const auto keys = static_cast<double>(parts.keys.size());
@@ -219,7 +221,7 @@ RandomHashImbalance simulate_random_hashes(const Popularity& popularity,
     }
   }
   const std::vector<double> mean_replicas =
-      hash.mean_replicas(placed_replicas, keys * static_cast<double>(hashes));
+      hash.mean_replicas_per_key_by_node(placed_replicas, keys * static_cast<double>(hashes));
   double capacity = 0;
   for (std::size_t i = 0; i < weights.size(); ++i) capacity += usable[i] > 0 ? capacities[i] : 0;
   double sum = 0;

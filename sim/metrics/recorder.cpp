@@ -25,11 +25,11 @@ std::size_t Heatmap::row_of(std::uint64_t position) const {
                                   row_starts_.begin());
 }
 
-void Heatmap::seek(Time t) {
+void Heatmap::select_column_at(Time t) {
   SHARDSIM_CHECK(t >= kStart, "event times are not before the start of the run");
   auto column = static_cast<std::size_t>((t - kStart) / width_);
   while (column >= max_columns_) {
-    halve();
+    merge_column_pairs();
     column = static_cast<std::size_t>((t - kStart) / width_);
   }
   column_ = column;
@@ -38,17 +38,17 @@ void Heatmap::seek(Time t) {
   used_ = std::max(used_, column + 1);
 }
 
-void Heatmap::extrapolate(const SimulatedPartOf& part_of) {
+void Heatmap::extrapolate(const SimulatedPartOf& simulated_part_of) {
   for (std::size_t c = 0; c < used_; ++c) {
     const Time from = kStart + width_ * static_cast<std::int64_t>(c);
-    const double by = part_of(from, from + width_).times;
+    const double by = simulated_part_of(from, from + width_).times;
     for (std::uint32_t& n : std::span{cells_}.subspan(c * rows_, rows_)) {
       n = static_cast<std::uint32_t>(std::min(static_cast<double>(n) * by + 0.5, 4e9));
     }
   }
 }
 
-void Heatmap::halve() {
+void Heatmap::merge_column_pairs() {
   for (std::size_t c = 0; c < used_; ++c) {
     for (std::size_t r = 0; r < rows_; ++r) {
       const std::uint32_t n = std::exchange(cells_[c * rows_ + r], 0u);
@@ -64,11 +64,11 @@ namespace {
 
 constexpr double kOverCapacity = 0.95;
 
-std::uint64_t ns(Time t) { return static_cast<std::uint64_t>((t - kStart).count()); }
-std::uint64_t ns(Duration d) { return static_cast<std::uint64_t>(d.count()); }
+std::uint64_t unsigned_ns(Time t) { return static_cast<std::uint64_t>((t - kStart).count()); }
+std::uint64_t unsigned_ns(Duration d) { return static_cast<std::uint64_t>(d.count()); }
 
 // The column width at which the run just fills the heat map; at least 1 ms.
-Duration heatmap_width(const RecorderSetup& s) {
+Duration heatmap_column_width(const RecorderSetup& s) {
   const auto columns = static_cast<std::int64_t>(s.heatmap_columns);
   const std::int64_t run = (s.measure_to - kStart).count();
   return std::max<Duration>(1ms, Duration{run / columns + (run % columns == 0 ? 0 : 1)});
@@ -82,7 +82,7 @@ Recorder::Recorder(const RecorderSetup& setup)
       to_(setup.sampled ? setup.measure_from : setup.measure_to),
       operations_(setup.operations.size()),
       timeline_(setup.operations.size(), setup.interval, setup.timeline_rows),
-      heatmap_(setup.heatmap_rows, setup.heatmap_columns, heatmap_width(setup),
+      heatmap_(setup.heatmap_rows, setup.heatmap_columns, heatmap_column_width(setup),
                setup.heatmap_sample),
       hitters_(setup.hitters),
       window_begun_(setup.measure_from == kStart),
@@ -104,27 +104,27 @@ void Recorder::resize_node(NodeId node, std::uint32_t servers, double weight) {
 
 // Advances the time integral of the number of requests in the system (for Little's law) to `t`,
 // then applies `change`: +1 for a request that starts, -1 for one that ends.
-inline void Recorder::update_in_system(Time t, int change) {
+inline void Recorder::update_in_flight_integral(Time t, int change) {
   if (t > area_until_) {
-    area_ns_ += static_cast<Wide>(in_system_) * ns(t - area_until_);
+    area_ns_ += static_cast<Wide>(in_system_) * unsigned_ns(t - area_until_);
     area_until_ = t;
   } else if (change > 0) {
     // The client sent this request late, but it counts from its intended start.
-    area_ns_ += ns(area_until_ - t);
+    area_ns_ += unsigned_ns(area_until_ - t);
   }
   in_system_ += static_cast<std::uint64_t>(static_cast<std::int64_t>(change));
 }
 
 void Recorder::offered(OperationId operation, const Key& key, Time intended_start) {
-  timeline_.offered(operation, intended_start);
+  timeline_.record_offered(operation, intended_start);
   heatmap_.add(key, intended_start);
-  if (!measured(intended_start)) return;
+  if (!is_in_measurement_window(intended_start)) return;
   OperationRecord& r = operations_[operation.index()];
   ++r.offered;
   r.open.begin(intended_start);
   hitters_.add(key);
-  starts_ns_ += ns(intended_start);
-  update_in_system(intended_start, 1);
+  starts_ns_ += unsigned_ns(intended_start);
+  update_in_flight_integral(intended_start, 1);
 }
 
 void Recorder::finished(const Attempt& last, const Reply& reply, Time end) {
@@ -133,11 +133,11 @@ void Recorder::finished(const Attempt& last, const Reply& reply, Time end) {
   const Duration latency = end - intended_start;
   const std::size_t bucket = latency_buckets::of(latency);
   if (reply.good()) {
-    timeline_.completed(operation, end, bucket);
+    timeline_.record_completed(operation, end, bucket);
   } else {
-    timeline_.failed(operation, end);
+    timeline_.record_failed(operation, end);
   }
-  if (!measured(intended_start)) return;
+  if (!is_in_measurement_window(intended_start)) return;
   OperationRecord& r = operations_[operation.index()];
   ++r.ended[static_cast<std::size_t>(reply.failure)];
   r.attempts += last.attempts;
@@ -148,14 +148,14 @@ void Recorder::finished(const Attempt& last, const Reply& reply, Time end) {
     r.parts.add(LatencyParts::of(last, reply), bucket);
     r.partitions_touched += reply.partitions_touched;
   } else {
-    r.failed_ns += ns(latency);
+    r.failed_ns += unsigned_ns(latency);
   }
-  ended_starts_ns_ += ns(intended_start);
-  update_in_system(end, -1);
+  ended_starts_ns_ += unsigned_ns(intended_start);
+  update_in_flight_integral(end, -1);
 }
 
 Time Recorder::next_tick(Time now) const {
-  const Time boundary = timeline_.next_boundary(now);
+  const Time boundary = timeline_.next_interval_boundary(now);
   return now < setup_.measure_from ? std::min(boundary, setup_.measure_from) : boundary;
 }
 
@@ -180,7 +180,7 @@ void Recorder::tick(Time now, std::span<const NodeCounters> nodes) {
     if (window_begun_ && worked >= kOverCapacity * available_ns)
       n.over_capacity_ns += (to - from).count();
   }
-  if (capacity > 0) timeline_.utilisation(last_tick_, now, largest, busy / capacity);
+  if (capacity > 0) timeline_.record_utilization(last_tick_, now, largest, busy / capacity);
   last_tick_ = now;
   if (!window_begun_ && now >= setup_.measure_from) {
     window_begun_ = true;
@@ -192,7 +192,7 @@ void Recorder::finish(Time end, std::span<const NodeCounters> nodes) {
   tick(end, nodes);
   end_ = end;
   if (setup_.sampled) return;
-  update_in_system(std::max(end, area_until_), 0);
+  update_in_flight_integral(std::max(end, area_until_), 0);
   check_invariants();
   for (std::size_t i = 0; i < operations_.size(); ++i) {
     for (const InFlightStarts::Age& age : operations_[i].open.ages(end)) {
@@ -209,7 +209,7 @@ void Recorder::begin_sample(Time from, Time to) {
 }
 
 Recorder::Sample Recorder::take_sample(Time now) {
-  update_in_system(std::max(now, area_until_), 0);
+  update_in_flight_integral(std::max(now, area_until_), 0);
   check_invariants();
   Sample sample{.operations = std::vector<OperationRecord>(operations_.size()),
                 .in_system_ns = static_cast<double>(area_ns_)};
@@ -220,12 +220,12 @@ Recorder::Sample Recorder::take_sample(Time now) {
   return sample;
 }
 
-void Recorder::set_extrapolated(Sample all, const SimulatedPartOf& part_of) {
+void Recorder::set_extrapolated(Sample all, const SimulatedPartOf& simulated_part_of) {
   operations_ = std::move(all.operations);
   area_ns_ = static_cast<Wide>(all.in_system_ns);
   area_until_ = end_;
-  timeline_.extrapolate(part_of);
-  heatmap_.extrapolate(part_of);
+  timeline_.extrapolate(simulated_part_of);
+  heatmap_.extrapolate(simulated_part_of);
 }
 
 void Recorder::check_invariants() const {
@@ -244,12 +244,12 @@ void Recorder::check_invariants() const {
   }
   SHARDSIM_CHECK(offered == ended + in_system_, "offered = completed + failed + in flight");
   // Requests that have not ended have been in the system from their start until now.
-  times_ns += in_system_ * ns(area_until_) - (starts_ns_ - ended_starts_ns_);
+  times_ns += in_system_ * unsigned_ns(area_until_) - (starts_ns_ - ended_starts_ns_);
   SHARDSIM_CHECK(static_cast<std::uint64_t>(area_ns_) == times_ns,
                  "Little's law: the area under the requests in the system is the sum of times");
 }
 
-double Recorder::mean_in_system() const {
+double Recorder::mean_requests_in_system() const {
   const double span = static_cast<double>((area_until_ - setup_.measure_from).count());
   return span > 0 ? static_cast<double>(area_ns_) / span : 0;
 }
@@ -268,23 +268,24 @@ NodeCounters Recorder::counters(NodeId id) const {
           .receiving_ns = n.now.receiving_ns - n.before.receiving_ns};
 }
 
-double Recorder::member_s(NodeId id) const {
+double Recorder::node_membership_s(NodeId id) const {
   const RecordedNode& n = nodes_[id.index()].node;
   const Time from = std::max(setup_.measure_from, n.joined);
   const Time to = std::min(end_, n.left);
   return to > from ? seconds(to - from) : 0;
 }
 
-double Recorder::capacity_s(NodeId id) const {
+double Recorder::available_core_seconds(NodeId id) const {
   const WatchedNode& n = nodes_[id.index()];
-  return member_s(id) * n.node.servers - n.pre_resize_deficit_s;
+  return node_membership_s(id) * n.node.servers - n.pre_resize_deficit_s;
 }
 
-double Recorder::over_capacity_s(NodeId id) const {
+double Recorder::cpu_saturated_s(NodeId id) const {
   return seconds(Duration{nodes_[id.index()].over_capacity_ns});
 }
 
-LatencyAroundRebalance Recorder::p99_around(OperationId operation, Time begun, Time ended) const {
+LatencyAroundRebalance Recorder::p99_around_rebalance(OperationId operation, Time begun,
+                                                      Time ended) const {
   const Duration interval = timeline_.interval();
   const auto row = [&](Time t) { return static_cast<std::size_t>((t - kStart) / interval); };
   const std::size_t first = row(begun);

@@ -33,7 +33,7 @@ class Heatmap {
 
   void add(const Key& key, Time t) {
     if (t < first_ || t >= end_) [[unlikely]]
-      seek(t);
+      select_column_at(t);
     __extension__ using Wide = unsigned __int128;
     const auto row = row_starts_.empty()
                          ? static_cast<std::size_t>((static_cast<Wide>(key.position) * rows_) >> 64)
@@ -50,15 +50,16 @@ class Heatmap {
     return std::span{cells_}.subspan(c * rows_, rows_);
   }
   /// Scales each column's counts up to the full interval, in a sampled run.
-  void extrapolate(const SimulatedPartOf& part_of);
+  void extrapolate(const SimulatedPartOf& simulated_part_of);
   /// Merges columns in pairs, so that each spans twice the time.
-  void halve();
+  void merge_column_pairs();
 
   // Compatibility aliases.
-  void complete(const SimulatedPartOf& part_of) { extrapolate(part_of); }
+  void complete(const SimulatedPartOf& simulated_part_of) { extrapolate(simulated_part_of); }
+  void halve() { merge_column_pairs(); }
 
  private:
-  void seek(Time t);
+  void select_column_at(Time t);
   std::size_t row_of(std::uint64_t position) const;
   /// The key positions at which rows 1, 2, … start; empty if rows are equal slices.
   std::vector<std::uint64_t> row_starts_;
@@ -149,14 +150,14 @@ class Recorder final : public RequestLog {
   // Requests must be reported when they begin and when they end, in order of time.
   void offered(const Request& request) override {
     offered(request.operation, request.key, request.intended_start);
-    if (request.popularity_rank != UINT64_MAX && measured(request.intended_start)) {
-      count_rank(request.popularity_rank);
+    if (request.popularity_rank != UINT64_MAX && is_in_measurement_window(request.intended_start)) {
+      count_request_by_key_rank(request.popularity_rank);
     }
   }
   void offered(OperationId operation, const Key& key, Time intended_start);
   void finished(const Attempt& last, const Reply& reply, Time end) override;
   /// Counts that a partition served a request. New partitions may appear at any time.
-  void touched(PartitionId partition) {
+  void count_partition_request(PartitionId partition) {
     if (partition.index() >= partitions_.size()) [[unlikely]] {
       partitions_.resize(partition.index() + 1);
     }
@@ -165,7 +166,7 @@ class Recorder final : public RequestLog {
   /// Counts a request by its key's popularity rank (0 is the hottest key), for the request shares
   /// of the top key, the top 10 and the top 1%. If ranks are unknown, the heavy-hitter sketch gives
   /// the first two shares, and the third is unknown.
-  void count_rank(std::uint64_t rank) {
+  void count_request_by_key_rank(std::uint64_t rank) {
     ++ranks_.drawn;
     ranks_.top_1 += rank < 1 ? 1 : 0;
     ranks_.top_10 += rank < 10 ? 1 : 0;
@@ -193,7 +194,7 @@ class Recorder final : public RequestLog {
   Sample take_sample(Time now);
   /// After finish() in a sampled run: installs `all`, the weighted sum of all samples, and
   /// extrapolates the timeline and the heat map.
-  void set_extrapolated(Sample all, const SimulatedPartOf& part_of);
+  void set_extrapolated(Sample all, const SimulatedPartOf& simulated_part_of);
 
   /// Ends the run with a last tick at `end`. Aborts unless offered = completed + failed + in
   /// flight, and unless Little's law holds exactly: the integral of the number of requests in the
@@ -203,28 +204,30 @@ class Recorder final : public RequestLog {
   const RecorderSetup& setup() const { return setup_; }
   Time end() const { return end_; }
   /// The length of the measurement window: from the end of the warm-up to the end of the run.
-  Duration window() const { return end_ > setup_.measure_from ? end_ - setup_.measure_from : 0ns; }
+  Duration measurement_duration() const {
+    return end_ > setup_.measure_from ? end_ - setup_.measure_from : 0ns;
+  }
   const OperationRecord& operation(OperationId id) const { return operations_[id.index()]; }
   std::size_t operations() const { return operations_.size(); }
   const Timeline& timeline() const { return timeline_; }
   const Heatmap& heatmap() const { return heatmap_; }
-  const HeavyHitters& hitters() const { return hitters_; }
-  std::span<const std::uint64_t> partitions() const { return partitions_; }
+  const HeavyHitters& hot_key_sketch() const { return hitters_; }
+  std::span<const std::uint64_t> requests_by_partition() const { return partitions_; }
   /// The mean number of requests in the system during the measurement window. Only requests that
   /// began in the window count.
-  double mean_in_system() const;
+  double mean_requests_in_system() const;
 
   std::size_t nodes() const { return nodes_.size(); }
   const RecordedNode& node(NodeId id) const { return nodes_[id.index()].node; }
   /// A node's counters for the measurement window.
   NodeCounters counters(NodeId id) const;
   /// The seconds of the measurement window during which a node was a member.
-  double member_s(NodeId id) const;
+  double node_membership_s(NodeId id) const;
   /// The core-seconds that a node had available in the measurement window while it was a member.
-  double capacity_s(NodeId id) const;
+  double available_core_seconds(NodeId id) const;
   /// The seconds of the measurement window during which a node's CPU utilization, averaged between
   /// ticks, was at least 95%.
-  double over_capacity_s(NodeId id) const;
+  double cpu_saturated_s(NodeId id) const;
 
   /// Request counts for the most popular keys; `drawn` is the total.
   struct Ranks {
@@ -234,15 +237,28 @@ class Recorder final : public RequestLog {
     std::uint64_t top_percent{};
     std::uint64_t percent{};  ///< how many keys the top 1% has, at least 1
   };
-  const Ranks& ranks() const { return ranks_; }
+  const Ranks& top_key_request_counts() const { return ranks_; }
 
   /// The p99 latency of an operation's requests before, during and after a span of the run.
-  LatencyAroundRebalance p99_around(OperationId operation, Time begun, Time ended) const;
+  LatencyAroundRebalance p99_around_rebalance(OperationId operation, Time begun, Time ended) const;
 
   // Compatibility aliases.
-  void stand_for(Sample all, const SimulatedPartOf& part_of) {
-    set_extrapolated(std::move(all), part_of);
+  void stand_for(Sample all, const SimulatedPartOf& simulated_part_of) {
+    set_extrapolated(std::move(all), simulated_part_of);
   }
+  void touched(PartitionId partition) { count_partition_request(partition); }
+  void count_rank(std::uint64_t rank) { count_request_by_key_rank(rank); }
+  const HeavyHitters& hitters() const { return hot_key_sketch(); }
+  double mean_in_system() const { return mean_requests_in_system(); }
+  double member_s(NodeId id) const { return node_membership_s(id); }
+  double capacity_s(NodeId id) const { return available_core_seconds(id); }
+  double over_capacity_s(NodeId id) const { return cpu_saturated_s(id); }
+  LatencyAroundRebalance p99_around(OperationId operation, Time begun, Time ended) const {
+    return p99_around_rebalance(operation, begun, ended);
+  }
+  std::span<const std::uint64_t> partitions() const { return requests_by_partition(); }
+  const Ranks& ranks() const { return top_key_request_counts(); }
+  Duration window() const { return measurement_duration(); }
 
  private:
   struct WatchedNode {
@@ -252,10 +268,10 @@ class Recorder final : public RequestLog {
     std::int64_t over_capacity_ns{};
     double pre_resize_deficit_s{};  ///< core-seconds missing before a scale-up
   };
-  bool measured(Time intended_start) const {
+  bool is_in_measurement_window(Time intended_start) const {
     return intended_start >= from_ && intended_start < to_;
   }
-  void update_in_system(Time t, int change);
+  void update_in_flight_integral(Time t, int change);
   void check_invariants() const;
 
   RecorderSetup setup_;

@@ -28,7 +28,7 @@ struct TimelineRowRange {
 const Json& metric_at(const Json& metrics, const std::string& pointer) {
   static const Json none;
   const Json* at = &metrics;
-  for (const std::string& step : pointer_steps(pointer)) {
+  for (const std::string& step : split_json_pointer(pointer)) {
     const auto found = at->find(step);
     if (found == at->end()) return none;
     at = &*found;
@@ -42,7 +42,7 @@ double seconds_at(const Json& metrics, const std::string& pointer) {
   return value.get<double>();
 }
 
-const Json& column_at(const Json& metrics, const std::string& pointer, std::size_t rows) {
+const Json& timeline_column_at(const Json& metrics, const std::string& pointer, std::size_t rows) {
   const Json& column = metric_at(metrics, pointer);
   if (!column.is_array() || column.size() < rows) {
     throw UsageError("/metrics" + pointer, "must be a list with a value for each interval");
@@ -51,12 +51,12 @@ const Json& column_at(const Json& metrics, const std::string& pointer, std::size
 }
 
 /// The intervals that lie wholly after the warm-up and before clients stopped sending.
-TimelineRowRange measured_rows(const Json& metrics) {
+TimelineRowRange timeline_rows_in_measurement_window(const Json& metrics) {
   const double interval = seconds_at(metrics, "/timeline/interval_s");
   if (!(interval > 0)) throw UsageError("/metrics/timeline/interval_s", "must be above 0");
   const double from = seconds_at(metrics, "/window/start_s");
   const double to = from + seconds_at(metrics, "/window/sending_s");
-  const auto rows = static_cast<double>(column_at(metrics, "/timeline/start_s", 0).size());
+  const auto rows = static_cast<double>(timeline_column_at(metrics, "/timeline/start_s", 0).size());
   const auto row = [rows](double x) { return static_cast<std::size_t>(std::clamp(x, 0.0, rows)); };
   constexpr double kRounding = 1e-6;
   return {.first = row(std::ceil(from / interval - kRounding)),
@@ -95,11 +95,11 @@ Batches latency_batches(const Json& metrics) {
   Batches all;
   if (!metrics.contains("timeline") || !metrics.contains("window"))
     return all;  // a study has no timeline
-  const TimelineRowRange rows = measured_rows(metrics);
+  const TimelineRowRange rows = timeline_rows_in_measurement_window(metrics);
   const auto add = [&](const std::string& whose, const std::string& columns) {
     for (const char* percentile : {"p50", "p99"}) {
       std::vector<double> found = latency_batch_means(
-          column_at(metrics, columns + "/" + percentile + "_us", rows.last), rows);
+          timeline_column_at(metrics, columns + "/" + percentile + "_us", rows.last), rows);
       if (!found.empty()) all[whose + "/latency_us/" + percentile] = std::move(found);
     }
   };
@@ -121,8 +121,8 @@ RunMetrics::RunMetrics(std::string text)
 RunMetrics::RunMetrics(std::string text, Json parsed)
     : std::string(std::move(text)), json_(std::make_shared<Json>(std::move(parsed))) {}
 
-Numbers RunMetrics::numbers(std::span<const std::string> also) const {
-  return metric_numbers(*json_, also);
+Numbers RunMetrics::numbers(std::span<const std::string> extra_pointers) const {
+  return metric_numbers(*json_, extra_pointers);
 }
 
 }  // namespace shardsim

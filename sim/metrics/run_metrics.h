@@ -36,8 +36,8 @@ class RunMetrics : public std::string {
 
   const std::string& text() const { return *this; }
   const nlohmann::ordered_json& json() const { return *json_; }
-  /// The numbers in these metrics by JSON pointer; see numbers_of().
-  Numbers numbers(std::span<const std::string> also = {}) const;
+  /// The numbers in these metrics by JSON pointer; see parse_numeric_metrics().
+  Numbers numbers(std::span<const std::string> extra_pointers = {}) const;
   /// The latency batch means; see latency_batches().
   Batches batches() const { return latency_batches(*json_); }
 

@@ -16,8 +16,8 @@ constexpr double kMinBusyTimeError = 0.005;
 /// The relative resolution of a histogram bucket.
 constexpr double kBucketResolution = 1.0 / latency_buckets::kBucketsPerOctave;
 
-std::uint64_t weighted_count(std::uint64_t n, double times) {
-  return static_cast<std::uint64_t>(std::llround(static_cast<double>(n) * times));
+std::uint64_t weighted_count(std::uint64_t n, double weight) {
+  return static_cast<std::uint64_t>(std::llround(static_cast<double>(n) * weight));
 }
 
 }  // namespace
@@ -84,7 +84,7 @@ std::optional<double> Samples::standard_error(const Value& value_of) const {
 }
 
 template <class Value>
-double Samples::variance_of_fully_simulated(const Value& value_of) const {
+double Samples::variance_of_fully_simulated_spans(const Value& value_of) const {
   double all = 0;
   for (const WeightedSample& one : samples_) {
     const std::size_t parts = one.snapshots.size() < 3 ? 0 : one.snapshots.size() - 1;
@@ -101,10 +101,11 @@ double Samples::variance_of_fully_simulated(const Value& value_of) const {
   return all;
 }
 
-std::optional<double> Samples::percentile_error(Operations of, double q, ErrorScope scope) const {
+std::optional<double> Samples::percentile_error(Operations operation_range, double q,
+                                                ErrorScope scope) const {
   Histogram all;
   std::uint64_t failed = 0;
-  for (std::size_t i = of.first; i < of.last; ++i) {
+  for (std::size_t i = operation_range.first; i < operation_range.last; ++i) {
     all.merge(all_.operations[i].latency);
     failed += all_.operations[i].failed();
   }
@@ -112,11 +113,11 @@ std::optional<double> Samples::percentile_error(Operations of, double q, ErrorSc
   if (!value || *value == kForever || *value <= Duration{0}) return std::nullopt;
   const auto bucket = static_cast<std::uint32_t>(latency_buckets::of(*value));
   const auto number = static_cast<double>(all.count() + failed);
-  const double part = static_cast<double>(all.at_most(*value)) / number;
+  const double part = static_cast<double>(all.count_at_most(*value)) / number;
   const auto value_of = [&](const Snapshot& operations) {
     double below = 0;
     double offered = 0;
-    for (std::size_t i = of.first; i < of.last; ++i) {
+    for (std::size_t i = operation_range.first; i < operation_range.last; ++i) {
       offered += operations[i].offered;
       for (const auto& [b, n] : operations[i].latencies) below += b <= bucket ? n : 0;
     }
@@ -130,11 +131,12 @@ std::optional<double> Samples::percentile_error(Operations of, double q, ErrorSc
   double min_variance = 0;
   for (const WeightedSample& one : samples_) {
     double offered = 0;
-    for (std::size_t i = of.first; i < of.last; ++i) offered += one.operations[i].offered;
+    for (std::size_t i = operation_range.first; i < operation_range.last; ++i)
+      offered += one.operations[i].offered;
     if (one.snapshots.empty())
       min_variance += one.weight * (one.weight - 1) * offered * q * (1 - q);
   }
-  const double own = scope == ErrorScope::of_all ? variance_of_fully_simulated(value_of) : 0;
+  const double own = scope == ErrorScope::of_all ? variance_of_fully_simulated_spans(value_of) : 0;
   const double variance = std::max(*error * *error, min_variance) + own;
   const double half_width = kZScore95 * std::sqrt(variance) / number;
   if (q + half_width >= 1) return std::numeric_limits<double>::infinity();
@@ -145,21 +147,22 @@ std::optional<double> Samples::percentile_error(Operations of, double q, ErrorSc
   return off / seconds(*value) + kBucketResolution;
 }
 
-std::optional<double> Samples::failures_error(Operations of) const {
+std::optional<double> Samples::failure_count_relative_error(Operations operation_range) const {
   double all = 0;
-  for (std::size_t i = of.first; i < of.last; ++i) {
+  for (std::size_t i = operation_range.first; i < operation_range.last; ++i) {
     all += static_cast<double>(all_.operations[i].failed());
   }
   const std::optional<double> error = standard_error([&](const WeightedSample& one) {
     double failed = 0;
-    for (std::size_t i = of.first; i < of.last; ++i) failed += one.operations[i].failed;
+    for (std::size_t i = operation_range.first; i < operation_range.last; ++i)
+      failed += one.operations[i].failed;
     return failed;
   });
   if (!error || all == 0) return std::nullopt;
   return kZScore95 * *error / all;
 }
 
-std::optional<double> Samples::busy_error() const {
+std::optional<double> Samples::busy_time_relative_error() const {
   double busy = 0;
   double offered = 0;
   const auto requests_of = [](const WeightedSample& one) {

@@ -43,7 +43,7 @@ class Samples {
   std::size_t count() const { return samples_.size(); }
   /// The unweighted number of requests in all samples.
   std::uint64_t requests() const { return requests_; }
-  const Recorder::Sample& all() const { return all_; }
+  const Recorder::Sample& weighted_total() const { return all_; }
 
   /// The operations with indices in [first, last).
   struct Operations {
@@ -57,17 +57,22 @@ class Samples {
   enum class ErrorScope : bool { of_time_left_out, of_all };
   /// The relative error of a latency percentile; nullopt if it cannot be estimated. Infinite if
   /// there are too few requests to bound the percentile from above.
-  std::optional<double> percentile_error(Operations of, double q,
+  std::optional<double> percentile_error(Operations operation_range, double q,
                                          ErrorScope scope = ErrorScope::of_all) const;
   /// The relative error of the number of failed requests.
-  std::optional<double> failures_error(Operations of) const;
+  std::optional<double> failure_count_relative_error(Operations operation_range) const;
   /// The relative error of the nodes' busy time.
-  std::optional<double> busy_error() const;
+  std::optional<double> busy_time_relative_error() const;
 
   // Compatibility aliases.
   using Look = Snapshot;
   using Chance = ErrorScope;
   Operations every() const { return every_operation(); }
+  std::optional<double> busy_error() const { return busy_time_relative_error(); }
+  std::optional<double> failures_error(Operations of) const {
+    return failure_count_relative_error(of);
+  }
+  const Recorder::Sample& all() const { return weighted_total(); }
 
  private:
   struct WeightedSample {
@@ -85,7 +90,7 @@ class Samples {
   /// The variance of the sum of value_of(operations) over the fully simulated spans, for this run
   /// and a full run combined.
   template <class Value>
-  double variance_of_fully_simulated(const Value& value_of) const;
+  double variance_of_fully_simulated_spans(const Value& value_of) const;
 
   std::vector<WeightedSample> samples_;
   Recorder::Sample all_;

@@ -19,15 +19,15 @@ Timeline::Timeline(std::size_t operations, Duration interval, std::size_t max_ro
                  "a timeline has at least 2 rows and a positive interval");
 }
 
-Time Timeline::next_boundary(Time now) const {
+Time Timeline::next_interval_boundary(Time now) const {
   return kStart + ((now - kStart) / interval_ + 1) * interval_;
 }
 
-std::size_t Timeline::seek(Time t) {
+std::size_t Timeline::select_row_at(Time t) {
   SHARDSIM_CHECK(t >= kStart, "event times are not before the start of the run");
   auto row = static_cast<std::size_t>((t - kStart) / interval_);
   while (row >= max_rows_) {
-    halve();
+    merge_row_pairs();
     row = static_cast<std::size_t>((t - kStart) / interval_);
   }
   row_ = row;
@@ -38,7 +38,7 @@ std::size_t Timeline::seek(Time t) {
 }
 
 // Merges rows in pairs: rows 2i and 2i + 1 become row i, and the interval doubles.
-void Timeline::halve() {
+void Timeline::merge_row_pairs() {
   const auto cells = [&](std::size_t row) { return row * operations_; };
   for (std::size_t row = 0; row < max_rows_; ++row) {
     const std::size_t to = row / 2;
@@ -64,7 +64,7 @@ void Timeline::halve() {
   row_first_ = row_end_ = Time{};  // invalidate the cached row
 }
 
-void Timeline::utilisation(Time from, Time to, double largest, double mean) {
+void Timeline::record_utilization(Time from, Time to, double largest, double mean) {
   if (to <= from) return;
   RowUtilization& u = utilizations_[row_of(from)];
   u.largest = std::max(u.largest, largest);
@@ -72,7 +72,7 @@ void Timeline::utilisation(Time from, Time to, double largest, double mean) {
   u.ns += (to - from).count();
 }
 
-void Timeline::extrapolate(const SimulatedPartOf& part_of) {
+void Timeline::extrapolate(const SimulatedPartOf& simulated_part_of) {
   std::vector<double> offered(operations_);
   double all = 0;
   for (std::size_t i = 0; i < used_ * operations_; ++i) {
@@ -82,7 +82,7 @@ void Timeline::extrapolate(const SimulatedPartOf& part_of) {
   if (all == 0) return;
   for (std::size_t row = 0; row < used_; ++row) {
     const Time from = kStart + interval_ * static_cast<std::int64_t>(row);
-    const SimulatedPart part = part_of(from, from + interval_);
+    const SimulatedPart part = simulated_part_of(from, from + interval_);
     for (std::size_t o = 0; o < operations_; ++o) {
       Cell& c = cells_[row * operations_ + o];
       const std::uint64_t more_in_flight = c.offered - c.completed - c.failed;
@@ -96,7 +96,7 @@ void Timeline::extrapolate(const SimulatedPartOf& part_of) {
   }
 }
 
-std::optional<double> Timeline::largest_utilisation(std::size_t row) const {
+std::optional<double> Timeline::max_node_utilization(std::size_t row) const {
   if (utilizations_[row].ns == 0) return std::nullopt;
   return utilizations_[row].largest;
 }
@@ -107,23 +107,24 @@ std::optional<double> Timeline::mean_utilisation(std::size_t row) const {
   return u.mean_times_ns / static_cast<double>(u.ns);
 }
 
-std::optional<Duration> Timeline::percentile(std::size_t first, std::size_t last,
+std::optional<Duration> Timeline::percentile(std::size_t first_row, std::size_t end_row,
                                              OperationId operation, double q) const {
-  return percentile(first, last, operation.index(), operation.index() + 1, q);
+  return percentile(first_row, end_row, operation.index(), operation.index() + 1, q);
 }
 
-std::optional<Duration> Timeline::percentile(std::size_t first, std::size_t last, double q) const {
-  return percentile(first, last, 0, operations_, q);
+std::optional<Duration> Timeline::percentile(std::size_t first_row, std::size_t end_row,
+                                             double q) const {
+  return percentile(first_row, end_row, 0, operations_, q);
 }
 
-std::optional<Duration> Timeline::percentile(std::size_t first, std::size_t last,
+std::optional<Duration> Timeline::percentile(std::size_t first_row, std::size_t end_row,
                                              std::size_t first_op, std::size_t last_op,
                                              double q) const {
   std::vector<std::uint64_t> counts(kBuckets);
   std::uint64_t all_completed = 0;
   std::uint64_t completed = 0;  // those with a known latency
   std::uint64_t failed = 0;
-  for (std::size_t row = first; row < std::min(last, used_); ++row) {
+  for (std::size_t row = first_row; row < std::min(end_row, used_); ++row) {
     for (std::size_t o = first_op; o < last_op; ++o) {
       const std::size_t i = row * operations_ + o;
       failed += cells_[i].failed;
@@ -143,7 +144,7 @@ std::optional<Duration> Timeline::percentile(std::size_t first, std::size_t last
   const auto buckets = static_cast<std::size_t>(counts.rend() - longest);
   for (const Open& o : open_) {
     const auto row = static_cast<std::size_t>((o.start - kStart) / interval_);
-    const bool counts_here = row >= first && row < last && o.operation.index() >= first_op &&
+    const bool counts_here = row >= first_row && row < end_row && o.operation.index() >= first_op &&
                              o.operation.index() < last_op;
     if (counts_here && o.bucket >= buckets) failed += o.requests;
   }

@@ -32,16 +32,16 @@ class Timeline {
  public:
   Timeline(std::size_t operations, Duration interval, std::size_t max_rows = 400);
 
-  void offered(OperationId operation, Time intended_start) {
+  void record_offered(OperationId operation, Time intended_start) {
     ++cell(row_of(intended_start), operation).offered;
   }
   /// Counts a completed request. `bucket` is latency_buckets::of() its latency.
-  void completed(OperationId operation, Time end, std::size_t bucket) {
+  void record_completed(OperationId operation, Time end, std::size_t bucket) {
     const std::size_t i = row_of(end) * operations_ + operation.index();
     ++cells_[i].completed;
     ++latencies_[i * kBuckets + bucket / kMerged];
   }
-  void failed(OperationId operation, Time end) { ++cell(row_of(end), operation).failed; }
+  void record_failed(OperationId operation, Time end) { ++cell(row_of(end), operation).failed; }
   /// Records requests that started at `start` and are still in flight at the end of the run, `age`
   /// later.
   void add_in_flight(OperationId operation, Time start, Duration age, std::uint64_t requests) {
@@ -49,18 +49,18 @@ class Timeline {
   }
   /// Records the maximum and mean CPU utilization across nodes for [from, to), which must lie
   /// within one row.
-  void utilisation(Time from, Time to, double largest, double mean);
+  void record_utilization(Time from, Time to, double largest, double mean);
 
   /// Scales the counts of a sampled run up to the full run. A row that was skipped entirely gets
   /// the expected request count and no latencies. In-flight counts are preserved.
-  void extrapolate(const SimulatedPartOf& part_of);
+  void extrapolate(const SimulatedPartOf& simulated_part_of);
 
   Duration interval() const { return interval_; }
   /// How many rows there are, up to the last one that was written to.
   std::size_t rows() const { return used_; }
   std::size_t operations() const { return operations_; }
-  /// The end of the row in which `now` lies. utilisation() must be called next at that time.
-  Time next_boundary(Time now) const;
+  /// The end of the row in which `now` lies. record_utilization() must be called next at that time.
+  Time next_interval_boundary(Time now) const;
 
   struct Cell {
     std::uint64_t offered{};
@@ -74,20 +74,34 @@ class Timeline {
   /// as infinitely slow, and the result is kForever if the rank falls among them. So do requests
   /// that started in these rows, were still in flight at the end of the run and were older than
   /// every completed latency. Returns nullopt if there are no such requests.
-  std::optional<Duration> percentile(std::size_t first, std::size_t last, OperationId operation,
-                                     double q) const;
+  std::optional<Duration> percentile(std::size_t first_row, std::size_t end_row,
+                                     OperationId operation, double q) const;
   /// The percentile over the requests of all operations.
-  std::optional<Duration> percentile(std::size_t first, std::size_t last, double q) const;
+  std::optional<Duration> percentile(std::size_t first_row, std::size_t end_row, double q) const;
   /// The maximum CPU utilization of any node in this row; nullopt if none was recorded.
-  std::optional<double> largest_utilisation(std::size_t row) const;
+  std::optional<double> max_node_utilization(std::size_t row) const;
   /// The time-weighted mean CPU utilization of all nodes in this row.
   std::optional<double> mean_utilisation(std::size_t row) const;
 
   // Compatibility aliases.
-  void complete(const SimulatedPartOf& part_of) { extrapolate(part_of); }
+  void complete(const SimulatedPartOf& simulated_part_of) { extrapolate(simulated_part_of); }
   void still_open(OperationId operation, Time start, Duration age, std::uint64_t requests) {
     add_in_flight(operation, start, age, requests);
   }
+  void utilisation(Time from, Time to, double largest, double mean) {
+    record_utilization(from, to, largest, mean);
+  }
+  std::optional<double> largest_utilisation(std::size_t row) const {
+    return max_node_utilization(row);
+  }
+  Time next_boundary(Time now) const { return next_interval_boundary(now); }
+  void offered(OperationId operation, Time intended_start) {
+    record_offered(operation, intended_start);
+  }
+  void completed(OperationId operation, Time end, std::size_t bucket) {
+    record_completed(operation, end, bucket);
+  }
+  void failed(OperationId operation, Time end) { record_failed(operation, end); }
 
  private:
   static constexpr std::size_t kMerged = 8;
@@ -101,15 +115,15 @@ class Timeline {
   std::size_t row_of(Time t) {
     if (t >= row_first_ && t < row_end_) [[likely]]
       return row_;
-    return seek(t);
+    return select_row_at(t);
   }
-  std::size_t seek(Time t);
-  void halve();
+  std::size_t select_row_at(Time t);
+  void merge_row_pairs();
   Cell& cell(std::size_t row, OperationId operation) {
     return cells_[row * operations_ + operation.index()];
   }
-  std::optional<Duration> percentile(std::size_t first, std::size_t last, std::size_t first_op,
-                                     std::size_t last_op, double q) const;
+  std::optional<Duration> percentile(std::size_t first_row, std::size_t end_row,
+                                     std::size_t first_op, std::size_t last_op, double q) const;
 
   std::size_t operations_;
   Duration interval_;
