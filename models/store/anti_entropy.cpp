@@ -16,7 +16,7 @@ constexpr std::int64_t kRepairChunkBytes = std::int64_t{64} * 1024;
 // Max sample size for estimating the fraction of keys that two nodes have in common.
 constexpr std::size_t kOverlapSampleKeys = 1u << 16;
 
-std::uint64_t leaf_of(const Key& key, std::uint32_t depth) {
+std::uint64_t merkle_leaf_of(const Key& key, std::uint32_t depth) {
   // Rehashing fills the leaves evenly, whichever hash ranges the two nodes share.
   return depth == 0 ? 0 : mix64(key.hash, HashStream::tree_leaf) >> (64 - depth);
 }
@@ -28,20 +28,20 @@ AntiEntropy::AntiEntropy(Shards& shards, std::uint64_t seed)
 }
 
 void AntiEntropy::start() {
-  if (config_.has_anti_entropy) run_rounds();
+  if (config_.has_anti_entropy) run_repair_rounds();
 }
 
-Process AntiEntropy::run_rounds() {
+Process AntiEntropy::run_repair_rounds() {
   const Duration interval = config_.anti_entropy.interval;
   for (;;) {
     const Time began = simulation_.now();
-    plan_round();
+    plan_repair_round();
     for (std::size_t i = 0; i < pairs_.size(); ++i) {
       const double part = static_cast<double>(i) / static_cast<double>(pairs_.size());
       const double wait = part * static_cast<double>(interval.count());
       const Time at = began + Duration{static_cast<std::int64_t>(wait)};
       if (at > simulation_.now()) co_await simulation_.until(at);
-      exchange(pairs_[i]);
+      run_repair_exchange(pairs_[i]);
     }
     // Running exchanges read shared_, so the next round must wait for them.
     if (began + interval > simulation_.now()) co_await simulation_.until(began + interval);
@@ -49,7 +49,7 @@ Process AntiEntropy::run_rounds() {
   }
 }
 
-void AntiEntropy::estimate_overlaps() {
+void AntiEntropy::estimate_key_overlaps() {
   overlaps_.clear();
   overlaps_epoch_ = shards_.epoch();
   const std::vector<Key> keys = shards_.key_sample(kOverlapSampleKeys);
@@ -57,23 +57,23 @@ void AntiEntropy::estimate_overlaps() {
     const ReplicaSet replicas = shards_.route(key).replicas;
     for (std::size_t i = 0; i < replicas.size(); ++i) {
       for (std::size_t j = i + 1; j < replicas.size(); ++j) {
-        overlaps_[pair_of(replicas[i], replicas[j])] += 1 / static_cast<double>(keys.size());
+        overlaps_[node_pair_key(replicas[i], replicas[j])] += 1 / static_cast<double>(keys.size());
       }
     }
   }
 }
 
-void AntiEntropy::plan_round() {
-  if (overlaps_epoch_ != shards_.epoch()) estimate_overlaps();
+void AntiEntropy::plan_repair_round() {
+  if (overlaps_epoch_ != shards_.epoch()) estimate_key_overlaps();
   const Versions& versions = shards_.versions();
   shared_.clear();
   for (Versions::Index record = 0; record < versions.size(); ++record) {
     const Key& key = versions.key(record);
     const ReplicaSet replicas = shards_.route(key).replicas;
-    const std::uint64_t leaf = leaf_of(key, config_.anti_entropy.depth);
+    const std::uint64_t leaf = merkle_leaf_of(key, config_.anti_entropy.depth);
     for (std::size_t i = 0; i < replicas.size(); ++i) {
       for (std::size_t j = i + 1; j < replicas.size(); ++j) {
-        const std::uint64_t pair = pair_of(replicas[i], replicas[j]);
+        const std::uint64_t pair = node_pair_key(replicas[i], replicas[j]);
         shared_.push_back({pair, leaf, record});
         overlaps_.try_emplace(pair, 0);  // adds pairs of nodes that share none of the sampled keys
       }
@@ -94,11 +94,11 @@ void AntiEntropy::plan_round() {
   }
 }
 
-Process AntiEntropy::exchange(Pair pair) {
+Process AntiEntropy::run_repair_exchange(Pair pair) {
   ++active_exchanges_;
   Join<char> trees{simulation_, 2};
-  build_tree(pair.a, pair.rows, trees.branch());
-  build_tree(pair.b, pair.rows, trees.branch());
+  build_merkle_tree(pair.a, pair.rows, trees.branch());
+  build_merkle_tree(pair.b, pair.rows, trees.branch());
   co_await trees.first();
   bool completed = true;
   for (const char hashed : trees.answers()) completed = completed && hashed != kAborted;
@@ -109,8 +109,8 @@ Process AntiEntropy::exchange(Pair pair) {
     const std::uint32_t depth = config_.anti_entropy.depth;
     const std::uint64_t nodes = std::min<std::uint64_t>(
         (std::uint64_t{2} << depth) - 1, 1 + std::uint64_t{2} * depth * difference.leaves);
-    completed = co_await send(pair.b, pair.a,
-                              kHeader + Bytes{kTreeHashBytes * static_cast<std::int64_t>(nodes)});
+    completed = co_await send_repair_message(
+        pair.b, pair.a, kHeader + Bytes{kTreeHashBytes * static_cast<std::int64_t>(nodes)});
     if (completed && difference.leaves > 0) {
       const double rows_per_leaf =
           static_cast<double>(pair.rows) / std::ldexp(1, static_cast<int>(depth));
@@ -127,16 +127,18 @@ Process AntiEntropy::exchange(Pair pair) {
   --active_exchanges_;
 }
 
-Process AntiEntropy::build_tree(NodeId node, std::uint64_t rows, Join<char>::Branch hashed) {
+Process AntiEntropy::build_merkle_tree(NodeId node, std::uint64_t rows, Join<char>::Branch hashed) {
   std::uint64_t done = 0;
   while (done < rows) {
     const std::uint64_t now = std::min(kRowsPerHashJob, rows - done);
-    const ReplicaRequest request = next_request(node, node);
-    const Duration all = work(costs_.scan, request, DrawFor::exchange) +
-                         work_on(now, costs_.scan_row, request, DrawFor::hashed_row) +
-                         costs_.reading(shards_.record_size()) * static_cast<std::int64_t>(now);
+    const ReplicaRequest request = next_replica_request(node, node);
+    const Duration all =
+        draw_service_time(costs_.scan, request, DrawFor::exchange) +
+        draw_total_service_time(now, costs_.scan_row, request, DrawFor::hashed_row) +
+        costs_.reading(shards_.record_size()) * static_cast<std::int64_t>(now);
     Node::Job job = cluster_[node].serve(all);
-    streams(job, node, Bytes{shards_.record_size().count * static_cast<std::int64_t>(now)});
+    add_sequential_io(job, node,
+                      Bytes{shards_.record_size().count * static_cast<std::int64_t>(now)});
     if (const bool served = co_await job; !served) break;
     shards_.work().unplaced += job.service();
     done += now;
@@ -152,7 +154,8 @@ AntiEntropy::Difference AntiEntropy::diff_trees(const Pair& pair) const {
     std::size_t last = first;
     for (; last < pair.last && shared_[last].leaf == shared_[first].leaf; ++last) {
       const Versions::Index record = shared_[last].record;
-      differs = differs || versions.held(record, pair.a) != versions.held(record, pair.b);
+      differs = differs || versions.version_on_node(record, pair.a) !=
+                               versions.version_on_node(record, pair.b);
     }
     difference.leaves += differs ? 1 : 0;
     for (; differs && first < last; ++first) difference.written.push_back(shared_[first].record);
@@ -161,36 +164,39 @@ AntiEntropy::Difference AntiEntropy::diff_trees(const Pair& pair) const {
   return difference;
 }
 
-Task<bool> AntiEntropy::send(NodeId from, NodeId to, Bytes size) {
+Task<bool> AntiEntropy::send_repair_message(NodeId from, NodeId to, Bytes size) {
   if (!cluster_[from].up()) co_return false;
-  const RandomBits bits = network_chance(next_request(from, to), DrawFor::exchange);
+  const RandomBits bits = network_random_bits(next_replica_request(from, to), DrawFor::exchange);
   Network::Message hop = network_.send(from, to, size, bits.a);
   const bool arrived = co_await hop;
   counters_.exchange_bytes += size;
   co_return arrived;
 }
 
-// NOLINTNEXTLINE(cppcoreguidelines-avoid-reference-coroutine-parameters): exchange() keeps it
+// NOLINTNEXTLINE(cppcoreguidelines-avoid-reference-coroutine-parameters): run_repair_exchange()
+// keeps it
 Task<bool> AntiEntropy::repair_rows(NodeId from, NodeId to, const Difference& difference,
                                     Bytes size) {
   // Snapshot the sender's versions. Later writes are left to the next round.
   std::vector<Version> versions;
   versions.reserve(difference.written.size());
   for (const Versions::Index record : difference.written) {
-    versions.push_back(shards_.versions().held(record, from));
+    versions.push_back(shards_.versions().version_on_node(record, from));
   }
   for (std::int64_t done = 0; done < size.count;) {
     const Bytes chunk{std::min(kRepairChunkBytes, size.count - done)};
     const auto kib = static_cast<std::uint64_t>((chunk.count + 1023) / 1024);
-    const Duration reading = work_on(kib, costs_.stream, next_request(from, to), DrawFor::exchange);
+    const Duration reading = draw_total_service_time(
+        kib, costs_.stream, next_replica_request(from, to), DrawFor::exchange);
     Node::Job read = cluster_[from].serve(reading);
-    streams(read, from, chunk);
+    add_sequential_io(read, from, chunk);
     if (const bool served = co_await read; !served) co_return false;
     shards_.work().unplaced += read.service();
-    if (const bool sent = co_await send(from, to, chunk); !sent) co_return false;
-    const Duration writing = work_on(kib, costs_.stream, next_request(from, to), DrawFor::exchange);
+    if (const bool sent = co_await send_repair_message(from, to, chunk); !sent) co_return false;
+    const Duration writing = draw_total_service_time(
+        kib, costs_.stream, next_replica_request(from, to), DrawFor::exchange);
     Node::Job written = cluster_[to].serve(writing);
-    streams(written, to, chunk, true);
+    add_sequential_io(written, to, chunk, true);
     if (const bool served = co_await written; !served) co_return false;
     shards_.work().unplaced += written.service();
     done += chunk.count;
@@ -198,7 +204,7 @@ Task<bool> AntiEntropy::repair_rows(NodeId from, NodeId to, const Difference& di
   shards_.work().stored += size;
   for (std::size_t i = 0; i < versions.size(); ++i) {
     const Versions::Index record = difference.written[i];
-    if (versions[i] <= shards_.versions().held(record, to)) continue;
+    if (versions[i] <= shards_.versions().version_on_node(record, to)) continue;
     // The key may have moved since the round was planned.
     if (!shards_.route(shards_.versions().key(record)).replicas.contains(to)) continue;
     shards_.versions().apply(record, to, versions[i]);

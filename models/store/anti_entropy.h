@@ -51,19 +51,19 @@ class AntiEntropy final : public ReplicaWork {
     std::uint64_t leaves{};
     std::vector<Versions::Index> written{};  ///< all written records in leaves that differ
   };
-  static std::uint64_t pair_of(NodeId a, NodeId b) {
+  static std::uint64_t node_pair_key(NodeId a, NodeId b) {
     return (static_cast<std::uint64_t>(std::min(a, b).value) << 32) | std::max(a, b).value;
   }
 
-  Process run_rounds();
-  void estimate_overlaps();
-  void plan_round();
-  Process exchange(Pair pair);
-  Process build_tree(NodeId node, std::uint64_t rows, Join<char>::Branch hashed);
+  Process run_repair_rounds();
+  void estimate_key_overlaps();
+  void plan_repair_round();
+  Process run_repair_exchange(Pair pair);
+  Process build_merkle_tree(NodeId node, std::uint64_t rows, Join<char>::Branch hashed);
   Difference diff_trees(const Pair& pair) const;
-  Task<bool> send(NodeId from, NodeId to, Bytes size);
+  Task<bool> send_repair_message(NodeId from, NodeId to, Bytes size);
   Task<bool> repair_rows(NodeId from, NodeId to, const Difference& difference, Bytes size);
-  ReplicaRequest next_request(NodeId from, NodeId to) {
+  ReplicaRequest next_replica_request(NodeId from, NodeId to) {
     return {{.request = next_request_id_++}, from, to};
   }
 

@@ -61,7 +61,7 @@ Balancer::Balancer(const TableView& table)
       rule_(split_rule_of(config_)),
       history_(config_.repeat_window) {}
 
-void Balancer::sample(const Key& key, PartitionId partition, Duration work) {
+void Balancer::sample_request(const Key& key, PartitionId partition, Duration work) {
   if (partition.index() >= work_since_.size()) work_since_.resize(partition.index() + 1);
   work_since_[partition.index()] += work;
   if (sampled_keys_.empty()) sampled_keys_.resize(kMaxSampledRequests);
@@ -71,8 +71,8 @@ void Balancer::sample(const Key& key, PartitionId partition, Duration work) {
       table_.now.placement->keeps_order() ? placed.position : placed.hash;
 }
 
-std::optional<PlannedEpoch> Balancer::evaluate(bool idle) {
-  update_rates();
+std::optional<PlannedEpoch> Balancer::plan_rebalancing(bool idle) {
+  update_request_rates();
   std::vector<std::uint64_t> sampled(
       sampled_keys_.begin(), sampled_keys_.begin() + static_cast<std::ptrdiff_t>(std::min(
                                                          sampled_count_, sampled_keys_.size())));
@@ -105,8 +105,8 @@ std::optional<PlannedEpoch> Balancer::evaluate(bool idle) {
   return next;
 }
 
-PlannedEpoch Balancer::plan_members(const Membership& next) {
-  if (rates_.empty()) update_rates();
+PlannedEpoch Balancer::plan_membership_change(const Membership& next) {
+  if (rates_.empty()) update_request_rates();
   const Partitions before = measure_partitions();
   std::vector<PlannedPartition> partitions = planner_partitions(before);
   const std::vector<PlannedNode> nodes = planner_nodes(next);
@@ -135,8 +135,8 @@ void Balancer::record_flows(const std::vector<MoveReason>& flows) {
   }
 }
 
-void Balancer::update_rates() {
-  const Time now = clock();
+void Balancer::update_request_rates() {
+  const Time now = current_time();
   if (requests_ == nullptr || now <= evaluated_at_) return;
   const double elapsed = seconds(now - evaluated_at_);
   const LargeVector<std::uint64_t>& requests = requests_->counts();
@@ -174,7 +174,7 @@ void Balancer::measure_bytes(Partitions& partitions) const {
   if (!by_hash && table_.keys.count() > kGrown * key_count_at_sample_) {
     key_count_at_sample_ = table_.keys.count();
     stored_positions_.clear();
-    for (const Key& key : table_.keys.take(kMaxSizeSampleKeys))
+    for (const Key& key : table_.keys.sampled_keys(kMaxSizeSampleKeys))
       stored_positions_.push_back(key.position);
     std::ranges::sort(stored_positions_);
   }
@@ -182,7 +182,7 @@ void Balancer::measure_bytes(Partitions& partitions) const {
     // Records with the same partition key are colocated, so a partition's hash range does not give
     // its size.
     const std::vector<std::size_t> rows = index_by_partition_id(partitions);
-    const std::vector<Key> keys = table_.keys.take(kMaxSizeSampleKeys);
+    const std::vector<Key> keys = table_.keys.sampled_keys(kMaxSizeSampleKeys);
     for (const Key& key : keys) {
       const PartitionId partition = table_.now.planned_placement()->locate(key).partition;
       partitions[rows[partition.index()]].bytes += all / static_cast<double>(keys.size());
@@ -218,7 +218,7 @@ double Balancer::load_of(const MeasuredPartition& p) const {
 }
 
 std::vector<PlannedPartition> Balancer::planner_partitions(const Partitions& partitions) const {
-  const Time now = clock();
+  const Time now = current_time();
   std::vector<PlannedPartition> planned;
   planned.reserve(partitions.size());
   for (const MeasuredPartition& p : partitions) {
@@ -243,7 +243,7 @@ std::vector<PlannedNode> Balancer::planner_nodes(const Membership& membership) c
 std::vector<PlannedMove> Balancer::run_planner(const std::vector<PlannedPartition>& partitions,
                                                const Membership& membership,
                                                std::size_t max_moves) const {
-  if (!plans()) return {};
+  if (!has_planner()) return {};
   const std::vector<PlannedNode> nodes = planner_nodes(membership);
   return kind_.plan({.partitions = partitions,
                      .nodes = nodes,
@@ -263,7 +263,7 @@ PlannedEpoch Balancer::make_epoch(const Membership& members, const Partitions& b
   next.epoch.membership = members;
   next.epoch.placement = table_.scheme.wrap_placement(
       table_.created != nullptr
-          ? table_.created->place(pieces, members)
+          ? table_.created->build_placement(pieces, members)
           : std::make_shared<PartitionMap>(pieces, table_.now.placement->keeps_order()));
   return next;
 }
@@ -281,7 +281,7 @@ void Balancer::log_moves(const Partitions& before, const Partitions& after,
     load += load_of(p) * copies;
   }
   const auto share = [](double part, double all) { return all > 0 ? part / all : 0; };
-  const Time now = clock();
+  const Time now = current_time();
   // Walk both partition maps in ascending order, one intersection of an old and a new partition at
   // a time.
   for (std::size_t b = 0, a = 0; b < before.size() && a < after.size();) {

@@ -28,38 +28,46 @@ class Balancer {
   Balancer& operator=(const Balancer&) = delete;
 
   /// Whether placements come from a planner rather than from the strategy.
-  bool plans() const { return kind_.plan != nullptr; }
-  /// Whether sample() must be called for each request, so that a hot partition can be split at the
-  /// median of its requested keys.
-  bool samples() const {
-    return plans() && config_.split.on &&
+  bool has_planner() const { return kind_.plan != nullptr; }
+  /// Whether sample_request() must be called for each request, so that a hot partition can be split
+  /// at the median of its requested keys.
+  bool needs_key_samples() const {
+    return has_planner() && config_.split.on &&
            (rule_.above_rate > 0 || config_.split.above_processor_time > Duration{0});
   }
   /// Records a request for `key` in `partition`; `work` is its mean CPU time on a replica. Retains
   /// the keys of the last 65,536 requests since the last evaluation.
-  void sample(const Key& key, PartitionId partition, Duration work);
+  void sample_request(const Key& key, PartitionId partition, Duration work);
 
   /// Attaches the cumulative request counters, indexed by partition.
   void start(const Tally& partition_requests) { requests_ = &partition_requests; }
   /// Measures all partitions. Returns a better-balanced epoch with the same members, if there is
   /// one and the table is `idle` (no migration in progress).
-  std::optional<PlannedEpoch> evaluate(bool idle);
-  /// Plans the epoch for a new membership. Requires plans(), or partitions that come from a shard
-  /// list or are created over time; for those, the planner `minimal` moves only the replicas on
-  /// leaving nodes.
-  PlannedEpoch plan_members(const Membership& next);
-  /// Adds moves planned by the placement strategy to the history behind thrash().
+  std::optional<PlannedEpoch> plan_rebalancing(bool idle);
+  /// Plans the epoch for a new membership. Requires has_planner(), or partitions that come from a
+  /// shard list or are created over time; for those, the planner `minimal` moves only the replicas
+  /// on leaving nodes.
+  PlannedEpoch plan_membership_change(const Membership& next);
+  /// Adds moves planned by the placement strategy to the history behind undone_move_fraction().
   void record_flows(const std::vector<MoveReason>& flows);
   /// The fraction of moves that were undone; see MoveHistory::thrash().
-  double thrash() const { return history_.thrash(); }
+  double undone_move_fraction() const { return history_.thrash(); }
 
   // Compatibility aliases.
-  std::optional<PlannedEpoch> look(bool idle) { return evaluate(idle); }
+  std::optional<PlannedEpoch> look(bool idle) { return plan_rebalancing(idle); }
   void note(const std::vector<MoveReason>& flows) { record_flows(flows); }
+  bool plans() const { return has_planner(); }
+  bool samples() const { return needs_key_samples(); }
+  void sample(const Key& key, PartitionId partition, Duration work) {
+    sample_request(key, partition, work);
+  }
+  std::optional<PlannedEpoch> evaluate(bool idle) { return plan_rebalancing(idle); }
+  PlannedEpoch plan_members(const Membership& next) { return plan_membership_change(next); }
+  double thrash() const { return undone_move_fraction(); }
 
  private:
   using Partitions = std::vector<MeasuredPartition>;
-  void update_rates();
+  void update_request_rates();
   Partitions measure_partitions() const;
   void measure_bytes(Partitions& partitions) const;
   double load_of(const MeasuredPartition& p) const;
@@ -72,7 +80,7 @@ class Balancer {
   void log_moves(const Partitions& before, const Partitions& after,
                  const std::vector<PlannedMove>& moves, RebalanceOperation& log);
 
-  Time clock() const { return table_.cluster.simulation().now(); }
+  Time current_time() const { return table_.cluster.simulation().now(); }
 
   const TableView table_;
   const RebalanceConfig& config_;

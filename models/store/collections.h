@@ -18,31 +18,48 @@ class Collections {
  public:
   explicit constexpr Collections(std::uint32_t bits = 40) : bits_(bits) {}
 
-  KeyScheme scheme() const { return KeyScheme::in_collections(std::uint64_t{1} << bits_); }
+  KeyScheme scheme() const { return KeyScheme::with_collections(std::uint64_t{1} << bits_); }
   /// The key of record number `record` in the collection identified by `common` (such as a customer
   /// id). Collections are hashed to pseudo-random positions in key order.
   constexpr Key key(std::uint64_t common, std::uint64_t record) const {
-    return in(anywhere(common), record);
+    return key_in_collection(hashed_collection(common), record);
   }
 
-  // The functions below number collections in key order; in() takes such a number modulo 2^bits.
-  constexpr Key in(std::uint64_t collection, std::uint64_t record) const {
+  // The functions below number collections in key order; key_in_collection() takes such a number
+  // modulo 2^bits.
+  constexpr Key key_in_collection(std::uint64_t collection, std::uint64_t record) const {
     return {.hash = record, .position = (collection << (64 - bits_)) | (record >> bits_)};
   }
-  constexpr std::uint64_t anywhere(std::uint64_t common) const {
+  constexpr std::uint64_t hashed_collection(std::uint64_t common) const {
     return spread_bits(common) >> (64 - bits_);
   }
   /// The first collection with this salt prefix. The salts divide the key space equally.
-  constexpr std::uint64_t first_of_salt(std::uint64_t salt, std::uint64_t salts) const {
+  constexpr std::uint64_t first_collection_of_salt(std::uint64_t salt, std::uint64_t salts) const {
     return ((salt << bits_) + salts - 1) / salts;
   }
   /// The collection whose key is a salt prefix followed by the hash of `common`.
-  constexpr std::uint64_t salted(std::uint64_t common, std::uint64_t salt,
-                                 std::uint64_t salts) const {
-    return first_of_salt(salt, salts) + anywhere(common) / salts;
+  constexpr std::uint64_t salted_collection(std::uint64_t common, std::uint64_t salt,
+                                            std::uint64_t salts) const {
+    return first_collection_of_salt(salt, salts) + hashed_collection(common) / salts;
   }
   /// For time-prefixed keys: the collection that corresponds to the start of the run.
-  constexpr std::uint64_t opening() const { return std::uint64_t{1} << (bits_ - 1); }
+  constexpr std::uint64_t collection_at_run_start() const {
+    return std::uint64_t{1} << (bits_ - 1);
+  }
+
+  // Compatibility aliases.
+  constexpr Key in(std::uint64_t collection, std::uint64_t record) const {
+    return key_in_collection(collection, record);
+  }
+  constexpr std::uint64_t anywhere(std::uint64_t common) const { return hashed_collection(common); }
+  constexpr std::uint64_t first_of_salt(std::uint64_t salt, std::uint64_t salts) const {
+    return first_collection_of_salt(salt, salts);
+  }
+  constexpr std::uint64_t salted(std::uint64_t common, std::uint64_t salt,
+                                 std::uint64_t salts) const {
+    return salted_collection(common, salt, salts);
+  }
+  constexpr std::uint64_t opening() const { return collection_at_run_start(); }
 
  private:
   std::uint32_t bits_;

@@ -4,30 +4,31 @@
 
 namespace shardsim {
 
-std::uint64_t ConsistencyObserver::session_of(const Request& request,
-                                              Versions::Index record) const {
+std::uint64_t ConsistencyObserver::session_record_key(const Request& request,
+                                                      Versions::Index record) const {
   // In a closed loop, the upper 32 bits of a request id identify the client.
   const std::uint64_t session =
       sessions_ == Sessions::of_clients ? request.id.value >> 32 : request.zone.value;
   return (session << 32) | record;
 }
 
-ConsistencyObserver::Expected ConsistencyObserver::read_begins(const Request& request,
-                                                               Versions::Index record,
-                                                               Time now) const {
+ConsistencyObserver::Expected ConsistencyObserver::expected_versions(const Request& request,
+                                                                     Versions::Index record,
+                                                                     Time now) const {
   Expected expected{.began = now};
   if (record == Versions::kAbsent) return expected;
   expected.acknowledged = versions_.acknowledged(record);
   expected.acknowledged_at = versions_.acknowledged_at(record);
   if (sessions_ != Sessions::none) [[unlikely]] {
-    const auto at = read_.find(session_of(request, record));
+    const auto at = read_.find(session_record_key(request, record));
     if (at != read_.end()) expected.read_before = at->second;
   }
   return expected;
 }
 
-Duration ConsistencyObserver::read_answers(const Request& request, const Key& key,
-                                           const Expected& expected, Version found, Time now) {
+Duration ConsistencyObserver::record_read_staleness(const Request& request, const Key& key,
+                                                    const Expected& expected, Version found,
+                                                    Time now) {
   ++counters_.reads;
   Duration staleness{};
   if (expected.acknowledged != Version{}) {
@@ -47,12 +48,13 @@ Duration ConsistencyObserver::read_answers(const Request& request, const Key& ke
   }
   if (found == Version{}) return staleness;
   // The read found a version, so the key has been written and has a record.
-  Version& newest = read_[session_of(request, versions_.find(key))];
+  Version& newest = read_[session_record_key(request, versions_.find(key))];
   newest = std::max(newest, found);
   return staleness;
 }
 
-void ConsistencyObserver::write_acknowledged(Versions::Index record, Version version, Time now) {
+void ConsistencyObserver::record_acknowledged_write(Versions::Index record, Version version,
+                                                    Time now) {
   versions_.acknowledge(record, version, now);
   ++counters_.writes;
 }

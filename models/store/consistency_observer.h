@@ -43,18 +43,30 @@ class ConsistencyObserver : public CountedByCluster {
     Version read_before{};  ///< the version that the same session has read before
   };
   /// `record` is the index of the key being read; kAbsent if the key was never written.
-  Expected read_begins(const Request& request, Versions::Index record, Time now) const;
+  Expected expected_versions(const Request& request, Versions::Index record, Time now) const;
   /// Checks the version that a read `found`. Returns its staleness: the time since a newer version
   /// was acknowledged, or 0 if the read is not stale.
-  Duration read_answers(const Request& request, const Key& key, const Expected& expected,
-                        Version found, Time now);
-  void write_acknowledged(Versions::Index record, Version version, Time now);
+  Duration record_read_staleness(const Request& request, const Key& key, const Expected& expected,
+                                 Version found, Time now);
+  void record_acknowledged_write(Versions::Index record, Version version, Time now);
 
   const ConsistencyCounters& counters() const { return counters_; }
   ConsistencyCounters& counters() { return counters_; }
 
+  // Compatibility aliases.
+  Expected read_begins(const Request& request, Versions::Index record, Time now) const {
+    return expected_versions(request, record, now);
+  }
+  Duration read_answers(const Request& request, const Key& key, const Expected& expected,
+                        Version found, Time now) {
+    return record_read_staleness(request, key, expected, found, now);
+  }
+  void write_acknowledged(Versions::Index record, Version version, Time now) {
+    record_acknowledged_write(record, version, now);
+  }
+
  private:
-  std::uint64_t session_of(const Request& request, Versions::Index record) const;
+  std::uint64_t session_record_key(const Request& request, Versions::Index record) const;
 
   Versions& versions_;
   Sessions sessions_;

@@ -12,20 +12,26 @@ class Table;
 /// A record's key and its current replicas. The client resolves the route, and the coordinator
 /// refreshes it, since the placement may have changed meanwhile.
 struct Route {
-  /// The replica set is empty until look_up().
+  /// The replica set is empty until refresh_replicas().
   Route(Table* of, const Key& record) : table(of), key(record) {}
 
   /// Resolves the record's current replicas. A no-op while the last result is still valid.
-  void look_up();
-  bool leads_to(const Table& other, const Key& record) const {
+  void refresh_replicas();
+  bool is_for_record(const Table& other, const Key& record) const {
     return table == &other && key == record;
   }
 
   Table* table;
   Key key;
-  std::uint32_t epoch{UINT32_MAX};  ///< placement epoch of the last look_up()
+  std::uint32_t epoch{UINT32_MAX};  ///< placement epoch of the last refresh_replicas()
   PartitionId partition{};
   ReplicaSet replicas{};  ///< in preference order; during a migration, the current holders
+
+  // Compatibility aliases.
+  void look_up() { refresh_replicas(); }
+  bool leads_to(const Table& other, const Key& record) const {
+    return is_for_record(other, record);
+  }
 };
 
 /// A request at its coordinator, the node to which the client sent it. A system executes the

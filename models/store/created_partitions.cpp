@@ -44,8 +44,8 @@ class CreatedPartitions::Map final : public Placement {
   std::vector<ReplicaSet> replicas_;       ///< by partition
 };
 
-std::shared_ptr<const Placement> CreatedPartitions::place(std::span<const Placement::Piece> pieces,
-                                                          const Membership& members) {
+std::shared_ptr<const Placement> CreatedPartitions::build_placement(
+    std::span<const Placement::Piece> pieces, const Membership& members) {
   members_ = members;
   std::erase_if(maps_, [](const std::weak_ptr<Map>& map) { return map.expired(); });
   auto map = std::make_shared<Map>(pieces);
@@ -53,8 +53,8 @@ std::shared_ptr<const Placement> CreatedPartitions::place(std::span<const Placem
   return map;
 }
 
-void CreatedPartitions::create(std::span<const Key> partition_keys) {
-  std::vector<double> total_counts = partitions_by_node();
+void CreatedPartitions::create_partitions(std::span<const Key> partition_keys) {
+  std::vector<double> total_counts = partition_counts_by_node();
   std::vector<double> batch_counts(total_counts.size());
   for (const Key& key : partition_keys) {
     if (created_ % rule_.at_once == 0) std::ranges::fill(batch_counts, 0);
@@ -69,7 +69,7 @@ void CreatedPartitions::create(std::span<const Key> partition_keys) {
   }
 }
 
-std::vector<double> CreatedPartitions::partitions_by_node() const {
+std::vector<double> CreatedPartitions::partition_counts_by_node() const {
   const std::size_t first = created_ > rule_.kept ? created_ - rule_.kept : 0;
   std::vector<double> total_counts(cluster_.size(), 0);
   const std::shared_ptr<Map> newest = maps_.back().lock();

@@ -25,15 +25,22 @@ class CreatedPartitions {
 
   /// Builds a placement of `pieces` for these members. Partitions created later are added to every
   /// placement still in use.
-  std::shared_ptr<const Placement> place(std::span<const Placement::Piece> pieces,
-                                         const Membership& members);
+  std::shared_ptr<const Placement> build_placement(std::span<const Placement::Piece> pieces,
+                                                   const Membership& members);
   /// Creates a partition for each of these partition keys.
-  void create(std::span<const Key> partition_keys);
+  void create_partitions(std::span<const Key> partition_keys);
+
+  // Compatibility aliases.
+  std::shared_ptr<const Placement> place(std::span<const Placement::Piece> pieces,
+                                         const Membership& members) {
+    return build_placement(pieces, members);
+  }
+  void create(std::span<const Key> partition_keys) { create_partitions(partition_keys); }
 
  private:
   class Map;
   /// The number of unexpired partitions on each node.
-  std::vector<double> partitions_by_node() const;
+  std::vector<double> partition_counts_by_node() const;
   /// Both counts are partitions by node; `batch_counts` covers the batch being created.
   ReplicaSet choose_replicas(const std::vector<double>& total_counts,
                              const std::vector<double>& batch_counts) const;

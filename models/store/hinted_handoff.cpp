@@ -67,17 +67,18 @@ ReplicaSet HintedHandoff::sloppy_replicas(NodeId self, const Key& key,
   return nodes;
 }
 
-Process HintedHandoff::write(ReplicaRequest request, NodeId target, Version version,
-                             Join<Reply>::Branch quorum) {
-  const RandomBits bits = network_chance(request, DrawFor::hint);
+Process HintedHandoff::write_to_fallback(ReplicaRequest request, NodeId target, Version version,
+                                         Join<Reply>::Branch quorum) {
+  const RandomBits bits = network_random_bits(request, DrawFor::hint);
   const Time sent = simulation_.now();
   Network::Message hop =
       network_.send(request.from, request.to, kHeader + request.size, bits.a, &request.context);
   if (const bool arrived = co_await hop; !arrived) co_return;
   cluster_[request.to].count_request();
   Node::Job job = cluster_[request.to].serve_beyond_queue(
-      work(costs_.put, request, DrawFor::hint) + costs_.writing(request.size), &request.context);
-  writes(job, request);
+      draw_service_time(costs_.put, request, DrawFor::hint) + costs_.writing(request.size),
+      &request.context);
+  add_write_io(job, request);
   co_await job;
   if (job.silent()) co_return;
   if (job.served()) {
@@ -110,12 +111,12 @@ void HintedHandoff::release_hint(NodeId holder, const Hint& hint) {
   counters_.hint_bytes_waiting = counters_.hint_bytes_waiting - hint.value;
 }
 
-Version HintedHandoff::held(Versions::Index record, NodeId holder) const {
+Version HintedHandoff::newest_hinted_version(Versions::Index record, NodeId holder) const {
   const auto summary = summaries_.find(summary_key(record, holder));
   return summary == summaries_.end() ? Version{} : summary->second.newest;
 }
 
-std::vector<Version> HintedHandoff::held_anywhere() const {
+std::vector<Version> HintedHandoff::newest_hinted_versions() const {
   std::vector<Version> newest(on_ ? shards_.versions().size() : 0);
   for (const Holder& holder : holders_) {
     for (const auto& [target, waiting] : holder.for_target) {
@@ -127,7 +128,7 @@ std::vector<Version> HintedHandoff::held_anywhere() const {
   return newest;
 }
 
-void HintedHandoff::disk_lost(NodeId holder) {
+void HintedHandoff::drop_hints_on_disk_loss(NodeId holder) {
   if (holder.index() >= holders_.size()) return;
   ++holders_[holder.index()].disk;
   for (const auto& [target, waiting] : holders_[holder.index()].for_target) {
@@ -135,7 +136,7 @@ void HintedHandoff::disk_lost(NodeId holder) {
   }
 }
 
-bool HintedHandoff::makes_hint(NodeId target) {
+bool HintedHandoff::should_store_hint(NodeId target) {
   const bool expired = !sloppy_ && cluster_.condition(target).silent() &&
                        simulation_.now() - cluster_.down_since(target) >
                            shards_.config().replication.repair.hint_window;
@@ -186,22 +187,24 @@ Task<Bytes> HintedHandoff::send_batch(NodeId holder, NodeId target) {
     if (batch.size() == kMaxHintsPerBatch || size.count >= kMaxHintBatchBytes) break;
     ReplicaRequest one = request;
     one.draws.replica = static_cast<std::uint16_t>(batch.size());
-    writing += work(costs_.put, one, DrawFor::hints_written) + costs_.writing(hint.value);
+    writing +=
+        draw_service_time(costs_.put, one, DrawFor::hints_written) + costs_.writing(hint.value);
     size += hint.value;
     batch.push_back(hint);
   }
-  const RandomBits bits = network_chance(request, DrawFor::hints_written);
+  const RandomBits bits = network_random_bits(request, DrawFor::hints_written);
   const auto kib = static_cast<std::uint64_t>((size.count + 1023) / 1024);
-  const Duration reading = work_on(kib, costs_.stream, request, DrawFor::hints_read);
+  const Duration reading =
+      draw_total_service_time(kib, costs_.stream, request, DrawFor::hints_read);
   Node::Job read = cluster_[holder].serve(reading);
-  streams(read, holder, size);
+  add_sequential_io(read, holder, size);
   if (const bool served = co_await read; !served) co_return Bytes{};
   shards_.work().unplaced += read.service();
   Network::Message hop = network_.send(holder, target, size, bits.a);
   if (const bool arrived = co_await hop; !arrived) co_return Bytes{};
   Node::Job written = cluster_[target].serve(writing);
   if (stores_) {
-    for (const Hint& hint : batch) writes_stored(written, target, hint.record, hint.value);
+    for (const Hint& hint : batch) add_storage_write(written, target, hint.record, hint.value);
   }
   if (const bool served = co_await written; !served) co_return Bytes{};
   for (const Hint& hint : batch) {
@@ -233,7 +236,7 @@ void HintedHandoff::report(RepairReport& report) const {
   report.hint_bytes_waiting += counters_.hint_bytes_waiting;
 }
 
-bool HintedHandoff::delivering() const {
+bool HintedHandoff::has_deliverable_hints() const {
   for (const Holder& holder : holders_) {
     for (const auto& [target, waiting] : holder.for_target) {
       if (!waiting.hints.empty() && cluster_[target].up()) return true;

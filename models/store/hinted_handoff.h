@@ -4,6 +4,7 @@
 #include <deque>
 #include <map>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "models/store/replica_work.h"
@@ -34,13 +35,13 @@ class HintedHandoff final : public ReplicaWork {
  public:
   HintedHandoff(Shards& shards, std::uint64_t seed);
 
-  bool on() const { return on_; }
+  bool is_enabled() const { return on_; }
   /// Whether replies from fallback nodes count toward quorums.
-  bool sloppy() const { return sloppy_; }
+  bool uses_sloppy_quorum() const { return sloppy_; }
 
   /// Whether to store a hint for a write that `target` misses. False after hint_window, which
   /// counts as an expired hint.
-  bool makes_hint(NodeId target);
+  bool should_store_hint(NodeId target);
 
   /// The nodes that a sloppy quorum contacts: the replicas, with a fallback node for each one that
   /// `self` has marked down. Shorter if the cluster has too few nodes.
@@ -53,19 +54,20 @@ class HintedHandoff final : public ReplicaWork {
 
   /// Sends a write for `target` to the fallback node request.to, which stores the hint and
   /// acknowledges to `quorum`.
-  Process write(ReplicaRequest request, NodeId target, Version version, Join<Reply>::Branch quorum);
+  Process write_to_fallback(ReplicaRequest request, NodeId target, Version version,
+                            Join<Reply>::Branch quorum);
 
   /// The newest version of a record among `holder`'s hints; 0 if there is none.
-  Version held(Versions::Index record, NodeId holder) const;
+  Version newest_hinted_version(Versions::Index record, NodeId holder) const;
   /// By record: the newest version in any node's hints.
-  std::vector<Version> held_anywhere() const;
+  std::vector<Version> newest_hinted_versions() const;
 
   /// Drops all hints of a node that has lost its disk.
-  void disk_lost(NodeId holder);
+  void drop_hints_on_disk_loss(NodeId holder);
 
   void report(RepairReport& report) const;
   /// Whether hints are pending for a node that is up.
-  bool delivering() const;
+  bool has_deliverable_hints() const;
 
   // Compatibility aliases.
   ReplicaSet healthy(NodeId self, const Key& key, const ReplicaSet& replicas) const {
@@ -76,6 +78,19 @@ class HintedHandoff final : public ReplicaWork {
                 NodeId& node) const {
     return find_fallback(by, key, replicas, n, node);
   }
+  bool on() const { return is_enabled(); }
+  bool sloppy() const { return uses_sloppy_quorum(); }
+  bool makes_hint(NodeId target) { return should_store_hint(target); }
+  Process write(ReplicaRequest request, NodeId target, Version version,
+                Join<Reply>::Branch quorum) {
+    return write_to_fallback(request, target, version, std::move(quorum));
+  }
+  Version held(Versions::Index record, NodeId holder) const {
+    return newest_hinted_version(record, holder);
+  }
+  std::vector<Version> held_anywhere() const { return newest_hinted_versions(); }
+  void disk_lost(NodeId holder) { drop_hints_on_disk_loss(holder); }
+  bool delivering() const { return has_deliverable_hints(); }
 
  private:
   struct Hint {

@@ -65,18 +65,18 @@ KeyScheme::KeyScheme(const KeySchemeConfig& config, double key_count) {
   collections_ = static_cast<std::uint64_t>(std::clamp(collections, 1.0, 1e18));
 }
 
-std::uint64_t KeyScheme::last_of(std::uint64_t collection) const {
+std::uint64_t KeyScheme::last_position_of(std::uint64_t collection) const {
   if (collection + 1 >= collections_) return UINT64_MAX;
   __extension__ using Wide = unsigned __int128;
   const Wide whole = static_cast<Wide>(1) << 64;
-  // The next collection begins at the first position for which collection() gives its number.
+  // The next collection begins at the first position for which collection_index() gives its number.
   const Wide next = (whole * (collection + 1) + collections_ - 1) / collections_;
   return static_cast<std::uint64_t>(next - 1);
 }
 
 Key KeyScheme::partition_key(const Key& key) const {
   // Hash the collection index, so that adjacent collections are placed independently.
-  const std::uint64_t scattered = mix64(seed_, collection(key.position) + 1);
+  const std::uint64_t scattered = mix64(seed_, collection_index(key.position) + 1);
   return {.hash = (key.position & prefix_mask_) | (scattered & ~prefix_mask_),
           .position = key.position};
 }

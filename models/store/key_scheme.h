@@ -27,13 +27,13 @@ class KeyScheme {
  public:
   /// There are `key_count` keys, which are evenly spread in key order.
   KeyScheme(const KeySchemeConfig& config, double key_count);
-  /// whole_keys() places each record independently. in_collections() divides the key space into `n`
-  /// equal collections, each placed as a unit.
+  /// whole_keys() places each record independently. with_collections() divides the key space into
+  /// `n` equal collections, each placed as a unit.
   static KeyScheme whole_keys() { return KeyScheme{0}; }
-  static KeyScheme in_collections(std::uint64_t n) { return KeyScheme{n}; }
-  /// Like in_collections(), but a partition key's hash keeps the top `bits` bits of its position.
+  static KeyScheme with_collections(std::uint64_t n) { return KeyScheme{n}; }
+  /// Like with_collections(), but a partition key's hash keeps the top `bits` bits of its position.
   /// So each of 2^bits equal key ranges maps to an equal hash range.
-  static KeyScheme in_parts(std::uint64_t n, int bits) {
+  static KeyScheme with_hash_prefix(std::uint64_t n, int bits) {
     KeyScheme parts{n};
     parts.prefix_mask_ = ~(UINT64_MAX >> bits);
     return parts;
@@ -48,12 +48,12 @@ class KeyScheme {
   bool composite() const { return collections_ != 0; }
   /// The index, in key order, of the collection that contains `position`. A collection is all
   /// records with one partition key.
-  std::uint64_t collection(std::uint64_t position) const {
+  std::uint64_t collection_index(std::uint64_t position) const {
     __extension__ using Wide = unsigned __int128;
     return static_cast<std::uint64_t>((static_cast<Wide>(position) * collections_) >> 64);
   }
   /// The last position of a collection.
-  std::uint64_t last_of(std::uint64_t collection) const;
+  std::uint64_t last_position_of(std::uint64_t collection) const;
   /// The key by which the record is placed.
   Key partition_key(const Key& key) const;
 
@@ -73,6 +73,10 @@ class KeyScheme {
       const std::shared_ptr<const Placement>& p) const {
     return unwrap_placement(p);
   }
+  std::uint64_t collection(std::uint64_t position) const { return collection_index(position); }
+  std::uint64_t last_of(std::uint64_t collection) const { return last_position_of(collection); }
+  static KeyScheme in_collections(std::uint64_t n) { return with_collections(n); }
+  static KeyScheme in_parts(std::uint64_t n, int bits) { return with_hash_prefix(n, bits); }
 
  private:
   explicit KeyScheme(std::uint64_t collections) : collections_(collections) {}

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "sim/cluster/workload.h"
@@ -52,7 +53,7 @@ class KeySample {
   double count() const { return keys_.count(); }
   /// Calls f(key) for at most `max_keys` keys at evenly spaced indices.
   template <class F>
-  void each(std::size_t max_keys, F&& f) const {
+  void for_each_key(std::size_t max_keys, F&& f) const {
     const double all = count();
     const auto n = static_cast<std::uint64_t>(std::min(all, static_cast<double>(max_keys)));
     const double step = all / static_cast<double>(n);
@@ -70,12 +71,12 @@ class KeySample {
       f(Key{.hash = UINT64_MAX / positions.size() * i, .position = positions[i]});
     }
   }
-  /// The keys that each() visits; never empty. Falls back to evenly spaced keys if none are known,
-  /// as for an index over the keys of a trace.
-  std::vector<Key> take(std::size_t max_keys) const {
+  /// The keys that for_each_key() visits; never empty. Falls back to evenly spaced keys if none are
+  /// known, as for an index over the keys of a trace.
+  std::vector<Key> sampled_keys(std::size_t max_keys) const {
     std::vector<Key> keys;
     keys.reserve(static_cast<std::size_t>(std::min(count(), static_cast<double>(max_keys))));
-    each(max_keys, [&](const Key& key) { keys.push_back(key); });
+    for_each_key(max_keys, [&](const Key& key) { keys.push_back(key); });
     if (!keys.empty()) return keys;
     const auto n =
         static_cast<std::uint64_t>(std::clamp(count(), 1.0, static_cast<double>(max_keys)));
@@ -84,6 +85,13 @@ class KeySample {
     }
     return keys;
   }
+
+  // Compatibility aliases.
+  template <class F>
+  void each(std::size_t max_keys, F&& f) const {
+    for_each_key(max_keys, std::forward<F>(f));
+  }
+  std::vector<Key> take(std::size_t max_keys) const { return sampled_keys(max_keys); }
 
  private:
   const Keys& keys_;

@@ -15,34 +15,36 @@ LeaderBased::LeaderBased(Shards& shards, std::uint64_t seed)
       config_(shards.config().replication),
       route_(seed, Purpose::route),
       transfer_random_(seed, Purpose::catch_up),
-      leadership_(shards, seed, [this](std::uint32_t group) { on_new_leader(group); }) {
+      leadership_(shards, seed,
+                  [this](std::uint32_t group) { resume_replication_after_election(group); }) {
   cluster_.counters().add(redirects_);
 }
 
-Located LeaderBased::located(const Route& route) const {
+Located LeaderBased::group_location(const Route& route) const {
   // During a migration, a route lists the record's current holders, but its group still follows the
   // old placement.
-  if (route.epoch == shards_.epoch() && !shards_.rebalancer().moving()) [[likely]]
+  if (route.epoch == shards_.epoch() && !shards_.rebalancer().is_migrating()) [[likely]]
     return {route.partition, route.replicas};
   return shards_.placement().locate(route.key);
 }
 
 ReplicaGroup& LeaderBased::group_of(GroupRef& ref, const Key& key) {
-  leadership_.refresh();
-  if (ref.generation != leadership_.generation()) ref = ref_of(shards_.placement().locate(key));
+  leadership_.refresh_groups_for_epoch();
+  if (ref.generation != leadership_.generation())
+    ref = group_ref_of(shards_.placement().locate(key));
   return leadership_[ref.group];
 }
 
 // Request handling.
 
-std::uint16_t LeaderBased::draw_index(std::uint16_t try_number, const ReplicaSet& members,
-                                      NodeId node) {
+std::uint16_t LeaderBased::random_draw_index(std::uint16_t try_number, const ReplicaSet& members,
+                                             NodeId node) {
   const auto index = std::ranges::find(members, node) - members.begin();
   return static_cast<std::uint16_t>(try_number * kMaxReplicas + static_cast<std::size_t>(index));
 }
 
 bool LeaderBased::choose(const Attempt& attempt, const Route& route, NodeId& coordinator) const {
-  const Located where = located(route);
+  const Located where = group_location(route);
   const std::uint32_t group = leadership_.find(where);
   const std::size_t first =
       attempt.number + (attempt.context.second ? std::size_t{1} : std::size_t{0}) +
@@ -62,7 +64,7 @@ bool LeaderBased::choose(const Attempt& attempt, const Route& route, NodeId& coo
 bool LeaderBased::choose_reader(const Attempt& attempt, const Route& route,
                                 NodeId& coordinator) const {
   if (config_.leader.reads != LeaderReads::follower) return choose(attempt, route, coordinator);
-  const ReplicaSet members = located(route).replicas;
+  const ReplicaSet members = group_location(route).replicas;
   ReplicaSet up;
   bool only_failed = false;
   for (const NodeId node : members) {
@@ -83,7 +85,7 @@ bool LeaderBased::choose_reader(const Attempt& attempt, const Route& route,
 }
 
 Task<Reply> LeaderBased::get(CoordinatedRequest coordinated, Route route, Bytes size) {
-  if (messages_.collecting() && config_.leader.reads != LeaderReads::read_index) [[unlikely]]
+  if (messages_.is_batching() && config_.leader.reads != LeaderReads::read_index) [[unlikely]]
     return serve_batched(coordinated, route, size, false);
   if (config_.leader.reads != LeaderReads::follower) {
     return serve_at_leader(coordinated, route, size, false, 0);
@@ -92,59 +94,64 @@ Task<Reply> LeaderBased::get(CoordinatedRequest coordinated, Route route, Bytes 
 }
 
 Task<Reply> LeaderBased::put(CoordinatedRequest coordinated, Route route, Bytes size) {
-  if (messages_.collecting()) [[unlikely]]
+  if (messages_.is_batching()) [[unlikely]]
     return serve_batched(coordinated, route, size, true);
   return serve_at_leader(coordinated, route, size, true, 0);
 }
 
 Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route route, Bytes size,
                                          bool write, std::uint16_t try_number) {
-  const Expected expected = write ? Expected{} : read_expectation(coordinated, route.key);
+  const Expected expected = write ? Expected{} : expected_read_versions(coordinated, route.key);
   Reply reply{.failure = Failure::unavailable};
   NodeId here = coordinated.coordinator;
   for (; try_number < kMaxLeaderTries; ++try_number) {
-    leadership_.refresh();
+    leadership_.refresh_groups_for_epoch();
     Time since = simulation_.now();
-    Located where = located(route);
+    Located where = group_location(route);
     NodeId leader;
-    if (!leadership_.leader(where, leader)) {
+    if (!leadership_.find_leader(where, leader)) {
       const std::uint32_t group = leadership_.find_or_add(where);
       const std::uint32_t incarnation = cluster_[here].incarnation();
-      if (const bool has_leader = co_await leadership_.elected(group); !has_leader) break;
-      if (cluster_[here].incarnation() != incarnation) co_return failed(Joined::abandoned);
+      if (const bool has_leader = co_await leadership_.await_election(group); !has_leader) break;
+      if (cluster_[here].incarnation() != incarnation)
+        co_return quorum_failure_reply(Joined::abandoned);
       reply.parts.queue += simulation_.now() - since;
       continue;
     }
     if (!has_quorum(here, where.replicas, write)) break;
     ReplicaRequest request = request_to_replica(coordinated, size);
-    request.draws.replica = draw_index(try_number, where.replicas, leader);
+    request.draws.replica = random_draw_index(try_number, where.replicas, leader);
     request.from = here;
     request.to = leader;
     if (leader != here) {
       ++redirects_;
-      const RandomBits bits = network_chance(request, DrawFor::forward);
+      const RandomBits bits = network_random_bits(request, DrawFor::forward);
       Network::Message hop = network_.send(here, leader, write ? kHeader + size : kHeader, bits.a,
                                            &coordinated.context());
-      if (const bool arrived = co_await hop; !arrived) co_return failed(Joined::abandoned);
+      if (const bool arrived = co_await hop; !arrived)
+        co_return quorum_failure_reply(Joined::abandoned);
       reply.parts.network += simulation_.now() - since;
       here = leader;
       continue;
     }
     if (!write && config_.leader.reads == LeaderReads::read_index) {
-      const Time confirmed = leadership_.confirm(leadership_.find_or_add(where));
+      const Time confirmed =
+          leadership_.leadership_confirmation_time(leadership_.find_or_add(where));
       if (confirmed == kNever) break;
       const std::uint32_t incarnation = cluster_[here].incarnation();
       co_await simulation_.until(confirmed);
-      if (cluster_[here].incarnation() != incarnation) co_return failed(Joined::abandoned);
+      if (cluster_[here].incarnation() != incarnation)
+        co_return quorum_failure_reply(Joined::abandoned);
       reply.parts.straggler += simulation_.now() - since;
     }
     cluster_[here].count_request();
     const Duration by_size = write ? costs_.writing(size) : costs_.reading(size);
-    Node::Job job = cluster_[here].serve(work(write ? costs_.put : costs_.get, request) + by_size,
-                                         &coordinated.context());
-    if (!write) reads(job, request, route.key);
+    Node::Job job =
+        cluster_[here].serve(draw_service_time(write ? costs_.put : costs_.get, request) + by_size,
+                             &coordinated.context());
+    if (!write) add_read_io(job, request, route.key);
     co_await job;
-    if (job.silent()) co_return failed(Joined::abandoned);
+    if (job.silent()) co_return quorum_failure_reply(Joined::abandoned);
     reply.parts.queue += job.queued();
     if (!job.served()) {
       reply.failure = Failure::rejected;
@@ -155,9 +162,9 @@ Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route r
       shards_.work().led += job.service();
       ++shards_.work().led_reads;
     }
-    leadership_.refresh();
-    where = located(route);
-    if (!leadership_.leader(where, leader) || leader != here) continue;
+    leadership_.refresh_groups_for_epoch();
+    where = group_location(route);
+    if (!leadership_.find_leader(where, leader) || leader != here) continue;
     if (!write) {
       shards_.work().fetched += size;
       reply.version = readable_version(where, route.key, here, simulation_.now()).value;
@@ -167,9 +174,10 @@ Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route r
     since = simulation_.now();
     const std::uint32_t incarnation = cluster_[here].incarnation();
     CommitWait wait;
-    reply.version = append(request, route.key, try_number, where, wait).value;
+    reply.version = append_and_replicate(request, route.key, try_number, where, wait).value;
     const bool committed = co_await wait;
-    if (cluster_[here].incarnation() != incarnation) co_return failed(Joined::abandoned);
+    if (cluster_[here].incarnation() != incarnation)
+      co_return quorum_failure_reply(Joined::abandoned);
     reply.parts.straggler += simulation_.now() - since;
     // A new leader or epoch dropped the entry, so retry the write.
     if (!committed) continue;
@@ -180,13 +188,15 @@ Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route r
   if (here != coordinated.coordinator) {
     const Time since = simulation_.now();
     const bool value = !write && reply.failure == Failure::none;
-    const RandomBits bits = network_chance(request_to_replica(coordinated, size), DrawFor::back);
+    const RandomBits bits =
+        network_random_bits(request_to_replica(coordinated, size), DrawFor::back);
     Network::Message hop =
         network_.send(here, coordinated.coordinator, value ? kHeader + size : kHeader, bits.a,
                       &coordinated.context());
-    if (const bool arrived = co_await hop; !arrived) co_return failed(Joined::abandoned);
+    if (const bool arrived = co_await hop; !arrived)
+      co_return quorum_failure_reply(Joined::abandoned);
     reply.parts.network += simulation_.now() - since;
-    leadership_.learn(located(route), here);
+    leadership_.update_cached_leader(group_location(route), here);
   }
   if (reply.failure == Failure::none && !write)
     count_read(coordinated, route.key, size, expected, reply);
@@ -195,47 +205,51 @@ Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route r
 
 Task<Reply> LeaderBased::serve_batched(CoordinatedRequest coordinated, Route route, Bytes size,
                                        bool write) {
-  leadership_.refresh();
+  leadership_.refresh_groups_for_epoch();
   const NodeId from = coordinated.coordinator;
-  Located where = located(route);
-  const bool follows =
-      !write && config_.leader.reads == LeaderReads::follower && is_fresh(where, from);
+  Located where = group_location(route);
+  const bool follows = !write && config_.leader.reads == LeaderReads::follower &&
+                       is_within_max_staleness(where, from);
   NodeId to = from;
-  if (!follows && (!leadership_.leader(where, to) || !has_quorum(from, where.replicas, write))) {
+  if (!follows &&
+      (!leadership_.find_leader(where, to) || !has_quorum(from, where.replicas, write))) {
     Reply alone = co_await serve_at_leader(coordinated, route, size, write, 0);
     co_return alone;
   }
-  const Expected expected = write ? Expected{} : read_expectation(coordinated, route.key);
+  const Expected expected = write ? Expected{} : expected_read_versions(coordinated, route.key);
   ReplicaRequest request = request_to_replica(coordinated, size);
-  request.draws.replica = draw_index(0, where.replicas, to);
+  request.draws.replica = random_draw_index(0, where.replicas, to);
   request.to = to;
   const Time sent = simulation_.now();
   SharedMessages::Slot slot =
       messages_.reserve_slot(request, route.key, write ? costs_.put : costs_.get);
-  if (const bool there = co_await slot.job(); !there) co_return failed(Joined::abandoned);
+  if (const bool there = co_await slot.await_job(); !there)
+    co_return quorum_failure_reply(Joined::abandoned);
   Reply reply = slot.reply();
-  leadership_.refresh();
-  where = located(route);
+  leadership_.refresh_groups_for_epoch();
+  where = group_location(route);
   NodeId leader{kNoNode};
-  const bool serves = reply.good() && (follows ? is_fresh(where, to)
-                                               : leadership_.leader(where, leader) && leader == to);
+  const bool serves =
+      reply.good() && (follows ? is_within_max_staleness(where, to)
+                               : leadership_.find_leader(where, leader) && leader == to);
   if (serves && write) {
     const std::uint32_t incarnation = cluster_[to].incarnation();
     reply.parts.network = simulation_.now() - sent - reply.parts.queue - reply.parts.service;
     const Time since = simulation_.now();
     request.from = to;
     CommitWait wait;
-    reply.version = append(request, route.key, 0, where, wait).value;
+    reply.version = append_and_replicate(request, route.key, 0, where, wait).value;
     const bool committed = co_await wait;
-    if (cluster_[to].incarnation() != incarnation) co_return failed(Joined::abandoned);
+    if (cluster_[to].incarnation() != incarnation)
+      co_return quorum_failure_reply(Joined::abandoned);
     reply.parts.straggler += simulation_.now() - since;
     if (committed) count_write(route.key, size, Version{reply.version});
     const Time answered = simulation_.now();
     const std::uint64_t bits =
-        network_chance(request_to_replica(coordinated, size), DrawFor::back).a;
+        network_random_bits(request_to_replica(coordinated, size), DrawFor::back).a;
     // Each write is acknowledged at its own commit, so these replies are not batched.
     const bool heard = co_await network_.send(to, from, kHeader, bits, &coordinated.context());
-    if (!heard) co_return failed(Joined::abandoned);
+    if (!heard) co_return quorum_failure_reply(Joined::abandoned);
     reply.parts.network += simulation_.now() - answered;
     if (committed) co_return reply;
   } else {
@@ -249,8 +263,8 @@ Task<Reply> LeaderBased::serve_batched(CoordinatedRequest coordinated, Route rou
                                        follows ? last_leader_contact(where, to) : simulation_.now())
                           .value;
     }
-    const bool back = co_await slot.answer(serves ? size : Bytes{0});
-    if (!back) co_return failed(Joined::abandoned);
+    const bool back = co_await slot.await_reply(serves ? size : Bytes{0});
+    if (!back) co_return quorum_failure_reply(Joined::abandoned);
     reply.parts.network = simulation_.now() - sent - reply.parts.queue - reply.parts.service;
     if (serves) count_read(coordinated, route.key, size, expected, reply);
     if (serves || !reply.good()) co_return reply;
@@ -260,27 +274,28 @@ Task<Reply> LeaderBased::serve_batched(CoordinatedRequest coordinated, Route rou
 }
 
 bool LeaderBased::has_quorum(NodeId self, const ReplicaSet& members, bool write) const {
-  if (!config_.majority_commits()) return true;
-  const std::size_t there = write ? believed_up(self, members) : leadership_.within_lease(members);
-  return there >= Leadership::majority(members.size());
+  if (!config_.commits_on_majority()) return true;
+  const std::size_t there =
+      write ? count_believed_up(self, members) : leadership_.members_within_lease(members);
+  return there >= Leadership::majority_size(members.size());
 }
 
-LeaderBased::Expected LeaderBased::read_expectation(const CoordinatedRequest& coordinated,
-                                                    const Key& key) const {
-  return observer_.read_begins(coordinated.request(), shards_.versions().find(key),
-                               simulation_.now());
+LeaderBased::Expected LeaderBased::expected_read_versions(const CoordinatedRequest& coordinated,
+                                                          const Key& key) const {
+  return observer_.expected_versions(coordinated.request(), shards_.versions().find(key),
+                                     simulation_.now());
 }
 
 void LeaderBased::count_read(const CoordinatedRequest& coordinated, const Key& key, Bytes size,
                              const Expected& expected, Reply& read) {
   shards_.work().read += size;
-  read.stale = observer_.read_answers(coordinated.request(), key, expected, Version{read.version},
-                                      simulation_.now());
+  read.stale = observer_.record_read_staleness(coordinated.request(), key, expected,
+                                               Version{read.version}, simulation_.now());
 }
 
 void LeaderBased::count_write(const Key& key, Bytes size, Version written) {
   const Versions::Index record = shards_.versions().find(key);
-  observer_.write_acknowledged(record, written, simulation_.now());
+  observer_.record_acknowledged_write(record, written, simulation_.now());
   shards_.work().written += size;
 }
 
@@ -288,42 +303,43 @@ Version LeaderBased::readable_version(const Located& where, const Key& key, Node
                                       Time known) const {
   const Versions::Index record = shards_.versions().find(key);
   if (record == Versions::kAbsent) return {};
-  const Version held = shards_.versions().held(record, node);
+  const Version held = shards_.versions().version_on_node(record, node);
   const std::uint32_t group = leadership_.find(where);
   if (group == Leadership::kNone) return held;
   const ReplicaGroup& g = leadership_[group];
   // Followers may commit an entry before the leader has flushed it. The leader can still serve it
   // from memory.
   const bool knows_all = stores_ && g.members[g.leader] == node && leadership_.has_active_leader(g);
-  return g.log.visible(held, knows_all ? g.log.end() : g.log.stored(g.index_of(node)), known);
+  return g.log.newest_readable_version(
+      held, knows_all ? g.log.end() : g.log.stored_end_index(g.index_of(node)), known);
 }
 
 // Follower reads.
 
 Task<Reply> LeaderBased::read_at_follower(CoordinatedRequest coordinated, Route route, Bytes size) {
-  leadership_.refresh();
+  leadership_.refresh_groups_for_epoch();
   const NodeId here = coordinated.coordinator;
   Reply reply;
-  if (const Located group = located(route); is_fresh(group, here)) {
-    const Expected expected = read_expectation(coordinated, route.key);
+  if (const Located group = group_location(route); is_within_max_staleness(group, here)) {
+    const Expected expected = expected_read_versions(coordinated, route.key);
     cluster_[here].count_request();
     ReplicaRequest request = request_to_replica(coordinated, size);
-    request.draws.replica = draw_index(0, group.replicas, here);
-    Node::Job job = cluster_[here].serve(work(costs_.get, request) + costs_.reading(size),
-                                         &coordinated.context());
+    request.draws.replica = random_draw_index(0, group.replicas, here);
+    Node::Job job = cluster_[here].serve(
+        draw_service_time(costs_.get, request) + costs_.reading(size), &coordinated.context());
     if (stores_) [[unlikely]]
-      reads_stored(job, here, route.key.hash, size);
+      add_storage_read(job, here, route.key.hash, size);
     co_await job;
-    if (job.silent()) co_return failed(Joined::abandoned);
+    if (job.silent()) co_return quorum_failure_reply(Joined::abandoned);
     reply.parts.queue = job.queued();
     if (!job.served()) {
       reply.failure = Failure::rejected;
       co_return reply;
     }
     reply.parts.service = job.service();
-    leadership_.refresh();
-    const Located where = located(route);
-    if (is_fresh(where, here)) {
+    leadership_.refresh_groups_for_epoch();
+    const Located where = group_location(route);
+    if (is_within_max_staleness(where, here)) {
       shards_.work().fetched += size;
       reply.version =
           readable_version(where, route.key, here, last_leader_contact(where, here)).value;
@@ -340,7 +356,7 @@ Task<Reply> LeaderBased::read_at_follower(CoordinatedRequest coordinated, Route 
 Time LeaderBased::last_leader_contact(const Located& where, NodeId node) const {
   const Time now = simulation_.now();
   NodeId leader;
-  const bool in_office = leadership_.leader(where, leader);
+  const bool in_office = leadership_.find_leader(where, leader);
   if (in_office && leader == node) return now;
   const std::uint32_t group = leadership_.find(where);
   Time written{};
@@ -364,12 +380,12 @@ Time LeaderBased::last_leader_contact(const Located& where, NodeId node) const {
   return std::max(written, kStart + Duration{since / beat * beat + (since > 0 ? phase : 0)});
 }
 
-bool LeaderBased::is_fresh(const Located& where, NodeId node) const {
+bool LeaderBased::is_within_max_staleness(const Located& where, NodeId node) const {
   if (!where.replicas.contains(node)) return false;
   Time until = last_leader_contact(where, node);
   if (const std::uint32_t group = leadership_.find(where); group != Leadership::kNone) {
     const ReplicaGroup& g = leadership_[group];
-    until = g.log.fresh_until(g.log.stored(g.index_of(node)), until);
+    until = g.log.fresh_until(g.log.stored_end_index(g.index_of(node)), until);
   }
   return simulation_.now() - until <= config_.leader.max_staleness;
 }
@@ -377,19 +393,20 @@ bool LeaderBased::is_fresh(const Located& where, NodeId node) const {
 // Catch-up of lagging members.
 
 void LeaderBased::disk_lost(NodeId node) {
-  for (const std::uint32_t group : leadership_.lose_disk(node)) mark_lagging(group, node);
+  for (const std::uint32_t group : leadership_.handle_disk_loss(node)) mark_lagging(group, node);
 }
 
-void LeaderBased::on_new_leader(std::uint32_t group) {
+void LeaderBased::resume_replication_after_election(std::uint32_t group) {
   ReplicaGroup& g = leadership_[group];
   for (std::size_t m = 0; m < g.members.size(); ++m) {
-    const bool current = g.log.stored(m) == g.log.end() && g.log.acknowledged(m) == g.log.end() &&
+    const bool current = g.log.stored_end_index(m) == g.log.end() &&
+                         g.log.acknowledged_end_index(m) == g.log.end() &&
                          cluster_[g.members[m]].up();
     if (m != g.leader && !current) mark_lagging(group, g.members[m]);
   }
   if (g.leader != 0 && config_.leader.return_leaders_every && !restoring_leaders_)
     restore_preferred_leaders();
-  commit({group, leadership_.generation()});
+  commit_ready_entries({group, leadership_.generation()});
 }
 
 // Metrics.
@@ -402,7 +419,8 @@ void LeaderBased::report(SystemReport& report) const {
   report.leaders->without_leader += c.without_leader;
   report.leaders->redirects += redirects_;
   report.leaders->dropped_writes += c.dropped_writes;
-  report.leaders->max_over_mean = std::fmax(report.leaders->max_over_mean, leadership_.balance());
+  report.leaders->max_over_mean =
+      std::fmax(report.leaders->max_over_mean, leadership_.leader_imbalance());
 }
 
 }  // namespace shardsim

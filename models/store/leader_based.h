@@ -46,12 +46,12 @@ class LeaderBased final : public Replication {
     std::uint32_t group{};
     std::uint32_t generation{};
   };
-  GroupRef ref_of(const Located& where) {
+  GroupRef group_ref_of(const Located& where) {
     return {leadership_.find_or_add(where), leadership_.generation()};
   }
   /// Returns the key's current group, refreshing `ref` after an epoch change.
   ReplicaGroup& group_of(GroupRef& ref, const Key& key);
-  Located located(const Route& route) const;
+  Located group_location(const Route& route) const;
 
   // Request handling.
   Task<Reply> serve_at_leader(CoordinatedRequest coordinated, Route route, Bytes size, bool write,
@@ -62,10 +62,11 @@ class LeaderBased final : public Replication {
   Task<Reply> serve_batched(CoordinatedRequest coordinated, Route route, Bytes size, bool write);
   /// The DrawKey::replica value for a request to a member. It differs per try, so that retries get
   /// independent random draws.
-  static std::uint16_t draw_index(std::uint16_t try_number, const ReplicaSet& members, NodeId node);
+  static std::uint16_t random_draw_index(std::uint16_t try_number, const ReplicaSet& members,
+                                         NodeId node);
   bool has_quorum(NodeId self, const ReplicaSet& members, bool write) const;
   using Expected = ConsistencyObserver::Expected;
-  Expected read_expectation(const CoordinatedRequest& coordinated, const Key& key) const;
+  Expected expected_read_versions(const CoordinatedRequest& coordinated, const Key& key) const;
   void count_read(const CoordinatedRequest& coordinated, const Key& key, Bytes size,
                   const Expected& expected, Reply& read);
   void count_write(const Key& key, Bytes size, Version written);
@@ -75,11 +76,11 @@ class LeaderBased final : public Replication {
   /// The time up to which a member knows its leader's commits: the last heartbeat or append
   /// received.
   Time last_leader_contact(const Located& where, NodeId node) const;
-  bool is_fresh(const Located& where, NodeId node) const;
+  bool is_within_max_staleness(const Located& where, NodeId node) const;
 
   // Log replication and commit.
-  Version append(ReplicaRequest request, const Key& key, std::uint16_t try_number,
-                 const Located& where, CommitWait& wait);
+  Version append_and_replicate(ReplicaRequest request, const Key& key, std::uint16_t try_number,
+                               const Located& where, CommitWait& wait);
   /// Waits for the leader's log flush, then marks the entry as stored on the leader.
   Process flush_leader_log(ReplicaRequest request, Key key, Version version, GroupRef ref);
   Process forward_entry(ReplicaRequest request, Key key, Version version, GroupRef ref,
@@ -94,28 +95,30 @@ class LeaderBased final : public Replication {
   /// Marks an entry as stored on `node` and, during a migration, on its new owner. Returns the end
   /// of the node's contiguous log prefix; 0 if the node lacks an earlier entry or the entry is no
   /// longer in the log.
-  std::uint64_t mark_stored(GroupRef ref, NodeId node, Version version);
+  std::uint64_t mark_entry_stored(GroupRef ref, NodeId node, Version version);
   void ack_leader_entries(GroupRef ref);
   bool can_commit_next(const ReplicaGroup& g) const;
-  void commit(GroupRef ref);
-  void on_follower_ack(GroupRef ref, NodeId leader, NodeId member, std::uint64_t upto);
+  void commit_ready_entries(GroupRef ref);
+  void record_follower_ack(GroupRef ref, NodeId leader, NodeId member, std::uint64_t upto);
 
   // Catch-up of lagging members.
-  void on_new_leader(std::uint32_t group);
+  void resume_replication_after_election(std::uint32_t group);
   void drop_stale_groups();
   /// Marks `node` as missing entries of the group, and schedules catch-up for when it is up.
   void mark_lagging(std::uint32_t group, NodeId node);
   Process catch_up_loop(NodeId node);
-  Task<bool> catch_up(GroupRef ref, NodeId node);
+  Task<bool> catch_up_member(GroupRef ref, NodeId node);
   /// Periodically transfers leadership back to each group's first member, until all groups are
   /// restored.
   Process restore_preferred_leaders();
-  Task<bool> transfer(NodeId from, NodeId to, Bytes size);
+  Task<bool> transfer_catch_up_data(NodeId from, NodeId to, Bytes size);
   Task<bool> apply_missing_entry(GroupRef ref, NodeId node, Version version);
-  void stop_waiting_for(NodeId node);
+  void remove_from_in_sync_sets(NodeId node);
   /// A fresh draw key for each try of background work. With a reused key, a lost message would be
   /// lost on every retry.
-  DrawKey next_background_draws() { return {.request = ++transfers_, .attempt = kBackgroundDraws}; }
+  DrawKey next_background_draw_key() {
+    return {.request = ++transfers_, .attempt = kBackgroundDraws};
+  }
 
   const ReplicationConfig& config_;
   RandomStream route_;

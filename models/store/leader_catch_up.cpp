@@ -36,11 +36,11 @@ Process LeaderBased::catch_up_loop(NodeId node) {
   std::vector<std::uint32_t> groups;
   while (!lagging_groups_[node.index()].empty()) {
     co_await simulation_.delay(pause);
-    leadership_.refresh();
+    leadership_.refresh_groups_for_epoch();
     drop_stale_groups();
     if (!cluster_[node].up()) {
       if (cluster_.believed_up(node)) continue;
-      stop_waiting_for(node);
+      remove_from_in_sync_sets(node);
       pause = std::min(pause * 2, kMaxCatchUpBackoff);
       continue;
     }
@@ -53,8 +53,8 @@ Process LeaderBased::catch_up_loop(NodeId node) {
           leadership_[group].behind & ~(1u << leadership_[group].index_of(node)));
     }
     for (const std::uint32_t group : groups) {
-      const bool done = co_await catch_up({group, generation}, node);
-      leadership_.refresh();
+      const bool done = co_await catch_up_member({group, generation}, node);
+      leadership_.refresh_groups_for_epoch();
       drop_stale_groups();
       if (generation != leadership_.generation()) break;
       if (!done) mark_lagging(group, node);
@@ -63,7 +63,7 @@ Process LeaderBased::catch_up_loop(NodeId node) {
   catching_up_[node.index()] = false;
 }
 
-Task<bool> LeaderBased::catch_up(GroupRef ref, NodeId node) {
+Task<bool> LeaderBased::catch_up_member(GroupRef ref, NodeId node) {
   const std::uint64_t goal = leadership_[ref.group].log.end();
   std::vector<Version> missing;
   for (;;) {
@@ -74,9 +74,9 @@ Task<bool> LeaderBased::catch_up(GroupRef ref, NodeId node) {
     }
     const NodeId leader = g.members[g.leader];
     const std::size_t member_index = g.index_of(node);
-    const std::uint64_t stored = g.log.stored(member_index);
-    if (leader == node ||
-        (stored >= std::min(goal, g.log.end()) && g.log.acknowledged(member_index) >= stored)) {
+    const std::uint64_t stored = g.log.stored_end_index(member_index);
+    if (leader == node || (stored >= std::min(goal, g.log.end()) &&
+                           g.log.acknowledged_end_index(member_index) >= stored)) {
       g.out = static_cast<std::uint8_t>(g.out & ~(1u << member_index));
       g.empty = static_cast<std::uint8_t>(g.empty & ~(1u << member_index));
       co_return true;
@@ -89,38 +89,39 @@ Task<bool> LeaderBased::catch_up(GroupRef ref, NodeId node) {
       missing.push_back(g.log[i].version);
       size += g.log[i].size;
     }
-    const bool there = co_await transfer(leader, node, missing.empty() ? Bytes{0} : size);
+    const bool there =
+        co_await transfer_catch_up_data(leader, node, missing.empty() ? Bytes{0} : size);
     if (!there) co_return false;
     for (const Version version : missing) {
-      leadership_.refresh();
+      leadership_.refresh_groups_for_epoch();
       if (ref.generation != leadership_.generation()) co_return false;
       const bool taken = co_await apply_missing_entry(ref, node, version);
       if (!taken) co_return false;
     }
     const RandomBits bits = transfer_random_.bits({.request = ++transfers_});
     const bool told = co_await network_.send(node, leader, kHeader, bits.a);
-    leadership_.refresh();
+    leadership_.refresh_groups_for_epoch();
     if (!told || ref.generation != leadership_.generation()) co_return false;
     ReplicaGroup& now = leadership_[ref.group];
-    on_follower_ack(ref, leader, node, now.log.stored(now.index_of(node)));
+    record_follower_ack(ref, leader, node, now.log.stored_end_index(now.index_of(node)));
     if (ref.generation != leadership_.generation()) co_return false;
   }
 }
 
-Task<bool> LeaderBased::transfer(NodeId from, NodeId to, Bytes size) {
+Task<bool> LeaderBased::transfer_catch_up_data(NodeId from, NodeId to, Bytes size) {
   const RandomBits bits = transfer_random_.bits({.request = ++transfers_});
   const RandomBits at_target = transfer_random_.bits({.request = transfers_, .replica = 1});
   const auto kib = static_cast<std::uint64_t>((size.count + 1023) / 1024);
   if (kib > 0) {
     Node::Job read = cluster_[from].serve_beyond_queue(costs_.stream.draw_sum(kib, bits.b));
-    streams(read, from, size);
+    add_sequential_io(read, from, size);
     if (const bool served = co_await read; !served) co_return false;
     shards_.work().unplaced += read.service();
   }
   const bool there = co_await network_.send(from, to, size + kHeader, bits.a);
   if (!there || kib == 0) co_return there;
   Node::Job taken = cluster_[to].serve_beyond_queue(costs_.stream.draw_sum(kib, at_target.b));
-  streams(taken, to, size, true);
+  add_sequential_io(taken, to, size, true);
   if (const bool served = co_await taken; !served) co_return false;
   shards_.work().unplaced += taken.service();
   co_return true;
@@ -137,13 +138,16 @@ Task<bool> LeaderBased::apply_missing_entry(GroupRef ref, NodeId node, Version v
   shards_.work().stored += size;
   NodeId new_owner;
   if (find_new_owner(record, node, new_owner)) {
-    const ReplicaRequest request{
-        .draws = next_background_draws(), .from = node, .to = node, .size = size, .record = record};
+    const ReplicaRequest request{.draws = next_background_draw_key(),
+                                 .from = node,
+                                 .to = node,
+                                 .size = size,
+                                 .record = record};
     const bool passed = co_await forward_write(request, new_owner, version);
-    leadership_.refresh();
+    leadership_.refresh_groups_for_epoch();
     if (!passed || ref.generation != leadership_.generation()) co_return false;
   }
-  mark_stored(ref, node, version);
+  mark_entry_stored(ref, node, version);
   co_return true;
 }
 
@@ -151,9 +155,9 @@ Process LeaderBased::restore_preferred_leaders() {
   restoring_leaders_ = true;
   for (Duration pause = *config_.leader.return_leaders_every;;) {
     co_await simulation_.delay(pause);
-    leadership_.refresh();
+    leadership_.refresh_groups_for_epoch();
     const std::uint32_t generation = leadership_.generation();
-    const bool moving = shards_.rebalancer().moving();
+    const bool moving = shards_.rebalancer().is_migrating();
     bool away = false;
     bool soon = false;  // a preferred leader is up and only lacks the newest entries
     for (std::uint32_t g = 0; generation == leadership_.generation() && g < leadership_.size();
@@ -172,8 +176,8 @@ Process LeaderBased::restore_preferred_leaders() {
   restoring_leaders_ = false;
 }
 
-void LeaderBased::stop_waiting_for(NodeId node) {
-  if (config_.majority_commits() || config_.leader.commit == PrimaryCommit::none) return;
+void LeaderBased::remove_from_in_sync_sets(NodeId node) {
+  if (config_.commits_on_majority() || config_.leader.commit == PrimaryCommit::none) return;
   const std::vector<std::uint32_t> groups = lagging_groups_[node.index()];
   const std::uint32_t generation = leadership_.generation();
   for (const std::uint32_t group : groups) {
@@ -181,7 +185,7 @@ void LeaderBased::stop_waiting_for(NodeId node) {
     ReplicaGroup& g = leadership_[group];
     if (!leadership_.has_active_leader(g)) continue;
     g.out = static_cast<std::uint8_t>(g.out | 1u << g.index_of(node));
-    commit({group, generation});
+    commit_ready_entries({group, generation});
   }
 }
 

@@ -12,10 +12,11 @@ namespace {
 constexpr Duration kLogRetention{1'000'000'000};
 }  // namespace
 
-Version LeaderBased::append(ReplicaRequest request, const Key& key, std::uint16_t try_number,
-                            const Located& where, CommitWait& wait) {
+Version LeaderBased::append_and_replicate(ReplicaRequest request, const Key& key,
+                                          std::uint16_t try_number, const Located& where,
+                                          CommitWait& wait) {
   const NodeId leader = request.from;
-  const GroupRef ref = ref_of(where);
+  const GroupRef ref = group_ref_of(where);
   ReplicaGroup& g = leadership_[ref.group];
   Versions& versions = shards_.versions();
   request.record = versions.find_or_add(key);
@@ -27,7 +28,7 @@ Version LeaderBased::append(ReplicaRequest request, const Key& key, std::uint16_
   SHARDSIM_CHECK(version.value >> Versions::kBits == 0, "a group has at most 2^14 terms");
   g.log.trim(g.members.size(), simulation_.now() - kLogRetention);
   g.log.append({.version = version,
-                .previous = versions.held(request.record, leader),
+                .previous = versions.version_on_node(request.record, leader),
                 .record = request.record,
                 .size = request.size,
                 .waiting = &wait});
@@ -38,15 +39,15 @@ Version LeaderBased::append(ReplicaRequest request, const Key& key, std::uint16_
   if (storage != nullptr && storage->has_log()) {
     flush_leader_log(request, key, version, ref);
   } else {
-    g.log.hold(g.log.end() - 1, g.leader);
+    g.log.mark_stored(g.log.end() - 1, g.leader);
   }
   for (std::size_t m = 0; m < g.members.size(); ++m) {
     const NodeId node = g.members[m];
-    request.draws.replica = draw_index(try_number, where.replicas, node);
+    request.draws.replica = random_draw_index(try_number, where.replicas, node);
     request.to = node;
     NodeId new_owner;
     if (m != g.leader && cluster_.believed_up(leader, node)) {
-      if (messages_.collecting()) [[unlikely]] {
+      if (messages_.is_batching()) [[unlikely]] {
         write_follower_batched(request, key, version, ref);
       } else {
         write_follower(request, key, version, ref);
@@ -72,7 +73,8 @@ Process LeaderBased::flush_leader_log(ReplicaRequest request, Key key, Version v
     co_return;
   }
   const ReplicaGroup& g = leadership_[ref.group];
-  if (mark_stored(ref, request.from, version) == 0 || !leadership_.has_active_leader(g)) co_return;
+  if (mark_entry_stored(ref, request.from, version) == 0 || !leadership_.has_active_leader(g))
+    co_return;
   if (g.members[g.leader] == request.from) ack_leader_entries(ref);
 }
 
@@ -84,12 +86,12 @@ Process LeaderBased::forward_entry(ReplicaRequest request, Key key, Version vers
     group_of(ref, key);
     if (leadership_[ref.group].log.find(version) == leadership_[ref.group].log.end()) co_return;
     if (passed) break;
-    request.draws = next_background_draws();
+    request.draws = next_background_draw_key();
     co_await simulation_.delay(config_.leader.heartbeat);
-    if (!shards_.rebalancer().moving()) {
+    if (!shards_.rebalancer().is_migrating()) {
       // The new epoch's groups recompute which nodes have the entry. If it is uncommitted, the
       // request is retried.
-      leadership_.refresh();
+      leadership_.refresh_groups_for_epoch();
       co_return;
     }
   }
@@ -103,7 +105,7 @@ Process LeaderBased::forward_entry(ReplicaRequest request, Key key, Version vers
 
 Process LeaderBased::write_follower(ReplicaRequest request, Key key, Version version,
                                     GroupRef ref) {
-  const RandomBits bits = network_chance(request);
+  const RandomBits bits = network_random_bits(request);
   const Time sent = simulation_.now();
   Network::Message hop =
       network_.send(request.from, request.to, kHeader + request.size, bits.a, &request.context);
@@ -114,8 +116,8 @@ Process LeaderBased::write_follower(ReplicaRequest request, Key key, Version ver
   }
   cluster_[request.to].count_request();
   Node::Job job = cluster_[request.to].serve_beyond_queue(
-      work(costs_.put, request) + costs_.writing(request.size), &request.context);
-  writes(job, request);
+      draw_service_time(costs_.put, request) + costs_.writing(request.size), &request.context);
+  add_write_io(job, request);
   co_await job;
   if (job.served() && !accept_entry(request, key, version, ref, sent)) co_return;
   bool stored = job.served();
@@ -128,7 +130,7 @@ Process LeaderBased::write_follower(ReplicaRequest request, Key key, Version ver
     mark_lagging(ref.group, request.to);
     co_return;
   }
-  const std::uint64_t upto = mark_stored(ref, request.to, version);
+  const std::uint64_t upto = mark_entry_stored(ref, request.to, version);
   if (upto == 0) co_return;
   hop = network_.send(request.to, request.from, kHeader, bits.b, &request.context);
   if (const bool arrived = co_await hop; !arrived) {
@@ -136,14 +138,14 @@ Process LeaderBased::write_follower(ReplicaRequest request, Key key, Version ver
     mark_lagging(ref.group, request.to);
     co_return;
   }
-  on_follower_ack(ref, request.from, request.to, upto);
+  record_follower_ack(ref, request.from, request.to, upto);
 }
 
 Process LeaderBased::write_follower_batched(ReplicaRequest request, Key key, Version version,
                                             GroupRef ref) {
   const Time sent = simulation_.now();
   SharedMessages::Slot slot = messages_.reserve_slot(request, key, costs_.put, true);
-  bool stored = co_await slot.job();
+  bool stored = co_await slot.await_job();
   stored = stored && slot.reply().good();
   bool moves = false;
   if (stored) {
@@ -153,19 +155,19 @@ Process LeaderBased::write_follower_batched(ReplicaRequest request, Key key, Ver
     if (moves) stored = co_await forward_write(request, new_owner, version);
   }
   group_of(ref, key);
-  const std::uint64_t upto = stored ? mark_stored(ref, request.to, version) : 0;
+  const std::uint64_t upto = stored ? mark_entry_stored(ref, request.to, version) : 0;
   if (stored) {
     if (upto == 0) co_return;
     if (!moves) {
-      stored = co_await slot.answer(Bytes{0});
+      stored = co_await slot.await_reply(Bytes{0});
     } else {
       // The batch's reply has already left, so acknowledge separately.
-      stored = co_await network_.send(request.to, request.from, kHeader, network_chance(request).b,
-                                      &request.context);
+      stored = co_await network_.send(request.to, request.from, kHeader,
+                                      network_random_bits(request).b, &request.context);
     }
   }
   if (stored) {
-    on_follower_ack(ref, request.from, request.to, upto);
+    record_follower_ack(ref, request.from, request.to, upto);
   } else {
     group_of(ref, key);
     mark_lagging(ref.group, request.to);
@@ -183,16 +185,17 @@ bool LeaderBased::accept_entry(const ReplicaRequest& request, const Key& key, Ve
   return true;
 }
 
-std::uint64_t LeaderBased::mark_stored(GroupRef ref, NodeId node, Version version) {
+std::uint64_t LeaderBased::mark_entry_stored(GroupRef ref, NodeId node, Version version) {
   ReplicaGroup& g = leadership_[ref.group];
   const std::size_t member_index = g.index_of(node);
   const std::uint64_t i = g.log.find(version);
   if (member_index == g.members.size() || i == g.log.end()) return 0;
-  g.log.hold(i, member_index);
-  return g.log.stored(member_index) > i ? g.log.stored(member_index) : 0;
+  g.log.mark_stored(i, member_index);
+  return g.log.stored_end_index(member_index) > i ? g.log.stored_end_index(member_index) : 0;
 }
 
-void LeaderBased::on_follower_ack(GroupRef ref, NodeId leader, NodeId member, std::uint64_t upto) {
+void LeaderBased::record_follower_ack(GroupRef ref, NodeId leader, NodeId member,
+                                      std::uint64_t upto) {
   if (ref.generation != leadership_.generation()) return;
   ReplicaGroup& g = leadership_[ref.group];
   if (!leadership_.has_active_leader(g)) {
@@ -203,36 +206,36 @@ void LeaderBased::on_follower_ack(GroupRef ref, NodeId leader, NodeId member, st
   }
   if (g.members[g.leader] != leader) return;
   const std::size_t member_index = g.index_of(member);
-  g.log.acknowledge(member_index, std::min(upto, g.log.stored(member_index)));
-  commit(ref);
+  g.log.acknowledge(member_index, std::min(upto, g.log.stored_end_index(member_index)));
+  commit_ready_entries(ref);
 }
 
 void LeaderBased::ack_leader_entries(GroupRef ref) {
   ReplicaGroup& g = leadership_[ref.group];
   g.log.acknowledge(g.leader, g.log.forwarded_until(g.leader));
-  commit(ref);
+  commit_ready_entries(ref);
 }
 
 bool LeaderBased::can_commit_next(const ReplicaGroup& g) const {
-  const std::uint64_t next = g.log.committed();
+  const std::uint64_t next = g.log.committed_end_index();
   if (next >= g.log.end()) return false;
   std::size_t have = 0;
   bool all = true;
   for (std::size_t m = 0; m < g.members.size(); ++m) {
-    const bool has = g.log.acknowledged(m) > next;
+    const bool has = g.log.acknowledged_end_index(m) > next;
     have += has ? 1 : 0;
     all = all && (has || (g.out >> m & 1u) != 0);
   }
-  if (config_.majority_commits()) return have >= Leadership::majority(g.members.size());
-  return g.log.acknowledged(g.leader) > next &&
+  if (config_.commits_on_majority()) return have >= Leadership::majority_size(g.members.size());
+  return g.log.acknowledged_end_index(g.leader) > next &&
          (all || config_.leader.commit == PrimaryCommit::none);
 }
 
-void LeaderBased::commit(GroupRef ref) {
+void LeaderBased::commit_ready_entries(GroupRef ref) {
   // A process that is resumed here may begin a new epoch, which replaces the groups.
   while (ref.generation == leadership_.generation() && can_commit_next(leadership_[ref.group])) {
     CommitWait* wait = leadership_[ref.group].log.commit_next(simulation_.now());
-    if (wait != nullptr) wait->decide(true);
+    if (wait != nullptr) wait->resume_with_outcome(true);
   }
 }
 

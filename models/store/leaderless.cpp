@@ -22,12 +22,13 @@ Leaderless::Leaderless(Shards& shards, std::uint64_t seed)
 bool Leaderless::choose(const Attempt& attempt, const Route& route, NodeId& coordinator) const {
   const ReplicaSet& replicas = route.replicas;
   const ZoneId client = attempt.request.zone;
-  const std::size_t up = believed_up(client, replicas);
+  const std::size_t up = count_believed_up(client, replicas);
   if (up == 0) {
-    return handoff_.sloppy() && handoff_.find_fallback(client, route.key, replicas, 0, coordinator);
+    return handoff_.uses_sloppy_quorum() &&
+           handoff_.find_fallback(client, route.key, replicas, 0, coordinator);
   }
-  if (choice_.informed() || attempt.has_node_restrictions())
-    return choice_.coordinator(attempt, replicas, coordinator);
+  if (choice_.compares_replica_scores() || attempt.has_node_restrictions())
+    return choice_.choose_coordinator(attempt, replicas, coordinator);
   const RandomBits bits = route_.bits(draw_for(attempt.draws(), DrawFor::choice));
   std::size_t skip = below(bits.a, up);
   if (up == replicas.size()) [[likely]] {
@@ -46,47 +47,49 @@ bool Leaderless::choose(const Attempt& attempt, const Route& route, NodeId& coor
 
 Task<Reply> Leaderless::get(CoordinatedRequest coordinated, Route route, Bytes size) {
   const std::size_t need = std::min<std::size_t>(config_.read_quorum, route.replicas.size());
-  if (reachable(coordinated.coordinator, route.key, route.replicas) < need) {
+  if (reachable_replica_count(coordinated.coordinator, route.key, route.replicas) < need) {
     co_return Reply{.failure = Failure::unavailable};
   }
   const Versions::Index record = shards_.versions().find(route.key);
-  const auto expected = observer_.read_begins(coordinated.request(), record, simulation_.now());
+  const auto expected =
+      observer_.expected_versions(coordinated.request(), record, simulation_.now());
 
   Join<Reply> quorum{simulation_, need};
   const ReadRepair::Handle repair =
       send_reads(request_to_replica(coordinated, size, record), route, need, quorum);
   const Joined how = co_await quorum.first();
-  if (how != Joined::reached) co_return failed(how);
+  if (how != Joined::reached) co_return quorum_failure_reply(how);
   const Time answered = simulation_.now();
   if (repair.differs()) [[unlikely]] {
     if (const bool repaired = co_await repair_.repair_stale(&repair); !repaired)
-      co_return failed(Joined::abandoned);
+      co_return quorum_failure_reply(Joined::abandoned);
   }
   shards_.work().read += size;
-  co_return reply_to_read(coordinated.request(), route.key, expected, quorum, answered);
+  co_return build_read_reply(coordinated.request(), route.key, expected, quorum, answered);
 }
 
 // Kept out of get() so that g++ does not store the reply in the coroutine frame.
-Reply Leaderless::reply_to_read(const Request& request, const Key& key,
-                                const ConsistencyObserver::Expected& expected,
-                                const Join<Reply>& quorum, Time answered) {
-  Reply reply = joined_reply(quorum);
+Reply Leaderless::build_read_reply(const Request& request, const Key& key,
+                                   const ConsistencyObserver::Expected& expected,
+                                   const Join<Reply>& quorum, Time answered) {
+  Reply reply = merge_quorum_replies(quorum);
   reply.parts.straggler += simulation_.now() - answered;
-  reply.stale =
-      observer_.read_answers(request, key, expected, Version{reply.version}, simulation_.now());
+  reply.stale = observer_.record_read_staleness(request, key, expected, Version{reply.version},
+                                                simulation_.now());
   return reply;
 }
 
-std::size_t Leaderless::reachable(NodeId self, const Key& key, const ReplicaSet& replicas) const {
-  const std::size_t up = believed_up(self, replicas);
-  if (up == replicas.size() || !handoff_.sloppy()) [[likely]]
+std::size_t Leaderless::reachable_replica_count(NodeId self, const Key& key,
+                                                const ReplicaSet& replicas) const {
+  const std::size_t up = count_believed_up(self, replicas);
+  if (up == replicas.size() || !handoff_.uses_sloppy_quorum()) [[likely]]
     return up;
   return handoff_.sloppy_replicas(self, key, replicas).size();
 }
 
 ReadRepair::Handle Leaderless::send_reads(const ReplicaRequest& request, const Route& route,
                                           std::size_t need, Join<Reply>& quorum) {
-  if (handoff_.sloppy()) [[unlikely]] {
+  if (handoff_.uses_sloppy_quorum()) [[unlikely]] {
     return send_reads_to(request, route.key,
                          handoff_.sloppy_replicas(request.from, route.key, route.replicas), need,
                          quorum);
@@ -97,23 +100,23 @@ ReadRepair::Handle Leaderless::send_reads(const ReplicaRequest& request, const R
 ReadRepair::Handle Leaderless::send_reads_to(ReplicaRequest request, const Key& key,
                                              const ReplicaSet& replicas, std::size_t need,
                                              Join<Reply>& quorum) {
-  ReadRepair::Handle repair = repair_.watch(request, key);
-  request.context = claiming(request.context);
+  ReadRepair::Handle repair = repair_.track_read(request, key);
+  request.context = with_hedge_cancellation(request.context);
   // Read from all replicas or only from a quorum. The coordinator comes first if it is a replica;
   // the others follow from a random offset.
   const std::size_t n = replicas.size();
   std::size_t left = config_.read_from == ReadFrom::all ? n : need;
-  if (choice_.informed() && left < n) {
+  if (choice_.compares_replica_scores() && left < n) {
     for (const std::uint16_t replica :
-         choice_.replicas(request.from, request.draws, replicas, left, views_)) {
+         choice_.choose_read_replicas(request.from, request.draws, replicas, left, views_)) {
       request.draws.replica = replica;
       request.to = replicas[replica];
       // A multi-key batch is slow on any node, so exclude it from the response times that guide
       // replica selection.
-      if (messages_.collecting()) [[unlikely]] {
-        read_replica_batched(request, key, quorum.branch(), repair.another());
+      if (messages_.is_batching()) [[unlikely]] {
+        read_replica_batched(request, key, quorum.branch(), repair.new_reference());
       } else {
-        read_replica_timed(request, key, quorum.branch(), repair.another());
+        read_replica_timed(request, key, quorum.branch(), repair.new_reference());
       }
     }
     return repair;
@@ -128,10 +131,10 @@ ReadRepair::Handle Leaderless::send_reads_to(ReplicaRequest request, const Key& 
         continue;
       --left;
       request.draws.replica = static_cast<std::uint16_t>(replica);
-      if (messages_.collecting()) [[unlikely]] {
-        read_replica_batched(request, key, quorum.branch(), repair.another());
+      if (messages_.is_batching()) [[unlikely]] {
+        read_replica_batched(request, key, quorum.branch(), repair.new_reference());
       } else {
-        read_replica(request, key, quorum.branch(), repair.another());
+        read_replica(request, key, quorum.branch(), repair.new_reference());
       }
     }
   }
@@ -146,18 +149,18 @@ Process Leaderless::read_replica(ReplicaRequest request, Key key, Join<Reply>::B
   if (const bool arrived = co_await hop; !arrived) co_return;
   cluster_[request.to].count_request();
   Node::Job job = cluster_[request.to].serve(
-      work(costs_.get, request) + costs_.reading(request.size), &request.context);
-  reads(job, request, key);
+      draw_service_time(costs_.get, request) + costs_.reading(request.size), &request.context);
+  add_read_io(job, request, key);
   co_await job;
-  if (job.silent() || left_while_reading(request.to)) co_return;
+  if (job.silent() || has_left_during_read(request.to)) co_return;
   shards_.versions().prefetch(key, request.record);
   if (job.served()) shards_.work().fetched += request.size;
   hop = network_.send(request.to, request.from, job.served() ? kHeader + request.size : kHeader,
                       back, &request.context);
   hop.will_wake(quorum.waiter());
-  const Version version = version_at(key, request.record, request.to);
+  const Version version = version_on_node(key, request.record, request.to);
   if (const bool arrived = co_await hop; !arrived) co_return;
-  if (job.served()) repair.found(request.to, version);
+  if (job.served()) repair.record_returned_version(request.to, version);
   answer_coordinator(reply_of(job, version), sent, quorum);
 }
 
@@ -165,13 +168,14 @@ Process Leaderless::read_replica_batched(ReplicaRequest request, Key key,
                                          Join<Reply>::Branch quorum, ReadRepair::Handle repair) {
   const Time sent = simulation_.now();
   SharedMessages::Slot slot = messages_.reserve_slot(request, key, costs_.get);
-  if (const bool there = co_await slot.job(); !there) co_return;
-  if (left_while_reading(request.to)) co_return;
+  if (const bool there = co_await slot.await_job(); !there) co_return;
+  if (has_left_during_read(request.to)) co_return;
   const bool served = slot.reply().good();
   if (served) shards_.work().fetched += request.size;
-  const Version version = version_at(key, request.record, request.to);
-  if (const bool heard = co_await slot.answer(served ? request.size : Bytes{0}); !heard) co_return;
-  if (served) repair.found(request.to, version);
+  const Version version = version_on_node(key, request.record, request.to);
+  if (const bool heard = co_await slot.await_reply(served ? request.size : Bytes{0}); !heard)
+    co_return;
+  if (served) repair.record_returned_version(request.to, version);
   Reply reply = slot.reply();
   reply.version = version.value;
   answer_coordinator(reply, sent, quorum);
@@ -202,7 +206,7 @@ Process Leaderless::read_replica_timed(ReplicaRequest request, Key key, Join<Rep
 Task<Reply> Leaderless::put(CoordinatedRequest coordinated, Route route, Bytes size) {
   const std::size_t n = route.replicas.size();
   const std::size_t need = std::min<std::size_t>(config_.write_quorum, n);
-  if (reachable(coordinated.coordinator, route.key, route.replicas) < need) {
+  if (reachable_replica_count(coordinated.coordinator, route.key, route.replicas) < need) {
     co_return Reply{.failure = Failure::unavailable};
   }
   const Version version{++last_version_};
@@ -210,10 +214,10 @@ Task<Reply> Leaderless::put(CoordinatedRequest coordinated, Route route, Bytes s
   Join<Reply> quorum{simulation_, need};
   send_writes(request_to_replica(coordinated, size, record), route, version, quorum);
   const Joined how = co_await quorum.first();
-  if (how != Joined::reached) co_return failed(how);
-  observer_.write_acknowledged(record, version, simulation_.now());
+  if (how != Joined::reached) co_return quorum_failure_reply(how);
+  observer_.record_acknowledged_write(record, version, simulation_.now());
   shards_.work().written += size;
-  co_return joined_reply(quorum);
+  co_return merge_quorum_replies(quorum);
 }
 
 void Leaderless::send_writes(ReplicaRequest request, const Route& route, Version version,
@@ -223,12 +227,12 @@ void Leaderless::send_writes(ReplicaRequest request, const Route& route, Version
     request.draws.replica = static_cast<std::uint16_t>(i);
     request.to = route.replicas[i];
     if (cluster_.believed_up(request.from, request.to)) {
-      if (messages_.collecting()) [[unlikely]] {
+      if (messages_.is_batching()) [[unlikely]] {
         write_replica_batched(request, version, shards_.epoch(), quorum.branch());
       } else {
         write_replica(request, version, shards_.epoch(), quorum.branch());
       }
-    } else if (handoff_.on() && handoff_.makes_hint(request.to)) {
+    } else if (handoff_.is_enabled() && handoff_.should_store_hint(request.to)) {
       send_hint(request, route, down++, version, quorum);
     }
   }
@@ -240,27 +244,27 @@ Process Leaderless::write_replica(ReplicaRequest request, Version version, std::
   const Time sent = simulation_.now();
   Network::Message hop = send_request(request, kHeader + request.size, back);
   if (const bool arrived = co_await hop; !arrived)
-    co_return on_write_timeout(request, version, sent);
+    co_return schedule_hint_for_missed_write(request, version, sent);
   cluster_[request.to].count_request();
   Node::Job job = cluster_[request.to].serve_beyond_queue(
-      work(costs_.put, request) + costs_.writing(request.size), &request.context);
-  writes(job, request);
+      draw_service_time(costs_.put, request) + costs_.writing(request.size), &request.context);
+  add_write_io(job, request);
   co_await job;
-  if (job.silent()) co_return on_write_timeout(request, version, sent);
+  if (job.silent()) co_return schedule_hint_for_missed_write(request, version, sent);
   const bool applied = job.served() && apply_if_owner(request, version, epoch);
   if (NodeId new_owner; applied && find_new_owner(request.record, request.to, new_owner)) {
     if (const bool ok = co_await forward_write(request, new_owner, version); !ok)
-      co_return on_write_timeout(request, version, sent);
+      co_return schedule_hint_for_missed_write(request, version, sent);
   }
   hop = network_.send(request.to, request.from, kHeader, back, &request.context);
   hop.will_wake(quorum.waiter());
   if (const bool arrived = co_await hop; !arrived)
-    co_return on_write_timeout(request, version, sent);
+    co_return schedule_hint_for_missed_write(request, version, sent);
   if (applied) {
     answer_coordinator(reply_of(job, version), sent, quorum);
   } else {
     quorum.refuse();
-    if (!job.served()) on_write_timeout(request, version, sent);
+    if (!job.served()) schedule_hint_for_missed_write(request, version, sent);
   }
 }
 
@@ -269,8 +273,8 @@ Process Leaderless::write_replica_batched(ReplicaRequest request, Version versio
   const Time sent = simulation_.now();
   SharedMessages::Slot slot =
       messages_.reserve_slot(request, shards_.versions().key(request.record), costs_.put, true);
-  if (const bool there = co_await slot.job(); !there)
-    co_return on_write_timeout(request, version, sent);
+  if (const bool there = co_await slot.await_job(); !there)
+    co_return schedule_hint_for_missed_write(request, version, sent);
   Reply reply = slot.reply();
   reply.version = version.value;
   const bool applied = reply.good() && apply_if_owner(request, version, epoch);
@@ -279,18 +283,18 @@ Process Leaderless::write_replica_batched(ReplicaRequest request, Version versio
     heard = co_await forward_write(request, new_owner, version);
     // The batch's reply has already left, so acknowledge separately.
     if (heard) {
-      heard = co_await network_.send(request.to, request.from, kHeader, network_chance(request).b,
-                                     &request.context);
+      heard = co_await network_.send(request.to, request.from, kHeader,
+                                     network_random_bits(request).b, &request.context);
     }
   } else {
-    heard = co_await slot.answer(Bytes{0});
+    heard = co_await slot.await_reply(Bytes{0});
   }
-  if (!heard) co_return on_write_timeout(request, version, sent);
+  if (!heard) co_return schedule_hint_for_missed_write(request, version, sent);
   if (applied) {
     answer_coordinator(reply, sent, quorum);
   } else {
     quorum.refuse();
-    if (!reply.good()) on_write_timeout(request, version, sent);
+    if (!reply.good()) schedule_hint_for_missed_write(request, version, sent);
   }
 }
 
@@ -306,11 +310,12 @@ bool Leaderless::apply_if_owner(const ReplicaRequest& request, Version version,
   return true;
 }
 
-void Leaderless::on_write_timeout(const ReplicaRequest& request, Version version, Time sent) {
-  if (handoff_.on()) hint_after_timeout(request, version, sent);
+void Leaderless::schedule_hint_for_missed_write(const ReplicaRequest& request, Version version,
+                                                Time sent) {
+  if (handoff_.is_enabled()) store_hint_after_timeout(request, version, sent);
 }
 
-Process Leaderless::hint_after_timeout(ReplicaRequest request, Version version, Time sent) {
+Process Leaderless::store_hint_after_timeout(ReplicaRequest request, Version version, Time sent) {
   const std::uint32_t incarnation = cluster_[request.from].incarnation();
   co_await simulation_.until(std::max(simulation_.now(), sent + kWriteTimeout));
   if (!cluster_[request.from].up() || cluster_[request.from].incarnation() != incarnation)
@@ -318,32 +323,34 @@ Process Leaderless::hint_after_timeout(ReplicaRequest request, Version version, 
   const NodeId target = request.to;
   const Key key = shards_.versions().key(request.record);
   const ReplicaSet replicas = shards_.route(key).replicas;
-  if (!replicas.contains(target) || !handoff_.makes_hint(target)) co_return;
+  if (!replicas.contains(target) || !handoff_.should_store_hint(target)) co_return;
   if (!handoff_.find_fallback(request.from, key, replicas, 0, request.to)) co_return;
   request.context = {};  // the client's deadline has passed
-  handoff_.write(request, target, version, {});
+  handoff_.write_to_fallback(request, target, version, {});
 }
 
 void Leaderless::send_hint(ReplicaRequest request, const Route& route, std::size_t down,
                            Version version, Join<Reply>& quorum) {
   const NodeId target = request.to;
   if (!handoff_.find_fallback(request.from, route.key, route.replicas, down, request.to)) return;
-  handoff_.write(request, target, version,
-                 handoff_.sloppy() ? quorum.branch() : Join<Reply>::Branch{});
+  handoff_.write_to_fallback(
+      request, target, version,
+      handoff_.uses_sloppy_quorum() ? quorum.branch() : Join<Reply>::Branch{});
 }
 
-Version Leaderless::version_at(const Key& key, Versions::Index record, NodeId node) const {
+Version Leaderless::version_on_node(const Key& key, Versions::Index record, NodeId node) const {
   const Versions& versions = shards_.versions();
   if (record == Versions::kAbsent)
     record = versions.find(key);  // the key may have been written meanwhile
   if (record == Versions::kAbsent) return {};
-  const Version own = versions.held(record, node);
-  return handoff_.sloppy() ? std::max(own, handoff_.held(record, node)) : own;
+  const Version own = versions.version_on_node(record, node);
+  return handoff_.uses_sloppy_quorum() ? std::max(own, handoff_.newest_hinted_version(record, node))
+                                       : own;
 }
 
 void Leaderless::report(SystemReport& report) const {
-  report.repair.reads_that_differed += repair_.reads_that_differed();
-  report.repair.read_repairs += repair_.repairs();
+  report.repair.reads_that_differed += repair_.mismatched_read_count();
+  report.repair.read_repairs += repair_.repair_count();
   handoff_.report(report.repair);
   anti_entropy_.report(report.repair);
 }

@@ -26,15 +26,18 @@ class Leaderless final : public Replication {
   void start() override { anti_entropy_.start(); }
   Task<Reply> get(CoordinatedRequest coordinated, Route route, Bytes size) override;
   Task<Reply> put(CoordinatedRequest coordinated, Route route, Bytes size) override;
-  void disk_lost(NodeId node) override { handoff_.disk_lost(node); }
-  std::vector<Version> kept_for_others() const override { return handoff_.held_anywhere(); }
-  bool recovering() const override { return handoff_.delivering(); }
+  void disk_lost(NodeId node) override { handoff_.drop_hints_on_disk_loss(node); }
+  std::vector<Version> kept_for_others() const override {
+    return handoff_.newest_hinted_versions();
+  }
+  bool recovering() const override { return handoff_.has_deliverable_hints(); }
   void report(SystemReport& report) const override;
 
  private:
   /// The number of nodes that can serve a key: replicas not marked down plus, with sloppy quorums,
   /// fallback nodes.
-  std::size_t reachable(NodeId self, const Key& key, const ReplicaSet& replicas) const;
+  std::size_t reachable_replica_count(NodeId self, const Key& key,
+                                      const ReplicaSet& replicas) const;
   /// Sends a read to the record's replicas. With sloppy quorums, fallback nodes replace replicas
   /// that are marked down.
   ReadRepair::Handle send_reads(const ReplicaRequest& request, const Route& route, std::size_t need,
@@ -43,9 +46,9 @@ class Leaderless final : public Replication {
                                    const ReplicaSet& replicas, std::size_t need,
                                    Join<Reply>& quorum);
   /// Builds the reply to a read that reached its quorum at `answered`, and records its staleness.
-  Reply reply_to_read(const Request& request, const Key& key,
-                      const ConsistencyObserver::Expected& expected, const Join<Reply>& quorum,
-                      Time answered);
+  Reply build_read_reply(const Request& request, const Key& key,
+                         const ConsistencyObserver::Expected& expected, const Join<Reply>& quorum,
+                         Time answered);
   Process read_replica(ReplicaRequest request, Key key, Join<Reply>::Branch quorum,
                        ReadRepair::Handle repair);
   /// read_replica() within a multi-key request, batched into one message per node.
@@ -67,14 +70,14 @@ class Leaderless final : public Replication {
   bool apply_if_owner(const ReplicaRequest& request, Version version, std::uint32_t epoch);
   /// Called when a replica will never acknowledge a write. The coordinator stores a hint once the
   /// write timeout expires.
-  void on_write_timeout(const ReplicaRequest& request, Version version, Time sent);
-  Process hint_after_timeout(ReplicaRequest request, Version version, Time sent);
+  void schedule_hint_for_missed_write(const ReplicaRequest& request, Version version, Time sent);
+  Process store_hint_after_timeout(ReplicaRequest request, Version version, Time sent);
   void send_hint(ReplicaRequest request, const Route& route, std::size_t down, Version version,
                  Join<Reply>& quorum);
 
   /// The version of a key on `node`. `record` is kAbsent if the key was unwritten when the read
   /// began.
-  Version version_at(const Key& key, Versions::Index record, NodeId node) const;
+  Version version_on_node(const Key& key, Versions::Index record, NodeId node) const;
 
   const ReplicationConfig& config_;
   RandomStream route_;

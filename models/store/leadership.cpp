@@ -37,11 +37,11 @@ std::uint32_t Leadership::find(const Located& where) const {
 
 std::uint32_t Leadership::find_or_add(const Located& where) {
   if (const std::uint32_t found = find(where); found != kNone) return found;
-  add({where.partition, where.replicas});
+  add_group({where.partition, where.replicas});
   return static_cast<std::uint32_t>(groups_.size() - 1);
 }
 
-ReplicaGroup& Leadership::add(const GroupId& id) {
+ReplicaGroup& Leadership::add_group(const GroupId& id) {
   index_.emplace(id, static_cast<std::uint32_t>(groups_.size()));
   ReplicaGroup& g = *groups_.emplace_back(std::make_unique<ReplicaGroup>());
   g.partition = id.partition;
@@ -51,13 +51,13 @@ ReplicaGroup& Leadership::add(const GroupId& id) {
   return g;
 }
 
-void Leadership::learn(const Located& where, NodeId node) {
+void Leadership::update_cached_leader(const Located& where, NodeId node) {
   const std::uint32_t group = find(where);
   if (group == kNone || !groups_[group]->members.contains(node)) return;
   groups_[group]->known = static_cast<std::uint8_t>(groups_[group]->index_of(node));
 }
 
-bool Leadership::leader(const Located& where, NodeId& node) const {
+bool Leadership::find_leader(const Located& where, NodeId& node) const {
   if (const std::uint32_t group = find(where); group != kNone) {
     const ReplicaGroup& g = *groups_[group];
     node = g.members[g.leader];
@@ -65,10 +65,10 @@ bool Leadership::leader(const Located& where, NodeId& node) const {
   }
   node = where.replicas[0];
   return cluster_[node].up() && cluster_[node].incarnation() == incarnation_at_epoch_start(node) &&
-         !steps_down(where.replicas, 0);
+         !should_step_down(where.replicas, 0);
 }
 
-bool Leadership::connected(NodeId a, NodeId b) const {
+bool Leadership::are_connected(NodeId a, NodeId b) const {
   if (!cluster_[a].up() || !cluster_[b].up()) return false;
   if (a == b || !cluster_.network().cut()) return true;
   const NetworkFaults& faults = cluster_.network().faults();
@@ -92,11 +92,11 @@ Time Leadership::quorum_lost_at(const ReplicaSet& members, std::size_t leader) c
     for (; at > 0 && silent[at - 1] > since; --at) silent[at] = silent[at - 1];
     silent[at] = since;
   }
-  const std::size_t may_miss = members.size() - majority(members.size());
+  const std::size_t may_miss = members.size() - majority_size(members.size());
   return others > may_miss ? silent[may_miss] : kNever;
 }
 
-std::size_t Leadership::within_lease(const ReplicaSet& members) const {
+std::size_t Leadership::members_within_lease(const ReplicaSet& members) const {
   const Time now = cluster_.simulation().now();
   std::size_t n = 0;
   for (const NodeId node : members) {
@@ -106,7 +106,7 @@ std::size_t Leadership::within_lease(const ReplicaSet& members) const {
   return n;
 }
 
-Time Leadership::confirm(std::uint32_t group) {
+Time Leadership::leadership_confirmation_time(std::uint32_t group) {
   ReplicaGroup& g = *groups_[group];
   const Time now = cluster_.simulation().now();
   if (now < g.round_begins) return g.round_ends;
@@ -115,13 +115,13 @@ Time Leadership::confirm(std::uint32_t group) {
   latencies.fill(Duration::max());
   for (std::size_t m = 0; m < g.members.size(); ++m) {
     const NodeId node = g.members[m];
-    if (!connected(self, node)) continue;
+    if (!are_connected(self, node)) continue;
     latencies[m] = node == self ? Duration{0}
                                 : cluster_.topology().latency(cluster_[self].setup().rack,
                                                               cluster_[node].setup().rack);
   }
   std::ranges::sort(latencies);
-  const Duration latency = latencies[majority(g.members.size()) - 1];
+  const Duration latency = latencies[majority_size(g.members.size()) - 1];
   if (latency == Duration::max()) return kNever;
   g.round_begins = std::max(now, g.round_ends);
   g.round_ends = g.round_begins + 2 * latency;
@@ -139,17 +139,17 @@ bool Leadership::begin_election(std::uint32_t group) {
     g.lost_at =
         cut_off ? quorum_lost_at(g.members, g.leader) : cluster_.down_since(g.members[g.leader]);
   }
-  if (!could_elect(g)) {
+  if (!can_elect_leader(g)) {
     if (cut_off) g.lost_at = kNever;  // the leader may resume when the partition heals
     g.hopeless_at = simulation().now();
     return false;
   }
   g.electing = true;
-  elect(group);
+  run_election(group);
   return true;
 }
 
-Process Leadership::elect(std::uint32_t group) {
+Process Leadership::run_election(std::uint32_t group) {
   const std::uint32_t generation = generation_;
   ElectionState election = initial_election_state(*groups_[group]);
   // Yield once, so that the caller is on the wait list before the election can finish.
@@ -158,14 +158,14 @@ Process Leadership::elect(std::uint32_t group) {
     if (generation != generation_) co_return;
     ReplicaGroup& g = *groups_[group];
     if (has_active_leader(g)) break;  // the leader was only unreachable; no election needed
-    if (!could_elect(g)) {
+    if (!can_elect_leader(g)) {
       g.hopeless_at = simulation().now();
       break;
     }
     std::size_t candidate = kMaxReplicas;
     for (std::size_t m = 0; m < g.members.size(); ++m) {
       if (!cluster_[g.members[m]].up()) continue;
-      if (!config_.majority_commits() && !may_lead(g, m)) continue;
+      if (!config_.commits_on_majority() && !can_become_leader(g, m)) continue;
       if (candidate == kMaxReplicas || election.timer[m] < election.timer[candidate]) candidate = m;
     }
     if (election.timer[candidate] > simulation().now()) {
@@ -204,7 +204,7 @@ Leadership::ElectionState Leadership::initial_election_state(const ReplicaGroup&
 bool Leadership::request_votes(const ReplicaGroup& g, ElectionState& election,
                                std::size_t candidate, Time& won_at) const {
   const std::size_t n = g.members.size();
-  const std::size_t need = config_.majority_commits() ? majority(n) : 1;
+  const std::size_t need = config_.commits_on_majority() ? majority_size(n) : 1;
   const NodeId self = g.members[candidate];
   const Time asked = election.timer[candidate];
   const std::uint32_t term = ++election.term[candidate];
@@ -213,13 +213,13 @@ bool Leadership::request_votes(const ReplicaGroup& g, ElectionState& election,
   std::array<Time, kMaxReplicas> votes{};
   std::size_t granted = 0;
   votes[granted++] = asked;
-  for (std::size_t m = 0; m < n && config_.majority_commits(); ++m) {
+  for (std::size_t m = 0; m < n && config_.commits_on_majority(); ++m) {
     const NodeId node = g.members[m];
     if (m == candidate) continue;
     // The vote request and reply are sent for traffic accounting only; their latency is computed
     // below.
     static_cast<void>(cluster_.network().send(self, node, Bytes{100}, 0));
-    if (!connected(self, node)) continue;
+    if (!are_connected(self, node)) continue;
     const Duration latency =
         cluster_.topology().latency(cluster_[self].setup().rack, cluster_[node].setup().rack);
     if (election.timer[m] < asked + latency && election.term[m] < term)
@@ -231,7 +231,8 @@ bool Leadership::request_votes(const ReplicaGroup& g, ElectionState& election,
     election.term[m] = term;
     static_cast<void>(cluster_.network().send(node, self, Bytes{100}, 0));
     if ((g.empty >> m & 1u) != 0) continue;  // the member lost its vote history with its disk
-    if (election.voted[m] == term || g.log.stored(m) > g.log.stored(candidate)) continue;
+    if (election.voted[m] == term || g.log.stored_end_index(m) > g.log.stored_end_index(candidate))
+      continue;
     election.voted[m] = term;
     election.timer[m] = asked + latency + election_timeout(g, m, term + 1);
     // Keep the votes sorted by arrival time.
@@ -239,31 +240,35 @@ bool Leadership::request_votes(const ReplicaGroup& g, ElectionState& election,
     for (; votes[at - 1] > asked + 2 * latency; --at) votes[at] = votes[at - 1];
     votes[at] = asked + 2 * latency;
   }
-  if (granted < need || !may_lead(g, candidate)) return false;
+  if (granted < need || !can_become_leader(g, candidate)) return false;
   won_at = votes[need - 1];
   return true;
 }
 
-bool Leadership::may_lead(const ReplicaGroup& g, std::size_t member) const {
-  if (config_.majority_commits()) return g.log.stored(member) >= g.log.committed();
+bool Leadership::can_become_leader(const ReplicaGroup& g, std::size_t member) const {
+  if (config_.commits_on_majority())
+    return g.log.stored_end_index(member) >= g.log.committed_end_index();
   if (config_.leader.commit == PrimaryCommit::all) {
-    return (g.out >> member & 1u) == 0 && g.log.stored(member) >= g.log.committed();
+    return (g.out >> member & 1u) == 0 &&
+           g.log.stored_end_index(member) >= g.log.committed_end_index();
   }
   for (std::size_t m = 0; m < g.members.size(); ++m) {
-    if (cluster_[g.members[m]].up() && g.log.stored(m) > g.log.stored(member)) return false;
+    if (cluster_[g.members[m]].up() && g.log.stored_end_index(m) > g.log.stored_end_index(member))
+      return false;
   }
   return true;
 }
 
-bool Leadership::could_elect(const ReplicaGroup& g) const {
+bool Leadership::can_elect_leader(const ReplicaGroup& g) const {
   const std::size_t n = g.members.size();
-  const std::size_t need = config_.majority_commits() ? majority(n) : 1;
+  const std::size_t need = config_.commits_on_majority() ? majority_size(n) : 1;
   for (std::size_t c = 0; c < n; ++c) {
-    if (!cluster_[g.members[c]].up() || !may_lead(g, c)) continue;
+    if (!cluster_[g.members[c]].up() || !can_become_leader(g, c)) continue;
     std::size_t votes = 0;
     for (std::size_t m = 0; m < n; ++m) {
-      const bool may_vote = (g.empty >> m & 1u) == 0 && g.log.stored(m) <= g.log.stored(c);
-      votes += may_vote && connected(g.members[c], g.members[m]) ? 1 : 0;
+      const bool may_vote =
+          (g.empty >> m & 1u) == 0 && g.log.stored_end_index(m) <= g.log.stored_end_index(c);
+      votes += may_vote && are_connected(g.members[c], g.members[m]) ? 1 : 0;
     }
     if (votes >= need) return true;
   }
@@ -294,9 +299,10 @@ void Leadership::become_leader(std::uint32_t group, std::size_t member, std::uin
   g.hopeless_at = kStart;
   g.electing = false;
   // The new leader knows the log positions only of the members that it can reach.
-  g.log.forget_acknowledgements();
+  g.log.clear_acknowledgments();
   for (std::size_t m = 0; m < g.members.size(); ++m) {
-    if (connected(g.members[member], g.members[m])) g.log.acknowledge(m, g.log.stored(m));
+    if (are_connected(g.members[member], g.members[m]))
+      g.log.acknowledge(m, g.log.stored_end_index(m));
   }
   on_new_leader_(group);
   resume_waiters(group);
@@ -305,9 +311,9 @@ void Leadership::become_leader(std::uint32_t group, std::size_t member, std::uin
 bool Leadership::restore_preferred_leader(std::uint32_t group) {
   const ReplicaGroup& g = *groups_[group];
   if (g.leader == 0) return true;
-  const bool complete = ((g.empty | g.out) & 1u) == 0 && g.log.stored(0) == g.log.end();
+  const bool complete = ((g.empty | g.out) & 1u) == 0 && g.log.stored_end_index(0) == g.log.end();
   if (g.electing || !complete || !has_active_leader(g) ||
-      !connected(g.members[g.leader], g.members[0])) {
+      !are_connected(g.members[g.leader], g.members[0])) {
     return false;
   }
   become_leader(group, 0, g.term + 1, simulation().now());
@@ -316,13 +322,13 @@ bool Leadership::restore_preferred_leader(std::uint32_t group) {
 
 void Leadership::truncate_log_to(ReplicaGroup& g, std::size_t member) {
   std::vector<CommitWait*> dropped;
-  while (g.log.end() > g.log.stored(member)) {
+  while (g.log.end() > g.log.stored_end_index(member)) {
     const LogEntry entry = g.log.drop_last();
-    shards_.versions().withdraw(entry.record, entry.version, entry.previous);
+    shards_.versions().roll_back_write(entry.record, entry.version, entry.previous);
     if (entry.committed_at != kNever) ++counters_.dropped_writes;
     if (entry.waiting != nullptr) dropped.push_back(entry.waiting);
   }
-  for (CommitWait* waiting : dropped) waiting->decide(false);
+  for (CommitWait* waiting : dropped) waiting->resume_with_outcome(false);
 }
 
 void Leadership::resume_waiters(std::uint32_t group) {
@@ -333,8 +339,8 @@ void Leadership::resume_waiters(std::uint32_t group) {
 
 // Disk loss.
 
-std::vector<std::uint32_t> Leadership::lose_disk(NodeId node) {
-  refresh();
+std::vector<std::uint32_t> Leadership::handle_disk_loss(NodeId node) {
+  refresh_groups_for_epoch();
   const Versions& versions = shards_.versions();
   // By group: trimmed entries to restore; has a key for every group with writes.
   std::map<std::uint32_t, std::vector<LogEntry>> forgotten;
@@ -345,7 +351,7 @@ std::vector<std::uint32_t> Leadership::lose_disk(NodeId node) {
     std::vector<LogEntry>& entries = forgotten[group];
     Version version{};
     for (const NodeId other : where.replicas) {
-      version = std::max(version, versions.held(record, other));
+      version = std::max(version, versions.version_on_node(record, other));
     }
     const ReplicaLog& log = groups_[group]->log;
     for (std::uint64_t i = log.find(version); i != log.end(); i = log.find(version)) {
@@ -360,7 +366,7 @@ std::vector<std::uint32_t> Leadership::lose_disk(NodeId node) {
     if (g.members.size() == 1) continue;  // no other member has the lost data
     const std::size_t member_index = g.index_of(node);
     std::ranges::sort(entries, {}, &LogEntry::version);
-    g.log.lose(member_index, g.members.size(), std::move(entries));
+    g.log.restore_entries_after_disk_loss(member_index, g.members.size(), std::move(entries));
     g.empty = static_cast<std::uint8_t>(g.empty | 1u << member_index);
     groups.push_back(group);
   }
@@ -395,7 +401,7 @@ void Leadership::migrate_logs(const std::vector<std::unique_ptr<ReplicaGroup>>& 
         kept.push_back(entry);
         continue;
       }
-      versions.withdraw(entry.record, entry.version, entry.previous);
+      versions.roll_back_write(entry.record, entry.version, entry.previous);
       if (entry.waiting != nullptr) dropped.push_back(entry.waiting);
     }
     waiting.insert(waiting.end(), g->waiting.begin(), g->waiting.end());
@@ -408,14 +414,14 @@ void Leadership::migrate_logs(const std::vector<std::unique_ptr<ReplicaGroup>>& 
     entry.held = entry.owed = 0;
     g.log.append(entry);
     for (std::size_t m = 0; m < g.members.size(); ++m) {
-      if (versions.held(entry.record, g.members[m]) >= entry.version) {
-        g.log.hold(g.log.end() - 1, m);
+      if (versions.version_on_node(entry.record, g.members[m]) >= entry.version) {
+        g.log.mark_stored(g.log.end() - 1, m);
       }
     }
   }
   for (const auto& g : groups_) assign_initial_leader(*g);
   for (std::uint32_t i = 0; i < groups_.size(); ++i) on_new_leader_(i);
-  for (CommitWait* wait : dropped) wait->decide(false);
+  for (CommitWait* wait : dropped) wait->resume_with_outcome(false);
   for (const std::coroutine_handle<> process : waiting) process.resume();
 }
 
@@ -426,17 +432,17 @@ void Leadership::assign_initial_leader(ReplicaGroup& g) {
   for (std::size_t m = 1; m < g.members.size(); ++m) {
     const bool up = cluster_[g.members[m]].up();
     const bool best_up = cluster_[g.members[best]].up();
-    if (up != best_up ? up : g.log.stored(m) > g.log.stored(best)) best = m;
+    if (up != best_up ? up : g.log.stored_end_index(m) > g.log.stored_end_index(best)) best = m;
   }
-  for (std::uint64_t i = g.log.stored(best); i < g.log.end(); ++i) {
+  for (std::uint64_t i = g.log.stored_end_index(best); i < g.log.end(); ++i) {
     shards_.versions().apply(g.log[i].record, g.members[best], g.log[i].version);
-    g.log.hold(i, best);
+    g.log.mark_stored(i, best);
   }
-  while (g.log.committed() < g.log.end()) g.log.commit_next(simulation().now());
+  while (g.log.committed_end_index() < g.log.end()) g.log.commit_next(simulation().now());
   g.leader = g.known = static_cast<std::uint8_t>(best);
   g.life = cluster_[g.members[best]].incarnation();
   for (std::size_t m = 0; m < g.members.size(); ++m) {
-    if (cluster_[g.members[m]].up()) g.log.acknowledge(m, g.log.stored(m));
+    if (cluster_[g.members[m]].up()) g.log.acknowledge(m, g.log.stored_end_index(m));
   }
 }
 
@@ -457,14 +463,14 @@ void Leadership::add_leaderless_time(Time from, Time to, ElectionCounters& count
   if (to > from) counters.without_leader += to - from;
 }
 
-double Leadership::balance() const {
+double Leadership::leader_imbalance() const {
   constexpr std::size_t kKeys = 1u << 17;
   std::vector<double> led(cluster_.size(), 0);
   double all = 0;
   double max_led = 0;
   for (const Key& key : shards_.key_sample(kKeys)) {
     NodeId node;
-    if (!leader(shards_.placement().locate(key), node)) continue;
+    if (!find_leader(shards_.placement().locate(key), node)) continue;
     all += 1;
     max_led = std::max(max_led, led[node.index()] += 1);
   }

@@ -42,7 +42,8 @@ struct ReplicaGroup {
   Time hopeless_at{};
   /// By member: send time of the last append received from the leader.
   std::array<Time, kMaxReplicas> heard{};
-  /// The latest heartbeat round for ReadIndex reads; see Leadership::confirm().
+  /// The latest heartbeat round for ReadIndex reads; see
+  /// Leadership::leadership_confirmation_time().
   Time round_begins{};
   Time round_ends{};
   ReplicaLog log{};
@@ -81,7 +82,7 @@ class Leadership : public CountedByCluster {
   /// Increments with each new epoch. Group indices are valid within one generation.
   std::uint32_t generation() const { return generation_; }
   /// Replaces the groups if the table has a new epoch.
-  void refresh() {
+  void refresh_groups_for_epoch() {
     if (epoch_ != shards_.epoch()) [[unlikely]]
       begin_epoch();
   }
@@ -93,24 +94,24 @@ class Leadership : public CountedByCluster {
   std::uint32_t find_or_add(const Located& where);
 
   /// Updates the clients' cached leader for the group of `where`.
-  void learn(const Located& where, NodeId node);
+  void update_cached_leader(const Located& where, NodeId node);
   /// Finds the current leader; false if there is none.
-  bool leader(const Located& where, NodeId& node) const;
+  bool find_leader(const Located& where, NodeId& node) const;
   bool has_active_leader(const ReplicaGroup& g) const {
     const Node& node = cluster_[g.members[g.leader]];
-    return node.up() && node.incarnation() == g.life && !steps_down(g.members, g.leader);
+    return node.up() && node.incarnation() == g.life && !should_step_down(g.members, g.leader);
   }
   /// The number of members that are up, or went down recently enough to still count toward the
   /// leader's lease.
-  std::size_t within_lease(const ReplicaSet& members) const;
+  std::size_t members_within_lease(const ReplicaSet& members) const;
 
   /// ReadIndex: the time at which a majority will have acknowledged the leader's next heartbeat
   /// round; kNever if no majority is reachable. As in etcd, one round is in flight at a time, and
   /// reads that arrive meanwhile share the next one (Ongaro's thesis, section 6.4).
-  Time confirm(std::uint32_t group);
+  Time leadership_confirmation_time(std::uint32_t group);
 
   /// Awaits the group's election, starting it if needed: `const bool has_leader = co_await
-  /// leadership.elected(group);`. Yields false immediately if no member could win.
+  /// leadership.await_election(group);`. Yields false immediately if no member could win.
   struct Elected {
     Leadership& leadership;
     std::uint32_t group;
@@ -121,7 +122,7 @@ class Leadership : public CountedByCluster {
     }
     bool await_resume() const noexcept { return possible; }
   };
-  Elected elected(std::uint32_t group) { return {*this, group}; }
+  Elected await_election(std::uint32_t group) { return {*this, group}; }
   /// Starts an election in a group without a leader; false if no member could win.
   bool begin_election(std::uint32_t group);
 
@@ -135,18 +136,29 @@ class Leadership : public CountedByCluster {
   /// Handles the loss of a node's disk. In every group with writes, the node loses all entries and
   /// cannot vote until it has caught up or a new epoch begins. Returns the affected groups.
   /// O(written records).
-  std::vector<std::uint32_t> lose_disk(NodeId node);
+  std::vector<std::uint32_t> handle_disk_loss(NodeId node);
 
   /// The number of members that must have an entry, or vote for a candidate.
-  static std::size_t majority(std::size_t members) { return members / 2 + 1; }
+  static std::size_t majority_size(std::size_t members) { return members / 2 + 1; }
 
   ElectionCounters counters() const;
   /// Leader imbalance (max/mean of keys led per node), estimated from a key sample.
-  double balance() const;
+  double leader_imbalance() const;
 
   // Compatibility aliases.
   bool in_office(const ReplicaGroup& g) const { return has_active_leader(g); }
   bool hand_back(std::uint32_t group) { return restore_preferred_leader(group); }
+  void refresh() { refresh_groups_for_epoch(); }
+  void learn(const Located& where, NodeId node) { update_cached_leader(where, node); }
+  bool leader(const Located& where, NodeId& node) const { return find_leader(where, node); }
+  std::size_t within_lease(const ReplicaSet& members) const {
+    return members_within_lease(members);
+  }
+  Time confirm(std::uint32_t group) { return leadership_confirmation_time(group); }
+  Elected elected(std::uint32_t group) { return await_election(group); }
+  static std::size_t majority(std::size_t members) { return majority_size(members); }
+  double balance() const { return leader_imbalance(); }
+  std::vector<std::uint32_t> lose_disk(NodeId node) { return handle_disk_loss(node); }
 
  private:
   struct GroupId {
@@ -165,12 +177,12 @@ class Leadership : public CountedByCluster {
   };
 
   /// Whether both nodes are up and messages pass in both directions.
-  bool connected(NodeId a, NodeId b) const;
+  bool are_connected(NodeId a, NodeId b) const;
   /// When the leader lost contact with a majority; kNever if it reaches one now.
   Time quorum_lost_at(const ReplicaSet& members, std::size_t leader) const;
   /// Whether the leader has been without a majority for the minimum election timeout. Its lease
   /// then ends, and others may elect a new leader (Ongaro's thesis, section 6.2).
-  bool steps_down(const ReplicaSet& members, std::size_t leader) const {
+  bool should_step_down(const ReplicaSet& members, std::size_t leader) const {
     if (!cluster_.network().cut()) [[likely]]
       return false;
     const Time alone = quorum_lost_at(members, leader);
@@ -178,7 +190,7 @@ class Leadership : public CountedByCluster {
            cluster_.simulation().now() >= alone + config_.leader.election_timeout_min;
   }
 
-  ReplicaGroup& add(const GroupId& id);
+  ReplicaGroup& add_group(const GroupId& id);
   void begin_epoch();
   void migrate_logs(const std::vector<std::unique_ptr<ReplicaGroup>>& before);
   void assign_initial_leader(ReplicaGroup& g);
@@ -186,14 +198,14 @@ class Leadership : public CountedByCluster {
     return node.index() < epoch_incarnations_.size() ? epoch_incarnations_[node.index()] : 0;
   }
 
-  Process elect(std::uint32_t group);
+  Process run_election(std::uint32_t group);
   ElectionState initial_election_state(const ReplicaGroup& g) const;
   /// Runs one candidate's vote round. Returns whether it won; `won_at` is when the deciding vote
   /// arrives.
   bool request_votes(const ReplicaGroup& g, ElectionState& election, std::size_t candidate,
                      Time& won_at) const;
-  bool may_lead(const ReplicaGroup& g, std::size_t member) const;
-  bool could_elect(const ReplicaGroup& g) const;
+  bool can_become_leader(const ReplicaGroup& g, std::size_t member) const;
+  bool can_elect_leader(const ReplicaGroup& g) const;
   Duration election_timeout(const ReplicaGroup& g, std::size_t member, std::uint32_t term) const;
   void become_leader(std::uint32_t group, std::size_t member, std::uint32_t term, Time at);
   void truncate_log_to(ReplicaGroup& g, std::size_t member);

@@ -25,25 +25,35 @@ class NodeFetchCache {
   static constexpr std::size_t kMemory = kSlots * sizeof(Slot);  ///< cache size per node, in bytes
 
   NodeFetchCache(Duration ttl, const Cluster& cluster) : ttl_(ttl), cluster_(cluster) {}
-  bool on() const { return ttl_ > Duration{0}; }
+  bool is_enabled() const { return ttl_ > Duration{0}; }
 
   /// The `newest` value cached for this object; null on a cache miss.
   const std::uint64_t* find(NodeId node, std::uint64_t hash, Time now) {
-    if (!on()) return nullptr;
+    if (!is_enabled()) return nullptr;
     const Slot& slot = slot_of(node, hash);
     const bool has =
         slot.hash == hash && slot.incarnation == cluster_[node].incarnation() && now < slot.until;
     return has ? &slot.newest : nullptr;
   }
   /// Caches an object fetched at `fetched_at`, unless it is cached already.
-  void keep(NodeId node, std::uint64_t hash, Time fetched_at, std::uint64_t newest) {
-    if (on() && find(node, hash, fetched_at) == nullptr) {
-      renew(node, hash, fetched_at, newest);
+  void insert_if_absent(NodeId node, std::uint64_t hash, Time fetched_at, std::uint64_t newest) {
+    if (is_enabled() && find(node, hash, fetched_at) == nullptr) {
+      insert_or_refresh(node, hash, fetched_at, newest);
     }
   }
   /// Overwrites an entry and restarts its TTL; for append-only objects such as logs.
+  void insert_or_refresh(NodeId node, std::uint64_t hash, Time fetched_at, std::uint64_t newest) {
+    if (is_enabled())
+      slot_of(node, hash) = {hash, fetched_at + ttl_, newest, cluster_[node].incarnation()};
+  }
+
+  // Compatibility aliases.
+  bool on() const { return is_enabled(); }
+  void keep(NodeId node, std::uint64_t hash, Time fetched_at, std::uint64_t newest) {
+    insert_if_absent(node, hash, fetched_at, newest);
+  }
   void renew(NodeId node, std::uint64_t hash, Time fetched_at, std::uint64_t newest) {
-    if (on()) slot_of(node, hash) = {hash, fetched_at + ttl_, newest, cluster_[node].incarnation()};
+    insert_or_refresh(node, hash, fetched_at, newest);
   }
 
  private:

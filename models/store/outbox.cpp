@@ -11,7 +11,7 @@ Outbox::Outbox(Service& service, Duration interval) : service_(service), interva
 
 Simulation& Outbox::simulation() const { return service_.simulation(); }
 
-Time Outbox::next_poll(NodeId node) const {
+Time Outbox::next_poll_time(NodeId node) const {
   // Stagger the nodes' polls across the interval.
   const auto interval = static_cast<std::uint64_t>(interval_.count());
   const Duration first{static_cast<std::int64_t>(below(spread_bits(node.value), interval))};
@@ -20,11 +20,11 @@ Time Outbox::next_poll(NodeId node) const {
 }
 
 Task<Duration> Outbox::deliver(Attempt* attempt, NodeId node, std::span<const Write> writes) {
-  *attempt = Service::follow_up(*attempt);
+  *attempt = Service::make_background_attempt(*attempt);
   const Time written = simulation().now();
   ++pending_;
   lag_.begin(written);
-  co_await simulation().until(next_poll(node));
+  co_await simulation().until(next_poll_time(node));
   for (const Write& write : writes) co_await service_.put_with_retries(attempt, write, interval_);
   --pending_;
   co_return lag_.end(written, simulation().now());

@@ -25,19 +25,21 @@ class Outbox : public CountedByCluster {
   Task<Duration> deliver(Attempt* attempt, NodeId node, std::span<const Write> writes);
 
   /// The number of records with undelivered writes.
-  std::uint64_t owed() const { return pending_; }
+  std::uint64_t pending_record_count() const { return pending_; }
   /// The lag of completed deliveries.
   const Histogram& lag() const { return lag_.ended(); }
   /// The lag of all deliveries, with pending ones as censored observations.
-  KaplanMeier lag_of_all() const { return lag_.at(simulation().now()); }
+  KaplanMeier lag_including_pending() const { return lag_.at(simulation().now()); }
 
   // Compatibility aliases.
   Task<Duration> bring(Attempt* attempt, NodeId node, std::span<const Write> writes) {
     return deliver(attempt, node, writes);
   }
+  std::uint64_t owed() const { return pending_record_count(); }
+  KaplanMeier lag_of_all() const { return lag_including_pending(); }
 
  private:
-  Time next_poll(NodeId node) const;
+  Time next_poll_time(NodeId node) const;
 
   Service& service_;
   Duration interval_;

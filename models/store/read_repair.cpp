@@ -10,7 +10,7 @@ ReadRepair::ReadRepair(Shards& shards, std::uint64_t seed)
   cluster_.counters().add(reads_that_differed_, repairs_);
 }
 
-ReadRepair::Handle ReadRepair::begin(const ReplicaRequest& request, const Key& key) {
+ReadRepair::Handle ReadRepair::start_tracking_read(const ReplicaRequest& request, const Key& key) {
   void* memory = simulation_.frames().allocate(sizeof(Read));
   return Handle{new (memory) Read{.owner = this,
                                   .simulation = &simulation_,
@@ -19,7 +19,7 @@ ReadRepair::Handle ReadRepair::begin(const ReplicaRequest& request, const Key& k
                                   .key = key}};
 }
 
-ReadRepair::Handle ReadRepair::Handle::another() const {
+ReadRepair::Handle ReadRepair::Handle::new_reference() const {
   if (read_ != nullptr) ++read_->references;
   return Handle{read_};
 }
@@ -88,17 +88,17 @@ void ReadRepair::repair_replica(Read& read, NodeId replica, Join<char>::Branch w
   request.draws.replica =
       static_cast<std::uint16_t>(std::ranges::find(replicas, replica) - replicas.begin());
   request.to = replica;
-  write_back(request, read.key, newest, std::move(written));
+  write_newest_version(request, read.key, newest, std::move(written));
 }
 
-Process ReadRepair::write_back(ReplicaRequest request, Key key, Version version,
-                               Join<char>::Branch written) {
-  const RandomBits bits = network_chance(request, DrawFor::read_repair);
+Process ReadRepair::write_newest_version(ReplicaRequest request, Key key, Version version,
+                                         Join<char>::Branch written) {
+  const RandomBits bits = network_random_bits(request, DrawFor::read_repair);
   Network::Message hop = network_.send(request.from, request.to, kHeader + request.size, bits.a);
   if (const bool arrived = co_await hop; !arrived) co_return;
   Node::Job job = cluster_[request.to].serve_beyond_queue(
-      work(costs_.put, request, DrawFor::read_repair) + costs_.writing(request.size));
-  if (stores_) writes_stored(job, request.to, shards_.versions().find(key), request.size);
+      draw_service_time(costs_.put, request, DrawFor::read_repair) + costs_.writing(request.size));
+  if (stores_) add_storage_write(job, request.to, shards_.versions().find(key), request.size);
   co_await job;
   if (!job.served()) co_return;
   // The key may have moved to another node meanwhile.

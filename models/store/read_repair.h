@@ -34,15 +34,19 @@ class ReadRepair final : public ReplicaWork {
         release_reference();
     }
     /// Makes another reference to the same read.
-    Handle another() const;
+    Handle new_reference() const;
     /// Records the version that `node` returned.
-    void found(NodeId node, Version version) {
+    void record_returned_version(NodeId node, Version version) {
       if (read_ != nullptr) [[unlikely]]
         record_answer(node, version);
     }
 
     /// Whether the versions returned so far differ.
     bool differs() const { return read_ != nullptr && read_->differs(); }
+
+    // Compatibility aliases.
+    Handle another() const { return new_reference(); }
+    void found(NodeId node, Version version) { record_returned_version(node, version); }
 
    private:
     friend class ReadRepair;
@@ -54,20 +58,23 @@ class ReadRepair final : public ReplicaWork {
 
   /// Starts tracking a read; call it before sending the replica requests. Returns an empty Handle
   /// if read repair is off.
-  Handle watch(const ReplicaRequest& request, const Key& key) {
-    return on_ ? begin(request, key) : Handle{};
+  Handle track_read(const ReplicaRequest& request, const Key& key) {
+    return on_ ? start_tracking_read(request, key) : Handle{};
   }
 
   /// Writes the newest version to the stale replicas. Yields false if any of them fails to
   /// acknowledge.
   Task<bool> repair_stale(const Handle* handle);
 
-  std::uint64_t reads_that_differed() const { return reads_that_differed_; }
-  std::uint64_t repairs() const { return repairs_; }
+  std::uint64_t mismatched_read_count() const { return reads_that_differed_; }
+  std::uint64_t repair_count() const { return repairs_; }
 
   // Compatibility aliases.
   using Part = Handle;
   Task<bool> mend(const Handle* handle) { return repair_stale(handle); }
+  Handle watch(const ReplicaRequest& request, const Key& key) { return track_read(request, key); }
+  std::uint64_t reads_that_differed() const { return mismatched_read_count(); }
+  std::uint64_t repairs() const { return repair_count(); }
 
  private:
   struct Answer {
@@ -89,14 +96,15 @@ class ReadRepair final : public ReplicaWork {
     Version newest() const;
     bool differs() const;
   };
-  Handle begin(const ReplicaRequest& request, const Key& key);
+  Handle start_tracking_read(const ReplicaRequest& request, const Key& key);
   /// The replicas that returned an older version than the newest reply.
   ReplicaSet stale_replicas(const Read& read) const;
   void repair_in_background(Read& read);
   void count_mismatch(Read& read);
   /// Sends the newest version to one stale replica and marks that replica as current in `read`.
   void repair_replica(Read& read, NodeId replica, Join<char>::Branch written);
-  Process write_back(ReplicaRequest request, Key key, Version version, Join<char>::Branch written);
+  Process write_newest_version(ReplicaRequest request, Key key, Version version,
+                               Join<char>::Branch written);
 
   bool on_;
   std::uint64_t reads_that_differed_{};

@@ -22,13 +22,15 @@ constexpr Duration kChunkRetryDelay = 100ms;
 // Per sender. With 64 KiB chunks, enough for 100 MB/s to another region 35 ms away.
 constexpr std::size_t kMaxChunksInFlight = 64;
 
-std::uint64_t in_kib(Bytes size) { return static_cast<std::uint64_t>((size.count + 1023) / 1024); }
+std::uint64_t size_in_kib(Bytes size) {
+  return static_cast<std::uint64_t>((size.count + 1023) / 1024);
+}
 
 // The nodes that hold a key during a migration. `has_moved(from, to)` tells whether that flow has
 // cut the key over.
 template <class HasMoved>
-ReplicaSet holders_between(const ReplicaSet& before, const ReplicaSet& after,
-                           const HasMoved& has_moved) {
+ReplicaSet replicas_during_migration(const ReplicaSet& before, const ReplicaSet& after,
+                                     const HasMoved& has_moved) {
   const Transition transition = pair_replicas(before, after);
   ReplicaSet holding;
   for (const NodeId node : after) {
@@ -67,12 +69,13 @@ class PartlyMoved final : public Placement {
   Located locate(const Key& key) const override {
     const Located after = after_->locate(key);
     const std::uint64_t rank = move_order(key);
-    return {
-        after.partition,
-        holders_between(before_->locate(key).replicas, after.replicas, [&](NodeId from, NodeId to) {
-          const auto moved = progress_.find({from, to});
-          return moved != progress_.end() && (rank < moved->second || moved->second == UINT64_MAX);
-        })};
+    return {after.partition,
+            replicas_during_migration(
+                before_->locate(key).replicas, after.replicas, [&](NodeId from, NodeId to) {
+                  const auto moved = progress_.find({from, to});
+                  return moved != progress_.end() &&
+                         (rank < moved->second || moved->second == UINT64_MAX);
+                })};
   }
   std::size_t partitions() const override { return after_->partitions(); }
   bool keeps_order() const override { return after_->keeps_order(); }
@@ -97,19 +100,19 @@ Rebalancer::Rebalancer(const TableView& table, Versions& versions, TableWork& wo
       random_(seed, Purpose::rebalance) {}
 
 const Rebalancer::Flow* Rebalancer::flow_of(NodeId source, NodeId destination) const {
-  const auto found = flow_index_.find(pair_of(source, destination));
+  const auto found = flow_index_.find(node_pair_key(source, destination));
   return found == flow_index_.end() ? nullptr : &flows_[found->second];
 }
 
-ReplicaSet Rebalancer::holders(const Key& key, const ReplicaSet& before) const {
+ReplicaSet Rebalancer::current_replicas(const Key& key, const ReplicaSet& before) const {
   const std::uint64_t rank = move_order(key);
-  return holders_between(before, next_.placement->locate(key).replicas,
-                         [&](NodeId from, NodeId to) {
-                           // A node pair with no sampled key has no flow; its few keys are cut over
-                           // at the epoch change.
-                           const Flow* flow = flow_of(from, to);
-                           return flow != nullptr && precedes(rank, flow->moved);
-                         });
+  return replicas_during_migration(before, next_.placement->locate(key).replicas,
+                                   [&](NodeId from, NodeId to) {
+                                     // A node pair with no sampled key has no flow; its few keys
+                                     // are cut over at the epoch change.
+                                     const Flow* flow = flow_of(from, to);
+                                     return flow != nullptr && is_rank_before(rank, flow->moved);
+                                   });
 }
 
 bool Rebalancer::must_forward(const Key& key, Versions::Index record, NodeId node,
@@ -122,11 +125,11 @@ bool Rebalancer::must_forward(const Key& key, Versions::Index record, NodeId nod
     if (m.from != node && !is_dead(m.from)) continue;
     Flow* flow = flow_of(m.from, m.to);
     if (m.from != node) {  // a dead source can't forward; ship the write with the chunk
-      if (flow != nullptr && !precedes(rank, flow->moved)) flow->late.insert({rank, record});
+      if (flow != nullptr && !is_rank_before(rank, flow->moved)) flow->late.insert({rank, record});
       continue;
     }
     // Keys too rare to be sampled have no flow, so their writes go to both nodes from the start.
-    if (flow == nullptr || precedes(rank, flow->read)) {
+    if (flow == nullptr || is_rank_before(rank, flow->read)) {
       new_owner = m.to;
       found = true;
     } else {
@@ -136,22 +139,22 @@ bool Rebalancer::must_forward(const Key& key, Versions::Index record, NodeId nod
   return found;
 }
 
-void Rebalancer::begin(PlannedEpoch planned) {
-  SHARDSIM_CHECK(!moving() && flows_.empty(),
+void Rebalancer::begin_migration(PlannedEpoch planned) {
+  SHARDSIM_CHECK(!is_migrating() && flows_.empty(),
                  "a migration starts only after the previous one has ended");
   interrupted_ = false;
   next_ = std::move(planned.epoch);
   RebalanceOperation& log = log_.emplace_back(std::move(planned.log));
   log.start = simulation().now();
-  const std::vector<Key> keys = table_.keys.take(kKeysCounted);
+  const std::vector<Key> keys = table_.keys.sampled_keys(kKeysCounted);
   begin_flows(log, keys);
-  collect_written();
+  collect_written_records();
   assign_chunks(keys);
   log.flows = flows_.size();
 }
 
-Task<Epoch> Rebalancer::move() {
-  const std::size_t n = concurrent_senders();
+Task<Epoch> Rebalancer::run_migration() {
+  const std::size_t n = max_concurrent_senders();
   Join<char> all{simulation(), n};
   for (std::size_t i = 0; i < n; ++i) run_sender(all.branch());
   co_await all.first();
@@ -179,7 +182,7 @@ Epoch Rebalancer::finish_epoch() {
   return epoch;
 }
 
-std::size_t Rebalancer::concurrent_senders() const {
+std::size_t Rebalancer::max_concurrent_senders() const {
   std::size_t senders = 0;
   for (std::size_t i = 0; i < assignments_.size(); ++i) {
     senders += i == 0 || assignments_[i].sender != assignments_[i - 1].sender ? 1 : 0;
@@ -202,9 +205,9 @@ void Rebalancer::begin_flows(RebalanceOperation& log, std::span<const Key> keys)
     flow.share = f.fraction * m.copies;
     reasons.push_back({.source = f.source, .destination = f.destination, .fraction = f.fraction});
     reasons.back().reason = why;
-    flow_index_[pair_of(f.source, f.destination)] = flows_.size() - 1;
+    flow_index_[node_pair_key(f.source, f.destination)] = flows_.size() - 1;
   }
-  if (planned_by_strategy()) {
+  if (is_planned_by_strategy()) {
     log.planner = config_.planner_kind().name;
     log.reasons = std::move(reasons);
   }
@@ -216,14 +219,14 @@ void Rebalancer::begin_flows(RebalanceOperation& log, std::span<const Key> keys)
       Bytes{static_cast<std::int64_t>(log.keys * static_cast<double>(table_.record_size.count))};
 }
 
-void Rebalancer::collect_written() {
+void Rebalancer::collect_written_records() {
   for (Versions::Index i = 0; i < versions_.size(); ++i) {
     const Key key = versions_.key(i);
     const ReplicaSet before = table_.now.placement->locate(key).replicas;
-    versions_.keep_only(i, {before.begin(), before.end()});
+    versions_.keep_versions_only_on(i, {before.begin(), before.end()});
     const std::uint64_t rank = move_order(key);
     for (const ReplicaMove& m : pair_replicas(before, next_.placement->locate(key).replicas)) {
-      auto [at, fresh] = flow_index_.try_emplace(pair_of(m.from, m.to), flows_.size());
+      auto [at, fresh] = flow_index_.try_emplace(node_pair_key(m.from, m.to), flows_.size());
       if (fresh) {  // the key sample produced no flow for this node pair
         Flow& flow = flows_.emplace_back();
         flow.source = m.from;
@@ -232,10 +235,11 @@ void Rebalancer::collect_written() {
       flows_[at->second].written.emplace_back(rank, i);
     }
   }
-  std::ranges::sort(flows_, {}, [](const Flow& f) { return pair_of(f.source, f.destination); });
+  std::ranges::sort(flows_, {},
+                    [](const Flow& f) { return node_pair_key(f.source, f.destination); });
   for (std::size_t i = 0; i < flows_.size(); ++i) {
     std::ranges::sort(flows_[i].written);
-    flow_index_[pair_of(flows_[i].source, flows_[i].destination)] = i;
+    flow_index_[node_pair_key(flows_[i].source, flows_[i].destination)] = i;
   }
 }
 
@@ -243,7 +247,7 @@ void Rebalancer::assign_chunks(std::span<const Key> keys) {
   assignments_.clear();
   next_assignment_ = next_sender_ = 0;
   const std::vector<SenderShare> shares = choose_senders(
-      *table_.now.placement, *next_.placement, keys, [&](NodeId n) { return up(n); },
+      *table_.now.placement, *next_.placement, keys, [&](NodeId n) { return is_node_up(n); },
       [&](NodeId n) { return is_dead(n); });
   auto share = shares.begin();
   for (std::size_t i = 0; i < flows_.size(); ++i) {
@@ -303,7 +307,7 @@ Process Rebalancer::run_sender(Join<char>::Branch done) {
     for (std::size_t deferred = 0; !interrupted_ && !left.empty();) {
       Assignment next = left.front();
       left.pop_front();
-      co_await send(&next, &in_flight);
+      co_await send_assigned_chunks(&next, &in_flight);
       if (next.chunks > 0) {  // a node is down: try the other flows first
         left.push_back(next);
         if (++deferred < left.size()) continue;
@@ -326,7 +330,7 @@ Process Rebalancer::run_sender(Join<char>::Branch done) {
   done.answer('d');
 }
 
-Task<char> Rebalancer::send(Assignment* assigned, Permits* in_flight) {
+Task<char> Rebalancer::send_assigned_chunks(Assignment* assigned, Permits* in_flight) {
   Flow& flow = flows_[assigned->flow];
   const std::uint64_t step = UINT64_MAX / flow.chunks;
   for (; assigned->chunks > 0 && !interrupted_; --assigned->chunks) {
@@ -334,7 +338,7 @@ Task<char> Rebalancer::send(Assignment* assigned, Permits* in_flight) {
     if (!can_send(flow, assigned->sender)) break;
     co_await in_flight->take();
     const NodeId sender =
-        up(assigned->sender) || is_dead(flow.source) ? assigned->sender : flow.source;
+        is_node_up(assigned->sender) || is_dead(flow.source) ? assigned->sender : flow.source;
     Time& next_send = next_send_time_[sender];
     const Time begin = std::max(next_send, simulation().now());
     next_send = begin + chunk_interval(flow);
@@ -351,23 +355,24 @@ Task<char> Rebalancer::send(Assignment* assigned, Permits* in_flight) {
 
 Process Rebalancer::send_chunk(std::size_t flow, Chunk chunk, Permits* in_flight) {
   for (;;) {
-    const bool applied = co_await try_chunk(flow, chunk);
+    const bool applied = co_await try_send_chunk(flow, chunk);
     if (applied || interrupted_) break;
     ++log_.back().retries;
     co_await simulation().delay(kChunkRetryDelay);
     chunk.sender = current_sender(flows_[flow], chunk.sender, chunk.holders);
-    if (!up(chunk.sender) && !is_dead(flows_[flow].source)) chunk.sender = flows_[flow].source;
+    if (!is_node_up(chunk.sender) && !is_dead(flows_[flow].source))
+      chunk.sender = flows_[flow].source;
   }
   in_flight->give_back();
 }
 
-Task<bool> Rebalancer::try_chunk(std::size_t i, Chunk chunk) {
+Task<bool> Rebalancer::try_send_chunk(std::size_t i, Chunk chunk) {
   Cluster& cluster = table_.cluster;
   Flow& flow = flows_[i];
   const NodeId to = flow.destination;
   if (!can_send(flow, chunk.sender)) co_return false;
   if (is_dead(chunk.sender)) {  // no replica survives
-    apply(flow, chunk, {});
+    apply_chunk(flow, chunk, {});
     co_return true;
   }
   const std::uint32_t incarnation = cluster[to].incarnation();
@@ -375,13 +380,13 @@ Task<bool> Rebalancer::try_chunk(std::size_t i, Chunk chunk) {
   const RandomBits bits = random_.bits({.request = number});
   const RandomBits at_target = random_.bits({.request = number, .replica = 1});
   const Durations& each = cluster.config().node.service.stream;
-  const std::uint64_t kib = in_kib(flow.chunk);
+  const std::uint64_t kib = size_in_kib(flow.chunk);
 
   if (const bool read =
           co_await run_chunk_job(chunk.sender, each.draw_sum(kib, bits.b), flow.chunk);
       !read)
     co_return false;
-  if (!up(flow.source) && !is_dead(flow.source)) co_return false;
+  if (!is_node_up(flow.source) && !is_dead(flow.source)) co_return false;
   const Contents sent = read_chunk(flow, chunk);
   if (const bool there = co_await cluster.network().send(chunk.sender, to, flow.chunk, bits.a);
       !there)
@@ -395,7 +400,7 @@ Task<bool> Rebalancer::try_chunk(std::size_t i, Chunk chunk) {
       !taken)
     co_return false;
   if (cluster[to].incarnation() != incarnation) co_return false;
-  apply(flow, chunk, sent.records);
+  apply_chunk(flow, chunk, sent.records);
   co_return true;
 }
 
@@ -405,10 +410,11 @@ Task<bool> Rebalancer::send_newer_versions(std::size_t i, NodeId source, std::in
   const Bytes size{table_.record_size.count * records};
   const Durations& each = table_.cluster.config().node.service.stream;
   if (records > 0) {
-    const bool read = co_await run_chunk_job(source, each.draw_sum(in_kib(size), bits.b), size);
+    const bool read =
+        co_await run_chunk_job(source, each.draw_sum(size_in_kib(size), bits.b), size);
     if (!read) co_return false;
   }
-  if (!up(source)) co_return false;
+  if (!is_node_up(source)) co_return false;
   const bool there = co_await table_.cluster.network().send(source, flows_[i].destination,
                                                             ReplicaWork::kHeader + size, bits.a);
   co_return there;
@@ -429,16 +435,17 @@ Task<bool> Rebalancer::run_chunk_job(NodeId node, Duration demand, Bytes size) {
 
 NodeId Rebalancer::current_sender(const Flow& flow, NodeId sender,
                                   const ReplicaSet& holders) const {
-  if (!is_dead(flow.source) || up(sender)) return sender;
-  const NodeId* other = std::ranges::find_if(holders, [&](NodeId node) { return up(node); });
+  if (!is_dead(flow.source) || is_node_up(sender)) return sender;
+  const NodeId* other =
+      std::ranges::find_if(holders, [&](NodeId node) { return is_node_up(node); });
   return other == holders.end() ? sender : *other;
 }
 
 Version Rebalancer::source_version(const Flow& flow, Versions::Index record) const {
-  if (!is_dead(flow.source)) return versions_.held(record, flow.source);
+  if (!is_dead(flow.source)) return versions_.version_on_node(record, flow.source);
   Version newest{};
   for (const NodeId node : table_.now.placement->locate(versions_.key(record)).replicas) {
-    if (!is_dead(node)) newest = std::max(newest, versions_.held(record, node));
+    if (!is_dead(node)) newest = std::max(newest, versions_.version_on_node(record, node));
   }
   return newest;
 }
@@ -449,9 +456,9 @@ Rebalancer::Contents Rebalancer::read_chunk(Flow& flow, const Chunk& chunk) {
   flow.read = std::max(flow.read, chunk.until);
   Contents sent;
   const auto take = [&](auto at, auto end) {
-    for (; at != end && precedes(at->first, chunk.until); ++at) {
+    for (; at != end && is_rank_before(at->first, chunk.until); ++at) {
       const Version source_has = source_version(flow, at->second);
-      const Version sender_has = versions_.held(at->second, chunk.sender);
+      const Version sender_has = versions_.version_on_node(at->second, chunk.sender);
       sent.records.emplace_back(at->second, std::max(source_has, sender_has));
       sent.newer_at_source += source_has > sender_has ? 1 : 0;
     }
@@ -461,17 +468,17 @@ Rebalancer::Contents Rebalancer::read_chunk(Flow& flow, const Chunk& chunk) {
   return sent;
 }
 
-void Rebalancer::apply(Flow& flow, const Chunk& chunk, const std::vector<SentVersion>& sent) {
+void Rebalancer::apply_chunk(Flow& flow, const Chunk& chunk, const std::vector<SentVersion>& sent) {
   SHARDSIM_CHECK(chunk.from >= flow.moved && !flow.ahead.contains(chunk.from),
                  "a chunk is applied once");
   for (const auto& [record, version] : sent) {
     // If a new leader has rolled the write back meanwhile, use the source's current version.
-    const Version now = versions_.withdrawn(version) ? source_version(flow, record) : version;
+    const Version now = versions_.is_rolled_back(version) ? source_version(flow, record) : version;
     versions_.apply(record, flow.destination, now);
   }
   const auto late = flow.late.lower_bound({chunk.from, 0});
   const auto later = std::find_if(late, flow.late.end(), [&](const OrderedRecord& p) {
-    return !precedes(p.first, chunk.until);
+    return !is_rank_before(p.first, chunk.until);
   });
   if (is_dead(flow.source)) {
     for (auto at = late; at != later; ++at) {

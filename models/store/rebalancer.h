@@ -59,35 +59,44 @@ class Rebalancer {
   Rebalancer& operator=(const Rebalancer&) = delete;
   Simulation& simulation() { return table_.cluster.simulation(); }
 
-  bool moving() const { return next_.placement != nullptr; }
+  bool is_migrating() const { return next_.placement != nullptr; }
 
   /// The nodes that hold `key` during a migration: the replicas `before` it, with the destination
   /// replacing the source once the key is cut over.
-  ReplicaSet holders(const Key& key, const ReplicaSet& before) const;
+  ReplicaSet current_replicas(const Key& key, const ReplicaSet& before) const;
 
   /// Call after `node` has applied a write of `key` during a migration. Returns true if the write
   /// must be forwarded to `new_owner` before it is acknowledged.
   bool must_forward(const Key& key, Versions::Index record, NodeId node, NodeId& new_owner);
 
-  /// Computes the flows to the next epoch. Afterwards moving() is true.
-  void begin(PlannedEpoch planned);
-  /// Runs the migration and returns the resulting epoch. After interrupt(), that epoch has a partly
-  /// migrated placement, and the target placement as its `goal`.
-  Task<Epoch> move();
+  /// Computes the flows to the next epoch. Afterwards is_migrating() is true.
+  void begin_migration(PlannedEpoch planned);
+  /// Runs the migration and returns the resulting epoch. After interrupt_migration(), that epoch
+  /// has a partly migrated placement, and the target placement as its `goal`.
+  Task<Epoch> run_migration();
   /// Stops the migration once the chunks in flight have finished.
-  void interrupt() { interrupted_ = true; }
+  void interrupt_migration() { interrupted_ = true; }
   /// Declares a node dead (`gone`) or alive again. Flows do not wait for a dead source.
-  void give_up(NodeId node, bool gone) {
+  void set_node_dead(NodeId node, bool gone) {
     if (node.index() >= dead_.size()) dead_.resize(node.index() + 1);
     dead_[node.index()] = gone;
   }
 
-  const std::vector<RebalanceOperation>& log() const { return log_; }
+  const std::vector<RebalanceOperation>& migration_log() const { return log_; }
 
   // Compatibility aliases.
   bool heir(const Key& key, Versions::Index record, NodeId node, NodeId& to) {
     return must_forward(key, record, node, to);
   }
+  bool moving() const { return is_migrating(); }
+  ReplicaSet holders(const Key& key, const ReplicaSet& before) const {
+    return current_replicas(key, before);
+  }
+  void begin(PlannedEpoch planned) { begin_migration(std::move(planned)); }
+  Task<Epoch> move() { return run_migration(); }
+  void interrupt() { interrupt_migration(); }
+  void give_up(NodeId node, bool gone) { set_node_dead(node, gone); }
+  const std::vector<RebalanceOperation>& log() const { return migration_log(); }
 
  private:
   /// A record's rank in move_order(), and its index.
@@ -131,8 +140,10 @@ class Rebalancer {
   };
   /// Sentinel chunk end, past the last rank.
   static constexpr std::uint64_t kEnd = UINT64_MAX;
-  static bool precedes(std::uint64_t rank, std::uint64_t end) { return rank < end || end == kEnd; }
-  static std::uint64_t pair_of(NodeId source, NodeId destination) {
+  static bool is_rank_before(std::uint64_t rank, std::uint64_t end) {
+    return rank < end || end == kEnd;
+  }
+  static std::uint64_t node_pair_key(NodeId source, NodeId destination) {
     return (static_cast<std::uint64_t>(source.value) << 32) | destination.value;
   }
   const Flow* flow_of(NodeId source, NodeId destination) const;
@@ -140,17 +151,18 @@ class Rebalancer {
     return const_cast<Flow*>(std::as_const(*this).flow_of(source, destination));
   }
 
-  bool planned_by_strategy() const { return config_.planner_kind().plan == nullptr; }
+  bool is_planned_by_strategy() const { return config_.planner_kind().plan == nullptr; }
   void begin_flows(RebalanceOperation& log, std::span<const Key> keys);
-  void collect_written();
+  void collect_written_records();
   void assign_chunks(std::span<const Key> keys);
-  std::size_t concurrent_senders() const;
+  std::size_t max_concurrent_senders() const;
   bool is_dead(NodeId node) const { return node.index() < dead_.size() && dead_[node.index()]; }
-  bool up(NodeId node) const { return table_.cluster[node].up() && !is_dead(node); }
+  bool is_node_up(NodeId node) const { return table_.cluster[node].up() && !is_dead(node); }
   /// Whether `sender` can send chunks of the flow now.
   bool can_send(const Flow& flow, NodeId sender) const {
-    const bool source = is_dead(flow.source) ? up(sender) || is_dead(sender) : up(flow.source);
-    return source && up(flow.destination);
+    const bool source =
+        is_dead(flow.source) ? is_node_up(sender) || is_dead(sender) : is_node_up(flow.source);
+    return source && is_node_up(flow.destination);
   }
   /// Replaces a down sender with any live replica if the source is dead. Otherwise returns
   /// `sender`, and the caller falls back to the source.
@@ -164,15 +176,15 @@ class Rebalancer {
   Process run_sender(Join<char>::Branch done);
   /// Starts the assigned chunks in order; each holds a permit until it is applied. Returns early if
   /// the source or the destination is down.
-  Task<char> send(Assignment* assigned, Permits* in_flight);
+  Task<char> send_assigned_chunks(Assignment* assigned, Permits* in_flight);
   Process send_chunk(std::size_t flow, Chunk chunk, Permits* in_flight);
-  Task<bool> try_chunk(std::size_t flow, Chunk chunk);
+  Task<bool> try_send_chunk(std::size_t flow, Chunk chunk);
   /// Sends from the source those records of a chunk for which it has newer versions than the
   /// sender.
   Task<bool> send_newer_versions(std::size_t flow, NodeId source, std::int64_t records,
                                  std::uint64_t chunk);
   Contents read_chunk(Flow& flow, const Chunk& chunk);
-  void apply(Flow& flow, const Chunk& chunk, const std::vector<SentVersion>& sent);
+  void apply_chunk(Flow& flow, const Chunk& chunk, const std::vector<SentVersion>& sent);
   /// Runs the job that reads or applies a chunk on `node`; false if the job was not served.
   Task<bool> run_chunk_job(NodeId node, Duration demand, Bytes size);
 

@@ -10,35 +10,35 @@ Replacements::Replacements(Cluster& cluster, const StoreConfig& config, Table ta
 
 void Replacements::start() {
   if (!config_.rebalance.replace_after) return;
-  cluster_.on_liveness_change([this](NodeId node) { on_silence_change(node); });
+  cluster_.on_liveness_change([this](NodeId node) { track_node_responsiveness(node); });
 }
 
-void Replacements::on_silence_change(NodeId node) {
+void Replacements::track_node_responsiveness(NodeId node) {
   if (cluster_.left_at(node) != kNever) return;
   if (node.index() >= nodes_.size()) nodes_.resize(cluster_.size());
   Absence& absence = nodes_[node.index()];
   const Time now = simulation().now();
-  if (silent(node)) {
+  if (is_unresponsive(node)) {
     if (absence.since != kNever) return;
     absence.since = now;
     if (absent_++ == 0) at_risk_since_ = now;
-    await_replacement(node, now);
+    replace_node_when_overdue(node, now);
     return;
   }
-  end_absence(absence);
+  mark_replicas_available(absence);
   if (!std::exchange(absence.given_up, false)) return;
   ++report_.returned;
   table_.take_back(node);
 }
 
-Process Replacements::await_replacement(NodeId node, Time silent_since) {
+Process Replacements::replace_node_when_overdue(NodeId node, Time silent_since) {
   const Duration timeout = *config_.rebalance.replace_after;
   co_await simulation().until(silent_since + timeout);
   // Retry until the node is marked down and enough other nodes remain.
-  while (cluster_.left_at(node) == kNever && silent(node) && !given_up(node) &&
+  while (cluster_.left_at(node) == kNever && is_unresponsive(node) && !is_declared_dead(node) &&
          cluster_.down_since(node) == silent_since) {
     replace_overdue_nodes();
-    if (!given_up(node)) co_await simulation().delay(timeout);
+    if (!is_declared_dead(node)) co_await simulation().delay(timeout);
   }
 }
 
@@ -48,11 +48,11 @@ void Replacements::replace_overdue_nodes() {
   std::size_t left = 0;
   for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
     const NodeId node{i};
-    if (cluster_.left_at(node) != kNever || given_up(node)) continue;
-    const bool over = silent(node) && !cluster_.believed_up(node) &&
+    if (cluster_.left_at(node) != kNever || is_declared_dead(node)) continue;
+    const bool over = is_unresponsive(node) && !cluster_.believed_up(node) &&
                       now >= cluster_.down_since(node) + *config_.rebalance.replace_after;
     if (over) due.push_back(node);
-    left += silent(node) || table_.leaves(node) ? 0 : 1;
+    left += is_unresponsive(node) || table_.leaves(node) ? 0 : 1;
   }
   if (due.empty() || left < config_.replication.replicas) return;
   for (const NodeId node : due) nodes_[node.index()].given_up = true;
@@ -60,14 +60,14 @@ void Replacements::replace_overdue_nodes() {
   table_.replace(due);
 }
 
-void Replacements::moved(const Membership& now) {
+void Replacements::record_completed_migration(const Membership& now) {
   for (std::uint32_t i = 0; i < nodes_.size(); ++i) {
     const bool has_data = std::ranges::binary_search(now.members, NodeId{i}, {}, &Member::node);
-    if (!has_data) end_absence(nodes_[i]);
+    if (!has_data) mark_replicas_available(nodes_[i]);
   }
 }
 
-void Replacements::end_absence(Absence& absence) {
+void Replacements::mark_replicas_available(Absence& absence) {
   if (absence.since == kNever) return;
   const Time now = simulation().now();
   report_.longest = std::max(report_.longest, now - std::exchange(absence.since, kNever));

@@ -32,24 +32,28 @@ class Replacements {
   /// Starts monitoring the nodes, if `replace_after` is set.
   void start();
   /// Whether the node is declared dead and has not recovered.
-  bool given_up(NodeId node) const {
+  bool is_declared_dead(NodeId node) const {
     return node.index() < nodes_.size() && nodes_[node.index()].given_up;
   }
   /// Called when a migration completes, with the nodes that now hold the table's data.
-  void moved(const Membership& now);
+  void record_completed_migration(const Membership& now);
   std::optional<ReplacementReport> report() const;
+
+  // Compatibility aliases.
+  bool given_up(NodeId node) const { return is_declared_dead(node); }
+  void moved(const Membership& now) { record_completed_migration(now); }
 
  private:
   struct Absence {
     Time since{kNever};  ///< when the node's replicas became unavailable, or kNever
     bool given_up{};
   };
-  void on_silence_change(NodeId node);
-  Process await_replacement(NodeId node, Time silent_since);
-  bool silent(NodeId node) const { return cluster_.condition(node).silent(); }
+  void track_node_responsiveness(NodeId node);
+  Process replace_node_when_overdue(NodeId node, Time silent_since);
+  bool is_unresponsive(NodeId node) const { return cluster_.condition(node).silent(); }
   /// Declares all overdue nodes dead, if enough other nodes remain.
   void replace_overdue_nodes();
-  void end_absence(Absence& absence);
+  void mark_replicas_available(Absence& absence);
 
   Cluster& cluster_;
   const StoreConfig& config_;

@@ -39,10 +39,11 @@ constexpr std::array<ReplicaRank, kOptions.size()> kRanks{{
 }  // namespace
 
 std::span<const Option> ReplicaChoice::options() { return kOptions; }
-bool ReplicaChoice::watches(std::size_t strategy) { return kRanks[strategy].watches; }
+bool ReplicaChoice::needs_node_views(std::size_t strategy) { return kRanks[strategy].watches; }
 
 template <class Score>
-std::size_t ReplicaChoice::pick(std::size_t n, RandomBits bits, const Score& score) const {
+std::size_t ReplicaChoice::pick_lowest_score(std::size_t n, RandomBits bits,
+                                             const Score& score) const {
   const std::size_t first = below(bits.a, n);
   const std::size_t compared = kRanks[strategy_].compared;
   if (compared == 1 || n == 1) return first;
@@ -63,8 +64,8 @@ std::size_t ReplicaChoice::pick(std::size_t n, RandomBits bits, const Score& sco
   return best;
 }
 
-bool ReplicaChoice::coordinator(const Attempt& attempt, const ReplicaSet& replicas,
-                                NodeId& chosen) const {
+bool ReplicaChoice::choose_coordinator(const Attempt& attempt, const ReplicaSet& replicas,
+                                       NodeId& chosen) const {
   const ZoneId zone = attempt.request.zone;
   const Time now = attempt.sent;
   ReplicaSet candidates;
@@ -85,9 +86,9 @@ bool ReplicaChoice::coordinator(const Attempt& attempt, const ReplicaSet& replic
   }
   static const NodeViews kNoViews;
   const NodeViews& views = attempt.views != nullptr ? *attempt.views : kNoViews;
-  const DrawFor what = informed() ? DrawFor::best_node : DrawFor::choice;
+  const DrawFor what = compares_replica_scores() ? DrawFor::best_node : DrawFor::choice;
   const RandomBits bits = draws_.bits(draw_for(attempt.draws(), what));
-  chosen = candidates[pick(candidates.size(), bits, [&](std::size_t i) {
+  chosen = candidates[pick_lowest_score(candidates.size(), bits, [&](std::size_t i) {
     const RackId rack = cluster_[candidates[i]].setup().rack;
     return kRanks[strategy_].score(views.of(zone.index(), candidates[i]),
                                    cluster_.topology().latency(zone, rack));
@@ -95,9 +96,10 @@ bool ReplicaChoice::coordinator(const Attempt& attempt, const ReplicaSet& replic
   return true;
 }
 
-ReplicaChoice::Indices ReplicaChoice::replicas(NodeId self, const DrawKey& draws,
-                                               const ReplicaSet& replicas, std::size_t count,
-                                               const NodeViews& views) const {
+ReplicaChoice::Indices ReplicaChoice::choose_read_replicas(NodeId self, const DrawKey& draws,
+                                                           const ReplicaSet& replicas,
+                                                           std::size_t count,
+                                                           const NodeViews& views) const {
   Indices chosen;
   Indices others;
   for (std::size_t i = 0; i < replicas.size(); ++i) {
@@ -107,7 +109,7 @@ ReplicaChoice::Indices ReplicaChoice::replicas(NodeId self, const DrawKey& draws
   const RackId here = cluster_[self].setup().rack;
   for (DrawKey next = draws; chosen.size() < count && others.size() > 0; ++next.replica) {
     const RandomBits bits = draws_.bits(draw_for(next, DrawFor::best_replica));
-    const std::size_t best = pick(others.size(), bits, [&](std::size_t i) {
+    const std::size_t best = pick_lowest_score(others.size(), bits, [&](std::size_t i) {
       const NodeId node = replicas[others.begin()[i]];
       return kRanks[strategy_].score(
           views.of(self.index(), node),

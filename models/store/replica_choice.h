@@ -28,18 +28,18 @@ class ReplicaChoice {
  public:
   static std::span<const Option> options();
   /// Whether the strategy needs NodeViews.
-  static bool watches(std::size_t strategy);
+  static bool needs_node_views(std::size_t strategy);
 
   /// `draws` must be a stream of Purpose::route.
   ReplicaChoice(std::size_t strategy, const Cluster& cluster, const RandomStream& draws)
       : strategy_(strategy), cluster_(cluster), draws_(draws) {}
   /// Whether the strategy compares replicas, rather than choosing at random.
-  bool informed() const { return strategy_ != 0; }
+  bool compares_replica_scores() const { return strategy_ != 0; }
 
   /// Chooses the client's coordinator. Excludes nodes with an open circuit breaker and, for a
   /// hedge, the node of the first attempt. A retry returns to the node that just failed only as a
   /// last resort. Returns false if no node is eligible.
-  bool coordinator(const Attempt& attempt, const ReplicaSet& replicas, NodeId& chosen) const;
+  bool choose_coordinator(const Attempt& attempt, const ReplicaSet& replicas, NodeId& chosen) const;
 
   /// The replicas that a coordinator reads from, as indices into `replicas`. The coordinator comes
   /// first if it is a replica. Fewer than `count` if too many are marked down.
@@ -54,15 +54,24 @@ class ReplicaChoice {
     std::array<std::uint16_t, kMaxReplicas> indices_{};
     std::size_t size_{};
   };
-  Indices replicas(NodeId self, const DrawKey& draws, const ReplicaSet& replicas, std::size_t count,
-                   const NodeViews& views) const;
+  Indices choose_read_replicas(NodeId self, const DrawKey& draws, const ReplicaSet& replicas,
+                               std::size_t count, const NodeViews& views) const;
 
   // Compatibility aliases.
   using Places = Indices;
+  static bool watches(std::size_t strategy) { return needs_node_views(strategy); }
+  bool informed() const { return compares_replica_scores(); }
+  bool coordinator(const Attempt& attempt, const ReplicaSet& replicas, NodeId& chosen) const {
+    return choose_coordinator(attempt, replicas, chosen);
+  }
+  Indices replicas(NodeId self, const DrawKey& draws, const ReplicaSet& replicas, std::size_t count,
+                   const NodeViews& views) const {
+    return choose_read_replicas(self, draws, replicas, count, views);
+  }
 
  private:
   template <class Score>
-  std::size_t pick(std::size_t n, RandomBits bits, const Score& score) const;
+  std::size_t pick_lowest_score(std::size_t n, RandomBits bits, const Score& score) const;
 
   std::size_t strategy_;
   const Cluster& cluster_;

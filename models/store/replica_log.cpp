@@ -18,7 +18,7 @@ void ReplicaLog::append(const LogEntry& entry) {
   entries_.push_back(entry);
 }
 
-void ReplicaLog::hold(std::uint64_t i, std::size_t member) {
+void ReplicaLog::mark_stored(std::uint64_t i, std::size_t member) {
   const auto bit = static_cast<std::uint8_t>(1u << member);
   LogEntry& entry = (*this)[i];
   entry.held = static_cast<std::uint8_t>(entry.held | bit);
@@ -47,7 +47,8 @@ LogEntry ReplicaLog::drop_last() {
   return entry;
 }
 
-void ReplicaLog::lose(std::size_t member, std::size_t members, std::vector<LogEntry> newest) {
+void ReplicaLog::restore_entries_after_disk_loss(std::size_t member, std::size_t members,
+                                                 std::vector<LogEntry> newest) {
   const auto all = static_cast<std::uint8_t>((1u << members) - 1);
   for (LogEntry& entry : newest) {
     entry.held = all;
@@ -86,7 +87,7 @@ void ReplicaLog::trim(std::size_t members, Time before) {
   head_ = 0;
 }
 
-Version ReplicaLog::visible(Version version, std::uint64_t upto, Time known) const {
+Version ReplicaLog::newest_readable_version(Version version, std::uint64_t upto, Time known) const {
   for (;;) {
     const std::uint64_t i = find(version);
     if (i == end()) return version;

@@ -24,11 +24,14 @@ class CommitWait {
   void await_suspend(std::coroutine_handle<> process) noexcept { process_ = process; }
   bool await_resume() const noexcept { return committed_; }
   /// Resumes the waiting process at once.
-  void decide(bool committed) {
+  void resume_with_outcome(bool committed) {
     decided_ = true;
     committed_ = committed;
     if (process_) std::exchange(process_, {}).resume();
   }
+
+  // Compatibility aliases.
+  void decide(bool committed) { resume_with_outcome(committed); }
 
  private:
   std::coroutine_handle<> process_{};
@@ -58,7 +61,8 @@ struct LogEntry {
 /// allocate nothing in steady state.
 class ReplicaLog {
  public:
-  /// The index of the first entry. It leaves room for the trimmed entries that lose() restores.
+  /// The index of the first entry. It leaves room for the trimmed entries that
+  /// restore_entries_after_disk_loss() restores.
   static constexpr std::uint64_t kFirst = std::uint64_t{1} << 40;
 
   ReplicaLog() { stored_.fill(kFirst); }
@@ -69,13 +73,13 @@ class ReplicaLog {
   /// The index of the entry with this version; end() if it was trimmed or truncated. O(log length).
   std::uint64_t find(Version version) const;
 
-  std::uint64_t stored(std::size_t member) const { return stored_[member]; }
-  std::uint64_t acknowledged(std::size_t member) const { return acknowledged_[member]; }
-  std::uint64_t committed() const { return committed_; }
+  std::uint64_t stored_end_index(std::size_t member) const { return stored_[member]; }
+  std::uint64_t acknowledged_end_index(std::size_t member) const { return acknowledged_[member]; }
+  std::uint64_t committed_end_index() const { return committed_; }
 
   void append(const LogEntry& entry);
   /// Marks entry `i` as stored on `member`'s disk.
-  void hold(std::uint64_t i, std::size_t member);
+  void mark_stored(std::uint64_t i, std::size_t member);
   /// The index of the first entry that `member` has not yet stored, or not yet forwarded to its
   /// migration's destination.
   std::uint64_t forwarded_until(std::size_t member) const;
@@ -84,7 +88,7 @@ class ReplicaLog {
     acknowledged_[member] = std::max(acknowledged_[member], upto);
   }
   /// Clears all acknowledgments after a leader change.
-  void forget_acknowledgements() { acknowledged_.fill(0); }
+  void clear_acknowledgments() { acknowledged_.fill(0); }
   /// Commits the first entry that is not committed yet. Returns the write that waits for this
   /// commit, or null.
   CommitWait* commit_next(Time now);
@@ -93,20 +97,32 @@ class ReplicaLog {
   /// Handles the loss of `member`'s disk by restoring the trimmed entries that it needs for
   /// catch-up. `newest` has the last trimmed write of each record, in ascending version order;
   /// `members` is the group size.
-  void lose(std::size_t member, std::size_t members, std::vector<LogEntry> newest);
+  void restore_entries_after_disk_loss(std::size_t member, std::size_t members,
+                                       std::vector<LogEntry> newest);
   /// Trims entries that are on the disks of all `members`, have been forwarded, and were committed
   /// before `before`.
   void trim(std::size_t members, Time before);
 
   /// The newest version of a record that a member may return to a reader. The member stores
   /// `version`, has the entries before `upto`, and knows of all commits up to time `known`.
-  Version visible(Version version, std::uint64_t upto, Time known) const;
+  Version newest_readable_version(Version version, std::uint64_t upto, Time known) const;
   /// The time as of which a member is up to date, given the entries before `upto` and last leader
   /// contact at `heard`. Earlier than `heard` if the member lacks a committed entry.
   Time fresh_until(std::uint64_t upto, Time heard) const;
 
   // Compatibility aliases.
   std::uint64_t handed_on(std::size_t member) const { return forwarded_until(member); }
+  std::uint64_t stored(std::size_t member) const { return stored_end_index(member); }
+  std::uint64_t acknowledged(std::size_t member) const { return acknowledged_end_index(member); }
+  std::uint64_t committed() const { return committed_end_index(); }
+  void hold(std::uint64_t i, std::size_t member) { mark_stored(i, member); }
+  void lose(std::size_t member, std::size_t members, std::vector<LogEntry> newest) {
+    restore_entries_after_disk_loss(member, members, std::move(newest));
+  }
+  Version visible(Version version, std::uint64_t upto, Time known) const {
+    return newest_readable_version(version, upto, known);
+  }
+  void forget_acknowledgements() { clear_acknowledgments(); }
 
  private:
   std::vector<LogEntry> entries_;

@@ -60,7 +60,7 @@ class ReplicaWork : public CountedByCluster {
   }
   /// The job context for a replica read. For a hedged pair of attempts, the job that starts first
   /// cancels the other.
-  static JobContext claiming(JobContext context) {
+  static JobContext with_hedge_cancellation(JobContext context) {
     context.claims = context.tie != JobContext::kNoTie;
     return context;
   }
@@ -77,23 +77,25 @@ class ReplicaWork : public CountedByCluster {
   // These functions add a job's storage I/O if nodes model a log, memory or disk
   // (sim/cluster/node_storage.h). Call them before awaiting the job.
   /// Adds the I/O for reading the record of `key`, or several adjacent records.
-  void reads(Node::Job& job, const ReplicaRequest& request, const Key& key) {
+  void add_read_io(Node::Job& job, const ReplicaRequest& request, const Key& key) {
     if (stores_) [[unlikely]]
-      reads_stored(job, request.to, key.hash, request.size);
+      add_storage_read(job, request.to, key.hash, request.size);
   }
   /// Adds the I/O for writing the request's record.
-  void writes(Node::Job& job, const ReplicaRequest& request) {
+  void add_write_io(Node::Job& job, const ReplicaRequest& request) {
     if (stores_) [[unlikely]]
-      writes_stored(job, request.to, request.record, request.size);
+      add_storage_write(job, request.to, request.record, request.size);
   }
   /// Adds sequential bulk I/O: a read, or a write if it `changes` the node's data.
-  void streams(Node::Job& job, NodeId node, Bytes size, bool changes = false) {
+  void add_sequential_io(Node::Job& job, NodeId node, Bytes size, bool changes = false) {
     if (stores_) [[unlikely]]
       add_stream_io(job, node, size, changes);
   }
 
   /// Whether a node has left the cluster, with all its data, while a read waited for its disk.
-  bool left_while_reading(NodeId node) const { return stores_ && cluster_.left_at(node) != kNever; }
+  bool has_left_during_read(NodeId node) const {
+    return stores_ && cluster_.left_at(node) != kNever;
+  }
   /// Delivers an arriving replica reply to the quorum, adding the network time since `sent`.
   void answer_coordinator(Reply reply, Time sent, Join<Reply>::Branch& quorum) const {
     if (!reply.good()) return quorum.refuse();
@@ -103,7 +105,7 @@ class ReplicaWork : public CountedByCluster {
   /// Merges a quorum's replies: the newest version, the latency breakdown of the first reply, and
   /// the wait for the last reply as straggler time. All requests must have been sent at the same
   /// time.
-  static Reply joined_reply(const Join<Reply>& quorum) {
+  static Reply merge_quorum_replies(const Join<Reply>& quorum) {
     const std::span<const Reply> replies = quorum.answers();
     Reply reply = replies.front();
     reply.parts.straggler = replies.back().parts.sum() - replies.front().parts.sum();
@@ -111,14 +113,14 @@ class ReplicaWork : public CountedByCluster {
     return reply;
   }
   /// The coordinator's reply when the quorum was not reached.
-  static Reply failed(Joined how) {
+  static Reply quorum_failure_reply(Joined how) {
     return {.failure = how == Joined::refused ? Failure::rejected : Failure::timeout};
   }
 
   /// Whether a write just applied on `node` must be forwarded to the record's `new_owner` during a
   /// migration; see Rebalancer::must_forward().
   bool find_new_owner(Versions::Index record, NodeId node, NodeId& new_owner) {
-    return shards_.rebalancer().moving() &&
+    return shards_.rebalancer().is_migrating() &&
            shards_.rebalancer().must_forward(shards_.versions().key(record), record, node,
                                              new_owner);
   }
@@ -131,7 +133,7 @@ class ReplicaWork : public CountedByCluster {
   /// The number of these replicas that an observer (a node, or the clients of a zone) believes to
   /// be up.
   template <class Observer>
-  std::size_t believed_up(Observer by, const ReplicaSet& replicas) const {
+  std::size_t count_believed_up(Observer by, const ReplicaSet& replicas) const {
     if (cluster_.all_reachable()) [[likely]]
       return replicas.size();
     std::size_t up = 0;
@@ -139,34 +141,35 @@ class ReplicaWork : public CountedByCluster {
     return up;
   }
 
-  RandomBits network_chance(const ReplicaRequest& request,
-                            DrawFor what = DrawFor::operation) const {
+  RandomBits network_random_bits(const ReplicaRequest& request,
+                                 DrawFor what = DrawFor::operation) const {
     return network_random_.bits(draw_for(request.draws, what));
   }
   /// Sends a request to its replica. `back` receives the random bits for the reply message, which
   /// keeps the caller's coroutine frame small.
   Network::Message send_request(const ReplicaRequest& request, Bytes size, std::uint64_t& back) {
-    const RandomBits bits = network_chance(request);
+    const RandomBits bits = network_random_bits(request);
     back = bits.b;
     return network_.send(request.from, request.to, size, bits.a, &request.context);
   }
   /// Draws a replica's service time for a request: `service` for the first record, plus the
   /// marginal cost of each further record in the message.
-  Duration work(const Durations& service, const ReplicaRequest& request,
-                DrawFor what = DrawFor::operation) const {
-    return work_on(request.records, service, request, what);
+  Duration draw_service_time(const Durations& service, const ReplicaRequest& request,
+                             DrawFor what = DrawFor::operation) const {
+    return draw_total_service_time(request.records, service, request, what);
   }
   /// Draws the service time of `n` lookups, rows or KiB, each sampled independently.
-  Duration work_on(std::uint64_t n, const Durations& service, const ReplicaRequest& request,
-                   DrawFor what = DrawFor::operation) const {
-    const std::uint64_t bits = work_chance(request, what);
+  Duration draw_total_service_time(std::uint64_t n, const Durations& service,
+                                   const ReplicaRequest& request,
+                                   DrawFor what = DrawFor::operation) const {
+    const std::uint64_t bits = service_time_random_bits(request, what);
     if (n == 1) [[likely]]
       return service.draw(bits);
     const Durations& further = costs_.further(service);
     if (&further == &service || n == 0) return service.draw_sum(n, bits);
     return service.draw(bits) + further.draw_sum(n - 1, mix64(bits, 1));
   }
-  std::uint64_t work_chance(const ReplicaRequest& request, DrawFor what) const {
+  std::uint64_t service_time_random_bits(const ReplicaRequest& request, DrawFor what) const {
     return service_.bits(draw_for(request.draws, what)).a;
   }
 
@@ -177,8 +180,8 @@ class ReplicaWork : public CountedByCluster {
   const ServiceConfig& costs_;
   const bool stores_;  ///< whether nodes model a log, memory or disk
 
-  void reads_stored(Node::Job& job, NodeId node, std::uint64_t record, Bytes size);
-  void writes_stored(Node::Job& job, NodeId node, Versions::Index record, Bytes size);
+  void add_storage_read(Node::Job& job, NodeId node, std::uint64_t record, Bytes size);
+  void add_storage_write(Node::Job& job, NodeId node, Versions::Index record, Bytes size);
 
   // Compatibility aliases.
   bool has_heir(Versions::Index record, NodeId node, NodeId& to) {
@@ -189,6 +192,42 @@ class ReplicaWork : public CountedByCluster {
   }
   Network::Message send_question(const ReplicaRequest& request, Bytes size, std::uint64_t& back) {
     return send_request(request, size, back);
+  }
+  static JobContext claiming(JobContext context) { return with_hedge_cancellation(context); }
+  void reads(Node::Job& job, const ReplicaRequest& request, const Key& key) {
+    add_read_io(job, request, key);
+  }
+  void writes(Node::Job& job, const ReplicaRequest& request) { add_write_io(job, request); }
+  void streams(Node::Job& job, NodeId node, Bytes size, bool changes = false) {
+    add_sequential_io(job, node, size, changes);
+  }
+  bool left_while_reading(NodeId node) const { return has_left_during_read(node); }
+  static Reply joined_reply(const Join<Reply>& quorum) { return merge_quorum_replies(quorum); }
+  static Reply failed(Joined how) { return quorum_failure_reply(how); }
+  template <class Observer>
+  std::size_t believed_up(Observer by, const ReplicaSet& replicas) const {
+    return count_believed_up(by, replicas);
+  }
+  RandomBits network_chance(const ReplicaRequest& request,
+                            DrawFor what = DrawFor::operation) const {
+    return network_random_bits(request, what);
+  }
+  Duration work(const Durations& service, const ReplicaRequest& request,
+                DrawFor what = DrawFor::operation) const {
+    return draw_service_time(service, request, what);
+  }
+  Duration work_on(std::uint64_t n, const Durations& service, const ReplicaRequest& request,
+                   DrawFor what = DrawFor::operation) const {
+    return draw_total_service_time(n, service, request, what);
+  }
+  std::uint64_t work_chance(const ReplicaRequest& request, DrawFor what) const {
+    return service_time_random_bits(request, what);
+  }
+  void reads_stored(Node::Job& job, NodeId node, std::uint64_t record, Bytes size) {
+    add_storage_read(job, node, record, size);
+  }
+  void writes_stored(Node::Job& job, NodeId node, Versions::Index record, Bytes size) {
+    add_storage_write(job, node, record, size);
   }
 
  private:

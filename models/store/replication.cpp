@@ -8,16 +8,16 @@
 namespace shardsim {
 
 namespace {
-ConsistencyObserver::Sessions sessions(const Shards& shards) {
+ConsistencyObserver::Sessions session_tracking_of(const Shards& shards) {
   using Sessions = ConsistencyObserver::Sessions;
   if (!shards.config().replication.repair.observe_sessions) return Sessions::none;
-  return shards.closed_loop() ? Sessions::of_clients : Sessions::of_zones;
+  return shards.has_closed_loop_clients() ? Sessions::of_clients : Sessions::of_zones;
 }
 }  // namespace
 
 Replication::Replication(Shards& shards, std::uint64_t seed)
     : ReplicaWork(shards, seed),
-      observer_(shards.versions(), sessions(shards)),
+      observer_(shards.versions(), session_tracking_of(shards)),
       messages_(shards, seed) {
   cluster_.counters().add(observer_.counters());
 }
@@ -27,11 +27,12 @@ std::unique_ptr<Replication> make_replication(Shards& shards, std::uint64_t seed
   return std::make_unique<Leaderless>(shards, seed);
 }
 
-void ReplicaWork::reads_stored(Node::Job& job, NodeId node, std::uint64_t record, Bytes size) {
+void ReplicaWork::add_storage_read(Node::Job& job, NodeId node, std::uint64_t record, Bytes size) {
   cluster_[node].storage()->read(job, record, size);
 }
 
-void ReplicaWork::writes_stored(Node::Job& job, NodeId node, Versions::Index record, Bytes size) {
+void ReplicaWork::add_storage_write(Node::Job& job, NodeId node, Versions::Index record,
+                                    Bytes size) {
   cluster_[node].storage()->write(job, shards_.versions().key(record).hash, size);
 }
 
@@ -41,16 +42,16 @@ void ReplicaWork::add_stream_io(Node::Job& job, NodeId node, Bytes size, bool ch
 
 Task<bool> ReplicaWork::forward_write_task(ReplicaRequest request, NodeId new_owner,
                                            Version version) {
-  const RandomBits bits = network_chance(request, DrawFor::pass_on);
+  const RandomBits bits = network_random_bits(request, DrawFor::pass_on);
   const std::uint32_t incarnation = cluster_[request.to].incarnation();
   if (const bool ok = co_await network_.send(request.to, new_owner, kHeader + request.size, bits.a,
                                              &request.context);
       !ok)
     co_return false;
   const Duration demand =
-      work(costs_.put, request, DrawFor::pass_on) + costs_.writing(request.size);
+      draw_service_time(costs_.put, request, DrawFor::pass_on) + costs_.writing(request.size);
   Node::Job job = cluster_[new_owner].serve_beyond_queue(demand, &request.context);
-  if (stores_) writes_stored(job, new_owner, request.record, request.size);
+  if (stores_) add_storage_write(job, new_owner, request.record, request.size);
   if (const bool served = co_await job; !served) co_return false;
   shards_.versions().apply(request.record, new_owner, version);
   shards_.work().stored += request.size;

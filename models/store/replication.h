@@ -44,7 +44,7 @@ class Replication : public ReplicaWork {
   /// Whether missed writes are still being delivered to recovered nodes.
   virtual bool recovering() const { return false; }
   /// Adds the scheme's own counters to the report.
-  virtual void report(SystemReport&) const {}
+  virtual void report([[maybe_unused]] SystemReport& report) const {}
 
  protected:
   /// Every scheme tells the observer when a read begins, when it is answered, and when a write is

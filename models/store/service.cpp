@@ -15,7 +15,7 @@ namespace {
 
 constexpr Bytes kHeader{100};
 
-bool writes(Access a) { return a == Access::write || a == Access::read_and_write; }
+bool is_write_access(Access a) { return a == Access::write || a == Access::read_and_write; }
 
 Priority priority_of(Access a) {
   if (a == Access::scan) return Priority::scan;
@@ -25,21 +25,21 @@ Priority priority_of(Access a) {
 Bytes rows_size(const Request& r) { return Bytes{r.value_size.count * std::int64_t{r.rows}}; }
 
 Bytes client_request_size(const Operation& o, const Request& r) {
-  const std::int64_t written = writes(o.access) ? (o.several ? r.rows : 1) : 0;
+  const std::int64_t written = is_write_access(o.access) ? (o.several ? r.rows : 1) : 0;
   return kHeader + Bytes{r.written_size().count * written};
 }
 
 Bytes client_reply_size(Access a, const Request& r, const Reply& reply) {
-  return !reply.good() || writes(a) ? kHeader : kHeader + rows_size(r);
+  return !reply.good() || is_write_access(a) ? kHeader : kHeader + rows_size(r);
 }
 
-CapacityUnits cost_of(Access a, const Request& r, Bytes read, bool consistent_reads) {
+CapacityUnits capacity_units_of(Access a, const Request& r, Bytes read, bool consistent_reads) {
   const double reads = a == Access::write ? 0 : Capacity::read_units(read, consistent_reads);
-  return {.reads = reads, .writes = writes(a) ? Capacity::write_units(r.value_size) : 0};
+  return {.reads = reads, .writes = is_write_access(a) ? Capacity::write_units(r.value_size) : 0};
 }
 
 /// Adds a secondary table's capacity counters to the total.
-void add(const CapacityCounters& more, CapacityCounters& all) {
+void add_capacity_counters(const CapacityCounters& more, CapacityCounters& all) {
   all.read_units += more.read_units;
   all.write_units += more.write_units;
   all.admitted += more.admitted;
@@ -102,24 +102,24 @@ void Service::prefetch(const Request& request, PrefetchStage when) {
 NodeId Service::serve(const Attempt& attempt, Join<Reply>::Branch client) {
   RouterStep* const first = mitigations_.first();
   if (first == nullptr) [[likely]]
-    return send(attempt, std::move(client));
+    return send_attempt(attempt, std::move(client));
   sent_ = 0;
   first->serve(attempt, std::move(client));
   return sent_ == 1 ? last_coordinator_ : kNoNode;
 }
 
 void Service::Path::serve(const Attempt& attempt, Join<Reply>::Branch client) {
-  service_.last_coordinator_ = service_.send(attempt, std::move(client));
+  service_.last_coordinator_ = service_.send_attempt(attempt, std::move(client));
   ++service_.sent_;
 }
 
-NodeId Service::send(const Attempt& attempt, Join<Reply>::Branch client) {
+NodeId Service::send_attempt(const Attempt& attempt, Join<Reply>::Branch client) {
   Route route = home(attempt.request);
-  route.look_up();
+  route.refresh_replicas();
   const bool reads = access_of(attempt.request) == Access::read;
   NodeId coordinator{kNoNode};
-  if (route.table->choose(attempt, route, reads, coordinator)) {
-    handle(attempt, route, coordinator, std::move(client));
+  if (route.table->choose_coordinator(attempt, route, reads, coordinator)) {
+    simulate_attempt(attempt, route, coordinator, std::move(client));
   } else {
     client.answer(Reply{.failure = Failure::unavailable});
   }
@@ -128,8 +128,8 @@ NodeId Service::send(const Attempt& attempt, Join<Reply>::Branch client) {
 
 // Thousands of these coroutine frames are alive at once, and g++ stores every local variable in the
 // frame, so keep locals to a minimum.
-Process Service::handle(Attempt attempt, Route route, NodeId coordinator,
-                        Join<Reply>::Branch client) {
+Process Service::simulate_attempt(Attempt attempt, Route route, NodeId coordinator,
+                                  Join<Reply>::Branch client) {
   std::uint64_t back{};
   Network::Message hop = send_to_coordinator(coordinator, attempt, back);
   if (const bool there = co_await hop; !there) co_return;
@@ -141,13 +141,13 @@ Process Service::handle(Attempt attempt, Route route, NodeId coordinator,
   // Skip the queue if coordination takes no CPU time.
   if (routing.service() > 0ns) co_await routing;
   if (routing.silent()) co_return;
-  count_routing(route, attempt, routing.service());
+  record_coordination_time(route, attempt, routing.service());
   Reply reply{.failure = Failure::rejected};
   if (routing.served()) {
-    if (admits(attempt.request, route)) {
+    if (try_admit_request(attempt.request, route)) {
       const CoordinatedRequest coordinated{
           .attempt = &attempt, .route = &route, .coordinator = coordinator};
-      Task<Reply> work = dispatch(coordinated);
+      Task<Reply> work = dispatch_operation(coordinated);
       reply = co_await work;
       performed(coordinated, reply);
     } else {
@@ -196,18 +196,19 @@ Duration Service::coordination_time(const Attempt& attempt) const {
   return cluster_.config().node.service.coordinate.draw(bits.a);
 }
 
-void Service::count_routing(const Route& route, const Attempt& attempt, Duration service) {
+void Service::record_coordination_time(const Route& route, const Attempt& attempt,
+                                       Duration service) {
   const bool reads = access_of(attempt.request) == Access::read;
   route.table->shards().work().routed[reads ? 1 : 0] += service;
 }
 
-bool Service::admits(const Request& r, const Route& home) {
+bool Service::try_admit_request(const Request& r, const Route& home) {
   if (capacity_ == nullptr) return true;
   // Salted and multi-key requests are admitted per key; see access_key().
   if (r.names > 1 || operations_[r.operation.index()].several) return true;
   const Time now = simulation().now();
   const CapacityUnits cost =
-      cost_of(access_of(r), r, rows_size(r), capacity_->config().consistent_reads);
+      capacity_units_of(access_of(r), r, rows_size(r), capacity_->config().consistent_reads);
   if (tables_.size() == 1) return capacity_->admit(r.key, cost, now);
 
   const auto partition_key_of = [](const Table* table, const Key& key) {
@@ -238,16 +239,16 @@ Capacity& Service::capacity_of(const Table* table) {
              : *secondary_capacity_[static_cast<std::size_t>(at - tables_.begin()) - 1];
 }
 
-bool Service::admits(const Request& r, const Key& key) {
+bool Service::try_admit_request(const Request& r, const Key& key) {
   if (capacity_ == nullptr) return true;
   return capacity_->admit(
-      key, cost_of(access_of(r), r, r.value_size, capacity_->config().consistent_reads),
+      key, capacity_units_of(access_of(r), r, r.value_size, capacity_->config().consistent_reads),
       simulation().now());
 }
 
 // Multi-key requests.
 
-Task<Reply> Service::dispatch(const CoordinatedRequest& coordinated) {
+Task<Reply> Service::dispatch_operation(const CoordinatedRequest& coordinated) {
   const Request& r = coordinated.request();
   if (r.names == 1) [[likely]]
     return perform(coordinated);
@@ -256,12 +257,13 @@ Task<Reply> Service::dispatch(const CoordinatedRequest& coordinated) {
   return scatter_gather(coordinated, coordinated.route->table);
 }
 
-Task<Reply> Service::all_keys(const CoordinatedRequest& coordinated, Table& table) {
+Task<Reply> Service::execute_multi_key_request(const CoordinatedRequest& coordinated,
+                                               Table& table) {
   const Request& r = coordinated.request();
   keys_.clear();
   keys_.push_back(r.key);
   for (std::uint32_t i = 1; i < r.rows; ++i) keys_.push_back(input_.workload.further_key(r, i));
-  mitigations_.spread(keys_, *coordinated.attempt, !writes(access_of(r)));
+  mitigations_.spread(keys_, *coordinated.attempt, !is_write_access(access_of(r)));
   return scatter_gather(coordinated, &table);
 }
 
@@ -275,9 +277,9 @@ std::uint32_t Service::count_partitions_touched(const Table& table) {
 Task<Reply> Service::scatter_gather(CoordinatedRequest coordinated, Table* table) {
   const std::uint32_t partitions = count_partitions_touched(*table);
   Join<Reply> all{simulation(), keys_.size()};
-  table->collect();
+  table->begin_batch();
   for (const Key& key : keys_) access_key(coordinated, table, key, all.branch());
-  table->send();
+  table->send_batches();
   co_await all.first();
   Reply reply = merge_replies(coordinated.request(), all);
   reply.partitions_touched = partitions;
@@ -288,8 +290,8 @@ Process Service::access_key(CoordinatedRequest coordinated, Table* table, Key ke
                             Join<Reply>::Branch done) {
   const Request& r = coordinated.request();
   Reply reply{.failure = Failure::throttled};
-  if (admits(r, key)) {
-    if (writes(access_of(r))) {
+  if (try_admit_request(r, key)) {
+    if (is_write_access(access_of(r))) {
       reply = co_await table->put(coordinated, key, r.written_size());
     } else {
       reply = co_await table->get(coordinated, key, r.value_size);
@@ -345,7 +347,7 @@ Process Service::put(CoordinatedRequest coordinated, Write write, Join<Reply>::B
   done.answer(reply);
 }
 
-Attempt Service::follow_up(const Attempt& attempt) {
+Attempt Service::make_background_attempt(const Attempt& attempt) {
   Attempt own = attempt;
   own.context = {.traced = attempt.context.traced};
   own.avoid = kNoNode;
@@ -355,9 +357,9 @@ Attempt Service::follow_up(const Attempt& attempt) {
 }
 
 bool Service::choose_sender(const Attempt& attempt, Route& source, NodeId& from) const {
-  source.look_up();
+  source.refresh_replicas();
   // The node may have crashed without being marked down yet.
-  return source.table->choose(attempt, source, false, from) && cluster_[from].up();
+  return source.table->choose_coordinator(attempt, source, false, from) && cluster_[from].up();
 }
 
 Task<std::uint32_t> Service::put_with_retries(Attempt* attempt, Write write, Duration wait,
@@ -367,8 +369,8 @@ Task<std::uint32_t> Service::put_with_retries(Attempt* attempt, Write write, Dur
   for (std::uint32_t tries = 1;; ++tries) {
     NodeId from{kNoNode};
     NodeId node{kNoNode};
-    route.look_up();
-    bool there = write.table->choose(*attempt, route, false, node) &&
+    route.refresh_replicas();
+    bool there = write.table->choose_coordinator(*attempt, route, false, node) &&
                  (source == nullptr ? cluster_[node].up() : choose_sender(*attempt, *source, from));
     if (there && source != nullptr) {
       // Coordination costs the same as for a client's write.
@@ -430,15 +432,17 @@ void Service::release_node(NodeId node) {
 }
 
 void Service::disk_lost(NodeId node) {
-  for (const auto& table : tables_) table->disk_lost(node);
+  for (const auto& table : tables_) table->handle_disk_loss(node);
 }
 
 // Accessors for clients and metrics.
 
-bool Service::only_reads(OperationId op) const { return !writes(operations_[op.index()].access); }
+bool Service::only_reads(OperationId op) const {
+  return !is_write_access(operations_[op.index()].access);
+}
 
 bool Service::watches_nodes() const {
-  return ReplicaChoice::watches(config_.replication.replica_choice);
+  return ReplicaChoice::needs_node_views(config_.replication.replica_choice);
 }
 
 std::size_t Service::partitions() const {
@@ -453,7 +457,7 @@ bool Service::recovering() const {
 
 bool Service::moving() const {
   return std::ranges::any_of(tables_,
-                             [](const auto& t) { return t->shards().rebalancer().moving(); });
+                             [](const auto& t) { return t->shards().rebalancer().is_migrating(); });
 }
 
 void Service::report(SystemReport& report) const {
@@ -471,18 +475,19 @@ void Service::report(SystemReport& report) const {
     }
   }
   const Shards& first = tables_.front()->shards();
-  report.keys_without_replica_fraction = first.without_replica_fraction();
+  report.keys_without_replica_fraction = first.unavailable_key_fraction();
   report.replicas = config_.replication.replicas;
   report.spread = config_.replication.spread;
   report.copysets = first.placement().copysets();
   report.members = first.membership();
   mitigations_.report(report);
-  for (const auto& capacity : secondary_capacity_) add(capacity->counters(), report.capacity);
+  for (const auto& capacity : secondary_capacity_)
+    add_capacity_counters(capacity->counters(), report.capacity);
   Mitigations::correct(report, salted_read_corrections_);
 }
 
 std::vector<HeldCopy> Service::copies_of(const Request& request) const {
-  return tables_.front()->shards().copies_of(request.key);
+  return tables_.front()->shards().replica_versions_of(request.key);
 }
 
 Acknowledged Service::Path::acknowledged(const Key& key) const {

@@ -71,16 +71,17 @@ class Service : public System {
   /// write fails. `writes` is read when the task starts.
   Task<Reply> put_all(CoordinatedRequest coordinated, std::span<const Write> writes);
   /// Executes a multi-key get or put, with one message per node involved.
-  Task<Reply> all_keys(const CoordinatedRequest& coordinated, Table& table);
+  Task<Reply> execute_multi_key_request(const CoordinatedRequest& coordinated, Table& table);
   /// Writes a record in the background and retries until it succeeds, with exponential backoff from
-  /// `wait` up to 10 s. Returns the number of tries. The attempt must come from follow_up(). With a
-  /// `source`, a replica of that record sends the write to a coordinator, as a client would;
-  /// otherwise the write starts at the coordinator. `source` must outlive the task.
+  /// `wait` up to 10 s. Returns the number of tries. The attempt must come from
+  /// make_background_attempt(). With a `source`, a replica of that record sends the write to a
+  /// coordinator, as a client would; otherwise the write starts at the coordinator. `source` must
+  /// outlive the task.
   Task<std::uint32_t> put_with_retries(Attempt* attempt, Write write, Duration wait,
                                        Route* source = nullptr);
   /// Derives an attempt for background work from `attempt`: no deadline, circuit breakers or nodes
   /// to avoid.
-  static Attempt follow_up(const Attempt& attempt);
+  static Attempt make_background_attempt(const Attempt& attempt);
 
   Access access_of(const Request& r) const { return operations_[r.operation.index()].access; }
 
@@ -92,12 +93,16 @@ class Service : public System {
                                       Route* source = nullptr) {
     return put_with_retries(attempt, write, wait, source);
   }
+  Task<Reply> all_keys(const CoordinatedRequest& coordinated, Table& table) {
+    return execute_multi_key_request(coordinated, table);
+  }
+  static Attempt follow_up(const Attempt& attempt) { return make_background_attempt(attempt); }
 
  private:
   friend class Outbox;
 
   /// Calls perform(), or fans out to all salted variants of the key.
-  Task<Reply> dispatch(const CoordinatedRequest& coordinated);
+  Task<Reply> dispatch_operation(const CoordinatedRequest& coordinated);
   /// Reads or writes all of keys_ in parallel.
   Task<Reply> scatter_gather(CoordinatedRequest coordinated, Table* table);
   std::uint32_t count_partitions_touched(const Table& table);
@@ -121,19 +126,20 @@ class Service : public System {
   Process put(CoordinatedRequest coordinated, Write write, Join<Reply>::Branch done);
   /// Chooses a live replica of `source` to send a derived write; false if there is none.
   bool choose_sender(const Attempt& attempt, Route& source, NodeId& from) const;
-  NodeId send(const Attempt& attempt, Join<Reply>::Branch client);
+  NodeId send_attempt(const Attempt& attempt, Join<Reply>::Branch client);
   /// Simulates one attempt end to end: request message, coordinator queue, perform(), and reply
   /// message.
-  Process handle(Attempt attempt, Route route, NodeId coordinator, Join<Reply>::Branch client);
-  // Helpers of handle().
+  Process simulate_attempt(Attempt attempt, Route route, NodeId coordinator,
+                           Join<Reply>::Branch client);
+  // Helpers of simulate_attempt().
 
   Network::Message send_to_coordinator(NodeId coordinator, Attempt& attempt, std::uint64_t& back);
   Network::Message send_reply(NodeId coordinator, const Attempt& attempt, const Reply& reply,
                               std::uint64_t bits);
   Duration coordination_time(const Attempt& attempt) const;
-  void count_routing(const Route& route, const Attempt& attempt, Duration service);
-  bool admits(const Request& request, const Route& home);
-  bool admits(const Request& request, const Key& key);
+  void record_coordination_time(const Route& route, const Attempt& attempt, Duration service);
+  bool try_admit_request(const Request& request, const Route& home);
+  bool try_admit_request(const Request& request, const Key& key);
   Capacity& capacity_of(const Table* table);
   /// The working set in bytes, by node and in total, for the memory model.
   StorageShared::Data working_set() const;

@@ -56,17 +56,17 @@ struct Listing {
     }
     return {};
   }
-  std::optional<std::size_t> shard() const {
+  std::optional<std::size_t> shard_column() const {
     return column_named({"range id", "shard id", "partition id", "region id", "tablet id", "shard",
                          "partition", "region", "range", "tablet", "slot", "id"});
   }
-  std::optional<std::size_t> node() const {
+  std::optional<std::size_t> node_column() const {
     return column_named({"replica", "node", "node name", "node id", "server", "host", "node host",
                          "ip", "address", "instance", "broker", "member"});
   }
   /// Parses a column of sizes or loads, such as 1.2gb, "1,5 GiB" or 1.204.000. Only ratios matter,
   /// so a unit common to all rows may be any word.
-  std::vector<double> read_amounts(std::size_t column, const std::string& name) const;
+  std::vector<double> parse_numeric_column(std::size_t column, const std::string& name) const;
 };
 
 Words split(std::string_view text, std::string_view between) {
@@ -79,7 +79,8 @@ Words split(std::string_view text, std::string_view between) {
   return parts;
 }
 
-std::vector<double> Listing::read_amounts(std::size_t column, const std::string& name) const {
+std::vector<double> Listing::parse_numeric_column(std::size_t column,
+                                                  const std::string& name) const {
   const auto digits = [&](const Row& row) {
     const std::string_view text = row.fields[column];
     return trimmed_field(text.substr(0, text.find_last_of("0123456789") + 1));
@@ -138,7 +139,7 @@ Words align_to_headers(std::string_view line, std::string_view titles, const Wor
 
 /// Parses space-aligned columns, as printed by _cat/shards. The request line may precede the
 /// header.
-Listing read_aligned(LineReader& lines) {
+Listing read_space_aligned_table(LineReader& lines) {
   Listing table;
   std::string titles;
   for (TextLine line; lines.next(line);) {
@@ -154,8 +155,8 @@ Listing read_aligned(LineReader& lines) {
     Words fields = split(text, " \t");
     if (fields.empty()) continue;
     Listing titled{.columns = fields};
-    const bool header = titled.shard() && titled.node();
-    if (titles.empty() || (header && !(table.shard() && table.node()))) {
+    const bool header = titled.shard_column() && titled.node_column();
+    if (titles.empty() || (header && !(table.shard_column() && table.node_column()))) {
       titles = text;
       table = std::move(titled);
       continue;
@@ -167,7 +168,7 @@ Listing read_aligned(LineReader& lines) {
   return table;
 }
 
-Listing read_separated(const std::string& path, const std::string& name) {
+Listing read_delimited_table(const std::string& path, const std::string& name) {
   TableReader reader{path, name, "list of shards", {}};
   Listing table{.columns = reader.columns()};
   for (auto found = reader.next(); found != TableReader::Found::end; found = reader.next()) {
@@ -270,9 +271,9 @@ bool is_primary(std::string_view role) {
   return std::ranges::find(kRoles, role) != kRoles.end();
 }
 
-ShardList from_table(const Listing& table, const std::string& name) {
-  const auto shard = table.shard();
-  const auto node = table.node();
+ShardList parse_shard_table(const Listing& table, const std::string& name) {
+  const auto shard = table.shard_column();
+  const auto node = table.node_column();
   if (!shard || !node) {
     throw UsageError(
         fmt::format("{}: no column names {}; expected a header with shard and node, as "
@@ -291,8 +292,8 @@ ShardList from_table(const Listing& table, const std::string& name) {
              table.column_with_word({"qps", "load", "rate", "request", "query", "querie"},
                                     {"time", "current", "size", "byte"}));
   const std::vector<double> none(table.rows.size());
-  const std::vector<double> sizes = size ? table.read_amounts(*size, name) : none;
-  const std::vector<double> loads = load ? table.read_amounts(*load, name) : none;
+  const std::vector<double> sizes = size ? table.parse_numeric_column(*size, name) : none;
+  const std::vector<double> loads = load ? table.parse_numeric_column(*load, name) : none;
   ShardCollector all{name};
   for (std::size_t i = 0; i < table.rows.size(); ++i) {
     const Words& fields = table.rows[i].fields;
@@ -342,7 +343,7 @@ double slot_count(const std::string& first, const std::string& last) {
 }
 
 /// Parses the output of CLUSTER SHARDS: alternating field names and values.
-ShardList from_cluster_shards(LineReader& lines, const std::string& name) {
+ShardList parse_redis_cluster_shards(LineReader& lines, const std::string& name) {
   const Words words = tokenize_redis_reply(lines);
   ShardCollector all{name};
   for (auto at = std::ranges::find(words, "slots"); at != words.end();) {
@@ -376,7 +377,7 @@ ShardList from_cluster_shards(LineReader& lines, const std::string& name) {
 
 /// Parses the output of CLUSTER NODES. Each line has a node's id, address, flags, its master's id,
 /// four more fields, and a master's slots.
-ShardList from_cluster_nodes(LineReader& lines, const std::string& name) {
+ShardList parse_redis_cluster_nodes(LineReader& lines, const std::string& name) {
   std::map<std::string, ShardCollector::Entry> masters;
   for (TextLine line; lines.next(line);) {
     const Words words = split(line.text(), " \t\"");
@@ -412,17 +413,18 @@ ShardList read_shard_list(const std::string& path, const std::string& name) {
   const Words words = split(first, " \t");
   if (words.size() > 7 && words[1].find(':') != first.npos &&
       (words[2].find("master") != first.npos || words[2].find("slave") != first.npos)) {
-    return from_cluster_nodes(lines, name);
+    return parse_redis_cluster_nodes(lines, name);
   }
   if (first.find("slots") != first.npos && first.find("node ") == first.npos) {
-    return from_cluster_shards(lines, name);
+    return parse_redis_cluster_shards(lines, name);
   }
   const TablePreview look = preview_table(lines);
   const bool aligned = look.separator == ' ' || look.columns.size() < 2;
-  return from_table(aligned ? read_aligned(lines) : read_separated(path, name), name);
+  return parse_shard_table(
+      aligned ? read_space_aligned_table(lines) : read_delimited_table(path, name), name);
 }
 
-std::vector<std::uint64_t> ShardList::last_hashes() const {
+std::vector<std::uint64_t> ShardList::hash_upper_bounds() const {
   double all = 0;
   for (const Shard& shard : shards) all += shard.size;
   std::vector<std::uint64_t> lasts;
@@ -460,7 +462,7 @@ std::vector<Placement::Piece> pieces_of(const ShardList& list, const Membership&
   std::vector<PlannedNode> nodes;
   for (const Member& m : members.members) nodes.push_back({.member = m, .capacity = m.weight});
   repair(partitions, nodes, copies, Spread::node);
-  const std::vector<std::uint64_t> lasts = list.last_hashes();
+  const std::vector<std::uint64_t> lasts = list.hash_upper_bounds();
   std::vector<Placement::Piece> pieces;
   for (std::size_t i = 0; i < partitions.size(); ++i) {
     pieces.push_back({lasts[i], {partitions[i].id, partitions[i].replicas}});

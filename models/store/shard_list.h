@@ -26,9 +26,12 @@ struct ShardList {
   bool has_loads{};
 
   /// The inclusive upper hash bound of each shard. Hash ranges are proportional to shard sizes.
-  std::vector<std::uint64_t> last_hashes() const;
+  std::vector<std::uint64_t> hash_upper_bounds() const;
   /// A one-line, human-readable summary of the list.
   std::string summary() const;
+
+  // Compatibility aliases.
+  std::vector<std::uint64_t> last_hashes() const { return hash_upper_bounds(); }
 };
 
 /// Parses the output of Elasticsearch's `_cat/shards?v`, CockroachDB's `SHOW RANGES WITH DETAILS`,

@@ -48,21 +48,22 @@ Shards::Shards(const TableSetup& setup)
       key_scheme_(setup.scheme.reseeded(setup.seed)),
       created_(make_created_partitions()),
       versions_(prunable_log_replicas(setup)),
-      rebalancer_(view(), versions_, work_, setup.seed),
-      balancer_(view()),
-      replacements_(cluster_, config_,
-                    {.replace = [this](std::span<const NodeId> nodes) { replace(nodes); },
-                     .take_back = [this](NodeId node) { rejoin(node); },
-                     .leaves = [this](NodeId node) { return is_leaving(node); }}) {
+      rebalancer_(table_view(), versions_, work_, setup.seed),
+      balancer_(table_view()),
+      replacements_(
+          cluster_, config_,
+          {.replace = [this](std::span<const NodeId> nodes) { replace_dead_nodes(nodes); },
+           .take_back = [this](NodeId node) { rejoin_recovered_node(node); },
+           .leaves = [this](NodeId node) { return is_leaving(node); }}) {
   Membership first;
   for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
     first.members.push_back(cluster_.member(NodeId{i}));
   }
-  auto placement = first_placement(placement_input(first));
+  auto placement = initial_placement(placement_input(first));
   install_epoch({std::move(first), std::move(placement)});
 }
 
-TableView Shards::view() const {
+TableView Shards::table_view() const {
   return {.cluster = cluster_,
           .config = config_,
           .keys = keys_,
@@ -85,8 +86,8 @@ std::shared_ptr<const Placement> Shards::build_placement(const PlacementInput& i
   const std::uint32_t even = setup_.keys.even_partitions();
   // Copysets and planners override the even placement of a log's partitions.
   const bool decided =
-      config_.replication.in_copysets() || config_.rebalance.planner_kind().plan != nullptr;
-  if (even == 0 || decided) return key_scheme_.wrap_placement(config_.place(input));
+      config_.replication.uses_copysets() || config_.rebalance.planner_kind().plan != nullptr;
+  if (even == 0 || decided) return key_scheme_.wrap_placement(config_.build_placement(input));
   return key_scheme_.wrap_placement(std::make_shared<EvenPartitions>(even, input));
 }
 
@@ -97,13 +98,13 @@ std::unique_ptr<CreatedPartitions> Shards::make_created_partitions() const {
                                              config_.replication.spread);
 }
 
-std::shared_ptr<const Placement> Shards::first_placement(const PlacementInput& input) {
+std::shared_ptr<const Placement> Shards::initial_placement(const PlacementInput& input) {
   if (created_ != nullptr) {
-    std::shared_ptr<const Placement> first = created_->place({}, input.membership);
+    std::shared_ptr<const Placement> first = created_->build_placement({}, input.membership);
     create_partitions(setup_.keys.creation()->at_start);
     return key_scheme_.wrap_placement(std::move(first));
   }
-  if (const std::shared_ptr<const ShardList> list = config_.listed()) {
+  if (const std::shared_ptr<const ShardList> list = config_.initial_shard_list()) {
     return std::make_shared<PartitionMap>(
         pieces_of(*list, input.membership, config_.replication.replicas), false);
   }
@@ -122,7 +123,7 @@ std::shared_ptr<const Placement> Shards::first_placement(const PlacementInput& i
 void Shards::create_partitions(std::span<const Key> records) {
   std::vector<Key> partition_keys;
   for (const Key& record : records) partition_keys.push_back(key_scheme_.partition_key(record));
-  created_->create(partition_keys);
+  created_->create_partitions(partition_keys);
   full_scans_.clear();
 }
 
@@ -134,7 +135,7 @@ void Shards::install_epoch(Epoch next) {
   if (now_.placement->keeps_order()) ranges_ = now_.planned_placement()->pieces();
 }
 
-const Shards::FullScan& Shards::full_scan(NodeId self) const {
+const Shards::FullScan& Shards::full_scan_plan(NodeId self) const {
   down_.clear();
   if (!cluster_.all_reachable()) {
     for (const Member& m : now_.membership.members) {
@@ -172,17 +173,17 @@ std::vector<NodeId> Shards::scan_targets_excluding(const std::vector<NodeId>& do
   return asked;
 }
 
-bool Shards::scan_parts(NodeId self, const Key& first, const Key& last, std::uint32_t rows,
-                        std::vector<ScanPart>& parts) const {
+bool Shards::plan_scan_parts(NodeId self, const Key& first, const Key& last, std::uint32_t rows,
+                             std::vector<ScanPart>& parts) const {
   if (!now_.placement->keeps_order()) {
     if (key_scheme_.composite() &&
-        key_scheme_.collection(last.position) - key_scheme_.collection(first.position) <
+        key_scheme_.collection_index(last.position) - key_scheme_.collection_index(first.position) <
             now_.membership.members.size()) {
-      return scan_collections(self, first, last, rows, parts);
+      return plan_collection_scan(self, first, last, rows, parts);
     }
     // Hash placement scatters adjacent keys, so the rows are divided evenly among all contacted
     // nodes.
-    const std::vector<NodeId>& asked = full_scan(self).asked;
+    const std::vector<NodeId>& asked = full_scan_plan(self).asked;
     const std::uint64_t n = asked.size();
     for (std::uint64_t i = 0; i < n; ++i) {
       parts.push_back(
@@ -214,14 +215,14 @@ bool Shards::scan_parts(NodeId self, const Key& first, const Key& last, std::uin
   return true;
 }
 
-bool Shards::scan_collections(NodeId self, const Key& first, const Key& last, std::uint32_t rows,
-                              std::vector<ScanPart>& parts) const {
+bool Shards::plan_collection_scan(NodeId self, const Key& first, const Key& last,
+                                  std::uint32_t rows, std::vector<ScanPart>& parts) const {
   const double width = static_cast<double>(last.position - first.position) + 1;
   std::uint64_t from = first.position;
   std::uint32_t given = 0;
   for (;;) {
     const std::uint64_t end =
-        std::min(last.position, key_scheme_.last_of(key_scheme_.collection(from)));
+        std::min(last.position, key_scheme_.last_position_of(key_scheme_.collection_index(from)));
     const double covered = static_cast<double>(end - first.position) + 1;
     const std::uint32_t until =
         end == last.position
@@ -268,7 +269,7 @@ std::vector<double> Shards::storage_bytes() const {
   // colocated.
   const double max_keys =
       key_scheme_.composite() ? std::min(kMaxCountedKeys, kManyCopies / copies) : kMaxCountedKeys;
-  keys_.each(static_cast<std::size_t>(max_keys), [&](const Key& key) {
+  keys_.for_each_key(static_cast<std::size_t>(max_keys), [&](const Key& key) {
     Key& slot = next[counted % next.size()];
     if (counted >= next.size()) count(slot);
     slot = key;
@@ -281,26 +282,27 @@ std::vector<double> Shards::storage_bytes() const {
   return bytes;
 }
 
-std::vector<HeldCopy> Shards::copies_of(const Key& key) const {
+std::vector<HeldCopy> Shards::replica_versions_of(const Key& key) const {
   std::vector<HeldCopy> copies;
   const Versions::Index record = versions_.find(key);
   for (const NodeId node : route(key).replicas) {
     const bool written = record != Versions::kAbsent;
-    copies.push_back({.node = node, .version = written ? versions_.held(record, node).value : 0});
+    copies.push_back(
+        {.node = node, .version = written ? versions_.version_on_node(record, node).value : 0});
   }
   return copies;
 }
 
-std::uint64_t Shards::writes_lost(std::span<const Version> kept_for_others) const {
+std::uint64_t Shards::lost_write_count(std::span<const Version> kept_for_others) const {
   // A log is pruned only in runs without data loss.
-  if (versions_.forgets()) return 0;
+  if (versions_.is_pruning_enabled()) return 0;
   std::uint64_t lost = 0;
   for (Versions::Index i = 0; i < versions_.size(); ++i) {
     const Version acknowledged = versions_.acknowledged(i);
     if (acknowledged == Version{}) continue;
     bool held = i < kept_for_others.size() && kept_for_others[i] >= acknowledged;
     for (const NodeId node : route(versions_.key(i)).replicas) {
-      held = held || versions_.held(i, node) >= acknowledged;
+      held = held || versions_.version_on_node(i, node) >= acknowledged;
     }
     lost += held ? 0 : 1;
   }
@@ -312,14 +314,14 @@ double Shards::unavailable_fraction(const Up& up) const {
   constexpr std::size_t kMaxSampledKeys = 1u << 16;
   std::size_t asked = 0;
   std::size_t without = 0;
-  keys_.each(kMaxSampledKeys, [&](const Key& key) {
+  keys_.for_each_key(kMaxSampledKeys, [&](const Key& key) {
     ++asked;
     without += std::ranges::none_of(route(key).replicas, up) ? 1 : 0;
   });
   return asked == 0 ? 0 : static_cast<double>(without) / static_cast<double>(asked);
 }
 
-double Shards::without_replica_fraction() const {
+double Shards::unavailable_key_fraction() const {
   const auto up = [this](NodeId node) { return cluster_[node].up(); };
   for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
     if (!up(NodeId{i})) return unavailable_fraction(up);
@@ -338,7 +340,7 @@ void Shards::release_node(NodeId node) const {
 void Shards::start(const Tally& partition_requests) {
   balancer_.start(partition_requests);
   replacements_.start();
-  if (balancer_.plans() && config_.rebalance.is_periodic()) balancer_loop();
+  if (balancer_.has_planner() && config_.rebalance.is_periodic()) balancer_loop();
 }
 
 Process Shards::balancer_loop() {
@@ -349,16 +351,16 @@ Process Shards::balancer_loop() {
 }
 
 void Shards::run_balancer() {
-  std::optional<PlannedEpoch> planned = balancer_.evaluate(idle());
-  if (planned) change_epochs(std::move(*planned));
+  std::optional<PlannedEpoch> planned = balancer_.plan_rebalancing(is_rebalancing_idle());
+  if (planned) migrate_through_epochs(std::move(*planned));
 }
 
 void Shards::change_membership(std::span<const NodeId> joined, std::span<const NodeId> leaving) {
   MemberChange change{{joined.begin(), joined.end()}, {leaving.begin(), leaving.end()}};
-  if (changing_ || !keeps_a_member(change)) {
+  if (changing_ || !has_members_after(change)) {
     queued_changes_.push_back(std::move(change));
   } else {
-    change_epochs(plan(change));
+    migrate_through_epochs(plan_membership_epoch(change));
   }
 }
 
@@ -371,16 +373,16 @@ bool Shards::is_leaving(NodeId node) const {
          });
 }
 
-bool Shards::keeps_a_member(const MemberChange& change) const {
+bool Shards::has_members_after(const MemberChange& change) const {
   return change.replaces || std::ranges::any_of(now_.membership.members, [&](const Member& m) {
            return std::ranges::find(change.leaving, m.node) == change.leaving.end();
          });
 }
 
-void Shards::replace(std::span<const NodeId> nodes) {
-  for (const NodeId node : nodes) rebalancer_.give_up(node, true);
+void Shards::replace_dead_nodes(std::span<const NodeId> nodes) {
+  for (const NodeId node : nodes) rebalancer_.set_node_dead(node, true);
   MemberChange change{.joined = {}, .leaving = {nodes.begin(), nodes.end()}, .replaces = true};
-  if (!changing_) return static_cast<void>(change_epochs(plan(change)));
+  if (!changing_) return static_cast<void>(migrate_through_epochs(plan_membership_epoch(change)));
   // Flows to or from a dead node would never finish, so interrupt the migration and replan.
   if (!queued_changes_.empty() && queued_changes_.front().replaces) {
     std::vector<NodeId>& all = queued_changes_.front().leaving;
@@ -388,15 +390,15 @@ void Shards::replace(std::span<const NodeId> nodes) {
   } else {
     queued_changes_.insert(queued_changes_.begin(), std::move(change));
   }
-  rebalancer_.interrupt();
+  rebalancer_.interrupt_migration();
 }
 
-void Shards::rejoin(NodeId node) {
-  rebalancer_.give_up(node, false);
+void Shards::rejoin_recovered_node(NodeId node) {
+  rebalancer_.set_node_dead(node, false);
   change_membership(std::array{node}, {});
 }
 
-PlannedEpoch Shards::plan(const MemberChange& change) {
+PlannedEpoch Shards::plan_membership_epoch(const MemberChange& change) {
   Membership next{.epoch = epoch() + 1, .members = {}};
   for (const Member& m : now_.membership.members) {
     if (std::ranges::find(change.leaving, m.node) == change.leaving.end()) {
@@ -413,7 +415,7 @@ PlannedEpoch Shards::plan(const MemberChange& change) {
   for (const NodeId node : joined) {
     const bool there = std::ranges::find(next.members, node, &Member::node) != next.members.end();
     // The node may have been declared dead or removed since its join was queued.
-    const bool gone = replacements_.given_up(node) || cluster_.left_at(node) != kNever ||
+    const bool gone = replacements_.is_declared_dead(node) || cluster_.left_at(node) != kNever ||
                       std::ranges::find(leavers_, node) != leavers_.end();
     if (!there && !gone) next.members.push_back(cluster_.member(node));
   }
@@ -423,8 +425,8 @@ PlannedEpoch Shards::plan(const MemberChange& change) {
   std::ranges::sort(next.members, {}, &Member::node);
 
   PlannedEpoch planned;
-  if (balancer_.plans() || created_ != nullptr || config_.shards.on) {
-    planned = balancer_.plan_members(next);
+  if (balancer_.has_planner() || created_ != nullptr || config_.shards.on) {
+    planned = balancer_.plan_membership_change(next);
   } else {
     planned.epoch.placement = build_placement(placement_input(next));
     planned.epoch.membership = std::move(next);
@@ -434,30 +436,31 @@ PlannedEpoch Shards::plan(const MemberChange& change) {
   return planned;
 }
 
-Process Shards::change_epochs(PlannedEpoch next) {
+Process Shards::migrate_through_epochs(PlannedEpoch next) {
   changing_ = true;
   for (;;) {
-    rebalancer_.begin(std::move(next));
-    if (!balancer_.plans()) balancer_.record_flows(rebalancer_.log().back().reasons);
-    Task<Epoch> move = rebalancer_.move();
+    rebalancer_.begin_migration(std::move(next));
+    if (!balancer_.has_planner())
+      balancer_.record_flows(rebalancer_.migration_log().back().reasons);
+    Task<Epoch> move = rebalancer_.run_migration();
     Epoch reached = co_await move;
     if (!reached.goal) {
       for (const NodeId node : std::exchange(leavers_, {})) release_node(node);
-      replacements_.moved(reached.membership);
+      replacements_.record_completed_migration(reached.membership);
     }
     install_epoch(std::move(reached));
-    std::optional<PlannedEpoch> after = plan_next_queued();
+    std::optional<PlannedEpoch> after = plan_next_queued_change();
     if (!after) break;
     next = std::move(*after);
   }
   changing_ = false;
 }
 
-std::optional<PlannedEpoch> Shards::plan_next_queued() {
+std::optional<PlannedEpoch> Shards::plan_next_queued_change() {
   const auto change = std::ranges::find_if(
-      queued_changes_, [this](const MemberChange& later) { return keeps_a_member(later); });
+      queued_changes_, [this](const MemberChange& later) { return has_members_after(later); });
   if (change == queued_changes_.end()) return {};
-  std::optional<PlannedEpoch> planned = plan(*change);
+  std::optional<PlannedEpoch> planned = plan_membership_epoch(*change);
   queued_changes_.erase(change);
   return planned;
 }

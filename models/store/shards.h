@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "models/store/balancer.h"
@@ -58,9 +59,9 @@ class Shards {
   /// one placement lookup, or two during a migration. Allocates nothing.
   Located route(const Key& key) const {
     const Located located = now_.placement->locate(key);
-    if (!rebalancer_.moving()) [[likely]]
+    if (!rebalancer_.is_migrating()) [[likely]]
       return located;
-    return {located.partition, rebalancer_.holders(key, located.replicas)};
+    return {located.partition, rebalancer_.current_replicas(key, located.replicas)};
   }
   std::uint32_t epoch() const { return now_.membership.epoch; }
   /// The key by which the record is placed: its partition key if composite, else the key itself.
@@ -68,18 +69,18 @@ class Shards {
     return key_scheme_.composite() ? key_scheme_.partition_key(key) : key;
   }
 
-  /// scan_parts() plans a scan of [first, last]: for each key range involved, it appends to `parts`
-  /// one replica that `self` has not marked down, with its share of the rows. Under hash placement,
-  /// the scan is a scatter-gather with one merged part per node, except that a scan of a few
-  /// collections of composite keys contacts only their partitions. Returns false if all replicas of
-  /// some keys are marked down.
+  /// plan_scan_parts() plans a scan of [first, last]: for each key range involved, it appends to
+  /// `parts` one replica that `self` has not marked down, with its share of the rows. Under hash
+  /// placement, the scan is a scatter-gather with one merged part per node, except that a scan of a
+  /// few collections of composite keys contacts only their partitions. Returns false if all
+  /// replicas of some keys are marked down.
   struct ScanPart {
     NodeId node{};
     std::uint32_t rows{};
     std::uint32_t places{1};  ///< number of seeks on the node
   };
-  bool scan_parts(NodeId self, const Key& first, const Key& last, std::uint32_t rows,
-                  std::vector<ScanPart>& parts) const;
+  bool plan_scan_parts(NodeId self, const Key& first, const Key& last, std::uint32_t rows,
+                       std::vector<ScanPart>& parts) const;
 
   const StoreConfig& config() const { return config_; }
   /// This table's service times. A system may change them before the run.
@@ -100,7 +101,7 @@ class Shards {
   /// The mean size of a record.
   Bytes record_size() const { return setup_.record_size; }
   double key_count() const { return keys_.count(); }
-  bool closed_loop() const { return setup_.closed_loop; }
+  bool has_closed_loop_clients() const { return setup_.closed_loop; }
 
   /// Whether a node's share of the hash space is an accurate enough estimate of its stored bytes:
   /// when random variation of its replica count is below 0.5%, or there are too many keys to count.
@@ -111,22 +112,22 @@ class Shards {
   static constexpr double kMaxCountedKeys = 1u << 20;
 
   /// A deterministic sample of at most `max_keys` keys; all keys if the table is small.
-  std::vector<Key> key_sample(std::size_t max_keys) const { return keys_.take(max_keys); }
+  std::vector<Key> key_sample(std::size_t max_keys) const { return keys_.sampled_keys(max_keys); }
   /// Bytes stored per node: from hash-space shares, or by counting all keys or a sample of up to a
   /// million.
   std::vector<double> storage_bytes() const;
 
   /// The record's version on each of its current replicas.
-  std::vector<HeldCopy> copies_of(const Key& key) const;
+  std::vector<HeldCopy> replica_versions_of(const Key& key) const;
 
   /// The number of records whose newest acknowledged write is lost: no current replica and no hint
   /// has that version or a newer one. `kept_for_others` is the newest hinted version by record; it
   /// may be empty.
-  std::uint64_t writes_lost(std::span<const Version> kept_for_others = {}) const;
+  std::uint64_t lost_write_count(std::span<const Version> kept_for_others = {}) const;
 
   /// The fraction of keys of which every replica is down now, measured over a sample if keys are
   /// many.
-  double without_replica_fraction() const;
+  double unavailable_key_fraction() const;
 
   /// Starts the balancer and dead-node replacement. `partition_requests` is the cumulative request
   /// count by partition.
@@ -136,13 +137,24 @@ class Shards {
   /// Creates the partitions that contain these records. Requires Keys::creation().
   void create_partitions(std::span<const Key> records);
   /// Whether no migration is in progress.
-  bool idle() const { return !changing_; }
+  bool is_rebalancing_idle() const { return !changing_; }
 
   // Compatibility aliases.
   static constexpr double kMostCounted = kMaxCountedKeys;
   static bool shares_will_do(double keys, double replicas) {
     return hash_shares_suffice(keys, replicas);
   }
+  bool scan_parts(NodeId self, const Key& first, const Key& last, std::uint32_t rows,
+                  std::vector<ScanPart>& parts) const {
+    return plan_scan_parts(self, first, last, rows, parts);
+  }
+  std::uint64_t writes_lost(std::span<const Version> kept_for_others = {}) const {
+    return lost_write_count(kept_for_others);
+  }
+  double without_replica_fraction() const { return unavailable_key_fraction(); }
+  bool idle() const { return is_rebalancing_idle(); }
+  bool closed_loop() const { return has_closed_loop_clients(); }
+  std::vector<HeldCopy> copies_of(const Key& key) const { return replica_versions_of(key); }
 
  private:
   struct MemberChange {
@@ -154,38 +166,38 @@ class Shards {
   bool is_leaving(NodeId node) const;
   /// Whether any member remains after the change. If not (the others may have been declared dead),
   /// the change waits for a node to join.
-  bool keeps_a_member(const MemberChange& change) const;
+  bool has_members_after(const MemberChange& change) const;
   /// Dequeues and plans the first queued membership change that can start.
-  std::optional<PlannedEpoch> plan_next_queued();
+  std::optional<PlannedEpoch> plan_next_queued_change();
   PlacementInput placement_input(const Membership& membership) const;
   std::shared_ptr<const Placement> build_placement(const PlacementInput& input) const;
-  bool scan_collections(NodeId self, const Key& first, const Key& last, std::uint32_t rows,
-                        std::vector<ScanPart>& parts) const;
+  bool plan_collection_scan(NodeId self, const Key& first, const Key& last, std::uint32_t rows,
+                            std::vector<ScanPart>& parts) const;
   /// The nodes that a full scan contacts, for one set of nodes marked down.
   struct FullScan {
     std::vector<NodeId> down;
     std::vector<NodeId> asked;  ///< empty if some keys have no live replica
   };
-  const FullScan& full_scan(NodeId self) const;
+  const FullScan& full_scan_plan(NodeId self) const;
   std::vector<NodeId> scan_targets_excluding(const std::vector<NodeId>& down) const;
   /// The fraction of keys with no replica for which `up(node)` holds; sampled for large tables.
   template <class Up>
   double unavailable_fraction(const Up& up) const;
   std::unique_ptr<CreatedPartitions> make_created_partitions() const;
-  std::shared_ptr<const Placement> first_placement(const PlacementInput& input);
-  TableView view() const;
-  PlannedEpoch plan(const MemberChange& change);
+  std::shared_ptr<const Placement> initial_placement(const PlacementInput& input);
+  TableView table_view() const;
+  PlannedEpoch plan_membership_epoch(const MemberChange& change);
   /// Migrates the table to the epoch `next`, then through any membership changes queued meanwhile.
-  Process change_epochs(PlannedEpoch next);
+  Process migrate_through_epochs(PlannedEpoch next);
   /// Runs the balancer once per interval and starts the planned migration immediately.
   Process balancer_loop();
   void run_balancer();
   void install_epoch(Epoch next);
   void release_node(NodeId node) const;
   /// Re-replicates the data of these dead nodes, ahead of any other migration.
-  void replace(std::span<const NodeId> nodes);
+  void replace_dead_nodes(std::span<const NodeId> nodes);
   /// Re-adds a replaced node that has recovered; it receives its share of the records.
-  void rejoin(NodeId node);
+  void rejoin_recovered_node(NodeId node);
 
   Cluster& cluster_;
   const StoreConfig& config_;
@@ -199,7 +211,7 @@ class Shards {
   std::vector<Placement::Piece> ranges_;
   /// Cache of full-scan plans in this epoch, newest last. Few distinct sets of down nodes occur.
   mutable std::vector<FullScan> full_scans_;
-  mutable std::vector<NodeId> down_;  ///< scratch buffer of full_scan()
+  mutable std::vector<NodeId> down_;  ///< scratch buffer of full_scan_plan()
   TableWork work_;
   Versions versions_;
   Rebalancer rebalancer_;

@@ -14,8 +14,8 @@ void SharedMessages::Slot::wait(std::coroutine_handle<> process) {
   message_->last = &next_;
 }
 
-bool SharedMessages::can_share(const Message& m, const ReplicaRequest& request,
-                               const Durations& cost) {
+bool SharedMessages::can_join_batch(const Message& m, const ReplicaRequest& request,
+                                    const Durations& cost) {
   return m.request.from == request.from && m.request.draws.request == request.draws.request &&
          m.request.draws.attempt == request.draws.attempt && m.cost == &cost;
 }
@@ -25,13 +25,13 @@ SharedMessages::Slot SharedMessages::reserve_slot(const ReplicaRequest& request,
   const std::size_t node = request.to.index();
   if (node >= open_batches_.size()) open_batches_.resize(node + 1);
   Message*& message = open_batches_[node];
-  if (message != nullptr && can_share(*message, request, cost)) {
+  if (message != nullptr && can_join_batch(*message, request, cost)) {
     message->request.size += request.size;
     message->request.records =
         static_cast<std::uint16_t>(message->request.records + request.records);
     return Slot{message, key, request.size};
   }
-  transmit(&message);
+  transmit_batch(&message);
   message->request = request;
   message->cost = &cost;
   message->replicates = replicates;
@@ -40,14 +40,14 @@ SharedMessages::Slot SharedMessages::reserve_slot(const ReplicaRequest& request,
   return Slot{message, key, request.size};
 }
 
-void SharedMessages::send() {
+void SharedMessages::send_batches() {
   collecting_ = false;
   Message* message = std::exchange(unsent_, nullptr);
   last_unsent_ = &unsent_;
   for (const Message* m = message; m != nullptr; m = m->next)
     open_batches_[m->request.to.index()] = nullptr;
   while (message != nullptr) {
-    // The message lives in its transmit() frame, which may be destroyed on resume.
+    // The message lives in its transmit_batch() frame, which may be destroyed on resume.
     Message* const next = message->next;
     message->transmitter.resume();
     message = next;
@@ -77,7 +77,7 @@ void SharedMessages::add_storage_demand(const Message& message, Node::Job& job) 
   job.accesses(std::min(accesses, Node::Job::kMaxAccesses));
 }
 
-Process SharedMessages::transmit(Message** created) {
+Process SharedMessages::transmit_batch(Message** created) {
   Message message;
   *created = &message;
   co_await UntilSent{message};
@@ -88,7 +88,7 @@ Process SharedMessages::transmit(Message** created) {
   if (const bool there = co_await hop; !there) co_return resume_waiters(message);
   Node& node = cluster_[request.to];
   node.count_request();
-  const Duration demand = work(*message.cost, request) +
+  const Duration demand = draw_service_time(*message.cost, request) +
                           (writes ? costs_.writing(request.size) : costs_.reading(request.size));
   Node::Job job = message.replicates ? node.serve_beyond_queue(demand, &request.context)
                                      : node.serve(demand, &request.context);
@@ -97,9 +97,9 @@ Process SharedMessages::transmit(Message** created) {
   co_await job;
   message.arrived = !job.silent();
   message.reply = reply_of(job);
-  collect();
+  begin_batch();
   resume_waiters(message);
-  send();
+  send_batches();
   if (message.first == nullptr) co_return;
   hop = network_.send(request.to, request.from, kHeader + message.answer, back, &request.context);
   message.arrived = co_await hop;

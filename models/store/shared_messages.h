@@ -9,12 +9,12 @@
 namespace shardsim {
 
 /// Batches the records of a multi-key request into one message, and one job, per node. Between
-/// collect() and send(), each record reserves a slot in the message to its node:
+/// begin_batch() and send_batches(), each record reserves a slot in the message to its node:
 ///
 ///   SharedMessages::Slot slot = messages_.reserve_slot(request, key, costs_.get);
-///   if (const bool there = co_await slot.job(); !there) co_return;
+///   if (const bool there = co_await slot.await_job(); !there) co_return;
 ///   …                        // what the node does with this record; it must not wait here
-///   if (const bool heard = co_await slot.answer(size); !heard) co_return;
+///   if (const bool heard = co_await slot.await_reply(size); !heard) co_return;
 ///
 /// A coroutine that must wait before replying sends its own reply message instead. Messages that a
 /// node sends immediately while handling a batch, such as a leader's appends to its followers, are
@@ -35,16 +35,21 @@ class SharedMessages final : public ReplicaWork {
       bool await_resume() const { return slot.message_->arrived; }
     };
     /// Waits until the node has served or rejected the job; false if the node will not reply.
-    Wait job() { return {*this}; }
+    Wait await_job() { return {*this}; }
     /// Adds `value` bytes to the batch's reply and waits for its arrival; false if it is lost.
-    Wait answer(Bytes value) {
+    Wait await_reply(Bytes value) {
       message_->answer += value;
       return {*this};
     }
-    /// The job's outcome, valid from job() until the next wait. Its times cover the whole batch.
+    /// The job's outcome, valid from await_job() until the next wait. Its times cover the whole
+    /// batch.
     const Reply& reply() const { return message_->reply; }
     /// How many records the message has.
     std::uint16_t records() const { return message_->request.records; }
+
+    // Compatibility aliases.
+    Wait job() { return await_job(); }
+    Wait answer(Bytes value) { return await_reply(value); }
 
    private:
     friend class SharedMessages;
@@ -58,10 +63,10 @@ class SharedMessages final : public ReplicaWork {
     Slot* next_{};
   };
 
-  bool collecting() const { return collecting_; }
-  void collect() { collecting_ = true; }
-  /// Sends all batches opened since collect().
-  void send();
+  bool is_batching() const { return collecting_; }
+  void begin_batch() { collecting_ = true; }
+  /// Sends all batches opened since begin_batch().
+  void send_batches();
 
   /// Reserves a slot for `key` in the batch to request.to. `cost` is the single-record service
   /// time: costs_.get or costs_.put. With `replicates`, the job uses Node::serve_beyond_queue() and
@@ -76,6 +81,9 @@ class SharedMessages final : public ReplicaWork {
              bool replicates = false) {
     return reserve_slot(request, key, cost, replicates);
   }
+  bool collecting() const { return is_batching(); }
+  void collect() { begin_batch(); }
+  void send() { send_batches(); }
 
  private:
   struct Message {
@@ -98,10 +106,11 @@ class SharedMessages final : public ReplicaWork {
     void await_resume() const noexcept {}
   };
   /// Whether the record may share this message.
-  static bool can_share(const Message& m, const ReplicaRequest& request, const Durations& cost);
+  static bool can_join_batch(const Message& m, const ReplicaRequest& request,
+                             const Durations& cost);
   /// Delivers a batch to its node, runs the job and returns the reply. Sets `*created` before it
   /// first suspends.
-  Process transmit(Message** created);
+  Process transmit_batch(Message** created);
   static void resume_waiters(Message& message);
   /// Adds the batch's log, memory and disk I/O to the job.
   void add_storage_demand(const Message& message, Node::Job& job);

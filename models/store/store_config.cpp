@@ -234,7 +234,7 @@ void describe_replication(ReplicationConfig& c, const ClusterConfig& cluster, Fi
                [&](Fields& own) { describe_leaders(c.leader, c.replicas, own); });
   f.only_where(c.scheme == ReplicationScheme::primary_backup, "primary_backup",
                [&](Fields& own) { describe_primary(c.leader, c.replicas, own); });
-  if (c.majority_commits() && c.replicas == 2) {
+  if (c.commits_on_majority() && c.replicas == 2) {
     f.objection("replicas",
                 "a majority of 2 is 2, so raft stops as soon as either replica is down; use 1, or "
                 "3 or more");
@@ -306,9 +306,9 @@ void StoreConfig::describe(Fields& f, const ClusterConfig& cluster) {
   if (shards.on && !shards.file.empty() && defaults_path_ != shards.path()) {
     defaults_path_ = shards.path();  // later passes must keep the user's values
     try {
-      replication = product_replication_defaults(*listed());
+      replication = product_replication_defaults(*initial_shard_list());
     } catch (const std::runtime_error&) {
-      // objections() reports the file's error
+      // validation_errors() reports the file's error
     }
   }
   describe_key_scheme(key_scheme, f);
@@ -328,14 +328,14 @@ void StoreConfig::describe(Fields& f, const ClusterConfig& cluster) {
     if (key_scheme.composite()) {
       f.objection("key_scheme", "a shard list (./shards) requires whole keys; use \"whole\"");
     }
-    if (replication.in_copysets()) {
+    if (replication.uses_copysets()) {
       f.objection("replication/replica_sets",
                   "a shard list (./shards) can't be restricted to copysets; use \"any\"");
     }
   } else {
     check_rebalance(rebalance, strategy(), f);
   }
-  if (replication.in_copysets() && rebalance.planner_kind().plan != nullptr) {
+  if (replication.uses_copysets() && rebalance.planner_kind().plan != nullptr) {
     f.objection(
         "replication/replica_sets",
         "a planner (./rebalance/planner) ignores copysets; with \"copysets\" use \"minimal\"");
@@ -347,15 +347,15 @@ void StoreConfig::describe(Fields& f, const ClusterConfig& cluster) {
   f.add(mitigations);
 }
 
-std::unique_ptr<Placement> StoreConfig::place(const PlacementInput& input) const {
-  if (!replication.in_copysets()) return placement_->build(input);
+std::unique_ptr<Placement> StoreConfig::build_placement(const PlacementInput& input) const {
+  if (!replication.uses_copysets()) return placement_->build(input);
   return place_in_copysets(*placement_, input, replication.scatter_width);
 }
 
-PlacementSize StoreConfig::size(const PlacementInput& input) const {
+PlacementSize StoreConfig::placement_size(const PlacementInput& input) const {
   const std::optional<PlacementSize> known = placement_->size(input);
-  if (known && !replication.in_copysets()) return *known;
-  const std::unique_ptr<Placement> built = place(input);
+  if (known && !replication.uses_copysets()) return *known;
+  const std::unique_ptr<Placement> built = build_placement(input);
   return {built->partitions(), built->memory()};
 }
 
@@ -378,7 +378,7 @@ Membership initial_weights(const ClusterConfig& cluster) {
 
 }  // namespace
 
-std::vector<std::string> StoreConfig::objections(const ClusterConfig& cluster) const {
+std::vector<std::string> StoreConfig::validation_errors(const ClusterConfig& cluster) const {
   std::vector<std::string> problems;
   PlacementInput input;
   input.membership = initial_weights(cluster);
@@ -404,7 +404,7 @@ std::vector<std::string> StoreConfig::objections(const ClusterConfig& cluster) c
                     "record (/store/replication/replicas); at least {}",
                     cluster.autoscaling.min_nodes, replication.replicas, replication.replicas));
   }
-  if (const std::shared_ptr<const ShardList> list = listed()) {
+  if (const std::shared_ptr<const ShardList> list = initial_shard_list()) {
     if (cluster.nodes < list->nodes.size()) {
       problems.push_back(fmt::format(
           "/store/shards/file: there are shards on {} nodes, from {} to {}, and the cluster has {} "
@@ -449,7 +449,7 @@ std::vector<std::string> StoreConfig::objections(const ClusterConfig& cluster) c
 
 std::string StoreConfig::ShardsConfig::path() const { return path_from(folder, file); }
 
-std::shared_ptr<const ShardList> StoreConfig::listed() const {
+std::shared_ptr<const ShardList> StoreConfig::initial_shard_list() const {
   if (!shards.on || shards.file.empty()) return nullptr;
   if (listed_ == nullptr || listed_path_ != shards.path()) {
     listed_path_ = shards.path();
@@ -458,7 +458,7 @@ std::shared_ptr<const ShardList> StoreConfig::listed() const {
   return listed_;
 }
 
-UnmodelledFaults StoreConfig::unmodelled() const {
+UnmodelledFaults StoreConfig::unsupported_faults() const {
   UnmodelledFaults no;
   if (replication.scheme == ReplicationScheme::primary_backup) {
     no.cuts =

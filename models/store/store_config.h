@@ -95,11 +95,15 @@ struct ReplicationConfig {
   std::uint32_t scatter_width{4};
   LeaderConfig leader{};
 
-  bool in_copysets() const { return replica_sets == ReplicaSets::copysets && replicas > 1; }
+  bool uses_copysets() const { return replica_sets == ReplicaSets::copysets && replicas > 1; }
   bool leaderless() const { return scheme == ReplicationScheme::leaderless; }
   /// Whether a leader's write is committed when a majority has it.
-  bool majority_commits() const { return scheme == ReplicationScheme::raft; }
+  bool commits_on_majority() const { return scheme == ReplicationScheme::raft; }
   RepairConfig repair{};
+
+  // Compatibility aliases.
+  bool in_copysets() const { return uses_copysets(); }
+  bool majority_commits() const { return commits_on_majority(); }
 };
 void describe_replication(ReplicationConfig& c, const ClusterConfig& cluster, Fields& f);
 
@@ -110,10 +114,10 @@ class StoreConfig {
   void describe(Fields& f, const ClusterConfig& cluster);
   /// Builds the strategy's placement for the members in `input`, restricted to copysets if
   /// configured.
-  std::unique_ptr<Placement> place(const PlacementInput& input) const;
-  /// The partition count and memory of place(input). Builds the placement only if the strategy
-  /// can't predict them.
-  PlacementSize size(const PlacementInput& input) const;
+  std::unique_ptr<Placement> build_placement(const PlacementInput& input) const;
+  /// The partition count and memory of build_placement(input). Builds the placement only if the
+  /// strategy can't predict them.
+  PlacementSize placement_size(const PlacementInput& input) const;
   const PlacementStrategy& strategy() const { return *placements_[strategy_]; }
   KeySchemeConfig key_scheme{};
   ReplicationConfig replication{};
@@ -131,11 +135,22 @@ class StoreConfig {
   ShardsConfig shards{};
   /// The initial shard list, or null if the config names none. Throws UsageError for a malformed
   /// file.
-  std::shared_ptr<const ShardList> listed() const;
+  std::shared_ptr<const ShardList> initial_shard_list() const;
 
   /// One error message per setting that is incompatible with this cluster, each with a valid value.
-  std::vector<std::string> objections(const ClusterConfig& cluster) const;
-  UnmodelledFaults unmodelled() const;
+  std::vector<std::string> validation_errors(const ClusterConfig& cluster) const;
+  UnmodelledFaults unsupported_faults() const;
+
+  // Compatibility aliases.
+  std::unique_ptr<Placement> place(const PlacementInput& input) const {
+    return build_placement(input);
+  }
+  PlacementSize size(const PlacementInput& input) const { return placement_size(input); }
+  std::shared_ptr<const ShardList> listed() const { return initial_shard_list(); }
+  std::vector<std::string> objections(const ClusterConfig& cluster) const {
+    return validation_errors(cluster);
+  }
+  UnmodelledFaults unmodelled() const { return unsupported_faults(); }
 
  private:
   std::span<const PlacementStrategy* const> placements_;

@@ -13,7 +13,7 @@
 
 namespace shardsim {
 
-std::string StoreFactory::store_needs_every_request(bool faults) const {
+std::string StoreFactory::describe_why_sampling_is_unsafe(bool faults) const {
   if (!store_.mitigations.effects_last()) {
     return "a hot-key mitigation adapts to every request (/store/mitigations)";
   }
@@ -182,15 +182,15 @@ double estimate_join_flows(const StoreConfig& store, const ClusterConfig& cluste
   const double max_flows =
       std::min(nodes * nodes, double{Rebalancer::kKeysCounted} * store.replication.replicas);
   const PlacementInput small = scaled_placement_input(kSmall, store, cluster, workload);
-  if (store.size(small).partitions > kLargeTable) return max_flows;
+  if (store.placement_size(small).partitions > kLargeTable) return max_flows;
   std::vector<Key> keys;
   for (std::uint64_t i = 0; i < 4096; ++i) {
     keys.push_back({.hash = spread_bits(i), .position = UINT64_MAX / 4096 * i});
   }
-  const auto before = store.place(small);
+  const auto before = store.build_placement(small);
   PlacementInput joined = scaled_placement_input(kSmall + 1, store, cluster, workload);
   joined.previous = before.get();
-  const std::size_t flows = movement(*before, *store.place(joined), keys).flows.size();
+  const std::size_t flows = movement(*before, *store.build_placement(joined), keys).flows.size();
   return flows <= std::size_t{4} * kSmall ? nodes : max_flows;
 }
 
@@ -238,12 +238,13 @@ SystemSize estimate_store_size(const StoreConfig& store, const ClusterConfig& cl
   // small.
   constexpr std::uint32_t kSmall = 16;
   const std::uint32_t nodes = std::min(cluster.nodes, kSmall);
-  const PlacementSize small = store.size(scaled_placement_input(nodes, store, cluster, workload));
+  const PlacementSize small =
+      store.placement_size(scaled_placement_input(nodes, store, cluster, workload));
   auto partitions = static_cast<double>(small.partitions);
   auto memory = static_cast<double>(small.memory.count);
   if (cluster.nodes > kSmall) {
     const PlacementSize half =
-        store.size(scaled_placement_input(kSmall / 2, store, cluster, workload));
+        store.placement_size(scaled_placement_input(kSmall / 2, store, cluster, workload));
     const double more = (cluster.nodes - nodes) / (kSmall / 2.0);
     partitions += more * (partitions - static_cast<double>(half.partitions));
     memory += more * (memory - static_cast<double>(half.memory.count));
@@ -291,8 +292,8 @@ double estimate_store_imbalance(const StoreConfig& store, const ClusterConfig& c
   if (popularity.groups.empty() || !workload.key(0)) return NAN;
   const PlacementInput input =
       scaled_placement_input(cluster.nodes, store, cluster, workload, seed);
-  const auto placement =
-      KeyScheme{store.key_scheme, workload.key_count()}.wrap_placement(store.place(input));
+  const auto placement = KeyScheme{store.key_scheme, workload.key_count()}.wrap_placement(
+      store.build_placement(input));
   std::vector<double> loads(cluster.nodes);
   // The hottest keys determine the most loaded node; assume that the rest spread evenly.
   constexpr std::uint64_t kHottestKeys = 1000;

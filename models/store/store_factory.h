@@ -34,11 +34,11 @@ class StoreFactory : public SystemFactory {
   void set_base_folder(const std::string& folder) override { store_.shards.folder = folder; }
   void set_operations(std::span<const Operation> all) override { system_operations_ = all; }
   std::vector<std::string> node_names() const override {
-    const std::shared_ptr<const ShardList> list = store_.listed();
+    const std::shared_ptr<const ShardList> list = store_.initial_shard_list();
     return list == nullptr ? std::vector<std::string>{} : list->nodes;
   }
   std::vector<std::string> objections(const ClusterConfig& cluster) const override {
-    return store_.objections(cluster);
+    return store_.validation_errors(cluster);
   }
   /// Warns if the workload exceeds /store/capacity. An override should include these warnings.
   std::vector<Problem> warnings(const Workload& workload, Duration duration,
@@ -46,7 +46,7 @@ class StoreFactory : public SystemFactory {
   Duration effects_last() const override {
     return store_.mitigations.effects_last().value_or(Duration{0});
   }
-  UnmodelledFaults unmodelled() const override { return store_.unmodelled(); }
+  UnmodelledFaults unmodelled() const override { return store_.unsupported_faults(); }
   bool has_planner() const override { return store_.rebalance.is_periodic(); }
   std::size_t replicas() const override { return store_.replication.replicas; }
   double copies_of_key(double share) const override {
@@ -76,11 +76,11 @@ class StoreFactory : public SystemFactory {
   /// partition key is the workload's key.
   virtual CapacityUse capacity_use(std::size_t operation, const Workload& workload) const;
   /// The store's constraints on time sampling; a system adds its own.
-  SampleRules store_rules(bool faults) const {
-    return {store_needs_every_request(faults), StoreFactory::effects_last()};
+  SampleRules store_sampling_rules(bool faults) const {
+    return {describe_why_sampling_is_unsafe(faults), StoreFactory::effects_last()};
   }
   /// Why every request must be simulated; empty if time sampling is allowed.
-  std::string store_needs_every_request(bool faults) const;
+  std::string describe_why_sampling_is_unsafe(bool faults) const;
   /// reject_per_key_settings() rejects settings that act on individual keys, for systems whose
   /// requests address entities with many records. `system` is the system's name, and `records`
   /// names its records, as in "orders". Planners and capacity limits are rejected too unless
@@ -105,6 +105,10 @@ class StoreFactory : public SystemFactory {
   void refuse_what_knows_keys(Fields& f, std::string_view system, std::string_view records,
                               Flag planners = false) const {
     reject_per_key_settings(f, system, records, Allowed{.planners = static_cast<bool>(planners)});
+  }
+  SampleRules store_rules(bool faults) const { return store_sampling_rules(faults); }
+  std::string store_needs_every_request(bool faults) const {
+    return describe_why_sampling_is_unsafe(faults);
   }
 };
 

@@ -12,23 +12,23 @@ namespace {
 Bytes rows_size(Bytes row, std::uint32_t rows) { return Bytes{row.count * std::int64_t{rows}}; }
 }  // namespace
 
-Task<Reply> Scans::range(CoordinatedRequest coordinated, Key first, Key last, std::uint32_t rows,
-                         Bytes row, std::uint32_t max_result_rows) {
+Task<Reply> Scans::scan_range(CoordinatedRequest coordinated, Key first, Key last,
+                              std::uint32_t rows, Bytes row, std::uint32_t max_result_rows) {
   parts_.clear();
-  if (!shards_.scan_parts(coordinated.coordinator, first, last, rows, parts_)) {
+  if (!shards_.plan_scan_parts(coordinated.coordinator, first, last, rows, parts_)) {
     co_return Reply{.failure = Failure::unavailable};
   }
   // Copy the count: another scan may reuse parts_ during the wait.
   const std::size_t parts = parts_.size();
   Join<Reply> answers{simulation_, parts};
-  send_parts(coordinated, row, max_result_rows, answers);
+  send_scan_parts(coordinated, row, max_result_rows, answers);
   const Joined how = co_await answers.first();
   co_return merge_scan_replies(rows_size(row, rows), static_cast<std::uint32_t>(parts), how,
                                answers);
 }
 
-Task<Reply> Scans::each(CoordinatedRequest coordinated, std::span<const Key> places,
-                        std::uint32_t rows, Bytes row) {
+Task<Reply> Scans::scan_at_keys(CoordinatedRequest coordinated, std::span<const Key> places,
+                                std::uint32_t rows, Bytes row) {
   parts_.clear();
   const std::size_t asked = places.size();
   for (std::size_t i = 0; i < asked; ++i) {
@@ -48,19 +48,19 @@ Task<Reply> Scans::each(CoordinatedRequest coordinated, std::span<const Key> pla
   }
   const std::size_t parts = parts_.size();
   Join<Reply> answers{simulation_, parts};
-  send_parts(coordinated, row, UINT32_MAX, answers);
+  send_scan_parts(coordinated, row, UINT32_MAX, answers);
   const Joined how = co_await answers.first();
   co_return merge_scan_replies(rows_size(row, rows), static_cast<std::uint32_t>(asked), how,
                                answers);
 }
 
-void Scans::send_parts(const CoordinatedRequest& coordinated, Bytes row,
-                       std::uint32_t max_result_rows, Join<Reply>& answers) {
+void Scans::send_scan_parts(const CoordinatedRequest& coordinated, Bytes row,
+                            std::uint32_t max_result_rows, Join<Reply>& answers) {
   // The request's key identifies the scanned rows in a replica's memory, so a repeated scan hits
   // the cache.
   ReplicaRequest request = request_to_replica(
       coordinated, row, static_cast<Versions::Index>(coordinated.request().key.hash));
-  request.context = claiming(request.context);
+  request.context = with_hedge_cancellation(request.context);
   for (const Shards::ScanPart& part : parts_) {
     request.to = part.node;
     scan_part(request, part, max_result_rows, answers.branch());
@@ -70,9 +70,9 @@ void Scans::send_parts(const CoordinatedRequest& coordinated, Bytes row,
 
 Reply Scans::merge_scan_replies(Bytes all_rows, std::uint32_t parts, Joined how,
                                 const Join<Reply>& answers) {
-  if (how != Joined::reached) return failed(how);
+  if (how != Joined::reached) return quorum_failure_reply(how);
   shards_.work().read += all_rows;
-  Reply reply = joined_reply(answers);
+  Reply reply = merge_quorum_replies(answers);
   reply.partitions_touched = parts;
   return reply;
 }
@@ -103,14 +103,14 @@ void Scans::add_page_io(Node::Job& job, const ReplicaRequest& request, const Sha
 
 Process Scans::scan_part(ReplicaRequest request, Shards::ScanPart part,
                          std::uint32_t max_result_rows, Join<Reply>::Branch all) {
-  const RandomBits bits = network_chance(request);
+  const RandomBits bits = network_random_bits(request);
   const Time sent = simulation_.now();
   Network::Message hop = network_.send(request.from, request.to, kHeader, bits.a, &request.context);
   if (const bool arrived = co_await hop; !arrived) co_return;
   cluster_[request.to].count_request();
   ++shards_.work().scan_parts;
-  Duration demand = work_on(part.places, costs_.scan, request);
-  std::uint64_t rows_bits = work_chance(request, DrawFor::scanned_row);
+  Duration demand = draw_total_service_time(part.places, costs_.scan, request);
+  std::uint64_t rows_bits = service_time_random_bits(request, DrawFor::scanned_row);
   Reply reply;
   for (std::uint32_t left = part.rows;;) {
     const std::uint32_t page = std::min(left, shards_.config().scan_page);
@@ -145,7 +145,7 @@ Table::Table(const TableSetup& setup)
       replication_(make_replication(shards_, setup.seed)),
       scans_(shards_, setup.seed),
       partition_requests_(shards_.placement().partitions()),
-      samples_(shards_.balancer().samples()) {
+      samples_(shards_.balancer().needs_key_samples()) {
   RunCounters& counters = setup.cluster.counters();
   counters.add(shards_.work());
   counters.add_since_start([this] { return partition_requests_.load_counters(); });
@@ -157,12 +157,12 @@ void Table::start() {
   shards_.start(partition_requests_);
 }
 
-void Table::disk_lost(NodeId node) {
-  shards_.versions().lose(node);
+void Table::handle_disk_loss(NodeId node) {
+  shards_.versions().drop_versions_on_node(node);
   replication_->disk_lost(node);
 }
 
-std::vector<std::uint64_t> Table::partition_requests() const {
+std::vector<std::uint64_t> Table::request_counts_by_partition() const {
   const LargeVector<std::uint64_t>& since_start = partition_requests_.counts();
   std::vector<std::uint64_t> requests(since_start.begin(), since_start.end());
   for (std::size_t i = 0; i < before_measurement_.size(); ++i) {
@@ -178,7 +178,7 @@ void Table::report(SystemReport& report) const {
   report.stale_reads += c.stale_reads;
   report.staleness += c.staleness;
   report.acknowledged_writes += c.writes;
-  report.acknowledged_writes_lost += shards_.writes_lost(replication_->kept_for_others());
+  report.acknowledged_writes_lost += shards_.lost_write_count(replication_->kept_for_others());
   report.visibility.add(c.visibility);
   report.session_reads += c.session_reads;
   report.monotonic_violations += c.monotonic_violations;
@@ -203,8 +203,8 @@ void Table::report(SystemReport& report) const {
       report.wants_storage ? shards_.storage_bytes() : std::vector<double>{};
   report.storage_bytes.resize(stored.size());
   for (std::size_t i = 0; i < stored.size(); ++i) report.storage_bytes[i] += stored[i];
-  std::ranges::copy(partition_requests(), std::back_inserter(report.partition_requests));
-  std::ranges::copy(shards_.rebalancer().log(), std::back_inserter(report.rebalances));
+  std::ranges::copy(request_counts_by_partition(), std::back_inserter(report.partition_requests));
+  std::ranges::copy(shards_.rebalancer().migration_log(), std::back_inserter(report.rebalances));
   if (const std::optional<ReplacementReport> one = shards_.replacements().report()) {
     // All tables replace the same nodes but finish re-replication at different times, so take the
     // max.
@@ -215,7 +215,7 @@ void Table::report(SystemReport& report) const {
     all.at_risk = std::max(all.at_risk, one->at_risk);
     all.longest = std::max(all.longest, one->longest);
   }
-  report.thrash = std::max(report.thrash, shards_.balancer().thrash());
+  report.thrash = std::max(report.thrash, shards_.balancer().undone_move_fraction());
 }
 
 }  // namespace shardsim

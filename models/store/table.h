@@ -21,16 +21,26 @@ class Scans final : public ReplicaWork {
 
   /// Scans the partitions that hold rows from `first` to `last`. Each returns at most
   /// `max_result_rows` rows.
-  Task<Reply> range(CoordinatedRequest coordinated, Key first, Key last, std::uint32_t rows,
-                    Bytes row, std::uint32_t max_result_rows = UINT32_MAX);
+  Task<Reply> scan_range(CoordinatedRequest coordinated, Key first, Key last, std::uint32_t rows,
+                         Bytes row, std::uint32_t max_result_rows = UINT32_MAX);
   /// Seeks to each key in `places` and reads an equal share of the rows there, with one message per
   /// node. `places` is read before the task suspends.
+  Task<Reply> scan_at_keys(CoordinatedRequest coordinated, std::span<const Key> places,
+                           std::uint32_t rows, Bytes row);
+
+  // Compatibility aliases.
+  Task<Reply> range(CoordinatedRequest coordinated, Key first, Key last, std::uint32_t rows,
+                    Bytes row, std::uint32_t max_result_rows = UINT32_MAX) {
+    return scan_range(coordinated, first, last, rows, row, max_result_rows);
+  }
   Task<Reply> each(CoordinatedRequest coordinated, std::span<const Key> places, std::uint32_t rows,
-                   Bytes row);
+                   Bytes row) {
+    return scan_at_keys(coordinated, places, rows, row);
+  }
 
  private:
-  void send_parts(const CoordinatedRequest& coordinated, Bytes row, std::uint32_t max_result_rows,
-                  Join<Reply>& answers);
+  void send_scan_parts(const CoordinatedRequest& coordinated, Bytes row,
+                       std::uint32_t max_result_rows, Join<Reply>& answers);
   Reply merge_scan_replies(Bytes all_rows, std::uint32_t parts, Joined how,
                            const Join<Reply>& answers);
   /// Adds the memory and disk I/O for rows [from, from + page) of a scan part, with one lookup per
@@ -73,17 +83,17 @@ class Table : public CountedByCluster {
                         [&] { return costs().mean(costs().put, records) + costs().writing(size); }),
         size);
   }
-  /// Between collect() and send(), gets and puts to the same node are batched into one message; see
-  /// SharedMessages.
-  void collect() { replication_->messages().collect(); }
-  void send() { replication_->messages().send(); }
+  /// Between begin_batch() and send_batches(), gets and puts to the same node are batched into one
+  /// message; see SharedMessages.
+  void begin_batch() { replication_->messages().begin_batch(); }
+  void send_batches() { replication_->messages().send_batches(); }
 
   /// Reads `rows` records of size `row` from `first` to `last` in key order, from one replica of
   /// each partition in the range. Under hash placement, that is all partitions.
   Task<Reply> scan(const CoordinatedRequest& coordinated, const Key& first, const Key& last,
                    std::uint32_t rows, Bytes row) {
     route_and_count(coordinated, first, [&] { return mean_scan_time(rows, row); });
-    return scans_.range(coordinated.next_step(), first, last, rows, row);
+    return scans_.scan_range(coordinated.next_step(), first, last, rows, row);
   }
   /// Reads rows only from the partitions of the keys in `places`, with one seek per key.
   /// Consecutive keys may repeat. `places` is read before the task suspends.
@@ -95,18 +105,20 @@ class Table : public CountedByCluster {
         return mean_scan_time(rows / places.size(), row) * static_cast<std::int64_t>(next - i);
       });
     }
-    return scans_.each(coordinated.next_step(), places, rows, row);
+    return scans_.scan_at_keys(coordinated.next_step(), places, rows, row);
   }
   /// Scans every partition. For aggregation pushdown, `max_result_rows` limits the rows that each
   /// node returns.
   Task<Reply> scan_all(const CoordinatedRequest& coordinated, std::uint32_t rows, Bytes row,
                        std::uint32_t max_result_rows = UINT32_MAX) {
-    return scans_.range(coordinated.next_step(), {.hash = 0, .position = 0},
-                        {.hash = UINT64_MAX, .position = UINT64_MAX}, rows, row, max_result_rows);
+    return scans_.scan_range(coordinated.next_step(), {.hash = 0, .position = 0},
+                             {.hash = UINT64_MAX, .position = UINT64_MAX}, rows, row,
+                             max_result_rows);
   }
 
   /// Chooses the node that a client sends a request to; see Replication.
-  bool choose(const Attempt& attempt, const Route& route, bool reads, NodeId& coordinator) const {
+  bool choose_coordinator(const Attempt& attempt, const Route& route, bool reads,
+                          NodeId& coordinator) const {
     return reads ? replication_->choose_reader(attempt, route, coordinator)
                  : replication_->choose(attempt, route, coordinator);
   }
@@ -115,7 +127,7 @@ class Table : public CountedByCluster {
   /// The current route of `key`.
   Route route(const Key& key) {
     Route found{this, key};
-    found.look_up();
+    found.refresh_replicas();
     return found;
   }
 
@@ -123,7 +135,7 @@ class Table : public CountedByCluster {
   void change_membership(std::span<const NodeId> joined, std::span<const NodeId> leaving) {
     shards_.change_membership(joined, leaving);
   }
-  void disk_lost(NodeId node);
+  void handle_disk_loss(NodeId node);
   /// Adds this table's counters to the report.
   void report(SystemReport& report) const;
 
@@ -133,6 +145,12 @@ class Table : public CountedByCluster {
 
   // Compatibility aliases.
   void expect(const Key& key) const { prefetch(key); }
+  void collect() { begin_batch(); }
+  void send() { send_batches(); }
+  bool choose(const Attempt& attempt, const Route& route, bool reads, NodeId& coordinator) const {
+    return choose_coordinator(attempt, route, reads, coordinator);
+  }
+  void disk_lost(NodeId node) { handle_disk_loss(node); }
 
  private:
   /// Resolves an operation's route and counts the request for its partition. Reuses the client's
@@ -140,11 +158,12 @@ class Table : public CountedByCluster {
   /// time on a replica.
   template <class Work>
   Route route_and_count(const CoordinatedRequest& coordinated, const Key& key, const Work& work) {
-    Route route = coordinated.route->leads_to(*this, key) ? *coordinated.route : Route{this, key};
-    route.look_up();
+    Route route =
+        coordinated.route->is_for_record(*this, key) ? *coordinated.route : Route{this, key};
+    route.refresh_replicas();
     partition_requests_.add(route.partition.value);
     if (samples_) [[unlikely]]
-      shards_.balancer().sample(key, route.partition, work());
+      shards_.balancer().sample_request(key, route.partition, work());
     return route;
   }
   const ServiceConfig& costs() { return shards_.costs(); }
@@ -152,7 +171,7 @@ class Table : public CountedByCluster {
     return costs().scan.mean() +
            (costs().scan_row.mean() + costs().reading(row)) * static_cast<std::int64_t>(rows);
   }
-  std::vector<std::uint64_t> partition_requests() const;
+  std::vector<std::uint64_t> request_counts_by_partition() const;
 
   Shards shards_;
   std::unique_ptr<Replication> replication_;
@@ -162,9 +181,9 @@ class Table : public CountedByCluster {
   bool samples_;
 };
 
-inline void Route::look_up() {
+inline void Route::refresh_replicas() {
   const Shards& shards = table->shards();
-  if (epoch == shards.epoch() && !shards.rebalancer().moving()) [[likely]]
+  if (epoch == shards.epoch() && !shards.rebalancer().is_migrating()) [[likely]]
     return;
   epoch = shards.epoch();
   const Located now = shards.route(key);

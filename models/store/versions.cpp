@@ -16,25 +16,25 @@ VersionLog::VersionLog(std::size_t copies)
 
 VersionRecord* VersionLog::find(Index i) {
   VersionRecord& newest = newest_[i & mask_];
-  if (number(newest.key) == i) return &newest;
+  if (record_index_of(newest.key) == i) return &newest;
   const auto at = older_.find(i);
   return at == older_.end() ? nullptr : &at->second;
 }
 
-const VersionRecord& VersionLog::older(Index i) const {
+const VersionRecord& VersionLog::overflow_record(Index i) const {
   static const VersionRecord forgotten;
   const auto at = older_.find(i);
   return at == older_.end() ? forgotten : at->second;
 }
 
 VersionLog::Index VersionLog::add(const Key& key) {
-  const Index i = number(key);
+  const Index i = record_index_of(key);
   SHARDSIM_CHECK(i != VersionRecord::kNone, "a log has fewer than 2^32 records");
   end_ = std::max<std::size_t>(end_, i + std::size_t{1});
   if ((i & mask_) == 0 && 4 * std::exchange(displaced_, 0) > newest_.size()) grow_ring();
   VersionRecord& slot = newest_[i & mask_];
-  if (is_incomplete(slot)) {
-    older_.insert_or_assign(number(slot.key), slot);
+  if (is_under_replicated(slot)) {
+    older_.insert_or_assign(record_index_of(slot.key), slot);
     ++displaced_;
   }
   slot = {};
@@ -46,12 +46,12 @@ void VersionLog::grow_ring() {
   LargeVector<VersionRecord> wider(2 * newest_.size());
   mask_ = static_cast<Index>(wider.size() - 1);
   for (const VersionRecord& r : newest_) {
-    if (r.key != Key{}) wider[number(r.key) & mask_] = r;
+    if (r.key != Key{}) wider[record_index_of(r.key) & mask_] = r;
   }
   newest_ = std::move(wider);
 }
 
-bool VersionLog::is_incomplete(const VersionRecord& record) const {
+bool VersionLog::is_under_replicated(const VersionRecord& record) const {
   if (record.key == Key{}) return false;  // empty slot
   const Version newest = record.acknowledged();
   for (std::size_t i = 0; i < copies_; ++i) {
@@ -114,8 +114,8 @@ Versions::Versions(std::size_t log_copies) {
 
 Versions::Index Versions::find_or_add(const Key& key) {
   if (const Index found = find(key); found != kAbsent) return found;
-  if (forgets()) {
-    if (log_->displaces(key)) flush();
+  if (is_pruning_enabled()) {
+    if (log_->would_evict_incomplete(key)) flush();
     return log_->add(key);
   }
   SHARDSIM_CHECK(records_.size() < kMaxWrittenKeys, "at most 2^31 keys are written in a run");
@@ -128,7 +128,7 @@ Versions::Index Versions::find_or_add(const Key& key) {
 }
 
 template <class F>
-void Versions::each_holder(VersionRecord& record, F&& f) const {
+void Versions::for_each_holder(VersionRecord& record, F&& f) const {
   for (std::size_t i = 0; i < VersionRecord::kHolders && record.node[i] != kNoNode; ++i) {
     Version version = record.version(i);
     f(record.node[i], version);
@@ -139,12 +139,13 @@ void Versions::each_holder(VersionRecord& record, F&& f) const {
   }
 }
 
-void Versions::apply_pending() const {
+void Versions::apply_pending_updates() const {
   const auto updates = std::span{pending_}.first(std::exchange(pending_count_, 0));
   for (const Update& update : updates) prefetch(update.record);
   for (const Update& update : updates) {
     SHARDSIM_CHECK(update.record < size(), "only written keys have versions");
-    VersionRecord* const record = forgets() ? log_->find(update.record) : &records_[update.record];
+    VersionRecord* const record =
+        is_pruning_enabled() ? log_->find(update.record) : &records_[update.record];
     if (record == nullptr) continue;
     if (update.node != kNoNode) {
       store_version(*record, update.node, update.version);
@@ -152,7 +153,7 @@ void Versions::apply_pending() const {
       record->set(VersionRecord::kHolders, update.version);
       record->acknowledged_at = update.acknowledged_at;
     }
-    if (forgets()) log_->forget_if_complete(update.record, *record);
+    if (is_pruning_enabled()) log_->prune_if_fully_replicated(update.record, *record);
   }
 }
 
@@ -178,7 +179,7 @@ void Versions::store_version(VersionRecord& record, NodeId node, Version version
   record.more = static_cast<std::uint32_t>(overflow_.size() - 1);
 }
 
-Version Versions::held(Index index, NodeId node) const {
+Version Versions::version_on_node(Index index, NodeId node) const {
   flush();
   const VersionRecord& record = this->record(index);
   for (std::size_t i = 0; i < VersionRecord::kHolders; ++i) {
@@ -190,23 +191,23 @@ Version Versions::held(Index index, NodeId node) const {
   return {};
 }
 
-void Versions::withdraw(Index index, Version version, Version previous) {
-  SHARDSIM_CHECK(!forgets(), "a pruned log never loses or rolls back a write");
+void Versions::roll_back_write(Index index, Version version, Version previous) {
+  SHARDSIM_CHECK(!is_pruning_enabled(), "a pruned log never loses or rolls back a write");
   SHARDSIM_CHECK(previous < version, "a rollback restores an earlier version");
   flush();
   withdrawn_.insert(version);
-  each_holder(records_[index], [&](NodeId, Version& held) {
+  for_each_holder(records_[index], [&](NodeId, Version& held) {
     if (held == version) held = previous;
   });
 }
 
-void Versions::keep_only(Index index, std::span<const NodeId> keep) {
-  SHARDSIM_CHECK(!forgets(), "a pruned log never loses or rolls back a write");
+void Versions::keep_versions_only_on(Index index, std::span<const NodeId> keep) {
+  SHARDSIM_CHECK(!is_pruning_enabled(), "a pruned log never loses or rolls back a write");
   flush();
   VersionRecord& record = records_[index];
   std::vector<Holder> kept;
   bool all = true;
-  each_holder(record, [&](NodeId node, Version version) {
+  for_each_holder(record, [&](NodeId node, Version version) {
     if (std::ranges::find(keep, node) != keep.end()) {
       kept.push_back({.version = version, .node = node});
     } else {
@@ -219,27 +220,27 @@ void Versions::keep_only(Index index, std::span<const NodeId> keep) {
   for (const Holder& h : kept) store_version(record, h.node, h.version);
 }
 
-void Versions::lose(NodeId node) {
+void Versions::drop_versions_on_node(NodeId node) {
   flush();
   std::vector<NodeId> others;
   for (Index i = 0; i < records_.size(); ++i) {
     others.clear();
     bool holds = false;
-    each_holder(records_[i], [&](NodeId holder, Version) {
+    for_each_holder(records_[i], [&](NodeId holder, Version) {
       if (holder == node) {
         holds = true;
       } else {
         others.push_back(holder);
       }
     });
-    if (holds) keep_only(i, others);
+    if (holds) keep_versions_only_on(i, others);
   }
 }
 
 Bytes Versions::memory() const {
   return Bytes{static_cast<std::int64_t>(index_.bytes() + records_.size() * sizeof(VersionRecord) +
                                          overflow_.capacity() * sizeof(Holder) +
-                                         (forgets() ? log_->bytes() : 0))};
+                                         (is_pruning_enabled() ? log_->bytes() : 0))};
 }
 
 }  // namespace shardsim

@@ -54,22 +54,24 @@ class VersionLog {
   /// `copies` is the replication factor, at most VersionRecord::kHolders.
   explicit VersionLog(std::size_t copies);
 
-  static Index number(const Key& key) { return static_cast<Index>(key.hash); }
+  static Index record_index_of(const Key& key) { return static_cast<Index>(key.hash); }
   /// Record `i`; an empty record if it was pruned or never written.
   const VersionRecord& operator[](Index i) const {
     const VersionRecord& newest = newest_[i & mask_];
-    return number(newest.key) == i ? newest : older(i);
+    return record_index_of(newest.key) == i ? newest : overflow_record(i);
   }
   /// Mutable access to record `i`; null if it was pruned or never written.
   VersionRecord* find(Index i);
   void prefetch(Index i) const { prefetch_line(&newest_[i & mask_]); }
 
   /// Whether adding `key` would evict a record that is not fully replicated.
-  bool displaces(const Key& key) const { return is_incomplete(newest_[number(key) & mask_]); }
+  bool would_evict_incomplete(const Key& key) const {
+    return is_under_replicated(newest_[record_index_of(key) & mask_]);
+  }
   Index add(const Key& key);
   /// Prunes the record if it is in the overflow map and fully replicated.
-  void forget_if_complete(Index i, const VersionRecord& record) {
-    if (&record != &newest_[i & mask_] && !is_incomplete(record)) older_.erase(i);
+  void prune_if_fully_replicated(Index i, const VersionRecord& record) {
+    if (&record != &newest_[i & mask_] && !is_under_replicated(record)) older_.erase(i);
   }
 
   /// One past the highest record index.
@@ -78,9 +80,16 @@ class VersionLog {
     return newest_.size() * sizeof(VersionRecord) + older_.size() * sizeof(*older_.begin());
   }
 
+  // Compatibility aliases.
+  static Index number(const Key& key) { return record_index_of(key); }
+  bool displaces(const Key& key) const { return would_evict_incomplete(key); }
+  void forget_if_complete(Index i, const VersionRecord& record) {
+    prune_if_fully_replicated(i, record);
+  }
+
  private:
-  const VersionRecord& older(Index i) const;
-  bool is_incomplete(const VersionRecord& record) const;
+  const VersionRecord& overflow_record(Index i) const;
+  bool is_under_replicated(const VersionRecord& record) const;
   void grow_ring();
 
   std::size_t copies_;
@@ -160,39 +169,40 @@ class Versions {
 
   /// The index of a key's record; kAbsent if the key was never written.
   Index find(const Key& key) const {
-    if (!forgets()) return index_.find(key.hash);
-    const Index i = VersionLog::number(key);
+    if (!is_pruning_enabled()) return index_.find(key.hash);
+    const Index i = VersionLog::record_index_of(key);
     return (*log_)[i].key == key ? i : kAbsent;
   }
   Index find_or_add(const Key& key);
   /// Prefetches what find() will read.
   void prefetch(const Key& key) const {
-    if (forgets()) return log_->prefetch(VersionLog::number(key));
+    if (is_pruning_enabled()) return log_->prefetch(VersionLog::record_index_of(key));
     index_.prefetch(key.hash);
   }
-  /// Prefetches what held() will read, or what find() will read if there is no record yet.
+  /// Prefetches what version_on_node() will read, or what find() will read if there is no record
+  /// yet.
   void prefetch(const Key& key, Index record) const {
     if (record == kAbsent) return prefetch(key);
     prefetch(record);
   }
   void prefetch(Index record) const {
-    if (forgets()) return log_->prefetch(record);
+    if (is_pruning_enabled()) return log_->prefetch(record);
     prefetch_line(&records_[record]);
   }
 
   /// The version that `node` holds; 0 if it has applied no write of this key.
-  Version held(Index record, NodeId node) const;
+  Version version_on_node(Index record, NodeId node) const;
   /// Gives the node this version, unless it holds a newer one, or the version was withdrawn.
   /// Versions are below 2^kBits.
   void apply(Index record, NodeId node, Version version) {
-    if (withdrawn(version)) [[unlikely]]
+    if (is_rolled_back(version)) [[unlikely]]
       return;
     buffer_update({record, node, version, {}});
   }
   /// Rolls back a write that a later leader lacks: holders of `version` revert to `previous`, and
   /// in-flight messages with that version are ignored.
-  void withdraw(Index record, Version version, Version previous);
-  bool withdrawn(Version version) const {
+  void roll_back_write(Index record, Version version, Version previous);
+  bool is_rolled_back(Version version) const {
     return !withdrawn_.empty() && withdrawn_.contains(version);
   }
   /// The newest version acknowledged to a client.
@@ -209,20 +219,30 @@ class Versions {
   }
 
   /// Whether this is a log that prunes fully replicated records.
-  bool forgets() const { return log_.has_value(); }
+  bool is_pruning_enabled() const { return log_.has_value(); }
   /// One past the highest record index.
-  std::size_t size() const { return forgets() ? log_->end() : records_.size(); }
+  std::size_t size() const { return is_pruning_enabled() ? log_->end() : records_.size(); }
   const Key& key(Index record) const { return this->record(record).key; }
   /// Drops all versions on a node that has lost its disk. Version 0 means both initial data and no
   /// data, so the loss of never-written records is not counted.
-  void lose(NodeId node);
+  void drop_versions_on_node(NodeId node);
   /// Drops the record's versions on all nodes except `keep`.
-  void keep_only(Index record, std::span<const NodeId> keep);
+  void keep_versions_only_on(Index record, std::span<const NodeId> keep);
   /// The memory that all records and indexes take.
   Bytes memory() const;
 
   // Compatibility aliases.
   static constexpr std::size_t kMostLogCopies = kMaxLogReplicas;
+  Version held(Index record, NodeId node) const { return version_on_node(record, node); }
+  void withdraw(Index record, Version version, Version previous) {
+    roll_back_write(record, version, previous);
+  }
+  bool withdrawn(Version version) const { return is_rolled_back(version); }
+  bool forgets() const { return is_pruning_enabled(); }
+  void lose(NodeId node) { drop_versions_on_node(node); }
+  void keep_only(Index record, std::span<const NodeId> keep) {
+    keep_versions_only_on(record, keep);
+  }
 
  private:
   /// An overflow entry for a holder that does not fit in the VersionRecord.
@@ -240,17 +260,19 @@ class Versions {
   };
   void buffer_update(const Update& update) {
     pending_[pending_count_++] = update;
-    if (pending_count_ == pending_.size()) apply_pending();
+    if (pending_count_ == pending_.size()) apply_pending_updates();
   }
   void flush() const {
-    if (pending_count_ > 0) apply_pending();
+    if (pending_count_ > 0) apply_pending_updates();
   }
-  void apply_pending() const;
+  void apply_pending_updates() const;
   void store_version(VersionRecord& record, NodeId node, Version version) const;
-  const VersionRecord& record(Index i) const { return forgets() ? (*log_)[i] : records_[i]; }
+  const VersionRecord& record(Index i) const {
+    return is_pruning_enabled() ? (*log_)[i] : records_[i];
+  }
   /// Calls f(node, version) for each holder; f may change the version.
   template <class F>
-  void each_holder(VersionRecord& record, F&& f) const;
+  void for_each_holder(VersionRecord& record, F&& f) const;
 
   /// If set, holds the records, and index_ and records_ stay empty.
   mutable std::optional<VersionLog> log_;
