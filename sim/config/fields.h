@@ -127,7 +127,8 @@ class Fields : public Objections {
     field(name, value, meaning);
   }
 
-  /// An integer or a keyword: "all" sets `value` to kAll, and "auto" to kAuto.
+  /// Declares a setting that is an integer or a keyword: "all" sets `value` to kAll, and "auto" to
+  /// kAuto.
   virtual void count_or_all(std::string_view name, std::uint64_t& value, std::string_view meaning,
                             Range<std::uint64_t> range) {
     field(name, value, meaning, range);
@@ -135,11 +136,12 @@ class Fields : public Objections {
   static constexpr std::uint64_t kAll = std::numeric_limits<std::uint64_t>::max();
   static constexpr std::uint64_t kAuto = 0;
 
-  /// One of the names in `options`; `index` is the position of the selected one.
+  /// Declares an enum setting, whose value is one of the names in `options`; `index` is the
+  /// position of the selected one.
   virtual void choice(std::string_view name, std::size_t& index, std::span<const Option> options,
                       std::string_view meaning) = 0;
 
-  /// An enumeration whose values are 0, 1, 2 … in the order of `options`.
+  /// Declares a setting of an enum type whose values are 0, 1, 2 … in the order of `options`.
   template <class E>
   void choice(std::string_view name, E& value, std::span<const Option> options,
               std::string_view meaning) {
@@ -148,7 +150,7 @@ class Fields : public Objections {
     value = static_cast<E>(index);
   }
 
-  /// A nested object whose fields `describe` declares.
+  /// Declares a nested config object, whose fields `describe` declares.
   using Describe = std::function<void(Fields&)>;
   virtual void object(std::string_view name, std::string_view meaning,
                       const Describe& describe) = 0;
@@ -171,12 +173,13 @@ class Fields : public Objections {
     }
   }
 
-  /// An optional object. The reader sets `present` before it reads the fields.
+  /// Declares an optional config object. The config reader sets `present` before it reads the
+  /// fields.
   virtual void optional_object(std::string_view name, bool& present, std::string_view meaning,
                                const Describe& describe) = 0;
 
-  /// A list of objects. The reader calls `resize` with the length of the list in the config, then
-  /// `describe(i, fields)` for each object.
+  /// Declares a list of config objects. The config reader calls `resize` with the length of the
+  /// list in the config, then `describe(i, fields)` for each object.
   virtual void list(std::string_view name, std::size_t size, std::string_view meaning,
                     const std::function<void(std::size_t)>& resize,
                     const std::function<void(std::size_t, Fields&)>& describe) = 0;
@@ -207,7 +210,8 @@ class Fields : public Objections {
   virtual void field(std::string_view name, std::vector<std::string>& values,
                      std::string_view meaning) = 0;
 
-  /// Weights by name, `{ "get": 0.95, "put": 0.05 }`. All names must be in `allowed`.
+  /// Declares a setting that maps names to weights, `{ "get": 0.95, "put": 0.05 }`. All names must
+  /// be in `allowed`.
   virtual void shares(std::string_view name, std::map<std::string, double, std::less<>>& values,
                       std::span<const Option> allowed, std::string_view meaning) = 0;
 
@@ -236,9 +240,9 @@ class Fields : public Objections {
                             std::span<const Option> members, std::string_view meaning,
                             const std::function<Describe(std::size_t)>& select) = 0;
 
-  /// Raw JSON, such as the lists of a sweep. The reader sets `value` to the unvalidated JSON, or to
-  /// null if the key is absent. `inside` declares the fields of the value, or of its list elements,
-  /// for `explain` and the schema.
+  /// Declares a setting that holds raw JSON, such as the lists of a sweep. The reader sets `value`
+  /// to the unvalidated JSON, or to null if the key is absent. `inside` declares the fields of the
+  /// value, or of its list elements, for `explain` and the schema.
   virtual void json(std::string_view name, const JsonValue*& value, const JsonForm& form,
                     std::string_view meaning, const Describe& inside = {}) {
     static_cast<void>(name);
@@ -256,8 +260,8 @@ class Fields : public Objections {
   }
 
   /// Declares fields that exist only if `is_selected` is true. Otherwise they belong to the
-  /// unselected alternative `alternative`, and the reader warns that they have no effect instead of
-  /// rejecting them as unknown.
+  /// unselected `alternative`, and the reader warns that they have no effect instead of rejecting
+  /// them as unknown.
   virtual void only_where(bool is_selected, std::string_view alternative,
                           const Describe& describe) {
     static_cast<void>(alternative);

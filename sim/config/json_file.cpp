@@ -301,8 +301,8 @@ class LineCountingIterator {
   JsonParseProgress* progress_;
 };
 
-/// Larger than any object in a config or result. Duplicate detection is quadratic, so a larger
-/// object would take long to reject.
+/// Maximum number of keys in a JSON object, more than any config or result needs. Duplicate
+/// detection is quadratic, so a larger object would take long to reject.
 constexpr std::size_t kMaxObjectKeys = 2000;
 
 class JsonValueBuilder : public nlohmann::json_sax<nlohmann::ordered_json> {
@@ -397,8 +397,8 @@ class JsonValueBuilder : public nlohmann::json_sax<nlohmann::ordered_json> {
   std::string_view text_;
   const std::string& file_;
   const JsonParseProgress& progress_;
-  // The unclosed objects and lists. Each is the last child of its parent, so the pointers stay
-  // valid.
+  // The stack of JSON objects and lists that are still being parsed. Each is the last child of its
+  // parent, so the pointers stay valid.
   std::vector<JsonValue*> stack_;
   std::string key_;
   std::vector<Problem> errors_;

@@ -43,9 +43,9 @@ struct JsonValue {
 /// Maximum nesting depth. Deeper input is rejected to prevent a stack overflow.
 inline constexpr std::size_t kMaxJsonDepth = 100;
 
-/// The value as JSON on one line.
+/// Serializes the value as single-line JSON.
 std::string compact_json_text(const JsonValue& value);
-/// The value as JSON on several lines, indented by two.
+/// Serializes the value as multi-line JSON, indented by two spaces.
 std::string pretty_json_text(const JsonValue& value);
 
 /// The value's JSON type for use in messages: "a number", "text", "an object" …

@@ -16,7 +16,8 @@ struct MetricBound {
   bool or_equal{};  ///< "<=" or ">="; for a bound on a mean, the same as "<" or ">"
 };
 
-/// Returns nullopt if a part is missing or the comparison operator is unknown.
+/// Splits a threshold expression into metric, operator and bound. Returns nullopt if a part is
+/// missing or the comparison operator is unknown.
 std::optional<MetricBound> split_metric_bound(std::string_view text);
 
 // Compatibility aliases.

@@ -28,11 +28,12 @@ std::optional<std::string_view> most_similar_name(std::string_view word,
 std::optional<std::string_view> nearest_path(std::string_view unknown_path,
                                              const std::vector<std::string>& paths);
 
-/// The suffix `; did you mean "/a/b"?`, or an empty string if no path is close enough.
+/// The error message suffix `; did you mean "/a/b"?`, or an empty string if no path is close
+/// enough.
 std::string did_you_mean_path(std::string_view unknown_path, const std::vector<std::string>& paths);
 
-/// The suffix `; did you mean "x"?`, or an empty string if no candidate is close enough.
-/// `candidates` is any range of strings or string views.
+/// The error message suffix `; did you mean "x"?`, or an empty string if no candidate is close
+/// enough. `candidates` is any range of strings or string views.
 template <class Range>
 std::string did_you_mean(std::string_view word, const Range& candidates) {
   std::vector<std::string_view> views;

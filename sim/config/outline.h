@@ -41,8 +41,7 @@ struct OutlineNode {
   std::string name{};
   Kind kind{Kind::object};
   std::string type{};  ///< "duration", "size", "rate", "bandwidth", "whole number" …
-  std::string
-      unit{};  ///< the quantity of a value with a unit: "duration", "size", "rate" or "bandwidth"
+  std::string unit{};  ///< the kind of quantity: "duration", "size", "rate" or "bandwidth"
   std::string meaning{};
   std::optional<JsonValue> value{};  ///< current value; nullopt for an unset optional setting
   std::string range{};               ///< allowed range as text, e.g. "1 to 65536"

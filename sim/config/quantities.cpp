@@ -16,7 +16,7 @@ namespace {
 
 __extension__ using Digits = unsigned __int128;
 
-// 24 digits times a factor below 2^47 fit in 128 bits
+// Maximum significant digits of a decimal: 24 digits times a factor below 2^47 fit in 128 bits.
 constexpr std::size_t kMaxDecimalDigits = 24;
 constexpr std::int64_t kMaxDecimalExponent = 100'000;
 
@@ -189,7 +189,8 @@ std::size_t readability_cost(std::string_view number, std::string_view unit) {
   return number.size() + unit.size() + (whole > 4 ? 2 * (whole - 4) : 0);
 }
 
-/// Keeps the candidate with the lowest readability_cost(); the last one wins ties.
+/// Chooses among texts of one value in different units: keeps the candidate with the lowest
+/// readability_cost(); the last one wins ties.
 class MostReadableText {
  public:
   void add_candidate(const std::string& number, std::string_view unit, std::size_t penalty = 0) {
@@ -219,8 +220,8 @@ std::string format_integer_with_unit(std::int64_t count, const Units& units) {
   return (negative ? "-" : "") + best.text();
 }
 
-/// Offers `best` one candidate per unit for the value `base`, skipping candidates that do not
-/// round-trip through `parse`.
+/// Formats the value `base` in each unit and adds the texts to `best` as candidates, skipping
+/// candidates that do not round-trip through `parse`.
 template <class Parse>
 void add_candidate_per_unit(double base, const Units& units, std::string_view per,
                             std::size_t penalty, const Parse& parse, MostReadableText& best) {

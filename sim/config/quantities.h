@@ -30,14 +30,14 @@ std::optional<Decimal> take_decimal(std::string_view& text);
 struct Scaled {
   enum class Kind : std::uint8_t { whole, fraction, too_large };
   Kind kind{Kind::whole};
-  std::uint64_t magnitude{};  ///< the result, if `kind` is `whole`
+  std::uint64_t magnitude{};  ///< the exact product; valid only if `kind` is `whole`
 };
 
 /// Computes |d| * factor exactly; results above 2^64 - 1 are `too_large`. Requires 0 < factor <
 /// 2^47.
 Scaled multiply_exactly(const Decimal& d, std::uint64_t factor);
 
-/// The nearest double; infinite on overflow.
+/// Converts an exact decimal to the nearest double; infinite on overflow.
 double decimal_to_double(const Decimal& d);
 
 /// The exact quotient `count / factor` as text, or nullopt if it needs more than nine decimals.
@@ -56,10 +56,10 @@ struct Units {
   std::size_t printed;
 };
 
-extern const Units kTimes;   ///< base: nanoseconds
-extern const Units kSizes;   ///< base: bytes
-extern const Units kCounts;  ///< base: one
-extern const Units kBits;    ///< base: bit/s
+extern const Units kTimes;   ///< time units; the base unit is the nanosecond
+extern const Units kSizes;   ///< size units; the base unit is the byte
+extern const Units kCounts;  ///< count suffixes such as k and M; the base unit is 1
+extern const Units kBits;    ///< bandwidth units; the base unit is bit/s
 
 /// The denominators of rate units ("/s", "/min" …), with factors in seconds.
 extern const std::span<const Unit> kRateDenominators;

@@ -475,7 +475,7 @@ class Reader final : public Fields {
     if (!is_declared_field(name)) described_.emplace_back(name);
     return object_.find(name);
   }
-  /// Appends a problem for the field `name`, located at the value `at`.
+  /// Appends an error or warning for the field `name`, located at the value `at`.
   void append_problem(std::vector<Problem>& list, std::string_view name, const JsonValue& at,
                       Problem p) {
     p.setting = json_pointer_of_field(name);

@@ -19,7 +19,7 @@ struct ResolvedValue {
 
 /// The errors, warnings and resolved values from reading a config.
 struct ReadReport {
-  std::vector<Problem> errors;  ///< in the order of the fields
+  std::vector<Problem> errors;  ///< config errors, in field declaration order
   /// Warnings about settings that are set but have no effect, each with the reason.
   std::vector<Problem> without_effect;
   std::vector<ResolvedValue> values;

@@ -65,8 +65,8 @@ void write_all(int file, std::string_view text, const std::filesystem::path& pat
 /// Reads an entire file. Throws UsageError with the reason if it is unreadable.
 std::string read_entire_file(const std::filesystem::path& path);
 
-/// Every writer holds this lock in shared mode. Code that terminates the process takes it
-/// exclusively first, so that no partial file is left.
+/// The mutex that guards file writes in progress. Every writer holds it in shared mode. Code that
+/// terminates the process takes it exclusively first, so that no partial file is left.
 std::shared_mutex& file_write_mutex();
 
 /// The path of the last file written, for the message after an interrupt; empty if none.

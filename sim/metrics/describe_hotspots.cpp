@@ -29,8 +29,8 @@ struct HottestEntry {
 struct HotspotLabels {
   std::string title{};
   std::string phrase{};
-  std::string hottest{};        ///< phrase for the maximum load
-  std::string hottest_share{};  ///< phrase for the maximum share of the total load
+  std::string hottest{};        ///< prose label of the maximum load
+  std::string hottest_share{};  ///< prose label of the maximum share of the total load
 };
 
 /// One kind of load, such as busy time, of all nodes or partitions.
@@ -39,7 +39,7 @@ struct Hotspot {
   const char* load_meaning{};
   bool in_percent{};  ///< display loads as percentages
   std::vector<double> loads{};
-  /// Each load is divided by its weight; all weights are 1 if this is empty.
+  /// The weight of each node or partition, by which its load is divided; empty means all 1.
   std::vector<double> weights{};
   double lower_bound{kUnknown};
   double chance{kUnknown};

@@ -11,11 +11,11 @@ void describe_metrics(const MetricsInput& input, MetricSink& sink);
 
 // The functions below each describe one part of the metrics, for describe_metrics().
 
-/// Labels for an operation, such as get, in the phrases and titles of its metrics.
+/// Labels for an operation, such as get, in the prose labels and column titles of its metrics.
 struct OperationLabels {
   std::string_view title{"<operation>"};
   std::string_view one{"<operation>"};
-  std::string_view all{"<operation>"};  ///< all its requests, as in "the goodput of get"
+  std::string_view all{"<operation>"};  ///< collective label, as in "the goodput of get"
   std::string_view several{"<operation>s"};
 };
 inline constexpr OperationLabels kAllOperations{
@@ -40,7 +40,7 @@ void describe_capacity(const MetricsInput& input, MetricSink& sink);
 void describe_timeline(const Recorder& recorder, MetricSink& sink);
 void describe_heatmap(const Heatmap& heatmap, MetricSink& sink);
 
-/// The records of all operations, added up.
+/// The request statistics of all operations, merged into one record.
 OperationRecord merged_operation_record(const Recorder& recorder);
 /// The time in the measurement window during which clients sent requests, in seconds.
 double measured_sending_duration_s(const Recorder& recorder);

@@ -49,9 +49,9 @@ double time_to_write_visibility_us(const std::vector<Visibility::Bucket>& pools,
   return kUnknown;
 }
 
-// A result lists only this many node-to-node flows per rebalance operation, the largest ones.
+// Maximum number of node-to-node data flows listed per rebalance operation; the largest are kept.
 constexpr std::size_t kMaxListedFlows = 100;
-// A result lists only this many rebalance operations; its totals cover all of them.
+// Maximum number of rebalance operations listed in a result; the totals still cover all of them.
 constexpr std::size_t kMaxListedRebalances = 100;
 
 std::uint64_t unsigned_byte_count(Bytes b) { return static_cast<std::uint64_t>(b.count); }
@@ -101,8 +101,8 @@ RebalanceOperation sum_of_rebalances(const std::vector<RebalanceOperation>& oper
 
 double total_rebalance_s(const std::vector<RebalanceOperation>& operations, Time now) {
   Duration all{};
-  Duration longest{};  // among finished operations
-  Duration oldest{};   // among unfinished operations
+  Duration longest{};  // max duration of a finished rebalance operation
+  Duration oldest{};   // max age of an unfinished rebalance operation
   for (const RebalanceOperation& o : operations) {
     const Duration lasted = (o.finished ? o.end : now) - o.start;
     Duration& max_duration = o.finished ? longest : oldest;

@@ -20,15 +20,15 @@ class HeavyHitters {
 
   /// Counts one occurrence and returns the index of the key's counter, in [0, capacity).
   std::uint32_t add(const Key& key);
-  /// Resets all counts. Allocates nothing.
+  /// Resets all key counts of the sketch, without allocating.
   void clear();
   std::uint64_t total() const { return total_; }
   std::size_t capacity() const { return capacity_; }
 
   struct Hitter {
     Key key{};
-    std::uint64_t count{};  ///< at least the true count
-    std::uint64_t error{};  ///< the true count is at least count - error
+    std::uint64_t count{};  ///< estimated occurrences; never below the true count
+    std::uint64_t error{};  ///< maximum overestimate of `count`
   };
   /// The `k` keys with the largest counts, largest first; ties by hash.
   std::vector<Hitter> top(std::size_t k) const;
@@ -57,7 +57,7 @@ class HeavyHitters {
     Index counter{kNone};
   };
 
-  /// The key's slot, or the empty slot for inserting it.
+  /// The index of the key's hash table slot, or of the empty slot for inserting the key.
   std::size_t find_slot(std::uint64_t hash) const;
   void erase_slot(std::uint64_t hash);
   void increment(Index counter);

@@ -87,7 +87,7 @@ class Histogram {
     Duration last{};
     std::uint64_t count{};
   };
-  /// The buckets that are not empty, in ascending order.
+  /// The non-empty histogram buckets, in ascending order of latency.
   std::vector<Bucket> buckets() const;
 
   // Compatibility aliases.
@@ -108,7 +108,8 @@ class PartsByLatency {
  public:
   PartsByLatency() : buckets_(latency_buckets::kCount / kMerged) {}
 
-  /// Adds the components of one request; `bucket` is latency_buckets::of() its total latency.
+  /// Adds the latency components of one request; `bucket` is latency_buckets::of() its total
+  /// latency.
   void add(const LatencyParts& p, std::size_t bucket) {
     Sums& s = buckets_[bucket / kMerged];
     ++s.count;
@@ -124,8 +125,8 @@ class PartsByLatency {
   void merge(const PartsByLatency& other, double weight);
   std::uint64_t count() const;
 
-  /// The means of the six components in nanoseconds, in the order of LatencyParts; all 0 if there
-  /// are no requests.
+  /// The means of the six latency components in nanoseconds, in the order of LatencyParts; all 0 if
+  /// there are no requests.
   using Means = std::array<double, 6>;
   /// The mean breakdown of the requests above the `q` latency quantile. The bucket that contains
   /// the quantile is counted pro rata. mean_parts_above(0) is exact.

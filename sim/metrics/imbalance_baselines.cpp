@@ -45,7 +45,7 @@ class CumulativeKeyLoad {
     const auto g = static_cast<std::size_t>(next - first_.begin()) - 1;
     return before_[g] + (hot_key_count - first_[g]) * each_[g];
   }
-  /// The load of the j coldest among the m hottest keys.
+  /// The total load of the `cold_key_count` least popular among the `hot_key_count` hottest keys.
   double load_of_coldest(double cold_key_count, double hot_key_count) const {
     return load_of_hottest(hot_key_count) - load_of_hottest(hot_key_count - cold_key_count);
   }
@@ -137,8 +137,8 @@ std::vector<DomainClass> domain_classes_of(std::span<const double> weights,
   return domains;
 }
 
-/// Bisects for the smallest level >= `from` at which fits(level) is true. Errs low, by a relative
-/// 1e-12 at most, so the result remains a lower bound.
+/// Bisects for the smallest load per unit of weight, at least `from`, for which `fits` is true.
+/// Errs low, by a relative 1e-12 at most, so the result remains a lower bound.
 template <class Fits>
 double min_feasible_load_per_weight(double from, const Fits& fits) {
   if (fits(from)) return from;
@@ -158,10 +158,10 @@ struct ReplicaLoadShares {
   double first{};  ///< extra load of the first replica
 };
 
-// Whether all replicas fit if keys are divisible and a node of weight w accepts a load of level ×
-// w. A node takes first replicas up to its capacity, and each other replica that it holds displaces
-// some of them. So the best case puts as many replicas as possible on nodes that have room for them
-// as first replicas.
+// Whether all replicas fit if keys are divisible and a node of weight w accepts a load of
+// load_per_weight × w. A node takes first replicas up to its capacity, and each other replica that
+// it holds displaces some of them. So the best case puts as many replicas as possible on nodes that
+// have room for them as first replicas.
 bool fractional_placement_fits(const std::vector<DomainClass>& domains, double replicas,
                                double total, const ReplicaLoadShares& shares,
                                double load_per_weight) {
@@ -196,7 +196,7 @@ class PigeonholeBound {
                   double replicas)
       : loads_(loads), domains_(domains), replicas_(replicas) {}
 
-  /// The largest bound over many m; `from` if none is larger.
+  /// The largest pigeonhole bound over many hot-key counts m; `from` if none is larger.
   double max_pigeonhole_bound(double from) const {
     double max_bound = from;
     const auto try_keys = [&](double m) {
@@ -219,8 +219,8 @@ class PigeonholeBound {
   }
 
  private:
-  // Whether the replicas of the m hottest keys fit if a node of weight w accepts a load of level ×
-  // w.
+  // Whether the replicas of the `hot_key_count` hottest keys fit if a node of weight w accepts a
+  // load of load_per_weight × w.
   bool can_place_hottest_keys(double hot_key_count, double load_per_weight) const {
     double held = 0;
     for (const DomainClass& p : domains_) {
@@ -234,8 +234,8 @@ class PigeonholeBound {
     }
     return held >= replicas_ * hot_key_count;
   }
-  // The maximum number of the m hottest keys that fit within `max_load`, reached by taking the
-  // least popular ones.
+  // The maximum number of the `hot_key_count` hottest keys that fit within `max_load`, reached by
+  // taking the least popular ones.
   double max_keys_on_node(double hot_key_count, double max_load) const {
     double low = 0;
     double high = hot_key_count;

@@ -27,8 +27,8 @@ struct ReplicaConstraints {
   std::vector<ReplicaSet> sets{};
 };
 
-/// Each failure domain holds `whole` replicas of a key, capped at its node count. `more` of the
-/// domains with spare nodes hold one extra replica.
+/// How a key's replicas are spread over failure domains. Each domain holds `whole` replicas of a
+/// key, capped at its node count. `more` of the domains with spare nodes hold one extra replica.
 struct ReplicasPerDomain {
   std::size_t whole{};
   std::size_t more{};
@@ -59,7 +59,7 @@ double imbalance_lower_bound(const Popularity& popularity, std::span<const doubl
 struct RandomHashImbalance {
   /// Max/mean of the load per unit of weight, averaged over the sampled hash functions.
   double mean{};
-  double standard_deviation{};  ///< of max/mean across hash functions
+  double standard_deviation{};  ///< of the load imbalance across hash functions
   std::size_t hashes{};         ///< number of hash functions sampled
   double standard_error() const;
 };

@@ -6,8 +6,8 @@
 
 #include "sim/metrics/metric_sink.h"
 
-// What the tools know about metrics: their declarations and their tables. Nothing here refers to
-// nodes or to a run.
+// Metric metadata (names, units, schema) and CSV tables for the command-line tools. Independent of
+// the simulation's node and run types.
 
 namespace shardsim {
 
@@ -33,10 +33,10 @@ struct MetricName {
   /// The unit, and the range if there is one: "us", "ratio, 0 to 1".
   std::string unit_and_range() const;
 };
-/// The metrics that every run has.
+/// The metadata of the metrics that every run reports.
 std::vector<MetricName> metric_names();
 
-/// A table of a result. Cells are plain text, without quotes.
+/// A table of metrics for CSV export. Cells are plain text, without quotes.
 struct CsvTable {
   std::string name;
   std::vector<std::string> columns{};

@@ -105,7 +105,7 @@ std::string expand_metric_shorthand(std::string pointer) {
             : is_in(kOfRequests, steps[1])) {
     steps.insert(steps.begin() + 1, "requests");
   }
-  // index of the first segment after the operation
+  // Index of the first path segment after the operation name.
   const std::size_t own = steps[1] == "ops" ? 3 : 2;
   if ((steps[1] != "ops" && steps[1] != "requests") || steps.size() <= own) return pointer;
   if (steps[own] == "latency" && steps.size() > own + 1) steps[own] = "latency_us";

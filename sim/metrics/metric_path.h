@@ -40,7 +40,7 @@ Numbers metric_numbers(const nlohmann::ordered_json& metrics,
 /// Decodes a number from a result: null is NaN and "Infinity" is infinite. Returns nullopt for any
 /// other non-number.
 std::optional<double> number_of_json(const nlohmann::ordered_json& value);
-/// The inverse of number_of_json().
+/// Encodes a number for a result file: NaN as null, infinity as "Infinity".
 nlohmann::ordered_json json_of_number(double value);
 
 /// The first metric that differs between two results, with both values.

@@ -35,11 +35,11 @@ inline constexpr Range<double> kAtLeastOne{.least = 1};
 /// The range of latencies, which are infinite for requests that never got a response.
 inline constexpr Range<double> kLatency{.most = std::numeric_limits<double>::infinity()};
 
-/// How a metric measures work that follows a request's reply.
+/// How a metric measures background work, which continues after the reply to a request.
 enum class Background : std::uint8_t {
   none,
-  backlog,  ///< a count of work that is pending at the end of the run; rankings compare it
-  lag,      ///< a time until such work is done
+  backlog,  ///< background work pending at the end of the run; used to rank designs
+  lag,      ///< the time until background work completes
 };
 
 /// A visitor for the metrics of a result. describe_metrics() emits each metric once, with its value
@@ -68,7 +68,7 @@ class MetricSink {
   /// goodput of <operation>"), `column_title` is its column name in files ("<operation>
   /// goodput/s"), and `screen_heading` overrides the title on screen. A placeholder such as
   /// <operation> is replaced by the matching segment of the metric's path. For a metric inside a
-  /// list, labels without "<index>" apply only to the first element. The default phrase is the
+  /// list, labels without "<index>" apply only to the first element. The default prose label is the
   /// dotted name, and the default title is the last path segment.
   virtual void called(std::string_view prose_label, std::string_view column_title = {},
                       std::string_view screen_heading = {}) {
@@ -88,8 +88,8 @@ class MetricSink {
     static_cast<void>(label);
   }
   /// Sets labels for the metrics emitted later in the current object. `title_prefix` is the prefix
-  /// of default titles ("node" in "node gini"), and `prose_label_suffix` is the suffix of all
-  /// phrases (" with the <index> strategy").
+  /// of default titles ("node" in "node gini"), and `prose_label_suffix` is the suffix of all prose
+  /// labels (" with the <index> strategy").
   virtual void members_called(std::string_view title_prefix,
                               std::string_view prose_label_suffix = {}) {
     static_cast<void>(title_prefix);
@@ -125,7 +125,7 @@ class MetricSink {
     });
     close();
   }
-  /// A list of objects.
+  /// Emits a list with one object per item; `body(item)` emits the object's fields.
   template <class T, class Body>
   void list(std::string_view name, const std::vector<T>& items, std::string_view meaning,
             const Body& body) {

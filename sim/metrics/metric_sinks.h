@@ -14,7 +14,7 @@ namespace shardsim {
 class JsonSink final : public MetricSink {
  public:
   JsonSink() { open(Shape::object, "", ""); }
-  /// Returns the whole text. The sink must not be used after that.
+  /// Returns the finished JSON text. The sink must not be used afterwards.
   std::string take() {
     close();
     return std::move(text_);
@@ -94,7 +94,7 @@ class NamesSink final : public MetricSink {
   void add(std::string_view name, std::string_view default_unit, std::string_view meaning,
            Range<double> range = {});
   std::string default_title(std::string_view name) const;
-  /// The labels that members_called() set for an open object.
+  /// The title prefix and label suffix for the metrics of an open object; see members_called().
   struct Labels {
     std::size_t depth{};  ///< size of path_ when the labels were set
     std::string title{};

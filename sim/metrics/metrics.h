@@ -34,7 +34,7 @@ struct FaultsInput {
   IncidentTally incidents{};
   DetectionTally detection{};
   std::uint64_t nodes_down_at_end{};
-  std::vector<NodeId> down_at_end{};  ///< these nodes
+  std::vector<NodeId> down_at_end{};  ///< ids of the nodes that are down at the end
 };
 
 /// Input for the storage metrics: write-ahead logs, memory and disks.
@@ -47,17 +47,17 @@ struct StorageInput {
 /// Everything from which the `metrics` of a result are computed. Counters cover the measurement
 /// window, which starts after the warm-up.
 struct MetricsInput {
-  const Recorder* recorder{};  ///< must have finished the run
-  /// For each NodeId: the rack of the node, as in "region0/zone1/rack2".
+  const Recorder* recorder{};  ///< the run's measurements; finish() must have been called
+  /// The rack name of each node, indexed by NodeId, as in "region0/zone1/rack2".
   std::vector<std::string> node_places{};
-  /// For each NodeId: the node, even if it has left the cluster.
+  /// All nodes, indexed by NodeId, including those that have left the cluster.
   std::vector<Member> nodes{};
   NetworkCounters network{};
-  Bandwidth bandwidth{};  ///< of each node's network interface; 0: unlimited
-  bool steady{true};      ///< see Scenario::stationary()
+  Bandwidth bandwidth{};  ///< network bandwidth per node; 0: unlimited
+  bool steady{true};      ///< the scenario is stationary; see Scenario::stationary()
   bool has_rate{true};    ///< false for closed-loop clients, which have no offered rate
   FaultsInput faults{};
-  std::optional<StorageInput> storage{};  ///< none: nodes have no log, disk or background work
+  std::optional<StorageInput> storage{};  ///< storage counters; nullopt if not modeled
   AutoscalingTally autoscaling{};
   SystemReport system{};
   ClientCounters clients{};
@@ -75,7 +75,7 @@ struct MetricsInput {
   double bytes_fetched{};
   std::uint64_t seed{};            ///< the seed of the random draws in random_hash_imbalance()
   bool chance{true};               ///< compute the random-hash baselines; see RunOptions
-  std::string_view system_name{};  ///< the name of the object that describe_own() fills
+  std::string_view system_name{};  ///< JSON key of the system-specific metrics
   /// Emits the system-specific metrics; may be empty.
   std::function<void(MetricSink&)> describe_own{};
 };

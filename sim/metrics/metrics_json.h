@@ -14,7 +14,7 @@ namespace shardsim {
 /// partitions become 1,000 quantiles, and heat map columns are merged until the map fits.
 std::string metrics_json(const MetricsInput& input);
 
-/// The tables operations, nodes, timeline, histogram and rebalances.
+/// The CSV tables of a run: operations, nodes, timeline, histogram and rebalances.
 std::vector<CsvTable> metric_tables(const MetricsInput& input);
 
 }  // namespace shardsim

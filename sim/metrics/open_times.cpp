@@ -85,9 +85,9 @@ std::optional<Duration> KaplanMeier::percentile(double q) const {
   // After each step with censored durations, continue with the conditional quantile among the
   // longer ones.
   std::uint64_t at_risk = all_;
-  double share = q;          // target quantile among those at risk
-  std::uint64_t seen = 0;    // completed since the last censoring
-  std::uint64_t before = 0;  // completed up to the last censoring
+  double share = q;          // target quantile among the durations still at risk
+  std::uint64_t seen = 0;    // completions since the last censored step
+  std::uint64_t before = 0;  // completions up to the last censored step
   for (const Step& s : steps_) {
     const std::uint64_t rank = percentile_rank(share, at_risk);
     if (seen + s.ended >= rank) {

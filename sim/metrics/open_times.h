@@ -20,7 +20,7 @@ class InFlightStarts {
   InFlightStarts() : counts_(kSpans) {}
 
   void begin(Time start) { ++bin_count_at(start); }
-  /// `start` must be the value passed to begin().
+  /// Marks one unit of work as finished. `start` must be the value passed to begin().
   void end(Time start) { --bin_count_at(start); }
   void merge(const InFlightStarts& other);
 
@@ -59,18 +59,20 @@ class InFlightStarts {
 class KaplanMeier {
  public:
   KaplanMeier() = default;  ///< an empty distribution
-  /// `failed` additional durations count as infinite. `ended` must outlive this object.
+  /// Builds the distribution from completed durations and in-flight ages. `failed` additional
+  /// durations count as infinite. `ended` must outlive this object.
   KaplanMeier(const Histogram& ended, const std::vector<InFlightStarts::Age>& open,
               std::uint64_t failed = 0);
 
-  /// As Histogram::percentile(); kForever if the estimated CDF never reaches `q`.
+  /// The `q` quantile of the durations, as in Histogram::percentile(); kForever if the estimated
+  /// CDF never reaches `q`.
   std::optional<Duration> percentile(double q) const;
-  /// The maximum; kForever if some in-flight work is older than every completed duration.
+  /// The maximum duration; kForever if some in-flight work is older than every completed duration.
   std::optional<Duration> max_duration() const { return percentile(1); }
   /// The fraction with infinite duration: failures plus the estimated fraction of in-flight work
   /// that never completes. NaN if the distribution is empty.
   double never_fraction() const;
-  /// Valid only if max_duration() is finite.
+  /// The mean duration in nanoseconds; valid only if max_duration() is finite.
   double mean_ns() const;
 
   // Compatibility aliases.
@@ -95,7 +97,8 @@ class KaplanMeier {
 class Lag {
  public:
   void begin(Time start) { open_.begin(start); }
-  /// Returns the duration. `start` must be the value passed to begin().
+  /// Records that the work completed at `now`, and returns its duration. `start` must be the value
+  /// passed to begin().
   Duration end(Time start, Time now) {
     open_.end(start);
     ended_.add(now - start);
@@ -118,12 +121,12 @@ class Lag {
 
 /// Emits the lag of background work as an object with p50, p99, max and never_fraction; `name` must
 /// end in "_us". The values are unknown if there was no such work. A percentile is infinite if too
-/// much work was unfinished at the end of the run. `until` completes the phrase "the p99 time until
+/// much work was unfinished at the end of the run. `until` completes the label "the p99 time until
 /// …", e.g. "all indexes have a change".
 /// With a `background` label, summaries show the p99; see MetricSink::background().
 void describe_lag(std::string_view name, const KaplanMeier& lag, std::string_view meaning,
                   MetricSink& sink, std::string_view until = {}, std::string_view background = {});
-/// Overload for work that has all completed.
+/// Emits the lag metrics of background work that has all completed, so that nothing is censored.
 void describe_lag(std::string_view name, const Histogram& lag, std::string_view meaning,
                   MetricSink& sink, std::string_view until = {}, std::string_view background = {});
 

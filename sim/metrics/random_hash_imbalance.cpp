@@ -199,7 +199,8 @@ RandomHashImbalance simulate_random_hashes(const Popularity& popularity,
   const auto n = static_cast<double>(weights.size());
   const auto copies = static_cast<double>(hash.replication_factor());
   const ReducedKeyLoads parts = reduce_key_loads(popularity, 1000 + 64 * n / copies);
-  // Budget: about 10 ms and 16 MB, or more for very large clusters.
+  // Choose the number of simulated hash functions for a budget of about 10 ms and 16 MB, or more
+  // for very large clusters.
   const auto keys = static_cast<double>(parts.keys.size());
   const double min_hashes = std::clamp(3.2e5 / n, 8.0, 64.0);
   const double max_hashes = std::clamp(2e6 / n, min_hashes, 1000.0);

@@ -42,10 +42,10 @@ class Heatmap {
   }
 
   std::size_t rows() const { return rows_; }
-  /// How many columns there are, up to the last one with a request.
+  /// The number of heat map columns (time intervals), up to the last one with a request.
   std::size_t columns() const { return used_; }
   Duration width() const { return width_; }  ///< the time that a column spans
-  /// The counts of one column, by row.
+  /// The request counts of one time interval, indexed by key range.
   std::span<const std::uint32_t> column(std::size_t c) const {
     return std::span{cells_}.subspan(c * rows_, rows_);
   }
@@ -71,12 +71,12 @@ class Heatmap {
   std::size_t column_{};
   Time first_{};
   Time end_{};
-  /// The counts in column-major order, so that a column is contiguous in memory.
+  /// The heat map's request counts in column-major order, so that a column is contiguous in memory.
   std::vector<std::uint32_t> cells_;
 };
 
 struct RecorderSetup {
-  std::vector<std::string> operations{};  ///< names, in the order of OperationId
+  std::vector<std::string> operations{};  ///< operation names, indexed by OperationId
   Time measure_from{};                    ///< when the warm-up ends
   Time measure_to{};                      ///< when clients stop sending
   /// The initial width of a timeline interval; must be positive.
@@ -87,7 +87,7 @@ struct RecorderSetup {
   /// Sampled key positions that define the heat map's rows; see Heatmap.
   std::vector<std::uint64_t> heatmap_sample{};
   std::size_t hitters{1024};  ///< capacity of the heavy-hitter sketch
-  /// How many keys there are, for the share of the most popular 1%.
+  /// The total number of keys, used to compute the request share of the most popular 1%.
   double key_count{};
   /// Whether the run is sampled: it skips time, and only requests within samples count. See
   /// Recorder::begin_sample().
@@ -98,7 +98,7 @@ struct RecorderSetup {
 /// measurement window, regardless of when it ends.
 struct OperationRecord {
   std::uint64_t offered{};
-  /// Finished requests by Failure; successes at Failure::none.
+  /// Counts of finished requests, indexed by Failure; successes are at Failure::none.
   std::array<std::uint64_t, kFailures> ended{};
   std::uint64_t attempts{};  ///< attempts of all requests that ended
   /// Total fan-out: the partitions touched, summed over completed requests.
@@ -173,8 +173,8 @@ class Recorder final : public RequestLog {
     ranks_.top_percent += rank < ranks_.percent ? 1 : 0;
   }
 
-  /// The time at which tick() must be called next: the end of an interval of the timeline, or of
-  /// the warm-up.
+  /// The next time at which to poll the node counters with tick(): the end of an interval of the
+  /// timeline, or of the warm-up.
   Time next_tick(Time now) const;
   /// Polls the counters of all nodes, indexed by NodeId. The measurement window's counters start at
   /// the first tick at or after measure_from. O(nodes).
@@ -182,7 +182,7 @@ class Recorder final : public RequestLog {
   /// Starts a sample in a sampled run. Until the next sample, only requests with an intended start
   /// in [from, to) count. All requests of earlier samples must have ended.
   void begin_sample(Time from, Time to);
-  /// Extends the current sample to the later time `to`.
+  /// In a sampled run, extends the time span of the current sample to the later time `to`.
   void prolong_sample(Time to) { to_ = to; }
   /// The number of unfinished requests in the current sample.
   std::uint64_t in_flight() const { return in_system_; }
@@ -263,10 +263,10 @@ class Recorder final : public RequestLog {
  private:
   struct WatchedNode {
     RecordedNode node{};
-    NodeCounters before{};  ///< its counters when the window began
-    NodeCounters now{};     ///< its counters at the last tick
+    NodeCounters before{};  ///< node counters at the start of the measurement window
+    NodeCounters now{};     ///< node counters at the last poll
     std::int64_t over_capacity_ns{};
-    double pre_resize_deficit_s{};  ///< core-seconds missing before a scale-up
+    double pre_resize_deficit_s{};  ///< core-seconds not yet available before a scale-up
   };
   bool is_in_measurement_window(Time intended_start) const {
     return intended_start >= from_ && intended_start < to_;
@@ -275,7 +275,7 @@ class Recorder final : public RequestLog {
   void check_invariants() const;
 
   RecorderSetup setup_;
-  Time from_{};  ///< only requests that start in [from_, to_) count
+  Time from_{};  ///< only requests that start in [from_, to_) are measured
   Time to_{};
   std::vector<OperationRecord> operations_;
   Timeline timeline_;

@@ -31,7 +31,7 @@ class RunMetrics : public std::string {
  public:
   RunMetrics();
   explicit RunMetrics(std::string text);
-  /// Takes a text together with its parsed form, so that it is not parsed again.
+  /// Takes the metrics' JSON text together with its parsed form, so that it is not parsed again.
   RunMetrics(std::string text, nlohmann::ordered_json parsed);
 
   const std::string& text() const { return *this; }

@@ -46,7 +46,8 @@ void Samples::add(Recorder::Sample sample, double weight, double busy_ns,
     requests_ += r.offered;
 
     OperationRecord& sum = all_.operations[i];
-    // Requests are in flight only at the end of the run, where their weight is 1.
+    // Only the end of the run has in-flight requests, and its sample weight is 1, so they are not
+    // scaled.
     const std::uint64_t in_flight = sum.in_flight() + r.in_flight();
     sum.latency.merge(r.latency, weight);
     sum.service_time.merge(r.service_time, weight);

@@ -27,7 +27,7 @@ class Samples {
   struct Counts {
     double offered{};
     double failed{};
-    std::vector<std::pair<std::uint32_t, std::uint32_t>> latencies;  ///< (bucket, count)
+    std::vector<std::pair<std::uint32_t, std::uint32_t>> latencies;  ///< sparse (bucket, count)
   };
   static Counts counts_of(const OperationRecord& r);
   /// The cumulative counts of every operation at some time within a sample.
@@ -45,23 +45,24 @@ class Samples {
   std::uint64_t requests() const { return requests_; }
   const Recorder::Sample& weighted_total() const { return all_; }
 
-  /// The operations with indices in [first, last).
+  /// A range of operation types (get, put …): the OperationId indices [first, last).
   struct Operations {
     std::size_t first{};
     std::size_t last{};
   };
   Operations every_operation() const { return {0, all_.operations.size()}; }
-  /// Which variance an error includes. Overloads and short peaks are simulated in full, but their
-  /// latencies still depend on the random draws; `of_all` includes that variance.
-  /// `of_time_left_out` covers only the skipped time, so it shows whether more samples would help.
+  /// Which sources of variance a sampling error includes. Overloads and short peaks are simulated
+  /// in full, but their latencies still depend on the random draws; `of_all` includes that
+  /// variance. `of_time_left_out` covers only the skipped time, so it shows whether more samples
+  /// would help.
   enum class ErrorScope : bool { of_time_left_out, of_all };
-  /// The relative error of a latency percentile; nullopt if it cannot be estimated. Infinite if
-  /// there are too few requests to bound the percentile from above.
+  /// The relative sampling error of a latency percentile; nullopt if it cannot be estimated.
+  /// Infinite if there are too few requests to bound the percentile from above.
   std::optional<double> percentile_error(Operations operation_range, double q,
                                          ErrorScope scope = ErrorScope::of_all) const;
-  /// The relative error of the number of failed requests.
+  /// The relative sampling error of the number of failed requests.
   std::optional<double> failure_count_relative_error(Operations operation_range) const;
-  /// The relative error of the nodes' busy time.
+  /// The relative sampling error of the nodes' busy time.
   std::optional<double> busy_time_relative_error() const;
 
   // Compatibility aliases.

@@ -122,7 +122,7 @@ std::optional<Duration> Timeline::percentile(std::size_t first_row, std::size_t 
                                              double q) const {
   std::vector<std::uint64_t> counts(kBuckets);
   std::uint64_t all_completed = 0;
-  std::uint64_t completed = 0;  // those with a known latency
+  std::uint64_t completed = 0;  // completed requests with a recorded latency
   std::uint64_t failed = 0;
   for (std::size_t row = first_row; row < std::min(end_row, used_); ++row) {
     for (std::size_t o = first_op; o < last_op; ++o) {

@@ -12,7 +12,7 @@
 
 namespace shardsim {
 
-/// How to extrapolate a time range of a sampled run.
+/// The factor that scales a time range's request counts from a sampled run up to the full run.
 struct SimulatedPart {
   double times{};     ///< total / simulated requests; 0 if nothing was simulated
   double requests{};  ///< expected total number of requests
@@ -56,10 +56,11 @@ class Timeline {
   void extrapolate(const SimulatedPartOf& simulated_part_of);
 
   Duration interval() const { return interval_; }
-  /// How many rows there are, up to the last one that was written to.
+  /// The number of timeline rows (intervals), up to the last one with data.
   std::size_t rows() const { return used_; }
   std::size_t operations() const { return operations_; }
-  /// The end of the row in which `now` lies. record_utilization() must be called next at that time.
+  /// The end of the timeline interval that contains `now`. record_utilization() must be called next
+  /// at that time.
   Time next_interval_boundary(Time now) const;
 
   struct Cell {
@@ -70,13 +71,13 @@ class Timeline {
   const Cell& at(std::size_t row, OperationId operation) const {
     return cells_[row * operations_ + operation.index()];
   }
-  /// A latency percentile of the requests that ended in rows [first, last). Failed requests count
-  /// as infinitely slow, and the result is kForever if the rank falls among them. So do requests
-  /// that started in these rows, were still in flight at the end of the run and were older than
-  /// every completed latency. Returns nullopt if there are no such requests.
+  /// A latency percentile of the requests that ended in rows [first_row, end_row). Failed requests
+  /// count as infinitely slow, and the result is kForever if the rank falls among them. So do
+  /// requests that started in these rows, were still in flight at the end of the run and were older
+  /// than every completed latency. Returns nullopt if there are no such requests.
   std::optional<Duration> percentile(std::size_t first_row, std::size_t end_row,
                                      OperationId operation, double q) const;
-  /// The percentile over the requests of all operations.
+  /// A latency percentile over the requests of all operations in rows [first_row, end_row).
   std::optional<Duration> percentile(std::size_t first_row, std::size_t end_row, double q) const;
   /// The maximum CPU utilization of any node in this row; nullopt if none was recorded.
   std::optional<double> max_node_utilization(std::size_t row) const;
@@ -135,11 +136,11 @@ class Timeline {
   std::size_t row_{};
   std::vector<Cell> cells_;                   ///< request counts, by row and operation
   std::vector<std::uint32_t> latencies_;      ///< counts of latencies, by row, operation and bucket
-  std::vector<RowUtilization> utilizations_;  ///< by row
+  std::vector<RowUtilization> utilizations_;  ///< CPU utilization, by row
   struct Open {
     Time start{};
     OperationId operation{};
-    std::size_t bucket{};  ///< latency bucket of the age
+    std::size_t bucket{};  ///< latency bucket of the requests' age at the end
     std::uint64_t requests{};
   };
   std::vector<Open> open_;  ///< requests in flight at the end of the run
