@@ -17,7 +17,8 @@ constexpr std::int64_t kRepairChunkBytes = std::int64_t{64} * 1024;
 constexpr std::size_t kOverlapSampleKeys = 1u << 16;
 
 std::uint64_t merkle_leaf_of(const Key& key, std::uint32_t depth) {
-  // Rehashing fills the leaves evenly, whichever hash ranges the two nodes share.
+  // Rehash the key, so that the Merkle tree leaves fill evenly, whichever hash ranges the two nodes
+  // share.
   return depth == 0 ? 0 : mix64(key.hash, HashStream::tree_leaf) >> (64 - depth);
 }
 }  // namespace
@@ -43,7 +44,7 @@ Process AntiEntropy::run_repair_rounds() {
       if (at > simulation_.now()) co_await simulation_.until(at);
       run_repair_exchange(pairs_[i]);
     }
-    // Running exchanges read shared_, so the next round must wait for them.
+    // Running Merkle tree exchanges read shared_, so the next repair round must wait for them.
     if (began + interval > simulation_.now()) co_await simulation_.until(began + interval);
     while (active_exchanges_ > 0) co_await simulation_.delay(kExchangePollInterval);
   }

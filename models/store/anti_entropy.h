@@ -49,7 +49,7 @@ class AntiEntropy final : public ReplicaWork {
   /// The result of comparing the Merkle trees of two nodes.
   struct Difference {
     std::uint64_t leaves{};
-    std::vector<Versions::Index> written{};  ///< all written records in leaves that differ
+    std::vector<Versions::Index> written{};  ///< written records in the Merkle leaves that differ
   };
   static std::uint64_t node_pair_key(NodeId a, NodeId b) {
     return (static_cast<std::uint64_t>(std::min(a, b).value) << 32) | std::max(a, b).value;
@@ -68,7 +68,7 @@ class AntiEntropy final : public ReplicaWork {
   }
 
   const RepairConfig& config_;
-  /// By node pair: fraction of all keys on both nodes, as of overlaps_epoch_.
+  /// The fraction of all keys that both nodes of a pair replicate, as of epoch overlaps_epoch_.
   std::map<std::uint64_t, double> overlaps_;
   std::uint32_t overlaps_epoch_{UINT32_MAX};
   std::vector<SharedRecord> shared_;  ///< records compared in the current round

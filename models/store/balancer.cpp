@@ -117,7 +117,8 @@ PlannedEpoch Balancer::plan_membership_change(const Membership& next) {
   for (std::size_t i = 0; i < after.size(); ++i) {
     after[i].piece.located.replicas = partitions[i].replicas;
   }
-  // Ignore the cool-down, since a new member must get its share of the data immediately.
+  // Ignore the cool-down between moves of a partition, since a new member must get its share of the
+  // data immediately.
   for (PlannedPartition& p : partitions) p.cooling = false;
   std::vector<PlannedMove> further = run_planner(partitions, next, 0);
   apply_planned_moves(further, after);

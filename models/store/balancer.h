@@ -50,7 +50,7 @@ class Balancer {
   PlannedEpoch plan_membership_change(const Membership& next);
   /// Adds moves planned by the placement strategy to the history behind undone_move_fraction().
   void record_flows(const std::vector<MoveReason>& flows);
-  /// The fraction of moves that were undone; see MoveHistory::thrash().
+  /// The fraction of replica moves that were later undone; see MoveHistory::thrash().
   double undone_move_fraction() const { return history_.thrash(); }
 
   // Compatibility aliases.
@@ -87,10 +87,10 @@ class Balancer {
   const PlannerKind& kind_;
   SplitRule rule_;
   MoveHistory history_;
-  const Tally* requests_{};  ///< requests since the start, by partition
-  /// Snapshot of `requests_` at the last evaluation.
+  const Tally* requests_{};  ///< cumulative request count of each partition
+  /// The request count of each partition at the balancer's last evaluation.
   LargeVector<std::uint64_t> requests_before_;
-  /// By partition: requests/s between the last two evaluations.
+  /// The request rate of each partition between the last two balancer evaluations, in requests/s.
   std::vector<double> rates_;
   /// By partition: CPU time since the last evaluation, and CPU seconds per second between the last
   /// two evaluations.
@@ -100,7 +100,7 @@ class Balancer {
   /// Ring buffer of the hashes (positions, for ranges) of keys requested since the last evaluation.
   std::vector<std::uint64_t> sampled_keys_;
   std::size_t sampled_count_{};
-  /// Positions of sampled keys, ascending; empty until ranges are measured.
+  /// Key-order positions of a sample of stored keys, for sizing range partitions. Ascending.
   mutable std::vector<std::uint64_t> stored_positions_;
   mutable double key_count_at_sample_{};  ///< key count when stored_positions_ was sampled
 };

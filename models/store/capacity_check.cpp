@@ -22,9 +22,9 @@ struct UnitDemand {
 /// A token bucket of the capacity model, and the demand on it.
 struct UnitLimit {
   std::string setting;
-  std::string consumer;  ///< what needs the units: "the table"
-  double demand{};       ///< units/s
-  double limit{};        ///< units/s
+  std::string consumer;  ///< consumer of the capacity units, such as "the table"
+  double demand{};       ///< capacity units/s requested
+  double limit{};        ///< capacity units/s allowed
   const char* limit_name{};
   double saved_s{};  ///< the bucket's initial content, in seconds of `limit`
   std::string instead;
@@ -32,7 +32,7 @@ struct UnitLimit {
   double seconds_until_throttled() const { return limit * saved_s / (demand - limit); }
 };
 
-/// The demand by table, for reads or for writes.
+/// The demand of each table for read or for write capacity units.
 std::map<std::size_t, UnitDemand> unit_demand(const MitigationsConfig& config,
                                               const Workload& workload,
                                               std::span<const Operation> operations,
@@ -50,7 +50,7 @@ std::map<std::size_t, UnitDemand> unit_demand(const MitigationsConfig& config,
     const bool charged = reads ? access != Access::write
                                : access == Access::write || access == Access::read_and_write;
     if (!charged || use.size.count == 0) continue;
-    // The hit rate of a cache is not known in advance.
+    // Skip reads that a cache may answer, since its hit rate is not known in advance.
     if (access == Access::read && config.routers_answer_reads()) continue;
     const double units = reads ? Capacity::read_units(use.size, config.capacity().consistent_reads)
                                : Capacity::write_units(use.size);

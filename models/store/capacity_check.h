@@ -13,7 +13,7 @@ namespace shardsim {
 /// How an operation uses provisioned capacity. Each table of a system has its own capacity.
 struct CapacityUse {
   Bytes size{};        ///< mean bytes read or written per access; 0 if the operation is not charged
-  double accesses{1};  ///< accesses per request
+  double accesses{1};  ///< table reads or writes per request
   /// The tables that are charged for reads and for writes, by any consistent numbering.
   std::size_t read_table{};
   std::size_t write_table{};

@@ -33,7 +33,8 @@ class Collections {
   constexpr std::uint64_t hashed_collection(std::uint64_t common) const {
     return spread_bits(common) >> (64 - bits_);
   }
-  /// The first collection with this salt prefix. The salts divide the key space equally.
+  /// The first collection (partition key) with this salt prefix. The salts divide the key space
+  /// equally.
   constexpr std::uint64_t first_collection_of_salt(std::uint64_t salt, std::uint64_t salts) const {
     return ((salt << bits_) + salts - 1) / salts;
   }
@@ -42,7 +43,8 @@ class Collections {
                                             std::uint64_t salts) const {
     return first_collection_of_salt(salt, salts) + hashed_collection(common) / salts;
   }
-  /// For time-prefixed keys: the collection that corresponds to the start of the run.
+  /// The collection (partition key) of records timestamped at the run's start, for time-prefixed
+  /// keys.
   constexpr std::uint64_t collection_at_run_start() const {
     return std::uint64_t{1} << (bits_ - 1);
   }

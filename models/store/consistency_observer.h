@@ -17,7 +17,7 @@ struct ConsistencyCounters {
   /// Reads that returned an older version than one acknowledged before the read began.
   std::uint64_t stale_reads{};
   Duration staleness{};  ///< time since the newer version was acknowledged, summed over stale reads
-  std::uint64_t writes{};                ///< acknowledged writes
+  std::uint64_t writes{};                ///< number of acknowledged writes
   Visibility visibility{};               ///< fraction of reads that see a write, by the write's age
   std::uint64_t session_reads{};         ///< reads of keys that the same session had read before
   std::uint64_t monotonic_violations{};  ///< session reads that returned an older version
@@ -42,7 +42,8 @@ class ConsistencyObserver : public CountedByCluster {
     Time began{};
     Version read_before{};  ///< the version that the same session has read before
   };
-  /// `record` is the index of the key being read; kAbsent if the key was never written.
+  /// The minimum versions that a read starting `now` must return. `record` is the index of its key;
+  /// kAbsent if the key was never written.
   Expected expected_versions(const Request& request, Versions::Index record, Time now) const;
   /// Checks the version that a read `found`. Returns its staleness: the time since a newer version
   /// was acknowledged, or 0 if the read is not stale.
@@ -71,7 +72,8 @@ class ConsistencyObserver : public CountedByCluster {
   Versions& versions_;
   Sessions sessions_;
   ConsistencyCounters counters_{};
-  /// Newest version read, by session and record; never iterated (unspecified order).
+  /// The newest version that each session has read of each record; never iterated (unspecified
+  /// order).
   std::unordered_map<std::uint64_t, Version> read_;
 };
 

@@ -12,7 +12,7 @@ class Table;
 /// A record's key and its current replicas. The client resolves the route, and the coordinator
 /// refreshes it, since the placement may have changed meanwhile.
 struct Route {
-  /// The replica set is empty until refresh_replicas().
+  /// Creates an unresolved route; its replica set is empty until refresh_replicas().
   Route(Table* of, const Key& record) : table(of), key(record) {}
 
   /// Resolves the record's current replicas. A no-op while the last result is still valid.
@@ -25,7 +25,7 @@ struct Route {
   Key key;
   std::uint32_t epoch{UINT32_MAX};  ///< placement epoch of the last refresh_replicas()
   PartitionId partition{};
-  ReplicaSet replicas{};  ///< in preference order; during a migration, the current holders
+  ReplicaSet replicas{};  ///< nodes that hold the record now, in preference order
 
   // Compatibility aliases.
   void look_up() { refresh_replicas(); }

@@ -40,8 +40,8 @@ class CreatedPartitions::Map final : public Placement {
   }
 
  private:
-  std::map<std::uint64_t, Located> rows_;  ///< by the hash of the partition key
-  std::vector<ReplicaSet> replicas_;       ///< by partition
+  std::map<std::uint64_t, Located> rows_;  ///< partition and replicas, by partition key hash
+  std::vector<ReplicaSet> replicas_;       ///< replica set of each partition
 };
 
 std::shared_ptr<const Placement> CreatedPartitions::build_placement(

@@ -41,7 +41,8 @@ class CreatedPartitions {
   class Map;
   /// The number of unexpired partitions on each node.
   std::vector<double> partition_counts_by_node() const;
-  /// Both counts are partitions by node; `batch_counts` covers the batch being created.
+  /// Chooses the nodes for a new partition, given each node's partition count in total and within
+  /// the batch being created.
   ReplicaSet choose_replicas(const std::vector<double>& total_counts,
                              const std::vector<double>& batch_counts) const;
 
@@ -49,7 +50,7 @@ class CreatedPartitions {
   CreationRule rule_;
   std::size_t replicas_;
   Spread spread_;
-  Membership members_{};                  ///< of the newest placement
+  Membership members_{};                  ///< member nodes of the newest placement
   std::vector<std::weak_ptr<Map>> maps_;  ///< the placements that are in use, the newest last
   std::uint32_t created_{};
 };

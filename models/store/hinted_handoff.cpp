@@ -6,7 +6,8 @@
 namespace shardsim {
 
 namespace {
-// A batch is one message and one job on the replica, small enough to interleave with other work.
+// A batch of hints is one message and one job on the replica, small enough to interleave with other
+// work.
 constexpr std::size_t kMaxHintsPerBatch = 64;
 constexpr std::int64_t kMaxHintBatchBytes = std::int64_t{64} * 1024;
 // Concurrent deliveries per node: Cassandra's max_hints_delivery_threads.
@@ -31,8 +32,8 @@ bool HintedHandoff::find_fallback(Observer by, const Key& key, const ReplicaSet&
                                   std::size_t n, NodeId& node) const {
   const std::vector<Member>& members = shards_.membership().members;
   const std::size_t count = members.size();
-  // Candidates are drawn by hash, skipping repeats. A linear pass follows in case the draws miss
-  // some nodes.
+  // Fallback node candidates are drawn by key hash, skipping repeats. A linear pass follows in case
+  // the draws miss some nodes.
   const std::size_t draws = 4 * count;
   ReplicaSet taken = replicas;
   for (std::size_t i = 0; i < draws + count && taken.size() < kMaxReplicas; ++i) {
@@ -208,7 +209,7 @@ Task<Bytes> HintedHandoff::send_batch(NodeId holder, NodeId target) {
   }
   if (const bool served = co_await written; !served) co_return Bytes{};
   for (const Hint& hint : batch) {
-    // Skip keys that have moved off the target.
+    // Skip hints for keys that have migrated away from the target replica.
     if (!shards_.route(shards_.versions().key(hint.record)).replicas.contains(target)) continue;
     shards_.versions().apply(hint.record, target, hint.version);
     shards_.work().stored += hint.value;

@@ -59,7 +59,7 @@ class HintedHandoff final : public ReplicaWork {
 
   /// The newest version of a record among `holder`'s hints; 0 if there is none.
   Version newest_hinted_version(Versions::Index record, NodeId holder) const;
-  /// By record: the newest version in any node's hints.
+  /// The newest version of each record in any node's stored hints, indexed by record.
   std::vector<Version> newest_hinted_versions() const;
 
   /// Drops all hints of a node that has lost its disk.
@@ -124,10 +124,11 @@ class HintedHandoff final : public ReplicaWork {
 
   bool on_;
   bool sloppy_;
-  std::vector<Holder> holders_;  ///< indexed by node
-  /// By holder and record; never iterated (unspecified order).
+  std::vector<Holder> holders_;  ///< stored hints of each node
+  /// The newest version and hint count per (fallback node, record); never iterated (unspecified
+  /// order).
   std::unordered_map<std::uint64_t, HintSummary> summaries_;
-  std::map<NodeId, Permits> threads_;  ///< by holder: limits concurrent deliveries
+  std::map<NodeId, Permits> threads_;  ///< per-node limit on concurrent hint deliveries
   std::uint64_t batches_{};
   RepairReport counters_{};
 };

@@ -12,7 +12,7 @@ namespace shardsim {
 
 /// The `key_scheme` setting: which part of a key determines the record's placement.
 struct KeySchemeConfig {
-  std::size_t scheme{0};  ///< 0: whole keys; 1: composite keys
+  std::size_t scheme{0};  ///< key scheme: 0 for simple keys, 1 for composite keys
   std::uint32_t sort_keys{100};
   bool composite() const { return scheme == 1; }
 };
@@ -25,7 +25,7 @@ void describe_key_scheme(KeySchemeConfig& c, Fields& f);
 /// and are colocated, although their hashes differ.
 class KeyScheme {
  public:
-  /// There are `key_count` keys, which are evenly spread in key order.
+  /// Builds the key scheme for a table of `key_count` keys that are evenly spread in key order.
   KeyScheme(const KeySchemeConfig& config, double key_count);
   /// whole_keys() places each record independently. with_collections() divides the key space into
   /// `n` equal collections, each placed as a unit.
@@ -52,9 +52,9 @@ class KeyScheme {
     __extension__ using Wide = unsigned __int128;
     return static_cast<std::uint64_t>((static_cast<Wide>(position) * collections_) >> 64);
   }
-  /// The last position of a collection.
+  /// The last key-order position of a collection (the records with one partition key).
   std::uint64_t last_position_of(std::uint64_t collection) const;
-  /// The key by which the record is placed.
+  /// The partition key, which determines the record's placement.
   Key partition_key(const Key& key) const;
 
   /// Wraps a placement of partition keys so that it accepts record keys. Returns it unchanged for
@@ -80,7 +80,7 @@ class KeyScheme {
 
  private:
   explicit KeyScheme(std::uint64_t collections) : collections_(collections) {}
-  std::uint64_t collections_{};  ///< the number of collections; 0 if keys are whole
+  std::uint64_t collections_{};  ///< number of partition keys; 0 unless keys are composite
   std::uint64_t seed_{};
   std::uint64_t prefix_mask_{};  ///< position bits that a partition key's hash keeps
 };

@@ -179,7 +179,7 @@ Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route r
     if (cluster_[here].incarnation() != incarnation)
       co_return quorum_failure_reply(Joined::abandoned);
     reply.parts.straggler += simulation_.now() - since;
-    // A new leader or epoch dropped the entry, so retry the write.
+    // A leader or placement change dropped the log entry, so retry the write.
     if (!committed) continue;
     reply.failure = Failure::none;
     count_write(route.key, size, Version{reply.version});
@@ -413,7 +413,7 @@ void LeaderBased::resume_replication_after_election(std::uint32_t group) {
 
 void LeaderBased::report(SystemReport& report) const {
   const ElectionCounters c = leadership_.counters();
-  // The imbalance is NaN if no group has a leader, and std::fmax() ignores NaN.
+  // The leader imbalance is NaN if no replication group has a leader, and std::fmax() ignores NaN.
   if (!report.leaders) report.leaders = LeaderReport{.max_over_mean = NAN};
   report.leaders->elections += c.elections;
   report.leaders->without_leader += c.without_leader;

@@ -41,7 +41,7 @@ class LeaderBased final : public Replication {
   const Leadership& leadership() const { return leadership_; }
 
  private:
-  /// A group index, valid within one Leadership::generation().
+  /// The index of a replication group, valid within one Leadership::generation().
   struct GroupRef {
     std::uint32_t group{};
     std::uint32_t generation{};
@@ -114,8 +114,8 @@ class LeaderBased final : public Replication {
   Task<bool> transfer_catch_up_data(NodeId from, NodeId to, Bytes size);
   Task<bool> apply_missing_entry(GroupRef ref, NodeId node, Version version);
   void remove_from_in_sync_sets(NodeId node);
-  /// A fresh draw key for each try of background work. With a reused key, a lost message would be
-  /// lost on every retry.
+  /// A fresh random-draw key for each try of background work. With a reused key, a lost message
+  /// would be lost on every retry.
   DrawKey next_background_draw_key() {
     return {.request = ++transfers_, .attempt = kBackgroundDraws};
   }
@@ -124,10 +124,10 @@ class LeaderBased final : public Replication {
   RandomStream route_;
   RandomStream transfer_random_;
   Leadership leadership_;
-  /// By node: the groups in which the node lacks entries.
+  /// For each node, the replication groups in which it lacks log entries.
   std::vector<std::vector<std::uint32_t>> lagging_groups_;
   std::vector<bool> catching_up_;       ///< by node: whether catch_up_loop() is running
-  std::uint32_t lagging_generation_{};  ///< the generation of the groups in lagging_groups_
+  std::uint32_t lagging_generation_{};  ///< group generation that lagging_groups_ refers to
   bool restoring_leaders_{};            ///< whether restore_preferred_leaders() runs
   std::uint64_t last_write_{};
   std::uint64_t transfers_{};

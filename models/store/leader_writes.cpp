@@ -161,7 +161,7 @@ Process LeaderBased::write_follower_batched(ReplicaRequest request, Key key, Ver
     if (!moves) {
       stored = co_await slot.await_reply(Bytes{0});
     } else {
-      // The batch's reply has already left, so acknowledge separately.
+      // The batched reply has already been sent, so acknowledge this write in its own message.
       stored = co_await network_.send(request.to, request.from, kHeader,
                                       network_random_bits(request).b, &request.context);
     }
@@ -232,7 +232,7 @@ bool LeaderBased::can_commit_next(const ReplicaGroup& g) const {
 }
 
 void LeaderBased::commit_ready_entries(GroupRef ref) {
-  // A process that is resumed here may begin a new epoch, which replaces the groups.
+  // A write resumed by its commit may begin a new placement epoch, which invalidates `ref`.
   while (ref.generation == leadership_.generation() && can_commit_next(leadership_[ref.group])) {
     CommitWait* wait = leadership_[ref.group].log.commit_next(simulation_.now());
     if (wait != nullptr) wait->resume_with_outcome(true);

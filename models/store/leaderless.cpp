@@ -281,7 +281,7 @@ Process Leaderless::write_replica_batched(ReplicaRequest request, Version versio
   bool heard = false;
   if (NodeId new_owner; applied && find_new_owner(request.record, request.to, new_owner)) {
     heard = co_await forward_write(request, new_owner, version);
-    // The batch's reply has already left, so acknowledge separately.
+    // The batched reply has already been sent, so acknowledge this write in its own message.
     if (heard) {
       heard = co_await network_.send(request.to, request.from, kHeader,
                                      network_random_bits(request).b, &request.context);

@@ -342,7 +342,7 @@ void Leadership::resume_waiters(std::uint32_t group) {
 std::vector<std::uint32_t> Leadership::handle_disk_loss(NodeId node) {
   refresh_groups_for_epoch();
   const Versions& versions = shards_.versions();
-  // By group: trimmed entries to restore; has a key for every group with writes.
+  // The trimmed log entries to restore, by replication group; every group with writes is a key.
   std::map<std::uint32_t, std::vector<LogEntry>> forgotten;
   for (Versions::Index record = 0; record < versions.size(); ++record) {
     const Located where = shards_.placement().locate(versions.key(record));
@@ -474,7 +474,7 @@ double Leadership::leader_imbalance() const {
     all += 1;
     max_led = std::max(max_led, led[node.index()] += 1);
   }
-  // The imbalance is undefined if no group has a leader.
+  // The leader imbalance is undefined if no replication group has a leader.
   if (all == 0) return std::numeric_limits<double>::quiet_NaN();
   // Average over all members plus any leaving nodes that still lead groups.
   for (const Member& m : shards_.membership().members) led[m.node.index()] += 1;

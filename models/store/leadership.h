@@ -19,7 +19,7 @@ namespace shardsim {
 
 /// Election counters since the start of the measurement.
 struct ElectionCounters {
-  std::uint64_t elections{};       ///< elections that a candidate won
+  std::uint64_t elections{};       ///< number of completed leader elections
   Duration without_leader{};       ///< time without a leader, summed over groups
   std::uint64_t dropped_writes{};  ///< acknowledged writes that a new leader did not have
 };
@@ -31,16 +31,16 @@ struct ReplicaGroup {
   ReplicaSet members{};
   std::uint32_t term{};
   std::uint32_t life{};   ///< incarnation of the leader's node when it was elected
-  std::uint8_t leader{};  ///< index of the leader among the members
+  std::uint8_t leader{};  ///< index of the leader in `members`
   std::uint8_t known{};   ///< index of the member that clients believe to be the leader
-  std::uint8_t behind{};  ///< bit per member: lagging, with catch-up scheduled
-  std::uint8_t out{};     ///< bit per member: removed from a synchronous primary's in-sync set
-  std::uint8_t empty{};   ///< bit per member: lost its disk and has not caught up yet
+  std::uint8_t behind{};  ///< bitmask of lagging members with catch-up scheduled
+  std::uint8_t out{};     ///< bitmask of members removed from the primary's in-sync set
+  std::uint8_t empty{};   ///< bitmask of members that lost their disk and have not caught up
   bool electing{};
   Time lost_at{kNever};  ///< when the group lost its leader; kNever while it has one
   /// Last time that no member could win an election; initially the start of the run.
   Time hopeless_at{};
-  /// By member: send time of the last append received from the leader.
+  /// For each member, the send time of the last log append that it received from the leader.
   std::array<Time, kMaxReplicas> heard{};
   /// The latest heartbeat round for ReadIndex reads; see
   /// Leadership::leadership_confirmation_time().
@@ -79,9 +79,10 @@ class Leadership : public CountedByCluster {
   Simulation& simulation() { return cluster_.simulation(); }
 
   static constexpr std::uint32_t kNone = 0xffffffffu;
-  /// Increments with each new epoch. Group indices are valid within one generation.
+  /// A counter that increments with each placement epoch. Group indices are valid within one
+  /// generation.
   std::uint32_t generation() const { return generation_; }
-  /// Replaces the groups if the table has a new epoch.
+  /// Rebuilds the replication groups if the table has a new placement epoch.
   void refresh_groups_for_epoch() {
     if (epoch_ != shards_.epoch()) [[unlikely]]
       begin_epoch();
@@ -89,7 +90,7 @@ class Leadership : public CountedByCluster {
 
   ReplicaGroup& operator[](std::uint32_t group) { return *groups_[group]; }
   const ReplicaGroup& operator[](std::uint32_t group) const { return *groups_[group]; }
-  /// The group's index; kNone if it has no state yet.
+  /// The index of the replication group at `where`; kNone if its state has not been created yet.
   std::uint32_t find(const Located& where) const;
   std::uint32_t find_or_add(const Located& where);
 
@@ -126,7 +127,7 @@ class Leadership : public CountedByCluster {
   /// Starts an election in a group without a leader; false if no member could win.
   bool begin_election(std::uint32_t group);
 
-  /// The number of groups that have state.
+  /// The number of replication groups whose state has been created.
   std::uint32_t size() const { return static_cast<std::uint32_t>(groups_.size()); }
   /// Transfers leadership to the group's first member, if it is up and has the whole log (Ongaro's
   /// thesis, section 3.10). The transfer takes no simulated time. Returns whether the first member
@@ -220,9 +221,9 @@ class Leadership : public CountedByCluster {
   std::uint32_t epoch_{};
   std::uint32_t generation_{};
   std::uint32_t first_term_{1};
-  std::vector<std::uint32_t> epoch_incarnations_;  ///< by node
+  std::vector<std::uint32_t> epoch_incarnations_;  ///< node incarnations when the epoch began
   std::vector<std::unique_ptr<ReplicaGroup>> groups_;
-  /// Never iterated (unspecified order).
+  /// Maps a replication group's id to its index in groups_; never iterated (unspecified order).
   std::unordered_map<GroupId, std::uint32_t, GroupHash> index_;
   ElectionCounters counters_{};
   Time measured_from_{};

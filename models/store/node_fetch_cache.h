@@ -27,7 +27,8 @@ class NodeFetchCache {
   NodeFetchCache(Duration ttl, const Cluster& cluster) : ttl_(ttl), cluster_(cluster) {}
   bool is_enabled() const { return ttl_ > Duration{0}; }
 
-  /// The `newest` value cached for this object; null on a cache miss.
+  /// Looks up an object in the node's cache. Returns the `newest` value stored with it; null on a
+  /// miss.
   const std::uint64_t* find(NodeId node, std::uint64_t hash, Time now) {
     if (!is_enabled()) return nullptr;
     const Slot& slot = slot_of(node, hash);

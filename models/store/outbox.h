@@ -26,7 +26,8 @@ class Outbox : public CountedByCluster {
 
   /// The number of records with undelivered writes.
   std::uint64_t pending_record_count() const { return pending_; }
-  /// The lag of completed deliveries.
+  /// The delay from a source write to the completion of its derived writes, for finished
+  /// deliveries.
   const Histogram& lag() const { return lag_.ended(); }
   /// The lag of all deliveries, with pending ones as censored observations.
   KaplanMeier lag_including_pending() const { return lag_.at(simulation().now()); }

@@ -41,7 +41,7 @@ class ReadRepair final : public ReplicaWork {
         record_answer(node, version);
     }
 
-    /// Whether the versions returned so far differ.
+    /// Whether the replicas have returned different versions so far.
     bool differs() const { return read_ != nullptr && read_->differs(); }
 
     // Compatibility aliases.
@@ -84,7 +84,7 @@ class ReadRepair final : public ReplicaWork {
   struct Read {
     ReadRepair* owner{};
     Simulation* simulation{};
-    ReplicaRequest request{};  ///< the request that all replicas get
+    ReplicaRequest request{};  ///< the read request sent to every replica
     std::uint32_t incarnation{};
     std::uint32_t references{1};
     Key key{};

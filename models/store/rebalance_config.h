@@ -17,21 +17,21 @@ enum class BalanceBy : std::uint8_t { membership, storage, load };
 /// Thresholds above which a partition is split in two; 0 disables a threshold.
 struct SplitConfig {
   bool on{};
-  /// The default of CockroachDB's range_max_bytes.
+  /// The partition size above which it is split. Defaults to CockroachDB's range_max_bytes.
   Bytes above_bytes{std::int64_t{512} * 1024 * 1024};
-  /// CockroachDB's kv.range_split.load_qps_threshold, its split criterion up to version 22.2. TiKV
-  /// uses 3,000.
+  /// The request rate above which a partition is split. Defaults to CockroachDB's
+  /// kv.range_split.load_qps_threshold, its split criterion up to version 22.2. TiKV uses 3,000.
   Rate above_rate{2500};
-  /// CPU time per second. Since version 23.1, CockroachDB splits a range above 500 ms
-  /// (kv.range_split.load_cpu_threshold; github.com/cockroachdb/cockroach,
-  /// pkg/kv/kvserver/replica_split_load.go). That equals the default above_rate at 200 us per
-  /// request, the default cost of a 1 KiB read.
+  /// The CPU time per second above which a partition is split. Since version 23.1, CockroachDB
+  /// splits a range above 500 ms (kv.range_split.load_cpu_threshold;
+  /// github.com/cockroachdb/cockroach, pkg/kv/kvserver/replica_split_load.go). That equals the
+  /// default above_rate at 200 us per request, the default cost of a 1 KiB read.
   Duration above_processor_time{};
 };
 /// Two adjacent partitions are merged when both are below every nonzero threshold.
 struct MergeConfig {
   bool on{};
-  /// The default of CockroachDB's range_min_bytes.
+  /// The partition size below which it is merged. Defaults to CockroachDB's range_min_bytes.
   Bytes below_bytes{std::int64_t{128} * 1024 * 1024};
   Rate below_rate{0};
 };
@@ -42,7 +42,7 @@ struct RebalanceConfig {
   Bytes throttle{25'000'000};  ///< max bytes/s per sending node
   Bytes chunk{std::int64_t{64} * 1024};
   std::size_t planner{};                    ///< index into built_in_planners()
-  std::optional<Duration> replace_after{};  ///< nullopt: never replace down nodes
+  std::optional<Duration> replace_after{};  ///< downtime before a node is replaced, if ever
   BalanceBy by{BalanceBy::membership};
   Duration interval{10'000'000'000};
   double threshold{0.1};

@@ -19,7 +19,8 @@ namespace shardsim {
 namespace {
 // Delay before resending a chunk that was lost or hit a down node.
 constexpr Duration kChunkRetryDelay = 100ms;
-// Per sender. With 64 KiB chunks, enough for 100 MB/s to another region 35 ms away.
+// Max chunks in flight per sender node. With 64 KiB chunks, enough for 100 MB/s to another region
+// 35 ms away.
 constexpr std::size_t kMaxChunksInFlight = 64;
 
 std::uint64_t size_in_kib(Bytes size) {
@@ -173,7 +174,7 @@ Epoch Rebalancer::finish_epoch() {
     for (const Flow& f : flows_) progress[{f.source, f.destination}] = f.moved;
     epoch.goal = epoch.placement;
     epoch.placement = std::make_shared<PartlyMoved>(table_.now.placement, epoch.goal, progress);
-    // The next migration plans and counts the remainder.
+    // Data that this interrupted migration left unmoved is planned and counted by the next one.
     log_.back().bytes_planned = log_.back().bytes_moved;
     log_.back().cause += ", interrupted";
   }
@@ -262,7 +263,7 @@ void Rebalancer::assign_chunks(std::span<const Key> keys) {
       assignments_.push_back({sender, i, upto - assigned, holders});
       assigned = upto;
     };
-    // Round the cumulative shares, so that each chunk has exactly one sender.
+    // Round the senders' cumulative shares of the flow, so that each chunk has exactly one sender.
     for (double sum = 0; share != shares.end() && share->source == flow.source &&
                          share->destination == flow.destination;
          ++share) {
@@ -282,7 +283,7 @@ Duration Rebalancer::chunk_interval(const Flow& flow) const {
 }
 
 Process Rebalancer::run_sender(Join<char>::Branch done) {
-  // Each iteration sends all assignments of one sender node.
+  // Each iteration streams all chunks assigned to one sender node.
   while (!interrupted_ && next_assignment_ < assignments_.size()) {
     const std::size_t first = next_assignment_;
     const NodeId sender = assignments_[first].sender;

@@ -51,7 +51,7 @@ namespace shardsim {
 /// the survivors. If no replica survives, the data is lost and the new replica starts empty.
 class Rebalancer {
  public:
-  /// Max keys sampled to find the flows of a migration.
+  /// Max keys sampled to find the (source, destination) data flows of a migration.
   static constexpr std::size_t kKeysCounted = 1u << 18;
 
   Rebalancer(const TableView& table, Versions& versions, TableWork& work, std::uint64_t seed);
@@ -109,36 +109,36 @@ class Rebalancer {
     double share{};  ///< fraction of all keys that the flow moves
     Bytes chunk{};
     std::uint64_t chunks{};
-    std::uint64_t begun{};  ///< chunks started so far
-    std::uint64_t read{};   ///< keys below this rank have been read at the source
-    std::uint64_t moved{};  ///< keys below this rank have been cut over
-    /// Chunks applied out of order: first rank to end rank.
+    std::uint64_t begun{};  ///< number of chunks whose transfer has started
+    std::uint64_t read{};   ///< read progress: the source has read all keys of lower rank
+    std::uint64_t moved{};  ///< cut-over point: the destination serves all keys of lower rank
+    /// Key-rank ranges (start to end) of the chunks that the destination applied out of order.
     std::map<std::uint64_t, std::uint64_t> ahead;
     /// Records written before the migration, sorted by rank.
     std::vector<OrderedRecord> written;
     /// Records written since the migration began, sorted by rank.
     std::set<OrderedRecord> late;
   };
-  /// The keys of a flow with a rank in [from, until).
+  /// A unit of migrated data: the keys of a flow with a migration-order rank in [from, until).
   struct Chunk {
     NodeId sender{};
     std::uint64_t from{};
     std::uint64_t until{};
-    ReplicaSet holders{};  ///< nodes that can take over from the sender
+    ReplicaSet holders{};  ///< replicas that can send instead if the sender fails
   };
   /// The versions of the written records in a chunk.
   struct Contents {
     std::vector<SentVersion> records;
     std::int64_t newer_at_source{};  ///< records of which the source has newer versions
   };
-  /// The number of chunks of a flow that a node sends.
+  /// A sender node's part of a migration flow, as a number of data chunks.
   struct Assignment {
     NodeId sender{};
     std::size_t flow{};
     std::uint64_t chunks{};
-    ReplicaSet holders{};  ///< nodes that can take over from the sender
+    ReplicaSet holders{};  ///< replicas that can send instead if the sender fails
   };
-  /// Sentinel chunk end, past the last rank.
+  /// Sentinel end of the last chunk, past the rank of every key.
   static constexpr std::uint64_t kEnd = UINT64_MAX;
   static bool is_rank_before(std::uint64_t rank, std::uint64_t end) {
     return rank < end || end == kEnd;
@@ -193,20 +193,20 @@ class Rebalancer {
   Versions& versions_;
   TableWork& work_;
   RandomStream random_;
-  Epoch next_;  ///< empty while nothing moves
-  /// Sorted by source and destination.
+  Epoch next_;  ///< target epoch of the migration; empty if none is running
+  /// The data flows of the current migration, sorted by source and destination node.
   std::vector<Flow> flows_;
   /// Index into flows_ by node pair; never iterated (unspecified order).
   std::unordered_map<std::uint64_t, std::size_t> flow_index_;
-  std::vector<Assignment> assignments_;    ///< sorted by sender
-  std::size_t next_assignment_{};          ///< first assignment of the next sender
-  std::size_t next_sender_{};              ///< senders started so far
-  std::size_t sending_{};                  ///< senders active now
+  std::vector<Assignment> assignments_;    ///< chunks that each node sends; sorted by sender
+  std::size_t next_assignment_{};          ///< index in assignments_ for the next sender node
+  std::size_t next_sender_{};              ///< number of sender nodes started so far
+  std::size_t sending_{};                  ///< number of nodes streaming data now
   std::map<NodeId, Time> next_send_time_;  ///< earliest start of each node's next chunk
   std::map<NodeId, Permits> chunk_slots_;  ///< limits concurrent chunk jobs per node
   std::uint64_t chunks_{};
   bool interrupted_{};
-  std::vector<bool> dead_;  ///< by node
+  std::vector<bool> dead_;  ///< whether each node is declared dead
   std::vector<RebalanceOperation> log_;
 };
 

@@ -18,7 +18,7 @@ namespace shardsim {
 /// in replica_choice.cpp.
 struct ReplicaRank {
   std::size_t compared;  ///< number of replicas whose scores are compared
-  bool watches;          ///< whether the score uses NodeViews
+  bool watches;          ///< whether the score uses observed latencies and queue lengths
   double (*score)(const NodeViews::View& seen, Duration latency);
 };
 
@@ -27,10 +27,10 @@ struct ReplicaRank {
 class ReplicaChoice {
  public:
   static std::span<const Option> options();
-  /// Whether the strategy needs NodeViews.
+  /// Whether the selection strategy needs per-node latency and queue estimates (NodeViews).
   static bool needs_node_views(std::size_t strategy);
 
-  /// `draws` must be a stream of Purpose::route.
+  /// Creates a replica selector; its random stream `draws` must be of Purpose::route.
   ReplicaChoice(std::size_t strategy, const Cluster& cluster, const RandomStream& draws)
       : strategy_(strategy), cluster_(cluster), draws_(draws) {}
   /// Whether the strategy compares replicas, rather than choosing at random.

@@ -23,7 +23,7 @@ class CommitWait {
   bool await_ready() const noexcept { return decided_; }
   void await_suspend(std::coroutine_handle<> process) noexcept { process_ = process; }
   bool await_resume() const noexcept { return committed_; }
-  /// Resumes the waiting process at once.
+  /// Sets whether the log entry committed, and resumes the waiting coroutine immediately.
   void resume_with_outcome(bool committed) {
     decided_ = true;
     committed_ = committed;
@@ -41,14 +41,15 @@ class CommitWait {
 
 /// An entry of a group's log: one write.
 struct LogEntry {
-  Version version{};   ///< ascends along the log: by term, then by the order of writing
+  Version version{};   ///< version written; ascending by term, then by write order
   Version previous{};  ///< version of the record before this write
   Versions::Index record{};
   Bytes size{};
   Time committed_at{kNever};
   CommitWait* waiting{};
-  std::uint8_t held{};  ///< bit per member: has the entry on disk
-  /// Bit per member: as leader, must still forward the entry to its migration's destination.
+  std::uint8_t held{};  ///< bitmask of the members that have the entry on disk
+  /// Bitmask of the members that, as leader, must still forward the entry to a migration
+  /// destination.
   std::uint8_t owed{};
 };
 

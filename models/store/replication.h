@@ -36,7 +36,8 @@ class Replication : public ReplicaWork {
 
   /// Called when a node has lost its disk, including its hints.
   virtual void disk_lost(NodeId node) { static_cast<void>(node); }
-  /// By record: the newest version held in hints; empty if the scheme has no hints.
+  /// The newest version of each record held in hinted-handoff hints; empty if the scheme has no
+  /// hints.
   virtual std::vector<Version> kept_for_others() const { return {}; }
 
   SharedMessages& messages() { return messages_; }

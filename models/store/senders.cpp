@@ -18,8 +18,8 @@ struct SenderPart {
   ReplicaSet holders{};
 };
 
-/// Reassigns a part to the least loaded live replica, if that replica then still sends less than
-/// the current sender does now. `to_send` is the volume by node.
+/// Reassigns the streaming of a key range to the least loaded live replica, if that replica then
+/// still sends less than the current sender does now. `to_send` is the volume by node.
 bool reassign_to_idler_holder(SenderPart& part, std::vector<double>& to_send,
                               const std::function<bool(NodeId)>& up) {
   NodeId idlest = part.sender;
@@ -33,8 +33,8 @@ bool reassign_to_idler_holder(SenderPart& part, std::vector<double>& to_send,
   return true;
 }
 
-/// Reassigns a part whose source is dead to the replica with the least to send, preferring live
-/// ones.
+/// Reassigns a key range whose source node is dead to the replica with the least to send,
+/// preferring live ones.
 void replace_sender(SenderPart& part, std::vector<double>& to_send,
                     const std::function<bool(NodeId)>& up,
                     const std::function<bool(NodeId)>& given_up) {
@@ -68,7 +68,7 @@ std::vector<SenderShare> choose_senders(const Placement& before, const Placement
   for (SenderPart& part : parts) {
     if (given_up(part.sender)) replace_sender(part, to_send, up, given_up);
   }
-  // Each reassignment narrows the gap between two nodes, so a few rounds suffice.
+  // Each reassignment narrows the gap between two senders' data volumes, so a few rounds suffice.
   constexpr int kMaxRounds = 16;
   bool changed = true;
   for (int round = 0; changed && round < kMaxRounds; ++round) {

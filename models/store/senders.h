@@ -9,12 +9,12 @@
 
 namespace shardsim {
 
-/// One sender's share of the flow from a source to a destination.
+/// One sender node's share of the data that migrates from a source to a destination node.
 struct SenderShare {
   NodeId source{};
   NodeId destination{};
   NodeId sender{};
-  double share{};        ///< fraction of the flow
+  double share{};        ///< fraction of the flow's data that this sender streams
   ReplicaSet holders{};  ///< replicas of the first key range in this share
 };
 

@@ -204,7 +204,8 @@ void Service::record_coordination_time(const Route& route, const Attempt& attemp
 
 bool Service::try_admit_request(const Request& r, const Route& home) {
   if (capacity_ == nullptr) return true;
-  // Salted and multi-key requests are admitted per key; see access_key().
+  // Salted and multi-key requests are checked against provisioned capacity per key; see
+  // access_key().
   if (r.names > 1 || operations_[r.operation.index()].several) return true;
   const Time now = simulation().now();
   const CapacityUnits cost =
@@ -373,7 +374,7 @@ Task<std::uint32_t> Service::put_with_retries(Attempt* attempt, Write write, Dur
     bool there = write.table->choose_coordinator(*attempt, route, false, node) &&
                  (source == nullptr ? cluster_[node].up() : choose_sender(*attempt, *source, from));
     if (there && source != nullptr) {
-      // Coordination costs the same as for a client's write.
+      // A background write takes the same coordinator CPU time as a client's write.
       const DrawKey draw = draw_for(attempt->draws(attempt->next_step()), DrawFor::coordination);
       const Duration work = cluster_.config().node.service.coordinate.draw(service_.bits(draw).a);
       there = co_await cluster_.network().send(from, node, kHeader + write.size,

@@ -27,7 +27,7 @@ namespace shardsim {
 /// Values are not stored: the model tracks versions, sizes and time.
 class Service : public System {
  public:
-  /// `operations` are the operations of the system, in the order of OperationId.
+  /// `operations` lists the system's request types, indexed by OperationId.
   Service(const SystemInput& input, const StoreConfig& config,
           std::span<const Operation> operations);
 
@@ -103,7 +103,7 @@ class Service : public System {
 
   /// Calls perform(), or fans out to all salted variants of the key.
   Task<Reply> dispatch_operation(const CoordinatedRequest& coordinated);
-  /// Reads or writes all of keys_ in parallel.
+  /// Reads or writes all keys of a multi-key request (keys_) in parallel.
   Task<Reply> scatter_gather(CoordinatedRequest coordinated, Table* table);
   std::uint32_t count_partitions_touched(const Table& table);
   Process access_key(CoordinatedRequest coordinated, Table* table, Key key,
@@ -149,7 +149,7 @@ class Service : public System {
   const SystemInput input_;
   std::span<const Operation> operations_;
   std::vector<std::unique_ptr<Table>> tables_;
-  std::vector<double> working_set_fractions_;  ///< by table; see set_working_set()
+  std::vector<double> working_set_fractions_;  ///< accessed fraction of each table's data
   std::vector<std::uint32_t> released_by_;     ///< by node: number of tables that have drained it
   RandomStream service_;
   RandomStream network_random_;
@@ -161,7 +161,7 @@ class Service : public System {
   NodeId last_coordinator_{kNoNode};  ///< coordinator of the last attempt sent by a mitigation
   std::uint32_t sent_{};              ///< sub-attempts that mitigations sent for the last attempt
   Mitigations mitigations_;
-  Capacity* capacity_;  ///< of the first table; null if capacity is unlimited
+  Capacity* capacity_;  ///< provisioned capacity of the first table; null if unlimited
   /// Like DynamoDB's global indexes, each secondary table has the same capacity as the first.
   std::vector<std::unique_ptr<Capacity>> secondary_capacity_;
   std::vector<Write> written_;  ///< output of written_by(); reused to avoid allocation
@@ -176,7 +176,7 @@ struct RecordUse {
   constexpr RecordUse(Access a, bool key_is_new = false, bool part = false, bool keys = false)
       : access(a), new_key(key_is_new), updates(part), several(keys) {}
   Access access;
-  bool new_key, updates, several;  ///< as in Operation
+  bool new_key, updates, several;  ///< flags of the same name in Operation
 };
 
 /// A row of a system's operation table: the operation's user-facing description and the member
@@ -187,7 +187,7 @@ struct OperationOf {
   std::string_view name;
   std::string_view meaning;
   RecordUse use;
-  double share{};  ///< see Operation::share
+  double share{};  ///< fraction of requests; see Operation::share
   /// Finds the request's routing key; see Service::home().
   Route (S::*home)(const Request& request);
   /// Performs the request at its coordinator; see Service::perform().

@@ -16,8 +16,8 @@ struct ShardList {
   ListedBy product{};
   struct Shard {
     std::string name{};
-    double size{};                       ///< relative to the others; > 0
-    double load{};                       ///< relative to the others; >= 0
+    double size{};                       ///< data size relative to other shards; > 0
+    double load{};                       ///< request load relative to other shards; >= 0
     std::vector<std::uint32_t> nodes{};  ///< node indices, primary first
   };
   std::vector<Shard> shards{};

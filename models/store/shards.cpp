@@ -294,7 +294,7 @@ std::vector<HeldCopy> Shards::replica_versions_of(const Key& key) const {
 }
 
 std::uint64_t Shards::lost_write_count(std::span<const Version> kept_for_others) const {
-  // A log is pruned only in runs without data loss.
+  // Version records are pruned only in runs without data loss, so no write was lost.
   if (versions_.is_pruning_enabled()) return 0;
   std::uint64_t lost = 0;
   for (Versions::Index i = 0; i < versions_.size(); ++i) {

@@ -173,10 +173,10 @@ class Shards {
   std::shared_ptr<const Placement> build_placement(const PlacementInput& input) const;
   bool plan_collection_scan(NodeId self, const Key& first, const Key& last, std::uint32_t rows,
                             std::vector<ScanPart>& parts) const;
-  /// The nodes that a full scan contacts, for one set of nodes marked down.
+  /// The plan of a full table scan: the nodes to contact, given one set of nodes marked down.
   struct FullScan {
     std::vector<NodeId> down;
-    std::vector<NodeId> asked;  ///< empty if some keys have no live replica
+    std::vector<NodeId> asked;  ///< nodes to scan; empty if some keys have no live replica
   };
   const FullScan& full_scan_plan(NodeId self) const;
   std::vector<NodeId> scan_targets_excluding(const std::vector<NodeId>& down) const;
@@ -205,7 +205,7 @@ class Shards {
   ServiceConfig costs_;
   KeySample keys_;
   KeyScheme key_scheme_;
-  std::unique_ptr<CreatedPartitions> created_;  ///< null unless partitions are created over time
+  std::unique_ptr<CreatedPartitions> created_;  ///< time-based partitions, or null
   Epoch now_;
   /// The placement's key ranges; empty unless the placement preserves key order.
   std::vector<Placement::Piece> ranges_;
@@ -217,7 +217,7 @@ class Shards {
   Rebalancer rebalancer_;
   Balancer balancer_;
   Replacements replacements_;
-  std::vector<MemberChange> queued_changes_;  ///< changes that arrived during a migration
+  std::vector<MemberChange> queued_changes_;  ///< membership changes waiting for the migration
   std::vector<NodeId> leavers_;               ///< nodes that leave when the migration completes
   bool changing_{};
 };

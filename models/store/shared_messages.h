@@ -44,7 +44,7 @@ class SharedMessages final : public ReplicaWork {
     /// The job's outcome, valid from await_job() until the next wait. Its times cover the whole
     /// batch.
     const Reply& reply() const { return message_->reply; }
-    /// How many records the message has.
+    /// The number of records in the batched message.
     std::uint16_t records() const { return message_->request.records; }
 
     // Compatibility aliases.
@@ -94,7 +94,7 @@ class SharedMessages final : public ReplicaWork {
     bool arrived{};
     Reply reply{};
     Bytes answer{};  ///< total value bytes in the reply
-    Slot* first{};   ///< waiting slots, in arrival order
+    Slot* first{};   ///< list of the records waiting on this batch, in arrival order
     Slot** last{&first};
     Message* next{};  ///< next unsent batch
     std::coroutine_handle<> transmitter{};
@@ -105,7 +105,7 @@ class SharedMessages final : public ReplicaWork {
     void await_suspend(std::coroutine_handle<> process) const { message.transmitter = process; }
     void await_resume() const noexcept {}
   };
-  /// Whether the record may share this message.
+  /// Whether the request's record may be added to this batched message.
   static bool can_join_batch(const Message& m, const ReplicaRequest& request,
                              const Durations& cost);
   /// Delivers a batch to its node, runs the job and returns the reply. Sets `*created` before it

@@ -286,7 +286,8 @@ void StoreConfig::describe(Fields& f, const ClusterConfig& cluster) {
   f.family("placement", "strategy", strategy_, options_, "How keys are assigned to nodes.",
            [this](std::size_t chosen) -> Fields::Describe {
              strategy_ = chosen;
-             // The factory holds the parsed parameters, so a second pass must keep it.
+             // The placement factory holds the parsed parameters, so a second describe() call must
+             // keep it.
              if (factory_strategy_ != chosen) placement_ = placements_[chosen]->make();
              factory_strategy_ = chosen;
              return [factory = placement_.get()](Fields& inner) { factory->describe(inner); };

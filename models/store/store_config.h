@@ -36,7 +36,7 @@ struct LeaderConfig {
   Duration heartbeat{50'000'000};
   LeaderReads reads{LeaderReads::leader};
   Duration max_staleness{200'000'000};
-  std::optional<Duration> return_leaders_every{};  ///< nullopt: never restore preferred leaders
+  std::optional<Duration> return_leaders_every{};  ///< leader rebalancing interval, if any
 };
 
 /// Declares the settings shared by `raft` and `primary_backup`. `copies` is the replication factor.
@@ -156,10 +156,10 @@ class StoreConfig {
   std::span<const PlacementStrategy* const> placements_;
   std::vector<Option> options_;
   std::size_t strategy_{};
-  std::size_t factory_strategy_{};  ///< the strategy that made placement_
+  std::size_t factory_strategy_{};  ///< index of the strategy that created placement_
   std::unique_ptr<PlacementFactory> placement_;
   mutable std::shared_ptr<const ShardList> listed_;
-  mutable std::string listed_path_;  ///< the path of the file that was read
+  mutable std::string listed_path_;  ///< path of the shard list cached in listed_
   std::string defaults_path_;        ///< shard list from which `replication` took its defaults
 };
 

@@ -50,7 +50,7 @@ class Scans final : public ReplicaWork {
   Process scan_part(ReplicaRequest request, Shards::ScanPart part, std::uint32_t max_result_rows,
                     Join<Reply>::Branch all);
 
-  std::vector<Shards::ScanPart> parts_;  ///< reused to avoid allocation
+  std::vector<Shards::ScanPart> parts_;  ///< per-node parts of a scan; reused to avoid allocation
 };
 
 /// A partitioned and replicated table. A system reads and writes its records through tables.
@@ -124,7 +124,7 @@ class Table : public CountedByCluster {
   }
   /// Prefetches the record of `key`, since an operation on it will begin soon.
   void prefetch(const Key& key) const { shards_.versions().prefetch(key); }
-  /// The current route of `key`.
+  /// The partition and current replicas of `key`.
   Route route(const Key& key) {
     Route found{this, key};
     found.refresh_replicas();

@@ -52,7 +52,7 @@ struct TableWork {
   Bytes fetched{};
   /// CPU time of migrations and scans, which does not depend on where a key is placed.
   Duration unplaced{};
-  std::uint64_t scan_parts{};  ///< parts of scans that nodes served
+  std::uint64_t scan_parts{};  ///< number of per-node scan requests served
   Duration led{};              ///< CPU time of leader-only reads
   std::uint64_t led_reads{};   ///< reads that leaders served
   /// CPU time of coordination: [1] for gets, [0] for other operations.
@@ -102,7 +102,7 @@ struct TableView {
   const KeySample& keys;
   Bytes record_size{};           ///< mean size of a record
   KeyScheme scheme;              ///< which part of a key determines placement
-  CreatedPartitions* created{};  ///< null unless partitions are created over time
+  CreatedPartitions* created{};  ///< time-based partitions, or null
   const Epoch& now;              ///< current epoch; during a migration, the old one
 };
 

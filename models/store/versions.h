@@ -51,11 +51,11 @@ class VersionLog {
  public:
   using Index = std::uint32_t;
 
-  /// `copies` is the replication factor, at most VersionRecord::kHolders.
+  /// Creates an empty log. `copies` is the replication factor, at most VersionRecord::kHolders.
   explicit VersionLog(std::size_t copies);
 
   static Index record_index_of(const Key& key) { return static_cast<Index>(key.hash); }
-  /// Record `i`; an empty record if it was pruned or never written.
+  /// The version record with index `i`; an empty record if it was pruned or never written.
   const VersionRecord& operator[](Index i) const {
     const VersionRecord& newest = newest_[i & mask_];
     return record_index_of(newest.key) == i ? newest : overflow_record(i);
@@ -97,7 +97,7 @@ class VersionLog {
   LargeVector<VersionRecord> newest_;
   std::unordered_map<Index, VersionRecord> older_;
   std::size_t end_{};
-  /// Records evicted to older_ since the ring last wrapped around.
+  /// The number of records evicted to the overflow map since the ring buffer last wrapped around.
   std::size_t displaced_{};
 };
 
@@ -138,7 +138,7 @@ class KeyIndex {
     bool free() const { return number == kAbsent; }
     std::uint64_t hash() const { return std::uint64_t{high} << 32 | low; }
   };
-  /// Returns false if no slot is free within kMaxProbes.
+  /// Inserts an entry into the hash table. Returns false if no slot is free within kMaxProbes.
   static bool put(const Slot& slot, LargeVector<Slot>& slots);
   void grow();
 
@@ -174,7 +174,7 @@ class Versions {
     return (*log_)[i].key == key ? i : kAbsent;
   }
   Index find_or_add(const Key& key);
-  /// Prefetches what find() will read.
+  /// Prefetches the cache line that find() will read for this key.
   void prefetch(const Key& key) const {
     if (is_pruning_enabled()) return log_->prefetch(VersionLog::record_index_of(key));
     index_.prefetch(key.hash);
@@ -192,8 +192,8 @@ class Versions {
 
   /// The version that `node` holds; 0 if it has applied no write of this key.
   Version version_on_node(Index record, NodeId node) const;
-  /// Gives the node this version, unless it holds a newer one, or the version was withdrawn.
-  /// Versions are below 2^kBits.
+  /// Stores this version of the record on `node`, unless the node has a newer one or the write was
+  /// rolled back. Versions are below 2^kBits.
   void apply(Index record, NodeId node, Version version) {
     if (is_rolled_back(version)) [[unlikely]]
       return;
@@ -274,7 +274,7 @@ class Versions {
   template <class F>
   void for_each_holder(VersionRecord& record, F&& f) const;
 
-  /// If set, holds the records, and index_ and records_ stay empty.
+  /// Record storage of an append-only table with pruning. If set, index_ and records_ stay empty.
   mutable std::optional<VersionLog> log_;
   KeyIndex index_;
   mutable LargeVector<VersionRecord> records_;
