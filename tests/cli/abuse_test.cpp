@@ -1,5 +1,5 @@
-// Goal: a strange name or path neither loses a result nor ends the program without a
-// message. Method: each argument that takes a name or path gets such values.
+// Goal: an unusual name or path neither loses a result nor ends the program without a message.
+// Method: each argument that takes a name or path gets such values.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <gtest/gtest.h>

@@ -305,8 +305,8 @@ struct Ready {
   const char* duration;
 };
 
-/// The choice of `advise` against the best of the grid. No combination meets the SLO, so the search
-/// continues until nothing promising is left.
+/// Compares the recommendation of `advise` with the best of an exhaustive search. No combination
+/// meets the SLO, so the search continues until no promising candidate is left.
 struct Search {
   std::size_t runs;
   std::size_t points;  ///< of the grid

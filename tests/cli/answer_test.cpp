@@ -1,5 +1,5 @@
-// Goal: `run` adds seeds until a comparison is settled, reports confidence intervals, and ends with
-// the ranking or the config's own answer.
+// Goal: `run` adds seeds until a comparison is conclusive, reports confidence intervals, and ends
+// with the ranking or the config's `answer` text.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <gtest/gtest.h>

@@ -101,8 +101,8 @@ TEST(Capacity, FindsTheFewestNodesForARate) {
                              "--set", fmt::format("cluster.nodes={}", n)});
     return nlohmann::json::parse(said.out)["metrics"]["ops"]["get"]["latency_us"]["p99"];
   };
-  // Each seed has other hot keys: half as many nodes as the luckiest seed needs are never enough,
-  // and twice as many as are enough under all seeds always are.
+  // Hot keys differ by seed. Half the cluster size that the best seed needs never meets the SLO,
+  // and twice the size that suffices under all seeds always does.
   const auto n = static_cast<std::uint32_t>(found);
   const auto few = static_cast<std::uint32_t>(of_three_thousand["low"].get<double>()) / 2;
   EXPECT_FALSE(p99(few).is_number() && p99(few).get<double>() <= 20'000);
@@ -187,8 +187,8 @@ nlohmann::json run_capacity_json(const std::vector<std::string>& more) {
   return nlohmann::json::parse(said.out);
 }
 
-// Under each seed 50,000 gets tell the mean service time to within 0.45% as a standard deviation,
-// and the share of the busiest of three nodes is above a third by as little.
+// Under each seed, 50,000 gets estimate the mean service time with a standard deviation of 0.45%,
+// and the share of the most loaded of three nodes exceeds a third by as little.
 TEST(Capacity, MaxThroughputWithoutAnSloIsTheSaturationPoint) {
   const InFreshFolder folder{"time_left"};
   std::ofstream{"c.json"} << fully_replicated(3, 1);

@@ -1,5 +1,5 @@
 // Goal: the charts of `run` are accurate, and fit 80 columns with and without UTF-8. Method:
-// metrics and runs for which the picture is known.
+// metrics and runs for which the expected chart is known.
 #include "sim/tools/output/charts.h"
 
 #include <gtest/gtest.h>

@@ -280,9 +280,8 @@ TEST_F(DrawnPairs, EqualMeansAreToldApartAtMostAtTheSignificanceLevel) {
       << "other seeds and another variance";
 }
 
-// The same numbers are drawn for equal and unequal runs, which removes most of the noise:
-// the two counts of unpaired runs differ by 4 standard deviations (some 60) with a probability
-// below 1e-4.
+// Equal and unequal seed counts use common random numbers, which removes most of the noise: the two
+// counts of unpaired runs differ by 4 standard deviations (some 60) with a probability below 1e-4.
 TEST_F(DrawnPairs, UnequalSeedCountsDoNotReduceThePower) {
   const std::uint32_t paired = significant_pairs({.runs = 4}, {.runs = 4, .mean = 1.1});
   EXPECT_GE(paired, 100U);

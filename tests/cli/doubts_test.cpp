@@ -128,7 +128,7 @@ TEST_F(Doubts, SummaryStatesTheAssumedOrderOfNewKeys) {
 }
 
 // The hottest key has 7% of the requests. On 3 of 60 nodes, each of them would have 1.6 times the
-// mean; with 64 salted copies it may be on all of them.
+// mean load; with 64 salted replicas it may be on all nodes.
 TEST_F(Doubts, HotKeyReplicationRemovesTheSkewNote) {
   std::ofstream{"hot.json"} << R"({"cluster": {"nodes": 60}, "store": {"placement": "rendezvous"},
       "workload": {"arrivals": {"rate": "10k/s"}, "mix": {"get": 1}, "keys": {"count": 100000}}})";

@@ -142,8 +142,8 @@ TEST_P(EstimatedMemory, PredictedMemoryIsWithinAFactorOfTwoOfActual) {
   EXPECT_LT(estimated, grown * 2);
 }
 
-/// Two hours at 20k ops/s, with a peak of 200k ops/s for 20 minutes. A request takes at least 3 x
-/// 200 us of CPU time, so 20 nodes with 4 cores saturate below 133k ops/s.
+/// A two-hour case at 20k ops/s, with a peak of 200k ops/s for 20 minutes. A request takes at least
+/// 3 x 200 us of CPU time, so 20 nodes with 4 cores saturate below 133k ops/s.
 Case evening(const std::string& settings) {
   return {"evening", R"("duration": "2h", "cluster": {"nodes": 20,
       "node": {"service": {"get": "200us", "put": "200us"}}}, "workload": {"arrivals": {"rate":

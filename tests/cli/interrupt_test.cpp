@@ -40,8 +40,8 @@ class RunningCommand {
     kill(process_, SIGKILL);
     waitpid(process_, nullptr, 0);
   }
-  /// Waits until the command has created this file or folder. Returns false where it ends before,
-  /// or takes too long.
+  /// Waits until the command has created this file or folder. Returns false if the command exits
+  /// first or the wait times out.
   bool until_exists(const std::filesystem::path& path) {
     const auto give_up = std::chrono::steady_clock::now() + std::chrono::seconds{60};
     while (!std::filesystem::exists(path)) {

@@ -1,6 +1,6 @@
-// Mistakes of people who know the field but not shardsim: settings at the wrong path or from other
-// systems, values in the notation of other tools, and JSON with the syntax of other languages. Each
-// error message leads to the right config.
+// Tests the mistakes of users who know the field but not shardsim: settings at the wrong path or
+// from other systems, values in the notation of other tools, and JSON with the syntax of other
+// languages. Each error message leads to the right config.
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

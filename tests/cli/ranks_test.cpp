@@ -1,5 +1,6 @@
-// Goal: under mpirun the ranks share a sweep's points and write the same files as a single process.
-// Method: four processes with mpirun's environment variables, one of which may be killed.
+// Goal: under mpirun the ranks (processes) share a sweep's points and write the same files as a
+// single process. Method: four processes with mpirun's environment variables, one of which may be
+// killed.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <sys/wait.h>

@@ -1,5 +1,5 @@
-// Goal: the columns of `show` give the share of runs in which a condition holds and the worst run,
-// under readable titles.
+// Goal: the table columns selected by `show` give the fraction of runs in which a condition holds
+// and the worst run, under readable titles.
 #include <gtest/gtest.h>
 
 #include <algorithm>

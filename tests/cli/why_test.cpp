@@ -1,5 +1,5 @@
-// Goal: `why` names the true cause of slow requests. Method: each cause is planted in a cluster
-// that has no other.
+// Goal: `why` names the true cause of slow requests. Method: each bottleneck is injected into an
+// otherwise healthy cluster.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 

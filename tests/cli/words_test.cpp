@@ -1,5 +1,5 @@
-// The commands that tell users which names there are: explain, list, schema and completion. They
-// know each setting, metric and value, each column title, and the terms of the field.
+// Tests the help commands explain, list, schema and completion. They cover each setting, metric and
+// value, each column title, and the terms of the field.
 
 #include <gtest/gtest.h>
 

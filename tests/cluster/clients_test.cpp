@@ -237,8 +237,8 @@ TEST(Clients, HedgedRequestIsRetriedOnlyAfterBothAttemptsFail) {
     return a.sent < kStart + 500ms ? Answer{.failure = Failure::rejected, .after = 200ms}
                                    : Answer{};
   });
-  // There are two attempts until 220 ms, then the backoff, then a retry, for whose hedge the budget
-  // is too small.
+  // Two attempts run until 220 ms. After the backoff comes a retry, which is not hedged because the
+  // hedge budget is exhausted.
   EXPECT_EQ(both_fail.counters.retries, 1u);
   EXPECT_EQ(both_fail.counters.hedges_refused, 1u);
   EXPECT_EQ(both_fail.attempts.size(), 3u);
@@ -281,8 +281,8 @@ TEST(Clients, HedgeRateIsOneMinusQuantileAtAnyLatencyScale) {
       const ClientRun r = run_clients(
           c,
           [&](const Attempt& a, NodeId node) {
-            // The hedge takes so long that the first answer always comes first and its latency is
-            // seen.
+            // The hedged attempt is so slow that the first attempt always replies first, so its
+            // latency is observed.
             const double x =
                 node.value + exponential(random_stream.bits({a.request.id.value, node.value}).a);
             return Answer{.after = scale.min_latency +

@@ -260,9 +260,9 @@ TEST(Outage, CrashesOnlyItsFailureDomainAndEndsAfterDuration) {
 }
 
 TEST(RandomFaults, DowntimeMatchesRenewalFormulaWithin4_9Sigma) {
-  // A unit alternates between exponential uptimes of mean m and downtimes of mean r, starting up.
-  // Its expected downtime is r / (m + r) × (T - t (1 - exp(-T / t))) with t = m r / (m + r). The
-  // variance tends to 2 m² r² T / (m + r)³ from below.
+  // A failure unit alternates between exponential uptimes of mean m and downtimes of mean r,
+  // starting up. Its expected downtime is r / (m + r) × (T - t (1 - exp(-T / t))) with t = m r / (m
+  // + r). The variance tends to 2 m² r² T / (m + r)³ from below.
   struct Case {
     FaultScope of;
     double units;
@@ -284,8 +284,8 @@ TEST(RandomFaults, DowntimeMatchesRenewalFormulaWithin4_9Sigma) {
         seconds(stage.cluster.node_faults().tallies(stage.simulation.now())[0].lasted) /
         c.nodes_each;
     EXPECT_NEAR(failed / c.units, expected, 4.9 * std::sqrt(variance / c.units));
-    // A failure takes two events, and nothing else does. The number of failures of a unit has the
-    // variance T (m² + r²) / (m + r)³.
+    // Each failure takes two simulation events, and there are no other events. The number of
+    // failures of a unit has the variance T (m² + r²) / (m + r)³.
     const double failures = c.units * kLasts / 120;
     const double spread = std::sqrt(c.units * kLasts * (1e4 + 400) / std::pow(120.0, 3));
     EXPECT_NEAR(static_cast<double>(stage.simulation.events()), 2 * failures,

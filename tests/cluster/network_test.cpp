@@ -1,5 +1,5 @@
-// Goal: messages take the time that the topology, jitter and interfaces give them, and as many are
-// lost as configured.
+// Goal: message latency follows from the topology, jitter and interface bandwidth, and the loss
+// rate matches the config.
 #include "sim/cluster/network.h"
 
 #include <gtest/gtest.h>

@@ -79,8 +79,8 @@ struct Skewed {
     const double u = unit(mix64(use, 5));
     return static_cast<std::uint64_t>(std::ranges::lower_bound(up_to, u) - up_to.begin());
   }
-  /// Che's approximation: the cache holds what was used within the characteristic time t, with the
-  /// sum of 1 - e^(-pt) equal to its size.
+  /// The miss ratio by Che's approximation: the cache holds the records used within the
+  /// characteristic time t, where the sum of 1 - e^(-pt) equals the cache size.
   double misses(double fits) const {
     double low = 0;
     double high = 1e9;

@@ -159,8 +159,9 @@ TEST(BackgroundWork, SnapshotRunsOncePerIntervalWithWrites) {
   EXPECT_EQ(snapshots(), 4);
 }
 
-/// PostgreSQL 15 on one core: an update was measured to take 142 us of processor time under load,
-/// and a flush 117 us. The spread of the updates and the stalls are fitted to the quantiles below.
+/// The storage config of PostgreSQL 15 on one core: an update was measured to take 142 us of CPU
+/// time under load, and a flush 117 us. The variability of the updates and the stalls are fitted to
+/// the quantiles below.
 StorageConfig postgresql() {
   StorageConfig c = log_of(117us);
   c.stall = 5ms;

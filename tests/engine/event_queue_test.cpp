@@ -75,8 +75,8 @@ RC_GTEST_PROP(EventQueue, AgreesWithASortedSetUnderAnyPushesAndPops,
   }
 }
 
-// Delays go from nanoseconds to hours, and events are many or few, so that the calendar changes its
-// slots, puts events into the heap and takes them back.
+// Delays range from nanoseconds to hours, and events are many or few, so that the calendar queue
+// resizes its slots and moves events to and from its overflow heap.
 RC_GTEST_PROP(EventQueue, AgreesWithSortedSetAcrossDelayScales, ()) {
   EventQueue queue;
   std::set<std::pair<Time, std::uint64_t>> reference;
@@ -116,8 +116,8 @@ RC_GTEST_PROP(EventQueue, AgreesWithSortedSetAcrossDelayScales, ()) {
   RC_ASSERT(queue.empty());
 }
 
-// There is one event far ahead, then many in the near future in no order. They must go back to the
-// calendar, or each would be inserted between thousands of others.
+// One event is far ahead, followed by many unordered events in the near future. These must return
+// to the calendar queue, or each would be inserted between thousands of others.
 TEST(EventQueue, KeepsOrderOfBurstScheduledBeforeLateEvent) {
   EventQueue queue;
   std::set<std::pair<Time, std::uint64_t>> reference;

@@ -276,8 +276,8 @@ RC_GTEST_PROP(TimeoutList, FiresAtDeadlineUnlessCanceled,
   for (std::size_t i = 0; i < script.size(); ++i) {
     const int begun = script[i].first;
     const int cancelled = begun + 1 + script[i].second % 100;
-    // At the same time the cancellation comes first, since it was scheduled at the start of the
-    // run.
+    // If both are simultaneous, the cancellation precedes the timeout, since it was scheduled at
+    // the start of the run.
     RC_ASSERT(fired[i] == (cancelled <= begun + 50 ? kNever : at(begun + 50)));
   }
 }

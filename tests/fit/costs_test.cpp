@@ -1,6 +1,6 @@
-// Goal: `fit` calibrates request costs from measurements of a database. Method: measurements are
-// generated from known costs by M/M/1 formulas, in each supported file format, and fit must recover
-// the costs. It must also fit the recordings of tests/reality/run.
+// Goal: `fit` calibrates service times from measurements of a database. Method: measurements are
+// generated from known service times by M/M/1 formulas, in each supported file format, and `fit`
+// must recover them. It must also fit the recordings of tests/reality/run.
 #include "sim/tools/fit/costs.h"
 
 #include <fmt/format.h>
@@ -88,8 +88,8 @@ TEST(LearnCosts, CalibrationSeparatesPerRequestPerRecordAndBackgroundCpuTime) {
   EXPECT_LT(costs.reads.request.within_us, 0.01);  // the measurements agree with each other
 }
 
-// Writes are always a third of the requests. Reads cost 90 us and writes 120 us, and the server
-// reports all but 60 us of each, which go to networking.
+// Writes are always a third of the requests. The service time is 90 us for reads and 120 us for
+// writes, and the server reports all but 60 us of each, which go to networking.
 TEST(LearnCosts, CalibrationSeparatesReadAndWriteServiceTimesByReportedTimes) {
   std::vector<MeasuredSpan> spans;
   for (const double requests : {9000.0, 18000.0, 27000.0, 36000.0}) {
@@ -109,8 +109,8 @@ TEST(LearnCosts, CalibrationSeparatesReadAndWriteServiceTimesByReportedTimes) {
   EXPECT_NEAR(alike.writes.request.us, 100, 0.01);
 }
 
-// The cv is calibrated by simulations of 40,000 requests, so it is a few percent off. The seed is
-// fixed, so the test is deterministic.
+// The coefficient of variation of service times is calibrated by simulations of 40,000 requests, so
+// it is a few percent off. The seed is fixed, so the test is deterministic.
 TEST(LearnCosts, CalibratesServiceTimeVariabilityAndPredictsHeldOutLoad) {
   const Queue queue{.cost_us = 100, .way_us = 40};
   std::vector<MeasuredSpan> spans;
@@ -268,8 +268,8 @@ double cost_in(const std::string& config) {
   return get == text.npos ? 0 : std::stod(text.substr(digits));
 }
 
-// The log's latencies are drawn: its mean cost has a standard error of about 1%, and the test
-// allows ten times that.
+// The log's latencies are random: its mean service time has a standard error of about 1%, and the
+// test allows ten times that.
 TEST(FitCosts, ReadsTheFilesThatDatabasesAndTheirToolsWrite) {
   const InFreshFolder folder{"fit_costs"};
   write_table("table.csv");

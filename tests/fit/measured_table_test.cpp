@@ -1,5 +1,5 @@
-// Goal: measurements are read in the formats that people have. Method: equivalent tables in the
-// conventions of several locales and tools must give the same numbers.
+// Goal: measurements are read in the formats that common tools write. Method: equivalent tables in
+// the conventions of several locales and tools must give the same numbers.
 #include "sim/tools/fit/measured_table.h"
 
 #include <fmt/format.h>

@@ -1,5 +1,5 @@
 // Goal: `fit` calibrates group commit, pauses and multi-key requests. Method: an independent queue
-// simulation generates measurements from known costs, which fit must recover.
+// simulation generates measurements from known service times, which `fit` must recover.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -199,7 +199,7 @@ TEST(FitCosts, WritesAConfigWithGroupCommit) {
 }
 
 // The only input is a request log with 50% writes. Each p50 rests on at least 10,000 requests, and
-// the cost is calibrated from the rise of latency.
+// the service time is calibrated from the rise of latency.
 TEST(FitCosts, DetectsCommitLogFlushesInAMixedRequestLog) {
   const InFreshFolder folder{"fit_both_at_once"};
   std::ofstream file{"requests.csv"};

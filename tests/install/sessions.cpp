@@ -1,5 +1,5 @@
-// A user's own system: the sessions of a website, written when somebody logs in and read by every
-// page that he sees after that. docs/extending.md explains it step by step.
+// An example of a user-defined system: a website's session store, written at login and read on
+// every later page view. docs/extending.md explains it step by step.
 #include "sessions.h"
 
 #include <models/store/service.h>

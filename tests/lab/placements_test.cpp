@@ -1,6 +1,6 @@
-// Goal: the study `placements` agrees with theory on what moves, how even placements are, and what
-// salting does. Method: counts over keys are compared with closed forms, within 5.4 standard
-// deviations of a binomial count. The significance level is 7e-8 for each comparison.
+// Goal: the study `placements` agrees with theory on data movement, load balance and the effect of
+// salting. Method: counts over keys are compared with closed forms, within 5.4 standard deviations
+// of a binomial count. The significance level is 7e-8 for each comparison.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -177,7 +177,7 @@ TEST(Placements, WeightedNodesGetKeysInProportionToWeight) {
 }
 
 // With n = 100 nodes, 33 of a million keys have 1/(5n) of the load or more. Each of them is written
-// under one of 10 names, and a read must ask for all 10.
+// under one of 10 salts, and a read must fetch all 10.
 TEST(Placements, SaltingSpreadsHotKeysAndAmplifiesReads) {
   const auto m = lab_metrics(R"({"study": "placements", "keys": 1000000, "nodes": 100,
       "zipf": 0.99, "salt": 10, "add": 0, "remove": 0, "strategies": ["jump"]})");

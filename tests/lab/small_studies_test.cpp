@@ -58,8 +58,8 @@ TEST(MaglevFill, RefusesNoBackendsAndMoreBackendsThanSlots) {
                    .empty());
 }
 
-// A single node has everything. With one probe, the result is a ring; with k probes, the largest
-// share is k / (k - 1) times the mean.
+// A single node owns all keys. With one probe, the placement is a plain ring; with k probes, the
+// largest share is k / (k - 1) times the mean.
 TEST(MultiProbeArcs, PeakShareMatchesTheory) {
   const auto alone = answer(study::multi_probe_arcs, R"({"nodes": 1})");
   EXPECT_EQ(alone["max_over_mean"], 1);

@@ -36,8 +36,8 @@ TEST(SizeSplits, RandomKeysKeepFillFactorBetweenHalfAndOne) {
   const auto m = by_size(R"({"records": 400000, "capacity": 1000})");
   EXPECT_GE(m["fill_over_time"]["min"].get<double>(), 0.5);
   EXPECT_LE(m["fill_over_time"]["max"].get<double>(), 1.0);
-  // The fill is between ln 2 (Yao), if ranges split at different times, and 1/(2 ln 2), if they
-  // split together.
+  // The fill factor is between ln 2 (Yao), if ranges split at different times, and 1/(2 ln 2), if
+  // they split together.
   EXPECT_GE(m["fill_over_time"]["mean"].get<double>(), std::log(2) - 0.005);
   EXPECT_LE(m["fill_over_time"]["mean"].get<double>(), 1 / (2 * std::log(2)) + 0.005);
   EXPECT_LT(m["last_range_writes"].get<double>(), 0.02);

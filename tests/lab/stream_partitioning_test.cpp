@@ -26,8 +26,8 @@ nlohmann::json partitioned(const std::string& scheme, int workers, double zipf,
                             scheme, workers, zipf, more));
 }
 
-/// 5 standard deviations (significance level 6e-7) of n times the measured share of a key of share
-/// p.
+/// The sampling tolerance for n times the measured share of a key whose true share is p: 5 standard
+/// deviations (significance level 6e-7).
 double sampling_error(double n, double p) { return 5 * n * std::sqrt(p * (1 - p) / kMessages); }
 
 TEST(StreamPartitioning, UnderKeyGroupingAKeyHasOneWorker) {

@@ -30,8 +30,8 @@ TEST(Coalescing, ConcurrentReadsJoinTheInFlightRead) {
   const double joined = m["/mitigations/coalescing/coalesced"] / m["/mitigations/coalescing/reads"];
   EXPECT_NEAR(joined, 2.0 / 3, 0.012);
   EXPECT_EQ(m["/hotspot/node_requests/mean"], m["/mitigations/coalescing/misses"]);
-  // A follower joins at a uniformly random time during the leading read, so it waits half as long
-  // on average, within 1%.
+  // A coalesced read joins at a uniformly random time during the in-flight read, so it waits half
+  // as long on average, within 1%.
   EXPECT_NEAR(m["/ops/get/latency_us/completed/mean"], 1000 * (1 - joined) + 500 * joined, 7);
   EXPECT_EQ(m["/ops/get/completed"], m["/mitigations/coalescing/reads"]);
 }

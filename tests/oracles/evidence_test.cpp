@@ -1,6 +1,6 @@
-// Goal: confidence intervals have their nominal coverage. Equal points rarely differ significantly,
-// and different points usually do. Method: many small scenarios with known true values. Bounds: a
-// binomial count exceeds them with a probability below 1e-6.
+// Goal: confidence intervals have their nominal coverage. Equal sweep points rarely differ
+// significantly, and different ones usually do. Method: many small scenarios with known true
+// values. Bounds: a binomial count exceeds them with a probability below 1e-6.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -118,7 +118,7 @@ TEST(Evidence, PredictionsNarrowConfidenceIntervalsAndKeepCoverage) {
   EXPECT_LT(narrower, 0.5);
 }
 
-/// Counts the scenarios in which the third point, whose mean is higher by `more`, differs
+/// Counts the scenarios in which the third sweep point, whose mean is higher by `more`, differs
 /// significantly from the other two, with the interim looks of execute_sweep_until_settled().
 std::uint32_t count_significant(std::uint32_t scenarios, double more) {
   const Normals draw;

@@ -88,8 +88,8 @@ TEST(Queue, SojournOfMM1IsExponential) {
   source(station.simulation, station, Duration{2'000'000}, Distribution::exponential(1e6),
          2'000'000);
   station.simulation.run();
-  // Sojourns that far apart are uncorrelated at load 0.5: the relaxation time is
-  // 1 / (mu (1 - sqrt(load))^2) = 12 services = 6 customers.
+  // Sojourn times that are kThinning customers apart are uncorrelated at load 0.5: the relaxation
+  // time is 1 / (mu (1 - sqrt(load))^2) = 12 services = 6 customers.
   const std::size_t kThinning = 200;
   std::vector<double> sample;
   for (std::size_t i = 1000; i < station.sojourns.size(); i += kThinning) {

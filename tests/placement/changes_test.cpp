@@ -22,7 +22,7 @@ using namespace placement_tests;
 
 constexpr std::array kWeights{0.5, 1.0, 2.0, 3.0};
 
-/// The members after one change of any kind. Weights change only if they already differ, so that
+/// The membership after one change of any kind. Weights change only if they already differ, so that
 /// equal-weight inputs stay valid for strategies without weight support.
 PlacementInput changed(PlacementInput input) {
   auto& members = input.membership.members;

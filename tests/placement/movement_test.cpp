@@ -84,8 +84,8 @@ TEST(LeastFraction, MinimumMovedFractionCapsANodeAtOneReplicaPerKey) {
   EXPECT_NEAR(min_moved_fraction(before, after, 3), 1.0 / 3, 1e-15);
 }
 
-// Counts what moves interval by interval: the boundaries of both placements cut the hashes into
-// intervals in which all keys move alike.
+// Computes the data moved interval by interval: the boundaries of both placements cut the hash
+// space into intervals in which all keys move alike.
 double moved_by_brute_force(const Placement& before, const Placement& after) {
   std::set<std::uint64_t> lasts;
   for (const Placement* p : {&before, &after}) {

@@ -42,8 +42,7 @@ double now() {
   return duration<double>(steady_clock::now().time_since_epoch()).count();
 }
 
-// The types of frames of HTTP/2, which carries etcd's gRPC, and the flags that end a stream and its
-// headers.
+// The HTTP/2 frame types used by etcd's gRPC, and the flags that end a stream and its headers.
 enum Frame : char { kData = 0, kHeaders = 1, kSettings = 4, kWindowUpdate = 8 };
 constexpr char kEndStream = 1;
 constexpr char kEndHeaders = 4;

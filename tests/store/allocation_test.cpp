@@ -14,8 +14,8 @@
 namespace shardsim {
 namespace {
 
-// 40,000 requests/s, half of them puts: after five seconds each of 2,000 keys has been written,
-// except with a probability of 2000 e^-50.
+// A config with 40,000 requests/s, half of them puts: after five seconds each of 2,000 keys has
+// been written, except with a probability of 2000 e^-50.
 constexpr const char* kSteady = R"({
   "name": "steady", "duration": "32s",
   "cluster": { "nodes": 20, "node": { "servers": 4 } },

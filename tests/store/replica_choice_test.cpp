@@ -16,8 +16,8 @@
 namespace shardsim {
 namespace {
 
-// The last of nine nodes is ten times slower than the others, so it can serve only a fifth of its
-// load.
+// A config in which the last of nine nodes is ten times slower than the others, so it can serve
+// only a fifth of its load.
 constexpr const char* kSlowNode = R"({
   "name": "choice", "duration": "6s", "warmup": "2s",
   "cluster": { "nodes": 9, "topology": { "zones": 3, "racks": 1 },
