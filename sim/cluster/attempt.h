@@ -64,7 +64,7 @@ struct JobContext {
   Priority priority{Priority::background};
   bool second : 1 {false};      ///< whether the attempt is the hedge of its pair
   bool claims : 1 {false};      ///< whether starting this job cancels the tied attempt
-  std::uint8_t traced : 6 {0};  ///< number of the request in the SpanLog; 0: it is not traced
+  std::uint8_t traced : 6 {0};  ///< the request's trace number in the SpanLog; 0 if untraced
 
   // Compatibility aliases.
   static constexpr std::uint8_t kMostTraced = kMaxTraced;
@@ -89,9 +89,9 @@ struct Reply {
   /// Latency breakdown from sending to reply; the parts sum to that time exactly.
   struct Parts {
     Duration network{};
-    Duration queue{};      ///< waiting at a node for a core, the disk or the log
+    Duration queue{};      ///< time queued at a node for a core, the disk or the log
     Duration service{};    ///< service time on a core
-    Duration straggler{};  ///< from the first replica's reply to the last one needed
+    Duration straggler{};  ///< wait from the first replica's reply to the last needed
 
     Duration sum() const { return network + queue + service + straggler; }
     // NOLINTNEXTLINE(google-explicit-constructor): released programs expect LatencyParts here
@@ -143,16 +143,16 @@ struct Attempt {
   static constexpr std::uint32_t kMaxParts = 128;
 
   Request request{};
-  /// 0 for the first try, then counts retries; a hedge has the number of the attempt it duplicates.
+  /// Retry number, 0 for the first try. A hedge has the number of the attempt that it duplicates.
   std::uint8_t number{};
-  std::uint8_t part{};    ///< part number, if a mitigation splits the attempt
+  std::uint8_t part{};    ///< sub-request index, if a hot-key mitigation splits the attempt
   std::uint16_t steps{};  ///< how many table operations the coordinator has begun for this attempt
   std::uint32_t attempts{};  ///< how many attempts the request has had so far, hedges included
   Time first_sent{};         ///< when the request's first attempt was sent
   Time sent{};               ///< when this attempt was sent
   JobContext context{};
-  NodeId avoid{kNoNode};     ///< for a hedge: the first attempt's node; for a retry: the hedge's
-  NodeId failed{kNoNode};    ///< for a retry: the node to which the attempt before was sent
+  NodeId avoid{kNoNode};   ///< node to skip: a hedge skips the first attempt's, a retry the hedge's
+  NodeId failed{kNoNode};  ///< for a retry: the target node of the failed previous attempt
   const NodeViews* views{};  ///< the clients' per-node load statistics; null if unused
   /// The circuit breakers of the clients; null if they have none.
   const CircuitBreakers* breakers{};
@@ -168,7 +168,7 @@ struct Attempt {
     return static_cast<std::uint16_t>((context.second ? 1u << 15 : 0u) | (unsigned{part} << 8) |
                                       number);
   }
-  /// Numbers the table operations that the coordinator begins for this attempt.
+  /// Returns the next sequence number for a table operation that this attempt's coordinator begins.
   std::uint16_t next_step() { return steps++; }
   /// The key for the random draws of a table operation at a replica; see draw_for(). No two
   /// operations share a draw, and an operation has the same draws under every placement strategy.
@@ -191,14 +191,14 @@ struct Attempt {
 
 /// Breakdown of a request's latency; the parts sum to it exactly.
 struct LatencyParts {
-  Duration client_wait{};  ///< from the intended start to the first attempt
+  Duration client_wait{};  ///< time from the intended start to the first attempt
   Duration network{};
   Duration queue{};
   Duration service{};
-  Duration retry{};  ///< from the first attempt to the last: failures and backoff
+  Duration retry{};  ///< time spent on failed attempts and retry backoff
   Duration straggler{};
 
-  /// `last` is the attempt that `reply` answers.
+  /// The latency breakdown of a finished request. `last` is the attempt that `reply` answers.
   static LatencyParts of(const Attempt& last, const Reply& reply) {
     LatencyParts all = reply.parts;
     all.client_wait = last.first_sent - last.request.intended_start;

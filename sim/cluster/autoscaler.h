@@ -17,7 +17,7 @@ struct AutoscalingTally {
   std::uint32_t reversals{};
   /// Peak number of nodes.
   std::uint32_t most_nodes{};
-  std::uint32_t nodes{};    ///< nodes at the end, without those that are leaving
+  std::uint32_t nodes{};    ///< final cluster size, excluding nodes being decommissioned
   double missing_node_s{};  ///< node-seconds short of what the target utilization needed
   double idle_node_s{};     ///< node-seconds beyond what the target utilization needed
 };
@@ -57,10 +57,10 @@ class Autoscaler {
   Cluster& cluster_;
   Incidents& incidents_;
   const AutoscalingConfig& config_;
-  std::vector<NodeId> members_{};          ///< nodes that are not leaving
+  std::vector<NodeId> members_{};          ///< cluster members, excluding decommissioning nodes
   std::vector<std::int64_t> busy_before_;  ///< busy time of each node at the last decision
   std::uint32_t booting_{};
-  int direction_{};  ///< 1: the last decision was to grow; -1: to shrink
+  int direction_{};  ///< last scaling decision: 1 for scale-up, -1 for scale-down
   struct Recommendation {
     Time at{};
     std::uint32_t nodes{};

@@ -27,7 +27,7 @@ struct BreakerConfig {
   bool on{};
   BreakerScope scope{BreakerScope::node};
   double failures{0.5};        ///< failure ratio in a window that opens the breaker
-  std::uint32_t attempts{20};  ///< a window with fewer attempts never opens the breaker
+  std::uint32_t attempts{20};  ///< minimum attempts in a window for the breaker to open
   Duration window{10'000'000'000};
   Duration cool_down{5'000'000'000};
   void describe(Fields& f);

@@ -40,7 +40,7 @@ Hedges::Race Hedges::open_race() {
   if (free_.empty()) {
     free_.push_back(static_cast<std::uint32_t>(races_.size()));
     races_.emplace_back();
-    // Reserves room now, so that returning a slot allocates nothing.
+    // Reserves the free list now, so that releasing a race's slot never allocates.
     free_.reserve(races_.capacity());
   }
   const std::uint32_t slot = free_.back();

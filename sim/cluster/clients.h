@@ -89,13 +89,13 @@ class AttemptBudget {
 /// between a first attempt and its hedge.
 class Hedges {
  public:
-  /// `longest` is the timeout of an attempt.
+  /// `longest` is the upper bound of the hedge delay: the client's timeout for one attempt.
   Hedges(Simulation& simulation, const HedgeConfig& config, Duration longest);
 
   /// The hedge delay; empty while there are too few latency samples.
   std::optional<Duration> hedge_delay() const {
     if (config_.after || !latencies_.value()) return config_.after;
-    return *latencies_.value() + Duration{1};  // the wait must exceed the quantile
+    return *latencies_.value() + Duration{1};  // the delay must exceed the quantile
   }
   /// A timeout list whose duration covers at least 8/9 of `wait`. A client that is still waiting
   /// afterwards calls again for the remainder. A few lists thus serve delays of any length, and
@@ -150,8 +150,8 @@ class Hedges {
   Simulation& simulation_;
   HedgeConfig config_;
   RecentQuantile latencies_;
-  std::vector<TimeoutList*> waits_;     ///< the candidates of timeout_list_for()
-  std::vector<AttemptBudget> budgets_;  ///< indexed by zone
+  std::vector<TimeoutList*> waits_;     ///< timeout lists for the possible hedge delays
+  std::vector<AttemptBudget> budgets_;  ///< hedge budget of each client zone
   std::vector<State> races_;
   std::vector<std::uint32_t> free_;
 };
@@ -165,7 +165,7 @@ struct Completion {
   Failure failure{Failure::none};
   Time intended_start{};
   Time end{};
-  Duration service_time{};  ///< from sending the last attempt to its reply
+  Duration service_time{};  ///< time from sending the last attempt to its reply
   LatencyParts parts{};
   std::uint32_t partitions_touched{1};
   std::uint32_t attempts{1};
@@ -178,7 +178,8 @@ class RequestLog {
  public:
   virtual ~RequestLog() = default;
   virtual void offered(const Request& request) = 0;
-  /// `last` is the attempt that `reply` answers, or the last one where all have failed.
+  /// Records a finished request. `last` is the attempt that `reply` answers, or the final failed
+  /// one.
   virtual void finished(const Attempt& last, const Reply& reply, Time end) {
     const Request& r = last.request;
     finished(
@@ -194,7 +195,7 @@ struct ClientCounters {
   std::uint64_t retries{};
   std::uint64_t retries_refused{};  ///< retries that the retry budget did not allow
   std::uint64_t hedges{};
-  std::uint64_t hedges_refused{};  ///< hedges that `at_most_extra` did not allow
+  std::uint64_t hedges_refused{};  ///< hedges that the hedge budget did not allow
   std::uint64_t hedges_won{};      ///< hedges that were answered before the first attempt
   std::uint64_t breaker_openings{};
   std::uint64_t called_off{};  ///< tied attempts that were canceled before their work began
@@ -210,7 +211,7 @@ struct ClientCounters {
 /// node statistics and budgets, like the threads of one process.
 class Clients {
  public:
-  /// `ties` is null if hedged requests are not tied.
+  /// `ties` lets a hedge and its first attempt cancel each other; null if that is disabled.
   Clients(Simulation& simulation, System& system, Workload& workload, const ClientConfig& config,
           std::uint64_t seed, RequestLog& log, Ties* ties = nullptr);
   Clients(const Clients&) = delete;
@@ -230,7 +231,7 @@ class Clients {
   struct Tracking {
     NodeViews views{};
     std::optional<CircuitBreakers> breakers{};
-    std::vector<AttemptBudget> budgets{};  ///< indexed by client zone
+    std::vector<AttemptBudget> budgets{};  ///< retry budget of each client zone
     std::optional<Hedges> hedges{};
   };
   /// The first successful reply of a hedged race.
@@ -251,7 +252,7 @@ class Clients {
   bool finish_attempt(const Attempt& attempt, NodeId node, bool is_probe,
                       std::span<const Reply> answers);
   Process send_hedged(Attempt attempt, Join<char>::Branch finished);
-  /// Sends one of the two attempts of a race and waits for its answer.
+  /// Sends the first attempt or the hedge of a hedged request and waits for its reply.
   Process run_race_attempt(Attempt attempt, Hedges::Race race, Join<RaceWinner>::Branch first);
   void run_hedge(Attempt attempt, Hedges::Race race, Join<RaceWinner>::Branch first);
   void close_hedge_race(const Attempt& attempt, Hedges::Race race);

@@ -73,7 +73,7 @@ Node::Setup Cluster::node_setup(NodeId id, std::size_t i) const {
                 .weight = config_.node.weight,
                 .speed = 1,
                 .wake = config_.node.wake};
-  if (i >= config_.nodes) return s;  // nodes that join later belong to no class
+  if (i >= config_.nodes) return s;  // nodes added during the run belong to no node class
   std::size_t in_classes = 0;
   for (const NodeClassConfig& c : config_.classes) in_classes += c.count;
   std::size_t first = config_.nodes - in_classes;

@@ -47,7 +47,7 @@ class Detector {
 
   DetectorKind kind_;
   Duration heartbeat_;
-  Duration detection_delay_;  ///< from the last heartbeat (phi) or the failure (timeout)
+  Duration detection_delay_;  ///< time to mark a node down, from its last heartbeat or failure
 };
 
 struct StorageShared;
@@ -82,11 +82,11 @@ class Cluster {
   Node& operator[](NodeId id) { return *nodes_[id.index()]; }
   const Node& operator[](NodeId id) const { return *nodes_[id.index()]; }
 
-  /// Adds a node; its number follows the last one.
+  /// Adds a node to the cluster with the next unused NodeId.
   NodeId add_node();
   /// Removes a node from the members, after it has handed over its data.
   void mark_node_left(NodeId node) { left_at_[node.index()] = simulation_.now(); }
-  /// When the node left; kNever while it is a member.
+  /// When the node left the cluster; kNever while it is a member.
   Time left_at(NodeId node) const { return left_at_[node.index()]; }
   /// Begins or ends a node fault. Faults may overlap: a node is up once all its crashes and pauses
   /// have ended, and the largest active slowdown factor applies.
@@ -106,10 +106,10 @@ class Cluster {
   /// State shared by all nodes' storage; null if storage is not modeled.
   StorageShared* storage() const { return storage_.get(); }
 
-  /// Lets nodes cancel tied attempts from now on.
+  /// Enables tied requests: the node that starts one attempt of a hedged pair cancels the other.
   Ties& enable_tied_requests(std::uint64_t seed);
   const Ties* ties() const { return ties_.get(); }
-  /// Lets nodes and network report traced requests to `spans` from now on.
+  /// Enables request tracing: nodes and the network record their spans in `spans`.
   void trace(SpanLog& spans);
 
   /// Whether no node is unresponsive and there is no network partition, so all are believed up.
@@ -166,7 +166,7 @@ class Cluster {
   static constexpr std::uint32_t kNoFault = 0xffffffffu;
   Node::Setup node_setup(NodeId id, std::size_t class_position) const;
   void attach_storage(Node& node);
-  /// Applies the faults of a node, which have changed from `before`.
+  /// Updates a node's state after its set of active faults has changed from `before`.
   void apply_faults(NodeId node, const NodeCondition& before);
   void record_liveness_change(NodeId node, bool silent);
   bool receives_heartbeats(const NetworkEndpoint& by, NodeId id) const;

@@ -47,9 +47,9 @@ ServiceConfig ServiceConfig::for_append_log() const {
 
 void ServiceConfig::describe(Fields& f) {
   f.field("coordinate", coordinate, "Coordinator CPU time per request.");
-  // Configured costs override the database's defaults. The default cost of an additional record in
-  // a batch must not exceed that of a single record, and a configured `put` also applies to
-  // `append`.
+  // Configured service times override the database's defaults. The default time of an additional
+  // record in a batch must not exceed that of a single record, and a configured `put` also applies
+  // to `append`.
   const auto cheaper = [](const Durations& further, const Durations& alone) {
     return further.mean() < alone.mean() ? further : alone;
   };

@@ -13,26 +13,26 @@ namespace shardsim {
 
 /// Service times: how long one core is busy with each kind of work.
 struct ServiceConfig {
-  Durations coordinate;  ///< the coordinator's work for a request: parse, route, merge answers
-  Durations get;         ///< reading the first record of a message
-  Durations multi_get;   ///< reading each further record of the same message
-  Durations put;         ///< writing the first record of a message
-  Durations multi_put;   ///< writing each further record of the same message
-  Durations append;      ///< appending one record to a log, whatever its size
+  Durations coordinate;  ///< coordinator CPU time per request: parse, route, merge replies
+  Durations get;         ///< CPU time to read the first record of a batch
+  Durations multi_get;   ///< CPU time to read each additional record of a batch
+  Durations put;         ///< CPU time to write the first record of a batch
+  Durations multi_put;   ///< CPU time to write each additional record of a batch
+  Durations append;      ///< CPU time to append one record of any size to a log
   Durations scan;        ///< time to find the first row of a scan in a partition
-  Durations multi_scan;  ///< each additional seek in the same message
+  Durations multi_scan;  ///< CPU time of each additional seek in a batch
   Durations scan_row;    ///< time for each row of a scan, in addition to `scan`
   /// Time for each KiB that is read, in addition to `get` and `scan_row`.
   Duration read_kib{10'000};
   Duration write_kib{50'000};  ///< time for each KiB that is written, in addition to `put`
   Durations stream;  ///< time for each KiB of moved data, at both the sender and the receiver
-  /// The costs of the default database, databases().front().
+  /// The service times of the default database, databases().front().
   ServiceConfig();
   explicit ServiceConfig(const DatabaseCosts& costs);
-  /// The costs of an append-only table: writes cost `append`, regardless of size.
+  /// Service times for an append-only table: every write takes `append`, regardless of size.
   ServiceConfig for_append_log() const;
-  /// The cost of each additional record in a batch whose first record costs `first`, which must be
-  /// a member of this struct.
+  /// The service time of each additional record in a batch whose first record takes `first`, which
+  /// must be a member of this struct.
   const Durations& additional_record_time(const Durations& first) const {
     if (&first == &get) return multi_get;
     if (&first == &put) return multi_put;
@@ -67,13 +67,13 @@ struct NodeConfig {
   std::uint32_t queue{1000};
   double weight{1};
   QueueConfig discipline{};
-  std::size_t database{};  ///< index into databases()
+  std::size_t database{};  ///< database preset, as an index into databases()
   ServiceConfig service{};
   StorageConfig storage{};
   Duration wake{};
   PausesConfig pauses{};
   void describe(Fields& f);
-  /// Selects an entry of databases() and applies its default costs.
+  /// Selects an entry of databases() and applies its default service times.
   void set_database(std::size_t database_number);
 
   // Compatibility aliases.

@@ -15,8 +15,9 @@ namespace shardsim {
 
 /// A node's counters since the start of the run.
 struct NodeCounters {
-  std::uint64_t jobs{};      ///< jobs started on a core
-  std::uint64_t requests{};  ///< gets, puts and parts of scans; no coordination, no moved data
+  std::uint64_t jobs{};  ///< jobs started on a core
+  /// Gets, puts and scan parts served; excludes coordination and migration.
+  std::uint64_t requests{};
   std::uint64_t rejected{};  ///< jobs rejected by a full queue
   std::int64_t busy_ns{};    ///< busy time, summed over cores
   std::int64_t messages{};   ///< messages that the node sent
@@ -24,15 +25,15 @@ struct NodeCounters {
   std::uint64_t dropped{};   ///< jobs dropped because they had expired or were canceled
   /// Jobs shed by CoDel at dequeue because of a standing queue.
   std::uint64_t shed{};
-  std::int64_t wasted_ns{};     ///< part of busy_ns that finished after the client's timeout
+  std::int64_t wasted_ns{};     ///< busy time of jobs that ended after the client's timeout
   std::int64_t receiving_ns{};  ///< busy time of the inbound network interface
 };
 
 /// Write-ahead log, cache and disk counters, summed over all nodes.
 struct StorageCounters {
   std::uint64_t flushes{};
-  std::uint64_t flushed{};     ///< writes that were in these flushes
-  Duration waited_for_log{};   ///< total time from the end of service to the end of the flush
+  std::uint64_t flushed{};     ///< writes made durable by log flushes
+  Duration waited_for_log{};   ///< total time that writes waited for a log flush
   std::uint64_t reads{};       ///< reads of records and of parts of scans
   std::uint64_t misses{};      ///< reads that missed the cache
   std::uint64_t disk_reads{};  ///< disk read operations
@@ -47,7 +48,7 @@ struct MitigationCounters {
   std::string_view kind{};
   std::uint64_t reads{};        ///< reads that the mitigation handled
   std::uint64_t hits{};         ///< reads that a cache answered
-  std::uint64_t coalesced{};    ///< reads that got the answer of another read
+  std::uint64_t coalesced{};    ///< reads answered by another in-flight read of the key
   std::uint64_t stale_reads{};  ///< hits and coalesced reads older than an acknowledged write
   Duration staleness{};  ///< how long a newer value had been acknowledged, summed over stale reads
   std::uint64_t hot_keys{};      ///< keys that the mitigation began to treat as hot
@@ -92,7 +93,8 @@ class RunCounters {
     (add_without_warmup_reset([&counters] { return as_load_counters(counters); }), ...);
     after_warmup([&counters...] { ((counters = {}), ...); });
   }
-  /// Like add(), but without the reset after the warm-up. The span that `find` returns may grow.
+  /// Registers counters that are not reset after the warm-up. The span that `find` returns may
+  /// grow.
   void add_without_warmup_reset(std::function<LoadCounters()> find) {
     growing_.push_back(std::move(find));
   }
@@ -152,9 +154,9 @@ class SkippedLoad {
   static Values snapshot_values(const std::vector<LoadCounters>& counters);
 
   Values before_;    ///< counter values at the start of the sample
-  Values grown_;     ///< increase during the sample
+  Values grown_;     ///< increase of each counter during the sample
   Values from_;      ///< baseline: values at the end of the sample or the last reset_baseline()
-  double passed_{};  ///< `times` at the baseline
+  double passed_{};  ///< skipped requests at the baseline, in multiples of a sample
 };
 
 /// Compatibility base for components that register their counters with the cluster. Released

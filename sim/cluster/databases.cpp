@@ -14,7 +14,7 @@ namespace shardsim {
 
 namespace {
 
-// Sources that several costs share. "Measured" means: on one busy core of an AMD EPYC.
+// Source notes that several service times share. "Measured" means: on one busy core of an AMD EPYC.
 constexpr std::string_view kClientsKnow = "Clients route each key to its node themselves.";
 constexpr std::string_view kEcho = "Measured: one message to an echo server.";
 constexpr std::string_view kKafka =
@@ -201,7 +201,8 @@ constexpr AllCosts all_costs(const DatabaseCosts& c) {
            {"stream", c.stream}}};
 }
 
-/// "Redis, Valkey: all data in memory; coordinate 0s, get 12.6us, …"
+/// Formats a preset's summary, as in "Redis, Valkey: all data in memory; coordinate 0s, get 12.6us,
+/// …"
 std::string format_summary_with_service_times(const Database& d) {
   std::string text{d.summary};
   char before = ';';

@@ -14,7 +14,7 @@ struct Cost {
   std::string_view source{};
 };
 
-/// The costs of a database, under the names of the settings in `cluster.node.service`.
+/// A database's service times, under the names of the settings in `cluster.node.service`.
 struct DatabaseCosts {
   Cost coordinate{};
   Cost get{};
@@ -35,20 +35,20 @@ struct DatabaseCosts {
 struct Database {
   std::string_view name;
   std::string_view summary;
-  /// Defaults for `cluster.node.service`.
+  /// The database's service times: the defaults for `cluster.node.service`.
   DatabaseCosts service;
 };
 
 /// All database presets. The first is the default for systems that specify none.
 std::span<const Database> databases();
-/// The presets' names and cost summaries, as the options of a config field.
+/// The presets' names and service time summaries, as the options of a config field.
 std::span<const Option> database_options();
 /// The index of `name` in databases().
 std::size_t database_preset_index(std::string_view name);
 
-/// One cost of a database with its setting name, for printed tables.
+/// One service time of a database with its setting name, for printed tables.
 struct NamedCost {
-  std::string_view setting;  ///< in `cluster.node.service`: "multi_get"
+  std::string_view setting;  ///< key under `cluster.node.service`, such as "multi_get"
   Cost cost;
 };
 std::span<const NamedCost> costs_of(const Database& database);
@@ -60,7 +60,7 @@ struct LogCosts {
   Cost stall_every{};
 };
 
-/// Null if there are no measurements of this database's log.
+/// The database's write-ahead log timings; null if they have not been measured.
 const LogCosts* log_costs_of(const Database& database);
 
 // Compatibility aliases.

@@ -15,7 +15,7 @@ namespace shardsim {
 struct FailureDomain {
   enum class Level : std::uint8_t { region, zone, rack };
   Level level{Level::region};
-  std::uint32_t index{};  ///< as RegionId, ZoneId or RackId: numbered through the whole cluster
+  std::uint32_t index{};  ///< cluster-wide number of the region, zone or rack
 };
 
 /// Parses "region0", "region0/zone1" or "region0/zone1/rack2". Returns nullopt if there is no such
@@ -45,7 +45,7 @@ class NodeGroup {
   std::uint32_t racks_in_zone_;
   std::vector<bool> racks_;
   std::vector<bool> zones_;      ///< by zone: whether its clients belong to the group
-  std::vector<NodeId> nodes_{};  ///< in ascending order
+  std::vector<NodeId> nodes_{};  ///< individually added nodes, in ascending order
   bool inverted_{};
 };
 

@@ -215,7 +215,7 @@ class FaultCheck {
   void check_random_fault(std::size_t i, const FaultConfig& c) {
     at_ = fmt::format("/faults/{}", i);
     if (c.from >= duration_) report_error("from", "the run has ended by then; before /duration");
-    // Every failure is simulated, so more than this would take hours.
+    // Limit on expected failures per node or failure domain; simulating more would take hours.
     constexpr double kMaxFailuresPerUnit = 1e5;
     const double each_s = seconds(c.mtbf.value_or(duration_)) + seconds(c.mttr.value_or(duration_));
     if (seconds(duration_) <= kMaxFailuresPerUnit * each_s) return;
@@ -227,7 +227,7 @@ class FaultCheck {
   std::vector<Problem> take_problems() { return std::move(problems_); }
 
  private:
-  // Links change latencies only, and errors in them are reported elsewhere.
+  // Drops the topology's extra links: they affect only latency and are validated elsewhere.
   static TopologyConfig without_links(TopologyConfig topology) {
     topology.links.clear();
     return topology;
@@ -357,7 +357,7 @@ class FaultCheck {
   Duration duration_;
   std::vector<bool> removed_;  ///< by node: whether it has left the cluster
   std::uint32_t servers_of_new_;
-  std::vector<std::uint32_t> servers_;  ///< by node
+  std::vector<std::uint32_t> servers_;  ///< core count of each node
   std::string at_;
   std::vector<Problem> problems_;
 };

@@ -16,7 +16,7 @@ namespace shardsim {
 /// node numbers.
 struct PartitionConfig {
   std::vector<std::string> from;
-  std::vector<std::string> to;  ///< the other side; empty: everything not in `from`
+  std::vector<std::string> to;  ///< the partition's second side; empty: all that is not in `from`
   bool one_way{};
   void describe(Fields& f);
 };
@@ -46,12 +46,12 @@ struct EventConfig {
   bool has_partition{};
   PartitionConfig partition{};
   std::optional<double> loss;
-  std::vector<std::uint32_t> nodes;  ///< the nodes that `loss` concerns; empty: all nodes
+  std::vector<std::uint32_t> nodes;  ///< nodes affected by message `loss`; empty: all nodes
   std::vector<std::uint32_t> restore;
   std::vector<std::uint32_t> resize;
   NodeSize size{};                  ///< new size of the nodes in `resize`
   std::optional<Duration> lasting;  ///< duration of the fault; "for" in the config
-  /// `node_names` are names that a config may use instead of the first nodes' numbers.
+  /// Describes the event's settings. A config may refer to the first nodes by `node_names`.
   void describe(Fields& f, std::span<const std::string> node_names = {});
 };
 

@@ -50,7 +50,7 @@ std::uint32_t domain_count_at_scope(FaultScope scope, const TopologyConfig& t) {
   return scope == FaultScope::zone ? zones : zones * t.racks;
 }
 
-/// Draws the uptime before a unit's next failure and the downtime of that failure.
+/// Draws the uptime before the next failure of a node or failure domain, and the downtime after it.
 std::pair<Duration, Duration> draw_fault_cycle(const RandomStream& stream, const FaultConfig& c,
                                                std::uint16_t entry, std::uint32_t unit,
                                                std::uint64_t occurrence) {

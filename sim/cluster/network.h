@@ -17,7 +17,7 @@ namespace shardsim {
 
 class SpanLog;
 
-/// The nodes are held by pointer, so that they keep their addresses when others join.
+/// The cluster's nodes, held by pointer so that their addresses stay stable when nodes join.
 using Nodes = std::vector<std::unique_ptr<Node>>;
 
 struct NetworkCounters {
@@ -227,7 +227,7 @@ class Network : public CountedByCluster {
   Durations jitter_;
   Bandwidth bandwidth_;
   NetworkFaults faults_;
-  bool fast_path_;  ///< no message can be lost now, and none is traced
+  bool fast_path_;  ///< true while neither message loss nor tracing is active
   bool cut_{};
   Nodes& nodes_;
   NetworkCounters counters_{};

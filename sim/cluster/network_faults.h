@@ -33,7 +33,7 @@ struct NetworkEndpoint {
 /// loss. They apply to a message at send time.
 class NetworkFaults {
  public:
-  /// `base` is the loss probability of the fault-free network.
+  /// `base` is the message loss probability of the fault-free network.
   explicit NetworkFaults(double base) : base_(base) {}
 
   /// Starts a partition that blocks messages from `from` to `to`, and back unless `one_way`.

@@ -25,7 +25,7 @@ enum class JobEnd : std::uint8_t {
 /// The outcome of a job. Converts to true if the node served the job.
 struct Served {
   JobEnd how{JobEnd::served};
-  std::uint32_t waiting{};  ///< see Node::Job
+  std::uint32_t waiting{};  ///< the node's queue length when the job completed
   Duration queued{};
   Duration service{};
 
@@ -77,11 +77,11 @@ class alignas(64) Node {
   void set_queue_discipline(const QueueConfig& config);
   /// Attaches a write-ahead log, cache and disk.
   void use(std::unique_ptr<NodeStorage> storage);
-  /// Null if storage is not modeled.
+  /// The node's write-ahead log, cache and disk; null if storage is not modeled.
   NodeStorage* storage() const { return storage_.get(); }
   /// Enables random stop-the-world pauses of all cores. A paused job keeps its core.
   void use(const RandomPauses& pauses);
-  /// Lets jobs of tied attempts cancel each other.
+  /// Enables tied requests: starting one attempt of a hedged pair cancels the other.
   void use(Ties& ties);
   /// Reports the jobs of traced requests to `spans`.
   void trace(SpanLog& spans) { spans_ = &spans; }
@@ -232,12 +232,12 @@ class alignas(64) Node {
   /// The current slowdown factor.
   double slowdown_factor() const { return slowness_ * setup_.speed; }
 
-  /// Sends through the interface, behind earlier transmissions; returns when the last bit has left.
+  /// Queues a message on the outbound network interface; returns the time its last bit leaves.
   Time occupy_outbound_interface(Duration transmission) {
     return occupy_interface(sending_until_, simulation_->now(), transmission);
   }
-  /// Receives through the interface, behind earlier transmissions, what began to arrive at `begun`;
-  /// returns when the last bit has arrived.
+  /// Queues a message whose first bit arrived at `begun` on the inbound network interface;
+  /// returns the time its last bit arrives.
   Time occupy_inbound_interface(Time begun, Duration transmission) {
     counters_.receiving_ns += transmission.count();
     return occupy_interface(receiving_until_, begun, transmission);
@@ -415,7 +415,7 @@ class alignas(64) Node {
   Time busy_since_{};
   Time sending_until_{};
   Time receiving_until_{};
-  SpanLog* spans_{};  ///< null: no request is traced
+  SpanLog* spans_{};  ///< request trace log; null if tracing is off
   double slowness_;
   NodeCounters counters_{};
   Setup setup_;
@@ -433,7 +433,7 @@ class alignas(64) Node {
   std::vector<Pause> pauses_;
   std::vector<Action*> held_messages_;
   std::vector<SuspendedJob> suspended_jobs_;
-  /// Completion times of wasted jobs; some may be in the past.
+  /// Completion times of jobs that end after their client's deadline; some may be in the past.
   std::vector<Time> wasted_until_;
   std::unique_ptr<Discipline> discipline_;
   Ties* ties_{};

@@ -28,7 +28,7 @@ UseAges::UseAges(const Popularity& popularity, double records) {
   for (const PopularityGroup& g : groups) {
     if (g.share_each > 0) rarest = std::min(rarest, g.share_each);
   }
-  // After 40 / rarest accesses, only e^-40 of the rarest records are unused.
+  // The age table ends at 40 / (rarest record's share): e^-40 of those records are older.
   constexpr double kAllUsed = 40;
   points_.push_back({.uses = 0, .younger = 0, .older = 1});
   for (double uses = 0.01; points_.back().uses * rarest < kAllUsed; uses *= kAgeFactor) {

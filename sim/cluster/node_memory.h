@@ -15,7 +15,7 @@ namespace shardsim {
 /// e^(-pu). This is the assumption of Che's approximation (Che, Tung and Wang, IEEE JSAC 2002).
 class UseAges {
  public:
-  /// Without groups, all `records` count as equally popular.
+  /// If `popularity` has no key groups, all `records` count as equally popular.
   UseAges(const Popularity& popularity, double records);
 
   struct Point {
@@ -23,11 +23,11 @@ class UseAges {
     double younger{};  ///< share of records accessed within this age
     double older{};    ///< share of accesses whose record's last access is older
   };
-  /// A table of ages, ascending.
+  /// The tabulated distribution of last-access ages, in ascending order of age.
   const std::vector<Point>& points() const { return points_; }
   /// The share of accesses whose record was last accessed more than `uses` accesses ago.
   double access_fraction_older_than(double uses) const;
-  /// The inverse of access_fraction_older_than().
+  /// The last-access age that the fraction `older` of all accesses exceeds.
   double age_at_tail_fraction(double older) const;
   /// The LRU miss ratio if the fraction `fits` of all records fits in memory (Che's approximation).
   double lru_miss_ratio(double fits) const;
@@ -76,14 +76,15 @@ class NodeMemory {
   bool has_all() const { return is_fully_cached(); }
 
  private:
-  /// Records last accessed after the previous cohort's `until` and up to this one's.
+  /// Cached bytes last accessed in one time range: from the previous cohort's `until` to this
+  /// one's.
   struct Cohort {
     double until{};
     double bytes{};
   };
   struct LastUse {
     std::uint64_t record{};
-    double when{};  ///< 0: the slot is free
+    double when{};  ///< last access time; 0 marks an empty hash slot
   };
   void fill_to_steady_state();
   double last_access_time(std::uint64_t record) const;
@@ -99,15 +100,15 @@ class NodeMemory {
   double capacity_;
   std::size_t max_tracked_;
   double bytes_{};   ///< total size of the node's records
-  double share_{1};  ///< the part of all distinct records that the node has
+  double share_{1};  ///< fraction of all distinct records stored on this node
   bool has_all_{true};
-  double now_{1};                   ///< the clock: one tick for each use of a record
+  double now_{1};                   ///< logical clock: one tick per record access
   double tracked_since_{1};         ///< since when last accesses are tracked
-  double horizon_{};                ///< records that were used after this are in memory
-  double used_{};                   ///< bytes in memory
-  std::vector<Cohort> cohorts_;     ///< the oldest first
+  double horizon_{};                ///< eviction horizon: records accessed later are cached
+  double used_{};                   ///< bytes currently cached
+  std::vector<Cohort> cohorts_;     ///< cached bytes by last-access time, oldest first
   std::size_t first_{};             ///< index of the oldest cohort that is in memory
-  std::vector<LastUse> last_uses_;  ///< a hash table with open addressing
+  std::vector<LastUse> last_uses_;  ///< open-addressing hash table of last access times
   std::size_t tracked_count_{};
   std::uint64_t untracked_mask_{};  ///< records whose hash has any of these bits are not tracked
 };

@@ -59,7 +59,7 @@ NodeStorage::NodeStorage(Simulation& simulation, Node& node, StorageShared& shar
                     Durations{Distribution::constant(static_cast<double>(config_.stall.count()))});
   }
   if (!config_.takes_snapshots) return;
-  // Each node begins at its own time, not all at once.
+  // Staggers the nodes' first snapshots, so that they do not all run at once.
   const auto every = static_cast<std::uint64_t>(config_.snapshot_every.count());
   const std::uint64_t first = uniform_int_below(mix64(node_.id().value, 1), every);
   next_snapshot_ = simulation_.now() + Duration{static_cast<std::int64_t>(first)};
@@ -144,7 +144,7 @@ Process NodeStorage::finish_job_io(Node::Job* job) {
 Task<bool> NodeStorage::read_disk(std::uint32_t times) {
   const std::uint32_t incarnation = node_.incarnation();
   co_await disk_slots_.take();
-  // After a crash, queued reads release their slots without reading.
+  // After a crash, queued reads release their disk queue slots without reading.
   if (node_.incarnation() == incarnation) {
     const RandomBits draw =
         disk_random_.bits({.request = access_count_++, .entity = node_.id().value});

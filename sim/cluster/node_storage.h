@@ -68,13 +68,13 @@ class NodeStorage {
   Simulation& simulation() { return simulation_; }
 
   // These functions declare a job's storage access; call one before awaiting the job.
-  /// The job reads one record, or contiguous records, of this total size.
+  /// Declares that `job` reads one record, or contiguous records, of this total size.
   void read(Node::Job& job, std::uint64_t record, Bytes size);
   /// Performs a cache lookup for such a read and returns the number of disk reads needed. A job
   /// with several seeks needs their sum. `before` is the size of the preceding contiguous data that
   /// the request has already read, whose read-ahead may cover some of these records.
   std::uint32_t look_up_and_count_disk_reads(std::uint64_t record, Bytes size, Bytes before = {});
-  /// The job writes a record and, if there is a log, completes when the log is flushed.
+  /// Declares that `job` writes a record. With a log, it completes after the next flush.
   void write(Node::Job& job, std::uint64_t record, Bytes size);
   /// The job sequentially reads migrating data. With `changes`, it also stores or later deletes
   /// that data.
@@ -130,7 +130,7 @@ class NodeStorage {
   Task<bool> read_disk(std::uint32_t times);
   Task<bool> run_background_work(Duration demand, Duration* counter);
   Process run_compaction();
-  /// Records that the node's data has changed, so that there will be a snapshot.
+  /// Marks the node's data as modified, which schedules a snapshot.
   void mark_dirty_for_snapshot();
   Process take_snapshots();
   Duration scaled_by_slowdown(Duration d) const;
@@ -147,7 +147,7 @@ class NodeStorage {
   std::vector<std::coroutine_handle<>> unflushed_;  ///< writes that wait for the next flush
   std::vector<std::coroutine_handle<>> flushing_;   ///< writes in the running flush
   bool flush_running_{};
-  std::uint64_t flush_count_{};  ///< numbers the draws of flushes
+  std::uint64_t flush_count_{};  ///< log flushes so far; keys their random draws
   std::optional<RandomPauses> stalls_;
 
   std::optional<NodeMemory> memory_;

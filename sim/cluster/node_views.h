@@ -18,9 +18,9 @@ namespace shardsim {
 class NodeViews {
  public:
   struct View {
-    double response_ns{};  ///< time until the answer; this and the next two are moving averages
+    double response_ns{};  ///< response time; this and the next two are moving averages
     double service_ns{};
-    double queue{};               ///< jobs that waited at the node when it answered
+    double queue{};               ///< queue length that the node reported in its replies
     std::uint32_t outstanding{};  ///< requests to the node that are not answered yet
   };
 
@@ -64,7 +64,7 @@ class NodeViews {
     if (observer >= rows_.size()) [[unlikely]]
       rows_.resize(observer + 1);
     std::vector<View>& row = rows_[observer];
-    // Grows in steps, so that an observer that first asks a node late in a run allocates nothing.
+    // Grows by powers of two, so that a first request to a node late in a run rarely allocates.
     if (node.index() >= row.size()) [[unlikely]]
       row.resize(std::bit_ceil(std::max<std::size_t>(node.index() + 1, 64)));
     return row[node.index()];
@@ -79,7 +79,7 @@ class CircuitBreakers {
  public:
   explicit CircuitBreakers(const BreakerConfig& config) : config_(config) {}
 
-  /// Whether an attempt may be sent.
+  /// Whether the zone's circuit breaker lets an attempt through to `node`.
   bool allows_attempt(ZoneId zone, NodeId node, Time now) const {
     const std::size_t n = breaker_index(node);
     if (zone.index() >= rows_.size() || n >= rows_[zone.index()].size()) return true;
@@ -93,7 +93,7 @@ class CircuitBreakers {
     return b.open;
   }
   enum class Result : std::uint8_t { good, failed, unknown };
-  /// Records how an attempt ended; `trying` is what record_attempt_sent() returned for it.
+  /// Records how an attempt ended; `probing` is what record_attempt_sent() returned for it.
   void record_attempt_result(ZoneId zone, NodeId node, bool probing, Result result, Time now) {
     Breaker& b = breaker_for(zone, node);
     if (probing) {
@@ -136,7 +136,7 @@ class CircuitBreakers {
     if (zone.index() >= rows_.size()) [[unlikely]]
       rows_.resize(zone.index() + 1);
     std::vector<Breaker>& row = rows_[zone.index()];
-    // Grows in steps, so that a node that is first asked late in a run allocates nothing.
+    // Grows by powers of two, so that a first request to a node late in a run rarely allocates.
     if (breaker_index(node) >= row.size()) [[unlikely]]
       row.resize(std::bit_ceil(std::max<std::size_t>(breaker_index(node) + 1, 64)));
     return row[breaker_index(node)];

@@ -17,7 +17,7 @@ class Placement;
 /// A node as placement input: its weight and failure domains.
 struct Member {
   NodeId node{};
-  double weight{1.0};  ///< share of the data that it should take, relative to the others; > 0
+  double weight{1.0};  ///< the node's target share of the data, relative to other nodes; > 0
   RackId rack{};
   ZoneId zone{};
 };
@@ -109,7 +109,7 @@ class Placement {
   virtual Bytes memory() const = 0;
 };
 
-/// The values of Placement::partitions() and Placement::memory().
+/// A placement's partition count and the memory size of its lookup structure.
 struct PlacementSize {
   std::size_t partitions{};
   Bytes memory{};

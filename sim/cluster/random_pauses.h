@@ -15,7 +15,7 @@ namespace shardsim {
 /// only on the seed and the node, so all strategies see the same pauses, and they cost no events.
 class RandomPauses {
  public:
-  /// `every` is the mean time from the beginning of one pause to that of the next.
+  /// `every` is the mean interval between the starts of two consecutive pauses.
   RandomPauses(RandomStream stream, NodeId node, Duration every, Durations length)
       : random_(stream),
         node_(node),

@@ -22,13 +22,13 @@ class SpanLog {
 
   explicit SpanLog(std::vector<RequestId> requests);
 
-  /// The number of a request in the list, from 1; 0 if it is not in the list.
+  /// The request's trace number, starting at 1; 0 if the request is not traced.
   std::uint8_t trace_number_of(RequestId request) const;
   /// The spans of the traced request with this 0-based index: messages in send order, jobs in
   /// completion order.
   std::span<const Span> spans_of(std::size_t index) const { return traces_[index].spans; }
 
-  /// The failures after which the client repeated the request with this index, in order of time.
+  /// The failed and retried attempts of the traced request with this index, in time order.
   std::span<const FailedAttempt> failures_of(std::size_t index) const {
     return traces_[index].failures;
   }
@@ -73,7 +73,7 @@ class SpanLog {
   static std::uint32_t last_span_ended_at(const RequestSpans& trace, NodeId node, Time until);
 
   struct Sent {
-    std::uint8_t traced{};  ///< number of the request, as in JobContext
+    std::uint8_t traced{};  ///< the request's trace number, as in JobContext
     std::uint32_t span{};   ///< index of the span in its request's list
   };
 

@@ -21,7 +21,7 @@ class System {
  public:
   virtual ~System() = default;
 
-  /// The run calls this before the first event, when nothing has been written yet.
+  /// Starts the system. Called once, before the first simulated event and any write.
   virtual void start() = 0;
   /// Prefetches what serving `request` will read first, since it will be sent soon.
   virtual void prefetch(const Request& request, PrefetchStage when) { expect(request, when); }

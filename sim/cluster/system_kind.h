@@ -70,7 +70,7 @@ struct SystemInput {
   Cluster& cluster;
   const Workload& workload;
   std::uint64_t seed{};
-  bool steady{};  ///< no node fails, joins or leaves, and copies_of() is never called
+  bool steady{};  ///< true if no node fails, joins or leaves, and copies_of() is unused
 };
 
 /// Faults that a system does not model, each with the reason; empty if it models them.
@@ -141,7 +141,7 @@ class SystemFactory {
                                               [[maybe_unused]] bool data_moves) const {
     return {};
   }
-  /// The mean cost of each operation.
+  /// The estimated mean resource use (CPU time, events, bytes) of each operation.
   virtual std::vector<OperationCost> costs(const ClusterConfig& cluster,
                                            const Workload& workload) const = 0;
   /// Fault types that the system does not model; configs that use them are rejected.
@@ -190,8 +190,8 @@ class SystemFactory {
 /// Hints by which `fit` matches a user's table to a system, and what it then compares. Keywords are
 /// singular and are matched against column and file names.
 struct TableHints {
-  std::string_view keys{};   ///< keywords of key columns, best first: "customer buyer"
-  std::string_view about{};  ///< other keywords of such tables: "order invoice"
+  std::string_view keys{};   ///< keywords of key column names, best first: "customer buyer"
+  std::string_view about{};  ///< keywords that indicate a matching table: "order invoice"
   /// The sharding setting and the values to compare, as a JSON object like a sweep's `grid`.
   std::string_view compare{};
 };

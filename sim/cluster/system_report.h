@@ -80,10 +80,10 @@ struct RepairReport {
   std::uint64_t read_repairs{};         ///< replicas updated by read repair
   std::uint64_t hints_stored{};
   std::uint64_t hints_delivered{};
-  std::uint64_t hints_expired{};  ///< past the hint window, or dropped when a node left
+  std::uint64_t hints_expired{};  ///< hints past the hint window or dropped when a node left
   std::uint64_t hints_lost{};     ///< hints that were lost with a disk
   std::uint64_t hints_waiting{};  ///< hints currently pending
-  /// Peak of hints_waiting.
+  /// Peak number of pending hints.
   std::uint64_t most_hints_waiting{};
   Bytes hint_bytes_waiting{};
   std::uint64_t exchanges{};          ///< pairs of replicas that anti-entropy compared
@@ -115,7 +115,7 @@ struct RebalanceOperation {
   Time end{};
   bool finished{};
   double keys_moved_fraction{};  ///< share of all key replicas that change nodes
-  double least_fraction{};       ///< lower bound on that share for any placement
+  double least_fraction{};       ///< lower bound on keys_moved_fraction for any placement
   double keys{};                 ///< number of key replicas that move
   Bytes bytes_planned{};
   Bytes bytes_moved{};
@@ -124,8 +124,8 @@ struct RebalanceOperation {
   std::size_t flows{};         ///< pairs of nodes between which data moves
   std::size_t most_at_once{};  ///< peak number of concurrent flows
   std::size_t moves{};         ///< partition replicas that a planner moved
-  std::size_t repeated{};      ///< how many of these moves have MoveReason::repeated
-  std::size_t returned{};      ///< how many of these moves have MoveReason::returned
+  std::size_t repeated{};      ///< moves of a replica that had only recently moved
+  std::size_t returned{};      ///< moves back to a node that recently gave up the partition
   std::size_t splits{};        ///< partitions cut in two
   std::size_t merges{};        ///< partitions joined to their neighbor
   /// Why data moved, by flow; results show the 100 largest flows.
@@ -161,10 +161,10 @@ struct SystemReport {
   std::uint64_t session_reads{};         ///< reads of keys that their session had read before
   std::uint64_t monotonic_violations{};  ///< session reads that gave an older version than before
   RepairReport repair{};
-  Bytes bytes_written{};  ///< values that clients wrote
-  Bytes bytes_stored{};   ///< values that nodes stored: all replicas, and migrated data
-  Bytes bytes_read{};     ///< values that clients received
-  Bytes bytes_fetched{};  ///< values that nodes read to answer clients
+  Bytes bytes_written{};  ///< value bytes that clients wrote
+  Bytes bytes_stored{};   ///< value bytes written on nodes: all replicas and migrated data
+  Bytes bytes_read{};     ///< value bytes that clients received
+  Bytes bytes_fetched{};  ///< value bytes that nodes read to answer clients
   /// CPU time independent of key placement: migration, scatter-gather scans.
   Duration unplaced_work{};
   std::uint64_t unplaced_requests{};  ///< requests that nodes served as part of unplaced_work
@@ -175,7 +175,7 @@ struct SystemReport {
   std::vector<double> storage_bytes{};              ///< by node: bytes that it stores
   std::vector<std::uint64_t> partition_requests{};  ///< by partition: requests for its keys
   std::vector<RebalanceOperation> rebalances{};
-  /// Present if the config replaces nodes.
+  /// Statistics on replacing failed nodes; empty unless the config enables replacement.
   std::optional<ReplacementReport> replacement{};
   double thrash{};  ///< share of all moved data whose move was undone by the end
   std::optional<LeaderReport> leaders{};
@@ -189,10 +189,10 @@ struct SystemReport {
   /// Whether caches or hot-key replicas divert requests, so that key popularity no longer
   /// determines node load.
   bool diverted{};
-  /// One for each mitigation, in the order of the config.
+  /// The counters of each hot-key mitigation, in config order.
   std::vector<MitigationCounters> mitigations{};
   CapacityCounters capacity{};
-  /// Input, set before System::report(): if false, storage_bytes may stay empty.
+  /// Whether System::report() must fill in storage_bytes; set by the caller.
   bool wants_storage{true};
 };
 

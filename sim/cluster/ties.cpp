@@ -8,7 +8,7 @@ void Ties::open_tie(std::uint64_t request, std::uint16_t attempt, JobContext& co
   if (free_.empty()) {
     free_.push_back(static_cast<std::uint32_t>(ties_.size()));
     ties_.emplace_back();
-    // Reserves room now, so that returning a slot allocates nothing.
+    // Reserves the free list now, so that releasing a tie's slot never allocates.
     free_.reserve(ties_.capacity());
   }
   context.tie = free_.back();

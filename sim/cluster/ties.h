@@ -27,7 +27,7 @@ class Ties {
   Ties& operator=(const Ties&) = delete;
   Simulation& simulation() { return simulation_; }
 
-  /// Makes a tie and writes it into the context of its first attempt.
+  /// Creates a pair of tied attempts and stores its handle in the first attempt's context.
   void open_tie(std::uint64_t request, std::uint16_t attempt, JobContext& context);
   /// Records that an attempt was sent to `node`, or to none (kNoNode). record_attempt_end() must
   /// follow for each attempt.

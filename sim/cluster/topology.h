@@ -28,7 +28,7 @@ class Topology {
   RegionId region_of(ZoneId zone) const {
     return RegionId{static_cast<std::uint32_t>(zone.index() / zones_in_region_)};
   }
-  std::string name_of(RackId rack) const;  ///< gives names like "region0/zone1/rack2"
+  std::string name_of(RackId rack) const;  ///< a path such as "region0/zone1/rack2"
 
   /// Latency of a message between nodes of two racks.
   Duration latency(RackId from, RackId to) const {
@@ -57,7 +57,7 @@ class Topology {
   Duration same_rack_;
   Duration same_zone_;
   std::vector<Position> racks_;
-  std::vector<Position> clients_;  ///< indexed by zone
+  std::vector<Position> clients_;  ///< topology position of each zone's clients
   std::size_t hubs_{};
   std::vector<Duration> between_hubs_;  ///< latency between racks of two hubs
 };

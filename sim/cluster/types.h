@@ -13,8 +13,8 @@ namespace shardsim {
 using NodeId = Id<struct NodeTag>;  ///< a machine; numbered from 0 in the order of joining
 using PartitionId = Id<struct PartitionTag>;  ///< a set of keys that are placed and moved together
 using RegionId = Id<struct RegionTag>;
-using ZoneId = Id<struct ZoneTag>;  ///< zones are numbered through all regions
-using RackId = Id<struct RackTag>;  ///< racks are numbered through all zones
+using ZoneId = Id<struct ZoneTag>;  ///< an availability zone; numbered cluster-wide
+using RackId = Id<struct RackTag>;  ///< a rack; numbered cluster-wide
 using RequestId = Id<struct RequestTag, std::uint64_t>;
 using OperationId = Id<struct OperationTag, std::uint8_t>;  ///< index into a system's operations
 
@@ -77,14 +77,14 @@ struct Request {
   /// The number of salted variants of the key to read; 1 without salting.
   std::uint8_t names{1};
   ZoneId zone{};          ///< zone of the client
-  float update_share{1};  ///< part of the value that is written, where a record is updated
+  float update_share{1};  ///< fraction of the value that a partial update writes
 
   /// System-specific data of a request that is not a key-range scan, such as an order's id and
   /// time. The workload and the system agree on its meaning. Shares storage with last_key.
   Key& detail() { return last_key; }
   const Key& detail() const { return last_key; }
 
-  /// The size of what is written.
+  /// The bytes that the request writes: the whole value, or the updated fraction of it.
   Bytes written_size() const {
     if (update_share == 1) [[likely]]
       return value_size;

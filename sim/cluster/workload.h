@@ -122,7 +122,7 @@ class Workload {
   virtual std::string name_of(const Key& key) const = 0;
   /// The mean size of a stored record.
   virtual Bytes mean_value_size() const = 0;
-  /// The part of a value that an update writes.
+  /// The fraction of a value's bytes that an update writes.
   virtual double update_share() const { return 1; }
   /// The mean rate in requests/s; 0 for closed loops.
   virtual Rate mean_rate() const = 0;

@@ -32,11 +32,11 @@ class Distribution {
   };
 
   static Distribution constant(double value);
-  static Distribution uniform(double min_value, double max_value);  ///< 0 <= min <= max
-  static Distribution exponential(double mean);                     ///< mean > 0
+  static Distribution uniform(double min_value, double max_value);  ///< needs 0 <= min <= max
+  static Distribution exponential(double mean);                     ///< requires mean > 0
   /// Requires mean > 0 and cv > 0, where cv is the coefficient of variation (stddev / mean).
   static Distribution lognormal(double mean, double cv);
-  static Distribution pareto(double min_value, double shape);  ///< both must be > 0
+  static Distribution pareto(double min_value, double shape);  ///< both parameters must be > 0
   // Boost.Random draws the next three distributions. They need several random numbers, which are
   // derived from the 64 bits.
   static Distribution gamma(double mean, double cv);       ///< mean > 0, 0 < cv <= kMaxCv
@@ -50,11 +50,11 @@ class Distribution {
   static Distribution mixture(std::vector<MixturePart> parts);
 
   Kind kind() const { return kind_; }
-  double mean() const;        ///< infinite for a Pareto of shape <= 1
+  double mean() const;        ///< expected value; infinite for Pareto shape <= 1
   double squared_cv() const;  ///< variance over mean squared; infinite for Pareto shape <= 2
-  double first_parameter() const { return a_; }   ///< the first parameter of the factory function
-  double second_parameter() const { return b_; }  ///< the second parameter; 0 if there is none
-  std::span<const MixturePart> parts() const;     ///< the parts of a mixture; empty for other kinds
+  double first_parameter() const { return a_; }   ///< the factory function's first argument
+  double second_parameter() const { return b_; }  ///< its second argument; 0 if there is none
+  std::span<const MixturePart> parts() const;     ///< a mixture's components; otherwise empty
 
   /// Draws a value, at least 0. Equal bits give equal values, up to the last bit of libm's
   /// functions.
@@ -95,7 +95,7 @@ class Distribution {
   Kind kind_{Kind::constant};
   double a_{};
   double b_{};
-  double mu_{};  ///< the logarithm's mean for lognormal, the scale for weibull
+  double mu_{};  ///< lognormal: mean of the logarithm; Weibull: scale parameter
   double sigma_{};
   std::shared_ptr<const std::vector<MixturePart>> parts_{};
 };

@@ -59,7 +59,7 @@ Problem parse_objection(std::string_view objection);
 
 std::vector<std::string> texts_of(const std::vector<Problem>& problems);
 
-/// Removes duplicates and keeps the order. The points of a sweep report mostly the same problems.
+/// Removes duplicates and keeps the order. The configs of a sweep mostly repeat the same problems.
 std::vector<Problem> unique_problems(std::vector<Problem> problems);
 
 /// Invalid user input, with all errors found. `main` catches it and exits with status 2.

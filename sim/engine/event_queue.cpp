@@ -8,12 +8,12 @@ namespace shardsim {
 namespace {
 constexpr std::size_t kMinCalendarSlots = 1024;
 constexpr std::size_t kMaxCalendarSlots = std::size_t{1} << 20;
-constexpr std::size_t kBlocks = 1024;   // number of blocks in far_
-constexpr unsigned kMaxSlotShift = 50;  // a slot spans at most 2^50 ns (13 days)
+constexpr std::size_t kBlocks = 1024;   // number of far-future calendar blocks
+constexpr unsigned kMaxSlotShift = 50;  // a calendar slot spans at most 2^50 ns (13 days)
 constexpr unsigned kSlotRefineBits = 3;
 constexpr std::size_t kCrowded = 16;  // mean events per slot from which slots count as crowded
 constexpr std::size_t kMaxShiftedEvents = 256;
-constexpr unsigned kNearBits = 3;  // near_ has 2^kNearBits blocks
+constexpr unsigned kNearBits = 3;  // the near-future ring spans 2^kNearBits blocks
 
 unsigned block_bits(std::size_t slots) {
   return static_cast<unsigned>(std::countr_zero(slots)) - kNearBits;

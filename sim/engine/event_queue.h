@@ -16,9 +16,9 @@ namespace shardsim {
 struct Event {
   Time time{};
   std::uint64_t sequence{};
-  std::uintptr_t payload{};  ///< a coroutine or an Action; see Simulation
+  std::uintptr_t payload{};  ///< tagged pointer to the coroutine or Action to run
 
-  /// Firing order.
+  /// Orders events by firing time, then by sequence number.
   friend bool operator<(const Event& x, const Event& y) {
     if (x.time == y.time) [[unlikely]]
       return x.sequence < y.sequence;
@@ -76,7 +76,7 @@ class EventQueue {
 
  private:
   static constexpr std::uint32_t kNone = 0xffffffffu;
-  /// Several events of one slot, unsorted. Keeping them together saves memory accesses.
+  /// Up to five unsorted events of one calendar slot. Keeping them together saves memory accesses.
   struct alignas(64) Chunk {
     static constexpr std::uint32_t kEvents = 5;
     Event events[kEvents]{};
@@ -122,50 +122,50 @@ class EventQueue {
     ring.last[at] = last + 1;
     ++ring.events;
   }
-  /// Number of pending events outside due_.
+  /// Number of pending events not yet moved to the sorted list due_.
   std::size_t unsorted_event_count() const { return near_.events + far_.events + overflow_.size(); }
 
   void insert_into_due_list(const Event& e);
   /// Erases the events that have already fired from due_.
   void erase_fired_events();
-  /// Moves slots to due_ until earliest_events() has enough events, or none is left.
+  /// Moves calendar slots into the sorted list due_ until it has kAhead events or no slot is left.
   void refill_due_list();
   void drain_next_slot();
-  /// Removes the events of a slot or block and appends them to `to`.
+  /// Removes the events of a calendar bucket (slot or block) and appends them to `to`.
   void drain_bucket(Ring& ring, std::size_t at, std::vector<Event>& to);
-  /// Prefetches the next chunk of the slot that will be drained next.
+  /// Prefetches the next event chunk of the calendar slot that will be drained next.
   void prefetch_next_chunk() {
     prefetch_chunk_ = chunks_[prefetch_chunk_].next;
     if (prefetch_chunk_ != kNone) prefetch_lines(&chunks_[prefetch_chunk_], 2);
   }
-  /// Inserts an event beyond the near slots into its block or the overflow heap.
+  /// Inserts a far-future event into its coarse calendar block or the overflow heap.
   void push_far_future_event(const Event& e);
   std::uint64_t calendar_block_of(std::uint64_t slot) const { return slot >> block_bits_; }
-  /// Sets the current slot. On entering a new block, moves approaching events into slots.
+  /// Sets the current calendar slot. On entering a new block, moves approaching events into slots.
   void advance_to_slot(std::uint64_t slot);
-  /// Moves events that now fall within the blocks out of the overflow heap.
+  /// Moves events that are now within the calendar's time range out of the overflow heap.
   void refill_from_overflow();
-  /// Distributes the events of a block into slots.
+  /// Distributes the events of a coarse calendar block into fine-grained slots.
   void distribute_block_into_slots(std::uint64_t block);
-  /// Grows the chunk pool; switches to more and shorter slots if they are crowded.
+  /// Grows the pool of event chunks; switches to more, shorter calendar slots if they are crowded.
   void grow_chunk_pool();
-  /// Adapts slot width and count to the statistics gathered since the last call.
+  /// Adapts the calendar's slot width and count to the statistics gathered since the last call.
   void retune_slot_width_and_count();
   void rebuild(unsigned shift, std::size_t slots);
 
   std::vector<Event> due_;  ///< sorted events of slots up to now_; pending from next_due_ on
   std::size_t next_due_{};
-  std::vector<Event> scratch_;  ///< buffer for rebuild() and distribute_block_into_slots()
-  std::uint64_t now_{};         ///< the current slot; slot 0 begins at the start of the run
-  unsigned shift_{10};          ///< a slot is 2^shift_ ns long
-  unsigned block_bits_;         ///< a block has 2^block_bits_ slots
-  std::uint64_t near_end_;      ///< the first slot that is not in near_
-  Ring near_;                   ///< the slots up to near_end_
-  Ring far_;                    ///< the blocks after them
+  std::vector<Event> scratch_;  ///< temporary buffer for redistributing events
+  std::uint64_t now_{};         ///< current calendar slot, counted from the start of the run
+  unsigned shift_{10};          ///< a calendar slot spans 2^shift_ ns
+  unsigned block_bits_;         ///< a calendar block spans 2^block_bits_ slots
+  std::uint64_t near_end_;      ///< first calendar slot beyond the near-future ring
+  Ring near_;                   ///< near-future calendar slots, up to near_end_
+  Ring far_;                    ///< far-future calendar blocks, from near_end_ on
   LargeVector<Chunk> chunks_;
   std::uint32_t free_{kNone};
   std::uint32_t prefetch_chunk_{kNone};  ///< chunk of the next slot to prefetch on the next pop
-  /// Events beyond the last block.
+  /// Min-heap of the events beyond the last calendar block.
   std::priority_queue<Event, std::vector<Event>, std::greater<>> overflow_;
   // Statistics since the last retune_slot_width_and_count().
   std::size_t slots_drained_{};

@@ -24,7 +24,7 @@ class FramePool {
   /// Aborts if a block is still in use: a frame must not outlive its simulation.
   ~FramePool();
 
-  /// At least `bytes` bytes, aligned to 16. O(1), no allocation once warm.
+  /// Allocates a 16-byte-aligned block of at least `bytes`. O(1); no heap allocation once warm.
   void* allocate(std::size_t bytes) {
     const std::size_t c = (bytes + kHeader + kStep - 1) / kStep;
     if (c < kClasses && free_[c] != nullptr) [[likely]] {
@@ -78,7 +78,7 @@ class FramePool {
   static constexpr std::size_t kHeader = sizeof(Block);
   static constexpr std::size_t kStep = 64;
   static constexpr std::size_t kClasses = 1024;  // one size class for each 64 bytes, up to 64 KiB
-  static constexpr std::size_t kLarge = 40;  // size classes above that, one for each power of two
+  static constexpr std::size_t kLarge = 40;      // size classes above 64 KiB, one per power of two
   static constexpr std::size_t kSlab = std::size_t{64} * 1024;
   static constexpr std::size_t kChunk = std::size_t{2} * 1024 * 1024;
   struct Slab {

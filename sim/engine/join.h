@@ -16,8 +16,8 @@ namespace shardsim {
 
 /// How a wait for the first k answers of n branches ended.
 enum class Joined : std::uint8_t {
-  reached,    ///< so many branches refused that k answers are impossible
-  refused,    ///< so many branches refused that k can't answer any more
+  reached,    ///< the quorum of k answers arrived
+  refused,    ///< so many branches failed that k answers are impossible
   timed_out,  ///< the timeout came first
   abandoned,  ///< every branch ended without an answer or a refusal, and there is no timeout
 };
@@ -43,7 +43,7 @@ class Join {
     std::uint32_t how : 2 {};  ///< how the wait ended, as a Joined
     std::uint32_t answered : 31 {};
     std::uint32_t owned : 1 {1};
-    Timeout* timeout{};  ///< null while no timeout runs
+    Timeout* timeout{};  ///< the waiter's pending timeout; null if there is none
     void end(Joined outcome) { how = static_cast<std::uint8_t>(outcome) & 3U; }
     Answer* answers() { return reinterpret_cast<Answer*>(this + 1); }
   };
@@ -122,7 +122,7 @@ class Join {
   };
   First first() { return First{state_}; }
 
-  /// Waits in the same way, for the duration of `timeouts` at most.
+  /// Waits for the quorum like First, but times out after the duration of `timeouts`.
   class [[nodiscard("a join is waited for only when it is awaited")]] FirstInTime {
    public:
     FirstInTime(State* state, TimeoutList& timeouts) : state_(state), timeouts_(timeouts) {}

@@ -66,7 +66,7 @@ inline double expm1_over(double t) {
   return w == 0 ? -1 / t : (w - 1) / log(w);
 }
 
-/// Exponential of mean 1, by inversion of 64 bits.
+/// Draws an exponential variate with mean 1 from 64 random bits, by inversion.
 inline double exponential(std::uint64_t bits) {
   return -log((static_cast<double>(bits >> 12) + 0.5) * 0x1p-52);
 }

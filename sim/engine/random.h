@@ -99,7 +99,7 @@ class RandomStream {
   RandomStream(std::uint64_t seed, Purpose purpose)
       : RandomStream(mix64(seed, static_cast<std::uint64_t>(purpose) + 1)) {}
 
-  /// This function is not inlined, since a dozen copies of its ten rounds would fill the
+  /// The random bits of draw `k`. Not inlined: a dozen copies of Philox's ten rounds would fill the
   /// instruction cache.
   RandomBits bits(DrawKey k) const;
 
