@@ -31,7 +31,6 @@ struct AdviseArguments : SearchArguments {
     add_search_options(c, "Seeds for the final comparison [10]");
   }
 
-  /// The config and the options that affect the search, for a command that repeats it.
   std::string rerun_arguments_text() const {
     std::string words = quote_for_shell(config);
     for (const std::string& bound : objective) words += " --slo " + quote_for_shell(bound);

@@ -12,7 +12,7 @@ class App;
 
 namespace shardsim {
 
-/// The context in which a command runs.
+/// What a command runs with: the model registries and the terminal.
 struct Session {
   const Registries& registries;
   const Terminal& terminal;

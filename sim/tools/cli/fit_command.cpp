@@ -82,7 +82,7 @@ std::optional<T> parse_positive_option(const std::string& text, const char* opti
   return read.value;
 }
 
-/// "orders.json" for "data/orders.csv.gz".
+/// The default name of the fitted config: "orders.json" for "data/orders.csv.gz".
 std::string default_config_path(const std::string& file) {
   std::filesystem::path name = std::filesystem::path{file}.filename();
   if (name.extension() == ".gz" || name.extension() == ".zst") name = name.stem();
@@ -141,7 +141,7 @@ int fit_config_to_file(const Session& session, const FitArguments& a) {
   request.file = choices.file;
   request.key_words = key_column_words(system, registries);
   const FileFacts facts = registries.look_at_file(request);
-  // Printed first, since the statistics help with any error below.
+  // The file's statistics are printed first, since they help to diagnose a fitting error.
   const Terminal& t = session.terminal;
   print(session, file_facts_document(facts, choices.file, t.utf8), verbosity_of(a.quiet));
   if (!a.quiet) t.out << "\n" << std::flush;

@@ -108,7 +108,7 @@ std::string version_and_commit_text() {
   return commit().empty() ? version : fmt::format("{} (commit {})", version, commit());
 }
 
-/// All commands with their options.
+/// The CLI11 parser with all commands and their options.
 class CommandLine {
  public:
   CommandLine() {

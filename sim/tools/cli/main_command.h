@@ -15,7 +15,7 @@ namespace shardsim {
 /// Under `mpirun` or `srun` each task runs its own command; tasks with the same sweep share it.
 int run_command(int argc, char** argv, const Registries& registries);
 
-/// Does the same for tests, with streams that the caller provides. `arguments` must not contain the
+/// Overload for tests, with streams that the caller provides. `arguments` must not contain the
 /// name of the program.
 int run_command(std::vector<std::string> arguments, const Registries& registries,
                 const Terminal& terminal);

@@ -56,7 +56,6 @@ void print_option(const CLI::Option& o, std::ostream& out) {
   out << "\n" << escape_groff(o.get_description()) << "\n";
 }
 
-/// Prints the positional arguments, then the options.
 void print_options(const CLI::App& command, std::ostream& out) {
   for (const bool arguments : {true, false}) {
     for (const CLI::Option* o : command.get_options()) {
@@ -79,7 +78,6 @@ void print_command(const CLI::App& command, std::ostream& out) {
   print_footer(command.get_footer(), out);
 }
 
-/// Prints the manual page. It has the --help texts of the program and of each command.
 void print_manual(const CLI::App& program, std::ostream& out) {
   std::string description = program.get_description();
   description[0] = static_cast<char>(std::tolower(description[0]));

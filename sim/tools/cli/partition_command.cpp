@@ -169,7 +169,6 @@ struct PartitionArguments {
   }
 };
 
-/// The expansion of `--strategies all`: "ring,jump,…".
 std::string all_strategy_names_text(const Registries& registries) {
   std::string all;
   for (const PlacementStrategy* p : registries.placements) {

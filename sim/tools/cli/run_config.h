@@ -15,7 +15,7 @@ struct RunArguments {
   std::vector<std::string> set;
   std::optional<std::string> seed;
   std::string out;  ///< the file of a single run or the folder of a sweep; empty for the default
-  std::string csv;  ///< the folder for tables; if empty, none are written
+  std::string csv;  ///< the output folder for CSV tables; empty for none
   std::uint32_t jobs{0};
   bool fresh{false};  ///< run all points again, even if the folder has their results
   bool yes{false};    ///< run a sweep even if it is very large
@@ -32,7 +32,7 @@ struct RunArguments {
   // Only `sweep` has the next options.
   bool once{false};               ///< add no seeds beyond `replications`
   std::vector<std::string> over;  ///< further settings that are swept, as "SETTING=VALUE,VALUE"
-  /// The part of the points that this process runs: "2/8" is the second eighth; empty for all.
+  /// The shard of the sweep that this process runs: "2/8" is the second eighth; empty for all.
   std::string shard;
   /// Run nothing, but read the results that the processes with --shard have written.
   bool merge{false};

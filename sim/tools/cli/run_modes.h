@@ -13,8 +13,8 @@ namespace shardsim {
 int run_single_simulation(const Session& session, const RunArguments& a, const ConfigFile& config,
                           std::vector<ConfigWarning> doubts);
 
-/// Returns nullopt if another task of the launcher prints the output. `takes_long`: also print the
-/// summary after the first run of each point.
+/// Runs a sweep. Returns nullopt if another MPI or Slurm task prints the output. `takes_long`: also
+/// print the summary after the first run of each point.
 std::optional<int> run_whole_sweep(const Session& session, const RunArguments& a,
                                    ConfigFile& config, const std::vector<ConfigWarning>& doubts,
                                    bool takes_long);

@@ -37,7 +37,7 @@ void add_statistic(MeasuredPoint& point, const char* name, std::span<const Measu
                               .predicted = predicted});
 }
 
-/// `predict` takes the name of a latency statistic, such as "p99".
+/// Adds the latency statistics. `predict` maps a name such as "p99" to the simulated value.
 template <class Predict>
 void add_latencies(MeasuredPoint& point, std::span<const MeasuredSpan> repeated,
                    const Predict& predict) {
@@ -164,7 +164,7 @@ class MeasurementMatcher {
     if (point.metrics && row >= runs_[0].json("/metrics/timeline/start_s").size()) {
       point.unmatched = "the run has ended by then";
     }
-    // NaN for statistics that the timeline lacks.
+    // The prediction is NaN for latency statistics that the timeline lacks.
     const auto predict = [&](const std::string& column) {
       if (!point.unmatched.empty()) return kNotMeasured;
       const std::string op =

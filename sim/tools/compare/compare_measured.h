@@ -10,14 +10,14 @@ namespace shardsim {
 /// A statistic measured on a real database, with the simulator's prediction.
 struct MeasuredStatistic {
   std::string name;  ///< "throughput" in ops/s, or a latency in microseconds such as "p99"
-  double median{};   ///< of repeated measurements
-  double spread{};   ///< their max/min - 1
+  double median{};   ///< the median of repeated measurements
+  double spread{};   ///< the relative range of repeated measurements: max/min - 1
   double predicted{};
 };
 
 /// The measurements of one operation at one load or at one time.
 struct MeasuredPoint {
-  std::string operation;               ///< as measured; empty for all requests
+  std::string operation;               ///< the measured operation; empty for all requests
   std::optional<std::string> metrics;  ///< the JSON pointer of the matching simulated operation
   double rate{NAN};
   double time_s{NAN};
@@ -29,16 +29,16 @@ struct MeasuredPoint {
 struct LatencyCurves {
   struct Load {
     double rate_per_s{};
-    double p50_us{};  ///< NaN if unknown, as is p99_us
+    double p50_us{};  ///< median latency; NaN if unknown, as is p99_us
     double p99_us{};
   };
   std::string operation{};
-  std::vector<Load> predicted{};  ///< sorted by rate
+  std::vector<Load> predicted{};  ///< simulated latencies, sorted by request rate
   std::vector<Load> measured{};
 };
 
 struct MeasuredComparison {
-  std::string result;  ///< the path
+  std::string result;  ///< the path of the result file or sweep folder
   std::vector<MeasuredPoint> points{};
   std::vector<LatencyCurves> curves{};
   std::vector<std::string> unmeasured{};  ///< operations that were only simulated

@@ -101,7 +101,6 @@ std::vector<std::string> changed_settings(const StoredResults& a, const StoredRe
   return settings;
 }
 
-/// Whether a metric compares the placement strategies of a study.
 bool is_strategy_metric(const std::string& metric) {
   return metric.starts_with("/metrics/strategies/") &&
          (metric.ends_with("/max_over_mean") || metric.ends_with("/keys_moved_fraction"));
@@ -163,7 +162,7 @@ class BaselineComparer {
                           kDefaultAlpha);
   }
 
-  /// Nullopt if one of the two results lacks the point or the metric.
+  /// A metric's change from the baseline; nullopt if a result lacks the sweep point or metric.
   std::optional<Change> metric_change(std::size_t result, const Selection& point,
                                       const std::string& metric) const {
     const Series x = series(0, point, metric);
@@ -240,7 +239,7 @@ class BaselineComparer {
     }
   }
 
-  /// Empty if the result has as many seeds as the baseline.
+  /// Explains how runs were paired; empty if the result has as many seeds as the baseline.
   std::string describe_seed_pairing(std::size_t result) const {
     const std::size_t a = seeds_[0];
     const std::size_t b = seeds_[result];

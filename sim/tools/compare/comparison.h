@@ -24,7 +24,7 @@ struct ChangeLimit {
   double times{};  ///< the ratio of the means at the limit: 1.05 for +5%
   bool above{};    ///< ratios above `times` fail; otherwise those below it do
 };
-/// Throws UsageError if `text` is invalid.
+/// Parses a --fail-if expression. Throws UsageError if it is invalid.
 ChangeLimit parse_change_limit(const std::string& text);
 
 /// The change of one metric at one point, from the baseline to another result.
@@ -33,7 +33,7 @@ struct Change {
   std::string metric;
   Estimate before;
   Estimate after;
-  std::string letter_before{};  ///< see significance_letters()
+  std::string letter_before{};  ///< the baseline's group in significance_letters()
   std::string letter_after{};
   Estimate relative{};    ///< `after` / `before` - 1
   RatioInterval times{};  ///< the confidence interval of `after` / `before`, if they differ
@@ -46,7 +46,7 @@ struct Change {
   }
 };
 
-/// A limit that a change exceeds, or may exceed.
+/// A --fail-if limit that a metric's change exceeds, or may exceed.
 struct LimitCheck {
   std::string text;
   Change change;

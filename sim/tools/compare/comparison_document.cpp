@@ -17,8 +17,8 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-/// "+12.0% (+8.1% to +16.2%)", or from a factor of 3 on "150x (141 to 158)". `csv`: the released
-/// wording.
+/// A relative change with its confidence interval: "+12.0% (+8.1% to +16.2%)", or from a factor of
+/// 3 on "150x (141 to 158)". `csv` selects the stable CSV wording.
 std::string relative_change_text(const Change& c, bool csv = false) {
   const double ratio = c.relative.value + 1;
   if (!std::isfinite(ratio)) return "-";
@@ -40,7 +40,7 @@ std::string change_cell_text(const Change& c, bool csv) {
   return relative_change_text(c, csv) + (!c.luck ? "" : csv ? " or luck" : ", 1 seed");
 }
 
-/// "[ring] get p99 2.85ms to 3.19ms, +12.0% (+8.1% to +16.2%)"
+/// A change as one line: "[ring] get p99 2.85ms to 3.19ms, +12.0% (+8.1% to +16.2%)"
 std::string format_change_line(const Change& c) {
   const std::string relative = relative_change_text(c);
   return fmt::format("{}{} {} to {}{}", c.point.empty() ? "" : "[" + design_name(c.point) + "] ",

@@ -87,7 +87,7 @@ std::string measured_operation_name(const MeasuredPoint& p) {
   return p.operation.empty() ? "all" : p.operation;
 }
 
-/// "get at 9.00k ops/s", "get from 12s"
+/// A measurement's label: "get at 9.00k ops/s", "get from 12s"
 std::string measured_point_name(const MeasuredPoint& p) {
   if (!std::isnan(p.time_s))
     return measured_operation_name(p) + " from " + readable_seconds(p.time_s);

@@ -40,7 +40,6 @@ void estimate_config_cost(const ConfigFile& config, const std::vector<RunEstimat
   cost.memory_bytes = std::accumulate(bytes.begin(), bytes.end(), 0.0);
 }
 
-/// The changes to the cluster during a run that the pilot run does not cover.
 std::vector<std::string_view> events_not_covered_by_pilot_run(const Scenario& scenario) {
   std::vector<std::string_view> changes;
   for (const EventConfig& e : scenario.events) {

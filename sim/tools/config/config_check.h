@@ -27,17 +27,17 @@ struct ConfigCheck {
   /// How often `run` repeats those runs; it adds seeds until the result is settled.
   std::uint32_t min_passes{1};
   std::uint32_t max_passes{1};
-  std::optional<ConfigCost> cost{ConfigCost{}};  ///< nullopt for a study
+  std::optional<ConfigCost> cost{ConfigCost{}};  ///< run time and memory; nullopt for a study
   std::vector<std::string> not_checked{};        ///< parts of the config that only a run evaluates
 
-  /// Kinds other than errors and warnings count as notes.
+  /// The number of findings of a severity. All but errors and warnings count as notes.
   std::size_t count(Problem::Kind kind) const;
 };
 
 /// Fills in the findings and estimates of a loaded config. Throws like config_warnings().
 void check_config(const ConfigFile& config, ConfigCheck& check);
 
-/// "error", "warning" or "note".
+/// The severity of a problem as text: "error", "warning" or "note".
 std::string_view severity_name(const Problem& problem);
 /// The text of a finding, with the point of the sweep at which it was found.
 std::string finding_text(const ConfigWarning& finding);

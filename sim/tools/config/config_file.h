@@ -28,12 +28,12 @@ struct Point {
   bool stationary{};     ///< see Scenario::stationary(); false for a study
 };
 
-/// The point with the seed of its n-th replication.
+/// A copy of a sweep point with the seed of its n-th replication.
 Point replicated(const Point& first, std::uint32_t replication);
 
-/// A point's value of a setting or of a swept shorthand; nullopt if it sets neither.
+/// The value of a setting or swept shorthand at a sweep point; nullopt if it is unset.
 std::optional<JsonValue> setting_value(const Point& point, const std::string& setting);
-/// That value as tables show it; empty if there is none.
+/// setting_value() formatted for a table cell; empty if the setting is unset.
 std::string setting_text(const Point& point, const std::string& setting);
 
 /// A validated config, expanded into its runs.
@@ -69,7 +69,7 @@ struct ConfigFile {
   double matters{RankingCriteria{}.matters};  ///< see RankingCriteria
   /// Warnings about settings that have no effect at any point, and about skipped expectations.
   std::vector<Problem> without_effect;
-  std::optional<std::string> earlier_metrics;  ///< if the file is a result: its metrics
+  std::optional<std::string> earlier_metrics;  ///< the stored metrics, if the file is a result
   int earlier_model{};                         ///< the model version that gave `earlier_metrics`
   const Registries* registries{};
   /// The metric to rank designs by, as a ShownMetric; empty for the default. See RankingCriteria.
@@ -79,7 +79,7 @@ struct ConfigFile {
   /// ConfigOverrides::built_in has dropped the expectations.
   std::vector<std::string> expected_metrics{};
 
-  /// Reads the scenario of a point. Thread-safe.
+  /// Reads the scenario of a sweep point. Thread-safe.
   Scenario scenario(std::size_t point) const;
   /// The scenario of a point, for inspection only. It reuses `first`, so it is not thread-safe.
   std::shared_ptr<const Scenario> known_scenario(std::size_t point) const;

@@ -222,7 +222,7 @@ class ConfigReader {
 
   /// Reads and checks one combination of the sweep, and adds its replications to the points.
   void add_point(const JsonValue& root, SweepValues values) {
-    // A point's name may no longer describe it once a swept setting is pinned.
+    // A sweep point's name may be stale once the command line overrides a swept setting.
     if (!pins_.empty()) std::erase_if(values, [](const auto& v) { return v.first == kPointName; });
     JsonValue config = root;
     for (const auto& [pointer, value] : values) set(config, pointer, value, "/sweep");
@@ -234,7 +234,7 @@ class ConfigReader {
     }
     std::ranges::move(expand_shorthands(config, values, config_), std::back_inserter(errors_));
     if (!pins_.empty()) {
-      // Combinations that differ only in pinned settings are the same point, which runs once.
+      // Combinations that differ only in overridden settings are duplicates and run once.
       if (!seen_.insert(compact(config)).second) return;
       for (auto& [pointer, text] : selection) {  // a pinned shorthand overrides swept numbers
         const JsonValue* now = value_at(config, pointer);
@@ -305,7 +305,6 @@ class ConfigReader {
     if (!error.empty()) errors_.push_back({.what = std::move(error), .place = where});
   }
 
-  /// Checks that the metrics and the points that the expectations name exist.
   void check_expectation_targets(const std::vector<SweepValues>& combinations) {
     for (const Expectation& e : config_.expectations) check_metric(e.metric, e.where + "/metric");
     if (!pins_.empty()) drop_expectations_of_removed_points(combinations);
@@ -383,7 +382,7 @@ class ConfigReader {
   KnownSettings known_;
   const ConfigOverrides& options_;
   SweepValues overrides_;
-  /// The overrides of settings that the sweep also sets. They win at every point.
+  /// Command-line overrides of swept settings. They take precedence at every sweep point.
   SweepValues pins_;
   std::vector<Problem>& errors_;
   InputDefaults input_defaults_{config_};

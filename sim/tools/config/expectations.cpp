@@ -51,7 +51,6 @@ class ExpectReader {
     check_bounds(e, known, entry, at);
     return e;
   }
-  /// The JSON pointer of the metric that `value` names.
   std::string read_metric_pointer(const JsonValue& value, const std::string& at) {
     if (!value.is_string()) {
       add_config_error(value, at, "must be text, a metric's name");
@@ -73,7 +72,6 @@ class ExpectReader {
                                             : ""));
     return pointer;
   }
-  /// The name of the ShownMetric that a column of a table shows.
   std::string read_table_column(const JsonValue& value, const std::string& at) {
     if (!value.is_string()) return read_metric_pointer(value, at);
     constexpr std::string_view kWorst = "worst ";
@@ -102,7 +100,6 @@ class ExpectReader {
   }
 
  private:
-  /// Reads an expectation in its short form, such as "ops.get.p99 < 20ms".
   Expectation parse_short_expectation(Expectation e, const JsonValue& entry,
                                       const std::string& at) {
     const std::optional<MetricBound> parts = split_metric_bound(entry.text);
@@ -128,7 +125,6 @@ class ExpectReader {
     value.text = std::move(text);
     return value;
   }
-  /// Reads a fraction, such as 0.001 or "0.1%".
   std::optional<double> read_fraction(const JsonValue& value, const std::string& at) {
     const bool percent = value.text.ends_with('%');
     const JsonValue number = to_json_number_or_string(
@@ -174,7 +170,6 @@ class ExpectReader {
                                    did_you_mean(name, names)));
     }
   }
-  /// The unit of a metric; null if there is no such metric.
   const std::string* metric_unit(const std::string& metric) const {
     const auto matches = [&](const std::string& k) { return metric_matches_pattern(metric, k); };
     const auto known = std::ranges::find_if(known_, matches);

@@ -51,7 +51,7 @@ std::vector<std::string> read_metrics(const JsonValue& list, const std::string& 
                                       const std::string& file, const Registries& registries,
                                       std::vector<Problem>& errors);
 
-/// Reads one such entry.
+/// Reads one table column specification, as read_metrics() does for a list.
 std::string read_shown_metric(const JsonValue& value, const std::string& at,
                               const std::string& file, const Registries& registries,
                               std::vector<Problem>& errors);

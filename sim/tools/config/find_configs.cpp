@@ -60,7 +60,6 @@ std::filesystem::path write_to_cache(const std::vector<EmbeddedFile>& files) {
   return {};
 }
 
-/// Collects the values of all members named "file".
 void collect_referenced_data_files(const JsonValue& value, std::vector<std::string>& files) {
   for (const auto& [name, member] : value.members) {
     if (name == "file" && member.is_string()) files.push_back(member.text);
@@ -107,7 +106,7 @@ void unpack_data_files_for_rerun(std::string_view text) {
 
 namespace {
 
-/// A config that cannot be parsed is still listed, under the name of its file.
+/// Reads a scenario's name and question. An unparsable config is listed under its file name.
 BuiltInScenario parse_built_in_scenario(const std::filesystem::path& path, std::string_view text) {
   BuiltInScenario scenario{path.string(), path.stem().string(), {}};
   try {

@@ -22,7 +22,6 @@ std::vector<FieldRow> single_run_setting_rows(const Registries& registries) {
   return rows;
 }
 
-/// Drops the settings of systems that the config does not choose.
 std::vector<FieldRow> setting_rows_of_chosen_system(std::vector<FieldRow> rows,
                                                     const JsonValue& config,
                                                     const Registries& registries) {

@@ -53,7 +53,7 @@ class KnownMetrics {
 
   /// The error if no result has the metric or the workload lacks its operation; otherwise empty.
   std::string validate(const std::string& metric) const;
-  /// The same, but accepts operations that the workload lacks.
+  /// Like validate(), but accepts metrics of operations that the workload lacks.
   std::string validate_name(const std::string& metric) const;
 
   // Compatibility aliases.

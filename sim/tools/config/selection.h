@@ -31,7 +31,7 @@ std::string value_text(std::string_view json);
 /// Writes a selection in short, as in "ring, nodes 20, after 5ms". A quantity follows the name of
 /// its setting; a word stands alone. A point with a name is called by it.
 std::string selection_text(const Selection& selection);
-/// Prefixes such a label with its preposition: "with 3 replicas", or "at 3h".
+/// Prefixes a sweep point's label with a preposition: "with 3 replicas", or "at 3h".
 std::string format_sweep_point_clause(const std::string& text);
 
 /// Writes a selection with the name of every setting, as in "strategy ring, nodes 20".

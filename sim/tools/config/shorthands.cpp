@@ -19,7 +19,6 @@ constexpr const char* kWriteQuorumSetting = kShorthandTargets[1];
 constexpr const char* kReadFromSetting = kShorthandTargets[2];
 constexpr const char* kKeyCountSetting = kShorthandTargets[3];
 
-/// Removes a setting from a config and returns its value.
 std::optional<JsonValue> extract_setting(JsonValue& config, std::string_view pointer) {
   const JsonValue* found = value_at(config, pointer);
   if (found == nullptr) return {};
@@ -114,7 +113,6 @@ class ShorthandExpander {
  private:
   enum class Source : std::uint8_t { file, sweep, command_line };
 
-  /// The value of a setting, or its default. Null if the point has no such setting.
   JsonValue setting_value_or_default(std::string_view setting) const {
     const auto found = std::ranges::find(values_, setting, &ResolvedValue::pointer);
     return found == values_.end() ? JsonValue{} : parse_json(found->value, file_);

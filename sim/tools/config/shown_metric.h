@@ -15,8 +15,8 @@ namespace shardsim {
 struct ShownMetric {
   std::string metric;  ///< the metric's JSON pointer
   bool worst{};
-  std::string sign{};  ///< of a condition: "<", "<=", ">", ">=" or "="; otherwise empty
-  double bound{};      ///< of a condition, in the metric's unit
+  std::string sign{};  ///< a condition's operator: "<", "<=", ">", ">=" or "="; else empty
+  double bound{};      ///< a condition's threshold, in the metric's unit
 
   bool is_condition() const { return !sign.empty(); }
   /// Whether the condition holds in a run with this value.

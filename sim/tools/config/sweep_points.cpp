@@ -93,7 +93,6 @@ class SweepReader {
       points[i].emplace_back(std::string{kPointName}, name);
     }
   }
-  /// Refuses a sweep in which a later value would overwrite an earlier one.
   void reject_overlapping_settings(const SweepValues& values) {
     for (std::size_t i = 1; i < values.size(); ++i) {
       for (std::size_t before = 0; before < i; ++before) {

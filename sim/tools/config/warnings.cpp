@@ -14,13 +14,13 @@ namespace shardsim {
 
 namespace {
 
-/// Identifies a warning across points, whose numbers differ.
+/// A warning's text without numbers, as a key to deduplicate it across sweep points.
 std::string strip_digits_from_text(std::string text) {
   std::erase_if(text, [](char c) { return c == '.' || (c >= '0' && c <= '9'); });
   return text;
 }
 
-/// Each checked point needs a pilot run of up to 0.2 s.
+/// The max sweep points to check; each needs a pilot run of up to 0.2 s.
 constexpr std::size_t kMaxCheckedPoints = 100;
 
 /// Selects the first point, the last, and others at a golden-ratio stride. A round stride could hit

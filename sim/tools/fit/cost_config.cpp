@@ -57,7 +57,7 @@ void add_service_time_settings(const CalibratedWork& work, const char* one, cons
 }
 
 std::string format_service_time_settings(const CalibratedCosts& costs) {
-  // Unmeasured reads get the costs of writes and vice versa, rather than a database's defaults.
+  // Unmeasured reads get the service times of writes and vice versa, not database defaults.
   const bool reads = costs.reads.request.known;
   const bool writes = costs.writes.request.known;
   std::vector<ServiceLine> lines{{"coordinate", "\"0s\"", ""}};

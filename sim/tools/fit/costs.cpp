@@ -31,7 +31,6 @@ double mean_service_time_us(const CalibratedCosts& costs, const MeasuredSpan& s)
          s.requests();
 }
 
-/// Combines the measurements of one load level.
 MeasuredLoad merge_into_load_level(const Spans& spans, const CalibratedCosts& costs) {
   MeasuredLoad load{
       .rate = span_median(spans, [](const MeasuredSpan& s) { return s.rate(); }),
@@ -54,7 +53,7 @@ std::vector<MeasuredLoad> top_load_levels(Spans spans, const CalibratedCosts& co
   return loads;
 }
 
-/// The read-only or write-only spans that have the fewest records per request.
+/// The read-only or write-only measurement intervals that have the fewest records per request.
 Spans read_only_or_write_only_spans(const Spans& spans, MeasuredWork MeasuredSpan::*work) {
   Spans found;
   double min_records = INFINITY;
@@ -151,7 +150,6 @@ double mean_queueing_delay_us(double rate, std::uint32_t cores, double mean_us, 
   return erlang_wait_probability(load, cores) * mean_us / (cores - load) * (1 + cv * cv) / 2;
 }
 
-/// The mean cost that best fits the rise of the mean latency with load.
 double fit_service_time_to_latency_us(const Spans& spans, std::uint32_t cores, double cv) {
   double max_rate = 0;
   for (const MeasuredSpan& s : spans) max_rate = std::max(max_rate, s.rate());
@@ -241,7 +239,7 @@ double predicted_utilization(const CalibratedCosts& costs, const MeasuredLoad& a
   return load / cores;
 }
 
-/// Compares held-out spans with a simulation of the costs at their load.
+/// Compares held-out measurements with a simulation of the calibrated node at their load.
 HoldoutCheck check_holdout(Spans spans, CalibratedCosts costs, std::uint32_t cores,
                            const Registries& registries) {
   const bool reads = costs.log.flush.known && !std::isnan(spans[0].read_latency.p50);
@@ -270,7 +268,7 @@ HoldoutCheck check_holdout(Spans spans, CalibratedCosts costs, std::uint32_t cor
       .p99_predicted_us = latency(run.latency.p99)};
 }
 
-/// The spans whose utilization is low enough for stable latencies; all if there are none.
+/// The measurements at a CPU utilization low enough for stable latencies; all if none is.
 Spans steady_load_spans(const Spans& spans, const CalibratedCosts& costs, std::uint32_t cores) {
   Spans calm = spans;
   std::erase_if(calm, [&](const MeasuredSpan& s) {
@@ -279,7 +277,6 @@ Spans steady_load_spans(const Spans& spans, const CalibratedCosts& costs, std::u
   return calm.empty() ? spans : calm;
 }
 
-/// Calibrates the mean cost from the rise of the mean latency with load.
 CalibratedCosts calibrate_from_latency(Spans spans, std::uint32_t cores,
                                        const Registries& registries) {
   CalibratedCosts costs{.by_latency = true};

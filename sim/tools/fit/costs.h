@@ -14,22 +14,22 @@
 
 namespace shardsim {
 
-/// A calibrated cost, and the half-width of its jackknife confidence interval.
+/// A calibrated service time, and the half-width of its jackknife confidence interval.
 struct CostEstimate {
   double us{};
   double within_us{};
-  bool known{};  ///< whether the measurements separate it from the other costs
+  bool known{};  ///< whether the regression can identify this term separately
 };
 
-/// The costs of reads or of writes.
+/// The calibrated service times of reads or of writes.
 struct CalibratedWork {
   CostEstimate request{};  ///< CPU time of a request for one record
   CostEstimate record{};   ///< CPU time of each further record of a request
   CostEstimate kib{};
-  double cv{1};  ///< coefficient of variation of a request's cost
+  double cv{1};  ///< coefficient of variation of the service time
   bool has_cv{};
   double way_us{};            ///< round-trip time, including all other non-CPU delays
-  double way_within_us{NAN};  ///< its half-width, propagated from the request cost
+  double way_within_us{NAN};  ///< confidence half-width of the round-trip time
 
   double mean_us(const MeasuredWork& work) const;  ///< mean CPU time per request
 };
@@ -48,8 +48,8 @@ struct CalibratedLog {
 struct CalibratedPauses {
   static constexpr double kCv = 2;
 
-  double share{};      ///< fraction of the time; 0 if the latencies show no pauses
-  double length_us{};  ///< mean length
+  double share{};      ///< fraction of the time spent paused; 0 for no pauses
+  double length_us{};  ///< mean pause length
   double every_us() const { return length_us / share; }
 };
 
@@ -81,10 +81,10 @@ struct CalibratedCosts {
   CalibratedLog log{};
   double background{};  ///< load-independent CPU use, in cores
   bool by_latency{};    ///< calibrated from latencies, since CPU time was not measured
-  std::size_t spans{};  ///< measurements used
-  std::size_t all{};    ///< measurements read
+  std::size_t spans{};  ///< number of measurements used for calibration
+  std::size_t all{};    ///< number of measurements in the files
   double least_busy{};  ///< lowest CPU utilization of the measurements used
-  double most_busy{};   ///< highest one
+  double most_busy{};   ///< highest CPU utilization of the measurements used
   MeasuredMix mix{};
   double rate{};        ///< ops/s of this mix at the highest measured utilization
   double record_kib{};  ///< the mean size of a record; 0 if unknown

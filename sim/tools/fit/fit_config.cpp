@@ -19,7 +19,6 @@ namespace shardsim {
 
 namespace {
 
-/// Rounds to `digits` significant digits.
 double round_significant(double number, int digits) {
   if (number == 0) return 0;
   const double unit = std::pow(10, std::floor(std::log10(std::abs(number))) - digits + 1);
@@ -96,7 +95,6 @@ std::string format_measured_operation_mix(const FileFacts& facts, const SystemKi
   return known > 0.95 * all ? mix : "";
 }
 
-/// The system's default mix as JSON members.
 std::string format_default_operation_mix(const SystemKind& system) {
   std::string mix;
   for (const Operation& o : system.operations) {
@@ -113,7 +111,6 @@ std::string format_operation_mix_setting(const FileFacts& facts, const SystemKin
   return mix.empty() ? "" : fmt::format(",\n    \"mix\": {{ {} }}", mix);
 }
 
-/// Whether a replay reads each row's operation from the file, and so needs no mix.
 bool can_replay_operations_from_file(const FileFacts& facts, const SystemKind& system) {
   return facts.kind == FileKind::cache_trace ||
          (!facts.operation.empty() && !format_measured_operation_mix(facts, system).empty());
@@ -161,7 +158,6 @@ std::string arrivals_text(const FileFacts& facts, const FitChoices& choices, dou
       round_significant(times->bursts->off_ratio, 3), text);
 }
 
-/// The data file's path, relative to the config's folder.
 std::string data_path_relative_to_config(const FitChoices& choices) {
   namespace fs = std::filesystem;
   const fs::path folder = fs::absolute(fs::path{choices.config}).parent_path();

@@ -21,7 +21,7 @@ namespace {
 constexpr std::int64_t kHour = 3'600'000'000'000;
 constexpr std::int64_t kDay = 24 * kHour;
 
-/// "3 days", "1h 00m".
+/// Formats a duration: "3 days", "1h 00m".
 std::string time_span_text(std::int64_t ns) {
   const double days = static_cast<double>(ns) / static_cast<double>(kDay);
   if (days >= 2) return fmt::format("{:.3g} days", days);

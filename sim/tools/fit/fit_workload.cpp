@@ -61,7 +61,7 @@ Document write_fitted_config(const FileFacts& facts, const SystemKind* system,
                                  choices.replay ? "--replay" : "--whole"));
   }
   const FittedConfig fitted = fitted_config(facts, *system, choices, registries);
-  // Parsed before it is written, so that no input can produce an invalid config.
+  // The generated config is validated first, so that an invalid one is never written.
   const ConfigFile config = config_from_text(fitted.text, choices.config, {}, registries);
   write_atomically(choices.config, fitted.text);
   const std::string path = quote_for_shell(choices.config);

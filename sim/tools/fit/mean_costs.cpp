@@ -14,7 +14,7 @@ namespace {
 
 using Spans = std::vector<MeasuredSpan>;
 
-/// The regression's unknowns. Of collinear ones, the first is used.
+/// The coefficients of the CPU time regression. Of collinear ones, the first is used.
 enum Unknown : std::size_t {
   read_request,
   write_request,
@@ -56,7 +56,6 @@ MeasuredWork sum_request_totals(const MeasuredWork& a, const MeasuredWork& b) {
   return {a.requests + b.requests, a.records + b.records, a.kib + b.kib, a.busy_s + b.busy_s};
 }
 
-/// The spans with all requests counted as reads.
 Spans with_writes_counted_as_reads(Spans spans) {
   for (MeasuredSpan& s : spans) {
     s.reads = sum_request_totals(s.reads, s.writes);

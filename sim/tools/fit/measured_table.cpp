@@ -18,7 +18,7 @@ namespace {
 using Role = MeasuredRole;
 using Names = std::vector<std::string>;
 
-/// `words` has a space before and after each word.
+/// Whether `word` is in the list `words`, which has a space before and after each entry.
 bool is_listed_word(std::string_view word, std::string_view words) {
   return words.find(fmt::format(" {} ", word)) != words.npos;
 }
@@ -198,7 +198,6 @@ void MeasuredTable::choose_cpu_columns() {
   }
 }
 
-/// Infers the decimal mark and the latency unit from the first rows.
 void MeasuredTable::infer_formats_from_first_rows() {
   constexpr int kRows = 1000;
   for (int row = 0; row < kRows && reader_.next() != TableReader::Found::end; ++row) {

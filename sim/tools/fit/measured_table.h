@@ -86,7 +86,7 @@ class MeasuredTable {
     Role role{};
     double seconds{};     ///< the time unit; 0 if unknown
     bool of_generator{};  ///< whether it has a load generator's name for latency
-    bool has_numbers{};   ///< in the first rows
+    bool has_numbers{};   ///< whether the sampled rows contain numbers
     bool has_decimals{};
     std::string word{};  ///< the first non-numeric field
   };

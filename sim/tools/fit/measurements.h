@@ -9,7 +9,7 @@ namespace shardsim {
 
 inline constexpr double kNotMeasured = std::numeric_limits<double>::quiet_NaN();
 
-/// Totals over the reads or the writes of a span.
+/// Totals over the reads or the writes of a measurement interval.
 struct MeasuredWork {
   double requests{};
   double records{};
@@ -29,9 +29,9 @@ struct MeasuredLatency {
 
 /// The measurements of a real database over one time interval.
 struct MeasuredSpan {
-  std::string operation{};           ///< its name in the file; empty if there were several
-  double start_s{kNotMeasured};      ///< since the Unix epoch, or any other origin
-  double seconds{};                  ///< its length
+  std::string operation{};           ///< the operation's name in the file; empty if mixed
+  double start_s{kNotMeasured};      ///< start time since the Unix epoch or any origin
+  double seconds{};                  ///< the length of the interval
   double processor_s{kNotMeasured};  ///< the server's CPU time
   bool of_statements{};              ///< that time is statement execution time (pg_stat_statements)
   MeasuredWork reads{};

@@ -98,7 +98,6 @@ MeasurementFormat detect_measurement_format(const std::string& file) {
   return MeasurementFormat::table;
 }
 
-/// Converts a row that describes a time interval.
 MeasuredSpan parse_measurement_row(MeasuredTable& table, bool writes) {
   MeasuredSpan span{.operation = std::string{table.text(Role::operation)},
                     .start_s = table.timestamp_s(),
@@ -219,7 +218,6 @@ void MeasurementReader::read_web_log(LineReader& lines) {
   }
 }
 
-/// Converts CPU utilization, in percent or as a fraction, to CPU seconds.
 void MeasurementReader::utilization_to_cpu_time(Spans& spans, const MeasuredTable& table,
                                                 const std::string& file) const {
   if (table.has(Role::processor) || !table.has(Role::processor_share)) return;

@@ -11,7 +11,7 @@ namespace shardsim {
 
 namespace {
 
-/// With this many requests, twenty are above a span's p99.
+/// Requests per measurement interval, chosen so that twenty lie above the p99.
 constexpr std::size_t kMinSpanRequests = 2000;
 constexpr std::size_t kMaxLogSpans = 100;
 

@@ -31,7 +31,6 @@ constexpr const char* kMeasuringAdvice =
                   file, load, kMeasuringAdvice));
 }
 
-/// Throws if the CPU utilizations are unsuitable for calibration.
 void check_utilizations(const Spans& spans, std::uint32_t cores, const std::string& file) {
   double min_load = INFINITY;
   double max_load = 0;
@@ -148,7 +147,7 @@ Spans spans_with_latencies(Spans spans, const std::string& file) {
                     "them in microseconds",
                     file));
   }
-  // A span in which the load changed represents neither load, but is kept if most are like it.
+  // Intervals with a load change represent neither load; they are kept only if most have one.
   if (2 * std::ranges::count(spans, true, &MeasuredSpan::steady) > std::ssize(spans)) {
     std::erase_if(spans, [](const MeasuredSpan& s) { return !s.steady; });
   }

@@ -17,7 +17,7 @@ inline constexpr double kMinCalibrationLoad = 0.2;
 
 double span_utilization(const MeasuredSpan& s, std::uint32_t cores);
 
-/// NaN if there are no values.
+/// The median; NaN if there are no values.
 double median_value(std::vector<double> values);
 /// The median of `value(span)`, ignoring NaN.
 template <class Value>
@@ -29,7 +29,7 @@ double span_median(const std::vector<MeasuredSpan>& spans, const Value& value) {
   return median_value(std::move(all));
 }
 
-/// The spans whose rate is within 15% of the highest.
+/// The measurement intervals whose request rate is within 15% of the highest.
 std::vector<MeasuredSpan> highest_load_spans(const std::vector<MeasuredSpan>& spans);
 
 /// The spans in which the server is neither nearly idle nor nearly saturated. Disk-bound operations
@@ -37,7 +37,7 @@ std::vector<MeasuredSpan> highest_load_spans(const std::vector<MeasuredSpan>& sp
 std::vector<MeasuredSpan> spans_at_typical_load(const std::vector<MeasuredSpan>& spans,
                                                 std::uint32_t cores, const std::string& file);
 
-/// The spans for calibration without CPU time: mean latencies at several steady loads.
+/// The measurements for calibration without CPU time: mean latencies at several steady loads.
 std::vector<MeasuredSpan> spans_with_latencies(std::vector<MeasuredSpan> spans,
                                                const std::string& file);
 

@@ -184,7 +184,7 @@ double mean_write_wait_in_flushes(double rate, double flush_us) {
   return 1 + 0.5 * writes / (writes + std::exp(-writes));
 }
 
-/// The flush time that causes this mean wait.
+/// The write-ahead log flush time that makes writes wait `waited_us` on average.
 double flush_time_for_wait(double rate, double waited_us) {
   double low = waited_us / 1.5;
   double high = waited_us;

@@ -12,7 +12,7 @@ namespace shardsim {
 struct MeasuredLoad {
   double rate{};
   double mean_us{};  ///< mean CPU time per request, without waking a core
-  double p50_us{};   ///< the median of the measurements
+  double p50_us{};   ///< the median of the measured p50 latencies
   std::vector<MeasuredLatency> latencies{};
 };
 
@@ -35,7 +35,7 @@ void calibrate_write_ahead_log(const std::vector<MeasuredLoad>& loads, std::uint
 MeasuredLatency with_pauses(const MeasuredLatency& run, double busy,
                             const CalibratedPauses& pauses);
 
-/// The log that causes this mean wait under Poisson arrivals.
+/// The write-ahead log parameters that cause this mean write wait under Poisson arrivals.
 CalibratedLog fit_write_ahead_log_to_wait(double writes_per_s, double waited_us, double within_us);
 
 // Compatibility aliases.

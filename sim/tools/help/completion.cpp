@@ -70,7 +70,6 @@ complete -o {paths} -F _shardsim shardsim
 complete -o {paths} -F _shardsim ./shardsim
 )sh";
 
-/// The case of the script that completes the arguments of a command.
 std::string format_shell_case_for_command(const CommandSyntax::Subcommand& command) {
   const std::set<std::string>& names = command.positional;
   if (names.contains("config") || names.contains("configs")) return "configs";
@@ -78,7 +77,6 @@ std::string format_shell_case_for_command(const CommandSyntax::Subcommand& comma
   return names.empty() ? "nothing" : command.name;
 }
 
-/// The names of the built-in scenarios that need no quoting.
 std::set<std::string> shell_safe_scenario_names() {
   std::set<std::string> names;
   for (const BuiltInScenario& s : built_in_scenarios()) {

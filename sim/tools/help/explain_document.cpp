@@ -36,7 +36,7 @@ void explain_settings(const Explanation& e, Document& doc) {
   }
 }
 
-/// Metrics with the same description and unit share an entry.
+/// Describes metrics; those with the same description and unit share an entry.
 void explain_metrics(std::vector<MetricName> metrics, Document& doc) {
   while (!metrics.empty()) {
     const MetricName first = metrics.front();

@@ -39,10 +39,10 @@ class Explainer {
  public:
   explicit Explainer(const Registries& registries);
 
-  /// Empty if nothing matches.
+  /// The explanations that match a name or search query; empty if there are none.
   std::vector<Explanation> explain(const std::string& query) const;
 
-  /// The candidates for "did you mean".
+  /// All known names, as candidates for a "did you mean" suggestion.
   std::vector<std::string> names() const;
 
  private:

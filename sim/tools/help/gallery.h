@@ -23,13 +23,13 @@ struct GalleryRow {
   std::string source;
   std::string in;     ///< the table, figure or formula of the source
   std::string what;   ///< the metric's path, and the point of the sweep
-  std::string words;  ///< the same with the metric's description
+  std::string words;  ///< like `what`, with the metric's description for its path
   std::string published;
   std::string allowed;   ///< the bounds of the expectation: "1.25 to 1.31"
-  std::string measured;  ///< empty if there is no reference result
+  std::string measured;  ///< the simulated value; empty without a reference result
 };
 
-/// Throws UsageError if a config cannot be read.
+/// A row per published value in the gallery. Throws UsageError if a config is unreadable.
 std::vector<GalleryRow> gallery_rows(const Registries& registries);
 
 Document gallery_document(const std::vector<GalleryRow>& rows);

@@ -19,7 +19,7 @@ struct ListEntry {
 /// The list with this name, except for the gallery. Throws UsageError if there is none.
 std::vector<ListEntry> list_entries(const std::string& list, const Registries& registries);
 
-/// A terminal gets wrapped summaries. A pipe gets one whole line per entry, for grep.
+/// The output of `list`: wrapped on a terminal, and one line per entry in a pipe, for grep.
 Document list_document(const std::vector<ListEntry>& entries, const Terminal& terminal);
 nlohmann::ordered_json list_json(const std::vector<ListEntry>& entries);
 

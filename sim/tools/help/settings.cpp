@@ -21,7 +21,6 @@ void declare_top_level_settings(Fields& f) {
   f.add(blank);
 }
 
-/// The location of a setting in the JSON Schema of configs.
 nlohmann::ordered_json::json_pointer schema_location(std::string_view setting) {
   std::string location;
   for (const std::string& step : pointer_steps(setting)) {

@@ -29,7 +29,7 @@ struct LatencyBar {
 /// The "histogram" of a result: per bucket, its upper bound in microseconds and its count.
 using LatencyPairs = std::vector<std::array<double, 2>>;
 
-/// Merges the buckets into bars on the finest log scale that needs at peak 14 bars.
+/// Merges the buckets into bars on the finest log scale that needs at most 14 bars.
 std::vector<LatencyBar> latency_bars(const LatencyPairs& pairs) {
   constexpr int kMaxLatencyBars = 14;
   int in_decade = 20;
@@ -144,7 +144,7 @@ const Shade& heat_map_shade_for_load(double times_mean) {
   return *std::ranges::find_if(kShades, [&](const Shade& s) { return times_mean <= s.up_to; });
 }
 
-/// Groups the heat map's columns into at peak `room` time spans, and returns their ends. Each span
+/// Groups the heat map's columns into at most `room` time spans, and returns their ends. Each span
 /// has enough requests that no cell reaches twice the mean by chance. The last takes the remainder.
 std::vector<std::size_t> heat_map_time_bucket_ends(std::size_t columns, double mean,
                                                    std::size_t room) {

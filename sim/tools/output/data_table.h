@@ -11,7 +11,7 @@ namespace shardsim {
 
 struct Terminal;
 
-/// A measured value. Each renderer formats it.
+/// A table cell with a metric's value, which each output format renders itself.
 struct NumberCell {
   std::string metric{};  ///< the JSON pointer that gives the unit; empty for a plain ratio
   Estimate value{};
@@ -48,7 +48,7 @@ std::string cell_text(const TableCell& cell, bool verbose);
 std::string terminal_table(const DataTable& table, const Terminal& terminal, std::size_t indent = 2,
                            bool verbose = false);
 std::string markdown_table(const DataTable& table, bool verbose = false);
-/// Needs the LaTeX package booktabs.
+/// Formats a table as LaTeX, which needs the package booktabs.
 std::string latex_table(const DataTable& table, bool verbose = false);
 std::string csv_table(const DataTable& table);
 

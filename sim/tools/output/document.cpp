@@ -14,7 +14,6 @@ bool is_table_shown_in_format(TableIn formats, TableFormat format) {
   return formats == TableIn::all || (formats == TableIn::csv) == (format == TableFormat::csv);
 }
 
-/// `prefix`, then the text wrapped so that all its lines start in the same column.
 std::string wrap_with_hanging_indent(const std::string& prefix, const std::string& text,
                                      const Terminal& terminal) {
   const std::size_t indent = display_width(prefix);

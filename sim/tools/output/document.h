@@ -20,25 +20,25 @@ enum class TableIn : std::uint8_t { all, terminal, exports, csv, all_but_csv };
 /// tables and charts. `--json` is not derived from it.
 class Document {
  public:
-  /// A bold line, and the same after an empty line.
+  /// Adds a bold title line; heading() puts an empty line before it.
   Document& title(std::string text, Verbosity level = Verbosity::normal);
   Document& heading(std::string text, Verbosity level = Verbosity::normal);
-  /// A wrapped paragraph at the margin, and an indented one.
+  /// Adds a word-wrapped paragraph; note() indents it.
   Document& text(std::string text, Verbosity level = Verbosity::normal);
   Document& note(std::string text, Verbosity level = Verbosity::normal);
   /// A line of the summary, which --quiet prints too.
   Document& summary(std::string line) { return text(std::move(line), Verbosity::quiet); }
   /// A line that is never wrapped, such as a path or a command to copy.
   Document& verbatim(std::string line, Verbosity level = Verbosity::normal);
-  /// Consecutive values are aligned. With --quiet one reads "label: value".
+  /// Adds a labeled value, aligned with adjacent ones. --quiet prints it as "label: value".
   Document& value(std::string label, std::string text, Verbosity level = Verbosity::normal);
   Document& warning(std::string text, Verbosity level = Verbosity::normal);
   Document& table(DataTable table, TableIn formats = TableIn::all,
                   Verbosity level = Verbosity::normal);
-  /// `draw` returns whole lines, and is called only for the terminal.
+  /// Adds a text chart. `draw` returns whole lines, and is called only for terminal output.
   Document& chart(std::function<std::string(const Terminal&)> draw,
                   Verbosity level = Verbosity::normal);
-  /// An empty line. Several in a row count as one, and --quiet has none.
+  /// Adds an empty line. Consecutive ones collapse into one, and --quiet omits them.
   Document& gap();
   Document& append(const Document& other);
 
@@ -58,7 +58,7 @@ class Document {
     TableIn formats{};
     std::function<std::string(const Terminal&)> draw{};
   };
-  /// Blocks of text are left out if it is empty.
+  /// Appends a block; a text block with empty text is skipped.
   Document& add(Kind kind, Verbosity level, std::string text, std::string label = {});
   std::string terminal_text(const Terminal& terminal, Verbosity level) const;
 

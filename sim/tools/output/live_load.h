@@ -11,7 +11,7 @@
 namespace shardsim {
 
 /// The output of --live: a line per twentieth of the run, with a column per node for its CPU
-/// utilization. If up are more nodes than columns, a column shows the max of several nodes from
+/// utilization. If there are more nodes than columns, a column shows the max of several nodes from
 /// the same racks, so that a rack or zone outage appears as a gap.
 class LiveLoad {
  public:

@@ -18,9 +18,9 @@ std::string metric_label(const std::string& pointer);
 std::string dotted_name(std::string_view pointer);
 
 /// A metric's name in a sentence: "the p99 latency of get". It is the dotted name if the metric
-/// declares no phrase.
+/// declares no prose name.
 std::string phrase(std::string_view pointer);
-/// The phrase for a metric of list entries, without naming an entry; may be empty.
+/// The prose name of a metric inside a list, without the entry's index; may be empty.
 std::string list_metric_prose_name(std::string_view pointer);
 
 /// Whether higher values of a metric are better, as for throughput. For most metrics they are not.

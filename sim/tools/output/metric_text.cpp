@@ -14,7 +14,7 @@ namespace shardsim {
 
 namespace {
 
-/// The unit ends the pointer, or one of its steps, as in "latency_us/p99".
+/// Whether a segment of a metric's path ends in a unit suffix, as in "latency_us/p99".
 bool has_unit(const std::string& pointer, std::string_view unit) {
   return pointer.ends_with(unit) || pointer.find(std::string{unit} + "/") != std::string::npos;
 }
@@ -127,7 +127,7 @@ std::string format_estimate(const std::string& pointer, const Estimate& e) {
     return text + " ± " + format_value(pointer, e.within);  // "2h 36m"
   }
   std::string with = insert_interval_half_width(text, e);
-  // The suffix of a count stands on both numbers: "330k ± 22k".
+  // The SI suffix appears on both the value and the half-width: "330k ± 22k".
   const std::size_t digits = text.find_first_not_of("0123456789.-");
   if (with != text && digits != std::string::npos && std::strchr("kMGT", text[digits]) != nullptr) {
     with.insert(digits, 1, text[digits]);

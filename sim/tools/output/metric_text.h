@@ -10,19 +10,19 @@
 
 namespace shardsim {
 
-/// "330k ops/s", "4.28ms", "2h 36m", "1.20 GiB", "12.4%", "<0.001%"; "-" if it is unknown.
+/// Formats a metric in its unit: "330k ops/s", "4.28ms", "1.20 GiB", "12.4%"; "-" if unknown.
 std::string format_value(const std::string& pointer, double value);
-/// The same with the confidence interval, where that is known and not negligible: "9.21 ± 0.13ms",
+/// format_value() with the confidence interval, if known and not negligible: "9.21 ± 0.13ms",
 /// "330k ± 22k ops/s", "33.3% (21.7% to 46.7%)".
 std::string format_estimate(const std::string& pointer, const Estimate& estimate);
-/// The same for tables and labeled values, where an imbalance reads "1.35x".
+/// Like format_estimate(), for tables and labeled values, where an imbalance reads "1.35x".
 std::string format_table_estimate(const std::string& pointer, const Estimate& estimate);
 std::string format_table_value(const std::string& pointer, double value);
 
 std::string format_rate(double ops_per_s);
 std::string format_percent(double share);
 std::string format_duration(double seconds);
-/// "1 node", "3 nodes".
+/// A count with its noun in singular or plural: "1 node", "3 nodes".
 std::string format_counted_noun(double count, std::string_view noun);
 
 // The formats of CSV cells, which are released: "37,400 ± 12,500/s", "9381s".

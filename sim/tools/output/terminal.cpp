@@ -44,7 +44,7 @@ Terminal process_terminal() {
   t.utf8 = locale_is_utf8();
   winsize size{};
   if (t.out_is_terminal && ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0) {
-    // Longer lines are hard to read.
+    // The output width is capped because longer lines are hard to read.
     t.width = std::clamp<std::size_t>(size.ws_col, 60, 120);
   }
   t.colour = t.out_is_terminal && environment_variable("NO_COLOR").empty() &&

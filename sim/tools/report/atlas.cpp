@@ -27,7 +27,7 @@ struct AtlasChapter {
   std::string_view chart{};  ///< an id in `report/src`; empty for the scenario's first chart
 };
 
-/// In page order. Other folders come last, under their own names.
+/// The atlas chapters in page order. Unlisted scenario folders come last, under their own names.
 constexpr std::array<AtlasChapter, 8> kAtlasChapters{{
     {"kv_store", "Key-value store", "zone_outage", ""},
     {"time_series", "Time series", "newest_window", ""},

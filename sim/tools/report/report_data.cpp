@@ -176,7 +176,7 @@ class ReportReader {
   }
 
  private:
-  /// More results take too long to read, and the page too long to open.
+  /// The max results per report; more would make the page slow to build and open.
   static constexpr std::size_t kMaxResults = 2000;
 
   template <class Read>

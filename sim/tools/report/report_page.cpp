@@ -21,7 +21,7 @@ namespace {
 /// The laboratory's WebAssembly module and its initial results.
 constexpr const char* kLaboratoryFile = "laboratory.json";
 
-/// The script does nothing if the page is newer than its sources.
+/// Runs the report page's build script, which does nothing if the page is up to date.
 void build_report_page_assets(const std::filesystem::path& script) {
   std::FILE* pipe = ::popen(("/bin/sh " + quote_for_shell(script.string())).c_str(), "r");
   if (pipe == nullptr) throw RunError(fmt::format("{}: can't be run", script.string()));

@@ -37,7 +37,6 @@ std::vector<std::string> failure_domain_names(const Json& config, std::size_t no
   return all;
 }
 
-/// The nodes that the config's events crash or remove.
 std::vector<std::size_t> nodes_downed_by_events(const Json& config,
                                                 const std::vector<std::string>& domains) {
   std::vector<std::size_t> down;
@@ -167,7 +166,6 @@ Json data_moved_chart_data(const MetricValues& run) {
           {"least", json_of_number(run["/metrics/rebalance/least_over_all"])}};
 }
 
-/// The start, duration and cause of each rebalancing operation.
 Json rebalancing_markers(const Json& metrics) {
   Json moves = Json::array();
   const Json::json_pointer at{"/rebalance/operations"};

@@ -25,7 +25,7 @@ double json_number_member(const Json& object, const char* name) {
   return number_of_json(object.value(name, Json{})).value_or(NAN);
 }
 
-/// A point's latencies by operation and percentile, averaged over its runs.
+/// A sweep point's latencies by operation and percentile, averaged over its runs.
 Json mean_latencies(const PointRuns& point) {
   Json operations = Json::object();
   for (const auto& [metric, number] : point.runs[0]->metrics.numbers()) {
@@ -115,7 +115,7 @@ Json displayed_metrics_json(const Json& points) {
                    {"title", of_study.empty() ? titles[i] : of_study},
                    {"phrase", of_study.empty() ? phrase(metrics[i]) : of_study},
                    {"more_is_better", more_is_better(metrics[i])}});
-    // Where the label is ambiguous, the page has room for the phrase.
+    // An ambiguous short label is replaced by the metric's longer prose name.
     if (of_study.empty() && labels[i] != dotted_name(metrics[i])) all.back()["label"] = labels[i];
   }
   return all;

@@ -14,7 +14,7 @@ struct StudiedStrategies {
   std::vector<nlohmann::ordered_json> shown;  ///< the chart data of each run
 };
 
-/// Empty unless the result compares at least two strategies.
+/// The placement strategies of a study's result; empty unless it compares at least two.
 StudiedStrategies studied_strategies(const nlohmann::ordered_json& metrics,
                                      const nlohmann::ordered_json& config);
 

@@ -20,7 +20,7 @@ struct MetricCatalog {
   std::function<std::vector<MetricName>()> list{[] { return metric_names(); }};
   std::vector<MetricName> names;
 
-  /// The caller holds the mutex.
+  /// All metric declarations. The caller must hold the mutex.
   const std::vector<MetricName>& all() {
     if (names.empty()) names = list();
     return names;

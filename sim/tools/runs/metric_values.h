@@ -24,8 +24,8 @@ inline constexpr const char* kP99 = "/metrics/requests/latency_us/p99";
 /// The share of requests that failed or never got a reply.
 inline constexpr const char* kErrorRate = "/metrics/requests/latency_us/never_fraction";
 inline constexpr const char* kMaxUtilization = "/metrics/hotspot/node/max";
-/// These two leave out dead and still-empty nodes. A result has them only if it has such nodes;
-/// otherwise MetricValues copies them from `hotspot.node`.
+/// Mean CPU and imbalance exclude dead and empty nodes. A result has them only if it has such
+/// nodes; otherwise MetricValues copies them from `hotspot.node`.
 inline constexpr const char* kMeanUtilization = "/metrics/hotspot/serving_nodes/mean";
 inline constexpr const char* kImbalance = "/metrics/hotspot/serving_nodes/max_over_mean";
 inline constexpr const char* kDataMoved = "/metrics/rebalance/keys_moved_over_all";
@@ -63,22 +63,22 @@ class MetricValues {
   /// Entries of long lists are numbers only if `also` names them; see numbers_of().
   explicit MetricValues(const RunMetrics& metrics, std::span<const std::string> also = {});
 
-  /// NaN if the run did not measure the metric. Aborts if no metric declares the path, so a
-  /// misspelled path in the code cannot pass for a missing value.
+  /// A metric's value; NaN if the run did not measure it. Aborts if no metric declares the path, so
+  /// a misspelled path in the code cannot pass for a missing value.
   double operator[](std::string_view path) const;
   double value_or(std::string_view path, double unmeasured) const;
-  /// For paths that users wrote: nullopt if the run lacks the metric, declared or not.
+  /// Looks up a user-supplied metric path; nullopt if the run lacks it, declared or not.
   std::optional<double> find(std::string_view path) const;
   const Numbers& numbers() const { return numbers_; }
 
   /// The JSON at a path, for lists and texts. Null if it is missing, and after keep_only().
   const nlohmann::ordered_json& json(std::string_view path = "/metrics") const;
-  /// Empty where json() is null.
+  /// The string value at a path; empty if json() is null there.
   std::string text(std::string_view path) const;
 
   void set(const std::string& path, double value) { numbers_[path] = value; }
   void erase(const std::string& path) { numbers_.erase(path); }
-  /// Frees all other metrics, which take 130 KiB per run.
+  /// Frees all metrics except `paths`; the full set takes 130 KiB per run.
   void keep_only(std::span<const std::string> paths);
 
  private:

@@ -13,14 +13,14 @@ namespace shardsim {
 /// A result of the study `placements`, with what its tables and summary derive from the metrics.
 struct PlacementResults {
   struct Strategy {
-    std::string path;   ///< of its metrics: "/metrics/strategies/0"
-    std::string label;  ///< "ring, 16 vnodes"
+    std::string path;   ///< the JSON pointer of its metrics: "/metrics/strategies/0"
+    std::string label;  ///< the display name: "ring, 16 vnodes"
   };
   /// A membership or weight change.
   struct Change {
-    std::string metric;  ///< "add", "remove" or "reweight"
-    std::string action;  ///< "Add 1 node"
-    std::string title;   ///< "10 to 11 nodes"
+    std::string metric;  ///< the metric group: "add", "remove" or "reweight"
+    std::string action;  ///< the summary label: "Add 1 node"
+    std::string title;   ///< the table title: "10 to 11 nodes"
   };
 
   explicit PlacementResults(const Result& result);
@@ -35,8 +35,8 @@ struct PlacementResults {
   MetricValues metrics;
   std::shared_ptr<const nlohmann::ordered_json>
       settings;                      ///< the section `lab` of the resolved config
-  std::vector<Strategy> strategies;  ///< empty for other studies
-  std::vector<Change> changes;       ///< only those that the config asks for
+  std::vector<Strategy> strategies;  ///< the compared strategies; empty for other studies
+  std::vector<Change> changes;       ///< the cluster changes that the config requests
 };
 
 }  // namespace shardsim

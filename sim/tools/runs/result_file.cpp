@@ -33,7 +33,6 @@ std::string cpu_model() {
   return "unknown";
 }
 
-/// The offset at which the JSON value that starts at `at` ends. `json` must be valid.
 std::size_t json_value_end_offset(std::string_view json, std::size_t at) {
   int depth = 0;
   for (std::size_t i = at; i < json.size(); ++i) {

@@ -24,14 +24,14 @@ struct Result {
   std::string question;
   /// The resolved config, from which the run can be repeated; see resolved_config().
   std::string config;
-  std::string config_hash;  ///< 16 hexadecimal digits
+  std::string config_hash;  ///< see config_hash(); 16 hexadecimal digits
   std::uint64_t seed{};
   RunMetrics metrics;
   /// Max throughput in ops/s, if additional runs measured it: under the run's own seed, then under
   /// further seeds.
   std::vector<double> carried_per_s{};
   std::vector<Verdict> expect;
-  std::string answer{};                 ///< empty for a point of a sweep
+  std::string answer{};                 ///< the summary text; empty for a sweep point
   std::vector<ConfigWarning> doubts{};  ///< warnings; a sweep has them in its summary instead
   double wall_s{};
   /// Wall-clock times that a study measured; see RunResult.

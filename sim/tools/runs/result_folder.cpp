@@ -47,7 +47,6 @@ std::set<std::string> result_files_in_index(std::string_view csv) {
   return names;
 }
 
-/// The start of a result file, with the members that precede the long metrics.
 std::string read_result_file_header(const std::filesystem::path& file) {
   constexpr std::size_t kHead = 16'384;
   std::string head(kHead, '\0');

@@ -113,7 +113,7 @@ class RunWriter {
         readable_count(m_["/metrics/requests/offered"])));
   }
 
-  /// "key 17 (6.50%), key 4 (3.27%)"
+  /// The hottest keys or partitions with their load shares: "key 17 (6.50%), key 4 (3.27%)"
   std::string format_hottest_items(const std::string& what, std::size_t count) const {
     std::vector<std::string> items;
     for (const Json& entry : m_.json("/metrics/hotspot/" + what + "/hottest")) {
@@ -319,7 +319,7 @@ Document warnings_and_files_document(std::span<const ConfigWarning> warnings,
   for (const ConfigWarning& d : warnings)
     count[d.setting] += d.kind == Problem::Kind::warning ? 1 : 0;
   for (const ConfigWarning& d : warnings) {
-    // The first warning about a setting stands for the others.
+    // Only the first warning about each setting is printed.
     const std::size_t same =
         d.kind == Problem::Kind::warning ? std::exchange(count[d.setting], 0) : 0;
     if (same == 0) continue;

@@ -13,8 +13,8 @@ enum class RunStatus : std::uint8_t {
   not_run,
   ok,
   not_saved,       ///< the run has metrics, but its result file could not be written
-  failed,          ///< exit status 1
-  invalid_config,  ///< exit status 2
+  failed,          ///< the simulation failed (exit status 1)
+  invalid_config,  ///< the config was rejected (exit status 2)
 };
 
 /// One run of one point under one seed. Sweeps, searches, rankings, comparisons and reports all use
@@ -23,7 +23,7 @@ struct RunRecord {
   Selection point{};  ///< the values of the swept settings
   std::uint64_t seed{};
   RunStatus status{RunStatus::not_run};
-  std::string error{};  ///< empty if the status is ok
+  std::string error{};  ///< the error message; empty if the status is ok
   MetricValues metrics{};
 
   /// Latencies in parts of the run. They give a single run its confidence intervals.
@@ -33,7 +33,7 @@ struct RunRecord {
   std::vector<double> predicted_imbalance{};
   /// Max throughput where further runs measured it: under the run's own seed, then under others.
   std::vector<double> max_throughputs{};
-  /// Max throughput would need a search, and nothing asked for one.
+  /// Whether the search for max throughput was skipped because nothing requested the metric.
   bool max_throughput_skipped{};
 
   double requests{};  ///< simulated requests

@@ -16,7 +16,7 @@ namespace shardsim {
 
 namespace {
 
-/// Thrown out of a run that must end.
+/// The exception that aborts a simulation when a stop is requested.
 struct RunStopped {};
 
 /// Scenarios that no thread is using. The runs of a point differ only in their seed, so a scenario

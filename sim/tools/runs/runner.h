@@ -25,24 +25,24 @@ struct RunnerProgress {
   std::size_t done{};
   std::size_t failed{};
   std::size_t total{};
-  double share{};     ///< the part of the work that is done, from 0 to 1
-  double requests{};  ///< simulated so far
+  double share{};     ///< the fraction of the work that is done, from 0 to 1
+  double requests{};  ///< requests simulated so far
 };
 
 struct RunnerOptions {
   std::uint32_t jobs{0};  ///< threads; 0 for one per core
   double budget{0};       ///< the requests that all runs may simulate together; 0 for no limit
-  /// Called from any thread; may be empty.
+  /// The progress callback, called from any thread; may be empty.
   std::function<void(const RunnerProgress&)> progress{};
-  /// Polled from any thread; all runs end once it returns true. May be empty.
+  /// The cancellation check, polled from any thread; true aborts all runs. May be empty.
   std::function<bool()> stop{};
 };
 
-/// Adapts a callback that takes only the share; an empty one stays empty.
+/// Adapts a progress callback that takes only the completed fraction; empty stays empty.
 std::function<void(const RunnerProgress&)> adapt_fraction_done_callback(
     std::function<void(double)> callback);
 
-/// A run that a search needs.
+/// A request for one simulation run, issued by a search such as `capacity`.
 struct RunRequest {
   std::string id;  ///< equal ids and replications always stand for the same run
   std::uint32_t replication{};
@@ -56,7 +56,7 @@ struct ResultStore {
   std::filesystem::path folder;
   /// The lock and the index of the folder; null if several processes share it.
   ResultFolder* owner{};
-  std::filesystem::path csv{};  ///< gets a folder of tables per run; empty for none
+  std::filesystem::path csv{};  ///< output folder for each run's CSV tables; empty for none
   bool fresh{};                 ///< ignore the results of earlier sweeps
   bool read_only{};             ///< run nothing; a run without a result file fails
   /// Completes the record of the config's run with this index before it is saved; may be empty.
@@ -83,7 +83,7 @@ class Runner {
 
   /// Sets the expected total number of runs, for the progress where there is no budget.
   void plan_runs(double runs) { planned_ = runs; }
-  /// How many more runs of the mean size so far fit into this part of the budget.
+  /// How many more runs of the mean size so far fit into this fraction of the request budget.
   std::size_t runs_left(double part = 1) const;
   double requests() const { return requests_; }
   double events() const { return events_; }
@@ -93,7 +93,7 @@ class Runner {
  private:
   using ProgressCallback = std::function<void(const RunProgress&)>;
   using Task = std::function<void(std::size_t, RunRecord&, const ProgressCallback&)>;
-  /// `partial`: each task is one simulation, so its own progress counts.
+  /// Runs tasks in parallel. With `partial`, progress within each simulation is reported too.
   std::vector<RunRecord> execute(std::size_t tasks, bool partial, const Task& task);
   void report_progress() const;
 
@@ -105,7 +105,7 @@ class Runner {
   std::size_t failed_{};
   double requests_{};
   double events_{};
-  double running_share_{};  ///< summed over the runs in progress
+  double running_share_{};  ///< the summed completed fractions of the runs in progress
   double running_requests_{};
   bool stopped_{};
 };

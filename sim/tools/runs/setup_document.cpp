@@ -109,7 +109,7 @@ class SetupWriter {
     });
   }
 
-  /// Empty if the setting varies or does not apply.
+  /// A setting's value as text; empty if the setting is swept or does not apply.
   std::string setting_value_text(std::string_view setting) const {
     const ResolvedValue* v = find(setting);
     return v == nullptr || is_swept(setting) ? "" : value_text(v->value);

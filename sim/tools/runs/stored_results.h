@@ -14,11 +14,11 @@ namespace shardsim {
 
 /// A result file, or the summary of a sweep, as `run` wrote it.
 struct StoredResults {
-  std::string path;  ///< as the user wrote it
+  std::string path;  ///< the file or folder, as given on the command line
   std::string text;  ///< the whole result file, or the sweep's summary.json
   /// `text` parsed, without the metrics of a single result.
   std::shared_ptr<const nlohmann::ordered_json> json;
-  RunMetrics metrics{};  ///< of a single result
+  RunMetrics metrics{};  ///< the metrics of a single result; empty for a sweep
   bool edited{};         ///< the metrics do not match the result's `metrics_hash`
   /// The runs of a sweep have only the metrics that its summary lists. RunRecord::file is a path.
   std::vector<RunRecord> runs{};

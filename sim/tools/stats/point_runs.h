@@ -21,8 +21,8 @@ struct PointRuns {
   double mean(const std::string& name) const { return mean_of(series(name), 1).value; }
 };
 
-/// Groups the runs that have metrics by point, in order of first appearance. The result points into
-/// `runs`.
+/// Groups the runs that have metrics by sweep point, in order of first appearance. The result
+/// points into `runs`.
 std::vector<PointRuns> group_by_point(std::span<const RunRecord> runs);
 
 // Compatibility aliases.

@@ -16,7 +16,6 @@ namespace {
 using Designs = std::vector<std::size_t>;
 using SettingTest = bool (*)(std::string_view);
 
-/// The settings of the cluster, without its policies.
 bool is_hardware_setting(std::string_view setting) {
   constexpr std::array kPolicies{"/cluster/node/queue", "/cluster/node/shedding",
                                  "/cluster/node/codel", "/cluster/autoscaling",
@@ -72,7 +71,6 @@ class Ranker {
     return std::ranges::any_of(all_, has_it) ? metric : "";
   }
 
-  /// Whether the designs differ in a setting for which `test` is false.
   bool differ_in_other_settings(const Designs& designs, SettingTest test) const {
     const auto others = [&](std::size_t d) {
       Selection values = r_.points[d].values;
@@ -191,7 +189,6 @@ class Ranker {
     return std::ranges::all_of(check_slo(r_.criteria.objective, r_.points[design]), &SloCheck::met);
   }
 
-  /// Sets the flags, and returns the designs without one.
   Designs flag_and_filter_designs(Designs designs) {
     const auto flag = [&](DesignFlag why, const auto& applies) {
       std::erase_if(designs, [&](std::size_t d) {
@@ -244,7 +241,7 @@ class Ranker {
       if (same || !all_have_metric(candidates, metric)) continue;
       const std::size_t better = sorted_by(candidates, metric).front();
       const std::size_t than = sorted_by(leaders, metric).back();
-      // One value beside several seeds of everything else cannot be significant.
+      // A metric measured under only one of several seeds cannot show a significant trade-off.
       if (better == than || (seeds > 1 && r_.points[than].series(metric).values.size() < 2))
         continue;
       if (classify_lead(better, than, metric) == Lead::clear)

@@ -25,8 +25,8 @@ namespace shardsim {
 struct RankingCriteria {
   std::vector<Expectation> objective{};  ///< the SLO; may be empty
   std::vector<std::string> shown{};      ///< the config's `show`; it does not affect the ranking
-  double matters{0.1};                   ///< relative to the larger of two values
-  std::string rank_by{};                 ///< a ShownMetric; empty for the default
+  double matters{0.1};                   ///< tie threshold, as a fraction of the larger value
+  std::string rank_by{};                 ///< the ranking metric; empty for the default
   /// Whether higher values of `rank_by` are better; nullopt as the metric declares it.
   std::optional<bool> higher_is_better{};
   bool closed_loop{};
@@ -34,9 +34,9 @@ struct RankingCriteria {
   std::map<Selection, double> cores{};
 };
 
-/// Why a design comes last.
+/// The reason why a design is disqualified and ranked last.
 enum class DesignFlag : std::uint8_t { none, no_value, more_errors, misses_slo };
-/// "misses SLO"; empty for `none`.
+/// The label of a disqualification, such as "misses SLO"; empty for `none`.
 std::string_view flag_text(DesignFlag flag);
 
 /// How some designs compare by one metric. Designs are indices into Ranking::points.
@@ -59,15 +59,15 @@ struct TradeOff {
   std::size_t than{};
 };
 
-/// Designs that ran under the same conditions.
+/// The ranking of designs that ran under the same workload and faults.
 struct RankedGroup {
   Selection conditions{};
-  std::vector<std::size_t> order{};    ///< the best first
+  std::vector<std::size_t> order{};    ///< design indices, best first
   bool sizes_only{};                   ///< the designs differ only in the size of the cluster
-  Contest contest{};                   ///< among the designs without a flag
-  std::optional<Contest> tie_break{};  ///< by p99, if that decided
+  Contest contest{};                   ///< the comparison of the designs not disqualified
+  std::optional<Contest> tie_break{};  ///< the comparison by p99, if it broke a tie
   std::vector<TradeOff> trade_offs{};
-  /// The contest that decided.
+  /// The comparison that determined the winner: the p99 tie-break if there is one.
   const Contest& deciding_comparison() const { return tie_break ? *tie_break : contest; }
 };
 
@@ -75,22 +75,22 @@ struct RankedGroup {
 /// not be saturated and must have an error rate of at most 0.1%.
 struct SmallestCluster {
   Selection conditions{};
-  std::vector<std::size_t> designs{};  ///< empty if no size is enough
+  std::vector<std::size_t> designs{};  ///< design indices; empty if no size is enough
 };
 
 struct Ranking {
   RankingCriteria criteria{};
   double alpha{};
-  std::vector<PointRuns> points{};  ///< in the order of the config; they point into the runs
-  std::vector<DesignFlag> flags{};  ///< for each point
-  std::string metric{};             ///< empty if the points have no metric to rank by
+  std::vector<PointRuns> points{};  ///< the sweep points in config order; they refer to the runs
+  std::vector<DesignFlag> flags{};  ///< the disqualification of each sweep point
+  std::string metric{};             ///< the ranking metric; empty if none is available
   /// The points differ only in their conditions, so they are ordered but none is a winner.
   bool conditions_only{};
   std::vector<RankedGroup> groups{};
   std::vector<SmallestCluster> smallest{};
 
   bool higher_is_better(const std::string& of_metric) const;
-  /// Whether more seeds would change nothing.
+  /// Whether the ranking is conclusive, so that more seeds would not change it.
   bool settled() const;
 };
 

@@ -15,7 +15,7 @@ namespace shardsim {
 
 namespace {
 
-/// Longer lists of designs or groups end with a count; the table has them all.
+/// Limits on listed designs and groups; longer lists end with a count of the rest.
 constexpr std::size_t kMaxListedDesigns = 4;
 constexpr std::size_t kMaxListedGroups = 12;
 
@@ -86,7 +86,7 @@ class RankingWriter {
         designs, [&](std::size_t d) { return format_design_with_value(d, metric); }, separator);
   }
 
-  /// The part of the SLO that is closest to its bound, or furthest beyond it.
+  /// The SLO condition that is closest to its bound, or furthest beyond it.
   SloCheck worst_slo_check(std::size_t design) const {
     return check_slo(r_.criteria.objective, r_.points[design]).front();
   }
@@ -187,7 +187,7 @@ class RankingWriter {
     if (!items.empty()) add(fmt::format("Trade-off: {}", fmt::join(items, "; ")));
   }
 
-  /// For points that differ only in their conditions.
+  /// Reports the metric's range over sweep points that differ only in workload or faults.
   void write_metric_range(const RankedGroup& g) {
     Designs known = g.order;
     const auto mean = [&](std::size_t d) { return r_.points[d].mean(r_.metric); };
@@ -201,7 +201,6 @@ class RankingWriter {
                           format_metric_mean(*high, r_.metric), design_label(*high)));
   }
 
-  /// For one point under several seeds.
   void write_only_design() {
     conditions_ = r_.points[0].values;
     std::vector<std::string> items;

@@ -12,9 +12,9 @@ namespace shardsim {
 /// with these columns has all of them.
 struct RankingSummary {
   std::vector<std::string> lines;
-  std::vector<std::string> metrics;  ///< the ranked one first
+  std::vector<std::string> metrics;  ///< the cited metrics, the ranking metric first
 };
-/// `label` replaces that of the ranked metric, and `seeds_option` is the option that adds seeds.
+/// Summarizes a ranking. `label` renames its metric; `seeds_option` is the flag for more seeds.
 RankingSummary summarize(const Ranking& ranking, const std::string& label = {},
                          std::string_view seeds_option = "--set replications=");
 

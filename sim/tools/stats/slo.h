@@ -17,7 +17,7 @@ struct ConfigFile;
 /// The error rate that is tolerated where no SLO gives one.
 inline constexpr double kUsualFailures = 0.001;
 
-/// The JSON pointer of the metric that a part bounds, and its value in a run.
+/// The JSON pointer of the metric that an SLO condition bounds, and its value in a run.
 std::string slo_metric(const Expectation& part);
 double slo_value(const Expectation& part, const MetricValues& run);
 
@@ -26,7 +26,7 @@ double slo_value(const Expectation& part, const MetricValues& run);
 /// progress.
 double slo_value_to_bound_ratio(const Expectation& part, const MetricValues& run);
 
-/// A part of the SLO, checked against the mean of a point's runs.
+/// One SLO condition, checked against the mean over a sweep point's runs.
 struct SloCheck {
   const Expectation* part{};
   double value{};
@@ -34,7 +34,7 @@ struct SloCheck {
   bool met() const { return usage <= 1; }
   std::string text() const;  ///< "get p99 4.28ms < 15ms"
 };
-/// All parts, the worst first.
+/// Checks each SLO condition at a sweep point; the worst result comes first.
 std::vector<SloCheck> check_slo(std::span<const Expectation> slo, const PointRuns& point);
 
 std::string slo_text(const Expectation& part);  ///< "get p99 < 20ms"

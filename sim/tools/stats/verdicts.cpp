@@ -93,13 +93,12 @@ std::string describe_infinite_value_cause(std::string_view metric,
                      runs.size() > 1 ? " in one of the runs" : "");
 }
 
-/// A point's name, or else the values by which the expectation selects it.
+/// A sweep point's name, or else the values by which the expectation selects it.
 std::string point_text(const Selection& selected_by, const Selection& values) {
   const bool named = selected_value(values, kPointName) != nullptr;
   return selection_text(named || selected_by.empty() ? values : selected_by);
 }
 
-/// A note on the unit that was assumed for a bound without one; may be empty.
 std::string assumed_unit_note_text(const Expectation& e) {
   return e.assumed.empty() ? "" : "; " + e.assumed;
 }

@@ -35,7 +35,6 @@ bool is_max_throughput_requested(const ConfigFile& config) {
   return std::ranges::find(named, kMaxThroughput) != named.end();
 }
 
-/// Sets the max throughput of a run; see complete_max_throughput().
 void measure_max_throughput(const ConfigFile& config, std::size_t run, std::uint32_t seeds,
                             bool named, RunRecord& record) {
   const std::optional<double> own = record.metrics.find(kMaxThroughput);
@@ -72,7 +71,7 @@ ResultStore make_result_store(const ConfigFile& config, const SweepOptions& opti
     } else if (ranked) {
       measure_max_throughput(config, run, 1, named, record);
     } else {
-      // Only some runs could extrapolate it unaided, and their mean would be biased.
+      // Only some runs yield max throughput without a search, so their mean would be biased.
       record.metrics.erase(kMaxThroughput);
     }
   };

@@ -21,12 +21,12 @@ std::uint32_t max_replications(std::size_t points, double requests, double budge
 
 struct SweepOptions {
   std::filesystem::path folder;
-  std::filesystem::path csv{};    ///< gets a folder of tables per run; empty for none
+  std::filesystem::path csv{};    ///< output folder for each run's CSV tables; empty for none
   std::uint32_t jobs{0};          ///< threads; 0 for one per core
-  double budget{kRequestBudget};  ///< for execute_sweep_until_settled()
+  double budget{kRequestBudget};  ///< max simulated requests when adding seeds
   bool fresh{};                   ///< run all points, even if their results are in the folder
   bool merge{};                   ///< run nothing, but combine the results of execute_sweep_part()
-  /// Called from any thread; may be empty.
+  /// The progress callback, called from any thread; may be empty.
   std::function<void(const RunnerProgress&)> progress{};
   /// The progress of the first run alone, from any thread; may be empty.
   std::function<void(const RunProgress&)> first_run{};
@@ -73,7 +73,7 @@ std::vector<RunRecord> execute_sweep_part(const ConfigFile& config, const SweepP
 /// if the run is stationary, and by a search otherwise.
 void complete_max_throughput(const ConfigFile& config, std::size_t run, RunRecord& record);
 
-/// The CPU time of that search for one run of a point; 0 if it needs none.
+/// The estimated CPU time of a run's max throughput search; 0 if it needs none.
 double max_throughput_search_s(const ConfigFile& config, std::size_t run);
 
 }  // namespace shardsim

@@ -18,7 +18,6 @@ bool contains(const std::vector<std::string>& list, const std::string& name) {
   return std::ranges::find(list, name) != list.end();
 }
 
-/// The cells of a metric's column, in the order of the points.
 std::vector<TableCell> metric_cells(const Ranking& ranking, const std::string& metric) {
   std::vector<Series> series;
   for (const PointRuns& p : ranking.points) series.push_back(p.series(metric));
@@ -60,7 +59,6 @@ DataTable points_table(const RankedSweep& ranked, const std::vector<std::string>
   return table;
 }
 
-/// The columns that `--format csv` has had since its release.
 std::vector<std::string> released_csv_metrics(const RankedSweep& ranked) {
   const ConfigFile& config = ranked.config;
   if (!config.show.empty() || !config.expected_metrics.empty()) {

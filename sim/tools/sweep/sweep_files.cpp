@@ -90,7 +90,7 @@ class MeansOfPoints {
 
  private:
   std::vector<std::string> metrics_;
-  /// For each point: the means and uncertainties as texts.
+  /// The CSV cells of each sweep point: metric means and confidence half-widths.
   std::map<Selection, std::vector<std::string>> cells_;
 };
 
