@@ -35,7 +35,7 @@ TEST(EventQueue, SimultaneousEventsPopInSchedulingOrder) {
   }
 }
 
-// So many events are pushed that the timing wheel is resized several times before the first pop.
+// So many events are pushed that the calendar queue is resized several times before the first pop.
 TEST(EventQueue, KeepsOrderWhenResizedBeforeFirstPop) {
   EventQueue queue;
   std::set<std::pair<Time, std::uint64_t>> reference;

@@ -111,8 +111,8 @@ TEST(Versions, SequentialKeysUseAtMost77BytesEach) {
   EXPECT_EQ(versions.find({.hash = kKeys - 1, .position = 0}), kKeys - 1);
 }
 
-// More writes are in flight than the ring initially has slots. They finish in any order, and some
-// never do.
+// More writes are in flight than the ring buffer initially has slots. They finish in any order, and
+// some never do.
 TEST(Versions, LogPrunesOnlyFullyReplicatedRecords) {
   constexpr std::size_t kCopies = 3;
   std::size_t forgotten = 0;

@@ -4,8 +4,8 @@
 
 namespace shardsim {
 
-/// How often this program has called operator new so far, in all threads. If a test includes this
-/// header, tests/CMakeLists.txt links the counting operators into the program of its folder.
+/// The number of operator new calls so far, in all threads. If a test includes this header,
+/// tests/CMakeLists.txt links the counting operators into the program of its folder.
 std::uint64_t allocations();
 
 }  // namespace shardsim

@@ -62,8 +62,8 @@ bool use_orders_system(Plan& p, Draws& d) {
   return true;
 }
 
-/// The system `use_time_series_system`. Each device has one partition and all points are in one
-/// window, so that the audits can treat a device as a key.
+/// Selects `time_series`. Each device has one partition and all data points are in one window, so
+/// that the audits can treat a device as a key.
 bool use_time_series_system(Plan& p, Draws& d) {
   if (p.non_kv_system) return false;
   constexpr std::array<const char*, 3> kBy{"device", "window", "device_and_window"};

@@ -29,8 +29,8 @@ struct Guarantees {
   };
   std::optional<Orders> orders{};
   std::uint32_t tables() const { return orders ? orders->tables : 1; }
-  /// Requests access entities such as videos, each with records in several tables. The audit does
-  /// not track individual records then.
+  /// Whether requests access entities such as videos, each with records in several tables. The
+  /// audit does not track individual records then.
   bool composite_records{};
   /// Whether versions are consecutive integers. All writes of a multi-key request then start
   /// together.

@@ -47,7 +47,7 @@ constexpr unsigned kRunTimeoutS = 120;
 // Removing a setting during shrinking may make a run very long, so trials have a short limit.
 constexpr unsigned kTrialTimeoutS = 3;
 constexpr double kShrinkTimeoutS = 120;
-// Rare features are reported only from this many runs on: a feature with a frequency of 1% then
+// The minimum number of runs for reporting rare features: a feature with a frequency of 1% then
 // occurs at least once with probability 99%.
 constexpr std::uint64_t kMinRunsForCoverage = 460;
 

@@ -1,6 +1,6 @@
 // Goal: a comparison reports each design's max throughput, independent of the configured arrival
-// rate. Method: nodes, network interfaces and consumers whose capacity follows from their costs;
-// the `capacity` search on built-in scenarios.
+// rate. Method: nodes, network interfaces and consumers whose capacity follows from their service
+// times; the `capacity` search on built-in scenarios.
 #include "sim/tools/search/max_throughput.h"
 
 #include <fmt/format.h>

@@ -1,6 +1,6 @@
 // Goal: overloads that the mean CPU utilization hides are reported before the run: throttling, rate
 // peaks, slow nodes and saturated log consumers. Method: each rule has a config that warns and a
-// neighbor that does not, and a short run of both confirms the prediction.
+// similar one that does not, and a short run of both confirms the prediction.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <unistd.h>

@@ -1,5 +1,5 @@
-// Goal: points go to the partitions of their key, and each query touches only the partitions that
-// can hold its points. Method: compare the metrics of full runs with analytical values.
+// Goal: data points go to the partitions of their key, and each query touches only the partitions
+// that can hold its data points. Method: compare the metrics of full runs with analytical values.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 

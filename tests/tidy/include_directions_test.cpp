@@ -1,4 +1,4 @@
-// Goal: the parts of the simulator depend on each other in one direction only, and its headers
+// Goal: the layers of the simulator depend on each other in one direction only, and its headers
 // include no header that takes long to compile. Method: a list says what each folder may include,
 // and every #include line is compared with it. A second list says what a folder may not reach
 // through any chain of includes.

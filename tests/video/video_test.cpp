@@ -266,8 +266,8 @@ TEST(Video, RisingCreatorGetsConfiguredShareOfRequests) {
          "store": { "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
          "workload": { "arrivals": { "rate": "5k/s" }, "mix": { "get": 1 },
                        "keys": { "count": "1M", "distribution": "uniform" } })");
-  // One of 20 nodes has the rising creator's 30% of the requests, and its part of the others, which
-  // varies from node to node.
+  // One of 20 nodes has the rising creator's 30% of the requests, plus its share of the other
+  // requests, which varies from node to node.
   EXPECT_NEAR(m["hotspot"]["node_requests"]["max_over_mean"].get<double>(), 20 * 0.3 + 0.7, 0.35);
 }
 
