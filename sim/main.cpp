@@ -8,12 +8,12 @@
 
 /// Registers the built-in models and workloads, which no other file in sim/ may include.
 int main(int argc, char** argv) {
-  shardsim::reuse_memory();
+  shardsim::retain_freed_memory();
   const shardsim::Registries built_in{.placements = shardsim::built_in_placements(),
                                       .systems = shardsim::built_in_systems(),
                                       .workload_parts = shardsim::built_in_workload_parts(),
-                                      .make_workload = &shardsim::built_in_workload,
+                                      .make_workload = &shardsim::make_built_in_workload_factory,
                                       .studies = shardsim::built_in_studies(),
-                                      .look_at_file = &shardsim::look_at_file};
+                                      .look_at_file = &shardsim::analyze_data_file};
   return shardsim::run_command(argc, argv, built_in);
 }

@@ -212,7 +212,7 @@ class Diurnal final : public Arrivals {
       clock_.advance(portable::exponential(bits.a) * gap_ns_);
       const double periods = clock_.nanoseconds() * periods_per_ns_ + phase_;
       const double rate = 1 + amplitude_ * std::sin(kTwoPi * (periods - std::floor(periods)));
-      if (unit(bits.b) * (1 + amplitude_) < rate || clock_.nanoseconds() >= 4e18) {
+      if (uniform_unit_interval(bits.b) * (1 + amplitude_) < rate || clock_.nanoseconds() >= 4e18) {
         return clock_.now();
       }
     }

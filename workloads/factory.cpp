@@ -80,7 +80,7 @@ void Factory::describe(Fields& f, std::span<const Operation> operations) {
            "Published statistics of a production system. Other settings of this section override "
            "them and supply unpublished values; the key count is always required.");
   if (preset_ != preset_before && preset_ != 0) ycsb_presets()[preset_ - 1].apply(config_);
-  if (profile_ != profile_before && profile_ != 0) apply(*profile(), config_);
+  if (profile_ != profile_before && profile_ != 0) apply_profile(*profile(), config_);
 
   f.optional_object("trace", has_trace_, "Requests replayed from a file.", [this](Fields& inner) {
     inner.add(trace_);

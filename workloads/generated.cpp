@@ -61,7 +61,7 @@ Generated::Generated(const GeneratedConfig& config, const WorkloadInput& input)
   if (config.keys.distribution == KeyDistribution::measured) {
     const std::vector<HotKeyConfig>& hottest = config.keys.hottest;
     for (std::size_t i = 0; i < hottest.size() && i < config.keys.count; ++i) {
-      if (!hottest[i].name.empty()) names_.emplace(space_.number(i), hottest[i].name);
+      if (!hottest[i].name.empty()) names_.emplace(space_.key_number_at(i), hottest[i].name);
     }
   }
   if (const double inserts = mix_.share(insert_op_); inserts > 0) {
@@ -72,7 +72,7 @@ Generated::Generated(const GeneratedConfig& config, const WorkloadInput& input)
     popularity_.key_count += new_keys;
   }
   // Popularity changes during the run, so the shares of keys over the whole run are unknown.
-  if (changes_.any()) popularity_.groups.clear();
+  if (changes_.has_flash_or_drift()) popularity_.groups.clear();
 }
 
 bool Generated::next(Request& request) {
@@ -162,10 +162,10 @@ void Generated::draw(Request& request) {
     drawn_ = {next_insert_index(), 0};
   } else {
     drawn_ = keys_->draw(request.id, newest_);
-    if (changes_.any()) [[unlikely]]
+    if (changes_.has_flash_or_drift()) [[unlikely]]
       drawn_.index = changes_.key_at(drawn_.index, request.id, request.intended_start);
   }
-  const std::uint64_t number = space_.number(drawn_.index);
+  const std::uint64_t number = space_.key_number_at(drawn_.index);
   request.key = space_.key(number);
   request.detail() = request.key;
   request.rows = keys_per_request_[request.operation.index()];
@@ -183,7 +183,7 @@ void Generated::draw(Request& request) {
   request.zone = ZoneId{0};
   if (zones_ > 1) {
     const std::uint64_t bits = zone_stream_.bits(draw_key).a;
-    request.zone = ZoneId{static_cast<std::uint32_t>(below(bits, zones_))};
+    request.zone = ZoneId{static_cast<std::uint32_t>(uniform_int_below(bits, zones_))};
   }
 }
 
@@ -192,12 +192,13 @@ Key Generated::further_key(const Request& request, std::uint32_t i) const {
   constexpr unsigned kRequestIdBits = 44;
   const RequestId synthetic_id{request.id.value + (std::uint64_t{i} << kRequestIdBits)};
   std::uint64_t index = keys_->draw(synthetic_id, request.detail().hash).index;
-  if (changes_.any()) index = changes_.key_at(index, synthetic_id, request.intended_start);
-  return space_.key(space_.number(index));
+  if (changes_.has_flash_or_drift())
+    index = changes_.key_at(index, synthetic_id, request.intended_start);
+  return space_.key(space_.key_number_at(index));
 }
 
 std::optional<std::uint64_t> Generated::last_rank() const {
-  if (changes_.any()) return {};
+  if (changes_.has_flash_or_drift()) return {};
   return inserted_ ? config_.keys.count : keys_->rank(drawn_);
 }
 

@@ -56,7 +56,9 @@ class Generated final : public Workload {
   double records() const override {
     return static_cast<double>(wrapped_ ? space_.capacity() : newest_ + 1);
   }
-  std::optional<Key> key(std::uint64_t i) const override { return space_.key(space_.number(i)); }
+  std::optional<Key> key(std::uint64_t i) const override {
+    return space_.key(space_.key_number_at(i));
+  }
   std::vector<std::uint64_t> sorted_positions() const override;
   bool new_keys_last() const override;
   std::string name_of(const Key& key) const override;

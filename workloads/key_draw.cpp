@@ -36,7 +36,7 @@ std::uint64_t YcsbZipfian::fnv1a_hash(std::uint64_t value) {
 }
 
 std::uint64_t YcsbZipfian::item(std::uint64_t bits) const {
-  const double u = unit(bits);
+  const double u = uniform_unit_interval(bits);
   const double uz = u * kZeta;
   if (uz < 1) return 0;
   if (uz < item1_threshold_) return 1;
@@ -135,7 +135,7 @@ class Uniform final : public SingleDrawDistribution {
  public:
   using SingleDrawDistribution::SingleDrawDistribution;
   DrawnKey draw(RequestId request, std::uint64_t) const override {
-    const std::uint64_t i = below(bits(request).a, count_);
+    const std::uint64_t i = uniform_int_below(bits(request).a, count_);
     return {i, i};
   }
   Popularity popularity() const override { return {{{1 / count(), count()}}, count()}; }
@@ -184,7 +184,8 @@ class Hotspot final : public SingleDrawDistribution {
   DrawnKey draw(RequestId request, std::uint64_t) const override {
     const RandomBits b = bits(request);
     const bool hot = threshold_ == UINT64_MAX || b.a < threshold_;
-    const std::uint64_t i = hot ? below(b.b, hot_) : hot_ + below(b.b, count_ - hot_);
+    const std::uint64_t i =
+        hot ? uniform_int_below(b.b, hot_) : hot_ + uniform_int_below(b.b, count_ - hot_);
     return {i, i};
   }
   Popularity popularity() const override {
@@ -279,7 +280,8 @@ class Measured final : public SingleDrawDistribution {
     const RandomBits b = bits(request);
     const auto found = std::upper_bound(end_.begin(), end_.end() - 1, b.a) - end_.begin();
     const auto group = static_cast<std::size_t>(found);
-    const std::uint64_t i = first_[group] + below(b.b, first_[group + 1] - first_[group]);
+    const std::uint64_t i =
+        first_[group] + uniform_int_below(b.b, first_[group + 1] - first_[group]);
     return {i, i};
   }
   Popularity popularity() const override { return popularity_; }

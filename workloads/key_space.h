@@ -36,7 +36,7 @@ class Permutation {
   static std::uint64_t round_function(std::uint64_t x, std::uint64_t key, std::uint64_t size) {
     x = (x + key) * 0x9e3779b97f4a7c15u;
     x = (x ^ (x >> 32)) * 0xd6e8feb86659fd93u;
-    return below(x ^ (x >> 32), size);
+    return uniform_int_below(x ^ (x >> 32), size);
   }
   static std::uint64_t add_mod(std::uint64_t x, std::uint64_t y, std::uint64_t size) {
     const std::uint64_t sum = x + y;

@@ -29,7 +29,7 @@ KeyChanges::KeyChanges(std::vector<FlashConfig> flashes, double drift, std::uint
 
 std::uint64_t KeyChanges::flash_key(std::size_t i) const {
   const RandomBits bits = flash_stream_.bits({.request = i, .entity = 1});
-  return below(bits.a, keys_);
+  return uniform_int_below(bits.a, keys_);
 }
 
 std::uint64_t KeyChanges::key_at(std::uint64_t key, RequestId request, Time when) const {
@@ -38,7 +38,7 @@ std::uint64_t KeyChanges::key_at(std::uint64_t key, RequestId request, Time when
     if (when - kStart < flash.at || when - kStart - flash.at >= flash.lasting) continue;
     const RandomBits bits =
         flash_stream_.bits({.request = request.value, .replica = static_cast<std::uint16_t>(i)});
-    if (unit(bits.a) < flash.share) return flash_key(i);
+    if (uniform_unit_interval(bits.a) < flash.share) return flash_key(i);
   }
   return period_ > Duration{0} ? key_after_drift(key, when) : key;
 }
@@ -47,13 +47,13 @@ std::uint64_t KeyChanges::key_at(std::uint64_t key, RequestId request, Time when
 // and a rank's current key can be computed without replaying its history.
 std::uint64_t KeyChanges::key_after_drift(std::uint64_t key, Time when) const {
   const auto period = static_cast<std::uint64_t>(period_.count());
-  const std::uint64_t phase = below(drift_stream_.bits({.request = key}).a, period);
+  const std::uint64_t phase = uniform_int_below(drift_stream_.bits({.request = key}).a, period);
   const std::uint64_t generation =
       (static_cast<std::uint64_t>((when - kStart).count()) + phase) / period;
   if (generation == 0) return key;
   const RandomBits bits =
       drift_stream_.bits({.request = key, .entity = static_cast<std::uint32_t>(generation)});
-  return below(bits.a, keys_);
+  return uniform_int_below(bits.a, keys_);
 }
 
 namespace {

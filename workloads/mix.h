@@ -75,7 +75,8 @@ struct ScanLength {
 
   std::uint32_t draw(std::uint64_t bits) const {
     if (kind == ScanLengthKind::constant) return rows;
-    return least + static_cast<std::uint32_t>(below(bits, std::uint64_t{most} - least + 1));
+    return least +
+           static_cast<std::uint32_t>(uniform_int_below(bits, std::uint64_t{most} - least + 1));
   }
   double mean() const {
     return kind == ScanLengthKind::constant ? rows : (static_cast<double>(least) + most) / 2;

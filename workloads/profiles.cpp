@@ -75,7 +75,7 @@ std::vector<MissingValue> missing_profile_values(const Profile& p, const Generat
   }
   if (c.mix.empty()) add_missing("mix", "shares of operations", "give /workload/mix");
   if (c.value_size.bytes().kind() == Distribution::Kind::constant &&
-      c.value_size.bytes().first() <= 0) {
+      c.value_size.bytes().first_parameter() <= 0) {
     add_missing("value_size", "value size", "give /workload/value_size");
   }
   return missing;

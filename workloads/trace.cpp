@@ -146,7 +146,7 @@ std::vector<FileRead> Replay::files_read() const {
   const double last_s = static_cast<double>(s.last_ns) * 1e-9;
   return {{"/workload/trace/file",
            file_read_summary(
-               config_.trace.file, reader_.layout(), format_count_with_noun(s.rows, "row"),
+               config_.trace.file, reader_.describe_layout(), format_count_with_noun(s.rows, "row"),
                dates ? format_utc_range(s.first_ns, s.last_ns) + " UTC"
                      : fmt::format("{:.6g} to {:.6g} s", first_s, last_s),
                reader_.merged_rows() > 0
@@ -283,7 +283,7 @@ void Replay::fill_request_from_row(const TraceRow& row, Request& request) {
       row.value_size ? *row.value_size : config_.value_size.draw(size_stream_.bits(draw_key).a);
   const std::uint64_t where = row.client.empty() ? zone_stream_.bits(draw_key).a
                                                  : XXH64(row.client.data(), row.client.size(), 0);
-  request.zone = ZoneId{static_cast<std::uint32_t>(below(where, zones_))};
+  request.zone = ZoneId{static_cast<std::uint32_t>(uniform_int_below(where, zones_))};
 }
 
 Key Replay::scan_end_key(const Key& first, std::uint32_t rows) const {

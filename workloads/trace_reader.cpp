@@ -338,7 +338,7 @@ TraceReader::Found TraceReader::next_sorted_row(TraceRow& row) {
 }
 
 std::string TraceReader::describe_layout() const {
-  return table_ ? table_->layout() : lines_->text().encoding();
+  return table_ ? table_->describe_layout() : lines_->text().encoding();
 }
 
 }  // namespace shardsim::workloads

@@ -53,7 +53,7 @@ class Zipf {
 
  private:
   bool try_accept_rank(std::uint64_t bits, std::uint64_t& rank) const {
-    const double u = high_ + unit(bits) * (low_ - high_);
+    const double u = high_ + uniform_unit_interval(bits) * (low_ - high_);
     const double x = inverse_density_integral(u);
     const double k = std::clamp(static_cast<double>(static_cast<std::int64_t>(x + 0.5)), 1.0, n_);
     rank = static_cast<std::uint64_t>(k) - 1;

@@ -214,9 +214,10 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   }
   std::vector<HeldCopy> copies_of(const Request& request) const override {
     const SentEvents::Sent sent = sent_.find(request.id);
-    return events_.shards().copies_of(sent.partition == SentEvents::kNoPartition
-                                          ? log_.key(random_log_partition(request), UINT32_MAX)
-                                          : log_.key(sent.partition, sent.number));
+    return events_.shards().replica_versions_of(
+        sent.partition == SentEvents::kNoPartition
+            ? log_.key(random_log_partition(request), UINT32_MAX)
+            : log_.key(sent.partition, sent.number));
   }
 
  private:
@@ -260,7 +261,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   const Route& route_to_log_partition(const Key& event) {
     Route& route = routes_[LogPartitions::partition_of(event)];
     route.key = event;
-    route.look_up();
+    route.refresh_replicas();
     return route;
   }
 
@@ -276,7 +277,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
 
   void performed(const CoordinatedRequest& coordinated, const Reply& written) override {
     const Request& r = coordinated.request();
-    if (!is_event(r) || !written.good()) return;
+    if (!is_event(r) || !written.is_success()) return;
     // Deduplicate: after a lost reply the client resends an event that the log already has.
     if (SentEvents::Sent& sent = sent_[r.id]; !sent.stored) {
       const PageEvent event = source_.event_of(r);
@@ -335,7 +336,8 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     const Reply found = co_await dashboards_.scan_each(coordinated, std::span{&client, 1},
                                                        static_cast<std::uint32_t>(rows),
                                                        consumer_context_.written_sums.mean());
-    if (found.good()) dashboard_cache_.renew(coordinated.coordinator, client.position, now, pane);
+    if (found.is_success())
+      dashboard_cache_.insert_or_refresh(coordinated.coordinator, client.position, now, pane);
     co_return found;
   }
 
@@ -351,7 +353,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     const std::uint32_t rows = coordinated.request().rows;
     const Reply found =
         co_await events_.scan_all(coordinated, rows, AnalyticsConfig::kCount, config_.batch_groups);
-    if (found.good()) {
+    if (found.is_success()) {
       const std::int64_t nodes = found.partitions_touched;
       counts_.shuffled += Bytes{AnalyticsConfig::kCount.count * nodes *
                                 std::min<std::int64_t>(rows / nodes, config_.batch_groups)};
@@ -440,7 +442,7 @@ class AnalyticsFactory final : public StoreFactory {
   }
 
   SampleRules sample_rules(bool faults) const override {
-    SampleRules rules = store_rules(faults);
+    SampleRules rules = store_sampling_rules(faults);
     rules.effects_last = config_.cache;
     if (config_.counting != Counting::each_event) {
       const Duration late = config_.late_share > 0 ? 2 * config_.late_by : Duration{0};

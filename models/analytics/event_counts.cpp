@@ -45,7 +45,7 @@ void describe_counts(const EventCounts& c, MetricSink& sink, Time now) {
     sink.integer("unread_most", c.most_unread, "Maximum backlog of one partition, in events.");
     sink.integer("state_bytes_most", static_cast<std::uint64_t>(c.held.count),
                  "Peak total size of the consumers' aggregation state.");
-    describe_lag("lag_us", c.lag.at(now),
+    describe_lag("lag_us", c.lag.distribution_at(now),
                  "Consumer lag: time from an event's append until it is aggregated.", sink,
                  "an event is aggregated", "p99 consumer lag");
   });

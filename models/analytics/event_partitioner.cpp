@@ -32,8 +32,8 @@ std::uint64_t EventSource::draw_page(const Request& r) const {
   const auto steps = static_cast<std::uint64_t>(std::bit_width(config_.pages));
   for (std::uint32_t attempt = 1;; ++attempt) {
     const RandomBits bits = stream_.bits({.request = r.id.value, .entity = attempt});
-    const std::uint64_t first = std::uint64_t{1} << below(bits.a, steps);
-    const std::uint64_t page = first + below(bits.b, first);
+    const std::uint64_t first = std::uint64_t{1} << uniform_int_below(bits.a, steps);
+    const std::uint64_t page = first + uniform_int_below(bits.b, first);
     // Rejection sampling: the last step may be incomplete.
     if (page <= config_.pages) return page;
   }
@@ -54,7 +54,7 @@ std::uint32_t heavy_client_partition_count(const AnalyticsConfig& config,
   if (config.partition_by == EventsBy::w_choices) return config.partitions;
   if (config.partition_by != EventsBy::d_choices) return config.salts;
   constexpr double kEpsilon = 1e-4;
-  return head_choices(shares, config.partitions, kEpsilon).choices;
+  return compute_hot_key_choices(shares, config.partitions, kEpsilon).choices;
 }
 
 EventPartitioner::EventPartitioner(const AnalyticsConfig& config, std::uint64_t seed)

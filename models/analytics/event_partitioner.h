@@ -27,7 +27,7 @@ class LogPartitions {
   std::uint32_t count() const { return count_; }
   // The key scheme of the log table. With two bits more than kMaxPartitions needs, a hash stays in
   // the middle half of its range.
-  KeyScheme scheme() const { return KeyScheme::in_parts(std::uint64_t{1} << kBits, 14); }
+  KeyScheme scheme() const { return KeyScheme::with_hash_prefix(std::uint64_t{1} << kBits, 14); }
   /// The key of a record in a partition. The version store (Versions) keeps records with
   /// consecutive numbers adjacently in memory.
   Key key(std::uint32_t partition, std::uint32_t record) const {

@@ -10,7 +10,7 @@ namespace shardsim {
 Duration ConsumerContext::service_time_per_event() const {
   const ServiceConfig& costs = cluster.config().node.service;
   return costs.scan.mean() / PartitionConsumer::kMaxPollRecords +
-         costs.scan_row.mean() * config.panes_per_window() + costs.reading(event_size);
+         costs.scan_row.mean() * config.panes_per_window() + costs.read_time_for_size(event_size);
 }
 
 Duration PartitionConsumer::cpu_demand() const {
@@ -84,14 +84,14 @@ NodeId PartitionConsumer::assigned_node() const {
   const Cluster& cluster = shared_.cluster;
   const Time oldest = simulation().now() - shared_.config.session_timeout;
   const NodeId* in_session = std::ranges::find_if(replicas, [&](NodeId n) {
-    return cluster.all_reachable() || !cluster.condition(n).silent() ||
+    return cluster.all_reachable() || !cluster.condition(n).is_unresponsive() ||
            cluster.down_since(n) > oldest;
   });
   return in_session == replicas.end() ? kNoNode : *in_session;
 }
 
 bool PartitionConsumer::is_owner_alive() const {
-  return node_ != kNoNode && shared_.cluster[node_].up() &&
+  return node_ != kNoNode && shared_.cluster[node_].is_up() &&
          shared_.cluster[node_].incarnation() == incarnation_;
 }
 
@@ -101,7 +101,7 @@ bool PartitionConsumer::update_owner() {
   const Cluster& cluster = shared_.cluster;
   const NodeId node = assigned_node();
   if (node == kNoNode) return false;
-  if (node == node_ && cluster[node].incarnation() == incarnation_) return cluster[node].up();
+  if (node == node_ && cluster[node].incarnation() == incarnation_) return cluster[node].is_up();
   if (node_ != kNoNode) {
     ++moves_;
     ++shared_.counts.moves;
@@ -110,7 +110,7 @@ bool PartitionConsumer::update_owner() {
   }
   node_ = node;
   incarnation_ = cluster[node].incarnation();
-  return cluster[node].up();
+  return cluster[node].is_up();
 }
 
 // Aggregation.
@@ -125,7 +125,7 @@ Duration PartitionConsumer::draw_batch_service_time(std::uint64_t events) {
                             .attempt = kBackgroundDraws});
   return costs.scan.draw(bits.a) +
          costs.scan_row.draw_sum(events * shared_.config.panes_per_window(), bits.b) +
-         costs.reading(shared_.event_size) * static_cast<std::int64_t>(events);
+         costs.read_time_for_size(shared_.event_size) * static_cast<std::int64_t>(events);
 }
 
 void PartitionConsumer::aggregate_next_event() {

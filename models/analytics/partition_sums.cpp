@@ -22,7 +22,7 @@ PartitionSums::Window PartitionSums::earliest_window_of(const LoggedEvent& event
   Time first = kStart;
   if (config_->staggered) {
     const auto pane_length = static_cast<std::uint64_t>(config_->pane.count());
-    first += Duration{static_cast<std::int64_t>(below(client, pane_length))};
+    first += Duration{static_cast<std::int64_t>(uniform_int_below(client, pane_length))};
   }
   const std::int64_t pane = interval_index(event.time - first, config_->pane);
   return {.client = client, .number = pane, .ends = first + (pane + 1) * config_->pane};

@@ -34,7 +34,7 @@ bool Audience::should_receive_post(std::uint64_t follower, std::uint64_t post) c
   if (max_followed_ == 0) return true;
   const std::uint64_t followed = graph_.followed(follower);
   return followed <= max_followed_ ||
-         below(spread_bits(follower ^ spread_bits(post)), followed) < max_followed_;
+         uniform_int_below(spread_bits(follower ^ spread_bits(post)), followed) < max_followed_;
 }
 
 void Audience::locate_followers(std::uint64_t user, std::uint64_t followers, std::uint64_t post) {

@@ -55,7 +55,7 @@ class TweetLayout final : public Keys {
     return partition_key(author, tweet, (posted - kStart) / config_.time_bucket);
   }
   Key any_key_in(std::uint64_t partition_key_id) const {
-    return collections_.in(partition_key_id, partition_key_id);
+    return collections_.key_in_collection(partition_key_id, partition_key_id);
   }
   KeyScheme scheme() const { return collections_.scheme(); }
 
@@ -95,14 +95,14 @@ class TweetLayout final : public Keys {
   static constexpr std::int64_t kBuckets = 1000;
 
   Key tweet_key(std::uint64_t author, std::uint64_t tweet, std::int64_t time_bucket) const {
-    return collections_.in(partition_key(author, tweet, time_bucket), tweet);
+    return collections_.key_in_collection(partition_key(author, tweet, time_bucket), tweet);
   }
   std::uint64_t partition_key(std::uint64_t author, std::uint64_t tweet,
                               std::int64_t time_bucket) const {
     if (config_.partition_by == TweetsBy::user)
-      return collections_.anywhere(users_.key_of_user(author).hash);
-    if (config_.partition_by == TweetsBy::tweet) return collections_.anywhere(tweet);
-    return collections_.opening() + static_cast<std::uint64_t>(time_bucket);
+      return collections_.hashed_collection(users_.key_of_user(author).hash);
+    if (config_.partition_by == TweetsBy::tweet) return collections_.hashed_collection(tweet);
+    return collections_.collection_at_run_start() + static_cast<std::uint64_t>(time_bucket);
   }
 
   const FeedConfig& config_;

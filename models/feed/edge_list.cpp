@@ -36,7 +36,7 @@ std::uint32_t edge_low_half(std::uint64_t edge) { return static_cast<std::uint32
 template <class Work>
 void run_halves_in_parallel(const Work& work) {
   std::atomic<std::size_t> next{0};
-  on_threads(std::min<std::size_t>(2, effective_thread_count(0)), [&](std::size_t) {
+  run_on_threads(std::min<std::size_t>(2, effective_thread_count(0)), [&](std::size_t) {
     for (std::size_t half = next++; half < 2; half = next++) work(half);
   });
 }
@@ -309,7 +309,7 @@ void read_edge_chunk(EdgeReader& reader, NameHash hash_of_name, NamedEdges& chun
        chunk.edges.size() < kEdgesPerChunk && reader.next(users);) {
     chunk.edges.emplace_back(UserNames::parse_name(users.first, hash_of_name),
                              UserNames::parse_name(users.second, hash_of_name));
-    chunk.bytes += reader.line_size();
+    chunk.bytes += reader.last_line_bytes();
   }
 }
 
@@ -336,9 +336,9 @@ std::unique_ptr<EdgeList> read_graph(const std::string& path, const std::string&
   auto graph = std::move(edges).build_graph();
   if (!graph)
     throw UsageError(fmt::format("{}: has no edges; expected lines such as \"ann bob\"", name));
-  graph->set_parse_summary(file_read_summary(name, reader.how_read(),
-                                             counted(graph->edge_count(), "edge"),
-                                             counted(graph->users(), "user")));
+  graph->set_parse_summary(file_read_summary(name, reader.describe_detected_format(),
+                                             format_count_with_noun(graph->edge_count(), "edge"),
+                                             format_count_with_noun(graph->users(), "user")));
   return graph;
 }
 

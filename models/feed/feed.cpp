@@ -72,12 +72,12 @@ class Feed final : public ServiceByTable<Feed> {
     return {&timelines_, users_.key_of_user(FeedStream::user_number_of(r))};
   }
   Route route_user_page(const Request& r) {
-    if (cache_.on() || config_.partition_by != TweetsBy::user) return route_to_any_node(r);
+    if (cache_.is_enabled() || config_.partition_by != TweetsBy::user) return route_to_any_node(r);
     return {&tweets_,
             layout_.any_key_in(layout_.partition_key(random_followee(r), 0, r.intended_start))};
   }
   Route route_tweet(const Request& r) {
-    return cache_.on() ? route_to_any_node(r) : Route{&tweets_, last_tweet_key(r)};
+    return cache_.is_enabled() ? route_to_any_node(r) : Route{&tweets_, last_tweet_key(r)};
   }
   Route route_to_any_node(const Request& r) {
     return {&timelines_, users_.key_of_user(r.id.value)};
@@ -90,7 +90,8 @@ class Feed final : public ServiceByTable<Feed> {
   std::uint64_t random_followee(const Request& r) const {
     const std::uint64_t user = FeedStream::user_number_of(r);
     const std::uint64_t all = graph_.followed(user);
-    return all == 0 ? user : graph_.followed(user, below(FeedStream::tweet_id_of(r), all));
+    return all == 0 ? user
+                    : graph_.followed(user, uniform_int_below(FeedStream::tweet_id_of(r), all));
   }
   Key new_tweet_key(const Request& r) const {
     return layout_.tweet_key(FeedStream::user_number_of(r), FeedStream::tweet_id_of(r),
@@ -108,7 +109,7 @@ class Feed final : public ServiceByTable<Feed> {
     const std::uint64_t author = FeedStream::user_number_of(r);
     const Key tweet = new_tweet_key(r);
     Reply written = co_await tweets_.put(coordinated, tweet, r.value_size);
-    if (!written.good()) co_return written;
+    if (!written.is_success()) co_return written;
     std::uint64_t& known = posted_.add(tweet);
     // Deduplicate: after a lost reply the client resends a tweet whose fan-out has already started.
     const bool duplicate = known > 0;
@@ -138,7 +139,7 @@ class Feed final : public ServiceByTable<Feed> {
     // Yield, so that the author gets the reply before the fan-out starts.
     co_await simulation().until(simulation().now());
     const std::uint64_t author = FeedStream::user_number_of(attempt.request);
-    PostToDeliver post{.attempt = follow_up(attempt),
+    PostToDeliver post{.attempt = make_background_attempt(attempt),
                        .tweet = {&tweets_, new_tweet_key(attempt.request)},
                        .delivery = {.posted = simulation().now(), .watched = author == watched_},
                        .remaining = audience_.followers_by_partition(author, readers, number)};
@@ -219,14 +220,14 @@ class Feed final : public ServiceByTable<Feed> {
     if (config_.fan_out != FanOut::read) {
       timeline = co_await timelines_.get(coordinated, users_.key_of_user(reader),
                                          FeedConfig::timeline_entries_size(config_.page));
-      if (!timeline.good()) co_return timeline;
+      if (!timeline.is_success()) co_return timeline;
     }
     const Time fetch_start = simulation().now();
     const std::uint64_t newest = plan_home_fetch(reader, coordinated.coordinator);
     Reply page = co_await fetch_tweets(coordinated);
-    if (page.good() && cache_.on())
+    if (page.is_success() && cache_.is_enabled())
       cache_home_timeline_tweets(reader, coordinated.coordinator, fetch_start);
-    page = page.after(timeline);
+    page = page.with_latency_of(timeline);
     page.partitions_touched += timeline.partitions_touched;
     page.version = newest;
     co_return page;
@@ -277,7 +278,7 @@ class Feed final : public ServiceByTable<Feed> {
     // Unless tweets are partitioned by user, the author's tweets may be in any partition.
     scatter_gather_ = rows_ > 0 && config_.partition_by != TweetsBy::user;
     const Reply page = co_await fetch_tweets(coordinated);
-    if (page.good()) add_to_cache(coordinated.coordinator, author, kLastPage, fetch_start);
+    if (page.is_success()) add_to_cache(coordinated.coordinator, author, kLastPage, fetch_start);
     co_return page;
   }
 
@@ -288,7 +289,8 @@ class Feed final : public ServiceByTable<Feed> {
       co_return Reply{.failure = Failure::none, .partitions_touched = 0};
     }
     const Reply found = co_await tweets_.get(coordinated, tweet, coordinated.request().value_size);
-    if (found.good()) cache_.keep(coordinated.coordinator, tweet.hash, fetch_start, 0);
+    if (found.is_success())
+      cache_.insert_if_absent(coordinated.coordinator, tweet.hash, fetch_start, 0);
     co_return found;
   }
 
@@ -320,7 +322,7 @@ class Feed final : public ServiceByTable<Feed> {
   }
   void add_to_cache(NodeId node, std::uint64_t author, std::uint64_t tweet, Time fetch_start) {
     const std::uint64_t last = tweet == kLastPage ? newest_posts_of(author).stored : 0;
-    cache_.keep(node, cache_key(author, tweet), fetch_start, last);
+    cache_.insert_if_absent(node, cache_key(author, tweet), fetch_start, last);
   }
 
   Task<Reply> fetch_tweets(CoordinatedRequest coordinated) {
@@ -423,7 +425,7 @@ class FeedFactory final : public StoreFactory {
     return std::make_unique<Feed>(store_, config_, input);
   }
   SampleRules sample_rules(bool faults) const override {
-    SampleRules rules = store_rules(faults);
+    SampleRules rules = store_sampling_rules(faults);
     // Typical duration of a fan-out, unless the author has millions of followers.
     const Duration delivery = config_.fan_out == FanOut::read ? 0ms : 200ms;
     rules.effects_last = std::max(config_.cache, delivery);
@@ -439,7 +441,9 @@ class FeedFactory final : public StoreFactory {
                   Duration duration) const override;
 
  private:
-  std::string graph_file_path() const { return path_from(folder_, config_.graph.file); }
+  std::string graph_file_path() const {
+    return resolve_data_file_path(folder_, config_.graph.file);
+  }
 
   std::shared_ptr<const SocialGraph> load_graph_file(NameHash hash_of_name) const {
     try {
@@ -505,7 +509,7 @@ std::vector<std::string> FeedFactory::objections(const ClusterConfig& cluster) c
     input.membership.members.push_back({.node = NodeId{i}});
   }
   input.replicas = replicas();
-  if (store_.place(input)->replicas_of(PartitionId{0}).empty()) {
+  if (store_.build_placement(input)->replicas_of(PartitionId{0}).empty()) {
     all.push_back(
         fmt::format("/store/placement/strategy: \"{}\" gives the timelines of one partition "
                     "different replica sets, so fan-out cannot batch them in one message; "

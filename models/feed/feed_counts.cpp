@@ -36,9 +36,9 @@ void FeedCounts::record_delivery(Delivery& d, std::uint64_t timelines, Time now)
 }
 
 void FeedCounts::describe_metrics(MetricSink& sink, Time now) const {
-  const KaplanMeier half = lag_to_half_.at(now);
-  const KaplanMeier most = lag_to_99_percent_.at(now);
-  const KaplanMeier all = lag_to_all_.at(now);
+  const KaplanMeier half = lag_to_half_.distribution_at(now);
+  const KaplanMeier most = lag_to_99_percent_.distribution_at(now);
+  const KaplanMeier all = lag_to_all_.distribution_at(now);
   // Force the lags to be monotonic in the share of followers reached; the separate Kaplan-Meier
   // estimates need not be.
   const auto to_half = [&](double q) { return half.percentile(q); };
@@ -93,7 +93,7 @@ void FeedCounts::describe_metrics(MetricSink& sink, Time now) const {
     sink.called("the number of followers of the watched user");
     sink.number("follows", watched_follows_, "The watched user's followee count.");
     sink.called("the number of users whom the watched user follows");
-    sink.number("to_all_us", microseconds(watched_.at(now).longest()),
+    sink.number("to_all_us", microseconds(watched_.distribution_at(now).max_duration()),
                 "Time from the acknowledgment of the watched user's post until it is in all "
                 "followers' home timelines; the maximum if there are several posts. Unknown if "
                 "this user's posts use fan-out on read.",

@@ -63,7 +63,7 @@ class FeedStream final : public DerivedWorkload {
     // A trace user who is not in the graph gets a number beyond its range, and has no followers.
     if (by_name_) return graph_->named(user.hash).value_or(graph_->users() + (user.hash >> 1));
     // If popularity changes over time, users have no rank; derive the number from the user's hash.
-    return last_rank().value_or(below(spread_bits(user.hash), graph_->users()));
+    return last_rank().value_or(uniform_int_below(spread_bits(user.hash), graph_->users()));
   }
 
   std::span<const Operation> operations_;

@@ -47,12 +47,12 @@ class KvStore final : public ServiceByTable<KvStore> {
   }
   Task<Reply> read_modify_write(CoordinatedRequest coordinated) {
     const Reply read = co_await get(coordinated);
-    if (!read.good()) co_return read;
+    if (!read.is_success()) co_return read;
     const Reply written = co_await put(coordinated);
-    co_return written.after(read);
+    co_return written.with_latency_of(read);
   }
   Task<Reply> run_multi_key_request(CoordinatedRequest coordinated) {
-    return all_keys(coordinated, records_);
+    return execute_multi_key_request(coordinated, records_);
   }
 
   KeysOfWorkload keys_;
@@ -91,7 +91,7 @@ class ListedKeys final : public DerivedWorkload {
       : DerivedWorkload(std::move(drawn), input, "key"),
         list_(std::move(list)),
         read_(std::move(read)),
-        last_hashes_(list_->last_hashes()),
+        last_hashes_(list_->hash_upper_bounds()),
         keys_(
             std::max<std::uint64_t>(last_hashes_.size(), static_cast<std::uint64_t>(key_count()))),
         shard_(input.seed, Purpose::shard) {
@@ -133,10 +133,10 @@ class ListedKeys final : public DerivedWorkload {
  protected:
   void shape(Request& request) override {
     const RandomBits bits = shard_.bits({.request = request.id.value});
-    const auto at = std::ranges::upper_bound(loads_, unit(bits.a) * loads_.back());
+    const auto at = std::ranges::upper_bound(loads_, uniform_unit_interval(bits.a) * loads_.back());
     const auto shard = std::min(static_cast<std::size_t>(at - loads_.begin()), loads_.size() - 1);
     const auto [first, end] = key_range_of(shard);
-    const std::uint64_t number = first + below(bits.b, end - first);
+    const std::uint64_t number = first + uniform_int_below(bits.b, end - first);
     request.key = *key(number);
     request.last_key = *key(std::min(number + request.rows - 1, keys_ - 1));
   }
@@ -173,7 +173,7 @@ class KvStoreFactory final : public StoreFactory {
   }
   std::unique_ptr<Workload> workload(std::unique_ptr<Workload> drawn,
                                      const WorkloadInput& input) const override {
-    std::shared_ptr<const ShardList> list = store_.listed();
+    std::shared_ptr<const ShardList> list = store_.initial_shard_list();
     if (list == nullptr) return drawn;
     if (!drawn->key(0)) {
       throw UsageError("/store/shards",
@@ -183,7 +183,7 @@ class KvStoreFactory final : public StoreFactory {
     FileRead read{"/store/shards/file", file_read_summary(store_.shards.file, list->summary())};
     return std::make_unique<ListedKeys>(std::move(drawn), input, std::move(list), std::move(read));
   }
-  SampleRules sample_rules(bool faults) const override { return store_rules(faults); }
+  SampleRules sample_rules(bool faults) const override { return store_sampling_rules(faults); }
   double foreseen_skew(const ClusterConfig& cluster, const Workload& workload,
                        std::uint64_t seed) const override {
     const bool unknown = store_.mitigations.any() || store_.shards.on;

@@ -170,7 +170,7 @@ class SimultaneousFailure {
     std::uint64_t chunks = 0;
     for (std::uint32_t i = 0; i < p_.chunks_per_node(); ++i) {
       const RandomBits bits = placing_.bits({.request = chunk_id(node, i)});
-      chunks += below(bits.a, p_.permutation_count()) == order ? 1 : 0;
+      chunks += uniform_int_below(bits.a, p_.permutation_count()) == order ? 1 : 0;
     }
     return chunks;
   }

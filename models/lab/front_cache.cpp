@@ -93,7 +93,7 @@ FrontCacheAnswer max_load_under_attack(const FrontCache& params, const StudyInpu
     for (std::uint64_t key = entries; key < params.keys; ++key) {
       report_progress(input, placement * params.keys + key, params.placements * params.keys);
       const RandomBits bits = stream.bits({.request = key, .entity = placement});
-      max_uncached = std::max(max_uncached, ++uncached[below(bits.a, params.nodes)]);
+      max_uncached = std::max(max_uncached, ++uncached[uniform_int_below(bits.a, params.nodes)]);
       if (key + 1 == sizes[at]) sums[at++] += static_cast<double>(max_uncached);
     }
   }
@@ -123,12 +123,12 @@ FrontCacheAnswer max_load_under_zipf(const FrontCache& params, const StudyInput&
     for (std::uint64_t i = 0; i < shares.size(); ++i) {
       report_progress(input, placement * shares.size() + i, params.placements * shares.size());
       const RandomBits bits = stream.bits({.request = entries + i, .entity = placement});
-      loads[below(bits.a, params.nodes)] += shares[i];
+      loads[uniform_int_below(bits.a, params.nodes)] += shares[i];
     }
     sum += *std::ranges::max_element(loads);
   }
   return {.load = sum / params.placements * params.nodes,
-          .hit = zipf.top(static_cast<double>(entries)),
+          .hit = zipf.top_ranks_probability(static_cast<double>(entries)),
           .entries = entries,
           .asked = params.keys};
 }

@@ -240,7 +240,7 @@ std::vector<StrategyTally> tally_keys(const LabKeys& keys,
   const std::uint64_t threads = std::clamp<std::uint64_t>(options.threads, 1, blocks);
   std::vector<KeyBlock> workers(threads, KeyBlock{task});
   OrderedSums sums{task, blocks, threads};
-  on_threads(threads, [&](std::size_t w) {
+  run_on_threads(threads, [&](std::size_t w) {
     try {
       sums.process(workers[w], [&](std::uint64_t done) {
         if (w == 0 && options.progress) {

@@ -28,20 +28,20 @@ class GeneratedKeys final : public LabKeys {
   GeneratedKeys(std::uint64_t count, double exponent, std::uint64_t seed)
       : space_(count, workloads::Locality::scattered, seed), zipf_(count, exponent) {
     const auto keys = static_cast<double>(count);
-    const double total = workloads::harmonic(0, keys, exponent);
+    const double total = workloads::generalized_harmonic_sum(0, keys, exponent);
     popularity_ = workloads::group_by_rank(keys, [=](double from, double to) {
-      return workloads::harmonic(from, to, exponent) / total;
+      return workloads::generalized_harmonic_sum(from, to, exponent) / total;
     });
   }
   std::uint64_t count() const override { return space_.capacity(); }
   void fill(std::uint64_t first, std::span<Key> keys, std::span<double> shares) const override {
     for (std::size_t i = 0; i < keys.size(); ++i) {
-      keys[i] = space_.key(space_.number(first + i));
+      keys[i] = space_.key(space_.key_number_at(first + i));
       shares[i] = zipf_.share(first + i);
     }
   }
   std::string name(std::uint64_t rank) const override {
-    return fmt::format("key {}", space_.number(rank));
+    return fmt::format("key {}", space_.key_number_at(rank));
   }
   const Popularity& popularity() const override { return popularity_; }
 
@@ -62,8 +62,9 @@ class FileKeys final : public LabKeys {
       throw UsageError(fmt::format("{}: the file has no keys; expected one key per line", name));
     }
     if (!(total_ > 0)) throw UsageError(fmt::format("{}: all weights are 0", name));
-    read_ = file_read_summary(name, reader.how_read(), counted(lines_, "line"),
-                              counted(count(), "key"));
+    read_ = file_read_summary(name, reader.describe_detected_format(),
+                              format_count_with_noun(lines_, "line"),
+                              format_count_with_noun(count(), "key"));
     sort_by_weight();
     compute_popularity();
   }
@@ -71,8 +72,9 @@ class FileKeys final : public LabKeys {
   void fill(std::uint64_t first, std::span<Key> keys, std::span<double> shares) const override {
     for (std::size_t i = 0; i < keys.size(); ++i) {
       const std::uint64_t rank = first + i;
-      keys[i] = {.hash = numbers_.hash(static_cast<std::uint32_t>(rank)),
-                 .position = workloads::KeySketch::position_of(names_[rank], prefix_.size())};
+      keys[i] = {
+          .hash = numbers_.hash(static_cast<std::uint32_t>(rank)),
+          .position = workloads::KeySketch::key_order_position(names_[rank], prefix_.size())};
       shares[i] = load_share_of_rank(rank);
     }
   }
@@ -87,7 +89,7 @@ class FileKeys final : public LabKeys {
     const std::size_t step = (count() + kSample - 1) / kSample;
     std::vector<std::uint64_t> sample;
     for (std::size_t i = 0; i < count(); i += step) {
-      sample.push_back(workloads::KeySketch::position_of(names_[i], prefix_.size()));
+      sample.push_back(workloads::KeySketch::key_order_position(names_[i], prefix_.size()));
     }
     std::ranges::sort(sample);
     return sample;
@@ -149,7 +151,7 @@ class FileKeys final : public LabKeys {
   void sort_by_weight() {
     if (std::ranges::is_sorted(weights_, std::greater{})) return;
     // Non-negative doubles sort like their bit patterns.
-    const LargeVector<std::uint32_t> order = descending(
+    const LargeVector<std::uint32_t> order = indexes_by_descending_key(
         count(), [this](std::uint32_t i) { return std::bit_cast<std::uint64_t>(weights_[i]); });
     names_.reorder(order);
     LargeVector<double> weights;

@@ -60,7 +60,7 @@ std::vector<double> cumulative_rates(const LoadSplits& params, std::uint64_t see
   }
   rates[0] += params.rate.per_second * params.hot_key;
   for (std::uint64_t i = params.keys - 1; i > 0; --i) {
-    std::swap(rates[i], rates[below(stream.bits({.request = i}).a, i + 1)]);
+    std::swap(rates[i], rates[uniform_int_below(stream.bits({.request = i}).a, i + 1)]);
   }
   std::vector<double> sums{0};
   for (const double rate : rates) sums.push_back(sums.back() + rate);

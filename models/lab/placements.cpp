@@ -121,16 +121,16 @@ std::string with_lab_setting_paths(std::string text, std::size_t strategy) {
 /// tokens=random".
 std::string format_changed_settings(PlacementFactory& factory, const PlacementStrategy& strategy) {
   const auto values_of = [](PlacementFactory& of) {
-    return resolved([&](Fields& f) { of.describe(f); });
+    return resolved_config_json([&](Fields& f) { of.describe(f); });
   };
   const JsonValue own = values_of(factory);
   const JsonValue defaults = values_of(*strategy.make());
   std::string text;
   for (const auto& [name, value] : own.members) {
     const JsonValue* usual = defaults.find(name);
-    if (usual != nullptr && compact(*usual) == compact(value)) continue;
-    text +=
-        (text.empty() ? "" : " ") + name + "=" + (value.is_string() ? value.text : compact(value));
+    if (usual != nullptr && compact_json_text(*usual) == compact_json_text(value)) continue;
+    text += (text.empty() ? "" : " ") + name + "=" +
+            (value.is_string() ? value.text : compact_json_text(value));
   }
   return text;
 }
@@ -331,7 +331,7 @@ class Placements final : public Study {
   std::vector<std::string> objections() const override {
     std::vector<std::string> errors;
     if (!parameters_.key_file.empty() && parameters_.key_file != "-" &&
-        is_missing(key_file_path())) {
+        is_file_missing(key_file_path())) {
       errors.push_back(fmt::format("/lab/key_file: {}: there is no such file", key_file_path()));
     }
     const PlacementsParameters& p = parameters_;
@@ -375,7 +375,9 @@ class Placements final : public Study {
     std::unique_ptr<PlacementFactory> factory{};
   };
 
-  std::string key_file_path() const { return path_from(folder_, parameters_.key_file); }
+  std::string key_file_path() const {
+    return resolve_data_file_path(folder_, parameters_.key_file);
+  }
   std::shared_ptr<const LabKeys> file_keys() const {
     return read_key_file_cached(key_file_path(), parameters_.key_file, parameters_.key_column);
   }

@@ -79,7 +79,8 @@ std::vector<std::uint32_t> removed_nodes(const PlacementsParameters& params, std
   if (params.remove_order == RemoveOrder::random) {
     const RandomStream stream{seed, Purpose::failure};
     for (std::uint32_t i = 0; i < params.remove; ++i) {
-      std::swap(nodes[i], nodes[i + below(stream.bits({.request = i}).a, params.nodes - i)]);
+      std::swap(nodes[i],
+                nodes[i + uniform_int_below(stream.bits({.request = i}).a, params.nodes - i)]);
     }
   }
   nodes.resize(params.remove);

@@ -143,8 +143,8 @@ StalenessAnswer answer_to(const QuorumStaleness& params, const StudyInput& input
     }
     if (params.coordinator == CoordinatorKind::replica) {
       const RandomBits chosen = route.bits({.request = trial});
-      const std::size_t writes = below(chosen.a, n);
-      const std::size_t reads = below(chosen.b, n);
+      const std::size_t writes = uniform_int_below(chosen.a, n);
+      const std::size_t reads = uniform_int_below(chosen.b, n);
       all[writes].written = acknowledged[writes] = Duration{0};
       all[reads].asked = all[reads].answered = Duration{0};
     }
@@ -230,8 +230,8 @@ void metrics_of(const StalenessAnswer& answer, MetricSink& metrics) {
   // The staleness curve uses the same age buckets as a simulation's reads_by_age metric, so that
   // the two can be compared.
   std::vector<std::vector<double>> curve;
-  for (std::size_t b = Visibility::bucket_of(10us) + 1; Visibility::first_of(b) <= 10s; ++b) {
-    const Duration t = Visibility::first_of(b);
+  for (std::size_t b = Visibility::bucket_of(10us) + 1; Visibility::bucket_start(b) <= 10s; ++b) {
+    const Duration t = Visibility::bucket_start(b);
     curve.push_back({microseconds(t), empirical_cdf(answer.visible, t)});
   }
   metrics.rows("consistent_by_t", curve,

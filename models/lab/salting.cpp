@@ -82,10 +82,10 @@ SaltingAnswer answer_to(const Salting& params, const StudyInput& input) {
     std::uint64_t item = zipf.draw(keys, RequestId{request});
     // Salted names get IDs above all key IDs.
     if (item < params.salted_keys)
-      item = params.keys + item * params.salts + below(bits.a, params.salts);
+      item = params.keys + item * params.salts + uniform_int_below(bits.a, params.salts);
     draw_choices(placement_draws, item, params.nodes, true, replicas);
     const std::uint32_t node = params.ask == ReplicaChoice::random
-                                   ? replicas[below(bits.b, params.replicas)]
+                                   ? replicas[uniform_int_below(bits.b, params.replicas)]
                                    : least_loaded<double>(replicas, loads);
     ++loads[node];
   }
@@ -100,7 +100,7 @@ SaltingAnswer answer_to(const Salting& params, const StudyInput& input) {
     }
     reached += static_cast<double>(std::ranges::count(holds, true));
   }
-  const double salted = zipf.top(static_cast<double>(params.salted_keys));
+  const double salted = zipf.top_ranks_probability(static_cast<double>(params.salted_keys));
   const double hottest = params.salted_keys < params.keys ? zipf.share(params.salted_keys) : 0;
   return {.spread = imbalance(loads),
           .floor = std::max(1.0, params.nodes * hottest / params.replicas),

@@ -79,7 +79,8 @@ class Market {
   static std::uint32_t queue_length(const Node& n) { return n.queue_length() + n.busy_servers(); }
   std::uint32_t pick_shortest_queue(std::uint64_t request) {
     const auto drawn = [&](std::uint32_t k) {
-      return static_cast<std::uint32_t>(below(choices_.bits({request, k}).a, p_.servers));
+      return static_cast<std::uint32_t>(
+          uniform_int_below(choices_.bits({request, k}).a, p_.servers));
     };
     std::uint32_t best = drawn(0);
     for (std::uint32_t k = 1; k < p_.choices; ++k) {

@@ -99,7 +99,7 @@ class Coalescing final : public Mitigation {
     KeyMap<KeyFlightState>& flights = flights_[request.zone.index()];
     KeyFlightState* state = flights.find(request.key);
     if (state == nullptr) return;
-    if (!flight.answered || !flight.reply.good()) {
+    if (!flight.answered || !flight.reply.is_success()) {
       state->failed = flight.asked;
     } else if (state->failed == flight.asked) {
       state->failed = kNoNode;

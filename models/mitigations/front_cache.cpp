@@ -87,10 +87,10 @@ class FrontCache final : public Mitigation {
 
   bool should_cache(const Key& key) {
     if (settings_.keys == CachedKeys::all) return true;
-    const std::uint64_t found = hot_.found();
-    const bool hot = hot_.count(key, simulation_.now());
+    const std::uint64_t found = hot_.hot_key_detection_count();
+    const bool hot = hot_.record_and_check_hot(key, simulation_.now());
     counters_.hot_requests += hot ? 1 : 0;
-    counters_.hot_keys += hot_.found() - found;
+    counters_.hot_keys += hot_.hot_key_detection_count() - found;
     return hot;
   }
 

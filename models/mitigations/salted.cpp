@@ -30,11 +30,11 @@ Attempt Salted::with_salt(const Attempt& attempt, std::uint32_t i) const {
 
 Attempt Salted::with_random_salt(const Attempt& attempt, std::size_t i) const {
   const RandomBits bits =
-      salt_stream_.bits(draw_for(attempt.draws(static_cast<std::uint16_t>(i)), DrawFor::choice));
+      salt_stream_.bits(draw_for(attempt.draw_key(static_cast<std::uint16_t>(i)), DrawFor::choice));
   Attempt other = attempt;
-  other.request.key =
-      salted_key(attempt.request.key, static_cast<std::uint32_t>(below(bits.a, settings_.salts)),
-                 settings_.salts);
+  other.request.key = salted_key(
+      attempt.request.key, static_cast<std::uint32_t>(uniform_int_below(bits.a, settings_.salts)),
+      settings_.salts);
   return other;
 }
 
@@ -63,7 +63,8 @@ Process Salted::send_salted_subrequest(Attempt part, Join<Reply>::Branch all) {
   const Joined how = co_await answer.first();
   if (how != Joined::reached) co_return;
   const Reply& reply = answer.answers()[0];
-  if (reply.good() && pending_subrequest_slot(id).part == id) pending_subrequest_slot(id) = {};
+  if (reply.is_success() && pending_subrequest_slot(id).part == id)
+    pending_subrequest_slot(id) = {};
   all.answer(reply);
 }
 

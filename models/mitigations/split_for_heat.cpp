@@ -35,7 +35,8 @@ class SplitForHeat final : public Mitigation, public CapacityRule {
   void round(std::vector<Budget>& budgets) override {
     for (std::size_t i = budgets.size(); i-- > 0 && budgets.size() < settings_.max_partitions;) {
       const Budget& b = budgets[i];
-      if (b.hot_rounds >= settings_.after && !b.single_item.found()) split_partition(budgets, i);
+      if (b.hot_rounds >= settings_.after && !b.single_item.has_dominant_key())
+        split_partition(budgets, i);
     }
     counters_.acted = splits_;  // splits persist, so those of the warm-up count too
   }

@@ -63,8 +63,8 @@ class OrderLayout {
     // The salt precedes the time in the key.
     const auto bucket = static_cast<std::uint64_t>(config_->time_bucket.count());
     const std::uint64_t since = order.time / bucket - (Order::kOpening - Order::kPast) / bucket;
-    return collections().in(collections().first_of_salt(salt, config_->time_shards) + since,
-                            order.id);
+    return collections().key_in_collection(
+        collections().first_collection_of_salt(salt, config_->time_shards) + since, order.id);
   }
 
   // Compatibility aliases.

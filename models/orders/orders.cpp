@@ -123,7 +123,7 @@ class Orders final : public ServiceByTable<Orders> {
       if (by == config.partition_by || config.index_kind(by) == OrderIndex::local) continue;
       add_order_table(input.workload, by, config.index_kind(by) == OrderIndex::later);
     }
-    cluster_.counters().add_since_start([this] { return counters_in(counts_); });
+    cluster_.counters().add_without_warmup_reset([this] { return as_load_counters(counts_); });
     cluster_.counters().after_warmup([this] {
       counts_ = {.split = counts_.split};
       in_doubt_time_.begin_measurement();
@@ -136,14 +136,16 @@ class Orders final : public ServiceByTable<Orders> {
   }
   void describe_metrics(MetricSink& sink) const override {
     OrderCounts counts = counts_;
-    counts.longest_doubt = in_doubt_time_.at(cluster_.simulation().now()).longest().value_or(0ns);
-    describe_counts(counts, {outbox_.owed(), count_unindexed_orders()}, outbox_.lag_of_all(), sink);
+    counts.longest_doubt =
+        in_doubt_time_.distribution_at(cluster_.simulation().now()).max_duration().value_or(0ns);
+    describe_counts(counts, {outbox_.pending_record_count(), count_unindexed_orders()},
+                    outbox_.lag_including_pending(), sink);
   }
   std::vector<HeldCopy> copies_of(const Request& request) const override {
     std::vector<HeldCopy> all;
     for (std::uint32_t i = 0; i < tables_.size(); ++i) {
       const Key record_key = order_key(tables_[i].layout, Order::from_request(request));
-      for (HeldCopy& copy : tables_[i].table->shards().copies_of(record_key)) {
+      for (HeldCopy& copy : tables_[i].table->shards().replica_versions_of(record_key)) {
         copy.table = i;
         all.push_back(copy);
       }
@@ -315,7 +317,8 @@ class Orders final : public ServiceByTable<Orders> {
 
   void split_customer_if_hot(const Key& customer) {
     const Time now = simulation().now();
-    if (!splits_.count(customer, now) || split_since_.find(customer) != nullptr) return;
+    if (!splits_.record_and_check_hot(customer, now) || split_since_.find(customer) != nullptr)
+      return;
     // HotKeys sorts the largest customers first. Only the top `split.customers` are split.
     const auto rank = std::ranges::find(splits_.keys(), customer) - splits_.keys().begin();
     if (rank >= config_.split.customers || counts_.split >= config_.split.customers) return;
@@ -325,10 +328,10 @@ class Orders final : public ServiceByTable<Orders> {
 
   Task<Reply> update_order(CoordinatedRequest coordinated) {
     const Reply found = co_await get_order(coordinated);
-    if (!found.good()) co_return found;
+    if (!found.is_success()) co_return found;
     const Reply written =
         co_await write_order(coordinated, Order::from_request(coordinated.request()));
-    Reply both = written.after(found);
+    Reply both = written.with_latency_of(found);
     // Count the order's own partition only once.
     both.partitions_touched += found.partitions_touched - 1;
     co_return both;
@@ -359,15 +362,15 @@ class Orders final : public ServiceByTable<Orders> {
       const Reply one = co_await t.table->put(coordinated, order_key(t.layout, order), size,
                                               config_.records_per_order());
       const bool crashed = cluster_[coordinated.coordinator].incarnation() != incarnation;
-      all = done == 0 ? one : one.after(all);
-      done += one.good() ? 1 : 0;
-      if (!one.good() || crashed) break;
+      all = done == 0 ? one : one.with_latency_of(all);
+      done += one.is_success() ? 1 : 0;
+      if (!one.is_success() || crashed) break;
     }
     if (config_.commit == OrderCommit::one_by_one) {
       if (done > 0 && done < config_.synchronous_table_count()) ++counts_.half_written;
-      if (all.good()) record_committed_order(coordinated, order);
-    } else if (all.good() && cluster_[coordinated.coordinator].incarnation() == incarnation) {
-      all = (co_await run_two_phase_commit(coordinated, order)).after(all);
+      if (all.is_success()) record_committed_order(coordinated, order);
+    } else if (all.is_success() && cluster_[coordinated.coordinator].incarnation() == incarnation) {
+      all = (co_await run_two_phase_commit(coordinated, order)).with_latency_of(all);
     }
     all.partitions_touched = std::max(done, 1u);
     co_return all;
@@ -381,29 +384,29 @@ class Orders final : public ServiceByTable<Orders> {
   Task<Reply> run_two_phase_commit(CoordinatedRequest coordinated, Order order) {
     const std::uint32_t incarnation = cluster_[coordinated.coordinator].incarnation();
     const Reply begun = co_await write_commit_record(coordinated, order);
-    if (!begun.good() || cluster_[coordinated.coordinator].incarnation() != incarnation)
+    if (!begun.is_success() || cluster_[coordinated.coordinator].incarnation() != incarnation)
       co_return begun;
     Reply prepared =
         (co_await write_to_participants(coordinated, order, coordinated.request().value_size,
                                         config_.records_per_order()))
-            .after(begun);
-    if (prepared.good())
-      prepared = (co_await write_commit_record(coordinated, order)).after(prepared);
+            .with_latency_of(begun);
+    if (prepared.is_success())
+      prepared = (co_await write_commit_record(coordinated, order)).with_latency_of(prepared);
     if (cluster_[coordinated.coordinator].incarnation() != incarnation) {
       ++counts_.in_doubt;
       hold_order_in_doubt(order, coordinated.coordinator);
-      if (prepared.good()) record_committed_order(coordinated, order);
+      if (prepared.is_success()) record_committed_order(coordinated, order);
       co_return prepared;  // the coordinator has crashed, so its client gets no answer
     }
     if (prepared.silent()) co_return prepared;
     // The second round is an abort if any table failed to prepare. A participant that misses the
     // decision does not change it.
-    Reply decided =
-        (co_await write_to_participants(coordinated, order, kDecision, 1)).after(prepared);
+    Reply decided = (co_await write_to_participants(coordinated, order, kDecision, 1))
+                        .with_latency_of(prepared);
     if (!decided.silent()) decided.failure = prepared.failure;
-    if (!decided.good()) co_return decided;
+    if (!decided.is_success()) co_return decided;
     record_committed_order(coordinated, order);
-    co_return decided.after(co_await write_commit_record(coordinated, order));
+    co_return decided.with_latency_of(co_await write_commit_record(coordinated, order));
   }
   /// Writes the transaction state (begun, decided or done) next to the order, for the coordinator's
   /// crash recovery.
@@ -429,7 +432,7 @@ class Orders final : public ServiceByTable<Orders> {
     for (const Key& k : waited_for) ++in_doubt_keys_.add(k);
     ++in_doubt_;
     in_doubt_time_.begin(since);
-    while (!cluster_[coordinator].up() && cluster_.left_at(coordinator) == kNever) {
+    while (!cluster_[coordinator].is_up() && cluster_.left_at(coordinator) == kNever) {
       co_await simulation().until(simulation().now() + kDecisionPollInterval);
     }
     for (const Key& k : waited_for) {
@@ -512,7 +515,7 @@ RandomBits OrderStream::draw_request_bits(RequestId request) {
   // Prefetch the order that the next request will probably need; it is likely a CPU cache miss.
   next_request_ = RequestId{request.value + 1};
   next_bits_ = stream_.bits({.request = next_request_.value});
-  const std::uint64_t which = below(next_bits_.b, config_.recent_orders);
+  const std::uint64_t which = uniform_int_below(next_bits_.b, config_.recent_orders);
   if (which < placed_.size()) prefetch_line(&placed_[which]);
   return bits;
 }
@@ -538,7 +541,7 @@ void OrderStream::draw_new_order(Request& request, RandomBits) {
 /// Targets one of the last `recent_orders` orders of this run. Until that many have been placed,
 /// some requests target an order from before the run.
 void OrderStream::draw_existing_order(Request& request, RandomBits bits) {
-  const std::uint64_t which = below(bits.b, config_.recent_orders);
+  const std::uint64_t which = uniform_int_below(bits.b, config_.recent_orders);
   own_customer_ = which >= placed_.size();
   const Order order = own_customer_
                           ? Order::historical_order(request.key, which % config_.past_orders)
@@ -614,7 +617,7 @@ class OrdersFactory final : public StoreFactory {
     return std::make_unique<Orders>(store_, config_, input);
   }
   SampleRules sample_rules(bool faults) const override {
-    SampleRules rules = store_rules(faults);
+    SampleRules rules = store_sampling_rules(faults);
     rules.effects_last = config_.outbox_interval;
     if (config_.split.on) {
       rules.needs_all = "large customers are detected from their orders (/orders/split)";

@@ -27,9 +27,9 @@ class AnchorHash {
 
   /// Returns the working bucket to which `hash` belongs.
   std::uint32_t find(std::uint64_t hash) const {
-    auto bucket = static_cast<std::uint32_t>(below(hash, capacity()));
+    auto bucket = static_cast<std::uint32_t>(uniform_int_below(hash, capacity()));
     while (const std::uint32_t working = working_at_removal_[bucket]) {
-      auto next = static_cast<std::uint32_t>(below(redraw(hash, bucket), working));
+      auto next = static_cast<std::uint32_t>(uniform_int_below(redraw(hash, bucket), working));
       while (working_at_removal_[next] >= working) next = successor_[next];
       bucket = next;
     }

@@ -23,7 +23,7 @@ inline void draw_choices(const RandomStream& stream, std::uint64_t item, std::ui
     const RandomBits bits = stream.bits(key);
     for (const std::uint64_t half : {bits.a, bits.b}) {
       if (size == chosen.size()) return;
-      const auto drawn = static_cast<std::uint32_t>(below(half, n));
+      const auto drawn = static_cast<std::uint32_t>(uniform_int_below(half, n));
       const auto taken = chosen.first(size);
       if (distinct && std::ranges::find(taken, drawn) != taken.end()) continue;
       chosen[size++] = drawn;

@@ -68,7 +68,7 @@ class CopysetPermutation {
   /// own failure domain.
   void insert(std::uint32_t member, std::vector<std::uint32_t>& permutation) const {
     const std::size_t n = permutation.size();
-    const std::size_t start = below(random_draw_for_member(member), n);
+    const std::size_t start = uniform_int_below(random_draw_for_member(member), n);
     std::size_t best = start;
     std::size_t min_same_domain = SIZE_MAX;
     for (std::size_t i = 0; i < n && min_same_domain > 0; ++i) {
@@ -194,7 +194,7 @@ class Copysets final : public Placement {
   }
 
   std::uint32_t pick_permutation(std::uint64_t draw) const {
-    return static_cast<std::uint32_t>(below(draw, permutation_count_));
+    return static_cast<std::uint32_t>(uniform_int_below(draw, permutation_count_));
   }
   std::size_t copyset_table_offset(std::uint32_t order, NodeId node) const {
     return (order * nodes_ + node.index()) * copies_;

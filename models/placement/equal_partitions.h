@@ -16,7 +16,8 @@ namespace shardsim {
 class EqualPartitions : public Placement {
  public:
   Located locate(const Key& key) const final {
-    const PartitionId partition{static_cast<std::uint32_t>(below(key.hash, partitions_))};
+    const PartitionId partition{
+        static_cast<std::uint32_t>(uniform_int_below(key.hash, partitions_))};
     return {partition, replica_set_at(partition.index())};
   }
   std::size_t partitions() const final { return partitions_; }

@@ -112,10 +112,11 @@ class Maglev final : public EqualPartitions {
     std::vector<MaglevBackend> backends;
     for (const Member& m : members) {
       const RandomBits bits = stream.bits({.entity = m.node.value});
-      backends.push_back({.offset = static_cast<std::uint32_t>(below(bits.a, params.table_size)),
-                          .skip = static_cast<std::uint32_t>(
-                              below(bits.b, std::uint64_t{params.table_size} - 1) + 1),
-                          .weight = m.weight});
+      backends.push_back(
+          {.offset = static_cast<std::uint32_t>(uniform_int_below(bits.a, params.table_size)),
+           .skip = static_cast<std::uint32_t>(
+               uniform_int_below(bits.b, std::uint64_t{params.table_size} - 1) + 1),
+           .weight = m.weight});
     }
     const std::vector<std::uint32_t> table = maglev_table(params.table_size, backends);
     const SpreadRule rule{members, input.replicas, input.spread};

@@ -80,7 +80,7 @@ struct WeightedCosts {
   static constexpr bool kCheap = false;
   static Bound hash_bound_for_cost(Cost) { return {}; }
   bool below(std::size_t i, Cost limit, Bound, Cost& cost) const {
-    const double u = unit(finalize_hash(partial_hash(key, salts[i])));
+    const double u = uniform_unit_interval(finalize_hash(partial_hash(key, salts[i])));
     // -ln u > 1 - u, so the exact cost also exceeds the limit and the logarithm can be skipped.
     if (1 - u >= limit * weights[i]) return false;
     cost = -portable_log(u) / weights[i];

@@ -136,12 +136,12 @@ Process AntiEntropy::build_merkle_tree(NodeId node, std::uint64_t rows, Join<cha
     const Duration all =
         draw_service_time(costs_.scan, request, DrawFor::exchange) +
         draw_total_service_time(now, costs_.scan_row, request, DrawFor::hashed_row) +
-        costs_.reading(shards_.record_size()) * static_cast<std::int64_t>(now);
+        costs_.read_time_for_size(shards_.record_size()) * static_cast<std::int64_t>(now);
     Node::Job job = cluster_[node].serve(all);
     add_sequential_io(job, node,
                       Bytes{shards_.record_size().count * static_cast<std::int64_t>(now)});
     if (const bool served = co_await job; !served) break;
-    shards_.work().unplaced += job.service();
+    shards_.work().unplaced += job.service_time();
     done += now;
   }
   hashed.answer(done == rows ? kDone : kAborted);
@@ -166,7 +166,7 @@ AntiEntropy::Difference AntiEntropy::diff_trees(const Pair& pair) const {
 }
 
 Task<bool> AntiEntropy::send_repair_message(NodeId from, NodeId to, Bytes size) {
-  if (!cluster_[from].up()) co_return false;
+  if (!cluster_[from].is_up()) co_return false;
   const RandomBits bits = network_random_bits(next_replica_request(from, to), DrawFor::exchange);
   Network::Message hop = network_.send(from, to, size, bits.a);
   const bool arrived = co_await hop;
@@ -192,14 +192,14 @@ Task<bool> AntiEntropy::repair_rows(NodeId from, NodeId to, const Difference& di
     Node::Job read = cluster_[from].serve(reading);
     add_sequential_io(read, from, chunk);
     if (const bool served = co_await read; !served) co_return false;
-    shards_.work().unplaced += read.service();
+    shards_.work().unplaced += read.service_time();
     if (const bool sent = co_await send_repair_message(from, to, chunk); !sent) co_return false;
     const Duration writing = draw_total_service_time(
         kib, costs_.stream, next_replica_request(from, to), DrawFor::exchange);
     Node::Job written = cluster_[to].serve(writing);
     add_sequential_io(written, to, chunk, true);
     if (const bool served = co_await written; !served) co_return false;
-    shards_.work().unplaced += written.service();
+    shards_.work().unplaced += written.service_time();
     done += chunk.count;
   }
   shards_.work().stored += size;

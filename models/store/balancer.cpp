@@ -132,7 +132,7 @@ PlannedEpoch Balancer::plan_membership_change(const Membership& next) {
 
 void Balancer::record_flows(const std::vector<MoveReason>& flows) {
   for (const MoveReason& flow : flows) {
-    history_.shift(flow.source, flow.destination, flow.fraction);
+    history_.record_load_transfer(flow.source, flow.destination, flow.fraction);
   }
 }
 
@@ -236,7 +236,7 @@ std::vector<PlannedNode> Balancer::planner_nodes(const Membership& membership) c
   for (const Member& m : membership.members) {
     const Node::Setup& setup = table_.cluster[m.node].setup();
     nodes.push_back({m, config_.by == BalanceBy::load ? setup.servers * setup.speed : m.weight,
-                     table_.cluster.believed_up(m.node)});
+                     table_.cluster.is_believed_up(m.node)});
   }
   return nodes;
 }
@@ -304,7 +304,7 @@ void Balancer::log_moves(const Partitions& before, const Partitions& after,
                                     old.piece.located.partition.value, id.value);
       }
       const MoveHistory::Verdict verdict = history_.record(id, m.from, m.to, now);
-      history_.shift(m.from, m.to, share(load_of(part), load));
+      history_.record_load_transfer(m.from, m.to, share(load_of(part), load));
       reason.repeated = verdict.repeated;
       reason.returned = verdict.returned;
       ++log.moves;

@@ -51,7 +51,7 @@ class Balancer {
   /// Adds moves planned by the placement strategy to the history behind undone_move_fraction().
   void record_flows(const std::vector<MoveReason>& flows);
   /// The fraction of replica moves that were later undone; see MoveHistory::thrash().
-  double undone_move_fraction() const { return history_.thrash(); }
+  double undone_move_fraction() const { return history_.undone_load_fraction(); }
 
   // Compatibility aliases.
   std::optional<PlannedEpoch> look(bool idle) { return plan_rebalancing(idle); }

@@ -40,7 +40,7 @@ std::map<std::size_t, UnitDemand> unit_demand(const MitigationsConfig& config,
   const auto& groups = workload.popularity().groups;
   const double hot_share =
       groups.empty() || workload.hottest_key_is_newest() ? 0 : groups.front().share_each;
-  const Treatment spread = config.spreading(hot_share);
+  const Treatment spread = config.key_spreading_treatment(hot_share);
   const double share_per_name = hot_share * (reads ? spread.reads : spread.writes) / spread.names;
   const std::vector<double> shares = workload.operation_shares();
   std::map<std::size_t, UnitDemand> tables;

@@ -51,7 +51,7 @@ struct CoordinatedRequest {
   const Request& request() const { return attempt->request; }
   const JobContext& context() const { return attempt->context; }
   /// The key for this operation's random draws at a replica; see Attempt::draws().
-  DrawKey draws(std::uint16_t replica = 0) const { return attempt->draws(step, replica); }
+  DrawKey draws(std::uint16_t replica = 0) const { return attempt->draw_key(step, replica); }
   /// Begins the next table operation of the request.
   CoordinatedRequest next_step(std::uint16_t records_of_it = 1) const {
     CoordinatedRequest next = *this;

@@ -99,7 +99,7 @@ ReplicaSet CreatedPartitions::choose_replicas(const std::vector<double>& total_c
     for (const Member& m : members_.members) {
       if (chosen.contains(m.node)) continue;
       const std::tuple<bool, std::ptrdiff_t, double> cost{
-          !cluster_.believed_up(m.node),
+          !cluster_.is_believed_up(m.node),
           std::ranges::count_if(others, [&](const Member& o) { return same_domain(o, m); }),
           rule_.by_weight ? total_counts[m.node.index()] / m.weight
                           : kTotalWeight * total_counts[m.node.index()] +

@@ -18,7 +18,7 @@ HintedHandoff::HintedHandoff(Shards& shards, std::uint64_t seed)
     : ReplicaWork(shards, seed),
       on_(shards.config().replication.repair.hinted_handoff),
       sloppy_(on_ && shards.config().replication.repair.sloppy_quorum) {
-  cluster_.counters().add_since_start([this] { return counters_in(counters_); });
+  cluster_.counters().add_without_warmup_reset([this] { return as_load_counters(counters_); });
   cluster_.counters().after_warmup([this] {
     // Hints pending at the end of the warm-up carry over into the measurement.
     counters_ = {.hints_waiting = counters_.hints_waiting,
@@ -38,9 +38,9 @@ bool HintedHandoff::find_fallback(Observer by, const Key& key, const ReplicaSet&
   ReplicaSet taken = replicas;
   for (std::size_t i = 0; i < draws + count && taken.size() < kMaxReplicas; ++i) {
     const std::size_t at =
-        i < draws ? below(mix64(key.hash, HashStream::stand_in, i), count) : i - draws;
+        i < draws ? uniform_int_below(mix64(key.hash, HashStream::stand_in, i), count) : i - draws;
     const NodeId candidate = members[at].node;
-    if (taken.contains(candidate) || !cluster_.believed_up(by, candidate)) continue;
+    if (taken.contains(candidate) || !cluster_.is_believed_up(by, candidate)) continue;
     if (n-- == 0) {
       node = candidate;
       return true;
@@ -61,7 +61,8 @@ ReplicaSet HintedHandoff::sloppy_replicas(NodeId self, const Key& key,
   std::size_t down = 0;
   for (const NodeId replica : replicas) {
     NodeId node = replica;
-    if (cluster_.believed_up(self, replica) || find_fallback(self, key, replicas, down++, node)) {
+    if (cluster_.is_believed_up(self, replica) ||
+        find_fallback(self, key, replicas, down++, node)) {
       nodes.push_back(node);
     }
   }
@@ -77,11 +78,12 @@ Process HintedHandoff::write_to_fallback(ReplicaRequest request, NodeId target, 
   if (const bool arrived = co_await hop; !arrived) co_return;
   cluster_[request.to].count_request();
   Node::Job job = cluster_[request.to].serve_beyond_queue(
-      draw_service_time(costs_.put, request, DrawFor::hint) + costs_.writing(request.size),
+      draw_service_time(costs_.put, request, DrawFor::hint) +
+          costs_.write_time_for_size(request.size),
       &request.context);
   add_write_io(job, request);
   co_await job;
-  if (job.silent()) co_return;
+  if (job.sends_no_reply()) co_return;
   if (job.served()) {
     shards_.work().stored += request.size;
     store_hint(request.to, target, {request.record, version, request.size});
@@ -138,7 +140,7 @@ void HintedHandoff::drop_hints_on_disk_loss(NodeId holder) {
 }
 
 bool HintedHandoff::should_store_hint(NodeId target) {
-  const bool expired = !sloppy_ && cluster_.condition(target).silent() &&
+  const bool expired = !sloppy_ && cluster_.condition(target).is_unresponsive() &&
                        simulation_.now() - cluster_.down_since(target) >
                            shards_.config().replication.repair.hint_window;
   if (expired) ++counters_.hints_expired;
@@ -176,7 +178,7 @@ Process HintedHandoff::deliver_hints(NodeId holder, NodeId target) {
 }
 
 Task<Bytes> HintedHandoff::send_batch(NodeId holder, NodeId target) {
-  if (!cluster_[holder].up() || !cluster_.believed_up(holder, target)) co_return Bytes{};
+  if (!cluster_[holder].is_up() || !cluster_.is_believed_up(holder, target)) co_return Bytes{};
   const std::uint32_t disk = holders_[holder.index()].disk;
   const std::deque<Hint>& hints = holders_[holder.index()].for_target[target].hints;
   if (hints.empty()) co_return Bytes{};
@@ -188,8 +190,8 @@ Task<Bytes> HintedHandoff::send_batch(NodeId holder, NodeId target) {
     if (batch.size() == kMaxHintsPerBatch || size.count >= kMaxHintBatchBytes) break;
     ReplicaRequest one = request;
     one.draws.replica = static_cast<std::uint16_t>(batch.size());
-    writing +=
-        draw_service_time(costs_.put, one, DrawFor::hints_written) + costs_.writing(hint.value);
+    writing += draw_service_time(costs_.put, one, DrawFor::hints_written) +
+               costs_.write_time_for_size(hint.value);
     size += hint.value;
     batch.push_back(hint);
   }
@@ -200,7 +202,7 @@ Task<Bytes> HintedHandoff::send_batch(NodeId holder, NodeId target) {
   Node::Job read = cluster_[holder].serve(reading);
   add_sequential_io(read, holder, size);
   if (const bool served = co_await read; !served) co_return Bytes{};
-  shards_.work().unplaced += read.service();
+  shards_.work().unplaced += read.service_time();
   Network::Message hop = network_.send(holder, target, size, bits.a);
   if (const bool arrived = co_await hop; !arrived) co_return Bytes{};
   Node::Job written = cluster_[target].serve(writing);
@@ -240,7 +242,7 @@ void HintedHandoff::report(RepairReport& report) const {
 bool HintedHandoff::has_deliverable_hints() const {
   for (const Holder& holder : holders_) {
     for (const auto& [target, waiting] : holder.for_target) {
-      if (!waiting.hints.empty() && cluster_[target].up()) return true;
+      if (!waiting.hints.empty() && cluster_[target].is_up()) return true;
     }
   }
   return false;

@@ -53,7 +53,7 @@ bool LeaderBased::choose(const Attempt& attempt, const Route& route, NodeId& coo
   bool only_failed = false;
   for (std::size_t i = 0; i < n; ++i) {
     coordinator = where.replicas[(first + i) % n];
-    if (!cluster_.believed_up(attempt.request.zone, coordinator)) continue;
+    if (!cluster_.is_believed_up(attempt.request.zone, coordinator)) continue;
     if (coordinator != attempt.failed) return true;
     only_failed = true;
   }
@@ -68,7 +68,7 @@ bool LeaderBased::choose_reader(const Attempt& attempt, const Route& route,
   ReplicaSet up;
   bool only_failed = false;
   for (const NodeId node : members) {
-    if (!cluster_.believed_up(attempt.request.zone, node)) continue;
+    if (!cluster_.is_believed_up(attempt.request.zone, node)) continue;
     if (node == attempt.failed) {
       only_failed = true;
     } else {
@@ -79,8 +79,8 @@ bool LeaderBased::choose_reader(const Attempt& attempt, const Route& route,
     coordinator = attempt.failed;
     return only_failed;
   }
-  const RandomBits bits = route_.bits(draw_for(attempt.draws(), DrawFor::choice));
-  coordinator = up[below(bits.a, up.size())];
+  const RandomBits bits = route_.bits(draw_for(attempt.draw_key(), DrawFor::choice));
+  coordinator = up[uniform_int_below(bits.a, up.size())];
   return true;
 }
 
@@ -145,21 +145,22 @@ Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route r
       reply.parts.straggler += simulation_.now() - since;
     }
     cluster_[here].count_request();
-    const Duration by_size = write ? costs_.writing(size) : costs_.reading(size);
+    const Duration by_size =
+        write ? costs_.write_time_for_size(size) : costs_.read_time_for_size(size);
     Node::Job job =
         cluster_[here].serve(draw_service_time(write ? costs_.put : costs_.get, request) + by_size,
                              &coordinated.context());
     if (!write) add_read_io(job, request, route.key);
     co_await job;
-    if (job.silent()) co_return quorum_failure_reply(Joined::abandoned);
-    reply.parts.queue += job.queued();
+    if (job.sends_no_reply()) co_return quorum_failure_reply(Joined::abandoned);
+    reply.parts.queue += job.queue_time();
     if (!job.served()) {
       reply.failure = Failure::rejected;
       break;
     }
-    reply.parts.service += job.service();
+    reply.parts.service += job.service_time();
     if (!write) {
-      shards_.work().led += job.service();
+      shards_.work().led += job.service_time();
       ++shards_.work().led_reads;
     }
     leadership_.refresh_groups_for_epoch();
@@ -230,8 +231,8 @@ Task<Reply> LeaderBased::serve_batched(CoordinatedRequest coordinated, Route rou
   where = group_location(route);
   NodeId leader{kNoNode};
   const bool serves =
-      reply.good() && (follows ? is_within_max_staleness(where, to)
-                               : leadership_.find_leader(where, leader) && leader == to);
+      reply.is_success() && (follows ? is_within_max_staleness(where, to)
+                                     : leadership_.find_leader(where, leader) && leader == to);
   if (serves && write) {
     const std::uint32_t incarnation = cluster_[to].incarnation();
     reply.parts.network = simulation_.now() - sent - reply.parts.queue - reply.parts.service;
@@ -267,10 +268,10 @@ Task<Reply> LeaderBased::serve_batched(CoordinatedRequest coordinated, Route rou
     if (!back) co_return quorum_failure_reply(Joined::abandoned);
     reply.parts.network = simulation_.now() - sent - reply.parts.queue - reply.parts.service;
     if (serves) count_read(coordinated, route.key, size, expected, reply);
-    if (serves || !reply.good()) co_return reply;
+    if (serves || !reply.is_success()) co_return reply;
   }
   const Reply again = co_await serve_at_leader(coordinated, route, size, write, 1);
-  co_return again.after(reply);
+  co_return again.with_latency_of(reply);
 }
 
 bool LeaderBased::has_quorum(NodeId self, const ReplicaSet& members, bool write) const {
@@ -326,17 +327,18 @@ Task<Reply> LeaderBased::read_at_follower(CoordinatedRequest coordinated, Route 
     ReplicaRequest request = request_to_replica(coordinated, size);
     request.draws.replica = random_draw_index(0, group.replicas, here);
     Node::Job job = cluster_[here].serve(
-        draw_service_time(costs_.get, request) + costs_.reading(size), &coordinated.context());
+        draw_service_time(costs_.get, request) + costs_.read_time_for_size(size),
+        &coordinated.context());
     if (stores_) [[unlikely]]
       add_storage_read(job, here, route.key.hash, size);
     co_await job;
-    if (job.silent()) co_return quorum_failure_reply(Joined::abandoned);
-    reply.parts.queue = job.queued();
+    if (job.sends_no_reply()) co_return quorum_failure_reply(Joined::abandoned);
+    reply.parts.queue = job.queue_time();
     if (!job.served()) {
       reply.failure = Failure::rejected;
       co_return reply;
     }
-    reply.parts.service = job.service();
+    reply.parts.service = job.service_time();
     leadership_.refresh_groups_for_epoch();
     const Located where = group_location(route);
     if (is_within_max_staleness(where, here)) {
@@ -372,8 +374,8 @@ Time LeaderBased::last_leader_contact(const Located& where, NodeId node) const {
   const std::int64_t phase = std::int64_t{where.partition.value} * 7919 % beat;
   Time last = now - latency;
   if (!in_office) last = std::min(last, cluster_.down_since(leader));
-  if (cluster_.network().cut()) {
-    last = std::min(last, cluster_.network().faults().silent_since(
+  if (cluster_.network().has_partition()) {
+    last = std::min(last, cluster_.network().faults().blocked_since(
                               NetworkEndpoint{cluster_[leader]}, NetworkEndpoint{cluster_[node]}));
   }
   const std::int64_t since = std::max<std::int64_t>((last - kStart).count() - phase, 0);
@@ -401,7 +403,7 @@ void LeaderBased::resume_replication_after_election(std::uint32_t group) {
   for (std::size_t m = 0; m < g.members.size(); ++m) {
     const bool current = g.log.stored_end_index(m) == g.log.end() &&
                          g.log.acknowledged_end_index(m) == g.log.end() &&
-                         cluster_[g.members[m]].up();
+                         cluster_[g.members[m]].is_up();
     if (m != g.leader && !current) mark_lagging(group, g.members[m]);
   }
   if (g.leader != 0 && config_.leader.return_leaders_every && !restoring_leaders_)

@@ -38,8 +38,8 @@ Process LeaderBased::catch_up_loop(NodeId node) {
     co_await simulation_.delay(pause);
     leadership_.refresh_groups_for_epoch();
     drop_stale_groups();
-    if (!cluster_[node].up()) {
-      if (cluster_.believed_up(node)) continue;
+    if (!cluster_[node].is_up()) {
+      if (cluster_.is_believed_up(node)) continue;
       remove_from_in_sync_sets(node);
       pause = std::min(pause * 2, kMaxCatchUpBackoff);
       continue;
@@ -116,14 +116,14 @@ Task<bool> LeaderBased::transfer_catch_up_data(NodeId from, NodeId to, Bytes siz
     Node::Job read = cluster_[from].serve_beyond_queue(costs_.stream.draw_sum(kib, bits.b));
     add_sequential_io(read, from, size);
     if (const bool served = co_await read; !served) co_return false;
-    shards_.work().unplaced += read.service();
+    shards_.work().unplaced += read.service_time();
   }
   const bool there = co_await network_.send(from, to, size + kHeader, bits.a);
   if (!there || kib == 0) co_return there;
   Node::Job taken = cluster_[to].serve_beyond_queue(costs_.stream.draw_sum(kib, at_target.b));
   add_sequential_io(taken, to, size, true);
   if (const bool served = co_await taken; !served) co_return false;
-  shards_.work().unplaced += taken.service();
+  shards_.work().unplaced += taken.service_time();
   co_return true;
 }
 
@@ -168,7 +168,7 @@ Process LeaderBased::restore_preferred_leaders() {
       if (group.leader == 0 || gone || (!moving && leadership_.restore_preferred_leader(g)))
         continue;
       away = true;
-      soon = soon || (!moving && cluster_[leadership_[g].members[0]].up());
+      soon = soon || (!moving && cluster_[leadership_[g].members[0]].is_up());
     }
     if (!away && generation == leadership_.generation()) break;
     pause = soon ? config_.leader.heartbeat : *config_.leader.return_leaders_every;

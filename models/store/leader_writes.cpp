@@ -46,7 +46,7 @@ Version LeaderBased::append_and_replicate(ReplicaRequest request, const Key& key
     request.draws.replica = random_draw_index(try_number, where.replicas, node);
     request.to = node;
     NodeId new_owner;
-    if (m != g.leader && cluster_.believed_up(leader, node)) {
+    if (m != g.leader && cluster_.is_believed_up(leader, node)) {
       if (messages_.is_batching()) [[unlikely]] {
         write_follower_batched(request, key, version, ref);
       } else {
@@ -66,7 +66,7 @@ Version LeaderBased::append_and_replicate(ReplicaRequest request, const Key& key
 
 Process LeaderBased::flush_leader_log(ReplicaRequest request, Key key, Version version,
                                       GroupRef ref) {
-  const bool flushed = co_await cluster_[request.from].storage()->flushed();
+  const bool flushed = co_await cluster_[request.from].storage()->wait_until_durable();
   group_of(ref, key);
   if (!flushed) {
     mark_lagging(ref.group, request.from);
@@ -82,7 +82,7 @@ Process LeaderBased::forward_entry(ReplicaRequest request, Key key, Version vers
                                    NodeId new_owner) {
   for (;;) {
     bool passed = false;
-    if (cluster_[request.to].up()) passed = co_await forward_write(request, new_owner, version);
+    if (cluster_[request.to].is_up()) passed = co_await forward_write(request, new_owner, version);
     group_of(ref, key);
     if (leadership_[ref.group].log.find(version) == leadership_[ref.group].log.end()) co_return;
     if (passed) break;
@@ -116,7 +116,8 @@ Process LeaderBased::write_follower(ReplicaRequest request, Key key, Version ver
   }
   cluster_[request.to].count_request();
   Node::Job job = cluster_[request.to].serve_beyond_queue(
-      draw_service_time(costs_.put, request) + costs_.writing(request.size), &request.context);
+      draw_service_time(costs_.put, request) + costs_.write_time_for_size(request.size),
+      &request.context);
   add_write_io(job, request);
   co_await job;
   if (job.served() && !accept_entry(request, key, version, ref, sent)) co_return;
@@ -146,7 +147,7 @@ Process LeaderBased::write_follower_batched(ReplicaRequest request, Key key, Ver
   const Time sent = simulation_.now();
   SharedMessages::Slot slot = messages_.reserve_slot(request, key, costs_.put, true);
   bool stored = co_await slot.await_job();
-  stored = stored && slot.reply().good();
+  stored = stored && slot.reply().is_success();
   bool moves = false;
   if (stored) {
     if (!accept_entry(request, key, version, ref, sent)) co_return;

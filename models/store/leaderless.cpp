@@ -29,14 +29,14 @@ bool Leaderless::choose(const Attempt& attempt, const Route& route, NodeId& coor
   }
   if (choice_.compares_replica_scores() || attempt.has_node_restrictions())
     return choice_.choose_coordinator(attempt, replicas, coordinator);
-  const RandomBits bits = route_.bits(draw_for(attempt.draws(), DrawFor::choice));
-  std::size_t skip = below(bits.a, up);
+  const RandomBits bits = route_.bits(draw_for(attempt.draw_key(), DrawFor::choice));
+  std::size_t skip = uniform_int_below(bits.a, up);
   if (up == replicas.size()) [[likely]] {
     coordinator = replicas[skip];
     return true;
   }
   for (const NodeId node : replicas) {
-    if (!cluster_.believed_up(client, node)) continue;
+    if (!cluster_.is_believed_up(client, node)) continue;
     if (skip-- == 0) {
       coordinator = node;
       return true;
@@ -121,13 +121,14 @@ ReadRepair::Handle Leaderless::send_reads_to(ReplicaRequest request, const Key& 
     }
     return repair;
   }
-  const std::size_t start = below(route_.bits(draw_for(request.draws, DrawFor::choice)).b, n);
+  const std::size_t start =
+      uniform_int_below(route_.bits(draw_for(request.draws, DrawFor::choice)).b, n);
   for (std::size_t pass = 0; pass < 2; ++pass) {
     for (std::size_t i = 0; i < n && left > 0; ++i) {
       const std::size_t replica = start + i < n ? start + i : start + i - n;
       request.to = replicas[replica];
       if ((pass == 0) != (request.to == request.from) ||
-          !cluster_.believed_up(request.from, request.to))
+          !cluster_.is_believed_up(request.from, request.to))
         continue;
       --left;
       request.draws.replica = static_cast<std::uint16_t>(replica);
@@ -149,15 +150,16 @@ Process Leaderless::read_replica(ReplicaRequest request, Key key, Join<Reply>::B
   if (const bool arrived = co_await hop; !arrived) co_return;
   cluster_[request.to].count_request();
   Node::Job job = cluster_[request.to].serve(
-      draw_service_time(costs_.get, request) + costs_.reading(request.size), &request.context);
+      draw_service_time(costs_.get, request) + costs_.read_time_for_size(request.size),
+      &request.context);
   add_read_io(job, request, key);
   co_await job;
-  if (job.silent() || has_left_during_read(request.to)) co_return;
+  if (job.sends_no_reply() || has_left_during_read(request.to)) co_return;
   shards_.versions().prefetch(key, request.record);
   if (job.served()) shards_.work().fetched += request.size;
   hop = network_.send(request.to, request.from, job.served() ? kHeader + request.size : kHeader,
                       back, &request.context);
-  hop.will_wake(quorum.waiter());
+  hop.prefetch_on_arrival(quorum.waiter());
   const Version version = version_on_node(key, request.record, request.to);
   if (const bool arrived = co_await hop; !arrived) co_return;
   if (job.served()) repair.record_returned_version(request.to, version);
@@ -170,7 +172,7 @@ Process Leaderless::read_replica_batched(ReplicaRequest request, Key key,
   SharedMessages::Slot slot = messages_.reserve_slot(request, key, costs_.get);
   if (const bool there = co_await slot.await_job(); !there) co_return;
   if (has_left_during_read(request.to)) co_return;
-  const bool served = slot.reply().good();
+  const bool served = slot.reply().is_success();
   if (served) shards_.work().fetched += request.size;
   const Version version = version_on_node(key, request.record, request.to);
   if (const bool heard = co_await slot.await_reply(served ? request.size : Bytes{0}); !heard)
@@ -184,14 +186,14 @@ Process Leaderless::read_replica_batched(ReplicaRequest request, Key key,
 Process Leaderless::read_replica_timed(ReplicaRequest request, Key key, Join<Reply>::Branch quorum,
                                        ReadRepair::Handle repair) {
   const Time sent = simulation_.now();
-  views_.asked(request.from.index(), request.to);
+  views_.record_request(request.from.index(), request.to);
   Join<Reply> answer{simulation_, 1};
   read_replica(request, key, answer.branch(), std::move(repair));
   const Joined how = co_await answer.first();
   if (how == Joined::reached) {
     const Reply& reply = answer.answers()[0];
-    views_.answered(request.from.index(), request.to, simulation_.now() - sent, reply.parts.service,
-                    reply.waiting);
+    views_.record_reply(request.from.index(), request.to, simulation_.now() - sent,
+                        reply.parts.service, reply.waiting);
     quorum.answer(reply);
     co_return;
   }
@@ -199,7 +201,7 @@ Process Leaderless::read_replica_timed(ReplicaRequest request, Key key, Join<Rep
   if (how == Joined::abandoned && request.context.deadline > simulation_.now()) {
     co_await simulation_.until(request.context.deadline);
   }
-  views_.given_up(request.from.index(), request.to);
+  views_.record_abandoned_request(request.from.index(), request.to);
   if (how == Joined::refused) quorum.refuse();
 }
 
@@ -226,7 +228,7 @@ void Leaderless::send_writes(ReplicaRequest request, const Route& route, Version
   for (std::size_t i = 0; i < route.replicas.size(); ++i) {
     request.draws.replica = static_cast<std::uint16_t>(i);
     request.to = route.replicas[i];
-    if (cluster_.believed_up(request.from, request.to)) {
+    if (cluster_.is_believed_up(request.from, request.to)) {
       if (messages_.is_batching()) [[unlikely]] {
         write_replica_batched(request, version, shards_.epoch(), quorum.branch());
       } else {
@@ -247,17 +249,18 @@ Process Leaderless::write_replica(ReplicaRequest request, Version version, std::
     co_return schedule_hint_for_missed_write(request, version, sent);
   cluster_[request.to].count_request();
   Node::Job job = cluster_[request.to].serve_beyond_queue(
-      draw_service_time(costs_.put, request) + costs_.writing(request.size), &request.context);
+      draw_service_time(costs_.put, request) + costs_.write_time_for_size(request.size),
+      &request.context);
   add_write_io(job, request);
   co_await job;
-  if (job.silent()) co_return schedule_hint_for_missed_write(request, version, sent);
+  if (job.sends_no_reply()) co_return schedule_hint_for_missed_write(request, version, sent);
   const bool applied = job.served() && apply_if_owner(request, version, epoch);
   if (NodeId new_owner; applied && find_new_owner(request.record, request.to, new_owner)) {
     if (const bool ok = co_await forward_write(request, new_owner, version); !ok)
       co_return schedule_hint_for_missed_write(request, version, sent);
   }
   hop = network_.send(request.to, request.from, kHeader, back, &request.context);
-  hop.will_wake(quorum.waiter());
+  hop.prefetch_on_arrival(quorum.waiter());
   if (const bool arrived = co_await hop; !arrived)
     co_return schedule_hint_for_missed_write(request, version, sent);
   if (applied) {
@@ -277,7 +280,7 @@ Process Leaderless::write_replica_batched(ReplicaRequest request, Version versio
     co_return schedule_hint_for_missed_write(request, version, sent);
   Reply reply = slot.reply();
   reply.version = version.value;
-  const bool applied = reply.good() && apply_if_owner(request, version, epoch);
+  const bool applied = reply.is_success() && apply_if_owner(request, version, epoch);
   bool heard = false;
   if (NodeId new_owner; applied && find_new_owner(request.record, request.to, new_owner)) {
     heard = co_await forward_write(request, new_owner, version);
@@ -294,7 +297,7 @@ Process Leaderless::write_replica_batched(ReplicaRequest request, Version versio
     answer_coordinator(reply, sent, quorum);
   } else {
     quorum.refuse();
-    if (!reply.good()) schedule_hint_for_missed_write(request, version, sent);
+    if (!reply.is_success()) schedule_hint_for_missed_write(request, version, sent);
   }
 }
 
@@ -318,7 +321,7 @@ void Leaderless::schedule_hint_for_missed_write(const ReplicaRequest& request, V
 Process Leaderless::store_hint_after_timeout(ReplicaRequest request, Version version, Time sent) {
   const std::uint32_t incarnation = cluster_[request.from].incarnation();
   co_await simulation_.until(std::max(simulation_.now(), sent + kWriteTimeout));
-  if (!cluster_[request.from].up() || cluster_[request.from].incarnation() != incarnation)
+  if (!cluster_[request.from].is_up() || cluster_[request.from].incarnation() != incarnation)
     co_return;
   const NodeId target = request.to;
   const Key key = shards_.versions().key(request.record);

@@ -64,17 +64,18 @@ bool Leadership::find_leader(const Located& where, NodeId& node) const {
     return has_active_leader(g);
   }
   node = where.replicas[0];
-  return cluster_[node].up() && cluster_[node].incarnation() == incarnation_at_epoch_start(node) &&
+  return cluster_[node].is_up() &&
+         cluster_[node].incarnation() == incarnation_at_epoch_start(node) &&
          !should_step_down(where.replicas, 0);
 }
 
 bool Leadership::are_connected(NodeId a, NodeId b) const {
-  if (!cluster_[a].up() || !cluster_[b].up()) return false;
-  if (a == b || !cluster_.network().cut()) return true;
+  if (!cluster_[a].is_up() || !cluster_[b].is_up()) return false;
+  if (a == b || !cluster_.network().has_partition()) return true;
   const NetworkFaults& faults = cluster_.network().faults();
   const NetworkEndpoint one{cluster_[a]};
   const NetworkEndpoint other{cluster_[b]};
-  return !faults.cut_between(one, other) && !faults.cut_between(other, one);
+  return !faults.is_blocked(one, other) && !faults.is_blocked(other, one);
 }
 
 Time Leadership::quorum_lost_at(const ReplicaSet& members, std::size_t leader) const {
@@ -86,8 +87,8 @@ Time Leadership::quorum_lost_at(const ReplicaSet& members, std::size_t leader) c
     if (m == leader) continue;
     const Node& node = cluster_[members[m]];
     const NetworkEndpoint end{node};
-    Time since = std::min(faults.silent_since(self, end), faults.silent_since(end, self));
-    if (!node.up()) since = std::min(since, cluster_.down_since(members[m]));
+    Time since = std::min(faults.blocked_since(self, end), faults.blocked_since(end, self));
+    if (!node.is_up()) since = std::min(since, cluster_.down_since(members[m]));
     std::size_t at = others++;
     for (; at > 0 && silent[at - 1] > since; --at) silent[at] = silent[at - 1];
     silent[at] = since;
@@ -101,7 +102,7 @@ std::size_t Leadership::members_within_lease(const ReplicaSet& members) const {
   std::size_t n = 0;
   for (const NodeId node : members) {
     const bool recently = now < cluster_.down_since(node) + config_.leader.election_timeout_min;
-    n += cluster_[node].up() || recently ? 1 : 0;
+    n += cluster_[node].is_up() || recently ? 1 : 0;
   }
   return n;
 }
@@ -134,7 +135,7 @@ bool Leadership::begin_election(std::uint32_t group) {
   ReplicaGroup& g = *groups_[group];
   if (g.electing) return true;
   const Node& leader = cluster_[g.members[g.leader]];
-  const bool cut_off = leader.up() && leader.incarnation() == g.life;
+  const bool cut_off = leader.is_up() && leader.incarnation() == g.life;
   if (g.lost_at == kNever) {
     g.lost_at =
         cut_off ? quorum_lost_at(g.members, g.leader) : cluster_.down_since(g.members[g.leader]);
@@ -164,7 +165,7 @@ Process Leadership::run_election(std::uint32_t group) {
     }
     std::size_t candidate = kMaxReplicas;
     for (std::size_t m = 0; m < g.members.size(); ++m) {
-      if (!cluster_[g.members[m]].up()) continue;
+      if (!cluster_[g.members[m]].is_up()) continue;
       if (!config_.commits_on_majority() && !can_become_leader(g, m)) continue;
       if (candidate == kMaxReplicas || election.timer[m] < election.timer[candidate]) candidate = m;
     }
@@ -180,7 +181,7 @@ Process Leadership::run_election(std::uint32_t group) {
       if (generation != generation_) co_return;
     }
     const Node& winner = cluster_[groups_[group]->members[candidate]];
-    if (!winner.up() || winner.incarnation() != incarnation) continue;
+    if (!winner.is_up() || winner.incarnation() != incarnation) continue;
     become_leader(group, candidate, election.term[candidate], won_at);
     co_return;
   }
@@ -253,7 +254,8 @@ bool Leadership::can_become_leader(const ReplicaGroup& g, std::size_t member) co
            g.log.stored_end_index(member) >= g.log.committed_end_index();
   }
   for (std::size_t m = 0; m < g.members.size(); ++m) {
-    if (cluster_[g.members[m]].up() && g.log.stored_end_index(m) > g.log.stored_end_index(member))
+    if (cluster_[g.members[m]].is_up() &&
+        g.log.stored_end_index(m) > g.log.stored_end_index(member))
       return false;
   }
   return true;
@@ -263,7 +265,7 @@ bool Leadership::can_elect_leader(const ReplicaGroup& g) const {
   const std::size_t n = g.members.size();
   const std::size_t need = config_.commits_on_majority() ? majority_size(n) : 1;
   for (std::size_t c = 0; c < n; ++c) {
-    if (!cluster_[g.members[c]].up() || !can_become_leader(g, c)) continue;
+    if (!cluster_[g.members[c]].is_up() || !can_become_leader(g, c)) continue;
     std::size_t votes = 0;
     for (std::size_t m = 0; m < n; ++m) {
       const bool may_vote =
@@ -281,8 +283,8 @@ Duration Leadership::election_timeout(const ReplicaGroup& g, std::size_t member,
   const Duration width = config_.leader.election_timeout_max - min_timeout;
   const std::uint64_t who = (std::uint64_t{g.partition.value} << 32) | g.members[member].value;
   const RandomBits bits = random_.bits({.request = who, .entity = term});
-  return min_timeout + Duration{static_cast<std::int64_t>(
-                           below(bits.a, static_cast<std::uint64_t>(width.count()) + 1))};
+  return min_timeout + Duration{static_cast<std::int64_t>(uniform_int_below(
+                           bits.a, static_cast<std::uint64_t>(width.count()) + 1))};
 }
 
 void Leadership::become_leader(std::uint32_t group, std::size_t member, std::uint32_t term,
@@ -430,8 +432,8 @@ void Leadership::assign_initial_leader(ReplicaGroup& g) {
   // began.
   std::size_t best = 0;
   for (std::size_t m = 1; m < g.members.size(); ++m) {
-    const bool up = cluster_[g.members[m]].up();
-    const bool best_up = cluster_[g.members[best]].up();
+    const bool up = cluster_[g.members[m]].is_up();
+    const bool best_up = cluster_[g.members[best]].is_up();
     if (up != best_up ? up : g.log.stored_end_index(m) > g.log.stored_end_index(best)) best = m;
   }
   for (std::uint64_t i = g.log.stored_end_index(best); i < g.log.end(); ++i) {
@@ -442,7 +444,7 @@ void Leadership::assign_initial_leader(ReplicaGroup& g) {
   g.leader = g.known = static_cast<std::uint8_t>(best);
   g.life = cluster_[g.members[best]].incarnation();
   for (std::size_t m = 0; m < g.members.size(); ++m) {
-    if (cluster_[g.members[m]].up()) g.log.acknowledge(m, g.log.stored_end_index(m));
+    if (cluster_[g.members[m]].is_up()) g.log.acknowledge(m, g.log.stored_end_index(m));
   }
 }
 

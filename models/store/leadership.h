@@ -100,7 +100,7 @@ class Leadership : public CountedByCluster {
   bool find_leader(const Located& where, NodeId& node) const;
   bool has_active_leader(const ReplicaGroup& g) const {
     const Node& node = cluster_[g.members[g.leader]];
-    return node.up() && node.incarnation() == g.life && !should_step_down(g.members, g.leader);
+    return node.is_up() && node.incarnation() == g.life && !should_step_down(g.members, g.leader);
   }
   /// The number of members that are up, or went down recently enough to still count toward the
   /// leader's lease.
@@ -184,7 +184,7 @@ class Leadership : public CountedByCluster {
   /// Whether the leader has been without a majority for the minimum election timeout. Its lease
   /// then ends, and others may elect a new leader (Ongaro's thesis, section 6.2).
   bool should_step_down(const ReplicaSet& members, std::size_t leader) const {
-    if (!cluster_.network().cut()) [[likely]]
+    if (!cluster_.network().has_partition()) [[likely]]
       return false;
     const Time alone = quorum_lost_at(members, leader);
     return alone != kNever &&

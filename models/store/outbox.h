@@ -30,7 +30,7 @@ class Outbox : public CountedByCluster {
   /// deliveries.
   const Histogram& lag() const { return lag_.ended(); }
   /// The lag of all deliveries, with pending ones as censored observations.
-  KaplanMeier lag_including_pending() const { return lag_.at(simulation().now()); }
+  KaplanMeier lag_including_pending() const { return lag_.distribution_at(simulation().now()); }
 
   // Compatibility aliases.
   Task<Duration> bring(Attempt* attempt, NodeId node, std::span<const Write> writes) {

@@ -32,7 +32,7 @@ void ReadRepair::Handle::release_reference() {
   Read* read = std::exchange(read_, nullptr);
   if (--read->references > 0) return;
   // At the end of a run, the store is destroyed before the remaining coroutines.
-  if (!read->simulation->ending()) read->owner->repair_in_background(*read);
+  if (!read->simulation->is_shutting_down()) read->owner->repair_in_background(*read);
   read->~Read();
   FramePool::release(read);
 }
@@ -70,7 +70,8 @@ Task<bool> ReadRepair::repair_stale(const Handle* handle) {
 
 void ReadRepair::repair_in_background(Read& read) {
   const NodeId self = read.request.from;
-  if (!cluster_[self].up() || cluster_[self].incarnation() != read.incarnation || !read.differs())
+  if (!cluster_[self].is_up() || cluster_[self].incarnation() != read.incarnation ||
+      !read.differs())
     return;
   count_mismatch(read);
   for (const NodeId replica : stale_replicas(read)) repair_replica(read, replica, {});
@@ -97,7 +98,8 @@ Process ReadRepair::write_newest_version(ReplicaRequest request, Key key, Versio
   Network::Message hop = network_.send(request.from, request.to, kHeader + request.size, bits.a);
   if (const bool arrived = co_await hop; !arrived) co_return;
   Node::Job job = cluster_[request.to].serve_beyond_queue(
-      draw_service_time(costs_.put, request, DrawFor::read_repair) + costs_.writing(request.size));
+      draw_service_time(costs_.put, request, DrawFor::read_repair) +
+      costs_.write_time_for_size(request.size));
   if (stores_) add_storage_write(job, request.to, shards_.versions().find(key), request.size);
   co_await job;
   if (!job.served()) co_return;

@@ -298,7 +298,8 @@ Process Rebalancer::run_sender(Join<char>::Branch done) {
     const Duration pause = chunk_interval(flows_[assignments_[first + turn % count].flow]);
     next_send_time_[sender] =
         simulation().now() +
-        Duration{static_cast<std::int64_t>(unit(start.a) * static_cast<double>(pause.count()))};
+        Duration{static_cast<std::int64_t>(uniform_unit_interval(start.a) *
+                                           static_cast<double>(pause.count()))};
     log_.back().most_at_once = std::max(log_.back().most_at_once, ++sending_);
     Permits in_flight{simulation(), kMaxChunksInFlight};
     std::deque<Assignment> left;
@@ -430,7 +431,7 @@ Task<bool> Rebalancer::run_chunk_job(NodeId node, Duration demand, Bytes size) {
   if (NodeStorage* storage = worker.storage()) storage->stream(job, size, true);
   const bool served = co_await job;
   slots.give_back();
-  if (served) work_.unplaced += job.service();
+  if (served) work_.unplaced += job.service_time();
   co_return served;
 }
 

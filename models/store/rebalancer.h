@@ -157,7 +157,7 @@ class Rebalancer {
   void assign_chunks(std::span<const Key> keys);
   std::size_t max_concurrent_senders() const;
   bool is_dead(NodeId node) const { return node.index() < dead_.size() && dead_[node.index()]; }
-  bool is_node_up(NodeId node) const { return table_.cluster[node].up() && !is_dead(node); }
+  bool is_node_up(NodeId node) const { return table_.cluster[node].is_up() && !is_dead(node); }
   /// Whether `sender` can send chunks of the flow now.
   bool can_send(const Flow& flow, NodeId sender) const {
     const bool source =

@@ -49,7 +49,7 @@ void Replacements::replace_overdue_nodes() {
   for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
     const NodeId node{i};
     if (cluster_.left_at(node) != kNever || is_declared_dead(node)) continue;
-    const bool over = is_unresponsive(node) && !cluster_.believed_up(node) &&
+    const bool over = is_unresponsive(node) && !cluster_.is_believed_up(node) &&
                       now >= cluster_.down_since(node) + *config_.rebalance.replace_after;
     if (over) due.push_back(node);
     left += is_unresponsive(node) || table_.leaves(node) ? 0 : 1;

@@ -50,7 +50,7 @@ class Replacements {
   };
   void track_node_responsiveness(NodeId node);
   Process replace_node_when_overdue(NodeId node, Time silent_since);
-  bool is_unresponsive(NodeId node) const { return cluster_.condition(node).silent(); }
+  bool is_unresponsive(NodeId node) const { return cluster_.condition(node).is_unresponsive(); }
   /// Declares all overdue nodes dead, if enough other nodes remain.
   void replace_overdue_nodes();
   void mark_replicas_available(Absence& absence);

@@ -44,7 +44,7 @@ bool ReplicaChoice::needs_node_views(std::size_t strategy) { return kRanks[strat
 template <class Score>
 std::size_t ReplicaChoice::pick_lowest_score(std::size_t n, RandomBits bits,
                                              const Score& score) const {
-  const std::size_t first = below(bits.a, n);
+  const std::size_t first = uniform_int_below(bits.a, n);
   const std::size_t compared = kRanks[strategy_].compared;
   if (compared == 1 || n == 1) return first;
   std::size_t best = first;
@@ -57,7 +57,7 @@ std::size_t ReplicaChoice::pick_lowest_score(std::size_t n, RandomBits bits,
     }
   };
   if (compared == 2) {
-    consider((first + 1 + below(bits.b, n - 1)) % n);
+    consider((first + 1 + uniform_int_below(bits.b, n - 1)) % n);
   } else {
     for (std::size_t i = 1; i < n; ++i) consider((first + i) % n);
   }
@@ -71,9 +71,9 @@ bool ReplicaChoice::choose_coordinator(const Attempt& attempt, const ReplicaSet&
   ReplicaSet candidates;
   NodeId last_resort{kNoNode};  // a node on which the previous attempt or its hedge failed
   for (const NodeId node : replicas) {
-    if (!cluster_.believed_up(zone, node)) continue;
+    if (!cluster_.is_believed_up(zone, node)) continue;
     if (node == attempt.avoid && attempt.context.second) continue;
-    if (attempt.breakers != nullptr && !attempt.breakers->allows(zone, node, now)) continue;
+    if (attempt.breakers != nullptr && !attempt.breakers->allows_attempt(zone, node, now)) continue;
     if (node == attempt.failed || node == attempt.avoid) {
       last_resort = node;
     } else {
@@ -87,7 +87,7 @@ bool ReplicaChoice::choose_coordinator(const Attempt& attempt, const ReplicaSet&
   static const NodeViews kNoViews;
   const NodeViews& views = attempt.views != nullptr ? *attempt.views : kNoViews;
   const DrawFor what = compares_replica_scores() ? DrawFor::best_node : DrawFor::choice;
-  const RandomBits bits = draws_.bits(draw_for(attempt.draws(), what));
+  const RandomBits bits = draws_.bits(draw_for(attempt.draw_key(), what));
   chosen = candidates[pick_lowest_score(candidates.size(), bits, [&](std::size_t i) {
     const RackId rack = cluster_[candidates[i]].setup().rack;
     return kRanks[strategy_].score(views.of(zone.index(), candidates[i]),
@@ -103,7 +103,7 @@ ReplicaChoice::Indices ReplicaChoice::choose_read_replicas(NodeId self, const Dr
   Indices chosen;
   Indices others;
   for (std::size_t i = 0; i < replicas.size(); ++i) {
-    if (!cluster_.believed_up(self, replicas[i])) continue;
+    if (!cluster_.is_believed_up(self, replicas[i])) continue;
     (replicas[i] == self ? chosen : others).push_back(i);
   }
   const RackId here = cluster_[self].setup().rack;

@@ -68,10 +68,10 @@ class ReplicaWork : public CountedByCluster {
   /// Builds a replica's reply from its finished job. The network time is added on arrival.
   static Reply reply_of(const Node::Job& job, Version version = {}) {
     Reply reply{.failure = job.served() ? Failure::none : Failure::rejected};
-    reply.parts.queue = job.queued();
-    reply.parts.service = job.service();
+    reply.parts.queue = job.queue_time();
+    reply.parts.service = job.service_time();
     reply.version = version.value;
-    reply.waiting = job.waiting();
+    reply.waiting = job.queue_length_at_end();
     return reply;
   }
   // These functions add a job's storage I/O if nodes model a log, memory or disk
@@ -98,7 +98,7 @@ class ReplicaWork : public CountedByCluster {
   }
   /// Delivers an arriving replica reply to the quorum, adding the network time since `sent`.
   void answer_coordinator(Reply reply, Time sent, Join<Reply>::Branch& quorum) const {
-    if (!reply.good()) return quorum.refuse();
+    if (!reply.is_success()) return quorum.refuse();
     reply.parts.network = simulation_.now() - sent - reply.parts.queue - reply.parts.service;
     quorum.answer(reply);
   }
@@ -137,7 +137,7 @@ class ReplicaWork : public CountedByCluster {
     if (cluster_.all_reachable()) [[likely]]
       return replicas.size();
     std::size_t up = 0;
-    for (const NodeId node : replicas) up += cluster_.believed_up(by, node) ? 1 : 0;
+    for (const NodeId node : replicas) up += cluster_.is_believed_up(by, node) ? 1 : 0;
     return up;
   }
 
@@ -165,7 +165,7 @@ class ReplicaWork : public CountedByCluster {
     const std::uint64_t bits = service_time_random_bits(request, what);
     if (n == 1) [[likely]]
       return service.draw(bits);
-    const Durations& further = costs_.further(service);
+    const Durations& further = costs_.additional_record_time(service);
     if (&further == &service || n == 0) return service.draw_sum(n, bits);
     return service.draw(bits) + further.draw_sum(n - 1, mix64(bits, 1));
   }

@@ -48,8 +48,8 @@ Task<bool> ReplicaWork::forward_write_task(ReplicaRequest request, NodeId new_ow
                                              &request.context);
       !ok)
     co_return false;
-  const Duration demand =
-      draw_service_time(costs_.put, request, DrawFor::pass_on) + costs_.writing(request.size);
+  const Duration demand = draw_service_time(costs_.put, request, DrawFor::pass_on) +
+                          costs_.write_time_for_size(request.size);
   Node::Job job = cluster_[new_owner].serve_beyond_queue(demand, &request.context);
   if (stores_) add_storage_write(job, new_owner, request.record, request.size);
   if (const bool served = co_await job; !served) co_return false;

@@ -30,7 +30,7 @@ Bytes client_request_size(const Operation& o, const Request& r) {
 }
 
 Bytes client_reply_size(Access a, const Request& r, const Reply& reply) {
-  return !reply.good() || is_write_access(a) ? kHeader : kHeader + rows_size(r);
+  return !reply.is_success() || is_write_access(a) ? kHeader : kHeader + rows_size(r);
 }
 
 CapacityUnits capacity_units_of(Access a, const Request& r, Bytes read, bool consistent_reads) {
@@ -61,7 +61,7 @@ Service::Service(const SystemInput& input, const StoreConfig& config,
       mitigations_(config.mitigations, cluster_, path_, operations, input.workload.key_count(),
                    input.seed),
       capacity_(mitigations_.capacity()) {
-  cluster_.use_storage(input.seed);
+  cluster_.enable_storage_model(input.seed);
   cluster_.counters().after_warmup([this] {
     for (const auto& capacity : secondary_capacity_) capacity->begin_measurement();
     salted_read_corrections_ = {};
@@ -100,7 +100,7 @@ void Service::prefetch(const Request& request, PrefetchStage when) {
 }
 
 NodeId Service::serve(const Attempt& attempt, Join<Reply>::Branch client) {
-  RouterStep* const first = mitigations_.first();
+  RouterStep* const first = mitigations_.first_router_step();
   if (first == nullptr) [[likely]]
     return send_attempt(attempt, std::move(client));
   sent_ = 0;
@@ -139,9 +139,9 @@ Process Service::simulate_attempt(Attempt attempt, Route route, NodeId coordinat
   Node::Job routing = cluster_[coordinator].serve(coordination_time(attempt), &attempt.context);
   route.table->prefetch(route.key);
   // Skip the queue if coordination takes no CPU time.
-  if (routing.service() > 0ns) co_await routing;
-  if (routing.silent()) co_return;
-  record_coordination_time(route, attempt, routing.service());
+  if (routing.service_time() > 0ns) co_await routing;
+  if (routing.sends_no_reply()) co_return;
+  record_coordination_time(route, attempt, routing.service_time());
   Reply reply{.failure = Failure::rejected};
   if (routing.served()) {
     if (try_admit_request(attempt.request, route)) {
@@ -161,11 +161,11 @@ Process Service::simulate_attempt(Attempt attempt, Route route, NodeId coordinat
   attempt.sent = simulation().now();  // now the send time of the reply
   reply.waiting = cluster_[coordinator].queue_length();
   hop = send_reply(coordinator, attempt, reply, back);
-  hop.will_wake(client.waiter());
+  hop.prefetch_on_arrival(client.waiter());
   if (const bool heard = co_await hop; !heard) co_return;
   reply.parts.network += simulation().now() - attempt.sent;
-  reply.parts.queue += routing.queued();
-  reply.parts.service += routing.service();
+  reply.parts.queue += routing.queue_time();
+  reply.parts.service += routing.service_time();
   client.answer(reply);
 }
 
@@ -176,7 +176,7 @@ Network::Message Service::send_to_coordinator(NodeId coordinator, Attempt& attem
                                               std::uint64_t& back) {
   const Request& r = attempt.request;
   attempt.context.priority = priority_of(access_of(r));
-  const RandomBits bits = network_random_.bits(draw_for(attempt.draws(), DrawFor::coordination));
+  const RandomBits bits = network_random_.bits(draw_for(attempt.draw_key(), DrawFor::coordination));
   back = bits.b;
   return cluster_.network().send(r.zone, coordinator,
                                  client_request_size(operations_[r.operation.index()], r), bits.a,
@@ -192,7 +192,7 @@ Network::Message Service::send_reply(NodeId coordinator, const Attempt& attempt,
 }
 
 Duration Service::coordination_time(const Attempt& attempt) const {
-  const RandomBits bits = service_.bits(draw_for(attempt.draws(), DrawFor::coordination));
+  const RandomBits bits = service_.bits(draw_for(attempt.draw_key(), DrawFor::coordination));
   return cluster_.config().node.service.coordinate.draw(bits.a);
 }
 
@@ -254,7 +254,8 @@ Task<Reply> Service::dispatch_operation(const CoordinatedRequest& coordinated) {
   if (r.names == 1) [[likely]]
     return perform(coordinated);
   keys_.clear();
-  for (std::uint32_t i = 0; i < r.names; ++i) keys_.push_back(Salted::name(r.key, i, r.names));
+  for (std::uint32_t i = 0; i < r.names; ++i)
+    keys_.push_back(Salted::salted_key(r.key, i, r.names));
   return scatter_gather(coordinated, coordinated.route->table);
 }
 
@@ -309,8 +310,8 @@ Reply Service::merge_replies(const Request& request, const Join<Reply>& all) {
   Duration staleness{};
   for (const Reply& one : all.answers()) {
     // A timeout takes precedence over other failures: the client gets no reply at all.
-    if (!one.good() && !reply.silent()) reply.failure = one.failure;
-    if (!one.good()) continue;
+    if (!one.is_success() && !reply.silent()) reply.failure = one.failure;
+    if (!one.is_success()) continue;
     reply.version = std::max(reply.version, one.version);
     reply.stale = std::max(reply.stale, one.stale);
     ++good;
@@ -319,7 +320,7 @@ Reply Service::merge_replies(const Request& request, const Join<Reply>& all) {
   }
   if (request.names == 1) return reply;
   // The store counted one read per salt. Correct that to one read, which is stale if any part is.
-  const std::int64_t read = reply.good() ? 1 : 0;
+  const std::int64_t read = reply.is_success() ? 1 : 0;
   salted_read_corrections_.reads += read - good;
   salted_read_corrections_.bytes_read += (read - good) * request.value_size.count;
   salted_read_corrections_.stale_reads += (read != 0 && stale > 0 ? 1 : 0) - stale;
@@ -337,7 +338,7 @@ Task<Reply> Service::put_all(CoordinatedRequest coordinated, std::span<const Wri
   Reply slowest = all.answers().back();
   slowest.partitions_touched = static_cast<std::uint32_t>(n);
   for (const Reply& one : all.answers()) {
-    if (!one.good()) slowest.failure = one.failure;
+    if (!one.is_success()) slowest.failure = one.failure;
   }
   co_return slowest;
 }
@@ -360,7 +361,7 @@ Attempt Service::make_background_attempt(const Attempt& attempt) {
 bool Service::choose_sender(const Attempt& attempt, Route& source, NodeId& from) const {
   source.refresh_replicas();
   // The node may have crashed without being marked down yet.
-  return source.table->choose_coordinator(attempt, source, false, from) && cluster_[from].up();
+  return source.table->choose_coordinator(attempt, source, false, from) && cluster_[from].is_up();
 }
 
 Task<std::uint32_t> Service::put_with_retries(Attempt* attempt, Write write, Duration wait,
@@ -371,11 +372,12 @@ Task<std::uint32_t> Service::put_with_retries(Attempt* attempt, Write write, Dur
     NodeId from{kNoNode};
     NodeId node{kNoNode};
     route.refresh_replicas();
-    bool there = write.table->choose_coordinator(*attempt, route, false, node) &&
-                 (source == nullptr ? cluster_[node].up() : choose_sender(*attempt, *source, from));
+    bool there =
+        write.table->choose_coordinator(*attempt, route, false, node) &&
+        (source == nullptr ? cluster_[node].is_up() : choose_sender(*attempt, *source, from));
     if (there && source != nullptr) {
       // A background write takes the same coordinator CPU time as a client's write.
-      const DrawKey draw = draw_for(attempt->draws(attempt->next_step()), DrawFor::coordination);
+      const DrawKey draw = draw_for(attempt->draw_key(attempt->next_step()), DrawFor::coordination);
       const Duration work = cluster_.config().node.service.coordinate.draw(service_.bits(draw).a);
       there = co_await cluster_.network().send(from, node, kHeader + write.size,
                                                network_random_.bits(draw).a, &attempt->context);
@@ -387,7 +389,8 @@ Task<std::uint32_t> Service::put_with_retries(Attempt* attempt, Write write, Dur
     if (there) {
       const CoordinatedRequest coordinated{
           .attempt = attempt, .route = &route, .coordinator = node};
-      there = (co_await write.table->put(coordinated, write.key, write.size, write.records)).good();
+      there = (co_await write.table->put(coordinated, write.key, write.size, write.records))
+                  .is_success();
       if (there) co_return tries;
     }
     ++attempt->number;
@@ -429,7 +432,7 @@ void Service::change_membership(std::span<const NodeId> joined, std::span<const 
 
 void Service::release_node(NodeId node) {
   if (released_by_.size() <= node.index()) released_by_.resize(node.index() + 1);
-  if (++released_by_[node.index()] == tables_.size()) cluster_.leave(node);
+  if (++released_by_[node.index()] == tables_.size()) cluster_.mark_node_left(node);
 }
 
 void Service::disk_lost(NodeId node) {
@@ -484,7 +487,7 @@ void Service::report(SystemReport& report) const {
   mitigations_.report(report);
   for (const auto& capacity : secondary_capacity_)
     add_capacity_counters(capacity->counters(), report.capacity);
-  Mitigations::correct(report, salted_read_corrections_);
+  Mitigations::apply_client_view_corrections(report, salted_read_corrections_);
 }
 
 std::vector<HeldCopy> Service::copies_of(const Request& request) const {

@@ -40,7 +40,7 @@ struct Listing {
   std::optional<std::size_t> column_named(Names names) const {
     for (const std::string_view name : names) {
       for (std::size_t i = 0; i < columns.size(); ++i) {
-        if (fmt::format("{}", fmt::join(words_in(columns[i]), " ")) == name) return i;
+        if (fmt::format("{}", fmt::join(split_into_words(columns[i]), " ")) == name) return i;
       }
     }
     return {};
@@ -51,7 +51,7 @@ struct Listing {
       return std::ranges::find_first_of(all, some) != all.end();
     };
     for (std::size_t i = 0; i < columns.size(); ++i) {
-      const Words its = words_in(columns[i]);
+      const Words its = split_into_words(columns[i]);
       if (has(its, words) && !has(its, others)) return i;
     }
     return {};
@@ -105,7 +105,8 @@ std::vector<double> Listing::parse_numeric_column(std::size_t column,
       throw UsageError(fmt::format("{}:{}: {} \"{}\" is not a size or number, such as 1.2gb or 350",
                                    name, row.line, columns[column], field_excerpt(text)));
     }
-    const Words unit = words_in(std::string_view{text}.substr(text.find_last_of("0123456789") + 1));
+    const Words unit =
+        split_into_words(std::string_view{text}.substr(text.find_last_of("0123456789") + 1));
     static constexpr std::string_view kUnits{"kmgtp"};
     const std::size_t power = unit.empty() ? kUnits.npos : kUnits.find(unit[0][0]);
     for (std::size_t i = 0; power != kUnits.npos && i <= power; ++i) number *= 1024;
@@ -219,7 +220,7 @@ class ShardCollector {
 
   ShardList finish(ListedBy product) {
     std::erase_if(entries_, [](const Entry& e) {  // a spreadsheet's "total" row
-      return e.nodes.empty() && words_in(e.name) == Words{"total"};
+      return e.nodes.empty() && split_into_words(e.name) == Words{"total"};
     });
     if (entries_.empty()) throw UsageError(fmt::format("{}: the file lists no shards", name_));
     ShardList list{.product = product};
@@ -442,9 +443,9 @@ std::vector<std::uint64_t> ShardList::hash_upper_bounds() const {
 std::string ShardList::summary() const {
   return fmt::format(
       "{} with {}, on {}: node 0 is {}, node {} is {}, and any further nodes are empty{}",
-      counted(shards.size(), "shard"),
-      copies == 1 ? "1 replica" : fmt::format("{} replicas", copies), counted(nodes.size(), "node"),
-      nodes.front(), nodes.size() - 1, nodes.back(),
+      format_count_with_noun(shards.size(), "shard"),
+      copies == 1 ? "1 replica" : fmt::format("{} replicas", copies),
+      format_count_with_noun(nodes.size(), "node"), nodes.front(), nodes.size() - 1, nodes.back(),
       has_loads ? "" : "; no loads are listed, so load is proportional to size");
 }
 

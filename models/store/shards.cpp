@@ -57,7 +57,7 @@ Shards::Shards(const TableSetup& setup)
            .leaves = [this](NodeId node) { return is_leaving(node); }}) {
   Membership first;
   for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
-    first.members.push_back(cluster_.member(NodeId{i}));
+    first.members.push_back(cluster_.placement_member(NodeId{i}));
   }
   auto placement = initial_placement(placement_input(first));
   install_epoch({std::move(first), std::move(placement)});
@@ -139,7 +139,7 @@ const Shards::FullScan& Shards::full_scan_plan(NodeId self) const {
   down_.clear();
   if (!cluster_.all_reachable()) {
     for (const Member& m : now_.membership.members) {
-      if (!cluster_.believed_up(self, m.node)) down_.push_back(m.node);
+      if (!cluster_.is_believed_up(self, m.node)) down_.push_back(m.node);
     }
   }
   const auto known = std::ranges::find(full_scans_, down_, &FullScan::down);
@@ -207,7 +207,7 @@ bool Shards::plan_scan_parts(NodeId self, const Key& first, const Key& last, std
                            ? rows
                            : std::max(given, static_cast<std::uint32_t>(rows * (covered / width)));
     const auto up = std::ranges::find_if(
-        piece.located.replicas, [&](NodeId node) { return cluster_.believed_up(self, node); });
+        piece.located.replicas, [&](NodeId node) { return cluster_.is_believed_up(self, node); });
     if (up == piece.located.replicas.end()) return false;
     parts.push_back({*up, until - given});
     given = until;
@@ -231,7 +231,7 @@ bool Shards::plan_collection_scan(NodeId self, const Key& first, const Key& last
     const ReplicaSet replicas =
         now_.placement->locate({.hash = first.hash, .position = from}).replicas;
     const NodeId* up = std::ranges::find_if(
-        replicas, [&](NodeId node) { return cluster_.believed_up(self, node); });
+        replicas, [&](NodeId node) { return cluster_.is_believed_up(self, node); });
     if (up == replicas.end()) return false;
     parts.push_back({*up, until - given});
     given = until;
@@ -322,7 +322,7 @@ double Shards::unavailable_fraction(const Up& up) const {
 }
 
 double Shards::unavailable_key_fraction() const {
-  const auto up = [this](NodeId node) { return cluster_[node].up(); };
+  const auto up = [this](NodeId node) { return cluster_[node].is_up(); };
   for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
     if (!up(NodeId{i})) return unavailable_fraction(up);
   }
@@ -333,7 +333,7 @@ void Shards::release_node(NodeId node) const {
   if (setup_.let_go) {
     setup_.let_go(node);
   } else {
-    cluster_.leave(node);
+    cluster_.mark_node_left(node);
   }
 }
 
@@ -402,7 +402,7 @@ PlannedEpoch Shards::plan_membership_epoch(const MemberChange& change) {
   Membership next{.epoch = epoch() + 1, .members = {}};
   for (const Member& m : now_.membership.members) {
     if (std::ranges::find(change.leaving, m.node) == change.leaving.end()) {
-      next.members.push_back(cluster_.member(m.node));  // its weight may have changed
+      next.members.push_back(cluster_.placement_member(m.node));  // its weight may have changed
     }
   }
   std::vector<NodeId> joined = change.joined;
@@ -417,7 +417,7 @@ PlannedEpoch Shards::plan_membership_epoch(const MemberChange& change) {
     // The node may have been declared dead or removed since its join was queued.
     const bool gone = replacements_.is_declared_dead(node) || cluster_.left_at(node) != kNever ||
                       std::ranges::find(leavers_, node) != leavers_.end();
-    if (!there && !gone) next.members.push_back(cluster_.member(node));
+    if (!there && !gone) next.members.push_back(cluster_.placement_member(node));
   }
   if (!change.replaces) {
     leavers_.insert(leavers_.end(), change.leaving.begin(), change.leaving.end());

@@ -69,7 +69,7 @@ void SharedMessages::add_storage_demand(const Message& message, Node::Job& job) 
   std::uint32_t accesses = 0;
   for (const Slot* p = message.first; p != nullptr; p = p->next_) {
     if (message.cost == &costs_.get) {
-      accesses += storage.look_up(p->record_, p->size_);
+      accesses += storage.look_up_and_count_disk_reads(p->record_, p->size_);
     } else if (message.replicates) {
       storage.write(job, p->record_, p->size_);
     }
@@ -88,14 +88,15 @@ Process SharedMessages::transmit_batch(Message** created) {
   if (const bool there = co_await hop; !there) co_return resume_waiters(message);
   Node& node = cluster_[request.to];
   node.count_request();
-  const Duration demand = draw_service_time(*message.cost, request) +
-                          (writes ? costs_.writing(request.size) : costs_.reading(request.size));
+  const Duration demand =
+      draw_service_time(*message.cost, request) +
+      (writes ? costs_.write_time_for_size(request.size) : costs_.read_time_for_size(request.size));
   Node::Job job = message.replicates ? node.serve_beyond_queue(demand, &request.context)
                                      : node.serve(demand, &request.context);
   if (stores_) [[unlikely]]
     add_storage_demand(message, job);
   co_await job;
-  message.arrived = !job.silent();
+  message.arrived = !job.sends_no_reply();
   message.reply = reply_of(job);
   begin_batch();
   resume_waiters(message);

@@ -448,7 +448,7 @@ std::vector<std::string> StoreConfig::validation_errors(const ClusterConfig& clu
   return problems;
 }
 
-std::string StoreConfig::ShardsConfig::path() const { return path_from(folder, file); }
+std::string StoreConfig::ShardsConfig::path() const { return resolve_data_file_path(folder, file); }
 
 std::shared_ptr<const ShardList> StoreConfig::initial_shard_list() const {
   if (!shards.on || shards.file.empty()) return nullptr;

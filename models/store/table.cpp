@@ -33,8 +33,9 @@ Task<Reply> Scans::scan_at_keys(CoordinatedRequest coordinated, std::span<const 
   const std::size_t asked = places.size();
   for (std::size_t i = 0; i < asked; ++i) {
     const ReplicaSet replicas = shards_.route(places[i]).replicas;
-    const NodeId* up = std::ranges::find_if(
-        replicas, [&](NodeId node) { return cluster_.believed_up(coordinated.coordinator, node); });
+    const NodeId* up = std::ranges::find_if(replicas, [&](NodeId node) {
+      return cluster_.is_believed_up(coordinated.coordinator, node);
+    });
     if (up == replicas.end()) co_return Reply{.failure = Failure::unavailable};
     const std::uint64_t before = rows * std::uint64_t{i} / asked;
     const std::uint64_t until = rows * std::uint64_t{i + 1} / asked;
@@ -94,9 +95,9 @@ void Scans::add_page_io(Node::Job& job, const ReplicaRequest& request, const Sha
     const std::uint32_t begin = std::max(first, from);
     const std::uint64_t place =
         i == 0 ? request.record : mix64(request.record, HashStream::place, i);
-    accesses += storage.look_up(mix64(place, part.rows - from),
-                                rows_size(request.size, std::min(end, until) - begin),
-                                rows_size(request.size, begin - first));
+    accesses += storage.look_up_and_count_disk_reads(
+        mix64(place, part.rows - from), rows_size(request.size, std::min(end, until) - begin),
+        rows_size(request.size, begin - first));
   }
   job.accesses(std::min(accesses, Node::Job::kMaxAccesses));
 }
@@ -115,27 +116,27 @@ Process Scans::scan_part(ReplicaRequest request, Shards::ScanPart part,
   for (std::uint32_t left = part.rows;;) {
     const std::uint32_t page = std::min(left, shards_.config().scan_page);
     demand += costs_.scan_row.draw_sum(page, rows_bits) +
-              costs_.reading(request.size) * std::int64_t{page};
+              costs_.read_time_for_size(request.size) * std::int64_t{page};
     Node::Job job = cluster_[request.to].serve(demand, &request.context);
     if (stores_) [[unlikely]]
       add_page_io(job, request, part, part.rows - left, page);
     co_await job;
-    if (job.silent()) co_return;
-    reply = reply_of(job).after(reply);
+    if (job.sends_no_reply()) co_return;
+    reply = reply_of(job).with_latency_of(reply);
     left -= page;
-    if (left == 0 || !reply.good()) break;
+    if (left == 0 || !reply.is_success()) break;
     demand = Duration{0};
     rows_bits = mix64(rows_bits, 1);
     // Yield the core to other jobs between pages.
     co_await simulation_.until(simulation_.now());
   }
   const Bytes found = rows_size(request.size, std::min(part.rows, max_result_rows));
-  if (reply.good()) {
+  if (reply.is_success()) {
     shards_.work().fetched += found;
     shards_.work().unplaced += reply.parts.service;
   }
-  hop = network_.send(request.to, request.from, reply.good() ? kHeader + found : kHeader, bits.b,
-                      &request.context);
+  hop = network_.send(request.to, request.from, reply.is_success() ? kHeader + found : kHeader,
+                      bits.b, &request.context);
   if (const bool arrived = co_await hop; !arrived) co_return;
   answer_coordinator(reply, sent, all);
 }
@@ -148,7 +149,7 @@ Table::Table(const TableSetup& setup)
       samples_(shards_.balancer().needs_key_samples()) {
   RunCounters& counters = setup.cluster.counters();
   counters.add(shards_.work());
-  counters.add_since_start([this] { return partition_requests_.load_counters(); });
+  counters.add_without_warmup_reset([this] { return partition_requests_.load_counters(); });
   counters.after_warmup([this] { before_measurement_ = partition_requests_.counts(); });
 }
 

@@ -69,19 +69,25 @@ class Table : public CountedByCluster {
   /// they all have the version of `key`.
   Task<Reply> get(const CoordinatedRequest& coordinated, const Key& key, Bytes size,
                   std::uint16_t records = 1) {
-    return replication_->get(
-        coordinated.next_step(records),
-        route_and_count(coordinated, key,
-                        [&] { return costs().mean(costs().get, records) + costs().reading(size); }),
-        size);
+    return replication_->get(coordinated.next_step(records),
+                             route_and_count(coordinated, key,
+                                             [&] {
+                                               return costs().mean_batch_time(costs().get,
+                                                                              records) +
+                                                      costs().read_time_for_size(size);
+                                             }),
+                             size);
   }
   Task<Reply> put(const CoordinatedRequest& coordinated, const Key& key, Bytes size,
                   std::uint16_t records = 1) {
-    return replication_->put(
-        coordinated.next_step(records),
-        route_and_count(coordinated, key,
-                        [&] { return costs().mean(costs().put, records) + costs().writing(size); }),
-        size);
+    return replication_->put(coordinated.next_step(records),
+                             route_and_count(coordinated, key,
+                                             [&] {
+                                               return costs().mean_batch_time(costs().put,
+                                                                              records) +
+                                                      costs().write_time_for_size(size);
+                                             }),
+                             size);
   }
   /// Between begin_batch() and send_batches(), gets and puts to the same node are batched into one
   /// message; see SharedMessages.
@@ -168,8 +174,8 @@ class Table : public CountedByCluster {
   }
   const ServiceConfig& costs() { return shards_.costs(); }
   Duration mean_scan_time(std::uint64_t rows, Bytes row) {
-    return costs().scan.mean() +
-           (costs().scan_row.mean() + costs().reading(row)) * static_cast<std::int64_t>(rows);
+    return costs().scan.mean() + (costs().scan_row.mean() + costs().read_time_for_size(row)) *
+                                     static_cast<std::int64_t>(rows);
   }
   std::vector<std::uint64_t> request_counts_by_partition() const;
 

@@ -17,12 +17,14 @@ constexpr Duration kMaxMaintenanceSlice = std::chrono::milliseconds{10};
 
 Duration PointMaintenance::rewrite_cpu_time(const ServiceConfig& service,
                                             const TimeSeriesConfig& config, Bytes size) {
-  if (service.read_kib > Duration{0}) return service.reading(size) + service.writing(size);
+  if (service.read_kib > Duration{0})
+    return service.read_time_for_size(size) + service.write_time_for_size(size);
   // If reads have no per-byte cost, as with compressed blocks, charge per point instead.
   const double points = static_cast<double>(size.count) * config.compression /
                         static_cast<double>(TimeSeriesConfig::kPoint.count);
   const double reading = points * static_cast<double>(service.scan_row.mean().count());
-  return Duration{round_capped(reading, Durations::kLongest.count())} + service.writing(size);
+  return Duration{round_capped(reading, Durations::kLongest.count())} +
+         service.write_time_for_size(size);
 }
 
 Bytes PointMaintenance::bytes_per_time_slice(const ServiceConfig& service,
@@ -38,7 +40,7 @@ void PointMaintenance::start_retention_purge(std::span<const NodeId> nodes) {
   if (config_.has_sealed_blocks()) return;
   const Cluster& cluster = points_.shards().cluster();
   for (const NodeId node : nodes) {
-    const std::uint32_t parts = cluster.servers(node);
+    const std::uint32_t parts = cluster.core_count(node);
     for (std::uint32_t part = 0; part < parts; ++part) purge_expired_points(node, part, parts);
   }
 }
@@ -91,9 +93,9 @@ Process PointMaintenance::roll_up_points_on_node(NodeId node, std::uint64_t poin
   while (cluster.left_at(node) == kNever) {
     Node::Job job = cluster[node].serve(needed);
     if (const bool served = co_await job; served) {
-      points_.shards().work().unplaced += job.service();
+      points_.shards().work().unplaced += job.service_time();
       counts_.rolled_up += points;
-      counts_.rolling_up += job.service();
+      counts_.rolling_up += job.service_time();
       co_return;
     }
     co_await simulation().delay(kMaintenanceRetryDelay);
@@ -105,8 +107,8 @@ Duration PointMaintenance::roll_up_cpu_time(const ServiceConfig& service,
                                             Duration rows) {
   const TimeSeriesConfig::RollUp each = config.roll_up_io_per_point();
   const double size = points * static_cast<double>(TimeSeriesConfig::kPoint.count);
-  return rows + service.reading(Bytes{static_cast<std::int64_t>(size * each.read)}) +
-         service.writing(
+  return rows + service.read_time_for_size(Bytes{static_cast<std::int64_t>(size * each.read)}) +
+         service.write_time_for_size(
              Bytes{static_cast<std::int64_t>(size * each.written / config.compression)});
 }
 
@@ -114,8 +116,9 @@ Process PointMaintenance::purge_expired_points(NodeId node, std::uint32_t part,
                                                std::uint32_t parts) {
   const Cluster& cluster = points_.shards().cluster();
   // Stagger the start times of the purge across nodes and across a node's cores.
-  const std::uint64_t begins = below(spread_bits(node.value * std::uint64_t{parts} + part),
-                                     static_cast<std::uint64_t>(kMaintenanceRetryDelay.count()));
+  const std::uint64_t begins =
+      uniform_int_below(spread_bits(node.value * std::uint64_t{parts} + part),
+                        static_cast<std::uint64_t>(kMaintenanceRetryDelay.count()));
   co_await simulation().delay(Duration{static_cast<std::int64_t>(begins)});
   // Points expire continuously, so the purge never ends.
   Time due = simulation().now();
@@ -142,9 +145,9 @@ Task<bool> PointMaintenance::rewrite_bytes_on_node(NodeId node, Bytes size) {
       cluster[node].serve(rewrite_cpu_time(cluster.config().node.service, config_, size));
   if (NodeStorage* storage = cluster[node].storage()) storage->stream(job, size, true);
   if (const bool served = co_await job; !served) co_return false;
-  points_.shards().work().unplaced += job.service();
+  points_.shards().work().unplaced += job.service_time();
   counts_.rewritten += size;
-  counts_.work += job.service();
+  counts_.work += job.service_time();
   co_return true;
 }
 

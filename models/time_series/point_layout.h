@@ -38,7 +38,7 @@ class PointLayout {
           window, static_cast<std::uint32_t>(spread_bits(device.hash) % config_.salts));
     }
     const std::uint64_t first =
-        collections_.salted(device.hash, salt % config_.salts, config_.salts);
+        collections_.salted_collection(device.hash, salt % config_.salts, config_.salts);
     return first + (config_.is_partitioned_by_window() ? static_cast<std::uint64_t>(window) : 0);
   }
   /// The key of the record that holds a device's points for one window (or all time) and salt.
@@ -47,16 +47,18 @@ class PointLayout {
     const std::uint64_t block = config_.salt_precedes_time()
                                     ? number + static_cast<std::uint64_t>(window) * config_.salts
                                     : number;
-    return collections_.in(number, spread_bits(device.hash ^ spread_bits(block)));
+    return collections_.key_in_collection(number, spread_bits(device.hash ^ spread_bits(block)));
   }
   /// An arbitrary record key with this partition key, for routing.
   Key routing_key(std::uint64_t partition_key_id) const {
-    return collections_.in(partition_key_id, partition_key_id);
+    return collections_.key_in_collection(partition_key_id, partition_key_id);
   }
   /// The partition key id of a window and salt, with partitioning by window.
   std::uint64_t window_partition_key(std::int64_t window, std::uint32_t salt) const {
-    if (config_.salt_precedes_time()) return collections_.first_of_salt(salt, config_.salts);
-    return collections_.opening() + static_cast<std::uint64_t>(window) * config_.salts + salt;
+    if (config_.salt_precedes_time())
+      return collections_.first_collection_of_salt(salt, config_.salts);
+    return collections_.collection_at_run_start() +
+           static_cast<std::uint64_t>(window) * config_.salts + salt;
   }
   bool is_partitioned_by_window_only() const { return config_.partition_by == PointsBy::window; }
   /// The number of partition keys per device and window.

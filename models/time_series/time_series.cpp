@@ -131,7 +131,7 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
     describe_counts(counts_, maintenance_.counts(), sink);
   }
   std::vector<HeldCopy> copies_of(const Request& request) const override {
-    return points_.shards().copies_of(record_key_of(request));
+    return points_.shards().replica_versions_of(record_key_of(request));
   }
 
  private:
@@ -151,7 +151,7 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
   Duration measurement_time(const Request& r) const {
     if (config_.late_share == 0 || access_of(r) != Access::write) return send_time(r);
     const RandomBits bits = lateness_.bits({.request = r.id.value});
-    if (unit(bits.a) >= config_.late_share) return send_time(r);
+    if (uniform_unit_interval(bits.a) >= config_.late_share) return send_time(r);
     return send_time(r) - config_.late_by.draw(bits.b);
   }
   /// A random salt that selects one of the device's partition keys for a write.
@@ -192,7 +192,7 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
   }
   void performed(const CoordinatedRequest& coordinated, const Reply& written) override {
     const Request& r = coordinated.request();
-    if (access_of(r) != Access::write || !written.good()) return;
+    if (access_of(r) != Access::write || !written.is_success()) return;
     const Key& record_key = coordinated.route->key;
     const auto points =
         static_cast<std::uint64_t>(r.value_size.count / TimeSeriesConfig::kPoint.count);
@@ -357,7 +357,7 @@ class TimeSeriesFactory final : public StoreFactory {
           fmt::format("{}, with a fixed number of partitions (/time_series/salts); leave it out",
                       kWhy));
     }
-    if (store_.replication.in_copysets()) {
+    if (store_.replication.uses_copysets()) {
       f.objection("replication/replica_sets", fmt::format("{}; \"any\"", kWhy));
     }
   }
@@ -374,7 +374,7 @@ class TimeSeriesFactory final : public StoreFactory {
   }
 
   SampleRules sample_rules(bool faults) const override {
-    SampleRules rules = store_rules(faults);
+    SampleRules rules = store_sampling_rules(faults);
     if (!config_.has_sealed_blocks()) {
       rules.needs_all = "expired points are purged continuously (/time_series/blocks)";
     }

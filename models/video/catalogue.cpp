@@ -169,7 +169,7 @@ Listing Catalogue::plan_creator_and_tag_listing(const Request& request) const {
 Listing Catalogue::draw_page_number(Listing list, const Request& request) const {
   constexpr std::uint64_t kPages = 0x9a6e5;
   const double end = std::min(list.group.videos * list.shown, VideoConfig::kMaxRowsRead);
-  const double drawn = unit(spread_bits(request.id.value ^ (kPages << 40)));
+  const double drawn = uniform_unit_interval(spread_bits(request.id.value ^ (kPages << 40)));
   for (double more = config_.next_page; drawn < more && list.page * config_.page < end;
        ++list.page) {
     more *= config_.next_page;

@@ -71,7 +71,8 @@ struct VideoGroup {
     return salted_key(video.hash % places, spread_bits(video.hash ^ id));
   }
   Key salted_key(std::uint64_t salt, std::uint64_t record) const {
-    return Collections{}.in(Collections{}.salted(id, salt, places), record);
+    return Collections{}.key_in_collection(Collections{}.salted_collection(id, salt, places),
+                                           record);
   }
 
   // Compatibility aliases.

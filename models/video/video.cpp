@@ -209,12 +209,12 @@ void Videos::report(SystemReport& report) const {
 }
 
 void Videos::describe_metrics(MetricSink& sink) const {
-  describe_counts(counts_, outbox_.owed(), indexes_.count_inconsistencies(), outbox_.lag_of_all(),
-                  sink);
+  describe_counts(counts_, outbox_.pending_record_count(), indexes_.count_inconsistencies(),
+                  outbox_.lag_including_pending(), sink);
 }
 
 std::vector<HeldCopy> Videos::copies_of(const Request& request) const {
-  return videos_->shards().copies_of(video_key(Video::from_request(request)));
+  return videos_->shards().replica_versions_of(video_key(Video::from_request(request)));
 }
 
 // Keys and routing.
@@ -306,10 +306,10 @@ Task<Reply> Videos::get_video_via_lookup_table(CoordinatedRequest coordinated) {
   const Request& r = coordinated.request();
   const Reply where = co_await indexes_.table_partitioned_by(VideosBy::video)
                           ->get(coordinated, r.key, VideoConfig::kEntry);
-  if (!where.good()) co_return where;
+  if (!where.is_success()) co_return where;
   const Reply found =
       co_await videos_->get(coordinated, video_key(Video::from_request(r)), r.value_size);
-  Reply both = found.after(where);
+  Reply both = found.with_latency_of(where);
   both.partitions_touched = 2;
   co_return both;
 }
@@ -341,7 +341,7 @@ Task<Reply> Videos::read_top_list_through_cache(CoordinatedRequest coordinated, 
     *expiry = simulation().now() + config_.top_refresh;
   }
   const Reply found = co_await read_list_page(coordinated, listing);
-  if (found.good()) top_list_expiry_.add(list_key) = simulation().now() + config_.top_refresh;
+  if (found.is_success()) top_list_expiry_.add(list_key) = simulation().now() + config_.top_refresh;
   co_return found;
 }
 
@@ -358,11 +358,11 @@ Task<Reply> Videos::read_view_count(CoordinatedRequest coordinated) {
 
 Task<Reply> Videos::edit_video(CoordinatedRequest coordinated) {
   const Reply found = co_await get_video(coordinated);
-  if (!found.good()) co_return found;
+  if (!found.is_success()) co_return found;
   const Reply written =
       co_await write_record_and_indexes(coordinated, make_video_record_write(coordinated.request()),
                                         coordinated.request().id.value + 1);
-  Reply both = written.after(found);
+  Reply both = written.with_latency_of(found);
   both.partitions_touched += found.partitions_touched - 1;  // the video's own partition counts once
   co_return both;
 }
@@ -373,7 +373,7 @@ Task<Reply> Videos::write_record_and_indexes(CoordinatedRequest coordinated, Wri
                                              std::uint64_t edit) {
   const std::uint32_t incarnation = cluster_[coordinated.coordinator].incarnation();
   Reply done = co_await first.table->put(coordinated, first.key, first.size);
-  if (!done.good()) co_return done;
+  if (!done.is_success()) co_return done;
   const bool view = first.table == counters_;
   counts_.views += view ? 1 : 0;
   const VideoIndexes::Due due =
@@ -381,12 +381,12 @@ Task<Reply> Videos::write_record_and_indexes(CoordinatedRequest coordinated, Wri
            : indexes_.record_video_change(coordinated.request(), Version{done.version}, edit);
   if (due.now.n > 0) {
     const Reply indexed = co_await put_all(coordinated, due.now.all());
-    if (indexed.good() && cluster_[coordinated.coordinator].incarnation() == incarnation) {
+    if (indexed.is_success() && cluster_[coordinated.coordinator].incarnation() == incarnation) {
       indexes_.mark_writes_completed(due.now);
     } else {
       write_via_outbox(*coordinated.attempt, coordinated.coordinator, due.now);
     }
-    done = indexed.after(done);
+    done = indexed.with_latency_of(done);
     done.partitions_touched = due.now.n + 1;
   }
   if (due.later.n > 0) write_via_outbox(*coordinated.attempt, coordinated.coordinator, due.later);
@@ -406,7 +406,7 @@ Task<Reply> Videos::buffer_view(CoordinatedRequest coordinated) {
 }
 
 Process Videos::flush_buffered_views(Attempt attempt, NodeId node) {
-  attempt = follow_up(attempt);
+  attempt = make_background_attempt(attempt);
   const Key batch = node_local_key(node, attempt.request.key.hash);
   co_await simulation().until(simulation().now() + config_.view_batch);
   const std::uint64_t views = *batches_.find(batch);
@@ -499,7 +499,7 @@ class VideoFactory final : public StoreFactory {
     return std::make_unique<VideoStream>(std::move(drawn), input, config_, std::move(list), ask);
   }
   SampleRules sample_rules(bool faults) const override {
-    SampleRules rules = store_rules(faults);
+    SampleRules rules = store_sampling_rules(faults);
     rules.effects_last =
         std::max({config_.outbox_interval, config_.view_batch, config_.top_refresh});
     if (config_.rising.on) rules.needs_all = "a creator becomes popular (/video/rising)";
@@ -523,7 +523,9 @@ class VideoFactory final : public StoreFactory {
   }
 
  private:
-  std::string catalog_file_path() const { return path_from(folder_, config_.catalogue.file); }
+  std::string catalog_file_path() const {
+    return resolve_data_file_path(folder_, config_.catalogue.file);
+  }
   VideoList read_catalog_file(const Workload& drawn, NameHash hash_of_name) const;
 
   VideoConfig config_;

@@ -89,19 +89,19 @@ class Rows {
     if (found == TableReader::Found::bad_row) throw_row_error(table_.problem());
     const auto fields = table_.fields();
     bytes_ += static_cast<std::uint64_t>(fields.back().data() - fields[0].data()) + 1;
-    row.video = trimmed_field(fields[table_.column_index(0)]);
-    row.creator = trimmed_field(fields[table_.column_index(1)]);
-    row.tags = fields[table_.column_index(2)];
+    row.video = trimmed_field(fields[table_.file_column_of(0)]);
+    row.creator = trimmed_field(fields[table_.file_column_of(1)]);
+    row.tags = fields[table_.file_column_of(2)];
     if (row.video.empty()) throw_row_error(fmt::format("column \"{}\" is empty", config_.video));
     if (row.creator.empty())
       throw_row_error(fmt::format("column \"{}\" is empty", config_.creator));
     constexpr double kMaxViews = 0x1p40;
     double views = 0;
-    const auto outcome = table_.read_field(views_, table_.column_index(3), views);
+    const auto outcome = table_.read_field(views_, table_.file_column_of(3), views);
     if (outcome != NumberColumn::Outcome::number || views < 0 || views > kMaxViews) {
-      throw_row_error(
-          fmt::format("column \"{}\": \"{}\" is not a view count; a whole number from 0 to 2^40",
-                      config_.views, field_excerpt(trimmed_field(fields[table_.column_index(3)]))));
+      throw_row_error(fmt::format(
+          "column \"{}\": \"{}\" is not a view count; a whole number from 0 to 2^40", config_.views,
+          field_excerpt(trimmed_field(fields[table_.file_column_of(3)]))));
     }
     row.views = static_cast<std::uint64_t>(views);
     return true;
@@ -113,18 +113,19 @@ class Rows {
   char detect_tag_separator() const {
     bool semicolon = false;
     bool comma = false;
-    const bool bar = table_.scan_column(table_.column_index(2), [&](std::string_view tags) {
+    const bool bar = table_.scan_column(table_.file_column_of(2), [&](std::string_view tags) {
       semicolon = semicolon || tags.find(';') != tags.npos;
       comma = comma || tags.find(',') != tags.npos;
       return tags.find('|') == tags.npos;
     });
     return bar ? '|' : semicolon ? ';' : comma ? ',' : '|';
   }
-  std::string describe_file_format() const { return table_.layout(); }
+  std::string describe_file_format() const { return table_.describe_layout(); }
   std::uint64_t line_number() const { return table_.line(); }
   /// Extrapolates the file's row count from the length of the first `rows` rows.
   std::uint64_t estimate_total_rows(std::uint64_t rows) const {
-    return std::min(table_.text().bytes().plain_size() / (bytes_ / rows), std::uint64_t{1} << 28);
+    return std::min(table_.text().bytes().uncompressed_size() / (bytes_ / rows),
+                    std::uint64_t{1} << 28);
   }
 
  private:
@@ -188,9 +189,9 @@ VideoList::VideoList(const std::string& path, const VideoConfig::Listed& config,
   }
   number_all();
   if (videos_.empty()) throw UsageError(fmt::format("{}: the file has no videos", config.file));
-  read_ =
-      file_read_summary(config.file, rows.describe_file_format(), counted(videos_.size(), "video"),
-                        separator == '|' ? "" : fmt::format("tags between \"{}\"", separator));
+  read_ = file_read_summary(config.file, rows.describe_file_format(),
+                            format_count_with_noun(videos_.size(), "video"),
+                            separator == '|' ? "" : fmt::format("tags between \"{}\"", separator));
   sort_by_views();
 }
 
@@ -200,7 +201,7 @@ void VideoList::sort_by_views() {
   };
   if (std::ranges::is_sorted(videos_, more_views)) return;
   const LargeVector<std::uint32_t> order =
-      descending(size(), [this](std::uint32_t i) { return videos_[i].views; });
+      indexes_by_descending_key(size(), [this](std::uint32_t i) { return videos_[i].views; });
   {
     LargeVector<std::uint32_t> ranks(order.size());
     for (std::uint32_t i = 0; i < order.size(); ++i) ranks[order[i]] = i;
@@ -232,7 +233,8 @@ Key VideoList::key(std::size_t i) const {
 }
 
 std::size_t VideoList::index_of(const Key& video) const {
-  return numbers_.find(video.hash).value_or(below(spread_bits(video.hash), videos_.size()));
+  return numbers_.find(video.hash)
+      .value_or(uniform_int_below(spread_bits(video.hash), videos_.size()));
 }
 
 std::pair<std::size_t, std::size_t> VideoList::video_tag_pair(std::size_t i) const {

@@ -73,8 +73,8 @@ void VideoStream::shape(Request& request) {
   if (views_) draw_video_by_view_count(request, uploads);
   // The drawn video's key depends on the seed, so this hash does too.
   const std::uint64_t hash = spread_bits(request.key.hash ^ spread_bits(request.id.value));
-  last_was_rising_ =
-      !uploads && unit(hash) < viral_creator_share_at(request.intended_start - kStart);
+  last_was_rising_ = !uploads && uniform_unit_interval(hash) <
+                                     viral_creator_share_at(request.intended_start - kStart);
   request.detail() = {.hash = last_was_rising_ ? 1u : 0u, .position = 0};
   if (!last_was_rising_) return;
   const std::uint64_t video = spread_bits(spread_bits(hash) % config_.rising.videos);

@@ -51,11 +51,11 @@ Cluster::~Cluster() = default;
 
 void Cluster::enable_storage_model(std::uint64_t seed) {
   const StorageConfig& config = config_.node.storage;
-  if (!config.any() || storage_) return;
+  if (!config.is_enabled() || storage_) return;
   storage_ = std::make_unique<StorageShared>(StorageShared{.config = config, .seed = seed});
   std::vector<Duration>& disk_busy = storage_->disk_busy;
   counters_.add(storage_->counters);
-  counters_.add_since_start([&] { return std::as_writable_bytes(std::span{disk_busy}); });
+  counters_.add_without_warmup_reset([&] { return std::as_writable_bytes(std::span{disk_busy}); });
   counters_.after_warmup([&] { disk_busy.clear(); });
   for (const auto& node : nodes_) attach_storage(*node);
 }

@@ -37,7 +37,7 @@ void Node::wait_for_storage(Job& job) {
 
 void Node::use(Ties& ties) {
   ties_ = &ties;
-  if (discipline_ == nullptr) discipline({});
+  if (discipline_ == nullptr) set_queue_discipline({});
   discipline_->set_ties(ties_);
 }
 

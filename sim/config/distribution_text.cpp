@@ -188,23 +188,25 @@ JsonValue json_of(const Distribution& d, const Text& text) {
   };
   switch (d.kind()) {
     case Distribution::Kind::constant:
-      return value(d.first());
+      return value(d.first_parameter());
     case Distribution::Kind::exponential:
-      return with("exponential", value(d.first()));
+      return with("exponential", value(d.first_parameter()));
     case Distribution::Kind::uniform: {
       JsonValue list;
       list.kind = JsonValue::Kind::array;
-      list.elements = {value(d.first()), value(d.second())};
+      list.elements = {value(d.first_parameter()), value(d.second_parameter())};
       return with("uniform", std::move(list));
     }
     case Distribution::Kind::lognormal:
-      return with("lognormal", pair_of("mean", value(d.first()), "cv", d.second()));
+      return with("lognormal",
+                  pair_of("mean", value(d.first_parameter()), "cv", d.second_parameter()));
     case Distribution::Kind::gamma:
-      return with("gamma", pair_of("mean", value(d.first()), "cv", d.second()));
+      return with("gamma", pair_of("mean", value(d.first_parameter()), "cv", d.second_parameter()));
     case Distribution::Kind::weibull:
-      return with("weibull", pair_of("mean", value(d.first()), "shape", d.second()));
+      return with("weibull",
+                  pair_of("mean", value(d.first_parameter()), "shape", d.second_parameter()));
     case Distribution::Kind::poisson:
-      return with("poisson", value(d.first()));
+      return with("poisson", value(d.first_parameter()));
     case Distribution::Kind::mixture: {
       JsonValue list;
       list.kind = JsonValue::Kind::array;
@@ -219,7 +221,8 @@ JsonValue json_of(const Distribution& d, const Text& text) {
     case Distribution::Kind::pareto:
       break;
   }
-  return with("pareto", pair_of("least", value(d.first()), "shape", d.second()));
+  return with("pareto",
+              pair_of("least", value(d.first_parameter()), "shape", d.second_parameter()));
 }
 
 }  // namespace

@@ -69,7 +69,7 @@ class OutlineBuilder final : public Fields {
     add_quantity(name, value, meaning, {Rate{0}, Rate{1e12}, true}, "rate", Rate{1e12});
     nodes_.back().kind = Kind::rate_steps;
     nodes_.back().type = "rate or steps of rates";
-    if (steps.any()) nodes_.back().value = json_of(steps);
+    if (steps.has_schedule()) nodes_.back().value = json_of(steps);
   }
   void count_or_all(std::string_view name, std::uint64_t& value, std::string_view meaning,
                     Range<std::uint64_t> range) override {

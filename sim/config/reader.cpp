@@ -152,7 +152,7 @@ class Reader final : public Fields {
       if (read.value) steps = *read.value;
       if (!read.value) report_error(name, *j, read.wrong);
     }
-    if (j == nullptr || !(j->is_array() || steps.any())) {
+    if (j == nullptr || !(j->is_array() || steps.has_schedule())) {
       field(name, value, meaning, {Rate{0}, Rate{1e12}, true});
     } else {
       record_value(name, lookup_field(name), compact_json_text(json_of(steps)));

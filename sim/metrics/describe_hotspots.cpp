@@ -154,7 +154,7 @@ NodeLoads collect_node_loads(const Recorder& recorder, Bandwidth bandwidth) {
     const double member = window > 0 ? recorder.node_membership_s(id) / window : 0;
     n.weights.push_back(node.weight * member);
     const Duration through =
-        std::max(transmission(Bytes{c.bytes}, bandwidth), Duration{c.receiving_ns});
+        std::max(transmission_time(Bytes{c.bytes}, bandwidth), Duration{c.receiving_ns});
     if (member > 0) {
       // Messages still queued at the end are counted but were not transmitted, so clamp to 1.
       const double busy = std::min(seconds(through) / window / member, 1.0);
@@ -247,7 +247,7 @@ std::vector<HotKey> hottest_keys(const HeavyHitters& sketch, const Popularity& p
   all.resize(std::min(all.size(), kListed));
   double hotter = 0;
   for (std::size_t i = 0; i < all.size(); ++i) {
-    const double until = popularity.top(static_cast<double>(i + 1));
+    const double until = popularity.request_share_of_top_keys(static_cast<double>(i + 1));
     all[i].share =
         std::clamp(until - std::exchange(hotter, until), all[i].min_share, all[i].max_share);
   }

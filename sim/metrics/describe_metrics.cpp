@@ -105,7 +105,7 @@ void describe_workload(const MetricsInput& input, MetricSink& sink) {
   const auto drawn = [&](std::uint64_t n) { return ratio(n, ranks.drawn); };
   const auto share = [&](const char* name, const char* meaning, double keys, double of_drawn) {
     sink.object(name, meaning, [&] {
-      sink.number("expected", known ? expected->top(keys) : kUnknown,
+      sink.number("expected", known ? expected->request_share_of_top_keys(keys) : kUnknown,
                   "Share expected from the key distribution; null if not known before the run.",
                   kFraction);
       sink.number("drawn", of_drawn,

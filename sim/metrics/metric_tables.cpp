@@ -12,7 +12,7 @@ namespace {
 void append_csv_row_text(std::string& text, const std::vector<std::string>& cells) {
   for (std::size_t i = 0; i < cells.size(); ++i) {
     if (i > 0) text += ',';
-    text += csv_cell(cells[i]);
+    text += format_csv_cell(cells[i]);
   }
   text += '\n';
 }

@@ -55,7 +55,7 @@ class IdealHash {
     if (!sets_.empty()) {
       const std::vector<const ReplicaSet*>& sets = sets_[draw_node_by_weight()];
       size_ = 0;
-      for (const NodeId node : *sets[below(next_random_bits(), sets.size())])
+      for (const NodeId node : *sets[uniform_int_below(next_random_bits(), sets.size())])
         chosen_[size_++] = node.value;
       return {chosen_.data(), size_};
     }

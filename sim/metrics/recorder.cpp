@@ -132,7 +132,7 @@ void Recorder::finished(const Attempt& last, const Reply& reply, Time end) {
   const Time intended_start = last.request.intended_start;
   const Duration latency = end - intended_start;
   const std::size_t bucket = latency_buckets::of(latency);
-  if (reply.good()) {
+  if (reply.is_success()) {
     timeline_.record_completed(operation, end, bucket);
   } else {
     timeline_.record_failed(operation, end);
@@ -142,7 +142,7 @@ void Recorder::finished(const Attempt& last, const Reply& reply, Time end) {
   ++r.ended[static_cast<std::size_t>(reply.failure)];
   r.attempts += last.attempts;
   r.open.end(intended_start);
-  if (reply.good()) {
+  if (reply.is_success()) {
     r.latency.add(latency, bucket);
     r.service_time.add(end - last.sent);
     r.parts.add(LatencyParts::of(last, reply), bucket);

@@ -175,7 +175,7 @@ std::unique_ptr<FileSource> open_file_source(const std::string& path, const std:
                        : fmt::format("{}: can't be opened: {}", name, std::strerror(errno)));
   }
   if (S_ISREG(status.st_mode)) {
-    mark_as_read(status);
+    protect_input_file(status);
     // An earlier program may have consumed the beginning of standard input.
     const off_t start = std::max<off_t>(0, ::lseek(file->get(), 0, SEEK_CUR));
     return std::make_unique<FileSource>(std::move(file), start, name);

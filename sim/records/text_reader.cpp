@@ -34,7 +34,7 @@ bool for_each_json_field(const JsonValue& object, const std::string& outer, cons
 
 std::string json_field_text(const JsonValue& value) {
   if (value.is_null()) return "";
-  return value.is_string() || value.is_number() ? value.text : compact(value);
+  return value.is_string() || value.is_number() ? value.text : compact_json_text(value);
 }
 
 void append_csv_field(std::string& row, std::string_view field) {

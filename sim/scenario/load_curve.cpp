@@ -148,7 +148,7 @@ PredictedOverload predict_overload(const Scenario& e, const Workload& workload,
 
 std::vector<RatePeriod> offered_rates(const Workload& workload, Duration run) {
   std::vector<RatePeriod> periods = workload.rate_periods(run);
-  if (periods.empty()) periods = LoadCurve{workload, run}.periods();
+  if (periods.empty()) periods = LoadCurve{workload, run}.rate_periods();
   return periods;
 }
 

@@ -15,7 +15,7 @@ void NotableRequests::finished(const Attempt& last, const Reply& reply, Time end
                          .parts = LatencyParts::of(last, reply),
                          .end = end};
   const bool slow =
-      reply.good() && limits_.slowest > 0 &&
+      reply.is_success() && limits_.slowest > 0 &&
       (slowest_.size() < limits_.slowest || one.latency() > slowest_.back().latency());
   if (slow) {
     if (slowest_.size() == limits_.slowest) slowest_.pop_back();

@@ -63,7 +63,7 @@ class PilotRequestLog final : public RequestLog {
       : simulation(of), ended(operations), late(operations), took_s(operations) {}
   void offered(const Request& /*request*/) override {
     ++sent;
-    if (static_cast<double>(simulation.events()) > max_events) simulation.stop();
+    if (static_cast<double>(simulation.executed_event_count()) > max_events) simulation.stop();
   }
   void finished(const Attempt& last, const Reply& reply, Time end) override {
     const std::size_t operation = last.request.operation.value;
@@ -164,7 +164,9 @@ class PilotRun {
     }
     return pilot;
   }
-  double simulated_event_count() const { return static_cast<double>(simulation_.events()); }
+  double simulated_event_count() const {
+    return static_cast<double>(simulation_.executed_event_count());
+  }
   std::vector<double> mean_latencies_s() const {
     std::vector<double> all;
     for (std::size_t i = 0; i < log_.ended.size(); ++i) {
@@ -196,7 +198,7 @@ class PilotRun {
   PilotSnapshot snapshot() const {
     PilotSnapshot now{.at = simulation_.now(),
                       .requests = log_.sent,
-                      .events = static_cast<double>(simulation_.events()),
+                      .events = static_cast<double>(simulation_.executed_event_count()),
                       .consumers = log_consumer_demand_ns()};
     const double bits_per_ns = scenario_.cluster.network.bandwidth.bits_per_second * 1e-9;
     const StorageShared* storage = cluster_.storage();

@@ -249,7 +249,7 @@ std::vector<Problem> scenario_warnings(const Scenario& e, RunEstimate& run) {
     return findings;
   }
   const std::unique_ptr<Workload> workload = build_scenario_workload(e);
-  run = estimate(e, *workload);
+  run = estimate_run_cost(e, *workload);
   for (const auto& check : kChecks) check({e, *workload, run, run.pilot}, findings);
   return findings;
 }

@@ -31,7 +31,7 @@ class Tracer final : public RunObserver {
   }
   void ended(RunParts run, const std::string&) override {
     for (std::size_t i = 0; i < requests_.size(); ++i) {
-      const std::span<const Span> spans = log_.of(i);
+      const std::span<const Span> spans = log_.spans_of(i);
       requests_[i].spans.assign(spans.begin(), spans.end());
       const std::span<const FailedAttempt> failures = log_.failures_of(i);
       requests_[i].failures.assign(failures.begin(), failures.end());
@@ -69,7 +69,7 @@ class Tracer final : public RunObserver {
     for (std::int64_t sample = 0; sample <= kSamplesPerRequest; ++sample) {
       const Time at = begin + request.latency() * sample / kSamplesPerRequest;
       if (at > simulation().now()) co_await simulation().until(at);
-      for (const Span& s : log_.of(i)) {
+      for (const Span& s : log_.spans_of(i)) {
         if (s.at != kNoNode) sample_queue(s.at, simulation().now());
       }
     }
@@ -150,9 +150,9 @@ RequestTrace trace_requests(const Scenario& scenario, const NotableRequests& cho
       ids.push_back(r.request.id);
     }
   };
-  const std::size_t room = SpanLog::kMaxRequests - chosen.drawn().size();
+  const std::size_t room = SpanLog::kMaxRequests - chosen.random_sample().size();
   add(chosen.slowest().first(std::min(chosen.slowest().size(), room)), true);
-  add(chosen.drawn(), false);
+  add(chosen.random_sample(), false);
   Tracer tracer{trace.requests, ids, scenario.duration};
   run_scenario(scenario, {.progress = progress, .observer = &tracer});
   trace.places = std::move(tracer.places);

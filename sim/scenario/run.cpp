@@ -72,13 +72,15 @@ class Run {
                     .resized =
                         [this](NodeId n) {
                           recorder_.tick(simulation_.now(), snapshot_node_counters());
-                          recorder_.resize_node(n, cluster_.servers(n), cluster_.member(n).weight);
+                          recorder_.resize_node(n, cluster_.core_count(n),
+                                                cluster_.placement_member(n).weight);
                         }}),
         autoscaler_(cluster_, incidents_),
         clients_(simulation_, *system_, *workload_, scenario.clients, scenario.seed,
                  options.observer != nullptr ? static_cast<RequestLog&>(tee_) : recorder_,
-                 uses_tied_requests(scenario.clients.hedge) ? &cluster_.use_ties(scenario.seed)
-                                                            : nullptr) {
+                 uses_tied_requests(scenario.clients.hedge)
+                     ? &cluster_.enable_tied_requests(scenario.seed)
+                     : nullptr) {
     if (plan.samples.empty()) return;
     sampler_.emplace(plan, Sampler::Parts{simulation_, cluster_, *workload_, *system_, clients_,
                                           recorder_, incidents_});
@@ -110,7 +112,7 @@ class Run {
              .duration = scenario_.duration,
              .requests = sampler_ ? sampler_->samples().requests() : offered_request_count(),
              .cluster = &cluster_,
-             .events = simulation_.events()});
+             .events = simulation_.executed_event_count()});
       }
     }
     simulation_.run_until(end_);
@@ -118,15 +120,15 @@ class Run {
       const Time left = cluster_.left_at(NodeId{i});
       if (left != kNever) recorder_.remove_node(NodeId{i}, left);
     }
-    if (sampler_) sampler_->end();
+    if (sampler_) sampler_->end_last_sample();
     recorder_.finish(end_, snapshot_node_counters());
     RunResult result;
     if (sampler_) {
-      sampler_->report();
-      result.sampling = sampler_->json();
+      sampler_->report_weighted_totals();
+      result.sampling = sampler_->sampling_errors_json();
     }
     write_metrics_to(result);
-    result.events = simulation_.events();
+    result.events = simulation_.executed_event_count();
     result.requests = sampler_ ? sampler_->samples().requests() : offered_request_count();
     result.wall_s = std::chrono::duration<double>(std::chrono::steady_clock::now() - begun).count();
     if (options_.observer != nullptr) options_.observer->ended(parts(), result.metrics);
@@ -165,8 +167,8 @@ class Run {
   }
 
   void register_node_with_recorder(NodeId id) {
-    recorder_.add_node({.servers = cluster_.servers(id),
-                        .weight = cluster_.member(id).weight,
+    recorder_.add_node({.servers = cluster_.core_count(id),
+                        .weight = cluster_.placement_member(id).weight,
                         .joined = simulation_.now()});
   }
 
@@ -208,7 +210,7 @@ class Run {
     input.recorder = &recorder_;
     for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
       input.node_places.push_back(cluster_.topology().name_of(cluster_[NodeId{i}].setup().rack));
-      input.nodes.push_back(cluster_.member(NodeId{i}));
+      input.nodes.push_back(cluster_.placement_member(NodeId{i}));
     }
     input.faults = fault_metrics_input();
     if (cluster_.storage() != nullptr) input.storage = storage_metrics_input();
@@ -248,12 +250,13 @@ class Run {
   StorageInput storage_metrics_input() const {
     const StorageShared& all = *cluster_.storage();
     StorageInput input{.counters = all.counters};
-    const double offered = seconds(recorder_.window()) * scenario_.cluster.node.storage.places;
+    const double offered =
+        seconds(recorder_.measurement_duration()) * scenario_.cluster.node.storage.places;
     for (const Duration busy : all.disk_busy) {
       if (offered > 0) input.busiest_disk = std::max(input.busiest_disk, seconds(busy) / offered);
     }
     for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
-      input.server_s += recorder_.capacity_s(NodeId{i});
+      input.server_s += recorder_.available_core_seconds(NodeId{i});
     }
     return input;
   }
@@ -261,10 +264,10 @@ class Run {
   FaultsInput fault_metrics_input() const {
     FaultsInput input{.nodes = cluster_.node_faults().tallies(end_),
                       .incidents = incidents_.tally(),
-                      .detection = cluster_.detection()};
+                      .detection = cluster_.failure_detection_tally()};
     for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
       const bool member = cluster_.left_at(NodeId{i}) == kNever;
-      if (member && !cluster_[NodeId{i}].up()) input.down_at_end.push_back(NodeId{i});
+      if (member && !cluster_[NodeId{i}].is_up()) input.down_at_end.push_back(NodeId{i});
     }
     input.nodes_down_at_end = input.down_at_end.size();
     return input;
@@ -340,9 +343,9 @@ std::vector<NodeProgress> RunProgress::nodes() const {
     const NodeId id{n};
     const Node& node = (*cluster)[id];
     all.push_back({.rack = node.setup().rack,
-                   .servers = cluster->servers(id),
+                   .servers = cluster->core_count(id),
                    .busy = Duration{node.counters().busy_ns},
-                   .there = node.up() && cluster->left_at(id) == kNever});
+                   .there = node.is_up() && cluster->left_at(id) == kNever});
   }
   return all;
 }

@@ -93,7 +93,8 @@ std::vector<TimeSpan> incident_spans(const Scenario& e, Duration lead, Duration 
   for (const EventConfig& event : e.events) {
     all.push_back({kStart + event.at, kStart + event_end_time(event, e.events)});
   }
-  for (const TimeSpan& fault : random_faults(e.cluster, e.events, e.faults, e.seed, e.duration)) {
+  for (const TimeSpan& fault :
+       random_fault_intervals(e.cluster, e.events, e.faults, e.seed, e.duration)) {
     all.push_back(fault);
   }
   std::ranges::sort(all, {}, &TimeSpan::from);

@@ -159,8 +159,8 @@ Task<bool> Sampler::simulate_sample(PlannedSample planned, Duration lead) {
     co_await simulation().until(to);
   }
   if (sample_.overloaded) snapshot_counts();
-  load_.sample_ends(shared_load_counters());
-  node_load_.sample_ends(node_load_counters());
+  load_.end_sample(shared_load_counters());
+  node_load_.end_sample(node_load_counters());
   sample_.busy_ns = total_node_busy_ns() - sample_.busy_before_ns;
   update_predictions();
   enter_state(State::draining);
@@ -176,8 +176,8 @@ void Sampler::snapshot_counts() {
 }
 
 void Sampler::begin_reference_window() {
-  load_.sample_begins(shared_load_counters());
-  node_load_.sample_begins(node_load_counters());
+  load_.begin_sample(shared_load_counters());
+  node_load_.begin_sample(node_load_counters());
   busy_at_reference_ = member_busy_ns();
 }
 
@@ -216,7 +216,7 @@ bool Sampler::can_end_sample() {
   if (failed_recently > std::max(1.0, kMaxSettledFailureRate * ended_recently)) return false;
   for (std::uint32_t i = 0; i < parts_.cluster.size(); ++i) {
     const Node& node = parts_.cluster[NodeId{i}];
-    if (node.up() && node.queue_length() > node.setup().queue / 2) return false;
+    if (node.is_up() && node.queue_length() > node.setup().queue / 2) return false;
   }
   return true;
 }
@@ -242,7 +242,7 @@ double Sampler::max_utilization_since(Time from, const NodeWork::Busy& before) c
 
 Time Sampler::sample_start_before_join() const {
   const Time now = parts_.simulation.now();
-  const Time join = parts_.incidents.next_change(now);
+  const Time join = parts_.incidents.next_join_time(now);
   if (join == kNever) return kNever;
   const Time begin = join - plan_.length - predictor_.lead_in_duration_at(join);
   // Less than half a sample fits before the join, for example because its sample was already taken.
@@ -254,7 +254,7 @@ void Sampler::detect_cluster_changes() {
   const Time now = simulation().now();
   const bool moving = parts_.system.moving();
   const Time before = changed_;
-  changed_ = std::max(changed_, parts_.incidents.last_change());
+  changed_ = std::max(changed_, parts_.incidents.last_membership_change());
   if (std::exchange(moving_, moving) != moving) changed_ = now;
   if (changed_ == before) return;
   predictor_.reset();
@@ -299,11 +299,11 @@ void Sampler::update_predictions() {
 double Sampler::events_per_request() const {
   double sent = 0;
   for (const TimeSpan& s : sent_) sent += predictor_.expected_requests_between(s.from, s.to);
-  return sent > 0 ? static_cast<double>(parts_.simulation.events()) / sent : 0;
+  return sent > 0 ? static_cast<double>(parts_.simulation.executed_event_count()) / sent : 0;
 }
 
 double Sampler::remaining_event_budget() const {
-  return plan_.most_events - static_cast<double>(parts_.simulation.events());
+  return plan_.most_events - static_cast<double>(parts_.simulation.executed_event_count());
 }
 
 void Sampler::check_overload_fits_budget() const {
@@ -346,7 +346,7 @@ void Sampler::throw_budget_exhausted() const {
 // Extrapolation and weighting of samples.
 
 std::vector<LoadCounters> Sampler::shared_load_counters() {
-  std::vector<LoadCounters> all = parts_.cluster.counters().growing();
+  std::vector<LoadCounters> all = parts_.cluster.counters().load_dependent_counters();
   std::ranges::copy(parts_.system.load_counters(), std::back_inserter(all));
   all.push_back(parts_.clients.load_counters());
   return all;
@@ -356,7 +356,7 @@ std::vector<LoadCounters> Sampler::node_load_counters() {
   std::vector<LoadCounters> all;
   for (std::uint32_t i = 0; i < parts_.cluster.size(); ++i) {
     Node& node = parts_.cluster[NodeId{i}];
-    const bool works = node.up() && parts_.cluster.left_at(NodeId{i}) == kNever;
+    const bool works = node.is_up() && parts_.cluster.left_at(NodeId{i}) == kNever;
     all.push_back(works ? node.load_counters() : LoadCounters{});
   }
   return all;
@@ -372,7 +372,7 @@ NodeWork::Busy Sampler::member_busy_ns() const {
   const StorageShared* storage = parts_.cluster.storage();
   for (std::uint32_t i = 0; i < parts_.cluster.size(); ++i) {
     const Node& node = parts_.cluster[NodeId{i}];
-    if (!node.up() || parts_.cluster.left_at(NodeId{i}) != kNever) continue;
+    if (!node.is_up() || parts_.cluster.left_at(NodeId{i}) != kNever) continue;
     all.push_back(static_cast<double>(node.counters().busy_ns) / node.setup().servers);
     if (storage == nullptr || i >= storage->disk_busy.size()) continue;
     const double queue_depth = parts_.cluster.config().node.storage.places;
@@ -399,8 +399,8 @@ double Sampler::skipped_load_factor() const {
 
 void Sampler::begin_measurement() {
   // The counters were just reset, so a sample in progress needs new baselines.
-  load_.restart(shared_load_counters(), skipped_load_factor());
-  node_load_.restart(node_load_counters(), skipped_load_factor() * work_correction_);
+  load_.reset_baseline(shared_load_counters(), skipped_load_factor());
+  node_load_.reset_baseline(node_load_counters(), skipped_load_factor() * work_correction_);
   begin_reference_window();
   const Time now = simulation().now();
   if (reference_.from < now && now < reference_.to) reference_.from = now;
@@ -445,7 +445,7 @@ void Sampler::end_last_sample() {
 }
 
 void Sampler::report_weighted_totals() {
-  parts_.recorder.set_extrapolated(samples_.all(), [this](Time from, Time to) {
+  parts_.recorder.set_extrapolated(samples_.weighted_total(), [this](Time from, Time to) {
     return simulated_request_share_between(from, to);
   });
 }
@@ -462,10 +462,10 @@ SimulatedPart Sampler::simulated_request_share_between(Time from, Time to) const
 double Sampler::max_relative_error() const {
   std::vector<Samples::Operations> asked{samples_.every_operation()};
   double offered = 0;
-  for (const OperationRecord& r : samples_.all().operations)
+  for (const OperationRecord& r : samples_.weighted_total().operations)
     offered += static_cast<double>(r.offered);
-  for (std::size_t i = 0; i < samples_.all().operations.size(); ++i) {
-    const auto own = static_cast<double>(samples_.all().operations[i].offered);
+  for (std::size_t i = 0; i < samples_.weighted_total().operations.size(); ++i) {
+    const auto own = static_cast<double>(samples_.weighted_total().operations[i].offered);
     if (own > kMinOperationShareForError * offered) asked.push_back({i, i + 1});
   }
   double worst = 0;

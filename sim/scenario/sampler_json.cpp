@@ -25,14 +25,14 @@ std::string Sampler::sampling_errors_json() const {
           std::pair{"p99", 0.99}, std::pair{"p999", 0.999}}) {
       add(fmt::format("{}/latency_us/{}", whose, name), samples_.percentile_error(of, q));
     }
-    add(whose + "/failed/total", samples_.failures_error(of));
+    add(whose + "/failed/total", samples_.failure_count_relative_error(of));
   };
   add_all("requests", samples_.every_operation());
-  for (std::size_t i = 0; i < samples_.all().operations.size(); ++i) {
-    if (samples_.all().operations[i].offered == 0) continue;
+  for (std::size_t i = 0; i < samples_.weighted_total().operations.size(); ++i) {
+    if (samples_.weighted_total().operations[i].offered == 0) continue;
     add_all("ops/" + parts_.recorder.setup().operations[i], {i, i + 1});
   }
-  add("hotspot/node/mean", samples_.busy_error());
+  add("hotspot/node/mean", samples_.busy_time_relative_error());
   return json_text(nlohmann::ordered_json{{"samples", samples_.count()},
                                           {"simulated_s", seconds(simulated)},
                                           {"requests", samples_.requests()},

@@ -29,7 +29,7 @@ void Scenario::create_system_factory() {
   store_operations_ = system().operations;
   store_->set_operations(store_operations_);
   workload_->set_key_exponent(system().key_exponent);
-  cluster.node.set_database(database_named(system().database));
+  cluster.node.set_database(database_preset_index(system().database));
 }
 
 void Scenario::describe(Fields& f) {

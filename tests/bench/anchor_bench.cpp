@@ -31,7 +31,8 @@ std::unique_ptr<Placement> placement_after_removals(const PlacementFactory& fact
   for (std::uint32_t epoch = 1; epoch <= kEpochs && percent > 0; ++epoch) {
     std::erase_if(input.membership.members, [&](const Member& m) {
       // Each node is removed in a random epoch, or never.
-      const auto removal_draw = below(stream.bits({.entity = m.node.value}).a, kEpochs * 100);
+      const auto removal_draw =
+          uniform_int_below(stream.bits({.entity = m.node.value}).a, kEpochs * 100);
       return removal_draw < percent * kEpochs && removal_draw % kEpochs == epoch - 1;
     });
     input.previous = placement.get();

@@ -95,7 +95,7 @@ void coroutine(benchmark::State& state) {
 Process one_shot_process(Simulation& simulation, Random& random, std::uint64_t& left) {
   co_await simulation.delay(Duration{random.gap()});
   if (--left == 0) simulation.stop();
-  if (simulation.ending()) co_return;
+  if (simulation.is_shutting_down()) co_return;
   one_shot_process(simulation, random, left);
 }
 

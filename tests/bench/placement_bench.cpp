@@ -161,7 +161,7 @@ std::vector<std::uint32_t> nodes_to_remove(std::uint32_t nodes, std::uint32_t pe
   for (std::uint32_t i = 0; i + 1 < nodes; ++i) all[i] = i + 1;
   const std::size_t count = std::size_t{nodes} * percent / 100;
   for (std::uint32_t i = 0; i < count; ++i) {
-    std::swap(all[i], all[i + below(stream.bits({.entity = i}).a, all.size() - i)]);
+    std::swap(all[i], all[i + uniform_int_below(stream.bits({.entity = i}).a, all.size() - i)]);
   }
   all.resize(count);
   return all;

@@ -131,7 +131,7 @@ class Queues final : public System {
     Node::Job job = node.serve(Duration{service});
     co_await job;
     client.answer(Reply{.failure = Failure::none,
-                        .parts = {.queue = job.queued(), .service = job.service()}});
+                        .parts = {.queue = job.queue_time(), .service = job.service_time()}});
   }
   Simulation& simulation_;
   Nodes nodes_;

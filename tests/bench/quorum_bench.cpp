@@ -30,7 +30,7 @@ const Registries& built_in() {
   static const Registries registries{.placements = built_in_placements(),
                                      .systems = built_in_systems(),
                                      .workload_parts = built_in_workload_parts(),
-                                     .make_workload = &built_in_workload};
+                                     .make_workload = &make_built_in_workload_factory};
   return registries;
 }
 
@@ -147,7 +147,7 @@ BENCHMARK_CAPTURE(jobs, batched_writes, kBatchedWrites)->Unit(benchmark::kSecond
 }  // namespace shardsim
 
 int main(int argc, char** argv) {
-  shardsim::reuse_memory();  // as the product does
+  shardsim::retain_freed_memory();  // as the product does
   benchmark::Initialize(&argc, argv);
   benchmark::RunSpecifiedBenchmarks();
 }

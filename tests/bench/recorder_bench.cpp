@@ -21,7 +21,8 @@ std::vector<Key> keys(Keys kind) {
     const RandomBits b = random.bits({.request = i});
     std::uint64_t k = b.a;
     if (kind == Keys::few) k %= 500;
-    if (kind == Keys::skewed) k = static_cast<std::uint64_t>(std::exp(unit(b.a) * std::log(1e6)));
+    if (kind == Keys::skewed)
+      k = static_cast<std::uint64_t>(std::exp(uniform_unit_interval(b.a) * std::log(1e6)));
     drawn[i] = {.hash = k * 0x9e3779b97f4a7c15u, .position = b.b};
   }
   return drawn;

@@ -23,7 +23,7 @@ const Registries& registries() {
   static const Registries all{.placements = built_in_placements(),
                               .systems = {&kv_store},
                               .workload_parts = built_in_workload_parts(),
-                              .make_workload = &built_in_workload};
+                              .make_workload = &make_built_in_workload_factory};
   return all;
 }
 

@@ -396,7 +396,7 @@ class Straw2 {
     return best;
   }
   static double straw(std::uint64_t x, std::uint64_t item, double weight) {
-    return std::log(unit(mixed(x ^ (item + 1) * 0x9e3779b97f4a7c15u))) / weight;
+    return std::log(uniform_unit_interval(mixed(x ^ (item + 1) * 0x9e3779b97f4a7c15u))) / weight;
   }
   DistinctRackChooser racks_;
   std::vector<std::vector<std::uint32_t>> by_rack_;
@@ -411,9 +411,9 @@ class Slots {
     for (std::size_t slot = 0; slot < slots_.size(); ++slot) {
       std::uint64_t draw = 0;
       const ReplicaSet chosen = racks.choose([&] {
-        return static_cast<std::uint32_t>(
-            below(stream.bits({.request = draw++, .entity = static_cast<std::uint32_t>(slot)}).a,
-                  c.nodes));
+        return static_cast<std::uint32_t>(uniform_int_below(
+            stream.bits({.request = draw++, .entity = static_cast<std::uint32_t>(slot)}).a,
+            c.nodes));
       });
       for (const NodeId n : chosen) slots_[slot].push_back(n.value);
     }

@@ -28,7 +28,7 @@ class Abuse : public testing::Test {
     std::ofstream{"tiny.json"} << kSmallest;
   }
   static nlohmann::json parsed(const std::filesystem::path& file) {
-    return nlohmann::json::parse(read_whole(file));
+    return nlohmann::json::parse(read_entire_file(file));
   }
   InFreshFolder folder_;
 };

@@ -174,10 +174,10 @@ TEST(Advise, CsvKeepsItsReleasedHeadersAndNames) {
   EXPECT_TRUE(csv.starts_with("remedies,of the limit,breaks first,")) << csv;
   EXPECT_NE(csv.find(",worth its cost\n"), std::string::npos) << csv;
   EXPECT_NE(csv.find("\nas it is,"), std::string::npos) << csv;
-  EXPECT_EQ(released_change_name("hedged reads"), "a second attempt for slow reads");
-  EXPECT_EQ(released_change_name("salt all keys 12 ways"), "all in 12 places");
-  EXPECT_EQ(released_change_name("replication factor 5"), "5 copies");
-  EXPECT_EQ(released_change_name("24 nodes"), "24 nodes");
+  EXPECT_EQ(csv_change_name("hedged reads"), "a second attempt for slow reads");
+  EXPECT_EQ(csv_change_name("salt all keys 12 ways"), "all in 12 places");
+  EXPECT_EQ(csv_change_name("replication factor 5"), "5 copies");
+  EXPECT_EQ(csv_change_name("24 nodes"), "24 nodes");
 }
 
 TEST(Advise, StopsAtItsBudgetAndPrintsTheCommandToContinue) {
@@ -225,7 +225,9 @@ class Grid {
         all.back().push_back(r);
       }
     }
-    std::erase_if(all, [this](const ChangeSet& c) { return excluded(c) || !changes_.applied(c); });
+    std::erase_if(all, [this](const ChangeSet& c) {
+      return excluded(c) || !changes_.config_with_changes(c);
+    });
     points_ = std::move(all);
   }
   std::size_t size() const { return points_.size(); }
@@ -269,7 +271,7 @@ class Grid {
   bool excluded(const ChangeSet& c) const {
     for (std::size_t i = 0; i < c.size(); ++i) {
       for (std::size_t j = 0; j < i; ++j) {
-        if (changes_.exclude(c[i], c[j])) return true;
+        if (changes_.are_mutually_exclusive(c[i], c[j])) return true;
       }
     }
     return false;
@@ -279,13 +281,15 @@ class Grid {
                            const std::vector<std::uint32_t>& replications) const {
     std::vector<double> found(all.size());
     std::atomic<std::size_t> next{0};
-    on_threads(effective_thread_count(0), [&](std::size_t) {
+    run_on_threads(effective_thread_count(0), [&](std::size_t) {
       for (std::size_t i = next++; i < all.size(); i = next++) {
-        const ConfigFile config = changes_.applied(all[i])->repeated(124);
+        const ConfigFile config = changes_.config_with_changes(all[i])->repeated(124);
         for (const std::uint32_t r : replications) {
-          const MetricValues run{numbers_of(run_scenario(config.scenario(r)).metrics, metrics_)};
+          const MetricValues run{
+              parse_numeric_metrics(run_scenario(config.scenario(r)).metrics, metrics_)};
           double worst = 0;
-          for (const Expectation& e : objective_) worst = std::max(worst, slo_usage(e, run));
+          for (const Expectation& e : objective_)
+            worst = std::max(worst, slo_value_to_bound_ratio(e, run));
           found[i] += worst / static_cast<double>(replications.size());
         }
       }

@@ -48,7 +48,7 @@ TEST(Run, RepeatsPointsOfASweepUntilRankingIsConclusiveAndReportsIntervals) {
   EXPECT_NE(said.out.find(" seeds; ± is a 95% confidence interval"), std::string::npos) << said.out;
   const std::string table = say({"run", "moves.json", "--verbose"}).out;
   EXPECT_TRUE(std::regex_search(table, std::regex{"[0-9] ± [0-9.]+% a"})) << table;
-  const Json summary = Json::parse(read_whole("results/moves/summary.json"));
+  const Json summary = Json::parse(read_entire_file("results/moves/summary.json"));
   ASSERT_EQ(summary["compared"].size(), 2u);
   const std::string moved = "/metrics/rebalance/operations/0/keys_moved_fraction";
   const auto estimate_of = [&](std::size_t i) { return summary["compared"][i]["metrics"][moved]; };
@@ -70,10 +70,10 @@ TEST(Run, RepeatsPointsOfASweepUntilRankingIsConclusiveAndReportsIntervals) {
   EXPECT_FALSE(std::filesystem::exists(fmt::format("results/moves/000_modulo_r{}.json", runs)));
 
   // The files are bit-identical for any number of threads.
-  const std::string index = read_whole("results/moves/index.csv");
+  const std::string index = read_entire_file("results/moves/index.csv");
   ASSERT_EQ(say({"run", "moves.json", "-j", "3", "--out", "again"}).status, 0);
-  EXPECT_EQ(read_whole("again/index.csv"), index);
-  EXPECT_EQ(read_whole("again/summary.json"), read_whole("results/moves/summary.json"));
+  EXPECT_EQ(read_entire_file("again/index.csv"), index);
+  EXPECT_EQ(read_entire_file("again/summary.json"), read_entire_file("results/moves/summary.json"));
 }
 
 TEST(Run, RunsEachPointForGivenReplications) {
@@ -132,7 +132,7 @@ TEST(Answer, SingleRunSummaryReportsBackgroundWorkBacklog) {
     "cluster": { "nodes": 3, "node": { "service": { "scan": "0s", "scan_row": "1ms" } } },
     "workload": { "arrivals": { "rate": "2k/s" }, "keys": { "count": 1 }, "mix": { "event": 1 } } })";
   const std::string quiet = say({"run", "c.json", "-q"}).out;
-  const std::string stored = Json::parse(read_whole("results/c.json")).value("answer", "");
+  const std::string stored = Json::parse(read_entire_file("results/c.json")).value("answer", "");
   for (const char* part : {"Background: ", "events not on a dashboard", "consumer utilization"}) {
     EXPECT_NE(quiet.find(part), std::string::npos) << quiet;
     EXPECT_NE(stored.find(part), std::string::npos) << stored;

@@ -43,7 +43,7 @@ TEST(Batches, BatchMeansConfidenceIntervalsCoverTruePercentiles) {
   for (std::uint64_t seed = 1; seed <= kRuns; ++seed) {
     const std::string metrics = metrics_of_mm1(seed, "40s");
     const auto covers = [&](const char* metric, double truth) {
-      const Series one{.values = {numbers_of(metrics).at(metric)},
+      const Series one{.values = {parse_numeric_metrics(metrics).at(metric)},
                        .batches = RunMetrics{metrics}.batches().at(metric)};
       const Estimate found = mean_of(one, 0.05);
       return std::abs(found.value - truth) <= found.within ? 1u : 0u;

@@ -133,7 +133,7 @@ bool holds(const std::string& config, double rate, std::uint32_t nodes) {
                                                     fmt::format("cluster.nodes={}", nodes)},
                                             .seed = {}},
                                            built_in());
-  const MetricValues run{numbers_of(run_scenario(file.scenario(0)).metrics)};
+  const MetricValues run{parse_numeric_metrics(run_scenario(file.scenario(0)).metrics)};
   return run[kErrorRate] <= 0.001 && busiest_part(run).busy < 0.99;
 }
 

@@ -92,7 +92,9 @@ Metrics even_map() {
   return {{"heatmap", std::move(map)}};
 }
 
-TEST(HeatStrip, IsEmptyForAnEvenLoad) { EXPECT_EQ(drawn(&heat_strip, even_map(), true), ""); }
+TEST(HeatStrip, IsEmptyForAnEvenLoad) {
+  EXPECT_EQ(drawn(&format_key_heat_map, even_map(), true), "");
+}
 
 // One range at 62% of the key space has ten times the requests of others in the second half.
 TEST(HeatStrip, ShowsWhereAndWhenKeysAreHot) {
@@ -100,7 +102,7 @@ TEST(HeatStrip, ShowsWhereAndWhenKeysAreHot) {
   for (std::size_t column = 200; column < 400; ++column) {
     metrics["heatmap"]["requests"][155][column] = 30;
   }
-  const std::string text = drawn(&heat_strip, metrics, false);
+  const std::string text = drawn(&format_key_heat_map, metrics, false);
   const std::string hot = line_with("60%", text);
   const std::string half((hot.size() - 7) / 2, '.');
   EXPECT_EQ(hot.substr(7, half.size()), half);
@@ -109,7 +111,7 @@ TEST(HeatStrip, ShowsWhereAndWhenKeysAreHot) {
   const std::string calm = line_with("70%", text);
   EXPECT_EQ(calm.find_first_not_of('.', 7), std::string::npos) << calm;
   EXPECT_TRUE(line_with("0s", text).ends_with("4.00s")) << text;
-  EXPECT_NE(drawn(&heat_strip, metrics, true).find("█"), std::string::npos);
+  EXPECT_NE(drawn(&format_key_heat_map, metrics, true).find("█"), std::string::npos);
 }
 
 TEST(Waterfall, PlacesEachStepAtItsStartTime) {

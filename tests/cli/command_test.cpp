@@ -48,7 +48,7 @@ TEST_F(Commands, RunWritesAResultAndEndsWithTheSummary) {
   EXPECT_NE(s.out.find("\nExpectation passed: the p50 latency of get is "), std::string::npos)
       << s.out;
   EXPECT_TRUE(s.out.ends_with("taken as 100000 µs)\n")) << s.out;
-  const std::string text = read_whole("results/small.json");
+  const std::string text = read_entire_file("results/small.json");
   EXPECT_TRUE(is_result(text));
   EXPECT_NE(s.out.find("Result: results/small.json\n"), std::string::npos);
 }
@@ -80,17 +80,17 @@ TEST_F(Commands, SummaryFitsTheTerminal) {
 
 TEST_F(Commands, RerunOfAResultIsBitIdentical) {
   say({"run", "small.json"});
-  const std::string before = read_whole("results/small.json");
+  const std::string before = read_entire_file("results/small.json");
   const Spoken s = say({"run", "results/small.json"});
   EXPECT_EQ(s.status, 0) << s.err;
   EXPECT_EQ(s.err, "");
   EXPECT_EQ(last_line(s.out), "the metrics are bit-identical to the earlier result");
-  EXPECT_EQ(read_whole("results/small.json"), before);
+  EXPECT_EQ(read_entire_file("results/small.json"), before);
 }
 
 TEST_F(Commands, RerunReportsEditedMetrics) {
   say({"run", "small.json"});
-  std::string text = read_whole("results/small.json");
+  std::string text = read_entire_file("results/small.json");
   const std::string key = "\"end_s\": 0.3";
   const std::size_t at = text.find(key);
   ASSERT_NE(at, std::string::npos);
@@ -105,7 +105,7 @@ TEST_F(Commands, RerunReportsEditedMetrics) {
 
 TEST_F(Commands, RerunOfAnOlderModelVersionListsTheDifferences) {
   say({"run", "small.json"});
-  std::string text = read_whole("results/small.json");
+  std::string text = read_entire_file("results/small.json");
   const auto replace = [&text](const std::string& what, const std::string& by) {
     const std::size_t at = text.find(what);
     ASSERT_NE(at, std::string::npos) << what;
@@ -118,7 +118,7 @@ TEST_F(Commands, RerunOfAnOlderModelVersionListsTheDifferences) {
   EXPECT_EQ(last_line(same.out), "the metrics are bit-identical to the earlier result");
 
   const std::string p99 = "/metrics/ops/get/latency_us/p99";
-  const double now = numbers_of(*member_text(text, "metrics")).at(p99);
+  const double now = parse_numeric_metrics(*member_text(text, "metrics")).at(p99);
   nlohmann::ordered_json earlier = nlohmann::ordered_json::parse(text);
   earlier["metrics"]["ops"]["get"]["latency_us"]["p99"] = 2 * now;
   write_atomically("earlier.json", earlier.dump());
@@ -164,7 +164,7 @@ TEST_F(Commands, RoundedTimestampsAndBadRowsOfATraceAreNoted) {
       "  spread at random over that interval (/workload/trace/equal_times).\n"
       "  Unreadable rows of the trace were skipped: 1.\n";
   EXPECT_NE(s.out.find(notes), std::string::npos) << s.out << s.err;
-  const auto result = nlohmann::json::parse(read_whole("results/small.json"));
+  const auto result = nlohmann::json::parse(read_entire_file("results/small.json"));
   EXPECT_EQ(result["metrics"]["workload"]["spread_over_s"], 1);
   EXPECT_EQ(result["metrics"]["workload"]["bad_rows"], 1);
   std::vector<std::string> sweep = run;
@@ -187,8 +187,8 @@ TEST_F(Commands, RerunWarnsOnlyOfOverridesWithoutEffect) {
 TEST_F(Commands, AResolvedConfigGivesTheSameHash) {
   say({"run", "small.json"});
   say({"run", "results/small.json", "--out", "again.json"});
-  const std::string a = read_whole("results/small.json");
-  const std::string b = read_whole("again.json");
+  const std::string a = read_entire_file("results/small.json");
+  const std::string b = read_entire_file("again.json");
   EXPECT_EQ(member_text(a, "config"), member_text(b, "config"));
   EXPECT_EQ(member_text(a, "config_hash"), member_text(b, "config_hash"));
 }
@@ -261,7 +261,7 @@ TEST_F(Commands, JsonPrintsTheResult) {
 
 TEST_F(Commands, CsvWritesTables) {
   EXPECT_EQ(say({"run", "small.json", "--csv", "tables"}).status, 0);
-  EXPECT_EQ(read_whole("tables/operations.csv").substr(0, 9), "operation");
+  EXPECT_EQ(read_entire_file("tables/operations.csv").substr(0, 9), "operation");
 }
 
 TEST_F(Commands, SweepWritesAFolderAndChecksExpectations) {
@@ -271,7 +271,7 @@ TEST_F(Commands, SweepWritesAFolderAndChecksExpectations) {
   for (const char* file : {"000_nodes-5.json", "001_nodes-6.json", "index.csv", "summary.json"}) {
     EXPECT_TRUE(std::filesystem::exists(std::filesystem::path{"results/small"} / file)) << file;
   }
-  const auto summary = nlohmann::json::parse(read_whole("results/small/summary.json"));
+  const auto summary = nlohmann::json::parse(read_entire_file("results/small/summary.json"));
   EXPECT_EQ(summary["points"].size(), 2U);
   EXPECT_EQ(summary["expect"][0]["passed"], true);
 }

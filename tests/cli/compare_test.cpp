@@ -50,7 +50,7 @@ TEST_F(Compare, ListsChangedSettingsAndMetrics) {
 
 TEST_F(Compare, ReportsADifferentProgramVersion) {
   run("a.json", "cluster.nodes=6");
-  std::string text = read_whole("a.json");
+  std::string text = read_entire_file("a.json");
   const std::string version = fmt::format("\"shardsim\": \"{}\"", kVersion);
   ASSERT_NE(text.find(version), std::string::npos);
   std::ofstream{"b.json"} << text.replace(text.find(version), version.size(),
@@ -294,7 +294,7 @@ TEST_F(DrawnPairs, UnequalSeedCountsDoNotReduceThePower) {
 
 TEST_F(Compare, RejectsEditedResultsAndNamesTheInvalidValue) {
   run("a.json", "cluster.nodes=6");
-  const std::string text = read_whole("a.json");
+  const std::string text = read_entire_file("a.json");
   const auto edited = [&](const std::string& before, const std::string& after) {
     std::string other = text;
     other.replace(other.find(before), before.size(), after);
@@ -322,7 +322,7 @@ TEST_F(Compare, NamesTheInvalidValueOfAnEditedSummary) {
   const auto edited = [&](const char* op, const char* pointer, const nlohmann::json& value = {}) {
     const auto change = nlohmann::json::array({{{"op", op}, {"path", pointer}, {"value", value}}});
     std::ofstream{"b/summary.json"}
-        << nlohmann::json::parse(read_whole("a/summary.json")).patch(change);
+        << nlohmann::json::parse(read_entire_file("a/summary.json")).patch(change);
     return say({"compare", "a", "b"}).err;
   };
   const std::string error = "shardsim: error: b/summary.json: was edited since shardsim wrote it: ";

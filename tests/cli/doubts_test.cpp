@@ -83,14 +83,14 @@ TEST_F(Doubts, WarningsAppearInTheOutputAndInResultFiles) {
   const std::size_t warning = said.find("\nWarning: /workload/arrivals/rate: CPU utilization is ");
   EXPECT_NE(warning, std::string::npos) << said;
   EXPECT_LT(warning, said.find("\nResult: "));
-  const auto result = nlohmann::json::parse(read_whole("results/few.json"));
+  const auto result = nlohmann::json::parse(read_entire_file("results/few.json"));
   ASSERT_EQ(result["doubts"].size(), 2U);
   EXPECT_EQ(result["doubts"][1]["setting"], "/duration");
 
   const Spoken sweep =
       say({"run", "few.json", "--set", R"(sweep={"grid": {"/cluster/nodes": [5, 6]}})"});
   EXPECT_NE(sweep.out.find("\nWarning: "), std::string::npos) << sweep.out;
-  const auto summary = nlohmann::json::parse(read_whole("results/few/summary.json"));
+  const auto summary = nlohmann::json::parse(read_entire_file("results/few/summary.json"));
   EXPECT_EQ(summary["doubts"][0]["point"]["/cluster/nodes"], 5);
 }
 

@@ -25,7 +25,7 @@ class EmbeddedConfigs : public testing::Test {
 TEST_F(EmbeddedConfigs, BuiltInScenariosMatchTheSourceTree) {
   std::size_t configs = 0;
   for (const EmbeddedFile& file : embedded_files()) {
-    EXPECT_EQ(file.text, read_whole(std::filesystem::path{SHARDSIM_SOURCE_DIR} / file.path));
+    EXPECT_EQ(file.text, read_entire_file(std::filesystem::path{SHARDSIM_SOURCE_DIR} / file.path));
     if (file.path.starts_with("configs/")) ++configs;
   }
   EXPECT_EQ(configs, built_in_scenarios().size());

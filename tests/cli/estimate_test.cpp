@@ -58,8 +58,8 @@ INSTANTIATE_TEST_SUITE_P(
 TEST_P(EstimatedEvents, PredictedEventCountIsWithinAFactorOfTwoOfActual) {
   const Scenario scenario = scenario_of(GetParam());
   const auto executed = static_cast<double>(run_scenario(scenario).events);
-  EXPECT_GT(estimate(scenario).events, executed / 2);
-  EXPECT_LT(estimate(scenario).events, executed * 2);
+  EXPECT_GT(estimate_run_cost(scenario).events, executed / 2);
+  EXPECT_LT(estimate_run_cost(scenario).events, executed * 2);
 }
 
 const std::string kShort = R"("duration": "1ms", )";
@@ -136,7 +136,7 @@ TEST_P(EstimatedMemory, PredictedMemoryIsWithinAFactorOfTwoOfActual) {
   malloc_trim(0);  // what earlier runs have left would be used again
   const double grown = peak_memory_growth(scenario);
   double estimated = 0;
-  for (const MemoryUse& use : estimate(scenario).memory) estimated += use.bytes;
+  for (const MemoryUse& use : estimate_run_cost(scenario).memory) estimated += use.bytes;
   EXPECT_GT(grown, 1e7) << "too small to be meaningful";
   EXPECT_GT(estimated, grown / 2);
   EXPECT_LT(estimated, grown * 2);
@@ -154,8 +154,8 @@ Case evening(const std::string& settings) {
 TEST(EstimatedOverload, OverloadPeriodOfALongRunIsFullySimulated) {
   const Scenario e = scenario_of(evening(""));
   // 200,000 requests/s for 20 minutes.
-  EXPECT_GT(estimate(e).requests, 240e6);
-  EXPECT_LT(estimate(e).requests, 300e6);
+  EXPECT_GT(estimate_run_cost(e).requests, 240e6);
+  EXPECT_LT(estimate_run_cost(e).requests, 300e6);
   std::string why;
   for (const Problem& f : scenario_warnings(e)) {
     if (f.kind == Problem::Kind::long_run) why += f.text();
@@ -173,17 +173,17 @@ TEST(EstimatedOverload, PredictedOverloadEndsWithTheRun) {
     const Scenario e = scenario_of({duration, fmt::format(R"("duration": "{}",
         "cluster": {{"nodes": 3}}, "workload": {{"arrivals": {{"rate": "50k/s"}}}})",
                                                           duration)});
-    const LoadCurve curve{*workload_of(e), e.duration};
-    const std::optional<Overload> all = curve.next_above(1000, kStart);
+    const LoadCurve curve{*build_scenario_workload(e), e.duration};
+    const std::optional<Overload> all = curve.next_period_above_rate(1000, kStart);
     ASSERT_TRUE(all);
     EXPECT_EQ(all->to, kStart + e.duration);
-    EXPECT_FALSE(curve.next_above(1000, all->to));
+    EXPECT_FALSE(curve.next_period_above_rate(1000, all->to));
   }
 }
 
 TEST(EstimatedOverload, PredictedOverloadEndsWhenNodesJoinOrBecomeLarger) {
   const auto requests = [](const std::string& event) {
-    return estimate(scenario_of(evening(R"(, "events": [)" + event + "]"))).requests;
+    return estimate_run_cost(scenario_of(evening(R"(, "events": [)" + event + "]"))).requests;
   };
   EXPECT_LT(requests(R"({"at": "20min", "add_nodes": 40})"), 24e6);
   EXPECT_LT(requests(R"({"at": "20min", "resize": [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13,
@@ -196,7 +196,7 @@ TEST(EstimatedOverload, PredictedOverloadEndsWhenNodesJoinOrBecomeLarger) {
 TEST(EstimatedTime, RunTimeEstimateSupportsRangePlacementWithCopysets) {
   const Scenario scenario = scenario_of({"ranges", R"("system": "orders", "store": {
       "placement": "range", "replication": {"replica_sets": "copysets"}})"});
-  EXPECT_GT(estimate(scenario).reference_s, 0);
+  EXPECT_GT(estimate_run_cost(scenario).reference_s, 0);
 }
 
 TEST(EstimatedMemoryOfClasses, MemoryEstimateUsesNodeClassWeights) {
@@ -204,7 +204,7 @@ TEST(EstimatedMemoryOfClasses, MemoryEstimateUsesNodeClassWeights) {
       scenario_of({"classes", R"("cluster": {"nodes": 3, "node": {"weight": 1000000},
                                  "classes": [{"name": "all", "count": 3, "weight": 1}]},
                      "store": {"placement": {"strategy": "ring", "virtual_nodes": 1000}})"});
-  EXPECT_LT(estimate(scenario).memory_bytes, 5e7);
+  EXPECT_LT(estimate_run_cost(scenario).memory_bytes, 5e7);
 }
 
 }  // namespace

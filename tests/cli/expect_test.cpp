@@ -129,7 +129,7 @@ std::vector<RunRecord> runs_with_failures() {
 }
 
 TEST(Expect, ExplainsInfiniteLatencyByFailedOrUnfinishedRequests) {
-  know_metrics([] {
+  register_metric_declarations([] {
     return metric_names();
   });  // resets the system metrics that an earlier command registered
   static constexpr double kNever = std::numeric_limits<double>::infinity();
@@ -230,9 +230,9 @@ TEST(Expect, AcceptsErrorRateBoundsInPercent) {
   const std::vector<Expectation> expected = read_expectations(list, "c.json", built_in(), errors);
   ASSERT_EQ(texts_of(errors), std::vector<std::string>{});
   const std::vector<std::string> also{expected[0].metric};
-  const std::vector<RunRecord> runs{finished_run({}, numbers_of(R"({ "requests": {
+  const std::vector<RunRecord> runs{finished_run({}, parse_numeric_metrics(R"({ "requests": {
       "offered": 400, "failed": { "total": 8 }, "latency_us": { "never_fraction": 0.02 } } })",
-                                                                also))};
+                                                                           also))};
   const std::vector<Verdict> verdicts = check_expectations(expected, runs);
   EXPECT_EQ(verdicts[0].text, "the share of requests that failed is 2.00% (at most 1.00%)");
   EXPECT_FALSE(verdicts[0].passed);
@@ -308,7 +308,7 @@ TEST(MetricPath, SkipsLongListsUnlessRequested) {
       R"({"a":{"b":1.5},"hot":[{"share":0.5}],"never":"Infinity","none":null,"text":"x","long":[0,1,2,3,4,5,6,7,8,9,)"
       R"(10,11,12,13,14,15,16,17,18,19,20,21]})";
   const std::vector<std::string> also{"/metrics/long/3", "/metrics/long/99", "/metrics/zzz"};
-  const Numbers n = numbers_of(metrics, also);
+  const Numbers n = parse_numeric_metrics(metrics, also);
   EXPECT_EQ(n.at("/metrics/a/b"), 1.5);
   EXPECT_EQ(n.at("/metrics/hot/0/share"), 0.5);
   EXPECT_TRUE(std::isnan(n.at("/metrics/none")));

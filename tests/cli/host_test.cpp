@@ -77,7 +77,7 @@ TEST(Host, SourceTreePathIsFixedAtBuildTime) {
   std::filesystem::create_directories("vendor/bin");
   std::filesystem::copy_file(SHARDSIM_BINARY, "vendor/bin/shardsim");
   EXPECT_EQ(std::system("cd vendor && bin/shardsim list gallery >listed 2>&1"), 0)
-      << read_whole("vendor/listed");
+      << read_entire_file("vendor/listed");
 }
 
 }  // namespace

@@ -97,7 +97,7 @@ TEST_P(Interrupt, SignalEndsARunWithoutAResult) {
   RunningCommand command{"run"};
   ASSERT_TRUE(command.until_exists("results"));
   EXPECT_EQ(command.interrupted_by(GetParam()), 128 + GetParam());
-  EXPECT_EQ(read_whole("said"), "shardsim: interrupted: nothing was written\n");
+  EXPECT_EQ(read_entire_file("said"), "shardsim: interrupted: nothing was written\n");
   EXPECT_FALSE(std::filesystem::exists("results/long.json"));
 }
 
@@ -111,7 +111,8 @@ TEST_P(Interrupt, InterruptedAdvisePrintsItsBestChangeSoFar) {
   const auto give_up = std::chrono::steady_clock::now() + std::chrono::seconds{60};
   const auto printed = [] {
     std::error_code unknown;
-    return std::filesystem::exists("printed", unknown) ? read_whole("printed") : std::string{};
+    return std::filesystem::exists("printed", unknown) ? read_entire_file("printed")
+                                                       : std::string{};
   };
   // Improvements are flushed during the search, although stdout is not a terminal.
   while (printed().find("\n  Tried read from a quorum only: ") == std::string::npos) {
@@ -131,10 +132,10 @@ TEST_P(Interrupt, InterruptedSweepKeepsResultsOfFinishedPoints) {
   RunningCommand command;
   ASSERT_TRUE(command.until_exists("results/long/001_20ms.json"));
   EXPECT_EQ(command.interrupted_by(GetParam()), 128 + GetParam());
-  EXPECT_EQ(read_whole("said"),
+  EXPECT_EQ(read_entire_file("said"),
             "shardsim: interrupted: what was written last is results/long/001_20ms.json\n");
-  EXPECT_TRUE(is_result(read_whole("results/long/000_10ms.json")));
-  EXPECT_TRUE(is_result(read_whole("results/long/001_20ms.json")));
+  EXPECT_TRUE(is_result(read_entire_file("results/long/000_10ms.json")));
+  EXPECT_TRUE(is_result(read_entire_file("results/long/001_20ms.json")));
   EXPECT_FALSE(std::filesystem::exists("results/long/summary.json"));
 }
 
@@ -145,7 +146,7 @@ TEST(Interrupts, InterruptedSweepLeavesNoStaleIndexOfAnEarlierSweep) {
     std::string earlier = R"(sweep={"grid": {"/duration": ["10ms", "30ms", "40ms", "50ms"]}})";
     ASSERT_EQ(say({"sweep", "config.json", "--quiet", "--set", earlier}).status, 0);
     ASSERT_TRUE(std::filesystem::exists("results/long/index.csv"));
-    const std::string before = read_whole("results/long/000_10ms.json");
+    const std::string before = read_entire_file("results/long/000_10ms.json");
     {
       RunningCommand command;
       ASSERT_TRUE(command.until_exists("results/long/001_20ms.json"));
@@ -155,7 +156,7 @@ TEST(Interrupts, InterruptedSweepLeavesNoStaleIndexOfAnEarlierSweep) {
               (std::set<std::string>{".shardsim-sweep", "000_10ms.json", "001_20ms.json",
                                      "001_30ms.json", "002_40ms.json", "003_50ms.json"}));
     // Cached sweep points do not run again.
-    EXPECT_EQ(read_whole("results/long/000_10ms.json"), before);
+    EXPECT_EQ(read_entire_file("results/long/000_10ms.json"), before);
     // The next sweep that finishes removes the files of earlier sweeps.
     ASSERT_EQ(say({"sweep", "config.json", "--quiet", "--set", R"(sweep={"list": [{"/seed": 3}]})",
                    "--set", "duration=10ms"})
@@ -197,9 +198,9 @@ TEST(Interrupts, InterruptedSweepResumesWithBitIdenticalResults) {
       << next.out;
   const Spoken whole = say({"sweep", "config.json", "--out", "whole"});
   EXPECT_EQ(whole.out.find("were cached"), std::string::npos);
-  EXPECT_EQ(read_whole("results/short/index.csv"), read_whole("whole/index.csv"));
-  EXPECT_EQ(read_whole("results/short/points.csv"), read_whole("whole/points.csv"));
-  EXPECT_EQ(read_whole("results/short/summary.json"), read_whole("whole/summary.json"));
+  EXPECT_EQ(read_entire_file("results/short/index.csv"), read_entire_file("whole/index.csv"));
+  EXPECT_EQ(read_entire_file("results/short/points.csv"), read_entire_file("whole/points.csv"));
+  EXPECT_EQ(read_entire_file("results/short/summary.json"), read_entire_file("whole/summary.json"));
 
   // File times do not matter: the program may have been reinstalled since it wrote this result.
   std::filesystem::last_write_time("whole/000.json", std::filesystem::file_time_type::min());
@@ -222,7 +223,7 @@ TEST(Interrupts, InterruptedSweepLeavesNoPartialFiles) {
       const std::string name = entry.path().filename().string();
       if (name == ".shardsim-sweep") continue;  // the state for the next sweep
       EXPECT_NE(name.front(), '.') << name << " is a temporary file";
-      EXPECT_TRUE(is_result(read_whole(entry.path()))) << name;
+      EXPECT_TRUE(is_result(read_entire_file(entry.path()))) << name;
       ++results;
     }
     counts.insert(results);

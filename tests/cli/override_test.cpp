@@ -112,16 +112,16 @@ TEST(Override, SkipsExpectationsOfRemovedPointsWithAWarning) {
 TEST(Override, OverrideOfNestedSettingExpandsShortFormParents) {
   const ConfigFile ring =
       overridden(R"({"store": {"placement": "ring"}})", {"store.placement.virtual_nodes=7"});
-  EXPECT_EQ(compact(*value_at(ring.points[0].config, "/store/placement")),
+  EXPECT_EQ(compact_json_text(*value_at(ring.points[0].config, "/store/placement")),
             R"({"strategy": "ring", "virtual_nodes": 7})");
   const ConfigFile salted =
       overridden(R"({"store": {"mitigations": ["salting"]}})", {"store.mitigations.0.salts=7"});
-  EXPECT_EQ(compact(*value_at(salted.points[0].config, "/store/mitigations/0")),
+  EXPECT_EQ(compact_json_text(*value_at(salted.points[0].config, "/store/mitigations/0")),
             R"({"kind": "salting", "salts": 7})");
   const auto keys = [](const char* distribution, const char* set) {
     const ConfigFile c = overridden(
         std::string{R"({"workload": {"keys": {"distribution": )"} + distribution + "}}}", {set});
-    return compact(*value_at(c.points[0].config, "/workload/keys/distribution"));
+    return compact_json_text(*value_at(c.points[0].config, "/workload/keys/distribution"));
   };
   EXPECT_EQ(keys(R"("uniform")", "workload.keys.distribution.zipf=0.8"), R"({"zipf": 0.8})");
   EXPECT_EQ(keys(R"({"uniform": {}})", "workload.keys.distribution.zipf=0.8"), R"({"zipf": 0.8})");
@@ -129,7 +129,8 @@ TEST(Override, OverrideOfNestedSettingExpandsShortFormParents) {
             R"({"zipf": {"exponent": 0.8}})");
   const ConfigFile mix =
       overridden(R"({"workload": {"mix": {"get": 1}}})", {"workload.mix.put=0.5"});
-  EXPECT_EQ(compact(*value_at(mix.points[0].config, "/workload/mix")), R"({"get": 1, "put": 0.5})");
+  EXPECT_EQ(compact_json_text(*value_at(mix.points[0].config, "/workload/mix")),
+            R"({"get": 1, "put": 0.5})");
 }
 
 TEST(Override, SweptSettingThatOverwritesAnotherIsAnError) {

@@ -177,7 +177,7 @@ TEST(RankedRun, MaxThroughputWithEventsIsNullUnlessExplicitlyRequested) {
   write_atomically("c.json", kJoinSweep);
   const auto limit = [](const char* sweep) {
     return nlohmann::json::parse(
-               read_whole(fmt::format("{}/summary.json", sweep)))["compared"][0]["metrics"]
+               read_entire_file(fmt::format("{}/summary.json", sweep)))["compared"][0]["metrics"]
         .at(kMaxThroughput)["value"];
   };
   const Spoken plain = say({"run", "c.json", "-o", "plain", "-q"});
@@ -270,7 +270,7 @@ constexpr SweptSystem kSweptSystems[] = {
 
 /// The rows of a CSV file without quoted cells, by column name.
 std::vector<std::map<std::string, std::string>> rows_of_csv(const std::string& file) {
-  std::istringstream lines{read_whole(file)};
+  std::istringstream lines{read_entire_file(file)};
   std::vector<std::string> header;
   std::vector<std::map<std::string, std::string>> rows;
   for (std::string line; std::getline(lines, line);) {

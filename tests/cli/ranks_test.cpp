@@ -28,14 +28,14 @@ constexpr const char* kSixPoints = R"({ "name": "six", "duration": "50ms",
   "sweep": { "grid": { "/seed": [1, 2, 3], "/cluster/nodes": [4, 5] } } })";
 
 void expect_same_files(const std::filesystem::path& a, const std::filesystem::path& b) {
-  EXPECT_EQ(read_whole(a / "index.csv"), read_whole(b / "index.csv"));
-  EXPECT_EQ(read_whole(a / "points.csv"), read_whole(b / "points.csv"));
-  EXPECT_EQ(read_whole(a / "summary.json"), read_whole(b / "summary.json"));
+  EXPECT_EQ(read_entire_file(a / "index.csv"), read_entire_file(b / "index.csv"));
+  EXPECT_EQ(read_entire_file(a / "points.csv"), read_entire_file(b / "points.csv"));
+  EXPECT_EQ(read_entire_file(a / "summary.json"), read_entire_file(b / "summary.json"));
   for (const auto& entry : std::filesystem::directory_iterator{a}) {
     const std::string name = entry.path().filename().string();
     if (name.front() == '.' || !name.starts_with('0')) continue;
-    const std::string one = read_whole(a / name);
-    const std::string other = read_whole(b / name);
+    const std::string one = read_entire_file(a / name);
+    const std::string other = read_entire_file(b / name);
     // Skip the JSON member `run`, which holds wall-clock times.
     EXPECT_EQ(one.substr(0, one.find("\"run\": ")), other.substr(0, other.find("\"run\": ")));
   }
@@ -75,8 +75,10 @@ TEST(Ranks, MultiProcessSweepRanksWriteSameFilesAsSingleProcess) {
     for (const pid_t rank : ranks) EXPECT_EQ(status_of(rank), 0);
     ASSERT_EQ(say({command, "c.json", "--out", alone}).status, 0);
     expect_same_files(alone, shared);
-    EXPECT_NE(read_whole("said_0").find("Results: "), std::string::npos) << read_whole("said_0");
-    EXPECT_EQ(read_whole("said_1") + read_whole("said_2") + read_whole("said_3"), "");
+    EXPECT_NE(read_entire_file("said_0").find("Results: "), std::string::npos)
+        << read_entire_file("said_0");
+    EXPECT_EQ(read_entire_file("said_1") + read_entire_file("said_2") + read_entire_file("said_3"),
+              "");
   }
 }
 
@@ -109,7 +111,7 @@ TEST(Ranks, ProcessesRunNonSweepCommandsIndependently) {
   EXPECT_EQ(status_of(start_rank(2, {"run", "c.json", "--out", "own.json"})), 3);
   EXPECT_TRUE(std::filesystem::exists("own.json"));
   EXPECT_EQ(status_of(start_rank(1, {"list", "placements"})), 0);
-  EXPECT_NE(read_whole("said_1"), "");
+  EXPECT_NE(read_entire_file("said_1"), "");
 }
 
 TEST(Ranks, ProcessesFinishTheirOwnSweepsIfNoOtherTaskJoins) {
@@ -122,7 +124,7 @@ TEST(Ranks, ProcessesFinishTheirOwnSweepsIfNoOtherTaskJoins) {
   ASSERT_EQ(say({"sweep", "c.json", "--out", "alone"}).status, 0);
   for (const int rank : {0, 2, 3}) {
     expect_same_files("alone", fmt::format("of_{}", rank));
-    const std::string said = read_whole(fmt::format("said_{}", rank));
+    const std::string said = read_entire_file(fmt::format("said_{}", rank));
     EXPECT_EQ(said.find("3 of the launcher's 4 tasks") != said.npos, rank != 3) << said;
   }
 }

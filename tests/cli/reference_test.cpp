@@ -43,11 +43,11 @@ TEST_F(Reference, EveryBuiltInScenarioHasAReferenceResultWithItsQuestionAndExpec
 }
 
 TEST_F(Reference, EveryChartedMetricHasADisplayLabel) {
-  know_metrics([] { return metric_names(built_in()); });
+  register_metric_declarations([] { return metric_names(built_in()); });
   for (const BuiltInScenario& ready : built_in_scenarios()) {
     const auto reference = reference_result(ready.path);
     for (const auto& metric : reference["metrics"]) {
-      const auto pointer = metric_of_first_strategy(metric["pointer"].get<std::string>());
+      const auto pointer = metric_pointer_for_first_strategy(metric["pointer"].get<std::string>());
       EXPECT_NE(phrase(pointer).find(' '), std::string::npos)
           << ready.path << " shows " << pointer << ": give it a phrase with MetricSink::called()";
     }
@@ -67,8 +67,8 @@ TEST_P(ReferenceOf, StoredReferenceResultIsBitIdenticalToANewRun) {
   const std::string config = kSource + "/configs/" + GetParam() + ".json";
   ASSERT_EQ(say({"run", config, "--quiet"}).status, 0);
   ASSERT_EQ(say({"report", "results", "--data", "found.json"}).status, 0);
-  EXPECT_EQ(read_whole("found.json"),
-            read_whole(kSource + "/results/reference/" + GetParam() + ".json"));
+  EXPECT_EQ(read_entire_file("found.json"),
+            read_entire_file(kSource + "/results/reference/" + GetParam() + ".json"));
 }
 
 }  // namespace

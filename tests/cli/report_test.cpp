@@ -32,7 +32,7 @@ class Report : public testing::Test {
   }
   /// The JSON data embedded in the HTML report.
   static nlohmann::json shown(const std::string& file = "report.html") {
-    const std::string page = read_whole(file);
+    const std::string page = read_entire_file(file);
     return nlohmann::json::parse(page.substr(3, page.size() - 7));
   }
   static std::string error(std::vector<std::string> arguments, int status = 2) {
@@ -50,11 +50,12 @@ TEST_F(Report, SingleResultHasItsQuestionAnswerAndChartData) {
   EXPECT_EQ(s.status, 0);
   EXPECT_EQ(s.out, "Report: report.html\n");
   EXPECT_EQ(s.err, "");
-  EXPECT_EQ(read_whole("report.html").find("</p> or"), std::string::npos) << "HTML is escaped";
+  EXPECT_EQ(read_entire_file("report.html").find("</p> or"), std::string::npos)
+      << "HTML is escaped";
   const auto section = shown()["sections"][0];
   EXPECT_EQ(section["question"], "</p> or not?");
   EXPECT_NE(section["answer"].get<std::string>().find("Summary: p99 "), std::string::npos);
-  auto result = nlohmann::ordered_json::parse(read_whole("a.json"));
+  auto result = nlohmann::ordered_json::parse(read_entire_file("a.json"));
   const auto point = section["points"][0];
   EXPECT_EQ(point["latency_us"]["get"]["p99"],
             result["metrics"]["ops"]["get"]["latency_us"]["p99"].get<double>());
@@ -196,7 +197,7 @@ TEST_F(Report, SweepHasTheValuesAndRankingOfItsSummary) {
       "sweep": { "grid": { "/store/placement/strategy": ["ring", "jump"] } }, "replications": 3 })";
   run("sweep", "cluster.nodes=6");
   EXPECT_EQ(error({"sweep"}, 0), "");
-  auto summary = nlohmann::json::parse(read_whole("sweep/summary.json"));
+  auto summary = nlohmann::json::parse(read_entire_file("sweep/summary.json"));
   const auto section = shown()["sections"][0];
   EXPECT_EQ(section["ranking"], summary["ranking"]);
   EXPECT_EQ(section["metrics"][0]["label"], "max throughput");
@@ -227,7 +228,7 @@ TEST_F(Report, LabStudyChartHasAPointPerStrategy) {
   const auto points = shown()["sections"][0]["points"];
   ASSERT_EQ(points.size(), 2U);
   EXPECT_EQ(points[0]["label"], "modulo");
-  const auto study = nlohmann::json::parse(read_whole("study.json"))["metrics"]["strategies"];
+  const auto study = nlohmann::json::parse(read_entire_file("study.json"))["metrics"]["strategies"];
   EXPECT_EQ(points[1]["metrics"]["/metrics/strategies/add/keys_moved_fraction"]["value"],
             study[1]["add"]["keys_moved_fraction"]);
 }
@@ -235,7 +236,7 @@ TEST_F(Report, LabStudyChartHasAPointPerStrategy) {
 TEST_F(Report, SkipsUnreadableFilesWithAWarning) {
   std::filesystem::create_directory("mixed");
   run("mixed/good.json", "cluster.nodes=6");
-  const std::string whole = read_whole("mixed/good.json");
+  const std::string whole = read_entire_file("mixed/good.json");
   std::ofstream{"mixed/half.json"} << whole.substr(0, whole.size() / 2);
   std::ofstream{"mixed/foreign.json"} << R"({ "some": "thing" })";
   std::ofstream{"mixed/notes.txt"} << "not a result";

@@ -154,10 +154,10 @@ TEST(TraceOut, TraceFileHasViewerFormatAndDoesNotChangeTheResult) {
   ASSERT_EQ(said.status, 0) << said.err;
   EXPECT_NE(said.out.find("Trace: t.json (the 10 slowest requests and"), std::string::npos)
       << said.out;
-  const Json plain = Json::parse(read_whole("plain.json"));
-  EXPECT_EQ(plain.at("metrics"), Json::parse(read_whole("traced.json")).at("metrics"));
+  const Json plain = Json::parse(read_entire_file("plain.json"));
+  EXPECT_EQ(plain.at("metrics"), Json::parse(read_entire_file("traced.json")).at("metrics"));
 
-  const Json trace = Json::parse(read_whole("t.json"));
+  const Json trace = Json::parse(read_entire_file("t.json"));
   const Viewer viewer{trace};
   EXPECT_GT(viewer.arrows.size(), 50u);
   EXPECT_GT(viewer.counters, 50);
@@ -186,7 +186,7 @@ TEST(TraceOut, RefusesStudiesSweepsAndUnwritablePaths) {
   EXPECT_EQ(say({"run", "sweep.json", "--trace-out", "t.json"}).err,
             "shardsim: error: --trace-out t.json: needs a single run, but sweep.json has 2 "
             "points; to choose the first, add --set " +
-                shell_word("/cluster/nodes=3") + "\n");
+                quote_for_shell("/cluster/nodes=3") + "\n");
   EXPECT_EQ(
       say({"run", "sweep.json", "--set", "/cluster/nodes=3", "--trace-out", "sweep.json/t.json"})
           .status,

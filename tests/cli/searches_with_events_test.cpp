@@ -58,7 +58,7 @@ TEST(TraceRepeatAfter, LoopsTheSelectedTraceIntervalUntilTheRunEnds) {
   const ConfigFile config = config_of_text(R"({"duration": "5s", "workload": {"trace": {
       "file": "trace.csv", "from": "busiest", "repeat_after": "1s",
       "columns": {"time": "time_ms", "key": "key"}}}})");
-  const auto workload = workload_of(*config.first);
+  const auto workload = build_scenario_workload(*config.first);
   EXPECT_NEAR(workload->mean_rate().per_second, 1000, 1);
   std::vector<Request> requests(2500);
   for (Request& r : requests) ASSERT_TRUE(workload->next(r));
@@ -103,7 +103,7 @@ TEST(IndexOverATrace, IsRebalancedWhenANodeJoins) {
 TEST(PilotAfterAQuietStart, PilotRunSimulatesOnlyTheBeginningOfThePeakLoad) {
   const ConfigFile config = config_of_text(R"({"duration": "60s", "cluster": {"nodes": 60},
       "workload": {"arrivals": {"rate": [["0s", "500/s"], ["40s", "500/s"], ["41s", "100k/s"]]}}})");
-  const auto workload = workload_of(*config.first);
+  const auto workload = build_scenario_workload(*config.first);
   run_pilot(*config.first, *workload);
   Request next;
   ASSERT_TRUE(workload->next(next));
@@ -116,7 +116,7 @@ TEST(PilotOfAMitigation, PilotRunCountsMitigationWorkAfterHotKeysAreDetected) {
         R"({{"duration": "5s", "store": {{"mitigations": [{}]}}, "workload": {{
             "arrivals": {{"rate": "20k/s"}}, "mix": {{"put": 1}}, "keys": {{"count": 10}}}}}})",
         mitigations));
-    return estimate(*config.first).pilot.events_of_request;
+    return estimate_run_cost(*config.first).pilot.events_of_request;
   };
   // After the first second, each write goes to 64 replicas of its hot key.
   EXPECT_NEAR(events_per_request(R"({"kind": "key_copies", "salts": 64})") / events_per_request(""),

@@ -45,7 +45,7 @@ TEST_P(ShippedConfig, PassesAStrictCheckWithoutAWarning) {
 
 // Editors use the schema for completion and validation.
 TEST_P(ShippedConfig, RefersToShippedSchema) {
-  const JsonValue config = parse_json(read_whole(GetParam()), GetParam());
+  const JsonValue config = parse_json(read_entire_file(GetParam()), GetParam());
   const JsonValue* schema = config.find("$schema");
   ASSERT_NE(schema, nullptr);
   const auto file = std::filesystem::path{GetParam()}.parent_path() / schema->text;
@@ -54,7 +54,7 @@ TEST_P(ShippedConfig, RefersToShippedSchema) {
 }
 
 TEST(ShippedSchema, SchemaFileMatchesOutputOfSchemaCommand) {
-  const bool same = read_whole(SHARDSIM_SOURCE_DIR "/configs/config.schema.json") ==
+  const bool same = read_entire_file(SHARDSIM_SOURCE_DIR "/configs/config.schema.json") ==
                     say({"schema", "config"}).out;
   EXPECT_TRUE(same) << "configs/config.schema.json is stale. To regenerate it:\n"
                        "  ./shardsim schema config > configs/config.schema.json";
@@ -64,7 +64,7 @@ TEST(ShippedSchema, SchemaFileMatchesOutputOfSchemaCommand) {
 std::vector<std::string> comparing() {
   std::vector<std::string> files = shipped();
   std::erase_if(files, [](const std::string& file) {
-    const std::string text = read_whole(file);
+    const std::string text = read_entire_file(file);
     return text.find("\"than\"") == std::string::npos || text.find("\"lab\"") != std::string::npos;
   });
   return files;
@@ -93,8 +93,8 @@ TEST_P(ComparingConfigSlow, PassesExpectationsAndFailsThemWithDesignsSwapped) {
   double estimated = 0;
   double executed = 0;
   for (std::size_t i = 0; i < config.points.size(); ++i) {
-    estimated += estimate(config.scenario(i)).events;
-    const std::string result = read_whole("results/" + runs[i].file);
+    estimated += estimate_run_cost(config.scenario(i)).events;
+    const std::string result = read_entire_file("results/" + runs[i].file);
     executed += nlohmann::json::parse(result)["run"]["events"].get<double>();
   }
   EXPECT_GT(estimated, executed / 2) << "events";

@@ -153,7 +153,7 @@ TEST_F(Shorthands, SweptValuesAppearInTablesAndCsvFiles) {
   ASSERT_EQ(s.status, 0) << s.err;
   EXPECT_NE(s.out.find("\n  ONE "), std::string::npos) << s.out;
   EXPECT_EQ(s.out.find("R=1"), std::string::npos) << "the header has no swept setting\n" << s.out;
-  EXPECT_NE(read_whole("r/index.csv").find(".json,ALL,"), std::string::npos);
+  EXPECT_NE(read_entire_file("r/index.csv").find(".json,ALL,"), std::string::npos);
   const ConfigFile objects =
       load(R"("sweep": {"grid": {"/store/replication": [{"consistency": "ONE"}]}})");
   EXPECT_EQ(setting_text(objects.points[0], "/store/replication"), "ONE");

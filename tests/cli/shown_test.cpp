@@ -67,13 +67,14 @@ TEST(Shown, TableColumnsGiveFractionOfRunsAndWorstRun) {
                                                 " worst of 12 runs\""}));
   EXPECT_EQ(table[1][0], "one server");
 
-  const auto index = rows_of(read_whole("results/c/index.csv"));
+  const auto index = rows_of(read_entire_file("results/c/index.csv"));
   const auto column = [&](const char* name) {
     return static_cast<std::size_t>(std::ranges::find(index[0], name) - index[0].begin());
   };
   const std::size_t unavailable = column("requests.failed.unavailable");
   const std::size_t median = column("ops.get.latency_us.p50");
-  ASSERT_LT(std::max(unavailable, median), index[0].size()) << read_whole("results/c/index.csv");
+  ASSERT_LT(std::max(unavailable, median), index[0].size())
+      << read_entire_file("results/c/index.csv");
   double held = 0;
   double worst = 0;
   for (std::size_t run = 1; run <= 12; ++run) {

@@ -56,8 +56,8 @@ TEST_F(SweepFolders, SummaryIsPrintedDespiteFullDisk) {
 
 TEST_F(SweepFolders, FolderIsUnchangedIfDiskIsTooFullForAnyNewResult) {
   ASSERT_EQ(say({"run", "tiny.json", "--set", "replications=2"}).status, 0);
-  const std::string index = read_whole("results/tiny/index.csv");
-  const std::string result = read_whole("results/tiny/000.json");
+  const std::string index = read_entire_file("results/tiny/index.csv");
+  const std::string result = read_entire_file("results/tiny/000.json");
   for (const char* blocks : {"0", "10"}) {  // of 512 bytes: an index would fit into ten
     const Spoken s = on_a_full_disk("--set replications=3 --seed 7", blocks);
     EXPECT_EQ(s.status, 1);
@@ -65,8 +65,8 @@ TEST_F(SweepFolders, FolderIsUnchangedIfDiskIsTooFullForAnyNewResult) {
                          "earlier sweep\n"),
               std::string::npos)
         << s.out;
-    EXPECT_EQ(read_whole("results/tiny/index.csv"), index);
-    EXPECT_EQ(read_whole("results/tiny/000.json"), result);
+    EXPECT_EQ(read_entire_file("results/tiny/index.csv"), index);
+    EXPECT_EQ(read_entire_file("results/tiny/000.json"), result);
   }
 }
 
@@ -106,11 +106,11 @@ TEST_F(SweepFolders, SweepKeepsTheResultsOfAnotherScenario) {
   ASSERT_EQ(sweep("tiny.json", "2/2").status, 0);
   ASSERT_EQ(
       say({"sweep", "tiny.json", "--set", "replications=2", "--out", "both", "--merge"}).status, 0);
-  const std::string index = read_whole("both/index.csv");
+  const std::string index = read_entire_file("both/index.csv");
   const Spoken s = say({"sweep", "other.json", "--set", "replications=2", "--out", "both"});
   EXPECT_EQ(s.status, 2);
   EXPECT_EQ(s.err, told);
-  EXPECT_EQ(read_whole("both/index.csv"), index);
+  EXPECT_EQ(read_entire_file("both/index.csv"), index);
 }
 
 TEST_F(SweepFolders, ResultFolderIsNamedAfterConfigFileByDefault) {
@@ -179,9 +179,9 @@ TEST_F(SweepFolders, ChangedSeedOrShowSettingGivesNoStaleCachedOutput) {
 TEST_F(SweepFolders, EditedOrTruncatedResultRerunsWithWarning) {
   const std::vector<std::string> command{"run", "tiny.json", "--set", "replications=3"};
   ASSERT_EQ(say(command).status, 0);
-  const std::string index = read_whole("results/tiny/index.csv");
+  const std::string index = read_entire_file("results/tiny/index.csv");
   const std::string edited = "results/tiny/000.json";
-  std::string text = read_whole(edited);
+  std::string text = read_entire_file(edited);
   const std::size_t digit = text.find_first_of("123456789", text.find("\"completed\": "));
   text[digit] = text[digit] == '9' ? '1' : '9';
   std::ofstream{edited} << text;
@@ -195,7 +195,7 @@ TEST_F(SweepFolders, EditedOrTruncatedResultRerunsWithWarning) {
             "shardsim: warning: results/tiny/000_r2.json: was truncated or edited, so its point "
             "ran again\n");
   EXPECT_NE(s.out.find("(1 of 3 runs were cached"), std::string::npos) << s.out;
-  EXPECT_EQ(read_whole("results/tiny/index.csv"), index);
+  EXPECT_EQ(read_entire_file("results/tiny/index.csv"), index);
 }
 
 TEST_F(SweepFolders, ResultsWrittenBeforeDiskFillsAreReused) {

@@ -56,7 +56,7 @@ TEST(Sweep, IndexHasColumnForEachSettingOfAnyListPoint) {
   const ConfigFile c = config(R"({"duration": "10ms", "cluster": {"nodes": 5}, "sweep": {"list": [
       {"/cluster/nodes": 7}, {"/store/replication/replicas": 2, "/cluster/node/servers": 3}]}})");
   execute_sweep(c, {.folder = "unlike"});
-  std::istringstream index{read_whole("unlike/index.csv")};
+  std::istringstream index{read_entire_file("unlike/index.csv")};
   std::string line;
   std::vector<std::string> starts;
   std::vector<std::ptrdiff_t> cells;
@@ -163,12 +163,12 @@ TEST(Sweep, WritesTheSameFilesOnAnyNumberOfThreads) {
   EXPECT_EQ(one[5].file, "002_jump_r1.json");
   for (std::size_t i = 0; i < one.size(); ++i) {
     EXPECT_EQ(one[i].error, "");
-    const std::string a = read_whole("one/" + one[i].file);
-    const std::string b = read_whole("four/" + four[i].file);
+    const std::string a = read_entire_file("one/" + one[i].file);
+    const std::string b = read_entire_file("four/" + four[i].file);
     EXPECT_EQ(member_text(a, "metrics"), member_text(b, "metrics"));
     EXPECT_EQ(member_text(a, "config_hash"), member_text(b, "config_hash"));
   }
-  EXPECT_EQ(read_whole("one/index.csv"), read_whole("four/index.csv"));
+  EXPECT_EQ(read_entire_file("one/index.csv"), read_entire_file("four/index.csv"));
 }
 
 TEST(Sweep, ContinuesAfterFailedPoint) {
@@ -190,7 +190,7 @@ TEST(Sweep, IndexHasOneRowPerRun) {
   const InFreshFolder folder{"sweep_index"};
   const ConfigFile c = config(kThreeStrategies);
   execute_sweep(c, {.folder = "out", .csv = "tables", .jobs = 2, .progress = {}});
-  std::istringstream index{read_whole("out/index.csv")};
+  std::istringstream index{read_entire_file("out/index.csv")};
   std::string line;
   std::getline(index, line);
   EXPECT_TRUE(
@@ -226,7 +226,7 @@ TEST(Sweep, IndexHasPlainNumbersAndDottedNames) {
       "/workload/arrivals/rate": ["30k/s", 500], "workload.value_size": ["4KiB", "1KB"],
       "/cluster/node/service/get": ["200us", {"exponential": "1ms"}]}}})"),
                 {.folder = "out"});
-  const auto rows = cells_of(read_whole("out/index.csv"));
+  const auto rows = cells_of(read_entire_file("out/index.csv"));
   ASSERT_EQ(rows.size(), 3U);
   for (const std::string& title : rows[0]) EXPECT_EQ(title.find('/'), std::string::npos) << title;
   const auto cells = [&](const std::string& title) {
@@ -243,7 +243,7 @@ TEST(Sweep, IndexAndPointsCsvHaveConfidenceIntervals) {
   execute_sweep(config(R"({"duration": "50ms", "cluster": {"nodes": 3}, "replications": 3,
       "show": ["ops.get.offered"], "sweep": {"grid": {"/cluster/nodes": [3, 4]}}})"),
                 {.folder = "out"});
-  const auto rows = cells_of(read_whole("out/index.csv"));
+  const auto rows = cells_of(read_entire_file("out/index.csv"));
   ASSERT_EQ(rows.size(), 7U);
   const std::size_t one = column(rows, "ops.get.offered");
   const std::size_t mean = column(rows, "ops.get.offered.mean");
@@ -262,7 +262,7 @@ TEST(Sweep, IndexAndPointsCsvHaveConfidenceIntervals) {
   EXPECT_NEAR(std::stod(rows[1].at(mean)), sum / 3, 1e-9 * sum);
   EXPECT_NEAR(std::stod(rows[1].at(within)), 4.303 * deviation / std::sqrt(3.0), 1e-3 * deviation);
 
-  const auto points = cells_of(read_whole("out/points.csv"));
+  const auto points = cells_of(read_entire_file("out/points.csv"));
   ASSERT_EQ(points.size(), 3U);
   const auto cell = [&](const std::string& title) { return points[1].at(column(points, title)); };
   EXPECT_EQ(cell("design"), "nodes 3");
@@ -368,7 +368,7 @@ TEST(Sweep, WorkIsSharedByJobsWithShardAndMerge) {
   EXPECT_NE(all.out.find("6 of 6 runs were cached"), std::string::npos) << all.out;
   // The index is bit-identical to that of a single machine.
   EXPECT_EQ(say({"sweep", "c.json", "--out", "alone"}).status, 0);
-  EXPECT_EQ(read_whole("shared/index.csv"), read_whole("alone/index.csv"));
+  EXPECT_EQ(read_entire_file("shared/index.csv"), read_entire_file("alone/index.csv"));
   EXPECT_EQ(part("5/4").err,
             "shardsim: error: --shard 5/4: must be I/N, such as 2/8 for the second of "
             "eight\n");
@@ -387,7 +387,7 @@ TEST(Sweep, RerunsFromItsResultFolder) {
   const Spoken again = say({"sweep", "r"});
   EXPECT_EQ(again.status, 0) << again.err;
   EXPECT_TRUE(again.out.ends_with("2 of 2 results are the same as in r\n")) << again.out;
-  EXPECT_EQ(read_whole("r/index.csv"), read_whole("r_again/index.csv"));
+  EXPECT_EQ(read_entire_file("r/index.csv"), read_entire_file("r_again/index.csv"));
   std::ofstream{"from/t.csv"} << "time,key\n1,a\n2,a\n3,a\n";
   const Spoken other = say({"sweep", "r"});
   EXPECT_EQ(other.status, 1) << other.err;
@@ -415,7 +415,7 @@ TEST(Sweep, ParsesEachPointsConfigOnceForAllReplications) {
   for (std::size_t i = 0; i < sweep.runs.size(); ++i) {
     Scenario alone = config.scenario(i);
     const Result expected = run_point(alone, {});
-    const std::string result = read_whole("results/" + sweep.runs[i].file);
+    const std::string result = read_entire_file("results/" + sweep.runs[i].file);
     EXPECT_EQ(member_text(result, "metrics"), expected.metrics.text()) << i;
     EXPECT_EQ(sweep.runs[i].config_hash, expected.config_hash) << i;
   }

@@ -25,10 +25,10 @@ TEST(Terminal, WidthCountsCodePointsWithoutStyleCodes) {
 }
 
 TEST(Terminal, TruncatesWithEllipsis) {
-  EXPECT_EQ(cut_to("abcdef", 6, true), "abcdef");
-  EXPECT_EQ(cut_to("abcdef", 4, true), "abc…");
-  EXPECT_EQ(cut_to("abcdef", 4, false), "abc~");
-  EXPECT_EQ(cut_to("äöüß", 3, true), "äö…");
+  EXPECT_EQ(truncate_to_width("abcdef", 6, true), "abcdef");
+  EXPECT_EQ(truncate_to_width("abcdef", 4, true), "abc…");
+  EXPECT_EQ(truncate_to_width("abcdef", 4, false), "abc~");
+  EXPECT_EQ(truncate_to_width("äöüß", 3, true), "äö…");
 }
 
 TEST(TextTable, ExportsEscapeSpecialCharacters) {
@@ -224,10 +224,10 @@ TEST(Readable, TerminalHasOneFormatPerUnit) {
       {"4.28ms", format_value(kP99, 4280)},
       {"2h 36m", format_value("/metrics/rebalance/duration_s", 9381)},
       {"<0.001%", format_value(kErrorRate, 3e-7)},
-      {"1.35x", labeled_value(kImbalance, 1.35)},
-      {"-", labeled_value(kImbalance, kUnknown)},
-      {"1 node", count_of(1, "node")},
-      {"3 nodes", count_of(3, "node")},
+      {"1.35x", format_table_value(kImbalance, 1.35)},
+      {"-", format_table_value(kImbalance, kUnknown)},
+      {"1 node", format_counted_noun(1, "node")},
+      {"3 nodes", format_counted_noun(3, "node")},
   };
   for (const Reading& r : table) EXPECT_EQ(r.got, r.text);
 }

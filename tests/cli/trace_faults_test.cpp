@@ -23,7 +23,7 @@ TEST(TraceFaults, TraceShowsFaultIntervalsAndRetryReasons) {
                { "at": "1500ms", "loss": 0.01, "for": "100ms" }] })";
   const Spoken said = say({"run", "c.json", "--trace-out", "t.json"});
   ASSERT_EQ(said.status, 0) << said.err;
-  const auto trace = nlohmann::json::parse(read_whole("t.json"));
+  const auto trace = nlohmann::json::parse(read_entire_file("t.json"));
   int retries = 0;
   double crash_at = 0;
   double crash_until = 0;

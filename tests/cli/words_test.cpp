@@ -72,7 +72,7 @@ TEST_F(Words, ExplainKnowsEveryLastNameOfASettingOrMetricAndEveryValue) {
     for (const auto& [word, meaning] : r.options) names.insert(word);
   }
   for (const MetricName& m : metric_names()) {
-    for (const std::string& step : pointer_steps(m.pointer)) {
+    for (const std::string& step : split_json_pointer(m.pointer)) {
       if (!step.starts_with('<')) names.insert(step);
     }
   }
@@ -88,7 +88,7 @@ std::set<std::string> all_column_titles() {
   for (const auto& file :
        std::filesystem::recursive_directory_iterator{SHARDSIM_SOURCE_DIR "/sim/tools"}) {
     if (file.path().extension() != ".cpp") continue;
-    const std::string text = read_whole(file.path());
+    const std::string text = read_entire_file(file.path());
     if (text.find("DataTable") == std::string::npos) continue;
     for (std::sregex_iterator at{text.begin(), text.end(), column}, end; at != end; ++at) {
       titles.insert((*at)[1]);
@@ -290,7 +290,7 @@ TEST_F(Words, CompletionKnowsEveryCommandAndItsOptions) {
                                 ")\nCOMP_CWORD=" + std::to_string(position) + "\n_shardsim\n" +
                                 "printf '%s\\n' \"${COMPREPLY[@]}\" >offered\n");
     EXPECT_EQ(std::system("bash ask"), 0);
-    return "\n" + read_whole("offered");
+    return "\n" + read_entire_file("offered");
   };
   const std::string commands = offered("shardsim ''", 1);
   for (const char* command : {

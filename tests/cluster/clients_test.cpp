@@ -61,7 +61,7 @@ class ScriptedSystem final : public System {
     for (const NodeId node : {NodeId{0}, NodeId{1}}) {
       if (attempt.avoid == node) continue;
       if (attempt.breakers != nullptr &&
-          !attempt.breakers->allows(attempt.request.zone, node, simulation_.now())) {
+          !attempt.breakers->allows_attempt(attempt.request.zone, node, simulation_.now())) {
         continue;
       }
       attempts.push_back({attempt, node});
@@ -99,7 +99,7 @@ class Log final : public RequestLog {
   void finished(const Attempt& last, const Reply& reply, Time end) override {
     const LatencyParts p = LatencyParts::of(last, reply);
     done.push_back({reply.failure, end, last.attempts, p.retry});
-    if (reply.good()) {
+    if (reply.is_success()) {
       EXPECT_EQ(p.client_wait + p.network + p.queue + p.service + p.retry + p.straggler,
                 end - last.request.intended_start);
     }
@@ -191,13 +191,13 @@ TEST(Clients, RetriesAreLimitedByRetryBudget) {
 
 TEST(AttemptBudget, UnusedAllowanceExpiresAfterWindow) {
   AttemptBudget b{{.share = 0.5, .minimum_per_s = 0, .window = 10s}};
-  for (int i = 0; i < 10; ++i) b.request(kStart);
-  EXPECT_TRUE(b.take(kStart + 9s));
-  EXPECT_FALSE(b.take(kStart + 10s));
-  for (int i = 0; i < 2; ++i) b.request(kStart + 60s);
+  for (int i = 0; i < 10; ++i) b.credit_request(kStart);
+  EXPECT_TRUE(b.try_withdraw_attempt(kStart + 9s));
+  EXPECT_FALSE(b.try_withdraw_attempt(kStart + 10s));
+  for (int i = 0; i < 2; ++i) b.credit_request(kStart + 60s);
   // The retry at 9 s has also expired from the budget's window.
-  EXPECT_TRUE(b.take(kStart + 60s));
-  EXPECT_FALSE(b.take(kStart + 60s));
+  EXPECT_TRUE(b.try_withdraw_attempt(kStart + 60s));
+  EXPECT_FALSE(b.try_withdraw_attempt(kStart + 60s));
 }
 
 TEST(Clients, HedgeGoesToAnotherNodeAndFirstReplyWins) {
@@ -217,7 +217,7 @@ TEST(Clients, HedgeGoesToAnotherNodeAndFirstReplyWins) {
   EXPECT_EQ(r.counters.hedges_won, 1u);
   ASSERT_EQ(r.attempts.size(), 2u);
   EXPECT_EQ(r.attempts[1].node, NodeId{1});
-  EXPECT_NE(r.attempts[1].attempt.name(), r.attempts[0].attempt.name());
+  EXPECT_NE(r.attempts[1].attempt.id_in_request(), r.attempts[0].attempt.id_in_request());
 }
 
 TEST(Clients, HedgedRequestIsRetriedOnlyAfterBothAttemptsFail) {

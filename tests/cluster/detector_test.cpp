@@ -76,67 +76,68 @@ TEST(Detection, FailureDetectorDetectsCrashPauseAndIsolationButNotSlowdown) {
     DetectorCluster o;
     o.cluster.begin_fault(NodeId{1}, what, FaultId{1});
     o.at(2999ms);
-    EXPECT_TRUE(o.cluster.believed_up(NodeId{1}));
-    EXPECT_TRUE(o.cluster.believed_up(NodeId{0}, NodeId{1}));
-    EXPECT_TRUE(o.cluster.believed_up(ZoneId{0}, NodeId{1}));
+    EXPECT_TRUE(o.cluster.is_believed_up(NodeId{1}));
+    EXPECT_TRUE(o.cluster.is_believed_up(NodeId{0}, NodeId{1}));
+    EXPECT_TRUE(o.cluster.is_believed_up(ZoneId{0}, NodeId{1}));
     o.at(3s);
-    EXPECT_FALSE(o.cluster.believed_up(NodeId{1}));
-    EXPECT_FALSE(o.cluster.believed_up(NodeId{0}, NodeId{1}));
-    EXPECT_FALSE(o.cluster.believed_up(ZoneId{0}, NodeId{1}));
+    EXPECT_FALSE(o.cluster.is_believed_up(NodeId{1}));
+    EXPECT_FALSE(o.cluster.is_believed_up(NodeId{0}, NodeId{1}));
+    EXPECT_FALSE(o.cluster.is_believed_up(ZoneId{0}, NodeId{1}));
     o.at(10s);
-    EXPECT_EQ(o.cluster.detection().suspected, 1u);
+    EXPECT_EQ(o.cluster.failure_detection_tally().suspected, 1u);
     o.cluster.end_fault(NodeId{1}, FaultId{1});
-    EXPECT_TRUE(o.cluster.believed_up(NodeId{0}, NodeId{1})) << "marked up immediately";
-    EXPECT_EQ(o.cluster.detection().suspected, 1u);
-    EXPECT_EQ(o.cluster.detection().taken, 3s);
+    EXPECT_TRUE(o.cluster.is_believed_up(NodeId{0}, NodeId{1})) << "marked up immediately";
+    EXPECT_EQ(o.cluster.failure_detection_tally().suspected, 1u);
+    EXPECT_EQ(o.cluster.failure_detection_tally().taken, 3s);
   }
   DetectorCluster o;
   o.cluster.begin_fault(NodeId{1}, NodeFault::slow, FaultId{1}, 1000);
   o.at(100s);
-  EXPECT_TRUE(o.cluster.believed_up(NodeId{0}, NodeId{1}));
-  EXPECT_EQ(o.cluster.detection().suspected, 0u);
+  EXPECT_TRUE(o.cluster.is_believed_up(NodeId{0}, NodeId{1}));
+  EXPECT_EQ(o.cluster.failure_detection_tally().suspected, 0u);
 }
 
 TEST(Detection, IsolatedNodeMarksAllOthersDown) {
   DetectorCluster o;
   o.cluster.begin_fault(NodeId{1}, NodeFault::cut_off, FaultId{1});
   o.at(3s);
-  EXPECT_FALSE(o.cluster.believed_up(NodeId{1}, NodeId{0}));
-  EXPECT_TRUE(o.cluster.believed_up(NodeId{1}, NodeId{1}));
-  EXPECT_TRUE(o.cluster.believed_up(NodeId{2}, NodeId{0}));
+  EXPECT_FALSE(o.cluster.is_believed_up(NodeId{1}, NodeId{0}));
+  EXPECT_TRUE(o.cluster.is_believed_up(NodeId{1}, NodeId{1}));
+  EXPECT_TRUE(o.cluster.is_believed_up(NodeId{2}, NodeId{0}));
 }
 
 TEST(Detection, EachSideOfPartitionMarksOnlyOtherSideDown) {
   DetectorCluster o;  // nodes 0 and 3 in zone 0, 1 and 4 in zone 1, 2 and 5 in zone 2
-  const NodeGroup zone0 = group_of({"region0/zone0"}, o.config.topology);
+  const NodeGroup zone0 = parse_node_group({"region0/zone0"}, o.config.topology);
   NodeGroup rest = zone0;
   rest.invert();
-  o.cluster.network().change_faults(
-      [&](NetworkFaults& f) { f.cut(FaultId{1}, zone0, rest, false, o.simulation.now()); });
+  o.cluster.network().change_faults([&](NetworkFaults& f) {
+    f.begin_partition(FaultId{1}, zone0, rest, false, o.simulation.now());
+  });
   o.at(2999ms);
-  EXPECT_TRUE(o.cluster.believed_up(NodeId{0}, NodeId{1}));
+  EXPECT_TRUE(o.cluster.is_believed_up(NodeId{0}, NodeId{1}));
   o.at(3s);
-  EXPECT_FALSE(o.cluster.believed_up(NodeId{0}, NodeId{1}));
-  EXPECT_FALSE(o.cluster.believed_up(NodeId{1}, NodeId{0}));
-  EXPECT_TRUE(o.cluster.believed_up(NodeId{0}, NodeId{3}));
-  EXPECT_TRUE(o.cluster.believed_up(NodeId{1}, NodeId{2}));
-  EXPECT_TRUE(o.cluster.believed_up(ZoneId{0}, NodeId{0}));
-  EXPECT_FALSE(o.cluster.believed_up(ZoneId{0}, NodeId{1}));
-  EXPECT_FALSE(o.cluster.believed_up(ZoneId{2}, NodeId{3}));
-  EXPECT_TRUE(o.cluster.believed_up(NodeId{0})) << "the node is still up cluster-wide";
+  EXPECT_FALSE(o.cluster.is_believed_up(NodeId{0}, NodeId{1}));
+  EXPECT_FALSE(o.cluster.is_believed_up(NodeId{1}, NodeId{0}));
+  EXPECT_TRUE(o.cluster.is_believed_up(NodeId{0}, NodeId{3}));
+  EXPECT_TRUE(o.cluster.is_believed_up(NodeId{1}, NodeId{2}));
+  EXPECT_TRUE(o.cluster.is_believed_up(ZoneId{0}, NodeId{0}));
+  EXPECT_FALSE(o.cluster.is_believed_up(ZoneId{0}, NodeId{1}));
+  EXPECT_FALSE(o.cluster.is_believed_up(ZoneId{2}, NodeId{3}));
+  EXPECT_TRUE(o.cluster.is_believed_up(NodeId{0})) << "the node is still up cluster-wide";
   o.cluster.network().change_faults([](NetworkFaults& f) { f.end(FaultId{1}); });
-  EXPECT_TRUE(o.cluster.believed_up(NodeId{0}, NodeId{1}));
+  EXPECT_TRUE(o.cluster.is_believed_up(NodeId{0}, NodeId{1}));
 }
 
 TEST(Detection, OneWayPartitionMarksOnlyTheSenderDown) {
   DetectorCluster o;
   o.cluster.network().change_faults([&](NetworkFaults& f) {
-    f.cut(FaultId{1}, group_of({"0"}, o.config.topology), group_of({"1"}, o.config.topology), true,
-          o.simulation.now());
+    f.begin_partition(FaultId{1}, parse_node_group({"0"}, o.config.topology),
+                      parse_node_group({"1"}, o.config.topology), true, o.simulation.now());
   });
   o.at(3s);
-  EXPECT_FALSE(o.cluster.believed_up(NodeId{1}, NodeId{0}));
-  EXPECT_TRUE(o.cluster.believed_up(NodeId{0}, NodeId{1})) << "its heartbeats still come";
+  EXPECT_FALSE(o.cluster.is_believed_up(NodeId{1}, NodeId{0}));
+  EXPECT_TRUE(o.cluster.is_believed_up(NodeId{0}, NodeId{1})) << "its heartbeats still come";
 }
 
 }  // namespace

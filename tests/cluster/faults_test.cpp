@@ -43,7 +43,7 @@ TEST(Pause, RunningAndQueuedJobsResumeAfterPause) {
   submit_job_at(s, node, Time{50ns}, 5ns, done[2]);
   s.run_until(Time{4ns});
   node.pause();
-  EXPECT_FALSE(node.up());
+  EXPECT_FALSE(node.is_up());
   s.run_until(Time{104ns});
   node.resume();
   s.run();
@@ -158,16 +158,16 @@ TEST(OverlappingFaults, NodeIsUpOnlyAfterLastFaultEnds) {
   cluster.begin_fault(n, NodeFault::pause, FaultId{3});
   at(20s);
   cluster.end_fault(n, FaultId{1});
-  EXPECT_FALSE(cluster[n].up());
+  EXPECT_FALSE(cluster[n].is_up());
   EXPECT_EQ(cluster[n].incarnation(), 1u) << "two causes, one crash";
   at(30s);
   cluster.end_fault(n, FaultId{2});
-  EXPECT_FALSE(cluster[n].up()) << "still paused";
+  EXPECT_FALSE(cluster[n].is_up()) << "still paused";
   at(40s);
   cluster.end_fault(n, FaultId{3});
-  EXPECT_TRUE(cluster[n].up());
+  EXPECT_TRUE(cluster[n].is_up());
   cluster.end_fault(n, FaultId{3});
-  EXPECT_TRUE(cluster[n].up()) << "an end that comes twice changes nothing";
+  EXPECT_TRUE(cluster[n].is_up()) << "an end that comes twice changes nothing";
   const auto tallies = cluster.node_faults().tallies(s.now());
   EXPECT_EQ(tallies[0].begun, 2u);
   EXPECT_EQ(tallies[0].lasted, 30s) << "the overlap counts once";
@@ -230,7 +230,7 @@ struct FaultOnlyCluster {
   }
   std::uint32_t up() {
     std::uint32_t n = 0;
-    for (std::uint32_t i = 0; i < cluster.size(); ++i) n += cluster[NodeId{i}].up() ? 1 : 0;
+    for (std::uint32_t i = 0; i < cluster.size(); ++i) n += cluster[NodeId{i}].is_up() ? 1 : 0;
     return n;
   }
 };
@@ -251,7 +251,7 @@ TEST(Outage, CrashesOnlyItsFailureDomainAndEndsAfterDuration) {
   FaultOnlyCluster stage{three_zone_config(12), {e}, {}};
   stage.simulation.run_until(kStart + 2s);
   for (std::uint32_t i = 0; i < 12; ++i) {
-    EXPECT_EQ(stage.cluster[NodeId{i}].up(), i % 3 != 1) << i;
+    EXPECT_EQ(stage.cluster[NodeId{i}].is_up(), i % 3 != 1) << i;
   }
   EXPECT_EQ(stage.system.lost, (std::vector{NodeId{1}, NodeId{4}, NodeId{7}, NodeId{10}}));
   stage.simulation.run_until(kStart + 3s);
@@ -288,7 +288,7 @@ TEST(RandomFaults, DowntimeMatchesRenewalFormulaWithin4_9Sigma) {
     // failures of a unit has the variance T (m² + r²) / (m + r)³.
     const double failures = c.units * kLasts / 120;
     const double spread = std::sqrt(c.units * kLasts * (1e4 + 400) / std::pow(120.0, 3));
-    EXPECT_NEAR(static_cast<double>(stage.simulation.events()), 2 * failures,
+    EXPECT_NEAR(static_cast<double>(stage.simulation.executed_event_count()), 2 * failures,
                 2 * (4.9 * spread + c.units));
   }
 }
@@ -328,9 +328,9 @@ TEST(RandomFaults, OverlappingFaultsLeaveNodesHealthyAtEnd) {
   FaultOnlyCluster stage{three_zone_config(12), {}, {crash, pause, cut, slow}};
   stage.simulation.run();
   EXPECT_EQ(stage.up(), 12u);
-  EXPECT_FALSE(stage.cluster.network().cut());
+  EXPECT_FALSE(stage.cluster.network().has_partition());
   for (std::uint32_t i = 0; i < 12; ++i) {
-    EXPECT_TRUE(stage.cluster.believed_up(NodeId{i}));
+    EXPECT_TRUE(stage.cluster.is_believed_up(NodeId{i}));
     EXPECT_EQ(stage.cluster.condition(NodeId{i}).slowness, 1);
   }
 }

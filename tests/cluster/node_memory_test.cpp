@@ -54,7 +54,7 @@ RC_GTEST_PROP(NodeMemory, MatchesExactLruCacheAfterCrash, ()) {
   memory.clear();
   Lru lru{fits};
   for (const std::uint64_t record : uses) {
-    RC_ASSERT(memory.use(record_hash(record), Bytes{100}) == lru.use(record));
+    RC_ASSERT(memory.access_record(record_hash(record), Bytes{100}) == lru.use(record));
   }
 }
 
@@ -76,7 +76,7 @@ struct Skewed {
     popularity.key_count = kRecords;
   }
   std::uint64_t draw(std::uint64_t use) const {
-    const double u = unit(mix64(use, 5));
+    const double u = uniform_unit_interval(mix64(use, 5));
     return static_cast<std::uint64_t>(std::ranges::lower_bound(up_to, u) - up_to.begin());
   }
   /// The miss ratio by Che's approximation: the cache holds the records used within the
@@ -111,7 +111,7 @@ TEST(NodeMemory, MissRatioMatchesCheApproximationWithoutWarmup) {
   const UseAges ages{skewed.popularity, Skewed::kRecords};
   for (const std::size_t fits : {200U, 2'000U, 12'000U}) {
     const double expected = skewed.misses(static_cast<double>(fits));
-    EXPECT_NEAR(ages.misses(static_cast<double>(fits) / Skewed::kRecords), expected, 0.003);
+    EXPECT_NEAR(ages.lru_miss_ratio(static_cast<double>(fits) / Skewed::kRecords), expected, 0.003);
     // With the second limit, most accessed records are untracked.
     for (const std::size_t max_tracked : {NodeMemory::kMaxTracked, std::size_t{500}}) {
       std::array<double, kWindows> missed{};
@@ -122,7 +122,7 @@ TEST(NodeMemory, MissRatioMatchesCheApproximationWithoutWarmup) {
         for (double& window : missed) {
           for (int i = 0; i < kUses; ++i) {
             const std::uint64_t record = skewed.draw(use++) + m * Skewed::kRecords;
-            window += memory.use(record_hash(record), Bytes{1000}) ? 0 : 1;
+            window += memory.access_record(record_hash(record), Bytes{1000}) ? 0 : 1;
           }
         }
       }
@@ -138,10 +138,11 @@ TEST(NodeMemory, CacheAlwaysHitsWhenAllDataFitsUntilCleared) {
   const UseAges ages{{}, 1000};
   NodeMemory memory{ages, Bytes{1000}};
   memory.set_data_size(1000, 1);
-  for (std::uint64_t i = 0; i < 1000; ++i) EXPECT_TRUE(memory.use(record_hash(i), Bytes{1}));
+  for (std::uint64_t i = 0; i < 1000; ++i)
+    EXPECT_TRUE(memory.access_record(record_hash(i), Bytes{1}));
   memory.clear();
-  EXPECT_FALSE(memory.use(record_hash(3), Bytes{1}));
-  EXPECT_TRUE(memory.use(record_hash(3), Bytes{1}));
+  EXPECT_FALSE(memory.access_record(record_hash(3), Bytes{1}));
+  EXPECT_TRUE(memory.access_record(record_hash(3), Bytes{1}));
 }
 
 TEST(NodeMemory, LongScanEvictsHotRecords) {
@@ -149,10 +150,10 @@ TEST(NodeMemory, LongScanEvictsHotRecords) {
   const UseAges ages{skewed.popularity, Skewed::kRecords};
   NodeMemory memory{ages, Bytes{1000 * 2'000}};
   memory.set_data_size(1000.0 * Skewed::kRecords, 1);
-  memory.use(record_hash(0), Bytes{1000});  // the first access may hit or miss
-  EXPECT_TRUE(memory.use(record_hash(0), Bytes{1000}));
-  memory.use(record_hash(1'000'000), Bytes{1000 * 2'000});
-  EXPECT_FALSE(memory.use(record_hash(0), Bytes{1000}));
+  memory.access_record(record_hash(0), Bytes{1000});  // the first access may hit or miss
+  EXPECT_TRUE(memory.access_record(record_hash(0), Bytes{1000}));
+  memory.access_record(record_hash(1'000'000), Bytes{1000 * 2'000});
+  EXPECT_FALSE(memory.access_record(record_hash(0), Bytes{1000}));
 }
 
 }  // namespace

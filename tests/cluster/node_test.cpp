@@ -81,7 +81,7 @@ TEST(Node, AcceptsReplicationWhenQueueIsFullForClients) {
        {QueueConfig{}, QueueConfig{.order = QueueOrder::priority}}) {
     Simulation s;
     Node node{s, NodeId{0}, {.servers = 1, .queue = 1}};
-    if (!discipline.plain()) node.discipline(discipline);
+    if (!discipline.is_plain_fifo()) node.set_queue_discipline(discipline);
     const JobContext client{.priority = Priority::write};
     std::vector<Done> clients(3);
     for (Done& d : clients) job(s, node, kStart, 10ns, d, &client);
@@ -176,7 +176,7 @@ TEST(Node, FollowUpJobOfRequestKeepsItsCore) {
   for (const QueueOrder order : {QueueOrder::fifo, QueueOrder::priority}) {
     Simulation s;
     Node node{s, NodeId{0}, {.servers = 1, .queue = 0}};
-    if (order != QueueOrder::fifo) node.discipline({.order = order});
+    if (order != QueueOrder::fifo) node.set_queue_discipline({.order = order});
     const JobContext context{.priority = Priority::scan};
     ConsecutiveJobs done;
     run_consecutive_jobs(s, node, &context, nullptr, done);

@@ -39,8 +39,8 @@ struct TwoRegionCluster {
   }
   void cut(const std::vector<std::string>& from, const std::vector<std::string>& to, bool one_way) {
     cluster.network().change_faults([&](NetworkFaults& f) {
-      f.cut(FaultId{1}, group_of(from, config.topology), group_of(to, config.topology), one_way,
-            simulation.now());
+      f.begin_partition(FaultId{1}, parse_node_group(from, config.topology),
+                        parse_node_group(to, config.topology), one_way, simulation.now());
     });
   }
   void heal() {

@@ -34,7 +34,7 @@ std::vector<Planned> run_jobs(std::vector<Planned> tasks, const QueueConfig& con
                               std::uint32_t queue = 1000, NodeCounters* counters = nullptr) {
   Simulation s;
   Node node{s, NodeId{0}, {.servers = 1, .queue = queue}};
-  if (!config.plain()) node.discipline(config);
+  if (!config.is_plain_fifo()) node.set_queue_discipline(config);
   for (Planned& t : tasks) job(s, node, t);
   s.run();
   EXPECT_EQ(node.busy_servers(), 0u);
@@ -139,7 +139,7 @@ RC_GTEST_PROP(Discipline, MatchesFifoWithOnePriorityAndNoDeadlines, ()) {
 TEST(Discipline, CrashLosesQueuedJobs) {
   Simulation s;
   Node node{s, NodeId{0}, {.servers = 1, .queue = 10}};
-  node.discipline({.order = QueueOrder::priority});
+  node.set_queue_discipline({.order = QueueOrder::priority});
   std::vector<Planned> tasks{job_with_priority(Priority::read), job_with_priority(Priority::write),
                              job_with_priority(Priority::background)};
   for (Planned& t : tasks) job(s, node, t);
@@ -163,21 +163,21 @@ struct Tied {
     return c;
   }();
   Cluster cluster{s, config};
-  Ties& ties = cluster.use_ties(1);
+  Ties& ties = cluster.enable_tied_requests(1);
   Planned twins[2];
   Planned before[2];
 
   void run_tied_pair(Duration first_busy, Duration second_busy) {
     const Duration busy[2] = {first_busy, second_busy};
     JobContext context{.claims = true};
-    ties.open(1, 0, context);
+    ties.open_tie(1, 0, context);
     for (std::uint32_t i = 0; i < 2; ++i) {
       before[i].demand = busy[i];
       job(s, cluster[NodeId{i}], before[i]);
       twins[i].context = context;
       twins[i].context.second = i == 1;
       twins[i].demand = 100us;
-      ties.sent(twins[i].context, NodeId{i});
+      ties.record_attempt_sent(twins[i].context, NodeId{i});
       job(s, cluster[NodeId{i}], twins[i]);
     }
     s.run();
@@ -191,7 +191,7 @@ TEST(Ties, FirstTiedRequestToStartCancelsTheOther) {
   EXPECT_EQ(t.twins[1].served.end, JobEnd::dropped);
   EXPECT_EQ(t.twins[1].when, Time{20us});
   EXPECT_EQ(t.cluster[NodeId{1}].counters().busy_ns, 20'000);
-  EXPECT_EQ(t.ties.cancelled(), 1u);
+  EXPECT_EQ(t.ties.canceled_attempts(), 1u);
   EXPECT_EQ(t.cluster.network().counters().messages, 1u);
 }
 
@@ -200,19 +200,19 @@ TEST(Ties, BothAttemptsRunIfTheyStartWithinCancelLatency) {
   t.run_tied_pair(10us, 12us);
   EXPECT_EQ(t.twins[0].when, Time{110us});
   EXPECT_EQ(t.twins[1].when, Time{112us});
-  EXPECT_EQ(t.ties.cancelled(), 0u);
+  EXPECT_EQ(t.ties.canceled_attempts(), 0u);
 }
 
 TEST(Ties, FinishedTiedRequestCountsAsCanceledAndItsTableEntryIsReused) {
   Tied t;
   JobContext a;
-  t.ties.open(1, 0, a);
-  t.ties.sent(a, NodeId{0});
+  t.ties.open_tie(1, 0, a);
+  t.ties.record_attempt_sent(a, NodeId{0});
   EXPECT_FALSE(t.ties.is_canceled(a));
-  t.ties.end(a);
+  t.ties.record_attempt_end(a);
   EXPECT_TRUE(t.ties.is_canceled(a));
   JobContext b;
-  t.ties.open(2, 0, b);
+  t.ties.open_tie(2, 0, b);
   EXPECT_EQ(b.tie, a.tie);
   EXPECT_FALSE(t.ties.is_canceled(b));
   EXPECT_TRUE(t.ties.is_canceled(a));

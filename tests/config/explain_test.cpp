@@ -21,7 +21,7 @@ namespace {
 using sample::Config;
 
 JsonValue resolved_of(Config& c) {
-  return resolved([&](Fields& f) { f.add(c); });
+  return resolved_config_json([&](Fields& f) { f.add(c); });
 }
 std::string row_of(std::string_view pointer) {
   Config c;
@@ -68,7 +68,7 @@ TEST(FieldRows, ListingSettingsPreservesTheSelectedAlternative) {
 
 TEST(Pointers, SettingJsonPointersAreUnique) {
   Config c;
-  std::vector<std::string> all = all_pointers([&](Fields& f) { f.add(c); });
+  std::vector<std::string> all = all_setting_pointers([&](Fields& f) { f.add(c); });
   EXPECT_NE(std::ranges::find(all, "/distribution/hotspot/hot_keys"), all.end());
   std::ranges::sort(all);
   EXPECT_EQ(std::ranges::adjacent_find(all), all.end());
@@ -87,7 +87,7 @@ TEST(Resolved, ResolvedConfigContainsAllSettingsOfSelectedAlternatives) {
   Config c;
   c.shape = 1;
   c.events = {sample::Event{.at = 1s, .crash = {3}, .lasting = 2s}};
-  EXPECT_EQ(compact(resolved_of(c)),
+  EXPECT_EQ(compact_json_text(resolved_of(c)),
             R"({"on": true, "nodes": 10, "any": 7, "keys": 1000, "ratio": 0.5, "name": "sample", )"
             R"("timeout": "50ms", "chunk": "64KiB", "rate": "200k/s", "bandwidth": "10Gbit/s", )"
             R"("service": {"lognormal": {"mean": "300us", "cv": 1.5}}, "value_size": "1KiB", )"
@@ -136,13 +136,14 @@ RC_GTEST_PROP(Resolved, ResolvedConfigRoundTripsAndValidatesAgainstSchema, ()) {
   c.shape = static_cast<std::size_t>(random_up_to(2));
   c.exponent = share() * 10;
 
-  const std::string written = compact(resolved_of(c));
+  const std::string written = compact_json_text(resolved_of(c));
   Config back;
   const ReadReport report =
       read_fields(parse_json(written, "c.json"), "c.json", [&](Fields& f) { f.add(back); });
   RC_ASSERT(texts_of(report.errors) == std::vector<std::string>{});
-  RC_ASSERT(compact(resolved_of(back)) == written);
-  RC_ASSERT(pretty(parse_json(pretty(resolved_of(c)), "c.json")) == pretty(resolved_of(c)));
+  RC_ASSERT(compact_json_text(resolved_of(back)) == written);
+  RC_ASSERT(pretty_json_text(parse_json(pretty_json_text(resolved_of(c)), "c.json")) ==
+            pretty_json_text(resolved_of(c)));
   RC_ASSERT(back.timeout == c.timeout);
   RC_ASSERT(back.rate == c.rate);
   RC_ASSERT(back.keys == c.keys);

@@ -47,7 +47,7 @@ TEST(Families, ShortAndLongFormsParseAndResolve) {
   EXPECT_EQ(f.chosen, (std::vector<std::size_t>{1, 0, 0}));
   EXPECT_EQ(f.points[1], 3U);
   EXPECT_EQ(f.points[2], 128U);
-  EXPECT_EQ(compact(resolved([&](Fields& fields) { f.describe(fields); })),
+  EXPECT_EQ(compact_json_text(resolved_config_json([&](Fields& fields) { f.describe(fields); })),
             R"({"all": [{"kind": "jump"}, {"kind": "ring", "points": 3}, )"
             R"({"kind": "ring", "points": 128}], "only": 7})");
 }
@@ -90,7 +90,7 @@ TEST(OnlyWhere, InactiveSettingWarnsAndKeepsDefault) {
             std::vector<std::string>{
                 "c.json:1: /only: it is a setting of \"that\", which is not chosen here"});
   EXPECT_EQ(elsewhere.only, 7U);
-  EXPECT_EQ(compact(resolved([&](Fields& f) { elsewhere.describe(f); })),
+  EXPECT_EQ(compact_json_text(resolved_config_json([&](Fields& f) { elsewhere.describe(f); })),
             R"({"all": [{"kind": "jump"}]})");
 }
 
@@ -102,7 +102,7 @@ TEST(Families, VariantSettingsAppearInSchemaAndPointerList) {
   const auto& item = schema["properties"]["all"]["items"]["anyOf"];
   EXPECT_TRUE(item[0]["properties"].contains("points"));
   EXPECT_EQ(item[1]["oneOf"].size(), 2U);
-  const auto pointers = all_pointers([&](Fields& fields) { f.describe(fields); });
+  const auto pointers = all_setting_pointers([&](Fields& fields) { f.describe(fields); });
   EXPECT_EQ(pointers, (std::vector<std::string>{"/all", "/all/#/kind", "/all/#/points", "/only"}));
 }
 

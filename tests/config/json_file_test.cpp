@@ -26,8 +26,8 @@ TEST(JsonFile, PreservesKeyOrderAndTypesAndSkipsComments) {
   const JsonValue v = parse_json(R"({ // a comment
     "b": [1, true, null, "x"], /* another */ "a": {}, "\u00e4/~": "é" })",
                                  "c.json");
-  EXPECT_EQ(compact(v), R"({"b": [1, true, null, "x"], "a": {}, "ä/~": "é"})");
-  EXPECT_EQ(pretty(v),
+  EXPECT_EQ(compact_json_text(v), R"({"b": [1, true, null, "x"], "a": {}, "ä/~": "é"})");
+  EXPECT_EQ(pretty_json_text(v),
             "{\n  \"b\": [\n    1,\n    true,\n    null,\n    \"x\"\n  ],\n  \"a\": {},\n  "
             "\"ä/~\": \"é\"\n}");
 }
@@ -57,12 +57,14 @@ TEST(JsonFile, NumbersKeepAllDigits) {
       "[18446744073709551615, -9223372036854775808, 4294967297, 1e3, "
       "0.1000000000000000055511151231257827, 123456789012345678901]",
       "c.json");
-  EXPECT_EQ(compact(v),
+  EXPECT_EQ(compact_json_text(v),
             "[18446744073709551615, -9223372036854775808, 4294967297, 1e3, "
             "0.1000000000000000055511151231257827, 123456789012345678901]");
 }
 
-TEST(JsonFile, SkipsAByteOrderMark) { EXPECT_EQ(compact(parse_json("\xEF\xBB\xBF{}", "c")), "{}"); }
+TEST(JsonFile, SkipsAByteOrderMark) {
+  EXPECT_EQ(compact_json_text(parse_json("\xEF\xBB\xBF{}", "c")), "{}");
+}
 
 struct BadText {
   const char* text;
@@ -167,7 +169,7 @@ TEST(SetValue, CreatesMissingParentsAndRecordsOrigin) {
   set_value(root, "/c/1/d", two);
   set_value(root, "x.y.z", two);
   set_value(root, "/k~1~0", two);
-  EXPECT_EQ(compact(root),
+  EXPECT_EQ(compact_json_text(root),
             R"({"a": {"b": 2}, "c": [1, {"d": 2}], "x": {"y": {"z": 2}}, "k/~": 2})");
   EXPECT_EQ(root.find("x")->origin, "--set");
   EXPECT_EQ(root.find("x")->find("y")->origin, "--set");
@@ -180,7 +182,7 @@ TEST(SetValue, RejectsPathThroughScalarOrBadIndex) {
     JsonValue root = parse_json(R"({"a": 1, "c": [1], "t": "x"})", "c.json");
     try {
       set_value(root, path, JsonValue::of_bool(true));
-      return compact(root);
+      return compact_json_text(root);
     } catch (const UsageError& e) {
       return e.what();
     }
@@ -197,7 +199,7 @@ TEST(SetValue, RejectsPathThroughScalarOrBadIndex) {
 }
 
 TEST(PointerSteps, JsonPointerTokensEscapeSlashAndTilde) {
-  EXPECT_EQ(pointer_step("a/b~c"), "a~1b~0c");
+  EXPECT_EQ(escape_pointer_segment("a/b~c"), "a~1b~0c");
 }
 
 }  // namespace

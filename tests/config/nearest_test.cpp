@@ -34,7 +34,7 @@ RC_GTEST_PROP(Nearest, ReturnsFirstCandidateWithMinEditDistance, ()) {
   const auto word = *word_of(6);
   const auto words = *rc::gen::resize(4, rc::gen::container<std::vector<std::string>>(word_of(6)));
   const std::vector<std::string_view> candidates(words.begin(), words.end());
-  const auto found = nearest(word, candidates);
+  const auto found = most_similar_name(word, candidates);
   const std::size_t max = std::max<std::size_t>(1, word.size() / 3);
   std::size_t min_distance = max + 1;
   std::optional<std::string_view> expected;

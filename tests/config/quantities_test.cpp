@@ -73,7 +73,7 @@ TEST(Durations, InvalidInputGivesError) {
   for (const char* bad : {"60", "\"60\"", "\"5 parsecs\"", "\"\"", "\"s\"", "\"nan\"", "\"infs\"",
                           "\"0x10s\"", "\"+5s\"", "\"1.2.3s\"", "\"5s \"", "\"5s5\"", "true",
                           "null", "[]", "{}", "\"--5s\"", "\"1es\""}) {
-    EXPECT_EQ(parse_duration(json(bad)).wrong.text(), compact(json(bad)) + such);
+    EXPECT_EQ(parse_duration(json(bad)).wrong.text(), compact_json_text(json(bad)) + such);
   }
   expect_errors(
       {
@@ -260,9 +260,9 @@ TEST(Printing, ChoosesMostReadableUnit) {
   EXPECT_EQ(text_of(Bandwidth{0}), "0bit/s");
   EXPECT_EQ(text_of(Bandwidth{10e9}), "10Gbit/s");
   EXPECT_EQ(text_of(Bandwidth{2.5e9}), "2.5Gbit/s");
-  EXPECT_EQ(compact(json_of(Durations{Distribution::exponential(200e3)})),
+  EXPECT_EQ(compact_json_text(json_of(Durations{Distribution::exponential(200e3)})),
             R"({"exponential": "200us"})");
-  EXPECT_EQ(compact(json_of(Sizes{Distribution::uniform(1024, 4096)})),
+  EXPECT_EQ(compact_json_text(json_of(Sizes{Distribution::uniform(1024, 4096)})),
             R"({"uniform": ["1KiB", "4KiB"]})");
 }
 
@@ -286,7 +286,7 @@ rc::Gen<std::int64_t> any_magnitude_integer() {
 }
 
 bool matches(const std::string& s, std::string_view quantity) {
-  return std::regex_match(s, std::regex(text_pattern(quantity)));
+  return std::regex_match(s, std::regex(quantity_schema_regex(quantity)));
 }
 
 RC_GTEST_PROP(Printing, DurationsAndSizesRoundTrip, ()) {
@@ -321,20 +321,20 @@ RC_GTEST_PROP(Printing, DistributionsRoundTrip, ()) {
       Distribution::poisson(a),
       Distribution::mixture(
           {{0.25, Distribution::pareto(a, cv)}, {0.75, Distribution::constant(b)}}));
-  const auto durations = parse_durations(json(compact(json_of(Durations{d}))));
-  const auto sizes = parse_sizes(json(compact(json_of(Sizes{d}))));
+  const auto durations = parse_durations(json(compact_json_text(json_of(Durations{d}))));
+  const auto sizes = parse_sizes(json(compact_json_text(json_of(Sizes{d}))));
   RC_ASSERT(durations.value.has_value());
   RC_ASSERT(sizes.value.has_value());
   for (const Distribution& back : {durations.value->nanoseconds(), sizes.value->bytes()}) {
     RC_ASSERT(back.kind() == d.kind());
-    RC_ASSERT(back.first() == d.first());
-    RC_ASSERT(back.second() == d.second());
+    RC_ASSERT(back.first_parameter() == d.first_parameter());
+    RC_ASSERT(back.second_parameter() == d.second_parameter());
     RC_ASSERT(back.parts().size() == d.parts().size());
     for (std::size_t i = 0; i < d.parts().size(); ++i) {
       RC_ASSERT(back.parts()[i].share == d.parts()[i].share);
       RC_ASSERT(back.parts()[i].of.kind() == d.parts()[i].of.kind());
-      RC_ASSERT(back.parts()[i].of.first() == d.parts()[i].of.first());
-      RC_ASSERT(back.parts()[i].of.second() == d.parts()[i].of.second());
+      RC_ASSERT(back.parts()[i].of.first_parameter() == d.parts()[i].of.first_parameter());
+      RC_ASSERT(back.parts()[i].of.second_parameter() == d.parts()[i].of.second_parameter());
     }
   }
 }
@@ -378,7 +378,7 @@ RC_GTEST_PROP(Decimals, DecimalScalingMatchesExactIntegerArithmetic, ()) {
   RC_ASSERT(rest.empty());
   __extension__ using Wide = unsigned __int128;
   const Wide product = static_cast<Wide>(n) * factor;
-  const Scaled s = scaled(*d, factor);
+  const Scaled s = multiply_exactly(*d, factor);
   const bool is_whole = product % ten == 0;
   const bool fits = product / ten <= UINT64_MAX;
   RC_ASSERT((s.kind == Scaled::Kind::whole) == (is_whole && fits));

@@ -57,8 +57,8 @@ TEST(Reader, ParsesJsonConfigIntoStructFields) {
   EXPECT_EQ(c.chunk, Bytes{1 << 20});
   EXPECT_EQ(c.rate, Rate{10.0 / 60});
   EXPECT_EQ(c.bandwidth, Bandwidth{8e9});
-  EXPECT_EQ(c.service.nanoseconds().first(), 5e6);
-  EXPECT_EQ(c.value_size.bytes().second(), 4096);
+  EXPECT_EQ(c.service.nanoseconds().first_parameter(), 5e6);
+  EXPECT_EQ(c.value_size.bytes().second_parameter(), 4096);
   EXPECT_EQ(c.colour, sample::Colour::blue);
   EXPECT_EQ(c.disk.size, Bytes{1 << 30});
   EXPECT_TRUE(c.has_trace);

@@ -30,7 +30,7 @@ std::vector<std::pair<int, std::string>> model_versions() {
 TEST(ModelVersion, IsBumpedWhenFingerprintsChange) {
   const auto versions = model_versions();
   ASSERT_FALSE(versions.empty());
-  const std::string hash = hash_of_text(read_whole(kFolder + "fingerprints.txt"));
+  const std::string hash = hash_of_text(read_entire_file(kFolder + "fingerprints.txt"));
   const int last = versions.back().first;
   EXPECT_EQ(hash, versions.back().second) << fmt::format(
       "fingerprints.txt is not that of model version {0}.\nIf the fingerprint of a config changed, "

@@ -191,7 +191,7 @@ std::string generated_sections(SourceColumn& sources) {
 }
 
 TEST(Defaults, DefaultsPageMatchesSettingDeclarations) {
-  const std::string page = read_whole(kRoot / kPage);
+  const std::string page = read_entire_file(kRoot / kPage);
   const std::size_t begin = page.find("\n## Top-level settings");
   ASSERT_NE(begin, std::string::npos);
   SourceColumn sources{page};

@@ -96,7 +96,7 @@ void check_console_blocks(const std::string& page, const std::set<std::string>& 
   std::filesystem::create_directory_symlink(kRoot / "configs", "configs");
   std::filesystem::create_directory_symlink(kRoot / "workloads", "workloads");
   setenv("LC_ALL", "C.UTF-8", 1);
-  const std::string text = read_whole(kRoot / page);
+  const std::string text = read_entire_file(kRoot / page);
   std::string updated;
   std::size_t at = 0;
   for (const Block& block : blocks(text)) {
@@ -112,7 +112,7 @@ std::vector<std::string> pages_with(const std::set<std::string>& marks) {
   std::vector<std::string> all = pages();
   std::erase_if(all, [&](const std::string& page) {
     const auto marked = [&](const Block& b) { return marks.contains(b.info); };
-    return std::ranges::none_of(blocks(read_whole(kRoot / page)), marked);
+    return std::ranges::none_of(blocks(read_entire_file(kRoot / page)), marked);
   });
   return all;
 }

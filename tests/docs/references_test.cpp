@@ -28,7 +28,7 @@ TEST(Interface, EveryPublicHeaderHasAnExampleProgram) {
   for (const auto& file : tidy::read_tree({"tests/install"}, {".cpp"})) {
     used.merge(regex_captures(file.text, "#include <([^>]+\\.h)>"));
   }
-  const auto headers = regex_captures(read_whole(kRoot / "docs/library.md"),
+  const auto headers = regex_captures(read_entire_file(kRoot / "docs/library.md"),
                                       "[|,] `((?:sim|models|workloads)/[^`]+\\.h)`");
   EXPECT_GT(headers.size(), 15U);
   for (const std::string& header : headers) EXPECT_TRUE(used.contains(header)) << header;
@@ -45,7 +45,7 @@ TEST(PublishedFigures, DocumentedCountMatchesConfigs) {
   }
   EXPECT_GT(figures, 0U);
   for (const char* page : {"README.md", "docs/tour.md"}) {
-    EXPECT_EQ(regex_captures(read_whole(kRoot / page), "([0-9]+) figures from papers"),
+    EXPECT_EQ(regex_captures(read_entire_file(kRoot / page), "([0-9]+) figures from papers"),
               std::set{std::to_string(figures)})
         << page;
   }
@@ -69,7 +69,7 @@ std::set<std::string> heading_anchors(const std::string& page) {
 
 class Page : public testing::TestWithParam<std::string> {
  protected:
-  std::string text_ = read_whole(kRoot / GetParam());
+  std::string text_ = read_entire_file(kRoot / GetParam());
 };
 INSTANTIATE_TEST_SUITE_P(Of, Page, testing::ValuesIn(pages()),
                          [](const auto& i) { return page_test_name(i.param); });
@@ -81,7 +81,7 @@ TEST_P(Page, LinkTargetsExist) {
     const auto path = file.empty() ? kRoot / GetParam() : (kRoot / GetParam()).parent_path() / file;
     ASSERT_TRUE(std::filesystem::exists(path)) << link;
     if (file.size() == link.size()) continue;
-    EXPECT_TRUE(heading_anchors(read_whole(path)).contains(link.substr(link.find('#') + 1)))
+    EXPECT_TRUE(heading_anchors(read_entire_file(path)).contains(link.substr(link.find('#') + 1)))
         << link;
   }
 }

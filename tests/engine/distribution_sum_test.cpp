@@ -158,7 +158,8 @@ TEST(SumsOfDraws, HeavyTailedSumsMatchExplicitSummation) {
     const auto reference_cdf = [&added](double x) {
       return static_cast<double>(std::ranges::upper_bound(added, x) - added.begin()) / kSums;
     };
-    EXPECT_LT(ks_distance(sums(d, kMany), reference_cdf), 2 * kDkwBound + kError) << d.first();
+    EXPECT_LT(ks_distance(sums(d, kMany), reference_cdf), 2 * kDkwBound + kError)
+        << d.first_parameter();
   }
 }
 

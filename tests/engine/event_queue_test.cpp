@@ -13,8 +13,8 @@ namespace shardsim {
 namespace {
 
 Event pop_event(EventQueue& queue) {
-  const Event e = queue.first().front();
-  queue.drop_first();
+  const Event e = queue.earliest_events().front();
+  queue.pop_earliest();
   return e;
 }
 
@@ -95,10 +95,10 @@ RC_GTEST_PROP(EventQueue, AgreesWithSortedSetAcrossDelayScales, ()) {
   const auto pop = [&] {
     const auto earliest = *reference.begin();
     reference.erase(reference.begin());
-    const bool announced = queue.first().front().sequence == earliest.second;
+    const bool announced = queue.earliest_events().front().sequence == earliest.second;
     const Event e = pop_event(queue);
     now = e.time;
-    const std::span<const Event> next = queue.first();
+    const std::span<const Event> next = queue.earliest_events();
     // RC_ASSERT allocates even if it holds, which would take most of this test's time.
     if (!announced || earliest != std::pair(e.time, e.sequence)) RC_FAIL("not the earliest event");
     if (!std::is_sorted(next.begin(), next.end())) RC_FAIL("the next events are not sorted");
@@ -128,7 +128,7 @@ TEST(EventQueue, KeepsOrderOfBurstScheduledBeforeLateEvent) {
     reference.emplace(e.time, e.sequence);
   };
   schedule(900'000);
-  ASSERT_EQ(queue.first().size(), 1u);
+  ASSERT_EQ(queue.earliest_events().size(), 1u);
   for (std::int64_t i = 0; i < 100'000; ++i) schedule(i * 7919 % 800'009);
   for (const auto& earliest : reference) {
     const Event e = pop_event(queue);

@@ -24,7 +24,8 @@ TEST(PortableMath, LogarithmIsWithinTwoUnitsInTheLastPlace) {
   double worst = 0;
   for (std::uint64_t i = 0; i < 200'000; ++i) {
     const RandomBits bits = stream.bits({.request = i});
-    const double x = i % 2 == 0 ? std::exp(700 * (2 * unit(bits.a) - 1)) : 2 * unit(bits.a);
+    const double x = i % 2 == 0 ? std::exp(700 * (2 * uniform_unit_interval(bits.a) - 1))
+                                : 2 * uniform_unit_interval(bits.a);
     worst = std::max(worst, ulps(portable::log(x), std::log(static_cast<long double>(x))));
   }
   EXPECT_LE(worst, 2);
@@ -36,7 +37,7 @@ TEST(PortableMath, ExponentialIsWithinTwoUnitsInTheLastPlace) {
   double worst = 0;
   for (std::uint64_t i = 0; i < 200'000; ++i) {
     const RandomBits bits = stream.bits({.request = i});
-    const double x = (i % 2 == 0 ? 700 : 1) * (2 * unit(bits.a) - 1);
+    const double x = (i % 2 == 0 ? 700 : 1) * (2 * uniform_unit_interval(bits.a) - 1);
     worst = std::max(worst, ulps(portable::exp(x), std::exp(static_cast<long double>(x))));
   }
   EXPECT_LE(worst, 2);
@@ -61,7 +62,7 @@ TEST(PortableMath, IsBitIdenticalAcrossPlatforms) {
   std::uint64_t checksum = 0;
   const RandomStream stream{3, Purpose::test};
   for (std::uint64_t i = 0; i < 10'000; ++i) {
-    const double u = unit(stream.bits({.request = i}).a);
+    const double u = uniform_unit_interval(stream.bits({.request = i}).a);
     checksum = checksum * 31 + std::bit_cast<std::uint64_t>(portable::log(u));
     checksum = checksum * 31 + std::bit_cast<std::uint64_t>(portable::exp(20 * u));
   }

@@ -80,7 +80,7 @@ TEST(Join, ResumesAtKthOfNRepliesAndKeepsReplyOrder) {
   EXPECT_EQ(w.when, at(20));
   EXPECT_EQ(w.answers, (std::vector<int>{1, 2}));
   EXPECT_EQ(s.now(), at(30)) << "the straggler ran on";
-  EXPECT_EQ(s.frames().in_use(), 0u);
+  EXPECT_EQ(s.frames().blocks_in_use(), 0u);
 }
 
 TEST(Join, BranchesKeepRunningAfterTimeout) {
@@ -91,7 +91,7 @@ TEST(Join, BranchesKeepRunningAfterTimeout) {
   EXPECT_EQ(w.how, Joined::timed_out);
   EXPECT_EQ(w.when, at(25));
   EXPECT_EQ(s.now(), at(40));
-  EXPECT_EQ(s.frames().in_use(), 0u);
+  EXPECT_EQ(s.frames().blocks_in_use(), 0u);
 }
 
 Process wait_for_refusals(Simulation& s, Waited& out) {
@@ -154,7 +154,7 @@ TEST(Join, StoresRepliesOfAnyNumberOfBranches) {
     wait_for_all_of(s, branches, answers);
     s.run();
     EXPECT_EQ(answers, branches);
-    EXPECT_EQ(s.frames().in_use(), 0u);
+    EXPECT_EQ(s.frames().blocks_in_use(), 0u);
   }
   const std::size_t reserved = s.frames().reserved_bytes();
   std::size_t answers = 0;
@@ -185,7 +185,7 @@ TEST(Join, QuorumWaitIsAbandonedWhenLastBranchReportsWithoutQuorum) {
     s.run();
     EXPECT_EQ(w.how, Joined::abandoned);
     EXPECT_EQ(w.when, at(30));
-    EXPECT_EQ(s.frames().in_use(), 0u);
+    EXPECT_EQ(s.frames().blocks_in_use(), 0u);
   }
 }
 
@@ -206,7 +206,7 @@ RC_GTEST_PROP(Join, QuorumWaitEndsAtTheKthSmallestDelayOrTheTimeOutWhicheverIsFi
   // Simultaneous events run in scheduling order, and the branches are scheduled before the timeout.
   RC_ASSERT(w.how == (kth <= timeout ? Joined::reached : Joined::timed_out));
   RC_ASSERT(w.when == at(std::min(kth, timeout)));
-  RC_ASSERT(s.frames().in_use() == 0u);
+  RC_ASSERT(s.frames().blocks_in_use() == 0u);
 }
 
 struct LoggingAction : Action {
@@ -302,7 +302,7 @@ TEST(Task, ResumesItsParentWhenItsWaitIsOver) {
   s.run();
   EXPECT_EQ(sum, 5);
   EXPECT_EQ(s.now(), at(15));
-  EXPECT_EQ(s.frames().in_use(), 0u);
+  EXPECT_EQ(s.frames().blocks_in_use(), 0u);
 }
 
 struct Counted {

@@ -36,7 +36,7 @@ Json metrics_of(const std::string& feed, const std::string& rest, RunObserver* o
 
 std::uint64_t seeded_draw(std::uint64_t seed, std::uint64_t i, std::uint64_t n) {
   const RandomStream stream{seed, Purpose::test};
-  return below(stream.bits({.request = i}).a, n);
+  return uniform_int_below(stream.bits({.request = i}).a, n);
 }
 
 /// Writes a graph of 100 users, skewed toward following the first ones, and a trace with one post
@@ -170,7 +170,7 @@ class TimelineChecker final : public RunObserver {
   void offered(const Request&) override {}
   void finished(const Attempt& last, const Reply& reply, Time) override {
     const Request& request = last.request;
-    const std::uint64_t user = FeedStream::user(request);
+    const std::uint64_t user = FeedStream::user_number_of(request);
     if (is_operation(request, "post")) newest_[user] = ++posts;
     if (!is_operation(request, "home")) return;
     std::uint64_t newest = 0;
@@ -258,7 +258,7 @@ TEST(Feed, FanOutSendsOneMessagePerPartition) {
     std::set<PartitionId> partitions;
     for (const std::uint64_t follower : followers->second) {
       const auto user = graph->named(xxhash_of_name(fmt::format("u{}", follower)));
-      partitions.insert(placement->locate(keys.of(user.value())).partition);
+      partitions.insert(placement->locate(keys.key_of_user(user.value())).partition);
     }
     deliveries += followers->second.size();
     messages += partitions.size();
@@ -274,7 +274,7 @@ TEST(Feed, DeliveriesEqualFollowerCountsInPowerLawGraph) {
    public:
     void offered(const Request&) override {}
     void finished(const Attempt& last, const Reply&, Time) override {
-      followers += graph->followers(FeedStream::user(last.request));
+      followers += graph->followers(FeedStream::user_number_of(last.request));
     }
     std::unique_ptr<SocialGraph> graph{make_power_law({2.276, 0.2}, 100'000)};
     std::uint64_t followers{};

@@ -57,7 +57,8 @@ std::string trace_of(const Truth& truth) {
     t += exponential(1 / rate);
     if (truth.bursts > 0 && t >= end) continue;
     const RequestId row{draws};
-    const bool large = unit(keys.bits({.request = draws, .entity = 1}).a) < truth.large;
+    const bool large =
+        uniform_unit_interval(keys.bits({.request = draws, .entity = 1}).a) < truth.large;
     text += fmt::format("{:.7f},k{}\n", t, large ? truth.keys : zipf.draw(keys, row));
   }
   return text;

@@ -262,7 +262,7 @@ void write_table(const std::string& name) {
 
 /// The mean service time of a get in the config that `fit` wrote, in microseconds.
 double cost_in(const std::string& config) {
-  const std::string text = read_whole(config);
+  const std::string text = read_entire_file(config);
   const std::size_t get = text.find("\"get\": {");
   const std::size_t digits = text.find_first_of("0123456789", get);
   return get == text.npos ? 0 : std::stod(text.substr(digits));
@@ -453,8 +453,8 @@ TEST(CompareMeasured, DrawsLinesForPredictionsAndPointsForMeasurements) {
   EXPECT_EQ(std::ranges::count(chart, 'o'), 4) << chart;
   EXPECT_EQ(std::ranges::count(chart, 'x'), 4) << chart;
   EXPECT_TRUE(says(chart, "---") && says(chart, "...")) << chart;
-  const auto get =
-      nlohmann::json::parse(read_whole("both.json")).at("/sections/0/load/designs/0"_json_pointer);
+  const auto get = nlohmann::json::parse(read_entire_file("both.json"))
+                       .at("/sections/0/load/designs/0"_json_pointer);
   EXPECT_EQ(get.at("curve").size(), 2u);
   ASSERT_EQ(get.at("measured").size(), 4u);
   const double p99_us = Queue{.cost_us = 100, .way_us = 40}.quantile(2500, 0.99);

@@ -69,12 +69,13 @@ TEST(KeyCensus, SamplesKeysWhenThereAreTooManyToCount) {
       if (i % 9 == 0) census.add("hot");
     }
   }
-  EXPECT_NEAR(census.keys() / kKeys, 1, 0.01);  // more than six standard errors
-  const auto hottest = census.hottest(5);
+  EXPECT_NEAR(census.distinct_key_count() / kKeys, 1, 0.01);  // more than six standard errors
+  const auto hottest = census.hottest_keys(5);
   ASSERT_EQ(hottest.size(), 1u);  // no other key is certain
   EXPECT_EQ(hottest[0].name, "hot");
   EXPECT_NEAR(hottest[0].share, 0.1, 0.001);
-  EXPECT_NEAR(total_rows(census.curve()) / static_cast<double>(census.rows()), 1, 0.01);
+  EXPECT_NEAR(total_rows(census.frequency_histogram()) / static_cast<double>(census.rows()), 1,
+              0.01);
 }
 
 // The rate profile of arrivals that alternate between two rates, each for an exponential time.
@@ -134,7 +135,7 @@ TEST(SizeProfile, PreservesMeanAndVariance) {
     sum += static_cast<double>(size);
     squares += static_cast<double>(size) * static_cast<double>(size);
   }
-  const Distribution found = profile.measured().bytes();
+  const Distribution found = profile.size_distribution().bytes();
   const double mean = sum / kRows;
   EXPECT_NEAR(found.mean() / mean, 1, 0.005);
   EXPECT_NEAR(found.squared_cv() / (squares / kRows / (mean * mean) - 1), 1, 0.1);

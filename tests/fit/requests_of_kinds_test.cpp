@@ -176,7 +176,7 @@ void write_measured(const std::string& name, const std::vector<MeasuredSpan>& sp
 nlohmann::json metrics_of(const std::string& config) {
   const Spoken run = say({"run", config, "-q", "--out", "result.json", "--set", "duration=5s"});
   EXPECT_EQ(run.status, 0) << run.err;
-  return nlohmann::json::parse(read_whole("result.json")).at("metrics");
+  return nlohmann::json::parse(read_entire_file("result.json")).at("metrics");
 }
 
 double busy_of(const nlohmann::json& metrics) {
@@ -188,7 +188,7 @@ TEST(FitCosts, WritesAConfigWithGroupCommit) {
   write_measured("measured.csv", reads_and_writes({.flush_us = 400}));
   const Spoken fitted = say({"fit", "measured.csv"});
   ASSERT_EQ(fitted.status, 0) << fitted.err;
-  EXPECT_TRUE(holds(read_whole("measured.json"), "\"log\": { \"flush\": \"")) << fitted.out;
+  EXPECT_TRUE(holds(read_entire_file("measured.json"), "\"log\": { \"flush\": \"")) << fitted.out;
   const nlohmann::json metrics = metrics_of("measured.json");
   const nlohmann::json& ops = metrics.at("ops");
   // A write waits for 1 to 1.5 flushes more than a read, and its service time is 20 us shorter.
@@ -222,7 +222,7 @@ TEST(FitCosts, DetectsCommitLogFlushesInAMixedRequestLog) {
   file.close();
   const Spoken fitted = say({"fit", "requests.csv"});
   ASSERT_EQ(fitted.status, 0) << fitted.err;
-  const std::string config = read_whole("requests.json");
+  const std::string config = read_entire_file("requests.json");
   const std::string flush = R"("flush": ")";
   ASSERT_TRUE(holds(config, flush)) << config;
   EXPECT_NEAR(std::stod(config.substr(config.find(flush) + flush.size())), 400, 60) << fitted.out;
@@ -246,13 +246,13 @@ TEST(FitCosts, KeepsTheMeasuredKeysPerRequest) {
 
   // With only ten-record requests, the total service time is known but not the time per record.
   ASSERT_EQ(say({"fit", "ten.csv", "--rate", "4k/s"}).status, 0);
-  EXPECT_TRUE(holds(read_whole("ten.json"), R"("mix": { "multi_get": 1 },)"));
-  EXPECT_TRUE(holds(read_whole("ten.json"), R"("multi_keys": 10,)"));
+  EXPECT_TRUE(holds(read_entire_file("ten.json"), R"("mix": { "multi_get": 1 },)"));
+  EXPECT_TRUE(holds(read_entire_file("ten.json"), R"("multi_keys": 10,)"));
   const nlohmann::json metrics = metrics_of("ten.json");
   EXPECT_NEAR(busy_of(metrics), 4000 * 145e-6, 0.03);
 
   ASSERT_EQ(say({"fit", "both.csv"}).status, 0);
-  const std::string both = read_whole("both.json");
+  const std::string both = read_entire_file("both.json");
   const std::string record = R"("multi_get": ")";
   ASSERT_TRUE(holds(both, record)) << both;
   EXPECT_NEAR(std::stod(both.substr(both.find(record) + record.size())), 5, 0.5);

@@ -18,7 +18,7 @@ TEST(FuzzCorpus, SeedsParseAndFormerCrashesDoNotCrash) {
     int seeds = 0;
     for (const auto& file : std::filesystem::directory_iterator{corpus / target.name}) {
       SCOPED_TRACE(file.path().string());
-      const bool accepted = accepts(target, read_whole(file));
+      const bool accepted = accepts(target, read_entire_file(file));
       if (file.path().filename().string().starts_with("crash_")) continue;
       EXPECT_TRUE(accepted);
       ++seeds;

@@ -51,7 +51,7 @@ class TemporaryFile {
 /// Parses a table as `fit` does: decompression, encodings, CSV, JSON lines, web logs, columns.
 void parse_table(std::string_view input) {
   const TemporaryFile file{input};
-  look_at_file({.file = file.path(), .key_words = {"customer", "key"}});
+  analyze_data_file({.file = file.path(), .key_words = {"customer", "key"}});
 }
 
 void parse_key_list(std::string_view input) {
@@ -60,14 +60,15 @@ void parse_key_list(std::string_view input) {
   std::string_view key;
   for (double weight = 0; reader.next(key, weight);) {
   }
-  reader.how_read();
+  reader.describe_detected_format();
 }
 
 void parse_edge_list(std::string_view input) {
   const TemporaryFile file{input};
   EdgeReader reader{file.path(), "edges", false};
-  for (std::pair<std::string_view, std::string_view> edge; reader.next(edge);) reader.line_size();
-  reader.how_read();
+  for (std::pair<std::string_view, std::string_view> edge; reader.next(edge);)
+    reader.last_line_bytes();
+  reader.describe_detected_format();
 }
 
 void parse_video_list(std::string_view input) {
@@ -82,7 +83,7 @@ void parse_rate_table(std::string_view input) {
 void parse_shard_list(std::string_view input) {
   const ShardList list = read_shard_list(TemporaryFile{input}.path(), "shards");
   list.summary();
-  list.last_hashes();
+  list.hash_upper_bounds();
 }
 
 void parse_measurements(std::string_view input) {
@@ -108,10 +109,10 @@ void parse_value(std::string_view input) {
       numbers.both_readings(input);
     }
   }
-  workloads::web_log_time(input);
+  workloads::parse_web_log_time_ns(input);
   split_metric_bound(input);
   const JsonValue value = option_value(std::string{input}, "--set");
-  plain_number(value);
+  parse_any_quantity(value);
   parse_count(value);
   parse_duration(value);
   parse_bytes(value);
@@ -125,7 +126,7 @@ void parse_value(std::string_view input) {
 void parse_config(std::string_view input) {
   // A config could name any file of this machine, including standard input.
   if (input.find("file") != input.npos) return;
-  config_from_text(as_utf8(std::string{input}), "/nonexistent/config.json", {}, built_in());
+  config_from_text(convert_to_utf8(std::string{input}), "/nonexistent/config.json", {}, built_in());
 }
 
 void parse_result(std::string_view input) {

@@ -37,7 +37,7 @@ class GallerySlow : public testing::TestWithParam<std::string> {
  protected:
   /// Registers the metrics of all systems, as the command line does.
   static void SetUpTestSuite() {
-    know_metrics([] { return metric_names(built_in()); });
+    register_metric_declarations([] { return metric_names(built_in()); });
   }
 };
 INSTANTIATE_TEST_SUITE_P(Every, GallerySlow, testing::ValuesIn(gallery()),
@@ -78,8 +78,9 @@ TEST_P(GallerySlow, ReproducesPublishedValuesWithExpectationsThatCanFail) {
   // The reference of a simulated system comes from more replications than this test runs, so it is
   // not compared.
   if (config.scenario(0).study() != nullptr) {
-    EXPECT_EQ(report_file(report_data({"results"})),
-              read_whole(SHARDSIM_SOURCE_DIR "/results/reference/gallery/" + GetParam() + ".json"));
+    EXPECT_EQ(
+        report_file(report_data({"results"})),
+        read_entire_file(SHARDSIM_SOURCE_DIR "/results/reference/gallery/" + GetParam() + ".json"));
   }
 
   // An expectation that passes at every sweep point proves nothing.

@@ -62,7 +62,8 @@ TEST(FrontCache, HitRateMatchesZipfShareOfCachedKeys) {
       run_front_cache(R"({"nodes": 100, "cache": 0.25, "requests": "zipf", "keys": 1000000,
                            "placements": 10})");
   EXPECT_EQ(m["entries"], 115);
-  EXPECT_NEAR(m["hit_fraction"].get<double>(), workloads::Zipf(1'000'000, 0.99).top(115), 1e-6);
+  EXPECT_NEAR(m["hit_fraction"].get<double>(),
+              workloads::Zipf(1'000'000, 0.99).top_ranks_probability(115), 1e-6);
   EXPECT_NEAR(m["max_over_fair_share"].get<double>(), 0.84, 0.04);
 }
 

@@ -27,7 +27,7 @@ TEST(Salting, HottestUnsaltedKeyBoundsImbalance) {
     const double p = zipf.share(top);
     EXPECT_NEAR(m["max_over_mean_floor"].get<double>(), 100 * p, 1e-4);
     EXPECT_GE(m["max_over_mean"].get<double>(), 100 * p - 500 * std::sqrt(p / 200'000));
-    const double share = zipf.top(static_cast<double>(top));
+    const double share = zipf.top_ranks_probability(static_cast<double>(top));
     EXPECT_NEAR(m["salted_share"].get<double>(), share, 1e-6);
     EXPECT_NEAR(m["read_fan_out"].get<double>(), 1 - share + 100 * share, 1e-3);
   }

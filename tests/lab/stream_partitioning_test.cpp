@@ -86,7 +86,8 @@ TEST(StreamPartitioning, ThetaDecidesHowManyKeysAreHot) {
   const auto keys = m["head"]["keys"].get<std::uint64_t>();
   EXPECT_GE(zipf.share(keys - 1), 0.01);
   EXPECT_LT(zipf.share(keys), 0.01);
-  EXPECT_NEAR(m["head"]["messages_share"].get<double>(), zipf.top(static_cast<double>(keys)), 1e-5);
+  EXPECT_NEAR(m["head"]["messages_share"].get<double>(),
+              zipf.top_ranks_probability(static_cast<double>(keys)), 1e-5);
   const auto tiny = study_with(study::stream_partitioning, R"({"theta": 1e-9, "workers": 50})");
   EXPECT_EQ(tiny->objections().size(), 1U);
 }
@@ -95,7 +96,7 @@ std::uint32_t choices(std::uint32_t workers, double s) {
   const workloads::Zipf zipf{10'000, s};
   std::vector<double> head;
   while (zipf.share(head.size()) >= 1.0 / (5.0 * workers)) head.push_back(zipf.share(head.size()));
-  return head_choices(head, workers, 1e-4).choices;
+  return compute_hot_key_choices(head, workers, 1e-4).choices;
 }
 
 TEST(HeadChoices, HotKeyChoiceCountsAgreeWithAnIndependentProgram) {
@@ -106,8 +107,8 @@ TEST(HeadChoices, HotKeyChoiceCountsAgreeWithAnIndependentProgram) {
 }
 
 TEST(HeadChoices, ChoiceCountIsTwoWithoutHotKeysAndAllWorkersForASingleKey) {
-  EXPECT_EQ(head_choices({}, 50, 1e-4).choices, 2U);
-  EXPECT_EQ(head_choices({1.0}, 50, 1e-4).choices, 50U);
+  EXPECT_EQ(compute_hot_key_choices({}, 50, 1e-4).choices, 2U);
+  EXPECT_EQ(compute_hot_key_choices({1.0}, 50, 1e-4).choices, 50U);
 }
 
 }  // namespace

@@ -59,7 +59,7 @@ RC_GTEST_PROP(HeavyHitters, CountsMeetErrorBoundsOnLongSkewedStreams, (std::uint
   std::vector<std::uint64_t> stream;
   for (std::uint64_t i = 0; i < 3000; ++i) {
     const RandomBits b = random.bits({.request = i});
-    stream.push_back(below(b.a, 1 + below(b.b, 200)));
+    stream.push_back(uniform_int_below(b.a, 1 + uniform_int_below(b.b, 200)));
   }
   expect_guarantees(stream, 32);
 }

@@ -95,7 +95,7 @@ struct Draws {
   RandomStream stream{7, Purpose::test};
   std::uint64_t next{};
   std::uint64_t below(std::uint64_t n) {
-    return shardsim::below(stream.bits({.request = next++}).a, n);
+    return shardsim::uniform_int_below(stream.bits({.request = next++}).a, n);
   }
 };
 

@@ -141,9 +141,9 @@ RC_GTEST_PROP(KaplanMeier, MatchesProductLimitDefinition, ()) {
   RC_ASSERT(std::abs(estimate.never_fraction() - before) < 1e-9);
   if (before > 1e-9) {
     RC_ASSERT(estimate.percentile(1 - before / 2) == kForever);
-    RC_ASSERT(estimate.longest() == kForever);
+    RC_ASSERT(estimate.max_duration() == kForever);
   } else {
-    RC_ASSERT(estimate.longest() == ended.max());
+    RC_ASSERT(estimate.max_duration() == ended.max());
     RC_ASSERT(std::abs(estimate.mean_ns() - mean) < 1e-6);
   }
   // The q quantile is infinite if more than 1 - q of the observations are censored beyond the
@@ -214,9 +214,10 @@ TEST(Lag, RecordingLagDoesNotAllocate) {
     if (i > 0) lag.end(Time{1ms * (i - 1)}, Time{1ms * i});
   }
   EXPECT_EQ(allocations() - before, 0u);
-  EXPECT_EQ(lag.at(Time{100s}).longest(), 1ms) << "the last one has only just begun";
-  EXPECT_EQ(lag.at(Time{200s}).percentile(0.99), 1ms);
-  EXPECT_EQ(lag.at(Time{200s}).longest(), kForever);
+  EXPECT_EQ(lag.distribution_at(Time{100s}).max_duration(), 1ms)
+      << "the last one has only just begun";
+  EXPECT_EQ(lag.distribution_at(Time{200s}).percentile(0.99), 1ms);
+  EXPECT_EQ(lag.distribution_at(Time{200s}).max_duration(), kForever);
 }
 
 }  // namespace

@@ -63,7 +63,7 @@ Mean reference_imbalance(const Popularity& p, const std::vector<double>& weights
           const auto bits = stream.bits(
               {.request = key, .entity = static_cast<std::uint32_t>(h), .attempt = attempt});
           for (const std::uint64_t b : {bits.a, bits.b}) {
-            const auto at = std::ranges::upper_bound(cumulative, unit(b) * weight);
+            const auto at = std::ranges::upper_bound(cumulative, uniform_unit_interval(b) * weight);
             const auto node = static_cast<std::size_t>(at - cumulative.begin());
             if (std::ranges::find(order, node) == order.end()) order.push_back(node);
           }

@@ -102,7 +102,7 @@ TEST(Recorder, MeanInSystemSatisfiesLittlesLaw) {
     finish(recorder, kGet, Time{1s * s}, Time{1s * s + 500ms});
   }
   recorder.finish(Time{9s}, {});
-  EXPECT_DOUBLE_EQ(recorder.mean_in_system(), 0.5);
+  EXPECT_DOUBLE_EQ(recorder.mean_requests_in_system(), 0.5);
 }
 
 TEST(RecorderDeathTest, AbortsWhenMoreRequestsFinishThanStarted) {
@@ -140,11 +140,11 @@ TEST(Recorder, NodeCountersExcludeWarmUp) {
   recorder.finish(Time{5s}, nodes);
   EXPECT_EQ(recorder.counters(NodeId{0}).busy_ns, 2'500'000'000);
   EXPECT_EQ(recorder.counters(NodeId{0}).requests, 20u);
-  EXPECT_DOUBLE_EQ(recorder.capacity_s(NodeId{0}), 8);
-  EXPECT_DOUBLE_EQ(recorder.capacity_s(NodeId{1}), 2) << "a member from 1 s to 3 s";
-  EXPECT_DOUBLE_EQ(recorder.over_capacity_s(NodeId{0}), 1);
-  EXPECT_DOUBLE_EQ(recorder.over_capacity_s(NodeId{1}), 1) << "the warm-up does not count";
-  EXPECT_DOUBLE_EQ(*recorder.timeline().largest_utilisation(1), 0.96);
+  EXPECT_DOUBLE_EQ(recorder.available_core_seconds(NodeId{0}), 8);
+  EXPECT_DOUBLE_EQ(recorder.available_core_seconds(NodeId{1}), 2) << "a member from 1 s to 3 s";
+  EXPECT_DOUBLE_EQ(recorder.cpu_saturated_s(NodeId{0}), 1);
+  EXPECT_DOUBLE_EQ(recorder.cpu_saturated_s(NodeId{1}), 1) << "the warm-up does not count";
+  EXPECT_DOUBLE_EQ(*recorder.timeline().max_node_utilization(1), 0.96);
   EXPECT_DOUBLE_EQ(*recorder.timeline().mean_utilisation(1), 1.46 / 3);
 }
 
@@ -157,7 +157,7 @@ TEST(Recorder, NodeCapacityCountsFromJoinTime) {
   nodes.push_back({.busy_ns = 300'000'000});
   recorder.finish(Time{5s}, nodes);
   EXPECT_EQ(recorder.counters(NodeId{1}).busy_ns, 300'000'000);
-  EXPECT_DOUBLE_EQ(recorder.capacity_s(NodeId{1}), 1);
+  EXPECT_DOUBLE_EQ(recorder.available_core_seconds(NodeId{1}), 1);
 }
 
 TEST(Recorder, ReportsP99BeforeDuringAndAfterRebalance) {
@@ -169,14 +169,16 @@ TEST(Recorder, ReportsP99BeforeDuringAndAfterRebalance) {
       finish(recorder, kGet, Time{1s * s + 1ms * i}, Time{1s * s + 1ms * i + latency});
     }
   }
-  const LatencyAroundRebalance p99 = recorder.p99_around(kGet, Time{5200ms}, Time{6800ms});
+  const LatencyAroundRebalance p99 =
+      recorder.p99_around_rebalance(kGet, Time{5200ms}, Time{6800ms});
   // Equal latencies are the worst case for the timeline's percentiles: they are off by a bucket's
   // width, 1/16.
   EXPECT_NEAR(static_cast<double>(p99.before->count()), 10e6, 10e6 / 16);
   EXPECT_NEAR(static_cast<double>(p99.during->count()), 40e6, 40e6 / 16);
   EXPECT_NEAR(static_cast<double>(p99.after->count()), 10e6, 10e6 / 16);
-  EXPECT_EQ(recorder.p99_around(kPut, Time{5s}, Time{6s}).during, std::nullopt);
-  EXPECT_EQ(recorder.p99_around(kGet, Time{1s}, Time{3s}).before, std::nullopt) << "warm-up";
+  EXPECT_EQ(recorder.p99_around_rebalance(kPut, Time{5s}, Time{6s}).during, std::nullopt);
+  EXPECT_EQ(recorder.p99_around_rebalance(kGet, Time{1s}, Time{3s}).before, std::nullopt)
+      << "warm-up";
 }
 
 TEST(Recorder, P99DuringRebalanceIncludesFailures) {
@@ -189,7 +191,7 @@ TEST(Recorder, P99DuringRebalanceIncludesFailures) {
       finish(recorder, kGet, start, start + 1ms, fails ? Failure::unavailable : Failure::none);
     }
   }
-  const LatencyAroundRebalance p99 = recorder.p99_around(kGet, Time{5s}, Time{6s});
+  const LatencyAroundRebalance p99 = recorder.p99_around_rebalance(kGet, Time{5s}, Time{6s});
   EXPECT_LT(p99.before, 2ms);
   EXPECT_EQ(p99.during, kForever);
   EXPECT_LT(p99.after, 2ms);
@@ -208,11 +210,11 @@ TEST(Recorder, AllocatesNothingForARequest) {
 
 TEST(Recorder, CountsRequestsByPopularityRankOfTheTopKeys) {
   Recorder recorder(small_setup());
-  for (std::uint64_t rank = 0; rank < 100; ++rank) recorder.count_rank(rank);
-  EXPECT_EQ(recorder.ranks().drawn, 100u);
-  EXPECT_EQ(recorder.ranks().top_1, 1u);
-  EXPECT_EQ(recorder.ranks().top_10, 10u);
-  EXPECT_EQ(recorder.ranks().top_percent, 10u) << "1% of 1,000 keys";
+  for (std::uint64_t rank = 0; rank < 100; ++rank) recorder.count_request_by_key_rank(rank);
+  EXPECT_EQ(recorder.top_key_request_counts().drawn, 100u);
+  EXPECT_EQ(recorder.top_key_request_counts().top_1, 1u);
+  EXPECT_EQ(recorder.top_key_request_counts().top_10, 10u);
+  EXPECT_EQ(recorder.top_key_request_counts().top_percent, 10u) << "1% of 1,000 keys";
 }
 
 }  // namespace

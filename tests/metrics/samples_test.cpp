@@ -34,14 +34,14 @@ TEST(SampleSums, CountsAreScaledBySampleWeight) {
   Samples all{1};
   all.add(sample_of({1ms, 2ms, 3ms}, 1), 10, 100);
   all.add(sample_of({5ms}), 1, 100);
-  const OperationRecord& sum = all.all().operations[0];
+  const OperationRecord& sum = all.weighted_total().operations[0];
   EXPECT_EQ(sum.completed(), 31U);
   EXPECT_EQ(sum.failed(), 10U);
   EXPECT_EQ(sum.offered, 41U);
   EXPECT_EQ(sum.latency.count(), sum.completed());
   EXPECT_EQ(sum.parts.count(), sum.completed());
   EXPECT_EQ(all.requests(), 5U);
-  EXPECT_DOUBLE_EQ(all.all().in_system_ns, 110);
+  EXPECT_DOUBLE_EQ(all.weighted_total().in_system_ns, 110);
 }
 
 TEST(SampleSums, ScalingRoundsTheTotalRatherThanEachHistogramBucket) {
@@ -49,7 +49,7 @@ TEST(SampleSums, ScalingRoundsTheTotalRatherThanEachHistogramBucket) {
   std::vector<Duration> apart;
   for (int i = 1; i <= 1000; ++i) apart.push_back(i * 1ms);
   all.add(sample_of(apart), 1.4, 1);
-  EXPECT_EQ(all.all().operations[0].completed(), 1400U);
+  EXPECT_EQ(all.weighted_total().operations[0].completed(), 1400U);
 }
 
 // 200 trials of 40 samples with 500 exponential latencies each. The 95% confidence interval covers
@@ -70,7 +70,8 @@ TEST(SampleErrors, IntervalCoversTruePercentile) {
       }
       all.add(sample_of(latencies), 100, 1);
     }
-    const double found = seconds(*all.all().operations[0].latency.percentile(0.95)) * 1e3;
+    const double found =
+        seconds(*all.weighted_total().operations[0].latency.percentile(0.95)) * 1e3;
     const std::optional<double> error = all.percentile_error(all.every_operation(), 0.95);
     ASSERT_TRUE(error);
     covered += std::abs(truth / found - 1) <= *error ? 1 : 0;
@@ -100,7 +101,7 @@ TEST(SampleErrors, IntervalOfFullySimulatedSpanCoversIndependentRun) {
       span.add(sample_of(latencies), 1, 1, std::move(snapshots));
     }
     const auto found = [](const Samples& s) {
-      return seconds(*s.all().operations[0].latency.percentile(0.95));
+      return seconds(*s.weighted_total().operations[0].latency.percentile(0.95));
     };
     const std::optional<double> error = spans[0].percentile_error(spans[0].every_operation(), 0.95);
     ASSERT_TRUE(error);
@@ -130,10 +131,10 @@ TEST(SampleErrors, ConfidenceIntervalsAreNoSmallerThanOrderStatisticsAllow) {
 TEST(SampleErrors, SamplingErrorIsZeroIfFullySimulatedAndUnknownForOneSample) {
   Samples whole{1};
   whole.add(sample_of({1ms, 2ms, 3ms}, 1), 1, 5);
-  EXPECT_EQ(whole.failures_error(whole.every_operation()), 0.0);
+  EXPECT_EQ(whole.failure_count_relative_error(whole.every_operation()), 0.0);
   Samples one{1};
   one.add(sample_of({1ms, 2ms, 3ms}, 1), 7, 5);
-  EXPECT_EQ(one.failures_error(one.every_operation()), std::nullopt);
+  EXPECT_EQ(one.failure_count_relative_error(one.every_operation()), std::nullopt);
 }
 
 TEST(SkippedLoad, ExtrapolatesCountersWithoutDecreasingThem) {
@@ -142,13 +143,13 @@ TEST(SkippedLoad, ExtrapolatesCountersWithoutDecreasingThem) {
     std::int64_t busy_ns{};
   };
   Counters node{.requests = 100, .busy_ns = 1000};
-  const std::vector<LoadCounters> all{counters_in(node)};
+  const std::vector<LoadCounters> all{as_load_counters(node)};
   SkippedLoad load;
   load.extrapolate(all, 5);  // there was no sample yet
   EXPECT_EQ(node.requests, 100U);
-  load.sample_begins(all);
+  load.begin_sample(all);
   node = {.requests = 110, .busy_ns = 1500};
-  load.sample_ends(all);
+  load.end_sample(all);
   load.extrapolate(all, 0.5);
   EXPECT_EQ(node.requests, 115U);
   EXPECT_EQ(node.busy_ns, 1750);
@@ -157,7 +158,7 @@ TEST(SkippedLoad, ExtrapolatesCountersWithoutDecreasingThem) {
   EXPECT_EQ(node.requests, 140U);
   EXPECT_EQ(node.busy_ns, 9000);
   node = {};  // the warm-up has ended
-  load.restart(all, 3);
+  load.reset_baseline(all, 3);
   load.extrapolate(all, 4);
   EXPECT_EQ(node.requests, 10U);
   EXPECT_EQ(node.busy_ns, 500);
@@ -169,8 +170,8 @@ TEST(RunCounters, ResetAfterWarmUpExceptWholeRunCounters) {
   std::uint64_t since_start = 9;
   RunCounters all;
   all.add(requests, written);
-  all.add_since_start([&] { return counters_in(since_start); });
-  EXPECT_EQ(all.growing().size(), 3U);
+  all.add_without_warmup_reset([&] { return as_load_counters(since_start); });
+  EXPECT_EQ(all.load_dependent_counters().size(), 3U);
   all.end_warmup();
   EXPECT_EQ(requests, 0U);
   EXPECT_EQ(written, Bytes{});

@@ -21,16 +21,16 @@ RC_GTEST_PROP(Timeline, MergingRowsEqualsRecordingAtWiderInterval, ()) {
   Timeline narrow(2, Duration{10}, 8);
   for (const int t : times) {
     const OperationId op{static_cast<std::uint8_t>(t % 2)};
-    narrow.offered(op, Time{Duration{t}});
-    narrow.completed(op, Time{Duration{t + 5}}, latency_buckets::of(Duration{t * t}));
-    if (t % 3 == 0) narrow.failed(op, Time{Duration{t}});
+    narrow.record_offered(op, Time{Duration{t}});
+    narrow.record_completed(op, Time{Duration{t + 5}}, latency_buckets::of(Duration{t * t}));
+    if (t % 3 == 0) narrow.record_failed(op, Time{Duration{t}});
   }
   Timeline wide(2, narrow.interval(), 16);
   for (const int t : times) {
     const OperationId op{static_cast<std::uint8_t>(t % 2)};
-    wide.offered(op, Time{Duration{t}});
-    wide.completed(op, Time{Duration{t + 5}}, latency_buckets::of(Duration{t * t}));
-    if (t % 3 == 0) wide.failed(op, Time{Duration{t}});
+    wide.record_offered(op, Time{Duration{t}});
+    wide.record_completed(op, Time{Duration{t + 5}}, latency_buckets::of(Duration{t * t}));
+    if (t % 3 == 0) wide.record_failed(op, Time{Duration{t}});
   }
   RC_ASSERT(narrow.rows() <= 8u);
   RC_ASSERT(narrow.rows() == wide.rows());
@@ -48,7 +48,7 @@ RC_GTEST_PROP(Timeline, MergingRowsEqualsRecordingAtWiderInterval, ()) {
 TEST(Timeline, PercentilesAreWithinThreePointTwoPercent) {
   Timeline t(1, 1s);
   for (std::int64_t us = 100; us <= 10'000; ++us) {
-    t.completed(kRead, Time{1ms}, latency_buckets::of(Duration{us * 1000}));
+    t.record_completed(kRead, Time{1ms}, latency_buckets::of(Duration{us * 1000}));
   }
   for (const double q : {0.1, 0.5, 0.9, 0.99}) {
     const double exact = 1000 * (99 + q * 9901);
@@ -60,9 +60,9 @@ TEST(Timeline, PercentilesAreWithinThreePointTwoPercent) {
 
 TEST(Timeline, CountsFailuresAsInfiniteLatency) {
   Timeline t(2, 1s);
-  for (int i = 0; i < 98; ++i) t.completed(kRead, Time{1ms}, latency_buckets::of(1ms));
-  for (int i = 0; i < 2; ++i) t.failed(kRead, Time{1ms});
-  t.failed(kWrite, Time{1500ms});
+  for (int i = 0; i < 98; ++i) t.record_completed(kRead, Time{1ms}, latency_buckets::of(1ms));
+  for (int i = 0; i < 2; ++i) t.record_failed(kRead, Time{1ms});
+  t.record_failed(kWrite, Time{1500ms});
   EXPECT_LT(t.percentile(0, 1, kRead, 0.98), 2ms);
   EXPECT_EQ(t.percentile(0, 1, kRead, 0.99), kForever);
   EXPECT_EQ(t.percentile(0, 1, kWrite, 0.5), std::nullopt);
@@ -72,12 +72,13 @@ TEST(Timeline, CountsFailuresAsInfiniteLatency) {
 
 TEST(Timeline, MergedRowKeepsMaxAndMeanUtilization) {
   Timeline t(1, 1s, 2);
-  t.utilisation(kStart, Time{1s}, 0.9, 0.2);
-  t.utilisation(Time{1s}, Time{2s}, 0.5, 0.4);
-  EXPECT_EQ(t.largest_utilisation(1), 0.5);
-  t.utilisation(Time{2s}, Time{2500ms}, 0.3, 0.1);  // needs a third row, so the interval doubles
+  t.record_utilization(kStart, Time{1s}, 0.9, 0.2);
+  t.record_utilization(Time{1s}, Time{2s}, 0.5, 0.4);
+  EXPECT_EQ(t.max_node_utilization(1), 0.5);
+  t.record_utilization(Time{2s}, Time{2500ms}, 0.3,
+                       0.1);  // needs a third row, so the interval doubles
   EXPECT_EQ(t.interval(), Duration{2s});
-  EXPECT_EQ(t.largest_utilisation(0), 0.9);
+  EXPECT_EQ(t.max_node_utilization(0), 0.9);
   EXPECT_NEAR(*t.mean_utilisation(0), 0.3, 1e-12);
   EXPECT_NEAR(*t.mean_utilisation(1), 0.1, 1e-12);
 }
@@ -85,7 +86,7 @@ TEST(Timeline, MergedRowKeepsMaxAndMeanUtilization) {
 TEST(Timeline, CountsStuckRequestsAsInfiniteLatency) {
   const OperationId get{0};
   Timeline t(1, 1s, 4);
-  for (int i = 0; i < 98; ++i) t.completed(get, Time{500ms}, latency_buckets::of(10ms));
+  for (int i = 0; i < 98; ++i) t.record_completed(get, Time{500ms}, latency_buckets::of(10ms));
   t.add_in_flight(get, Time{600ms}, 5ms, 1000);  // recently started
   EXPECT_LT(t.percentile(0, 1, get, 0.99), 11ms);
   t.add_in_flight(get, Time{600ms}, 1400ms, 2);
@@ -96,9 +97,9 @@ TEST(Timeline, CountsStuckRequestsAsInfiniteLatency) {
 
 TEST(Timeline, NextBoundaryIsEndOfCurrentInterval) {
   const Timeline t(1, 100ms);
-  EXPECT_EQ(t.next_boundary(kStart), Time{100ms});
-  EXPECT_EQ(t.next_boundary(Time{99ms}), Time{100ms});
-  EXPECT_EQ(t.next_boundary(Time{100ms}), Time{200ms});
+  EXPECT_EQ(t.next_interval_boundary(kStart), Time{100ms});
+  EXPECT_EQ(t.next_interval_boundary(Time{99ms}), Time{100ms});
+  EXPECT_EQ(t.next_interval_boundary(Time{100ms}), Time{200ms});
 }
 
 RC_GTEST_PROP(Heatmap, MergingColumnsEqualsRecordingAtWiderColumns, ()) {

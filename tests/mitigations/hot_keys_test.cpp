@@ -15,7 +15,7 @@ void feed_window(HotKeys& hot, int number, int share, std::uint64_t& cold_key) {
   for (int i = 0; i < 1000; ++i) {
     const Time now = kStart + 1s * number + 1ms * i;
     const bool for_key_one = i % 1000 < share;
-    hot.count(for_key_one ? key_of(1) : key_of(1000 + ++cold_key), now);
+    hot.record_and_check_hot(for_key_one ? key_of(1) : key_of(1000 + ++cold_key), now);
   }
 }
 
@@ -24,8 +24,8 @@ TEST(HotKeys, HeavyKeyBecomesHotInTheNextWindow) {
   std::uint64_t cold_key = 0;
   feed_window(hot, 0, 20, cold_key);
   EXPECT_FALSE(hot.is_hot(key_of(1))) << "the window is not over";
-  EXPECT_TRUE(hot.count(key_of(1), kStart + 1s));
-  EXPECT_EQ(hot.found(), 1u);
+  EXPECT_TRUE(hot.record_and_check_hot(key_of(1), kStart + 1s));
+  EXPECT_EQ(hot.hot_key_detection_count(), 1u);
   EXPECT_EQ(hot.keys().size(), 1u) << "no cold key is hot";
 }
 
@@ -41,18 +41,20 @@ TEST(HotKeys, KeyStaysHotDownToHalfTheThreshold) {
   EXPECT_TRUE(hot.is_hot(key_of(1))) << "20 of 1,000 are half of 0.04";
   feed_window(hot, 4, 40, cold_key);
   EXPECT_FALSE(hot.is_hot(key_of(1)));
-  EXPECT_TRUE(hot.count(key_of(1), kStart + 5s));
-  EXPECT_EQ(hot.found(), 2u) << "it came back";
+  EXPECT_TRUE(hot.record_and_check_hot(key_of(1), kStart + 5s));
+  EXPECT_EQ(hot.hot_key_detection_count(), 2u) << "it came back";
 }
 
 TEST(HotKeys, NearlyIdleWindowHasNoHotKeys) {
   HotKeys hot{{.share = 0.5, .window = 1s}};
-  for (int i = 0; i < 9; ++i) hot.count(key_of(1), kStart + 1ms * i);
-  EXPECT_FALSE(hot.count(key_of(1), kStart + 1s)) << "nine requests are below the minimum";
-  for (int i = 0; i < 10; ++i) hot.count(key_of(1), kStart + 1001ms + 1ms * i);
-  EXPECT_TRUE(hot.count(key_of(1), kStart + 2s));
-  EXPECT_FALSE(hot.count(key_of(1), kStart + 4s)) << "only one request in the third second";
-  EXPECT_FALSE(hot.count(key_of(1), kStart + 9s)) << "no request in the last window";
+  for (int i = 0; i < 9; ++i) hot.record_and_check_hot(key_of(1), kStart + 1ms * i);
+  EXPECT_FALSE(hot.record_and_check_hot(key_of(1), kStart + 1s))
+      << "nine requests are below the minimum";
+  for (int i = 0; i < 10; ++i) hot.record_and_check_hot(key_of(1), kStart + 1001ms + 1ms * i);
+  EXPECT_TRUE(hot.record_and_check_hot(key_of(1), kStart + 2s));
+  EXPECT_FALSE(hot.record_and_check_hot(key_of(1), kStart + 4s))
+      << "only one request in the third second";
+  EXPECT_FALSE(hot.record_and_check_hot(key_of(1), kStart + 9s)) << "no request in the last window";
 }
 
 }  // namespace

@@ -59,7 +59,7 @@ RC_GTEST_PROP(LruCache, MatchesReferenceLruList, ()) {
       cache.erase(key);
       if (at != model.end()) model.erase(at);
     } else if (what == 1) {
-      const LruCache::Entry* entry = cache.use(key);
+      const LruCache::Entry* entry = cache.find_and_touch(key);
       RC_ASSERT((entry != nullptr) == (at != model.end()));
       if (entry != nullptr) {
         RC_ASSERT(entry->version == at->second);

@@ -52,7 +52,7 @@ Skew salted_skew(int hot, int names) {
       const int parts = key < hot ? names : 1;
       for (int part = 0; part < parts; ++part) {
         const RandomBits bits = stream.bits({.request = draw++});
-        loads[below(bits.a, kNodes)] += share[static_cast<std::size_t>(key)] / parts;
+        loads[uniform_int_below(bits.a, kNodes)] += share[static_cast<std::size_t>(key)] / parts;
       }
     }
     const double max = *std::max_element(loads.begin(), loads.end()) * kNodes / sum;
@@ -69,12 +69,12 @@ std::string mitigation_setting(const std::string& mitigation) {
 
 TEST(Salted, SaltedKeysAreFarApartAndSaltZeroKeepsTheOriginalKey) {
   const Key key{.hash = 12345, .position = UINT64_MAX / 3};
-  EXPECT_EQ(Salted::name(key, 0, 8), key);
+  EXPECT_EQ(Salted::salted_key(key, 0, 8), key);
   std::set<std::uint64_t> hashes;
   std::set<std::uint64_t> eighths;
   for (std::uint32_t i = 0; i < 8; ++i) {
-    hashes.insert(Salted::name(key, i, 8).hash);
-    eighths.insert(Salted::name(key, i, 8).position >> 61);
+    hashes.insert(Salted::salted_key(key, i, 8).hash);
+    eighths.insert(Salted::salted_key(key, i, 8).position >> 61);
   }
   EXPECT_EQ(hashes.size(), 8u);
   EXPECT_EQ(eighths.size(), 8u) << "salted keys fall into different ranges too";

@@ -122,7 +122,7 @@ TEST(Evidence, PredictionsNarrowConfidenceIntervalsAndKeepCoverage) {
 /// significantly from the other two, with the interim looks of execute_sweep_until_settled().
 std::uint32_t count_significant(std::uint32_t scenarios, double more) {
   const Normals draw;
-  const std::vector<std::uint32_t> looks = looks_until(32);
+  const std::vector<std::uint32_t> looks = interim_look_sample_sizes(32);
   const double alpha = 0.05 / static_cast<double>(looks.size());
   std::uint32_t apart = 0;
   for (std::uint32_t e = 0; e < scenarios; ++e) {
@@ -132,15 +132,15 @@ std::uint32_t count_significant(std::uint32_t scenarios, double more) {
       const std::vector<std::string> letters = significance_letters(points, alpha);
       const bool differs = letters[0] != letters[2] || letters[1] != letters[2];
       apart += differs ? 1 : 0;
-      if (differs || all_decided(points, alpha, 0.05)) break;
+      if (differs || are_all_comparisons_conclusive(points, alpha, 0.05)) break;
     }
   }
   return apart;
 }
 
 TEST(Evidence, EqualPointsAreRarelyToldApartDespiteInterimLooks) {
-  EXPECT_EQ(looks_until(32), (std::vector<std::uint32_t>{4, 8, 16, 32}));
-  EXPECT_EQ(looks_until(5), std::vector<std::uint32_t>{5});
+  EXPECT_EQ(interim_look_sample_sizes(32), (std::vector<std::uint32_t>{4, 8, 16, 32}));
+  EXPECT_EQ(interim_look_sample_sizes(5), std::vector<std::uint32_t>{5});
   EXPECT_LE(count_significant(kScenarios, 0), kMaxFalsePositives);
 }
 

@@ -249,7 +249,7 @@ TEST(Request, QuorumLatencyIsOrderStatisticOfHeterogeneousReplicas) {
                          "mix": {{ "get": 1 }} }} }})",
                                                            quorum),
                                                "quorum", {}, built_in());
-    const Numbers m = numbers_of(run_scenario(config.scenario(0)).metrics);
+    const Numbers m = parse_numeric_metrics(run_scenario(config.scenario(0)).metrics);
     const double mean = of_quorum(quorum, 1);
     const double deviation = std::sqrt(of_quorum(quorum, 2) - mean * mean);
     EXPECT_NEAR(m.at("/metrics/ops/get/latency_us/mean") * 1e-6, mean,

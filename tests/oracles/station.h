@@ -39,7 +39,7 @@ inline Process customer(Simulation& s, Station& at, Duration demand) {
   const bool served = co_await job;
   at.refused.push_back(served ? 0 : 1);
   if (!served) co_return;
-  at.waits.push_back(seconds(job.queued()));
+  at.waits.push_back(seconds(job.queue_time()));
   at.sojourns.push_back(seconds(s.now() - came));
 }
 

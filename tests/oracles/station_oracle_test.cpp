@@ -160,7 +160,7 @@ class FailingNode final : public System {
     const RandomBits bits = station_.services.bits({.request = request, .attempt = attempt});
     const bool served =
         co_await station_.node.serve(Durations{Distribution::exponential(1e6)}.draw(bits.a));
-    const bool good = served && unit(bits.b) >= fails_;
+    const bool good = served && uniform_unit_interval(bits.b) >= fails_;
     client.answer({.failure = good ? Failure::none : Failure::rejected});
   }
   Station& station_;
@@ -175,7 +175,7 @@ struct CompletionLog final : RequestLog {
   void finished(const Attempt& last, const Reply& reply, Time end) override {
     latencies.push_back(seconds(end - last.request.intended_start));
     attempts.push_back(last.attempts);
-    failed.push_back(reply.good() ? 0 : 1);
+    failed.push_back(reply.is_success() ? 0 : 1);
   }
 };
 

@@ -56,7 +56,9 @@ TEST(Harmonic, AgreesWithDirectSummation) {
     for (const auto& [from, to] : std::vector<std::pair<std::uint64_t, std::uint64_t>>{
              {0, 1}, {0, 64}, {0, 65}, {0, 100'000}, {3, 4}, {60, 70}, {4096, 4160}, {99, 100}}) {
       const auto exact = static_cast<double>(slow_harmonic(from, to, s));
-      EXPECT_NEAR(harmonic(static_cast<double>(from), static_cast<double>(to), s) / exact, 1, 1e-9)
+      EXPECT_NEAR(
+          generalized_harmonic_sum(static_cast<double>(from), static_cast<double>(to), s) / exact,
+          1, 1e-9)
           << s << " " << from << " " << to;
     }
   }
@@ -64,7 +66,7 @@ TEST(Harmonic, AgreesWithDirectSummation) {
 
 TEST(Harmonic, IsYcsbsZetaConstantForTenBillionItems) {
   // site.ycsb.generator.ScrambledZipfianGenerator.ZETAN, which YCSB summed over 1e10 items.
-  EXPECT_NEAR(harmonic(0, 1e10, 0.99), 26.46902820178302, 1e-9);
+  EXPECT_NEAR(generalized_harmonic_sum(0, 1e10, 0.99), 26.46902820178302, 1e-9);
 }
 
 TEST(Zipf, RanksFollowTheExactProbabilities) {
@@ -75,10 +77,12 @@ TEST(Zipf, RanksFollowTheExactProbabilities) {
       // Each top rank gets its own cell while it expects 20 draws; then cell widths double as
       // needed.
       std::vector<Cell> cells;
-      const double total = harmonic(0, static_cast<double>(n), s);
+      const double total = generalized_harmonic_sum(0, static_cast<double>(n), s);
       for (std::uint64_t first = 0, width = 1; first < n;) {
         std::uint64_t end = std::min(n, first + width);
-        double p = harmonic(static_cast<double>(first), static_cast<double>(end), s) / total;
+        double p =
+            generalized_harmonic_sum(static_cast<double>(first), static_cast<double>(end), s) /
+            total;
         if (p * kDraws < 20 && end < n) {
           width *= 2;
           continue;
@@ -119,10 +123,10 @@ TEST(Zipf, TopKeySharesMatchClosedForm) {
     c.count = static_cast<std::uint64_t>(r.n);
     c.exponent = r.s;
     const Popularity p = make_key_draw(c, 1)->popularity();
-    EXPECT_NEAR(p.top(1), r.first, 5e-7);
-    EXPECT_NEAR(p.top(100), r.hundred, 5e-4);
-    EXPECT_NEAR(p.top(r.n / 100), r.percent, 5e-4);
-    EXPECT_NEAR(p.top(r.n), 1, 1e-9);
+    EXPECT_NEAR(p.request_share_of_top_keys(1), r.first, 5e-7);
+    EXPECT_NEAR(p.request_share_of_top_keys(100), r.hundred, 5e-4);
+    EXPECT_NEAR(p.request_share_of_top_keys(r.n / 100), r.percent, 5e-4);
+    EXPECT_NEAR(p.request_share_of_top_keys(r.n), 1, 1e-9);
     // S2, the sum of squared shares, of the same table.
     double squares = 0;
     double keys = 0;
@@ -130,8 +134,8 @@ TEST(Zipf, TopKeySharesMatchClosedForm) {
       squares += g.share_each * g.share_each * g.keys;
       keys += g.keys;
     }
-    const double h = harmonic(0, r.n, r.s);
-    EXPECT_NEAR(squares, harmonic(0, r.n, 2 * r.s) / (h * h), 1e-7);
+    const double h = generalized_harmonic_sum(0, r.n, r.s);
+    EXPECT_NEAR(squares, generalized_harmonic_sum(0, r.n, 2 * r.s) / (h * h), 1e-7);
     EXPECT_EQ(keys, r.n);
   }
 }
@@ -140,8 +144,8 @@ TEST(Zipf, SupportsTenBillionKeys) {
   KeysConfig c;
   c.count = 10'000'000'000;
   const Popularity p = make_key_draw(c, 1)->popularity();
-  EXPECT_NEAR(p.top(1), 1 / 26.46902820178302, 1e-9);
-  EXPECT_NEAR(p.top(1e10), 1, 1e-9);
+  EXPECT_NEAR(p.request_share_of_top_keys(1), 1 / 26.46902820178302, 1e-9);
+  EXPECT_NEAR(p.request_share_of_top_keys(1e10), 1, 1e-9);
   EXPECT_LT(p.groups.size(), 6000u);
 }
 
@@ -182,19 +186,19 @@ TEST(Ycsb, HashMatchesYcsbFnv) {
     const auto s = static_cast<std::int64_t>(h);
     return static_cast<std::uint64_t>(s < 0 ? -s : s);
   };
-  EXPECT_EQ(YcsbZipfian::fnv(0), absolute(zero));
+  EXPECT_EQ(YcsbZipfian::fnv1a_hash(0), absolute(zero));
   std::uint64_t one = (0xcbf29ce484222325u ^ 1u) * 0x100000001b3u;
   for (int i = 0; i < 7; ++i) one *= 0x100000001b3u;
-  EXPECT_EQ(YcsbZipfian::fnv(1), absolute(one));
+  EXPECT_EQ(YcsbZipfian::fnv1a_hash(1), absolute(one));
 }
 
 TEST(Ycsb, HottestItemSharesMatchZetaConstant) {
   const YcsbZipfian y{1'000'000};
-  EXPECT_NEAR(y.below_item(1), 0.0378, 5e-5);
-  EXPECT_NEAR(y.below_item(2), 0.057, 5e-4);
-  EXPECT_NEAR(y.below_item(2), (1 + std::pow(0.5, 0.99)) / 26.46902820178302, 1e-12);
-  EXPECT_NEAR(y.below_item(2 + 1e-9), y.below_item(2), 1e-9);
-  EXPECT_EQ(y.below_item(1e10 + 1), 1);
+  EXPECT_NEAR(y.probability_below_item(1), 0.0378, 5e-5);
+  EXPECT_NEAR(y.probability_below_item(2), 0.057, 5e-4);
+  EXPECT_NEAR(y.probability_below_item(2), (1 + std::pow(0.5, 0.99)) / 26.46902820178302, 1e-12);
+  EXPECT_NEAR(y.probability_below_item(2 + 1e-9), y.probability_below_item(2), 1e-9);
+  EXPECT_EQ(y.probability_below_item(1e10 + 1), 1);
 }
 
 TEST(Ycsb, TheThousandHottestOfAMillionKeysGet30PercentOfTheRequests) {
@@ -206,7 +210,7 @@ TEST(Ycsb, TheThousandHottestOfAMillionKeysGet30PercentOfTheRequests) {
   const double hottest = 1 - (1 - std::pow(1000 / n, 0.01)) / eta;
   EXPECT_NEAR(hottest, 0.2985, 1e-4);
   // Other items fall on the same keys, a thousandth of the rest: 29.9% in all.
-  const double share = YcsbZipfian{1'000'000}.popularity().top(1000);
+  const double share = YcsbZipfian{1'000'000}.popularity().request_share_of_top_keys(1000);
   EXPECT_NEAR(share, hottest + (1 - hottest) / 1000, 1e-3);
 }
 
@@ -216,8 +220,8 @@ TEST(Ycsb, ItemsFollowGraysFormula) {
   std::vector<Cell> cells;
   double before = 0;
   for (double end = 1; end < 1e10; end = end < 50 ? end + 1 : std::floor(end * 1.5)) {
-    cells.push_back({static_cast<std::uint64_t>(end), y.below_item(end) - before});
-    before = y.below_item(end);
+    cells.push_back({static_cast<std::uint64_t>(end), y.probability_below_item(end) - before});
+    before = y.probability_below_item(end);
   }
   cells.push_back({UINT64_MAX, 1 - before});
   const RandomStream stream{42, Purpose::key};
@@ -238,14 +242,14 @@ TEST(Ycsb, TheHottestKeysShareHardlyDependsOnTheKeyCount) {
     const auto keys = make_key_draw(c, 7);
     // 1/zeta, plus the 1/n of the remaining items that an ideal hash maps to the same key.
     const double expected = 0.03778 + 0.9622 / static_cast<double>(n);
-    EXPECT_NEAR(keys->popularity().top(1), expected, 2e-4) << n;
-    const std::uint64_t hottest = YcsbZipfian::fnv(0) % n;
+    EXPECT_NEAR(keys->popularity().request_share_of_top_keys(1), expected, 2e-4) << n;
+    const std::uint64_t hottest = YcsbZipfian::fnv1a_hash(0) % n;
     constexpr int kDraws = 100'000;
     int met = 0;
     for (std::uint64_t i = 0; i < kDraws; ++i) {
       met += keys->draw(RequestId{i}, n - 1).index == hottest ? 1 : 0;
     }
-    const double p = keys->popularity().top(1);
+    const double p = keys->popularity().request_share_of_top_keys(1);
     EXPECT_NEAR(static_cast<double>(met) / kDraws, p, kSigmas * std::sqrt(p * (1 - p) / kDraws));
   }
 }
@@ -257,8 +261,8 @@ TEST(Hotspot, HotKeysReceiveConfiguredShareOfRequests) {
   c.hot_keys = 0.01;
   c.hot_requests = 0.3;
   const auto keys = make_key_draw(c, 3);
-  EXPECT_NEAR(keys->popularity().top(1), 0.03, 1e-12);
-  EXPECT_NEAR(keys->popularity().top(10), 0.3, 1e-12);
+  EXPECT_NEAR(keys->popularity().request_share_of_top_keys(1), 0.03, 1e-12);
+  EXPECT_NEAR(keys->popularity().request_share_of_top_keys(10), 0.3, 1e-12);
   std::vector<Cell> cells;
   for (std::uint64_t i = 0; i < 1000; ++i) cells.push_back({i + 1, i < 10 ? 0.03 : 0.7 / 990});
   std::vector<double> drawn(1000);
@@ -275,15 +279,15 @@ TEST(Lognormal, TopKeySharesMatchNormalCdfFormula) {
   const auto phi = [](double z) { return 0.5 * std::erfc(-z / std::sqrt(2.0)); };
   // z of 1 - q for q = 0.1, 0.037, 0.01, from tables of the normal distribution. Groups are a 64th
   // wide, so a share within one is off by less than a part in 64^2 of the group's own.
-  EXPECT_NEAR(keys->popularity().top(1e5), phi(3.1 - 1.281552), 2e-5);
-  EXPECT_NEAR(keys->popularity().top(3.7e4), phi(3.1 - 1.786613), 2e-5);
-  EXPECT_NEAR(keys->popularity().top(1e4), phi(3.1 - 2.326348), 2e-5);
+  EXPECT_NEAR(keys->popularity().request_share_of_top_keys(1e5), phi(3.1 - 1.281552), 2e-5);
+  EXPECT_NEAR(keys->popularity().request_share_of_top_keys(3.7e4), phi(3.1 - 1.786613), 2e-5);
+  EXPECT_NEAR(keys->popularity().request_share_of_top_keys(1e4), phi(3.1 - 2.326348), 2e-5);
   std::vector<Cell> cells;
   const Popularity p = keys->popularity();
   double before = 0;
   for (double end = 1; end < 1e6; end = end < 30 ? end + 1 : std::floor(end * 1.5)) {
-    cells.push_back({static_cast<std::uint64_t>(end), p.top(end) - before});
-    before = p.top(end);
+    cells.push_back({static_cast<std::uint64_t>(end), p.request_share_of_top_keys(end) - before});
+    before = p.request_share_of_top_keys(end);
   }
   cells.push_back({1'000'000, 1 - before});
   std::vector<double> drawn(cells.size());

@@ -115,7 +115,7 @@ class RandomFaultRun {
 
  private:
   std::uint64_t below(std::uint64_t n) {
-    return shardsim::below(stream_.bits({.request = drawn_++, .entity = 1}).a, n);
+    return shardsim::uniform_int_below(stream_.bits({.request = drawn_++, .entity = 1}).a, n);
   }
   std::uint64_t seed_;
   RandomStream stream_{seed_, Purpose::test};
@@ -222,7 +222,7 @@ TEST(Orders, ListLengthIsCappedByExistingOrders) {
                     "mix": { "place": 0.4, "list": 0.4, "range": 0.1, "batch": 0.1 } } })",
                                       "c.json", {}, built_in())
                          .scenario(0);
-  const auto workload = workload_of(e);
+  const auto workload = build_scenario_workload(e);
   std::map<std::uint64_t, std::uint32_t> placed;
   std::uint32_t all = 0;
   std::uint32_t whole_lists = 0;

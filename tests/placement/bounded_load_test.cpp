@@ -174,14 +174,14 @@ TEST(BoundedCaps, LoadCapsMatchExactDecimalArithmetic) {
         const std::uint64_t top = (100 + hundredths) * partitions;
         const std::uint64_t cap = (top + 100 * nodes - 1) / (100 * nodes);
         const auto all = static_cast<std::uint32_t>(partitions);
-        for (const std::uint64_t c : bounded_caps(epsilon, all, members)) {
+        for (const std::uint64_t c : bounded_load_partition_caps(epsilon, all, members)) {
           ASSERT_EQ(c, std::min(cap, partitions)) << epsilon << " " << partitions << " " << nodes;
         }
         // One member of weight 0.3 beside others of 0.1.
         for (Member& m : members) m.weight = 0.1;
         members[0].weight = 0.3;
         const std::uint64_t tenths = nodes + 2;
-        const std::vector<std::uint64_t> caps = bounded_caps(epsilon, all, members);
+        const std::vector<std::uint64_t> caps = bounded_load_partition_caps(epsilon, all, members);
         for (std::size_t i = 0; i < nodes; ++i) {
           const std::uint64_t share = top * (i == 0 ? 3 : 1);
           ASSERT_EQ(caps[i], std::min((share + 100 * tenths - 1) / (100 * tenths), partitions));
@@ -194,12 +194,14 @@ TEST(BoundedCaps, LoadCapsMatchExactDecimalArithmetic) {
 TEST(BoundedCaps, LoadCapsHandleExtremeEpsilonAndWeights) {
   std::vector<Member> members(2);
   members[1].weight = 1e9;
-  EXPECT_EQ(bounded_caps(1e6, 100, members), (std::vector<std::uint64_t>{1, 100}));
-  EXPECT_EQ(bounded_caps(1e-12, 1u << 24, {Member{}}), std::vector<std::uint64_t>{1u << 24});
+  EXPECT_EQ(bounded_load_partition_caps(1e6, 100, members), (std::vector<std::uint64_t>{1, 100}));
+  EXPECT_EQ(bounded_load_partition_caps(1e-12, 1u << 24, {Member{}}),
+            std::vector<std::uint64_t>{1u << 24});
   members[1].weight = 1e-9;
   // The exact shares are 99.9999999 and 1e-7 partitions.
-  EXPECT_EQ(bounded_caps(0, 100, members), (std::vector<std::uint64_t>{100, 1}));
-  EXPECT_EQ(bounded_caps(1e-12, 100, {Member{}, Member{}}), (std::vector<std::uint64_t>{51, 51}));
+  EXPECT_EQ(bounded_load_partition_caps(0, 100, members), (std::vector<std::uint64_t>{100, 1}));
+  EXPECT_EQ(bounded_load_partition_caps(1e-12, 100, {Member{}, Member{}}),
+            (std::vector<std::uint64_t>{51, 51}));
 }
 
 TEST(BoundedLoad, CapIsExactForDecimalEpsilon) {

@@ -82,7 +82,7 @@ TEST(PlacementChanges, MinimalStrategiesMoveOnlyToJoiningOrFromLeavingNodes) {
     for (std::uint64_t step = 0; step < 60; ++step) {
       const RandomBits bits = stream.bits({.request = step});
       const bool joins = members.size() <= 4 || (members.size() < 20 && bits.a % 2 == 0);
-      const std::size_t at = below(bits.b, members.size());
+      const std::size_t at = uniform_int_below(bits.b, members.size());
       const Member changed = joins ? member(next++) : members[at];
       if (joins) {
         members.push_back(changed);

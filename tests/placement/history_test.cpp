@@ -40,7 +40,8 @@ std::vector<std::uint32_t> leaving_order(std::uint32_t count, Order order, std::
   if (order == Order::random) {
     const RandomStream stream{seed, Purpose::test};
     for (std::uint32_t i = count; i-- > 1;) {
-      std::swap(nodes[i], nodes[below(stream.bits({.entity = i}).a, std::uint64_t{i} + 1)]);
+      std::swap(nodes[i],
+                nodes[uniform_int_below(stream.bits({.entity = i}).a, std::uint64_t{i} + 1)]);
     }
   }
   return nodes;
@@ -145,7 +146,7 @@ TEST_P(RemovableBuckets, BucketsStayBalancedUnderRandomChurn) {
     const auto& members = cluster.input().membership.members;
     const bool leave = members.size() > 35 || (members.size() > 2 && (bits.a & 1) == 0);
     if (leave) {
-      cluster.leave(members[below(bits.b, members.size())].node.value);
+      cluster.leave(members[uniform_int_below(bits.b, members.size())].node.value);
     } else {
       cluster.join(1000 + step);
     }
@@ -233,8 +234,9 @@ TEST(Directory, MovesTheFewestPartitionsWhateverTheHistory) {
       const auto& members = input.membership.members;
       const bool leave = members.size() > 25 || (members.size() > 2 && (bits.a & 1) == 0);
       const double weight = weighted ? 0.5 + static_cast<double>(bits.b % 5) : 1;
-      auto next = leave ? without(input, members[below(bits.b, members.size())].node.value)
-                        : with(input, member(100 + step, weight));
+      auto next =
+          leave ? without(input, members[uniform_int_below(bits.b, members.size())].node.value)
+                : with(input, member(100 + step, weight));
       next.previous = placement.get();
       auto after = factory->build(next);
       std::map<NodeId, double> had;
@@ -322,7 +324,7 @@ TEST(MementoHash, MatchesMapBasedReferenceImplementation) {
     std::uint32_t bucket = jump_hash(hash, size);
     while (left.contains(bucket)) {
       const std::uint32_t limit = left[bucket];
-      auto next = static_cast<std::uint32_t>(below(redraw(hash, bucket), limit));
+      auto next = static_cast<std::uint32_t>(uniform_int_below(redraw(hash, bucket), limit));
       while (left.contains(next) && left[next] >= limit) next = left[next];
       bucket = next;
     }
@@ -336,7 +338,7 @@ TEST(MementoHash, MatchesMapBasedReferenceImplementation) {
     // Long phases of mostly removals or mostly additions make the hash table grow and shrink.
     const bool remove = working > 1 && (bits.a & 15) < (step / 200 % 2 == 0 ? 13 : 3);
     if (remove) {
-      auto bucket = static_cast<std::uint32_t>(below(bits.b, size));
+      auto bucket = static_cast<std::uint32_t>(uniform_int_below(bits.b, size));
       while (left.contains(bucket)) bucket = (bucket + 1) % size;
       memento.remove(bucket);
       if (left.empty() && bucket == size - 1) {

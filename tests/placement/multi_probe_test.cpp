@@ -214,7 +214,8 @@ TEST(MultiProbeRing, ComputedSharesMatchIndependentProbes) {
       }
       counted[owner] += 1;
     }
-    const std::vector<double> shares = MultiProbeRing{points, probes}.shares(kMembers);
+    const std::vector<double> shares =
+        MultiProbeRing{points, probes}.key_shares_by_member(kMembers);
     double sum = 0;
     for (std::uint32_t m = 0; m < kMembers; ++m) {
       sum += shares[m];
@@ -234,7 +235,7 @@ TEST(MultiProbe, TwoProbeSharesMatchComputedShares) {
   for (const Key& key : random_keys(kKeys))
     counted[placement->locate(key).replicas[0].index()] += 1;
   const auto points = random_tokens(input.membership.members, 1, input.seed);
-  const std::vector<double> shares = MultiProbeRing{points, 2}.shares(10);
+  const std::vector<double> shares = MultiProbeRing{points, 2}.key_shares_by_member(10);
   for (std::size_t m = 0; m < 10; ++m) {
     EXPECT_NEAR(counted[m] / kKeys, shares[m],
                 5.4 * std::sqrt(shares[m] * (1 - shares[m]) / kKeys));
@@ -242,7 +243,7 @@ TEST(MultiProbe, TwoProbeSharesMatchComputedShares) {
 }
 
 TEST(MultiProbeRing, SinglePointOwnsAllKeys) {
-  EXPECT_EQ(MultiProbeRing({{7, 0}}, 21).shares(1), std::vector<double>{1});
+  EXPECT_EQ(MultiProbeRing({{7, 0}}, 21).key_shares_by_member(1), std::vector<double>{1});
 }
 
 }  // namespace

@@ -15,7 +15,7 @@ using namespace placement_tests;
 
 TEST(PortableLog, IsTheNaturalLogarithm) {
   for (const Key& key : random_keys(100'000)) {
-    const double u = unit(key.hash);
+    const double u = uniform_unit_interval(key.hash);
     ASSERT_NEAR(portable_log(u) / std::log(u), 1, 1e-14) << u;
   }
   for (const double x : {0x1p-53, 1 - 0x1p-53, 0.5, 0.70710678118654752, 1.4142135623730951}) {
@@ -35,8 +35,8 @@ TEST(Election, RendezvousEqualWeightFastPathMatchesWeightedPath) {
   for (const Key& key : random_keys(2000)) {
     SpreadRule::Choice one{rule};
     SpreadRule::Choice other{rule};
-    even.complete(key.hash, one);
-    nearly_even.complete(key.hash, other);
+    even.choose_remaining_replicas(key.hash, one);
+    nearly_even.choose_remaining_replicas(key.hash, other);
     for (std::size_t i = 0; i < 3; ++i) ASSERT_EQ(one[i], other[i]);
   }
 }
@@ -53,12 +53,12 @@ TEST(Election, RendezvousReplicaChoiceMatchesFullRanking) {
     std::vector<char> eligible(members.size(), 1);
     std::vector<std::uint32_t> order;
     while (order.size() < members.size()) {
-      order.push_back(rendezvous_hash.preferred(key.hash, eligible));
+      order.push_back(rendezvous_hash.top_ranked_eligible_member(key.hash, eligible));
       eligible[order.back()] = 0;
     }
     const auto expected = rule.choose(order.size(), [&](std::size_t i) { return order[i]; });
     SpreadRule::Choice choice{rule};
-    rendezvous_hash.complete(key.hash, choice);
+    rendezvous_hash.choose_remaining_replicas(key.hash, choice);
     for (std::size_t i = 0; i < 5; ++i) ASSERT_EQ(choice[i], expected[i]) << i;
   }
 }

@@ -91,11 +91,13 @@ TEST(Slots, RebalancingMovesMinimumNumberOfSlots) {
     const RandomBits bits = stream.bits({.request = step});
     auto& members = input.membership.members;
     if (bits.a % 3 == 0 && members.size() > 3) {
-      members.erase(members.begin() + static_cast<std::ptrdiff_t>(below(bits.b, members.size())));
+      members.erase(members.begin() +
+                    static_cast<std::ptrdiff_t>(uniform_int_below(bits.b, members.size())));
     } else if (bits.a % 3 == 1) {
       members.push_back(member(static_cast<std::uint32_t>(100 + step), 1));
     } else {
-      members[below(bits.b, members.size())].weight = 0.5 + 0.5 * static_cast<double>(bits.a % 5);
+      members[uniform_int_below(bits.b, members.size())].weight =
+          0.5 + 0.5 * static_cast<double>(bits.a % 5);
     }
     input.previous = before.get();
     auto after = factory->build(input);

@@ -138,7 +138,7 @@ class RedirectedInput {
 void expect_cells(const std::string& path, const Cells& cells) {
   std::array readers{TableReader{path, "t", "table", {"key", "time"}},
                      TableReader{path, "t", "table", {"time"}}};
-  ASSERT_EQ(readers[0].column_index(0), 1U);
+  ASSERT_EQ(readers[0].file_column_of(0), 1U);
   for (std::size_t row = 1; row < cells.size(); ++row) {
     std::vector<std::string> written;
     for (const std::u32string& cell : cells[row]) written.push_back(encoded(cell, Encoding::utf8));

@@ -16,17 +16,17 @@ namespace shardsim {
 namespace {
 
 TEST(WrittenText, CsvOutputEscapesSpreadsheetFormulas) {
-  EXPECT_EQ(csv_cell("=1+1"), "'=1+1");
-  EXPECT_EQ(csv_cell("@SUM(A1)"), "'@SUM(A1)");
-  EXPECT_EQ(csv_cell("+5"), "'+5");
-  EXPECT_EQ(csv_cell("-5.25"), "-5.25");
-  EXPECT_EQ(csv_cell("-"), "-");
-  EXPECT_EQ(csv_cell("=\"a\",b"), "\"'=\"\"a\"\",b\"");
+  EXPECT_EQ(format_csv_cell("=1+1"), "'=1+1");
+  EXPECT_EQ(format_csv_cell("@SUM(A1)"), "'@SUM(A1)");
+  EXPECT_EQ(format_csv_cell("+5"), "'+5");
+  EXPECT_EQ(format_csv_cell("-5.25"), "-5.25");
+  EXPECT_EQ(format_csv_cell("-"), "-");
+  EXPECT_EQ(format_csv_cell("=\"a\",b"), "\"'=\"\"a\"\",b\"");
   const InFreshFolder folder{"formulas"};
   std::ofstream{"keys.txt"} << "=1+1\n=1+1\nuser:1\n";
   const Spoken said = say({"partition", "--key-file", "keys.txt", "--csv", "out"});
   EXPECT_EQ(said.status, 0) << said.err;
-  EXPECT_NE(read_whole("out/hot_keys.csv").find("'=1+1"), std::string::npos);
+  EXPECT_NE(read_entire_file("out/hot_keys.csv").find("'=1+1"), std::string::npos);
 }
 
 TEST(WrittenText, TablesEscapeLatexMarkdownAndCsv) {

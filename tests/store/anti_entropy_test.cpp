@@ -20,10 +20,10 @@ void crash_and_heal(SmallStore& store, std::uint64_t seed) {
   store.load_until(kStart + 2s);
   for (std::uint64_t i = 0; i < 5; ++i) {
     const RandomBits bits = RandomStream{seed, Purpose::test}.bits({i});
-    const NodeId node{static_cast<std::uint32_t>(below(bits.a, 6))};
+    const NodeId node{static_cast<std::uint32_t>(uniform_int_below(bits.a, 6))};
     store.advance(100ms);
     store.cluster().crash(node);
-    store.advance(Duration{static_cast<std::int64_t>(below(bits.b, 250'000'000))});
+    store.advance(Duration{static_cast<std::int64_t>(uniform_int_below(bits.b, 250'000'000))});
     store.cluster().restore(node);
   }
   store.advance(kStart + 3s - store.simulation().now());
@@ -92,7 +92,8 @@ TEST(AntiEntropy, ChargesBothNodesForScanningSharedRows) {
   // 3,072 replica pairs are read on both nodes. By default a 1 KiB row takes 11 us, and a seek 150
   // us.
   const ServiceConfig& costs = store.cluster().config().node.service;
-  const double rows = 2 * 3072 * seconds(costs.scan_row.mean() + costs.reading(Bytes{1024}));
+  const double rows =
+      2 * 3072 * seconds(costs.scan_row.mean() + costs.read_time_for_size(Bytes{1024}));
   const double seeks = 30 * seconds(costs.scan.mean());
   EXPECT_GT(static_cast<double>(busy) * 1e-9, 0.3 * (rows + seeks));
   EXPECT_LT(static_cast<double>(busy) * 1e-9, 3 * (rows + seeks));

@@ -33,13 +33,15 @@ TEST(ConsistencyObserver, ReadIsStaleIfOlderThanWriteAcknowledgedBeforeItsStart)
   Versions versions;
   ConsistencyObserver observer{versions, Sessions::none};
   const Versions::Index record = versions.find_or_add(request_for(1).key);
-  observer.write_acknowledged(record, Version{5}, at(10ms));
-  const auto expected = observer.read_begins(request_for(1), record, at(12ms));
+  observer.record_acknowledged_write(record, Version{5}, at(10ms));
+  const auto expected = observer.expected_versions(request_for(1), record, at(12ms));
   // The read need not return a write that is acknowledged after the read began.
-  observer.write_acknowledged(record, Version{6}, at(13ms));
-  observer.read_answers(request_for(1), request_for(1).key, expected, Version{5}, at(20ms));
+  observer.record_acknowledged_write(record, Version{6}, at(13ms));
+  observer.record_read_staleness(request_for(1), request_for(1).key, expected, Version{5},
+                                 at(20ms));
   EXPECT_EQ(observer.counters().stale_reads, 0u);
-  observer.read_answers(request_for(1), request_for(1).key, expected, Version{4}, at(20ms));
+  observer.record_read_staleness(request_for(1), request_for(1).key, expected, Version{4},
+                                 at(20ms));
   EXPECT_EQ(observer.counters().reads, 2u);
   EXPECT_EQ(observer.counters().stale_reads, 1u);
   EXPECT_EQ(observer.counters().staleness, Duration{10ms});
@@ -54,8 +56,8 @@ TEST(ConsistencyObserver, ReadIsStaleIfOlderThanWriteAcknowledgedBeforeItsStart)
 TEST(ConsistencyObserver, RecordsNoVisibilityForUnwrittenKey) {
   Versions versions;
   ConsistencyObserver observer{versions, Sessions::none};
-  const auto expected = observer.read_begins(request_for(1), Versions::kAbsent, at(1ms));
-  observer.read_answers(request_for(1), request_for(1).key, expected, Version{}, at(2ms));
+  const auto expected = observer.expected_versions(request_for(1), Versions::kAbsent, at(1ms));
+  observer.record_read_staleness(request_for(1), request_for(1).key, expected, Version{}, at(2ms));
   EXPECT_EQ(observer.counters().reads, 1u);
   EXPECT_TRUE(observer.counters().visibility.buckets().empty());
 }
@@ -67,8 +69,8 @@ TEST(ConsistencyObserver, CountsMonotonicReadViolationsPerSession) {
     const Versions::Index record = versions.find_or_add(request_for(1).key);
     const auto read = [&](std::uint64_t client, std::uint32_t zone, std::uint64_t version) {
       const Request r = request_for(1, (client << 32) | version, zone);
-      const auto expected = observer.read_begins(r, record, at(1ms));
-      observer.read_answers(r, r.key, expected, Version{version}, at(2ms));
+      const auto expected = observer.expected_versions(r, record, at(1ms));
+      observer.record_read_staleness(r, r.key, expected, Version{version}, at(2ms));
     };
     read(1, 0, 2);
     read(1, 1, 1);  // older than client 1 has read; zone 1 has read nothing
@@ -86,17 +88,17 @@ TEST(ConsistencyObserver, ConcurrentReadsDoNotViolateMonotonicity) {
   Versions versions;
   ConsistencyObserver observer{versions, Sessions::of_zones};
   const Versions::Index record = versions.find_or_add(request_for(1).key);
-  const auto first = observer.read_begins(request_for(1), record, at(1ms));
-  const auto second = observer.read_begins(request_for(1), record, at(1ms));
-  observer.read_answers(request_for(1), request_for(1).key, first, Version{2}, at(2ms));
-  observer.read_answers(request_for(1), request_for(1).key, second, Version{1}, at(3ms));
+  const auto first = observer.expected_versions(request_for(1), record, at(1ms));
+  const auto second = observer.expected_versions(request_for(1), record, at(1ms));
+  observer.record_read_staleness(request_for(1), request_for(1).key, first, Version{2}, at(2ms));
+  observer.record_read_staleness(request_for(1), request_for(1).key, second, Version{1}, at(3ms));
   EXPECT_EQ(observer.counters().monotonic_violations, 0u);
 }
 
 TEST(Visibility, BucketsAreContiguousQuarterOctaves) {
   for (std::size_t b = 0; b < 136; ++b) {
-    const Duration first = Visibility::first_of(b);
-    const Duration end = Visibility::first_of(b + 1);
+    const Duration first = Visibility::bucket_start(b);
+    const Duration end = Visibility::bucket_start(b + 1);
     ASSERT_LT(first, end);
     EXPECT_EQ(Visibility::bucket_of(first), b);
     EXPECT_EQ(Visibility::bucket_of(end - Duration{1}), b);
@@ -132,7 +134,7 @@ std::string rolling_crash_config(std::uint32_t read, std::uint32_t write,
 
 TEST(StrictQuorums, ReturnNoStaleReadsDuringCrashes) {
   for (const auto& [read, write] : {std::pair{2u, 2u}, std::pair{3u, 1u}, std::pair{1u, 3u}}) {
-    const Numbers m = numbers_of(run_of(rolling_crash_config(read, write)).metrics);
+    const Numbers m = parse_numeric_metrics(run_of(rolling_crash_config(read, write)).metrics);
     EXPECT_GT(m.at("/metrics/replication/reads"), 30'000);
     EXPECT_EQ(m.at("/metrics/replication/stale_reads"), 0) << read << " " << write;
     EXPECT_EQ(m.at("/metrics/replication/acknowledged_writes_lost"), 0);
@@ -141,7 +143,7 @@ TEST(StrictQuorums, ReturnNoStaleReadsDuringCrashes) {
 
 TEST(PartialQuorums, EachRepairMechanismReducesStaleReads) {
   const auto stale = [](const std::string& more) {
-    return numbers_of(run_of(rolling_crash_config(1, 1, more)).metrics)
+    return parse_numeric_metrics(run_of(rolling_crash_config(1, 1, more)).metrics)
         .at("/metrics/replication/stale_reads");
   };
   const double nothing = stale("");
@@ -164,7 +166,7 @@ TEST(Sessions, OnlyPartialQuorumsViolateMonotonicReads) {
     text.replace(
         text.find(open), open.size(),
         R"("arrivals": { "process": "closed_loop", "clients": 50, "think_time": "20ms" })");
-    return numbers_of(run_of(text).metrics);
+    return parse_numeric_metrics(run_of(text).metrics);
   };
   const Numbers strict = session_metrics(3, 3);
   EXPECT_GT(strict.at("/metrics/replication/session_reads"), 1000);

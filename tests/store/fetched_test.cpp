@@ -15,7 +15,7 @@ TEST(Fetched, CachedEntriesArePerNodeAndExpireWithTtlOrCrash) {
   Cluster cluster{simulation, config};
   NodeFetchCache fetched{10s, cluster};
   const NodeId node{1};
-  fetched.keep(node, 7, kStart, 42);
+  fetched.insert_if_absent(node, 7, kStart, 42);
   ASSERT_NE(fetched.find(node, 7, kStart + 9s), nullptr);
   EXPECT_EQ(*fetched.find(node, 7, kStart + 9s), 42u);
   EXPECT_EQ(fetched.find(node, 7, kStart + 10s), nullptr);

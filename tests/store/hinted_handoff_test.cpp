@@ -94,7 +94,7 @@ TEST(HintedHandoff, HintsAreLostWithHoldersDisk) {
   EXPECT_EQ(store.put(kKey).failure, Failure::none);
   EXPECT_EQ(store.report().acknowledged_writes_lost, 0u);
   for (std::uint32_t i = 0; i < store.cluster().size(); ++i) {
-    store.table().disk_lost(NodeId{i});
+    store.table().handle_disk_loss(NodeId{i});
   }
   EXPECT_EQ(store.report().repair.hints_lost, 3u);
   EXPECT_EQ(store.report().repair.hints_waiting, 0u);

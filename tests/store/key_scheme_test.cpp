@@ -30,9 +30,9 @@ TEST(KeyScheme, CollectionsCoverKeySpaceWithoutGaps) {
     const KeyScheme scheme{{.scheme = 1, .sort_keys = 10}, keys};
     std::uint64_t position = 0;
     for (std::uint64_t c = 0; c < 100; ++c) {
-      ASSERT_EQ(scheme.collection(position), c);
-      const std::uint64_t last = scheme.last_of(c);
-      ASSERT_EQ(scheme.collection(last), c);
+      ASSERT_EQ(scheme.collection_index(position), c);
+      const std::uint64_t last = scheme.last_position_of(c);
+      ASSERT_EQ(scheme.collection_index(last), c);
       if (last == UINT64_MAX) break;
       position = last + 1;
     }
@@ -44,7 +44,7 @@ TEST(KeyScheme, CompositeKeysColocateEachCollectionAndScatterDifferentOnes) {
   const auto placement = scheme.wrap_placement(ring_of(20));
   std::vector<bool> used(20, false);
   for (std::uint64_t c = 0; c < 100; ++c) {
-    const std::uint64_t last = scheme.last_of(c);
+    const std::uint64_t last = scheme.last_position_of(c);
     const Located one = placement->locate({.hash = 1, .position = last});
     const Located other = placement->locate({.hash = 2, .position = last - 1000});
     EXPECT_EQ(one.replicas, other.replicas);
@@ -64,7 +64,7 @@ TEST(KeyScheme, CollectionPlacementDependsOnSeed) {
   const auto other = scheme.reseeded(2).wrap_placement(ring_of(20));
   int same = 0;
   for (std::uint64_t c = 0; c < 2000; ++c) {
-    const Key key{.hash = c, .position = scheme.last_of(c)};
+    const Key key{.hash = c, .position = scheme.last_position_of(c)};
     same += one->locate(key).replicas == other->locate(key).replicas ? 1 : 0;
   }
   EXPECT_NEAR(same / 2000.0, 0.05, 0.03);
@@ -80,7 +80,7 @@ TEST(KeyScheme, SaltPrefixSpreadsWritesEvenlyOverRanges) {
                     "distribution": "uniform" }, )" +
                              system + "}";
     const ConfigFile config = config_from_text(text, "salts", {}, built_in());
-    return numbers_of(run_scenario(config.scenario(0)).metrics)
+    return parse_numeric_metrics(run_scenario(config.scenario(0)).metrics)
         .at("/metrics/hotspot/node/max_over_mean");
   };
   // A node gets 1,500 writes; six standard deviations are 15%.
@@ -111,7 +111,7 @@ Numbers scan_metrics(const std::string& key_scheme, const std::string& events = 
                   "mix": { "scan": 0.8, "put": 0.2 }, "scan_length": { "constant": 50 } },
     "events": [)" + events +
                            "] }";
-  return numbers_of(
+  return parse_numeric_metrics(
       run_scenario(config_from_text(text, "scans", {}, built_in()).scenario(0)).metrics);
 }
 

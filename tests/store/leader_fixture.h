@@ -86,7 +86,7 @@ class LeaderFixture {
   Located where(const Key& k) const { return shards().placement().locate(k); }
   NodeId leader(const Key& k) const {
     NodeId node;
-    EXPECT_TRUE(leadership().leader(where(k), node)) << "the group has no leader";
+    EXPECT_TRUE(leadership().find_leader(where(k), node)) << "the group has no leader";
     return node;
   }
 
@@ -116,20 +116,21 @@ class LeaderFixture {
           Duration{static_cast<std::int64_t>(exponential(gap.a) * 1e9 / rate + 0.5)});
       if (simulation_.now() >= end) co_return;
       const RandomBits what = random.bits({sent_, 2});
-      const Key k = key(below(gap.b, static_cast<std::uint64_t>(workload_.key_count())));
+      const Key k =
+          key(uniform_int_below(gap.b, static_cast<std::uint64_t>(workload_.key_count())));
       Attempt attempt;
       attempt.request.id = RequestId{sent_};
       attempt.request.key = k;
-      const bool write = unit(what.a) < put_share;
+      const bool write = uniform_unit_interval(what.a) < put_share;
       NodeId to;
       const bool found = table_->choose(attempt, !write, to);
-      if (found && cluster_->operator[](to).up()) send(write, k, sent_, to);
+      if (found && cluster_->operator[](to).is_up()) send(write, k, sent_, to);
     }
   }
   void crash_and_lose_disk(NodeId node) {
     cluster_->crash(node);
-    shards().versions().lose(node);
-    (*table_)->disk_lost(node);
+    shards().versions().drop_versions_on_node(node);
+    (*table_)->handle_disk_loss(node);
   }
   void run_until(Time t) { simulation_.run_until(t); }
   std::uint64_t sent() const { return sent_; }
@@ -177,8 +178,8 @@ inline void crash_under_load(const LeaderSetup& setup, std::uint64_t i, std::siz
   for (std::size_t c = 0; c < crashes; ++c) {
     const RandomBits bits = random.bits({i, static_cast<std::uint32_t>(c)});
     fixture.run_until(kStart + Duration{300'000'000} * static_cast<std::int64_t>(c + 1) +
-                      Duration{static_cast<std::int64_t>(below(bits.a, 200'000'000))});
-    const NodeId node{static_cast<std::uint32_t>(below(bits.b, setup.nodes))};
+                      Duration{static_cast<std::int64_t>(uniform_int_below(bits.a, 200'000'000))});
+    const NodeId node{static_cast<std::uint32_t>(uniform_int_below(bits.b, setup.nodes))};
     if (disk == Disk::lost) {
       fixture.crash_and_lose_disk(node);
     } else {
@@ -189,7 +190,7 @@ inline void crash_under_load(const LeaderSetup& setup, std::uint64_t i, std::siz
   }
   fixture.run_until(kStart + 4s);
   ASSERT_EQ(fixture.count_stale_on_read_back(), 0u);
-  ASSERT_EQ(fixture.shards().writes_lost(), 0u);
+  ASSERT_EQ(fixture.shards().lost_write_count(), 0u);
   ASSERT_EQ(fixture.report().dropped_writes, 0u);
   ASSERT_GT(fixture.puts.size(), 1000u);
 }

@@ -146,7 +146,7 @@ TEST(Leader, RestartedLeaderBecomesFollowerAndLosesUncommittedWrites) {
   fixture.run_until(kStart + 1s + 500us);  // appended on the leader, in flight to the followers
   Versions& versions = fixture.shards().versions();
   const Versions::Index record = versions.find(key);
-  ASSERT_GT(versions.held(record, first), Version{committed});
+  ASSERT_GT(versions.version_on_node(record, first), Version{committed});
   fixture.cluster().crash(first);
   // In-flight messages still arrive, so crash the followers too to drop them.
   for (const NodeId node : fixture.where(key).replicas) fixture.cluster().crash(node);
@@ -161,7 +161,7 @@ TEST(Leader, RestartedLeaderBecomesFollowerAndLosesUncommittedWrites) {
   fixture.cluster().restore(first);
   fixture.run_until(kStart + 5s);
   EXPECT_NE(fixture.leader(key), first);
-  EXPECT_EQ(versions.held(record, first), Version{committed});
+  EXPECT_EQ(versions.version_on_node(record, first), Version{committed});
   EXPECT_EQ(fixture.puts.size(), 1u) << "the second write was never acknowledged";
 }
 
@@ -189,7 +189,7 @@ TEST(Leader, GroupIsUnavailableUntilMajorityReturns) {
 
 TEST(Leader, LeadershipDoesNotReturnToRestartedNode) {
   LeaderFixture fixture{{.nodes = 6, .keys = 2000}};
-  const double at_first = fixture.leadership().balance();
+  const double at_first = fixture.leadership().leader_imbalance();
   EXPECT_LT(at_first, 1.5) << "leaders are as even as the placement's first replicas";
   fixture.load(2000, 0.5, kStart + 4s);
   fixture.run_until(kStart + 1s);
@@ -200,11 +200,11 @@ TEST(Leader, LeadershipDoesNotReturnToRestartedNode) {
   std::size_t led = 0;
   for (std::uint64_t i = 0; i < 2000; ++i) {
     NodeId node;
-    const bool someone = fixture.leadership().leader(fixture.where(fixture.key(i)), node);
+    const bool someone = fixture.leadership().find_leader(fixture.where(fixture.key(i)), node);
     led += someone && node == NodeId{0} ? 1 : 0;
   }
   EXPECT_EQ(led, 0u) << "the restarted node leads no group";
-  EXPECT_GT(fixture.leadership().balance(), at_first);
+  EXPECT_GT(fixture.leadership().leader_imbalance(), at_first);
   EXPECT_GT(fixture.report().elections, 50u);
   EXPECT_GT(fixture.report().without_leader, 150ms * fixture.report().elections);
 }
@@ -248,7 +248,7 @@ TEST(Leader, AsynchronousFailoverLosesAndCountsAcknowledgedWrites) {
     fixture.cluster().restore(NodeId{0});
     fixture.run_until(kStart + 6s);
     EXPECT_EQ(fixture.gets.size(), 500u);
-    const std::uint64_t gone = fixture.shards().writes_lost();
+    const std::uint64_t gone = fixture.shards().lost_write_count();
     EXPECT_GE(fixture.report().dropped_writes, gone) << "later writes of a key may hide a loss";
     return gone;
   };
@@ -269,7 +269,7 @@ TEST(Leader, RestartedFollowerCatchesUpWithoutNewWrites) {
   const auto count = [&] {
     missing = 0;
     for (Versions::Index i = 0; i < versions.size(); ++i) {
-      missing += versions.held(i, follower) < versions.acknowledged(i) ? 1 : 0;
+      missing += versions.version_on_node(i, follower) < versions.acknowledged(i) ? 1 : 0;
     }
   };
   count();
@@ -388,7 +388,7 @@ void move_under_load(std::uint64_t i, bool join, bool crash) {
   if (crash) {
     const RandomBits bits = RandomStream{2026, Purpose::test}.bits({i});
     fixture.run_until(kStart + 300ms +
-                      Duration{static_cast<std::int64_t>(below(bits.a, 200'000'000))});
+                      Duration{static_cast<std::int64_t>(uniform_int_below(bits.a, 200'000'000))});
     const NodeId old{static_cast<std::uint32_t>(bits.b >> 1) % 5};
     const NodeId crashed = (bits.b & 1) != 0 ? moving : old;
     fixture.cluster().crash(crashed);
@@ -396,9 +396,9 @@ void move_under_load(std::uint64_t i, bool join, bool crash) {
     fixture.cluster().restore(crashed);
   }
   fixture.run_until(kStart + 6s);
-  ASSERT_FALSE(fixture.shards().rebalancer().moving());
+  ASSERT_FALSE(fixture.shards().rebalancer().is_migrating());
   ASSERT_EQ(fixture.count_stale_on_read_back(), 0u);
-  ASSERT_EQ(fixture.shards().writes_lost(), 0u);
+  ASSERT_EQ(fixture.shards().lost_write_count(), 0u);
   ASSERT_EQ(fixture.report().dropped_writes, 0u);
   if (!crash) {
     ASSERT_EQ(fixture.puts.size() + fixture.gets.size() > 0, true);

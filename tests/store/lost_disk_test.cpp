@@ -21,7 +21,7 @@ std::size_t records_held_by(LeaderFixture& fixture, NodeId node) {
   const Versions& versions = fixture.shards().versions();
   std::size_t held = 0;
   for (Versions::Index i = 0; i < versions.size(); ++i) {
-    held += versions.held(i, node) == Version{} ? 0 : 1;
+    held += versions.version_on_node(i, node) == Version{} ? 0 : 1;
   }
   return held;
 }

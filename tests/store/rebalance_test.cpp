@@ -28,7 +28,7 @@ namespace {
 TEST(SplitConfig, DefaultRateMatchesCockroachDbCpuThreshold) {
   // kv.range_split.load_cpu_threshold is 500 ms of CPU per second since version 23.1.
   const ServiceConfig costs;
-  const Duration read = costs.get.mean() + costs.reading(Bytes{1024});
+  const Duration read = costs.get.mean() + costs.read_time_for_size(Bytes{1024});
   EXPECT_NEAR(SplitConfig{}.above_rate.per_second * seconds(read), 0.5, 0.001);
 }
 
@@ -65,7 +65,7 @@ struct CountingLog final : RequestLog {
   std::uint64_t offered_{}, done{}, failed{};
   void offered(const Request&) override { ++offered_; }
   void finished(const Attempt&, const Reply& reply, Time) override {
-    reply.good() ? ++done : ++failed;
+    reply.is_success() ? ++done : ++failed;
   }
 };
 
@@ -148,7 +148,7 @@ class RebalanceFixture final : public System {
   Process handle(Attempt attempt, Route route, NodeId self, Join<Reply>::Branch client) {
     Reply reply;
     reply = co_await table_->execute(attempt.request.operation.value != 0, self, attempt, route);
-    if (reply.silent() || !(*cluster_)[self].up()) co_return;
+    if (reply.silent() || !(*cluster_)[self].is_up()) co_return;
     client.answer(Reply{.failure = reply.failure});
   }
   Process read_back(Versions::Index i) {
@@ -190,8 +190,8 @@ TEST_P(Moves, AJoinUnderLoadLosesNoAcknowledgedWrite) {
   const NodeId joined = fixture.cluster().add_node();
   fixture.change_membership(std::array{joined}, {});
   fixture.simulation().run_until(kStart + 8s);
-  ASSERT_FALSE(fixture.shards().rebalancer().moving());
-  const RebalanceOperation& log = fixture.shards().rebalancer().log().front();
+  ASSERT_FALSE(fixture.shards().rebalancer().is_migrating());
+  const RebalanceOperation& log = fixture.shards().rebalancer().migration_log().front();
   EXPECT_GT(log.end, kStart + 1s);
   EXPECT_NEAR(static_cast<double>(log.bytes_moved.count),
               static_cast<double>(log.bytes_planned.count),
@@ -199,7 +199,7 @@ TEST_P(Moves, AJoinUnderLoadLosesNoAcknowledgedWrite) {
       << "data moved equals data planned";
   EXPECT_GE(log.keys_moved_fraction, 0.9 * log.least_fraction);
   EXPECT_EQ(fixture.count_stale_on_read_back(), 0u);
-  EXPECT_EQ(fixture.shards().writes_lost(), 0u);
+  EXPECT_EQ(fixture.shards().lost_write_count(), 0u);
   EXPECT_EQ(fixture.log().failed, 0u);
 }
 
@@ -209,10 +209,10 @@ TEST_P(Moves, ALeaveUnderLoadLosesNoAcknowledgedWrite) {
   fixture.simulation().run_until(kStart + 1s);
   fixture.change_membership({}, std::array{NodeId{2}});
   fixture.simulation().run_until(kStart + 8s);
-  ASSERT_FALSE(fixture.shards().rebalancer().moving());
+  ASSERT_FALSE(fixture.shards().rebalancer().is_migrating());
   EXPECT_NE(fixture.cluster().left_at(NodeId{2}), kNever);
   EXPECT_EQ(fixture.count_stale_on_read_back(), 0u);
-  EXPECT_EQ(fixture.shards().writes_lost(), 0u);
+  EXPECT_EQ(fixture.shards().lost_write_count(), 0u);
 }
 
 TEST(Moves, MigrationsFillNewNodesInParallelAtThrottleRate) {
@@ -226,7 +226,7 @@ TEST(Moves, MigrationsFillNewNodesInParallelAtThrottleRate) {
   fixture.change_membership(std::array{fixture.cluster().add_node(), fixture.cluster().add_node()},
                             {});
   fixture.simulation().run_until(kStart + 5s);
-  const RebalanceOperation& move = fixture.shards().rebalancer().log().front();
+  const RebalanceOperation& move = fixture.shards().rebalancer().migration_log().front();
   ASSERT_TRUE(move.finished);
   // The new nodes get two eighths of three replicas of 200,000 KiB.
   const double ideal = 2.0 / 8 * 3 * 200'000 * 1024 / 120e6;
@@ -243,7 +243,7 @@ TEST(Moves, MigrationsTakeAQuarterOfTheTimeWithFourTimesTheThrottle) {
     fixture.change_membership(
         std::array{fixture.cluster().add_node(), fixture.cluster().add_node()}, {});
     fixture.simulation().run_until(kStart + 5s);
-    const RebalanceOperation& move = fixture.shards().rebalancer().log().front();
+    const RebalanceOperation& move = fixture.shards().rebalancer().migration_log().front();
     ASSERT_TRUE(move.finished);
     // Six sources send the new nodes two eighths of three replicas of 400,000 KiB.
     const double ideal = 2.0 / 8 * 3 * 400'000 * 1024 / (6 * static_cast<double>(throttle));
@@ -258,7 +258,7 @@ TEST(Moves, MigrationsUseCombinedThrottleOfAllReplicas) {
   fixture.change_membership(std::array{fixture.cluster().add_node(), fixture.cluster().add_node()},
                             {});
   fixture.simulation().run_until(kStart + 10s);
-  const RebalanceOperation& move = fixture.shards().rebalancer().log().front();
+  const RebalanceOperation& move = fixture.shards().rebalancer().migration_log().front();
   ASSERT_TRUE(move.finished);
   const double shortest = static_cast<double>(move.bytes_moved.count) / (6 * 20e6);
   EXPECT_NEAR(seconds(move.end - move.start), shortest, 0.05 * shortest);
@@ -268,7 +268,7 @@ TEST(Moves, LeavingNodesDataIsSentByAllReplicas) {
   RebalanceFixture fixture{{.strategy = "ring", .keys = 200'000, .throttle = Bytes{20'000'000}}};
   fixture.change_membership({}, std::array{NodeId{2}});
   fixture.simulation().run_until(kStart + 10s);
-  const RebalanceOperation& move = fixture.shards().rebalancer().log().front();
+  const RebalanceOperation& move = fixture.shards().rebalancer().migration_log().front();
   ASSERT_TRUE(move.finished);
   const double shortest = static_cast<double>(move.bytes_moved.count) / (6 * 20e6);
   EXPECT_NEAR(seconds(move.end - move.start), shortest, 0.05 * shortest);
@@ -281,7 +281,7 @@ TEST(Moves, DownSourceNodeBlocksOnlyItsOwnTransfers) {
   fixture.change_membership(std::array{fixture.cluster().add_node(), fixture.cluster().add_node()},
                             {});
   fixture.simulation().run_until(kStart + 10s);
-  const RebalanceOperation& move = fixture.shards().rebalancer().log().front();
+  const RebalanceOperation& move = fixture.shards().rebalancer().migration_log().front();
   EXPECT_FALSE(move.finished);
   double all = 0;
   double waits = 0;
@@ -308,15 +308,16 @@ TEST(Moves, MigrationsPreserveNumberOfUpToDateReplicas) {
   const Versions& versions = fixture.shards().versions();
   const auto copies = [&](Versions::Index i) {
     const ReplicaSet replicas = fixture.shards().route(versions.key(i)).replicas;
-    return std::ranges::count_if(
-        replicas, [&](NodeId n) { return versions.held(i, n) >= versions.acknowledged(i); });
+    return std::ranges::count_if(replicas, [&](NodeId n) {
+      return versions.version_on_node(i, n) >= versions.acknowledged(i);
+    });
   };
   std::vector<std::ptrdiff_t> before;
   for (Versions::Index i = 0; i < versions.size(); ++i) before.push_back(copies(i));
   ASSERT_GT(std::ranges::count(before, 2), 1000);
   fixture.change_membership({}, std::array{NodeId{1}});
   fixture.simulation().run_until(kStart + 10s);
-  ASSERT_TRUE(fixture.shards().idle());
+  ASSERT_TRUE(fixture.shards().is_rebalancing_idle());
   for (Versions::Index i = 0; i < versions.size(); ++i) ASSERT_GE(copies(i), before[i]);
 }
 
@@ -345,17 +346,17 @@ void crash_at_instant(std::uint64_t i) {
   const NodeId joined = fixture.cluster().add_node();
   fixture.change_membership(std::array{joined}, {});
   // The migration takes about 50 to 300 ms. The new node or an old one crashes during it.
-  fixture.simulation().run_until(kStart + 300ms +
-                                 Duration{static_cast<std::int64_t>(below(bits.a, 200'000'000))});
+  fixture.simulation().run_until(
+      kStart + 300ms + Duration{static_cast<std::int64_t>(uniform_int_below(bits.a, 200'000'000))});
   const NodeId old{static_cast<std::uint32_t>(bits.b >> 1) % 6};
   const NodeId crashed = (bits.b & 1) != 0 ? joined : old;
   fixture.cluster().crash(crashed);
   fixture.simulation().run_until(fixture.simulation().now() + 400ms);
   fixture.cluster().restore(crashed);
   fixture.simulation().run_until(kStart + 5s);
-  ASSERT_FALSE(fixture.shards().rebalancer().moving());
+  ASSERT_FALSE(fixture.shards().rebalancer().is_migrating());
   ASSERT_EQ(fixture.count_stale_on_read_back(), 0u) << "node " << crashed.value << " crashed";
-  ASSERT_EQ(fixture.shards().writes_lost(), 0u);
+  ASSERT_EQ(fixture.shards().lost_write_count(), 0u);
 }
 
 TEST(Moves, AcknowledgedWritesSurviveACrashOfEitherEndAtAnyOf200Instants) {
@@ -384,7 +385,7 @@ TEST_P(PlannedMoves, LoadBalancingMovesPlannedBytesAndLosesNoWrite) {
   RebalanceFixture fixture{{.strategy = GetParam(), .rebalance = aggressive_rebalancing()}};
   fixture.send_until(kStart + 3s);
   fixture.simulation().run_until(kStart + 3s);
-  const auto& log = fixture.shards().rebalancer().log();
+  const auto& log = fixture.shards().rebalancer().migration_log();
   ASSERT_GT(log.size(), 5u);
   for (const RebalanceOperation& o : log) {
     if (!o.finished) continue;
@@ -398,7 +399,7 @@ TEST_P(PlannedMoves, LoadBalancingMovesPlannedBytesAndLosesNoWrite) {
     EXPECT_EQ(o.reasons.size(), o.moves);
   }
   EXPECT_EQ(fixture.log().failed, 0u);
-  EXPECT_EQ(fixture.shards().writes_lost(), 0u);
+  EXPECT_EQ(fixture.shards().lost_write_count(), 0u);
   for (const Member& m : fixture.shards().membership().members) EXPECT_LT(m.node.value, 6u);
 }
 
@@ -411,8 +412,8 @@ TEST_P(PlannedMoves, PlannerFillsJoiningNodeAndDrainsLeavingNodes) {
   fixture.change_membership(std::array{joined}, {});
   fixture.change_membership({}, std::array{NodeId{2}, NodeId{4}});
   fixture.simulation().run_until(kStart + 15s);
-  ASSERT_TRUE(fixture.shards().idle());
-  const auto& log = fixture.shards().rebalancer().log();
+  ASSERT_TRUE(fixture.shards().is_rebalancing_idle());
+  const auto& log = fixture.shards().rebalancer().migration_log();
   ASSERT_EQ(log.size(), 2u);
   // Nodes have equal partition counts, so the ideal movement is known to within one partition per
   // node.
@@ -425,7 +426,7 @@ TEST_P(PlannedMoves, PlannerFillsJoiningNodeAndDrainsLeavingNodes) {
     ASSERT_FALSE(piece.located.replicas.contains(NodeId{4}));
   }
   EXPECT_EQ(fixture.count_stale_on_read_back(), 0u);
-  EXPECT_EQ(fixture.shards().writes_lost(), 0u);
+  EXPECT_EQ(fixture.shards().lost_write_count(), 0u);
 }
 
 /// Crashes and restarts a node at a random time during continuous load-based rebalancing.
@@ -436,16 +437,16 @@ void crash_while_balancing(std::uint64_t i) {
   RebalanceFixture fixture{
       {.strategy = strategy, .seed = i + 1, .keys = 2'000, .rebalance = aggressive_rebalancing()}};
   fixture.send_until(kStart + 1s);
-  fixture.simulation().run_until(kStart + 200ms +
-                                 Duration{static_cast<std::int64_t>(below(bits.a, 400'000'000))});
-  const NodeId crashed{static_cast<std::uint32_t>(below(bits.b, 6))};
+  fixture.simulation().run_until(
+      kStart + 200ms + Duration{static_cast<std::int64_t>(uniform_int_below(bits.a, 400'000'000))});
+  const NodeId crashed{static_cast<std::uint32_t>(uniform_int_below(bits.b, 6))};
   fixture.cluster().crash(crashed);
   fixture.simulation().run_until(fixture.simulation().now() + 300ms);
   fixture.cluster().restore(crashed);
   fixture.simulation().run_until(kStart + 4s);
-  ASSERT_GT(fixture.shards().rebalancer().log().size(), 3u);
+  ASSERT_GT(fixture.shards().rebalancer().migration_log().size(), 3u);
   ASSERT_EQ(fixture.count_stale_on_read_back(), 0u) << "node " << crashed.value << " crashed";
-  ASSERT_EQ(fixture.shards().writes_lost(), 0u);
+  ASSERT_EQ(fixture.shards().lost_write_count(), 0u);
 }
 
 TEST(PlannedMoves, AcknowledgedWritesSurviveACrashAtAnyOf30InstantsWhileBalancing) {
@@ -463,8 +464,8 @@ TEST(MovesAtOnce, LimitsConcurrentSendersOnMembershipChange) {
   fixture.simulation().run_until(kStart + 200ms);
   fixture.change_membership({}, std::array{NodeId{0}, NodeId{1}, NodeId{2}});
   fixture.simulation().run_until(kStart + 20s);
-  ASSERT_TRUE(fixture.shards().idle());
-  EXPECT_EQ(fixture.shards().rebalancer().log().front().most_at_once, 2u);
+  ASSERT_TRUE(fixture.shards().is_rebalancing_idle());
+  EXPECT_EQ(fixture.shards().rebalancer().migration_log().front().most_at_once, 2u);
   EXPECT_EQ(fixture.count_stale_on_read_back(), 0u);
 }
 

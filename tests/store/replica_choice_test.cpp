@@ -36,7 +36,9 @@ std::string metrics_of(const std::vector<std::string>& set) {
       config_from_text(kSlowNode, "choice", ConfigOverrides{.set = set, .seed = {}}, built_in());
   return run_scenario(config.scenario(0)).metrics;
 }
-Numbers numbers(const std::vector<std::string>& set) { return numbers_of(metrics_of(set)); }
+Numbers numbers(const std::vector<std::string>& set) {
+  return parse_numeric_metrics(metrics_of(set));
+}
 
 std::vector<std::string> with_replica_choice(const std::string& name,
                                              std::vector<std::string> more = {}) {

@@ -33,7 +33,7 @@ Numbers metrics_of(const std::string& strategy, const std::string& mix, const st
     "events": [)" + events +
                            "] }";
   const ConfigFile config = config_from_text(text, "scans", {}, built_in());
-  return numbers_of(run_scenario(config.scenario(0)).metrics);
+  return parse_numeric_metrics(run_scenario(config.scenario(0)).metrics);
 }
 
 TEST(Scans, AvoidNodesMarkedDown) {
@@ -77,9 +77,10 @@ TEST(Scans, CoverEveryKeyOrFailIfAKeyHasNoLiveReplica) {
 
     // Half of the seeds take down exactly one zone.
     std::vector<NodeId> up;
-    const std::uint64_t zone = below(random.bits({0}).a, 3);
+    const std::uint64_t zone = uniform_int_below(random.bits({0}).a, 3);
     for (std::uint32_t i = 0; i < nodes.nodes; ++i) {
-      const bool down = seed % 4 < 2 ? i % 3 == zone : unit(random.bits({i + 1}).a) < 0.4;
+      const bool down =
+          seed % 4 < 2 ? i % 3 == zone : uniform_unit_interval(random.bits({i + 1}).a) < 0.4;
       if (down) cluster.crash(NodeId{i});
       if (!down) up.push_back(NodeId{i});
     }
@@ -88,7 +89,7 @@ TEST(Scans, CoverEveryKeyOrFailIfAKeyHasNoLiveReplica) {
 
     std::vector<Shards::ScanPart> parts;
     const bool whole =
-        table->shards().scan_parts(up[0], {0, 0}, {UINT64_MAX, UINT64_MAX}, 1000, parts);
+        table->shards().plan_scan_parts(up[0], {0, 0}, {UINT64_MAX, UINT64_MAX}, 1000, parts);
     bool lost = false;
     for (std::uint64_t i = 0; i < 2000; ++i) {
       const ReplicaSet replicas = table.route(*workload.key(i)).replicas;
@@ -115,7 +116,7 @@ TEST(Scans, SkipNodesWithoutData) {
                "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
     "workload": { "arrivals": { "rate": 500 }, "mix": { "scan": 1 } } })";
   const ConfigFile config = config_from_text(text, "scans", {}, built_in());
-  const Numbers m = numbers_of(run_scenario(config.scenario(0)).metrics);
+  const Numbers m = parse_numeric_metrics(run_scenario(config.scenario(0)).metrics);
   EXPECT_EQ(m.at("/metrics/ops/scan/partitions_touched"), 5);
 }
 

@@ -69,7 +69,8 @@ class SmallStore final : public System {
   }
   Version held(std::uint64_t i, NodeId node) const {
     const Versions::Index record = shards().versions().find(key(i));
-    return record == Versions::kAbsent ? Version{} : shards().versions().held(record, node);
+    return record == Versions::kAbsent ? Version{}
+                                       : shards().versions().version_on_node(record, node);
   }
   Version acknowledged(std::uint64_t i) const {
     return shards().versions().acknowledged(shards().versions().find(key(i)));
@@ -81,7 +82,8 @@ class SmallStore final : public System {
       const ReplicaSet all = shards().route(shards().versions().key(r)).replicas;
       bool same = true;
       for (const NodeId n : all) {
-        same = same && shards().versions().held(r, n) == shards().versions().held(r, all[0]);
+        same = same && shards().versions().version_on_node(r, n) ==
+                           shards().versions().version_on_node(r, all[0]);
       }
       keys += same ? 0 : 1;
     }
@@ -114,7 +116,7 @@ class SmallStore final : public System {
     std::uint64_t completed{};
     void offered(const Request&) override {}
     void finished(const Attempt&, const Reply& reply, Time) override {
-      completed += reply.good() ? 1 : 0;
+      completed += reply.is_success() ? 1 : 0;
     }
   };
   Reply operate(std::uint64_t i, bool write) {
@@ -144,7 +146,8 @@ class SmallStore final : public System {
     }
     Reply reply;
     reply = co_await table_->execute(attempt.request.operation.value == 1, self, attempt, route);
-    if (!reply.silent() && (*cluster_)[self].up()) client.answer(Reply{.failure = reply.failure});
+    if (!reply.silent() && (*cluster_)[self].is_up())
+      client.answer(Reply{.failure = reply.failure});
   }
 
   std::vector<const PlacementStrategy*> placements_;

@@ -25,12 +25,12 @@ class TestTable {
   /// The current route to a record.
   Route route(const Key& key) {
     Route found{&table_, key};
-    found.look_up();
+    found.refresh_replicas();
     return found;
   }
   /// Chooses the coordinator as a client would; false if there is none.
   bool choose(const Attempt& attempt, bool reads, NodeId& coordinator) {
-    return table_.choose(attempt, route(attempt.request.key), reads, coordinator);
+    return table_.choose_coordinator(attempt, route(attempt.request.key), reads, coordinator);
   }
   /// Performs the attempt's get or put at `coordinator`, starting from the client's `route`. The
   /// attempt must outlive the task.

@@ -41,7 +41,7 @@ TEST(ValueSize, AddsTransferTimeAndCpuTimeOnceEach) {
     const double ways = 2 * (100 + 1) + 10;
     const auto through = [](double payload) { return payload / 100; };
     const auto expect_mean = [&](const char* operation, double expected) {
-      const Numbers m = numbers_of(run_scenario(scenario(operation, bytes)).metrics);
+      const Numbers m = parse_numeric_metrics(run_scenario(scenario(operation, bytes)).metrics);
       // Each step rounds to a nanosecond, and metrics have six digits.
       EXPECT_NEAR(m.at(fmt::format("/metrics/ops/{}/latency_us/mean", operation)), expected,
                   0.02 + 1e-5 * expected)
@@ -57,7 +57,7 @@ TEST(ValueSize, PartialUpdateIsChargedOnlyForWrittenBytes) {
   constexpr double kKib = 20'000 / 1024.0;
   const auto mean = [](const char* operation) {
     const Scenario e = scenario(operation, 20'000, {"workload.update_share=0.1"});
-    return numbers_of(run_scenario(e).metrics)
+    return parse_numeric_metrics(run_scenario(e).metrics)
         .at(fmt::format("/metrics/ops/{}/latency_us/mean", operation));
   };
   // 2,000 bytes are transferred at 100 bytes/us and written; all 20,000 are read.

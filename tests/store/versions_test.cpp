@@ -17,7 +17,7 @@ namespace {
 struct Draws {
   explicit Draws(std::uint64_t seed) : stream(seed, Purpose::test) {}
   std::uint64_t below(std::uint64_t n) {
-    return shardsim::below(stream.bits({.request = next++}).a, n);
+    return shardsim::uniform_int_below(stream.bits({.request = next++}).a, n);
   }
   RandomStream stream;
   std::uint64_t next{};
@@ -34,7 +34,8 @@ void assert_matches_reference(const Versions& versions,
   for (const auto& [record, p] : reference) {
     for (std::uint32_t n = 0; n < 8; ++n) {
       const auto at = p.held.find(NodeId{n});
-      ASSERT_EQ(versions.held(record, NodeId{n}), at == p.held.end() ? Version{} : at->second)
+      ASSERT_EQ(versions.version_on_node(record, NodeId{n}),
+                at == p.held.end() ? Version{} : at->second)
           << "record " << record << ", node " << n;
     }
     ASSERT_EQ(versions.acknowledged(record), p.acknowledged) << record;
@@ -83,16 +84,16 @@ TEST_P(VersionsOf, RandomOperationsMatchReferenceMap) {
       } else if (what < 950 && !p.held.empty()) {
         const Version gone = p.held.begin()->second;
         if (gone <= Version{1}) continue;  // no previous version to roll back to
-        versions.withdraw(record, gone, Version{1});
+        versions.roll_back_write(record, gone, Version{1});
         withdrawn.insert(gone);
         for (auto& [holder, version] : p.held) version = version == gone ? Version{1} : version;
       } else if (what < 999) {
         const std::vector<NodeId> keep{NodeId{0}, node, NodeId{7}};
-        versions.keep_only(record, keep);
+        versions.keep_versions_only_on(record, keep);
         std::erase_if(
             p.held, [&](const auto& h) { return std::ranges::find(keep, h.first) == keep.end(); });
       } else {
-        versions.lose(node);
+        versions.drop_versions_on_node(node);
         for (auto& [r, other] : reference) other.held.erase(node);
       }
       if (step % 1'000 == 0) assert_matches_reference(versions, reference);
@@ -167,7 +168,8 @@ TEST(Versions, LogPrunesOnlyFullyReplicatedRecords) {
       ++forgotten;
       ASSERT_EQ(p.held.size(), kCopies) << record;
       ASSERT_NE(p.acknowledged, Version{}) << record;
-      for (const auto& [node, version] : p.held) ASSERT_EQ(versions.held(record, node), Version{});
+      for (const auto& [node, version] : p.held)
+        ASSERT_EQ(versions.version_on_node(record, node), Version{});
       ASSERT_EQ(versions.acknowledged(record), Version{});
     }
     assert_matches_reference(versions, kept);

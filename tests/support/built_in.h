@@ -14,9 +14,9 @@ inline const Registries& built_in() {
   static const Registries all{.placements = built_in_placements(),
                               .systems = built_in_systems(),
                               .workload_parts = built_in_workload_parts(),
-                              .make_workload = &built_in_workload,
+                              .make_workload = &make_built_in_workload_factory,
                               .studies = built_in_studies(),
-                              .look_at_file = &look_at_file};
+                              .look_at_file = &analyze_data_file};
   return all;
 }
 

@@ -10,7 +10,7 @@ struct JobOutcome {
   Duration queued{};
 
   JobOutcome() = default;
-  explicit JobOutcome(const Node::Job& job) : end(job.end()), queued(job.queued()) {}
+  explicit JobOutcome(const Node::Job& job) : end(job.end()), queued(job.queue_time()) {}
 };
 
 }  // namespace shardsim

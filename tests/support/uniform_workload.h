@@ -37,10 +37,11 @@ class UniformWorkload final : public Workload {
     return true;
   }
   void draw(Request& r) override {
-    r.key = *key(below(key_.bits({r.id.value}).a, setup_.keys));
+    r.key = *key(uniform_int_below(key_.bits({r.id.value}).a, setup_.keys));
     const RandomBits bits = operation_.bits({r.id.value});
-    r.operation = OperationId{unit(bits.a) < setup_.put_share ? std::uint8_t{1} : std::uint8_t{0}};
-    r.zone = ZoneId{static_cast<std::uint32_t>(below(bits.b, setup_.zones))};
+    r.operation = OperationId{uniform_unit_interval(bits.a) < setup_.put_share ? std::uint8_t{1}
+                                                                               : std::uint8_t{0}};
+    r.zone = ZoneId{static_cast<std::uint32_t>(uniform_int_below(bits.b, setup_.zones))};
     r.value_size = Bytes{1024};
   }
   const Popularity& popularity() const override { return popularity_; }

@@ -99,7 +99,8 @@ void Audit::begun(RunParts run) {
     feed_.emplace(feed->graph());
   // With anti-entropy, one process per table waits for the next round. The frames in use now may
   // already include those of the first round, so they are no baseline.
-  frames_ = guarantees_.anti_entropy ? guarantees_.tables() : run.simulation.frames().in_use();
+  frames_ =
+      guarantees_.anti_entropy ? guarantees_.tables() : run.simulation.frames().blocks_in_use();
   if (run.workload.name_of({}).starts_with("video")) videos_.emplace();
   if (guarantees_.orders || guarantees_.composite_records ||
       run.workload.key_count() > kMaxKeysForMoveCheck)
@@ -159,7 +160,7 @@ void Audit::finished(const Attempt& last, const Reply& reply, Time end) {
     if (std::string error = feed_->finished(request, reply); !error.empty())
       report_violation("seen", error);
   }
-  if (!reply.good()) {
+  if (!reply.is_success()) {
     ++counts.failed;
     if (!is_write(request.operation)) return;
     for (const RequestedKey& key : asked) histories_[key.history].unknown_writes += last.attempts;
@@ -249,7 +250,7 @@ void Audit::ended(RunParts run, const std::string& metrics) {
 }
 
 void Audit::check_request_counts(const std::string& metrics) {
-  const Numbers reported = numbers_of(metrics);
+  const Numbers reported = parse_numeric_metrics(metrics);
   counts_.resize(guarantees_.operations.size());
   for (std::size_t op = 0; op < counts_.size(); ++op) {
     const RequestCounts& seen = counts_[op];
@@ -290,7 +291,7 @@ void Audit::restore_nodes_and_drain(RunParts& run) {
   const Time back_off_after = run.simulation.now() + 60s;
   const Time until = run.simulation.now() + kDrainTimeout;
   Duration step = 10ms;
-  while (run.simulation.now() < until && run.simulation.frames().in_use() != frames_) {
+  while (run.simulation.now() < until && run.simulation.frames().blocks_in_use() != frames_) {
     run.simulation.run_until(run.simulation.now() + step);
     if (run.simulation.now() > back_off_after) step *= 2;
   }
@@ -300,7 +301,7 @@ void Audit::check_no_leaked_processes(RunParts& run) {
   if (!in_flight_.empty()) {
     report_violation("accounting", fmt::format("{} requests never ended", in_flight_.size()));
   }
-  const std::size_t left = run.simulation.frames().in_use();
+  const std::size_t left = run.simulation.frames().blocks_in_use();
   if (left == frames_) return;
   report_violation(
       "quiet",
@@ -316,7 +317,7 @@ void Audit::check_videos(RunParts& run) {
   }
   JsonSink sink;
   run.system.describe_metrics(sink);
-  const std::string error = videos_->check_converged(numbers_of(sink.take()), crashed);
+  const std::string error = videos_->check_converged(parse_numeric_metrics(sink.take()), crashed);
   if (!error.empty()) report_violation("caught up", error);
 }
 
@@ -499,7 +500,7 @@ void Audit::read_timelines(RunParts& run) {
     const Reader::Answer answer = reader.wait_for(all[i], kKeysReadBack + i);
     if (!answer.answered) {
       report_violation("durable", fmt::format("the home timeline of user {} can't be read any more",
-                                              FeedStream::user(all[i])));
+                                              FeedStream::user_number_of(all[i])));
     } else if (std::string error = feed_->check_final_timeline(all[i], answer.version);
                !error.empty()) {
       report_violation("seen", error);

@@ -16,8 +16,8 @@ class Draws {
       : stream_(seed, Purpose::test), entity_(name_hash(feature)) {}
 
   /// Returns true with a probability of `percent` / 100.
-  bool chance(std::uint32_t percent) { return shardsim::below(next(), 100) < percent; }
-  std::uint64_t below(std::uint64_t n) { return shardsim::below(next(), n); }
+  bool chance(std::uint32_t percent) { return shardsim::uniform_int_below(next(), 100) < percent; }
+  std::uint64_t below(std::uint64_t n) { return shardsim::uniform_int_below(next(), n); }
   /// Returns a uniform integer in [min, max].
   std::uint64_t between(std::uint64_t min, std::uint64_t max) { return min + below(max - min + 1); }
   /// Returns a roughly log-uniform integer in [min, max]. Requires min > 0.

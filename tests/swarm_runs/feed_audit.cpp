@@ -15,12 +15,12 @@ std::string_view feed_operation_name(const Request& r) {
 }  // namespace
 
 void FeedAudit::offered(const Request& r) {
-  if (feed_operation_name(r) == "home") before_[r.id.value] = seen_[FeedStream::user(r)];
+  if (feed_operation_name(r) == "home") before_[r.id.value] = seen_[FeedStream::user_number_of(r)];
 }
 
 std::string FeedAudit::finished(const Request& r, const Reply& reply) {
-  if (!reply.good()) return {};
-  const std::uint64_t user = FeedStream::user(r);
+  if (!reply.is_success()) return {};
+  const std::uint64_t user = FeedStream::user_number_of(r);
   if (feed_operation_name(r) == "post") {
     newest_[user] = std::max(newest_[user], reply.version);
     if (authors_.emplace(reply.version, user).second) return {};
@@ -39,7 +39,7 @@ std::string FeedAudit::finished(const Request& r, const Reply& reply) {
 }
 
 std::string FeedAudit::check_final_timeline(const Request& r, std::uint64_t newest) const {
-  const std::uint64_t user = FeedStream::user(r);
+  const std::uint64_t user = FeedStream::user_number_of(r);
   for (const auto& [author, post] : newest_) {
     if (post > newest && follows(user, author)) {
       return fmt::format(

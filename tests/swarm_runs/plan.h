@@ -60,7 +60,7 @@ class Plan {
   /// Adds an event that removes a random node. Returns nullopt if fewer than RF nodes would remain.
   std::optional<std::uint32_t> leave(Draws& d, std::uint64_t at_us);
 
-  std::string text() const { return pretty(config); }
+  std::string text() const { return pretty_json_text(config); }
 
  private:
   struct MemberInterval {

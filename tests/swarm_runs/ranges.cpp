@@ -44,7 +44,7 @@ std::string find_metric_out_of_range(const std::string& metrics) {
   static const std::vector<MetricName> names = metric_names();
   const Json all = Json::parse(metrics);
   for (const MetricName& metric : names) {
-    const std::vector<std::string> steps = pointer_steps(metric.pointer);
+    const std::vector<std::string> steps = split_json_pointer(metric.pointer);
     if (std::string found = check_metric_range(all, steps, metric, ""); !found.empty())
       return found;
   }

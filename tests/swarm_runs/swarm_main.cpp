@@ -117,16 +117,17 @@ void write_shrunk(const Options& o, std::uint64_t seed, const Violation& broken)
       draw_run(seed, o.operations).plan.config,
       [&](const JsonValue& config) {
         return seconds_since(begun) < kShrinkTimeoutS &&
-               audit_in_child(pretty(config), "shrunk", run_twice, kTrialTimeoutS).invariant ==
-                   broken.invariant;
+               audit_in_child(pretty_json_text(config), "shrunk", run_twice, kTrialTimeoutS)
+                       .invariant == broken.invariant;
       },
       o.trials);
   std::filesystem::create_directories(o.out);
   const std::string file = fmt::format("{}/{}.json", o.out, seed);
-  const Violation last = audit_in_child(pretty(shrunk.config), file, run_twice, kRunTimeoutS);
+  const Violation last =
+      audit_in_child(pretty_json_text(shrunk.config), file, run_twice, kRunTimeoutS);
   std::ofstream{file} << fmt::format(
       "// Breaks \"{}\": {}\n// From seed {} by {} smaller runs.\n{}\n", last.invariant, last.text,
-      seed, shrunk.tried, pretty(shrunk.config));
+      seed, shrunk.tried, pretty_json_text(shrunk.config));
   fmt::print(
       "  shrunk by {} runs in {:.1f} s to {}\n  there: {}\n  again: tests/swarm --config {}\n",
       shrunk.tried, seconds_since(begun), file, last.text, file);
@@ -210,7 +211,7 @@ class Swarm {
 };
 
 int replay(const std::string& file) {
-  const Violation violation = audit_in_child(read_whole(file), file, true, kRunTimeoutS);
+  const Violation violation = audit_in_child(read_entire_file(file), file, true, kRunTimeoutS);
   if (violation.broken()) {
     fmt::print("{} breaks \"{}\": {}\n", file, violation.invariant, violation.text);
   } else {

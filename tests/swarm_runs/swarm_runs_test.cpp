@@ -247,7 +247,7 @@ TEST(Audit, FindsAcknowledgedWriteLossThatTheResultAlsoReports) {
   EXPECT_NE(run.violation.text.find(" 0 of its 1 nodes have it"), std::string::npos)
       << run.violation.text;
   const ConfigFile file = config_from_text(kLosing, "loses", {}, built_in());
-  const Numbers metrics = numbers_of(run_scenario(file.scenario(0)).metrics);
+  const Numbers metrics = parse_numeric_metrics(run_scenario(file.scenario(0)).metrics);
   EXPECT_GT(metrics.at("/metrics/replication/acknowledged_writes_lost"), 0);
 }
 
@@ -298,8 +298,8 @@ TEST(Shrink, KeepsOnlyTheEventAndSettingThatCauseTheFailure) {
   const ShrinkResult shrunk = shrink(large, fails, 1000);
   ASSERT_TRUE(fails(shrunk.config));
   EXPECT_LT(shrunk.tried, 300u);
-  EXPECT_EQ(compact(*shrunk.config.find("cluster")), R"({"network": {"loss": 0.01}})");
-  EXPECT_EQ(compact(*shrunk.config.find("events")), R"([{"at": "1ms", "crash": [3]}])");
+  EXPECT_EQ(compact_json_text(*shrunk.config.find("cluster")), R"({"network": {"loss": 0.01}})");
+  EXPECT_EQ(compact_json_text(*shrunk.config.find("events")), R"([{"at": "1ms", "crash": [3]}])");
   EXPECT_EQ(shrunk.config.find("store"), nullptr);
   EXPECT_EQ(shrunk.config.find("workload"), nullptr);
   EXPECT_EQ(shrunk.config.find("duration")->text, "1us");

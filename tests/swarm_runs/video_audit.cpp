@@ -9,7 +9,7 @@ namespace shardsim::swarm {
 void VideoAudit::finished(const Attempt& last, const Reply& reply) {
   if (video_store.operations[last.request.operation.index()].name != "view") return;
   sent_ += last.attempts;
-  acknowledged_ += reply.good() ? 1 : 0;
+  acknowledged_ += reply.is_success() ? 1 : 0;
 }
 
 std::string VideoAudit::check_converged(const Numbers& metrics, bool crashed) const {

@@ -371,7 +371,8 @@ TEST(Analytics, AlignedPaneWritesDetermineEventP99) {
   constexpr double kRate = 5;  // events per ms
   const ServiceConfig costs;
   const auto ms = [](Duration d) { return 1e3 * seconds(d); };
-  const double count = 3 * ms(costs.put.mean() + costs.writing(AnalyticsConfig::kCount));
+  const double count =
+      3 * ms(costs.put.mean() + costs.write_time_for_size(AnalyticsConfig::kCount));
   const double event = 3 * ms(costs.append.mean());
   for (const double exponent : {1.0, 0.0}) {
     const double clients = exponent == 0 ? 2000 : 1000;

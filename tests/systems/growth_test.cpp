@@ -186,7 +186,7 @@ TEST_F(ListedShards, ParseCockroachShowRanges) {
   EXPECT_EQ(list.nodes, (std::vector<std::string>{"1", "2", "3", "10"}));
   EXPECT_EQ(list.copies, 3u);
   EXPECT_EQ(list.shards[0].nodes, (std::vector<std::uint32_t>{2, 0, 3})) << "the leaseholder first";
-  EXPECT_NEAR(static_cast<double>(list.last_hashes()[0]) * 0x1p-64, 1.0 / 3, 1e-9);
+  EXPECT_NEAR(static_cast<double>(list.hash_upper_bounds()[0]) * 0x1p-64, 1.0 / 3, 1e-9);
 }
 
 TEST_F(ListedShards, ParseRedisClusterShardsInResp3AndJson) {

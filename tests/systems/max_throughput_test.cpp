@@ -34,7 +34,7 @@ std::string at_rate(const char* rate) {
 }
 
 MetricValues run_of(const std::string& config) {
-  return MetricValues{numbers_of(
+  return MetricValues{parse_numeric_metrics(
       run_scenario(config_from_text(config, "c.json", {}, built_in()).scenario(0)).metrics)};
 }
 
@@ -43,8 +43,8 @@ MetricValues run_of(const std::string& config) {
 double max_throughput_of(const std::string& config) {
   const ConfigFile file = config_from_text(config, "c.json", {}, built_in());
   const LoadProbe probe{file, 0};
-  return probe.steady() ? extrapolate_max_throughput(probe, run_of(config))
-                        : search_max_throughput(probe);
+  return probe.is_stationary() ? extrapolate_max_throughput(probe, run_of(config))
+                               : search_max_throughput(probe);
 }
 
 // Throughput and utilization are measured on the same requests, so their ratio varies only by those

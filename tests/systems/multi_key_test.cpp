@@ -22,7 +22,7 @@ constexpr double kExtraRecordCost = 10e-6;   ///< seconds per additional record
 constexpr double kRate = 500;
 
 Numbers metrics_in(const std::string& text) {
-  return numbers_of(
+  return parse_numeric_metrics(
       run_scenario(config_from_text(text, "c.json", {}, built_in()).scenario(0)).metrics);
 }
 

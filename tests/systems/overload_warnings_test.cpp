@@ -39,7 +39,8 @@ class OverloadCase {
   }
   bool warns(std::string_view phrase) const { return !findings(phrase).empty(); }
   double metric(const std::string& path) const {
-    return numbers_of(run_scenario(scenario_, {.chance = false}).metrics).at("/metrics/" + path);
+    return parse_numeric_metrics(run_scenario(scenario_, {.chance = false}).metrics)
+        .at("/metrics/" + path);
   }
   double error_rate() const { return 1 - metric("replication/availability"); }
 

@@ -20,7 +20,7 @@ class Stream {
  public:
   explicit Stream(std::uint64_t seed) : draws_(seed, Purpose::test) {}
   std::uint64_t below(std::uint64_t n) {
-    return shardsim::below(draws_.bits({.request = next_++}).a, n);
+    return shardsim::uniform_int_below(draws_.bits({.request = next_++}).a, n);
   }
 
  private:
@@ -36,19 +36,19 @@ class ConsumedPartition {
 
   void event(const LoggedEvent& e) { sums_.append(e); }
   void read(std::uint64_t events) {
-    for (events = std::min(events, sums_.unread()); events > 0; --events) {
+    for (events = std::min(events, sums_.unread_event_count()); events > 0; --events) {
       const std::uint64_t begun = sums_.next_sum_number();
-      sums_.read_next(wait_);
+      sums_.aggregate_next_event(wait_);
       for (std::uint64_t sum = begun; sum < sums_.next_sum_number(); ++sum) open_.insert(sum);
     }
   }
   /// Writes the sums of closed windows. One in four acknowledgments is lost.
   void write(Time now, Stream& draws) {
-    const Time until = sums_.unread() > 0 ? sums_.next().stored : now;
+    const Time until = sums_.unread_event_count() > 0 ? sums_.next_unread_event().stored : now;
     const Time before = sums_.watermark();
-    sums_.advance(until - wait_);
+    sums_.advance_watermark(until - wait_);
     EXPECT_GE(sums_.watermark(), before);
-    if (sums_.recovering()) return;
+    if (sums_.is_replaying()) return;
     for (const std::uint64_t number : std::set{open_}) {
       const WindowSum& sum = sums_.sum(number);
       if (sum.ends > sums_.watermark()) continue;
@@ -61,13 +61,13 @@ class ConsumedPartition {
         ++rewrites_;
       }
       if (draws.below(4) == 0) continue;
-      sums_.written(number);
+      sums_.mark_sum_written(number);
       open_.erase(number);
     }
   }
   void discard_state() { sums_.discard_state(); }
 
-  bool done() const { return open_.empty() && sums_.unread() == 0; }
+  bool done() const { return open_.empty() && sums_.unread_event_count() == 0; }
   struct Shown {
     WindowSum sum{};
     PartialSum added{};
@@ -133,7 +133,7 @@ TEST_P(PartitionSumsOf, WindowSumsCountEachEventOnceInEachOfItsWindows) {
       late += shown.sum.late ? 1 : 0;
     }
     EXPECT_EQ(counted, sent) << seed;
-    for (auto& [client, events] : sent) events *= config.panes();
+    for (auto& [client, events] : sent) events *= config.panes_per_window();
     EXPECT_EQ(in_windows, sent) << seed;
     rewrites += partition.rewrites();
   }
@@ -150,7 +150,7 @@ TEST(PartitionSums, FreshnessStartsAtFirstEventOfNewestPane) {
   PartitionSums sums{config, 0, log, partial_sums};
   for (const Time time : {kStart + 100ms, kStart + 110ms}) {
     sums.append({.client = 1, .time = time, .stored = time});
-    sums.read_next(0ms);
+    sums.aggregate_next_event(0ms);
   }
   ASSERT_EQ(sums.next_sum_number(), 4u);  // the second event is in two windows of the first
   EXPECT_EQ(sums.sum(0).first, kStart + 100ms);
@@ -166,22 +166,22 @@ TEST(PartitionSums, LogReplayStartsAtFirstUnwrittenEvent) {
   PartitionSums sums{config, 0, log, partial_sums};
   const auto event = [&](std::uint64_t client, Time time) {
     sums.append({.client = client, .time = time, .stored = time});
-    sums.read_next(0ms);
+    sums.aggregate_next_event(0ms);
   };
   event(1, kStart + 100ms);
   event(2, kStart + 100ms);
   event(2, kStart + 100ms);
   ASSERT_EQ(sums.next_sum_number(), 2u);
-  sums.written(0);
+  sums.mark_sum_written(0);
   EXPECT_EQ(sums.discard_state(), 2u);
-  EXPECT_TRUE(sums.recovering());
+  EXPECT_TRUE(sums.is_replaying());
   EXPECT_EQ(sums.partial_sum(1).events, 0u);
-  sums.read_next(0ms);
-  sums.read_next(0ms);
+  sums.aggregate_next_event(0ms);
+  sums.aggregate_next_event(0ms);
   EXPECT_EQ(sums.next_sum_number(), 2u);
-  EXPECT_FALSE(sums.recovering());
+  EXPECT_FALSE(sums.is_replaying());
   EXPECT_EQ(sums.partial_sum(1).events, 2u);
-  sums.written(1);
+  sums.mark_sum_written(1);
   EXPECT_EQ(sums.discard_state(), 0u);
 }
 
@@ -193,11 +193,11 @@ TEST(PartitionSums, WindowSumsAreIndependentAcrossPartitions) {
                         PartitionSums{config, 1, log, partial_sums}};
   for (PartitionSums& sums : partitions) {
     sums.append({.client = 1, .time = kStart, .stored = kStart});
-    sums.read_next(0ms);
+    sums.aggregate_next_event(0ms);
   }
-  partitions[0].written(0);
+  partitions[0].mark_sum_written(0);
   EXPECT_EQ(partitions[1].discard_state(), 1u);
-  partitions[1].read_next(0ms);
+  partitions[1].aggregate_next_event(0ms);
   EXPECT_EQ(partitions[1].partial_sum(0).events, 1u);
 }
 
@@ -212,7 +212,7 @@ TEST(PartitionSums, PanesAreAlignedUnlessStaggered) {
     for (std::uint64_t client = 1; client <= 10; ++client) {
       sums.append(
           {.client = client, .id = client, .time = kStart + 1500ms, .stored = kStart + 1500ms});
-      sums.read_next(0ns);
+      sums.aggregate_next_event(0ns);
       ends.insert(sums.sum(client - 1).ends);
     }
     if (staggered) {

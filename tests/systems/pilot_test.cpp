@@ -91,16 +91,18 @@ void expect_pilot_predicts_utilization(std::uint64_t first, std::uint64_t end) {
     for (const SystemMixes& of : kSystems) {
       RandomScenario drawn{seed, of};
       const Scenario slow = read(drawn.text(100, 60));
-      const double max_throughput = run_pilot(slow, *workload_of(slow)).max_throughput();
+      const double max_throughput =
+          run_pilot(slow, *build_scenario_workload(slow)).max_throughput();
       const double load_factor = drawn.draw_load_factor();
       const double rate = max_throughput * load_factor;
       const std::string text = drawn.text(rate, std::clamp(50'000 / rate, 1.0, 10.0));
       SCOPED_TRACE(
           fmt::format("seed {}, {} of the load that it carries: {}", seed, load_factor, text));
       const Scenario e = read(text);
-      const Pilot pilot = run_pilot(e, *workload_of(e));
+      const Pilot pilot = run_pilot(e, *build_scenario_workload(e));
       const double max_utilization =
-          numbers_of(run_scenario(e, {.chance = false}).metrics).at("/metrics/hotspot/node/max");
+          parse_numeric_metrics(run_scenario(e, {.chance = false}).metrics)
+              .at("/metrics/hotspot/node/max");
       // Between these utilizations, saturation depends on random variation.
       if (pilot.max_utilization() < 0.85) {
         EXPECT_NEAR(max_utilization / pilot.max_utilization(), 1, 0.15);
@@ -124,7 +126,7 @@ TEST(BestSlow, ImbalanceLowerBoundNeverExceedsMeasuredImbalance) {
     for (const SystemMixes& of : kSystems) {
       const RandomScenario drawn{seed, of};
       const Scenario slow = read(drawn.text(100, 60));
-      const Pilot pilot = run_pilot(slow, *workload_of(slow));
+      const Pilot pilot = run_pilot(slow, *build_scenario_workload(slow));
       const double rate = 0.3 * pilot.max_throughput();
       const double requests = std::min(20'000.0, 1e6 / pilot.events_of_request);
       const std::string text = drawn.text(rate, std::max(0.001, requests / rate));
@@ -158,7 +160,8 @@ TEST(Pilot, PilotRunDetectsServiceTimeAboveClientTimeout) {
   const Scenario e = read(R"({"duration": "60s", "cluster": {"nodes": 3, "node": {"service":
       {"get": "2s"}}}, "workload": {"arrivals": {"process": "closed_loop", "clients": 1},
       "mix": {"get": 1}}, "clients": {"timeout": "1s"}})");
-  EXPECT_EQ(run_pilot(e, *workload_of(e)).too_late, (std::vector<double>{1, 0, 0, 0, 0, 0, 0}));
+  EXPECT_EQ(run_pilot(e, *build_scenario_workload(e)).too_late,
+            (std::vector<double>{1, 0, 0, 0, 0, 0, 0}));
   EXPECT_NEAR(unloaded_latencies(e).front(), 2, 0.02);
 }
 

@@ -208,8 +208,8 @@ TEST(Samples, LongRunIsSampledUnlessItNeedsEveryRequest) {
         fmt::format(R"({{"duration": "24h", {}, "cluster": {{"nodes": 40}}}})", settings), "c.json",
         {}, built_in());
     const Scenario& e = config.scenario(0);
-    const std::unique_ptr<Workload> workload = workload_of(e);
-    const RunEstimate expected = estimate(e, *workload);
+    const std::unique_ptr<Workload> workload = build_scenario_workload(e);
+    const RunEstimate expected = estimate_run_cost(e, *workload);
     return plan_samples(e, *workload, expected.whole, kFirstPassSamples);
   };
   const char* day = R"("workload": {"arrivals": {"rate": "30k/s"}})";
@@ -306,7 +306,7 @@ class LegacyApiSystem final : public Service {
   }
   std::vector<LoadCounters> load_counters() override {
     std::vector<LoadCounters> all = Service::load_counters();
-    all.push_back(counters_in(served));
+    all.push_back(as_load_counters(served));
     return all;
   }
 
@@ -329,7 +329,7 @@ class LegacyApiFactory final : public StoreFactory {
     return std::make_unique<LegacyApiSystem>(store_, input);
   }
   std::string needs_every_request(bool faults) const override {
-    return faults ? "faults hurt" : store_needs_every_request(faults);
+    return faults ? "faults hurt" : describe_why_sampling_is_unsafe(faults);
   }
   Duration effects_last() const override { return 200ms; }
   Duration rhythm() const override { return 300ms; }

@@ -215,7 +215,7 @@ TEST(TimeSeries, QueriesUseCoarsestSufficientRollUp) {
     TimeSeriesConfig c;
     c.rolled_up_to = {std::chrono::minutes{5}, std::chrono::hours{1}};
     c.resolution = std::chrono::minutes{minutes};
-    return c.points(c.history, c.query_resolution());
+    return c.point_count(c.history, c.query_resolution());
   };
   EXPECT_EQ(rows(120), 30 * 24);
   EXPECT_EQ(rows(60), 30 * 24);

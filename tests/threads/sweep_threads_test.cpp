@@ -38,7 +38,7 @@ Registries with_kv_store_alone() {
   return {.placements = built_in_placements(),
           .systems = {&kv_store},
           .workload_parts = built_in_workload_parts(),
-          .make_workload = &built_in_workload};
+          .make_workload = &make_built_in_workload_factory};
 }
 
 std::string text_of(const fs::path& path) {

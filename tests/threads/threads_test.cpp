@@ -25,13 +25,13 @@ TEST(Threads, ThreadCountDefaultsToOnePerCoreAndIsCapped) {
 
 TEST(Threads, WorkersGetDistinctIndicesAndExceptionsReachTheCaller) {
   std::atomic<unsigned> seen{0};
-  on_threads(8, [&](std::size_t i) { seen |= 1u << i; });
+  run_on_threads(8, [&](std::size_t i) { seen |= 1u << i; });
   EXPECT_EQ(seen, 0xffu);
-  EXPECT_THROW(on_threads(4,
-                          [&](std::size_t i) {
-                            if (i == 3) throw std::runtime_error{"three"};
-                            ++seen;
-                          }),
+  EXPECT_THROW(run_on_threads(4,
+                              [&](std::size_t i) {
+                                if (i == 3) throw std::runtime_error{"three"};
+                                ++seen;
+                              }),
                std::runtime_error);
   EXPECT_EQ(seen, 0xffu + 3);
 }
@@ -43,7 +43,7 @@ TEST(Threads, WorkCompletesIfThreadCreationFails) {
     const rlimit little{.rlim_cur = 200u << 20, .rlim_max = 200u << 20};
     if (setrlimit(RLIMIT_DATA, &little) != 0) std::exit(98);
     std::atomic<int> calls{0};
-    on_threads(1000, [&](std::size_t) {
+    run_on_threads(1000, [&](std::size_t) {
       ++calls;
       std::this_thread::sleep_for(std::chrono::milliseconds{200});
     });

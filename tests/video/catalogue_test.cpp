@@ -26,7 +26,7 @@ TEST(WeightedNumbers, DrawFrequenciesFollowZipf) {
     for (std::uint32_t n = 1; n <= kNumbers; ++n) all += std::pow(n, -exponent);
     for (std::uint32_t n = 0; n < kNumbers; ++n) {
       const double share = std::pow(n + 1, -exponent) / all;
-      EXPECT_NEAR(numbers.share(n), share, 1e-9);
+      EXPECT_NEAR(numbers.probability_of(n), share, 1e-9);
       // With 150 comparisons, a tolerance of 5.9 standard errors gives a false failure rate of
       // 1e-6.
       EXPECT_NEAR(counted[n], share * kDraws, 5.9 * std::sqrt(share * (1 - share) * kDraws)) << n;

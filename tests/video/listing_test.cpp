@@ -35,33 +35,33 @@ TEST(Listing, CreatorAndTagQueryScansTheSmallerIndex) {
   std::set<VideosBy> orders;
   for (std::uint64_t i = 0; i < 50; ++i) {
     const Request request = request_with_id(i);
-    const std::uint32_t tag = catalogue.tag(request.key, spread_bits(i));
-    const VideoGroup creator = catalogue.by_creator(Video::of(request));
+    const std::uint32_t tag = catalogue.original_tag_of(request.key, spread_bits(i));
+    const VideoGroup creator = catalogue.creator_group_of(Video::from_request(request));
     int both = 0;
     for (std::uint64_t v = 0; v < kVideos; ++v) {
       const Key video = request_with_id(v).key;
-      both +=
-          catalogue.by_creator({.key = video}).id == creator.id && catalogue.tags(video).has(tag)
-              ? 1
-              : 0;
+      both += catalogue.creator_group_of({.key = video}).id == creator.id &&
+                      catalogue.tags(video).has(tag)
+                  ? 1
+                  : 0;
     }
-    const Listing list = catalogue.list_of_creator_and_tag(request);
+    const Listing list = catalogue.plan_creator_and_tag_listing(request);
     orders.insert(list.order);
-    EXPECT_EQ(list.group.videos, std::min(creator.videos, catalogue.by_tag(tag).videos));
+    EXPECT_EQ(list.group.videos, std::min(creator.videos, catalogue.tag_group(tag).videos));
     // With 50 comparisons, a tolerance of 5.6 standard errors gives a false failure rate of 1e-6.
     EXPECT_NEAR(list.group.videos * list.shown, both, 5.6 * std::sqrt(both));
     // A page has 30 videos, and only the share `shown` of the scanned rows matches.
-    EXPECT_NEAR(list.rows(config, 1), std::min(30 / list.shown, list.group.videos), 1);
+    EXPECT_NEAR(list.total_rows_read(config, 1), std::min(30 / list.shown, list.group.videos), 1);
   }
   EXPECT_EQ(orders, (std::set{VideosBy::creator, VideosBy::tag}));
 
   config.by_creator_and_tag = VideoIndex::global;
-  const Listing indexed = catalogue.list_of_creator_and_tag(request_with_id(1));
+  const Listing indexed = catalogue.plan_creator_and_tag_listing(request_with_id(1));
   EXPECT_EQ(indexed.order, VideosBy::creator_and_tag);
   EXPECT_EQ(indexed.shown, 1) << "all entries belong to the list";
 
   config.by_creator = config.by_tag = config.by_creator_and_tag = VideoIndex::local;
-  const Listing local = catalogue.list_of_creator_and_tag(request_with_id(1));
+  const Listing local = catalogue.plan_creator_and_tag_listing(request_with_id(1));
   EXPECT_EQ(local.shown, 1) << "each partition has both indexes";
 }
 
@@ -74,13 +74,13 @@ TEST(Listing, CursorReadsOnePageAndOffsetReadsAllEarlierPages) {
   std::array<int, 40> readers{};  // by page
   double rows = 0;
   for (std::uint64_t i = 0; i < kLists; ++i) {
-    const Listing list = catalogue.list_of_tag(request_with_id(i));
+    const Listing list = catalogue.plan_tag_listing(request_with_id(i));
     ++readers.at(list.page - 1);
     config.paging = Paging::cursor;
-    EXPECT_EQ(list.rows(config, 4), 40u);
+    EXPECT_EQ(list.total_rows_read(config, 4), 40u);
     config.paging = Paging::offset;
-    EXPECT_EQ(list.rows(config, 4), 40 * list.page);
-    rows += list.rows(config, 4);
+    EXPECT_EQ(list.total_rows_read(config, 4), 40 * list.page);
+    rows += list.total_rows_read(config, 4);
   }
   double share = 1;
   for (std::size_t page = 0; page < 8; ++page) {
@@ -99,9 +99,9 @@ TEST(Listing, PagingStopsAtEndOfList) {
   const Catalogue catalogue{config, 155};  // about 15 videos for each tag
   std::set<std::uint32_t> rows;
   for (std::uint64_t i = 0; i < 1000; ++i) {
-    const Listing list = catalogue.list_of_tag(request_with_id(i));
+    const Listing list = catalogue.plan_tag_listing(request_with_id(i));
     EXPECT_LE(list.page, 2u);
-    rows.insert(list.rows(config, 1));
+    rows.insert(list.total_rows_read(config, 1));
   }
   EXPECT_EQ(rows, (std::set{10u, 5u}));
 }

@@ -42,9 +42,10 @@ TEST(VideoList, ReadsCsvAndSortsByViews) {
   EXPECT_EQ(list.tags(0)[1], list.tags(1)[1]);  // funny
   EXPECT_NE(list.tags(0)[0], list.tags(1)[0]);
   EXPECT_TRUE(list.tags(2).empty());
-  for (std::size_t i = 0; i < 3; ++i) EXPECT_EQ(list.number(list.key(i)), i);
-  ASSERT_EQ(list.all_tags(), 4u);
-  for (std::size_t i = 0; i < 4; ++i) EXPECT_EQ(list.tagged(i), (std::pair{i / 2, i % 2})) << i;
+  for (std::size_t i = 0; i < 3; ++i) EXPECT_EQ(list.index_of(list.key(i)), i);
+  ASSERT_EQ(list.video_tag_pair_count(), 4u);
+  for (std::size_t i = 0; i < 4; ++i)
+    EXPECT_EQ(list.video_tag_pair(i), (std::pair{i / 2, i % 2})) << i;
 }
 
 TEST(VideoList, ViewCountsAndCreatorsDetermineNodeLoad) {

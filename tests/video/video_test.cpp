@@ -134,7 +134,7 @@ Json run_video_with_faults(const std::string& video, std::uint64_t seed) {
   const RandomStream stream{seed, Purpose::test};
   std::uint64_t drawn = 0;
   const auto any = [&](std::uint64_t n) {
-    return below(stream.bits({.request = drawn++, .entity = 2}).a, n);
+    return uniform_int_below(stream.bits({.request = drawn++, .entity = 2}).a, n);
   };
   std::string events;
   for (int i = 0; i < 3; ++i) {

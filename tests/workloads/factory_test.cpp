@@ -77,7 +77,7 @@ TEST(Presets, WorkloadPresetsMatchYcsbCoreWorkloads) {
       EXPECT_EQ(r.value_size, Bytes{1000}) << row.name;
     }
   }
-  EXPECT_EQ(workloads::presets().size(), 6u);
+  EXPECT_EQ(workloads::ycsb_presets().size(), 6u);
 }
 
 TEST(Presets, ExplicitSettingsOverrideTheWorkloadPreset) {
@@ -86,7 +86,7 @@ TEST(Presets, ExplicitSettingsOverrideTheWorkloadPreset) {
   EXPECT_EQ(w->operation_shares()[0], 1);
   EXPECT_EQ(w->mean_value_size(), Bytes{77});
   EXPECT_EQ(w->key_count(), 5000);
-  EXPECT_DOUBLE_EQ(w->popularity().top(1), 1 / 5000.0);
+  EXPECT_DOUBLE_EQ(w->popularity().request_share_of_top_keys(1), 1 / 5000.0);
 }
 
 TEST(Presets, PresetValuesAreUnchangedBySecondPassOverConfigFields) {
@@ -133,7 +133,7 @@ TEST(Profiles, WorkloadProfilesMatchThePublishedStatistics) {
   ASSERT_EQ(alpha.size(), 51u);
   EXPECT_EQ(alpha[25], 1.2117);
   EXPECT_EQ(std::ranges::count_if(alpha, [](double a) { return a > 0.99; }), 32);
-  EXPECT_NE(workloads::profile_source().find("CC BY 4.0"), std::string_view::npos);
+  EXPECT_NE(workloads::profile_citation_text().find("CC BY 4.0"), std::string_view::npos);
 }
 
 TEST(Profiles, OperationSharesOfAProfileAreNormalized) {

@@ -112,8 +112,8 @@ TEST(Generated, OperationFrequenciesMatchTheMix) {
 }
 
 TEST(Generated, DefaultMixIsTheSystemsMix) {
-  const auto w =
-      built_in_workload()->build({.duration = World{}.duration, .operations = kOperations});
+  const auto w = make_built_in_workload_factory()->build(
+      {.duration = World{}.duration, .operations = kOperations});
   EXPECT_EQ(w->operation_shares(), (std::vector<double>{0.95, 0.05, 0, 0, 0}));
 }
 
@@ -180,7 +180,7 @@ TEST(Generated, InsertsUseNewKeysAndLatestDistributionFollowsThem) {
   }
   EXPECT_EQ(w->name_of(*w->key(5)), "key 5");
   // The newest key's share is 1/H(1000, 0.99) = 12.9%.
-  const double p = w->popularity().top(1) / 0.95;
+  const double p = w->popularity().request_share_of_top_keys(1) / 0.95;
   EXPECT_NEAR(p, 0.1293, 5e-4);
   EXPECT_NEAR(static_cast<double>(newest_read) / static_cast<double>(reads), p,
               kSigmas * std::sqrt(p * (1 - p) / static_cast<double>(reads)));
@@ -217,7 +217,7 @@ TEST(Generated, KeyRanksAreOrderedByPopularity) {
       for (const std::uint64_t n : {1u, 10u, 100u}) top[n] += *w->last_rank() < n ? 1 : 0;
     }
     for (const std::uint64_t n : {1u, 10u, 100u}) {
-      const double p = w->popularity().top(static_cast<double>(n));
+      const double p = w->popularity().request_share_of_top_keys(static_cast<double>(n));
       EXPECT_NEAR(top[n] / kRequests, p, kSigmas * std::sqrt(p * (1 - p) / kRequests))
           << keys << " top " << n;
     }

@@ -120,7 +120,7 @@ TEST(MeasuredKeys, KeyFrequenciesMatchTheListedShares) {
   const Popularity& p = workload->popularity();
   EXPECT_DOUBLE_EQ(p.groups[0].share_each, 0.12);
   EXPECT_DOUBLE_EQ(p.groups[1].share_each, 0.05);
-  EXPECT_NEAR(p.top(100'000), 1, 1e-9);
+  EXPECT_NEAR(p.request_share_of_top_keys(100'000), 1, 1e-9);
   // The tail follows Zipf's law, with ranks that continue after the two listed keys.
   EXPECT_NEAR(p.groups[2].share_each / p.groups[9].share_each, std::pow(10.0 / 3, 0.7), 1e-6);
 }

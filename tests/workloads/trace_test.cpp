@@ -580,9 +580,9 @@ TEST(Trace, PopularityIsExactWhenAllKeysAreTracked) {
   const Folder folder;
   const auto w =
       make(trace_section(folder.file("t.csv", "t,k\n1,a\n1,b\n2,a\n3,c\n4,a\n"), kNamedColumns));
-  EXPECT_DOUBLE_EQ(w->popularity().top(1), 0.6);
-  EXPECT_DOUBLE_EQ(w->popularity().top(2), 0.8);
-  EXPECT_DOUBLE_EQ(w->popularity().top(3), 1);
+  EXPECT_DOUBLE_EQ(w->popularity().request_share_of_top_keys(1), 0.6);
+  EXPECT_DOUBLE_EQ(w->popularity().request_share_of_top_keys(2), 0.8);
+  EXPECT_DOUBLE_EQ(w->popularity().request_share_of_top_keys(3), 1);
   Request r{};
   std::vector<std::uint64_t> ranks;
   while (w->next(r)) ranks.push_back(*w->last_rank());
@@ -604,7 +604,7 @@ TEST(Trace, ReplaysTheBundledFlightsData) {
   const auto w = make(trace_section(SHARDSIM_SOURCE_DIR "/workloads/data/us_flights_2001q1.csv",
                                     R"("columns": { "time": "time_s", "key": "origin" })"));
   EXPECT_EQ(w->key_count(), 220);
-  EXPECT_NEAR(w->popularity().top(1), 0.055, 5e-4);
+  EXPECT_NEAR(w->popularity().request_share_of_top_keys(1), 0.055, 5e-4);
   const std::vector<Request> all = requests(*w, 30'000);
   EXPECT_EQ(all.size(), 20'000u);
   EXPECT_EQ(w->name_of(all[0].key), "DTW");

@@ -35,7 +35,7 @@ inline constexpr OperationId kReadModifyWrite{4};
 
 /// A `workload` section, parsed as in a config file.
 struct Section {
-  std::unique_ptr<WorkloadFactory> factory = built_in_workload();
+  std::unique_ptr<WorkloadFactory> factory = make_built_in_workload_factory();
   ReadReport report;
 
   explicit Section(const std::string& json, std::span<const Operation> operations = kOperations) {

@@ -299,7 +299,7 @@ void count_trace_rows(const FileLayout& layout, FileCounts& c) {
   }
   c.merged_rows = reader.merged_rows();
   c.dates = reader.has_dates();
-  c.layout = reader.layout();
+  c.layout = reader.describe_layout();
 }
 
 void count_list_rows(const FileLayout& layout, FileCounts& c) {
@@ -318,13 +318,13 @@ void count_list_rows(const FileLayout& layout, FileCounts& c) {
     for (std::string_view key; keys.next(key, weight);) {
       for (auto n = std::llround(weight * scale); n > 0; --n) c.keys.add(key);
     }
-    c.layout = keys.how_read();
+    c.layout = keys.describe_detected_format();
   } else if (layout.kind == FileKind::followers) {
     EdgeReader edges{file, file, false};
     for (std::pair<std::string_view, std::string_view> edge; edges.next(edge);) {
       c.keys.add(edge.second);
     }
-    c.layout = edges.how_read();
+    c.layout = edges.describe_detected_format();
   } else {
     TableReader videos{file, file, "catalogue", {"creator"}};
     for (auto found = videos.next(); found != TableReader::Found::end; found = videos.next()) {
@@ -338,18 +338,18 @@ void count_list_rows(const FileLayout& layout, FileCounts& c) {
         count_bad_row(c, fmt::format("{}:{}: the row has no creator", file, videos.line()));
       }
     }
-    c.layout = videos.layout();
+    c.layout = videos.describe_layout();
   }
 }
 
 void fill_key_statistics(const FileCounts& c, FileFacts& facts) {
-  const KeyCurve curve = c.keys.curve();
+  const KeyCurve curve = c.keys.frequency_histogram();
   const ZipfFit fit = fit_zipf(curve);
-  facts.keys = c.keys.keys();
+  facts.keys = c.keys.distinct_key_count();
   facts.exponent = fit.exponent;
   facts.keys_of_law = fit.keys;
   facts.gap = max_cdf_error(curve, fit);
-  for (KeyCensus::HotKey& key : c.keys.hottest(kMaxListedKeys)) {
+  for (KeyCensus::HotKey& key : c.keys.hottest_keys(kMaxListedKeys)) {
     facts.hottest.push_back({std::move(key.name), key.share});
   }
   const auto listed = static_cast<double>(facts.hottest.size());
@@ -363,9 +363,9 @@ FileFacts::Times arrival_statistics(const FileCounts& c) {
   FileFacts::Times t{.dates = c.dates,
                      .first_ns = rate.first_ns(),
                      .last_ns = rate.last_ns(),
-                     .parts = rate.parts(),
+                     .parts = rate.time_intervals(),
                      .busiest = rate.busiest(),
-                     .steps = rate.steps()};
+                     .steps = rate.rate_steps()};
   const std::vector<RateProfile::Dispersion> all = rate.dispersions();
   if (all.empty()) return t;
   // Report the most informative window: the one with the most significant burstiness or, if there
@@ -418,7 +418,7 @@ FileFacts analyze_data_file(const FitFileRequest& question) {
         fmt::format("{}: {}; a rate needs rows of different times", question.file,
                     c.keys.rows() == 1 ? "there is one row only" : "all rows have the same time"));
   }
-  if (c.keys.keys() < 2) {
+  if (c.keys.distinct_key_count() < 2) {
     throw UsageError(
         fmt::format("{}: all rows have the same key, {}, so there is nothing to spread over nodes. "
                     "--key names another column; if these are measurements of a database, --costs "

@@ -64,7 +64,7 @@ int advise_on_config(const Session& session, const AdviseArguments& a) {
     progress.clear();
     log_stream << log.add(so_far, trial, best).render(screen, level) << std::flush;
   };
-  options.stop = [&signal] { return signal.asked(); };
+  options.stop = [&signal] { return signal.requested(); };
   const Advice advice = advise_on(config, options);
   progress.clear();
   if (advice.trials.empty()) {
@@ -75,7 +75,7 @@ int advise_on_config(const Session& session, const AdviseArguments& a) {
   std::string file;
   if (advice.best != advice.as_it_is || a.json || !a.write.empty()) {
     const std::vector<std::string>& slo = a.objective.empty() ? config.objective : a.objective;
-    write_atomically(path, advised_config(config, advice, path, slo));
+    write_atomically(path, format_recommended_config(config, advice, path, slo));
     file = path.string();
   }
   if (a.json) {

@@ -56,8 +56,8 @@ BreakevenOptions parse_over_option(const std::string& over) {
     setting.insert(0, "/");
   }
   const auto from =
-      plain_number(option_value(over.substr(equals + 1, dots - equals - 1), "--over"));
-  const auto to = plain_number(option_value(over.substr(dots + 2), "--over"));
+      parse_any_quantity(option_value(over.substr(equals + 1, dots - equals - 1), "--over"));
+  const auto to = parse_any_quantity(option_value(over.substr(dots + 2), "--over"));
   if (!from || !to || (from->time != to->time && from->value != 0)) throw UsageError(malformed);
   if (from->value >= to->value) {
     throw UsageError(

@@ -61,7 +61,7 @@ std::string obtain_result_path(const Session& session, const std::string& given,
   std::error_code unknown;
   if (std::filesystem::is_directory(given, unknown)) return given;
   std::string file = resolve_config_path(given, &session.terminal);
-  if (is_result(read_whole(file))) return file;
+  if (is_result(read_entire_file(file))) return file;
   const bool single = load_config(file, {}, session.registries).points.size() == 1;
   RunArguments a;
   a.config = file;

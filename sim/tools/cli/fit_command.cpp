@@ -92,7 +92,7 @@ std::string default_config_path(const std::string& file) {
 /// The path of the config to write. Throws UsageError if it must not be replaced.
 std::string checked_config_path(const FitArguments& a) {
   std::string config = a.out.empty() ? default_config_path(a.files[0]) : a.out;
-  for (const std::string& file : a.files) mark_as_read(std::filesystem::path{file});
+  for (const std::string& file : a.files) protect_input_file(std::filesystem::path{file});
   check_writable(config);
   if (!a.overwrite && std::filesystem::exists(config)) {
     throw UsageError(

@@ -25,9 +25,9 @@ void handle_signals(sigset_t signals) {
   do {
     if (sigwait(&signals, &signal) != 0) return;
   } while (graceful_interrupt && first_signal.exchange(signal) == 0);
-  files_being_written().lock();  // never unlocked, so that no further write starts
-  if (this_rank() == 0) {        // under mpirun, only one process prints
-    const std::string last = last_written();
+  file_write_mutex().lock();  // never unlocked, so that no further write starts
+  if (this_rank() == 0) {     // under mpirun, only one process prints
+    const std::string last = last_written_path();
     const std::string message =
         std::string{isatty(STDERR_FILENO) == 1 ? "\r\x1b[K" : ""} + "shardsim: interrupted: " +
         (last.empty() ? "nothing was written" : "what was written last is " + last) + "\n";

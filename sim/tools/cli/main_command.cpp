@@ -199,7 +199,7 @@ int run_command(std::vector<std::string> arguments, const Registries& registries
                           .colour = given.colour,
                           .width = given.width};
   const Session session{registries, terminal};
-  forget_files_read();
+  clear_protected_input_files();
   register_metric_declarations([registries] { return metric_names(registries); });
   try {
     return parse_and_run(std::move(arguments), session);

@@ -106,7 +106,8 @@ std::pair<std::string, JsonValue> parse_swept_values(const std::string& over) {
     list.elements.push_back(option_value(over.substr(from, i - from), "--over"));
     from = i + 1;
   }
-  return {"/sweep/grid/" + pointer_step(as_pointer(over.substr(0, equals))), std::move(list)};
+  return {"/sweep/grid/" + escape_pointer_segment(to_json_pointer(over.substr(0, equals))),
+          std::move(list)};
 }
 
 }  // namespace
@@ -163,15 +164,15 @@ int run_config(const Session& session, const RunArguments& given) {
         a.config));
   }
   print_no_effect_warnings(session, a, config.without_effect);
-  if (!a.trace_out.empty()) check_trace(config, a.trace_out);
-  if (a.live) check_one_run(config, "--live");
+  if (!a.trace_out.empty()) validate_trace_output(config, a.trace_out);
+  if (a.live) require_single_run_config(config, "--live");
   if (!a.shard.empty()) return run_shard(session, a, config, parse_shard_option(a.shard));
   std::vector<RunEstimate> points;
   std::vector<ConfigWarning> warnings = config_warnings(config, points);
   bool noted = false;
   for (const ConfigWarning& d : warnings) {
     if (d.kind != Problem::Kind::long_run || a.quiet) continue;
-    tell(session.terminal, fmt::format("note: {}: {}", d.setting, d.sentence()));
+    tell(session.terminal, fmt::format("note: {}: {}", d.setting, d.problem_and_fix_text()));
     noted = true;
   }
   const bool takes_long = noted || warn_if_runs_take_long(session, a, config, points);

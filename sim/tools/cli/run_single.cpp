@@ -23,7 +23,7 @@ int status_of(const std::vector<Verdict>& verdicts) {
 std::string capacity_command_text(const RunArguments& a, const ConfigFile& config) {
   std::string command = "shardsim capacity " + quote_for_shell(a.config);
   for (const std::string& set : config.set) {
-    const std::string setting = as_pointer(set.substr(0, set.find('=')));
+    const std::string setting = to_json_pointer(set.substr(0, set.find('=')));
     if (setting != "/replications" && setting != "/rank_by" && setting != "/objective")
       command += " --set " + quote_for_shell(set);
   }
@@ -49,7 +49,7 @@ int run_single_simulation(const Session& session, const RunArguments& a, const C
   options.tables = !a.csv.empty();
   options.progress = [&](const RunProgress& p) {
     if (a.live) progress.print(live.take_due_lines(p));
-    progress.show(p.part(), static_cast<double>(p.requests));
+    progress.show(p.completed_fraction(), static_cast<double>(p.requests));
   };
   options.threads = effective_thread_count(a.jobs);
   Scenario& scenario = *config.first;

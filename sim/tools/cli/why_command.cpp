@@ -44,7 +44,7 @@ int explain_slowest_requests(const Session& session, const WhyArguments& a) {
   const Terminal& t = session.terminal;
   const ConfigFile config = load_config(resolve_config_path(a.config, &t),
                                         {.set = a.set, .seed = a.seed}, session.registries);
-  if (!a.trace_out.empty()) check_trace(config, a.trace_out);
+  if (!a.trace_out.empty()) validate_trace_output(config, a.trace_out);
   if (!a.out.empty()) check_writable(a.out);
   const bool on_screen = !a.quiet && !a.json && t.tables == TableFormat::text;
   ProgressBar progress{t, a.quiet};

@@ -79,7 +79,7 @@ std::vector<std::string> describe_unchecked_config_parts(const ConfigFile& confi
     parts.emplace_back("utilization in a closed loop");
   }
   for (const SystemKind* system : systems) {
-    for (const MetricName& metric : own_metric_names(*system)) {
+    for (const MetricName& metric : system_specific_metric_names(*system)) {
       if (metric.background != Background::none) add_once(parts, "background backlog");
     }
   }

@@ -91,7 +91,7 @@ void set_default_config_name(const std::string& file, JsonValue& config) {
 Problem located(Problem problem, const JsonValue& config, const std::string& file) {
   std::string pointer = problem.setting.starts_with('/') ? problem.setting : "";
   while (value_at(config, pointer) == nullptr) pointer.resize(pointer.rfind('/'));
-  problem.place = source_of(*value_at(config, pointer), file);
+  problem.place = value_origin_text(*value_at(config, pointer), file);
   return problem;
 }
 
@@ -179,7 +179,7 @@ std::optional<JsonValue> setting_value(const Point& point, const std::string& se
 
 std::string setting_text(const Point& point, const std::string& setting) {
   const std::optional<JsonValue> value = setting_value(point, setting);
-  return value ? value_text(compact(*value)) : "";
+  return value ? value_text(compact_json_text(*value)) : "";
 }
 
 std::string ConfigFile::folder_from(const std::filesystem::path& other) const {
@@ -214,10 +214,10 @@ ConfigFile config_from_text(const std::string& text, const std::string& file,
   }
   apply_setting_renames(root, file);
   set_default_config_name(file, root);
-  config.text = compact(without_expectations_and_answer(root, overrides));
+  config.text = compact_json_text(without_expectations_and_answer(root, overrides));
   config.set = overrides.set;
   for (const auto& [setting, value] : overrides.values) {
-    config.set.push_back(setting + "=" + compact(value));
+    config.set.push_back(setting + "=" + compact_json_text(value));
   }
   if (!overrides.rank_by.empty()) config.set.push_back("/rank_by=" + overrides.rank_by);
   if (overrides.seed) config.set.push_back("/seed=" + *overrides.seed);
@@ -229,8 +229,8 @@ ConfigFile config_from_text(const std::string& text, const std::string& file,
 
 ConfigFile load_config(const std::string& path, const ConfigOverrides& overrides,
                        const Registries& registries) {
-  const std::string text = as_utf8(read_whole(path));
-  mark_as_read(std::filesystem::path{path});
+  const std::string text = convert_to_utf8(read_entire_file(path));
+  protect_input_file(std::filesystem::path{path});
   constexpr std::size_t kMaxBytes = std::size_t{8} << 20;
   if (text.size() > kMaxBytes && !is_result(text)) {
     throw UsageError(

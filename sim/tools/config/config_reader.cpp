@@ -80,7 +80,9 @@ class ConfigReader {
   }
 
  private:
-  std::string location(const JsonValue& value) const { return source_of(value, config_.file); }
+  std::string location(const JsonValue& value) const {
+    return value_origin_text(value, config_.file);
+  }
 
   void add_config_error(const JsonValue& value, std::string setting, std::string what,
                         std::string instead = {}) {
@@ -114,7 +116,7 @@ class ConfigReader {
       const auto& [name, value] = member;
       if (name == "$schema" || std::ranges::find(names, name) != names.end()) return false;
       std::string hint = did_you_mean(name, names);
-      if (hint.empty()) hint = known_.hint("/" + pointer_step(name));
+      if (hint.empty()) hint = known_.hint("/" + escape_pointer_segment(name));
       if (hint.empty()) hint = fmt::format("; there are {}", fmt::join(names, ", "));
       add_config_error(value, "/" + name, "there is no such setting" + hint);
       return true;
@@ -145,8 +147,9 @@ class ConfigReader {
   void read_tie_threshold(const JsonValue& value) {
     config_.matters = value.is_number() ? value.number() : -1;
     if (config_.matters >= 0 && config_.matters < 1) return;
-    add_config_error(value, "/matters",
-                     compact(value) + " is not a fraction from 0 to below 1, such as 0.1");
+    add_config_error(
+        value, "/matters",
+        compact_json_text(value) + " is not a fraction from 0 to below 1, such as 0.1");
   }
 
   void read_rank_by(JsonValue value) {
@@ -164,7 +167,7 @@ class ConfigReader {
     const double n = value.is_number() ? value.number() : 0;
     if (!(n >= 1 && n <= 10'000) || n != std::floor(n)) {
       return add_config_error(value, "/replications",
-                              compact(value) + " is not a whole number from 1 to 10000");
+                              compact_json_text(value) + " is not a whole number from 1 to 10000");
     }
     config_.replications = static_cast<std::uint32_t>(n);
     config_.replications_given = true;
@@ -230,12 +233,12 @@ class ConfigReader {
     Selection selection;
     for (const auto& [pointer, value] : values) {
       const JsonValue* now = pins_.empty() ? &value : value_at(config, pointer);
-      if (now != nullptr) selection.emplace_back(pointer, compact(*now));
+      if (now != nullptr) selection.emplace_back(pointer, compact_json_text(*now));
     }
     std::ranges::move(expand_shorthands(config, values, config_), std::back_inserter(errors_));
     if (!pins_.empty()) {
       // Combinations that differ only in overridden settings are duplicates and run once.
-      if (!seen_.insert(compact(config)).second) return;
+      if (!seen_.insert(compact_json_text(config)).second) return;
       for (auto& [pointer, text] : selection) {  // a pinned shorthand overrides swept numbers
         const JsonValue* now = value_at(config, pointer);
         if (now != nullptr && now->is_number()) text = now->text;
@@ -253,7 +256,7 @@ class ConfigReader {
     }
     for (std::size_t i = 0; i < scenario.accept.size(); ++i) {
       const std::string at = fmt::format("/accept/{}", i);
-      check_setting_name(as_pointer(scenario.accept[i]), *value_at(config, at), at);
+      check_setting_name(to_json_pointer(scenario.accept[i]), *value_at(config, at), at);
     }
     has_study_ = has_study_ || scenario.study() != nullptr;
     if (!config_.expectations.empty() || !config_.answer.empty() || !config_.show.empty() ||
@@ -268,7 +271,7 @@ class ConfigReader {
         .seed = scenario.seed,
         .cores = static_cast<double>(scenario.cluster.nodes) * scenario.cluster.node.servers,
         .closed_loop = process != report.values.end() && process->value == R"("closed_loop")",
-        .stationary = scenario.study() == nullptr && scenario.stationary()};
+        .stationary = scenario.study() == nullptr && scenario.has_static_cluster_and_placement()};
     selections_.push_back(selection);
     for (std::uint32_t r = 0; r < config_.replications; ++r) {
       config_.points.push_back(replicated(first, r));
@@ -318,7 +321,8 @@ class ConfigReader {
     std::vector<Selection> written;
     for (const SweepValues& values : combinations) {
       Selection& one = written.emplace_back();
-      for (const auto& [pointer, value] : values) one.emplace_back(pointer, compact(value));
+      for (const auto& [pointer, value] : values)
+        one.emplace_back(pointer, compact_json_text(value));
     }
     std::erase_if(config_.expectations, [&](const Expectation& e) {
       const std::vector<std::string> missing = unmatched_selections({&e, 1}, selections_);
@@ -398,7 +402,7 @@ class ConfigReader {
 JsonValue without_expectations_and_answer(JsonValue root, const ConfigOverrides& overrides) {
   if (!overrides.built_in || !overrides.changes_settings()) return root;
   const bool own_expect = std::ranges::any_of(overrides.set, [](const std::string& set) {
-    return is_within(as_pointer(set.substr(0, set.find('='))), "/expect");
+    return is_within(to_json_pointer(set.substr(0, set.find('='))), "/expect");
   });
   std::erase_if(root.members, [&](const auto& member) {
     return member.first == "answer" || (member.first == "expect" && !own_expect);

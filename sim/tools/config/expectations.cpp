@@ -33,7 +33,7 @@ class ExpectReader {
 
   Expectation read(const JsonValue& entry, const std::string& at) {
     Expectation e;
-    e.where = fmt::format("{}: {}", source_of(entry, file_), at);
+    e.where = fmt::format("{}: {}", value_origin_text(entry, file_), at);
     if (entry.is_string()) return parse_short_expectation(std::move(e), entry, at);
     if (!entry.is_object()) {
       add_config_error(
@@ -96,7 +96,7 @@ class ExpectReader {
     return shown.name();
   }
   void add_config_error(const JsonValue& value, const std::string& at, const std::string& what) {
-    errors_.push_back({.setting = at, .what = what, .place = source_of(value, file_)});
+    errors_.push_back({.setting = at, .what = what, .place = value_origin_text(value, file_)});
   }
 
  private:
@@ -179,8 +179,8 @@ class ExpectReader {
   /// An example of a metric that fits `pattern`, for a message. Wildcards are filled in from
   /// `written` where possible.
   std::string example_metric(std::string_view pattern, std::string_view written) const {
-    const std::vector<std::string> steps = pointer_steps(written);
-    const std::vector<std::string> all = pointer_steps(pattern);
+    const std::vector<std::string> steps = split_json_pointer(written);
+    const std::vector<std::string> all = split_json_pointer(pattern);
     std::string name;
     for (std::size_t i = 0; i < all.size(); ++i) {
       const bool is_written = i + 1 < steps.size();
@@ -246,7 +246,7 @@ class ExpectReader {
       return s;
     }
     for (const auto& [pointer, wanted] : value.members) {
-      s.emplace_back(as_pointer(pointer), compact(wanted));
+      s.emplace_back(to_json_pointer(pointer), compact_json_text(wanted));
     }
     return s;
   }

@@ -49,7 +49,8 @@ std::filesystem::path write_to_cache(const std::vector<EmbeddedFile>& files) {
       for (const EmbeddedFile& f : files) {
         std::error_code ignored;
         const std::filesystem::path file = folder / f.path;
-        if (std::filesystem::is_regular_file(file, ignored) && read_whole(file) == f.text) continue;
+        if (std::filesystem::is_regular_file(file, ignored) && read_entire_file(file) == f.text)
+          continue;
         write_atomically(file, f.text);
       }
       return folder;
@@ -123,7 +124,7 @@ BuiltInScenario parse_built_in_scenario(const std::filesystem::path& path, std::
 
 std::string read_file_if_readable(const std::filesystem::path& path) {
   try {
-    return read_whole(path);
+    return read_entire_file(path);
   } catch (const UsageError&) {
     return {};
   }
@@ -225,7 +226,7 @@ std::string resolve_config_path(const std::string& written, const Terminal* note
   const bool plain = written.find('/') == std::string::npos && !written.ends_with(".json");
   if (!file.empty()) {
     if (std::filesystem::is_regular_file(file, ignored))
-      unpack_data_files_for_rerun(read_whole(file));
+      unpack_data_files_for_rerun(read_entire_file(file));
     if (!plain || notes == nullptr) return file;
     const std::vector<std::string> others = matching_scenario_paths(written, built_in_scenarios());
     if (!others.empty()) {

@@ -32,8 +32,9 @@ void InputDefaults::set_key_count(JsonValue& point, Scenario& scenario) const {
 // or a warm-up beyond the trace make the shorter run invalid, and then the default duration stays.
 void InputDefaults::set_duration(JsonValue& point, Scenario& scenario) {
   if (point.find("duration") != nullptr) return;
-  const auto [length, is_new] = trace_lengths_.try_emplace(compact(*point.find("workload")));
-  if (is_new) length->second = workload_of(scenario)->length();
+  const auto [length, is_new] =
+      trace_lengths_.try_emplace(compact_json_text(*point.find("workload")));
+  if (is_new) length->second = build_scenario_workload(scenario)->length();
   if (!length->second) return;
   constexpr Duration kDrainTime = std::chrono::milliseconds{100};
   const auto end = std::chrono::ceil<std::chrono::milliseconds>(*length->second + kDrainTime);

@@ -71,7 +71,8 @@ class ShorthandExpander {
       set_quorum_from_level(kConsistencySetting, value, kWriteQuorumSetting);
     }
     for (const auto& [name, level] : value.members) {
-      const std::string at = fmt::format("{}/{}", kConsistencySetting, pointer_step(name));
+      const std::string at =
+          fmt::format("{}/{}", kConsistencySetting, escape_pointer_segment(name));
       if (name == "reads" || name == "read") {
         set_quorum_from_level(at, level, kReadQuorumSetting);
       } else if (name == "writes" || name == "write") {
@@ -101,7 +102,7 @@ class ShorthandExpander {
     const double keys = static_cast<double>(size.value->count) / per_key;
     if (keys < 1) {
       return add_config_error(kDataSizeSetting, value,
-                              compact(value) + " is less than one replicated record",
+                              compact_json_text(value) + " is less than one replicated record",
                               "at least " + readable_bytes(per_key));
     }
     set_expanded_setting(kDataSizeSetting, value, kKeyCountSetting,
@@ -129,7 +130,7 @@ class ShorthandExpander {
     errors_.push_back({.setting = std::move(setting),
                        .what = std::move(what),
                        .instead = std::move(instead),
-                       .place = source_of(value, file_)});
+                       .place = value_origin_text(value, file_)});
   }
 
   /// Sets `target` for the shorthand at `at`, unless a source of higher precedence has set it.
@@ -152,7 +153,7 @@ class ShorthandExpander {
                              std::string_view target) {
     const std::uint64_t quorum = quorum_of_consistency_level(level.text, replicas_);
     if (quorum == 0) {
-      return add_config_error(at, level, compact(level) + " is not a consistency level",
+      return add_config_error(at, level, compact_json_text(level) + " is not a consistency level",
                               "one of \"ONE\", \"QUORUM\", \"ALL\"");
     }
     set_expanded_setting(at, level, target, JsonValue::of_number(fmt::format("{}", quorum)));

@@ -64,7 +64,7 @@ std::string expand_column_spec(std::string_view written) {
       .metric = resolve_metric_pointer(trimmed(condition ? condition->metric : written)),
       .worst = worst && !condition};
   if (condition) {
-    const auto bound = plain_number(JsonValue::of_string(std::string{condition->bound}));
+    const auto bound = parse_any_quantity(JsonValue::of_string(std::string{condition->bound}));
     const bool in_us = shown.metric.find("_us") != std::string::npos;
     if (bound) shown.bound = bound->value * (bound->time && in_us ? 1e6 : 1);
     shown.sign = std::string{condition->sign} + (condition->or_equal ? "=" : "");

@@ -58,7 +58,7 @@ class SweepReader {
           value, "/sweep",
           fmt::format("there is no \"{}\"; one of {}; did you mean {{ \"grid\": {{ \"{}\": {} }} "
                       "}}?",
-                      name, all, name, compact(value)));
+                      name, all, name, compact_json_text(value)));
     } else {
       add_config_error(
           value, at,
@@ -88,7 +88,7 @@ class SweepReader {
       const JsonValue& name = names.elements[i];
       if (!seen.insert(name.text).second) {
         return add_config_error(name, "/sweep/names",
-                                fmt::format("two points are called {}", compact(name)));
+                                fmt::format("two points are called {}", compact_json_text(name)));
       }
       points[i].emplace_back(std::string{kPointName}, name);
     }
@@ -113,7 +113,8 @@ class SweepReader {
     for (const SweepValues& values : points) {
       std::string point;
       for (const auto& [pointer, value] : values) {
-        point += fmt::format("{}{} {}", point.empty() ? "" : ", ", pointer, compact(value));
+        point +=
+            fmt::format("{}{} {}", point.empty() ? "" : ", ", pointer, compact_json_text(value));
       }
       if (seen.insert(point).second) continue;
       return add_config_error(values.back().second, "/sweep",
@@ -121,7 +122,7 @@ class SweepReader {
     }
   }
   void add_config_error(const JsonValue& value, const std::string& at, const std::string& what) {
-    errors_.push_back({.setting = at, .what = what, .place = source_of(value, file_)});
+    errors_.push_back({.setting = at, .what = what, .place = value_origin_text(value, file_)});
   }
   static void apply_cartesian_product(std::vector<SweepValues>& points,
                                       const std::vector<SweepValues>& by) {
@@ -169,7 +170,7 @@ class SweepReader {
       const auto* list = read_swept_values(pointer, value, at);
       if (list == nullptr) continue;
       std::vector<SweepValues> one;
-      for (const JsonValue& v : *list) one.push_back({{as_pointer(pointer), v}});
+      for (const JsonValue& v : *list) one.push_back({{to_json_pointer(pointer), v}});
       apply_cartesian_product(points, one);
     }
     return points;
@@ -190,7 +191,7 @@ class SweepReader {
         continue;
       }
       for (std::size_t i = 0; i < list->size(); ++i)
-        points[i].emplace_back(as_pointer(pointer), (*list)[i]);
+        points[i].emplace_back(to_json_pointer(pointer), (*list)[i]);
     }
     return points;
   }
@@ -209,7 +210,7 @@ class SweepReader {
       }
       SweepValues point;
       for (const auto& [pointer, value] : element.members) {
-        point.emplace_back(as_pointer(pointer), value);
+        point.emplace_back(to_json_pointer(pointer), value);
       }
       points.push_back(std::move(point));
     }
@@ -276,7 +277,8 @@ SweepValues override_values(const ConfigOverrides& overrides, std::vector<Proble
           {.what = "must be KEY=VALUE, such as cluster.nodes=20", .place = "--set " + set});
       continue;
     }
-    values.emplace_back(as_pointer(set.substr(0, at)), option_value(set.substr(at + 1), "--set"));
+    values.emplace_back(to_json_pointer(set.substr(0, at)),
+                        option_value(set.substr(at + 1), "--set"));
   }
   values.insert(values.end(), overrides.values.begin(), overrides.values.end());
   if (!overrides.rank_by.empty()) {

@@ -63,7 +63,7 @@ Struct settings_in(const JsonValue& object) {
 template <DescribesFields Struct>
 std::vector<std::string> names_of_fields() {
   Struct blank;
-  return top_names([&](Fields& f) { f.add(blank); });
+  return top_level_field_names([&](Fields& f) { f.add(blank); });
 }
 
 }  // namespace shardsim

@@ -61,7 +61,7 @@ class WarningCollector {
           fmt::format("; similar at {} more point{}", where.similar, where.similar > 1 ? "s" : "");
     }
     for (ConfigWarning& d : warnings_) {
-      d.finding = {d.kind, d.setting, d.sentence()};
+      d.finding = {d.kind, d.setting, d.problem_and_fix_text()};
       d.said = d.text();
     }
     return std::move(warnings_);
@@ -71,7 +71,7 @@ class WarningCollector {
   void check_point(const Point& point, const Scenario& scenario) {
     try {
       for (Problem& p : scenario_warnings(scenario, runs_.emplace_back())) {
-        const auto is_it = [&](const std::string& a) { return as_pointer(a) == p.setting; };
+        const auto is_it = [&](const std::string& a) { return to_json_pointer(a) == p.setting; };
         if (std::ranges::any_of(scenario.accept, is_it)) continue;
         const std::string text = p.text();
         const auto [first, is_new] =
@@ -147,7 +147,7 @@ std::string warnings_json(std::span<const ConfigWarning> warnings) {
     for (const auto& [pointer, value] : d.point) {
       point[pointer] = nlohmann::ordered_json::parse(value, nullptr, false);
     }
-    all.push_back({{"setting", d.setting}, {"text", d.sentence()}, {"point", point}});
+    all.push_back({{"setting", d.setting}, {"text", d.problem_and_fix_text()}, {"point", point}});
   }
   return all.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
 }

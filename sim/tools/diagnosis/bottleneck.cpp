@@ -145,7 +145,8 @@ class Diagnoser {
       return diagnose_throttling();
     if (has_high_error_rate() &&
         2 * error_rate_of_cause("timeout") >= error_rate_of_cause("total")) {
-      const auto too_slow = too_slow_for_clients(scenario_, estimate(scenario_).pilot);
+      const auto too_slow =
+          describe_operations_exceeding_timeout(scenario_, estimate_run_cost(scenario_).pilot);
       if (!too_slow.empty()) {
         return {Bottleneck::timeout, "client timeout: " + too_slow[0], "Raise /clients/timeout."};
       }

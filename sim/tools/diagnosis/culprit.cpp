@@ -80,7 +80,7 @@ std::optional<Culprit> find_culprit_setting(const ConfigFile& config, std::size_
     requests.push_back({.id = fmt::format("{}", i), .run = [&, i](const RunOptions& options) {
                           const auto changed =
                               i == 0 ? alone : *changes.config_with_changes({tried[i - 1]});
-                          return simulate(length.of(changed.scenario(0)), options);
+                          return simulate(length.shorten(changed.scenario(0)), options);
                         }});
   }
   Runner runner{{}};
@@ -107,7 +107,8 @@ std::optional<Culprit> find_culprit_setting(const ConfigFile& config, std::size_
                   .after = symptoms_of(*runs[best + 1])};
   const bool appends = pointer.ends_with("/-");  // an append changes the whole list setting
   if (appends) culprit.pointer.resize(pointer.size() - 2);
-  if (const JsonValue* now = value_at(resolved, culprit.pointer)) culprit.now = compact(*now);
+  if (const JsonValue* now = value_at(resolved, culprit.pointer))
+    culprit.now = compact_json_text(*now);
   if (appends) {
     const std::string list = culprit.now.empty() ? "[]" : culprit.now;
     const std::string others = list.substr(0, list.rfind(']'));

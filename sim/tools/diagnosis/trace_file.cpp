@@ -136,7 +136,7 @@ class TraceWriter {
   }
   static Json trace_event_args(const TracedRequest& request) {
     const LatencyParts& p = request.of.parts;
-    return {{"latency_us", microseconds(request.of.took())},
+    return {{"latency_us", microseconds(request.of.latency())},
             {"attempts", request.of.attempts},
             {"client_us", microseconds(p.client_wait)},
             {"network_us", microseconds(p.network)},
@@ -160,11 +160,11 @@ class TraceWriter {
   /// Replies that arrived after the request ended follow at the end.
   void write_request(std::size_t i) {
     const TracedRequest& r = trace_.requests[i];
-    const Track track =
-        new_track(r.slowest ? kSlowestProcess : kSampledProcess,
-                  fmt::format("{}, {}", format_request_title(r),
-                              r.of.failure == Failure::none ? readable_us(microseconds(r.of.took()))
-                                                            : "failed"));
+    const Track track = new_track(
+        r.slowest ? kSlowestProcess : kSampledProcess,
+        fmt::format(
+            "{}, {}", format_request_title(r),
+            r.of.failure == Failure::none ? readable_us(microseconds(r.of.latency())) : "failed"));
     Slice whole{.name = format_request_title(r),
                 .begin = r.of.request.intended_start,
                 .end = r.of.end,
@@ -333,7 +333,7 @@ void require_single_run_config(const ConfigFile& config, const std::string& opti
   if (config.points.size() > config.replications) {
     std::string first;
     for (const auto& [setting, value] : config.points[0].values) {
-      first += " --set " + shell_word(setting + "=" + value);
+      first += " --set " + quote_for_shell(setting + "=" + value);
     }
     throw UsageError(
         fmt::format("{}: needs a single run, but {} has {} points; to choose the first, add{}",
@@ -354,8 +354,9 @@ std::string write_trace(const Session& session, const ConfigFile& config,
                         const NotableRequests& requests, const std::string& file, bool quiet) {
   const Scenario& scenario = *config.first;
   ProgressBar progress{session.terminal, quiet};
-  const RequestTrace trace = trace_requests(
-      scenario, requests, [&](const RunProgress& p) { progress.show(p.part(), 0, "trace"); });
+  const RequestTrace trace = trace_requests(scenario, requests, [&](const RunProgress& p) {
+    progress.show(p.completed_fraction(), 0, "trace");
+  });
   progress.clear();
   write_atomically(file, trace_text(trace, scenario.operations(), config.name));
   const auto slowest = std::ranges::count(trace.requests, true, &TracedRequest::slowest);

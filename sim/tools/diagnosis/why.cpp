@@ -66,7 +66,7 @@ DataTable slowest_requests_table(std::span<const PointDiagnosis> points) {
     for (const EndedRequest& r : p.requests.slowest()) {
       std::vector<TableCell> row{
           fmt::format("{} {}", p.operations[r.request.operation.index()].name, r.key),
-          fmt::format("{:.3f}s", request_start_s(r)), cell(r.took())};
+          fmt::format("{:.3f}s", request_start_s(r)), cell(r.latency())};
       for (const auto part : parts) {
         row.push_back(r.parts.*part > Duration{0} ? TableCell{cell(r.parts.*part)} : "0");
       }
@@ -127,7 +127,7 @@ std::vector<PointDiagnosis> diagnose_points(const ConfigFile& config, const WhyO
   const double total_runs = static_cast<double>(count) * (options.trace_slowest ? 2 : 1);
   double runs_done = 0;
   const auto progress = [&](const RunProgress& p) {
-    options.progress((runs_done + p.part()) / total_runs);
+    options.progress((runs_done + p.completed_fraction()) / total_runs);
   };
   std::vector<PointDiagnosis> points;
   for (std::size_t i = 0; i < config.points.size(); i += config.replications) {
@@ -142,7 +142,8 @@ std::vector<PointDiagnosis> diagnose_points(const ConfigFile& config, const WhyO
     if (!options.trace_slowest || requests.slowest().empty()) continue;
     std::optional<TracedRequest>& slowest = points.back().slowest;
     for (const TracedRequest& r : trace_requests(*scenario, requests, progress).requests) {
-      if (r.slowest && r.of.took() > (slowest ? slowest->of.took() : Duration{0})) slowest = r;
+      if (r.slowest && r.of.latency() > (slowest ? slowest->of.latency() : Duration{0}))
+        slowest = r;
     }
     ++runs_done;
   }
@@ -181,7 +182,7 @@ std::string why_json(const ConfigFile& config, std::span<const PointDiagnosis> p
       slowest.push_back({{"operation", p.operations[r.request.operation.index()].name},
                          {"key", r.key},
                          {"at_s", request_start_s(r)},
-                         {"latency_us", seconds(r.took()) * 1e6}});
+                         {"latency_us", seconds(r.latency()) * 1e6}});
       for (const auto& [name, part] : kLatencyColumns) {
         slowest.back()[fmt::format("{}_us", name)] = seconds(r.parts.*part) * 1e6;
       }

@@ -196,7 +196,7 @@ std::string cost_config(const CalibratedCosts& calibrated, std::uint32_t cores, 
   }}
 }}
 )",
-      compact(JsonValue::of_string(name)), run_s, warmup_ms, cores,
+      compact_json_text(JsonValue::of_string(name)), run_s, warmup_ms, cores,
       format_wakeup_and_pause_settings(costs) + format_write_ahead_log_settings(costs.log), files,
       format_service_time_settings(costs), network_text(reads ? costs.reads : costs.writes),
       workload);

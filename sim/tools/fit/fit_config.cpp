@@ -34,7 +34,9 @@ std::string format_three_digits(Duration d) {
       std::max(1.0, round_significant(static_cast<double>(d.count()), 3)))});
 }
 
-std::string json_quoted(const std::string& text) { return compact(JsonValue::of_string(text)); }
+std::string json_quoted(const std::string& text) {
+  return compact_json_text(JsonValue::of_string(text));
+}
 
 /// Joins items with commas, in lines of at most 100 characters.
 std::string comma_separated_lines(const std::vector<std::string>& items, std::size_t indent) {
@@ -223,7 +225,7 @@ std::string fitted_config_text(const FileFacts& facts, const SystemKind& system,
   if (!choices.replay || !can_replay_operations_from_file(facts, system))
     workload += format_operation_mix_setting(facts, system);
   if (facts.sizes && !choices.replay) {
-    workload += ",\n    \"value_size\": " + compact(json_of(facts.sizes->measured));
+    workload += ",\n    \"value_size\": " + compact_json_text(json_of(facts.sizes->measured));
   }
   std::string sweep;
   if (!system.tables.compare.empty()) {
@@ -275,13 +277,13 @@ const SystemKind* detect_system(const FileFacts& facts, const std::string& file,
       names = "video creator";
       break;
   }
-  const std::vector<std::string> words = words_in(names);
+  const std::vector<std::string> words = split_into_words(names);
   const SystemKind* best = nullptr;
   int max_score = 1;
   for (const SystemKind* system : registries.systems) {
     int score = 0;
-    const std::vector<std::string> keys = words_in(system->tables.keys);
-    for (const std::string& word : words_in(system->tables.about)) {
+    const std::vector<std::string> keys = split_into_words(system->tables.keys);
+    for (const std::string& word : split_into_words(system->tables.about)) {
       if (std::ranges::find(words, word) != words.end()) score += 2;
     }
     for (std::size_t i = 0; i < keys.size(); ++i) {
@@ -309,7 +311,7 @@ FittedConfig fitted_config(const FileFacts& facts, const SystemKind& system,
   const std::string text = fitted_config_text(facts, system, drawn, kProbeRate);
   const ConfigFile config = config_from_text(text, choices.config, {}, registries);
   const double utilization_per_op =
-      estimate(*config.first).mean_utilisation / kProbeRate;  // at 1 op/s
+      estimate_run_cost(*config.first).mean_utilisation / kProbeRate;  // at 1 op/s
   const double target_rate = round_significant(kTargetUtilization / utilization_per_op, 2);
   const std::string change = fmt::format(
       "The config uses {} ({} CPU utilization) so that designs differ; --rate sets another",

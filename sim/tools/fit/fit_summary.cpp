@@ -187,11 +187,12 @@ std::string merged_rows_text(const FileFacts& f) {
   return fmt::format(
       "{} line items into {}: consecutive rows with the same \"{}\" and key (--order-id none keeps "
       "every row)",
-      with_commas(f.rows + f.merged_rows), counted(f.rows, "order"), f.order_id);
+      format_with_commas(f.rows + f.merged_rows), format_count_with_noun(f.rows, "order"),
+      f.order_id);
 }
 
 Document file_facts_document(const FileFacts& f, const std::string& file, bool utf8) {
-  std::string head = fmt::format("{} {}", with_commas(f.rows), file_kind_noun(f.kind));
+  std::string head = fmt::format("{} {}", format_with_commas(f.rows), file_kind_noun(f.kind));
   if (f.times) {
     const FileFacts::Times& t = *f.times;
     head += t.dates ? fmt::format(", {} UTC", format_utc_range(t.first_ns, t.last_ns)) : "";
@@ -205,7 +206,8 @@ Document file_facts_document(const FileFacts& f, const std::string& file, bool u
   if (f.merged_rows > 0) doc.value("Merged", merged_rows_text(f));
   if (f.bad_rows > 0) {
     doc.value("Skipped",
-              fmt::format("{}; the first: {}", counted(f.bad_rows, "unreadable row"), f.first_bad));
+              fmt::format("{}; the first: {}", format_count_with_noun(f.bad_rows, "unreadable row"),
+                          f.first_bad));
   }
   if (f.times) add_arrival_statistics(doc, *f.times, utf8);
   add_key_statistics(doc, f);

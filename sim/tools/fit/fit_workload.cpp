@@ -27,7 +27,7 @@ std::vector<std::string> key_column_words(const SystemKind* chosen, const Regist
   std::vector<std::vector<std::string>> all;
   std::vector<std::string> best_first;
   for (const SystemKind* system : registries.systems) {
-    all.push_back(words_in(system->tables.keys));
+    all.push_back(split_into_words(system->tables.keys));
     if (system == chosen) best_first = all.back();
   }
   for (std::size_t i = 0; i < 20; ++i) {

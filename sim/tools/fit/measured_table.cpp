@@ -48,7 +48,7 @@ Names words_of_column(std::string name) {
     const bool quantile = at > 0 && name[at - 1] >= '0' && name[at - 1] <= '9';
     name.replace(at, 1, quantile ? "th" : " percent ");
   }
-  Names words = words_in(name);
+  Names words = split_into_words(name);
   const bool quantile = contains_any_word(words, " percentile pctl quantile ");
   for (std::string& word : words) {
     const std::size_t digits = word.find_first_not_of("0123456789");
@@ -142,7 +142,7 @@ MeasuredTable::MeasuredTable(const std::string& file, const MeasuredFiles& optio
   }
   // A cumulative total is redundant beside a per-second throughput.
   if (has(Role::time) && has(Role::requests) && has(Role::throughput) &&
-      contains_any_word(words_in(name(Role::requests)), " total ")) {
+      contains_any_word(split_into_words(name(Role::requests)), " total ")) {
     columns_[column_index_of(Role::requests)].role = Role::other;
   }
   for (const auto& [column, role] : {std::pair{options.time, Role::time},
@@ -160,7 +160,7 @@ MeasuredTable::MeasuredTable(const std::string& file, const MeasuredFiles& optio
     }
     columns_[named].role = role;
   }
-  if (has(Role::time)) times_ = TimeColumn{unit_in_name(name(Role::time))};
+  if (has(Role::time)) times_ = TimeColumn{time_unit_from_column_name(name(Role::time))};
 }
 
 void MeasuredTable::detect_pg_stat_statements() {
@@ -187,7 +187,7 @@ void MeasuredTable::choose_cpu_columns() {
   bool whole = false;
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     if (columns_[i].role != Role::processor) continue;
-    if (contains_any_word(words_in(reader_.columns()[i]), " user usr sys system kernel ")) {
+    if (contains_any_word(split_into_words(reader_.columns()[i]), " user usr sys system kernel ")) {
       parts.push_back(&columns_[i]);
     } else if (std::exchange(whole, true)) {
       columns_[i].role = Role::other;
@@ -289,7 +289,7 @@ MeasuredTable::Field MeasuredTable::parse_field(std::size_t column) const {
   const std::string_view text = trimmed_field(reader_.fields()[column]);
   const std::size_t end = text.find_last_of("0123456789") + 1;
   const std::string_view unit = trimmed_field(text.substr(end));
-  const double seconds = unit.empty() ? 0 : seconds_per_unit(words_in(unit));
+  const double seconds = unit.empty() ? 0 : seconds_per_unit(split_into_words(unit));
   if (end == 0 || (!unit.empty() && seconds == 0 && unit != "%")) return {};
   double number = 0;
   using Outcome = NumberColumn::Outcome;
@@ -352,7 +352,8 @@ double MeasuredTable::timestamp_s() {
 
 double MeasuredTable::kib() const {
   const double size = number(Role::size, 0);
-  const bool in_kib = has(Role::size) && contains_any_word(words_in(name(Role::size)), " kib kb ");
+  const bool in_kib =
+      has(Role::size) && contains_any_word(split_into_words(name(Role::size)), " kib kb ");
   return std::isnan(size) ? 0 : size / (in_kib ? 1 : 1024);
 }
 

@@ -68,7 +68,7 @@ class MeasuredTable {
   double processor_s() const;
   /// The row's timestamp in seconds; NaN if it has none.
   double timestamp_s();
-  bool since_1970() const { return times_.since_1970(); }
+  bool since_1970() const { return times_.has_absolute_times(); }
   double kib() const;
   /// The name of the first column with this role.
   const std::string& name(Role role) const { return reader_.columns()[column_index_of(role)]; }

@@ -156,7 +156,7 @@ bool is_write_operation(std::string_view operation, bool otherwise) {
       "get",       "read",   "select", "mget",  "hget",   "hgetall", "hmget",
       "lrange",    "zrange", "head",   "scan",  "lookup", "exists",  "smembers",
       "sismember", "zscore", "llen",   "range", "list",   "ping"};
-  for (std::string word : words_in(operation)) {
+  for (std::string word : split_into_words(operation)) {
     while (!word.empty() && word.back() >= '0' && word.back() <= '9') word.pop_back();
     if (std::ranges::find(kWrites, word) != kWrites.end()) return true;
     if (std::ranges::find(kReads, word) != kReads.end()) return false;

@@ -172,7 +172,7 @@ Explanation Explainer::explain_system(const SystemKind& system) const {
     if (r.pointer != "/cluster/node/database") continue;
     e.settings.emplace_back(r).default_value = fmt::format("\"{}\"", system.database);
   }
-  e.metrics = own_metric_names(system);
+  e.metrics = system_specific_metric_names(system);
   e.operations.assign(system.operations.begin(), system.operations.end());
   e.example = system.example;
   return e;
@@ -195,7 +195,7 @@ void Explainer::add_studies(const std::string& name, Explanations& found) const 
 
 bool Explainer::add_setting(const std::string& name, Explanations& found) const {
   const std::size_t before = found.size();
-  const std::string pointer = as_pointer(name);
+  const std::string pointer = to_json_pointer(name);
   for (const FieldRow& r : rows_) {
     if (r.pointer != pointer) continue;
     std::vector<FieldRow> members =
@@ -212,7 +212,7 @@ bool Explainer::add_setting(const std::string& name, Explanations& found) const 
 }
 
 void Explainer::add_settings_by_suffix(const std::string& name, Explanations& found) const {
-  const std::string suffix = as_pointer(name);
+  const std::string suffix = to_json_pointer(name);
   std::vector<FieldRow> rows;
   std::string last_object;
   // Alternatives, such as placement strategies, may declare the same setting; it is shown once.

@@ -29,7 +29,7 @@ nlohmann::ordered_json reference_result(const std::string& config) {
   for (const auto& folder : {configs / "..", installed_folder(), source_folder()}) {
     if (text || folder.empty()) continue;
     file = (folder / reference).lexically_normal();
-    if (std::filesystem::exists(file, unknown)) text = read_whole(file);
+    if (std::filesystem::exists(file, unknown)) text = read_entire_file(file);
   }
   if (!text) return {};
   nlohmann::ordered_json all = nlohmann::ordered_json::parse(*text, nullptr, false);

@@ -23,7 +23,7 @@ void declare_top_level_settings(Fields& f) {
 
 nlohmann::ordered_json::json_pointer schema_location(std::string_view setting) {
   std::string location;
-  for (const std::string& step : pointer_steps(setting)) {
+  for (const std::string& step : split_json_pointer(setting)) {
     location += step.starts_with('<') ? "/items" : "/properties/" + step;
   }
   return nlohmann::ordered_json::json_pointer{location};
@@ -32,7 +32,7 @@ nlohmann::ordered_json::json_pointer schema_location(std::string_view setting) {
 nlohmann::ordered_json shorthand_schema(const FieldRow& row) {
   if (row.pointer == kDataSizeSetting) {
     return {{"type", nlohmann::ordered_json::array({"string", "integer"})},
-            {"pattern", text_pattern("size")},
+            {"pattern", quantity_schema_regex("size")},
             {"description", row.meaning}};
   }
   // Editors complete the names in `enum`; the pattern accepts them in any case.
@@ -64,7 +64,7 @@ std::vector<std::string> setting_names(const Registries& registries) {
   }
   for (const Renamed& alias : renamed_settings()) {
     std::string name;
-    for (const std::string& step : pointer_steps(alias.before)) {
+    for (const std::string& step : split_json_pointer(alias.before)) {
       name += (name.empty() ? "" : ".") + (step.starts_with('<') ? "#" : step);
     }
     names.push_back(std::move(name));

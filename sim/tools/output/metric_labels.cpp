@@ -35,8 +35,8 @@ constexpr std::string_view kIndex = "<index>";
 bool label_applies_to_list_entry(std::string_view label, std::string_view pattern,
                                  std::string_view pointer) {
   if (label.find(kIndex) != std::string_view::npos) return true;
-  const std::vector<std::string> names = pointer_steps(pattern);
-  const std::vector<std::string> steps = pointer_steps(pointer);
+  const std::vector<std::string> names = split_json_pointer(pattern);
+  const std::vector<std::string> steps = split_json_pointer(pointer);
   return std::equal(
       names.rbegin(), names.rend(), steps.rbegin(),
       [](const auto& name, const auto& step) { return name != kIndex || step == "0"; });
@@ -46,8 +46,8 @@ bool label_applies_to_list_entry(std::string_view label, std::string_view patter
 /// `ordinals`, an index becomes "first" to "eighth", and later entries give an empty result.
 std::string fill_label_placeholders(std::string label, std::string_view pattern,
                                     std::string_view pointer, bool ordinals) {
-  const std::vector<std::string> names = pointer_steps(pattern);
-  const std::vector<std::string> steps = pointer_steps(pointer);
+  const std::vector<std::string> names = split_json_pointer(pattern);
+  const std::vector<std::string> steps = split_json_pointer(pointer);
   // The pointer may start with "/metrics", which the pattern lacks.
   const std::size_t before = steps.size() - names.size();
   for (std::size_t i = 0; i < names.size(); ++i) {
@@ -191,8 +191,8 @@ bool are_titles_unique(std::vector<std::string> titles) {
 std::string_view list_entry_ordinal(std::string_view pointer) {
   const std::optional<MetricName> m = declared_metric(pointer);
   if (!m || m->heading.find(kIndex) != std::string::npos) return {};
-  const std::vector<std::string> names = pointer_steps(m->pointer);
-  const std::vector<std::string> steps = pointer_steps(pointer);
+  const std::vector<std::string> names = split_json_pointer(m->pointer);
+  const std::vector<std::string> steps = split_json_pointer(pointer);
   const auto index = std::ranges::find(names, kIndex);
   if (index == names.end()) return {};
   return ordinal_word(steps[steps.size() - static_cast<std::size_t>(names.end() - index)]);

@@ -57,9 +57,11 @@ std::string readable_figure(const std::string& pointer, const Estimate& figure) 
   }
   if (!std::isfinite(figure.value) || std::isnan(figure.within)) return text;
   if (const double step = last_digit_place_value(text); step > 0) {
-    const std::string within =
-        figure.within < step / 2 ? "" : " ± " + with_commas(figure.within, step);
-    return with_commas(figure.value, step) + within + (text.ends_with("/s") ? "/s" : "");
+    const std::string within = figure.within < step / 2
+                                   ? ""
+                                   : " ± " + format_with_thousands_separators(figure.within, step);
+    return format_with_thousands_separators(figure.value, step) + within +
+           (text.ends_with("/s") ? "/s" : "");
   }
   return insert_interval_half_width(text, figure);
 }

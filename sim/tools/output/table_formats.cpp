@@ -70,7 +70,7 @@ std::string csv_escaped(const std::string& text) {
   // A difference such as +12% is not a spreadsheet formula, but +1+1 is one.
   const bool difference = text.size() > 1 && (text[0] == '+' || text[0] == '-') && text[1] >= '0' &&
                           text[1] <= '9' && text.find_first_of(",\"\n+-*/^&=<>(", 1) == text.npos;
-  return difference ? text : csv_cell(text);
+  return difference ? text : format_csv_cell(text);
 }
 
 /// CSV cells are released, so numbers keep this format: "330,000 ± 22,000/s b".

@@ -250,7 +250,7 @@ class ReportReader {
   }
 
   void add_file(const std::string& path) {
-    const std::string text = read_whole(path);
+    const std::string text = read_entire_file(path);
     if (const auto sections = member_text(text, "sections")) {
       for (Json& section : Json::parse(*sections)) sections_.push_back(std::move(section));
     } else if (member_text(text, "strategies") && member_text(text, "objective")) {

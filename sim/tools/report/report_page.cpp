@@ -57,7 +57,7 @@ std::filesystem::path report_assets_folder() {
 std::string read_report_asset(const std::filesystem::path& folder, const std::string& name) {
   if (folder.empty()) return std::string{bundled_file("report/" + name).value_or("")};
   std::error_code unknown;
-  return std::filesystem::exists(folder / name, unknown) ? read_whole(folder / name) : "";
+  return std::filesystem::exists(folder / name, unknown) ? read_entire_file(folder / name) : "";
 }
 
 /// A copy of a script in a private temporary folder.
@@ -65,7 +65,7 @@ class TemporaryScript {
  public:
   TemporaryScript(const std::string& name, const std::string& text) {
     std::string folder = std::filesystem::temp_directory_path() / "shardsim-XXXXXX";
-    if (::mkdtemp(folder.data()) == nullptr) throw cannot_write(folder, errno);
+    if (::mkdtemp(folder.data()) == nullptr) throw make_write_error(folder, errno);
     path_ = std::filesystem::path{folder} / name;
     write_atomically(path_, text);
   }
@@ -95,8 +95,8 @@ std::string report_page(const std::string& data, bool laboratory) {
   constexpr std::string_view kDataMarker = "{{data}}";
   constexpr std::string_view kLaboratoryMarker = "{{laboratory}}";
   const std::filesystem::path folder = report_assets_folder();
-  std::string page =
-      folder.empty() ? read_report_asset(folder, "page.html") : read_whole(folder / "page.html");
+  std::string page = folder.empty() ? read_report_asset(folder, "page.html")
+                                    : read_entire_file(folder / "page.html");
   if (const std::size_t at = page.find(kLaboratoryMarker); at != std::string::npos) {
     const std::string module = laboratory ? read_report_asset(folder, kLaboratoryFile) : "";
     page.replace(at, kLaboratoryMarker.size(),
@@ -127,7 +127,7 @@ void draw_figures(const std::string& data, const std::filesystem::path& folder, 
   }
   // A pipe would raise SIGPIPE here if node exited before reading the data.
   const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file{std::tmpfile(), &std::fclose};
-  if (file == nullptr) throw cannot_write(std::filesystem::temp_directory_path(), errno);
+  if (file == nullptr) throw make_write_error(std::filesystem::temp_directory_path(), errno);
   write_all(fileno(file.get()), data, std::filesystem::temp_directory_path());
   const std::string command =
       fmt::format("node {} {} {} {} </dev/fd/{}", quote_for_shell(program),
@@ -136,7 +136,7 @@ void draw_figures(const std::string& data, const std::filesystem::path& folder, 
   if (std::system(command.c_str()) != 0) {
     throw RunError(fmt::format("{}: the charts could not be drawn", folder.string()));
   }
-  remember_written(folder);
+  set_last_written_path(folder);
 }
 
 }  // namespace shardsim

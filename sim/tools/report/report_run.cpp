@@ -95,7 +95,7 @@ Json node_load_chart_data(const Json& metrics, const Json& config) {
     }
     all["down"] = nodes_downed_by_events(config, domains);
   }
-  if (const auto slow = slow_node(metrics); slow && has_slow_nodes(config)) {
+  if (const auto slow = find_slow_node(metrics); slow && has_slow_nodes(config)) {
     all["slow"] = {{"id", slow->id}, {"times", slow->times}};
   }
   return all;

@@ -29,7 +29,7 @@ double json_number_member(const Json& object, const char* name) {
 Json mean_latencies(const PointRuns& point) {
   Json operations = Json::object();
   for (const auto& [metric, number] : point.runs[0]->metrics.numbers()) {
-    const std::vector<std::string> steps = pointer_steps(metric);
+    const std::vector<std::string> steps = split_json_pointer(metric);
     const bool latency = steps.size() == 5 && steps[1] == "ops" && steps[3] == "latency_us";
     if (!latency || !steps[4].starts_with('p')) continue;
     const double mean = point.mean(metric);

@@ -36,7 +36,8 @@ Comparison compare_with_stored_result(const ConfigFile& config, const RunMetrics
   const std::string& before = *config.earlier_metrics;
   Comparison c = compare_metrics(before, metrics.text());
   if (c.same || config.earlier_model == kModelVersion) return c;
-  const std::string changes = changed_metrics_text(numbers_of(before), metrics.numbers());
+  const std::string changes =
+      changed_metrics_text(parse_numeric_metrics(before), metrics.numbers());
   return {true,
           fmt::format("The earlier result is from model version {}, this one from version {}, "
                       "which simulates the same config differently:{}",

@@ -58,7 +58,7 @@ constexpr std::string_view kBlank = " \t\r\n";
 }  // namespace
 
 std::string resolved_config(Scenario& scenario) {
-  return pretty(resolved([&](Fields& f) { f.add(scenario); }));
+  return pretty_json_text(resolved_config_json([&](Fields& f) { f.add(scenario); }));
 }
 
 Result run_point(Scenario& scenario, const RunOptions& options) {

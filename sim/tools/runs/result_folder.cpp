@@ -24,7 +24,7 @@ constexpr const char* kSweepJournal = ".shardsim-sweep";
 std::string file_text_or_empty(const std::filesystem::path& path) {
   try {
     std::error_code error;
-    return std::filesystem::is_regular_file(path, error) ? read_whole(path) : "";
+    return std::filesystem::is_regular_file(path, error) ? read_entire_file(path) : "";
   } catch (const UsageError&) {  // for example without read permission
     return {};
   }
@@ -128,7 +128,7 @@ ResultFolder::ResultFolder(std::filesystem::path folder, std::set<std::string> r
     throw RunError(fmt::format("{}: another sweep is writing into this folder; --out names another",
                                folder_.string()));
   }
-  if (journal_->error() != 0) throw cannot_write(journal_->path(), journal_->error());
+  if (journal_->error() != 0) throw make_write_error(journal_->path(), journal_->error());
 }
 
 ResultFolder::~ResultFolder() {

@@ -324,12 +324,12 @@ Document warnings_and_files_document(std::span<const ConfigWarning> warnings,
         d.kind == Problem::Kind::warning ? std::exchange(count[d.setting], 0) : 0;
     if (same == 0) continue;
     doc.warning(
-        fmt::format("{}: {}{}{}", d.setting, d.sentence(),
+        fmt::format("{}: {}{}{}", d.setting, d.problem_and_fix_text(),
                     d.point.empty() ? "" : " (" + full_selection_text(d.point) + ")",
                     same == 1 ? "" : fmt::format("; and {} more (shardsim check)", same - 1)));
   }
   for (const ConfigWarning& d : warnings) {
-    if (d.kind == Problem::Kind::file) doc.text("Read " + d.sentence());
+    if (d.kind == Problem::Kind::file) doc.text("Read " + d.problem_and_fix_text());
   }
   doc.append(files);
   if (std::ranges::find(warnings, kNewKeysSetting, &ConfigWarning::setting) != warnings.end()) {

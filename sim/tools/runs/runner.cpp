@@ -133,7 +133,7 @@ std::function<void(const RunnerProgress&)> adapt_fraction_done_callback(
 std::vector<RunRecord> Runner::execute(std::size_t tasks, bool partial, const Task& task) {
   std::vector<RunRecord> records(tasks);
   std::atomic<bool> stopped{stopped_};
-  in_parallel(tasks, options_.jobs, [&](std::size_t i) {
+  run_tasks_in_parallel(tasks, options_.jobs, [&](std::size_t i) {
     if (stopped) return;
     RunRecord& record = records[i];
     double share = 0;
@@ -148,7 +148,7 @@ std::vector<RunRecord> Runner::execute(std::size_t tasks, bool partial, const Ta
         if (options_.stop && options_.stop()) throw RunStopped{};
         if (!partial) return;
         const std::lock_guard lock{mutex_};
-        advance(p.part(), static_cast<double>(p.requests));
+        advance(p.completed_fraction(), static_cast<double>(p.requests));
       });
     } catch (const UsageError& e) {
       record_error(record, RunStatus::invalid_config, e.what());
@@ -240,11 +240,11 @@ RunRecord simulate(const Scenario& scenario, const RunOptions& options,
                    const std::vector<std::string>& also) {
   RunOptions with_metrics = options;
   with_metrics.chance = std::ranges::any_of(also, needs_random_baseline);
-  with_metrics.stored = std::ranges::any_of(also, needs_stored);
+  with_metrics.stored = std::ranges::any_of(also, needs_stored_data_sizes);
   const RunResult result = run_scenario(scenario, with_metrics);
   return {.seed = scenario.seed,
           .status = RunStatus::ok,
-          .metrics = MetricValues{numbers_of(result.metrics, also)},
+          .metrics = MetricValues{parse_numeric_metrics(result.metrics, also)},
           .requests = static_cast<double>(result.requests),
           .events = static_cast<double>(result.events),
           .wall_s = result.wall_s};

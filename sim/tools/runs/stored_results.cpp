@@ -96,7 +96,7 @@ void validate_stored_json(const Json& json, const std::string& at, std::string_v
   rest.remove_prefix(step.size() + 1);
   if (step == "*") {
     for (const auto& [name, inner] : json.items()) {
-      validate_stored_json(inner, at + "/" + pointer_step(name), rest, value, path);
+      validate_stored_json(inner, at + "/" + escape_pointer_segment(name), rest, value, path);
     }
   } else if (json.contains(step)) {
     validate_stored_json(json[step], at + "/" + step, rest, value, path);
@@ -129,8 +129,8 @@ Batches read_latency_batches(const RunMetrics& metrics, const std::string& path)
 }
 
 StoredResults read_result(const std::string& path) {
-  std::string text = read_whole(path);
-  mark_as_read(std::filesystem::path{path});
+  std::string text = read_entire_file(path);
+  protect_input_file(std::filesystem::path{path});
   Json all = parse_result_json(text, path);
   const RunMetrics metrics{std::string{member_text(text, "metrics").value_or("")},
                            std::move(all["metrics"])};
@@ -155,7 +155,7 @@ StoredResults read_sweep(const std::string& folder) {
   if (!is_sweep_folder(folder)) {
     throw UsageError(fmt::format("{}: has no summary.json, so it is not a finished sweep", folder));
   }
-  std::string text = read_whole(summary);
+  std::string text = read_entire_file(summary);
   auto json = std::make_shared<Json>(parse_stored_json(text, summary));
   StoredResults read{.path = folder, .text = std::move(text), .json = std::move(json)};
   const Json& all = *read.json;
@@ -189,19 +189,19 @@ StoredResults load_results(const std::string& path) {
 }
 
 Json result_json(const std::filesystem::path& file) {
-  return parse_result_json(read_whole(file), file.string());
+  return parse_result_json(read_entire_file(file), file.string());
 }
 
 std::string result_member(const std::filesystem::path& file, std::string_view name) {
   std::error_code unknown;
   if (!std::filesystem::is_regular_file(file, unknown)) return {};
-  const std::string text = read_whole(file);
+  const std::string text = read_entire_file(file);
   return is_result(text) ? std::string{member_text(text, name).value_or("")} : "";
 }
 
 RunRecord load_cached_run(const std::filesystem::path& file, std::span<const std::string> also) {
   try {
-    const std::string text = read_whole(file);
+    const std::string text = read_entire_file(file);
     Json all = Json::parse(text);
     const RunMetrics metrics{std::string{member_text(text, "metrics").value()},
                              std::move(all.at("metrics"))};

@@ -217,7 +217,7 @@ std::string node_share_charts(const PlacementResults& p, const Terminal& t) {
 
 Document metric_lists_document(const Result& result) {
   Document doc;
-  for (const CsvTable& list : tables_of_lists(result.metrics.json())) {
+  for (const CsvTable& list : metric_lists_to_csv_tables(result.metrics.json())) {
     DataTable table;
     for (const std::string& title : list.columns) {
       table.columns.push_back({title, table.columns.empty() ? Align::left : Align::right});

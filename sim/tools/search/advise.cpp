@@ -236,26 +236,26 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
   constexpr double kRunsInBudget = 100;
   throw_if_lab_study(config);
   Advice advice;
-  const RunEstimate whole = estimate(*config.first);
+  const RunEstimate whole = estimate_run_cost(*config.first);
   const double request_s = whole.reference_s / std::max(whole.requests, 1.0);
   advice.budget = options.budget > 0 ? options.budget : std::ceil(kDefaultBudgetS / request_s);
   const ShortRun length{*config.first, advice.budget * request_s / kRunsInBudget};
   Runner runner{{.jobs = options.jobs,
                  .budget = advice.budget,
-                 .progress = share_callback(options.progress),
+                 .progress = adapt_fraction_done_callback(options.progress),
                  .stop = options.stop}};
   advice.carries = options.objective.empty();
-  advice.goal = !advice.carries                     ? AdviceGoal::slo
-                : config.points.front().closed_loop ? AdviceGoal::throughput
-                : config.first->stationary()        ? AdviceGoal::max_throughput
-                                                    : AdviceGoal::utilization;
+  advice.goal = !advice.carries                                    ? AdviceGoal::slo
+                : config.points.front().closed_loop                ? AdviceGoal::throughput
+                : config.first->has_static_cluster_and_placement() ? AdviceGoal::max_throughput
+                                                                   : AdviceGoal::utilization;
   std::vector<std::string> names;
   for (const Expectation& part : options.objective) names.push_back(part.metric);
   // The first run of the unchanged config keeps all its metrics, for the diagnosis.
   std::optional<RunMetrics> metrics;
   const auto run_first = [&](RunOptions run) {
     run.chance = std::ranges::any_of(names, needs_random_baseline);
-    const RunResult result = run_scenario(length.of(config.scenario(0)), run);
+    const RunResult result = run_scenario(length.shorten(config.scenario(0)), run);
     RunRecord record{.status = RunStatus::ok,
                      .metrics = MetricValues{metrics.emplace(result.metrics), names},
                      .requests = static_cast<double>(result.requests)};

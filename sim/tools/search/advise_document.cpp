@@ -34,7 +34,7 @@ std::string trial_name(const RemedyTrial& trial) {
 }
 
 std::string csv_trial_name(RemedyTrial trial) {
-  for (std::string& name : trial.remedies) name = released_change_name(name);
+  for (std::string& name : trial.remedies) name = csv_change_name(name);
   return trial.remedies.empty() ? "as it is" : trial_name(trial);
 }
 
@@ -43,7 +43,7 @@ std::string format_slo_metric(const Advice& advice, const RemedyTrial& trial, st
   const std::string& metric = advice.objective[part].metric;
   return metric_label(metric) + " " +
          (std::isnan(trial.parts[part].value) ? "unknown"
-                                              : labeled_estimate(metric, trial.parts[part]));
+                                              : format_table_estimate(metric, trial.parts[part]));
 }
 
 /// With an SLO, the metric that is closest to its bound. Otherwise the goal's metric, errors and
@@ -191,7 +191,7 @@ Document advice_summary(const ConfigFile& config, const Advice& advice) {
     doc.summary("No other value of the sweep is better by 10%");
   } else if (!has_slo && std::isfinite(best.p99_us.value)) {
     const std::string slo = "requests.latency_us.p99 < " + readable_us(best.p99_us.value / 2);
-    doc.verbatim("To halve p99: --slo " + shell_word(slo), Verbosity::quiet);
+    doc.verbatim("To halve p99: --slo " + quote_for_shell(slo), Verbosity::quiet);
   }
   if (!has_slo && !needed) return doc;
   return doc.summary(fmt::format("{} {}{}: {} of {} seeds pass", has_slo ? "SLO" : "Goal",
@@ -258,7 +258,7 @@ Document advice_document(const ConfigFile& config, const Advice& advice,
   if (advice.end == AdviceEnd::stopped) {
     const bool changed = advice.best != advice.as_it_is;
     doc.text("Stopped early; to continue:")
-        .verbatim("  shardsim advise " + (changed ? shell_word(file) : arguments));
+        .verbatim("  shardsim advise " + (changed ? quote_for_shell(file) : arguments));
   } else if (advice.end == AdviceEnd::budget) {
     doc.text(fmt::format("The budget is spent after {} simulated requests; to search longer:",
                          readable_count(advice.requests)))
@@ -326,7 +326,7 @@ std::string format_recommended_config(const ConfigFile& config, const Advice& ad
     for (const std::string& part : slo) list.elements.push_back(JsonValue::of_string(part));
     set_value(best, "/objective", std::move(list));
   }
-  return pretty(best) + "\n";
+  return pretty_json_text(best) + "\n";
 }
 
 }  // namespace shardsim

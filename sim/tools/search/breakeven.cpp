@@ -31,7 +31,8 @@ class CrossoverSearch {
       : load_(load),
         options_(options),
         integer_(is_integer_setting()),
-        runner_({.jobs = options.jobs, .progress = share_callback(options.progress)}) {}
+        runner_(
+            {.jobs = options.jobs, .progress = adapt_fraction_done_callback(options.progress)}) {}
 
   std::vector<double> grid_values() const {
     const double from = options_.from;

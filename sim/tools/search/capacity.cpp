@@ -29,7 +29,7 @@ void validate_failure_to_survive(const Spare& spare, const ClusterConfig& cluste
   if (spare.nodes >= cluster.nodes) {
     throw UsageError(
         fmt::format("--spare: {} can't be down: the cluster has {} (/cluster/nodes); at most {}",
-                    count_of(spare.nodes, "node"), cluster.nodes, cluster.nodes - 1));
+                    format_counted_noun(spare.nodes, "node"), cluster.nodes, cluster.nodes - 1));
   }
   const std::uint32_t zones = cluster.topology.regions * cluster.topology.zones;
   if (spare.zone && std::min(zones, cluster.nodes) < 2) {
@@ -55,11 +55,12 @@ std::vector<CostEffect> service_times_of(const ServiceConfig& s) {
 
 /// Replaces closed-loop clients with open-loop arrivals. Returns false if there are none.
 bool make_open_loop(JsonValue& config, const Scenario& scenario) {
-  if (scenario.study() != nullptr || workload_of(scenario)->closed_loop_clients() == 0)
+  if (scenario.study() != nullptr || build_scenario_workload(scenario)->closed_loop_clients() == 0)
     return false;
   JsonValue arrivals = JsonValue::of_object();
-  arrivals.members.emplace_back("rate", JsonValue::of_number(fmt::format(
-                                            "{}", std::max(1.0, estimate(scenario).pilot.rate))));
+  arrivals.members.emplace_back(
+      "rate", JsonValue::of_number(
+                  fmt::format("{}", std::max(1.0, estimate_run_cost(scenario).pilot.rate))));
   set_value(config, "/workload/arrivals", std::move(arrivals));
   return true;
 }
@@ -73,7 +74,8 @@ class CapacitySearch {
         options_(options),
         rate_(options.rate ? options.rate->per_second : 0),
         runs_(options.objective.empty() ? kRunsPerSearch : kRunsPerSloSearch),
-        runner_({.jobs = options.jobs, .progress = share_callback(options.progress)}) {
+        runner_(
+            {.jobs = options.jobs, .progress = adapt_fraction_done_callback(options.progress)}) {
     for (std::size_t i = 0; i < config.points.size(); i += config.replications) {
       const Scenario e = config.scenario(i);
       if (e.study() == nullptr) validate_failure_to_survive(options.spare, e.cluster);
@@ -144,13 +146,13 @@ class CapacitySearch {
     if (wall_s <= kLongS) return false;
     options_.tell(fmt::format("Estimated time: {} for {} with {} seeds; fewer --seeds take less",
                               format_duration(std::round(wall_s)),
-                              count_of(static_cast<double>(designs_.size()), "design"),
+                              format_counted_noun(static_cast<double>(designs_.size()), "design"),
                               options_.seeds));
     return true;
   }
   std::string format_progress_line(const SustainedLoad& sustained) const {
     const std::string found = !sustained.error.empty() ? sustained.error
-                              : options_.rate          ? count_of(sustained.nodes, "node")
+                              : options_.rate ? format_counted_noun(sustained.nodes, "node")
                                               : format_estimate(kMaxThroughput, sustained.limit);
     return sustained.values.empty() ? found : selection_text(sustained.values) + ": " + found;
   }
@@ -293,8 +295,9 @@ class CapacitySearch {
   std::string describe_why_no_limit_found(const LimitSearch& search) const {
     const bool has_slo = !options_.objective.empty();
     if (search.holds) return has_slo ? "every rate tried meets the SLO" : "no rate tried saturates";
-    const std::string load = options_.rate ? "with " + count_of(search.breaks->load, "node")
-                                           : "at " + format_rate(search.breaks->load);
+    const std::string load = options_.rate
+                                 ? "with " + format_counted_noun(search.breaks->load, "node")
+                                 : "at " + format_rate(search.breaks->load);
     if (has_slo) return fmt::format("the SLO is missed even {}: {}", load, search.breaks->breaks);
     return fmt::format(
         "even {}, {}{}", load, search.breaks->breaks,

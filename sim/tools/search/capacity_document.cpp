@@ -32,9 +32,9 @@ class CapacityWriter {
     doc_.gap()
         .table(make_results_table(false), TableIn::all_but_csv)
         .table(make_results_table(true), TableIn::csv);
-    doc_.note(count_of(options_.seeds, "seed") + (options_.rate
-                                                      ? "; each size suffices under all of them"
-                                                      : "; ± is a 95% confidence interval"));
+    doc_.note(format_counted_noun(options_.seeds, "seed") +
+              (options_.rate ? "; each size suffices under all of them"
+                             : "; ± is a 95% confidence interval"));
     doc_.gap();
     if (any_limit) write_best_design_details(found_.points[found_.best]);
     doc_.gap();
@@ -60,7 +60,8 @@ class CapacityWriter {
   std::string describe_survived_failure() const {
     const Spare& spare = options_.spare;
     if (!spare.any()) return {};
-    return fmt::format(" with {} down", spare.zone ? "a zone" : count_of(spare.nodes, "node"));
+    return fmt::format(" with {} down",
+                       spare.zone ? "a zone" : format_counted_noun(spare.nodes, "node"));
   }
 
   /// Ranks the designs by the rule of `run`, with one record per seed's limit. Node counts are
@@ -92,7 +93,7 @@ class CapacityWriter {
     if (options_.spare.any()) {
       doc_.text(fmt::format("Failure: permanent and worst-case, among the {}{}",
                             options_.spare.zone ? "largest zones" : "four most loaded nodes",
-                            config_.first->stationary() || has_events()
+                            config_.first->has_static_cluster_and_placement() || has_events()
                                 ? ""
                                 : "; the config's events and faults are left out"));
     }
@@ -101,7 +102,8 @@ class CapacityWriter {
 
   /// Whether the runs had events or faults of the config; see LimitSearches::scenario().
   bool has_events() const {
-    return !config_.first->stationary() && !(options_.spare.any() && options_.objective.empty());
+    return !config_.first->has_static_cluster_and_placement() &&
+           !(options_.spare.any() && options_.objective.empty());
   }
 
   /// The values of the swept settings, then the limit and the utilizations. CSV has the released
@@ -166,10 +168,11 @@ class CapacityWriter {
     doc_.value("Headroom", format_headroom(best), Verbosity::quiet);
     doc_.value("Even load", format_even_load_limit(best), Verbosity::quiet);
     if (const auto& down = found_.one_down) {
-      doc_.value("One node down", down->more == 0
-                                      ? "the same load needs no more nodes"
-                                      : fmt::format("the same load needs {} ({} more)",
-                                                    count_of(down->nodes, "node"), down->more));
+      doc_.value("One node down",
+                 down->more == 0
+                     ? "the same load needs no more nodes"
+                     : fmt::format("the same load needs {} ({} more)",
+                                   format_counted_noun(down->nodes, "node"), down->more));
     }
     doc_.value("Other sizes", describe_larger_cluster_sizes())
         .value("Sensitivity", describe_service_time_sensitivity(best));
@@ -192,7 +195,7 @@ class CapacityWriter {
   }
 
   std::string format_even_load_limit(const SustainedLoad& sustained) const {
-    const std::string nodes = count_of(sustained.even_load_nodes, "node") + " would do";
+    const std::string nodes = format_counted_noun(sustained.even_load_nodes, "node") + " would do";
     constexpr double kBalanced = 1.1;
     if (!(sustained.imbalance() > kBalanced)) return nodes + "; the imbalance is below 10%";
     std::vector<std::string> causes;
@@ -243,7 +246,7 @@ class CapacityWriter {
     std::string title = limit_column_title() + describe_survived_failure();
     if (!has_multiple_designs()) {
       title[0] = static_cast<char>(std::toupper(title[0]));
-      doc_.summary(title + ": " + labeled_estimate(kMaxThroughput, found_.points[0].limit));
+      doc_.summary(title + ": " + format_table_estimate(kMaxThroughput, found_.points[0].limit));
       return;
     }
     for (const std::string& line : summarize(ranking_, title, "--seeds ").lines) doc_.summary(line);
@@ -265,7 +268,7 @@ class CapacityWriter {
       for (const std::size_t d : designs) {
         if (ranking_.flags[d] != DesignFlag::none) continue;
         const PointRuns& p = ranking_.points[d];
-        const std::string nodes = count_of(std::round(p.mean(kNodeCount)), "node");
+        const std::string nodes = format_counted_noun(std::round(p.mean(kNodeCount)), "node");
         items.push_back(has_multiple_designs()
                             ? design_name(p.values, group.conditions) + " (" + nodes + ")"
                             : nodes);

@@ -71,7 +71,7 @@ Json load_curves_json(const ConfigFile& config, const Capacities& found,
                       const CapacityOptions& options) {
   Json bounds = Json::array();
   for (const Expectation& e : options.objective) {
-    const std::vector<std::string> steps = pointer_steps(e.metric);
+    const std::vector<std::string> steps = split_json_pointer(e.metric);
     const bool latency = steps.size() == 5 && steps[1] == "ops" && steps[3] == "latency_us";
     if (!latency || !e.at_most) continue;
     bounds.push_back({{"operation", steps[2]}, {"percentile", steps[4]}, {"at_most", *e.at_most}});
@@ -93,7 +93,7 @@ Json load_curves_json(const ConfigFile& config, const Capacities& found,
     for (const LoadPoint& at : curves[i]) {
       Json latencies = Json::object();
       for (const auto& [metric, us] : at.latencies) {
-        const std::vector<std::string> steps = pointer_steps(metric);
+        const std::vector<std::string> steps = split_json_pointer(metric);
         latencies[steps[2]][steps[4]] = json_of_number(us);
       }
       designs[limits[i].point / config.replications]["curve"].push_back(

@@ -26,7 +26,8 @@ double log_slo_usage(double usage) { return std::log(std::max(usage, 1e-4)); }
 
 void probe_max_throughput(const ConfigFile& config, RunRecord& run) {
   constexpr double kProbeRequests = 100'000;
-  if (!std::isnan(run.metrics[kMaxThroughput]) || !config.first->stationary()) return;
+  if (!std::isnan(run.metrics[kMaxThroughput]) || !config.first->has_static_cluster_and_placement())
+    return;
   run.requests += kProbeRequests;
   const LoadProbe probe{config, 0};
   const double rate = extrapolate_max_throughput(probe, run.metrics);
@@ -82,7 +83,7 @@ void ChangeTrials::run_seeds(const std::vector<ChangeSet>& sets, std::uint32_t f
     for (std::uint32_t seed = std::max(first, known); seed <= last; ++seed) {
       const auto run = [&, seed](const RunOptions& run_options) {
         const ConfigFile config = *changes.config_with_changes(set);
-        Scenario scenario = length.of(config.scenario(0));
+        Scenario scenario = length.shorten(config.scenario(0));
         scenario.seed = replication_seed(scenario.seed, seed);
         RunRecord record = simulate(scenario, run_options, metrics);
         if (advice.goal == AdviceGoal::max_throughput) probe_max_throughput(config, record);
@@ -98,7 +99,7 @@ void ChangeTrials::run_seeds(const std::vector<ChangeSet>& sets, std::uint32_t f
     if (records[i] == nullptr || !records[i]->error.empty()) continue;
     Run& run = runs[*set_of_request[i]].emplace_back(Run{&records[i]->metrics});
     for (std::size_t part = 0; part < advice.objective.size(); ++part) {
-      const double part_usage = slo_usage(advice.objective[part], *run.metrics);
+      const double part_usage = slo_value_to_bound_ratio(advice.objective[part], *run.metrics);
       if (part_usage > run.usage) run = {run.metrics, part_usage, part};
     }
   }

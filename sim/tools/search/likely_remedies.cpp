@@ -108,7 +108,7 @@ class LikelyChanges {
   void propose_more_nodes() {
     constexpr double kTargetMeanCpu = 0.6;
     const double mean_cpu =
-        std::max(estimate(scenario_).mean_utilisation, m_.value_or(kMeanUtilization, 0));
+        std::max(estimate_run_cost(scenario_).mean_utilisation, m_.value_or(kMeanUtilization, 0));
     const auto nodes =
         static_cast<std::uint32_t>(std::ceil(mean_cpu / kTargetMeanCpu * scenario_.cluster.nodes));
     if (nodes <= scenario_.cluster.nodes) return;
@@ -225,11 +225,11 @@ class LikelyChanges {
 /// Appends every leaf setting at or below `pointer`, with its value.
 void add_leaf_settings(const JsonValue& value, const std::string& pointer, Selection& all) {
   if (!value.is_object()) {
-    all.emplace_back(pointer, compact(value));
+    all.emplace_back(pointer, compact_json_text(value));
     return;
   }
   for (const auto& [name, member] : value.members) {
-    add_leaf_settings(member, pointer + "/" + pointer_step(name), all);
+    add_leaf_settings(member, pointer + "/" + escape_pointer_segment(name), all);
   }
 }
 
@@ -262,7 +262,7 @@ std::vector<CandidateChange> changes_to_defaults(const ConfigFile& config) {
   for (const auto& [pointer, value] : given) {
     const JsonValue* before = value_at(defaults, pointer);
     if (before == nullptr || before->is_object()) continue;
-    const std::string text = compact(*before);
+    const std::string text = compact_json_text(*before);
     if (text != value) all.push_back({full_selection_text({{pointer, text}}), {{pointer, text}}});
   }
   return all;

@@ -94,7 +94,8 @@ double LimitSearches::estimated_run_cpu_s(const LimitSearch& search) const {
   const double rate = search.rate > 0 ? search.rate : search.next;
   Scenario e = make_run_scenario(search, rate, search.dial->nodes(), {}, 1);
   const double requests =
-      rate * (e.stationary() ? seconds(e.duration) : search.dial->arrival_duration_s(rate));
+      rate * (e.has_static_cluster_and_placement() ? seconds(e.duration)
+                                                   : search.dial->arrival_duration_s(rate));
   return run_overhead_s(std::move(e), {.chance = false, .stored = false}) +
          requests * search.dial->request_cpu_s();
 }
@@ -128,7 +129,7 @@ Scenario LimitSearches::make_run_scenario(const LimitSearch& search, double rate
     e.faults.clear();
     e.cluster.autoscaling.on = false;
   }
-  if (e.stationary()) {
+  if (e.has_static_cluster_and_placement()) {
     constexpr double kMinRequests = 3'000;
     constexpr double kMaxRequests = 300'000;
     const double requests =
@@ -215,7 +216,7 @@ LoadOutcome LimitSearches::evaluate_against_slo(const LimitSearch& search,
       (events_fail ? std::min(1.5 * *search.unavoidable, *search.unavoidable + 0.02) : 0);
   LoadOutcome o{.load = search.next, .beyond = -HUGE_VAL, .metrics = &run};
   for (const Expectation& e : objective_.empty() ? default_slo : objective_) {
-    const double used = std::log(slo_usage(e, run));
+    const double used = std::log(slo_value_to_bound_ratio(e, run));
     if (used <= o.beyond) continue;
     o.beyond = used;
     o.breaks = events_fail                ? "the error rate clearly exceeds that at low load"

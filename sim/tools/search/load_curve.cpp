@@ -64,7 +64,7 @@ std::vector<std::vector<LoadPoint>> load_curves(const ConfigFile& config,
       }
     }
   }
-  Runner runner{{.jobs = options.jobs, .progress = share_callback(options.progress)}};
+  Runner runner{{.jobs = options.jobs, .progress = adapt_fraction_done_callback(options.progress)}};
   runner.plan_runs(static_cast<double>(requests.size()));
   std::vector<Numbers> runs;
   for (const RunRecord* run : runner.run(requests)) {

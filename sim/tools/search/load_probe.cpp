@@ -36,7 +36,7 @@ void shorten_hot_key_detection(JsonValue& config, double rate) {
   const JsonValue* drift = value_at(config, "/workload/keys/drift");
   const JsonValue* mitigations = value_at(config, "/store/mitigations");
   if (mitigations == nullptr || (flash != nullptr && !flash->elements.empty()) ||
-      (drift != nullptr && compact(*drift) != "0")) {
+      (drift != nullptr && compact_json_text(*drift) != "0")) {
     return;
   }
   const Duration enough =
@@ -64,10 +64,10 @@ LoadProbe::LoadProbe(const JsonValue& config, const std::string& file, const std
   }
   seed_ = scenario.seed;
   nodes_ = scenario.cluster.nodes;
-  steady_ = scenario.stationary();
+  steady_ = scenario.has_static_cluster_and_placement();
   topology_ = scenario.cluster.topology;
   resolved_ = parse_json(resolved_config(scenario), file);
-  const std::unique_ptr<Workload> workload = workload_of(scenario);
+  const std::unique_ptr<Workload> workload = build_scenario_workload(scenario);
   const auto [pace, value] = workload->pace();
   trace_ = pace == kTraceSpeedSetting;
   speed_ = value;
@@ -83,7 +83,7 @@ LoadProbe::LoadProbe(const JsonValue& config, const std::string& file, const std
     repeat_after_s_ = seconds(parse_duration(*own).value.value_or(Duration{0}));
     if (!steady_ && workload->length()) repeat_after_s_ = sending_s_;
   }
-  const RunEstimate e = estimate(scenario, *workload);
+  const RunEstimate e = estimate_run_cost(scenario, *workload);
   full_ = e.mean_utilisation > 0 ? workload->mean_rate().per_second / e.mean_utilisation : 0;
   request_cpu_s_ = e.reference_s / std::max(e.requests, 1.0);
   if (!(full_ > 0)) {
@@ -96,7 +96,7 @@ LoadProbe::LoadProbe(const JsonValue& config, const std::string& file, const std
 
 std::vector<double> LoadProbe::predicted_inverse_imbalance() const {
   Scenario scenario = read_valid_scenario(resolved_, file_, folder_, *registries_);
-  std::vector<double> evenness = predicted_skews(scenario, kSkewPredictions);
+  std::vector<double> evenness = predicted_load_imbalances(scenario, kSkewPredictions);
   for (double& skew : evenness) skew = 1 / skew;
   return evenness;
 }

@@ -183,7 +183,7 @@ std::optional<ConfigFile> CandidateChanges::config_with_changes(const ChangeSet&
     }
   }
   try {
-    ConfigFile config = config_from_text(compact(config_), file_, overrides, registries_);
+    ConfigFile config = config_from_text(compact_json_text(config_), file_, overrides, registries_);
     const bool ineffective = std::ranges::any_of(
         config.without_effect, [](const Problem& p) { return p.place == kOrigin; });
     if (ineffective) return {};

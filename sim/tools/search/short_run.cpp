@@ -7,8 +7,8 @@
 namespace shardsim {
 
 ShortRun::ShortRun(const Scenario& scenario, double takes_s)
-    : whole_s_(estimate(scenario).reference_s) {
-  if (!scenario.steady()) return;
+    : whole_s_(estimate_run_cost(scenario).reference_s) {
+  if (!scenario.has_static_cluster()) return;
   const double min_part = 1 / std::max(seconds(scenario.duration - scenario.warmup), 1e-9);
   part_ = std::min(1.0, std::max(takes_s / whole_s_, min_part));
 }

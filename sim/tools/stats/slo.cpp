@@ -101,7 +101,7 @@ std::vector<Expectation> chosen_objective(const std::vector<std::string>& given,
     if (scenario.workload().may_have(o.name)) names.emplace_back(o.name);
   }
   for (const Expectation& part : objective) {
-    const std::vector<std::string> steps = pointer_steps(part.metric);
+    const std::vector<std::string> steps = split_json_pointer(part.metric);
     if (steps.size() < 3 || steps[1] != "ops" || std::ranges::find(names, steps[2]) != names.end())
       continue;
     throw UsageError(fmt::format("{}: no request is a \"{}\"; one of {}{}", where, steps[2],

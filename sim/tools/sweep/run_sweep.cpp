@@ -195,7 +195,8 @@ SweepResult execute_sweep_until_settled(ConfigFile& config, const SweepOptions& 
   // A ranking should not rest on one seed. If each point can run only once, short runs measure its
   // max throughput under further seeds.
   if (config.is_seed_count_set_by_ranking() && config.first->study() == nullptr &&
-      max_replications(points, estimate(*config.first).requests * static_cast<double>(points),
+      max_replications(points,
+                       estimate_run_cost(*config.first).requests * static_cast<double>(points),
                        options.budget) == 1) {
     options.carried_seeds = kMinReplications;
   }
@@ -210,9 +211,9 @@ SweepResult execute_sweep_until_settled(ConfigFile& config, const SweepOptions& 
       options.so_far(RankedSweep{config, sweep}.answer());
     const ConfigFile all = config.repeated(limit);
     runner.plan_runs(static_cast<double>(all.points.size()));
-    in_parallel(points, options.jobs, [&](std::size_t i) {
+    run_tasks_in_parallel(points, options.jobs, [&](std::size_t i) {
       Scenario scenario = config.scenario(i);
-      sweep.runs[i].predicted_imbalance = predicted_skews(scenario, kForeseen);
+      sweep.runs[i].predicted_imbalance = predicted_load_imbalances(scenario, kForeseen);
     });
     std::vector<std::uint32_t> looks = interim_look_sample_sizes(limit);
     // Max throughput often differs so much that a few seeds suffice.

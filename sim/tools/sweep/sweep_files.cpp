@@ -34,13 +34,14 @@ std::string csv_number(double value) {
 std::string csv_value(const Point& point, const std::string& setting) {
   const std::optional<JsonValue> value = setting_value(point, setting);
   if (!value) return {};
-  const std::optional<PlainNumber> number = plain_number(*value);
-  return number ? csv_number(number->value) : value_text(compact(*value));
+  const std::optional<PlainNumber> number = parse_any_quantity(*value);
+  return number ? csv_number(number->value) : value_text(compact_json_text(*value));
 }
 
 std::string csv_line(const std::vector<std::string>& cells) {
   std::string line;
-  for (std::size_t i = 0; i < cells.size(); ++i) line += (i > 0 ? "," : "") + csv_cell(cells[i]);
+  for (std::size_t i = 0; i < cells.size(); ++i)
+    line += (i > 0 ? "," : "") + format_csv_cell(cells[i]);
   return line + "\n";
 }
 

@@ -43,7 +43,7 @@ ConfigFile config_from_results(const StoredResults& stored, const ConfigOverride
     }
     Point first = one.points.front();
     for (const auto& [setting, value] : values) {
-      first.values.emplace_back(as_pointer(setting), value);
+      first.values.emplace_back(to_json_pointer(setting), value);
     }
     for (std::uint32_t r = 0; r < sweep->replications; ++r) {
       sweep->points.push_back(replicated(first, r));
