@@ -286,8 +286,9 @@ std::string_view flag_text(DesignFlag flag) {
 }
 
 bool is_condition(std::string_view setting) {
-  constexpr std::array kSections{"/workload", "/events", "/faults", "/duration",
-                                 "/warmup",   "/seed",   "/lab"};
+  constexpr std::array kSections{"/workload", "/events",         "/faults",
+                                 "/duration", "/warmup",         "/seed",
+                                 "/lab",      "/feed/followers", "/time_series/late_share"};
   return std::ranges::any_of(kSections, [&](const char* s) { return is_within(setting, s); });
 }
 

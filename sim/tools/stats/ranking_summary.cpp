@@ -162,7 +162,7 @@ class RankingWriter {
     } else if (c.result == Contest::Result::winner) {
       add(fmt::format("Best by {}: {}{}", label_, describe_leader_vs_runner_up(c), caveat));
     } else if (c.result == Contest::Result::tie) {
-      add(fmt::format("Tie by {}, within {:g}%: {}{}", label_, 100 * r_.criteria.matters,
+      add(fmt::format("Tie by {}, within {}: {}{}", label_, describe_tie_margin(c),
                       format_designs_with_values(c.leaders, c.metric), caveat));
     } else {
       add(fmt::format("Inconclusive by {} with {}: {}; {}", label_,
