@@ -80,7 +80,7 @@ TEST_P(PlacementContract, PlacesReplicasOnDistinctNodesAndFailureDomains) {
   }
 }
 
-TEST_P(PlacementContract, SpreadsOverDomainsOfUnequalSize) {
+TEST_P(PlacementContract, SpreadsReplicasOverZonesOfUnequalSize) {
   // One zone has a single node, another two, the third thirty.
   auto input = cluster_of(0, 5, Spread::zone);
   for (std::uint32_t i = 0; i < 33; ++i) {
@@ -156,7 +156,7 @@ TEST_P(PlacementContract, PartitionReplicasMatchLookupOrAreEmpty) {
   }
 }
 
-TEST_P(PlacementContract, IntervalsAgreeWithLookups) {
+TEST_P(PlacementContract, ListedIntervalsHaveTheSameReplicasAsKeyLookups) {
   const auto placement = build(cluster_of(10, 3, Spread::rack));
   const auto pieces = placement->pieces();
   if (pieces.empty()) GTEST_SKIP() << "no pieces";

@@ -57,7 +57,7 @@ TEST(Copysets, CopysetCountMatchesScatterWidth) {
 }
 
 // With equally sized failure domains, each node is in `replicas` copysets.
-TEST(Copysets, EveryNodeIsInEquallyManySets) {
+TEST(Copysets, EveryNodeIsInEquallyManyCopysets) {
   for (const Spread spread : {Spread::node, Spread::rack, Spread::zone}) {
     const auto placement = place_in_copysets(*strategy("jump"), cluster_of(120, 3, spread), 4);
     std::map<NodeId, std::size_t> in;
@@ -76,7 +76,7 @@ TEST(Copysets, EveryNodeIsInEquallyManySets) {
   }
 }
 
-TEST(Copysets, JoinOrLeaveChangesOnlyNeighboringSets) {
+TEST(Copysets, JoinOrLeaveMovesDataWithinAConstantFactorOfTheMinimum) {
   const auto ring = strategy("ring");
   const auto keys = random_keys(50'000);
   const auto input = cluster_of(60, 3, Spread::rack);

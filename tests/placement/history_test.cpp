@@ -222,7 +222,7 @@ TEST(BucketPlacement, RebuildsWhenJoinExceedsCapacity) {
 }
 
 // Each change moves the minimum that brings every node within one partition of its share.
-TEST(Directory, MovesTheFewestPartitionsWhateverTheHistory) {
+TEST(Directory, MovesTheFewestPartitionsUnderRandomJoinsAndLeaves) {
   constexpr double kPartitions = 1000;
   const auto factory = strategy("directory", "partitions", 1000);
   const RandomStream stream{31, Purpose::test};

@@ -46,13 +46,13 @@ TEST(PairReplicas, PairsLeavingAndJoiningNodesInOrder) {
   expect_pairs(nodes({1, 2, 3}), nodes({7, 2, 8}), {{1, 7, false}, {3, 8, false}});
   expect_pairs(nodes({1, 2, 3}), nodes({3, 9, 1}), {{2, 9, false}});
 }
-TEST(PairReplicas, ExtraReplicasCopyFromSurvivorsRoundRobin) {
+TEST(PairReplicas, GrowingAReplicaSetCopiesFromOldReplicasRoundRobin) {
   expect_pairs(nodes({1, 2}), nodes({1, 2, 3}), {{1, 3, true}});
   expect_pairs(nodes({1, 2}), nodes({1, 3, 2, 4}), {{1, 3, true}, {2, 4, true}});
   expect_pairs(nodes({1, 2}), nodes({2, 3, 4}), {{1, 3, false}, {2, 4, true}});
   expect_pairs(nodes({1}), nodes({2, 3}), {{1, 2, false}, {1, 3, true}});
 }
-TEST(PairReplicas, SurplusReplicasAreDropped) {
+TEST(PairReplicas, ShrinkingAReplicaSetCopiesDataOnlyToNewNodes) {
   expect_pairs(nodes({1, 2, 3}), nodes({2}), {});
   expect_pairs(nodes({1, 2, 3}), nodes({4}), {{1, 4, false}});
 }
@@ -123,7 +123,7 @@ TEST(Movement, MovedFractionIsExactForIntervalBasedPlacements) {
     }
   }
 }
-TEST(Movement, CountsActualKeysForOrderedPlacements) {
+TEST(Movement, MovedFractionOfRangePlacementIsCountedOnTheKeySample) {
   // All keys lie in one of 4096 ranges, so either all of them move or none.
   const auto factory = strategy("range");
   const auto from = factory->build(cluster_of(10));
@@ -159,7 +159,7 @@ TEST(Movement, ReportsMovesBetweenSurvivorsSeparately) {
   EXPECT_DOUBLE_EQ(one_more.moved_between_survivors,
                    1 - static_cast<double>(stay + to_new) / 20'000);
 }
-TEST(Movement, ReportsReplicasPerKey) {
+TEST(Movement, ReportsReplicasPerKeyAfterAJoinAddsASecondReplica) {
   const auto ring = strategy("ring");
   const Movement moved =
       movement(*ring->build(cluster_of(1, 3)), *ring->build(cluster_of(2, 3)), {});

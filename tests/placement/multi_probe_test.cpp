@@ -75,7 +75,7 @@ TEST(MultiProbeRing, KeyPlacementMatchesGoMpchashLibrary) {
   }
 }
 
-TEST(MultiProbeRing, WalksPointsInOrderOfIncreasingDistance) {
+TEST(MultiProbeRing, VisitsRingPointsInOrderOfIncreasingDistanceFromProbes) {
   const auto points = random_tokens(cluster_of(30).membership.members, 2, 5);
   const MultiProbeRing ring{points, 7};
   for (const Key& key : random_keys(300)) {
@@ -242,7 +242,7 @@ TEST(MultiProbe, TwoProbeSharesMatchComputedShares) {
   }
 }
 
-TEST(MultiProbeRing, SinglePointOwnsAllKeys) {
+TEST(MultiProbeRing, SingleRingPointOwnsAllKeys) {
   EXPECT_EQ(MultiProbeRing({{7, 0}}, 21).key_shares_by_member(1), std::vector<double>{1});
 }
 

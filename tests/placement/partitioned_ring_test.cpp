@@ -71,7 +71,7 @@ TEST(PartitionedRing, LoadBalancingEfficiencyMatchesTheReferenceSimulation) {
   }
 }
 
-TEST(PartitionedRing, PartitionHasPlainRingReplicasOfItsLastHash) {
+TEST(PartitionedRing, PartitionReplicasEqualUnpartitionedRingLookupOfItsLastHash) {
   const auto input = cluster_of(25, 3, Spread::rack, 4);
   const auto plain = ring("random", 16, 500)->build(input);
   const auto parted = ring("random_equal_partitions", 16, 500)->build(input);

@@ -53,7 +53,7 @@ RC_GTEST_PROP(Range, KeyCountsPerRangeDifferByAtMostOne, ()) {
   RC_ASSERT(std::ranges::max(held) == (keys + ranges - 1) / ranges);
 }
 
-TEST(Range, HasNoRangeBelowTheFirstKeyOfASample) {
+TEST(Range, KeysBelowTheSmallestSampledKeyBelongToTheFirstRange) {
   auto input = cluster_of(4);
   input.sorted_positions = {100, 200, 300};
   const auto range = strategy("range", "partitions", 100)->build(input);
@@ -63,7 +63,7 @@ TEST(Range, HasNoRangeBelowTheFirstKeyOfASample) {
   EXPECT_EQ(range->locate({.hash = 0, .position = 200}).partition.value, 1u);
 }
 
-TEST(Range, HasFewerRangesWhereTheSampleHasFewDistinctPositions) {
+TEST(Range, RangeCountIsCappedByDistinctKeysInTheSample) {
   auto input = cluster_of(4);
   input.sorted_positions = {0, 0, 5, 5, 5, 9};
   const auto range = strategy("range", "partitions", 100)->build(input);

@@ -91,7 +91,7 @@ TEST(Straw2, SecondReplicaSamplesDomainsWithoutReplacement) {
 // A node of weight w joins a domain of weight W_d, of W in total. A fraction (W_d+w)/(W+w) - W_d/W
 // of the keys moves in from other domains, and W_d/W * w/(W_d+w) moves within the domain to the new
 // node.
-TEST(Straw2, JoinMovesKeysIntoItsDomainAndToNewNode) {
+TEST(Straw2, JoinMovesPredictedKeyFractionsIntoAndWithinTheNewNodesZone) {
   const auto before_input = uneven_zones();
   const Member joiner{NodeId{8}, 2, RackId{8}, ZoneId{1}};
   const auto before = strategy("straw2")->build(before_input);
@@ -184,7 +184,7 @@ TEST(Straw2, MovementMatchesCrushtool) {
   }
 }
 
-TEST(Straw2, PlacesReplicasThatCrushWouldOmit) {
+TEST(Straw2, PlacesAllReplicasEvenWithTooFewZonesOrATinyZoneWeight) {
   // Three replicas in two zones; and a zone so light that 50 draws hardly ever choose it.
   auto few = cluster_of(12, 3, Spread::zone);
   for (Member& m : few.membership.members) m.zone = ZoneId{m.node.value % 2};

@@ -40,7 +40,7 @@ TEST(MoveHistory, ForgetsMovesOlderThanTheWindow) {
   EXPECT_FALSE(history.moved_within(PartitionId{99}, 10s, kStart));
 }
 
-TEST(MoveHistory, ThrashIsOneForOscillationAndZeroForTrend) {
+TEST(MoveHistory, UndoneLoadFractionIsOneForBackAndForthMovesAndZeroForOneWayMoves) {
   MoveHistory trend{60s};
   EXPECT_EQ(trend.undone_load_fraction(), 0);
   for (int i = 0; i < 10; ++i) trend.record_load_transfer(kA, kB, 0.1);

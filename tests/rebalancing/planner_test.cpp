@@ -140,7 +140,7 @@ RC_GTEST_PROP(Planners, PlansRespectMoveLimitAndAreDeterministic, ()) {
   }
 }
 
-RC_GTEST_PROP(Planners, ThresholdPlannerActsOnlyOutsideTheBand, ()) {
+RC_GTEST_PROP(Planners, ThresholdPlannerActsOnlyOnLoadsOutsideTheToleranceBand, ()) {
   PlanWorld world = random_plan_world();
   const double threshold = *rc::gen::elementOf(std::vector{0.05, 0.3, 1.0});
   const double mean = world.mean();

@@ -69,7 +69,7 @@ TEST(Splits, LargePartitionSplitsAtMedianKey) {
   EXPECT_EQ(now.partitions[1].piece.located.partition, PartitionId{0}) << "the lowest free number";
 }
 
-TEST(Merges, ColdNeighborsMergeOntoReplicasOfTheLarger) {
+TEST(Merges, ColdAdjacentPartitionsMergeOntoReplicasOfTheLargerOne) {
   const std::vector before{measured(0, 99, 10, 1, 4), measured(1, 199, 30, 1, 5),
                            measured(2, UINT64_MAX, 500, 1, 6)};
   const ResizeResult now = resize_partitions(before, {.below_bytes = 100}, {}, {});

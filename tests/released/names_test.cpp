@@ -93,7 +93,7 @@ TEST(ReleasedOptions, AreStillAcceptedByTheirCommands) {
   }
 }
 
-TEST(ReleasedLists, EveryReleasedListEntryStillExists) {
+TEST(ReleasedLists, ListCommandStillPrintsEveryReleasedName) {
   std::map<std::string, std::string> listed;
   for (const std::string& line : lines_of_file(kLists / "names.txt")) {
     std::string list;

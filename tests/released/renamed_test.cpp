@@ -122,7 +122,7 @@ TEST(RenamedMetrics, ExplainCommandAcceptsOldNames) {
       << step.out;
 }
 
-TEST(RenamedMetrics, OldLatenciesWithoutFailuresMapToCompleted) {
+TEST(RenamedMetrics, OldLatencyMetricsThatExcludeFailuresMapToCompletedRequestLatency) {
   const Numbers now =
       with_current_metric_names({{"/metrics/ops/get/latency_us/p99", 1},
                                  {"/metrics/ops/get/latency_us/with_failures/p99", 2},

@@ -53,7 +53,7 @@ TEST(ConsistencyObserver, ReadIsStaleIfOlderThanWriteAcknowledgedBeforeItsStart)
   EXPECT_EQ(buckets[0].saw, 1u);
 }
 
-TEST(ConsistencyObserver, RecordsNoVisibilityForUnwrittenKey) {
+TEST(ConsistencyObserver, ReadOfUnwrittenKeyIsLeftOutOfTheWriteVisibilityHistogram) {
   Versions versions;
   ConsistencyObserver observer{versions, Sessions::none};
   const auto expected = observer.expected_versions(request_for(1), Versions::kAbsent, at(1ms));
@@ -95,7 +95,7 @@ TEST(ConsistencyObserver, ConcurrentReadsDoNotViolateMonotonicity) {
   EXPECT_EQ(observer.counters().monotonic_violations, 0u);
 }
 
-TEST(Visibility, BucketsAreContiguousQuarterOctaves) {
+TEST(Visibility, HistogramBucketsAreContiguousAndGrowByAtMost25Percent) {
   for (std::size_t b = 0; b < 136; ++b) {
     const Duration first = Visibility::bucket_start(b);
     const Duration end = Visibility::bucket_start(b + 1);

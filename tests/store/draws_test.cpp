@@ -33,13 +33,13 @@ std::vector<std::uint16_t> all_attempt_names() {
   return names;
 }
 
-TEST(Draws, EachRetryHedgeAndSaltHasADistinctDrawKey) {
+TEST(Draws, EachRetryHedgeAndSaltHasADistinctRandomDrawKey) {
   const std::vector<std::uint16_t> names = all_attempt_names();
   EXPECT_EQ(std::set<std::uint16_t>(names.begin(), names.end()).size(), names.size());
   EXPECT_EQ(std::ranges::count(names, kBackgroundDraws), 0) << "the name of background work";
 }
 
-TEST(Draws, AllDrawsOfARequestAreDistinct) {
+TEST(Draws, AllRandomDrawsOfARequestAreDistinct) {
   const RandomStream stream{1, Purpose::service};
   std::vector<std::pair<std::uint64_t, std::uint64_t>> drawn;
   const std::vector<std::uint16_t> names = all_attempt_names();

@@ -59,7 +59,7 @@ TEST(HotspotBounds, ImbalanceBoundsAccountForLeaderOnlyReads) {
 
 // The hottest of a million keys gets 0.05% of the load, 100 of 200,000 requests. A top-k sketch
 // with 1,000 counters can't distinguish that from noise.
-TEST(HotspotBounds, KeyLowerBoundDoesNotExceedMeasuredImbalance) {
+TEST(HotspotBounds, PerKeyImbalanceIsAtLeast80PercentOfItsLowerBound) {
   const ConfigFile file = config_from_text(R"({"duration": "5s", "cluster": {"nodes": 20},
       "workload": {"arrivals": {"rate": "40k/s"},
                    "keys": {"count": "1M", "distribution": {"zipf": 0.5}}}})",
@@ -70,7 +70,7 @@ TEST(HotspotBounds, KeyLowerBoundDoesNotExceedMeasuredImbalance) {
 }
 
 // Every node serves a part of every scan, whatever the key.
-TEST(HotspotBounds, LowerBoundIsOneForScatterGatherScans) {
+TEST(HotspotBounds, ImbalanceLowerBoundIsOneForScatterGatherScans) {
   const auto h =
       hotspots(R"("nodes": 100)", "",
                R"("keys": {"count": 100000, "distribution": {"zipf": 1.2}}, "mix": {"scan": 1})");

@@ -409,7 +409,7 @@ void move_under_load(std::uint64_t i, bool join, bool crash) {
 TEST(Leader, NoWritesAreLostOrFailWhenNodesJoinAndLeaveUnderLoad) {
   for (std::uint64_t i = 0; i < 4 && !HasFatalFailure(); ++i) move_under_load(i, i < 2, false);
 }
-TEST(Leader, CommittedWritesSurviveACrashInAMoveAtAnyOf200Instants) {
+TEST(Leader, CommittedWritesSurviveACrashDuringMigrationAtAnyOf200Instants) {
   for (std::uint64_t i = 0; i < 200 && !HasFatalFailure(); ++i) move_under_load(i, i % 4 < 2, true);
 }
 

@@ -321,7 +321,7 @@ TEST(Moves, MigrationsPreserveNumberOfUpToDateReplicas) {
   for (Versions::Index i = 0; i < versions.size(); ++i) ASSERT_GE(copies(i), before[i]);
 }
 
-TEST(Moves, SendersStartAtStaggeredTimes) {
+TEST(Moves, MigrationSendersStartAtStaggeredTimes) {
   // 60 nodes send 164 KiB each to a new node, in three chunks of 56 KB, one chunk every 56 ms.
   RebalanceFixture fixture{
       {.strategy = "rendezvous", .nodes = 60, .keys = 200'000, .throttle = Bytes{1'000'000}}};
@@ -359,10 +359,10 @@ void crash_at_instant(std::uint64_t i) {
   ASSERT_EQ(fixture.shards().lost_write_count(), 0u);
 }
 
-TEST(Moves, AcknowledgedWritesSurviveACrashOfEitherEndAtAnyOf200Instants) {
+TEST(Moves, AcknowledgedWritesSurviveASenderOrReceiverCrashAtAnyOf200Instants) {
   for (std::uint64_t i = 0; i < 200 && !HasFatalFailure(); ++i) crash_at_instant(i);
 }
-TEST(MovesSlow, AcknowledgedWritesSurviveACrashOfEitherEndAtAnyOf2000OtherInstants) {
+TEST(MovesSlow, AcknowledgedWritesSurviveASenderOrReceiverCrashAtAnyOf2000Instants) {
   for (std::uint64_t i = 200; i < 2200 && !HasFatalFailure(); ++i) crash_at_instant(i);
 }
 

@@ -114,7 +114,7 @@ TEST(Versions, SequentialKeysUseAtMost77BytesEach) {
 
 // More writes are in flight than the ring buffer initially has slots. They finish in any order, and
 // some never do.
-TEST(Versions, LogPrunesOnlyFullyReplicatedRecords) {
+TEST(Versions, VersionTrackingDropsOnlyAcknowledgedFullyReplicatedRecords) {
   constexpr std::size_t kCopies = 3;
   std::size_t forgotten = 0;
   std::size_t again = 0;

@@ -205,7 +205,7 @@ TEST(Audit, FindsUncountedViewsAndVideosMissingFromAnIndex) {
   EXPECT_EQ(VideoAudit{}.check_converged(metrics, false),
             "long after the last request without_entry is 2");
 }
-TEST(Audit, FindsARequestThatEndsTwice) {
+TEST(Audit, FindsARequestThatCompletesTwice) {
   constexpr std::array<Operation, 1> kGet{{{{"get", ""}, Access::read}}};
   Audit audit{{.operations = kGet}};
   audit.offered({});
@@ -305,7 +305,7 @@ TEST(Shrink, KeepsOnlyTheEventAndSettingThatCauseTheFailure) {
   EXPECT_EQ(shrunk.config.find("duration")->text, "1us");
 }
 
-TEST(Shrink, StopsAfterItsBudget) {
+TEST(Shrink, ConfigShrinkingStopsAtTheTrialLimit) {
   EXPECT_EQ(shrink(
                 draw_run(3, 5000).plan.config, [](const JsonValue&) { return true; }, 7)
                 .tried,

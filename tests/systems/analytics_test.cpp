@@ -50,7 +50,7 @@ TEST_P(EventLayouts, RequestsTouchExpectedNumberOfPartitions) {
   EXPECT_EQ(m["analytics"]["waiting"], 0);
 }
 
-TEST(Analytics, WritesOneSumPerClientPaneAndPartition) {
+TEST(Analytics, WritesOnePartialSumPerClientTimePaneAndPartition) {
   const auto counted = [](const char* own) {
     return metrics_of("analytics", own, R"("duration": "3s", "cluster": { "nodes": 6 },
       "workload": { "arrivals": { "process": "on_off", "rate": "40/s", "on": "1s", "off": "100s",
@@ -127,7 +127,7 @@ TEST(Analytics, DistinctUserCountSurvivesReplayAfterCrash) {
   EXPECT_LT(sketch["count_bytes"], exact["count_bytes"]);
 }
 
-TEST(Analytics, BatchShufflesOneSumPerGroupAndNode) {
+TEST(Analytics, BatchGroupByQueryShufflesOnePartialSumPerGroupAndNode) {
   const auto shuffled = [](const char* groups) {
     const Json m =
         metrics_of("analytics", fmt::format(R"("batch_events": 60000, "batch_groups": {})", groups),
@@ -171,7 +171,7 @@ TEST(Analytics, StaggeredPanesAvoidWriteBursts) {
 
 // A node of 10 Mbit/s sends 1.25 MB a second. The sums of ten groups are 160 bytes, and take no
 // noticeable time; the 100,000 counts that nodes read would be 1.6 MB, and take 1.3 s.
-TEST(Analytics, BatchReplyContainsOnlyGroupSums) {
+TEST(Analytics, BatchGroupByQueryReturnsOnlyAggregatesNotScannedRows) {
   const Json m = metrics_of("analytics", R"("batch_events": 100000, "batch_groups": 10)",
                             R"("duration": "5s",
         "cluster": { "nodes": 6, "network": { "bandwidth": "10Mbit/s" } },
@@ -206,7 +206,7 @@ double partition_imbalance(const char* by) {
       .get<double>();
 }
 
-TEST(Analytics, ImbalanceWithOneLargeClientMatchesEachScheme) {
+TEST(Analytics, ImbalanceWithOneLargeClientMatchesTheoryForEachPartitioningScheme) {
   // With s salts a partition has 0.9 / s of the large client's events. For 16,000 events this share
   // has a standard deviation of at most 0.004, or 0.06 of a partition's mean. The other clients'
   // tenth of the events is spread by hash, evenly to within a few hundredths.

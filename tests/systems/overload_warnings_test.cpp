@@ -58,7 +58,7 @@ OverloadCase provisioned_writes(std::string_view capacity, std::string_view keys
 constexpr std::string_view kEvenKeys = R"("distribution": "uniform")";
 constexpr std::string_view kOnlyKey = R"("count": 1, "distribution": "uniform")";
 
-TEST(OverloadWarnings, WarnsIfTableNeedsMoreUnitsThanProvisioned) {
+TEST(OverloadWarnings, WarnsIfTableNeedsMoreThroughputUnitsThanProvisioned) {
   const auto low =
       provisioned_writes(R"("write_units": 500, "partitions": 4, "saved": "0s")", kEvenKeys);
   EXPECT_TRUE(low.warns("/store/capacity/write_units: the table needs"));
@@ -99,7 +99,7 @@ TEST(OverloadWarnings, WarnsIfHotPartitionExceedsItsQuotaUnlessCapacityAdapts) {
   EXPECT_EQ(adaptive.error_rate(), 0);
 }
 
-TEST(OverloadWarnings, CapacityIsCheckedForOrdersAndVideos) {
+TEST(OverloadWarnings, WarnsIfOrdersOrVideoSystemExceedsProvisionedCapacity) {
   for (const auto& [system, operation] : {std::pair{"orders", "place"}, {"video", "get"}}) {
     for (const int units : {100, 900}) {
       const OverloadCase c{fmt::format(

@@ -141,7 +141,7 @@ TEST_P(PartitionSumsOf, WindowSumsCountEachEventOnceInEachOfItsWindows) {
   EXPECT_GT(late, 100u) << "nothing came late";
 }
 
-TEST(PartitionSums, FreshnessStartsAtFirstEventOfNewestPane) {
+TEST(PartitionSums, FreshnessLagIsMeasuredFromFirstEventOfTheWindowsNewestPane) {
   AnalyticsConfig config;
   config.pane = 10ms;
   config.window = 30ms;
@@ -158,7 +158,7 @@ TEST(PartitionSums, FreshnessStartsAtFirstEventOfNewestPane) {
   EXPECT_EQ(sums.partial_sum(1).events, 2u);
 }
 
-TEST(PartitionSums, LogReplayStartsAtFirstUnwrittenEvent) {
+TEST(PartitionSums, LogReplayStartsAtFirstEventWhoseSumWasNotWritten) {
   AnalyticsConfig config;
   config.pane = 10ms;
   EventLog log;

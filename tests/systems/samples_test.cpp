@@ -202,7 +202,7 @@ TEST(Samples, ShortRunIsNotSampled) {
   EXPECT_TRUE(run(kCases[0], "\"auto\"", 1, "5s").sampling.is_null());
 }
 
-TEST(Samples, LongRunIsSampledUnlessItNeedsEveryRequest) {
+TEST(Samples, LongRunIsSampledUnlessArrivalsAreBurstyOrFullDetailIsRequested) {
   const auto plan_of = [](const char* settings) {
     const ConfigFile config = config_from_text(
         fmt::format(R"({{"duration": "24h", {}, "cluster": {{"nodes": 40}}}})", settings), "c.json",

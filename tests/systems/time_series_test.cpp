@@ -123,7 +123,7 @@ void expect_binomial(const Json& points, double writes, double p) {
   EXPECT_NEAR(points.get<double>() / 10, writes * p, 5 * std::sqrt(writes * p * (1 - p)));
 }
 
-TEST(TimeSeries, CountsPointsThatArriveAfterBlockIsSealed) {
+TEST(TimeSeries, CountsDataPointsThatArriveAfterTheirTimeBlockIsSealed) {
   const double all = 5 * 10'000;
   // A window of 2 h ends at any time within 2 h after a point was measured, and points are late by
   // an hour on average. So (1 - e^-2) / 2 of the late points come after the end of their window.
@@ -152,7 +152,7 @@ TEST(TimeSeries, CountsPointsThatArriveAfterBlockIsSealed) {
   EXPECT_EQ(open["blocks_merged"], 0);
 }
 
-TEST(TimeSeries, MergesLatePointsInOneRewritePerReplica) {
+TEST(TimeSeries, MergesLateDataPointsInOneBlockRewritePerReplica) {
   // All points come from one device and are a day late, so they fall into one block. It is
   // rewritten every 200 ms, starting from the first write after about 10 ms.
   const Json m = metrics_of(
@@ -171,7 +171,7 @@ TEST(TimeSeries, MergesLatePointsInOneRewritePerReplica) {
   EXPECT_EQ(m["ops"]["recent"]["partitions_touched"], 1);
 }
 
-TEST(TimeSeries, RetentionWithoutBlocksRewritesAllData) {
+TEST(TimeSeries, RetentionWithoutTimeBlocksRewritesAllData) {
   const Json m = metrics_of("time_series",
                             R"("partition_by": "device", "blocks": false, "purge_every": "1h",
                                "retention": "24h", "history": "24h", "across": "24h")",
@@ -189,7 +189,7 @@ TEST(TimeSeries, RetentionWithoutBlocksRewritesAllData) {
               rewritten / 1.6 * 12e-9 + rewritten / 1024 * 50e-6, 5e-6);
 }
 
-TEST(TimeSeries, RollsUpPointsOnEveryReplica) {
+TEST(TimeSeries, DownsamplesDataPointsOnEveryReplica) {
   const Json m = metrics_of("time_series", R"("roll_ups": ["1m", "5m"], "compression": 10)",
                             R"("duration": "5s", "cluster": { "nodes": 6 },
       "workload": { "arrivals": { "process": "constant", "rate": "2k/s" },
@@ -240,7 +240,7 @@ TEST(TimeSeries, PresetSetsDefaultsThatSettingsOverride) {
   EXPECT_EQ(value("salts"), "64");
 }
 
-TEST(TimeSeries, MimirPresetRejectsLatePoints) {
+TEST(TimeSeries, MimirPresetRejectsLateDataPoints) {
   // out_of_order_time_window is 0 by default.
   const Json m = metrics_of("time_series", R"("preset": "mimir", "late_share": 0.25)",
                             R"("duration": "5s", "cluster": { "nodes": 6 },
@@ -277,7 +277,7 @@ TEST(TimeSeries, OpenTsdbPresetKeepsSaltPartitionAcrossHours) {
   EXPECT_EQ(all.size(), 20u);
 }
 
-TEST(TimeSeries, WarnsAboutUnrealisticMaintenanceCost) {
+TEST(TimeSeries, WarnsIfSettingsMakeLateDataMergeCostUnrealistic) {
   const InFreshFolder folder{"doubtful_points"};
   const auto warnings_for = [](const std::string& merge_after, const std::string& devices,
                                const char* late_share) {

@@ -116,7 +116,7 @@ INSTANTIATE_TEST_SUITE_P(
                                 "/analytics/waiting", "/analytics/events"}),
     [](const auto& i) { return i.param.name; });
 
-TEST_P(TimesOfSystems, LatencyPercentileIsInfiniteIfTooManyNeverFinish) {
+TEST_P(TimesOfSystems, LatencyPercentileIsInfiniteIfTooMuchWorkNeverFinishes) {
   const TimedSystem& s = GetParam();
   int infinite = 0;
   for (std::uint32_t lost = 0; lost < 64; ++lost) {

@@ -62,7 +62,7 @@ TEST(VideoList, ViewCountsAndCreatorsDetermineNodeLoad) {
   EXPECT_NEAR(m["hotspot"]["node_requests"]["max_over_mean"].get<double>() / 20, 0.75, 0.015);
 }
 
-TEST(VideoList, FileIsPartOfContentHash) {
+TEST(VideoList, EditingTheCatalogFileChangesTheScenarioHash) {
   const InFreshFolder folder{"hashed"};
   std::ofstream{"c.json"} << R"({ "system": "video",
                                   "video": { "catalogue": { "file": "videos.csv" } } })";

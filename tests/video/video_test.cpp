@@ -206,7 +206,7 @@ TEST(Video, BatchedViewsAreAllCountedInFewWrites) {
 }
 
 // The entries under a video's ten tags are written once per view, or once per batch of views.
-TEST(Video, ViewUpdatesRankingUnderEveryTag) {
+TEST(Video, VideoViewUpdatesTheIndexEntryOfEachOfItsTags) {
   const auto run = [](const char* video) {
     return metrics_of(video, R"("duration": "4s", "cluster": { "nodes": 10 },
       "store": { "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
@@ -258,7 +258,7 @@ TEST(Video, CrashLosesAtMostOneBatchOfViews) {
             m["ops"]["view"]["completed"].get<double>());
 }
 
-TEST(Video, RisingCreatorGetsConfiguredShareOfRequests) {
+TEST(Video, TrendingCreatorGetsConfiguredShareOfRequests) {
   const Json m = metrics_of(
       R"("partition_by": "creator", "by_video": "in_id", "creators": 1000000,
          "creator_exponent": 0, "rising": { "at": "0s", "over": "0s", "share": 0.3 })",

@@ -111,7 +111,7 @@ TEST(Generated, OperationFrequenciesMatchTheMix) {
   }
 }
 
-TEST(Generated, DefaultMixIsTheSystemsMix) {
+TEST(Generated, OperationMixDefaultsToThatOfTheSimulatedSystem) {
   const auto w = make_built_in_workload_factory()->build(
       {.duration = World{}.duration, .operations = kOperations});
   EXPECT_EQ(w->operation_shares(), (std::vector<double>{0.95, 0.05, 0, 0, 0}));
@@ -204,7 +204,7 @@ TEST(Generated, InsertsWrapAroundWhenTheKeySpaceIsFull) {
   EXPECT_EQ(hashes.size(), 10u);
 }
 
-TEST(Generated, KeyRanksAreOrderedByPopularity) {
+TEST(Generated, RequestShareOfTopRankedKeysMatchesThePopularityModel) {
   for (const char* keys : {R"({ "zipf": 0.99 })", R"("ycsb_scrambled")", R"({ "hotspot": {} })",
                            R"({ "lognormal": 2 })", R"("latest")"}) {
     const auto w =

@@ -13,7 +13,7 @@ namespace {
 
 __extension__ using Wide = unsigned __int128;
 
-RC_GTEST_PROP(KeySpace, PositionIsNumberScaledTo64Bits, ()) {
+RC_GTEST_PROP(KeySpace, KeyPositionIsKeyNumberScaledTo64Bits, ()) {
   const auto room = *rc::gen::inRange<std::uint64_t>(2, 10'000'000'001);
   const KeySpace space{room, Locality::adjacent, 1};
   const std::uint64_t number = *rc::gen::arbitrary<std::uint64_t>() % room;
@@ -35,7 +35,7 @@ RC_GTEST_PROP(KeySpace, KeyNumberRoundTripsThroughKey, ()) {
   RC_ASSERT(!space.number_of(unknown_key));
 }
 
-TEST(KeySpace, HashesAreXxh64OfTheNumberUnderTheRunsSeed) {
+TEST(KeySpace, KeyHashIsXxh64OfTheKeyNumberWithTheRunSeed) {
   const std::uint64_t seed = RandomStream{7, Purpose::identity}.bits({}).a;
   const unsigned char bytes[8] = {0x15, 0xcd, 0x5b, 0x07, 0, 0, 0, 0};  // 123456789
   const KeySpace space{1'000'000'000, Locality::adjacent, 7};

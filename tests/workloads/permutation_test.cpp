@@ -32,7 +32,7 @@ RC_GTEST_PROP(Permutation, InverseRoundTripsAtAnySize, ()) {
   RC_ASSERT(order.inverse(order(i)) == i);
 }
 
-TEST(Permutation, IsUniformOverSeeds) {
+TEST(Permutation, MapsAnElementToEachPositionEquallyOftenOverSeeds) {
   // Over 100,000 seeds, the image of element 0 must be uniform on the 100 positions, and the
   // distance between the images of two neighbors uniform on its 99 possible values.
   constexpr std::size_t kSize = 100;

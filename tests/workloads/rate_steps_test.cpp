@@ -46,7 +46,7 @@ TEST(RateSteps, MeanRateIsTimeWeighted) {
   EXPECT_DOUBLE_EQ(workload->mean_rate().per_second, 2000);
 }
 
-TEST(RateSteps, StepsScaleOnOffBursts) {
+TEST(RateSteps, OnOffArrivalsFollowTheMeanRateOfEachStep) {
   const auto rows =
       requests_per_second(R"({ "arrivals": { "process": "on_off", "on": "1ms", "off": "3ms",
                                  "rate": [["0s", "4k/s"], ["2s", "40k/s"]] } })",

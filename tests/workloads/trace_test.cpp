@@ -247,7 +247,7 @@ TEST(Trace, LoopRestartsAfterOneMeanInterarrivalTime) {
   EXPECT_DOUBLE_EQ(w->mean_rate().per_second, 1);
 }
 
-TEST(Trace, MeanRateIsAveragedOverTheRun) {
+TEST(Trace, MeanArrivalRateIsAveragedOverTheRunDuration) {
   const Folder folder;
   const std::string file = folder.file("t.csv", "t,k\n10,a\n12,b\n14,c\n");
   EXPECT_DOUBLE_EQ(
@@ -400,7 +400,7 @@ TEST(Trace, NewlineInQuotedFieldDoesNotStartARow) {
       (std::vector<double>{0, 1, 3}));
 }
 
-TEST(Trace, ManyBadRowsAreCountedInTheMessage) {
+TEST(Trace, ErrorMessageGivesTheCountOfManyMalformedRows) {
   const Folder folder;
   std::string text = "t,k\n";
   for (int i = 0; i < 1000; ++i) text += "?,a\n";
@@ -564,7 +564,7 @@ TEST(Trace, EstimatesDistinctKeysBeyondSketchSize) {
   EXPECT_TRUE(std::ranges::is_sorted(w->sorted_positions()));
 }
 
-TEST(Trace, PositionsPreserveKeyOrderAfterTheCommonPrefix) {
+TEST(Trace, NumericKeyPositionsPreserveLexicographicOrderAfterTheCommonPrefix) {
   const Folder folder;
   const auto w = make(trace_section(
       folder.file("t.csv", "t,k\n1,customer:0001\n1,customer:0002\n1,customer:1\n1,customer:\n"),
