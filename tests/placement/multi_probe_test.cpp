@@ -112,7 +112,7 @@ std::vector<double> ownership_probabilities(const std::vector<RingToken>& points
   std::ranges::sort(arcs);
   std::vector<double> probability(points.size());
   double sum = 0;
-  double exceeds = 1;  // G
+  double exceeds = 1;  // G(x), the probability that a probe's distance exceeds x
   double from = 0;
   for (std::size_t i = 0; i < arcs.size(); ++i) {
     const double longer = static_cast<double>(arcs.size() - i);

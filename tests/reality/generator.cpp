@@ -29,7 +29,7 @@
 
 namespace {
 
-constexpr std::uint32_t kGroups = 3000;  // of ten records each; see tests/reality/run
+constexpr std::uint32_t kGroups = 3000;  // record groups of ten records each; see tests/reality/run
 constexpr std::size_t kValue = 1024;
 
 [[noreturn]] void fail(const std::string& what) {

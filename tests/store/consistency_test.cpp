@@ -1,7 +1,7 @@
 // Goal: the consistency metrics are correct. With strict quorums no read is stale, whichever single
 // node crashes; with partial quorums the stale fraction matches theory. Method: unit tests of the
 // observer; full runs with crashes; runs with the PBS message delays and zero service times,
-// compared with the Monte Carlo study of the same model and with a closed form.
+// compared with a Monte Carlo estimate for the same model and with a closed form.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -175,7 +175,7 @@ TEST(Sessions, OnlyPartialQuorumsViolateMonotonicReads) {
   EXPECT_GT(partial.at("/metrics/replication/monotonic_violations"), 10);
 }
 
-// Probabilistically bounded staleness (PBS): full simulation against the Monte Carlo study.
+// Probabilistically bounded staleness (PBS): full simulation against a Monte Carlo estimate.
 
 constexpr const char* kSsd =
     R"({ "mixture": [ { "share": 0.9122, "of": { "pareto": { "least": "235us", "shape": 10 } } },

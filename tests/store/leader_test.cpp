@@ -30,7 +30,7 @@ std::size_t inversions(const std::vector<LeaderReply>& answers) {
 }
 
 TEST(Leader, AcknowledgesInLogOrderThoughFollowersAnswerOutOfOrder) {
-  // All writes go to one key, so they share a group, and several are always in flight.
+  // All writes go to one key, so to one replica group, and several are always in flight.
   LeaderFixture fixture{
       {.nodes = 5, .replicas = 5, .keys = 1, .jitter = Durations{Distribution::exponential(50e3)}}};
   fixture.load(3000, 1, kStart + 2s);
@@ -63,7 +63,7 @@ Process write_sequentially(LeaderFixture& fixture, std::uint64_t n,
 TEST(Leader, CommitLatencyIsLeaderWritePlusFollowerOrderStatistic) {
   struct Case {
     LeaderSetup setup;
-    double services;  // mean, in units of one exponential service
+    double services;  // mean latency, in mean service times
     double round_trips;
   };
   LeaderSetup three{.put = Durations{Distribution::exponential(1e6)}};

@@ -157,8 +157,8 @@ TEST(Versions, VersionTrackingDropsOnlyAcknowledgedFullyReplicatedRecords) {
         }
       }
     }
-    // The log may differ from the reference only by pruning, and may prune only fully replicated
-    // events.
+    // Versions may differ from the reference only by dropped records, and may drop only records
+    // that are acknowledged and on all replicas.
     std::map<Versions::Index, ReferenceRecord> kept;
     for (const auto& [record, p] : reference) {
       if (versions.key(record) != Key{}) {

@@ -464,7 +464,7 @@ DrawnRun draw_with_features(std::uint64_t seed, std::uint64_t operations,
   run.features.push_back("placement: " + run.plan.placement);
   for (const Feature* f : chosen) {
     Draws own{seed, f->name};
-    own.below(1);  // skips the number that decided whether the run has the feature
+    own.below(1);  // skips the random draw that selected this feature
     if (f->add(run.plan, own)) run.features.push_back(name_of(*f));
   }
   return run;

@@ -44,7 +44,7 @@ TEST_P(EventLayouts, RequestsTouchExpectedNumberOfPartitions) {
   EXPECT_EQ(m["ops"]["event"]["partitions_touched"], 1);
   EXPECT_EQ(m["ops"]["dashboard"]["partitions_touched"], 1);
   EXPECT_EQ(m["ops"]["range"]["partitions_touched"], GetParam().partitions);
-  // The sums are the same for every way to partition the events.
+  // The aggregated event counts are the same under every partitioning scheme.
   EXPECT_EQ(m["analytics"]["events"], m["ops"]["event"]["completed"]);
   EXPECT_EQ(m["analytics"]["shown"], m["analytics"]["events"]);
   EXPECT_EQ(m["analytics"]["waiting"], 0);

@@ -90,7 +90,7 @@ const Case kCases[] = {
     {"ShortPeak", R"(CLUSTER, "workload": {"keys": {"distribution": "uniform", "count": "100k"},
           "mix": {"get": 1}, "arrivals": {"rate": [["0s", "1500/s"], ["4min", "3600/s"],
                                                    ["250s", "1500/s"]]}})",
-     // The p99 depends on ten seconds, and has a standard deviation of 4% between two runs. The
+     // The 10 s peak sets the p99, which has a standard deviation of 4% between two runs. The
      // mean of eight runs is off by 5% once in 2,000 times.
      "\"9M\"", 8},
     {"Overload", R"(CLUSTER, "workload": {"keys": {"distribution": "uniform"},

@@ -1,5 +1,5 @@
-// Goal: the placements study counts keys in several threads, which share nothing and do not change
-// the result.
+// Goal: the comparison of placement strategies counts keys in several threads, which share nothing
+// and do not change the result.
 #include <gtest/gtest.h>
 
 #include <string>

@@ -87,7 +87,7 @@ TEST_P(VideoPlaces, RequestsTouchExpectedNumberOfPartitions) {
   EXPECT_NEAR(parts, latency, latency * 1e-4);
 }
 
-// With q lists of a tag for each upload, P partitions and t tags, a local index causes q P + 1
+// With q tag queries per upload, P partitions and t tags, a local index causes q P + 1
 // jobs, and a global one q + 1 + t. The global index causes fewer if q > t / (P - 1), here 10 / 24.
 TEST(Video, GlobalVersusLocalIndexCrossoverMatchesClosedForm) {
   const auto jobs = [](const char* index, double q) {

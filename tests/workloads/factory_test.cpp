@@ -225,7 +225,7 @@ TEST(WorkloadSection, ValuesOutOfRangeAreErrors) {
 TEST(WorkloadSection, ReportsSettingsWithoutEffect) {
   struct Row {
     const char* json;
-    Lines unused;  // pointers
+    Lines unused;  // JSON pointers of the settings without effect
   };
   for (const Row& row : std::vector<Row>{
            {R"({ "scan_length": { "constant": 5 } })", {"/scan_length"}},
