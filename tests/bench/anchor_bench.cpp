@@ -70,7 +70,7 @@ std::shared_ptr<PlacementFactory> with_initial_capacity(std::string_view name) {
 const bool registered = [] {
   for (const std::string name : {"anchor", "dx", "memento"}) {
     for (const bool full : {true, false}) {
-      if (name == "memento" && full) continue;  // it has no capacity
+      if (name == "memento" && full) continue;  // memento has no capacity parameter
       const std::shared_ptr<PlacementFactory> factory =
           full ? with_initial_capacity(name) : strategy(name);
       benchmark::RegisterBenchmark((name + (full ? "/capacity_of_the_start" : "/default")).c_str(),

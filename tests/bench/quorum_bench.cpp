@@ -147,7 +147,7 @@ BENCHMARK_CAPTURE(jobs, batched_writes, kBatchedWrites)->Unit(benchmark::kSecond
 }  // namespace shardsim
 
 int main(int argc, char** argv) {
-  shardsim::retain_freed_memory();  // as the product does
+  shardsim::retain_freed_memory();  // as the shardsim binary does
   benchmark::Initialize(&argc, argv);
   benchmark::RunSpecifiedBenchmarks();
 }

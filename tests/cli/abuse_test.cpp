@@ -61,7 +61,7 @@ TEST_F(Abuse, NonUtf8TraceHeaderIsReportedBeforeTheRun) {
   EXPECT_FALSE(std::filesystem::exists("results"));
 }
 
-TEST_F(Abuse, EndlessFileIsRejected) {
+TEST_F(Abuse, ConfigFileOfUnboundedSizeIsRejected) {
   const Spoken s = say({"check", "/dev/zero"});
   EXPECT_EQ(s.status, 2);
   EXPECT_EQ(s.err,
@@ -80,7 +80,7 @@ TEST_F(Abuse, UnusablePathsAreReported) {
         {"check", path},
         {"run", "tiny.json", "--set", R"(workload={"trace": {"file": ")" + path + "\"}}"},
         {"partition", "--key-file", path}};
-    if (path != "loop") {  // a link is replaced by the file
+    if (path != "loop") {  // writing would replace the symlink
       commands.push_back({"run", "tiny.json", "--out", path});
       commands.push_back({"partition", "--keys", "10", "--out", path});
     }

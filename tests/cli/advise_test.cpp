@@ -128,7 +128,7 @@ TEST(Advise, PrintsSetupImprovementsTableAndRecommendationInOrder) {
   }
 }
 
-TEST(Advise, SaysInTwoLinesThatNoChangeIsNeeded) {
+TEST(Advise, ReportsThatNoChangeIsNeededForALightlyLoadedCluster) {
   const InFreshFolder folder{"advise_idle"};
   std::ofstream{"c.json"} << R"({ "duration": "3s", "cluster": { "nodes": 6 },
                                   "workload": { "arrivals": { "rate": "4k/s" } } })";
@@ -158,7 +158,7 @@ TEST(Advise, ReportsThroughputForClosedLoopClients) {
   EXPECT_EQ(text.find("max throughput"), std::string::npos) << text;
 }
 
-TEST(Advise, ReportsMaxCpuWhereEventsPreventExtrapolation) {
+TEST(Advise, ReportsMaxCpuInsteadOfMaxThroughputIfConfigHasFaultEvents) {
   const InFreshFolder folder{"advise_events"};
   const std::string text = advise_small(R"("workload": { "arrivals": { "rate": "1k/s" } },
     "events": [{ "at": "100ms", "slow": [1], "factor": 1.2 }])",
@@ -168,7 +168,7 @@ TEST(Advise, ReportsMaxCpuWhereEventsPreventExtrapolation) {
   EXPECT_EQ(text.find("max throughput"), std::string::npos) << text;
 }
 
-TEST(Advise, CsvKeepsItsReleasedHeadersAndNames) {
+TEST(Advise, CsvHeadersAndChangeLabelsStayBackwardCompatible) {
   const InFreshFolder folder{"advise_csv"};
   const std::string csv = advise_small(kClosedLoopClients, "--format=csv").out;
   EXPECT_TRUE(csv.starts_with("remedies,of the limit,breaks first,")) << csv;

@@ -279,7 +279,7 @@ TEST(Recommendation, ChecksSloBeforeRanking) {
                   .starts_with("SLO met by all: p99 < 10ms\nBest by max throughput: a "));
 }
 
-TEST(Answer, RejectsUnknownExpectationPointOrMetric) {
+TEST(Answer, SummaryTemplateWithUnknownPlaceholderIsRejected) {
   const auto error = [](const std::string& answer) {
     const InFreshFolder folder{"bad_answer"};
     std::ofstream{"c.json"} << fmt::format(

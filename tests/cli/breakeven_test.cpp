@@ -10,7 +10,7 @@
 namespace shardsim {
 namespace {
 
-TEST(Breakeven, LocalAndGlobalIndexesCrossAtEqualNodeRequests) {
+TEST(Breakeven, LocalVersusGlobalIndexCrossoverMatchesAnalyticValue) {
   const InFreshFolder folder{"breakeven"};
   std::ofstream{"c.json"} << R"({ "system": "video", "duration": "3s", "cluster": { "nodes": 25 },
     "store": { "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
@@ -34,7 +34,7 @@ TEST(Breakeven, LocalAndGlobalIndexesCrossAtEqualNodeRequests) {
   EXPECT_GT(turns[0]["high"], turns[0]["at"]);
 }
 
-TEST(Breakeven, PrefersHigherAvailabilityAndKeepsQuorumsIntegral) {
+TEST(Breakeven, AvailabilityCrossoverIsFoundAtAnIntegerReadQuorum) {
   const InFreshFolder folder{"breakeven_availability"};
   // A zone with 4 of 12 nodes is out. If replicas are spread over zones, each key has lost one of
   // three: reads of all three fail, and others don't. Spread over nodes, 4 of 220 choices have lost
@@ -65,7 +65,7 @@ TEST(Breakeven, PrefersHigherAvailabilityAndKeepsQuorumsIntegral) {
                                " up to there, node above\n");
 }
 
-TEST(Breakeven, TwoSettingsGiveAMapOfTheBestDesign) {
+TEST(Breakeven, VaryingTwoSettingsPrintsAGridOfTheBestDesign) {
   const InFreshFolder folder{"breakeven_map"};
   // A quorum read saves the work of the third replica, whatever the other service times are.
   std::ofstream{"c.json"} << R"({ "duration": "300ms", "cluster": { "nodes": 10 },

@@ -70,7 +70,7 @@ TEST(Capacity, RanksDesignsAndNamesTheMissedSlo) {
   EXPECT_EQ(found["strategies"][1]["name"], "nodes 4");
   EXPECT_NEAR(rate(0, "value"), kTrueRate, 0.05 * kTrueRate);
   EXPECT_LT(rate(0, "low"), rate(0, "value"));
-  // Four nodes never have equal shares of a hundred keys.
+  // A hundred keys never spread evenly over four nodes, so throughput scales by less than 4x.
   EXPECT_GT(rate(1, "value"), 2 * rate(0, "value"));
   EXPECT_LT(rate(1, "value"), 4 * rate(0, "high"));
   EXPECT_NE(found["strategies"][0]["letters"], found["strategies"][1]["letters"]);
@@ -209,7 +209,7 @@ TEST(Capacity, MaxThroughputWithoutAnSloIsTheSaturationPoint) {
   EXPECT_TRUE(found["answer"].get<std::string>().ends_with(" ops/s."));
 }
 
-TEST(CapacitySlow, SpareNodesServeNoLoad) {
+TEST(CapacitySlow, MaxThroughputExcludesCapacityReservedForNodeFailures) {
   const InFreshFolder folder{"spare"};
   std::ofstream{"c.json"} << fully_replicated(3, 1);
   const auto rate = [](const char* spare) {
@@ -306,7 +306,7 @@ std::string verdict_on_limits(const std::array<std::vector<double>, 2>& limits,
   return capacity_document(config, found, {.rate = rate, .seeds = 2}).summary_lines().back();
 }
 
-TEST(Capacity, RanksDesignsLikeTheRunCommand) {
+TEST(Capacity, RanksDesignsByMaxThroughputAndReportsTies) {
   EXPECT_EQ(verdict_on_limits({{{100e3, 100e3}, {200e3, 200e3}}}),
             "Best by max throughput: jump (200k ops/s), 2.00x ring (100k ops/s)");
   EXPECT_EQ(verdict_on_limits({{{104e3, 104e3}, {100e3, 100e3}}}),
@@ -316,7 +316,7 @@ TEST(Capacity, RanksDesignsLikeTheRunCommand) {
   EXPECT_TRUE(noisy.ends_with("; try --seeds 8")) << noisy;
 }
 
-TEST(Capacity, RanksClusterSizesLikeTheRunCommand) {
+TEST(Capacity, RanksDesignsByRequiredNodeCountAndReportsTies) {
   const std::string begin = "Fewest nodes for 400k ops/s: ";
   EXPECT_EQ(verdict_on_limits({{{29, 30}, {19, 20}}}, Rate{400e3}),
             begin + "jump (20 nodes), ahead of ring (30 nodes)");
@@ -374,7 +374,7 @@ std::string one_node(const char* arrivals, const char* events) {
 
 // A node that is twice as slow halves max throughput. A short crash fails the same share of
 // requests at any rate, so it does not lower it.
-TEST(Capacity, SearchIncludesTheEventsOfTheConfig) {
+TEST(Capacity, MaxThroughputSearchIncludesConfiguredFaultEvents) {
   const InFreshFolder folder{"capacity_events"};
   const auto max_throughput = [](const char* event) {
     std::ofstream{"c.json"} << one_node(R"({"rate": "100/s"})", event);

@@ -65,7 +65,7 @@ TEST(LatencyChart, HasPercentilesBesideTheirBars) {
   ends("100ms", "0.0100%");
 }
 
-// Half the requests make half a bar.
+// A latency bucket with half as many requests gets a bar half as long.
 TEST(LatencyChart, BarLengthIsProportionalToRequestCount) {
   Metrics metrics = latencies();
   metrics["requests"]["latency_us"]["histogram"] = {{90, 8000}, {900, 4000}, {9000, 2000}};
@@ -114,7 +114,7 @@ TEST(HeatStrip, ShowsWhereAndWhenKeysAreHot) {
   EXPECT_NE(drawn(&format_key_heat_map, metrics, true).find("█"), std::string::npos);
 }
 
-TEST(Waterfall, PlacesEachStepAtItsStartTime) {
+TEST(Waterfall, ChartDrawsEachRequestSpanAtItsStartTime) {
   const Metrics steps = Metrics::parse(R"([{"words": "first", "begin_us": 0, "end_us": 200},
     {"words": "short", "begin_us": 200, "end_us": 201}, {"words": "last", "begin_us": 201, "end_us": 1000}])");
   const std::vector<std::string> lines = lines_of(drawn(&waterfall, steps, false));
@@ -125,7 +125,7 @@ TEST(Waterfall, PlacesEachStepAtItsStartTime) {
   EXPECT_EQ(lines[2], "  last     799us  " + before + std::string(40, '#'));
 }
 
-TEST(Waterfall, KeepsTheLongestOfManySteps) {
+TEST(Waterfall, ChartShowsOnlyTheTwelveLongestSpansOfARequest) {
   Metrics steps = Metrics::array();
   for (int i = 0; i < 20; ++i) {
     steps.push_back(

@@ -74,7 +74,7 @@ TEST_F(Compare, FailIfOptionExitsWith3OnlyIfChangeExceedsTheLimit) {
   EXPECT_EQ(status("failed > +5%"), 0);
 }
 
-TEST_F(Compare, CsvKeepsItsReleasedHeaderAndCells) {
+TEST_F(Compare, CsvHeaderAndCellFormatStayBackwardCompatible) {
   run("a.json", "cluster.network.cross_zone=500us");
   run("b.json", "cluster.network.cross_zone=5ms");
   const std::string csv = say({"compare", "a.json", "b.json", "--format", "csv"}).out;
@@ -151,7 +151,7 @@ TEST_F(Compare, PairsTheRunsOfSweepsBySeed) {
   for (const auto& c : output["changes"]) {
     if (c["metric"] != "/metrics/ops/get/latency_us/p50") continue;
     EXPECT_TRUE(c["differs"]);
-    // The request and its quorum each take half a millisecond more.
+    // Each cross-zone hop of a request takes half a millisecond more.
     EXPECT_GT(c["change"], 0.3);
     EXPECT_LT(c["within"], 0.1);
     ++slower;
@@ -159,7 +159,7 @@ TEST_F(Compare, PairsTheRunsOfSweepsBySeed) {
   EXPECT_EQ(slower, 2u);
 }
 
-TEST_F(Compare, VerboseGivesResultsThatAreNotToldApartACommonLetter) {
+TEST_F(Compare, IndistinguishableResultsShareASignificanceLetterInVerboseOutput) {
   std::ofstream{"c.json"} << R"({ "name": "c", "duration": "1s", "cluster": { "nodes": 6 },
       "workload": { "arrivals": { "rate": "2k/s" }, "keys": { "count": 1000 } },
       "sweep": { "grid": { "/store/placement/strategy": ["ring", "jump"] } }, "replications": 4 })";
@@ -258,7 +258,7 @@ class DrawnPairs : public testing::Test {
                         {"metrics", metrics}});
     }
     std::filesystem::create_directory(folder);
-    // Some file systems write a file to the disk at once if it replaces another.
+    // Some file systems flush a file synchronously when it replaces another file.
     std::filesystem::remove(folder + "/summary.json");
     std::ofstream{folder + "/summary.json"} << nlohmann::json{{"points", points}}.dump();
     if (pair > 0) return;
@@ -271,7 +271,7 @@ class DrawnPairs : public testing::Test {
 // At a significance level of 5%, over 86 false positives in 1,000 have a probability below 1e-6.
 constexpr std::uint32_t kMaxFalsePositives = 86;
 
-TEST_F(DrawnPairs, EqualMeansAreToldApartAtMostAtTheSignificanceLevel) {
+TEST_F(DrawnPairs, FalsePositiveRateIsAtMostTheSignificanceLevel) {
   EXPECT_LE(significant_pairs({.runs = 4}, {.runs = 6}), kMaxFalsePositives) << "the same seeds";
   EXPECT_LE(significant_pairs({.runs = 4}, {.runs = 6, .first_seed = 100}), kMaxFalsePositives)
       << "other seeds";
@@ -282,7 +282,7 @@ TEST_F(DrawnPairs, EqualMeansAreToldApartAtMostAtTheSignificanceLevel) {
 
 // Equal and unequal seed counts use common random numbers, which removes most of the noise: the two
 // counts of unpaired runs differ by 4 standard deviations (some 60) with a probability below 1e-4.
-TEST_F(DrawnPairs, UnequalSeedCountsDoNotReduceThePower) {
+TEST_F(DrawnPairs, UnequalSeedCountsDoNotReduceStatisticalPower) {
   const std::uint32_t paired = significant_pairs({.runs = 4}, {.runs = 4, .mean = 1.1});
   EXPECT_GE(paired, 100U);
   EXPECT_GE(significant_pairs({.runs = 4}, {.runs = 6, .mean = 1.1}), paired);

@@ -115,7 +115,7 @@ TEST_F(Doubts, AcceptListEntryMustNameAKnownSettingButNeedNotMatchAWarning) {
             "mean \"/workload/keys\"?\n");
 }
 
-TEST_F(Doubts, SummaryStatesTheAssumedOrderOfNewKeys) {
+TEST_F(Doubts, SummaryStatesTheAssumptionThatInsertedKeysAreSequential) {
   std::ofstream{"new.json"} << R"({"duration": "100ms", "workload": {"mix": {"insert": 1}}})";
   const char* assumed = "new keys sort last, as sequential ids do (/workload/keys/new_keys)";
   EXPECT_NE(say({"run", "new.json", "-q"}).out.find(assumed), std::string::npos);
@@ -129,7 +129,7 @@ TEST_F(Doubts, SummaryStatesTheAssumedOrderOfNewKeys) {
 
 // The hottest key has 7% of the requests. On 3 of 60 nodes, each of them would have 1.6 times the
 // mean load; with 64 salted replicas it may be on all nodes.
-TEST_F(Doubts, HotKeyReplicationRemovesTheSkewNote) {
+TEST_F(Doubts, HotKeyReplicationSuppressesTheLoadImbalanceNote) {
   std::ofstream{"hot.json"} << R"({"cluster": {"nodes": 60}, "store": {"placement": "rendezvous"},
       "workload": {"arrivals": {"rate": "10k/s"}, "mix": {"get": 1}, "keys": {"count": 100000}}})";
   const std::string copies = R"(store.mitigations=[{"kind": "key_copies", "salts": 64}])";
@@ -171,7 +171,7 @@ TEST_F(Doubts, CheckListsSkippedChecksOnlyForFeaturesInTheConfig) {
 }
 
 // Every second sweep point has overloaded nodes.
-TEST_F(Doubts, LargeSweepIsCheckedAtAHundredPoints) {
+TEST_F(Doubts, CheckCommandSamplesAHundredConfigsOfALargeSweep) {
   std::string seeds = "0";
   for (int seed = 1; seed < 100; ++seed) seeds += fmt::format(", {}", seed);
   std::ofstream{"many.json"} << fmt::format(R"({{"duration": "10ms", "replications": 1,
@@ -211,7 +211,7 @@ TEST_F(Doubts, WarningHasSeparateSettingLocationAndFix) {
   EXPECT_EQ(first.instead, "at most 4");
 }
 
-TEST_F(Doubts, SystemErrorIsNotAttributedToTheTrace) {
+TEST_F(Doubts, MissingGraphFileErrorIsNotAttributedToTheTraceFile) {
   std::ofstream{"t.csv"} << "t,k\n0,a\n1,b\n";
   const ConfigFile config = config_from_text(
       R"({"workload": {"trace": {"file": "t.csv", "columns": {"time": "t", "key": "k"}}},
@@ -276,7 +276,7 @@ TEST_F(Doubts, TraceLongerOrShorterThanTheRunGetsAWarning) {
   EXPECT_EQ(warnings("81s").find("/duration: the"), std::string::npos);
 }
 
-TEST_F(Doubts, LargeClientIsNoHotKeyIfItsEventsAreSpread) {
+TEST_F(Doubts, LargeTenantGetsHotKeyWarningOnlyIfEventsArePartitionedByTenant) {
   std::ofstream{"events.json"} << R"({ "system": "analytics", "duration": "10s",
     "cluster": { "nodes": 12, "node": { "service": { "append": { "exponential": "250us" } } } },
     "workload": { "arrivals": { "rate": "20k/s" }, "keys": { "count": "10k",

@@ -133,7 +133,7 @@ INSTANTIATE_TEST_SUITE_P(Many, EstimatedMemory, testing::ValuesIn(kLarge),
 TEST_P(EstimatedMemory, PredictedMemoryIsWithinAFactorOfTwoOfActual) {
   if (kSanitized) GTEST_SKIP() << "a sanitizer's memory grows as well";
   const Scenario scenario = scenario_of(GetParam());
-  malloc_trim(0);  // what earlier runs have left would be used again
+  malloc_trim(0);  // else memory freed by earlier runs would be reused
   const double grown = peak_memory_growth(scenario);
   double estimated = 0;
   for (const MemoryUse& use : estimate_run_cost(scenario).memory) estimated += use.bytes;
@@ -151,7 +151,7 @@ Case evening(const std::string& settings) {
                          kThousandKeys + "}" + settings};
 }
 
-TEST(EstimatedOverload, OverloadPeriodOfALongRunIsFullySimulated) {
+TEST(EstimatedOverload, CostEstimateCountsAllRequestsOfAnOverloadPeriodAndWarns) {
   const Scenario e = scenario_of(evening(""));
   // 200,000 requests/s for 20 minutes.
   EXPECT_GT(estimate_run_cost(e).requests, 240e6);

@@ -37,7 +37,7 @@ Expectation ring_against_modulo() {
   return e;
 }
 
-TEST(Expect, ExpectationComparesTwoSweepPointsByTheirRatio) {
+TEST(Expect, ExpectationComparesMetricRatioOfTwoSweepPoints) {
   const std::vector<RunRecord> runs{moved("modulo", 0.92), moved("ring", 0.091)};
   const auto v = check_expectations(std::vector{ring_against_modulo()}, runs);
   ASSERT_EQ(v.size(), 1U);
@@ -63,7 +63,7 @@ TEST(Expect, TakesMeansOverReplications) {
   EXPECT_DOUBLE_EQ(v[0].measured, 0.1);
 }
 
-TEST(Expect, ComparesOnlyOtherwiseEqualSweepPointsAndReportsWorstPair) {
+TEST(Expect, RatioExpectationPairsRunsWithEqualOtherSettingsAndReportsWorstRatio) {
   const auto run = [](const char* strategy, const char* nodes, double value) {
     return finished_run({{kStrategy, strategy}, {"/cluster/nodes", nodes}}, {{kMoved, value}});
   };
@@ -161,7 +161,7 @@ struct Never {
   const char* text;
 };
 
-TEST(Expect, PercentileOfFailedRequestIsInfinite) {
+TEST(Expect, LatencyPercentileIsInfiniteIfTooManyRequestsFail) {
   const Never table[] = {
       {R"({"at_most": "5ms"})", false,
        "the p99 latency of get is unbounded with modulo, since more than 1% failed (at most "
@@ -292,7 +292,7 @@ TEST(Expect, SummaryCountsPassesAndListsFailures) {
   EXPECT_TRUE(verdict_lines({}).empty());
 }
 
-TEST(MetricPath, AcceptsPointersAndDottedNames) {
+TEST(MetricPath, MetricPathMayBeAJsonPointerOrADottedName) {
   EXPECT_EQ(metric_pointer("ops.get.latency_us.p99"), "/metrics/ops/get/latency_us/p99");
   EXPECT_EQ(metric_pointer("metrics.ops.get.offered"), "/metrics/ops/get/offered");
   EXPECT_EQ(metric_pointer("ops.get.latency_us.p99.9"), "/metrics/ops/get/latency_us/p999");
@@ -303,7 +303,7 @@ TEST(MetricPath, AcceptsPointersAndDottedNames) {
   EXPECT_EQ(dotted_name("/metrics/ops/get/offered"), "ops.get.offered");
 }
 
-TEST(MetricPath, SkipsLongListsUnlessRequested) {
+TEST(MetricPath, MetricParserSkipsLongArraysExceptRequestedElements) {
   const std::string metrics =
       R"({"a":{"b":1.5},"hot":[{"share":0.5}],"never":"Infinity","none":null,"text":"x","long":[0,1,2,3,4,5,6,7,8,9,)"
       R"(10,11,12,13,14,15,16,17,18,19,20,21]})";

@@ -221,7 +221,7 @@ TEST(Interrupts, InterruptedSweepLeavesNoPartialFiles) {
     std::size_t results = 0;
     for (const auto& entry : std::filesystem::directory_iterator{"results/short"}) {
       const std::string name = entry.path().filename().string();
-      if (name == ".shardsim-sweep") continue;  // the state for the next sweep
+      if (name == ".shardsim-sweep") continue;  // state file for resuming the sweep
       EXPECT_NE(name.front(), '.') << name << " is a temporary file";
       EXPECT_TRUE(is_result(read_entire_file(entry.path()))) << name;
       ++results;

@@ -167,7 +167,7 @@ const BadConfig kNewcomers[] = {
 
 INSTANTIATE_TEST_SUITE_P(, Newcomers, testing::ValuesIn(kNewcomers), &name_of_config);
 
-// Every suggestion must be a name that exists.
+// Every "did you mean" hint for a synonym must be a name that `explain` knows.
 TEST(OtherNames, SynonymHintsSuggestOnlyNamesThatExist) {
   for (const NameSynonym& name : name_synonyms()) {
     const Spoken s = say({"explain", std::string{name.ours}});

@@ -83,12 +83,12 @@ TEST(Override, SeedOptionPinsASweptSeed) {
   EXPECT_EQ(c.scenario(2).seed, 9U);
 }
 
-TEST(Override, SettingAndSweepingOnTheCommandLineIsAnError) {
+TEST(Override, OverridingAndSweepingTheSameSettingOnTheCommandLineIsAnError) {
   EXPECT_EQ(complaint("{}", {R"(sweep={"grid": {"/cluster/nodes": [10, 20]}})", "cluster.nodes=7"}),
             "--set: /cluster/nodes: --set also sweeps it; keep only one");
 }
 
-TEST(Override, SkipsExpectationsOfRemovedPointsWithAWarning) {
+TEST(Override, ExpectationIsSkippedWithAWarningIfOverrideRemovesItsSweepPoint) {
   const std::string text = R"({
     "sweep": {"grid": {"/store/placement/strategy": ["ring", "jump"]}},
     "expect": [

@@ -88,7 +88,7 @@ void expect_parts(const Spoken& said, std::initializer_list<const char*> parts,
   }
 }
 
-TEST(Partition, VerboseShowsBalanceMovesCostBarsAndHotKeys) {
+TEST(Partition, VerboseOutputShowsImbalanceDataMovedLookupCostAndHotKeys) {
   const Spoken said = small({"--strategies", "modulo,ring", "--salt", "8", "--verbose"});
   expect_parts(said, {"imbalance (max/mean)", "lower bound", "random hash", "cv", "salted writes",
                       "salted reads", "10 to 11 nodes", "10 to 7 nodes", "ideal (1/n)",
@@ -108,7 +108,7 @@ TEST(Partition, DefaultOutputStatesAssumptionsAndOmitsDetails) {
   EXPECT_LE(std::ranges::count(said.out, '\n'), 30) << said.out;
 }
 
-TEST(Partition, ListsAFewKeysWithTheirNodesBeforeAndAfter) {
+TEST(Partition, SmallKeySetIsListedWithOwnerNodesBeforeAndAfterResize) {
   std::vector<std::string> command{"partition",    "--keys", "12",       "--nodes", "4",
                                    "--strategies", "modulo", "--remove", "0"};
   std::istringstream lines{say(command).out};
@@ -156,7 +156,7 @@ TEST(Partition, ShowsDataMovedByReweighting) {
   EXPECT_EQ(small({"--strategies", "rendezvous"}).out.find("new weights"), std::string::npos);
 }
 
-TEST(Partition, WarnsOfRacksWithoutRackSpread) {
+TEST(Partition, RacksOptionWarnsUnlessReplicationIsRackAware) {
   const Spoken said =
       small({"--strategies", "jump", "--racks", "2", "-q", "--spread", "rack", "--replicas", "2"});
   EXPECT_EQ(said.status, 0);

@@ -58,7 +58,7 @@ TEST(Ranking, NamesMetricWinnerAndRatioWithInterval) {
             SummaryLines{"Best by max throughput: b (200k ops/s), 2.00 ± 0.25x a (100k ops/s)"});
 }
 
-TEST(Ranking, DefaultsToP99UnlessAllHaveMaxThroughputAndToThroughputInAClosedLoop) {
+TEST(Ranking, RankingMetricFallsBackToP99OrToGoodputForClosedLoopClients) {
   MadeSweep s;
   s.design("a", {{kMaxThroughput, {9e4}}, {kP99, {2000}}, {kGoodput, {500}}})
       .design("b", {{kMaxThroughput, {NAN}}, {kGoodput, {100}}});
@@ -119,7 +119,7 @@ TEST(Ranking, InconclusiveRankingDoesNotFallBackToP99) {
   }
 }
 
-TEST(Ranking, ATieListsTradeOffsInEitherOrder) {
+TEST(Ranking, TiedDesignsGetTheSameTradeOffLineWhicheverLeads) {
   for (const double p99 : {990.0, 1010.0}) {
     MadeSweep s;
     s.design("modulo", {{kDataMoved, {0.57, 0.57}}, {kP99, {p99, p99}}})
@@ -291,7 +291,7 @@ class RandomSweepSlow : public testing::TestWithParam<SweptSystem> {};
 INSTANTIATE_TEST_SUITE_P(In, RandomSweepSlow, testing::ValuesIn(kSweptSystems),
                          [](const auto& i) { return std::string{i.param.system}; });
 
-TEST_P(RandomSweepSlow, WinnerIsTheBestPassingRowAndTheSummaryQuotesTheTable) {
+TEST_P(RandomSweepSlow, SummaryNamesBestDesignThatMeetsSloAndMatchesTheResultTable) {
   const InFreshFolder folder{fmt::format("random_sweep_{}", GetParam().system)};
   const std::array<std::pair<const char*, const char*>, 4> columns{
       {{"max throughput", "hotspot.carried_per_s"},
@@ -359,7 +359,7 @@ TEST_P(RandomSweepSlow, WinnerIsTheBestPassingRowAndTheSummaryQuotesTheTable) {
 }
 
 // The placement and the hot keys depend on the seed, so both methods get the same two seeds.
-TEST_P(RandomSweepSlow, ExtrapolatedMaxThroughputIsWithinTenPercentOfCapacity) {
+TEST_P(RandomSweepSlow, ExtrapolatedMaxThroughputIsWithinTenPercentOfCapacitySearch) {
   const InFreshFolder folder{fmt::format("random_limit_{}", GetParam().system)};
   const std::uint64_t seed = mix64(7, std::strlen(GetParam().grid)) % 1000;
   SCOPED_TRACE(fmt::format("seed {}", seed));

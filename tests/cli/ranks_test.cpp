@@ -63,7 +63,7 @@ int status_of(pid_t process) {
   return WIFEXITED(status) ? WEXITSTATUS(status) : -WTERMSIG(status);
 }
 
-TEST(Ranks, MultiProcessSweepRanksWriteSameFilesAsSingleProcess) {
+TEST(Ranks, MultiProcessSweepWritesSameFilesAsSingleProcess) {
   const InFreshFolder folder{"four_ranks"};
   std::ofstream{"c.json"} << kSixPoints;
   for (const char* command : {"sweep", "run"}) {

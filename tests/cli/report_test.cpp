@@ -44,7 +44,7 @@ class Report : public testing::Test {
   InFreshFolder folder_;
 };
 
-TEST_F(Report, SingleResultHasItsQuestionAnswerAndChartData) {
+TEST_F(Report, HtmlReportOfOneRunHasTitleSummaryAndChartData) {
   run("a.json", "cluster.nodes=6");
   const Spoken s = say({"report", "a.json"});
   EXPECT_EQ(s.status, 0);
@@ -67,7 +67,7 @@ TEST_F(Report, SingleResultHasItsQuestionAnswerAndChartData) {
   EXPECT_EQ(shown()["sections"][0]["answer"], section["answer"]);
 }
 
-TEST_F(Report, ResultsOfOneQuestionAreLabeledByTheirSettingsAndRanked) {
+TEST_F(Report, ResultsOfOneScenarioAreLabeledByDifferingSettingsAndRanked) {
   run("a.json", "cluster.nodes=6");
   run("b.json", "cluster.nodes=9");
   EXPECT_EQ(say({"report", "a.json", "b.json", "-o", "ab.html"}).status, 0);
@@ -137,7 +137,7 @@ TEST_F(Report, SearchJsonBecomesAChartAndTableOfLimits) {
   EXPECT_EQ(sections[1]["points"][0]["metrics"]["nodes"]["text"], "6 (best seed: 5)");
 }
 
-TEST_F(Report, StepsOfTheSlowestRequestHaveNoGaps) {
+TEST_F(Report, TraceSpansOfTheSlowestRequestHaveNoGaps) {
   ASSERT_EQ(say({"why", "c.json", "-q", "--out", "why.json"}).status, 0);
   EXPECT_EQ(error({"why.json"}, 0), "");
   const auto slowest = shown()["sections"][0]["slowest_requests"][0];
@@ -220,7 +220,7 @@ TEST_F(Report, SweepHasTheValuesAndRankingOfItsSummary) {
   EXPECT_TRUE(old["answer"].get<std::string>().starts_with(line)) << old["answer"];
 }
 
-TEST_F(Report, LabStudyChartHasAPointPerStrategy) {
+TEST_F(Report, PlacementComparisonChartHasADataPointPerStrategy) {
   const Spoken s = say(
       {"partition", "-q", "--keys", "1000", "--strategies", "modulo,jump", "--out", "study.json"});
   ASSERT_EQ(s.status, 0) << s.err;

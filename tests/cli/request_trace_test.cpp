@@ -68,7 +68,7 @@ TEST(RequestTrace, SegmentsMatchTheStoresLatencyBreakdown) {
   EXPECT_GT(queued, Duration{0}) << "some waited";
 }
 
-TEST(RequestTrace, StretchesFillTheLatencyWithoutGapsInEveryStore) {
+TEST(RequestTrace, SegmentsCoverRequestLatencyWithoutGapsDespiteRetriesAndFaults) {
   const std::vector<std::vector<std::string>> stores{
       {},
       {"store.replication.scheme=primary_backup"},
@@ -176,7 +176,7 @@ TEST(TraceOut, TraceFileHasViewerFormatAndDoesNotChangeTheResult) {
   EXPECT_NEAR(slowest, max, 1e-5 * max);  // metrics have six digits
 }
 
-TEST(TraceOut, RefusesStudiesSweepsAndUnwritablePaths) {
+TEST(TraceOut, RequestTracingRejectsLabConfigsSweepsAndUnwritablePaths) {
   const InFreshFolder folder{"trace_out_wrong"};
   std::ofstream{"study.json"} << R"({ "system": "lab" })";
   std::ofstream{"sweep.json"}

@@ -179,7 +179,7 @@ TEST(Result, JsonMemberLookupSkipsStringsAndNestedValues) {
   EXPECT_EQ(member_text("", "a"), std::nullopt);
 }
 
-TEST(Result, HashDependsOnConfigAndContent) {
+TEST(Result, ConfigHashDependsOnConfigTextAndTraceContent) {
   EXPECT_EQ(config_hash("{}", ""), config_hash("{}", ""));
   EXPECT_NE(config_hash("{}", ""), config_hash("{ }", ""));
   EXPECT_NE(config_hash("{}", ""), config_hash("{}", "trace"));

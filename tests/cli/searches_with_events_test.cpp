@@ -86,7 +86,7 @@ TEST(BudgetBelowOneRun, StillReportsTheUnchangedConfig) {
   EXPECT_NE(s.out.find("budget"), std::string::npos) << s.out;
 }
 
-TEST(IndexOverATrace, IsRebalancedWhenANodeJoins) {
+TEST(IndexOverATrace, GlobalIndexIsRebalancedWhenANodeJoinsDuringTraceReplay) {
   const InFreshFolder folder{"index_over_trace"};
   write_even_trace(0);
   for (const char* placement : {"modulo", "rendezvous", "ring", "range"}) {
@@ -100,7 +100,7 @@ TEST(IndexOverATrace, IsRebalancedWhenANodeJoins) {
   }
 }
 
-TEST(PilotAfterAQuietStart, PilotRunSimulatesOnlyTheBeginningOfThePeakLoad) {
+TEST(PilotAfterAQuietStart, CostEstimationRunStopsSoonAfterPeakLoadBegins) {
   const ConfigFile config = config_of_text(R"({"duration": "60s", "cluster": {"nodes": 60},
       "workload": {"arrivals": {"rate": [["0s", "500/s"], ["40s", "500/s"], ["41s", "100k/s"]]}}})");
   const auto workload = build_scenario_workload(*config.first);
@@ -110,7 +110,7 @@ TEST(PilotAfterAQuietStart, PilotRunSimulatesOnlyTheBeginningOfThePeakLoad) {
   EXPECT_LT(seconds(next.intended_start - kStart), 45);
 }
 
-TEST(PilotOfAMitigation, PilotRunCountsMitigationWorkAfterHotKeysAreDetected) {
+TEST(PilotOfAMitigation, CostEstimateIncludesExtraWritesOfHotKeyReplication) {
   const auto events_per_request = [](const char* mitigations) {
     const ConfigFile config = config_of_text(fmt::format(
         R"({{"duration": "5s", "store": {{"mitigations": [{}]}}, "workload": {{

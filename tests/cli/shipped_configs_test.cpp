@@ -73,7 +73,7 @@ std::vector<std::string> comparing() {
 class ComparingConfigSlow : public testing::TestWithParam<std::string> {};
 INSTANTIATE_TEST_SUITE_P(Every, ComparingConfigSlow, testing::ValuesIn(comparing()), name_of);
 
-TEST_P(ComparingConfigSlow, PassesExpectationsAndFailsThemWithDesignsSwapped) {
+TEST_P(ComparingConfigSlow, ScenarioExpectationsPassAndFailIfComparedDesignsAreSwapped) {
   const InFreshFolder folder{"comparing_" + std::filesystem::path{GetParam()}.stem().string()};
   const ConfigFile config = load_config(GetParam(), {}, built_in());
   SweepOptions options;

@@ -28,7 +28,7 @@ TEST(Shown, FractionOfRunsHasClopperPearsonInterval) {
   EXPECT_EQ(all.high, 1);
 }
 
-TEST(Shown, CsvCellsKeepReleasedNumberFormat) {
+TEST(Shown, CsvNumberFormatStaysBackwardCompatible) {
   const std::string count = "/metrics/requests/completed";
   EXPECT_EQ(readable_figure(count, {.value = 37'400, .within = 12'500}), "37,400 ± 12,500");
   EXPECT_EQ(readable_figure(count, {.value = 1'234'567, .within = 54'321}), "1,230,000 ± 50,000");
@@ -50,7 +50,7 @@ std::vector<std::vector<std::string>> rows_of(const std::string& csv) {
 }
 
 // Two of six nodes are down, so whether a quorum is lost depends on each seed's replica placement.
-TEST(Shown, TableColumnsGiveFractionOfRunsAndWorstRun) {
+TEST(Shown, SweepTableShowsFractionOfRunsMeetingAConditionAndWorstValue) {
   const InFreshFolder folder{"shown"};
   std::ofstream{"c.json"} << R"({ "name": "c", "duration": "200ms", "cluster": { "nodes": 6 },
       "store": { "placement": { "strategy": "ring", "virtual_nodes": 1 } },
@@ -87,7 +87,7 @@ TEST(Shown, TableColumnsGiveFractionOfRunsAndWorstRun) {
   EXPECT_NE(say({"run", "c.json"}).out.find("one server"), std::string::npos);
 }
 
-TEST(Shown, VerdictStatesAssumedUnitOfBound) {
+TEST(Shown, ExpectationOutputStatesUnitAssumedForAUnitlessThreshold) {
   const InFreshFolder folder{"unit"};
   std::ofstream{"c.json"} << R"({ "duration": "200ms", "cluster": { "nodes": 3 },
       "expect": [ "ops.get.p99 < 20" ] })";

@@ -58,7 +58,7 @@ TEST_F(SweepFolders, FolderIsUnchangedIfDiskIsTooFullForAnyNewResult) {
   ASSERT_EQ(say({"run", "tiny.json", "--set", "replications=2"}).status, 0);
   const std::string index = read_entire_file("results/tiny/index.csv");
   const std::string result = read_entire_file("results/tiny/000.json");
-  for (const char* blocks : {"0", "10"}) {  // of 512 bytes: an index would fit into ten
+  for (const char* blocks : {"0", "10"}) {  // 512-byte blocks; index.csv fits in ten
     const Spoken s = on_a_full_disk("--set replications=3 --seed 7", blocks);
     EXPECT_EQ(s.status, 1);
     EXPECT_NE(s.out.find("results/tiny: no new result was written; its files are from an "

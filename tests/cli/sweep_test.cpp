@@ -40,7 +40,7 @@ TEST(Sweep, ConfigWithoutSweepExpandsToOneRun) {
   EXPECT_EQ(values_of(c), "r0");
 }
 
-TEST(Sweep, GridIsCartesianProductWithFirstSettingSlowest) {
+TEST(Sweep, GridIsCartesianProductWithFirstSettingVaryingSlowest) {
   const ConfigFile c = config(
       R"({"sweep": {"grid": {"/store/placement/strategy": ["ring", "jump"], "/cluster/nodes": [10, 20]}}})");
   EXPECT_TRUE(c.swept);
@@ -51,7 +51,7 @@ TEST(Sweep, GridIsCartesianProductWithFirstSettingSlowest) {
   EXPECT_EQ(c.scenario(2).store().placement().name, "jump");
 }
 
-TEST(Sweep, IndexHasColumnForEachSettingOfAnyListPoint) {
+TEST(Sweep, IndexCsvHasAColumnForEverySettingThatAnySweepPointSets) {
   const InFreshFolder folder{"unlike"};
   const ConfigFile c = config(R"({"duration": "10ms", "cluster": {"nodes": 5}, "sweep": {"list": [
       {"/cluster/nodes": 7}, {"/store/replication/replicas": 2, "/cluster/node/servers": 3}]}})");
@@ -103,7 +103,7 @@ TEST(Sweep, ReplicationsHaveDistinctSeeds) {
   EXPECT_LT(replication_seed(7, 1), std::uint64_t{1} << 53);
 }
 
-TEST(Sweep, SweepsWholeObjectsAndSharesOfAMix) {
+TEST(Sweep, JsonObjectsAndOperationMixSharesCanBeSwept) {
   const ConfigFile c = config(
       R"({"workload": {"mix": {"get": 1}},
           "sweep": {"grid": {"/store/placement": [{"strategy": "ring", "virtual_nodes": 7}],
@@ -186,7 +186,7 @@ TEST(Sweep, ContinuesAfterFailedPoint) {
   EXPECT_EQ(std::ranges::count_if(runs, &RunRecord::has_metrics), 2);
 }
 
-TEST(Sweep, IndexHasOneRowPerRun) {
+TEST(Sweep, IndexCsvHasOneRowPerRun) {
   const InFreshFolder folder{"sweep_index"};
   const ConfigFile c = config(kThreeStrategies);
   execute_sweep(c, {.folder = "out", .csv = "tables", .jobs = 2, .progress = {}});
@@ -220,7 +220,7 @@ std::size_t column(const std::vector<std::vector<std::string>>& rows, const std:
 }
 
 // Quantities are in base units and have no suffix, so that spreadsheets can plot them.
-TEST(Sweep, IndexHasPlainNumbersAndDottedNames) {
+TEST(Sweep, IndexCsvHasUnitlessNumbersAndDottedColumnNames) {
   const InFreshFolder folder{"sweep_numbers"};
   execute_sweep(config(R"({"duration": "10ms", "cluster": {"nodes": 3}, "sweep": {"zip": {
       "/workload/arrivals/rate": ["30k/s", 500], "workload.value_size": ["4KiB", "1KB"],
@@ -289,7 +289,7 @@ TEST(Sweep, FinishedRunKeepsLittleMemory) {
   EXPECT_LT(allocated[19] - allocated[4], 15 * 16'384u);
 }
 
-// The size check comes before any point is read or run.
+// The limit on the number of runs is checked before any sweep point is parsed or run.
 TEST(Sweep, MillionPointsNeedConfirmation) {
   const InFreshFolder folder{"million"};
   std::ofstream config{"c.json"};
@@ -339,7 +339,7 @@ TEST(Sweep, RefusesOptionsThatContradictEachOther) {
             "eight\n");
 }
 
-TEST(Sweep, WorkIsSharedByJobsWithShardAndMerge) {
+TEST(Sweep, ShardedSweepMergesToTheSameIndexAsASingleProcess) {
   const InFreshFolder folder{"shards"};
   std::ofstream{"c.json"} << R"({ "name": "c", "duration": "50ms", "cluster": { "nodes": 5 },
     "sweep": { "grid": { "/seed": [1, 2, 3], "/cluster/nodes": [4, 5] } } })";

@@ -28,7 +28,7 @@ void write_named_sweep(int points) {
                                          queues, names));
 }
 
-TEST(TableFormats, ExportsKeepAllRowsAndFullNamesOfLargeSweep) {
+TEST(TableFormats, ExportedTableOfLargeSweepKeepsAllRowsAndFullDesignLabels) {
   const InFreshFolder folder{"formats_sweep"};
   write_named_sweep(45);
   for (const char* format : {"csv", "markdown", "latex"}) {
@@ -41,7 +41,7 @@ TEST(TableFormats, ExportsKeepAllRowsAndFullNamesOfLargeSweep) {
   EXPECT_NE(say({"sweep", "c.json"}).out.find("and 5 more"), std::string::npos);
 }
 
-TEST(TableFormats, CsvKeepsReleasedHeaders) {
+TEST(TableFormats, CsvHeadersStayBackwardCompatible) {
   const InFreshFolder folder{"formats_released"};
   write_atomically("c.json", R"({"duration": "10ms", "workload": {"keys": {"count": 10}}})");
   const Spoken run = say({"run", "c.json", "--format", "csv"});

@@ -146,7 +146,7 @@ TEST(TextTable, DropsOptionalColumnsThatDoNotFitUnlessVerbose) {
   EXPECT_NE(terminal_table(table, t, 0, true).find("12.0ms"), std::string::npos);
 }
 
-TEST(TextTable, FoldsColumnsThatDoNotFit) {
+TEST(TextTable, ColumnsBeyondTerminalWidthWrapIntoFurtherTables) {
   std::ostringstream out;
   const Terminal t{.out = out, .err = out, .width = 20};
   const DataTable table{
@@ -259,7 +259,7 @@ TEST(Titles, ColumnTitlesFallBackToDottedNamesOnCollision) {
             (std::vector<std::string>{"window.start_s", "rebalance.operations.0.start_s"}));
 }
 
-TEST(Titles, TerminalHeadingsNumberListEntries) {
+TEST(Titles, ColumnHeadingsOfArrayMetricsGetOrdinals) {
   const std::vector<std::string> metrics{"/metrics/mitigations/split_for_heat/acted",
                                          "/metrics/rebalance/operations/0/moved_bytes",
                                          "/metrics/rebalance/operations/1/moved_bytes"};

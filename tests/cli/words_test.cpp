@@ -65,7 +65,7 @@ TEST_F(Words, EveryMetricAndSettingIsExplained) {
   }
 }
 
-TEST_F(Words, ExplainKnowsEveryLastNameOfASettingOrMetricAndEveryValue) {
+TEST_F(Words, ExplainDocumentsEverySettingKeyMetricKeyAndEnumValue) {
   std::set<std::string> names;
   for (const FieldRow& r : setting_rows(built_in())) {
     names.insert(r.pointer.substr(r.pointer.rfind('/') + 1));
@@ -239,7 +239,7 @@ TEST_F(Words, GlossaryRefersOnlyToExistingSettingsAndMetrics) {
   }
 }
 
-TEST_F(Words, ExplainGivesRangeDefaultTheoryAndSource) {
+TEST_F(Words, ExplainGivesParameterRangeDefaultAndCitationOfAStrategy) {
   const std::string text = say({"explain", "ring"}).out;
   for (const char* part : {"ring (placement strategy)\n", "whole number, 1 to 65536, default 128",
                            "Source: Karger et al., STOC 1997"}) {
@@ -247,7 +247,7 @@ TEST_F(Words, ExplainGivesRangeDefaultTheoryAndSource) {
   }
 }
 
-TEST_F(Words, ListConfigsShowsTheirQuestions) {
+TEST_F(Words, ListConfigsCommandShowsEachScenariosDescription) {
   std::filesystem::create_directories("configs/kv_store");
   std::filesystem::copy("small.json", "configs/kv_store/small.json");
   // The embedded scenarios are listed too.
@@ -269,7 +269,7 @@ TEST_F(Words, SchemaCommandPrintsJsonWithTheExpectedKeys) {
   EXPECT_TRUE(kinds[1]["properties"].contains("strategies"));
 }
 
-TEST_F(Words, CompletionKnowsSettingsAndNames) {
+TEST_F(Words, ShellCompletionScriptIsValidAndListsSettingsAndStrategies) {
   for (const char* shell : {"bash", "zsh"}) {
     const std::string text = say({"completion", shell}).out;
     EXPECT_NE(text.find("cluster.node.queue"), std::string::npos);

@@ -163,7 +163,7 @@ TEST(Clients, BackoffFollowsConfiguredJitter) {
     EXPECT_GE(equal[i], none[i] / 2);
     EXPECT_LE(equal[i], none[i]);
     EXPECT_LE(full[i], none[i]);
-    // Both kinds of jitter use the same draw: full = u w, equal = w (1 + u) / 2.
+    // Both kinds of jitter use the same draw u: full = u w, equal = w (1 + u) / 2.
     EXPECT_NEAR(static_cast<double>(full[i].count()),
                 static_cast<double>((2 * equal[i] - none[i]).count()), 2);
     EXPECT_GE(decorrelated[i], 100ms);
@@ -319,7 +319,7 @@ TEST(RecentQuantile, UsesLastThousandSamplesAndUpdatesEveryHundredSamples) {
     std::vector<Duration> last(all.end() - std::min<std::ptrdiff_t>(1000, std::ssize(all)),
                                all.end());
     std::ranges::sort(last);
-    // Of 1,001 latencies, a twentieth lie above the 951st.
+    // The p95 of a window of 1,000 latencies is the 951st smallest.
     ASSERT_EQ(*q.value(), last[last.size() * 95 / 100]) << i;
   }
 }

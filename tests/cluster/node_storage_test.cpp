@@ -65,9 +65,9 @@ TEST(Log, GroupCommitWaitsForFlushStartedAfterWrite) {
   StorageNode rig{log_of(100us), 4};
   std::array<Access, 4> done;
   write(rig.simulation, rig, at(0us), 10us, done[0]);  // alone in the first flush
-  write(rig.simulation, rig, at(0us), 20us, done[1]);  // these two share the second one
+  write(rig.simulation, rig, at(0us), 20us, done[1]);  // two writes share the second flush
   write(rig.simulation, rig, at(50us), 10us, done[2]);
-  write(rig.simulation, rig, at(200us), 11us, done[3]);  // comes when the second is over
+  write(rig.simulation, rig, at(200us), 11us, done[3]);  // arrives after the second flush
   rig.simulation.run();
   EXPECT_EQ(done[0].when, at(110us));
   EXPECT_EQ(done[1].when, at(210us));
@@ -107,7 +107,7 @@ TEST(Disk, DiskWaitDoesNotHoldCore) {
   rig.shared.set_dataset({}, 1e9, [] { return StorageShared::Data{{1e11}, 1e11}; });
   std::array<Access, 4> done;
   for (std::uint64_t i = 0; i < 3; ++i) read(rig.simulation, rig, mix64(i, 9), done[i]);
-  read(rig.simulation, rig, mix64(0, 9), done[3]);  // by now this one is in memory
+  read(rig.simulation, rig, mix64(0, 9), done[3]);  // this record is cached by now
   rig.simulation.run();
   EXPECT_EQ(done[0].when, at(1010us));
   EXPECT_EQ(done[1].when, at(2010us));

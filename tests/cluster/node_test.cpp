@@ -76,7 +76,7 @@ TEST(Node, RejectsJobsWhenQueueIsFull) {
   EXPECT_EQ(node.counters().rejected, 1u);
 }
 
-TEST(Node, AcceptsReplicationWhenQueueIsFullForClients) {
+TEST(Node, FullQueueRejectsClientRequestsButAcceptsReplicaWrites) {
   for (const QueueConfig& discipline :
        {QueueConfig{}, QueueConfig{.order = QueueOrder::priority}}) {
     Simulation s;

@@ -70,7 +70,7 @@ TEST(Partition, OneWayPartitionBlocksOneDirection) {
   EXPECT_TRUE(w.passes(NodeId{2}, NodeId{0}));
 }
 
-TEST(Partition, ClientsAreOnTheSideOfTheirZone) {
+TEST(Partition, NetworkPartitionCutsOffClientsTogetherWithTheirZone) {
   TwoRegionCluster w;
   w.cut({"region0/zone0"}, {"region0/zone1"}, false);
   EXPECT_FALSE(w.passes(ZoneId{0}, NodeId{1}));

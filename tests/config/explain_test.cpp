@@ -57,7 +57,7 @@ TEST(FieldRows, SettingDescriptionsReportTypeDefaultRangeAndMeaning) {
             "number | 0.2 | above 0, at most 1 | Fraction that is hot.");
 }
 
-TEST(FieldRows, ListingSettingsPreservesTheSelectedAlternative) {
+TEST(FieldRows, ListingSettingsDoesNotChangeTheSelectedConfigVariant) {
   Config c;
   c.strategy = 1;
   c.shape = 2;

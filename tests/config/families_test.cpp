@@ -40,7 +40,7 @@ ReadReport read(Families& families, const std::string& text) {
                      [&](Fields& f) { families.describe(f); });
 }
 
-TEST(Families, ShortAndLongFormsParseAndResolve) {
+TEST(Families, VariantListEntriesParseFromNameOrObjectAndGetDefaults) {
   Families f;
   const ReadReport report = read(f, R"({"all": ["jump", {"kind": "ring", "points": 3}, "ring"]})");
   EXPECT_EQ(texts_of(report.errors), std::vector<std::string>{});
@@ -70,7 +70,7 @@ TEST(Families, ErrorsInListsOfVariantSettingsAreReported) {
   EXPECT_EQ(errors_of(R"({"all": [3]})").size(), 1U);
 }
 
-TEST(Families, SettingOfUnselectedAlternativeWarns) {
+TEST(Families, ParameterOfAnUnselectedConfigVariantGivesAWarning) {
   Families f;
   const ReadReport report = read(f, R"({"all": [{"kind": "jump", "points": 3}]})");
   EXPECT_EQ(texts_of(report.errors), std::vector<std::string>{});

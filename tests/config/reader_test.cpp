@@ -76,7 +76,7 @@ TEST(Reader, ParsesJsonConfigIntoStructFields) {
   EXPECT_EQ(c.hot_requests, 0.8);
 }
 
-TEST(Reader, AcceptsShortFormsOfAlternatives) {
+TEST(Reader, VariantSettingsAcceptShorthandSyntax) {
   EXPECT_EQ(read(R"({ "placement": "jump" })").config.strategy, 1U);
   EXPECT_EQ(read(R"({ "distribution": "uniform" })").config.shape, 2U);
   EXPECT_EQ(read(R"({ "distribution": { "uniform": {} } })").config.shape, 2U);
@@ -106,7 +106,7 @@ TEST(Reader, ReportsOriginOfEachValue) {
   EXPECT_EQ(r.origin("/mix"), "{ \"get\": 0.95, \"put\": 0.05 } from default");
 }
 
-TEST(Reader, ReportsDefaultListElements) {
+TEST(Reader, ResolvedValuesIncludeElementsOfDefaultLists) {
   Config c;
   c.events = {sample::Event{.at = 1s, .crash = {5}}};
   const ReadReport report =
@@ -302,7 +302,7 @@ TEST(Reader, SupportsFieldsDeclaredByAFreeFunction) {
   EXPECT_EQ(c.nodes, 7U);
 }
 
-TEST(Reader, InspectingUnselectedAlternativesKeepsTheSelectedOne) {
+TEST(Reader, ParsingKeepsTheSelectedPlacementStrategyAndItsParameters) {
   const Read r = read(R"({"placement": {"strategy": "ring", "virtual_nodes": 5}})");
   EXPECT_EQ(r.config.strategy, 0U);
   EXPECT_EQ(r.config.virtual_nodes, 5U);

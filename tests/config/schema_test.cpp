@@ -126,7 +126,7 @@ TEST(Schema, JsonSchemaAcceptsTheSameConfigsAsTheReader) {
   }
 }
 
-TEST(Schema, SettingSharedByAlternativesAcceptsEitherType) {
+TEST(Schema, KeySharedByConfigVariantsAcceptsEachVariantsType) {
   std::uint32_t number = 1;
   std::string word = "x";
   std::size_t index = 0;
