@@ -113,7 +113,7 @@ TEST_F(Report, CapacityCurveMeetsTheSloUpToTheLimit) {
   }
 }
 
-TEST_F(Report, SearchJsonBecomesAChartAndTableOfLimits) {
+TEST_F(Report, MaxThroughputSearchResultIsRenderedAsChartAndTable) {
   std::ofstream{"rate.json"} << R"({"name": "c", "objective": ["get p99 < 20ms"], "strategies": [
       {"name": "ring", "rate_per_s": {"value": 330000, "low": 308000, "high": 352000},
        "hottest_utilisation": 0.9, "mean_utilisation": 0.5},

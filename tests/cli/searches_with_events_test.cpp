@@ -68,7 +68,7 @@ TEST(TraceRepeatAfter, LoopsTheSelectedTraceIntervalUntilTheRunEnds) {
   }
 }
 
-TEST(EventThatNamesANode, SetsMinimumClusterSizeOfTheSearchAndIsReported) {
+TEST(EventThatNamesANode, MinimumClusterSizeIncludesTheNodeThatAFaultTargets) {
   const InFreshFolder folder{"event_names_node"};
   write_atomically("c.json", R"({"duration": "200ms", "cluster": {"nodes": 40},
       "events": [{"at": "100ms", "slow": [30], "factor": 2, "for": "10ms"}]})");
@@ -78,7 +78,7 @@ TEST(EventThatNamesANode, SetsMinimumClusterSizeOfTheSearchAndIsReported) {
   EXPECT_NE(s.out.find("/events/0"), std::string::npos) << s.out;
 }
 
-TEST(BudgetBelowOneRun, StillReportsTheUnchangedConfig) {
+TEST(BudgetBelowOneRun, RecommendationSearchReportsItsExhaustedRequestBudget) {
   const InFreshFolder folder{"tiny_budget"};
   write_atomically("c.json", R"({"duration": "100ms", "events": [{"at": "50ms", "crash": [1]}]})");
   const Spoken s = say({"advise", "c.json", "--budget", "10", "--seeds", "2"});

@@ -52,7 +52,7 @@ TEST(TableFormats, CsvHeadersStayBackwardCompatible) {
   EXPECT_TRUE(sweep.out.starts_with("nodes,carries,all p99,node max\n3,")) << sweep.out;
 }
 
-TEST(TableFormats, MaxThroughputExportsKeepFullNames) {
+TEST(TableFormats, MaxThroughputCsvDoesNotTruncateDesignLabels) {
   const InFreshFolder folder{"formats_capacity"};
   write_named_sweep(2);
   const Spoken s = say({"capacity", "c.json", "--seeds", "2", "-q", "--format", "csv"});
