@@ -285,11 +285,12 @@ void describe_arrivals(ArrivalsConfig& c, std::string_view name, Fields& f) {
   c.process = static_cast<ArrivalProcess>(index);
 }
 
-Rate mean_rate(const ArrivalsConfig& c, Duration run) {
+Rate mean_rate(const ArrivalsConfig& c, Duration run_duration) {
   if (c.process == ArrivalProcess::closed_loop) return Rate{0};
-  if (!c.steps.steps.empty()) return shardsim::mean_rate(c.steps.steps, run);
-  if (c.process != ArrivalProcess::diurnal || run <= Duration{0}) return c.rate;
-  const double periods = static_cast<double>(run.count()) / static_cast<double>(c.period.count());
+  if (!c.steps.steps.empty()) return shardsim::mean_rate(c.steps.steps, run_duration);
+  if (c.process != ArrivalProcess::diurnal || run_duration <= Duration{0}) return c.rate;
+  const double periods =
+      static_cast<double>(run_duration.count()) / static_cast<double>(c.period.count());
   const double swing = std::cos(kTwoPi * c.phase) - std::cos(kTwoPi * (c.phase + periods));
   return Rate{c.rate.per_second * (1 + c.amplitude * swing / (kTwoPi * periods))};
 }

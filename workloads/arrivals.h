@@ -37,7 +37,7 @@ std::span<const Option> arrival_processes();
 
 /// The mean rate of an open-loop process over a run of this length. Returns 0 for closed_loop,
 /// whose rate depends on latency.
-Rate mean_rate(const ArrivalsConfig& c, Duration run);
+Rate mean_rate(const ArrivalsConfig& c, Duration run_duration);
 
 /// Generates open-loop arrival times in order. Time is kept in units of 2^-32 ns, so that rounding
 /// does not bias inter-arrival times of a few nanoseconds. An inter-arrival time depends only on

@@ -40,8 +40,9 @@ class Factory final : public WorkloadFactory {
   void check_mix(Fields& f, std::span<const Operation> operations) const;
   void report_unused_settings(Fields& f, std::span<const Operation> operations) const;
   bool mix_includes(std::string_view operation) const;
-  bool mix_includes(std::optional<OperationId> operation, std::span<const Operation> all) const {
-    return operation && mix_includes(all[operation->index()].name);
+  bool mix_includes(std::optional<OperationId> operation,
+                    std::span<const Operation> operations) const {
+    return operation && mix_includes(operations[operation->index()].name);
   }
   bool has_trace_operations() const {
     return has_trace_ && (!trace_.has_columns || !trace_.columns.operation.empty());

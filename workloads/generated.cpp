@@ -12,10 +12,11 @@ namespace shardsim::workloads {
 namespace {
 
 /// The max number of keys in the run, including inserted ones.
-std::uint64_t key_capacity(const GeneratedConfig& c, double insert_share, Rate rate, Duration run) {
+std::uint64_t key_capacity(const GeneratedConfig& c, double insert_share, Rate rate,
+                           Duration run_duration) {
   if (insert_share <= 0) return c.keys.count;
   if (c.arrivals.process == ArrivalProcess::closed_loop) return 2 * c.keys.count;
-  const double expected = insert_share * rate.per_second * seconds(run);
+  const double expected = insert_share * rate.per_second * seconds(run_duration);
   const double max_inserts = 1.1 * expected + 6 * std::sqrt(expected) + 16;
   return c.keys.count + static_cast<std::uint64_t>(std::min(max_inserts, 1e15));
 }
@@ -25,7 +26,7 @@ KeySpace make_key_space(const GeneratedConfig& c, std::uint64_t capacity, std::u
   return {capacity, c.keys.locality, seed, last ? c.keys.count : capacity};
 }
 
-double effective_drift(const KeysConfig& c) {
+double effective_popularity_drift(const KeysConfig& c) {
   const bool drifts =
       c.distribution != KeyDistribution::uniform && c.distribution != KeyDistribution::latest;
   return drifts ? c.drift : 0;
@@ -44,7 +45,8 @@ Generated::Generated(const GeneratedConfig& config, const WorkloadInput& input)
       space_(make_key_space(
           config, key_capacity(config, mix_.share(insert_op_), mean_rate_, input.duration),
           input.seed)),
-      changes_(config.keys.flash, effective_drift(config.keys), config.keys.count, input.seed),
+      changes_(config.keys.flash, effective_popularity_drift(config.keys), config.keys.count,
+               input.seed),
       popularity_(keys_->popularity()),
       zones_(std::max(input.zones, 1u)),
       constant_size_(config.value_size.bytes().kind() == Distribution::Kind::constant),
@@ -99,7 +101,7 @@ double Generated::expected_until(Time t) const {
   return workloads::mean_rate(config_.arrivals, passed).per_second * seconds(passed);
 }
 
-std::vector<RatePeriod> Generated::rate_periods(Duration run) const {
+std::vector<RatePeriod> Generated::rate_periods(Duration run_duration) const {
   constexpr std::size_t kMaxPeriods = 16'384;
   const ArrivalsConfig& c = config_.arrivals;
   if (c.process != ArrivalProcess::on_off) return {};
@@ -107,9 +109,9 @@ std::vector<RatePeriod> Generated::rate_periods(Duration run) const {
   const Duration off = std::max(c.off.mean(), Duration{1});
   const double burst_factor = seconds(on + off) / (seconds(on) + c.off_ratio * seconds(off));
   std::vector<RatePeriod> periods;
-  for (Time from = kStart; from < kStart + run && periods.size() < kMaxPeriods;) {
+  for (Time from = kStart; from < kStart + run_duration && periods.size() < kMaxPeriods;) {
     const bool burst = periods.size() % 2 == 0;
-    const Time to = std::min(from + (burst ? on : off), kStart + run);
+    const Time to = std::min(from + (burst ? on : off), kStart + run_duration);
     const double mean = (expected_until(to) - expected_until(from)) / seconds(to - from);
     periods.push_back({from, to, mean * burst_factor * (burst ? 1 : c.off_ratio)});
     from = to;

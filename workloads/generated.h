@@ -44,7 +44,7 @@ class Generated final : public Workload {
   std::string_view needs_every_request() const override;
   double expected_until(Time t) const override;
   /// The request rate over time; for on_off arrivals, bursts and pauses have their mean length.
-  std::vector<RatePeriod> rate_periods(Duration run) const override;
+  std::vector<RatePeriod> rate_periods(Duration run_duration) const override;
   void skip_to(Time t) override;
   std::uint32_t closed_loop_clients() const override;
   Duration think_time(RequestId request) const override;

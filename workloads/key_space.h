@@ -85,7 +85,9 @@ class KeySpace {
   std::uint64_t capacity() const { return capacity_; }
   /// Returns the number of the i-th key in order of popularity or insertion. Numbers follow key
   /// order.
-  std::uint64_t key_number_at(std::uint64_t i) const { return i < permuted_ ? order_(i) : i; }
+  std::uint64_t key_number_at(std::uint64_t key_index) const {
+    return key_index < permuted_ ? order_(key_index) : key_index;
+  }
   /// Returns the key with this number, which must be below capacity().
   Key key(std::uint64_t number) const;
   /// Returns the number of a key, or nullopt for a key of another key space.

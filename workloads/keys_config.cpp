@@ -27,8 +27,8 @@ KeyChanges::KeyChanges(std::vector<FlashConfig> flashes, double drift, std::uint
   if (drift > 1e-8) period_ = Duration{static_cast<std::int64_t>(60e9 / drift + 0.5)};
 }
 
-std::uint64_t KeyChanges::flash_key(std::size_t i) const {
-  const RandomBits bits = flash_stream_.bits({.request = i, .entity = 1});
+std::uint64_t KeyChanges::flash_key(std::size_t flash_index) const {
+  const RandomBits bits = flash_stream_.bits({.request = flash_index, .entity = 1});
   return uniform_int_below(bits.a, keys_);
 }
 

@@ -32,7 +32,7 @@ class KeyChanges {
   /// drew `key`.
   std::uint64_t key_at(std::uint64_t key, RequestId request, Time when) const;
   /// Returns the key that the i-th flash makes hot.
-  std::uint64_t flash_key(std::size_t i) const;
+  std::uint64_t flash_key(std::size_t flash_index) const;
 
   // Compatibility aliases.
   bool any() const { return has_flash_or_drift(); }

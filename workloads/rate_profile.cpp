@@ -21,7 +21,7 @@ constexpr std::int64_t kDay = 24 * kHour;
 
 }  // namespace
 
-void RateProfile::select_window(std::int64_t window) {
+void RateProfile::set_current_count_window(std::int64_t window) {
   last_window_ = window;
   last_count_ = &windows_[window];
   while (windows_.size() > kMaxWindows) {
@@ -231,21 +231,22 @@ std::vector<RateProfile::Dispersion> RateProfile::dispersions() const {
 // 1 + a (1 - (1 - exp(-w / t)) / (w / t)), where t is the correlation time of the rate and
 // a = 2 t variance / mean of the rate (Fischer and Meier-Hellstern, The Markov-modulated Poisson
 // process cookbook, 1993).
-bool fit_bursts(const std::vector<RateProfile::Dispersion>& all, Rate rate, Bursts& bursts) {
+bool fit_bursts(const std::vector<RateProfile::Dispersion>& dispersions, Rate rate,
+                Bursts& bursts) {
   const auto significant = [](const RateProfile::Dispersion& d) {
     return d.index > 1.1 + 5 * d.uncertainty;
   };
-  if (std::ranges::none_of(all, significant)) return false;
+  if (std::ranges::none_of(dispersions, significant)) return false;
   double min_error = 1e300;
   double best_t = 0;
   double best_a = 0;
   const auto shape = [](double w, double t) { return 1 + std::expm1(-w / t) / (w / t); };
-  const double first = static_cast<double>(all.front().window_ns);
-  const double last = static_cast<double>(all.back().window_ns);
+  const double first = static_cast<double>(dispersions.front().window_ns);
+  const double last = static_cast<double>(dispersions.back().window_ns);
   for (double t = first / 10; t <= last; t *= 1.05) {
     double above = 0;
     double below = 0;
-    for (const auto& d : all) {
+    for (const auto& d : dispersions) {
       // Minimize the relative error, so that wide windows do not dominate.
       const double g = shape(static_cast<double>(d.window_ns), t) / d.index;
       above += g * (d.index - 1) / d.index;
@@ -253,7 +254,7 @@ bool fit_bursts(const std::vector<RateProfile::Dispersion>& all, Rate rate, Burs
     }
     const double a = above / below;
     double error = 0;
-    for (const auto& d : all) {
+    for (const auto& d : dispersions) {
       const double off = 1 + a * shape(static_cast<double>(d.window_ns), t) - d.index;
       error += off * off / (d.index * d.index);
     }
@@ -268,8 +269,8 @@ bool fit_bursts(const std::vector<RateProfile::Dispersion>& all, Rate rate, Burs
   // The skewness determines the fraction of time spent in bursts. It is visible only in windows
   // shorter than a burst, and the widest of those is the least noisy.
   double skew = 0;
-  for (const RateProfile::Dispersion& d : all) {
-    if (static_cast<double>(d.window_ns) < best_t / 2 || &d == &all.front()) skew = d.skew;
+  for (const RateProfile::Dispersion& d : dispersions) {
+    if (static_cast<double>(d.window_ns) < best_t / 2 || &d == &dispersions.front()) skew = d.skew;
   }
   // Between bursts the rate can't be below 0.
   const double max_on_fraction = 1 / (1 + variance);

@@ -18,7 +18,7 @@ class RateProfile {
   void add(std::int64_t time_ns) {
     count_timestamp_divisibility(time_ns);
     const std::int64_t window = time_ns / window_width_ns();
-    if (window != last_window_ || rows_ == 0) select_window(window);
+    if (window != last_window_ || rows_ == 0) set_current_count_window(window);
     ++*last_count_;
     ++rows_;
     first_ns_ = rows_ == 1 || time_ns < first_ns_ ? time_ns : first_ns_;
@@ -83,7 +83,7 @@ class RateProfile {
  private:
   static constexpr std::size_t kMaxWindows = 150'000;
   std::int64_t window_width_ns() const { return kWidths[width_index_]; }
-  void select_window(std::int64_t window);
+  void set_current_count_window(std::int64_t window);
   void count_timestamp_divisibility(std::int64_t time_ns) {
     std::size_t i = 0;
     while (i < kWidths.size() && time_ns % kWidths[i] == 0) ++i;
@@ -111,7 +111,7 @@ struct Bursts {
 };
 /// Fits the `on_off` process with exponential phase lengths to the dispersions. Returns false if
 /// the arrivals do not differ significantly from Poisson. `rate` is the file's mean rate.
-bool fit_bursts(const std::vector<RateProfile::Dispersion>& all, Rate rate, Bursts& bursts);
+bool fit_bursts(const std::vector<RateProfile::Dispersion>& dispersions, Rate rate, Bursts& bursts);
 
 /// Reads rate steps from a table with the columns `time` and `rate`. Times are dates, seconds, or
 /// durations such as 90min, and count from the first row, which is the start of the run. `path`

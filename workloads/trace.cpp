@@ -105,8 +105,8 @@ void Replay::resolve_speed_and_start() {
     trace.speed *=
         trace.peak_rate.per_second * static_cast<double>(peak.length_ns) * 1e-9 / peak.rows;
   }
-  from_ns_ =
-      rounded_time(trace.from == TraceFrom::busiest ? summary_.rate.busiest(replayed_duration_ns())
+  from_ns_ = round_down_to_timestamp_resolution(trace.from == TraceFrom::busiest
+                                                    ? summary_.rate.busiest(replayed_duration_ns())
                                                     : summary_.first_ns);
 }
 
@@ -159,7 +159,7 @@ std::vector<FileRead> Replay::files_read() const {
                describe_replayed_segment()}};
 }
 
-std::vector<RatePeriod> Replay::rate_periods(Duration run) const {
+std::vector<RatePeriod> Replay::rate_periods(Duration run_duration) const {
   constexpr std::int64_t kMaxPeriods = 16'384;
   const std::int64_t length = std::min(replayed_duration_ns(), summary_.last_ns - from_ns_);
   // Periods shorter than the timestamp resolution would show peaks that are not replayed.
@@ -171,7 +171,7 @@ std::vector<RatePeriod> Replay::rate_periods(Duration run) const {
   const double speed = config_.trace.speed;
   const auto run_time = [&](std::int64_t offset_ns) {
     const double ns = std::max(0.0, static_cast<double>(offset_ns)) / speed;
-    return kStart + Duration{round_capped(ns, run.count())};
+    return kStart + Duration{round_capped(ns, run_duration.count())};
   };
   std::vector<RatePeriod> periods;
   for (std::int64_t offset = -(from_ns_ % width); offset <= length; offset += width) {
@@ -183,7 +183,8 @@ std::vector<RatePeriod> Replay::rate_periods(Duration run) const {
 }
 
 std::int64_t Replay::loop_period_ns() const {
-  const std::int64_t span = rounded_time(summary_.last_ns) - rounded_time(summary_.first_ns);
+  const std::int64_t span = round_down_to_timestamp_resolution(summary_.last_ns) -
+                            round_down_to_timestamp_resolution(summary_.first_ns);
   const std::int64_t gap =
       summary_.rows > 1 ? span / static_cast<std::int64_t>(summary_.rows - 1) : 0;
   // The loop period includes the rounding interval of the last timestamp.
@@ -218,10 +219,12 @@ bool Replay::next(Request& request) {
     if (!next_row(row)) return false;
     request.id = RequestId{next_id_};
     jitter_ns = rounded_ ? rounded_->next(request.id) : 0;
-  } while (loops_ == 0 && rounded_time(row.time_ns) < from_ns_);
+  } while (loops_ == 0 && round_down_to_timestamp_resolution(row.time_ns) < from_ns_);
   const double loops_ns = static_cast<double>(loops_) * static_cast<double>(loop_period_ns());
   schedule_request_from_row(
-      row, static_cast<double>(rounded_time(row.time_ns) - from_ns_ + jitter_ns) + loops_ns,
+      row,
+      static_cast<double>(round_down_to_timestamp_resolution(row.time_ns) - from_ns_ + jitter_ns) +
+          loops_ns,
       request);
   return true;
 }
@@ -232,7 +235,7 @@ bool Replay::next_in_repeated_segment(Request& request) {
   // A whole pass over the trace without a request means that the repeated segment is empty.
   for (int pass = 0; pass < 2; ++pass) {
     for (TraceRow row; next_row(row);) {
-      const std::int64_t offset = rounded_time(row.time_ns) - from_ns_;
+      const std::int64_t offset = round_down_to_timestamp_resolution(row.time_ns) - from_ns_;
       const std::int64_t jitter_ns = rounded_ ? rounded_->next(request.id) : 0;
       if (offset < 0) continue;
       if (offset + jitter_ns >= part_ns) break;
@@ -319,7 +322,8 @@ Bytes Replay::mean_value_size() const {
 
 std::optional<Duration> Replay::length() const {
   if (config_.trace.loop || is_repeating_segment()) return {};
-  const std::int64_t left_ns = loop_period_ns() - (from_ns_ - rounded_time(summary_.first_ns));
+  const std::int64_t left_ns =
+      loop_period_ns() - (from_ns_ - round_down_to_timestamp_resolution(summary_.first_ns));
   const double left = std::min(static_cast<double>(left_ns) / config_.trace.speed, 9e18);
   const Duration length{static_cast<std::int64_t>(left)};
   // A run that starts at the busiest interval is meant to replay only part of the trace.

@@ -84,7 +84,7 @@ class Replay final : public Workload {
   Bytes mean_value_size() const override;
   Rate mean_rate() const override;
   /// The rate of the replayed rows, up to the first repetition.
-  std::vector<RatePeriod> rate_periods(Duration run) const override;
+  std::vector<RatePeriod> rate_periods(Duration run_duration) const override;
   std::vector<double> operation_shares() const override;
   double mean_rows() const override { return config_.scan_length.mean(); }
   double mean_keys() const override { return config_.multi_keys; }
@@ -110,7 +110,7 @@ class Replay final : public Workload {
   bool next_in_repeated_segment(Request& request);
   void schedule_request_from_row(const TraceRow& row, double recorded_ns, Request& request);
   std::int64_t loop_period_ns() const;
-  std::int64_t rounded_time(std::int64_t time_ns) const {
+  std::int64_t round_down_to_timestamp_resolution(std::int64_t time_ns) const {
     return rounded_ ? rounded_->round_down_to_interval(time_ns) : time_ns;
   }
   void fill_request_from_row(const TraceRow& row, Request& request);

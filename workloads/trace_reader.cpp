@@ -145,11 +145,11 @@ std::string_view TraceReader::column_name(std::size_t column) const {
                         : kTwitterColumns[column];
 }
 
-bool TraceReader::reject_field(std::size_t column, const std::string& what) {
-  return reject_line(fmt::format("column \"{}\": {}", column_name(column), what));
+bool TraceReader::reject_field(std::size_t column, const std::string& reason) {
+  return reject_line(fmt::format("column \"{}\": {}", column_name(column), reason));
 }
-bool TraceReader::reject_line(const std::string& what) {
-  problem_ = fmt::format("{}:{}: {}", config_.file, line_, what);
+bool TraceReader::reject_line(const std::string& reason) {
+  problem_ = fmt::format("{}:{}: {}", config_.file, line_, reason);
   return false;
 }
 

@@ -106,8 +106,8 @@ class TraceReader {
   bool parse_time_field(std::int64_t& ns);
   bool parse_size_field(double& size);
   bool parse_row(TraceRow& row);
-  bool reject_field(std::size_t column, const std::string& what);
-  bool reject_line(const std::string& what);
+  bool reject_field(std::size_t column, const std::string& reason);
+  bool reject_line(const std::string& reason);
   std::string_view column_name(std::size_t column) const;
   bool is_web_log() const { return config_.format == TraceFormat::common_log; }
 

@@ -11,13 +11,13 @@ namespace shardsim::workloads {
 
 namespace {
 
-/// Moves the part of `text` before `end` to `taken`, and removes both and `end` from `text`.
-/// Returns false if `end` is missing.
-bool take_until(std::string_view& text, std::string_view end, std::string_view& taken) {
-  const std::size_t at = text.find(end);
+/// Moves the part of `text` before `delimiter` to `taken`, and removes both and `delimiter` from
+/// `text`. Returns false if `delimiter` is missing.
+bool take_until(std::string_view& text, std::string_view delimiter, std::string_view& taken) {
+  const std::size_t at = text.find(delimiter);
   if (at == text.npos) return false;
   taken = text.substr(0, at);
-  text.remove_prefix(at + end.size());
+  text.remove_prefix(at + delimiter.size());
   return true;
 }
 

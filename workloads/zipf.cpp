@@ -6,7 +6,9 @@ namespace shardsim::workloads {
 
 namespace {
 
-double zipf_rank_weight(double k, double s) { return portable::exp(-s * portable::log(k)); }
+double zipf_rank_weight(double rank, double exponent) {
+  return portable::exp(-exponent * portable::log(rank));
+}
 
 }  // namespace
 

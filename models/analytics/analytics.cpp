@@ -37,13 +37,17 @@ class EventStream final : public DerivedWorkload {
   // Request sizes: the rows that each operation reads or writes.
   void set_event_write_size(Request& r) const { r.rows = 1; }
   void set_dashboard_query_size(Request& r) const {
-    set_rows(r, config_.dashboard_rows, AnalyticsConfig::kCount);
+    set_row_count_and_size(r, config_.dashboard_rows, AnalyticsConfig::kCount);
   }
-  void set_range_query_size(Request& r) const { set_rows(r, config_.range_events, r.value_size); }
+  void set_range_query_size(Request& r) const {
+    set_row_count_and_size(r, config_.range_events, r.value_size);
+  }
   /// A `top` query has zero-size rows: nodes aggregate their own counts and return no rows.
-  void set_top_query_size(Request& r) const { set_rows(r, config_.top_rows, Bytes{0}); }
+  void set_top_query_size(Request& r) const {
+    set_row_count_and_size(r, config_.top_rows, Bytes{0});
+  }
   void set_batch_query_size(Request& r) const {
-    set_rows(r, config_.batch_events, AnalyticsConfig::kCount);
+    set_row_count_and_size(r, config_.batch_events, AnalyticsConfig::kCount);
   }
 
  protected:
@@ -51,9 +55,9 @@ class EventStream final : public DerivedWorkload {
 
  private:
   void set_request_size(OperationId operation, Request& request) const;
-  static void set_rows(Request& request, std::uint32_t rows, Bytes row) {
+  static void set_row_count_and_size(Request& request, std::uint32_t rows, Bytes row_size) {
     request.rows = rows;
-    request.value_size = row;
+    request.value_size = row_size;
   }
 
   AnalyticsConfig config_;
@@ -315,8 +319,9 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     return route_to_log_partition(log_.key(partition, 0)).replicas;
   }
   Task<std::uint32_t> write_sum(Attempt* attempt, std::uint64_t client, std::uint64_t record,
-                                Bytes size, Duration wait) override {
-    return put_with_retries(attempt, {&dashboards_, by_client_.key(client, record), size}, wait);
+                                Bytes size, Duration retry_delay) override {
+    return put_with_retries(attempt, {&dashboards_, by_client_.key(client, record), size},
+                            retry_delay);
   }
 
   // Queries.

@@ -36,6 +36,6 @@ struct EventCounts {
 };
 
 /// Writes the metrics of the `analytics` system, with their descriptions, to `sink`.
-void describe_counts(const EventCounts& c, MetricSink& sink, Time now = kStart);
+void describe_counts(const EventCounts& counts, MetricSink& sink, Time now = kStart);
 
 }  // namespace shardsim

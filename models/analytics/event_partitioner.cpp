@@ -88,20 +88,21 @@ std::uint32_t EventPartitioner::assign_partition(const PageEvent& event, Time no
   return chosen;
 }
 
-std::uint32_t EventPartitioner::assign_retry_partition(const PageEvent& event, std::uint32_t from) {
+std::uint32_t EventPartitioner::assign_retry_partition(const PageEvent& event,
+                                                       std::uint32_t failed_partition) {
   const auto candidates = candidate_partitions(event, time_bucket_index(event.time),
                                                candidate_partition_count(event.client));
-  const auto at = std::ranges::find(candidates, from);
+  const auto at = std::ranges::find(candidates, failed_partition);
   const std::uint32_t next = candidates.end() - at <= 1 ? candidates.front() : at[1];
   ++sent_[next];
   return next;
 }
 
 void EventPartitioner::append_client_partitions(const PageEvent& event, Time from, Time to,
-                                                std::vector<std::uint32_t>& into) {
+                                                std::vector<std::uint32_t>& partitions) {
   for (std::int64_t b = time_bucket_index(from); b <= time_bucket_index(to); ++b) {
     const auto candidates = candidate_partitions(event, b, candidate_partition_count(event.client));
-    into.insert(into.end(), candidates.begin(), candidates.end());
+    partitions.insert(partitions.end(), candidates.begin(), candidates.end());
   }
 }
 
@@ -109,16 +110,15 @@ std::int64_t EventPartitioner::time_bucket_index(Time time) const {
   return config_.is_partitioned_by_time() ? interval_index(time - kStart, config_.bucket) : 0;
 }
 
-std::span<const std::uint32_t> EventPartitioner::candidate_partitions(const PageEvent& event,
-                                                                      std::int64_t bucket,
-                                                                      std::uint32_t n) {
-  const std::uint64_t time = spread_bits(static_cast<std::uint64_t>(bucket));
+std::span<const std::uint32_t> EventPartitioner::candidate_partitions(
+    const PageEvent& event, std::int64_t time_bucket, std::uint32_t candidate_count) {
+  const std::uint64_t time = spread_bits(static_cast<std::uint64_t>(time_bucket));
   std::uint64_t group_hash = event.client.hash;
   if (config_.partition_by == EventsBy::page) group_hash = spread_bits(event.page);
   if (config_.partition_by == EventsBy::time) group_hash = time;
   if (config_.partition_by == EventsBy::client_and_time) group_hash ^= time;
-  if (n == config_.partitions) return all_;
-  drawn_.resize(n);
+  if (candidate_count == config_.partitions) return all_;
+  drawn_.resize(candidate_count);
   draw_choices(draws_, group_hash, config_.partitions, true, drawn_);
   return drawn_;
 }

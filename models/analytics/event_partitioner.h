@@ -112,12 +112,13 @@ class EventPartitioner {
 
   /// Returns the partition for a new event. `now` never decreases from call to call.
   std::uint32_t assign_partition(const PageEvent& event, Time now);
-  /// Returns the partition for the retry of an event that partition `from` did not acknowledge.
-  std::uint32_t assign_retry_partition(const PageEvent& event, std::uint32_t from);
-  /// Appends to `into` the partitions that may hold events of this event's client between `from`
-  /// and `to`. A partition appears once per time bucket.
+  /// Returns the partition for the retry of an event that partition `failed_partition` did not
+  /// acknowledge.
+  std::uint32_t assign_retry_partition(const PageEvent& event, std::uint32_t failed_partition);
+  /// Appends to `partitions` the partitions that may hold events of this event's client between
+  /// `from` and `to`. A partition appears once per time bucket.
   void append_client_partitions(const PageEvent& event, Time from, Time to,
-                                std::vector<std::uint32_t>& into);
+                                std::vector<std::uint32_t>& partitions);
 
   /// How many events were sent to each partition so far.
   const std::vector<std::uint64_t>& events_per_partition() const { return sent_; }
@@ -137,10 +138,11 @@ class EventPartitioner {
 
  private:
   std::int64_t time_bucket_index(Time time) const;
-  /// The first `n` candidate partitions of `event` in this time bucket. The span is valid until the
-  /// next call.
-  std::span<const std::uint32_t> candidate_partitions(const PageEvent& event, std::int64_t bucket,
-                                                      std::uint32_t n);
+  /// The first `candidate_count` candidate partitions of `event` in this time bucket. The span is
+  /// valid until the next call.
+  std::span<const std::uint32_t> candidate_partitions(const PageEvent& event,
+                                                      std::int64_t time_bucket,
+                                                      std::uint32_t candidate_count);
   std::uint32_t candidate_partition_count(const Key& client) const;
   void detect_heavy_clients();
 

@@ -53,7 +53,7 @@ Process PartitionConsumer::poll_partition() {
       if (const std::uint64_t events = std::min(sums_.unread_event_count(), kMaxPollRecords);
           events > 0) {
         aggregating_ = true;
-        prefetch_pending_sums();
+        prefetch_pending_sums_into_cpu_cache();
         const bool served = co_await shared_.cluster[node_].serve(draw_batch_service_time(events));
         if (process_ != self) co_return;
         aggregating_ = false;
@@ -156,7 +156,7 @@ Time PartitionConsumer::next_window_close_time() const {
 }
 
 /// Prefetches the top of the pending-sum heap and the array element of its next insertion.
-void PartitionConsumer::prefetch_pending_sums() const {
+void PartitionConsumer::prefetch_pending_sums_into_cpu_cache() const {
   if (due_.empty()) return;
   prefetch_line(&due_.top());
   prefetch_line(&due_.top() + due_.size());
@@ -176,10 +176,10 @@ void PartitionConsumer::write_closed_window_sums() {
 
 /// Writes a sum to its dashboard. If the node fails before the acknowledgment, the new owner writes
 /// the sum again, overwriting the first write.
-Process PartitionConsumer::write_sum(std::uint64_t number) {
+Process PartitionConsumer::write_sum(std::uint64_t sum_number) {
   const std::uint32_t moves = moves_;
-  const WindowSum& sum = sums_.sum(number);
-  const PartialSum added = sums_.partial_sum(number);
+  const WindowSum& sum = sums_.sum(sum_number);
+  const PartialSum added = sums_.partial_sum(sum_number);
   const std::uint64_t record = spread_bits(sum.client + spread_bits(partition_));
   const Bytes size = shared_.aggregate_size(added.events);
   Attempt attempt{};
@@ -188,29 +188,29 @@ Process PartitionConsumer::write_sum(std::uint64_t number) {
   co_await shared_.tables.write_sum(&attempt, sum.client, record, size, kPoll);
   shared_.written_sums.add(size);
   shared_.counts.written += size;
-  record_published_sum(sums_.sum(number), added.fresh);
+  record_published_sum(sums_.sum(sum_number), added.fresh);
   if (is_owner_alive() && moves_ == moves) {
-    sums_.mark_sum_written(number);
+    sums_.mark_sum_written(sum_number);
     update_memory_use();
   } else {
-    schedule_sum_write(number);
+    schedule_sum_write(sum_number);
     ensure_polling();
   }
 }
 
-/// Updates the metrics after a sum was written to its dashboard. `fresh` is the number of its
-/// events whose earliest window is this one.
-void PartitionConsumer::record_published_sum(WindowSum& sum, std::uint32_t fresh) {
+/// Updates the metrics after a sum was written to its dashboard. `new_event_count` is the number of
+/// its events whose earliest window is this one.
+void PartitionConsumer::record_published_sum(WindowSum& sum, std::uint32_t new_event_count) {
   EventCounts& counts = shared_.counts;
   ++counts.writes;
-  if (sum.late && sum.shown == 0) counts.late += fresh;
+  if (sum.late && sum.shown == 0) counts.late += new_event_count;
   // Exclude late events from freshness: they are already old on arrival.
-  if (!sum.late && fresh > 0 && sum.shown == 0) {
+  if (!sum.late && new_event_count > 0 && sum.shown == 0) {
     counts.freshness.add(simulation().now() - sum.first);
   }
-  counts.shown += fresh - sum.shown;
-  counts.waiting -= fresh - sum.shown;
-  sum.shown = fresh;
+  counts.shown += new_event_count - sum.shown;
+  counts.waiting -= new_event_count - sum.shown;
+  sum.shown = new_event_count;
 }
 
 }  // namespace shardsim

@@ -20,10 +20,10 @@ class ConsumerTables {
  public:
   /// The current replicas of a log partition.
   virtual const ReplicaSet& replicas(std::uint32_t partition) = 0;
-  /// Writes a sum to record `record` of a client's dashboard, retrying after `wait` until it
+  /// Writes a sum to record `record` of a client's dashboard, retrying after `retry_delay` until it
   /// succeeds.
   virtual Task<std::uint32_t> write_sum(Attempt* attempt, std::uint64_t client,
-                                        std::uint64_t record, Bytes size, Duration wait) = 0;
+                                        std::uint64_t record, Bytes size, Duration retry_delay) = 0;
 
  protected:
   ~ConsumerTables() = default;
@@ -124,8 +124,8 @@ class alignas(64) PartitionConsumer {
   /// The CPU time that all events appended so far need on the consumer's current node.
   Duration cpu_demand() const;
   /// Lists the panes that ended but are not on a dashboard; see PartitionSums::unpublished_panes().
-  void unpublished_panes(Time ended, std::vector<Time>& first_events) const {
-    sums_.unpublished_panes(ended, first_events);
+  void unpublished_panes(Time ended_before, std::vector<Time>& first_event_times) const {
+    sums_.unpublished_panes(ended_before, first_event_times);
   }
 
   // Compatibility aliases.
@@ -163,11 +163,13 @@ class alignas(64) PartitionConsumer {
   void update_memory_use();
 
   Time next_window_close_time() const;
-  void schedule_sum_write(std::uint64_t sum) { due_.push({sums_.sum(sum).ends, sum}); }
-  void prefetch_pending_sums() const;
+  void schedule_sum_write(std::uint64_t sum_number) {
+    due_.push({sums_.sum(sum_number).ends, sum_number});
+  }
+  void prefetch_pending_sums_into_cpu_cache() const;
   void write_closed_window_sums();
-  Process write_sum(std::uint64_t number);
-  void record_published_sum(WindowSum& sum, std::uint32_t fresh);
+  Process write_sum(std::uint64_t sum_number);
+  void record_published_sum(WindowSum& sum, std::uint32_t new_event_count);
 
   std::uint32_t process_{};    ///< id of the current polling process; 0 while idle
   std::uint32_t processes_{};  ///< number of polling processes started so far

@@ -28,10 +28,10 @@ PartitionSums::Window PartitionSums::earliest_window_of(const LoggedEvent& event
   return {.client = client, .number = pane, .ends = first + (pane + 1) * config_->pane};
 }
 
-void PartitionSums::prefetch(std::uint64_t events) const {
+void PartitionSums::prefetch(std::uint64_t next_event_count) const {
   const bool combined = config_->counting == Counting::combined;
   std::uint64_t at = next_;
-  for (; events > 0; --events) {
+  for (; next_event_count > 0; --next_event_count) {
     const LoggedEvent& event = (*log_)[at];
     const Window window = earliest_window_of(event);
     partial_sums_->prefetch(partial_sum_key(sum_id(combined ? window.client : ~at, window.number)));
@@ -39,13 +39,13 @@ void PartitionSums::prefetch(std::uint64_t events) const {
   }
 }
 
-void PartitionSums::aggregate_next_event(Duration wait) {
+void PartitionSums::aggregate_next_event(Duration watermark_delay) {
   const std::uint64_t at = next_;
   const bool replayed = at < read_;
   read_ = std::max(read_, at + 1);
   LoggedEvent& event = (*log_)[at];
   next_ = --unread_ == 0 ? kNone : at + event.after;
-  advance_watermark(event.stored - wait);
+  advance_watermark(event.stored - watermark_delay);
 
   const Window first = earliest_window_of(event);
   const bool combined = config_->counting == Counting::combined;
@@ -59,12 +59,12 @@ void PartitionSums::aggregate_next_event(Duration wait) {
     if (added == nullptr && replayed) continue;  // already published
     if (added == nullptr) {
       added = &partial_sums_->add(partial_sum_key(name));
-      added->sum =
-          static_cast<std::uint32_t>(sums_.push({.name = name,
-                                                 .client = event.client,
-                                                 .ends = single_event ? event.stored - wait : ends,
-                                                 .from = at,
-                                                 .late = late}));
+      added->sum = static_cast<std::uint32_t>(
+          sums_.push({.name = name,
+                      .client = event.client,
+                      .ends = single_event ? event.stored - watermark_delay : ends,
+                      .from = at,
+                      .late = late}));
     }
     if (added->events++ == 0) ++held_sums_;
     ++held_events_;
@@ -88,7 +88,8 @@ std::uint64_t PartitionSums::discard_state() {
   return replayed;
 }
 
-void PartitionSums::unpublished_panes(Time ended, std::vector<Time>& first_events) const {
+void PartitionSums::unpublished_panes(Time ended_before,
+                                      std::vector<Time>& first_event_times) const {
   const bool combined = config_->counting == Counting::combined;
   std::unordered_set<std::uint64_t> known;  // sum ids
   for (std::uint64_t at = first_; at != kNone;) {
@@ -99,18 +100,18 @@ void PartitionSums::unpublished_panes(Time ended, std::vector<Time>& first_event
     const bool read = at < read_;
     const bool seen = added == nullptr ? read : sums_[added->sum].shown > 0;
     const bool late = read ? event.missed > 0 : combined && window.ends <= watermark_;
-    const bool due = !combined || window.ends < ended;
-    if (due && !seen && !late && known.insert(name).second) first_events.push_back(event.time);
+    const bool due = !combined || window.ends < ended_before;
+    if (due && !seen && !late && known.insert(name).second) first_event_times.push_back(event.time);
     at = at == last_ ? kNone : at + event.after;
   }
 }
 
-void PartitionSums::mark_sum_written(std::uint64_t number) {
-  const PartialSum& added = partial_sum(number);
+void PartitionSums::mark_sum_written(std::uint64_t sum_number) {
+  const PartialSum& added = partial_sum(sum_number);
   if (added.events > 0) --held_sums_;
   held_events_ -= added.events;
-  partial_sums_->erase(partial_sum_key(sums_[number].name));
-  sums_[number].written = true;
+  partial_sums_->erase(partial_sum_key(sums_[sum_number].name));
+  sums_[sum_number].written = true;
   while (!sums_.empty() && sums_.front().written) sums_.drop_before(sums_.begin() + 1);
   first_ = sums_.empty() ? next_ : sums_.front().from;
 }

@@ -35,8 +35,8 @@ class NumberedQueue {
     return end() - 1;
   }
   /// Drops all entries before the n-th.
-  void drop_before(std::uint64_t n) {
-    const std::uint64_t kept = std::clamp(n, begin(), end());
+  void drop_before(std::uint64_t entry_number) {
+    const std::uint64_t kept = std::clamp(entry_number, begin(), end());
     first_ += static_cast<std::size_t>(kept - dropped_);
     dropped_ = kept;
     // Compact only when half of the vector is dropped entries, so each entry moves at most once on
@@ -47,9 +47,10 @@ class NumberedQueue {
   }
 
  private:
-  std::size_t index_of(std::uint64_t n) const {
-    SHARDSIM_CHECK(n >= begin() && n < end(), "a queue entry is not accessed after it is dropped");
-    return first_ + static_cast<std::size_t>(n - dropped_);
+  std::size_t index_of(std::uint64_t entry_number) const {
+    SHARDSIM_CHECK(entry_number >= begin() && entry_number < end(),
+                   "a queue entry is not accessed after it is dropped");
+    return first_ + static_cast<std::size_t>(entry_number - dropped_);
   }
 
   std::vector<T> entries_;
@@ -127,18 +128,20 @@ class PartitionSums {
   bool is_replaying() const { return next_ < read_; }
   const LoggedEvent& next_unread_event() const { return (*log_)[next_]; }
 
-  /// Prefetches what aggregate_next_event() needs for the next `events` events.
-  void prefetch(std::uint64_t events) const;
-  /// Adds the next event to its sums and advances the watermark to its append time minus `wait`.
-  void aggregate_next_event(Duration wait);
+  /// Prefetches into the CPU cache what aggregate_next_event() needs for the next
+  /// `next_event_count` events.
+  void prefetch(std::uint64_t next_event_count) const;
+  /// Adds the next event to its sums and advances the watermark to its append time minus
+  /// `watermark_delay`.
+  void aggregate_next_event(Duration watermark_delay);
   /// Discards the in-memory totals after a consumer failure and rewinds the log. Returns the number
   /// of events to replay.
   std::uint64_t discard_state();
 
-  /// Appends to `first_events` the first event time of each pane that ended before `ended` and is
-  /// on no dashboard yet, whether or not its events have been read. Ignores late events. Linear in
-  /// the number of retained events.
-  void unpublished_panes(Time ended, std::vector<Time>& first_events) const;
+  /// Appends to `first_event_times` the first event time of each pane that ended before
+  /// `ended_before` and is on no dashboard yet, whether or not its events have been read. Ignores
+  /// late events. Linear in the number of retained events.
+  void unpublished_panes(Time ended_before, std::vector<Time>& first_event_times) const;
 
   /// How many sums the consumer has in its memory, and how many events are in them.
   std::uint64_t in_memory_sum_count() const { return held_sums_; }
@@ -150,19 +153,19 @@ class PartitionSums {
   /// The number of the next new sum. Sums are numbered in the order of their first events, and are
   /// kept until they are written.
   std::uint64_t next_sum_number() const { return sums_.end(); }
-  WindowSum& sum(std::uint64_t number) { return sums_[number]; }
-  PartialSum& partial_sum(std::uint64_t number) {
-    PartialSum* added = partial_sums_->find(partial_sum_key(sums_[number].name));
+  WindowSum& sum(std::uint64_t sum_number) { return sums_[sum_number]; }
+  PartialSum& partial_sum(std::uint64_t sum_number) {
+    PartialSum* added = partial_sums_->find(partial_sum_key(sums_[sum_number].name));
     SHARDSIM_CHECK(added != nullptr, "a sum is kept until it is written");
     return *added;
   }
-  /// Prefetch a sum's WindowSum or PartialSum.
-  void prefetch_sum(std::uint64_t number) const { prefetch_line(&sums_[number]); }
-  void prefetch_partial_sum(std::uint64_t number) const {
-    partial_sums_->prefetch(partial_sum_key(sums_[number].name));
+  /// Prefetch a sum's WindowSum or PartialSum into the CPU cache.
+  void prefetch_sum(std::uint64_t sum_number) const { prefetch_line(&sums_[sum_number]); }
+  void prefetch_partial_sum(std::uint64_t sum_number) const {
+    partial_sums_->prefetch(partial_sum_key(sums_[sum_number].name));
   }
   /// Marks a sum as acknowledged by the dashboard and releases its state.
-  void mark_sum_written(std::uint64_t number);
+  void mark_sum_written(std::uint64_t sum_number);
 
   // Compatibility aliases.
   std::uint64_t lose() { return discard_state(); }
@@ -179,8 +182,8 @@ class PartitionSums {
   void written(std::uint64_t number) { mark_sum_written(number); }
 
  private:
-  Key partial_sum_key(std::uint64_t name) const {
-    return {.hash = name ^ partition_salt_, .position = 0};
+  Key partial_sum_key(std::uint64_t window_sum_id) const {
+    return {.hash = window_sum_id ^ partition_salt_, .position = 0};
   }
   /// The earliest window that contains an event.
   struct Window {
@@ -189,10 +192,10 @@ class PartitionSums {
     Time ends{};
   };
   Window earliest_window_of(const LoggedEvent& event) const;
-  /// The id of a sum in a window. `owner` identifies a client, or a single event that is written
-  /// separately.
-  static std::uint64_t sum_id(std::uint64_t owner, std::int64_t window) {
-    return spread_bits(owner ^ spread_bits(static_cast<std::uint64_t>(window)));
+  /// The id of a sum in a window. `client_or_event_id` identifies a client, or a single event that
+  /// is written separately.
+  static std::uint64_t sum_id(std::uint64_t client_or_event_id, std::int64_t window) {
+    return spread_bits(client_or_event_id ^ spread_bits(static_cast<std::uint64_t>(window)));
   }
 
   // The members that every event touches come first, in one cache line.

@@ -46,8 +46,8 @@ class TweetLayout final : public Keys {
     return tweet_key(author, tweet, (posted - kStart) / config_.time_bucket);
   }
   /// The id of the i-th tweet on the page of an author's latest tweets.
-  std::uint64_t recent_tweet_id(std::uint64_t author, std::uint64_t i) const {
-    return spread_bits(users_.key_of_user(author).hash + i % config_.page);
+  std::uint64_t recent_tweet_id(std::uint64_t author, std::uint64_t recency_index) const {
+    return spread_bits(users_.key_of_user(author).hash + recency_index % config_.page);
   }
   /// partition_key() returns the id of a tweet's partition key. any_key_in() returns a record key
   /// with that partition key, for routing.
@@ -197,7 +197,7 @@ class FanOutRule {
     double min_reads{};
   };
   template <class Before>
-  std::uint64_t count_leading_users(const Before& before) const;
+  std::uint64_t count_users_in_matching_groups(const Before& group_predicate) const;
   const Group& activity_group_of(std::uint64_t user) const;
 
   std::uint64_t users_;

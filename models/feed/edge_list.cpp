@@ -29,8 +29,10 @@ namespace {
 std::uint64_t pack_edge(std::uint64_t follower, std::uint32_t followed) {
   return follower << 32 | followed;
 }
-std::uint32_t edge_high_half(std::uint64_t edge) { return static_cast<std::uint32_t>(edge >> 32); }
-std::uint32_t edge_low_half(std::uint64_t edge) { return static_cast<std::uint32_t>(edge); }
+std::uint32_t packed_edge_high_bits(std::uint64_t edge) {
+  return static_cast<std::uint32_t>(edge >> 32);
+}
+std::uint32_t packed_edge_low_bits(std::uint64_t edge) { return static_cast<std::uint32_t>(edge); }
 
 /// Calls `work(0)` and `work(1)`, in parallel if two cores are available.
 template <class Work>
@@ -52,7 +54,7 @@ class EdgeList final : public SocialGraph {
     }
     names_.index();
     follows_.resize(users() + 1);
-    for (const std::uint64_t e : edges_) ++follows_[edge_high_half(e) + 1];
+    for (const std::uint64_t e : edges_) ++follows_[packed_edge_high_bits(e) + 1];
     std::partial_sum(follows_.begin(), follows_.end(), follows_.begin());
     // Split the users so that each thread gets half of the edges; the most followed come first.
     const auto half = static_cast<std::uint32_t>(
@@ -72,37 +74,38 @@ class EdgeList final : public SocialGraph {
     return adjacency_list_size(followers_, user);
   }
   std::uint64_t follower(std::uint64_t user, std::uint64_t i) const override {
-    return edge_high_half(edges_[followers_[user] + i]);
+    return packed_edge_high_bits(edges_[followers_[user] + i]);
   }
-  std::uint64_t followers_among(std::uint64_t user, std::uint64_t users) const override {
+  std::uint64_t followers_among(std::uint64_t user, std::uint64_t first_n_users) const override {
     if (followers(user) == 0) return 0;
     const auto first = edges_.begin() + followers_[user];
     return static_cast<std::uint64_t>(
-        std::partition_point(first, edges_.begin() + followers_[user + 1],
-                             [&](std::uint64_t e) { return edge_high_half(e) < users; }) -
+        std::partition_point(
+            first, edges_.begin() + followers_[user + 1],
+            [&](std::uint64_t e) { return packed_edge_high_bits(e) < first_n_users; }) -
         first);
   }
   std::uint64_t followed(std::uint64_t user) const override {
     return adjacency_list_size(follows_, user);
   }
   std::uint64_t followed(std::uint64_t user, std::uint64_t i) const override {
-    return edge_low_half(edges_[follows_[user] + i]);
+    return packed_edge_low_bits(edges_[follows_[user] + i]);
   }
-  std::uint64_t followers_of_first(std::uint64_t users) const override {
-    return followers_[std::min(users, this->users())];
+  std::uint64_t followers_of_first(std::uint64_t user_count) const override {
+    return followers_[std::min(user_count, this->users())];
   }
   std::optional<std::uint64_t> named(std::uint64_t hash) const override {
     return names_.find(hash);
   }
 
  private:
-  std::uint64_t adjacency_list_size(const std::vector<std::uint32_t>& rows,
+  std::uint64_t adjacency_list_size(const std::vector<std::uint32_t>& list_offsets,
                                     std::uint64_t user) const {
-    return user < users() ? rows[user + 1] - rows[user] : 0;
+    return user < users() ? list_offsets[user + 1] - list_offsets[user] : 0;
   }
-  std::span<std::uint64_t> half_of_edges(std::size_t second) {
+  std::span<std::uint64_t> half_of_edges(std::size_t half_index) {
     const std::size_t middle = edges_.size() / 2;
-    return second == 0 ? std::span{edges_}.first(middle) : std::span{edges_}.subspan(middle);
+    return half_index == 0 ? std::span{edges_}.first(middle) : std::span{edges_}.subspan(middle);
   }
 
   /// Renumbers users by descending follower count and sorts the edges. Returns false if duplicate
@@ -111,7 +114,7 @@ class EdgeList final : public SocialGraph {
     std::array<std::vector<std::uint32_t>, 2> counted;
     run_halves_in_parallel([&](std::size_t half) {
       counted[half].resize(users());
-      for (const std::uint64_t e : half_of_edges(half)) ++counted[half][edge_low_half(e)];
+      for (const std::uint64_t e : half_of_edges(half)) ++counted[half][packed_edge_low_bits(e)];
     });
     std::vector<std::uint32_t> numbers = std::move(counted[0]);
     std::ranges::transform(numbers, counted[1], numbers.begin(), std::plus{});
@@ -125,7 +128,7 @@ class EdgeList final : public SocialGraph {
 
     run_halves_in_parallel([&](std::size_t half) {
       for (std::uint64_t& e : half_of_edges(half))
-        e = pack_edge(numbers[edge_high_half(e)], numbers[edge_low_half(e)]);
+        e = pack_edge(numbers[packed_edge_high_bits(e)], numbers[packed_edge_low_bits(e)]);
     });
     names_.renumber(numbers);
     std::vector<std::uint32_t>{}.swap(numbers);
@@ -146,7 +149,7 @@ class EdgeList final : public SocialGraph {
   /// Partitions the edges at the median user number and sorts both parts in parallel.
   void sort_edges() {
     const auto middle = std::partition(edges_.begin(), edges_.end(), [this](std::uint64_t e) {
-      return edge_high_half(e) < names_.size() / 2;
+      return packed_edge_high_bits(e) < names_.size() / 2;
     });
     run_halves_in_parallel([&](std::size_t half) {
       boost::sort::spreadsort::integer_sort(half == 0 ? edges_.begin() : middle,
@@ -157,7 +160,7 @@ class EdgeList final : public SocialGraph {
   /// Fills the high halves with the followers of users [first, last), while another thread does the
   /// same for the other users. followers_ serves as each user's write cursor, so afterward it holds
   /// the start of the next user's group.
-  void fill_follower_lists(std::uint32_t first, std::uint32_t last) {
+  void fill_follower_lists(std::uint32_t first_user, std::uint32_t end_user) {
     // Builtins, because libc++ has no std::atomic_ref before version 19.
     const auto load = [&](std::size_t i) { return __atomic_load_n(&edges_[i], __ATOMIC_RELAXED); };
     std::array<std::uint64_t, 64> chunk;
@@ -165,20 +168,21 @@ class EdgeList final : public SocialGraph {
     // Cache misses dominate, so edges are prefetched in batches of 64.
     const auto write = [&] {
       const auto now = std::span{chunk}.first(std::exchange(n, 0));
-      for (const std::uint64_t e : now) __builtin_prefetch(&followers_[edge_low_half(e)], 1);
+      for (const std::uint64_t e : now) __builtin_prefetch(&followers_[packed_edge_low_bits(e)], 1);
       for (const std::uint64_t e : now)
-        __builtin_prefetch(&edges_[followers_[edge_low_half(e)]], 1);
+        __builtin_prefetch(&edges_[followers_[packed_edge_low_bits(e)]], 1);
       for (const std::uint64_t e : now) {
-        const std::size_t to = followers_[edge_low_half(e)]++;
-        __atomic_store_n(&edges_[to], pack_edge(edge_high_half(e), edge_low_half(load(to))),
+        const std::size_t to = followers_[packed_edge_low_bits(e)]++;
+        __atomic_store_n(&edges_[to],
+                         pack_edge(packed_edge_high_bits(e), packed_edge_low_bits(load(to))),
                          __ATOMIC_RELAXED);
       }
     };
     for (std::uint32_t user = 0; user < users(); ++user) {
       for (std::size_t i = follows_[user]; i < follows_[user + 1]; ++i) {
-        const std::uint32_t followed = edge_low_half(load(i));
+        const std::uint32_t followed = packed_edge_low_bits(load(i));
         chunk[n] = pack_edge(user, followed);
-        n += followed - first < last - first ? 1 : 0;
+        n += followed - first_user < end_user - first_user ? 1 : 0;
         if (n == chunk.size()) write();
       }
     }
@@ -217,21 +221,21 @@ class UserNames {
   }
   /// Cache misses dominate, so process names in batches: prefetch_slot() for each, then
   /// prefetch_entry() for each, then add() for each.
-  void prefetch_slot(Name n) {
-    if (!n.small) {
-      numbers_.prefetch_slot(n.value);
+  void prefetch_slot(Name user_name) {
+    if (!user_name.small) {
+      numbers_.prefetch_slot(user_name.value);
       return;
     }
-    if (n.value >= small_.size()) small_.resize(n.value + 1, kNone);
-    __builtin_prefetch(&small_[n.value]);
+    if (user_name.value >= small_.size()) small_.resize(user_name.value + 1, kNone);
+    __builtin_prefetch(&small_[user_name.value]);
   }
-  void prefetch_entry(Name n) const {
-    if (!n.small) numbers_.prefetch_hash(n.value);
+  void prefetch_entry(Name user_name) const {
+    if (!user_name.small) numbers_.prefetch_hash(user_name.value);
   }
-  std::uint32_t add(Name n) {
-    if (!n.small) return numbers_.add(n.value);
-    std::uint32_t& number = small_[n.value];
-    if (number == kNone) number = numbers_.append(hash_of_name_(std::to_string(n.value)));
+  std::uint32_t add(Name user_name) {
+    if (!user_name.small) return numbers_.add(user_name.value);
+    std::uint32_t& number = small_[user_name.value];
+    if (number == kNone) number = numbers_.append(hash_of_name_(std::to_string(user_name.value)));
     return number;
   }
   NameNumbers take_user_numbers() && {
@@ -260,15 +264,17 @@ class NumberedEdges {
   /// `bytes` is the size of the edge list file, used to estimate the edge count.
   NumberedEdges(std::uint64_t bytes, NameHash hash_of_name) : bytes_(bytes), names_(hash_of_name) {}
 
-  void add(const NamedEdges& more) {
+  void add(const NamedEdges& edge_chunk) {
     // Extrapolate the edge count from the first chunk: a growing vector would need twice the
     // memory.
-    if (edges_.empty()) edges_.reserve(bytes_ / (more.bytes / more.edges.size()) * 5 / 4);
+    if (edges_.empty()) {
+      edges_.reserve(bytes_ / (edge_chunk.bytes / edge_chunk.edges.size()) * 5 / 4);
+    }
     // Cache misses dominate, so edges are numbered in batches.
     constexpr std::size_t kPrefetchBatch = 64;
-    for (std::size_t i = 0; i < more.edges.size(); i += kPrefetchBatch) {
-      number_and_append_edges(
-          std::span{more.edges}.subspan(i, std::min(kPrefetchBatch, more.edges.size() - i)));
+    for (std::size_t i = 0; i < edge_chunk.edges.size(); i += kPrefetchBatch) {
+      number_and_append_edges(std::span{edge_chunk.edges}.subspan(
+          i, std::min(kPrefetchBatch, edge_chunk.edges.size() - i)));
     }
   }
   std::unique_ptr<EdgeList> build_graph() && {

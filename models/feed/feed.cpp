@@ -133,16 +133,17 @@ class Feed final : public ServiceByTable<Feed> {
     std::vector<AudiencePart> remaining{};
   };
 
-  /// Pushes a post to the home timelines of its author's first `readers` followers. The tweet's
-  /// replicas send the messages.
-  Process fan_out_post(Attempt attempt, std::uint64_t number, std::uint64_t readers) {
+  /// Pushes a post to the home timelines of its author's first `follower_count` followers. The
+  /// tweet's replicas send the messages.
+  Process fan_out_post(Attempt attempt, std::uint64_t post_number, std::uint64_t follower_count) {
     // Yield, so that the author gets the reply before the fan-out starts.
     co_await simulation().until(simulation().now());
     const std::uint64_t author = FeedStream::user_number_of(attempt.request);
-    PostToDeliver post{.attempt = make_background_attempt(attempt),
-                       .tweet = {&tweets_, new_tweet_key(attempt.request)},
-                       .delivery = {.posted = simulation().now(), .watched = author == watched_},
-                       .remaining = audience_.followers_by_partition(author, readers, number)};
+    PostToDeliver post{
+        .attempt = make_background_attempt(attempt),
+        .tweet = {&tweets_, new_tweet_key(attempt.request)},
+        .delivery = {.posted = simulation().now(), .watched = author == watched_},
+        .remaining = audience_.followers_by_partition(author, follower_count, post_number)};
     std::size_t streams = 0;
     for (const AudiencePart& part : post.remaining) {
       streams += (part.followers - 1) / config_.batch + 1;
@@ -158,7 +159,7 @@ class Feed final : public ServiceByTable<Feed> {
                    "each follower gets a post once");
     audience_.recycle(std::move(post.remaining));
     std::uint64_t& delivered = newest_.add(users_.key_of_user(author)).delivered;
-    delivered = std::max(delivered, number);
+    delivered = std::max(delivered, post_number);
   }
 
   /// One of a post's parallel delivery streams, with one message in flight at a time. The random
@@ -223,7 +224,7 @@ class Feed final : public ServiceByTable<Feed> {
       if (!timeline.is_success()) co_return timeline;
     }
     const Time fetch_start = simulation().now();
-    const std::uint64_t newest = plan_home_fetch(reader, coordinated.coordinator);
+    const std::uint64_t newest = plan_home_timeline_fetch(reader, coordinated.coordinator);
     Reply page = co_await fetch_tweets(coordinated);
     if (page.is_success() && cache_.is_enabled())
       cache_home_timeline_tweets(reader, coordinated.coordinator, fetch_start);
@@ -237,21 +238,21 @@ class Feed final : public ServiceByTable<Feed> {
   /// tweet, taken round-robin from the reader's followees, and `part(author, kLastPage)` for each
   /// pulled author.
   template <class Part>
-  void for_each_home_item(std::uint64_t reader, const Part& part) const {
+  void for_each_home_timeline_tweet(std::uint64_t reader, const Part& visit_tweet) const {
     const std::uint64_t all = graph_.followed(reader);
     const std::uint64_t written = rule_.first_pushed_author(reader);
     for (std::uint64_t i = 0; i < all; ++i) {
       const std::uint64_t author = graph_.followed(reader, i);
-      if (author < written) part(author, kLastPage);
+      if (author < written) visit_tweet(author, kLastPage);
     }
     for (std::uint32_t i = 0; i < config_.page && all > 0; ++i) {
       const std::uint64_t author = graph_.followed(reader, i % all);
-      if (author >= written) part(author, layout_.recent_tweet_id(author, reader + i));
+      if (author >= written) visit_tweet(author, layout_.recent_tweet_id(author, reader + i));
     }
   }
   /// Prepares fetch_tweets() for a home timeline. Returns the number of the newest post that the
   /// reader will see.
-  std::uint64_t plan_home_fetch(std::uint64_t reader, NodeId node) {
+  std::uint64_t plan_home_timeline_fetch(std::uint64_t reader, NodeId node) {
     std::uint64_t last = 0;
     const std::uint64_t written = rule_.first_pushed_author(reader);
     for (std::uint64_t i = 0; i < graph_.followed(reader); ++i) {
@@ -259,13 +260,13 @@ class Feed final : public ServiceByTable<Feed> {
       if (author >= written) last = std::max(last, newest_posts_of(author).delivered);
     }
     clear_fetch_plan();
-    for_each_home_item(reader, [&](std::uint64_t author, std::uint64_t tweet) {
+    for_each_home_timeline_tweet(reader, [&](std::uint64_t author, std::uint64_t tweet) {
       last = std::max(last, add_to_fetch_plan(node, author, tweet));
     });
     return last;
   }
   void cache_home_timeline_tweets(std::uint64_t reader, NodeId node, Time fetch_start) {
-    for_each_home_item(reader, [&](std::uint64_t author, std::uint64_t tweet) {
+    for_each_home_timeline_tweet(reader, [&](std::uint64_t author, std::uint64_t tweet) {
       add_to_cache(node, author, tweet, fetch_start);
     });
   }

@@ -61,8 +61,8 @@ struct FeedConfig {
 
   /// The size of an entry in a home timeline: the ids of a tweet and its author, and flags.
   static constexpr std::int64_t kEntry = 20;
-  static Bytes timeline_entries_size(std::uint64_t n) {
-    return Bytes{kEntry * static_cast<std::int64_t>(n)};
+  static Bytes timeline_entries_size(std::uint64_t entry_count) {
+    return Bytes{kEntry * static_cast<std::int64_t>(entry_count)};
   }
   /// How many entries a home timeline keeps.
   static constexpr std::uint64_t kTimelineLength = 800;

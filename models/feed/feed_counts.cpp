@@ -6,33 +6,35 @@
 
 namespace shardsim {
 
-void FeedCounts::register_counters(RunCounters& all) {
-  all.add(posts_, followers_, deliveries_, messages_);
-  all.after_warmup([this] {
+void FeedCounts::register_counters(RunCounters& run_counters) {
+  run_counters.add(posts_, followers_, deliveries_, messages_);
+  run_counters.after_warmup([this] {
     max_backlog_ = backlog_;
     for (Lag* lag : {&lag_to_half_, &lag_to_99_percent_, &lag_to_all_, &watched_})
       lag->begin_measurement();
   });
 }
 
-void FeedCounts::record_fan_out_start(const Delivery& d) {
-  backlog_ += d.followers;
+void FeedCounts::record_fan_out_start(const Delivery& delivery) {
+  backlog_ += delivery.followers;
   max_backlog_ = std::max(max_backlog_, backlog_);
-  for (Lag* lag : {&lag_to_half_, &lag_to_99_percent_, &lag_to_all_}) lag->begin(d.posted);
-  if (d.watched) watched_.begin(d.posted);
+  for (Lag* lag : {&lag_to_half_, &lag_to_99_percent_, &lag_to_all_}) lag->begin(delivery.posted);
+  if (delivery.watched) watched_.begin(delivery.posted);
 }
 
-void FeedCounts::record_delivery(Delivery& d, std::uint64_t timelines, Time now) {
+void FeedCounts::record_delivery(Delivery& delivery, std::uint64_t timelines, Time now) {
   ++messages_;
   deliveries_ += timelines;
   backlog_ -= timelines;
-  const std::uint64_t before = d.reached;
-  d.reached += timelines;
-  const auto passed = [&](std::uint64_t goal) { return before < goal && d.reached >= goal; };
-  if (passed((d.followers + 1) / 2)) lag_to_half_.end(d.posted, now);
-  if (passed(d.followers - d.followers / 100)) lag_to_99_percent_.end(d.posted, now);
-  if (passed(d.followers)) lag_to_all_.end(d.posted, now);
-  if (passed(d.followers) && d.watched) watched_.end(d.posted, now);
+  const std::uint64_t before = delivery.reached;
+  delivery.reached += timelines;
+  const auto passed = [&](std::uint64_t goal) { return before < goal && delivery.reached >= goal; };
+  if (passed((delivery.followers + 1) / 2)) lag_to_half_.end(delivery.posted, now);
+  if (passed(delivery.followers - delivery.followers / 100)) {
+    lag_to_99_percent_.end(delivery.posted, now);
+  }
+  if (passed(delivery.followers)) lag_to_all_.end(delivery.posted, now);
+  if (passed(delivery.followers) && delivery.watched) watched_.end(delivery.posted, now);
 }
 
 void FeedCounts::describe_metrics(MetricSink& sink, Time now) const {

@@ -24,7 +24,7 @@ struct Delivery {
 /// Counters of the feed system since the end of the warm-up.
 class FeedCounts {
  public:
-  void register_counters(RunCounters& all);
+  void register_counters(RunCounters& run_counters);
   void record_post(std::uint64_t followers) {
     ++posts_;
     followers_ += followers;
@@ -34,9 +34,9 @@ class FeedCounts {
     watched_followers_ = static_cast<double>(followers);
     watched_follows_ = static_cast<double>(follows);
   }
-  void record_fan_out_start(const Delivery& d);
+  void record_fan_out_start(const Delivery& delivery);
   /// Records that one message has delivered a post to `timelines` timelines.
-  void record_delivery(Delivery& d, std::uint64_t timelines, Time now);
+  void record_delivery(Delivery& delivery, std::uint64_t timelines, Time now);
   void describe_metrics(MetricSink& sink, Time now = kStart) const;
 
   // Compatibility aliases.

@@ -50,9 +50,9 @@ class PowerLaw final : public SocialGraph {
   std::uint64_t follower(std::uint64_t user, std::uint64_t i) const override {
     return mul_mod((followers_of_first(user) + i) % users_, inverse_step_);
   }
-  std::uint64_t followers_among(std::uint64_t user, std::uint64_t users) const override {
+  std::uint64_t followers_among(std::uint64_t user, std::uint64_t first_n_users) const override {
     const std::uint64_t first = mul_mod(followers_of_first(user) % users_, inverse_step_);
-    return count_positions_below(followers(user), first, std::min(users, users_));
+    return count_positions_below(followers(user), first, std::min(first_n_users, users_));
   }
   std::uint64_t followed(std::uint64_t user) const override {
     const std::uint64_t position = mul_mod(user, step_);
@@ -64,10 +64,10 @@ class PowerLaw final : public SocialGraph {
     const Group& group = *(after - 1);
     return group.first + (edge - group.before) / group.followers;
   }
-  std::uint64_t followers_of_first(std::uint64_t users) const override {
-    if (users >= users_) return edges_;
-    const Group& group = follower_count_group_of(users);
-    return group.before + (users - group.first) * group.followers;
+  std::uint64_t followers_of_first(std::uint64_t user_count) const override {
+    if (user_count >= users_) return edges_;
+    const Group& group = follower_count_group_of(user_count);
+    return group.before + (user_count - group.first) * group.followers;
   }
 
  private:
@@ -95,23 +95,23 @@ class PowerLaw final : public SocialGraph {
   std::uint64_t mul_mod(std::uint64_t a, std::uint64_t b) const {
     return static_cast<std::uint64_t>(static_cast<Wide>(a) * b % users_);
   }
-  /// Counts how many of n positions on the circle are below `limit`. The positions start at `from`
-  /// and advance by `inverse_step_`.
-  std::uint64_t count_positions_below(std::uint64_t n, std::uint64_t from,
+  /// Counts how many of `position_count` positions on the circle are below `limit`. The positions
+  /// start at `first_position` and advance by `inverse_step_`.
+  std::uint64_t count_positions_below(std::uint64_t position_count, std::uint64_t first_position,
                                       std::uint64_t limit) const {
     // floor_sum() counts wraparounds. Shifting all positions down by `limit` removes one wraparound
     // from exactly those below `limit`, so the difference is their count.
-    return static_cast<std::uint64_t>(floor_sum(n, from + users_) -
-                                      floor_sum(n, from + users_ - limit));
+    return static_cast<std::uint64_t>(floor_sum(position_count, first_position + users_) -
+                                      floor_sum(position_count, first_position + users_ - limit));
   }
-  /// The sum of floor((i * inverse_step_ + from) / users_) over i < n. Counts the lattice points
-  /// below a line by swapping the axes, like Euclid's algorithm (Graham, Knuth and Patashnik,
-  /// Concrete Mathematics, 3.5).
-  Wide floor_sum(std::uint64_t n, std::uint64_t from) const {
+  /// The sum of floor((i * inverse_step_ + first_position) / users_) over i < term_count. Counts
+  /// the lattice points below a line by swapping the axes, like Euclid's algorithm (Graham, Knuth
+  /// and Patashnik, Concrete Mathematics, 3.5).
+  Wide floor_sum(std::uint64_t term_count, std::uint64_t first_position) const {
     Wide sum = 0;
-    Wide count = n;
+    Wide count = term_count;
     Wide a = inverse_step_;
-    Wide b = from;
+    Wide b = first_position;
     Wide m = users_;
     while (count > 0) {
       sum += count * (count - 1) / 2 * (a / m) + count * (b / m);
@@ -131,18 +131,20 @@ class PowerLaw final : public SocialGraph {
     return static_cast<std::uint64_t>(
         max_followers_ * std::pow(static_cast<double>(user + 1), power_) * kRoundingSlack);
   }
-  /// The first user after `first` with fewer than `each` followers. `first` has `each` of them.
-  std::uint64_t first_user_with_fewer_followers(std::uint64_t first, std::uint64_t each) const {
-    if (each == 0) return users_;
+  /// The first user after `start_user` with fewer than `follower_count` followers. `start_user` has
+  /// `follower_count` of them.
+  std::uint64_t first_user_with_fewer_followers(std::uint64_t start_user,
+                                                std::uint64_t follower_count) const {
+    if (follower_count == 0) return users_;
     std::uint64_t upper = users_;
-    for (std::uint64_t step = 1; first + step < users_; step *= 2) {
-      if (followers_at_rank(first + step) >= each) continue;
-      upper = first + step;
+    for (std::uint64_t step = 1; start_user + step < users_; step *= 2) {
+      if (followers_at_rank(start_user + step) >= follower_count) continue;
+      upper = start_user + step;
       break;
     }
-    while (upper - first > 1) {
-      const std::uint64_t middle = first + (upper - first) / 2;
-      (followers_at_rank(middle) < each ? upper : first) = middle;
+    while (upper - start_user > 1) {
+      const std::uint64_t middle = start_user + (upper - start_user) / 2;
+      (followers_at_rank(middle) < follower_count ? upper : start_user) = middle;
     }
     return upper;
   }

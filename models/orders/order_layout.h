@@ -29,8 +29,8 @@ struct Order {
     return kOpening + static_cast<std::uint64_t>((t - kStart).count());
   }
   /// The i-th order that a customer had placed before the run.
-  static Order historical_order(const Key& customer, std::uint64_t i) {
-    const std::uint64_t id = spread_bits(customer.hash ^ spread_bits(i));
+  static Order historical_order(const Key& customer, std::uint64_t order_index) {
+    const std::uint64_t id = spread_bits(customer.hash ^ spread_bits(order_index));
     return {.customer = customer, .id = id, .time = kOpening - 1 - spread_bits(id) % kPast};
   }
 

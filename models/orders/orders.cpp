@@ -45,7 +45,7 @@ class OrderStream final : public DerivedWorkload {
 
  private:
   void cap_rows_at_existing_orders(Request& request, std::uint32_t max_rows) const;
-  RandomBits draw_request_bits(RequestId request);
+  RandomBits draw_random_bits_for_request(RequestId request);
 
   OrdersConfig config_;
   Duration run_;
@@ -77,22 +77,23 @@ struct OrderBacklog {
 };
 
 /// Writes the metrics of the `orders` system, with their descriptions, to `sink`.
-void describe_counts(const OrderCounts& c, const OrderBacklog& b, const KaplanMeier& lag,
+void describe_counts(const OrderCounts& counts, const OrderBacklog& b, const KaplanMeier& lag,
                      MetricSink& sink) {
-  sink.integer("placed", c.placed, "Orders that were placed and acknowledged.");
+  sink.integer("placed", counts.placed, "Orders that were placed and acknowledged.");
   sink.more_is_better();
-  sink.integer("half_written", c.half_written,
+  sink.integer("half_written", counts.half_written,
                "Orders written to only some of their tables, because the coordinator crashed or a "
                "write was rejected; an index is missing them.");
   sink.called("the number of orders that are half written", "", "half-written orders");
-  sink.integer("in_doubt", c.in_doubt,
+  sink.integer("in_doubt", counts.in_doubt,
                "Orders in doubt: the coordinator crashed during the prepare phase, so they are "
                "neither committed nor aborted until it recovers.");
   sink.called("the number of orders in doubt", "", "orders in doubt");
-  sink.number("longest_doubt_s", c.longest_doubt == kForever ? kInfinite : seconds(c.longest_doubt),
+  sink.number("longest_doubt_s",
+              counts.longest_doubt == kForever ? kInfinite : seconds(counts.longest_doubt),
               "Longest time that an order was in doubt.", kLatency);
-  sink.integer("waited_for_doubt", c.waited, "Reads that blocked on an in-doubt order.");
-  sink.integer("split_customers", c.split,
+  sink.integer("waited_for_doubt", counts.waited, "Reads that blocked on an in-doubt order.");
+  sink.integer("split_customers", counts.split,
                "Customers whose new orders are split over several partition keys.");
   sink.integer("index_backlog", b.in_outbox, "Writes pending in the outbox at the end of the run.");
   sink.background(Background::backlog, "index backlog");
@@ -154,10 +155,10 @@ class Orders final : public ServiceByTable<Orders> {
   }
 
  protected:
-  void written_by(const Request& r, std::vector<Write>& all) const override {
+  void written_by(const Request& r, std::vector<Write>& writes) const override {
     const Order order = Order::from_request(r);
     for (const OrderTable& t : tables_) {
-      all.push_back({t.table, order_key(t.layout, order), r.value_size});
+      writes.push_back({t.table, order_key(t.layout, order), r.value_size});
     }
   }
 
@@ -171,11 +172,11 @@ class Orders final : public ServiceByTable<Orders> {
     bool later{};
   };
 
-  void add_order_table(const Workload& customers, OrdersBy by, bool later) {
+  void add_order_table(const Workload& customers, OrdersBy by, bool is_asynchronous) {
     const OrderLayout layout{config_, by};
     auto past = std::make_unique<PastOrders>(customers, config_, layout);
     Table& table = add_table(*past, customers.mean_value_size(), layout.scheme());
-    tables_.push_back({layout, std::move(past), &table, later});
+    tables_.push_back({layout, std::move(past), &table, is_asynchronous});
   }
 
   // Keys and routing.
@@ -205,14 +206,14 @@ class Orders final : public ServiceByTable<Orders> {
                         order.time < *split_since_.find(order.customer);
     return layout.key(order, before ? 0 : static_cast<std::uint32_t>(order.id % n));
   }
-  Route route_to_order(const OrderTable& t, const Order& order) const {
-    return {t.table, order_key(t.layout, order)};
+  Route route_to_order(const OrderTable& order_table, const Order& order) const {
+    return {order_table.table, order_key(order_table.layout, order)};
   }
-  /// Routes to the order's record in table `t`. If `t` is null, the request is a scatter-gather,
-  /// which any node may coordinate.
-  Route route_to_order_or_any_node(const OrderTable* t, const Order& order) const {
-    return t == nullptr ? Route{tables_[0].table, {order.id, spread_bits(order.id)}}
-                        : route_to_order(*t, order);
+  /// Routes to the order's record in table `order_table`. If `order_table` is null, the request is
+  /// a scatter-gather, which any node may coordinate.
+  Route route_to_order_or_any_node(const OrderTable* order_table, const Order& order) const {
+    return order_table == nullptr ? Route{tables_[0].table, {order.id, spread_bits(order.id)}}
+                                  : route_to_order(*order_table, order);
   }
   Route route_new_order(const Request& r) {
     return route_to_order(tables_[0], Order::from_request(r));
@@ -394,7 +395,7 @@ class Orders final : public ServiceByTable<Orders> {
       prepared = (co_await write_commit_record(coordinated, order)).with_latency_of(prepared);
     if (cluster_[coordinated.coordinator].incarnation() != incarnation) {
       ++counts_.in_doubt;
-      hold_order_in_doubt(order, coordinated.coordinator);
+      hold_in_doubt_order_until_coordinator_restarts(order, coordinated.coordinator);
       if (prepared.is_success()) record_committed_order(coordinated, order);
       co_return prepared;  // the coordinator has crashed, so its client gets no answer
     }
@@ -426,7 +427,7 @@ class Orders final : public ServiceByTable<Orders> {
 
   /// Keeps an order in doubt until its coordinator has restarted and read its log. A coordinator
   /// that leaves the cluster has restarted before, since it must hand over its data.
-  Process hold_order_in_doubt(Order order, NodeId coordinator) {
+  Process hold_in_doubt_order_until_coordinator_restarts(Order order, NodeId coordinator) {
     const Time since = simulation().now();
     const std::array<Key, 3> waited_for{{{order.id, 0}, order.customer, kAnyOrder}};
     for (const Key& k : waited_for) ++in_doubt_keys_.add(k);
@@ -509,7 +510,7 @@ OrderStream::OrderStream(std::unique_ptr<Workload> customers, const WorkloadInpu
   placed_.reserve(config.recent_orders);
 }
 
-RandomBits OrderStream::draw_request_bits(RequestId request) {
+RandomBits OrderStream::draw_random_bits_for_request(RequestId request) {
   const RandomBits bits =
       request == next_request_ ? next_bits_ : stream_.bits({.request = request.value});
   // Prefetch the order that the next request will probably need; it is likely a CPU cache miss.
@@ -521,7 +522,7 @@ RandomBits OrderStream::draw_request_bits(RequestId request) {
 }
 
 void OrderStream::shape(Request& request) {
-  const RandomBits bits = draw_request_bits(request.id);
+  const RandomBits bits = draw_random_bits_for_request(request.id);
   own_customer_ = true;
   request.detail() = {.hash = bits.a, .position = Order::timestamp_at(request.intended_start)};
   (this->*Orders::kOperations[request.operation.index()].drawn)(request, bits);

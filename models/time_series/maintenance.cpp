@@ -104,26 +104,27 @@ Process PointMaintenance::roll_up_points_on_node(NodeId node, std::uint64_t poin
 
 Duration PointMaintenance::roll_up_cpu_time(const ServiceConfig& service,
                                             const TimeSeriesConfig& config, double points,
-                                            Duration rows) {
+                                            Duration row_read_time) {
   const TimeSeriesConfig::RollUp each = config.roll_up_io_per_point();
   const double size = points * static_cast<double>(TimeSeriesConfig::kPoint.count);
-  return rows + service.read_time_for_size(Bytes{static_cast<std::int64_t>(size * each.read)}) +
+  return row_read_time +
+         service.read_time_for_size(Bytes{static_cast<std::int64_t>(size * each.read)}) +
          service.write_time_for_size(
              Bytes{static_cast<std::int64_t>(size * each.written / config.compression)});
 }
 
-Process PointMaintenance::purge_expired_points(NodeId node, std::uint32_t part,
-                                               std::uint32_t parts) {
+Process PointMaintenance::purge_expired_points(NodeId node, std::uint32_t core_index,
+                                               std::uint32_t core_count) {
   const Cluster& cluster = points_.shards().cluster();
   // Stagger the start times of the purge across nodes and across a node's cores.
   const std::uint64_t begins =
-      uniform_int_below(spread_bits(node.value * std::uint64_t{parts} + part),
+      uniform_int_below(spread_bits(node.value * std::uint64_t{core_count} + core_index),
                         static_cast<std::uint64_t>(kMaintenanceRetryDelay.count()));
   co_await simulation().delay(Duration{static_cast<std::int64_t>(begins)});
   // Points expire continuously, so the purge never ends.
   Time due = simulation().now();
   while (cluster.left_at(node) == kNever) {
-    const double slices = stored_bytes(node) / static_cast<double>(slice_bytes_.count) / parts;
+    const double slices = stored_bytes(node) / static_cast<double>(slice_bytes_.count) / core_count;
     if (slices <= 0) {  // the node has just joined, and holds nothing yet
       co_await simulation().delay(kMaintenanceRetryDelay);
       due = simulation().now();

@@ -33,10 +33,10 @@ class PointMaintenance : public CountedByCluster {
   static Duration rewrite_cpu_time(const ServiceConfig& service, const TimeSeriesConfig& config,
                                    Bytes size);
 
-  /// The CPU time to roll up `points` points to all resolutions. `rows` is the per-row read cost,
-  /// to which the per-byte costs are added.
+  /// The CPU time to roll up `points` points to all resolutions. `row_read_time` is the per-row
+  /// read cost, to which the per-byte costs are added.
   static Duration roll_up_cpu_time(const ServiceConfig& service, const TimeSeriesConfig& config,
-                                   double points, Duration rows);
+                                   double points, Duration row_read_time);
 
   /// Starts the retention purge on these nodes, unless points are stored in blocks.
   void start_retention_purge(std::span<const NodeId> nodes);
@@ -87,7 +87,7 @@ class PointMaintenance : public CountedByCluster {
   Process roll_up_points_on_node(NodeId node, std::uint64_t points);
   /// Continuously rewrites one part of a node's data to drop expired points. A node has one part
   /// per core, and the parts run in parallel.
-  Process purge_expired_points(NodeId node, std::uint32_t part, std::uint32_t parts);
+  Process purge_expired_points(NodeId node, std::uint32_t core_index, std::uint32_t core_count);
   /// Rewrites `size` bytes, at most one time slice's worth. Returns false if the node is down or
   /// its queue is full.
   Task<bool> rewrite_bytes_on_node(NodeId node, Bytes size);

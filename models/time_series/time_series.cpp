@@ -31,19 +31,19 @@ class PointStream final : public DerivedWorkload {
 
   // Request sizes: the rows that each operation reads.
   void set_write_size(Request&) const {}
-  void set_last_point_query_size(Request& r) const { set_rows(r, 1); }
+  void set_last_point_query_size(Request& r) const { set_point_count_and_size(r, 1); }
   void set_recent_query_size(Request& r) const {
-    set_rows(r, config_.point_count(config_.recent, config_.interval));
+    set_point_count_and_size(r, config_.point_count(config_.recent, config_.interval));
   }
   void set_dashboard_query_size(Request& r) const {
-    set_rows(r, double{1} * config_.dashboard_devices *
-                    config_.point_count(config_.recent, config_.interval));
+    set_point_count_and_size(r, double{1} * config_.dashboard_devices *
+                                    config_.point_count(config_.recent, config_.interval));
   }
   void set_history_query_size(Request& r) const {
-    set_rows(r, points_per_device_in(config_.history));
+    set_point_count_and_size(r, points_per_device_in(config_.history));
   }
   void set_all_devices_query_size(Request& r) const {
-    set_rows(r, key_count() * points_per_device_in(config_.across));
+    set_point_count_and_size(r, key_count() * points_per_device_in(config_.across));
     r.value_size = Bytes{0};  // nodes aggregate locally and return no rows
   }
 
@@ -52,10 +52,10 @@ class PointStream final : public DerivedWorkload {
 
  private:
   void set_request_size(OperationId operation, Request& request) const;
-  std::uint32_t points_per_device_in(Duration time) const {
-    return config_.point_count(config_.clamp_to_retention(time), config_.query_resolution());
+  std::uint32_t points_per_device_in(Duration time_span) const {
+    return config_.point_count(config_.clamp_to_retention(time_span), config_.query_resolution());
   }
-  static void set_rows(Request& request, double points) {
+  static void set_point_count_and_size(Request& request, double points) {
     request.rows = static_cast<std::uint32_t>(std::min(points, 4e9));
     request.value_size = TimeSeriesConfig::kPoint;
   }
@@ -73,15 +73,15 @@ struct PointCounts {
 };
 
 /// Writes the metrics of the `time_series` system, with their descriptions, to `sink`.
-void describe_counts(const PointCounts& c, const PointMaintenance::Counts& maintenance,
+void describe_counts(const PointCounts& counts, const PointMaintenance::Counts& maintenance,
                      MetricSink& sink) {
-  sink.integer("points_written", c.points, "Points whose writes were acknowledged.");
+  sink.integer("points_written", counts.points, "Points whose writes were acknowledged.");
   sink.more_is_better();
-  sink.integer("refused_points", c.refused, "Points rejected because they arrived late.");
-  sink.integer("late_points", c.late, "Written points that arrived late.");
-  sink.integer("too_late_points", c.too_late,
+  sink.integer("refused_points", counts.refused, "Points rejected because they arrived late.");
+  sink.integer("late_points", counts.late, "Written points that arrived late.");
+  sink.integer("too_late_points", counts.too_late,
                "Late points that arrived after their block was sealed.");
-  sink.integer("windows_begun", c.windows,
+  sink.integer("windows_begun", counts.windows,
                "First writes of a device in a window, if points are partitioned by window.");
   PointMaintenance::describe_metrics(maintenance, sink);
 }
@@ -229,10 +229,10 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
   Task<Reply> read_device_history(CoordinatedRequest coordinated) {
     return read_points_of_devices(coordinated, 1, config_.clamp_to_retention(config_.history));
   }
-  /// Reads the data points of the last `time` for `devices` devices: the request's own, and the
-  /// others on its dashboard.
+  /// Reads the data points of the last `time_span` for `devices` devices: the request's own, and
+  /// the others on its dashboard.
   Task<Reply> read_points_of_devices(CoordinatedRequest coordinated, std::uint32_t devices,
-                                     Duration time) {
+                                     Duration time_span) {
     const Request& r = coordinated.request();
     scan_partition_keys_.clear();
     const bool by_window =
@@ -241,7 +241,7 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
       const Key device = i == 0 ? r.key : Key{spread_bits(r.key.hash + i), 0};
       const std::int64_t last = layout_.window_index(device, send_time(r));
       const std::int64_t first =
-          by_window ? layout_.window_index(device, send_time(r) - time) : last;
+          by_window ? layout_.window_index(device, send_time(r) - time_span) : last;
       for (std::int64_t w = first; w <= last; ++w) {
         for (std::uint32_t s = 0; s < layout_.partition_keys_per_device(); ++s) {
           scan_partition_keys_.push_back(layout_.partition_key(device, w, s));

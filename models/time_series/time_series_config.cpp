@@ -294,8 +294,8 @@ std::vector<Problem> TimeSeriesConfig::warnings(const Workload& workload, Durati
   return all;
 }
 
-Bytes TimeSeriesConfig::stored_size_per_device(Bytes write_size, Duration time) const {
-  const double writes = std::max(seconds(time) / seconds(interval), 1.0);
+Bytes TimeSeriesConfig::stored_size_per_device(Bytes write_size, Duration time_span) const {
+  const double writes = std::max(seconds(time_span) / seconds(interval), 1.0);
   const double bytes = static_cast<double>(write_size.count) * writes / compression;
   return Bytes{static_cast<std::int64_t>(std::min(std::ceil(bytes), 1e15))};
 }

@@ -75,8 +75,9 @@ struct TimeSeriesConfig {
   /// Whether points are stored in per-window blocks, which are sealed when the window ends and
   /// dropped whole when they expire.
   bool has_sealed_blocks() const { return is_partitioned_by_window() || blocks; }
-  /// The disk size of a device's data for `time`, given the size of one write; at least one write.
-  Bytes stored_size_per_device(Bytes write_size, Duration time) const;
+  /// The disk size of a device's data for `time_span`, given the size of one write; at least one
+  /// write.
+  Bytes stored_size_per_device(Bytes write_size, Duration time_span) const;
   /// The disk size of a device's block under one partition key.
   Bytes block_size(Bytes write_size) const;
   /// The resolution of the points that `history` and `across` read.
@@ -88,9 +89,10 @@ struct TimeSeriesConfig {
     double written{};
   };
   RollUp roll_up_io_per_point() const;
-  /// The number of data points in the time span `time` at sampling interval `every`; at least one.
-  static std::uint32_t point_count(Duration time, Duration every) {
-    return static_cast<std::uint32_t>(std::clamp<std::int64_t>(time / every, 1, 1'000'000'000));
+  /// The number of data points in `time_span` at `sampling_interval`; at least one.
+  static std::uint32_t point_count(Duration time_span, Duration sampling_interval) {
+    return static_cast<std::uint32_t>(
+        std::clamp<std::int64_t>(time_span / sampling_interval, 1, 1'000'000'000));
   }
   void describe(Fields& f);
   /// Reports contradictory settings and settings without effect.

@@ -75,47 +75,47 @@ VideoGroup Catalogue::creator_and_tag_group(const Video& video, std::uint32_t ta
           .videos = std::max(creator.videos * tagged.videos / videos_, 1.0)};
 }
 
-Catalogue::Tags Catalogue::tags(const Key& video, std::uint64_t edit) const {
-  Tags tags = first_tags(video, VideoConfig::kMaxTags);
-  if (edit == 0 || tags.n == 0) return tags;
+Catalogue::Tags Catalogue::tags(const Key& video, std::uint64_t last_edit_number) const {
+  Tags tags = first_original_tags(video, VideoConfig::kMaxTags);
+  if (last_edit_number == 0 || tags.n == 0) return tags;
   --tags.n;
-  add_random_tag(tags, spread_bits(video.hash + tags.n + 1) ^ edit);
+  add_random_tag(tags, spread_bits(video.hash + tags.n + 1) ^ last_edit_number);
   return tags;
 }
 
-std::uint32_t Catalogue::original_tag_of(const Key& video, std::uint64_t which) const {
+std::uint32_t Catalogue::original_tag_of(const Key& video, std::uint64_t random_bits) const {
   const std::size_t n = list_ ? list_->tags(list_->index_of(video)).size() : config_.tags_per_video;
   if (n == 0) return tags_.draw(spread_bits(video.hash));
-  const auto index = static_cast<std::uint32_t>(which % n);
-  return first_tags(video, index + 1)[index];
+  const auto index = static_cast<std::uint32_t>(random_bits % n);
+  return first_original_tags(video, index + 1)[index];
 }
 
-/// The first n tags of a video, or all if it has fewer.
-Catalogue::Tags Catalogue::first_tags(const Key& video, std::uint32_t n) const {
+/// The first `tag_count` original tags of a video, or all if it has fewer.
+Catalogue::Tags Catalogue::first_original_tags(const Key& video, std::uint32_t tag_count) const {
   Tags tags;
   if (list_) {
     const auto all = list_->tags(list_->index_of(video));
-    tags.n = std::min(n, static_cast<std::uint32_t>(all.size()));
+    tags.n = std::min(tag_count, static_cast<std::uint32_t>(all.size()));
     std::copy_n(all.begin(), tags.n, tags.all.begin());
     return tags;
   }
-  n = std::min(n, config_.tags_per_video);
-  while (tags.n < n) add_random_tag(tags, spread_bits(video.hash + tags.n + 1));
+  tag_count = std::min(tag_count, config_.tags_per_video);
+  while (tags.n < tag_count) add_random_tag(tags, spread_bits(video.hash + tags.n + 1));
   return tags;
 }
 
-void Catalogue::add_random_tag(Tags& to, std::uint64_t bits) const {
-  std::uint32_t tag = tags_.draw(spread_bits(bits));
+void Catalogue::add_random_tag(Tags& video_tags, std::uint64_t random_bits) const {
+  std::uint32_t tag = tags_.draw(spread_bits(random_bits));
   // On a duplicate, take the next most frequent tag.
-  while (to.has(tag)) tag = tag + 1 < tags_.size() ? tag + 1 : 0;
-  to.all[to.n++] = tag;
+  while (video_tags.has(tag)) tag = tag + 1 < tags_.size() ? tag + 1 : 0;
+  video_tags.all[video_tags.n++] = tag;
 }
 
-std::pair<std::uint64_t, std::uint64_t> Catalogue::video_tag_pair(std::uint64_t i) const {
-  if (list_) return list_->video_tag_pair(i);
+std::pair<std::uint64_t, std::uint64_t> Catalogue::video_tag_pair(std::uint64_t pair_index) const {
+  if (list_) return list_->video_tag_pair(pair_index);
   // Enumerate all videos with their first tag, then all with their second tag, and so on.
   const auto videos = static_cast<std::uint64_t>(videos_);
-  return {i % videos, i / videos};
+  return {pair_index % videos, pair_index / videos};
 }
 
 double Listing::rows_per_partition(const VideoConfig& config) const {
@@ -123,10 +123,10 @@ double Listing::rows_per_partition(const VideoConfig& config) const {
   return std::min(pages * config.page / shown, VideoConfig::kMaxRowsRead);
 }
 
-std::uint32_t Listing::total_rows_read(const VideoConfig& config, double places) const {
+std::uint32_t Listing::total_rows_read(const VideoConfig& config, double partition_count) const {
   const double passed = config.paging == Paging::offset ? 0 : (page - 1.0) * config.page / shown;
   return static_cast<std::uint32_t>(
-      std::clamp(group.videos - passed, 1.0, places * rows_per_partition(config)));
+      std::clamp(group.videos - passed, 1.0, partition_count * rows_per_partition(config)));
 }
 
 Listing Catalogue::plan_creator_listing(const Request& request) const {

@@ -66,7 +66,9 @@ struct VideoGroup {
   double videos{};          ///< expected number of videos of this creator or tag
 
   /// An arbitrary record key with the i-th partition key, for routing.
-  Key routing_key(std::uint32_t i) const { return salted_key(i, id + i); }
+  Key routing_key(std::uint32_t salt_index) const {
+    return salted_key(salt_index, id + salt_index);
+  }
   Key record_key_of(const Key& video) const {
     return salted_key(video.hash % places, spread_bits(video.hash ^ id));
   }
@@ -91,9 +93,9 @@ struct Listing {
   /// The number of index entries that one partition reads for the page; at most
   /// VideoConfig::kMaxRowsRead.
   double rows_per_partition(const VideoConfig& config) const;
-  /// The total number of index entries read from `places` partitions, capped by the entries that
-  /// exist.
-  std::uint32_t total_rows_read(const VideoConfig& config, double places) const;
+  /// The total number of index entries read from `partition_count` partitions, capped by the
+  /// entries that exist.
+  std::uint32_t total_rows_read(const VideoConfig& config, double partition_count) const;
 
   // Compatibility aliases.
   double rows_each(const VideoConfig& config) const { return rows_per_partition(config); }
@@ -124,11 +126,11 @@ class Catalogue {
   VideoGroup tag_group(std::uint32_t tag) const;
   /// The videos of this video's creator that have this tag, which is one of the video's own.
   VideoGroup creator_and_tag_group(const Video& video, std::uint32_t tag) const;
-  /// The tags of a video after its last edit, whose number is `edit`; 0: it was never edited. An
-  /// edit replaces the last tag.
-  Tags tags(const Key& video, std::uint64_t edit = 0) const;
+  /// The tags of a video after its last edit, whose number is `last_edit_number`; 0: it was never
+  /// edited. An edit replaces the last tag.
+  Tags tags(const Key& video, std::uint64_t last_edit_number = 0) const;
   /// One of a video's original tags, or a random tag if the video has none.
-  std::uint32_t original_tag_of(const Key& video, std::uint64_t which) const;
+  std::uint32_t original_tag_of(const Key& video, std::uint64_t random_bits) const;
 
   // Query plans for listing videos by the creator of the request's video, by one of that video's
   // tags, or by both.
@@ -142,7 +144,7 @@ class Catalogue {
   double video_count() const { return videos_; }
   /// The i-th (video, tag) pair, as the video's number and the tag's index within the video. The
   /// first n pairs are a fair sample for any n.
-  std::pair<std::uint64_t, std::uint64_t> video_tag_pair(std::uint64_t i) const;
+  std::pair<std::uint64_t, std::uint64_t> video_tag_pair(std::uint64_t pair_index) const;
   /// The videos imported from the user's catalog file; null if videos are generated.
   const VideoList* imported_videos() const { return list_ ? &*list_ : nullptr; }
 
@@ -170,8 +172,8 @@ class Catalogue {
   const VideoList* list() const { return imported_videos(); }
 
  private:
-  void add_random_tag(Tags& to, std::uint64_t bits) const;
-  Tags first_tags(const Key& video, std::uint32_t n) const;
+  void add_random_tag(Tags& video_tags, std::uint64_t random_bits) const;
+  Tags first_original_tags(const Key& video, std::uint32_t tag_count) const;
   std::uint32_t requested_tag(const Request& r) const {
     return original_tag_of(r.key, spread_bits(r.id.value));
   }

@@ -33,12 +33,13 @@ struct VideoCounts {
 
 /// Writes the metrics of the `video` system to `sink`. `in_outbox` is the outbox backlog, and `lag`
 /// the time until a change has reached all indexes.
-void describe_counts(const VideoCounts& c, std::uint64_t in_outbox, const IndexFaults& faults,
+void describe_counts(const VideoCounts& counts, std::uint64_t in_outbox, const IndexFaults& faults,
                      const KaplanMeier& lag, MetricSink& sink) {
-  sink.integer("views_counted", c.views, "Views written to the counters.");
+  sink.integer("views_counted", counts.views, "Views written to the counters.");
   sink.more_is_better();
-  sink.integer("views_lost", c.views_lost, "Buffered views lost in a crash.");
-  sink.integer("remembered_lists", c.cached, "Top lists served from a node's cache (top_refresh).");
+  sink.integer("views_lost", counts.views_lost, "Buffered views lost in a crash.");
+  sink.integer("remembered_lists", counts.cached,
+               "Top lists served from a node's cache (top_refresh).");
   sink.integer("index_backlog", in_outbox, "Changes pending in the outbox at the end of the run.");
   sink.background(Background::backlog, "index backlog");
   sink.integer("without_entry", faults.missing,
@@ -101,7 +102,7 @@ class Videos final : public ServiceByTable<Videos> {
   std::vector<HeldCopy> copies_of(const Request& request) const override;
 
  protected:
-  void written_by(const Request& request, std::vector<Write>& all) const override;
+  void written_by(const Request& request, std::vector<Write>& writes) const override;
 
  private:
   // Request routing.
@@ -157,13 +158,13 @@ class Videos final : public ServiceByTable<Videos> {
                : write_record_and_indexes(coordinated,
                                           make_view_counter_write(coordinated.request()));
   }
-  /// Writes `first`, then its index entries. `edit` is the number of the edit that causes the
-  /// write, or 0 for an upload or a view.
-  Task<Reply> write_record_and_indexes(CoordinatedRequest coordinated, Write first,
-                                       std::uint64_t edit = 0);
+  /// Writes `record_write`, then its index entries. `edit_number` is the number of the edit that
+  /// causes the write, or 0 for an upload or a view.
+  Task<Reply> write_record_and_indexes(CoordinatedRequest coordinated, Write record_write,
+                                       std::uint64_t edit_number = 0);
   Process write_via_outbox(Attempt attempt, NodeId node, EntryWrites change);
   /// The index writes that update top-list rankings after a view.
-  VideoIndexes::Due ranking_index_writes(const Request& r) const;
+  VideoIndexes::Due ranking_index_writes_for_view(const Request& r) const;
   Task<Reply> buffer_view(CoordinatedRequest coordinated);
   Process flush_buffered_views(Attempt attempt, NodeId node);
 
@@ -232,14 +233,14 @@ Key Videos::counter_key(const Key& video, std::uint64_t shard) {
   const std::uint64_t id = spread_bits(video.hash + shard);
   return {.hash = id, .position = id};
 }
-void Videos::written_by(const Request& r, std::vector<Write>& all) const {
+void Videos::written_by(const Request& r, std::vector<Write>& writes) const {
   const auto performed = kOperations[r.operation.index()].perform;
   if (performed == &Videos::count_view) {
-    if (config_.view_batch == Duration{0}) all.push_back(make_view_counter_write(r));
+    if (config_.view_batch == Duration{0}) writes.push_back(make_view_counter_write(r));
     return;
   }
-  all.push_back(make_video_record_write(r));
-  indexes_.append_index_writes(r, performed == &Videos::edit_video, all);
+  writes.push_back(make_video_record_write(r));
+  indexes_.append_index_writes(r, performed == &Videos::edit_video, writes);
 }
 
 Write Videos::make_view_counter_write(const Request& r) const {
@@ -369,16 +370,17 @@ Task<Reply> Videos::edit_video(CoordinatedRequest coordinated) {
 
 /// Writes a video or a view, then the synchronous index entries. The outbox delivers the
 /// asynchronous entries, and any synchronous ones that a crash or failure left unwritten.
-Task<Reply> Videos::write_record_and_indexes(CoordinatedRequest coordinated, Write first,
-                                             std::uint64_t edit) {
+Task<Reply> Videos::write_record_and_indexes(CoordinatedRequest coordinated, Write record_write,
+                                             std::uint64_t edit_number) {
   const std::uint32_t incarnation = cluster_[coordinated.coordinator].incarnation();
-  Reply done = co_await first.table->put(coordinated, first.key, first.size);
+  Reply done = co_await record_write.table->put(coordinated, record_write.key, record_write.size);
   if (!done.is_success()) co_return done;
-  const bool view = first.table == counters_;
+  const bool view = record_write.table == counters_;
   counts_.views += view ? 1 : 0;
   const VideoIndexes::Due due =
-      view ? ranking_index_writes(coordinated.request())
-           : indexes_.record_video_change(coordinated.request(), Version{done.version}, edit);
+      view
+          ? ranking_index_writes_for_view(coordinated.request())
+          : indexes_.record_video_change(coordinated.request(), Version{done.version}, edit_number);
   if (due.now.n > 0) {
     const Reply indexed = co_await put_all(coordinated, due.now.all());
     if (indexed.is_success() && cluster_[coordinated.coordinator].incarnation() == incarnation) {
@@ -417,12 +419,12 @@ Process Videos::flush_buffered_views(Attempt attempt, NodeId node) {
   }
   co_await put_with_retries(&attempt, make_view_counter_write(attempt.request), config_.view_batch);
   counts_.views += views;
-  const VideoIndexes::Due due = ranking_index_writes(attempt.request);
+  const VideoIndexes::Due due = ranking_index_writes_for_view(attempt.request);
   const EntryWrites& moved = due.now.n > 0 ? due.now : due.later;
   if (moved.n > 0) write_via_outbox(attempt, node, moved);
 }
 
-VideoIndexes::Due Videos::ranking_index_writes(const Request& r) const {
+VideoIndexes::Due Videos::ranking_index_writes_for_view(const Request& r) const {
   if (!config_.rank_by_views) return {};
   if (config_.has_table_by(VideosBy::tag)) return indexes_.ranking_writes_for_view(r);
   // Local tag indexes need the view count on the video's partition. If the counters are elsewhere,

@@ -5,14 +5,14 @@
 namespace shardsim {
 
 VideoIndexes::Due VideoIndexes::record_video_change(const Request& request, Version version,
-                                                    std::uint64_t edit) {
+                                                    std::uint64_t edit_number) {
   Due due{.now = {.by = version}, .later = {.by = version}};
   Changed& is = videos_.add(request.key);
   if (version < is.version) return due;  // a newer change of the same video came first
   const Changed was = is;
   is = {.version = version,
-        .edit = edit,
-        .uploaded = was.uploaded || edit == 0,
+        .edit = edit_number,
+        .uploaded = was.uploaded || edit_number == 0,
         .rising = Video::from_request(request).rising};
   add_tag_index_writes(request, was, is, due);
   if (was.uploaded || !is.uploaded) return due;  // edits change neither id nor creator
@@ -40,22 +40,22 @@ VideoIndexes::Due VideoIndexes::ranking_writes_for_view(const Request& request) 
   return due;
 }
 
-void VideoIndexes::append_index_writes(const Request& request, bool edit,
-                                       std::vector<Write>& all) const {
+void VideoIndexes::append_index_writes(const Request& request, bool is_edit,
+                                       std::vector<Write>& index_writes) const {
   const Video video = Video::from_request(request);
   const Catalogue::Tags tags = catalogue_.tags(request.key);
   for (const VideosBy by : VideoConfig::kOrders) {
     if (table_partitioned_by(by) == nullptr || by == config_.partition_by) continue;
     if (std::ranges::find(kByTags, by) != kByTags.end()) {
-      for (std::uint32_t i = edit && tags.n > 0 ? tags.n - 1 : 0; i < tags.n; ++i) {
-        all.push_back(
+      for (std::uint32_t i = is_edit && tags.n > 0 ? tags.n - 1 : 0; i < tags.n; ++i) {
+        index_writes.push_back(
             {table_partitioned_by(by), tag_entry_key(by, video, tags[i]), VideoConfig::kEntry});
       }
-    } else if (!edit) {
+    } else if (!is_edit) {
       const Key key = by == VideosBy::video
                           ? request.key
                           : catalogue_.creator_group_of(video).record_key_of(request.key);
-      all.push_back({table_partitioned_by(by), key, VideoConfig::kEntry});
+      index_writes.push_back({table_partitioned_by(by), key, VideoConfig::kEntry});
     }
   }
 }
@@ -66,16 +66,16 @@ Key VideoIndexes::tag_entry_key(VideosBy by, const Video& video, std::uint32_t t
   return group.record_key_of(video.key);
 }
 
-void VideoIndexes::add_tag_index_writes(const Request& request, const Changed& was,
-                                        const Changed& is, Due& due) const {
+void VideoIndexes::add_tag_index_writes(const Request& request, const Changed& old_state,
+                                        const Changed& new_state, Due& due_writes) const {
   if (std::ranges::none_of(kByTags, [&](VideosBy by) { return config_.has_table_by(by); })) return;
-  const Catalogue::Tags had = catalogue_.tags(request.key, was.edit);
-  const Catalogue::Tags has = catalogue_.tags(request.key, is.edit);
+  const Catalogue::Tags had = catalogue_.tags(request.key, old_state.edit);
+  const Catalogue::Tags has = catalogue_.tags(request.key, new_state.edit);
   if (has.n == 0) return;
   const std::uint32_t last = has.n - 1;
   const bool replaced = had[last] != has[last];
   const auto add = [&](VideosBy by, std::uint32_t tag, Bytes size) -> EntryWrites& {
-    EntryWrites& writes = config_.is_index_asynchronous(by) ? due.later : due.now;
+    EntryWrites& writes = config_.is_index_asynchronous(by) ? due_writes.later : due_writes.now;
     writes.add(table_partitioned_by(by), tag_entry_key(by, Video::from_request(request), tag),
                size);
     return writes;
@@ -88,7 +88,7 @@ void VideoIndexes::add_tag_index_writes(const Request& request, const Changed& w
     // With partitioning by tag, each tag holds a full copy of the video, so an edit rewrites all
     // copies. An index entry changes only with its tag.
     const bool copies = config_.partition_by == by;
-    const bool all = copies || (is.uploaded && !was.uploaded);
+    const bool all = copies || (new_state.uploaded && !old_state.uploaded);
     const std::uint32_t from = all ? first_indexed_tag_position(by) : replaced ? last : last + 1;
     for (std::uint32_t i = from; i <= last; ++i) {
       add(by, has[i], copies ? request.value_size : VideoConfig::kEntry);

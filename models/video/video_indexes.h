@@ -48,14 +48,16 @@ class VideoIndexes {
     EntryWrites now{};
     EntryWrites later{};
   };
-  /// Records a write of the request's video and returns the index writes that it causes. `edit` is
-  /// the edit's number, or 0 for an upload.
-  Due record_video_change(const Request& request, Version version, std::uint64_t edit);
+  /// Records a write of the request's video and returns the index writes that it causes.
+  /// `edit_number` is the edit's number, or 0 for an upload.
+  Due record_video_change(const Request& request, Version version, std::uint64_t edit_number);
   /// Returns the writes that re-rank a viewed video under each of its tags. They have no version,
   /// since they neither create nor delete an entry.
   Due ranking_writes_for_view(const Request& request) const;
-  /// Appends to `all` the index writes of an upload, or of an edit, which replaces the last tag.
-  void append_index_writes(const Request& request, bool edit, std::vector<Write>& all) const;
+  /// Appends to `index_writes` the index writes of an upload, or of an edit, which replaces the
+  /// last tag.
+  void append_index_writes(const Request& request, bool is_edit,
+                           std::vector<Write>& index_writes) const;
   /// Records that all index writes of a change have completed.
   void mark_writes_completed(const EntryWrites& change);
   IndexFaults count_inconsistencies() const;
@@ -95,8 +97,8 @@ class VideoIndexes {
     return by == config_.partition_by ? 1 : 0;
   }
   Key tag_entry_key(VideosBy by, const Video& video, std::uint32_t tag) const;
-  void add_tag_index_writes(const Request& request, const Changed& was, const Changed& is,
-                            Due& due) const;
+  void add_tag_index_writes(const Request& request, const Changed& old_state,
+                            const Changed& new_state, Due& due_writes) const;
 
   const VideoConfig& config_;
   const Catalogue& catalogue_;

@@ -227,8 +227,8 @@ void VideoList::sort_by_views() {
   tags_.swap(tags);
 }
 
-Key VideoList::key(std::size_t i) const {
-  const std::uint64_t hash = numbers_.hash(static_cast<std::uint32_t>(i));
+Key VideoList::key(std::size_t video_index) const {
+  const std::uint64_t hash = numbers_.hash(static_cast<std::uint32_t>(video_index));
   return {.hash = hash, .position = spread_bits(hash)};
 }
 
@@ -237,10 +237,10 @@ std::size_t VideoList::index_of(const Key& video) const {
       .value_or(uniform_int_below(spread_bits(video.hash), videos_.size()));
 }
 
-std::pair<std::size_t, std::size_t> VideoList::video_tag_pair(std::size_t i) const {
-  const auto after = std::ranges::upper_bound(videos_, i, {}, &VideoRecord::first_tag);
+std::pair<std::size_t, std::size_t> VideoList::video_tag_pair(std::size_t pair_index) const {
+  const auto after = std::ranges::upper_bound(videos_, pair_index, {}, &VideoRecord::first_tag);
   const auto video = static_cast<std::size_t>(after - videos_.begin()) - 1;
-  return {video, i - videos_[video].first_tag};
+  return {video, pair_index - videos_[video].first_tag};
 }
 
 }  // namespace shardsim

@@ -26,14 +26,15 @@ class VideoList {
   std::size_t size() const { return videos_.size(); }
   /// A human-readable summary of how the file was parsed.
   const std::string& parse_summary() const { return read_; }
-  Key key(std::size_t i) const;
-  std::string_view name(std::size_t i) const { return names_[i]; }
-  std::uint64_t views(std::size_t i) const { return videos_[i].views; }
-  std::uint32_t creator(std::size_t i) const { return videos_[i].creator; }
+  Key key(std::size_t video_index) const;
+  std::string_view name(std::size_t video_index) const { return names_[video_index]; }
+  std::uint64_t views(std::size_t video_index) const { return videos_[video_index].views; }
+  std::uint32_t creator(std::size_t video_index) const { return videos_[video_index].creator; }
   /// The distinct tags of a video; at most VideoConfig::kMaxTags.
-  std::span<const std::uint32_t> tags(std::size_t i) const {
-    const std::size_t first = videos_[i].first_tag;
-    const std::size_t end = i + 1 < size() ? videos_[i + 1].first_tag : tags_.size();
+  std::span<const std::uint32_t> tags(std::size_t video_index) const {
+    const std::size_t first = videos_[video_index].first_tag;
+    const std::size_t end =
+        video_index + 1 < size() ? videos_[video_index + 1].first_tag : tags_.size();
     return std::span{tags_}.subspan(first, end - first);
   }
   /// The index of a video in the list. An unknown video maps deterministically to a listed one.
@@ -41,7 +42,7 @@ class VideoList {
 
   std::size_t video_tag_pair_count() const { return tags_.size(); }
   /// The i-th (video, tag) pair, as the video's index and the tag's index within the video.
-  std::pair<std::size_t, std::size_t> video_tag_pair(std::size_t i) const;
+  std::pair<std::size_t, std::size_t> video_tag_pair(std::size_t pair_index) const;
 
   /// How many videos each creator has, and how many each tag has.
   const std::vector<std::uint64_t>& video_counts_by_creator() const { return by_creator_; }

@@ -81,9 +81,9 @@ void VideoStream::shape(Request& request) {
   request.key = {.hash = video, .position = spread_bits(video)};
 }
 
-void VideoStream::draw_video_by_view_count(Request& request, bool uploads) {
+void VideoStream::draw_video_by_view_count(Request& request, bool is_upload) {
   const RandomBits bits = stream_.bits({.request = request.id.value});
-  if (uploads) {
+  if (is_upload) {
     rank_ = views_->size();
     request.key = {.hash = bits.a, .position = spread_bits(bits.a)};
   } else {

@@ -73,7 +73,7 @@ class VideoStream final : public DerivedWorkload {
 
  private:
   double viral_creator_share_at(Duration at) const;
-  void draw_video_by_view_count(Request& request, bool uploads);
+  void draw_video_by_view_count(Request& request, bool is_upload);
 
   std::span<const Operation> operations_;
   Ask ask_;

@@ -123,14 +123,17 @@ class DateReader {
     return true;
   }
 
-  /// Consumes a time: 10:00, 10.00.00,5, 1000, 100000 or an hour alone. Its first number has `size`
-  /// digits.
-  bool take_time_of_day(std::size_t size) {
-    if (size != 1 && size != 2 && size != 4 && size != 6) return false;
-    hour_ = take_digits(std::min<std::size_t>(size, 2)).value;
-    if (size > 2) {
+  /// Consumes a time: 10:00, 10.00.00,5, 1000, 100000 or an hour alone. Its first number has
+  /// `leading_digit_count` digits.
+  bool take_time_of_day(std::size_t leading_digit_count) {
+    if (leading_digit_count != 1 && leading_digit_count != 2 && leading_digit_count != 4 &&
+        leading_digit_count != 6) {
+      return false;
+    }
+    hour_ = take_digits(std::min<std::size_t>(leading_digit_count, 2)).value;
+    if (leading_digit_count > 2) {
       minute_ = take_digits(2).value;
-      if (size == 6) second_ = take_digits(2).value;
+      if (leading_digit_count == 6) second_ = take_digits(2).value;
     } else if (const char between = peek_char(); between == ':' || between == '.') {
       ++at_;
       const Number minute = take_digits(2);

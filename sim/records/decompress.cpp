@@ -18,13 +18,13 @@ namespace shardsim {
 
 namespace {
 
-bool is_gzip(std::string_view head) { return head.starts_with("\x1f\x8b"); }
+bool is_gzip(std::string_view magic_bytes) { return magic_bytes.starts_with("\x1f\x8b"); }
 
 /// pzstd begins its files with a skippable frame, which has one of sixteen magic numbers.
-bool is_zstd(std::string_view head) {
-  return head.starts_with("\x28\xb5\x2f\xfd") ||
-         (head.size() >= 4 && (static_cast<unsigned char>(head[0]) & 0xf0) == 0x50 &&
-          head.substr(1, 3) == "\x2a\x4d\x18");
+bool is_zstd(std::string_view magic_bytes) {
+  return magic_bytes.starts_with("\x28\xb5\x2f\xfd") ||
+         (magic_bytes.size() >= 4 && (static_cast<unsigned char>(magic_bytes[0]) & 0xf0) == 0x50 &&
+          magic_bytes.substr(1, 3) == "\x2a\x4d\x18");
 }
 
 /// Buffers the compressed input for a codec, and detects truncation.

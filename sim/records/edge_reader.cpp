@@ -71,10 +71,10 @@ std::optional<EdgeColumns> find_edge_columns(const TablePreview& preview) {
 
 }  // namespace
 
-bool EdgeReader::has_user_columns(const TablePreview& preview, bool follows) {
+bool EdgeReader::has_user_columns(const TablePreview& preview, bool require_direction) {
   const std::optional<EdgeColumns> users =
       preview.names ? find_edge_columns(preview) : std::nullopt;
-  return users && (users->followed_first || !follows);
+  return users && (users->followed_first || !require_direction);
 }
 
 EdgeReader::EdgeReader(const std::string& path, const std::string& name, bool followed_first)

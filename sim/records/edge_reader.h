@@ -22,8 +22,9 @@ class EdgeReader {
   /// `followed_first` sets the column order if the header does not: the followee comes first.
   EdgeReader(const std::string& path, const std::string& name, bool followed_first = false);
 
-  /// Whether the header names two user columns and, if `follows` is set, also the edge direction.
-  static bool has_user_columns(const TablePreview& preview, bool follows);
+  /// Whether the header names two user columns and, if `require_direction` is set, also the edge
+  /// direction.
+  static bool has_user_columns(const TablePreview& preview, bool require_direction);
 
   /// Reads the next (follower, followee) pair, valid until the next call. Self-loops are skipped
   /// and counted. Throws UsageError for a line that is not an edge.

@@ -10,8 +10,8 @@ std::string format_with_commas(std::uint64_t number) {
   return text;
 }
 
-std::string format_count_with_noun(std::uint64_t number, const std::string& thing) {
-  return format_with_commas(number) + " " + thing + (number == 1 ? "" : "s");
+std::string format_count_with_noun(std::uint64_t number, const std::string& noun) {
+  return format_with_commas(number) + " " + noun + (number == 1 ? "" : "s");
 }
 
 }  // namespace shardsim

@@ -15,7 +15,7 @@ struct FileRead {
 /// Formats a number with thousands separators: "200,000".
 std::string format_with_commas(std::uint64_t number);
 /// A count with its noun, pluralized: "1 row", "200,000 rows".
-std::string format_count_with_noun(std::uint64_t number, const std::string& thing);
+std::string format_count_with_noun(std::uint64_t number, const std::string& noun);
 
 /// Builds the text of a FileRead: "file: part, part". Empty parts are omitted.
 template <class... Parts>

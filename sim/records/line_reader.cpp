@@ -37,11 +37,11 @@ void LineReader::rewind() {
   reset_to_first_line();
 }
 
-bool LineReader::refill_buffer(std::size_t keep) {
-  std::memmove(text_.data(), text_.data() + keep, end_ - keep);
-  end_ -= keep;
-  at_ -= keep;
-  begin_ -= std::min(begin_, keep);
+bool LineReader::refill_buffer(std::size_t keep_from_offset) {
+  std::memmove(text_.data(), text_.data() + keep_from_offset, end_ - keep_from_offset);
+  end_ -= keep_from_offset;
+  at_ -= keep_from_offset;
+  begin_ -= std::min(begin_, keep_from_offset);
   char* const to = text_.data() + end_;
   const std::size_t n = text_reader_.read(to, text_.size() - end_);
   if (cr_line_ends_) std::replace(to, to + n, '\r', '\n');

@@ -58,9 +58,9 @@ class LineReader {
 
  private:
   void reset_to_first_line();
-  /// Moves the buffer's contents from offset `keep` on to the front and reads more after them.
-  /// Returns false at the end of the file.
-  bool refill_buffer(std::size_t keep);
+  /// Moves the buffer's contents from offset `keep_from_offset` on to the front and reads more
+  /// after them. Returns false at the end of the file.
+  bool refill_buffer(std::size_t keep_from_offset);
   void set_line_bounds(TextLine& line);
 
   TextReader text_reader_;

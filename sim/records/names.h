@@ -52,15 +52,15 @@ class NameNumbers {
   void prefetch_slot(std::uint64_t hash) const { prefetch_line(&slots_[hash & slot_mask()]); }
   void prefetch_hash(std::uint64_t hash) const {
     const std::uint32_t slot = slots_[hash & slot_mask()];
-    if (has_matching_tag(slot, hash)) prefetch_line(&hashes_[id_in_slot(slot)]);
+    if (slot_matches_hash_tag(slot, hash)) prefetch_line(&hashes_[id_in_slot(slot)]);
   }
   /// Changes each id n to to[n]. find() works again after the next index().
-  void renumber(std::span<const std::uint32_t> to) {
+  void renumber(std::span<const std::uint32_t> new_numbers) {
     // Permute the hashes 32 bits at a time, because a second full array may not fit in memory.
     LargeVector<std::uint32_t> halves(size());
     for (const unsigned shift : {0u, 32u}) {
       for (std::uint32_t i = 0; i < size(); ++i) {
-        halves[to[i]] = static_cast<std::uint32_t>(hashes_[i] >> shift);
+        halves[new_numbers[i]] = static_cast<std::uint32_t>(hashes_[i] >> shift);
       }
       for (std::uint32_t i = 0; i < size(); ++i) {
         hashes_[i] &= ~(std::uint64_t{UINT32_MAX} << shift);
@@ -94,13 +94,13 @@ class NameNumbers {
   std::uint32_t encode_slot(std::uint64_t hash, std::uint32_t number) const {
     return (static_cast<std::uint32_t>(hash >> 32) & ~slot_mask()) | number;
   }
-  bool has_matching_tag(std::uint32_t slot, std::uint64_t hash) const {
+  bool slot_matches_hash_tag(std::uint32_t slot, std::uint64_t hash) const {
     return slot != kNone && ((slot ^ static_cast<std::uint32_t>(hash >> 32)) & ~slot_mask()) == 0;
   }
   std::size_t find_slot_index(std::uint64_t hash) const {
     std::size_t at = hash & slot_mask();
     while (slots_[at] != kNone &&
-           !(has_matching_tag(slots_[at], hash) && hashes_[id_in_slot(slots_[at])] == hash)) {
+           !(slot_matches_hash_tag(slots_[at], hash) && hashes_[id_in_slot(slots_[at])] == hash)) {
       at = (at + 1) & slot_mask();
     }
     return at;

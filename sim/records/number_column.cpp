@@ -37,16 +37,18 @@ std::string_view strip_thousands_spaces(std::string_view text, std::array<char, 
 
 }  // namespace
 
-/// Parses `text` with `group` as thousands separator and the other of ',' and '.' as decimal mark.
-std::optional<double> NumberColumn::parse_with_separator(std::string_view text, char group) const {
-  const char decimal = group == ',' ? '.' : ',';
+/// Parses `text` with `thousands_separator` as thousands separator and the other of ',' and '.' as
+/// decimal mark.
+std::optional<double> NumberColumn::parse_with_separator(std::string_view text,
+                                                         char thousands_separator) const {
+  const char decimal = thousands_separator == ',' ? '.' : ',';
   const std::size_t point = std::min(text.find(decimal), text.size());
   std::array<char, 48> buffer{};
   std::size_t size = 0;
   std::size_t in_group = 0;
   bool grouped = false;
   for (const char c : text.substr(0, point)) {
-    if (c == group) {
+    if (c == thousands_separator) {
       // A leading zero, as in 0,039, rules out a thousands separator.
       if (in_group == 0 || in_group > 3 || (grouped && in_group != 3) || buffer[0] == '0')
         return {};

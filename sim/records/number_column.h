@@ -32,7 +32,7 @@ class NumberColumn {
   static constexpr const char* kClear = "numbers without thousands separators";
 
  private:
-  std::optional<double> parse_with_separator(std::string_view text, char group) const;
+  std::optional<double> parse_with_separator(std::string_view text, char thousands_separator) const;
 
   bool counts_;
   char group_{};   ///< the thousands separator, '.' or ','; 0 while unknown

@@ -47,7 +47,7 @@ char declared_excel_separator(const TextLine& line) {
 }  // namespace
 
 std::size_t find_column_index(std::span<const std::string> names, std::string_view column,
-                              const std::string& where) {
+                              const std::string& error_location) {
   const auto exact = std::ranges::find(names, column);
   if (exact != names.end()) return static_cast<std::size_t>(exact - names.begin());
   const std::string plain = normalized_column_name(column);
@@ -58,7 +58,7 @@ std::size_t find_column_index(std::span<const std::string> names, std::string_vi
       throw UsageError(
           fmt::format("{}: \"{}\" may be the column \"{}\" or \"{}\"; write it as it "
                       "is in the file",
-                      where, column, names[index], names[i]));
+                      error_location, column, names[index], names[i]));
     }
     index = i;
   }

@@ -105,10 +105,10 @@ class TableReader {
 };
 
 /// The index of `column` in a header; `names.size()` if absent. An exact match wins over one that
-/// ignores case, spaces, hyphens and underscores. Throws UsageError, prefixed with `where`, if two
-/// names match inexactly.
+/// ignores case, spaces, hyphens and underscores. Throws UsageError, prefixed with
+/// `error_location`, if two names match inexactly.
 std::size_t find_column_index(std::span<const std::string> names, std::string_view column,
-                              const std::string& where);
+                              const std::string& error_location);
 
 // Compatibility aliases.
 inline constexpr auto& place_of_column = find_column_index;

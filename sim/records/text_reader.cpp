@@ -19,15 +19,16 @@ namespace {
 
 constexpr std::size_t kMaxJsonObjectBytes = std::size_t{1} << 20;
 
-/// Calls `use` with the column name and value of each field of a flattened object. Returns false if
-/// an array contains objects, which a table row cannot represent.
+/// Calls `visit_field` with the column name and value of each field of a flattened object. Returns
+/// false if an array contains objects, which a table row cannot represent.
 template <class Use>
-bool for_each_json_field(const JsonValue& object, const std::string& outer, const Use& use) {
+bool for_each_json_field(const JsonValue& object, const std::string& name_prefix,
+                         const Use& visit_field) {
   return std::ranges::all_of(object.members, [&](const auto& member) {
     const auto& [name, value] = member;
-    if (value.is_object()) return for_each_json_field(value, outer + name + ".", use);
+    if (value.is_object()) return for_each_json_field(value, name_prefix + name + ".", visit_field);
     if (std::ranges::any_of(value.elements, &JsonValue::is_object)) return false;
-    use(outer + name, value);
+    visit_field(name_prefix + name, value);
     return true;
   });
 }
@@ -177,14 +178,14 @@ WideEncoding detect_wide_encoding(std::string_view text) {
 
 }  // namespace
 
-bool JsonTable::looks_like_json(std::string_view begin) {
-  const std::size_t first = begin.find_first_not_of(" \t\r\n[");
-  return first != begin.npos && begin[first] == '{';
+bool JsonTable::looks_like_json(std::string_view input_prefix) {
+  const std::size_t first = input_prefix.find_first_not_of(" \t\r\n[");
+  return first != input_prefix.npos && input_prefix[first] == '{';
 }
 
-std::unique_ptr<JsonTable> JsonTable::try_create(std::string_view begin, const std::string& name,
-                                                 Source more) {
-  std::unique_ptr<JsonTable> table{new JsonTable{begin, name, std::move(more)}};
+std::unique_ptr<JsonTable> JsonTable::try_create(std::string_view input_prefix,
+                                                 const std::string& name, Source remaining_input) {
+  std::unique_ptr<JsonTable> table{new JsonTable{input_prefix, name, std::move(remaining_input)}};
   std::vector<JsonValue> rows;
   try {
     while (rows.size() < kPreviewObjects) {
@@ -271,10 +272,10 @@ std::size_t JsonTable::read(char* to, std::size_t room) {
 
 TextReader::TextReader(const std::string& path, std::string name)
     : bytes_(path, std::move(name)), raw_(kTextBufferBytes) {
-  open_at_start();
+  start_decoding_file();
 }
 
-void TextReader::open_at_start() {
+void TextReader::start_decoding_file() {
   json_.reset();
   decode_first_block();
   // Keys may contain a few control characters, but only binary files contain many different ones.
@@ -317,7 +318,7 @@ void TextReader::detect_encoding() {
 
 void TextReader::rewind() {
   bytes_.rewind();
-  open_at_start();
+  start_decoding_file();
 }
 
 bool TextReader::refill_buffer() {

@@ -23,11 +23,11 @@ class JsonTable {
   /// Reads up to `room` bytes of input into `to` and returns the number read.
   using Source = std::function<std::size_t(char* to, std::size_t room)>;
 
-  static bool looks_like_json(std::string_view begin);
-  /// `begin` is the start of the input, and `more` supplies the rest. Returns null if the input is
-  /// not a sequence of such objects. `name` is the file's name in messages.
-  static std::unique_ptr<JsonTable> try_create(std::string_view begin, const std::string& name,
-                                               Source more);
+  static bool looks_like_json(std::string_view input_prefix);
+  /// `input_prefix` is the start of the input, and `remaining_input` supplies the rest. Returns
+  /// null if the input is not a sequence of such objects. `name` is the file's name in messages.
+  static std::unique_ptr<JsonTable> try_create(std::string_view input_prefix,
+                                               const std::string& name, Source remaining_input);
 
   /// Reads up to `room` bytes of CSV into `to` and returns the number read.
   std::size_t read(char* to, std::size_t room);
@@ -82,7 +82,7 @@ class TextReader {
   bool adds_header() const { return has_synthetic_header(); }
 
  private:
-  void open_at_start();
+  void start_decoding_file();
   void decode_first_block();
   void detect_encoding();
   /// Decodes the next bytes of the file into UTF-8.

@@ -84,14 +84,16 @@ class ZipfCountModel {
     }
     return sum;
   }
-  /// The expected number of keys that occur at least c times (c an integer), and their total rows.
-  KeyCount keys_occurring_at_least(double c) const {
+  /// The expected number of keys that occur at least `min_count` times (an integer), and their
+  /// total rows.
+  KeyCount keys_occurring_at_least(double min_count) const {
     KeyCount sum;
     for (const Group& g : groups_) {
-      if (g.mean < c - 8 * std::sqrt(c) - 8) break;
-      const bool sure = g.mean > c + 8 * std::sqrt(c) + 8;
-      sum.keys += g.keys * (sure ? 1 : boost::math::gamma_p(c, g.mean));
-      sum.count += g.keys * g.mean * (sure || c < 2 ? 1 : boost::math::gamma_p(c - 1, g.mean));
+      if (g.mean < min_count - 8 * std::sqrt(min_count) - 8) break;
+      const bool sure = g.mean > min_count + 8 * std::sqrt(min_count) + 8;
+      sum.keys += g.keys * (sure ? 1 : boost::math::gamma_p(min_count, g.mean));
+      sum.count += g.keys * g.mean *
+                   (sure || min_count < 2 ? 1 : boost::math::gamma_p(min_count - 1, g.mean));
     }
     return sum;
   }
@@ -116,15 +118,15 @@ class ZipfCountModel {
     }
     return all;
   }
-  double keys_with_min_count(double c) const {
+  double keys_with_min_count(double min_count) const {
     double keys = 0;
     for (const Group& g : groups_) {
-      if (g.mean > c + 8 * std::sqrt(c) + 8) {
+      if (g.mean > min_count + 8 * std::sqrt(min_count) + 8) {
         keys += g.keys;
-      } else if (g.mean < c - 8 * std::sqrt(c)) {
+      } else if (g.mean < min_count - 8 * std::sqrt(min_count)) {
         break;
       } else {
-        keys += g.keys * poisson_tail_probability(c, g.mean);
+        keys += g.keys * poisson_tail_probability(min_count, g.mean);
       }
     }
     return keys;
@@ -167,22 +169,22 @@ double distinct_keys(const KeyCurve& curve) {
   return sum;
 }
 
-double rows_of_top_keys(const KeyCurve& curve, double n) {
+double rows_of_top_keys(const KeyCurve& curve, double top_key_count) {
   double sum = 0;
   for (const KeyCount& k : curve) {
-    const double taken = std::min(k.keys, n);
+    const double taken = std::min(k.keys, top_key_count);
     sum += k.count * taken;
-    n -= taken;
-    if (n <= 0) break;
+    top_key_count -= taken;
+    if (top_key_count <= 0) break;
   }
   return sum;
 }
 
-KeyCurve curve_without_top_keys(const KeyCurve& curve, double n) {
+KeyCurve curve_without_top_keys(const KeyCurve& curve, double top_key_count) {
   KeyCurve rest;
   for (const KeyCount& k : curve) {
-    const double taken = std::min(k.keys, n);
-    n -= taken;
+    const double taken = std::min(k.keys, top_key_count);
+    top_key_count -= taken;
     if (k.keys > taken) rest.push_back({k.count, k.keys - taken});
   }
   return rest;

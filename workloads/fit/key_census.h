@@ -20,10 +20,10 @@ using KeyCurve = std::vector<KeyCount>;
 
 double total_rows(const KeyCurve& curve);
 double distinct_keys(const KeyCurve& curve);
-/// The total number of rows of the `n` most frequent keys.
-double rows_of_top_keys(const KeyCurve& curve, double n);
-/// The curve without its `n` most frequent keys.
-KeyCurve curve_without_top_keys(const KeyCurve& curve, double n);
+/// The total number of rows of the `top_key_count` most frequent keys.
+double rows_of_top_keys(const KeyCurve& curve, double top_key_count);
+/// The curve without its `top_key_count` most frequent keys.
+KeyCurve curve_without_top_keys(const KeyCurve& curve, double top_key_count);
 
 /// A fitted Zipf distribution over `keys` keys: the popularity of rank r is proportional to
 /// r^-exponent.

@@ -35,15 +35,15 @@ constexpr std::string_view kShopWords = "shipping payment delivery";
 constexpr std::string_view kIdWords = "id key code name no number nr";
 constexpr std::string_view kItemWords = "item lineitem product sku article stock";
 
-/// Whether a column name is `document`, alone or with an id suffix: "order", "OrderID", "order_no",
-/// "Order #", "sales_order_number", but not "order_date" or "order_status".
-bool is_id_column_of(std::string_view column, const std::string& document) {
+/// Whether a column name is `entity_name`, alone or with an id suffix: "order", "OrderID",
+/// "order_no", "Order #", "sales_order_number", but not "order_date" or "order_status".
+bool is_id_column_of(std::string_view column, const std::string& entity_name) {
   const std::vector<std::string> words = split_into_words(column);
   const std::string name = fmt::format("{}", fmt::join(words, ""));
   constexpr std::array kSuffixes{"id",   "no",  "nr",  "num",      "number",
                                  "code", "key", "ref", "reference"};
-  return name == document || std::ranges::any_of(kSuffixes, [&](const char* suffix) {
-           return name.ends_with(document + suffix);
+  return name == entity_name || std::ranges::any_of(kSuffixes, [&](const char* suffix) {
+           return name.ends_with(entity_name + suffix);
          });
 }
 
@@ -133,9 +133,9 @@ class ColumnGuesser {
   const TablePreview& look_;
 };
 
-void guess_trace_columns(const FitFileRequest& question, const TablePreview& look,
+void guess_trace_columns(const FitFileRequest& request, const TablePreview& preview,
                          TraceColumns& columns) {
-  const ColumnGuesser guess{question, look};
+  const ColumnGuesser guess{request, preview};
   columns.time = guess.guess_time_column();
   if (columns.time.empty()) guess.throw_missing_column("times", "--time");
   columns.key = guess.guess_key_column(columns.time);
@@ -146,21 +146,21 @@ void guess_trace_columns(const FitFileRequest& question, const TablePreview& loo
 }
 
 /// Classifies a table that has a header.
-FileKind classify_table_file(const FitFileRequest& question, const TablePreview& look) {
+FileKind classify_table_file(const FitFileRequest& request, const TablePreview& preview) {
   const auto has = [&](std::string_view name) {
-    return std::ranges::count(look.columns, name, &ColumnPreview::name) > 0;
+    return std::ranges::count(preview.columns, name, &ColumnPreview::name) > 0;
   };
-  if (!question.time.empty() || !question.key.empty()) return FileKind::table;
+  if (!request.time.empty() || !request.key.empty()) return FileKind::table;
   if (has("video") && has("creator") && has("tags")) return FileKind::videos;
-  const bool no_time_column = ColumnGuesser{question, look}.guess_time_column().empty();
-  if (EdgeReader::has_user_columns(look, !no_time_column)) return FileKind::followers;
-  const bool keys = no_time_column && look.header && look.columns.size() == 2;
-  return keys || look.columns.size() == 1 ? FileKind::keys : FileKind::table;
+  const bool no_time_column = ColumnGuesser{request, preview}.guess_time_column().empty();
+  if (EdgeReader::has_user_columns(preview, !no_time_column)) return FileKind::followers;
+  const bool keys = no_time_column && preview.header && preview.columns.size() == 2;
+  return keys || preview.columns.size() == 1 ? FileKind::keys : FileKind::table;
 }
 
 /// Classifies a list without a header. Throws UsageError if its kind is ambiguous.
-FileKind classify_list_file(const FitFileRequest& question, const TablePreview& look) {
-  const std::vector<ColumnPreview>& columns = look.columns;
+FileKind classify_list_file(const FitFileRequest& request, const TablePreview& preview) {
+  const std::vector<ColumnPreview>& columns = preview.columns;
   const auto is_name = [](const ColumnPreview& c) { return !c.numbers && !c.dates; };
   if (columns.size() == 1) {
     const bool words = std::ranges::none_of(
@@ -172,7 +172,7 @@ FileKind classify_list_file(const FitFileRequest& question, const TablePreview& 
     const std::size_t key = columns[0].numbers ? 1 : 0;
     const bool counted = columns[1 - key].numbers && is_name(columns[key]);
     const bool once = columns[key].values.size() == columns[key].filled;
-    if (counted && once && (key == 1 || look.separator != ' ')) return FileKind::keys;
+    if (counted && once && (key == 1 || preview.separator != ' ')) return FileKind::keys;
     const bool users = std::ranges::any_of(columns[0].values, [&](const std::string& name) {
       return columns[1].values.contains(name);
     });
@@ -184,33 +184,33 @@ FileKind classify_list_file(const FitFileRequest& question, const TablePreview& 
   throw UsageError(fmt::format(
       "{}: the first line is not a header, and fit does not recognize the format. Add a header "
       "with the column names, such as time{}customer, key{}requests or follower{}followed",
-      question.file, look.separator, look.separator, look.separator));
+      request.file, preview.separator, preview.separator, preview.separator));
 }
 
 }  // namespace
 
-FileLayout detect_file_layout(const FitFileRequest& question) {
-  LineReader lines{question.file, question.file};
+FileLayout detect_file_layout(const FitFileRequest& request) {
+  LineReader lines{request.file, request.file};
   FileLayout layout;
-  layout.trace.file = question.file;
+  layout.trace.file = request.file;
   layout.trace.bad_rows = BadRows::skip;
   TextLine line;
   std::array<std::string_view, kWebLogColumns.size()> fields{};
-  if (!lines.next(line)) throw UsageError(fmt::format("{}: the file is empty", question.file));
+  if (!lines.next(line)) throw UsageError(fmt::format("{}: the file is empty", request.file));
   if (split_web_log_line(line.text(), fields)) {
     layout.kind = FileKind::web_log;
     layout.columns.assign(kWebLogColumns.begin(), kWebLogColumns.end());
     layout.trace.format = TraceFormat::common_log;
     layout.trace.has_columns = true;
     layout.trace.columns = {.time = "time",
-                            .key = question.key.empty() ? "host" : question.key,
+                            .key = request.key.empty() ? "host" : request.key,
                             .value_size = "size",
                             .client = "method"};
     return layout;
   }
   const TablePreview look = preview_table(lines);
   const std::vector<ColumnPreview>& columns = look.columns;
-  if (columns.empty()) throw UsageError(fmt::format("{}: the file has no rows", question.file));
+  if (columns.empty()) throw UsageError(fmt::format("{}: the file has no rows", request.file));
   if (columns.size() == 7 && look.separator == ',' && columns[0].numbers && !columns[5].numbers &&
       columns[6].numbers && !look.names) {
     layout.kind = FileKind::cache_trace;
@@ -220,17 +220,17 @@ FileLayout detect_file_layout(const FitFileRequest& question) {
   const bool header =
       look.names &&
       (look.header || columns.size() > 2 || EdgeReader::has_user_columns(look, false) ||
-       columns[0].has_any_word_in_name(kTimeWords) || !question.time.empty());
-  layout.kind = header ? classify_table_file(question, look) : classify_list_file(question, look);
+       columns[0].has_any_word_in_name(kTimeWords) || !request.time.empty());
+  layout.kind = header ? classify_table_file(request, look) : classify_list_file(request, look);
   if (!header) return layout;
   if (look.rows == 0) {
-    throw UsageError(fmt::format("{}: there is a header, {}, but no row below it", question.file,
+    throw UsageError(fmt::format("{}: there is a header, {}, but no row below it", request.file,
                                  look.column_names_text()));
   }
   for (const ColumnPreview& c : columns) layout.columns.push_back(c.name);
   if (layout.kind == FileKind::table) {
     layout.trace.has_columns = true;
-    guess_trace_columns(question, look, layout.trace.columns);
+    guess_trace_columns(request, look, layout.trace.columns);
   }
   return layout;
 }
@@ -399,9 +399,9 @@ double FileFacts::Times::mean_rate() const {
   return counted / seconds;
 }
 
-FileFacts analyze_data_file(const FitFileRequest& question) {
+FileFacts analyze_data_file(const FitFileRequest& request) {
   using namespace workloads;
-  const FileLayout layout = detect_file_layout(question);
+  const FileLayout layout = detect_file_layout(request);
   FileCounts c;
   const bool times = !layout.trace.columns.time.empty();
   if (times) {
@@ -410,12 +410,12 @@ FileFacts analyze_data_file(const FitFileRequest& question) {
     count_list_rows(layout, c);
   }
   if (c.keys.rows() == 0) {
-    throw UsageError(fmt::format("{}: none of its {} rows can be read; the first: {}",
-                                 question.file, c.bad_rows, c.first_bad));
+    throw UsageError(fmt::format("{}: none of its {} rows can be read; the first: {}", request.file,
+                                 c.bad_rows, c.first_bad));
   }
   if (times && c.rate.first_ns() == c.rate.last_ns()) {
     throw UsageError(
-        fmt::format("{}: {}; a rate needs rows of different times", question.file,
+        fmt::format("{}: {}; a rate needs rows of different times", request.file,
                     c.keys.rows() == 1 ? "there is one row only" : "all rows have the same time"));
   }
   if (c.keys.distinct_key_count() < 2) {
@@ -423,7 +423,7 @@ FileFacts analyze_data_file(const FitFileRequest& question) {
         fmt::format("{}: all rows have the same key, {}, so there is nothing to spread over nodes. "
                     "--key names another column; if these are measurements of a database, --costs "
                     "calibrates service times from them",
-                    question.file, c.keys.example_key_name()));
+                    request.file, c.keys.example_key_name()));
   }
   FileFacts facts{.kind = layout.kind,
                   .columns = layout.columns,

@@ -18,9 +18,9 @@ struct FileLayout {
   TraceConfig trace{};
 };
 
-/// Detects the kind of a file from its first rows, and guesses the columns that `question` does not
+/// Detects the kind of a file from its first rows, and guesses the columns that `request` does not
 /// name. Throws UsageError if a column is missing or the kind is ambiguous.
-FileLayout detect_file_layout(const FitFileRequest& question);
+FileLayout detect_file_layout(const FitFileRequest& request);
 
 // Compatibility aliases.
 inline FileLayout find_layout(const FitFileRequest& question) {
@@ -32,7 +32,7 @@ inline FileLayout find_layout(const FitFileRequest& question) {
 namespace shardsim {
 
 /// Scans a file in constant memory and returns its statistics; see Registries::look_at_file.
-FileFacts analyze_data_file(const FitFileRequest& question);
+FileFacts analyze_data_file(const FitFileRequest& request);
 
 // Compatibility aliases.
 inline FileFacts look_at_file(const FitFileRequest& question) {
