@@ -37,10 +37,10 @@ inline constexpr unsigned kDrawForBits = 16;
 /// DrawKey::attempt for background work, which belongs to no request and numbers its own draws.
 inline constexpr std::uint16_t kBackgroundDraws = UINT16_MAX;
 
-/// The key of one random draw: `draws` identifies an operation at one replica, and `what` selects
-/// one of its draws.
-constexpr DrawKey draw_for(DrawKey draws, DrawFor what) {
-  draws.entity |= static_cast<std::uint32_t>(what);
+/// The key of one random draw: `draws` identifies an operation at one replica, and `purpose`
+/// selects one of its draws.
+constexpr DrawKey draw_for(DrawKey draws, DrawFor purpose) {
+  draws.entity |= static_cast<std::uint32_t>(purpose);
   return draws;
 }
 
@@ -119,13 +119,13 @@ struct Reply {
   Duration stale{};         ///< staleness: time since a newer value was acknowledged; 0 if fresh
 
   bool is_success() const { return failure == Failure::none; }
-  /// This reply with the latency of `before` added, for two operations that ran in sequence.
-  Reply with_latency_of(const Reply& before) const {
+  /// This reply with the latency of `earlier_reply` added, for two operations that ran in sequence.
+  Reply with_latency_of(const Reply& earlier_reply) const {
     Reply both = *this;
-    both.parts.network += before.parts.network;
-    both.parts.queue += before.parts.queue;
-    both.parts.service += before.parts.service;
-    both.parts.straggler += before.parts.straggler;
+    both.parts.network += earlier_reply.parts.network;
+    both.parts.queue += earlier_reply.parts.queue;
+    both.parts.service += earlier_reply.parts.service;
+    both.parts.straggler += earlier_reply.parts.straggler;
     return both;
   }
 

@@ -60,11 +60,11 @@ void Autoscaler::make_scaling_decision() {
   }
 }
 
-std::uint32_t Autoscaler::stabilized_node_count(std::uint32_t desired) {
+std::uint32_t Autoscaler::stabilized_node_count(std::uint32_t desired_node_count) {
   const Time now = simulation().now();
   std::erase_if(recommendations_,
                 [&](const Recommendation& w) { return w.at + config_.cool_down <= now; });
-  recommendations_.push_back({now, desired});
+  recommendations_.push_back({now, desired_node_count});
   return std::ranges::max_element(recommendations_, {}, &Recommendation::nodes)->nodes;
 }
 
@@ -73,22 +73,22 @@ void Autoscaler::record_scaling_direction(int direction) {
   direction_ = direction;
 }
 
-Process Autoscaler::boot_nodes(std::uint32_t nodes) {
-  booting_ += nodes;
+Process Autoscaler::boot_nodes(std::uint32_t node_count) {
+  booting_ += node_count;
   incidents_.announce_join_time(simulation().now() + config_.boot);
   co_await simulation().delay(config_.boot);
-  booting_ -= nodes;
-  for (const NodeId n : incidents_.add_nodes(nodes)) members_.push_back(n);
-  tally_.added += nodes;
+  booting_ -= node_count;
+  for (const NodeId n : incidents_.add_nodes(node_count)) members_.push_back(n);
+  tally_.added += node_count;
   tally_.nodes = static_cast<std::uint32_t>(members_.size());
   tally_.most_nodes = std::max(tally_.most_nodes, tally_.nodes);
 }
 
-void Autoscaler::remove_newest_nodes(std::uint32_t nodes) {
-  const std::vector<NodeId> leaving(members_.end() - nodes, members_.end());
-  members_.resize(members_.size() - nodes);
+void Autoscaler::remove_newest_nodes(std::uint32_t node_count) {
+  const std::vector<NodeId> leaving(members_.end() - node_count, members_.end());
+  members_.resize(members_.size() - node_count);
   incidents_.decommission_nodes(leaving);
-  tally_.removed += nodes;
+  tally_.removed += node_count;
   tally_.nodes = static_cast<std::uint32_t>(members_.size());
 }
 

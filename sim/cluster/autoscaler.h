@@ -44,13 +44,13 @@ class Autoscaler {
 
  private:
   Process control_loop();
-  Process boot_nodes(std::uint32_t nodes);
+  Process boot_nodes(std::uint32_t node_count);
   void make_scaling_decision();
   /// Records the desired node count and returns its maximum over the last `cool_down`.
-  std::uint32_t stabilized_node_count(std::uint32_t desired);
+  std::uint32_t stabilized_node_count(std::uint32_t desired_node_count);
   /// Records a scale-up (1) or scale-down (-1) decision and counts reversals.
   void record_scaling_direction(int direction);
-  void remove_newest_nodes(std::uint32_t nodes);
+  void remove_newest_nodes(std::uint32_t node_count);
   /// Mean CPU utilization of the members since the last call.
   double measure_utilization();
 

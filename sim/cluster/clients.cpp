@@ -199,7 +199,7 @@ Process Clients::send_hedged(Attempt attempt, Join<char>::Branch finished) {
     }
     const Hedges::Race race = hedges.open_race();
     Join<RaceWinner> first{simulation_, 1};
-    run_race_attempt(attempt, race, first.branch());
+    run_attempt_in_hedge_race(attempt, race, first.branch());
     const std::optional<Duration> hedge_delay = hedges.hedge_delay();
     Joined how = Joined::timed_out;
     if (hedge_delay) {
@@ -241,8 +241,8 @@ Process Clients::send_hedged(Attempt attempt, Join<char>::Branch finished) {
   finished.answer(0);
 }
 
-Process Clients::run_race_attempt(Attempt attempt, Hedges::Race race,
-                                  Join<RaceWinner>::Branch first) {
+Process Clients::run_attempt_in_hedge_race(Attempt attempt, Hedges::Race race,
+                                           Join<RaceWinner>::Branch winner) {
   const bool hedge = attempt.context.second;
   Join<Reply> reply{simulation_, 1};
   const NodeId node = system_.serve(attempt, reply.branch());
@@ -263,18 +263,18 @@ Process Clients::run_race_attempt(Attempt attempt, Hedges::Race race,
   record_attempt_result(attempt, node, is_probe, outcome);
   tracking_->hedges->race_attempt(race, hedge).running = false;
   if (outcome.failure == Failure::none) {
-    first.answer({.reply = outcome, .sent = attempt.sent, .hedge = hedge});
+    winner.answer({.reply = outcome, .sent = attempt.sent, .hedge = hedge});
   } else {
     tracking_->hedges->last_failure(race) = outcome.failure;
-    first.refuse();
+    winner.refuse();
   }
 }
 
-void Clients::run_hedge(Attempt attempt, Hedges::Race race, Join<RaceWinner>::Branch first) {
+void Clients::run_hedge(Attempt attempt, Hedges::Race race, Join<RaceWinner>::Branch winner) {
   attempt.avoid = tracking_->hedges->race_attempt(race, false).asked;
   attempt.context.second = true;
   set_send_time_and_deadline(attempt);
-  run_race_attempt(attempt, race, std::move(first));
+  run_attempt_in_hedge_race(attempt, race, std::move(winner));
 }
 
 void Clients::close_hedge_race(const Attempt& attempt, Hedges::Race race) {
@@ -331,17 +331,18 @@ void Clients::record_attempt_abandoned(const Attempt& attempt, NodeId node, bool
   }
 }
 
-bool Clients::may_retry(const Attempt& failed, Failure why) {
+bool Clients::may_retry(const Attempt& failed_attempt, Failure failure) {
   static_assert(ClientConfig::kMaxRetries <= UINT8_MAX, "Attempt::number has 8 bits");
-  if (failed.number >= config_.retries) return false;
+  if (failed_attempt.number >= config_.retries) return false;
   if (config_.retry_budget.on &&
-      !tracking_->budgets[failed.request.zone.index()].try_withdraw_attempt(simulation_.now())) {
+      !tracking_->budgets[failed_attempt.request.zone.index()].try_withdraw_attempt(
+          simulation_.now())) {
     ++counters_.retries_refused;
     return false;
   }
   ++counters_.retries;
-  if (failed.context.traced != 0) [[unlikely]]
-    spans_->record_retry(failed.context, why, simulation_.now());
+  if (failed_attempt.context.traced != 0) [[unlikely]]
+    spans_->record_retry(failed_attempt.context, failure, simulation_.now());
   return true;
 }
 

@@ -253,8 +253,9 @@ class Clients {
                       std::span<const Reply> answers);
   Process send_hedged(Attempt attempt, Join<char>::Branch finished);
   /// Sends the first attempt or the hedge of a hedged request and waits for its reply.
-  Process run_race_attempt(Attempt attempt, Hedges::Race race, Join<RaceWinner>::Branch first);
-  void run_hedge(Attempt attempt, Hedges::Race race, Join<RaceWinner>::Branch first);
+  Process run_attempt_in_hedge_race(Attempt attempt, Hedges::Race race,
+                                    Join<RaceWinner>::Branch winner);
+  void run_hedge(Attempt attempt, Hedges::Race race, Join<RaceWinner>::Branch winner);
   void close_hedge_race(const Attempt& attempt, Hedges::Race race);
 
   void set_send_time_and_deadline(Attempt& attempt) const;
@@ -262,7 +263,7 @@ class Clients {
   void record_attempt_result(const Attempt& attempt, NodeId node, bool is_probe,
                              const Reply& reply);
   void record_attempt_abandoned(const Attempt& attempt, NodeId node, bool is_probe);
-  bool may_retry(const Attempt& failed, Failure why);
+  bool may_retry(const Attempt& failed_attempt, Failure failure);
   Duration retry_backoff(const Request& request, std::uint16_t retry) const;
 
   Simulation& simulation_;

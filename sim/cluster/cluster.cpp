@@ -21,8 +21,10 @@ Detector::Detector(const ClusterConfig& config)
   detection_delay_ = Duration{std::llround(config.phi * kLn10 * mean_gap)};
 }
 
-Time Detector::suspicion_time(NodeId node, Time since) const {
-  return (kind_ == DetectorKind::timeout ? since : last_heartbeat(node, since)) + detection_delay_;
+Time Detector::suspicion_time(NodeId node, Time unresponsive_since) const {
+  return (kind_ == DetectorKind::timeout ? unresponsive_since
+                                         : last_heartbeat(node, unresponsive_since)) +
+         detection_delay_;
 }
 
 Time Detector::last_heartbeat(NodeId node, Time before) const {
@@ -64,7 +66,7 @@ void Cluster::attach_storage(Node& node) {
   node.use(std::make_unique<NodeStorage>(simulation_, node, *storage_));
 }
 
-Node::Setup Cluster::node_setup(NodeId id, std::size_t i) const {
+Node::Setup Cluster::node_setup(NodeId id, std::size_t class_position) const {
   const RackId rack = topology_.rack_of(id);
   Node::Setup s{.servers = config_.node.servers,
                 .queue = config_.node.queue,
@@ -73,12 +75,13 @@ Node::Setup Cluster::node_setup(NodeId id, std::size_t i) const {
                 .weight = config_.node.weight,
                 .speed = 1,
                 .wake = config_.node.wake};
-  if (i >= config_.nodes) return s;  // nodes added during the run belong to no node class
+  if (class_position >= config_.nodes)
+    return s;  // nodes added during the run belong to no node class
   std::size_t in_classes = 0;
   for (const NodeClassConfig& c : config_.classes) in_classes += c.count;
   std::size_t first = config_.nodes - in_classes;
   for (const NodeClassConfig& c : config_.classes) {
-    if (i >= first && i < first + c.count) {
+    if (class_position >= first && class_position < first + c.count) {
       s.servers = c.servers.value_or(s.servers);
       s.queue = c.queue.value_or(s.queue);
       s.weight = c.weight.value_or(s.weight);
@@ -119,9 +122,10 @@ void Cluster::trace(SpanLog& spans) {
   for (const auto& node : nodes_) node->trace(spans);
 }
 
-void Cluster::begin_fault(NodeId node, NodeFault what, FaultId cause, double factor) {
+void Cluster::begin_fault(NodeId node, NodeFault fault_kind, FaultId cause,
+                          double slowdown_factor) {
   const NodeCondition before = node_faults_.condition(node);
-  node_faults_.begin(node, what, cause, factor, simulation_.now());
+  node_faults_.begin(node, fault_kind, cause, slowdown_factor, simulation_.now());
   apply_faults(node, before);
 }
 
@@ -137,10 +141,11 @@ void Cluster::restore(NodeId node) {
   apply_faults(node, before);
 }
 
-void Cluster::apply_faults(NodeId id, const NodeCondition& before) {
+void Cluster::apply_faults(NodeId id, const NodeCondition& previous_condition) {
   const NodeCondition& now = node_faults_.condition(id);
   Node& node = *nodes_[id.index()];
-  if (spans_ != nullptr) spans_->record_fault_changes(id, before, now, simulation_.now());
+  if (spans_ != nullptr)
+    spans_->record_fault_changes(id, previous_condition, now, simulation_.now());
   if (now[NodeFault::crash]) {
     node.crash();
   } else {
@@ -152,7 +157,7 @@ void Cluster::apply_faults(NodeId id, const NodeCondition& before) {
     }
   }
   node.slow_down(now.slowness);
-  if (now[NodeFault::cut_off] != before[NodeFault::cut_off]) {
+  if (now[NodeFault::cut_off] != previous_condition[NodeFault::cut_off]) {
     network_.change_faults([&](NetworkFaults& f) {
       if (now[NodeFault::cut_off]) {
         f.isolate_node(id, simulation_.now());
@@ -161,14 +166,14 @@ void Cluster::apply_faults(NodeId id, const NodeCondition& before) {
       }
     });
   }
-  if (now.is_unresponsive() == before.is_unresponsive()) return;
+  if (now.is_unresponsive() == previous_condition.is_unresponsive()) return;
   record_liveness_change(id, now.is_unresponsive());
   for (const auto& watcher : liveness_callbacks_) watcher(id);
 }
 
-void Cluster::record_liveness_change(NodeId id, bool silent) {
+void Cluster::record_liveness_change(NodeId id, bool is_unresponsive) {
   const std::size_t i = id.index();
-  if (silent) {
+  if (is_unresponsive) {
     ++silent_;
     silent_since_[i] = simulation_.now();
     suspected_from_[i] = detector_.suspicion_time(id, simulation_.now());
@@ -192,8 +197,9 @@ DetectionTally Cluster::failure_detection_tally() const {
   return all;
 }
 
-bool Cluster::receives_heartbeats(const NetworkEndpoint& by, NodeId id) const {
-  const Time since = network_.faults().blocked_since(NetworkEndpoint{*nodes_[id.index()]}, by);
+bool Cluster::receives_heartbeats(const NetworkEndpoint& observer, NodeId id) const {
+  const Time since =
+      network_.faults().blocked_since(NetworkEndpoint{*nodes_[id.index()]}, observer);
   return since == kNever || simulation_.now() < detector_.suspicion_time(id, since);
 }
 

@@ -36,8 +36,8 @@ class Detector {
  public:
   explicit Detector(const ClusterConfig& config);
 
-  /// When a node is marked down if it stays unresponsive from `since` on.
-  Time suspicion_time(NodeId node, Time since) const;
+  /// When a node is marked down if it stays unresponsive from `unresponsive_since` on.
+  Time suspicion_time(NodeId node, Time unresponsive_since) const;
 
   // Compatibility aliases.
   Time suspects(NodeId node, Time since) const { return suspicion_time(node, since); }
@@ -90,7 +90,7 @@ class Cluster {
   Time left_at(NodeId node) const { return left_at_[node.index()]; }
   /// Begins or ends a node fault. Faults may overlap: a node is up once all its crashes and pauses
   /// have ended, and the largest active slowdown factor applies.
-  void begin_fault(NodeId node, NodeFault what, FaultId cause, double factor = 1);
+  void begin_fault(NodeId node, NodeFault fault_kind, FaultId cause, double slowdown_factor = 1);
   void end_fault(NodeId node, FaultId cause);
   /// Ends all faults of the node.
   void restore(NodeId node);
@@ -126,20 +126,21 @@ class Cluster {
   }
   /// Whether one node, or the clients of a zone, believe a node to be up. An observer also marks a
   /// node down when a network partition has blocked its heartbeats for the detection time.
-  bool is_believed_up(NodeId by, NodeId id) const {
+  bool is_believed_up(NodeId observer, NodeId id) const {
     if (!network_.has_partition()) [[likely]]
       return is_believed_up(id);
-    if (by == id) return nodes_[id.index()]->is_up();
-    return is_believed_up(id) && receives_heartbeats(NetworkEndpoint{*nodes_[by.index()]}, id);
-  }
-  bool is_believed_up(ZoneId by, NodeId id) const {
+    if (observer == id) return nodes_[id.index()]->is_up();
     return is_believed_up(id) &&
-           (!network_.has_partition() || receives_heartbeats(NetworkEndpoint{by}, id));
+           receives_heartbeats(NetworkEndpoint{*nodes_[observer.index()]}, id);
+  }
+  bool is_believed_up(ZoneId observer, NodeId id) const {
+    return is_believed_up(id) &&
+           (!network_.has_partition() || receives_heartbeats(NetworkEndpoint{observer}, id));
   }
 
   /// Registers `f(node)` to be called whenever a node becomes unresponsive or responsive again.
-  void on_liveness_change(std::function<void(NodeId)> f) {
-    liveness_callbacks_.push_back(std::move(f));
+  void on_liveness_change(std::function<void(NodeId)> callback) {
+    liveness_callbacks_.push_back(std::move(callback));
   }
 
   /// When the node last became unresponsive; the start of the run if it never did.
@@ -166,10 +167,10 @@ class Cluster {
   static constexpr std::uint32_t kNoFault = 0xffffffffu;
   Node::Setup node_setup(NodeId id, std::size_t class_position) const;
   void attach_storage(Node& node);
-  /// Updates a node's state after its set of active faults has changed from `before`.
-  void apply_faults(NodeId node, const NodeCondition& before);
-  void record_liveness_change(NodeId node, bool silent);
-  bool receives_heartbeats(const NetworkEndpoint& by, NodeId id) const;
+  /// Updates a node's state after its set of active faults has changed from `previous_condition`.
+  void apply_faults(NodeId node, const NodeCondition& previous_condition);
+  void record_liveness_change(NodeId node, bool is_unresponsive);
+  bool receives_heartbeats(const NetworkEndpoint& observer, NodeId id) const;
   Simulation& simulation_;
   const ClusterConfig& config_;
   RandomStream pause_random_;

@@ -31,17 +31,19 @@ struct ServiceConfig {
   explicit ServiceConfig(const DatabaseCosts& costs);
   /// Service times for an append-only table: every write takes `append`, regardless of size.
   ServiceConfig for_append_log() const;
-  /// The service time of each additional record in a batch whose first record takes `first`, which
-  /// must be a member of this struct.
-  const Durations& additional_record_time(const Durations& first) const {
-    if (&first == &get) return multi_get;
-    if (&first == &put) return multi_put;
-    return &first == &scan ? multi_scan : first;
+  /// The service time of each additional record in a batch whose first record takes
+  /// `first_record_time`, which must be a member of this struct.
+  const Durations& additional_record_time(const Durations& first_record_time) const {
+    if (&first_record_time == &get) return multi_get;
+    if (&first_record_time == &put) return multi_put;
+    return &first_record_time == &scan ? multi_scan : first_record_time;
   }
-  /// The mean service time of a batch of `n` records, excluding per-KiB costs.
-  Duration mean_batch_time(const Durations& first, double n) const {
-    const double more = (n - 1) * static_cast<double>(additional_record_time(first).mean().count());
-    return first.mean() + Duration{round_capped(more, Durations::kLongest.count())};
+  /// The mean service time of a batch of `record_count` records, excluding per-KiB costs.
+  Duration mean_batch_time(const Durations& first_record_time, double record_count) const {
+    const double more =
+        (record_count - 1) *
+        static_cast<double>(additional_record_time(first_record_time).mean().count());
+    return first_record_time.mean() + Duration{round_capped(more, Durations::kLongest.count())};
   }
   Duration read_time_for_size(Bytes records) const { return time_for_size(read_kib, records); }
   Duration write_time_for_size(Bytes record) const { return time_for_size(write_kib, record); }
@@ -55,8 +57,9 @@ struct ServiceConfig {
   Duration writing(Bytes record) const { return write_time_for_size(record); }
 
  private:
-  static Duration time_for_size(Duration kib, Bytes size) {
-    const double ns = static_cast<double>(kib.count()) * 0x1p-10 * static_cast<double>(size.count);
+  static Duration time_for_size(Duration time_per_kib, Bytes size) {
+    const double ns =
+        static_cast<double>(time_per_kib.count()) * 0x1p-10 * static_cast<double>(size.count);
     return Duration{round_capped(ns, Durations::kLongest.count())};
   }
 };

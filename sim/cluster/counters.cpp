@@ -28,8 +28,9 @@ void SkippedLoad::end_sample(const std::vector<LoadCounters>& counters) {
   }
 }
 
-void SkippedLoad::extrapolate(const std::vector<LoadCounters>& counters, double times) {
-  const double more = times - passed_;
+void SkippedLoad::extrapolate(const std::vector<LoadCounters>& counters,
+                              double skipped_to_sampled_ratio) {
+  const double more = skipped_to_sampled_ratio - passed_;
   for (std::size_t i = 0; i < std::min(counters.size(), from_.size()); ++i) {
     const std::size_t n = std::min(counters[i].size() / sizeof(std::int64_t),
                                    std::min(from_[i].size(), grown_[i].size()));
@@ -49,9 +50,10 @@ void SkippedLoad::extrapolate(const std::vector<LoadCounters>& counters, double 
   }
 }
 
-void SkippedLoad::reset_baseline(const std::vector<LoadCounters>& counters, double times) {
+void SkippedLoad::reset_baseline(const std::vector<LoadCounters>& counters,
+                                 double skipped_to_sampled_ratio) {
   from_ = snapshot_values(counters);
-  passed_ = times;
+  passed_ = skipped_to_sampled_ratio;
 }
 
 }  // namespace shardsim

@@ -93,13 +93,15 @@ class RunCounters {
     (add_without_warmup_reset([&counters] { return as_load_counters(counters); }), ...);
     after_warmup([&counters...] { ((counters = {}), ...); });
   }
-  /// Registers counters that are not reset after the warm-up. The span that `find` returns may
-  /// grow.
-  void add_without_warmup_reset(std::function<LoadCounters()> find) {
-    growing_.push_back(std::move(find));
+  /// Registers counters that are not reset after the warm-up. The span that `get_counters` returns
+  /// may grow.
+  void add_without_warmup_reset(std::function<LoadCounters()> get_counters) {
+    growing_.push_back(std::move(get_counters));
   }
-  /// Calls `f` when the warm-up ends. Use it to reset state that needs no extrapolation.
-  void after_warmup(std::function<void()> f) { warmup_callbacks_.push_back(std::move(f)); }
+  /// Calls `callback` when the warm-up ends. Use it to reset state that needs no extrapolation.
+  void after_warmup(std::function<void()> callback) {
+    warmup_callbacks_.push_back(std::move(callback));
+  }
 
   /// All load-dependent counters, in registration order.
   std::vector<LoadCounters> load_dependent_counters() const {
@@ -135,11 +137,11 @@ class SkippedLoad {
     before_ = snapshot_values(counters);
   }
   void end_sample(const std::vector<LoadCounters>& counters);
-  /// Advances the counters during skipped time. `times` is the number of requests skipped so far,
-  /// as a multiple of the last sample's requests.
-  void extrapolate(const std::vector<LoadCounters>& counters, double times);
+  /// Advances the counters during skipped time. `skipped_to_sampled_ratio` is the number of
+  /// requests skipped so far, as a multiple of the last sample's requests.
+  void extrapolate(const std::vector<LoadCounters>& counters, double skipped_to_sampled_ratio);
   /// Takes a new baseline after some counters were reset.
-  void reset_baseline(const std::vector<LoadCounters>& counters, double times);
+  void reset_baseline(const std::vector<LoadCounters>& counters, double skipped_to_sampled_ratio);
 
   // Compatibility aliases.
   void go_on(const std::vector<LoadCounters>& all, double times) { extrapolate(all, times); }

@@ -186,19 +186,19 @@ constexpr LogCosts kPostgresLog{.flush = {117us, "Measured: PostgreSQL 15, a flu
                                 .stall_every = {80ms, kStalls}};
 
 using AllCosts = std::array<NamedCost, 12>;
-constexpr AllCosts all_costs(const DatabaseCosts& c) {
-  return {{{"coordinate", c.coordinate},
-           {"get", c.get},
-           {"multi_get", c.multi_get},
-           {"put", c.put},
-           {"multi_put", c.multi_put},
-           {"append", c.append},
-           {"scan", c.scan},
-           {"multi_scan", c.multi_scan},
-           {"scan_row", c.scan_row},
-           {"read_kib", c.read_kib},
-           {"write_kib", c.write_kib},
-           {"stream", c.stream}}};
+constexpr AllCosts named_service_times(const DatabaseCosts& costs) {
+  return {{{"coordinate", costs.coordinate},
+           {"get", costs.get},
+           {"multi_get", costs.multi_get},
+           {"put", costs.put},
+           {"multi_put", costs.multi_put},
+           {"append", costs.append},
+           {"scan", costs.scan},
+           {"multi_scan", costs.multi_scan},
+           {"scan_row", costs.scan_row},
+           {"read_kib", costs.read_kib},
+           {"write_kib", costs.write_kib},
+           {"stream", costs.stream}}};
 }
 
 /// Formats a preset's summary, as in "Redis, Valkey: all data in memory; coordinate 0s, get 12.6us,
@@ -225,7 +225,8 @@ const LogCosts* log_costs_of(const Database& database) {
 std::span<const NamedCost> costs_of(const Database& database) {
   static constexpr std::array<AllCosts, kDatabases.size()> kCosts = [] {
     std::array<AllCosts, kDatabases.size()> all{};
-    for (std::size_t i = 0; i < all.size(); ++i) all[i] = all_costs(kDatabases[i].service);
+    for (std::size_t i = 0; i < all.size(); ++i)
+      all[i] = named_service_times(kDatabases[i].service);
     return all;
   }();
   return kCosts[database_preset_index(database.name)];

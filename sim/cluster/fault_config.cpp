@@ -200,7 +200,7 @@ class FaultCheck {
     check_nodes("resize", e.resize);
     check_resize(e);
     check_outage(e.outage);
-    if (e.has_partition) check_partition(e.partition);
+    if (e.has_partition) check_network_partition(e.partition);
     for (const std::uint32_t n : e.remove) {
       if (n < removed_.size()) removed_[n] = true;
     }
@@ -235,20 +235,21 @@ class FaultCheck {
   void report_error(std::string_view where, const std::string& text) {
     problems_.push_back({.setting = fmt::format("{}/{}", at_, where), .what = text});
   }
-  void check_node(std::string_view what, std::uint32_t n) {
-    if (n >= removed_.size()) {
-      report_error(what, fmt::format("there is no node {} at that time; nodes are numbered 0 to {}",
-                                     n, removed_.size() - 1));
-    } else if (removed_[n]) {
-      report_error(what, fmt::format("node {} has already left the cluster", n));
+  void check_node(std::string_view setting_name, std::uint32_t node_number) {
+    if (node_number >= removed_.size()) {
+      report_error(setting_name,
+                   fmt::format("there is no node {} at that time; nodes are numbered 0 to {}",
+                               node_number, removed_.size() - 1));
+    } else if (removed_[node_number]) {
+      report_error(setting_name, fmt::format("node {} has already left the cluster", node_number));
     }
   }
-  void check_nodes(std::string_view what, std::vector<std::uint32_t> all) {
-    for (const std::uint32_t n : all) check_node(what, n);
-    std::ranges::sort(all);
-    const auto twice = std::ranges::adjacent_find(all);
-    if (twice != all.end())
-      report_error(what, fmt::format("node {} is listed twice; list it once", *twice));
+  void check_nodes(std::string_view setting_name, std::vector<std::uint32_t> node_numbers) {
+    for (const std::uint32_t n : node_numbers) check_node(setting_name, n);
+    std::ranges::sort(node_numbers);
+    const auto twice = std::ranges::adjacent_find(node_numbers);
+    if (twice != node_numbers.end())
+      report_error(setting_name, fmt::format("node {} is listed twice; list it once", *twice));
   }
   void check_resize(const EventConfig& e) {
     for (const std::uint32_t n : e.resize) {
@@ -266,7 +267,7 @@ class FaultCheck {
   void check_outage(const std::vector<std::string>& domains) {
     NodeGroup before{topology_};
     for (const std::string& name : domains) {
-      const std::optional<FailureDomain> domain = resolve_domain("outage", name);
+      const std::optional<FailureDomain> domain = resolve_failure_domain("outage", name);
       if (!domain) continue;
       NodeGroup here{topology_};
       here.add(*domain);
@@ -288,44 +289,46 @@ class FaultCheck {
       before.add(*domain);
     }
   }
-  std::optional<FailureDomain> resolve_domain(std::string_view what, const std::string& name) {
+  std::optional<FailureDomain> resolve_failure_domain(std::string_view setting_name,
+                                                      const std::string& name) {
     std::string why;
     const std::optional<FailureDomain> domain = parse_failure_domain(name, topology_, why);
-    if (!domain) report_error(what, why);
+    if (!domain) report_error(setting_name, why);
     return domain;
   }
   /// Resolves one side of a network partition to its nodes and clients. Reports duplicates and
-  /// overlap with the `other` side.
-  NodeGroup check_partition_side(const char* what, const std::vector<std::string>& names,
-                                 const NodeGroup* other) {
+  /// overlap with the `other_side` side.
+  NodeGroup check_network_partition_side(const char* setting_name,
+                                         const std::vector<std::string>& names,
+                                         const NodeGroup* other_side) {
     NodeGroup all{topology_};
     for (const std::string& name : names) {
       NodeGroup one{topology_};
       if (is_node_number(name)) {
         const auto n = static_cast<std::uint32_t>(std::stoul(name));
         const std::size_t errors = problems_.size();
-        check_node(what, n);
+        check_node(setting_name, n);
         if (problems_.size() > errors) continue;
         one.add(NodeId{n});
         if (groups_overlap(one, all))
-          report_error(what, fmt::format("node {} is listed twice; list it once", n));
-        if (other != nullptr && groups_overlap(one, *other)) {
-          report_error(what,
+          report_error(setting_name, fmt::format("node {} is listed twice; list it once", n));
+        if (other_side != nullptr && groups_overlap(one, *other_side)) {
+          report_error(setting_name,
                        fmt::format("node {} is on the other side too; put it on one side only", n));
         }
         all.add(NodeId{n});
         continue;
       }
-      const std::optional<FailureDomain> domain = resolve_domain(what, name);
+      const std::optional<FailureDomain> domain = resolve_failure_domain(setting_name, name);
       if (!domain) continue;
       one.add(*domain);
       if (groups_overlap(one, all)) {
-        report_error(what,
+        report_error(setting_name,
                      fmt::format("\"{}\" overlaps with an earlier entry; list it once", name));
       }
-      if (other != nullptr && groups_overlap(one, *other)) {
+      if (other_side != nullptr && groups_overlap(one, *other_side)) {
         report_error(
-            what,
+            setting_name,
             fmt::format("\"{}\" overlaps with the other side; the sides must be disjoint", name));
       }
       all.add(*domain);
@@ -347,9 +350,9 @@ class FaultCheck {
     }
     return false;
   }
-  void check_partition(const PartitionConfig& c) {
-    const NodeGroup from = check_partition_side("partition/from", c.from, nullptr);
-    check_partition_side("partition/to", c.to, &from);
+  void check_network_partition(const PartitionConfig& c) {
+    const NodeGroup from = check_network_partition_side("partition/from", c.from, nullptr);
+    check_network_partition_side("partition/to", c.to, &from);
   }
 
   const TopologyConfig& topology_;

@@ -51,10 +51,13 @@ std::uint32_t domain_count_at_scope(FaultScope scope, const TopologyConfig& t) {
 }
 
 /// Draws the uptime before the next failure of a node or failure domain, and the downtime after it.
-std::pair<Duration, Duration> draw_fault_cycle(const RandomStream& stream, const FaultConfig& c,
-                                               std::uint16_t entry, std::uint32_t unit,
-                                               std::uint64_t occurrence) {
-  const RandomBits bits = stream.bits({.request = occurrence, .entity = unit, .attempt = entry});
+std::pair<Duration, Duration> draw_time_to_failure_and_repair(const RandomStream& stream,
+                                                              const FaultConfig& c,
+                                                              std::uint16_t fault_index,
+                                                              std::uint32_t unit,
+                                                              std::uint64_t occurrence) {
+  const RandomBits bits =
+      stream.bits({.request = occurrence, .entity = unit, .attempt = fault_index});
   return {draw_exponential_time(*c.mtbf, bits.a), draw_exponential_time(*c.mttr, bits.b)};
 }
 
@@ -78,7 +81,8 @@ std::vector<TimeSpan> random_fault_intervals(const ClusterConfig& cluster,
     for (std::uint32_t unit = 0; unit < units; ++unit) {
       Time healthy = kStart + std::max(nodes ? joined[unit] : Duration{0}, c.from);
       for (std::uint64_t occurrence = 0; healthy < until; ++occurrence) {
-        const auto [uptime, downtime] = draw_fault_cycle(stream, c, entry, unit, occurrence);
+        const auto [uptime, downtime] =
+            draw_time_to_failure_and_repair(stream, c, entry, unit, occurrence);
         if (uptime >= until - healthy) break;
         all.push_back({healthy + uptime, healthy + uptime + downtime});
         healthy = all.back().to;
@@ -128,9 +132,9 @@ void Incidents::decommission_nodes(const std::vector<NodeId>& nodes) {
   system_.change_membership({}, nodes);
 }
 
-std::vector<NodeId> Incidents::add_nodes(std::uint32_t nodes) {
+std::vector<NodeId> Incidents::add_nodes(std::uint32_t node_count) {
   std::vector<NodeId> joined;
-  for (std::uint32_t i = 0; i < nodes; ++i) {
+  for (std::uint32_t i = 0; i < node_count; ++i) {
     joined.push_back(cluster_.add_node());
     if (setup_.joined) setup_.joined(joined.back());
   }
@@ -212,15 +216,16 @@ void Incidents::end_event(const EventConfig& e, FaultId fault,
   }
 }
 
-Process Incidents::run_random_faults(std::uint16_t entry, std::uint32_t unit) {
-  const FaultConfig& c = setup_.faults[entry];
+Process Incidents::run_random_faults(std::uint16_t fault_index, std::uint32_t fault_unit) {
+  const FaultConfig& c = setup_.faults[fault_index];
   const Time until = c.until ? kStart + *c.until : kNever;
   Time healthy_from = std::max(simulation().now(), kStart + c.from);
   for (std::uint64_t occurrence = 0;; ++occurrence) {
-    const auto [uptime, downtime] = shardsim::draw_fault_cycle(random_, c, entry, unit, occurrence);
+    const auto [uptime, downtime] =
+        shardsim::draw_time_to_failure_and_repair(random_, c, fault_index, fault_unit, occurrence);
     if (uptime >= until - healthy_from) co_return;
     co_await simulation().until(healthy_from + uptime);
-    const std::vector<NodeId> affected = nodes_in_fault_unit(c.of, unit);
+    const std::vector<NodeId> affected = nodes_in_fault_unit(c.of, fault_unit);
     const FaultId fault = next_fault_id();
     const bool keeps = c.what != RandomFault::crash_and_lose_disk;
     inject_fault(affected, node_fault_kind(c.what), fault, c.factor.value_or(1),
@@ -250,11 +255,11 @@ std::vector<NodeId> Incidents::nodes_in_fault_unit(FaultScope scope, std::uint32
   return all;
 }
 
-void Incidents::inject_fault(const std::vector<NodeId>& nodes, NodeFault what, FaultId fault,
-                             double factor, Disk disk) {
+void Incidents::inject_fault(const std::vector<NodeId>& nodes, NodeFault fault_kind, FaultId fault,
+                             double slowdown_factor, Disk disk) {
   for (const NodeId n : nodes) {
     if (cluster_.left_at(n) != kNever) continue;
-    cluster_.begin_fault(n, what, fault, factor);
+    cluster_.begin_fault(n, fault_kind, fault, slowdown_factor);
     if (disk == Disk::kept) continue;
     ++tally_.disks_lost;
     system_.disk_lost(n);

@@ -73,7 +73,7 @@ class Incidents {
   Simulation& simulation() { return cluster_.simulation(); }
   void start();
   /// Adds nodes to the cluster with the next unused ids. Random faults apply to them from now on.
-  std::vector<NodeId> add_nodes(std::uint32_t nodes);
+  std::vector<NodeId> add_nodes(std::uint32_t node_count);
   /// Starts decommissioning: the nodes migrate their data away and then leave the cluster.
   void decommission_nodes(const std::vector<NodeId>& nodes);
   /// The last time that nodes joined, began to leave or were resized; the start of the run if none
@@ -103,12 +103,12 @@ class Incidents {
   void resize_nodes(const EventConfig& e);
   std::vector<NodeId> affected_nodes(const EventConfig& e) const;
 
-  Process run_random_faults(std::uint16_t entry, std::uint32_t unit);
+  Process run_random_faults(std::uint16_t fault_index, std::uint32_t fault_unit);
   std::uint32_t fault_unit_count(FaultScope scope) const;
   std::vector<NodeId> nodes_in_fault_unit(FaultScope scope, std::uint32_t unit) const;
 
-  void inject_fault(const std::vector<NodeId>& nodes, NodeFault what, FaultId fault, double factor,
-                    Disk disk);
+  void inject_fault(const std::vector<NodeId>& nodes, NodeFault fault_kind, FaultId fault,
+                    double slowdown_factor, Disk disk);
   FaultId next_fault_id() { return FaultId{faults_begun_++}; }
 
   Cluster& cluster_;

@@ -26,8 +26,9 @@ void Node::use(const RandomPauses& pauses) {
   pauses_at_random_ = true;
 }
 
-void Node::extend_by_random_pauses(Duration& service) {
-  service = random_pauses_->completion_time(simulation_->now(), service) - simulation_->now();
+void Node::extend_by_random_pauses(Duration& service_time) {
+  service_time =
+      random_pauses_->completion_time(simulation_->now(), service_time) - simulation_->now();
 }
 
 void Node::wait_for_storage(Job& job) {
@@ -160,13 +161,13 @@ void Node::resize(std::optional<std::uint32_t> servers, std::optional<double> sp
   start_jobs_on_idle_cores();
 }
 
-void Node::count_work_past_deadline(Duration service) {
+void Node::count_work_past_deadline(Duration service_time) {
   const Time now = simulation_->now();
   if (wasted_until_.size() >= 2 * std::size_t{setup_.servers}) {
     std::erase_if(wasted_until_, [now](Time end) { return end <= now; });
   }
-  wasted_until_.push_back(now + service);
-  counters_.wasted_ns += service.count();
+  wasted_until_.push_back(now + service_time);
+  counters_.wasted_ns += service_time.count();
 }
 
 Duration Node::remaining_work_past_deadline() const {

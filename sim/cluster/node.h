@@ -33,8 +33,8 @@ struct Served {
   operator bool() const { return how == JobEnd::served; }
   bool sends_no_reply() const { return how >= JobEnd::lost; }
   /// Combines two consecutive jobs: times are summed, and the outcome is this job's.
-  Served with_times_of(const Served& before) const {
-    return {how, waiting, queued + before.queued, service + before.service};
+  Served with_times_of(const Served& earlier_job) const {
+    return {how, waiting, queued + earlier_job.queued, service + earlier_job.service};
   }
 
   // Compatibility aliases.
@@ -234,13 +234,13 @@ class alignas(64) Node {
 
   /// Queues a message on the outbound network interface; returns the time its last bit leaves.
   Time occupy_outbound_interface(Duration transmission) {
-    return occupy_interface(sending_until_, simulation_->now(), transmission);
+    return reserve_network_interface(sending_until_, simulation_->now(), transmission);
   }
-  /// Queues a message whose first bit arrived at `begun` on the inbound network interface;
-  /// returns the time its last bit arrives.
-  Time occupy_inbound_interface(Time begun, Duration transmission) {
+  /// Queues a message whose first bit arrived at `transmission_start` on the inbound network
+  /// interface; returns the time its last bit arrives.
+  Time occupy_inbound_interface(Time transmission_start, Duration transmission) {
     counters_.receiving_ns += transmission.count();
-    return occupy_interface(receiving_until_, begun, transmission);
+    return reserve_network_interface(receiving_until_, transmission_start, transmission);
   }
 
   // Compatibility aliases.
@@ -258,9 +258,10 @@ class alignas(64) Node {
   void count_sent(Bytes size) { count_sent_message(size); }
 
  private:
-  static Time occupy_interface(Time& until, Time from, Duration transmission) {
-    until = std::max(until, from) + transmission;
-    return until;
+  static Time reserve_network_interface(Time& busy_until, Time earliest_start,
+                                        Duration transmission) {
+    busy_until = std::max(busy_until, earliest_start) + transmission;
+    return busy_until;
   }
   void accrue_busy_time() {
     const Time now = simulation_->now();
@@ -348,7 +349,7 @@ class alignas(64) Node {
     if (job.context_->claims) [[unlikely]]
       notify_tied_attempt_started(*job.context_);
   }
-  void extend_by_random_pauses(Duration& service);
+  void extend_by_random_pauses(Duration& service_time);
   void start_next_job() {
     if (discipline_ != nullptr) [[unlikely]]
       return start_next_job_by_discipline();
@@ -390,7 +391,7 @@ class alignas(64) Node {
 
   // Work that finishes after the client's deadline is wasted. The counter includes a job's whole
   // service from its start; remaining_work_past_deadline() is the part not yet executed.
-  void count_work_past_deadline(Duration service);
+  void count_work_past_deadline(Duration service_time);
   Duration remaining_work_past_deadline() const;
 
   class Discipline;

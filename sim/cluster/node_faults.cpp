@@ -4,10 +4,11 @@
 
 namespace shardsim {
 
-void NodeFaults::begin(NodeId node, NodeFault what, FaultId cause, double factor, Time now) {
+void NodeFaults::begin(NodeId node, NodeFault fault_kind, FaultId cause, double slowdown_factor,
+                       Time now) {
   State& state = nodes_[node.index()];
-  state.faults.push_back({cause, what, factor});
-  ++tallies_[static_cast<std::size_t>(what)].begun;
+  state.faults.push_back({cause, fault_kind, slowdown_factor});
+  ++tallies_[static_cast<std::size_t>(fault_kind)].begun;
   update_condition(state, now);
 }
 

@@ -41,7 +41,7 @@ struct FaultTally {
 class NodeFaults {
  public:
   void add_node() { nodes_.emplace_back(); }
-  void begin(NodeId node, NodeFault what, FaultId cause, double factor, Time now);
+  void begin(NodeId node, NodeFault fault_kind, FaultId cause, double slowdown_factor, Time now);
   void end(NodeId node, FaultId cause, Time now);
   void end_all(NodeId node, Time now);
   const NodeCondition& condition(NodeId node) const { return nodes_[node.index()].condition; }

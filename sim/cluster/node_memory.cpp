@@ -11,8 +11,8 @@ namespace shardsim {
 namespace {
 
 constexpr double kAgeFactor = 1.08;  // ratio between consecutive ages in the table
-constexpr double kCohorts = 256;
-constexpr std::size_t kMaxCohorts = 1024;
+constexpr double kAgeBuckets = 256;
+constexpr std::size_t kMaxAgeBuckets = 1024;
 
 /// Where `x` lies between two points, from 0 to 1.
 double interpolation_fraction(double x, double from, double to) {
@@ -45,43 +45,46 @@ UseAges::UseAges(const Popularity& popularity, double records) {
   points_.push_back({.uses = 2 * points_.back().uses, .younger = 1, .older = 0});
 }
 
-double UseAges::access_fraction_older_than(double uses) const {
-  const auto to = std::ranges::lower_bound(points_, uses, {}, &Point::uses);
+double UseAges::access_fraction_older_than(double age_in_accesses) const {
+  const auto to = std::ranges::lower_bound(points_, age_in_accesses, {}, &Point::uses);
   if (to == points_.begin()) return 1;
   if (to == points_.end()) return 0;
   const Point& from = *(to - 1);
-  return from.older + interpolation_fraction(uses, from.uses, to->uses) * (to->older - from.older);
+  return from.older +
+         interpolation_fraction(age_in_accesses, from.uses, to->uses) * (to->older - from.older);
 }
 
-double UseAges::age_at_tail_fraction(double older) const {
-  const auto to = std::ranges::lower_bound(points_, older, std::greater<>{}, &Point::older);
+double UseAges::age_at_tail_fraction(double tail_fraction) const {
+  const auto to = std::ranges::lower_bound(points_, tail_fraction, std::greater<>{}, &Point::older);
   if (to == points_.begin()) return 0;
   if (to == points_.end()) return points_.back().uses;
   const Point& from = *(to - 1);
-  return from.uses + interpolation_fraction(older, from.older, to->older) * (to->uses - from.uses);
+  return from.uses +
+         interpolation_fraction(tail_fraction, from.older, to->older) * (to->uses - from.uses);
 }
 
-double UseAges::lru_miss_ratio(double fits) const {
-  const auto to = std::ranges::lower_bound(points_, fits, {}, &Point::younger);
-  if (fits >= 1 || to == points_.end()) return 0;
+double UseAges::lru_miss_ratio(double cached_fraction) const {
+  const auto to = std::ranges::lower_bound(points_, cached_fraction, {}, &Point::younger);
+  if (cached_fraction >= 1 || to == points_.end()) return 0;
   if (to == points_.begin()) return 1;
   const Point& from = *(to - 1);
-  return from.older +
-         interpolation_fraction(fits, from.younger, to->younger) * (to->older - from.older);
+  return from.older + interpolation_fraction(cached_fraction, from.younger, to->younger) *
+                          (to->older - from.older);
 }
 
-void NodeMemory::set_data_size(double bytes, double share) {
-  bytes_ = bytes;
-  share_ = share;
+void NodeMemory::set_data_size(double stored_bytes, double fraction_of_dataset) {
+  bytes_ = stored_bytes;
+  share_ = fraction_of_dataset;
   constexpr double kRounding = 1 + 1e-9;
   if (has_all_ && bytes_ > capacity_ * kRounding) fill_to_steady_state();
 }
 
-// Builds the steady-state cache: the table's ages become cohorts, youngest first, until it is full.
+// Builds the steady-state cache: the table's ages become age buckets, youngest first, until it is
+// full.
 void NodeMemory::fill_to_steady_state() {
   has_all_ = false;
   tracked_since_ = now_;
-  cohorts_.clear();
+  age_buckets_.clear();
   first_ = 0;
   used_ = 0;
   const std::vector<UseAges::Point>& ages = ages_.points();
@@ -90,16 +93,17 @@ void NodeMemory::fill_to_steady_state() {
     const double fits = std::min(bytes, capacity_ - used_);
     const double part = bytes > 0 ? fits / bytes : 1;
     horizon_ = now_ - share_ * (ages[i - 1].uses + part * (ages[i].uses - ages[i - 1].uses));
-    if (fits > 0) cohorts_.push_back({.until = now_ - share_ * ages[i - 1].uses, .bytes = fits});
+    if (fits > 0)
+      age_buckets_.push_back({.until = now_ - share_ * ages[i - 1].uses, .bytes = fits});
     used_ += fits;
   }
-  std::ranges::reverse(cohorts_);
+  std::ranges::reverse(age_buckets_);
 }
 
 void NodeMemory::clear() {
   has_all_ = false;
   horizon_ = now_;
-  cohorts_.clear();
+  age_buckets_.clear();
   first_ = 0;
   used_ = 0;
 }
@@ -127,43 +131,45 @@ bool NodeMemory::access_record(std::uint64_t record, Bytes size) {
   now_ += 1;
   const double last = last_access_time(record);
   const bool hit = last > horizon_;
-  if (hit) remove_from_cohort(last, bytes);
-  add_to_newest_cohort(bytes);
+  if (hit) remove_bytes_from_lru_age_bucket(last, bytes);
+  add_bytes_to_newest_lru_age_bucket(bytes);
   evict_to_capacity();
   if (is_tracked(record)) hash_slot_for(record).when = now_;
   return hit;
 }
 
-void NodeMemory::remove_from_cohort(double used, double bytes) {
-  const auto from = cohorts_.begin() + static_cast<std::ptrdiff_t>(first_);
-  const auto cohort = std::ranges::lower_bound(from, cohorts_.end(), used, {}, &Cohort::until);
-  if (cohort == cohorts_.end()) return;
-  const double less = std::min(bytes, cohort->bytes);
-  cohort->bytes -= less;
+void NodeMemory::remove_bytes_from_lru_age_bucket(double last_access, double record_bytes) {
+  const auto from = age_buckets_.begin() + static_cast<std::ptrdiff_t>(first_);
+  const auto bucket =
+      std::ranges::lower_bound(from, age_buckets_.end(), last_access, {}, &AgeBucket::until);
+  if (bucket == age_buckets_.end()) return;
+  const double less = std::min(record_bytes, bucket->bytes);
+  bucket->bytes -= less;
   used_ -= less;
 }
 
-void NodeMemory::add_to_newest_cohort(double bytes) {
-  used_ += bytes;
-  if (first_ < cohorts_.size() && cohorts_.back().until > tracked_since_ &&
-      cohorts_.back().bytes + bytes <= capacity_ / kCohorts) {
-    cohorts_.back().until = now_;
-    cohorts_.back().bytes += bytes;
+void NodeMemory::add_bytes_to_newest_lru_age_bucket(double record_bytes) {
+  used_ += record_bytes;
+  if (first_ < age_buckets_.size() && age_buckets_.back().until > tracked_since_ &&
+      age_buckets_.back().bytes + record_bytes <= capacity_ / kAgeBuckets) {
+    age_buckets_.back().until = now_;
+    age_buckets_.back().bytes += record_bytes;
     return;
   }
-  if (cohorts_.size() - first_ >= kMaxCohorts) halve_cohort_count();
-  if (first_ >= kMaxCohorts) {
-    cohorts_.erase(cohorts_.begin(), cohorts_.begin() + static_cast<std::ptrdiff_t>(first_));
+  if (age_buckets_.size() - first_ >= kMaxAgeBuckets) merge_adjacent_lru_age_buckets();
+  if (first_ >= kMaxAgeBuckets) {
+    age_buckets_.erase(age_buckets_.begin(),
+                       age_buckets_.begin() + static_cast<std::ptrdiff_t>(first_));
     first_ = 0;
   }
-  cohorts_.push_back({.until = now_, .bytes = bytes});
+  age_buckets_.push_back({.until = now_, .bytes = record_bytes});
 }
 
 void NodeMemory::evict_to_capacity() {
   while (used_ > capacity_) {
-    Cohort& oldest = cohorts_[first_];
+    AgeBucket& oldest = age_buckets_[first_];
     const double excess = used_ - capacity_;
-    // A remainder below half a byte is rounding error, so the whole cohort is evicted.
+    // A remainder below half a byte is rounding error, so the whole age bucket is evicted.
     if (oldest.bytes >= excess + 0.5) {
       horizon_ += (oldest.until - horizon_) * excess / oldest.bytes;
       oldest.bytes -= excess;
@@ -176,17 +182,17 @@ void NodeMemory::evict_to_capacity() {
   }
 }
 
-void NodeMemory::halve_cohort_count() {
+void NodeMemory::merge_adjacent_lru_age_buckets() {
   std::size_t to = 0;
-  for (std::size_t i = first_; i < cohorts_.size(); i += 2, ++to) {
-    Cohort joined = cohorts_[i];
-    if (i + 1 < cohorts_.size()) {
-      joined.until = cohorts_[i + 1].until;
-      joined.bytes += cohorts_[i + 1].bytes;
+  for (std::size_t i = first_; i < age_buckets_.size(); i += 2, ++to) {
+    AgeBucket joined = age_buckets_[i];
+    if (i + 1 < age_buckets_.size()) {
+      joined.until = age_buckets_[i + 1].until;
+      joined.bytes += age_buckets_[i + 1].bytes;
     }
-    cohorts_[to] = joined;
+    age_buckets_[to] = joined;
   }
-  cohorts_.resize(to);
+  age_buckets_.resize(to);
   first_ = 0;
 }
 

@@ -25,12 +25,13 @@ class UseAges {
   };
   /// The tabulated distribution of last-access ages, in ascending order of age.
   const std::vector<Point>& points() const { return points_; }
-  /// The share of accesses whose record was last accessed more than `uses` accesses ago.
-  double access_fraction_older_than(double uses) const;
-  /// The last-access age that the fraction `older` of all accesses exceeds.
-  double age_at_tail_fraction(double older) const;
-  /// The LRU miss ratio if the fraction `fits` of all records fits in memory (Che's approximation).
-  double lru_miss_ratio(double fits) const;
+  /// The share of accesses whose record was last accessed more than `age_in_accesses` accesses ago.
+  double access_fraction_older_than(double age_in_accesses) const;
+  /// The last-access age that the fraction `tail_fraction` of all accesses exceeds.
+  double age_at_tail_fraction(double tail_fraction) const;
+  /// The LRU miss ratio if the fraction `cached_fraction` of all records fits in memory (Che's
+  /// approximation).
+  double lru_miss_ratio(double cached_fraction) const;
 
   // Compatibility aliases.
   double older(double uses) const { return access_fraction_older_than(uses); }
@@ -45,8 +46,8 @@ class UseAges {
 ///
 /// A record is cached if its last access is later than the horizon, which advances as other records
 /// are loaded, so no LRU list is needed. Cached bytes are grouped by last-access time into a few
-/// hundred cohorts, and the oldest are evicted. Last accesses within the run are tracked; earlier
-/// ones are drawn from UseAges. The cache therefore starts in steady state, and records not
+/// hundred age buckets, and the oldest are evicted. Last accesses within the run are tracked;
+/// earlier ones are drawn from UseAges. The cache therefore starts in steady state, and records not
 /// accessed in the run take no simulator memory.
 ///
 /// If more than `max_tracked` cached records have been accessed, a subset chosen by hash is no
@@ -59,11 +60,11 @@ class NodeMemory {
       : ages_(ages), capacity_(static_cast<double>(capacity.count)), max_tracked_(max_tracked) {}
 
   /// Sets the bytes that the node stores and their share of all distinct records.
-  void set_data_size(double bytes, double share);
+  void set_data_size(double stored_bytes, double fraction_of_dataset);
   /// Empties the cache, as a crash does.
   void clear();
   /// Accesses a record, or a group that is always accessed together, and caches it. Returns true on
-  /// a hit. O(log cohorts) plus one hash lookup.
+  /// a hit. O(log age buckets) plus one hash lookup.
   bool access_record(std::uint64_t record, Bytes size);
   /// Whether all data of the node is in memory.
   bool is_fully_cached() const { return has_all_; }
@@ -76,9 +77,9 @@ class NodeMemory {
   bool has_all() const { return is_fully_cached(); }
 
  private:
-  /// Cached bytes last accessed in one time range: from the previous cohort's `until` to this
+  /// Cached bytes last accessed in one time range: from the previous age bucket's `until` to this
   /// one's.
-  struct Cohort {
+  struct AgeBucket {
     double until{};
     double bytes{};
   };
@@ -88,10 +89,10 @@ class NodeMemory {
   };
   void fill_to_steady_state();
   double last_access_time(std::uint64_t record) const;
-  void remove_from_cohort(double used, double bytes);
-  void add_to_newest_cohort(double bytes);
+  void remove_bytes_from_lru_age_bucket(double last_access, double record_bytes);
+  void add_bytes_to_newest_lru_age_bucket(double record_bytes);
   void evict_to_capacity();
-  void halve_cohort_count();
+  void merge_adjacent_lru_age_buckets();
   LastUse& hash_slot_for(std::uint64_t record);
   void rehash();
   bool is_tracked(std::uint64_t record) const { return (record & untracked_mask_) == 0; }
@@ -102,13 +103,13 @@ class NodeMemory {
   double bytes_{};   ///< total size of the node's records
   double share_{1};  ///< fraction of all distinct records stored on this node
   bool has_all_{true};
-  double now_{1};                   ///< logical clock: one tick per record access
-  double tracked_since_{1};         ///< since when last accesses are tracked
-  double horizon_{};                ///< eviction horizon: records accessed later are cached
-  double used_{};                   ///< bytes currently cached
-  std::vector<Cohort> cohorts_;     ///< cached bytes by last-access time, oldest first
-  std::size_t first_{};             ///< index of the oldest cohort that is in memory
-  std::vector<LastUse> last_uses_;  ///< open-addressing hash table of last access times
+  double now_{1};                       ///< logical clock: one tick per record access
+  double tracked_since_{1};             ///< since when last accesses are tracked
+  double horizon_{};                    ///< eviction horizon: records accessed later are cached
+  double used_{};                       ///< bytes currently cached
+  std::vector<AgeBucket> age_buckets_;  ///< cached bytes by last-access time, oldest first
+  std::size_t first_{};                 ///< index of the oldest age bucket that is in memory
+  std::vector<LastUse> last_uses_;      ///< open-addressing hash table of last access times
   std::size_t tracked_count_{};
   std::uint64_t untracked_mask_{};  ///< records whose hash has any of these bits are not tracked
 };

@@ -15,12 +15,12 @@ constexpr Duration kRetry = 100ms;
 // Bytes of contiguous records per disk read: Linux's read-ahead size.
 constexpr std::int64_t kReadAhead = std::int64_t{128} * 1024;
 
-/// The number of disk reads for the byte range [before, until) of contiguous records.
-std::uint32_t disk_reads_for_range(Bytes until, Bytes before = {}) {
+/// The number of disk reads for the byte range [start_offset, end_offset) of contiguous records.
+std::uint32_t disk_reads_for_range(Bytes end_offset, Bytes start_offset = {}) {
   const auto all = [](Bytes size) { return (size.count + kReadAhead - 1) / kReadAhead; };
-  const std::int64_t min_reads = before == Bytes{} ? 1 : 0;
-  return static_cast<std::uint32_t>(
-      std::clamp<std::int64_t>(all(until) - all(before), min_reads, Node::Job::kMaxAccesses));
+  const std::int64_t min_reads = start_offset == Bytes{} ? 1 : 0;
+  return static_cast<std::uint32_t>(std::clamp<std::int64_t>(all(end_offset) - all(start_offset),
+                                                             min_reads, Node::Job::kMaxAccesses));
 }
 
 }  // namespace
@@ -92,11 +92,11 @@ bool NodeStorage::touch_cache(std::uint64_t record, Bytes size) {
 }
 
 std::uint32_t NodeStorage::look_up_and_count_disk_reads(std::uint64_t record, Bytes size,
-                                                        Bytes before) {
+                                                        Bytes bytes_already_read) {
   ++shared_.counters.reads;
   if (touch_cache(record, size)) return 0;
   ++shared_.counters.misses;
-  return disk_reads_for_range(before + size, before);
+  return disk_reads_for_range(bytes_already_read + size, bytes_already_read);
 }
 
 void NodeStorage::read(Node::Job& job, std::uint64_t record, Bytes size) {
@@ -108,10 +108,10 @@ void NodeStorage::write(Node::Job& job, std::uint64_t record, Bytes size) {
   if (config_.has_log) job.require_log_flush();
 }
 
-void NodeStorage::stream(Node::Job& job, Bytes size, bool changes) {
+void NodeStorage::stream(Node::Job& job, Bytes size, bool modifies_data) {
   if (config_.has_disk && memory_ && !memory_->is_fully_cached())
     job.set_disk_reads(disk_reads_for_range(size));
-  if (changes) mark_dirty_for_snapshot();
+  if (modifies_data) mark_dirty_for_snapshot();
 }
 
 void NodeStorage::note_write(std::uint64_t record, Bytes size) {
@@ -141,15 +141,15 @@ Process NodeStorage::finish_job_io(Node::Job* job) {
   job->finish_storage_wait(done, simulation_.now() - since);
 }
 
-Task<bool> NodeStorage::read_disk(std::uint32_t times) {
+Task<bool> NodeStorage::read_disk(std::uint32_t read_count) {
   const std::uint32_t incarnation = node_.incarnation();
   co_await disk_slots_.take();
   // After a crash, queued reads release their disk queue slots without reading.
   if (node_.incarnation() == incarnation) {
     const RandomBits draw =
         disk_random_.bits({.request = access_count_++, .entity = node_.id().value});
-    const Duration takes = scaled_by_slowdown(config_.read.draw_sum(times, draw.a));
-    shared_.counters.disk_reads += times;
+    const Duration takes = scaled_by_slowdown(config_.read.draw_sum(read_count, draw.a));
+    shared_.counters.disk_reads += read_count;
     const std::size_t node = node_.id().index();
     if (node >= shared_.disk_busy.size()) shared_.disk_busy.resize(node + 1);
     shared_.disk_busy[node] += takes;
@@ -200,14 +200,14 @@ Time NodeStorage::draw_flush_end_time() {
 
 // Background work: compaction and snapshots.
 
-Task<bool> NodeStorage::run_background_work(Duration demand, Duration* counter) {
-  while (demand > Duration{0}) {
-    const Duration slice = std::min(demand, kSlice);
+Task<bool> NodeStorage::run_background_work(Duration cpu_time, Duration* cpu_time_counter) {
+  while (cpu_time > Duration{0}) {
+    const Duration slice = std::min(cpu_time, kSlice);
     Node::Job job = node_.serve_beyond_queue(slice);
     if (config_.has_disk) job.set_disk_reads(1);
     if (const bool served = co_await job; !served) co_return false;
-    *counter += job.service_time();
-    demand -= slice;
+    *cpu_time_counter += job.service_time();
+    cpu_time -= slice;
   }
   co_return true;
 }

@@ -71,14 +71,16 @@ class NodeStorage {
   /// Declares that `job` reads one record, or contiguous records, of this total size.
   void read(Node::Job& job, std::uint64_t record, Bytes size);
   /// Performs a cache lookup for such a read and returns the number of disk reads needed. A job
-  /// with several seeks needs their sum. `before` is the size of the preceding contiguous data that
-  /// the request has already read, whose read-ahead may cover some of these records.
-  std::uint32_t look_up_and_count_disk_reads(std::uint64_t record, Bytes size, Bytes before = {});
+  /// with several seeks needs their sum. `bytes_already_read` is the size of the preceding
+  /// contiguous data that the request has already read, whose read-ahead may cover some of these
+  /// records.
+  std::uint32_t look_up_and_count_disk_reads(std::uint64_t record, Bytes size,
+                                             Bytes bytes_already_read = {});
   /// Declares that `job` writes a record. With a log, it completes after the next flush.
   void write(Node::Job& job, std::uint64_t record, Bytes size);
-  /// The job sequentially reads migrating data. With `changes`, it also stores or later deletes
-  /// that data.
-  void stream(Node::Job& job, Bytes size, bool changes = false);
+  /// The job sequentially reads migrating data. With `modifies_data`, it also stores or later
+  /// deletes that data.
+  void stream(Node::Job& job, Bytes size, bool modifies_data = false);
 
   bool has_log() const { return config_.has_log; }
   /// Records a write whose service has already finished; see wait_until_durable().
@@ -127,8 +129,8 @@ class NodeStorage {
   void wait_for_flush(std::coroutine_handle<> waiting);
   Process run_log_flushes();
   Time draw_flush_end_time();
-  Task<bool> read_disk(std::uint32_t times);
-  Task<bool> run_background_work(Duration demand, Duration* counter);
+  Task<bool> read_disk(std::uint32_t read_count);
+  Task<bool> run_background_work(Duration cpu_time, Duration* cpu_time_counter);
   Process run_compaction();
   /// Marks the node's data as modified, which schedules a snapshot.
   void mark_dirty_for_snapshot();

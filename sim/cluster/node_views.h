@@ -36,14 +36,14 @@ class NodeViews {
   void record_abandoned_request(std::size_t observer, NodeId node) {
     --mutable_view(observer, node).outstanding;
   }
-  void record_reply(std::size_t observer, NodeId node, Duration response, Duration service,
-                    std::uint32_t queue) {
+  void record_reply(std::size_t observer, NodeId node, Duration response_time,
+                    Duration service_time, std::uint32_t queue_length) {
     View& v = mutable_view(observer, node);
     --v.outstanding;
     const bool first = v.response_ns == 0;
-    update_moving_average(v.response_ns, static_cast<double>(response.count()), first);
-    update_moving_average(v.service_ns, static_cast<double>(service.count()), first);
-    update_moving_average(v.queue, queue, first);
+    update_moving_average(v.response_ns, static_cast<double>(response_time.count()), first);
+    update_moving_average(v.service_ns, static_cast<double>(service_time.count()), first);
+    update_moving_average(v.queue, queue_length, first);
   }
 
   // Compatibility aliases.
@@ -57,8 +57,8 @@ class NodeViews {
  private:
   // The weight of the newest value in a moving average, as in C3 (NSDI 2015).
   static constexpr double kNewest = 0.9;
-  static void update_moving_average(double& mean, double value, bool first) {
-    mean = first ? value : kNewest * value + (1 - kNewest) * mean;
+  static void update_moving_average(double& mean, double value, bool is_first_value) {
+    mean = is_first_value ? value : kNewest * value + (1 - kNewest) * mean;
   }
   View& mutable_view(std::size_t observer, NodeId node) {
     if (observer >= rows_.size()) [[unlikely]]

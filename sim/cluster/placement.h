@@ -76,9 +76,9 @@ class Placement {
 
   /// Prefetches the memory that a lookup of `key` will read. The two stages allow for an address
   /// that depends on an earlier load.
-  virtual void prefetch(const Key& key, PrefetchStage when) const {
+  virtual void prefetch(const Key& key, PrefetchStage cache_prefetch_stage) const {
     static_cast<void>(key);
-    static_cast<void>(when);
+    static_cast<void>(cache_prefetch_stage);
   }
 
   /// The number of partitions, which is at least one. Their ids run from 0 to partitions() - 1.

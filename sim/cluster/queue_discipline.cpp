@@ -24,8 +24,8 @@ Node::Job* Node::Discipline::pop(JobList& list) {
 }
 
 // A queued job's process is resumed by an event, as after a service.
-void Node::Discipline::refuse(Node& node, Job& job, JobEnd how) {
-  job.end_ = how;
+void Node::Discipline::refuse(Node& node, Job& job, JobEnd outcome) {
+  job.end_ = outcome;
   job.queued_ = node.simulation_->now() - job.arrived_;
   job.service_ = Duration{0};
   node.simulation_->schedule(node.simulation_->now(), job.process);

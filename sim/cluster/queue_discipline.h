@@ -47,7 +47,7 @@ class Node::Discipline {
   };
   std::size_t priority_class_of(const Job& job) const;
   static Job* pop(JobList& list);
-  static void refuse(Node& node, Job& job, JobEnd how);
+  static void refuse(Node& node, Job& job, JobEnd outcome);
 
   QueueConfig config_;
   const Ties* ties_;

@@ -43,11 +43,12 @@ class RandomPauses {
     Time from{};
     Time to{};
   };
-  Pause draw_pause(std::uint64_t number, Time since) const {
-    const RandomBits bits = random_.bits({.request = number, .entity = node_.value});
+  Pause draw_pause(std::uint64_t pause_index, Time previous_pause_end) const {
+    const RandomBits bits = random_.bits({.request = pause_index, .entity = node_.value});
     const double gap_ns = mean_gap_ns_ * exponential(bits.a);
-    const Time from = since + Duration{round_capped(gap_ns, Durations::kLongest.count())};
-    return {number, from, from + length_.draw(bits.b)};
+    const Time from =
+        previous_pause_end + Duration{round_capped(gap_ns, Durations::kLongest.count())};
+    return {pause_index, from, from + length_.draw(bits.b)};
   }
   Pause pause_after(const Pause& p) const { return draw_pause(p.number + 1, p.to); }
 

@@ -57,8 +57,8 @@ void SpanLog::record_job_end(const JobContext& context, NodeId node, Time begin,
   trace.ended.push_back(static_cast<std::uint32_t>(trace.spans.size() - 1));
 }
 
-void SpanLog::record_retry(const JobContext& context, Failure why, Time now) {
-  traces_[context.traced - 1u].failures.push_back({why, now});
+void SpanLog::record_retry(const JobContext& context, Failure failure, Time now) {
+  traces_[context.traced - 1u].failures.push_back({failure, now});
 }
 
 void SpanLog::record_fault_changes(NodeId node, const NodeCondition& before,

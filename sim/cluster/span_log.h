@@ -35,7 +35,7 @@ class SpanLog {
   std::span<const FaultSpan> faults() const { return faults_; }
 
   /// Records that the client tries a request again, since an attempt has failed.
-  void record_retry(const JobContext& context, Failure why, Time now);
+  void record_retry(const JobContext& context, Failure failure, Time now);
   /// Records which faults of a node have begun or ended now.
   void record_fault_changes(NodeId node, const NodeCondition& before, const NodeCondition& after,
                             Time now);

@@ -24,7 +24,9 @@ class System {
   /// Starts the system. Called once, before the first simulated event and any write.
   virtual void start() = 0;
   /// Prefetches what serving `request` will read first, since it will be sent soon.
-  virtual void prefetch(const Request& request, PrefetchStage when) { expect(request, when); }
+  virtual void prefetch(const Request& request, PrefetchStage cache_prefetch_stage) {
+    expect(request, cache_prefetch_stage);
+  }
   /// Compatibility alias of prefetch().
   virtual void expect([[maybe_unused]] const Request& request,
                       [[maybe_unused]] PrefetchStage stage) {}

@@ -162,8 +162,8 @@ class SystemFactory {
   virtual bool has_planner() const { return false; }
   /// How many nodes serve a key that receives this share of all requests. May exceed the cluster
   /// size, and is infinite if something other than nodes, such as a cache, can answer.
-  virtual double copies_of_key(double share) const {
-    static_cast<void>(share);
+  virtual double copies_of_key(double request_share) const {
+    static_cast<void>(request_share);
     return static_cast<double>(replicas());
   }
   /// The chosen placement strategy.

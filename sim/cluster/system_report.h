@@ -28,10 +28,10 @@ class Visibility {
     std::uint64_t saw{};
   };
 
-  void add(Duration age, bool saw) {
-    Count& c = counts_[bucket_of(age)];
+  void add(Duration write_age, bool saw_write) {
+    Count& c = counts_[bucket_of(write_age)];
     ++c.reads;
-    c.saw += saw ? 1 : 0;
+    c.saw += saw_write ? 1 : 0;
   }
   void add(const Visibility& other) {
     for (std::size_t i = 0; i < kBuckets; ++i) {

@@ -6,12 +6,12 @@
 
 namespace shardsim {
 
-double Popularity::request_share_of_top_keys(double n) const {
+double Popularity::request_share_of_top_keys(double top_key_count) const {
   double share = 0;
   for (const PopularityGroup& g : groups) {
-    if (n <= 0) break;
-    share += g.share_each * std::min(n, g.keys);
-    n -= g.keys;
+    if (top_key_count <= 0) break;
+    share += g.share_each * std::min(top_key_count, g.keys);
+    top_key_count -= g.keys;
   }
   return std::min(share, 1.0);
 }

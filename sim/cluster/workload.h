@@ -39,8 +39,8 @@ struct PopularityGroup {
 struct Popularity {
   std::vector<PopularityGroup> groups;
   double key_count{};
-  /// The share of the requests that go to the `n` most popular keys.
-  double request_share_of_top_keys(double n) const;
+  /// The share of the requests that go to the `top_key_count` most popular keys.
+  double request_share_of_top_keys(double top_key_count) const;
 
   // Compatibility aliases.
   double top(double n) const { return request_share_of_top_keys(n); }

@@ -167,7 +167,7 @@ class SyntaxErrorDiagnoser {
     if (previous_ == Previous::comma && (closing || first == ',')) {
       return "extra comma before this; remove it";
     }
-    if (std::string other = foreign_syntax_message(text_.substr(token_.begin)); !other.empty())
+    if (std::string other = non_json_syntax_message(text_.substr(token_.begin)); !other.empty())
       return other;
     if (previous_ == Previous::key) return "a colon is missing between a key and its value";
     if (previous_ == Previous::value) {
@@ -189,15 +189,15 @@ class SyntaxErrorDiagnoser {
                : invalid_value_message(shown);
   }
 
-  /// The error message if `rest` starts with another language's syntax, such as a # comment;
-  /// otherwise empty.
-  static std::string foreign_syntax_message(std::string_view rest) {
-    if (rest.starts_with('\'')) return "strings need double quotes, not single quotes";
-    if (rest.starts_with('#')) return "a comment begins with // or /*, not with #";
-    if (rest.starts_with('/')) return "a comment begins with // or /*";
-    if (rest.starts_with(';')) return "values are separated by commas, not by semicolons";
+  /// The error message if `remaining_text` starts with another language's syntax, such as a #
+  /// comment; otherwise empty.
+  static std::string non_json_syntax_message(std::string_view remaining_text) {
+    if (remaining_text.starts_with('\'')) return "strings need double quotes, not single quotes";
+    if (remaining_text.starts_with('#')) return "a comment begins with // or /*, not with #";
+    if (remaining_text.starts_with('/')) return "a comment begins with // or /*";
+    if (remaining_text.starts_with(';')) return "values are separated by commas, not by semicolons";
     for (const std::string_view quote : {"“", "”", "„", "‘", "’"}) {
-      if (rest.starts_with(quote)) {
+      if (remaining_text.starts_with(quote)) {
         return fmt::format("strings need straight double quotes, not {}", quote);
       }
     }
@@ -352,9 +352,9 @@ class JsonValueBuilder : public nlohmann::json_sax<nlohmann::ordered_json> {
   std::vector<Problem>& errors() { return errors_; }
 
  private:
-  void add_error(std::ptrdiff_t line, std::string what, std::string instead = {}) {
-    errors_.push_back({.what = std::move(what),
-                       .instead = std::move(instead),
+  void add_error(std::ptrdiff_t line, std::string message, std::string suggestion = {}) {
+    errors_.push_back({.what = std::move(message),
+                       .instead = std::move(suggestion),
                        .place = fmt::format("{}:{}", file_, line)});
   }
   JsonValue* append_value(JsonValue v, int line) {

@@ -63,51 +63,53 @@ void append_json(const JsonValue& v, int indent, int depth, std::string& out) {
 }
 
 /// Unescapes a JSON pointer segment: "a~1b" becomes "a/b".
-std::string unescape_pointer_segment(std::string_view step) {
+std::string unescape_pointer_segment(std::string_view segment) {
   std::string key;
-  for (std::size_t i = 0; i < step.size(); ++i) {
-    const bool escape = step[i] == '~' && i + 1 < step.size();
-    if (escape && (step[i + 1] == '0' || step[i + 1] == '1')) {
-      key += step[++i] == '0' ? '~' : '/';
+  for (std::size_t i = 0; i < segment.size(); ++i) {
+    const bool escape = segment[i] == '~' && i + 1 < segment.size();
+    if (escape && (segment[i + 1] == '0' || segment[i + 1] == '1')) {
+      key += segment[++i] == '0' ? '~' : '/';
     } else {
-      key += step[i];
+      key += segment[i];
     }
   }
   return key;
 }
 
-/// The element of `list` at the decimal index `step`, or nullptr.
-const JsonValue* array_element_at(const JsonValue& list, std::string_view step) {
-  const bool digits = !step.empty() && step.size() < 9 &&
-                      step.find_first_not_of("0123456789") == std::string_view::npos;
+/// The element of `list` at the decimal index `segment`, or nullptr.
+const JsonValue* array_element_at(const JsonValue& list, std::string_view segment) {
+  const bool digits = !segment.empty() && segment.size() < 9 &&
+                      segment.find_first_not_of("0123456789") == std::string_view::npos;
   if (!digits) return nullptr;
-  const std::size_t i = std::stoul(std::string(step));
+  const std::size_t i = std::stoul(std::string(segment));
   return i < list.elements.size() ? &list.elements[i] : nullptr;
 }
 
-/// The child of `at` with the key or index `step`, created if missing. `here` is the JSON pointer
-/// of `at`, for error messages.
-JsonValue& find_or_create_child(JsonValue& at, std::string_view step, const std::string& here,
-                                const std::string& origin) {
-  if (at.is_null()) at.kind = step == "0" ? JsonValue::Kind::array : JsonValue::Kind::object;
-  if (at.is_array()) {
-    if (const JsonValue* e = array_element_at(at, step)) return const_cast<JsonValue&>(*e);
+/// The child of `parent` with the key or index `segment`, created if missing. `parent_pointer` is
+/// the JSON pointer of `parent`, for error messages.
+JsonValue& find_or_create_child(JsonValue& parent, std::string_view segment,
+                                const std::string& parent_pointer, const std::string& origin) {
+  if (parent.is_null())
+    parent.kind = segment == "0" ? JsonValue::Kind::array : JsonValue::Kind::object;
+  if (parent.is_array()) {
+    if (const JsonValue* e = array_element_at(parent, segment)) return const_cast<JsonValue&>(*e);
     // An index equal to the size appends an element.
-    if (step == fmt::format("{}", at.elements.size())) {
-      JsonValue& made = at.elements.emplace_back();
+    if (segment == fmt::format("{}", parent.elements.size())) {
+      JsonValue& made = parent.elements.emplace_back();
       made.origin = origin;
       return made;
     }
-    throw UsageError(fmt::format("{} is a list of {}; there is no \"{}\" in it", here,
-                                 at.elements.size(), step));
+    throw UsageError(fmt::format("{} is a list of {}; there is no \"{}\" in it", parent_pointer,
+                                 parent.elements.size(), segment));
   }
-  const std::string key = unescape_pointer_segment(step);
-  if (!at.is_object()) {
-    throw UsageError(fmt::format("{} is {}; it has no \"{}\"", here.empty() ? "/" : here,
-                                 json_type_name(at), key));
+  const std::string key = unescape_pointer_segment(segment);
+  if (!parent.is_object()) {
+    throw UsageError(fmt::format("{} is {}; it has no \"{}\"",
+                                 parent_pointer.empty() ? "/" : parent_pointer,
+                                 json_type_name(parent), key));
   }
-  if (JsonValue* member = at.find(key)) return *member;
-  JsonValue& made = at.members.emplace_back(key, JsonValue{}).second;
+  if (JsonValue* member = parent.find(key)) return *member;
+  JsonValue& made = parent.members.emplace_back(key, JsonValue{}).second;
   made.origin = origin;
   return made;
 }

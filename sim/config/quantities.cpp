@@ -112,9 +112,10 @@ struct Amount {
   const Unit* unit{};
 };
 
-Problem wrong_type_error(const JsonValue& v, std::string_view what, std::string instead = {}) {
-  return {.what = fmt::format("{} is not {}", compact_json_text(v), what),
-          .instead = std::move(instead)};
+Problem wrong_type_error(const JsonValue& v, std::string_view expected_type,
+                         std::string suggestion = {}) {
+  return {.what = fmt::format("{} is not {}", compact_json_text(v), expected_type),
+          .instead = std::move(suggestion)};
 }
 
 Problem duration_too_long_error(const JsonValue& v) {
@@ -126,15 +127,15 @@ Problem size_too_large_error(const JsonValue& v) {
           .instead = "at most 8388607TiB"};
 }
 
-/// Parses a number and its unit from `text`, which is `v.text` without the suffix `ending`;
-/// suggestions append that suffix again. `unit_is_optional` allows a number without a unit; zero
-/// never needs one.
-Parsed<Amount> parse_amount(const JsonValue& v, std::string_view text, const Units& units,
-                            bool unit_is_optional, std::string_view what,
-                            std::string_view ending = {}) {
+/// Parses a number and its unit from `text`, which is `v.text` without the suffix
+/// `stripped_suffix`; suggestions append that suffix again. `unit_is_optional` allows a number
+/// without a unit; zero never needs one.
+Parsed<Amount> parse_number_and_unit(const JsonValue& v, std::string_view text, const Units& units,
+                                     bool unit_is_optional, std::string_view expected_type,
+                                     std::string_view stripped_suffix = {}) {
   const std::string_view all = text;
   const auto number = v.is_number() || v.is_string() ? take_decimal(text) : std::nullopt;
-  if (!number) return {.wrong = wrong_type_error(v, what)};
+  if (!number) return {.wrong = wrong_type_error(v, expected_type)};
   while (text.starts_with(' ')) text.remove_prefix(1);
   const Unit* base = &units.all.front();
   if (text.empty() && (unit_is_optional || number->digits.empty()))
@@ -143,27 +144,27 @@ Parsed<Amount> parse_amount(const JsonValue& v, std::string_view text, const Uni
     if (const Unit* unit = find_unit(units, text)) return {.value = Amount{*number, unit}};
     if (const Unit* suggestion = suggested_unit(units, text)) {
       return {.wrong = wrong_type_error(
-                  v, what,
+                  v, expected_type,
                   fmt::format("did you mean \"{}{}{}\"?", all.substr(0, all.size() - text.size()),
-                              suggestion->name, ending))};
+                              suggestion->name, stripped_suffix))};
     }
   }
-  return {.wrong = wrong_type_error(v, what)};
+  return {.wrong = wrong_type_error(v, expected_type)};
 }
 
 /// The amount in base units as the nearest double, or an error on overflow or underflow.
-Parsed<double> amount_to_double(const JsonValue& v, const Amount& a) {
-  const Scaled exact = multiply_exactly(a.number, a.unit->factor);
-  double x = decimal_to_double(a.number) * static_cast<double>(a.unit->factor);
+Parsed<double> value_in_base_unit(const JsonValue& v, const Amount& amount) {
+  const Scaled exact = multiply_exactly(amount.number, amount.unit->factor);
+  double x = decimal_to_double(amount.number) * static_cast<double>(amount.unit->factor);
   if (exact.kind == Scaled::Kind::whole) {
     x = static_cast<double>(exact.magnitude);
-    if (a.number.negative) x = -x;
+    if (amount.number.negative) x = -x;
   }
   if (!std::isfinite(x)) {
     return {.wrong = {.what = fmt::format("{} is too large for a number", compact_json_text(v)),
                       .instead = "at most 1.8e308"}};
   }
-  if (x == 0 && !a.number.digits.empty()) {
+  if (x == 0 && !amount.number.digits.empty()) {
     return {.wrong = {
                 .what = fmt::format("{} is too small; it underflows to 0", compact_json_text(v))}};
   }
@@ -171,10 +172,10 @@ Parsed<double> amount_to_double(const JsonValue& v, const Amount& a) {
 }
 
 Parsed<double> parse_real_with_unit(const JsonValue& v, const Units& units, bool unit_is_optional,
-                                    std::string_view what) {
-  const Parsed<Amount> a = parse_amount(v, v.text, units, unit_is_optional, what);
+                                    std::string_view expected_type) {
+  const Parsed<Amount> a = parse_number_and_unit(v, v.text, units, unit_is_optional, expected_type);
   if (!a.value) return {.wrong = a.wrong};
-  return amount_to_double(v, *a.value);
+  return value_in_base_unit(v, *a.value);
 }
 
 std::int64_t signed_from_magnitude(std::uint64_t magnitude, bool negative) {
@@ -220,18 +221,19 @@ std::string format_integer_with_unit(std::int64_t count, const Units& units) {
   return (negative ? "-" : "") + best.text();
 }
 
-/// Formats the value `base` in each unit and adds the texts to `best` as candidates, skipping
-/// candidates that do not round-trip through `parse`.
+/// Formats the value `base_unit_value` in each unit and adds the texts to `best` as candidates,
+/// skipping candidates that do not round-trip through `parse`.
 template <class Parse>
-void add_candidate_per_unit(double base, const Units& units, std::string_view per,
-                            std::size_t penalty, const Parse& parse, MostReadableText& best) {
+void add_candidate_text_for_each_unit(double base_unit_value, const Units& units,
+                                      std::string_view unit_suffix, std::size_t penalty,
+                                      const Parse& parse, MostReadableText& best) {
   for (const Unit& u : units.all.first(units.printed)) {
-    const double x = base / static_cast<double>(u.factor);
+    const double x = base_unit_value / static_cast<double>(u.factor);
     if (u.factor != 1 && std::abs(x) < 1) continue;
     const std::string number = text_of_real(x);
-    const std::string unit = fmt::format("{}{}", u.name, per);
+    const std::string unit = fmt::format("{}{}", u.name, unit_suffix);
     const auto back = parse(JsonValue::of_string(number + unit));
-    if (back.value && *back.value == base) best.add_candidate(number, unit, penalty);
+    if (back.value && *back.value == base_unit_value) best.add_candidate(number, unit, penalty);
   }
 }
 
@@ -242,7 +244,7 @@ std::string format_real_with_unit(double base, const Units& units, const Parse& 
   }
   MostReadableText best;
   best.add_candidate(text_of_real(base), units.all.front().name, 1000);
-  add_candidate_per_unit(base, units, "", 0, parse, best);
+  add_candidate_text_for_each_unit(base, units, "", 0, parse, best);
   return best.text();
 }
 
@@ -360,7 +362,7 @@ Parsed<double> parse_real(const JsonValue& v) {
 }
 
 Parsed<std::uint64_t> parse_count(const JsonValue& v) {
-  const Parsed<Amount> a = parse_amount(v, v.text, kCounts, true, kExpectedInteger);
+  const Parsed<Amount> a = parse_number_and_unit(v, v.text, kCounts, true, kExpectedInteger);
   if (!a.value) return {.wrong = a.wrong};
   const Scaled n = multiply_exactly(a.value->number, a.value->unit->factor);
   if (n.kind == Scaled::Kind::fraction || (a.value->number.negative && n.magnitude != 0)) {
@@ -381,7 +383,7 @@ Parsed<double> parse_nanoseconds(const JsonValue& v) {
 }
 
 Parsed<Duration> parse_duration(const JsonValue& v) {
-  const Parsed<Amount> a = parse_amount(v, v.text, kTimes, false, kExpectedDuration);
+  const Parsed<Amount> a = parse_number_and_unit(v, v.text, kTimes, false, kExpectedDuration);
   if (!a.value) return {.wrong = a.wrong};
   const Scaled n = multiply_exactly(a.value->number, a.value->unit->factor);
   if (n.kind == Scaled::Kind::fraction) {
@@ -403,7 +405,7 @@ Parsed<double> parse_byte_count(const JsonValue& v) {
 }
 
 Parsed<Bytes> parse_bytes(const JsonValue& v) {
-  const Parsed<Amount> a = parse_amount(v, v.text, kSizes, true, kExpectedSize);
+  const Parsed<Amount> a = parse_number_and_unit(v, v.text, kSizes, true, kExpectedSize);
   if (!a.value) return {.wrong = a.wrong};
   const Scaled n = multiply_exactly(a.value->number, a.value->unit->factor);
   if (n.kind == Scaled::Kind::fraction) {
@@ -433,9 +435,9 @@ Parsed<Rate> parse_rate(const JsonValue& v) {
     return {.wrong =
                 wrong_type_error(v, kExpectedRate, fmt::format("did you mean \"{}/s\"?", number))};
   }
-  const Parsed<Amount> a = parse_amount(v, text, kCounts, true, kExpectedRate, ending);
+  const Parsed<Amount> a = parse_number_and_unit(v, text, kCounts, true, kExpectedRate, ending);
   if (!a.value) return {.wrong = a.wrong};
-  const Parsed<double> p = amount_to_double(v, *a.value);
+  const Parsed<double> p = value_in_base_unit(v, *a.value);
   if (!p.value) return {.wrong = p.wrong};
   return {.value = Rate{*p.value / static_cast<double>(per->factor)}};
 }
@@ -469,7 +471,7 @@ std::string text_of(Rate r) {
       const bool same = p.value && *p.value == r;
       return same ? Parsed<double>{.value = amount_per} : Parsed<double>{};
     };
-    add_candidate_per_unit(amount_per, kCounts, per.name, penalty, parse, best);
+    add_candidate_text_for_each_unit(amount_per, kCounts, per.name, penalty, parse, best);
     penalty += 3;
   }
   return best.text();

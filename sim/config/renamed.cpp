@@ -20,7 +20,7 @@ std::string_view take_pointer_segment(std::string_view& pointer) {
   return step;
 }
 
-bool is_wildcard_segment(std::string_view step) { return step.starts_with('<'); }
+bool is_wildcard_segment(std::string_view segment) { return segment.starts_with('<'); }
 
 /// Applies one rename to `pointer`. Returns nullopt unless `pointer` is `name.before` or a
 /// descendant.
@@ -46,17 +46,17 @@ std::optional<std::string> apply_rename(std::string_view pointer, const Renamed&
   return result.append(pointer);
 }
 
-/// Collects the settings in `value` that are set under an alias. `at` is the JSON pointer of
-/// `value`.
-void find_aliased_names(const JsonValue& value, const std::string& at,
-                        std::vector<Renamed>& found) {
+/// Collects the settings in `value` that are set under an alias. `value_pointer` is the JSON
+/// pointer of `value`.
+void find_settings_with_old_names(const JsonValue& value, const std::string& value_pointer,
+                                  std::vector<Renamed>& found) {
   const auto look = [&](const std::string& step, const JsonValue& inner) {
-    std::string pointer = fmt::format("{}/{}", at, step);
+    std::string pointer = fmt::format("{}/{}", value_pointer, step);
     std::string now = with_current_name(pointer, renamed_settings());
     if (now != pointer) {
       found.push_back({std::move(pointer), std::move(now)});
     } else {
-      find_aliased_names(inner, pointer, found);
+      find_settings_with_old_names(inner, pointer, found);
     }
   };
   for (const auto& [name, inner] : value.members) look(escape_pointer_segment(name), inner);
@@ -92,7 +92,7 @@ std::vector<Renamed>& renamed_settings() {
 
 void apply_setting_renames(JsonValue& config, const std::string& file) {
   std::vector<Renamed> found;
-  find_aliased_names(config, "", found);
+  find_settings_with_old_names(config, "", found);
   for (const Renamed& name : found) {
     const std::size_t last = name.before.rfind('/');
     auto& siblings = const_cast<JsonValue*>(value_at(config, name.before.substr(0, last)))->members;

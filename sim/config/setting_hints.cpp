@@ -44,7 +44,7 @@ bool setting_accepts(const FieldRow& row, const JsonValue& value) {
   return row.type.starts_with("duration") && parse_duration(value).value.has_value();
 }
 
-JsonValue empty_object_like(const JsonValue& value) {
+JsonValue empty_object_with_origin_of(const JsonValue& value) {
   JsonValue object = JsonValue::of_object();
   object.line = value.line;
   object.origin = value.origin;
@@ -131,10 +131,10 @@ void SettingHints::expand_short_forms(JsonValue& config, std::string_view pointe
     if (is_choice_with_alternative(find_row(here), next) ||
         (plain &&
          is_choice_with_alternative(find_row(here.substr(0, slash)), here.substr(slash + 1)))) {
-      *at = empty_object_like(*at);  // a new alternative replaces the selected one
+      *at = empty_object_with_origin_of(*at);  // a new alternative replaces the selected one
     } else if (const auto tags = settings_accepting(here, *at); at->is_string() && !tags.empty()) {
       JsonValue word = *at;
-      *at = empty_object_like(*at);
+      *at = empty_object_with_origin_of(*at);
       at->members.emplace_back(tags.front(), std::move(word));
     }
   }

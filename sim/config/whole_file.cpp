@@ -40,11 +40,12 @@ bool path_refers_to_open_file(const std::filesystem::path& path, int file) {
   throw make_write_error(path, error);
 }
 
-void make_folder(const std::filesystem::path& folder, const std::filesystem::path& reported) {
+void make_folder(const std::filesystem::path& folder,
+                 const std::filesystem::path& path_for_errors) {
   if (folder.empty()) return;
   std::error_code error;
   std::filesystem::create_directories(folder, error);
-  if (error) throw_write_error(reported, error.value());
+  if (error) throw_write_error(path_for_errors, error.value());
 }
 
 /// The input files of the current command, by device and inode.

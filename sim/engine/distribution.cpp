@@ -144,28 +144,28 @@ double Distribution::draw_mixture(std::uint64_t bits) const {
   return all.back().of.draw(static_cast<std::uint64_t>((Wide{rest} << 64) / left));
 }
 
-double Distribution::draw_out_of_line(std::uint64_t bits) const {
+double Distribution::draw_slow_path(std::uint64_t random_bits) const {
   switch (kind_) {
     case Kind::mixture:
-      return draw_mixture(bits);
+      return draw_mixture(random_bits);
     case Kind::uniform:
-      return a_ + (b_ - a_) * uniform_unit_interval(bits);
+      return a_ + (b_ - a_) * uniform_unit_interval(random_bits);
     case Kind::lognormal:
-      return std::exp(mu_ + sigma_ * standard_normal(bits));
+      return std::exp(mu_ + sigma_ * standard_normal(random_bits));
     case Kind::pareto:
-      return a_ * std::exp(shardsim::exponential(bits) / b_);
+      return a_ * std::exp(shardsim::exponential(random_bits) / b_);
     case Kind::gamma: {
-      DrawBitGenerator numbers{bits};
+      DrawBitGenerator numbers{random_bits};
       return boost::random::gamma_distribution<double>{1 / (b_ * b_), a_ * b_ * b_}(numbers);
     }
     case Kind::weibull: {
-      DrawBitGenerator numbers{bits};
+      DrawBitGenerator numbers{random_bits};
       return boost::random::weibull_distribution<double>{b_, mu_}(numbers);
     }
     case Kind::poisson: {
       constexpr double kMaxMean = 0x1p56;
       if (a_ > kMaxMean) return a_;
-      DrawBitGenerator numbers{bits};
+      DrawBitGenerator numbers{random_bits};
       return static_cast<double>(
           boost::random::poisson_distribution<std::int64_t, double>{a_}(numbers));
     }
@@ -222,10 +222,10 @@ double draw_sum_of_exponentials(double n, DrawBitGenerator& numbers) {
 
 }  // namespace
 
-double Distribution::draw_sum(std::uint64_t n, std::uint64_t bits) const {
-  if (n == 0) return 0;
-  if (n == 1) return draw(bits);
-  const auto count = static_cast<double>(n);
+double Distribution::draw_sum(std::uint64_t draw_count, std::uint64_t bits) const {
+  if (draw_count == 0) return 0;
+  if (draw_count == 1) return draw(bits);
+  const auto count = static_cast<double>(draw_count);
   switch (kind_) {
     case Kind::constant:
       return count * a_;
@@ -238,18 +238,18 @@ double Distribution::draw_sum(std::uint64_t n, std::uint64_t bits) const {
     case Kind::poisson:
       return poisson(count * a_).draw(bits);
     case Kind::mixture:
-      return draw_mixture_sum(n, bits);
+      return draw_mixture_sum(draw_count, bits);
     default:
-      return draw_approximate_sum(n, bits);
+      return draw_approximate_sum(draw_count, bits);
   }
 }
 
-/// Draws how many of the `n` terms come from each component, then each component's sum.
-double Distribution::draw_mixture_sum(std::uint64_t n, std::uint64_t bits) const {
+/// Draws how many of the `draw_count` terms come from each component, then each component's sum.
+double Distribution::draw_mixture_sum(std::uint64_t draw_count, std::uint64_t bits) const {
   DrawBitGenerator numbers{bits};
   double sum = 0;
   double share_left = 1;
-  auto left = static_cast<std::int64_t>(n);
+  auto left = static_cast<std::int64_t>(draw_count);
   const std::span<const MixturePart> all = parts();
   for (const MixturePart& p : all.first(all.size() - 1)) {
     boost::random::binomial_distribution<std::int64_t, double> values{
@@ -262,15 +262,15 @@ double Distribution::draw_mixture_sum(std::uint64_t n, std::uint64_t bits) const
   return sum + all.back().of.draw_sum(static_cast<std::uint64_t>(left), numbers());
 }
 
-double Distribution::draw_approximate_sum(std::uint64_t n, std::uint64_t bits) const {
+double Distribution::draw_approximate_sum(std::uint64_t draw_count, std::uint64_t bits) const {
   DrawBitGenerator numbers{bits};
   double sum = 0;
   // The tail probabilities of the largest terms are uniform order statistics, whose logarithms are
   // sums of exponential gaps (Rényi, 1953).
   double gaps = 0;
   double tail_probability = 0;
-  std::uint64_t others = n;
-  for (; others > 0 && n - others < kExactLargestValues; --others) {
+  std::uint64_t others = draw_count;
+  for (; others > 0 && draw_count - others < kExactLargestValues; --others) {
     gaps += portable::exponential(numbers()) / static_cast<double>(others);
     tail_probability = std::min(gaps * portable::expm1_over(-gaps), 1 - 0x1p-53);
     sum += upper_quantile(tail_probability);

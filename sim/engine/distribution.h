@@ -65,14 +65,14 @@ class Distribution {
       case Kind::exponential:
         return a_ * shardsim::exponential(bits);
       default:
-        return draw_out_of_line(bits);
+        return draw_slow_path(bits);
     }
   }
 
-  /// Draws the sum of `n` independent values in O(1). For n = 1 it equals draw(bits). Exact except
-  /// for more than four uniform, lognormal, Pareto or Weibull terms; distribution.cpp states the
-  /// error.
-  double draw_sum(std::uint64_t n, std::uint64_t bits) const;
+  /// Draws the sum of `draw_count` independent values in O(1). For one value it equals draw(bits).
+  /// Exact except for more than four uniform, lognormal, Pareto or Weibull terms; distribution.cpp
+  /// states the error.
+  double draw_sum(std::uint64_t draw_count, std::uint64_t bits) const;
 
   // Compatibility aliases.
   static constexpr double kMostCv = kMaxCv;
@@ -82,10 +82,10 @@ class Distribution {
 
  private:
   Distribution(Kind kind, double a, double b);
-  double draw_out_of_line(std::uint64_t bits) const;
+  double draw_slow_path(std::uint64_t random_bits) const;
   double draw_mixture(std::uint64_t bits) const;
-  double draw_mixture_sum(std::uint64_t n, std::uint64_t bits) const;
-  double draw_approximate_sum(std::uint64_t n, std::uint64_t bits) const;
+  double draw_mixture_sum(std::uint64_t draw_count, std::uint64_t bits) const;
+  double draw_approximate_sum(std::uint64_t draw_count, std::uint64_t bits) const;
   double upper_quantile(double tail_probability) const;
   struct Moments {
     double mean{};
@@ -124,11 +124,11 @@ class Durations {
   Duration draw(std::uint64_t bits) const {
     return Duration{round_capped(distribution_.draw(bits), kLongest.count())};
   }
-  /// Draws the sum of `n` independent durations; see Distribution::draw_sum().
-  Duration draw_sum(std::uint64_t n, std::uint64_t bits) const {
-    if (n == 1) [[likely]]
+  /// Draws the sum of `draw_count` independent durations; see Distribution::draw_sum().
+  Duration draw_sum(std::uint64_t draw_count, std::uint64_t bits) const {
+    if (draw_count == 1) [[likely]]
       return draw(bits);
-    return Duration{round_capped(distribution_.draw_sum(n, bits), kLongest.count())};
+    return Duration{round_capped(distribution_.draw_sum(draw_count, bits), kLongest.count())};
   }
   const Distribution& nanoseconds() const { return distribution_; }
   Duration mean() const { return Duration{round_capped(distribution_.mean(), kLongest.count())}; }

@@ -15,13 +15,13 @@ constexpr std::size_t kCrowded = 16;  // mean events per slot from which slots c
 constexpr std::size_t kMaxShiftedEvents = 256;
 constexpr unsigned kNearBits = 3;  // the near-future ring spans 2^kNearBits blocks
 
-unsigned block_bits(std::size_t slots) {
-  return static_cast<unsigned>(std::countr_zero(slots)) - kNearBits;
+unsigned log2_slots_per_calendar_block(std::size_t slot_count) {
+  return static_cast<unsigned>(std::countr_zero(slot_count)) - kNearBits;
 }
 }  // namespace
 
 EventQueue::EventQueue()
-    : block_bits_(block_bits(kMinCalendarSlots)),
+    : block_bits_(log2_slots_per_calendar_block(kMinCalendarSlots)),
       near_end_(kMinCalendarSlots),
       near_(kMinCalendarSlots),
       far_(kBlocks),
@@ -74,20 +74,22 @@ void EventQueue::drain_next_slot() {
   advance_to_slot(slot);
 }
 
-void EventQueue::drain_bucket(Ring& ring, std::size_t at, std::vector<Event>& to) {
-  const std::size_t before = to.size();
-  std::uint32_t count = ring.last[at] & kCount;
-  for (std::uint32_t i = ring.last[at] >> kCountBits; i != kNone; count = Chunk::kEvents) {
+void EventQueue::drain_bucket(Ring& ring, std::size_t bucket_index,
+                              std::vector<Event>& drained_events) {
+  const std::size_t before = drained_events.size();
+  std::uint32_t count = ring.last[bucket_index] & kCount;
+  for (std::uint32_t i = ring.last[bucket_index] >> kCountBits; i != kNone;
+       count = Chunk::kEvents) {
     Chunk& c = chunks_[i];
-    to.insert(to.end(), c.events, c.events + count);
+    drained_events.insert(drained_events.end(), c.events, c.events + count);
     const std::uint32_t next = c.next;
     c.next = free_;
     free_ = i;
     i = next;
   }
-  ring.last[at] = kNone;
-  ring.used[at / 64] &= ~(std::uint64_t{1} << (at % 64));
-  ring.events -= to.size() - before;
+  ring.last[bucket_index] = kNone;
+  ring.used[bucket_index / 64] &= ~(std::uint64_t{1} << (bucket_index % 64));
+  ring.events -= drained_events.size() - before;
 }
 
 void EventQueue::push_far_future_event(const Event& e) {
@@ -189,7 +191,7 @@ void EventQueue::rebuild(unsigned shift, std::size_t slots) {
   }
   near_.last.resize(slots, kNone);
   near_.used.resize(slots / 64);
-  block_bits_ = block_bits(slots);
+  block_bits_ = log2_slots_per_calendar_block(slots);
   shift_ = shift;
   now_ = reached >> shift_;
   near_end_ = (calendar_block_of(now_) + (1U << kNearBits)) << block_bits_;

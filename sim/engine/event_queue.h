@@ -131,8 +131,8 @@ class EventQueue {
   /// Moves calendar slots into the sorted list due_ until it has kAhead events or no slot is left.
   void refill_due_list();
   void drain_next_slot();
-  /// Removes the events of a calendar bucket (slot or block) and appends them to `to`.
-  void drain_bucket(Ring& ring, std::size_t at, std::vector<Event>& to);
+  /// Removes the events of a calendar bucket (slot or block) and appends them to `drained_events`.
+  void drain_bucket(Ring& ring, std::size_t bucket_index, std::vector<Event>& drained_events);
   /// Prefetches the next event chunk of the calendar slot that will be drained next.
   void prefetch_next_chunk() {
     prefetch_chunk_ = chunks_[prefetch_chunk_].next;

@@ -30,15 +30,16 @@ std::byte* FramePool::carve_slab(std::size_t bytes) {
   return last.memory + last.bytes - left_ - bytes;
 }
 
-void* FramePool::allocate_slow(std::size_t steps) {
-  std::size_t size_class = steps;
-  if (steps >= kClasses) {  // joins of thousands of branches need such large blocks
-    const auto doublings = static_cast<std::size_t>(std::bit_width((steps - 1) / kClasses));
+void* FramePool::allocate_frame_slow_path(std::size_t size_in_granules) {
+  std::size_t size_class = size_in_granules;
+  if (size_in_granules >= kClasses) {  // joins of thousands of branches need such large blocks
+    const auto doublings =
+        static_cast<std::size_t>(std::bit_width((size_in_granules - 1) / kClasses));
     SHARDSIM_CHECK(doublings < kLarge, "a frame fits into memory");
-    steps = kClasses << doublings;
+    size_in_granules = kClasses << doublings;
     size_class = kClasses + doublings;
   }
-  if (free_[size_class] == nullptr) add_slab(size_class, steps * kStep);
+  if (free_[size_class] == nullptr) add_slab(size_class, size_in_granules * kStep);
   Block* block = free_[size_class];
   free_[size_class] = next_free_block(block);
   ++in_use_;

@@ -33,7 +33,7 @@ class FramePool {
       ++in_use_;
       return block + 1;
     }
-    return allocate_slow(c);
+    return allocate_frame_slow_path(c);
   }
 
   /// Frees a block from allocate(). The block's header identifies its pool.
@@ -91,7 +91,7 @@ class FramePool {
     std::byte* memory;
     std::size_t bytes;
   };
-  void* allocate_slow(std::size_t steps);
+  void* allocate_frame_slow_path(std::size_t size_in_granules);
   void add_slab(std::size_t size_class, std::size_t block_bytes);
   std::byte* carve_slab(std::size_t bytes);
   static Block* block_in_slab(const Slab& slab, std::size_t i);

@@ -14,14 +14,15 @@ std::string validate_rate_steps(const std::vector<RateStep>& steps) {
   return std::ranges::all_of(steps, none) ? "no step has a rate above 0" : "";
 }
 
-Rate mean_rate(const std::vector<RateStep>& steps, Duration run) {
-  if (run <= Duration{0}) return steps.front().rate;
+Rate mean_rate(const std::vector<RateStep>& steps, Duration run_duration) {
+  if (run_duration <= Duration{0}) return steps.front().rate;
   double events = 0;
-  for (std::size_t i = 0; i < steps.size() && steps[i].at < run; ++i) {
-    const Duration end = i + 1 < steps.size() ? std::min(steps[i + 1].at, run) : run;
+  for (std::size_t i = 0; i < steps.size() && steps[i].at < run_duration; ++i) {
+    const Duration end =
+        i + 1 < steps.size() ? std::min(steps[i + 1].at, run_duration) : run_duration;
     events += steps[i].rate.per_second * static_cast<double>((end - steps[i].at).count());
   }
-  return Rate{events / static_cast<double>(run.count())};
+  return Rate{events / static_cast<double>(run_duration.count())};
 }
 
 }  // namespace shardsim

@@ -28,8 +28,8 @@ struct RateSteps {
 /// Returns an error message if the steps are invalid, else an empty string.
 std::string validate_rate_steps(const std::vector<RateStep>& steps);
 
-/// The mean rate over [0, run). Requires steps that pass validate_rate_steps().
-Rate mean_rate(const std::vector<RateStep>& steps, Duration run);
+/// The mean rate over [0, run_duration). Requires steps that pass validate_rate_steps().
+Rate mean_rate(const std::vector<RateStep>& steps, Duration run_duration);
 
 // Compatibility aliases.
 inline std::string objection_to(const std::vector<RateStep>& s) { return validate_rate_steps(s); }

@@ -52,11 +52,11 @@ void run_on_threads(std::size_t threads, const std::function<void(std::size_t)>&
   if (first) std::rethrow_exception(first);
 }
 
-void run_tasks_in_parallel(std::size_t tasks, std::size_t jobs,
+void run_tasks_in_parallel(std::size_t task_count, std::size_t max_threads,
                            const std::function<void(std::size_t)>& work) {
   std::atomic<std::size_t> next{0};
-  run_on_threads(std::min(tasks, effective_thread_count(jobs)), [&](std::size_t) {
-    for (std::size_t i = next++; i < tasks; i = next++) work(i);
+  run_on_threads(std::min(task_count, effective_thread_count(max_threads)), [&](std::size_t) {
+    for (std::size_t i = next++; i < task_count; i = next++) work(i);
   });
 }
 

@@ -14,8 +14,9 @@ std::size_t effective_thread_count(std::size_t requested);
 /// shared counter. Rethrows the first exception of any call.
 void run_on_threads(std::size_t threads, const std::function<void(std::size_t)>& work);
 
-/// Calls `work(0)` to `work(tasks - 1)` on effective_thread_count(jobs) threads and waits for all.
-void run_tasks_in_parallel(std::size_t tasks, std::size_t jobs,
+/// Calls `work(0)` to `work(task_count - 1)` on effective_thread_count(max_threads) threads and
+/// waits for all.
+void run_tasks_in_parallel(std::size_t task_count, std::size_t max_threads,
                            const std::function<void(std::size_t)>& work);
 
 // Compatibility aliases.

@@ -47,11 +47,11 @@ struct Hotspot {
   std::function<std::string(std::size_t)> name_of{};
 };
 
-void describe_loads(const Hotspot& h, MetricSink& sink) {
+void describe_load_distribution(const Hotspot& hotspot, MetricSink& sink) {
   std::vector<double> x;
-  for (std::size_t i = 0; i < h.loads.size(); ++i) {
-    const double w = h.weights.empty() ? 1 : h.weights[i];
-    x.push_back(w > 0 ? h.loads[i] / w : kUnknown);
+  for (std::size_t i = 0; i < hotspot.loads.size(); ++i) {
+    const double w = hotspot.weights.empty() ? 1 : hotspot.weights[i];
+    x.push_back(w > 0 ? hotspot.loads[i] / w : kUnknown);
   }
   const bool listed = x.size() <= kMaxListedLoads;
   if (!listed) {
@@ -65,7 +65,7 @@ void describe_loads(const Hotspot& h, MetricSink& sink) {
   }
   sink.text("loads_by", listed ? "id" : "quantile",
             "Layout of `loads`: one entry per id, or 1,000 ascending quantiles.");
-  sink.numbers("loads", x, h.load_meaning);
+  sink.numbers("loads", x, hotspot.load_meaning);
 }
 
 void describe_most_loaded_entries(const std::vector<HottestEntry>& hottest,
@@ -125,7 +125,7 @@ void describe_hotspot(const Hotspot& h, MetricSink& sink) {
     hottest.push_back({hot.index, h.name_of ? h.name_of(hot.index) : "", hot.x, hot.share});
   }
   describe_most_loaded_entries(hottest, h.load_meaning, h.in_percent, h.labels, sink);
-  describe_loads(h, sink);
+  describe_load_distribution(h, sink);
 }
 
 struct NodeLoads {

@@ -52,8 +52,9 @@ void describe_duration_distribution(const KaplanMeier& times, bool all_requests,
   called("max");
 }
 
-void describe_latency_breakdown(const PartsByLatency& parts, double q, MetricSink& sink) {
-  const PartsByLatency::Means m = parts.mean_parts_above(q);
+void describe_latency_breakdown(const PartsByLatency& parts, double latency_quantile,
+                                MetricSink& sink) {
+  const PartsByLatency::Means m = parts.mean_parts_above(latency_quantile);
   sink.number("client_wait", m[0] * 1e-3,
               "Client-side wait, from the intended start to the first send.");
   sink.number("network", m[1] * 1e-3, "Network time, in transit and at interfaces.");

@@ -33,17 +33,18 @@ std::vector<Visibility::Bucket> isotonic_fit(const std::vector<Visibility::Bucke
   return pools;
 }
 
-double write_visibility_probability_at(const std::vector<Visibility::Bucket>& pools, Duration t) {
+double write_visibility_probability_at(const std::vector<Visibility::Bucket>& age_buckets,
+                                       Duration time_since_write) {
   double seen = kUnknown;
-  for (const Visibility::Bucket& p : pools) {
-    if (p.first <= t) seen = ratio(p.saw, p.reads);
+  for (const Visibility::Bucket& p : age_buckets) {
+    if (p.first <= time_since_write) seen = ratio(p.saw, p.reads);
   }
   return seen;
 }
 
-double time_to_write_visibility_us(const std::vector<Visibility::Bucket>& pools,
+double time_to_write_visibility_us(const std::vector<Visibility::Bucket>& age_buckets,
                                    double probability) {
-  for (const Visibility::Bucket& p : pools) {
+  for (const Visibility::Bucket& p : age_buckets) {
     if (ratio(p.saw, p.reads) >= probability) return microseconds(p.first);
   }
   return kUnknown;
@@ -57,26 +58,28 @@ constexpr std::size_t kMaxListedRebalances = 100;
 std::uint64_t unsigned_byte_count(Bytes b) { return static_cast<std::uint64_t>(b.count); }
 
 /// Describes the fields shared by each listed rebalance operation and by the total.
-void describe_rebalance_amounts(const RebalanceOperation& o, MetricSink& sink) {
-  sink.number("keys_moved", o.keys, "Key replicas that moved to another node.");
-  sink.integer("planned_bytes", unsigned_byte_count(o.bytes_planned), "Bytes planned to move.");
-  sink.integer("moved_bytes", unsigned_byte_count(o.bytes_moved), "Bytes moved.");
+void describe_rebalance_data_movement(const RebalanceOperation& rebalance, MetricSink& sink) {
+  sink.number("keys_moved", rebalance.keys, "Key replicas that moved to another node.");
+  sink.integer("planned_bytes", unsigned_byte_count(rebalance.bytes_planned),
+               "Bytes planned to move.");
+  sink.integer("moved_bytes", unsigned_byte_count(rebalance.bytes_moved), "Bytes moved.");
   sink.called("the bytes moved", "", "bytes moved");
-  sink.integer("chunks", o.chunks, "Chunks transferred.");
-  sink.integer("retries", o.retries, "Chunks resent after a crash.");
-  sink.integer("most_at_once", o.most_at_once, "Peak number of nodes sending concurrently.");
+  sink.integer("chunks", rebalance.chunks, "Chunks transferred.");
+  sink.integer("retries", rebalance.retries, "Chunks resent after a crash.");
+  sink.integer("most_at_once", rebalance.most_at_once,
+               "Peak number of nodes sending concurrently.");
   sink.called("the peak number of concurrent senders");
-  sink.integer("moves", o.moves, "Partition replicas moved by a planner.");
+  sink.integer("moves", rebalance.moves, "Partition replicas moved by a planner.");
   sink.called("the number of moves");
-  sink.integer("repeated_moves", o.repeated,
+  sink.integer("repeated_moves", rebalance.repeated,
                "Moves of a replica that had arrived at the source node within repeat_window.");
   sink.called("the number of repeated moves");
   sink.integer(
-      "returned_moves", o.returned,
+      "returned_moves", rebalance.returned,
       "Moves to a node that had given up a replica of that partition within repeat_window.");
   sink.called("the number of reversed moves");
-  sink.integer("splits", o.splits, "Partition splits.");
-  sink.integer("merges", o.merges, "Merges of adjacent partitions.");
+  sink.integer("splits", rebalance.splits, "Partition splits.");
+  sink.integer("merges", rebalance.merges, "Merges of adjacent partitions.");
 }
 
 RebalanceOperation sum_of_rebalances(const std::vector<RebalanceOperation>& operations) {
@@ -267,7 +270,7 @@ void describe_rebalance(const MetricsInput& input, MetricSink& sink) {
   sink.called("the share of replicas moved", "", "replicas moved");
   sink.number("least_over_all", all.least_fraction,
               "Lower bound on keys_moved_over_all for any placement under the same changes.");
-  describe_rebalance_amounts(all, sink);
+  describe_rebalance_data_movement(all, sink);
   sink.number("duration_s", total_rebalance_s(done, recorder.end()),
               "Total duration of all rebalance operations; infinite if an unfinished one has "
               "already lasted longer than every finished one.",
@@ -305,7 +308,7 @@ void describe_rebalance(const MetricsInput& input, MetricSink& sink) {
                     "Lower bound on keys_moved_fraction for any placement under the same change.",
                     kFraction);
         sink.called("the minimum share of keys to move", "least to move");
-        describe_rebalance_amounts(o, sink);
+        describe_rebalance_data_movement(o, sink);
         sink.integer("flows", o.flows, "Pairs of nodes between which data moved.");
         sink.map(
             "p99_us", "<operation>", kinds,

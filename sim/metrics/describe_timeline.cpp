@@ -7,9 +7,10 @@
 namespace shardsim {
 namespace {
 
-/// Describes the timeline, summed over the operations with indices in [first, last).
-void describe_timeline_columns(const Timeline& t, std::size_t first, std::size_t last,
-                               MetricSink& sink) {
+/// Describes the timeline, summed over the operations with indices in [first_operation,
+/// end_operation).
+void describe_timeline_columns(const Timeline& timeline, std::size_t first_operation,
+                               std::size_t end_operation, MetricSink& sink) {
   std::vector<std::uint64_t> offered;
   std::vector<std::uint64_t> completed;
   std::vector<std::uint64_t> failed;
@@ -17,10 +18,10 @@ void describe_timeline_columns(const Timeline& t, std::size_t first, std::size_t
   std::vector<double> p50;
   std::vector<double> p99;
   std::uint64_t present = 0;
-  for (std::size_t row = 0; row < t.rows(); ++row) {
+  for (std::size_t row = 0; row < timeline.rows(); ++row) {
     Timeline::Cell sum;
-    for (std::size_t o = first; o < last; ++o) {
-      const Timeline::Cell& c = t.at(row, OperationId{static_cast<std::uint8_t>(o)});
+    for (std::size_t o = first_operation; o < end_operation; ++o) {
+      const Timeline::Cell& c = timeline.at(row, OperationId{static_cast<std::uint8_t>(o)});
       sum.offered += c.offered;
       sum.completed += c.completed;
       sum.failed += c.failed;
@@ -31,9 +32,10 @@ void describe_timeline_columns(const Timeline& t, std::size_t first, std::size_t
     failed.push_back(sum.failed);
     in_flight.push_back(present);
     const auto percentile = [&](double q) {
-      return last - first == 1
-                 ? t.percentile(row, row + 1, OperationId{static_cast<std::uint8_t>(first)}, q)
-                 : t.percentile(row, row + 1, q);
+      return end_operation - first_operation == 1
+                 ? timeline.percentile(row, row + 1,
+                                       OperationId{static_cast<std::uint8_t>(first_operation)}, q)
+                 : timeline.percentile(row, row + 1, q);
     };
     p50.push_back(microseconds(percentile(0.5)));
     p99.push_back(microseconds(percentile(0.99)));

@@ -108,9 +108,9 @@ std::uint64_t PartsByLatency::count() const {
   return n;
 }
 
-PartsByLatency::Means PartsByLatency::mean_parts_above(double q) const {
+PartsByLatency::Means PartsByLatency::mean_parts_above(double latency_quantile) const {
   Means means{};
-  const double wanted = (1 - q) * static_cast<double>(count());
+  const double wanted = (1 - latency_quantile) * static_cast<double>(count());
   double left = wanted;
   for (std::size_t b = buckets_.size(); b-- > 0 && left > 0;) {
     const Sums& s = buckets_[b];

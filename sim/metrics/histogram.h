@@ -128,9 +128,9 @@ class PartsByLatency {
   /// The means of the six latency components in nanoseconds, in the order of LatencyParts; all 0 if
   /// there are no requests.
   using Means = std::array<double, 6>;
-  /// The mean breakdown of the requests above the `q` latency quantile. The bucket that contains
-  /// the quantile is counted pro rata. mean_parts_above(0) is exact.
-  Means mean_parts_above(double q) const;
+  /// The mean breakdown of the requests above the `latency_quantile` latency quantile. The bucket
+  /// that contains the quantile is counted pro rata. mean_parts_above(0) is exact.
+  Means mean_parts_above(double latency_quantile) const;
 
  private:
   static constexpr std::size_t kMerged = 16;

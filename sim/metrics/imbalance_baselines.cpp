@@ -137,17 +137,18 @@ std::vector<DomainClass> domain_classes_of(std::span<const double> weights,
   return domains;
 }
 
-/// Bisects for the smallest load per unit of weight, at least `from`, for which `fits` is true.
-/// Errs low, by a relative 1e-12 at most, so the result remains a lower bound.
+/// Bisects for the smallest load per unit of weight, at least `search_start`, for which
+/// `is_feasible` is true. Errs low, by a relative 1e-12 at most, so the result remains a lower
+/// bound.
 template <class Fits>
-double min_feasible_load_per_weight(double from, const Fits& fits) {
-  if (fits(from)) return from;
-  double low = from;
-  double high = 2 * from;
-  for (; !fits(high); high *= 2) low = high;
+double min_feasible_load_per_weight(double search_start, const Fits& is_feasible) {
+  if (is_feasible(search_start)) return search_start;
+  double low = search_start;
+  double high = 2 * search_start;
+  for (; !is_feasible(high); high *= 2) low = high;
   for (int i = 0; i < 60 && high - low > 1e-13 * high; ++i) {
     const double half = (low + high) / 2;
-    (fits(half) ? high : low) = half;
+    (is_feasible(half) ? high : low) = half;
   }
   return low;
 }
@@ -196,9 +197,9 @@ class PigeonholeBound {
                   double replicas)
       : loads_(loads), domains_(domains), replicas_(replicas) {}
 
-  /// The largest pigeonhole bound over many hot-key counts m; `from` if none is larger.
-  double max_pigeonhole_bound(double from) const {
-    double max_bound = from;
+  /// The largest pigeonhole bound over many hot-key counts m; `known_bound` if none is larger.
+  double max_pigeonhole_bound(double known_bound) const {
+    double max_bound = known_bound;
     const auto try_keys = [&](double m) {
       if (m > loads_.key_count()) return;
       max_bound = min_feasible_load_per_weight(

@@ -51,13 +51,13 @@ constexpr Unit kUnits[] = {
 
 // Infers a metric's unit from the suffix of its name, or else of its enclosing objects.
 std::string_view infer_metric_unit(const std::vector<std::string>& path,
-                                   std::string_view otherwise) {
+                                   std::string_view default_unit) {
   for (auto part = path.rbegin(); part != path.rend(); ++part) {
     for (const Unit& u : kUnits) {
       if (part->ends_with(u.suffix)) return u.unit;
     }
   }
-  return otherwise;
+  return default_unit;
 }
 
 }  // namespace

@@ -18,17 +18,18 @@ namespace {
 // previous one, would look as if all requests completed within the longest latency seen so far.
 // Does not truncate if fewer than 10 requests are at risk, since that may be sampling noise.
 template <class Steps>
-void truncate_heavily_censored_tail(Steps& steps, std::uint64_t all) {
+void truncate_heavily_censored_tail(Steps& survival_steps, std::uint64_t request_count) {
   constexpr double kMaxWeight = 4 + 1e-9;
   constexpr std::uint64_t kMinAtRisk = 10;
   double survival = 1;  // survival function after the steps so far
-  std::uint64_t at_risk = all;
-  for (auto s = steps.begin(); s != steps.end(); ++s) {
+  std::uint64_t at_risk = request_count;
+  for (auto s = survival_steps.begin(); s != survival_steps.end(); ++s) {
     survival *= static_cast<double>(at_risk - s->ended) / static_cast<double>(at_risk);
     at_risk -= s->ended + s->open;
     if (at_risk < kMinAtRisk) return;
-    if (survival * static_cast<double>(all) <= kMaxWeight * static_cast<double>(at_risk)) continue;
-    steps.erase(std::next(s), steps.end());
+    if (survival * static_cast<double>(request_count) <= kMaxWeight * static_cast<double>(at_risk))
+      continue;
+    survival_steps.erase(std::next(s), survival_steps.end());
     return;
   }
 }

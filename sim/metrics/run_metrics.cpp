@@ -66,11 +66,11 @@ TimelineRowRange timeline_rows_in_measurement_window(const Json& metrics) {
 /// Whether the batch means look stationary: their coefficient of variation is below 1. After a
 /// crash, one batch may be a hundred times the others, which says nothing about the variance
 /// between runs.
-bool batches_look_stationary(const std::vector<double>& parts) {
-  const auto n = static_cast<double>(parts.size());
-  const double mean = std::accumulate(parts.begin(), parts.end(), 0.0) / n;
+bool are_batch_means_stationary(const std::vector<double>& batch_means) {
+  const auto n = static_cast<double>(batch_means.size());
+  const double mean = std::accumulate(batch_means.begin(), batch_means.end(), 0.0) / n;
   double squares = 0;
-  for (const double p : parts) squares += (p - mean) * (p - mean);
+  for (const double p : batch_means) squares += (p - mean) * (p - mean);
   return std::sqrt(squares / (n - 1)) < mean;
 }
 
@@ -86,7 +86,7 @@ std::vector<double> latency_batch_means(const Json& column, TimelineRowRange row
     if (!std::isfinite(value)) return {};
     all[i / length] += value / static_cast<double>(length);
   }
-  return batches_look_stationary(all) ? all : std::vector<double>{};
+  return are_batch_means_stationary(all) ? all : std::vector<double>{};
 }
 
 }  // namespace
@@ -94,7 +94,7 @@ std::vector<double> latency_batch_means(const Json& column, TimelineRowRange row
 Batches latency_batches(const Json& metrics) {
   Batches all;
   if (!metrics.contains("timeline") || !metrics.contains("window"))
-    return all;  // a study has no timeline
+    return all;  // only the result of a single simulation has a timeline
   const TimelineRowRange rows = timeline_rows_in_measurement_window(metrics);
   const auto add = [&](const std::string& whose, const std::string& columns) {
     for (const char* percentile : {"p50", "p99"}) {

@@ -22,11 +22,11 @@ std::uint64_t weighted_count(std::uint64_t n, double weight) {
 
 }  // namespace
 
-Samples::Counts Samples::counts_of(const OperationRecord& r) {
-  Counts counts{.offered = static_cast<double>(r.offered),
-                .failed = static_cast<double>(r.failed()),
+Samples::Counts Samples::counts_of(const OperationRecord& record) {
+  Counts counts{.offered = static_cast<double>(record.offered),
+                .failed = static_cast<double>(record.failed()),
                 .latencies = {}};
-  for (const Histogram::Bucket& b : r.latency.buckets()) {
+  for (const Histogram::Bucket& b : record.latency.buckets()) {
     counts.latencies.emplace_back(static_cast<std::uint32_t>(latency_buckets::of(b.first)),
                                   static_cast<std::uint32_t>(b.count));
   }

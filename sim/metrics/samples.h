@@ -29,7 +29,7 @@ class Samples {
     double failed{};
     std::vector<std::pair<std::uint32_t, std::uint32_t>> latencies;  ///< sparse (bucket, count)
   };
-  static Counts counts_of(const OperationRecord& r);
+  static Counts counts_of(const OperationRecord& record);
   /// The cumulative counts of every operation at some time within a sample.
   using Snapshot = std::vector<Counts>;
 

@@ -64,11 +64,12 @@ void Timeline::merge_row_pairs() {
   row_first_ = row_end_ = Time{};  // invalidate the cached row
 }
 
-void Timeline::record_utilization(Time from, Time to, double largest, double mean) {
+void Timeline::record_utilization(Time from, Time to, double max_utilization,
+                                  double mean_utilization) {
   if (to <= from) return;
   RowUtilization& u = utilizations_[row_of(from)];
-  u.largest = std::max(u.largest, largest);
-  u.mean_times_ns += mean * static_cast<double>((to - from).count());
+  u.largest = std::max(u.largest, max_utilization);
+  u.mean_times_ns += mean_utilization * static_cast<double>((to - from).count());
   u.ns += (to - from).count();
 }
 
@@ -108,18 +109,18 @@ std::optional<double> Timeline::mean_utilisation(std::size_t row) const {
 }
 
 std::optional<Duration> Timeline::percentile(std::size_t first_row, std::size_t end_row,
-                                             OperationId operation, double q) const {
-  return percentile(first_row, end_row, operation.index(), operation.index() + 1, q);
+                                             OperationId operation, double quantile) const {
+  return percentile(first_row, end_row, operation.index(), operation.index() + 1, quantile);
 }
 
 std::optional<Duration> Timeline::percentile(std::size_t first_row, std::size_t end_row,
-                                             double q) const {
-  return percentile(first_row, end_row, 0, operations_, q);
+                                             double quantile) const {
+  return percentile(first_row, end_row, 0, operations_, quantile);
 }
 
 std::optional<Duration> Timeline::percentile(std::size_t first_row, std::size_t end_row,
                                              std::size_t first_op, std::size_t last_op,
-                                             double q) const {
+                                             double quantile) const {
   std::vector<std::uint64_t> counts(kBuckets);
   std::uint64_t all_completed = 0;
   std::uint64_t completed = 0;  // completed requests with a recorded latency
@@ -149,7 +150,7 @@ std::optional<Duration> Timeline::percentile(std::size_t first_row, std::size_t 
     if (counts_here && o.bucket >= buckets) failed += o.requests;
   }
   if (completed + failed == 0) return std::nullopt;
-  const std::uint64_t rank = percentile_rank(q, completed + failed);
+  const std::uint64_t rank = percentile_rank(quantile, completed + failed);
   if (rank > completed) return kForever;
   std::uint64_t seen = 0;
   std::size_t b = 0;

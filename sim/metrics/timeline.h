@@ -49,7 +49,7 @@ class Timeline {
   }
   /// Records the maximum and mean CPU utilization across nodes for [from, to), which must lie
   /// within one row.
-  void record_utilization(Time from, Time to, double largest, double mean);
+  void record_utilization(Time from, Time to, double max_utilization, double mean_utilization);
 
   /// Scales the counts of a sampled run up to the full run. A row that was skipped entirely gets
   /// the expected request count and no latencies. In-flight counts are preserved.
@@ -76,9 +76,10 @@ class Timeline {
   /// requests that started in these rows, were still in flight at the end of the run and were older
   /// than every completed latency. Returns nullopt if there are no such requests.
   std::optional<Duration> percentile(std::size_t first_row, std::size_t end_row,
-                                     OperationId operation, double q) const;
+                                     OperationId operation, double quantile) const;
   /// A latency percentile over the requests of all operations in rows [first_row, end_row).
-  std::optional<Duration> percentile(std::size_t first_row, std::size_t end_row, double q) const;
+  std::optional<Duration> percentile(std::size_t first_row, std::size_t end_row,
+                                     double quantile) const;
   /// The maximum CPU utilization of any node in this row; nullopt if none was recorded.
   std::optional<double> max_node_utilization(std::size_t row) const;
   /// The time-weighted mean CPU utilization of all nodes in this row.
@@ -124,7 +125,8 @@ class Timeline {
     return cells_[row * operations_ + operation.index()];
   }
   std::optional<Duration> percentile(std::size_t first_row, std::size_t end_row,
-                                     std::size_t first_op, std::size_t last_op, double q) const;
+                                     std::size_t first_op, std::size_t last_op,
+                                     double quantile) const;
 
   std::size_t operations_;
   Duration interval_;
