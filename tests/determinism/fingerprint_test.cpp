@@ -152,7 +152,7 @@ std::map<std::string, std::string> fingerprints_of_every_nth(std::size_t step) {
   return fingerprints(configs);
 }
 
-TEST(FingerprintSlow, OfEveryBuiltInScenarioMatchesStoredHash) {
+TEST(FingerprintSlow, ResultsOfEveryBuiltInScenarioMatchStoredHashes) {
   const std::map<std::string, std::string> found = fingerprints_of_every_nth(1);
   for (const auto& [name, set] : kShortened) EXPECT_TRUE(found.contains(name)) << name;
   if (std::getenv("SHARDSIM_WRITE_FINGERPRINTS") != nullptr) {
@@ -164,7 +164,7 @@ TEST(FingerprintSlow, OfEveryBuiltInScenarioMatchesStoredHash) {
 }
 
 // Sanitizer builds are slow, so they set SHARDSIM_EVERY_NTH_CONFIG to run fewer configs.
-TEST(Fingerprint, OfEveryFourthScenarioMatchesStoredHash) {
+TEST(Fingerprint, ResultsOfEveryFourthScenarioMatchStoredHashes) {
   const char* const nth = std::getenv("SHARDSIM_EVERY_NTH_CONFIG");
   const std::map<std::string, std::string> found =
       fingerprints_of_every_nth(nth == nullptr ? 4 : std::stoul(nth));

@@ -44,7 +44,7 @@ TEST(ModelVersion, IsBumpedWhenFingerprintsChange) {
          "tests/determinism/model_versions.txt.";
 }
 
-TEST(ModelVersion, HasALineForEachVersionInOrder) {
+TEST(ModelVersion, VersionHistoryIsNumberedConsecutively) {
   const auto versions = model_versions();
   for (std::size_t i = 1; i < versions.size(); ++i) {
     EXPECT_EQ(versions[i].first, versions[i - 1].first + 1);

@@ -34,7 +34,7 @@ TEST(Interface, EveryPublicHeaderHasAnExampleProgram) {
   for (const std::string& header : headers) EXPECT_TRUE(used.contains(header)) << header;
 }
 
-TEST(PublishedFigures, DocumentedCountMatchesConfigs) {
+TEST(PublishedFigures, ReadmeStatesHowManyPublishedValuesTheConfigsCite) {
   std::size_t figures = 0;
   for (const auto& file : tidy::read_tree({"configs"}, {".json"})) {
     if (file.path.ends_with(".schema.json")) continue;

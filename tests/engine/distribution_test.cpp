@@ -18,7 +18,7 @@ namespace {
 // Random-bit inputs: the extreme values and some between them.
 constexpr std::array<std::uint64_t, 5> kBits{0, 1, UINT64_MAX / 2, UINT64_MAX - 1, UINT64_MAX};
 
-TEST(Draws, ExtremeParametersAreCappedAtDocumentedMax) {
+TEST(Draws, DurationsAndSizesAreCappedForExtremeParameters) {
   for (const Distribution& wild :
        {Distribution::pareto(1, 1e-300), Distribution::pareto(1e18, 0.01),
         Distribution::exponential(1e300), Distribution::lognormal(1e18, 1e200),
@@ -37,7 +37,7 @@ TEST(Draws, ExtremeParametersAreCappedAtDocumentedMax) {
   }
 }
 
-TEST(Draws, ValuesBelowCapAreRounded) {
+TEST(Draws, DurationsAreRoundedToTheNearestNanosecond) {
   EXPECT_EQ(Durations{Distribution::constant(1.5)}.draw(0), Duration{2});
   EXPECT_EQ(Durations{Distribution::constant(1.4)}.draw(0), Duration{1});
   const auto longest = static_cast<double>(Durations::kLongest.count());
@@ -94,7 +94,7 @@ TEST(Mixtures, SamplesMatchMixtureCdf) {
   }
 }
 
-TEST(Mixtures, BoundaryBitsMapToComponentExtremes) {
+TEST(Mixtures, ExtremeRandomInputsYieldEachComponentsMinAndMax) {
   const auto two = Distribution::mixture(
       {{0.5, Distribution::uniform(1, 2)}, {0.5, Distribution::uniform(3, 4)}});
   constexpr std::uint64_t kHalf = std::uint64_t{1} << 63;

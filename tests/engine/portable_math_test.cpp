@@ -46,7 +46,7 @@ TEST(PortableMath, ExponentialIsWithinTwoUnitsInTheLastPlace) {
   EXPECT_EQ(portable::exp(1e9), std::numeric_limits<double>::infinity());
 }
 
-TEST(PortableMath, HelpersArePreciseNearZero) {
+TEST(PortableMath, Log1pAndExpm1RatiosArePreciseNearZero) {
   for (const double t : {1e-300, 1e-17, 1e-12, 1e-9, 1e-6, 1e-3, 0.3}) {
     for (const double sign : {1.0, -1.0}) {
       const long double x = sign * t;

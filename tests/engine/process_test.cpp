@@ -83,7 +83,7 @@ TEST(Join, ResumesAtKthOfNRepliesAndKeepsReplyOrder) {
   EXPECT_EQ(s.frames().blocks_in_use(), 0u);
 }
 
-TEST(Join, BranchesKeepRunningAfterTimeout) {
+TEST(Join, ForkedProcessesKeepRunningAfterQuorumWaitTimesOut) {
   Simulation s;
   Waited w;
   wait_for(s, {30ns, 40ns}, 1, 25ns, w);
@@ -177,7 +177,7 @@ Process wait_for_unreachable_quorum(Simulation& s, bool refusing, Waited& out) {
   out.how = co_await join.first();
   out.when = s.now();
 }
-TEST(Join, QuorumWaitIsAbandonedWhenLastBranchReportsWithoutQuorum) {
+TEST(Join, QuorumWaitIsAbandonedWhenLastReplyLeavesQuorumUnmet) {
   for (const bool refusing : {false, true}) {
     Simulation s;
     Waited w;

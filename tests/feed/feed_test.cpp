@@ -97,7 +97,7 @@ class Readers final : public RunObserver {
   std::vector<std::uint64_t> shown;
 };
 
-TEST(Feed, MostFollowedSettingCapsWritesToOneTimeline) {
+TEST(Feed, FolloweeLimitCapsWritesToOneTimeline) {
   const InFreshFolder folder{"follows_everybody"};
   std::ofstream graph{"graph.csv"};
   for (int user = 1; user <= 1000; ++user) graph << "reader," << user << '\n';
@@ -113,7 +113,7 @@ TEST(Feed, MostFollowedSettingCapsWritesToOneTimeline) {
 
 // With a million equally active users, the most followed would not post without `watch`. The
 // 200,000 followers mean 50,000 timeline writes of 1 us on each of four single-core nodes.
-TEST(Feed, ReportsDeliveryLagOfWatchedUser) {
+TEST(Feed, ReportsTimeForATrackedUsersPostToReachAllFollowers) {
   const auto watched = [](const std::string& feed) {
     return metrics_of(feed, R"("duration": "2s", "cluster": { "nodes": 4, "node": { "servers": 1,
         "service": { "put": "1us", "multi_put": "1us", "write_kib": "0s", "coordinate": "0s" } } },
@@ -132,7 +132,7 @@ TEST(Feed, ReportsDeliveryLagOfWatchedUser) {
   EXPECT_TRUE(watched("")["followers"].is_null());
 }
 
-TEST(Feed, SelectsWatchedUserByNameInGraphFile) {
+TEST(Feed, UserToTrackCanBeSelectedByNameFromGraphFile) {
   const InFreshFolder folder{"watched"};
   std::ofstream{"graph.txt"} << "ann bob\nann cid\nann dan\nbob ann\ncid bob\ndan bob\n";
   const Json ann = metrics_of(R"("graph": { "file": "graph.txt" }, "watch": { "name": "ann" })",
@@ -188,7 +188,7 @@ class TimelineChecker final : public RunObserver {
   std::map<std::uint64_t, std::uint64_t> newest_;
 };
 
-TEST(Feed, RateBasedFanOutShowsNewestPost) {
+TEST(Feed, TimelinesShowNewestPostAtEveryPushPullThreshold) {
   const InFreshFolder folder{"same_by_rates"};
   const SmallWorld world;
   const auto graph = read_edge_list("graph.csv", "graph.csv", &xxhash_of_name);

@@ -111,14 +111,14 @@ TEST_P(PowerLaws, GeneratedGraphsMatchDegreeFormulaWithoutDuplicateEdges) {
   }
 }
 
-TEST(PowerLaw, CountsFollowersAmongTheFirstUsers) {
+TEST(PowerLaw, FollowerCountBelowAUserIdMatchesBruteForce) {
   for (const std::uint64_t users : {1U, 2U, 64U, 997U, 1'001U}) {
     const auto graph = make_power_law({2.1, 0.5}, users);
     EXPECT_EQ(first_miscounted_user(*graph), users);
   }
 }
 
-TEST(PowerLaw, HoldsAHundredMillionFollowersInLittleMemory) {
+TEST(PowerLaw, SupportsAUserWithAHundredMillionFollowers) {
   const auto graph = make_power_law({2.276, 0.2}, 500'000'000);
   EXPECT_EQ(graph->followers(0), 100'000'000u);
   const std::uint64_t follower = graph->follower(0, 99'999'999);

@@ -43,7 +43,7 @@ TEST(Fit, WritesAConfigWhoseRunRanksShardKeys) {
   EXPECT_TRUE(has(run.out, "Best by max throughput")) << run.out;  // names the best shard key
 }
 
-TEST(Fit, StatesItsAssumptionsAndQuotesCommands) {
+TEST(Fit, PrintsAssumptionsAndShellQuotesSuggestedCommands) {
   const InFreshFolder folder{"fit_assumptions"};
   write("orders.csv", orders());
   const Spoken fitted = say({"fit", "orders.csv", "-o", "my orders.json"});
@@ -107,7 +107,7 @@ TEST(Run, NeverOverwritesItsConfigOrInputData) {
   EXPECT_EQ(std::filesystem::file_size("orders.csv"), orders().size());
 }
 
-TEST(Fit, AsksForTheSystemIfColumnsAreInconclusive) {
+TEST(Fit, RequiresSystemFlagIfColumnNamesDoNotRevealTheSystemType) {
   const InFreshFolder folder{"fit_unknown"};
   write("rows.csv", orders("when,who,n\n"));
   const Spoken asked = say({"fit", "rows.csv"});

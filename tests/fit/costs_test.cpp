@@ -90,7 +90,7 @@ TEST(LearnCosts, CalibrationSeparatesPerRequestPerRecordAndBackgroundCpuTime) {
 
 // Writes are always a third of the requests. The service time is 90 us for reads and 120 us for
 // writes, and the server reports all but 60 us of each, which go to networking.
-TEST(LearnCosts, CalibrationSeparatesReadAndWriteServiceTimesByReportedTimes) {
+TEST(LearnCosts, CalibrationSeparatesReadAndWriteServiceTimesUsingServerTimings) {
   std::vector<MeasuredSpan> spans;
   for (const double requests : {9000.0, 18000.0, 27000.0, 36000.0}) {
     const MeasuredWork reads{requests * 2, requests * 2, 0, requests * 2 * 30e-6};
@@ -270,7 +270,7 @@ double cost_in(const std::string& config) {
 
 // The log's latencies are random: its mean service time has a standard error of about 1%, and the
 // test allows ten times that.
-TEST(FitCosts, ReadsTheFilesThatDatabasesAndTheirToolsWrite) {
+TEST(FitCosts, CalibratesServiceTimeFromRedisPostgresAndNodeExporterOutput) {
   const InFreshFolder folder{"fit_costs"};
   write_table("table.csv");
   write_info("info.txt");
@@ -462,7 +462,7 @@ TEST(CompareMeasured, DrawsLinesForPredictionsAndPointsForMeasurements) {
               0.01);
 }
 
-TEST(CompareMeasured, ComparesAMultiLoadLogWithASingleRun) {
+TEST(CompareMeasured, ListsRequestRatesInTheLogThatWereNotSimulated) {
   const InFreshFolder folder{"compare_log"};
   write_log("requests.csv", false);
   ASSERT_EQ(say({"fit", "requests.csv", "--rate", "5500/s"}).status, 0);

@@ -48,7 +48,7 @@ TEST(ReadMeasurements, ParsesEquivalentTablesInDifferentNotations) {
 
 // Each table has an unrelated column with "request" in its name, and its own spelling of the
 // request count.
-TEST(ReadMeasurements, IgnoresUnrelatedRequestColumns) {
+TEST(ReadMeasurements, FindsRequestCountAmongSimilarlyNamedColumns) {
   const InFreshFolder folder{"measured_requests"};
   for (const char* text : {
            "request_id,seconds,cpu_s,requests/s,p99_us\n77,10,2.5,2500,900\n",

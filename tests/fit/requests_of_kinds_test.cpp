@@ -231,7 +231,7 @@ TEST(FitCosts, DetectsCommitLogFlushesInAMixedRequestLog) {
   EXPECT_NEAR(std::stod(config.substr(config.find(get) + get.size())), 100, 10);
 }
 
-TEST(FitCosts, KeepsTheMeasuredKeysPerRequest) {
+TEST(FitCosts, CalibratedConfigKeepsTheMeasuredNumberOfKeysPerRequest) {
   const InFreshFolder folder{"fit_keys"};
   const Server server;
   std::vector<MeasuredSpan> one;

@@ -62,7 +62,7 @@ std::vector<RunRecord> rotated(std::vector<RunRecord> runs, std::size_t by) {
   return runs;
 }
 
-TEST_P(GallerySlow, ReproducesPublishedValuesWithExpectationsThatCanFail) {
+TEST_P(GallerySlow, ScenarioReproducesPublishedValuesWithNonVacuousChecks) {
   const std::string file = SHARDSIM_SOURCE_DIR "/configs/gallery/" + GetParam() + ".json";
   const InFreshFolder folder{"gallery_" + GetParam()};
   const ConfigFile config = load_config(file, {}, built_in());
@@ -125,7 +125,7 @@ TEST(Gallery, PublishedValueNeedsNumberAndCitation) {
             std::string::npos);
 }
 
-TEST(Gallery, ListingHasSourcesAndMeasuredValues) {
+TEST(Gallery, ListCommandShowsCitationAndSimulatedValueOfEachPublishedResult) {
   const Spoken said = say({"list", "gallery"});
   EXPECT_EQ(said.status, 0) << said.err;
   for (const GalleryRow& row : gallery_rows(built_in())) {

@@ -90,7 +90,7 @@ Gap gap(std::uint32_t choices, std::uint64_t balls) {
   return {mean, std::sqrt(squares / 19 / 20)};
 }
 
-TEST(BallsInBins, WithTwoChoicesTheGapDoesNotGrowWithTheBalls) {
+TEST(BallsInBins, WithTwoChoicesMaxMinusMeanLoadDoesNotGrowWithBallCount) {
   const Gap few = gap(2, 10'000);
   const Gap many = gap(2, 100'000);
   EXPECT_NEAR(few.mean, many.mean, 5 * std::hypot(few.error, many.error));
@@ -98,7 +98,7 @@ TEST(BallsInBins, WithTwoChoicesTheGapDoesNotGrowWithTheBalls) {
   EXPECT_GT(one.mean, 20 * many.mean) << "with one choice it grows as sqrt(2 (m/n) ln n)";
 }
 
-TEST(Choices, CandidateBinsAreDistinctUniformAndPrefixStable) {
+TEST(Choices, CandidateBinsAreDistinctUniformAndUnchangedByDrawingMore) {
   const RandomStream stream{1, Purpose::test};
   std::vector<std::uint32_t> hits(10, 0);
   for (std::uint64_t item = 0; item < 30'000; ++item) {

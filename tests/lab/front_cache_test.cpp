@@ -23,7 +23,7 @@ double max_node_load(double cache, std::uint32_t nodes = 100) {
       .get<double>();
 }
 
-TEST(FrontCache, WithoutCacheAdversaryRequestsOneKey) {
+TEST(FrontCache, WithoutCacheWorstCaseWorkloadTargetsASingleKey) {
   const auto m = run_front_cache(R"({"nodes": 100, "cache": 0})");
   EXPECT_EQ(m["entries"], 0);
   EXPECT_EQ(m["hit_fraction"], 0);

@@ -58,7 +58,7 @@ TEST_P(ModuloPlacement, KeepsOnlyKeysWithTheSameResidueForBothNodeCounts) {
 }
 
 // Ten partitions on twelve nodes leave two nodes empty: the others have 12/10 of the mean.
-TEST(Placements, StudyReportsImbalanceAfterMembershipChange) {
+TEST(Placements, ReportsLoadImbalanceAfterMembershipChange) {
   constexpr double kKeys = 200'000;
   const auto m = compare(R"([{"strategy": "directory", "partitions": 10}])", 10, 2, 5, kKeys);
   const auto& of = m["strategies"][0];
@@ -66,7 +66,7 @@ TEST(Placements, StudyReportsImbalanceAfterMembershipChange) {
   EXPECT_NEAR(of["remove"]["max_over_mean"], 1, 5 * tolerance(0.2, kKeys));
 }
 
-TEST(Placements, MinimalStrategiesMoveNothingBetweenSurvivors) {
+TEST(Placements, ConsistentHashingMovesNoKeysBetweenSurvivingNodes) {
   constexpr double kKeys = 200'000;
   const auto m = compare(R"(["jump", "rendezvous", "straw2", "memento"])", 10, 1, 3, kKeys);
   for (const auto& s : m["strategies"]) {
@@ -79,7 +79,7 @@ TEST(Placements, MinimalStrategiesMoveNothingBetweenSurvivors) {
   }
 }
 
-TEST(Placements, CountedMovementMatchesExactHashIntervals) {
+TEST(Placements, FractionOfKeysMovedMatchesFractionOfHashSpaceMoved) {
   constexpr double kKeys = 400'000;
   const auto m =
       compare(R"(["ring", "ketama", "multi_probe", "slots", "directory", "bounded_load"])", 10, 2,
@@ -102,7 +102,7 @@ TEST(Placements, CountedMovementMatchesExactHashIntervals) {
   EXPECT_GE(exact, 8U) << "too few strategies report hash intervals";
 }
 
-TEST(Placements, StudyReportsNewOwnersAfterNodeRemoval) {
+TEST(Placements, ReportsHowManyNodesTakeOverKeysOfARemovedNode) {
   const auto m = lab_metrics(R"({"study": "placements", "keys": 20000, "nodes": 10, "remove": 1,
       "strategies": [{"strategy": "ring", "virtual_nodes": 1}, "rendezvous"]})");
   EXPECT_EQ(m["strategies"][0]["remove"]["heirs"], 1) << "the successor on the ring";
@@ -206,7 +206,7 @@ TEST(Placements, SaltingSpreadsHotKeysAndAmplifiesReads) {
   EXPECT_LT(s["salted_load"]["max_over_mean"], 6.49 / 2);
 }
 
-TEST(Placements, MovementIsCountedPerReplica) {
+TEST(Placements, MovedDataFractionCountsEachReplicaSeparately) {
   constexpr double kKeys = 200'000;
   const auto m = lab_metrics(R"({"study": "placements", "keys": 200000, "nodes": 10, "zipf": 0,
       "replicas": 3, "strategies": ["rendezvous"]})");
@@ -235,7 +235,7 @@ TEST(Placements, WeightChangeMovesOnlyTheDifferenceInKeyShare) {
 }
 
 // Moved keys take their load with them. Here one of two keys has 3 of 4 requests.
-TEST(Placements, StudyReportsRequestLoadOfMovedKeys) {
+TEST(Placements, ReportsRequestLoadOfMovedKeys) {
   const InFreshFolder folder{"load_moved"};
   std::ofstream{"keys.txt"} << "a\na\na\nb\n";
   bool only_one = false;
@@ -257,7 +257,7 @@ TEST(Placements, StudyReportsRequestLoadOfMovedKeys) {
 }
 
 // If another independent hash places the keys, a key keeps its node with probability 1/n.
-TEST(Placements, StudyCountsKeysMovedBySwitchingFromFirstStrategy) {
+TEST(Placements, CountsKeysMovedBySwitchingPlacementStrategy) {
   constexpr double kKeys = 200'000;
   const auto m = compare(R"(["modulo", "jump", "modulo"])", 10, 0, 0, kKeys);
   EXPECT_EQ(m["strategies"][0]["from_first"]["keys_moved_fraction"], 0);
@@ -299,7 +299,7 @@ TEST(Placements, ImbalanceRespectsFailureDomainLowerBound) {
   }
 }
 
-TEST(Placements, StudyCountsNodesThatAreOutOfBalance) {
+TEST(Placements, ReportsFractionOfNodesFarFromTheMeanKeyShare) {
   const auto m = lab_metrics(R"({"study": "placements", "keys": 1000, "nodes": 1000, "add": 0,
       "remove": 0, "strategies": [{"strategy": "ring", "virtual_nodes": 4}]})");
   const auto& exact = m["strategies"][0]["exact_shares"];
@@ -329,7 +329,7 @@ TEST_F(KeyFiles, RepeatedLinesAddToOneKeysLoad) {
   EXPECT_EQ(m["hot_keys"][1]["name"], "b") << "ties keep file order";
 }
 
-TEST_F(KeyFiles, NegativeNumberIsPartOfKeyNotAHeader) {
+TEST_F(KeyFiles, FirstLineWithNegativeNumberIsNotMistakenForAHeader) {
   EXPECT_EQ(metrics_of("alice,-5\nbob,2\n")["keys"], 2);
   EXPECT_EQ(metrics_of("key,requests\nalice,5\nbob,2\n")["keys"], 2) << "below a header";
 }

@@ -78,7 +78,7 @@ TEST(QuorumStaleness, DrawsDelaysFromThePublishedDistributions) {
   EXPECT_EQ(disk["read_p50_us"], ssd["read_p50_us"]) << "the same draws";
 }
 
-TEST(QuorumStaleness, OneReadInThreeHitsTheWriteCoordinator) {
+TEST(QuorumStaleness, OneReadInThreeIsFreshRightAfterCommitIfAReplicaCoordinates) {
   // The coordinating replica has the write immediately, and one read in three goes to it.
   const auto remote = staleness(R"("latencies": "lnkd_disk")");
   const auto replica = staleness(R"("latencies": "lnkd_disk", "coordinator": "replica")");

@@ -12,7 +12,7 @@ namespace {
 
 // The mean number of steps is the harmonic number H_n, with a variance of H_n minus the sum of
 // 1/k^2. The bound is 5.4 standard errors of a mean over 100,000 keys.
-TEST(JumpSteps, MeanIsHarmonicNumberOfBucketCount) {
+TEST(JumpSteps, MeanJumpHashIterationCountIsHarmonicNumberOfBucketCount) {
   for (const int buckets : {1, 2, 50, 5000}) {
     double mean = 0;
     double variance = 0;
@@ -33,7 +33,7 @@ std::vector<int> slots_of(const std::string& parameters) {
   return slots;
 }
 
-TEST(Supermarket, ReportsAllMetricsForFewRequests) {
+TEST(Supermarket, QueueingModelReportsMetricsWithFewerRequestsThanServers) {
   const auto m = answer(study::supermarket, R"({"requests": 100, "servers": 1000})");
   EXPECT_GT(m.at("mean_time"), 0.0);
   EXPECT_TRUE(m.at("with_two_fraction").is_number());
@@ -60,7 +60,7 @@ TEST(MaglevFill, RefusesNoBackendsAndMoreBackendsThanSlots) {
 
 // A single node owns all keys. With one probe, the placement is a plain ring; with k probes, the
 // largest share is k / (k - 1) times the mean.
-TEST(MultiProbeArcs, PeakShareMatchesTheory) {
+TEST(MultiProbeArcs, MultiProbeHashingLoadImbalanceMatchesTheory) {
   const auto alone = answer(study::multi_probe_arcs, R"({"nodes": 1})");
   EXPECT_EQ(alone["max_over_mean"], 1);
   const auto ring = answer(study::multi_probe_arcs, R"({"nodes": 1000, "probes": 1})");

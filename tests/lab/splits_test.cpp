@@ -19,7 +19,7 @@ nlohmann::json by_load(const std::string& parameters) {
   return answer(study::load_splits, parameters);
 }
 
-TEST(SizeSplits, MatchesSmallWorkedExample) {
+TEST(SizeSplits, RangeCountAfterAscendingInsertsMatchesHandCalculation) {
   // Ranges of 2: 0 1 | 0, 1 2 | 0, 1, 2 3 | ...: each key above the second splits the last range.
   const auto m = by_size(R"({"order": "ascending", "records": 12, "capacity": 2})");
   EXPECT_EQ(m["ranges"], 11);

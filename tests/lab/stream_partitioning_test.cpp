@@ -50,7 +50,7 @@ TEST(StreamPartitioning, TwoChoicesHalveHottestKeyLoadPerWorker) {
   EXPECT_GT(m["memory"]["states"], m["memory"]["keys"]);
 }
 
-TEST(StreamPartitioning, IndependentHashesMayCoincide) {
+TEST(StreamPartitioning, TwoIndependentHashesMayPickTheSameWorker) {
   // If the only key draws its two workers independently from two, both are the same with
   // probability 1/2. If they must be distinct, this never happens.
   const auto hottest = [](const std::string& distinct, std::uint64_t seed) {
@@ -80,7 +80,7 @@ TEST(StreamPartitioning, MoreChoicesForHotKeysBalanceLoad) {
   EXPECT_EQ(partitioned("w_choices", 50, 2.0)["choices"], 50);
 }
 
-TEST(StreamPartitioning, ThetaDecidesHowManyKeysAreHot) {
+TEST(StreamPartitioning, KeysAboveTheFrequencyThresholdCountAsHot) {
   const workloads::Zipf zipf{10'000, 1.0};
   const auto m = partitioned("w_choices", 50, 1.0, R"(, "theta": 0.01)");
   const auto keys = m["head"]["keys"].get<std::uint64_t>();
@@ -99,14 +99,14 @@ std::uint32_t choices(std::uint32_t workers, double s) {
   return compute_hot_key_choices(head, workers, 1e-4).choices;
 }
 
-TEST(HeadChoices, HotKeyChoiceCountsAgreeWithAnIndependentProgram) {
+TEST(HeadChoices, WorkersPerHotKeyMatchIndependentImplementation) {
   EXPECT_EQ(choices(50, 1.0), 6U);
   EXPECT_EQ(choices(100, 1.0), 12U);
   EXPECT_EQ(choices(50, 1.4), 22U);
   EXPECT_EQ(choices(100, 2.0), 95U);
 }
 
-TEST(HeadChoices, ChoiceCountIsTwoWithoutHotKeysAndAllWorkersForASingleKey) {
+TEST(HeadChoices, WorkersPerKeyAreTwoWithoutHotKeysAndAllForASingleKey) {
   EXPECT_EQ(compute_hot_key_choices({}, 50, 1e-4).choices, 2U);
   EXPECT_EQ(compute_hot_key_choices({1.0}, 50, 1e-4).choices, 50U);
 }

@@ -175,7 +175,7 @@ TEST(Best, ImbalanceBoundForUniformKeysIsCeilingOfReplicasPerNode) {
   }
 }
 
-TEST(Best, ImbalanceLowerBoundAllowsOneReplicaPerNode) {
+TEST(Best, ImbalanceLowerBoundAssumesAKeysReplicasAreOnDistinctNodes) {
   // With RF 3 on three nodes, each node has every key, whatever its weight.
   const std::vector<double> weights{1, 2, 3};
   EXPECT_NEAR(imbalance_lower_bound(uniform_key_popularity(1e6), weights, {.copies = 3}), 2, 1e-9);

@@ -54,7 +54,7 @@ TEST(SampleSums, ScalingRoundsTheTotalRatherThanEachHistogramBucket) {
 
 // 200 trials of 40 samples with 500 exponential latencies each. The 95% confidence interval covers
 // the true percentile in 190 trials on average, and in fewer than 176 with probability 1e-4.
-TEST(SampleErrors, IntervalCoversTruePercentile) {
+TEST(SampleErrors, ConfidenceIntervalCoversTruePercentile) {
   const RandomStream stream{1, Purpose::service};
   std::uint64_t draw = 0;
   const double truth = -std::log(0.05);
@@ -82,7 +82,7 @@ TEST(SampleErrors, IntervalCoversTruePercentile) {
 // 200 pairs of fully simulated spans with the same load. The confidence interval of one covers the
 // percentile of the other in about 186 pairs (20 segments estimate a variance to within a third),
 // and in fewer than 165 with probability below 1e-5.
-TEST(SampleErrors, IntervalOfFullySimulatedSpanCoversIndependentRun) {
+TEST(SampleErrors, ConfidenceIntervalOfUnsampledRunCoversPercentileOfIndependentRun) {
   const RandomStream stream{2, Purpose::service};
   std::uint64_t draw = 0;
   int covered = 0;
@@ -137,7 +137,7 @@ TEST(SampleErrors, SamplingErrorIsZeroIfFullySimulatedAndUnknownForOneSample) {
   EXPECT_EQ(one.failure_count_relative_error(one.every_operation()), std::nullopt);
 }
 
-TEST(SkippedLoad, ExtrapolatesCountersWithoutDecreasingThem) {
+TEST(SkippedLoad, ExtrapolationOverUnsimulatedTimeNeverDecreasesCounters) {
   struct Counters {
     std::uint64_t requests{};
     std::int64_t busy_ns{};
@@ -164,7 +164,7 @@ TEST(SkippedLoad, ExtrapolatesCountersWithoutDecreasingThem) {
   EXPECT_EQ(node.busy_ns, 500);
 }
 
-TEST(RunCounters, ResetAfterWarmUpExceptWholeRunCounters) {
+TEST(RunCounters, CountersResetAfterWarmUpUnlessExempted) {
   std::uint64_t requests = 5;
   Bytes written{700};
   std::uint64_t since_start = 9;

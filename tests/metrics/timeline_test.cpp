@@ -15,7 +15,7 @@ namespace {
 constexpr OperationId kRead{0};
 constexpr OperationId kWrite{1};
 
-RC_GTEST_PROP(Timeline, MergingRowsEqualsRecordingAtWiderInterval, ()) {
+RC_GTEST_PROP(Timeline, MergingTimeIntervalsEqualsRecordingAtWiderInterval, ()) {
   const auto times =
       *rc::gen::nonEmpty(rc::gen::container<std::vector<int>>(rc::gen::inRange(0, 5000)));
   Timeline narrow(2, Duration{10}, 8);
@@ -70,7 +70,7 @@ TEST(Timeline, CountsFailuresAsInfiniteLatency) {
   EXPECT_EQ(t.percentile(0, 2, 0.99), kForever) << "3 of 101 failed";
 }
 
-TEST(Timeline, MergedRowKeepsMaxAndMeanUtilization) {
+TEST(Timeline, MergingTimeIntervalsPreservesMaxAndMeanUtilization) {
   Timeline t(1, 1s, 2);
   t.record_utilization(kStart, Time{1s}, 0.9, 0.2);
   t.record_utilization(Time{1s}, Time{2s}, 0.5, 0.4);

@@ -139,7 +139,7 @@ TEST(Capacity, CapacityUnitsRoundUpToWholePages) {
   EXPECT_EQ(Capacity::write_units(Bytes{10'000}), 10);
 }
 
-TEST(AdaptiveCapacity, LendsOnlyUnusedQuota) {
+TEST(AdaptiveCapacity, HotPartitionBorrowsOnlyUnusedThroughputQuota) {
   {
     CapacityWithRules with_rules{table_config(1000, 2), {&mitigation::adaptive_capacity}};
     EXPECT_NEAR(offer_demand(with_rules.capacity, {{{0.1}, 625}}, 10).last[0], 625, 2)
@@ -182,7 +182,7 @@ TEST(SplitForHeat, SplittingHelpsSeveralHotKeysButNotASingleOne) {
   EXPECT_EQ(of_one_and_more.capacity.budgets().size(), 1u);
 }
 
-TEST(SplitForHeat, SplittingHalvesTheQuotaUnlessAdaptiveCapacityLendsIt) {
+TEST(SplitForHeat, SplitHalvesPartitionThroughputQuotaWithoutAdaptiveCapacity) {
   // Two adjacent hot keys request the table's whole quota of 1,000; the partition limit is 600.
   CapacityConfig config = table_config(1000, 1);
   config.partition_read_units = Rate{600};

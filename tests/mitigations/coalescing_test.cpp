@@ -36,7 +36,7 @@ TEST(Coalescing, ConcurrentReadsJoinTheInFlightRead) {
   EXPECT_EQ(m["/ops/get/completed"], m["/mitigations/coalescing/reads"]);
 }
 
-TEST(Coalescing, AJoinedReadMayBeStaleAndIsCounted) {
+TEST(Coalescing, StaleCoalescedReadsAreCounted) {
   const std::vector<std::string> mixed{R"(workload.mix={"get":0.5,"put":0.5})"};
   EXPECT_EQ(run(kOneKey, {mixed[0], "store.mitigations=[]"})["/replication/stale_reads"], 0);
   const Metrics m = run(kOneKey, mixed);

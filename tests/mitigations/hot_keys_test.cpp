@@ -19,7 +19,7 @@ void feed_window(HotKeys& hot, int number, int share, std::uint64_t& cold_key) {
   }
 }
 
-TEST(HotKeys, HeavyKeyBecomesHotInTheNextWindow) {
+TEST(HotKeys, FrequentKeyIsMarkedHotWhenTheCountingWindowEnds) {
   HotKeys hot{{.share = 0.02, .window = 1s}};
   std::uint64_t cold_key = 0;
   feed_window(hot, 0, 20, cold_key);

@@ -165,7 +165,7 @@ TEST(Salting, SpreadsWritesToAHotKeyOverItsSalts) {
   EXPECT_EQ(m["/mitigations/salting/extra_reads"], 0);
 }
 
-TEST(Salting, UpstreamCacheSeesNewestVersionOfAllSalts) {
+TEST(Salting, CachedValueCountsAsStaleAfterAWriteToAnySalt) {
   // One key, always salted: a write from another zone makes the cached value stale, whichever salt
   // it went to.
   const Metrics m = run(R"({

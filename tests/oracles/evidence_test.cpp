@@ -86,7 +86,7 @@ double ring_imbalance(std::uint64_t seed) {
 }
 
 // Each run measures a key share with noise. The true share can be predicted for every seed.
-TEST(Evidence, PredictionsNarrowConfidenceIntervalsAndKeepCoverage) {
+TEST(Evidence, ControlVariatesNarrowConfidenceIntervalsAndKeepCoverage) {
   const Normals draw;
   std::vector<double> shares;
   double truth = 0;
@@ -138,15 +138,17 @@ std::uint32_t count_significant(std::uint32_t scenarios, double more) {
   return apart;
 }
 
-TEST(Evidence, EqualPointsAreRarelyToldApartDespiteInterimLooks) {
+TEST(Evidence, EqualDesignsUsuallyStayIndistinguishableUnderSequentialTesting) {
   EXPECT_EQ(interim_look_sample_sizes(32), (std::vector<std::uint32_t>{4, 8, 16, 32}));
   EXPECT_EQ(interim_look_sample_sizes(5), std::vector<std::uint32_t>{5});
   EXPECT_LE(count_significant(kScenarios, 0), kMaxFalsePositives);
 }
 
-TEST(Evidence, DetectsTenPercentDifference) { EXPECT_GE(count_significant(100, 0.1), 73u); }
+TEST(Evidence, SignificanceTestDetectsTenPercentDifferenceBetweenDesigns) {
+  EXPECT_GE(count_significant(100, 0.1), 73u);
+}
 
-TEST(Evidence, PointsThatCannotBeToldApartShareALetter) {
+TEST(Evidence, IndistinguishableDesignsShareASignificanceLetter) {
   const auto around = [](double mean) {
     return Series{.values = {mean - 0.1, mean + 0.11, mean - 0.12, mean + 0.1}};
   };

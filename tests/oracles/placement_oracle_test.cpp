@@ -59,7 +59,7 @@ double squared_cv(const std::map<NodeId, double>& share, std::size_t nodes) {
 
 // A node's share with v virtual nodes is Beta(v, (n-1)v): CV^2 = (n-1)/(nv+1). Lamping and Veach's
 // table has the same values for n = 1000.
-TEST(RingOracle, ShareVarianceMatchesBetaDistribution) {
+TEST(RingOracle, VarianceOfNodeKeySharesMatchesBetaDistribution) {
   struct Row {
     std::uint32_t nodes;
     std::uint32_t virtual_nodes;
@@ -135,7 +135,7 @@ void expect_binomial(double fraction, double p, double rf = 1) {
 }
 
 // When a nodes become b nodes, a key stays on its node with probability min(a,b)/lcm(a,b).
-TEST(ModuloOracle, NodeCountChangeMovesNearlyAllKeys) {
+TEST(ModuloOracle, NodeCountChangeMovesThePredictedFractionOfKeys) {
   const auto modulo = strategy("modulo");
   expect_binomial(moved(*modulo, cluster_of(10), cluster_of(11)).keys_moved_fraction, 10.0 / 11);
   expect_binomial(moved(*modulo, cluster_of(11), cluster_of(10)).keys_moved_fraction, 10.0 / 11);
@@ -147,7 +147,7 @@ TEST(ModuloOracle, NodeCountChangeMovesNearlyAllKeys) {
 
 // Lamping and Veach: n to n+1 moves 1/(n+1). When the member at index k of n leaves, later members
 // shift by one bucket, and 1/(n-1) of the last bucket's keys happen to stay.
-TEST(JumpOracle, MovesMinimumOnJoinAndShiftsBucketsOnLeave) {
+TEST(JumpOracle, MovesFewestKeysOnNodeJoinButMoreWhenAMiddleNodeLeaves) {
   const auto jump = strategy("jump");
   const auto ten = cluster_of(10);
   const Movement join = moved(*jump, ten, cluster_of(11));
@@ -308,7 +308,7 @@ TEST(RangeOracle, KeySharesMatchNodeWeightsToWithinOneRange) {
 }
 
 // No placement moves less data than the lower bound, apart from sampling error.
-TEST(EveryPlacement, MovesNoLessThanLowerBound) {
+TEST(EveryPlacement, DataMovedOnMembershipChangeIsAtLeastTheLowerBound) {
   const auto from = cluster_of(10);
   for (const auto& to : {cluster_of(11), cluster_of(15), without(from, 3)}) {
     const double lower_bound = min_moved_fraction(from.membership, to.membership, 1);

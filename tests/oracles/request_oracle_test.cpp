@@ -205,7 +205,7 @@ TEST(Request, RejectionRateMatchesErlangB) {
   expect_mean(node.refused, blocked, "M/G/4/4");
 }
 
-TEST(Request, ReadModifyWriteTakesTwoIndependentServices) {
+TEST(Request, ReadModifyWriteLatencyIsSumOfTwoIndependentServiceTimes) {
   // With enough cores that nothing queues, latency is a sum of two exponentials: a gamma variate.
   OneNode node{{.servers = 4096, .rate = 10'000, .modify = true}};
   node.run(200'000);

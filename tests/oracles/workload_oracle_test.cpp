@@ -214,7 +214,7 @@ TEST(Ycsb, TheThousandHottestOfAMillionKeysGet30PercentOfTheRequests) {
   EXPECT_NEAR(share, hottest + (1 - hottest) / 1000, 1e-3);
 }
 
-TEST(Ycsb, ItemsFollowGraysFormula) {
+TEST(Ycsb, DrawnItemsFollowGraysZipfianApproximation) {
   const YcsbZipfian y{1'000'000};
   constexpr std::uint64_t kDraws = 300'000;
   std::vector<Cell> cells;

@@ -195,7 +195,7 @@ TEST(Orders, HotIndexPartitionLimitsWriteThroughput) {
   }
 }
 
-TEST(Orders, LineItemsShareOneMessageButCostOneRecordEach) {
+TEST(Orders, LineItemsAddCpuTimeButNoNetworkMessages) {
   const char* places = R"("duration": "1s", "cluster": { "nodes": 10,
       "node": { "service": { "coordinate": "0s", "put": "200us", "multi_put": "200us",
                              "write_kib": "0s" } } },
@@ -215,7 +215,7 @@ TEST(Orders, LineItemsShareOneMessageButCostOneRecordEach) {
 }
 
 // The expected list lengths are counted from the generated requests.
-TEST(Orders, ListLengthIsCappedByExistingOrders) {
+TEST(Orders, ListRequestsReadNoMoreOrdersThanExist) {
   const Scenario e = config_from_text(R"({ "system": "orders",
       "orders": { "past_orders": 3, "range_orders": 100, "batch_orders": "10M" },
       "workload": { "keys": { "count": 200 }, "scan_length": { "constant": 20 },
