@@ -91,7 +91,8 @@ std::string first_segment(const std::string& pointer) {
   return pointer.substr(1, pointer.find('/', 1) - 1);
 }
 
-/// Parameters of placement strategies and of lab studies are listed in separate sections.
+/// Parameters of placement strategies and of lab studies (untimed experiments) are listed in
+/// separate sections.
 bool has_own_section(const std::string& pointer) {
   return pointer.starts_with("/lab") ||
          (pointer.starts_with("/store/placement/") && pointer != "/store/placement/strategy");

@@ -243,7 +243,7 @@ TEST(TimeoutList, FiresInSameOrderAsScheduledEvents) {
 
 RC_GTEST_PROP(TimeoutList, FiresAtDeadlineUnlessCanceled,
               (const std::vector<std::pair<std::uint8_t, std::uint8_t>>& script)) {
-  // Each entry begins a timeout at a given time and cancels it a while later.
+  // Each script entry starts a timeout at a given time and cancels it after a given delay.
   Simulation s;
   std::vector<std::unique_ptr<Timeout>> timeouts;
   std::vector<Time> fired(script.size(), kNever);

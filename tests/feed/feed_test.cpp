@@ -71,7 +71,7 @@ class SmallWorld {
     }
   }
   std::map<std::uint64_t, std::set<std::uint64_t>> followers;
-  std::vector<std::uint64_t> authors;  ///< by post
+  std::vector<std::uint64_t> authors;  ///< the author of each post
   /// For each timeline read, the newest post that it must show.
   std::vector<std::uint64_t> shown;
   std::map<std::uint64_t, std::uint64_t> newest;

@@ -135,7 +135,7 @@ TEST(LearnCosts, CalibrationToleratesAnOutlierMeasurement) {
   for (const double rate : {2500.0, 4000.0, 5500.0, 7500.0}) {
     spans.insert(spans.end(), 2, queue.span(rate));
   }
-  spans[4].latency.p99 *= 100;  // the last load before the one that is predicted
+  spans[4].latency.p99 *= 100;  // the highest load below the held-out one
   const CalibratedCosts costs = calibrate_costs(spans, 1, "measured", built_in());
   ASSERT_EQ(costs.held_out.size(), 1u);
   EXPECT_NEAR(costs.held_out[0].p99_predicted_us / queue.quantile(7500, 0.99), 1, 0.2);
@@ -236,7 +236,7 @@ void write_statements(const std::string& name) {
   });
 }
 
-/// Writes a log of the same workload, in transactions that the client begins and ends.
+/// Writes pg_stat_statements snapshots of the same workload, wrapped in explicit transactions.
 void write_transactions(const std::string& name) {
   Lines file{name};
   file.add("query,calls,total_exec_time,rows,now");

@@ -71,7 +71,7 @@ TEST(KeyCensus, SamplesKeysWhenThereAreTooManyToCount) {
   }
   EXPECT_NEAR(census.distinct_key_count() / kKeys, 1, 0.01);  // more than six standard errors
   const auto hottest = census.hottest_keys(5);
-  ASSERT_EQ(hottest.size(), 1u);  // no other key is certain
+  ASSERT_EQ(hottest.size(), 1u);  // no other key is provably hot
   EXPECT_EQ(hottest[0].name, "hot");
   EXPECT_NEAR(hottest[0].share, 0.1, 0.001);
   EXPECT_NEAR(total_rows(census.frequency_histogram()) / static_cast<double>(census.rows()), 1,
@@ -112,7 +112,7 @@ TEST(Dispersion, FitRecoversOnOffBurstParameters) {
   const RateProfile profile = bursts(0.02, 0.06, 4000, 1000, 600);
   Bursts found;
   ASSERT_TRUE(fit_bursts(profile.dispersions(), Rate{1750}, found));
-  // The rate has the same variance and the same correlation time.
+  // The fitted arrival rate has the variance and correlation time of the true rate.
   const double on = static_cast<double>(found.on.count()) * 1e-9;
   const double off = static_cast<double>(found.off.count()) * 1e-9;
   const double part = on / (on + off);

@@ -77,7 +77,7 @@ TEST(ReadMeasurements, ReadsLocustHeyAndJmeter) {
   EXPECT_NEAR(locust[0].latency.mean, 4250, 1e-3);
   EXPECT_NEAR(locust[0].latency.p99, 12000, 1e-3);
 
-  // hey writes seconds, and the times of each run begin at 0.
+  // The load generator `hey` writes times in seconds, starting at 0 in each run.
   const std::string hey =
       "response-time,DNS+dialup,DNS,Request-write,Response-delay,Response-read,status-code,"
       "offset\n";

@@ -46,7 +46,7 @@ class Log {
 struct Server {
   double way_us{40};
   double flush_us{};
-  double wake_us{};   ///< for a request that finds the core idle
+  double wake_us{};   ///< extra service time of a request that finds the core idle
   double pause_us{};  ///< mean length of pauses, which take 2% of the time
 
   /// Measures an operation at a given request rate and number of records per request.
@@ -60,7 +60,7 @@ struct Server {
     Log log{flush_us};
     std::vector<double> latencies;
     double now = 0;
-    double idle = 0;  // when the core has done all requests so far
+    double idle = 0;  // the time at which the core next becomes idle
     double busy = 0;
     std::exponential_distribution<double> pause_gap{pause_us > 0 ? 1 / (49 * pause_us) : 1};
     std::lognormal_distribution<double> pause{-std::log(5) / 2, std::sqrt(std::log(5))};

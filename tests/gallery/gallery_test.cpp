@@ -1,7 +1,8 @@
 // Goal: every gallery scenario reproduces its published values, with expectations that can fail.
-// Method: run each scenario. Its expectations must pass, a study's result must equal the one in
-// results/reference, and an expectation about one point must fail at another point. After changing
-// a study, review the differences and regenerate the references with results/reference/make.
+// Method: run each scenario. Its expectations must pass, and one about a single sweep point must
+// fail at another. The result of a lab study (an untimed experiment) must equal the one in
+// results/reference. After changing a lab study, review the differences and regenerate the
+// references with results/reference/make.
 #include "sim/tools/help/gallery.h"
 
 #include <gtest/gtest.h>
@@ -93,7 +94,7 @@ TEST_P(GallerySlow, ScenarioReproducesPublishedValuesWithNonVacuousChecks) {
       could_fail[i] = could_fail[i] || !other[i].passed;
   }
   for (std::size_t i = 0; i < could_fail.size(); ++i) {
-    if (config.expectations[i].of.empty()) continue;  // this expectation is about all points
+    if (config.expectations[i].of.empty()) continue;  // it covers all sweep points
     EXPECT_TRUE(could_fail[i]) << config.expectations[i].where << " holds at every point";
   }
 }

@@ -1,6 +1,6 @@
-// Goal: each ball goes to the emptiest of its choices, and the fullest bin has as many balls as
-// theory says. Method: conservation checks, deterministic cases, exact moments within 5 standard
-// errors (significance level 6e-7), and published gaps.
+// Goal: each ball goes to the least loaded of its candidate bins, and the max bin load matches
+// theory. Method: conservation checks, deterministic cases, exact moments within 5 standard errors
+// (significance level 6e-7), and published gaps between max and mean load.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 

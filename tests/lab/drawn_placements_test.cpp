@@ -1,5 +1,6 @@
-// Goal: the chart data of the placements study agrees with its totals. Method: the parts must sum
-// to the values that placements_test.cpp checks against theory; all checks are deterministic.
+// Goal: the chart data of the placement strategy comparison agrees with its totals. Method: the
+// per-node and per-range values must sum to the values that placements_test.cpp checks against
+// theory; all checks are deterministic.
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -1,6 +1,6 @@
-// Goal: the cache answers requests for its keys, the adversary finds the worst attack, and a cache
-// with n ln n entries limits what this attack can do. Method: deterministic cases, and values that
-// an independent program measured.
+// Goal: the front cache serves the keys it holds, the adversarial workload maximizes node load, and
+// a cache with n ln n entries bounds that load on n nodes. Method: deterministic cases, and values
+// that an independent program measured.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 

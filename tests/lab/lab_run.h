@@ -9,7 +9,8 @@
 
 namespace shardsim {
 
-/// Runs the study that a `lab` section describes, and returns its metrics as JSON text.
+/// Runs the untimed experiment that a config's `lab` section describes, and returns its metrics as
+/// JSON text.
 inline std::string lab_text(const std::string& section, std::uint64_t seed = 1,
                             std::size_t threads = 1) {
   const std::string config =

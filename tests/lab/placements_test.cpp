@@ -1,6 +1,7 @@
-// Goal: the study `placements` agrees with theory on data movement, load balance and the effect of
-// salting. Method: counts over keys are compared with closed forms, within 5.4 standard deviations
-// of a binomial count. The significance level is 7e-8 for each comparison.
+// Goal: the placement strategy comparison (lab study `placements`) agrees with theory on data
+// movement, load balance and the effect of salting. Method: counts over keys are compared with
+// closed forms, within 5.4 standard deviations of a binomial count. The significance level is 7e-8
+// for each comparison.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -234,7 +235,7 @@ TEST(Placements, WeightChangeMovesOnlyTheDifferenceInKeyShare) {
   }
 }
 
-// Moved keys take their load with them. Here one of two keys has 3 of 4 requests.
+// The moved load fraction weights keys by requests. Here one of two keys gets 3 of 4 requests.
 TEST(Placements, ReportsRequestLoadOfMovedKeys) {
   const InFreshFolder folder{"load_moved"};
   std::ofstream{"keys.txt"} << "a\na\na\nb\n";

@@ -11,10 +11,10 @@
 #include "sim/metrics/metric_sinks.h"
 #include "sim/scenario/study.h"
 
-/// Helpers for tests of studies: they make a study with parameters as in a config, and run it.
+/// Helpers that configure and run a lab study: an experiment that needs no cluster simulation.
 namespace shardsim::lab_tests {
 
-/// Makes the study with the parameters of a JSON object. Invalid parameters fail the test.
+/// Builds a lab experiment from a JSON object of parameters. Invalid parameters fail the test.
 inline std::unique_ptr<Study> study_with(const StudyKind& kind, const std::string& parameters) {
   std::unique_ptr<Study> study = kind.make({});
   const JsonValue root = parse_json(parameters, "test");

@@ -1,5 +1,6 @@
-// Goal: salts and replicas spread a hot key over the nodes that they reach, and over no others.
-// Method: closed forms within 5 standard errors (significance level 6e-7), and deterministic cases.
+// Goal: salting and replication spread a hot key's load over exactly the nodes that hold its salts
+// and replicas. Method: closed forms within 5 standard errors (significance level 6e-7), and
+// deterministic cases.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-// Goal: studies of a single algorithm agree with worked examples and closed forms.
+// Goal: lab experiments on a single algorithm agree with worked examples and closed forms.
 #include <gtest/gtest.h>
 
 #include <cmath>
@@ -10,8 +10,8 @@
 namespace shardsim::lab_tests {
 namespace {
 
-// The mean number of steps is the harmonic number H_n, with a variance of H_n minus the sum of
-// 1/k^2. The bound is 5.4 standard errors of a mean over 100,000 keys.
+// The mean number of jump hash iterations is the harmonic number H_n, with a variance of H_n minus
+// the sum of 1/k^2. The bound is 5.4 standard errors of a mean over 100,000 keys.
 TEST(JumpSteps, MeanJumpHashIterationCountIsHarmonicNumberOfBucketCount) {
   for (const int buckets : {1, 2, 50, 5000}) {
     double mean = 0;

@@ -79,9 +79,9 @@ TEST(SampleErrors, ConfidenceIntervalCoversTruePercentile) {
   EXPECT_GE(covered, 176);
 }
 
-// 200 pairs of fully simulated spans with the same load. The confidence interval of one covers the
-// percentile of the other in about 186 pairs (20 segments estimate a variance to within a third),
-// and in fewer than 165 with probability below 1e-5.
+// 200 pairs of runs without time sampling, all with the same load. The confidence interval of one
+// covers the percentile of the other in about 186 pairs (20 segments estimate a variance to within
+// a third), and in fewer than 165 with probability below 1e-5.
 TEST(SampleErrors, ConfidenceIntervalOfUnsampledRunCoversPercentileOfIndependentRun) {
   const RandomStream stream{2, Purpose::service};
   std::uint64_t draw = 0;
@@ -106,7 +106,7 @@ TEST(SampleErrors, ConfidenceIntervalOfUnsampledRunCoversPercentileOfIndependent
     const std::optional<double> error = spans[0].percentile_error(spans[0].every_operation(), 0.95);
     ASSERT_TRUE(error);
     covered += std::abs(found(spans[1]) / found(spans[0]) - 1) <= *error ? 1 : 0;
-    // More samples would not reduce this error.
+    // No time was skipped, so the error due to time sampling is near zero.
     EXPECT_LT(*spans[0].percentile_error(spans[0].every_operation(), 0.95,
                                          Samples::ErrorScope::of_time_left_out),
               0.01);

@@ -21,13 +21,13 @@ struct Demand {
 
 /// The read units that were admitted in the last second, and when a request was first throttled.
 struct DemandOutcome {
-  std::vector<int> last;  ///< by demand
+  std::vector<int> last;  ///< read units admitted in the last second, per Demand
   double first_throttled{-1};
 };
 
 DemandOutcome offer_demand(Capacity& capacity, const std::vector<Demand>& demands,
                            int total_seconds) {
-  constexpr int kTicks = 10'000;  // a second
+  constexpr int kTicks = 10'000;  // ticks per second
   DemandOutcome served{.last = std::vector<int>(demands.size())};
   for (int tick = 0; tick < total_seconds * kTicks; ++tick) {
     const Time now = kStart + 100us * tick;

@@ -9,8 +9,8 @@ namespace {
 
 Key key_of(std::uint64_t n) { return {.hash = n * 0x9e3779b97f4a7c15u, .position = n}; }
 
-/// Feeds one window of 1,000 requests: the first `share` go to key 1, the rest to distinct cold
-/// keys.
+/// Feeds one window of 1,000 requests: the first `share` requests go to key 1, the rest to distinct
+/// cold keys.
 void feed_window(HotKeys& hot, int number, int share, std::uint64_t& cold_key) {
   for (int i = 0; i < 1000; ++i) {
     const Time now = kStart + 1s * number + 1ms * i;

@@ -119,7 +119,8 @@ TEST(Evidence, ControlVariatesNarrowConfidenceIntervalsAndKeepCoverage) {
 }
 
 /// Counts the scenarios in which the third sweep point, whose mean is higher by `more`, differs
-/// significantly from the other two, with the interim looks of execute_sweep_until_settled().
+/// significantly from either other one, under the sequential testing of
+/// execute_sweep_until_settled().
 std::uint32_t count_significant(std::uint32_t scenarios, double more) {
   const Normals draw;
   const std::vector<std::uint32_t> looks = interim_look_sample_sizes(32);
@@ -163,7 +164,7 @@ TEST(Evidence, IndistinguishableDesignsShareASignificanceLetter) {
       {{around(1), wide, around(3)}, {"a", "ab", "b"}},
       {{{.values = {1}}, {.values = {2}}}, {"", ""}},
       {{{.values = {5, 5}}, {.values = {5, 5}}, {.values = {6, 6}}}, {"a", "a", "b"}},
-      // Infinity ("never") in every run of one point, then in only some runs.
+      // An infinite value in every run of one sweep point, then in only some runs.
       {{{.values = {INFINITY, INFINITY}}, {.values = {5, 6}}}, {"b", "a"}},
       {{{.values = {INFINITY, 5}}, {.values = {5, 6}}}, {"a", "a"}},
       // Sign test: higher under all six seeds gives p = 2 / 2^6; under five, p = 14 / 2^6.
@@ -176,7 +177,7 @@ TEST(Evidence, IndistinguishableDesignsShareASignificanceLetter) {
        {"a", "a"}},
       {{{.values = {INFINITY, INFINITY, 9, 9, 9, 9, 9}}, {.values = {INFINITY, 5, 5, 5, 5, 5, 5}}},
        {"b", "a"}},
-      // NaN (unknown) against infinity.
+      // An unknown value (NaN) does not differ significantly from infinity.
       {{{.values = {INFINITY, INFINITY}}, {.values = {NAN, NAN}}}, {"a", "a"}},
   };
   for (const Case& c : cases) EXPECT_EQ(significance_letters(c.points, 0.05), c.letters);

@@ -134,7 +134,8 @@ void expect_binomial(double fraction, double p, double rf = 1) {
   EXPECT_NEAR(fraction, p / rf, kSigmas * std::sqrt(p * (1 - p) / static_cast<double>(kKeys)) / rf);
 }
 
-// When a nodes become b nodes, a key stays on its node with probability min(a,b)/lcm(a,b).
+// When the node count changes from a to b, a key stays on its node with probability
+// min(a,b)/lcm(a,b).
 TEST(ModuloOracle, NodeCountChangeMovesThePredictedFractionOfKeys) {
   const auto modulo = strategy("modulo");
   expect_binomial(moved(*modulo, cluster_of(10), cluster_of(11)).keys_moved_fraction, 10.0 / 11);
@@ -265,7 +266,7 @@ TEST(RingOracle, KeySharesAreProportionalToNodeWeights) {
   std::map<NodeId, Mean> share;
   auto input = cluster_of(6);
   for (std::size_t i = 0; i < 6; ++i) {
-    input.membership.members[i].weight = 1 + static_cast<double>(i % 3);  // 12 in all
+    input.membership.members[i].weight = 1 + static_cast<double>(i % 3);  // total weight 12
   }
   for (input.seed = 1; input.seed <= kSeeds; ++input.seed) {
     for (const auto& [node, x] : shares(*ring->build(input))) share[node].add(x);
@@ -298,7 +299,7 @@ TEST(RangeOracle, MovedKeyFractionIsWithinOneRangeOfTheMinimum) {
 TEST(RangeOracle, KeySharesMatchNodeWeightsToWithinOneRange) {
   auto input = cluster_of(9);
   for (std::size_t i = 0; i < 9; ++i) {
-    input.membership.members[i].weight = 1 + static_cast<double>(i % 3);  // 18 in all
+    input.membership.members[i].weight = 1 + static_cast<double>(i % 3);  // total weight 18
   }
   const auto placement = strategy("range")->build(input);
   const auto share = shares(*placement);

@@ -79,7 +79,7 @@ class OneNode final : public System {
     simulation_.run();
     EXPECT_EQ(busy_, (*cluster_)[NodeId{0}].counters().busy_ns);
   }
-  std::vector<double> took;                   ///< in seconds
+  std::vector<double> took;                   ///< request latencies in seconds
   std::array<std::vector<double>, 5> queued;  ///< queue waits in seconds, by operation
   std::vector<double> refused;                ///< by request: 1 if rejected, else 0
 

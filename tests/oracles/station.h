@@ -26,8 +26,8 @@ struct Station {
   Node node;
   RandomStream arrivals{11, Purpose::arrival};
   RandomStream services{11, Purpose::service};
-  std::vector<double> waits;     ///< seconds
-  std::vector<double> sojourns;  ///< seconds
+  std::vector<double> waits;     ///< queue waits in seconds
+  std::vector<double> sojourns;  ///< wait plus service time, in seconds
   std::vector<double> refused;   ///< by customer: 1 if the queue was full, otherwise 0
   explicit Station(std::uint32_t servers, std::uint32_t queue = 1'000'000, Duration wake = {})
       : node(simulation, NodeId{0}, {.servers = servers, .queue = queue, .wake = wake}) {}

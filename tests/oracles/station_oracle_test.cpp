@@ -16,7 +16,7 @@
 namespace shardsim {
 namespace {
 
-constexpr double kService = 1e-3;  // mean, seconds
+constexpr double kService = 1e-3;  // mean service time in seconds
 
 Duration gap_for(double load, std::uint32_t servers) {
   return Duration{static_cast<std::int64_t>(kService / (load * servers) * 1e9)};
@@ -30,7 +30,7 @@ TEST(Station, WaitTailOfMMcMatchesErlangC) {
            1'500'000);
     station.simulation.run();
     const double waiting = erlang_c(load * servers, servers);
-    const double drained = servers * (1 - load) / kService;  // per second
+    const double drained = servers * (1 - load) / kService;  // decay rate of the wait tail, 1/s
     for (const double tail : {0.1, 0.02}) {
       const double threshold = std::log(waiting / tail) / drained;
       expect_share_above(station.waits, threshold, tail, "M/M/c");

@@ -26,7 +26,8 @@ double p_value(double chi_square, double degrees) {
   return boost::math::cdf(boost::math::complement(boost::math::chi_squared{degrees}, chi_square));
 }
 
-/// A histogram cell: the popularity ranks [first, last) and their total probability.
+/// A histogram cell: the popularity ranks from the previous cell's `end` up to this one's
+/// (exclusive), and their total probability.
 struct Cell {
   std::uint64_t end{};
   double probability{};
@@ -127,7 +128,7 @@ TEST(Zipf, TopKeySharesMatchClosedForm) {
     EXPECT_NEAR(p.request_share_of_top_keys(100), r.hundred, 5e-4);
     EXPECT_NEAR(p.request_share_of_top_keys(r.n / 100), r.percent, 5e-4);
     EXPECT_NEAR(p.request_share_of_top_keys(r.n), 1, 1e-9);
-    // S2, the sum of squared shares, of the same table.
+    // The sum of squared key shares must equal H(n, 2s) / H(n, s)^2.
     double squares = 0;
     double keys = 0;
     for (const PopularityGroup& g : p.groups) {
@@ -277,8 +278,9 @@ TEST(Lognormal, TopKeySharesMatchNormalCdfFormula) {
   c.sigma = 3.1;
   const auto keys = make_key_draw(c, 3);
   const auto phi = [](double z) { return 0.5 * std::erfc(-z / std::sqrt(2.0)); };
-  // z of 1 - q for q = 0.1, 0.037, 0.01, from tables of the normal distribution. Groups are a 64th
-  // wide, so a share within one is off by less than a part in 64^2 of the group's own.
+  // z of 1 - q for q = 0.1, 0.037, 0.01, from tables of the normal distribution. A popularity group
+  // spans a 64th of its rank, so interpolating within it errs by less than 1/64^2 of the group's
+  // share.
   EXPECT_NEAR(keys->popularity().request_share_of_top_keys(1e5), phi(3.1 - 1.281552), 2e-5);
   EXPECT_NEAR(keys->popularity().request_share_of_top_keys(3.7e4), phi(3.1 - 1.786613), 2e-5);
   EXPECT_NEAR(keys->popularity().request_share_of_top_keys(1e4), phi(3.1 - 2.326348), 2e-5);
@@ -394,7 +396,7 @@ TEST(Diurnal, ArrivalCountsFollowTheSinusoidalRate) {
     chi += (counts[static_cast<std::size_t>(i)] - expected) *
            (counts[static_cast<std::size_t>(i)] - expected) / expected;
   }
-  EXPECT_GE(p_value(chi, kParts), 1e-6);  // the total is not fixed, so all kParts are free
+  EXPECT_GE(p_value(chi, kParts), 1e-6);  // the total is not fixed, so kParts degrees of freedom
   EXPECT_NEAR(mean_rate(c, 10s).per_second, 1000, 1e-9);
   // The mean rate factor over the quarter period after the peak is 1 + 0.8 * 2 / pi.
   EXPECT_NEAR(mean_rate(c, 2500ms).per_second, 1000 * (1 + 0.8 * 4 / turn), 1e-6);

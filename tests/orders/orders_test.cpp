@@ -252,7 +252,7 @@ TEST(Orders, ListingOrdersOfASplitCustomerReadsAllItsPartitions) {
                   "keys": { "count": "10k", "distribution": { "zipf": 1.2 } } })";
   const Json m = metrics_of(R"("split": { "customers": 3, "into": 8, "share": 0.02 })", busy);
   EXPECT_EQ(m["orders"]["split_customers"], 3);
-  // By Zipf's law with exponent 1.2 over 10,000 customers, the first three have 0.24, 0.10 and 0.06
+  // By Zipf's law with exponent 1.2 over 10,000 customers, the first three have 0.21, 0.09 and 0.06
   // of the requests.
   double all = 0;
   for (int i = 1; i <= 10'000; ++i) all += std::pow(i, -1.2);
