@@ -164,7 +164,7 @@ TEST(FingerprintSlow, ResultsOfEveryBuiltInScenarioMatchStoredHashes) {
 }
 
 // Sanitizer builds are slow, so they set SHARDSIM_EVERY_NTH_CONFIG to run fewer configs.
-TEST(Fingerprint, ResultsOfEveryFourthScenarioMatchStoredHashes) {
+TEST(Fingerprint, OfEveryFourthScenarioMatchesStoredHash) {
   const char* const nth = std::getenv("SHARDSIM_EVERY_NTH_CONFIG");
   const std::map<std::string, std::string> found =
       fingerprints_of_every_nth(nth == nullptr ? 4 : std::stoul(nth));
