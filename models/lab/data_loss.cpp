@@ -101,12 +101,13 @@ class Copysets {
       orders_.push_back(std::move(order));
     }
   }
-  /// The node's copyset in permutation `order`. If too few nodes remain for the last copyset, it
-  /// overlaps the previous one.
-  std::span<const std::uint32_t> copyset_of(std::uint32_t order, std::uint32_t node) const {
+  /// The node's copyset in permutation `permutation_index`. If too few nodes remain for the last
+  /// copyset, it overlaps the previous one.
+  std::span<const std::uint32_t> copyset_of(std::uint32_t permutation_index,
+                                            std::uint32_t node) const {
     const std::uint32_t r = p_.replicas;
-    const std::uint32_t first = std::min(positions_[order][node] / r * r, p_.nodes - r);
-    return std::span{orders_[order]}.subspan(first, r);
+    const std::uint32_t first = std::min(positions_[permutation_index][node] / r * r, p_.nodes - r);
+    return std::span{orders_[permutation_index]}.subspan(first, r);
   }
 
  private:
@@ -140,8 +141,8 @@ class SimultaneousFailure {
   }
 
  private:
-  std::uint64_t chunk_id(std::uint32_t node, std::uint32_t i) const {
-    return static_cast<std::uint64_t>(node) * p_.chunks_per_node() + i;
+  std::uint64_t chunk_id(std::uint32_t node, std::uint32_t chunk_index) const {
+    return static_cast<std::uint64_t>(node) * p_.chunks_per_node() + chunk_index;
   }
   bool are_all_nodes_down(std::span<const std::uint32_t> nodes) const {
     return std::ranges::all_of(nodes, [&](std::uint32_t n) { return down_[n] != 0; });
@@ -166,11 +167,11 @@ class SimultaneousFailure {
     }
     return chunks;
   }
-  std::uint64_t chunks_in_copyset(std::uint32_t node, std::uint32_t order) const {
+  std::uint64_t chunks_in_copyset(std::uint32_t node, std::uint32_t permutation_index) const {
     std::uint64_t chunks = 0;
     for (std::uint32_t i = 0; i < p_.chunks_per_node(); ++i) {
       const RandomBits bits = placing_.bits({.request = chunk_id(node, i)});
-      chunks += uniform_int_below(bits.a, p_.permutation_count()) == order ? 1 : 0;
+      chunks += uniform_int_below(bits.a, p_.permutation_count()) == permutation_index ? 1 : 0;
     }
     return chunks;
   }

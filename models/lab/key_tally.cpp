@@ -14,20 +14,20 @@ namespace {
 constexpr std::uint64_t kKeysPerBlock = 65'536;
 constexpr std::size_t kMaxPairwiseNodes = 32;  ///< largest cluster with per-pair move counts
 
-void count_replica_moves(const ReplicaSet& before, const ReplicaSet& after, double share,
-                         std::uint64_t place, const std::vector<bool>& was_member,
+void count_replica_moves(const ReplicaSet& before, const ReplicaSet& after, double load_share,
+                         std::uint64_t key_position, const std::vector<bool>& was_member,
                          const std::vector<bool>& is_member, MovedReplicas& moved) {
   moved.copies += after.size();
   if (before == after) return;
   for (const ReplicaMove& m : pair_replicas(before, after)) {
     ++moved.moved;
-    moved.load += share / static_cast<double>(after.size());
+    moved.load += load_share / static_cast<double>(after.size());
     const std::size_t from = m.from.index();
     const std::size_t to = m.to.index();
     if (!moved.between.empty()) ++moved.between[from * moved.inherited.size() + to];
     const bool left = from >= is_member.size() || !is_member[from];
     if (left) ++moved.inherited[to];
-    auto& [here, here_between_survivors] = moved.by_place[place >> 56];
+    auto& [here, here_between_survivors] = moved.by_place[key_position >> 56];
     ++here;
     if (!left && to < was_member.size() && was_member[to]) {
       ++moved.between_survivors;
@@ -48,9 +48,9 @@ void reset_move_counts(MovedReplicas& moved, std::size_t nodes) {
 }
 
 template <class Number>
-void add_elementwise(const std::vector<Number>& more, std::vector<Number>& sums) {
-  sums.resize(std::max(sums.size(), more.size()));
-  for (std::size_t i = 0; i < more.size(); ++i) sums[i] += more[i];
+void add_elementwise(const std::vector<Number>& addends, std::vector<Number>& sums) {
+  sums.resize(std::max(sums.size(), addends.size()));
+  for (std::size_t i = 0; i < addends.size(); ++i) sums[i] += addends[i];
 }
 
 /// The keys, placements and options of tally_keys(), shared read-only by all threads.
@@ -187,11 +187,11 @@ class OrderedSums {
       PendingBlock& w = slots_[added_ % slots_.size()];
       if (!w.ready) break;
       w.ready = false;
-      add_to_sums(w.tallies);
+      add_to_merged_tallies(w.tallies);
     }
     freed_.notify_all();
   }
-  void add_to_sums(const std::vector<StrategyTally>& tallies) {
+  void add_to_merged_tallies(const std::vector<StrategyTally>& tallies) {
     for (std::size_t s = 0; s < sums_.size(); ++s) {
       for (std::size_t n = 0; n < sums_[s].load.size(); ++n) {
         sums_[s].copies[n] += tallies[s].copies[n];
@@ -247,7 +247,7 @@ std::vector<StrategyTally> tally_keys(const LabKeys& keys,
           options.progress(static_cast<double>(done) / static_cast<double>(blocks));
         }
       });
-    } catch (...) {  // progress() throws to stop the study
+    } catch (...) {  // progress() throws to stop the experiment
       sums.stop();
       throw;
     }

@@ -11,8 +11,8 @@
 
 namespace shardsim {
 
-/// The keys that a study places, by popularity rank: rank 0 gets the most requests. Immutable, so
-/// that several threads may read it.
+/// The keys that a lab experiment assigns to nodes, by popularity rank: rank 0 gets the most
+/// requests. Immutable, so that several threads may read it.
 class LabKeys {
  public:
   virtual ~LabKeys() = default;

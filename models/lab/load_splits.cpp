@@ -68,15 +68,18 @@ std::vector<double> cumulative_rates(const LoadSplits& params, std::uint64_t see
 }
 
 /// The key at which a range of two or more keys splits most evenly by rate.
-std::uint64_t load_median_key(const std::vector<double>& sums, const KeyRange& range) {
+std::uint64_t load_median_key(const std::vector<double>& cumulative_key_rates,
+                              const KeyRange& range) {
   const auto [first, last] = range;
-  const auto begin = sums.begin();
-  const double half = (sums[first] + sums[last]) / 2;
+  const auto begin = cumulative_key_rates.begin();
+  const double half = (cumulative_key_rates[first] + cumulative_key_rates[last]) / 2;
   const auto at = std::lower_bound(begin + static_cast<std::ptrdiff_t>(first + 1),
                                    begin + static_cast<std::ptrdiff_t>(last - 1), half);
   const auto key = static_cast<std::uint64_t>(at - begin);
   // Split at this key or the one before, whichever divides the request rate more evenly.
-  return key > first + 1 && half - sums[key - 1] < sums[key] - half ? key - 1 : key;
+  return key > first + 1 && half - cumulative_key_rates[key - 1] < cumulative_key_rates[key] - half
+             ? key - 1
+             : key;
 }
 
 LoadSplitsAnswer answer_to(const LoadSplits& params, const StudyInput& input) {

@@ -199,10 +199,10 @@ std::vector<double> node_loads_after_salting(const Placement& placement,
   return cold_load;
 }
 
-/// Measures the movement when the placement `now` becomes `after` (null: nothing changes) for
+/// Measures the movement when the placement `before` becomes `after` (null: nothing changes) for
 /// `members`.
 PlacementChange measure_data_movement(const Placement* after, const Membership& members,
-                                      const MovedReplicas& counted, const Placement& now,
+                                      const MovedReplicas& counted, const Placement& before,
                                       const SharedSetup& setup) {
   PlacementChange c{.nodes = members.members.size(),
                     .least = min_moved_fraction(setup.start, members, setup.replicas),
@@ -220,7 +220,7 @@ PlacementChange measure_data_movement(const Placement* after, const Membership& 
   }
   c.max_over_mean = imbalance(loads, weights).max_over_mean;
   // If the strategy has intervals of hashes, the result is exact for all possible keys.
-  if (!now.keeps_order() && !now.pieces().empty()) c.exact = movement(now, *after, {});
+  if (!before.keeps_order() && !before.pieces().empty()) c.exact = movement(before, *after, {});
   return c;
 }
 

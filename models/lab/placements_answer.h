@@ -86,7 +86,7 @@ struct HotKey {
   std::uint32_t salts{1};
 };
 
-/// The results of the study `placements`.
+/// The results of `placements`, the lab experiment that compares placement strategies.
 struct PlacementsAnswer {
   std::uint64_t keys{};
   std::size_t nodes{};
@@ -97,7 +97,7 @@ struct PlacementsAnswer {
   std::vector<StrategyAnswer> strategies{};
 };
 
-/// Emits each metric of the study to `sink`, with its value and description.
+/// Emits each metric of the placement comparison to `sink`, with its value and description.
 void describe_placements(const PlacementsAnswer& answer, MetricSink& sink);
 
 /// Returns part / whole, or 0 if `whole` is 0.

@@ -26,7 +26,7 @@ struct NewWeight {
 
 enum class RemoveOrder : std::uint8_t { last, first, random };
 
-/// The settings of the study `placements`, except for the strategies.
+/// The settings of the lab experiment `placements`, except for the strategies.
 struct PlacementsParameters {
   std::uint64_t keys{1'000'000};
   std::string key_file{};

@@ -169,19 +169,21 @@ StalenessAnswer answer_to(const QuorumStaleness& params, const StudyInput& input
 
 double unknown_metric_value() { return std::numeric_limits<double>::quiet_NaN(); }
 
-/// The nearest-rank quantile `q` in microseconds. Negative durations count as 0.
-double percentile_us(const std::vector<Duration>& sorted, double q) {
-  if (sorted.empty()) return unknown_metric_value();
-  const double rank = q * static_cast<double>(sorted.size());
+/// The nearest-rank quantile in microseconds. Negative durations count as 0.
+double percentile_us(const std::vector<Duration>& sorted_durations, double quantile) {
+  if (sorted_durations.empty()) return unknown_metric_value();
+  const double rank = quantile * static_cast<double>(sorted_durations.size());
   const auto above = static_cast<std::size_t>(rank);
   const std::size_t at = static_cast<double>(above) < rank || above == 0 ? above : above - 1;
-  return microseconds(std::max(Duration{0}, sorted[std::min(at, sorted.size() - 1)]));
+  return microseconds(
+      std::max(Duration{0}, sorted_durations[std::min(at, sorted_durations.size() - 1)]));
 }
 
-double empirical_cdf(const std::vector<Duration>& sorted, Duration t) {
-  if (sorted.empty()) return unknown_metric_value();
-  const auto count = std::ranges::upper_bound(sorted, t) - sorted.begin();
-  return static_cast<double>(count) / static_cast<double>(sorted.size());
+double empirical_cdf(const std::vector<Duration>& sorted_durations, Duration threshold) {
+  if (sorted_durations.empty()) return unknown_metric_value();
+  const auto count =
+      std::ranges::upper_bound(sorted_durations, threshold) - sorted_durations.begin();
+  return static_cast<double>(count) / static_cast<double>(sorted_durations.size());
 }
 
 void metrics_of(const StalenessAnswer& answer, MetricSink& metrics) {

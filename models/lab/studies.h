@@ -44,7 +44,7 @@ class StudyOf final : public Study {
   Parameters parameters_{};
 };
 
-/// Calls input.progress once every 2^16 steps. The callback may throw to stop the study.
+/// Calls input.progress once every 2^16 steps. The callback may throw to stop the experiment.
 inline void report_progress(const StudyInput& input, std::uint64_t step, std::uint64_t steps) {
   if (step % 65'536 != 0 || !input.progress) return;
   input.progress(static_cast<double>(step) / static_cast<double>(steps));

@@ -89,11 +89,11 @@ class Market {
     }
     return best;
   }
-  Process serve_request(std::uint64_t number, std::uint32_t server) {
+  Process serve_request(std::uint64_t request_index, std::uint32_t server) {
     const Time arrived = simulation_.now();
-    const Duration demand = demands_.draw(services_.bits({number}).a);
+    const Duration demand = demands_.draw(services_.bits({request_index}).a);
     const bool served = co_await servers_[server]->serve(demand);
-    if (number < warmup_request_count() || !served) co_return;
+    if (request_index < warmup_request_count() || !served) co_return;
     time_ += simulation_.now() - arrived;
     ++measured_;
   }

@@ -15,11 +15,11 @@ constexpr Duration kCapacityRound{1'000'000'000};
 CapacityUnits min_units(const CapacityUnits& a, const CapacityUnits& b) {
   return {std::min(a.reads, b.reads), std::min(a.writes, b.writes)};
 }
-bool has_units_for(const CapacityUnits& have, const CapacityUnits& cost) {
-  return (cost.reads == 0 || have.reads > 0) && (cost.writes == 0 || have.writes > 0);
+bool has_units_for(const CapacityUnits& available, const CapacityUnits& cost) {
+  return (cost.reads == 0 || available.reads > 0) && (cost.writes == 0 || available.writes > 0);
 }
-CapacityUnits subtract_units(const CapacityUnits& have, const CapacityUnits& cost) {
-  return {have.reads - cost.reads, have.writes - cost.writes};
+CapacityUnits subtract_units(const CapacityUnits& available, const CapacityUnits& cost) {
+  return {available.reads - cost.reads, available.writes - cost.writes};
 }
 
 }  // namespace

@@ -40,11 +40,11 @@ struct CapacityUnits {
 /// candidate's requests.
 class DominantKeyDetector {
  public:
-  void add(std::uint64_t item) {
+  void add(std::uint64_t key_hash) {
     ++requests_;
-    watched_requests_ += item == watched_ ? 1 : 0;
-    if (votes_ == 0) candidate_ = item;
-    votes_ += item == candidate_ ? 1 : -1;
+    watched_requests_ += key_hash == watched_ ? 1 : 0;
+    if (votes_ == 0) candidate_ = key_hash;
+    votes_ += key_hash == candidate_ ? 1 : -1;
   }
   void end_second() {
     // A new majority candidate has no exact request count yet, but its votes are a lower bound.

@@ -45,7 +45,8 @@ class Coalescing final : public Mitigation {
     Attempt routed = attempt;
     if (routed.number > 0 && routed.failed == kNoNode) routed.failed = state->failed;
     Flight* flight = state->flight;
-    if (flight == nullptr || (routed.number > 0 && is_flight_at_failed_node(*flight, routed))) {
+    if (flight == nullptr ||
+        (routed.number > 0 && is_in_flight_read_at_failed_node(*flight, routed))) {
       lead_coalesced_read(routed, std::move(client));
     } else {
       ++counters_.coalesced;
@@ -91,7 +92,7 @@ class Coalescing final : public Mitigation {
     return simulation_.now() - flight.begun >= attempt.context.deadline - attempt.sent;
   }
 
-  static bool is_flight_at_failed_node(const Flight& flight, const Attempt& retry) {
+  static bool is_in_flight_read_at_failed_node(const Flight& flight, const Attempt& retry) {
     return flight.asked != kNoNode && (flight.asked == retry.failed || flight.asked == retry.avoid);
   }
 

@@ -72,8 +72,8 @@ class FrontCache final : public Mitigation {
   }
 
   /// Multi-key reads bypass the cache; multi-key writes invalidate their keys.
-  void spread(std::vector<Key>& keys, const Attempt& attempt, bool reads) override {
-    if (reads) return;
+  void spread(std::vector<Key>& keys, const Attempt& attempt, bool is_read) override {
+    if (is_read) return;
     for (const Key& key : keys) client_zone_cache(attempt).erase(key);
   }
 

@@ -7,7 +7,9 @@ namespace shardsim {
 namespace {
 
 // Sized so that the count error is at most an eighth of the hot-key threshold.
-std::size_t hot_key_sketch_size(double share) { return static_cast<std::size_t>(8 / share) + 1; }
+std::size_t hot_key_sketch_size(double hot_share_threshold) {
+  return static_cast<std::size_t>(8 / hot_share_threshold) + 1;
+}
 
 }  // namespace
 

@@ -29,8 +29,8 @@ class KeyCopies final : public Salted {
   static std::optional<Duration> effects_last(const KeyCopiesSettings& settings) {
     return settings.keys == SaltedKeys::all ? std::optional{Duration{0}} : std::nullopt;
   }
-  static Treatment treatment(const KeyCopiesSettings& settings, double share) {
-    const double names = settings.salted_key_count(share);
+  static Treatment treatment(const KeyCopiesSettings& settings, double key_request_share) {
+    const double names = settings.salted_key_count(key_request_share);
     return {.names = names, .reads = 1, .writes = names};
   }
 
@@ -42,7 +42,7 @@ class KeyCopies final : public Salted {
     }
     if (access != Access::read) {
       counters_.extra_writes += settings_.salts - 1;
-      write_all_copies(attempt, mark_written(attempt.request.key), std::move(client));
+      write_all_copies(attempt, mark_hot_key_written(attempt.request.key), std::move(client));
       return;
     }
     if (are_copies_ready(attempt.request.key)) {
@@ -59,15 +59,15 @@ class KeyCopies final : public Salted {
 
   /// Only single-key requests create copies. Until the copies exist, multi-key requests use the
   /// original key, and a multi-key write restarts the key's promotion.
-  void spread(std::vector<Key>& keys, const Attempt& attempt, bool reads) override {
+  void spread(std::vector<Key>& keys, const Attempt& attempt, bool is_read) override {
     Attempt one = attempt;
     const std::size_t key_count = keys.size();
     for (std::size_t i = 0; i < key_count; ++i) {
       one.request.key = keys[i];
       if (!should_replicate(one)) continue;
       if (!are_copies_ready(keys[i])) {
-        if (!reads) copies_.erase(keys[i]);
-      } else if (reads) {
+        if (!is_read) copies_.erase(keys[i]);
+      } else if (is_read) {
         keys[i] = with_random_salt(one, i).request.key;
       } else {
         counters_.extra_writes += settings_.salts - 1;
@@ -104,29 +104,30 @@ class KeyCopies final : public Salted {
   bool are_copies_ready(const Key& key) const {
     return settings_.keys == SaltedKeys::all || copies_.find(key)->ready;
   }
-  std::uint64_t mark_written(const Key& key) {
+  std::uint64_t mark_hot_key_written(const Key& key) {
     Copies* c = copies_.find(key);
     if (c == nullptr) return 0;
     c->written = true;
     return c->promotion;
   }
-  /// The key's state if it still belongs to `promotion`; null if the key has cooled off since.
-  Copies* copies_if_current(const Key& key, std::uint64_t promotion) {
+  /// The key's state if it still belongs to `promotion_id`; null if the key has cooled off since.
+  Copies* hot_key_copies_if_current(const Key& key, std::uint64_t promotion_id) {
     Copies* c = copies_.find(key);
-    return c != nullptr && c->promotion == promotion ? c : nullptr;
+    return c != nullptr && c->promotion == promotion_id ? c : nullptr;
   }
 
-  Process write_all_copies(Attempt attempt, std::uint64_t promotion, Join<Reply>::Branch client) {
+  Process write_all_copies(Attempt attempt, std::uint64_t promotion_id,
+                           Join<Reply>::Branch client) {
     const Gathered all = co_await scatter_gather(attempt, 0);
     const bool all_stored = all.stored == settings_.salts;
     adjust_client_write_count((all_stored ? 1 : 0) - std::int64_t{all.stored}, attempt.request);
     counters_.partly_written += all.stored > 0 && !all_stored ? 1 : 0;
-    Copies* c = copies_if_current(attempt.request.key, promotion);
+    Copies* c = hot_key_copies_if_current(attempt.request.key, promotion_id);
     if (c != nullptr && all_stored) c->ready = true;
     if (all.answered) client.answer(all.reply);
   }
 
-  Process read_and_fill_copies(Attempt attempt, std::uint64_t promotion,
+  Process read_and_fill_copies(Attempt attempt, std::uint64_t promotion_id,
                                Join<Reply>::Branch client) {
     Join<Reply> answer{simulation_, 1};
     next_.serve(attempt, answer.branch());
@@ -136,14 +137,14 @@ class KeyCopies final : public Salted {
       found = answer.answers()[0].failure == Failure::none;
       client.answer(answer.answers()[0]);
     }
-    Copies* c = copies_if_current(attempt.request.key, promotion);
+    Copies* c = hot_key_copies_if_current(attempt.request.key, promotion_id);
     if (c == nullptr) co_return;
     if (found && !c->written) {
       counters_.extra_writes += settings_.salts - 1;
       attempt.request.operation = write_op_;
       const Gathered all = co_await scatter_gather(attempt, 1);
       adjust_client_write_count(-std::int64_t{all.stored}, attempt.request);
-      c = copies_if_current(attempt.request.key, promotion);
+      c = hot_key_copies_if_current(attempt.request.key, promotion_id);
       if (c == nullptr) co_return;
       if (all.stored == settings_.salts - 1) c->ready = true;
     }

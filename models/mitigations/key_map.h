@@ -19,9 +19,9 @@ class KeyMap {
   explicit KeyMap(std::size_t expected = 32)
       : slots_(std::bit_ceil(2 * expected + 2)), mask_(slots_.size() - 1) {}
 
-  /// The size in bytes of a map constructed for `expected` keys.
-  static double memory(std::size_t expected) {
-    return static_cast<double>(std::bit_ceil(2 * expected + 2) * sizeof(Slot));
+  /// The size in bytes of a map constructed for `expected_key_count` keys.
+  static double memory(std::size_t expected_key_count) {
+    return static_cast<double>(std::bit_ceil(2 * expected_key_count + 2) * sizeof(Slot));
   }
 
   /// The key's value; null if the key is absent. Valid until the next add() or erase().
@@ -83,7 +83,7 @@ class KeyMap {
     bool occupied{};
   };
   std::size_t home_slot(std::uint64_t hash) const { return hash & mask_; }
-  std::size_t next_slot(std::size_t at) const { return (at + 1) & mask_; }
+  std::size_t next_slot(std::size_t slot) const { return (slot + 1) & mask_; }
   std::size_t slot_index(const Key& key) const {
     std::size_t at = home_slot(key.hash);
     while (slots_[at].occupied && slots_[at].hash != key.hash) at = next_slot(at);

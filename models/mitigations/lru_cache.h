@@ -84,21 +84,21 @@ class LruCache {
     unlink(at);
     return at;
   }
-  void move_to_front(std::uint32_t at) {
-    if (first_ == at) return;
-    unlink(at);
-    link_front(at);
+  void move_to_front(std::uint32_t entry_index) {
+    if (first_ == entry_index) return;
+    unlink(entry_index);
+    link_front(entry_index);
   }
-  void unlink(std::uint32_t at) {
-    const Node& n = nodes_[at];
+  void unlink(std::uint32_t entry_index) {
+    const Node& n = nodes_[entry_index];
     (n.previous == kNone ? first_ : nodes_[n.previous].next) = n.next;
     (n.next == kNone ? last_ : nodes_[n.next].previous) = n.previous;
   }
-  void link_front(std::uint32_t at) {
-    nodes_[at].previous = kNone;
-    nodes_[at].next = first_;
-    (first_ == kNone ? last_ : nodes_[first_].previous) = at;
-    first_ = at;
+  void link_front(std::uint32_t entry_index) {
+    nodes_[entry_index].previous = kNone;
+    nodes_[entry_index].next = first_;
+    (first_ == kNone ? last_ : nodes_[first_].previous) = entry_index;
+    first_ = entry_index;
   }
 
   std::size_t capacity_;

@@ -90,10 +90,10 @@ class Mitigation : public RouterStep {
   Acknowledged acknowledged(const Key& key) const override { return next_.acknowledged(key); }
   /// Multi-key requests pass through serve() unchanged, and their coordinator calls this instead.
   /// Replaces `keys` with the salted keys that must be read or written.
-  virtual void spread(std::vector<Key>& keys, const Attempt& attempt, bool reads) {
+  virtual void spread(std::vector<Key>& keys, const Attempt& attempt, bool is_read) {
     static_cast<void>(keys);
     static_cast<void>(attempt);
-    static_cast<void>(reads);
+    static_cast<void>(is_read);
   }
   /// The rule that this mitigation adds to the table's capacity; null if it has none.
   virtual CapacityRule* rule() { return nullptr; }
@@ -109,14 +109,15 @@ class Mitigation : public RouterStep {
     const Operation& operation = operations_[request.operation.index()];
     return operation.several ? Access::scan : operation.access;
   }
-  /// Adjusts the number of reads (or, below, writes) that clients observed by `n`; see ClientView.
-  void adjust_client_read_count(std::int64_t n, const Request& request) {
-    seen_.reads += n;
-    seen_.bytes_read += n * request.value_size.count;
+  /// Adjusts the number of reads (or, below, writes) that clients observed by `delta`; see
+  /// ClientView.
+  void adjust_client_read_count(std::int64_t delta, const Request& request) {
+    seen_.reads += delta;
+    seen_.bytes_read += delta * request.value_size.count;
   }
-  void adjust_client_write_count(std::int64_t n, const Request& request) {
-    seen_.writes += n;
-    seen_.bytes_written += n * request.written_size().count;
+  void adjust_client_write_count(std::int64_t delta, const Request& request) {
+    seen_.writes += delta;
+    seen_.bytes_written += delta * request.written_size().count;
   }
   /// Counts a stale read if `version` is older than `newest`, the version acknowledged before the
   /// read began.
@@ -164,8 +165,8 @@ class MitigationFactory {
   /// requests, so that the run can't be sampled. See SampleRules.
   virtual std::optional<Duration> effects_last() const { return {}; }
   /// Estimates how the mitigation spreads the requests of a key with this fraction of the traffic.
-  virtual Treatment treatment(double share) const {
-    static_cast<void>(share);
+  virtual Treatment treatment(double key_request_share) const {
+    static_cast<void>(key_request_share);
     return {.names = std::numeric_limits<double>::infinity()};
   }
 };
@@ -205,11 +206,11 @@ class MitigationFactoryOf final : public MitigationFactory {
       return MitigationFactory::effects_last();
     }
   }
-  Treatment treatment(double share) const override {
-    if constexpr (requires { Type::treatment(settings_, share); }) {
-      return Type::treatment(settings_, share);
+  Treatment treatment(double key_request_share) const override {
+    if constexpr (requires { Type::treatment(settings_, key_request_share); }) {
+      return Type::treatment(settings_, key_request_share);
     } else {
-      return MitigationFactory::treatment(share);
+      return MitigationFactory::treatment(key_request_share);
     }
   }
   static std::unique_ptr<MitigationFactory> make() {

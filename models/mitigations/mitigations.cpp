@@ -24,8 +24,8 @@ namespace {
 
 // A request in flight at the end of the warm-up may be counted by only the store or only the
 // mitigations, so the sum can be negative.
-std::uint64_t add_clamped_to_zero(std::uint64_t count, std::int64_t by) {
-  const auto sum = static_cast<std::int64_t>(count) + by;
+std::uint64_t add_clamped_to_zero(std::uint64_t count, std::int64_t delta) {
+  const auto sum = static_cast<std::int64_t>(count) + delta;
   return static_cast<std::uint64_t>(std::max<std::int64_t>(0, sum));
 }
 
@@ -100,10 +100,10 @@ double MitigationsConfig::memory(std::uint32_t zones, double keys) const {
   return bytes;
 }
 
-Treatment MitigationsConfig::treatment(double share) const {
+Treatment MitigationsConfig::treatment(double key_request_share) const {
   Treatment all;
   for (std::size_t i = 0; i < chosen_.size(); ++i) {
-    const Treatment one = factories_[i].factory->treatment(share);
+    const Treatment one = factories_[i].factory->treatment(key_request_share);
     all.names *= one.names;
     all.reads *= one.reads;
     all.writes *= one.writes;
@@ -111,10 +111,10 @@ Treatment MitigationsConfig::treatment(double share) const {
   return all;
 }
 
-Treatment MitigationsConfig::key_spreading_treatment(double share) const {
+Treatment MitigationsConfig::key_spreading_treatment(double key_request_share) const {
   // At most one mitigation spreads keys; see validate().
   for (const KindAndFactory& entry : factories_) {
-    const Treatment one = entry.factory->treatment(share);
+    const Treatment one = entry.factory->treatment(key_request_share);
     if (std::isfinite(one.names)) return one;
   }
   return {};
@@ -173,14 +173,16 @@ void Mitigations::report(SystemReport& report) const {
   }
 }
 
-void Mitigations::apply_client_view_corrections(SystemReport& report, const ClientView& seen) {
-  report.reads = add_clamped_to_zero(report.reads, seen.reads);
-  report.acknowledged_writes = add_clamped_to_zero(report.acknowledged_writes, seen.writes);
-  report.bytes_read = Bytes{std::max<std::int64_t>(0, report.bytes_read.count + seen.bytes_read)};
+void Mitigations::apply_client_view_corrections(SystemReport& report,
+                                                const ClientView& corrections) {
+  report.reads = add_clamped_to_zero(report.reads, corrections.reads);
+  report.acknowledged_writes = add_clamped_to_zero(report.acknowledged_writes, corrections.writes);
+  report.bytes_read =
+      Bytes{std::max<std::int64_t>(0, report.bytes_read.count + corrections.bytes_read)};
   report.bytes_written =
-      Bytes{std::max<std::int64_t>(0, report.bytes_written.count + seen.bytes_written)};
-  report.stale_reads = add_clamped_to_zero(report.stale_reads, seen.stale_reads);
-  report.staleness = std::max(0ns, report.staleness + seen.staleness);
+      Bytes{std::max<std::int64_t>(0, report.bytes_written.count + corrections.bytes_written)};
+  report.stale_reads = add_clamped_to_zero(report.stale_reads, corrections.stale_reads);
+  report.staleness = std::max(0ns, report.staleness + corrections.staleness);
 }
 
 }  // namespace shardsim

@@ -34,9 +34,9 @@ class MitigationsConfig {
   /// Estimated memory use of all mitigations, in bytes.
   double memory(std::uint32_t zones, double keys) const;
   /// Estimates how all mitigations together spread a key with this fraction of the traffic.
-  Treatment treatment(double share) const;
+  Treatment treatment(double key_request_share) const;
   /// Like treatment(), but only of the mitigations that spread a key over several keys.
-  Treatment key_spreading_treatment(double share) const;
+  Treatment key_spreading_treatment(double key_request_share) const;
   /// Whether routers answer some reads themselves, as a cache does.
   bool routers_answer_reads() const;
   bool has(const MitigationKind& kind) const;
@@ -71,10 +71,10 @@ class Mitigations : public CountedByCluster {
   Capacity* capacity() { return capacity_.get(); }
   void report(SystemReport& report) const;
   /// Applies the ClientView corrections to the store's counters.
-  static void apply_client_view_corrections(SystemReport& report, const ClientView& seen);
+  static void apply_client_view_corrections(SystemReport& report, const ClientView& corrections);
   /// Rewrites the keys of a multi-key request; see Mitigation::spread().
-  void spread(std::vector<Key>& keys, const Attempt& attempt, bool reads) {
-    for (const auto& step : steps_) step->spread(keys, attempt, reads);
+  void spread(std::vector<Key>& keys, const Attempt& attempt, bool is_read) {
+    for (const auto& step : steps_) step->spread(keys, attempt, is_read);
   }
 
   // Compatibility aliases.

@@ -14,17 +14,17 @@ void SaltedSettings::describe(Fields& f) {
   if (keys == SaltedKeys::all) f.without_effect("hot", "every key is salted (./keys)");
 }
 
-Key Salted::salted_key(const Key& key, std::uint32_t i, std::uint32_t salts) {
-  if (i == 0) return key;
-  return {.hash = mix64(key.hash, HashStream::salt, i),
-          .position = key.position + UINT64_MAX / salts * i};
+Key Salted::salted_key(const Key& key, std::uint32_t salt_index, std::uint32_t salt_count) {
+  if (salt_index == 0) return key;
+  return {.hash = mix64(key.hash, HashStream::salt, salt_index),
+          .position = key.position + UINT64_MAX / salt_count * salt_index};
 }
 
-Attempt Salted::with_salt(const Attempt& attempt, std::uint32_t i) const {
+Attempt Salted::with_salt(const Attempt& attempt, std::uint32_t salt_index) const {
   Attempt other = attempt;
-  other.request.key = salted_key(attempt.request.key, i, settings_.salts);
+  other.request.key = salted_key(attempt.request.key, salt_index, settings_.salts);
   static_assert(kMaxSalts <= Attempt::kMaxParts);
-  other.part = static_cast<std::uint8_t>(i);
+  other.part = static_cast<std::uint8_t>(salt_index);
   return other;
 }
 
@@ -45,41 +45,41 @@ bool Salted::treat_as_hot(const Attempt& attempt) {
   return hot;
 }
 
-NodeId Salted::node_of_pending_subrequest(const Request& request, std::uint32_t i) {
-  const std::uint64_t part = subrequest_id(request, i);
+NodeId Salted::node_of_pending_subrequest(const Request& request, std::uint32_t salt_index) {
+  const std::uint64_t part = subrequest_id(request, salt_index);
   const PendingPart& pending = pending_subrequest_slot(part);
   return pending.part == part ? pending.node : kNoNode;
 }
 
-Process Salted::send_salted_subrequest(Attempt part, Join<Reply>::Branch all) {
-  const std::uint64_t id = subrequest_id(part.request, part.part);
-  if (part.number > 0) {
-    const NodeId node = node_of_pending_subrequest(part.request, part.part);
-    if (node != kNoNode) part.failed = node;
+Process Salted::send_salted_subrequest(Attempt subrequest, Join<Reply>::Branch completion) {
+  const std::uint64_t id = subrequest_id(subrequest.request, subrequest.part);
+  if (subrequest.number > 0) {
+    const NodeId node = node_of_pending_subrequest(subrequest.request, subrequest.part);
+    if (node != kNoNode) subrequest.failed = node;
   }
   Join<Reply> answer{simulation_, 1};
-  next_.serve(part, answer.branch());
+  next_.serve(subrequest, answer.branch());
   pending_subrequest_slot(id) = {id, next_.asked()};
   const Joined how = co_await answer.first();
   if (how != Joined::reached) co_return;
   const Reply& reply = answer.answers()[0];
   if (reply.is_success() && pending_subrequest_slot(id).part == id)
     pending_subrequest_slot(id) = {};
-  all.answer(reply);
+  completion.answer(reply);
 }
 
-Task<Salted::Gathered> Salted::scatter_gather(Attempt attempt, std::uint32_t first) {
-  const std::uint32_t part_count = settings_.salts - first;
+Task<Salted::Gathered> Salted::scatter_gather(Attempt attempt, std::uint32_t first_salt) {
+  const std::uint32_t part_count = settings_.salts - first_salt;
   const bool reads = access(attempt.request) == Access::read;
   Join<Reply> all{simulation_, part_count};
   const Time sent = simulation_.now();
   // All subrequests of a retry avoid a node that failed a subrequest of the previous attempt.
   attempt.failed = kNoNode;
-  for (std::uint32_t i = first; attempt.number > 0 && i < settings_.salts; ++i) {
+  for (std::uint32_t i = first_salt; attempt.number > 0 && i < settings_.salts; ++i) {
     const NodeId node = node_of_pending_subrequest(attempt.request, i);
     if (node != kNoNode) attempt.failed = node;
   }
-  for (std::uint32_t i = first; i < settings_.salts; ++i) {
+  for (std::uint32_t i = first_salt; i < settings_.salts; ++i) {
     send_salted_subrequest(with_salt(attempt, i), all.branch());
   }
   Gathered gathered;

@@ -17,8 +17,8 @@ struct SaltedSettings {
   HotConfig hot{};
   void describe(Fields& f);
   /// The number of salted variants of a key with this share of the traffic; 1 if it is not salted.
-  double salted_key_count(double share) const {
-    return keys == SaltedKeys::all || share >= hot.share ? salts : 1;
+  double salted_key_count(double key_request_share) const {
+    return keys == SaltedKeys::all || key_request_share >= hot.share ? salts : 1;
   }
 
   // Compatibility aliases.
@@ -39,7 +39,7 @@ class Salted : public Mitigation {
 
   /// The i-th salted key; salt 0 gives the key itself. The salt acts as a prefix, so salted keys
   /// are far apart both by hash and in key order.
-  static Key salted_key(const Key& key, std::uint32_t i, std::uint32_t salts);
+  static Key salted_key(const Key& key, std::uint32_t salt_index, std::uint32_t salt_count);
 
   // Compatibility aliases.
   static Key name(const Key& key, std::uint32_t i, std::uint32_t salts) {
@@ -49,7 +49,7 @@ class Salted : public Mitigation {
 
  protected:
   /// A copy of the attempt for the i-th salted key, with its own random draws.
-  Attempt with_salt(const Attempt& attempt, std::uint32_t i) const;
+  Attempt with_salt(const Attempt& attempt, std::uint32_t salt_index) const;
   /// A copy of the attempt for a random salted key, with the same random draws. `i` is the key's
   /// index in a multi-key request.
   Attempt with_random_salt(const Attempt& attempt, std::size_t i = 0) const;
@@ -64,10 +64,10 @@ class Salted : public Mitigation {
     /// Total staleness of the stale replies; `reply` has the maximum.
     Duration staleness{};
   };
-  /// Sends the attempt to the salted keys from `first` on and waits for all replies. The resulting
-  /// version is the newest for a read and the oldest for a write, so that no copy is older than the
-  /// acknowledged version.
-  Task<Gathered> scatter_gather(Attempt attempt, std::uint32_t first);
+  /// Sends the attempt to the salted keys from `first_salt` on and waits for all replies. The
+  /// resulting version is the newest for a read and the oldest for a write, so that no copy is
+  /// older than the acknowledged version.
+  Task<Gathered> scatter_gather(Attempt attempt, std::uint32_t first_salt);
 
   const SaltedSettings settings_;
 
@@ -79,21 +79,21 @@ class Salted : public Mitigation {
  private:
   /// Sends the subrequest for one salted key. Avoids the node at which the same subrequest of an
   /// earlier attempt failed or is still pending.
-  Process send_salted_subrequest(Attempt part, Join<Reply>::Branch all);
+  Process send_salted_subrequest(Attempt subrequest, Join<Reply>::Branch completion);
   /// A subrequest to one salted key that has not succeeded yet, and the node it was sent to.
   struct PendingPart {
     std::uint64_t part{};
     NodeId node{kNoNode};
   };
-  std::uint64_t subrequest_id(const Request& request, std::uint32_t i) const {
-    return request.id.value * settings_.salts + i + 1;
+  std::uint64_t subrequest_id(const Request& request, std::uint32_t salt_index) const {
+    return request.id.value * settings_.salts + salt_index + 1;
   }
   PendingPart& pending_subrequest_slot(std::uint64_t part) {
     return pending_parts_[part % kMaxPendingParts];
   }
-  /// The node to which the unfinished subrequest for salt `i` was sent. kNoNode if it succeeded, or
-  /// if a later subrequest has overwritten its table entry.
-  NodeId node_of_pending_subrequest(const Request& request, std::uint32_t i);
+  /// The node to which the unfinished subrequest for salt `salt_index` was sent. kNoNode if it
+  /// succeeded, or if a later subrequest has overwritten its table entry.
+  NodeId node_of_pending_subrequest(const Request& request, std::uint32_t salt_index);
 
   HotKeys hot_;
   /// Size limit of the table of pending subrequests. Newer entries overwrite older ones, so that

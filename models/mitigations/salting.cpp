@@ -22,8 +22,8 @@ class Salting final : public Salted {
   static std::optional<Duration> effects_last(const SaltingSettings& settings) {
     return settings.keys == SaltedKeys::all ? std::optional{Duration{0}} : std::nullopt;
   }
-  static Treatment treatment(const SaltingSettings& settings, double share) {
-    const double names = settings.salted_key_count(share);
+  static Treatment treatment(const SaltingSettings& settings, double key_request_share) {
+    const double names = settings.salted_key_count(key_request_share);
     return {.names = names, .reads = names, .writes = 1};
   }
 
@@ -44,13 +44,13 @@ class Salting final : public Salted {
     }
   }
 
-  void spread(std::vector<Key>& keys, const Attempt& attempt, bool reads) override {
+  void spread(std::vector<Key>& keys, const Attempt& attempt, bool is_read) override {
     Attempt one = attempt;
     const std::size_t key_count = keys.size();
     for (std::size_t i = 0; i < key_count; ++i) {
       one.request.key = keys[i];
       if (!should_salt(one)) continue;
-      if (!reads) {
+      if (!is_read) {
         keys[i] = with_random_salt(one, i).request.key;
         continue;
       }

@@ -42,19 +42,20 @@ class SplitForHeat final : public Mitigation, public CapacityRule {
   }
 
  private:
-  void split_partition(std::vector<Budget>& budgets, std::size_t i) {
-    const std::uint64_t first = budgets[i].first;
-    const std::uint64_t last = i + 1 < budgets.size() ? budgets[i + 1].first - 1 : UINT64_MAX;
+  void split_partition(std::vector<Budget>& budgets, std::size_t partition_index) {
+    const std::uint64_t first = budgets[partition_index].first;
+    const std::uint64_t last =
+        partition_index + 1 < budgets.size() ? budgets[partition_index + 1].first - 1 : UINT64_MAX;
     if (first == last) return;
     ++splits_;
-    Budget& low = budgets[i];
+    Budget& low = budgets[partition_index];
     low.quota = low.quota * 0.5;
     low.boost = low.boost * 0.5;
     low.saved = low.saved * 0.5;
     low.hot_rounds = 0;
     Budget high = low;
     high.first = first + (last - first) / 2 + 1;
-    budgets.insert(budgets.begin() + static_cast<std::ptrdiff_t>(i) + 1, high);
+    budgets.insert(budgets.begin() + static_cast<std::ptrdiff_t>(partition_index) + 1, high);
   }
 
   SplitForHeatSettings settings_;

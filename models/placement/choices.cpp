@@ -6,39 +6,39 @@ namespace shardsim {
 
 namespace {
 
-/// x^d by multiplication, since libm's pow differs in the last bit between CPUs.
-double power(double x, std::uint32_t d) {
+/// base^exponent by multiplication, since libm's pow differs in the last bit between CPUs.
+double power(double base, std::uint32_t exponent) {
   double result = 1;
-  for (; d > 0; d /= 2, x *= x) {
-    if (d % 2 == 1) result *= x;
+  for (; exponent > 0; exponent /= 2, base *= base) {
+    if (exponent % 2 == 1) result *= base;
   }
   return result;
 }
 
-bool choices_meet_load_bound(std::uint32_t d, const std::vector<double>& head, double head_share,
-                             double n, double epsilon) {
-  const double missed_by_one = power(1 - 1 / n, d);
+bool choices_meet_load_bound(std::uint32_t choice_count, const std::vector<double>& hot_key_shares,
+                             double total_hot_share, double worker_count, double epsilon) {
+  const double missed_by_one = power(1 - 1 / worker_count, choice_count);
   double missed = 1;
   double prefix = 0;
-  for (const double p : head) {
+  for (const double p : hot_key_shares) {
     prefix += p;
     missed *= missed_by_one;
     const double reached = 1 - missed;  // b / n in the formula of compute_hot_key_choices()
-    const double inside =
-        power(reached, d) * (head_share - prefix) + reached * reached * (1 - head_share);
-    if (prefix + inside > reached * (1 + n * epsilon)) return false;
+    const double inside = power(reached, choice_count) * (total_hot_share - prefix) +
+                          reached * reached * (1 - total_hot_share);
+    if (prefix + inside > reached * (1 + worker_count * epsilon)) return false;
   }
   return true;
 }
 
 }  // namespace
 
-HeadChoices compute_hot_key_choices(const std::vector<double>& head, std::uint32_t workers,
-                                    double epsilon) {
-  const double head_share = std::accumulate(head.begin(), head.end(), 0.0);
-  HeadChoices found{.keys = head.size(), .share = head_share, .choices = 2};
+HeadChoices compute_hot_key_choices(const std::vector<double>& hot_key_shares,
+                                    std::uint32_t workers, double epsilon) {
+  const double head_share = std::accumulate(hot_key_shares.begin(), hot_key_shares.end(), 0.0);
+  HeadChoices found{.keys = hot_key_shares.size(), .share = head_share, .choices = 2};
   while (found.choices < workers &&
-         !choices_meet_load_bound(found.choices, head, head_share, workers, epsilon)) {
+         !choices_meet_load_bound(found.choices, hot_key_shares, head_share, workers, epsilon)) {
     ++found.choices;
   }
   return found;

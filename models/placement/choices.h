@@ -14,16 +14,17 @@ namespace shardsim {
 /// large enough for that. The draws depend on (stream, item) alone. Their order is random too, so
 /// breaking ties by first position is unbiased. Drawing fewer choices for the same item gives a
 /// prefix of the longer list.
-inline void draw_choices(const RandomStream& stream, std::uint64_t item, std::uint64_t n,
-                         bool distinct, std::span<std::uint32_t> chosen) {
-  SHARDSIM_CHECK(!distinct || chosen.size() <= n,
+inline void draw_choices(const RandomStream& stream, std::uint64_t item,
+                         std::uint64_t candidate_count, bool distinct,
+                         std::span<std::uint32_t> chosen) {
+  SHARDSIM_CHECK(!distinct || chosen.size() <= candidate_count,
                  "distinct choices do not outnumber the candidates");
   std::size_t size = 0;
   for (DrawKey key{.request = item}; size < chosen.size(); ++key.entity) {
     const RandomBits bits = stream.bits(key);
     for (const std::uint64_t half : {bits.a, bits.b}) {
       if (size == chosen.size()) return;
-      const auto drawn = static_cast<std::uint32_t>(uniform_int_below(half, n));
+      const auto drawn = static_cast<std::uint32_t>(uniform_int_below(half, candidate_count));
       const auto taken = chosen.first(size);
       if (distinct && std::ranges::find(taken, drawn) != taken.end()) continue;
       chosen[size++] = drawn;
@@ -49,14 +50,14 @@ struct HeadChoices {
 ///
 ///   P + (b/n)^d (head - P) + (b/n)^2 tail <= b (1/n + epsilon).
 ///
-/// Here P is the share of all messages that the prefix has, `head` is the share of the whole head,
-/// and `tail` is the rest. The h keys of the prefix reach b = n - n (1 - 1/n)^(h d) workers. If no
-/// smaller d satisfies this, the result is n. The argument `head` has the shares of the popular
-/// keys in descending order. Takes O(d |head|). Source: Nasir, De Francisci Morales, Kourtellis and
-/// Serafini, "When two choices are not enough: balancing at scale in distributed stream
-/// processing", ICDE 2016, section 4 (D-Choices).
-HeadChoices compute_hot_key_choices(const std::vector<double>& head, std::uint32_t workers,
-                                    double epsilon);
+/// Here P is the share of all messages that the prefix has, `head` is the share of the
+/// whole head, and `tail` is the rest. The h keys of the prefix reach b = n - n (1 - 1/n)^(h d)
+/// workers. If no smaller d satisfies this, the result is n. The argument `hot_key_shares` has the
+/// shares of the popular keys in descending order. Takes O(d |head|). Source: Nasir, De Francisci
+/// Morales, Kourtellis and Serafini, "When two choices are not enough: balancing at scale in
+/// distributed stream processing", ICDE 2016, section 4 (D-Choices).
+HeadChoices compute_hot_key_choices(const std::vector<double>& hot_key_shares,
+                                    std::uint32_t workers, double epsilon);
 
 // Compatibility aliases.
 inline HeadChoices head_choices(const std::vector<double>& head, std::uint32_t workers,

@@ -170,16 +170,17 @@ class Copysets final : public Placement {
  private:
   static constexpr std::uint32_t kNoPermutation = UINT32_MAX;
 
-  /// Builds permutation number `order`. Nodes keep their relative positions from the previous
-  /// epoch.
+  /// Builds permutation number `permutation_index`. Nodes keep their relative positions from the
+  /// previous epoch.
   std::vector<std::uint32_t> build_permutation(const std::vector<Member>& members,
                                                const SpreadRule& rule, const Copysets* previous,
-                                               std::uint32_t order, std::uint64_t seed) const {
-    const CopysetPermutation builder{members, rule, seed, order};
+                                               std::uint32_t permutation_index,
+                                               std::uint64_t seed) const {
+    const CopysetPermutation builder{members, rule, seed, permutation_index};
     if (previous == nullptr) return builder.initial_permutation();
     std::vector<std::uint32_t> permutation;
     std::vector<bool> stays(members.size());
-    for (const NodeId node : previous->permutations_[order]) {
+    for (const NodeId node : previous->permutations_[permutation_index]) {
       const auto at = std::ranges::lower_bound(members, node, {}, &Member::node);
       if (at == members.end() || at->node != node) continue;
       const auto member = static_cast<std::uint32_t>(at - members.begin());
@@ -193,14 +194,14 @@ class Copysets final : public Placement {
     return permutation;
   }
 
-  std::uint32_t pick_permutation(std::uint64_t draw) const {
-    return static_cast<std::uint32_t>(uniform_int_below(draw, permutation_count_));
+  std::uint32_t pick_permutation(std::uint64_t random_bits) const {
+    return static_cast<std::uint32_t>(uniform_int_below(random_bits, permutation_count_));
   }
-  std::size_t copyset_table_offset(std::uint32_t order, NodeId node) const {
-    return (order * nodes_ + node.index()) * copies_;
+  std::size_t copyset_table_offset(std::uint32_t permutation_index, NodeId node) const {
+    return (permutation_index * nodes_ + node.index()) * copies_;
   }
-  ReplicaSet copyset_at(std::uint32_t order, NodeId first) const {
-    const NodeId* row = &sets_[copyset_table_offset(order, first)];
+  ReplicaSet copyset_at(std::uint32_t permutation_index, NodeId primary_node) const {
+    const NodeId* row = &sets_[copyset_table_offset(permutation_index, primary_node)];
     ReplicaSet set;
     for (std::size_t i = 0; i < copies_; ++i) set.push_back(row[i]);
     return set;

@@ -44,13 +44,13 @@ std::uint32_t MementoHash::add() {
   return bucket;
 }
 
-void MementoHash::record_removed_bucket(std::uint32_t bucket, std::uint32_t left) {
+void MementoHash::record_removed_bucket(std::uint32_t bucket, std::uint32_t working_bucket_count) {
   std::size_t at = home_slot(bucket);
   while (table_[at].left != 0) {
     SHARDSIM_CHECK(table_[at].bucket != bucket, "a bucket is removed once");
     at = (at + 1) & (table_.size() - 1);
   }
-  table_[at] = {bucket, left};
+  table_[at] = {bucket, working_bucket_count};
 }
 
 void MementoHash::resize_table(std::size_t entries) {

@@ -68,7 +68,7 @@ class MementoHash {
     return table_[at].left;
   }
   std::size_t home_slot(std::uint32_t bucket) const { return (bucket * 0x9e3779b1u) >> shift_; }
-  void record_removed_bucket(std::uint32_t bucket, std::uint32_t left);
+  void record_removed_bucket(std::uint32_t bucket, std::uint32_t working_bucket_count);
   void resize_table(std::size_t entries);
 
   std::uint32_t size_;

@@ -66,7 +66,7 @@ MultiProbeRing::Walk::Walk(const MultiProbeRing& ring, std::uint64_t h1, std::ui
     : ring_(&ring), h1_(h1), h2_(h2) {
   std::uint64_t place = h1;
   for (std::uint32_t probe = 0; probe < ring.probes_; ++probe, place += h2) {
-    point_[probe] = ring.first_point_from(place);
+    point_[probe] = ring.first_ring_point_at_or_after(place);
     distance_[probe] = ring.positions_[point_[probe]] - place;
   }
 }

@@ -71,12 +71,12 @@ class MultiProbeRing {
   std::vector<double> shares(std::size_t members) const { return key_shares_by_member(members); }
 
  private:
-  /// The first point at or after `place`, wrapping around.
-  std::uint32_t first_point_from(std::uint64_t place) const {
-    std::uint32_t point = first_[place >> shift_];
+  /// The first hash ring point at or after `ring_position`, wrapping around.
+  std::uint32_t first_ring_point_at_or_after(std::uint64_t ring_position) const {
+    std::uint32_t point = first_[ring_position >> shift_];
     // Branchless, since the outcome is unpredictable.
-    point += positions_[point] < place ? 1u : 0u;
-    while (positions_[point] < place) [[unlikely]]
+    point += positions_[point] < ring_position ? 1u : 0u;
+    while (positions_[point] < ring_position) [[unlikely]]
       ++point;
     return point < members_.size() ? point : 0;
   }

@@ -19,8 +19,8 @@ std::uint64_t range_hash(std::size_t range, std::uint64_t seed) {
 
 using Ranges = std::vector<std::uint32_t>;
 
-// The ranges of each node after nodes 0 .. last have joined one after the other.
-std::vector<Ranges> replay_joins(Ranges all, std::uint32_t last) {
+// The ranges of each node after nodes 0 .. last_node have joined one after the other.
+std::vector<Ranges> ranges_after_sequential_joins(Ranges all_ranges, std::uint32_t last_node) {
   struct Load {
     std::size_t ranges;
     std::uint32_t node;
@@ -28,11 +28,11 @@ std::vector<Ranges> replay_joins(Ranges all, std::uint32_t last) {
       return ranges != o.ranges ? ranges < o.ranges : node > o.node;
     }
   };
-  std::vector<Ranges> held(std::size_t{last} + 1);
+  std::vector<Ranges> held(std::size_t{last_node} + 1);
   std::priority_queue<Load> most_loaded;
-  most_loaded.push({all.size(), 0});
-  held[0] = std::move(all);
-  for (std::uint32_t node = 1; node <= last; ++node) {
+  most_loaded.push({all_ranges.size(), 0});
+  held[0] = std::move(all_ranges);
+  for (std::uint32_t node = 1; node <= last_node; ++node) {
     while (most_loaded.top().ranges >= held[node].size() + 2) {
       const Load from = most_loaded.top();
       most_loaded.pop();
@@ -71,57 +71,62 @@ RangeQuotas range_quotas(std::size_t ranges, const std::vector<Member>& members)
   return shares;
 }
 
-// Moves the minimum number of ranges from `held` to `free` that lets every member reach its share.
-void release_surplus_ranges(const RangeQuotas& shares, std::vector<Ranges>& held, Ranges& free) {
+// Moves the minimum number of ranges from `ranges_by_member` to `free_ranges` that lets every
+// member reach its share.
+void release_surplus_ranges(const RangeQuotas& shares, std::vector<Ranges>& ranges_by_member,
+                            Ranges& free_ranges) {
   std::size_t missing = 0;  // ranges that members lack to reach their shares rounded down
-  for (std::size_t i = 0; i < held.size(); ++i) {
-    if (held[i].size() < shares.min_ranges[i]) missing += shares.min_ranges[i] - held[i].size();
+  for (std::size_t i = 0; i < ranges_by_member.size(); ++i) {
+    if (ranges_by_member[i].size() < shares.min_ranges[i])
+      missing += shares.min_ranges[i] - ranges_by_member[i].size();
   }
   const auto give = [&](std::size_t member) {
-    free.push_back(held[member].back());
-    held[member].pop_back();
+    free_ranges.push_back(ranges_by_member[member].back());
+    ranges_by_member[member].pop_back();
   };
-  for (std::size_t i = 0; i < held.size(); ++i) {
-    while (held[i].size() > shares.max_ranges[i]) give(i);
+  for (std::size_t i = 0; i < ranges_by_member.size(); ++i) {
+    while (ranges_by_member[i].size() > shares.max_ranges[i]) give(i);
   }
-  for (std::size_t i = 0; i < held.size() && free.size() < missing; ++i) {
-    while (held[i].size() > shares.min_ranges[i] && free.size() < missing) give(i);
+  for (std::size_t i = 0; i < ranges_by_member.size() && free_ranges.size() < missing; ++i) {
+    while (ranges_by_member[i].size() > shares.min_ranges[i] && free_ranges.size() < missing)
+      give(i);
   }
 }
 
 // Assigns the free ranges in ascending order: first to members below their share rounded down, then
 // to those below their share rounded up. Returns the owner of each range.
-std::vector<std::uint32_t> assign_free_ranges(const RangeQuotas& shares, std::vector<Ranges> held,
-                                              Ranges free, std::size_t ranges,
+std::vector<std::uint32_t> assign_free_ranges(const RangeQuotas& shares,
+                                              std::vector<Ranges> ranges_by_member,
+                                              Ranges free_ranges, std::size_t ranges,
                                               const RendezvousHash& rendezvous_hash,
                                               std::uint64_t seed) {
-  std::vector<char> eligible(held.size());
+  std::vector<char> eligible(ranges_by_member.size());
   for (const auto& limit : {shares.min_ranges, shares.max_ranges}) {
     std::size_t open = 0;
-    for (std::size_t i = 0; i < held.size(); ++i) {
-      eligible[i] = held[i].size() < limit[i] ? 1 : 0;
+    for (std::size_t i = 0; i < ranges_by_member.size(); ++i) {
+      eligible[i] = ranges_by_member[i].size() < limit[i] ? 1 : 0;
       open += static_cast<std::size_t>(eligible[i]);
     }
     Ranges rest;
-    for (const std::uint32_t range : free) {
+    for (const std::uint32_t range : free_ranges) {
       if (open == 0) {
         rest.push_back(range);
         continue;
       }
       const std::uint32_t to =
           rendezvous_hash.top_ranked_eligible_member(range_hash(range, seed), eligible);
-      held[to].push_back(range);
-      if (held[to].size() >= limit[to]) {
+      ranges_by_member[to].push_back(range);
+      if (ranges_by_member[to].size() >= limit[to]) {
         eligible[to] = 0;
         --open;
       }
     }
-    free = std::move(rest);
+    free_ranges = std::move(rest);
   }
-  SHARDSIM_CHECK(free.empty(), "shares add up to all ranges");
+  SHARDSIM_CHECK(free_ranges.empty(), "shares add up to all ranges");
   std::vector<std::uint32_t> owner(ranges);
-  for (std::uint32_t i = 0; i < held.size(); ++i) {
-    for (const std::uint32_t range : held[i]) owner[range] = i;
+  for (std::uint32_t i = 0; i < ranges_by_member.size(); ++i) {
+    for (const std::uint32_t range : ranges_by_member[i]) owner[range] = i;
   }
   return owner;
 }
@@ -142,7 +147,7 @@ std::vector<std::uint32_t> assign_ranges(std::size_t ranges, const std::vector<M
                                          const RendezvousHash& rendezvous_hash,
                                          std::uint64_t seed) {
   std::vector<Ranges> joined =
-      replay_joins(shuffled_ranges(ranges, seed), members.back().node.value);
+      ranges_after_sequential_joins(shuffled_ranges(ranges, seed), members.back().node.value);
   std::vector<Ranges> held(members.size());
   for (std::size_t i = 0; i < members.size(); ++i) {
     held[i] = std::move(joined[members[i].node.index()]);

@@ -55,9 +55,10 @@ struct EqualWeightCosts {
     constexpr std::uint64_t kUntouched = ~std::uint64_t{0} << 31;
     return limit >= std::uint64_t{1} << 63 ? 0 : (0 - 2 * limit) & kUntouched;
   }
-  bool below(std::size_t i, Cost limit, Bound bound, Cost& cost) const {
-    if (partial_hash(key, salts[i]) < bound) return false;
-    cost = cost_of_member(i);
+  bool is_member_cost_below_limit(std::size_t member_index, Cost limit, Bound bound,
+                                  Cost& cost) const {
+    if (partial_hash(key, salts[member_index]) < bound) return false;
+    cost = cost_of_member(member_index);
     return cost < limit;
   }
   /// Whether none of the kMembersPerBatch members from `i` on has a cost below the limit. This
@@ -79,11 +80,11 @@ struct WeightedCosts {
   const double* weights;
   static constexpr bool kCheap = false;
   static Bound hash_bound_for_cost(Cost) { return {}; }
-  bool below(std::size_t i, Cost limit, Bound, Cost& cost) const {
-    const double u = uniform_unit_interval(finalize_hash(partial_hash(key, salts[i])));
+  bool is_member_cost_below_limit(std::size_t member_index, Cost limit, Bound, Cost& cost) const {
+    const double u = uniform_unit_interval(finalize_hash(partial_hash(key, salts[member_index])));
     // -ln u > 1 - u, so the exact cost also exceeds the limit and the logarithm can be skipped.
-    if (1 - u >= limit * weights[i]) return false;
-    cost = -portable_log(u) / weights[i];
+    if (1 - u >= limit * weights[member_index]) return false;
+    cost = -portable_log(u) / weights[member_index];
     return cost < limit;
   }
   static bool is_batch_above_limit(std::size_t, Bound) { return false; }
@@ -107,7 +108,7 @@ void take_from_distinct_domains(const Costs& costs, std::size_t members,
   auto bound = Costs::hash_bound_for_cost(limit);
   for (std::uint32_t i = 0; i < members; ++i) {
     typename Costs::Cost cost;
-    if (!costs.below(i, limit, bound, cost) || !choice.may_take(i)) continue;
+    if (!costs.is_member_cost_below_limit(i, limit, bound, cost) || !choice.may_take(i)) continue;
     std::size_t at = 0;
     while (at < found && rule.domain_of(best[at].member) != rule.domain_of(i)) ++at;
     if (at < found) {
@@ -134,7 +135,7 @@ std::uint32_t lowest_cost_member(const Costs& costs, std::size_t members,
   std::uint32_t best = UINT32_MAX;
   const auto consider = [&](std::uint32_t i) {
     typename Costs::Cost cost;
-    if (!costs.below(i, limit, bound, cost) || !is_eligible(i)) return;
+    if (!costs.is_member_cost_below_limit(i, limit, bound, cost) || !is_eligible(i)) return;
     limit = cost;
     bound = Costs::hash_bound_for_cost(limit);
     best = i;

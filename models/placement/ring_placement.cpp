@@ -41,8 +41,8 @@ std::vector<RingToken> random_tokens(const std::vector<Member>& members,
   return tokens;
 }
 
-std::size_t first_token_from(const std::vector<RingToken>& tokens, std::uint64_t place) {
-  const auto at = std::ranges::lower_bound(tokens, place, {}, &RingToken::place);
+std::size_t first_token_from(const std::vector<RingToken>& tokens, std::uint64_t ring_position) {
+  const auto at = std::ranges::lower_bound(tokens, ring_position, {}, &RingToken::place);
   return at == tokens.end() ? 0 : static_cast<std::size_t>(at - tokens.begin());
 }
 

@@ -24,8 +24,8 @@ struct RingToken {
 std::vector<RingToken> random_tokens(const std::vector<Member>& members,
                                      std::uint32_t virtual_nodes, std::uint64_t seed);
 
-/// The index of the first token at or after `place`; 0 if none follows.
-std::size_t first_token_from(const std::vector<RingToken>& tokens, std::uint64_t place);
+/// The index of the first token at or after `ring_position`; 0 if none follows.
+std::size_t first_token_from(const std::vector<RingToken>& tokens, std::uint64_t ring_position);
 
 /// Validates the setting "virtual_nodes". Returns an error message if a member's weight is too low
 /// for one token, or if there are too many tokens; else nullopt.

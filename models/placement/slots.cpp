@@ -32,7 +32,7 @@ std::vector<double> shares_by_weight(std::size_t slots, const std::vector<Member
 // The number of slots of each member: its share rounded down or up, so that all slots are given out
 // and members keep as many of their slots as possible.
 std::vector<std::size_t> slot_quotas(std::size_t slots, const std::vector<double>& shares,
-                                     const std::vector<std::size_t>& held) {
+                                     const std::vector<std::size_t>& held_slot_counts) {
   struct Rounding {
     bool keeps_extra_slot;
     double remainder;
@@ -43,7 +43,7 @@ std::vector<std::size_t> slot_quotas(std::size_t slots, const std::vector<double
   std::size_t rest = slots;
   for (std::size_t i = 0; i < shares.size(); ++i) {
     quota.push_back(static_cast<std::size_t>(std::floor(shares[i])));
-    roundings.push_back({held[i] > quota[i], shares[i] - std::floor(shares[i]), i});
+    roundings.push_back({held_slot_counts[i] > quota[i], shares[i] - std::floor(shares[i]), i});
     rest -= quota[i];
   }
   std::ranges::sort(roundings, [](const Rounding& a, const Rounding& b) {

@@ -122,10 +122,10 @@ class Straw2 final : public NodePlacement {
     }
     return false;
   }
-  /// The member that `draw` chooses in a domain.
-  std::uint32_t pick_member(std::uint32_t domain, std::uint64_t draw) const {
+  /// The member that `random_bits` chooses in a domain.
+  std::uint32_t pick_member(std::uint32_t domain, std::uint64_t random_bits) const {
     if (domains_.empty()) return domain;
-    return domains_[domain].members[domains_[domain].straws.top_ranked_member(draw)];
+    return domains_[domain].members[domains_[domain].straws.top_ranked_member(random_bits)];
   }
 
   RendezvousHash nodes_;  ///< straw2 selection among the nodes of all failure domains

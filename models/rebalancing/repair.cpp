@@ -34,7 +34,7 @@ class Repair {
     for (PlannedPartition& p : partitions_) {
       replace_departed_replicas(p);
       while (p.replicas.size() < wanted_) {
-        const PlannedNode& to = pick_target(p.replicas);
+        const PlannedNode& to = pick_target_node(p.replicas);
         record_move(p, p.replicas[0], to, "a copy is missing");
         p.replicas.push_back(to.member.node);
       }
@@ -68,7 +68,7 @@ class Repair {
       if (find_node(node) != nullptr) {
         placed.push_back(node);
       } else if (kept.size() < wanted_) {
-        const PlannedNode& to = pick_target(kept);
+        const PlannedNode& to = pick_target_node(kept);
         record_move(partition, node, to, "its node leaves");
         kept.push_back(to.member.node);
         placed.push_back(to.member.node);
@@ -87,7 +87,7 @@ class Repair {
       }
       const std::size_t colocated = replicas_in_domain(find_node(node)->member, others);
       if (colocated == 0) continue;
-      const PlannedNode& to = pick_target(others);
+      const PlannedNode& to = pick_target_node(others);
       if (replicas_in_domain(to.member, others) >= colocated) continue;
       load_of_node(*find_node(node)) -= replica_weight(partition);
       record_move(partition, node, to, "another copy is as near");
@@ -95,22 +95,22 @@ class Repair {
     }
   }
 
-  std::size_t replicas_in_domain(const Member& at, const ReplicaSet& others) const {
+  std::size_t replicas_in_domain(const Member& candidate, const ReplicaSet& other_replicas) const {
     std::size_t n = 0;
-    for (const NodeId other : others) {
+    for (const NodeId other : other_replicas) {
       const PlannedNode* o = find_node(other);
-      n += o != nullptr && is_same_failure_domain(o->member, at) ? 1 : 0;
+      n += o != nullptr && is_same_failure_domain(o->member, candidate) ? 1 : 0;
     }
     return n;
   }
 
-  const PlannedNode& pick_target(const ReplicaSet& others) {
+  const PlannedNode& pick_target_node(const ReplicaSet& other_replicas) {
     const PlannedNode* best = nullptr;
     std::tuple<bool, std::size_t, double> min_cost;
     for (const PlannedNode& n : nodes_) {
-      if (others.contains(n.member.node)) continue;
-      const std::tuple<bool, std::size_t, double> cost{!n.up, replicas_in_domain(n.member, others),
-                                                       load_of_node(n) / n.capacity};
+      if (other_replicas.contains(n.member.node)) continue;
+      const std::tuple<bool, std::size_t, double> cost{
+          !n.up, replicas_in_domain(n.member, other_replicas), load_of_node(n) / n.capacity};
       if (best != nullptr && cost >= min_cost) continue;
       best = &n;
       min_cost = cost;
@@ -132,13 +132,13 @@ class Repair {
   }
 
   void record_move(const PlannedPartition& partition, NodeId from, const PlannedNode& to,
-                   const char* why) {
+                   const char* cause) {
     load_of_node(to) += replica_weight(partition);
     PlannedMove& move = moves_.emplace_back();
     move = {.partition = partition.id, .from = from, .to = to.member.node, .load = partition.load};
     move.reason = fmt::format(
         "partition {} of node {}: {}; node {} is the least loaded that spreads its copies best",
-        partition.id.value, from.value, why, to.member.node.value);
+        partition.id.value, from.value, cause, to.member.node.value);
     move.refused =
         fmt::format("{} of {} nodes have a copy", partition.replicas.size(), nodes_.size());
   }

@@ -14,9 +14,9 @@ constexpr std::size_t kMinSampledRequests = 20;
 // limit, the halves differ by half of their sum.
 constexpr double kMaxHalfShare = 0.75;
 
-KeyPositions positions_within(KeyPositions all, std::uint64_t first, std::uint64_t last) {
-  const auto from = std::ranges::lower_bound(all, first);
-  const auto to = std::ranges::upper_bound(from, all.end(), last);
+KeyPositions positions_within(KeyPositions positions, std::uint64_t first, std::uint64_t last) {
+  const auto from = std::ranges::lower_bound(positions, first);
+  const auto to = std::ranges::upper_bound(from, positions.end(), last);
   return {from, to};
 }
 
@@ -44,11 +44,11 @@ std::optional<std::uint64_t> median_split_point(KeyPositions positions, std::uin
   return next == positions.end() ? position + 1 : *next;
 }
 
-std::optional<Cut> make_split_at(std::optional<std::uint64_t> position, KeyPositions requested,
-                                 KeyPositions stored) {
+std::optional<Cut> make_split_at(std::optional<std::uint64_t> position,
+                                 KeyPositions requested_positions, KeyPositions stored_positions) {
   if (!position) return {};
-  return Cut{*position - 1, key_fraction_up_to(requested, *position - 1),
-             key_fraction_up_to(stored, *position - 1)};
+  return Cut{*position - 1, key_fraction_up_to(requested_positions, *position - 1),
+             key_fraction_up_to(stored_positions, *position - 1)};
 }
 
 class Resizing {
@@ -164,9 +164,9 @@ class Resizing {
 }  // namespace
 
 ResizeResult resize_partitions(std::span<const MeasuredPartition> partitions, const SplitRule& rule,
-                               std::span<const std::uint64_t> requested,
-                               std::span<const std::uint64_t> stored) {
-  return Resizing{partitions, rule, requested, stored}.run();
+                               std::span<const std::uint64_t> requested_positions,
+                               std::span<const std::uint64_t> stored_positions) {
+  return Resizing{partitions, rule, requested_positions, stored_positions}.run();
 }
 
 }  // namespace shardsim

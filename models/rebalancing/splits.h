@@ -40,11 +40,11 @@ struct ResizeResult {
 /// Makes one round of splits and merges. Each partition takes part in at most one of them.
 ///
 /// A partition above `above_rate` or `above_work` splits at the median of its recent requests;
-/// `requested` has their key positions in ascending order. The halves may differ by at most half of
-/// their sum, so a single hot key can't be split. Partitions of which too few requests were sampled
-/// are left alone. A partition above `above_bytes` splits at its median key; `stored` has the key
-/// positions in ascending order, and is empty if keys are spread evenly. The left half keeps the
-/// partition's ID, and the right half takes the lowest free one.
+/// `requested_positions` has their key positions in ascending order. The halves may differ by at
+/// most half of their sum, so a single hot key can't be split. Partitions of which too few requests
+/// were sampled are left alone. A partition above `above_bytes` splits at its median key;
+/// `stored_positions` has the key positions in ascending order, and is empty if keys are spread
+/// evenly. The left half keeps the partition's ID, and the right half takes the lowest free one.
 ///
 /// Two neighbors merge if both are below `below_bytes` and `below_rate` (where set), and their sum
 /// is below half of each split threshold. The merged partition has the left one's ID and the larger
@@ -53,8 +53,8 @@ struct ResizeResult {
 /// O(partitions + requests sampled) and O(log(keys)) for each cut. Sources: TiKV, load base split
 /// (a balance score of 0.25 at most there); CockroachDB, range splits and merge queue.
 ResizeResult resize_partitions(std::span<const MeasuredPartition> partitions, const SplitRule& rule,
-                               std::span<const std::uint64_t> requested,
-                               std::span<const std::uint64_t> stored);
+                               std::span<const std::uint64_t> requested_positions,
+                               std::span<const std::uint64_t> stored_positions);
 
 // Compatibility aliases.
 using Resized = ResizeResult;

@@ -128,7 +128,8 @@ Process AntiEntropy::run_repair_exchange(Pair pair) {
   --active_exchanges_;
 }
 
-Process AntiEntropy::build_merkle_tree(NodeId node, std::uint64_t rows, Join<char>::Branch hashed) {
+Process AntiEntropy::build_merkle_tree(NodeId node, std::uint64_t rows,
+                                       Join<char>::Branch completion) {
   std::uint64_t done = 0;
   while (done < rows) {
     const std::uint64_t now = std::min(kRowsPerHashJob, rows - done);
@@ -144,7 +145,7 @@ Process AntiEntropy::build_merkle_tree(NodeId node, std::uint64_t rows, Join<cha
     shards_.work().unplaced += job.service_time();
     done += now;
   }
-  hashed.answer(done == rows ? kDone : kAborted);
+  completion.answer(done == rows ? kDone : kAborted);
 }
 
 AntiEntropy::Difference AntiEntropy::diff_trees(const Pair& pair) const {
@@ -165,12 +166,12 @@ AntiEntropy::Difference AntiEntropy::diff_trees(const Pair& pair) const {
   return difference;
 }
 
-Task<bool> AntiEntropy::send_repair_message(NodeId from, NodeId to, Bytes size) {
+Task<bool> AntiEntropy::send_repair_message(NodeId from, NodeId to, Bytes message_size) {
   if (!cluster_[from].is_up()) co_return false;
   const RandomBits bits = network_random_bits(next_replica_request(from, to), DrawFor::exchange);
-  Network::Message hop = network_.send(from, to, size, bits.a);
+  Network::Message hop = network_.send(from, to, message_size, bits.a);
   const bool arrived = co_await hop;
-  counters_.exchange_bytes += size;
+  counters_.exchange_bytes += message_size;
   co_return arrived;
 }
 

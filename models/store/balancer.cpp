@@ -19,16 +19,16 @@ constexpr std::size_t kMaxSampledRequests = 1u << 16;
 // Max keys sampled to estimate partition sizes.
 constexpr std::size_t kMaxSizeSampleKeys = 1u << 18;
 
-SplitRule split_rule_of(const RebalanceConfig& c) {
+SplitRule split_rule_of(const RebalanceConfig& config) {
   SplitRule rule;
-  if (c.split.on) {
-    rule.above_bytes = static_cast<double>(c.split.above_bytes.count);
-    rule.above_rate = c.split.above_rate.per_second;
-    rule.above_work = seconds(c.split.above_processor_time);
+  if (config.split.on) {
+    rule.above_bytes = static_cast<double>(config.split.above_bytes.count);
+    rule.above_rate = config.split.above_rate.per_second;
+    rule.above_work = seconds(config.split.above_processor_time);
   }
-  if (c.merge.on) {
-    rule.below_bytes = static_cast<double>(c.merge.below_bytes.count);
-    rule.below_rate = c.merge.below_rate.per_second;
+  if (config.merge.on) {
+    rule.below_bytes = static_cast<double>(config.merge.below_bytes.count);
+    rule.below_rate = config.merge.below_rate.per_second;
   }
   return rule;
 }
@@ -61,9 +61,9 @@ Balancer::Balancer(const TableView& table)
       rule_(split_rule_of(config_)),
       history_(config_.repeat_window) {}
 
-void Balancer::sample_request(const Key& key, PartitionId partition, Duration work) {
+void Balancer::sample_request(const Key& key, PartitionId partition, Duration cpu_time) {
   if (partition.index() >= work_since_.size()) work_since_.resize(partition.index() + 1);
-  work_since_[partition.index()] += work;
+  work_since_[partition.index()] += cpu_time;
   if (sampled_keys_.empty()) sampled_keys_.resize(kMaxSampledRequests);
   const KeyScheme& scheme = table_.scheme;
   const Key placed = scheme.composite() ? scheme.partition_key(key) : key;
@@ -71,7 +71,7 @@ void Balancer::sample_request(const Key& key, PartitionId partition, Duration wo
       table_.now.placement->keeps_order() ? placed.position : placed.hash;
 }
 
-std::optional<PlannedEpoch> Balancer::plan_rebalancing(bool idle) {
+std::optional<PlannedEpoch> Balancer::plan_rebalancing(bool no_migration_running) {
   update_request_rates();
   std::vector<std::uint64_t> sampled(
       sampled_keys_.begin(), sampled_keys_.begin() + static_cast<std::ptrdiff_t>(std::min(
@@ -80,7 +80,7 @@ std::optional<PlannedEpoch> Balancer::plan_rebalancing(bool idle) {
   const bool resizes = config_.split.on || config_.merge.on;
   const bool no_load = config_.by == BalanceBy::load &&
                        std::ranges::all_of(rates_, [](double rate) { return rate == 0; });
-  if (!idle || (no_load && !resizes)) return {};
+  if (!no_migration_running || (no_load && !resizes)) return {};
   std::ranges::sort(sampled);
   const Partitions before = measure_partitions();
   ResizeResult resized{.partitions = before};
@@ -105,11 +105,11 @@ std::optional<PlannedEpoch> Balancer::plan_rebalancing(bool idle) {
   return next;
 }
 
-PlannedEpoch Balancer::plan_membership_change(const Membership& next) {
+PlannedEpoch Balancer::plan_membership_change(const Membership& next_membership) {
   if (rates_.empty()) update_request_rates();
   const Partitions before = measure_partitions();
   std::vector<PlannedPartition> partitions = planner_partitions(before);
-  const std::vector<PlannedNode> nodes = planner_nodes(next);
+  const std::vector<PlannedNode> nodes = planner_nodes(next_membership);
   const ReplicationConfig& replication = table_.config.replication;
   std::vector<PlannedMove> moves =
       repair(partitions, nodes, replication.replicas, replication.spread);
@@ -120,10 +120,10 @@ PlannedEpoch Balancer::plan_membership_change(const Membership& next) {
   // Ignore the cool-down between moves of a partition, since a new member must get its share of the
   // data immediately.
   for (PlannedPartition& p : partitions) p.cooling = false;
-  std::vector<PlannedMove> further = run_planner(partitions, next, 0);
+  std::vector<PlannedMove> further = run_planner(partitions, next_membership, 0);
   apply_planned_moves(further, after);
   for (PlannedMove& m : further) moves.push_back(std::move(m));
-  PlannedEpoch planned_for = make_epoch(next, before, after, moves);
+  PlannedEpoch planned_for = make_epoch(next_membership, before, after, moves);
   // A move caused by a membership change does not count as a repeated move.
   planned_for.log.repeated = 0;
   for (MoveReason& reason : planned_for.log.reasons) reason.repeated = false;
@@ -205,17 +205,17 @@ void Balancer::measure_bytes(Partitions& partitions) const {
   }
 }
 
-double Balancer::load_of(const MeasuredPartition& p) const {
+double Balancer::load_of(const MeasuredPartition& partition) const {
   switch (config_.by) {
     case BalanceBy::storage:
-      return p.bytes;
+      return partition.bytes;
     case BalanceBy::load:
-      return p.rate;
+      return partition.rate;
     case BalanceBy::membership:
       break;
   }
   // With time-based partitions, the oldest are empty after retention and add no load.
-  return table_.created != nullptr && p.bytes == 0 ? 0 : 1;
+  return table_.created != nullptr && partition.bytes == 0 ? 0 : 1;
 }
 
 std::vector<PlannedPartition> Balancer::planner_partitions(const Partitions& partitions) const {

@@ -35,19 +35,19 @@ class Balancer {
     return has_planner() && config_.split.on &&
            (rule_.above_rate > 0 || config_.split.above_processor_time > Duration{0});
   }
-  /// Records a request for `key` in `partition`; `work` is its mean CPU time on a replica. Retains
-  /// the keys of the last 65,536 requests since the last evaluation.
-  void sample_request(const Key& key, PartitionId partition, Duration work);
+  /// Records a request for `key` in `partition`; `cpu_time` is its mean CPU time on a replica.
+  /// Retains the keys of the last 65,536 requests since the last evaluation.
+  void sample_request(const Key& key, PartitionId partition, Duration cpu_time);
 
   /// Attaches the cumulative request counters, indexed by partition.
   void start(const Tally& partition_requests) { requests_ = &partition_requests; }
   /// Measures all partitions. Returns a better-balanced epoch with the same members, if there is
-  /// one and the table is `idle` (no migration in progress).
-  std::optional<PlannedEpoch> plan_rebalancing(bool idle);
+  /// one and `no_migration_running` is true.
+  std::optional<PlannedEpoch> plan_rebalancing(bool no_migration_running);
   /// Plans the epoch for a new membership. Requires has_planner(), or partitions that come from a
   /// shard list or are created over time; for those, the planner `minimal` moves only the replicas
   /// on leaving nodes.
-  PlannedEpoch plan_membership_change(const Membership& next);
+  PlannedEpoch plan_membership_change(const Membership& next_membership);
   /// Adds moves planned by the placement strategy to the history behind undone_move_fraction().
   void record_flows(const std::vector<MoveReason>& flows);
   /// The fraction of replica moves that were later undone; see MoveHistory::thrash().
@@ -70,7 +70,7 @@ class Balancer {
   void update_request_rates();
   Partitions measure_partitions() const;
   void measure_bytes(Partitions& partitions) const;
-  double load_of(const MeasuredPartition& p) const;
+  double load_of(const MeasuredPartition& partition) const;
   std::vector<PlannedPartition> planner_partitions(const Partitions& partitions) const;
   std::vector<PlannedNode> planner_nodes(const Membership& membership) const;
   std::vector<PlannedMove> run_planner(const std::vector<PlannedPartition>& partitions,

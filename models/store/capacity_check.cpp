@@ -33,29 +33,30 @@ struct UnitLimit {
 };
 
 /// The demand of each table for read or for write capacity units.
-std::map<std::size_t, UnitDemand> unit_demand(const MitigationsConfig& config,
-                                              const Workload& workload,
-                                              std::span<const Operation> operations,
-                                              std::span<const CapacityUse> uses, bool reads) {
+std::map<std::size_t, UnitDemand> capacity_unit_demand_by_table(
+    const MitigationsConfig& config, const Workload& workload,
+    std::span<const Operation> operations, std::span<const CapacityUse> uses, bool for_reads) {
   const auto& groups = workload.popularity().groups;
   const double hot_share =
       groups.empty() || workload.hottest_key_is_newest() ? 0 : groups.front().share_each;
   const Treatment spread = config.key_spreading_treatment(hot_share);
-  const double share_per_name = hot_share * (reads ? spread.reads : spread.writes) / spread.names;
+  const double share_per_name =
+      hot_share * (for_reads ? spread.reads : spread.writes) / spread.names;
   const std::vector<double> shares = workload.operation_shares();
   std::map<std::size_t, UnitDemand> tables;
   for (std::size_t op = 0; op < uses.size(); ++op) {
     const CapacityUse& use = uses[op];
     const Access access = operations[op].access;
-    const bool charged = reads ? access != Access::write
-                               : access == Access::write || access == Access::read_and_write;
+    const bool charged = for_reads ? access != Access::write
+                                   : access == Access::write || access == Access::read_and_write;
     if (!charged || use.size.count == 0) continue;
     // Skip reads that a cache may answer, since its hit rate is not known in advance.
     if (access == Access::read && config.routers_answer_reads()) continue;
-    const double units = reads ? Capacity::read_units(use.size, config.capacity().consistent_reads)
-                               : Capacity::write_units(use.size);
+    const double units = for_reads
+                             ? Capacity::read_units(use.size, config.capacity().consistent_reads)
+                             : Capacity::write_units(use.size);
     const double per_s = workload.mean_rate().per_second * shares[op] * use.accesses * units;
-    UnitDemand& table = tables[reads ? use.read_table : use.write_table];
+    UnitDemand& table = tables[for_reads ? use.read_table : use.write_table];
     table.total += per_s;
     if (use.by_workload_key) table.hottest_key += per_s * share_per_name;
   }
@@ -63,12 +64,12 @@ std::map<std::size_t, UnitDemand> unit_demand(const MitigationsConfig& config,
 }
 
 /// The limits that a table's demand for read units or write units is subject to.
-std::vector<UnitLimit> unit_limits(const MitigationsConfig& config, const UnitDemand& demand,
-                                   bool reads) {
+std::vector<UnitLimit> capacity_unit_limits(const MitigationsConfig& config,
+                                            const UnitDemand& demand, bool for_reads) {
   const CapacityConfig& c = config.capacity();
-  const char* const kind = reads ? "read" : "write";
-  const double quota = (reads ? c.read_units : c.write_units).per_second;
-  const double hardware = (reads ? c.partition_read_units : c.partition_write_units).per_second;
+  const char* const kind = for_reads ? "read" : "write";
+  const double quota = (for_reads ? c.read_units : c.write_units).per_second;
+  const double hardware = (for_reads ? c.partition_read_units : c.partition_write_units).per_second;
   const std::string quota_setting = fmt::format("/store/capacity/{}_units", kind);
   const std::string hardware_setting = fmt::format("/store/capacity/partition_{}_units", kind);
   const double partition = demand.hottest_key + (demand.total - demand.hottest_key) / c.partitions;
@@ -78,8 +79,8 @@ std::vector<UnitLimit> unit_limits(const MitigationsConfig& config, const UnitDe
        fmt::format("more than {}/s, or a lower request rate", readable_count(demand.total))},
       {hardware_setting, "the hottest key", demand.hottest_key, hardware, "a partition's limit of",
        1,
-       reads ? "cache or replicate the key (/store/mitigations); more partitions do not help"
-             : "salt the key; more partitions do not help"}};
+       for_reads ? "cache or replicate the key (/store/mitigations); more partitions do not help"
+                 : "salt the key; more partitions do not help"}};
   if (demand.hottest_key <= hardware && !config.has(mitigation::split_for_heat)) {
     all.push_back({hardware_setting, "the most loaded partition", partition, hardware,
                    "a partition's limit of", 1, "more /store/capacity/partitions"});
@@ -103,8 +104,9 @@ std::vector<Problem> capacity_warnings(const MitigationsConfig& config, const Wo
   const double run_s = seconds(std::min(duration, workload.length().value_or(duration)));
   for (const bool reads : {true, false}) {
     std::optional<UnitLimit> first;  // the limit that throttles first
-    for (const auto& [table, demand] : unit_demand(config, workload, operations, uses, reads)) {
-      for (const UnitLimit& l : unit_limits(config, demand, reads)) {
+    for (const auto& [table, demand] :
+         capacity_unit_demand_by_table(config, workload, operations, uses, reads)) {
+      for (const UnitLimit& l : capacity_unit_limits(config, demand, reads)) {
         // The margin keeps rounding errors from flagging a demand that equals its limit.
         if (l.demand <= l.limit * (1 + 1e-9)) continue;
         if (!first || l.seconds_until_throttled() < first->seconds_until_throttled()) first = l;

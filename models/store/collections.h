@@ -9,7 +9,9 @@
 namespace shardsim {
 
 /// Hashes sequential numbers to pseudo-random ones.
-constexpr std::uint64_t spread_bits(std::uint64_t z) { return mix64(z, HashStream::scatter); }
+constexpr std::uint64_t spread_bits(std::uint64_t value) {
+  return mix64(value, HashStream::scatter);
+}
 
 /// Builds composite keys for a table whose records form collections, such as the orders of a
 /// customer or the points of a time window. A collection is all records with one partition key.
@@ -19,10 +21,10 @@ class Collections {
   explicit constexpr Collections(std::uint32_t bits = 40) : bits_(bits) {}
 
   KeyScheme scheme() const { return KeyScheme::with_collections(std::uint64_t{1} << bits_); }
-  /// The key of record number `record` in the collection identified by `common` (such as a customer
-  /// id). Collections are hashed to pseudo-random positions in key order.
-  constexpr Key key(std::uint64_t common, std::uint64_t record) const {
-    return key_in_collection(hashed_collection(common), record);
+  /// The key of record number `record` in the collection identified by `partition_key_value` (such
+  /// as a customer id). Collections are hashed to pseudo-random positions in key order.
+  constexpr Key key(std::uint64_t partition_key_value, std::uint64_t record) const {
+    return key_in_collection(hashed_collection(partition_key_value), record);
   }
 
   // The functions below number collections in key order; key_in_collection() takes such a number
@@ -30,18 +32,20 @@ class Collections {
   constexpr Key key_in_collection(std::uint64_t collection, std::uint64_t record) const {
     return {.hash = record, .position = (collection << (64 - bits_)) | (record >> bits_)};
   }
-  constexpr std::uint64_t hashed_collection(std::uint64_t common) const {
-    return spread_bits(common) >> (64 - bits_);
+  constexpr std::uint64_t hashed_collection(std::uint64_t partition_key_value) const {
+    return spread_bits(partition_key_value) >> (64 - bits_);
   }
   /// The first collection (partition key) with this salt prefix. The salts divide the key space
   /// equally.
-  constexpr std::uint64_t first_collection_of_salt(std::uint64_t salt, std::uint64_t salts) const {
-    return ((salt << bits_) + salts - 1) / salts;
+  constexpr std::uint64_t first_collection_of_salt(std::uint64_t salt,
+                                                   std::uint64_t salt_count) const {
+    return ((salt << bits_) + salt_count - 1) / salt_count;
   }
-  /// The collection whose key is a salt prefix followed by the hash of `common`.
-  constexpr std::uint64_t salted_collection(std::uint64_t common, std::uint64_t salt,
-                                            std::uint64_t salts) const {
-    return first_collection_of_salt(salt, salts) + hashed_collection(common) / salts;
+  /// The collection whose key is a salt prefix followed by the hash of `partition_key_value`.
+  constexpr std::uint64_t salted_collection(std::uint64_t partition_key_value, std::uint64_t salt,
+                                            std::uint64_t salt_count) const {
+    return first_collection_of_salt(salt, salt_count) +
+           hashed_collection(partition_key_value) / salt_count;
   }
   /// The collection (partition key) of records timestamped at the run's start, for time-prefixed
   /// keys.

@@ -27,12 +27,12 @@ ConsistencyObserver::Expected ConsistencyObserver::expected_versions(const Reque
 }
 
 Duration ConsistencyObserver::record_read_staleness(const Request& request, const Key& key,
-                                                    const Expected& expected, Version found,
-                                                    Time now) {
+                                                    const Expected& expected,
+                                                    Version returned_version, Time now) {
   ++counters_.reads;
   Duration staleness{};
   if (expected.acknowledged != Version{}) {
-    const bool stale = found < expected.acknowledged;
+    const bool stale = returned_version < expected.acknowledged;
     counters_.visibility.add(expected.began - expected.acknowledged_at, !stale);
     if (stale) {
       ++counters_.stale_reads;
@@ -44,12 +44,12 @@ Duration ConsistencyObserver::record_read_staleness(const Request& request, cons
     return staleness;
   if (expected.read_before != Version{}) {
     ++counters_.session_reads;
-    counters_.monotonic_violations += found < expected.read_before ? 1 : 0;
+    counters_.monotonic_violations += returned_version < expected.read_before ? 1 : 0;
   }
-  if (found == Version{}) return staleness;
+  if (returned_version == Version{}) return staleness;
   // The read found a version, so the key has been written and has a record.
   Version& newest = read_[session_record_key(request, versions_.find(key))];
-  newest = std::max(newest, found);
+  newest = std::max(newest, returned_version);
   return staleness;
 }
 

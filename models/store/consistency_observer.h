@@ -45,10 +45,10 @@ class ConsistencyObserver : public CountedByCluster {
   /// The minimum versions that a read starting `now` must return. `record` is the index of its key;
   /// kAbsent if the key was never written.
   Expected expected_versions(const Request& request, Versions::Index record, Time now) const;
-  /// Checks the version that a read `found`. Returns its staleness: the time since a newer version
-  /// was acknowledged, or 0 if the read is not stale.
+  /// Checks the version that a read returned. Returns its staleness: the time since a
+  /// newer version was acknowledged, or 0 if the read is not stale.
   Duration record_read_staleness(const Request& request, const Key& key, const Expected& expected,
-                                 Version found, Time now);
+                                 Version returned_version, Time now);
   void record_acknowledged_write(Versions::Index record, Version version, Time now);
 
   const ConsistencyCounters& counters() const { return counters_; }

@@ -53,10 +53,10 @@ struct CoordinatedRequest {
   /// The key for this operation's random draws at a replica; see Attempt::draws().
   DrawKey draws(std::uint16_t replica = 0) const { return attempt->draw_key(step, replica); }
   /// Begins the next table operation of the request.
-  CoordinatedRequest next_step(std::uint16_t records_of_it = 1) const {
+  CoordinatedRequest next_step(std::uint16_t step_record_count = 1) const {
     CoordinatedRequest next = *this;
     next.step = attempt->next_step();
-    next.records = records_of_it;
+    next.records = step_record_count;
     return next;
   }
 };

@@ -28,8 +28,8 @@ HintedHandoff::HintedHandoff(Shards& shards, std::uint64_t seed)
 }
 
 template <class Observer>
-bool HintedHandoff::find_fallback(Observer by, const Key& key, const ReplicaSet& replicas,
-                                  std::size_t n, NodeId& node) const {
+bool HintedHandoff::find_fallback(Observer observer, const Key& key, const ReplicaSet& replicas,
+                                  std::size_t down_replica_index, NodeId& fallback_node) const {
   const std::vector<Member>& members = shards_.membership().members;
   const std::size_t count = members.size();
   // Fallback node candidates are drawn by key hash, skipping repeats. A linear pass follows in case
@@ -40,9 +40,9 @@ bool HintedHandoff::find_fallback(Observer by, const Key& key, const ReplicaSet&
     const std::size_t at =
         i < draws ? uniform_int_below(mix64(key.hash, HashStream::stand_in, i), count) : i - draws;
     const NodeId candidate = members[at].node;
-    if (taken.contains(candidate) || !cluster_.is_believed_up(by, candidate)) continue;
-    if (n-- == 0) {
-      node = candidate;
+    if (taken.contains(candidate) || !cluster_.is_believed_up(observer, candidate)) continue;
+    if (down_replica_index-- == 0) {
+      fallback_node = candidate;
       return true;
     }
     taken.push_back(candidate);
@@ -55,14 +55,14 @@ template bool HintedHandoff::find_fallback(NodeId, const Key&, const ReplicaSet&
 template bool HintedHandoff::find_fallback(ZoneId, const Key&, const ReplicaSet&, std::size_t,
                                            NodeId&) const;
 
-ReplicaSet HintedHandoff::sloppy_replicas(NodeId self, const Key& key,
+ReplicaSet HintedHandoff::sloppy_replicas(NodeId coordinator, const Key& key,
                                           const ReplicaSet& replicas) const {
   ReplicaSet nodes;
   std::size_t down = 0;
   for (const NodeId replica : replicas) {
     NodeId node = replica;
-    if (cluster_.is_believed_up(self, replica) ||
-        find_fallback(self, key, replicas, down++, node)) {
+    if (cluster_.is_believed_up(coordinator, replica) ||
+        find_fallback(coordinator, key, replicas, down++, node)) {
       nodes.push_back(node);
     }
   }
@@ -97,7 +97,7 @@ void HintedHandoff::store_hint(NodeId holder, NodeId target, const Hint& hint) {
   if (holder.index() >= holders_.size()) holders_.resize(holder.index() + 1);
   HintQueue& waiting = holders_[holder.index()].for_target[target];
   waiting.hints.push_back(hint);
-  HintSummary& summary = summaries_[summary_key(hint.record, holder)];
+  HintSummary& summary = summaries_[record_and_holder_key(hint.record, holder)];
   summary.newest = std::max(summary.newest, hint.version);
   ++summary.hints;
   ++counters_.hints_stored;
@@ -108,14 +108,14 @@ void HintedHandoff::store_hint(NodeId holder, NodeId target, const Hint& hint) {
 }
 
 void HintedHandoff::release_hint(NodeId holder, const Hint& hint) {
-  const auto summary = summaries_.find(summary_key(hint.record, holder));
+  const auto summary = summaries_.find(record_and_holder_key(hint.record, holder));
   if (--summary->second.hints == 0) summaries_.erase(summary);
   --counters_.hints_waiting;
   counters_.hint_bytes_waiting = counters_.hint_bytes_waiting - hint.value;
 }
 
 Version HintedHandoff::newest_hinted_version(Versions::Index record, NodeId holder) const {
-  const auto summary = summaries_.find(summary_key(record, holder));
+  const auto summary = summaries_.find(record_and_holder_key(record, holder));
   return summary == summaries_.end() ? Version{} : summary->second.newest;
 }
 
@@ -147,9 +147,9 @@ bool HintedHandoff::should_store_hint(NodeId target) {
   return !expired;
 }
 
-void HintedHandoff::drop_hints(NodeId holder, NodeId target, std::uint64_t& count) {
+void HintedHandoff::drop_hints(NodeId holder, NodeId target, std::uint64_t& dropped_hint_count) {
   std::deque<Hint>& hints = holders_[holder.index()].for_target[target].hints;
-  count += hints.size();
+  dropped_hint_count += hints.size();
   for (const Hint& hint : hints) release_hint(holder, hint);
   hints.clear();
 }
@@ -164,7 +164,7 @@ Process HintedHandoff::deliver_hints(NodeId holder, NodeId target) {
     co_await threads.take();
     for (;;) {
       const Time began = simulation_.now();
-      const Bytes sent = co_await send_batch(holder, target);
+      const Bytes sent = co_await send_hint_batch(holder, target);
       if (sent.count == 0) break;
       const std::size_t others = std::max<std::size_t>(shards_.membership().members.size(), 2) - 1;
       const double pace = static_cast<double>(sent.count) * static_cast<double>(others) /
@@ -177,7 +177,7 @@ Process HintedHandoff::deliver_hints(NodeId holder, NodeId target) {
   holders_[holder.index()].for_target[target].delivery_running = false;
 }
 
-Task<Bytes> HintedHandoff::send_batch(NodeId holder, NodeId target) {
+Task<Bytes> HintedHandoff::send_hint_batch(NodeId holder, NodeId target) {
   if (!cluster_[holder].is_up() || !cluster_.is_believed_up(holder, target)) co_return Bytes{};
   const std::uint32_t disk = holders_[holder.index()].disk;
   const std::deque<Hint>& hints = holders_[holder.index()].for_target[target].hints;

@@ -44,13 +44,13 @@ class HintedHandoff final : public ReplicaWork {
   bool should_store_hint(NodeId target);
 
   /// The nodes that a sloppy quorum contacts: the replicas, with a fallback node for each one that
-  /// `self` has marked down. Shorter if the cluster has too few nodes.
-  ReplicaSet sloppy_replicas(NodeId self, const Key& key, const ReplicaSet& replicas) const;
-  /// Finds the fallback node for the n-th (from 0) replica that an observer (a node, or the clients
-  /// of a zone) has marked down. Returns false if there is none.
+  /// `coordinator` has marked down. Shorter if the cluster has too few nodes.
+  ReplicaSet sloppy_replicas(NodeId coordinator, const Key& key, const ReplicaSet& replicas) const;
+  /// Finds the fallback node for the replica `down_replica_index` (from 0) among those that an
+  /// observer (a node, or the clients of a zone) has marked down. Returns false if there is none.
   template <class Observer>
-  bool find_fallback(Observer by, const Key& key, const ReplicaSet& replicas, std::size_t n,
-                     NodeId& node) const;
+  bool find_fallback(Observer observer, const Key& key, const ReplicaSet& replicas,
+                     std::size_t down_replica_index, NodeId& fallback_node) const;
 
   /// Sends a write for `target` to the fallback node request.to, which stores the hint and
   /// acknowledges to `quorum`.
@@ -111,16 +111,16 @@ class HintedHandoff final : public ReplicaWork {
     Version newest{};
     std::uint32_t hints{};
   };
-  static std::uint64_t summary_key(Versions::Index record, NodeId holder) {
+  static std::uint64_t record_and_holder_key(Versions::Index record, NodeId holder) {
     return (static_cast<std::uint64_t>(holder.value) << 32) | record;
   }
   void store_hint(NodeId holder, NodeId target, const Hint& hint);
   void release_hint(NodeId holder, const Hint& hint);
-  /// Drops all hints for `target`, and adds their number to `count`.
-  void drop_hints(NodeId holder, NodeId target, std::uint64_t& count);
+  /// Drops all hints for `target`, and adds their number to `dropped_hint_count`.
+  void drop_hints(NodeId holder, NodeId target, std::uint64_t& dropped_hint_count);
   Process deliver_hints(NodeId holder, NodeId target);
   /// Delivers one batch of the oldest hints for `target`. Returns the bytes sent, or 0 on failure.
-  Task<Bytes> send_batch(NodeId holder, NodeId target);
+  Task<Bytes> send_hint_batch(NodeId holder, NodeId target);
 
   bool on_;
   bool sloppy_;

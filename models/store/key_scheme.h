@@ -30,12 +30,14 @@ class KeyScheme {
   /// whole_keys() places each record independently. with_collections() divides the key space into
   /// `n` equal collections, each placed as a unit.
   static KeyScheme whole_keys() { return KeyScheme{0}; }
-  static KeyScheme with_collections(std::uint64_t n) { return KeyScheme{n}; }
-  /// Like with_collections(), but a partition key's hash keeps the top `bits` bits of its position.
-  /// So each of 2^bits equal key ranges maps to an equal hash range.
-  static KeyScheme with_hash_prefix(std::uint64_t n, int bits) {
-    KeyScheme parts{n};
-    parts.prefix_mask_ = ~(UINT64_MAX >> bits);
+  static KeyScheme with_collections(std::uint64_t collection_count) {
+    return KeyScheme{collection_count};
+  }
+  /// Like with_collections(), but a partition key's hash keeps the top `prefix_bits` bits of its
+  /// position. So each of 2^prefix_bits equal key ranges maps to an equal hash range.
+  static KeyScheme with_hash_prefix(std::uint64_t collection_count, int prefix_bits) {
+    KeyScheme parts{collection_count};
+    parts.prefix_mask_ = ~(UINT64_MAX >> prefix_bits);
     return parts;
   }
   /// The same scheme with a different seed for hashing partition keys.

@@ -100,8 +100,8 @@ Task<Reply> LeaderBased::put(CoordinatedRequest coordinated, Route route, Bytes 
 }
 
 Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route route, Bytes size,
-                                         bool write, std::uint16_t try_number) {
-  const Expected expected = write ? Expected{} : expected_read_versions(coordinated, route.key);
+                                         bool is_write, std::uint16_t try_number) {
+  const Expected expected = is_write ? Expected{} : expected_read_versions(coordinated, route.key);
   Reply reply{.failure = Failure::unavailable};
   NodeId here = coordinated.coordinator;
   for (; try_number < kMaxLeaderTries; ++try_number) {
@@ -118,7 +118,7 @@ Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route r
       reply.parts.queue += simulation_.now() - since;
       continue;
     }
-    if (!has_quorum(here, where.replicas, write)) break;
+    if (!has_quorum(here, where.replicas, is_write)) break;
     ReplicaRequest request = request_to_replica(coordinated, size);
     request.draws.replica = random_draw_index(try_number, where.replicas, leader);
     request.from = here;
@@ -126,15 +126,15 @@ Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route r
     if (leader != here) {
       ++redirects_;
       const RandomBits bits = network_random_bits(request, DrawFor::forward);
-      Network::Message hop = network_.send(here, leader, write ? kHeader + size : kHeader, bits.a,
-                                           &coordinated.context());
+      Network::Message hop = network_.send(here, leader, is_write ? kHeader + size : kHeader,
+                                           bits.a, &coordinated.context());
       if (const bool arrived = co_await hop; !arrived)
         co_return quorum_failure_reply(Joined::abandoned);
       reply.parts.network += simulation_.now() - since;
       here = leader;
       continue;
     }
-    if (!write && config_.leader.reads == LeaderReads::read_index) {
+    if (!is_write && config_.leader.reads == LeaderReads::read_index) {
       const Time confirmed =
           leadership_.leadership_confirmation_time(leadership_.find_or_add(where));
       if (confirmed == kNever) break;
@@ -146,11 +146,11 @@ Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route r
     }
     cluster_[here].count_request();
     const Duration by_size =
-        write ? costs_.write_time_for_size(size) : costs_.read_time_for_size(size);
-    Node::Job job =
-        cluster_[here].serve(draw_service_time(write ? costs_.put : costs_.get, request) + by_size,
-                             &coordinated.context());
-    if (!write) add_read_io(job, request, route.key);
+        is_write ? costs_.write_time_for_size(size) : costs_.read_time_for_size(size);
+    Node::Job job = cluster_[here].serve(
+        draw_service_time(is_write ? costs_.put : costs_.get, request) + by_size,
+        &coordinated.context());
+    if (!is_write) add_read_io(job, request, route.key);
     co_await job;
     if (job.sends_no_reply()) co_return quorum_failure_reply(Joined::abandoned);
     reply.parts.queue += job.queue_time();
@@ -159,14 +159,14 @@ Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route r
       break;
     }
     reply.parts.service += job.service_time();
-    if (!write) {
+    if (!is_write) {
       shards_.work().led += job.service_time();
       ++shards_.work().led_reads;
     }
     leadership_.refresh_groups_for_epoch();
     where = group_location(route);
     if (!leadership_.find_leader(where, leader) || leader != here) continue;
-    if (!write) {
+    if (!is_write) {
       shards_.work().fetched += size;
       reply.version = readable_version(where, route.key, here, simulation_.now()).value;
       reply.failure = Failure::none;
@@ -183,12 +183,12 @@ Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route r
     // A leader or placement change dropped the log entry, so retry the write.
     if (!committed) continue;
     reply.failure = Failure::none;
-    count_write(route.key, size, Version{reply.version});
+    record_acknowledged_write_and_bytes(route.key, size, Version{reply.version});
     break;
   }
   if (here != coordinated.coordinator) {
     const Time since = simulation_.now();
-    const bool value = !write && reply.failure == Failure::none;
+    const bool value = !is_write && reply.failure == Failure::none;
     const RandomBits bits =
         network_random_bits(request_to_replica(coordinated, size), DrawFor::back);
     Network::Message hop =
@@ -199,31 +199,31 @@ Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route r
     reply.parts.network += simulation_.now() - since;
     leadership_.update_cached_leader(group_location(route), here);
   }
-  if (reply.failure == Failure::none && !write)
-    count_read(coordinated, route.key, size, expected, reply);
+  if (reply.failure == Failure::none && !is_write)
+    record_read_bytes_and_staleness(coordinated, route.key, size, expected, reply);
   co_return reply;
 }
 
 Task<Reply> LeaderBased::serve_batched(CoordinatedRequest coordinated, Route route, Bytes size,
-                                       bool write) {
+                                       bool is_write) {
   leadership_.refresh_groups_for_epoch();
   const NodeId from = coordinated.coordinator;
   Located where = group_location(route);
-  const bool follows = !write && config_.leader.reads == LeaderReads::follower &&
+  const bool follows = !is_write && config_.leader.reads == LeaderReads::follower &&
                        is_within_max_staleness(where, from);
   NodeId to = from;
   if (!follows &&
-      (!leadership_.find_leader(where, to) || !has_quorum(from, where.replicas, write))) {
-    Reply alone = co_await serve_at_leader(coordinated, route, size, write, 0);
+      (!leadership_.find_leader(where, to) || !has_quorum(from, where.replicas, is_write))) {
+    Reply alone = co_await serve_at_leader(coordinated, route, size, is_write, 0);
     co_return alone;
   }
-  const Expected expected = write ? Expected{} : expected_read_versions(coordinated, route.key);
+  const Expected expected = is_write ? Expected{} : expected_read_versions(coordinated, route.key);
   ReplicaRequest request = request_to_replica(coordinated, size);
   request.draws.replica = random_draw_index(0, where.replicas, to);
   request.to = to;
   const Time sent = simulation_.now();
   SharedMessages::Slot slot =
-      messages_.reserve_slot(request, route.key, write ? costs_.put : costs_.get);
+      messages_.reserve_slot(request, route.key, is_write ? costs_.put : costs_.get);
   if (const bool there = co_await slot.await_job(); !there)
     co_return quorum_failure_reply(Joined::abandoned);
   Reply reply = slot.reply();
@@ -233,7 +233,7 @@ Task<Reply> LeaderBased::serve_batched(CoordinatedRequest coordinated, Route rou
   const bool serves =
       reply.is_success() && (follows ? is_within_max_staleness(where, to)
                                      : leadership_.find_leader(where, leader) && leader == to);
-  if (serves && write) {
+  if (serves && is_write) {
     const std::uint32_t incarnation = cluster_[to].incarnation();
     reply.parts.network = simulation_.now() - sent - reply.parts.queue - reply.parts.service;
     const Time since = simulation_.now();
@@ -244,7 +244,7 @@ Task<Reply> LeaderBased::serve_batched(CoordinatedRequest coordinated, Route rou
     if (cluster_[to].incarnation() != incarnation)
       co_return quorum_failure_reply(Joined::abandoned);
     reply.parts.straggler += simulation_.now() - since;
-    if (committed) count_write(route.key, size, Version{reply.version});
+    if (committed) record_acknowledged_write_and_bytes(route.key, size, Version{reply.version});
     const Time answered = simulation_.now();
     const std::uint64_t bits =
         network_random_bits(request_to_replica(coordinated, size), DrawFor::back).a;
@@ -267,17 +267,17 @@ Task<Reply> LeaderBased::serve_batched(CoordinatedRequest coordinated, Route rou
     const bool back = co_await slot.await_reply(serves ? size : Bytes{0});
     if (!back) co_return quorum_failure_reply(Joined::abandoned);
     reply.parts.network = simulation_.now() - sent - reply.parts.queue - reply.parts.service;
-    if (serves) count_read(coordinated, route.key, size, expected, reply);
+    if (serves) record_read_bytes_and_staleness(coordinated, route.key, size, expected, reply);
     if (serves || !reply.is_success()) co_return reply;
   }
-  const Reply again = co_await serve_at_leader(coordinated, route, size, write, 1);
+  const Reply again = co_await serve_at_leader(coordinated, route, size, is_write, 1);
   co_return again.with_latency_of(reply);
 }
 
-bool LeaderBased::has_quorum(NodeId self, const ReplicaSet& members, bool write) const {
+bool LeaderBased::has_quorum(NodeId node_id, const ReplicaSet& members, bool is_write) const {
   if (!config_.commits_on_majority()) return true;
   const std::size_t there =
-      write ? count_believed_up(self, members) : leadership_.members_within_lease(members);
+      is_write ? count_believed_up(node_id, members) : leadership_.members_within_lease(members);
   return there >= Leadership::majority_size(members.size());
 }
 
@@ -287,32 +287,35 @@ LeaderBased::Expected LeaderBased::expected_read_versions(const CoordinatedReque
                                      simulation_.now());
 }
 
-void LeaderBased::count_read(const CoordinatedRequest& coordinated, const Key& key, Bytes size,
-                             const Expected& expected, Reply& read) {
+void LeaderBased::record_read_bytes_and_staleness(const CoordinatedRequest& coordinated,
+                                                  const Key& key, Bytes size,
+                                                  const Expected& expected_versions, Reply& reply) {
   shards_.work().read += size;
-  read.stale = observer_.record_read_staleness(coordinated.request(), key, expected,
-                                               Version{read.version}, simulation_.now());
+  reply.stale = observer_.record_read_staleness(coordinated.request(), key, expected_versions,
+                                                Version{reply.version}, simulation_.now());
 }
 
-void LeaderBased::count_write(const Key& key, Bytes size, Version written) {
+void LeaderBased::record_acknowledged_write_and_bytes(const Key& key, Bytes size,
+                                                      Version written_version) {
   const Versions::Index record = shards_.versions().find(key);
-  observer_.record_acknowledged_write(record, written, simulation_.now());
+  observer_.record_acknowledged_write(record, written_version, simulation_.now());
   shards_.work().written += size;
 }
 
-Version LeaderBased::readable_version(const Located& where, const Key& key, NodeId node,
-                                      Time known) const {
+Version LeaderBased::readable_version(const Located& location, const Key& key, NodeId node,
+                                      Time commits_known_until) const {
   const Versions::Index record = shards_.versions().find(key);
   if (record == Versions::kAbsent) return {};
   const Version held = shards_.versions().version_on_node(record, node);
-  const std::uint32_t group = leadership_.find(where);
+  const std::uint32_t group = leadership_.find(location);
   if (group == Leadership::kNone) return held;
   const ReplicaGroup& g = leadership_[group];
   // Followers may commit an entry before the leader has flushed it. The leader can still serve it
   // from memory.
   const bool knows_all = stores_ && g.members[g.leader] == node && leadership_.has_active_leader(g);
   return g.log.newest_readable_version(
-      held, knows_all ? g.log.end() : g.log.stored_end_index(g.index_of(node)), known);
+      held, knows_all ? g.log.end() : g.log.stored_end_index(g.index_of(node)),
+      commits_known_until);
 }
 
 // Follower reads.
@@ -345,7 +348,7 @@ Task<Reply> LeaderBased::read_at_follower(CoordinatedRequest coordinated, Route 
       shards_.work().fetched += size;
       reply.version =
           readable_version(where, route.key, here, last_leader_contact(where, here)).value;
-      count_read(coordinated, route.key, size, expected, reply);
+      record_read_bytes_and_staleness(coordinated, route.key, size, expected, reply);
       co_return reply;
     }
   }
@@ -355,12 +358,12 @@ Task<Reply> LeaderBased::read_at_follower(CoordinatedRequest coordinated, Route 
   co_return forwarded;
 }
 
-Time LeaderBased::last_leader_contact(const Located& where, NodeId node) const {
+Time LeaderBased::last_leader_contact(const Located& location, NodeId node) const {
   const Time now = simulation_.now();
   NodeId leader;
-  const bool in_office = leadership_.find_leader(where, leader);
+  const bool in_office = leadership_.find_leader(location, leader);
   if (in_office && leader == node) return now;
-  const std::uint32_t group = leadership_.find(where);
+  const std::uint32_t group = leadership_.find(location);
   Time written{};
   if (group != Leadership::kNone) {
     const ReplicaGroup& g = leadership_[group];
@@ -371,7 +374,7 @@ Time LeaderBased::last_leader_contact(const Located& where, NodeId node) const {
   const Duration latency =
       cluster_.topology().latency(cluster_[leader].setup().rack, cluster_[node].setup().rack);
   const std::int64_t beat = config_.leader.heartbeat.count();
-  const std::int64_t phase = std::int64_t{where.partition.value} * 7919 % beat;
+  const std::int64_t phase = std::int64_t{location.partition.value} * 7919 % beat;
   Time last = now - latency;
   if (!in_office) last = std::min(last, cluster_.down_since(leader));
   if (cluster_.network().has_partition()) {
@@ -382,10 +385,10 @@ Time LeaderBased::last_leader_contact(const Located& where, NodeId node) const {
   return std::max(written, kStart + Duration{since / beat * beat + (since > 0 ? phase : 0)});
 }
 
-bool LeaderBased::is_within_max_staleness(const Located& where, NodeId node) const {
-  if (!where.replicas.contains(node)) return false;
-  Time until = last_leader_contact(where, node);
-  if (const std::uint32_t group = leadership_.find(where); group != Leadership::kNone) {
+bool LeaderBased::is_within_max_staleness(const Located& location, NodeId node) const {
+  if (!location.replicas.contains(node)) return false;
+  Time until = last_leader_contact(location, node);
+  if (const std::uint32_t group = leadership_.find(location); group != Leadership::kNone) {
     const ReplicaGroup& g = leadership_[group];
     until = g.log.fresh_until(g.log.stored_end_index(g.index_of(node)), until);
   }
@@ -395,7 +398,8 @@ bool LeaderBased::is_within_max_staleness(const Located& where, NodeId node) con
 // Catch-up of lagging members.
 
 void LeaderBased::disk_lost(NodeId node) {
-  for (const std::uint32_t group : leadership_.handle_disk_loss(node)) mark_lagging(group, node);
+  for (const std::uint32_t group : leadership_.handle_disk_loss(node))
+    mark_replica_lagging(group, node);
 }
 
 void LeaderBased::resume_replication_after_election(std::uint32_t group) {
@@ -404,7 +408,7 @@ void LeaderBased::resume_replication_after_election(std::uint32_t group) {
     const bool current = g.log.stored_end_index(m) == g.log.end() &&
                          g.log.acknowledged_end_index(m) == g.log.end() &&
                          cluster_[g.members[m]].is_up();
-    if (m != g.leader && !current) mark_lagging(group, g.members[m]);
+    if (m != g.leader && !current) mark_replica_lagging(group, g.members[m]);
   }
   if (g.leader != 0 && config_.leader.return_leaders_every && !restoring_leaders_)
     restore_preferred_leaders();

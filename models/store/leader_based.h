@@ -46,73 +46,74 @@ class LeaderBased final : public Replication {
     std::uint32_t group{};
     std::uint32_t generation{};
   };
-  GroupRef group_ref_of(const Located& where) {
-    return {leadership_.find_or_add(where), leadership_.generation()};
+  GroupRef group_ref_of(const Located& location) {
+    return {leadership_.find_or_add(location), leadership_.generation()};
   }
   /// Returns the key's current group, refreshing `ref` after an epoch change.
   ReplicaGroup& group_of(GroupRef& ref, const Key& key);
   Located group_location(const Route& route) const;
 
   // Request handling.
-  Task<Reply> serve_at_leader(CoordinatedRequest coordinated, Route route, Bytes size, bool write,
-                              std::uint16_t try_number);
+  Task<Reply> serve_at_leader(CoordinatedRequest coordinated, Route route, Bytes size,
+                              bool is_write, std::uint16_t try_number);
   Task<Reply> read_at_follower(CoordinatedRequest coordinated, Route route, Bytes size);
   /// get() or put() within a multi-key request, batched into one message per node. Falls back to
   /// serve_at_leader() if the group has no leader or the leader has changed.
-  Task<Reply> serve_batched(CoordinatedRequest coordinated, Route route, Bytes size, bool write);
+  Task<Reply> serve_batched(CoordinatedRequest coordinated, Route route, Bytes size, bool is_write);
   /// The DrawKey::replica value for a request to a member. It differs per try, so that retries get
   /// independent random draws.
   static std::uint16_t random_draw_index(std::uint16_t try_number, const ReplicaSet& members,
                                          NodeId node);
-  bool has_quorum(NodeId self, const ReplicaSet& members, bool write) const;
+  bool has_quorum(NodeId node_id, const ReplicaSet& members, bool is_write) const;
   using Expected = ConsistencyObserver::Expected;
   Expected expected_read_versions(const CoordinatedRequest& coordinated, const Key& key) const;
-  void count_read(const CoordinatedRequest& coordinated, const Key& key, Bytes size,
-                  const Expected& expected, Reply& read);
-  void count_write(const Key& key, Bytes size, Version written);
+  void record_read_bytes_and_staleness(const CoordinatedRequest& coordinated, const Key& key,
+                                       Bytes size, const Expected& expected_versions, Reply& reply);
+  void record_acknowledged_write_and_bytes(const Key& key, Bytes size, Version written_version);
   /// The version that `node` may return to a reader, given that it knows of all commits up to time
-  /// `known`.
-  Version readable_version(const Located& where, const Key& key, NodeId node, Time known) const;
+  /// `commits_known_until`.
+  Version readable_version(const Located& location, const Key& key, NodeId node,
+                           Time commits_known_until) const;
   /// The time up to which a member knows its leader's commits: the last heartbeat or append
   /// received.
-  Time last_leader_contact(const Located& where, NodeId node) const;
-  bool is_within_max_staleness(const Located& where, NodeId node) const;
+  Time last_leader_contact(const Located& location, NodeId node) const;
+  bool is_within_max_staleness(const Located& location, NodeId node) const;
 
   // Log replication and commit.
   Version append_and_replicate(ReplicaRequest request, const Key& key, std::uint16_t try_number,
-                               const Located& where, CommitWait& wait);
+                               const Located& location, CommitWait& wait);
   /// Waits for the leader's log flush, then marks the entry as stored on the leader.
   Process flush_leader_log(ReplicaRequest request, Key key, Version version, GroupRef ref);
-  Process forward_entry(ReplicaRequest request, Key key, Version version, GroupRef ref,
-                        NodeId new_owner);
+  Process forward_log_entry(ReplicaRequest request, Key key, Version version, GroupRef ref,
+                            NodeId new_owner);
   Process write_follower(ReplicaRequest request, Key key, Version version, GroupRef ref);
   /// write_follower() within a multi-key request, batched into one message per node.
   Process write_follower_batched(ReplicaRequest request, Key key, Version version, GroupRef ref);
-  /// Applies an entry, sent at `sent`, on the follower request.to. Returns false if a later leader
-  /// has truncated the entry or the node is no longer a member.
-  bool accept_entry(const ReplicaRequest& request, const Key& key, Version version, GroupRef& ref,
-                    Time sent);
+  /// Applies an entry, sent at `sent_at`, on the follower request.to. Returns false if a later
+  /// leader has truncated the entry or the node is no longer a member.
+  bool apply_log_entry_on_follower(const ReplicaRequest& request, const Key& key, Version version,
+                                   GroupRef& ref, Time sent_at);
   /// Marks an entry as stored on `node` and, during a migration, on its new owner. Returns the end
   /// of the node's contiguous log prefix; 0 if the node lacks an earlier entry or the entry is no
   /// longer in the log.
-  std::uint64_t mark_entry_stored(GroupRef ref, NodeId node, Version version);
-  void ack_leader_entries(GroupRef ref);
-  bool can_commit_next(const ReplicaGroup& g) const;
+  std::uint64_t mark_log_entry_stored(GroupRef ref, NodeId node, Version version);
+  void ack_leader_log_entries(GroupRef ref);
+  bool can_commit_next_log_entry(const ReplicaGroup& group) const;
   void commit_ready_entries(GroupRef ref);
-  void record_follower_ack(GroupRef ref, NodeId leader, NodeId member, std::uint64_t upto);
+  void record_follower_ack(GroupRef ref, NodeId leader, NodeId member, std::uint64_t log_end_index);
 
   // Catch-up of lagging members.
   void resume_replication_after_election(std::uint32_t group);
-  void drop_stale_groups();
+  void drop_stale_replica_groups();
   /// Marks `node` as missing entries of the group, and schedules catch-up for when it is up.
-  void mark_lagging(std::uint32_t group, NodeId node);
+  void mark_replica_lagging(std::uint32_t group, NodeId node);
   Process catch_up_loop(NodeId node);
   Task<bool> catch_up_member(GroupRef ref, NodeId node);
   /// Periodically transfers leadership back to each group's first member, until all groups are
   /// restored.
   Process restore_preferred_leaders();
   Task<bool> transfer_catch_up_data(NodeId from, NodeId to, Bytes size);
-  Task<bool> apply_missing_entry(GroupRef ref, NodeId node, Version version);
+  Task<bool> apply_missing_log_entry(GroupRef ref, NodeId node, Version version);
   void remove_from_in_sync_sets(NodeId node);
   /// A fresh random-draw key for each try of background work. With a reused key, a lost message
   /// would be lost on every retry.

@@ -10,14 +10,14 @@ namespace {
 constexpr Duration kMaxCatchUpBackoff{1'000'000'000};
 }  // namespace
 
-void LeaderBased::drop_stale_groups() {
+void LeaderBased::drop_stale_replica_groups() {
   if (lagging_generation_ == leadership_.generation()) return;
   lagging_generation_ = leadership_.generation();
   for (auto& groups : lagging_groups_) groups.clear();
 }
 
-void LeaderBased::mark_lagging(std::uint32_t group, NodeId node) {
-  drop_stale_groups();
+void LeaderBased::mark_replica_lagging(std::uint32_t group, NodeId node) {
+  drop_stale_replica_groups();
   ReplicaGroup& g = leadership_[group];
   const std::size_t member_index = g.index_of(node);
   if (member_index == g.members.size() || (g.behind >> member_index & 1u) != 0) return;
@@ -37,7 +37,7 @@ Process LeaderBased::catch_up_loop(NodeId node) {
   while (!lagging_groups_[node.index()].empty()) {
     co_await simulation_.delay(pause);
     leadership_.refresh_groups_for_epoch();
-    drop_stale_groups();
+    drop_stale_replica_groups();
     if (!cluster_[node].is_up()) {
       if (cluster_.is_believed_up(node)) continue;
       remove_from_in_sync_sets(node);
@@ -55,9 +55,9 @@ Process LeaderBased::catch_up_loop(NodeId node) {
     for (const std::uint32_t group : groups) {
       const bool done = co_await catch_up_member({group, generation}, node);
       leadership_.refresh_groups_for_epoch();
-      drop_stale_groups();
+      drop_stale_replica_groups();
       if (generation != leadership_.generation()) break;
-      if (!done) mark_lagging(group, node);
+      if (!done) mark_replica_lagging(group, node);
     }
   }
   catching_up_[node.index()] = false;
@@ -95,7 +95,7 @@ Task<bool> LeaderBased::catch_up_member(GroupRef ref, NodeId node) {
     for (const Version version : missing) {
       leadership_.refresh_groups_for_epoch();
       if (ref.generation != leadership_.generation()) co_return false;
-      const bool taken = co_await apply_missing_entry(ref, node, version);
+      const bool taken = co_await apply_missing_log_entry(ref, node, version);
       if (!taken) co_return false;
     }
     const RandomBits bits = transfer_random_.bits({.request = ++transfers_});
@@ -127,7 +127,7 @@ Task<bool> LeaderBased::transfer_catch_up_data(NodeId from, NodeId to, Bytes siz
   co_return true;
 }
 
-Task<bool> LeaderBased::apply_missing_entry(GroupRef ref, NodeId node, Version version) {
+Task<bool> LeaderBased::apply_missing_log_entry(GroupRef ref, NodeId node, Version version) {
   ReplicaGroup& g = leadership_[ref.group];
   const std::uint64_t i = g.log.find(version);
   // A new leader has truncated the entry, so there is nothing to apply.
@@ -147,7 +147,7 @@ Task<bool> LeaderBased::apply_missing_entry(GroupRef ref, NodeId node, Version v
     leadership_.refresh_groups_for_epoch();
     if (!passed || ref.generation != leadership_.generation()) co_return false;
   }
-  mark_entry_stored(ref, node, version);
+  mark_log_entry_stored(ref, node, version);
   co_return true;
 }
 

@@ -13,10 +13,10 @@ constexpr Duration kLogRetention{1'000'000'000};
 }  // namespace
 
 Version LeaderBased::append_and_replicate(ReplicaRequest request, const Key& key,
-                                          std::uint16_t try_number, const Located& where,
+                                          std::uint16_t try_number, const Located& location,
                                           CommitWait& wait) {
   const NodeId leader = request.from;
-  const GroupRef ref = group_ref_of(where);
+  const GroupRef ref = group_ref_of(location);
   ReplicaGroup& g = leadership_[ref.group];
   Versions& versions = shards_.versions();
   request.record = versions.find_or_add(key);
@@ -43,7 +43,7 @@ Version LeaderBased::append_and_replicate(ReplicaRequest request, const Key& key
   }
   for (std::size_t m = 0; m < g.members.size(); ++m) {
     const NodeId node = g.members[m];
-    request.draws.replica = random_draw_index(try_number, where.replicas, node);
+    request.draws.replica = random_draw_index(try_number, location.replicas, node);
     request.to = node;
     NodeId new_owner;
     if (m != g.leader && cluster_.is_believed_up(leader, node)) {
@@ -53,14 +53,14 @@ Version LeaderBased::append_and_replicate(ReplicaRequest request, const Key& key
         write_follower(request, key, version, ref);
       }
     } else if (m != g.leader) {
-      mark_lagging(ref.group, node);
+      mark_replica_lagging(ref.group, node);
     } else if (find_new_owner(request.record, leader, new_owner)) {
       LogEntry& entry = g.log[g.log.end() - 1];
       entry.owed = static_cast<std::uint8_t>(1u << m);
-      forward_entry(request, key, version, ref, new_owner);
+      forward_log_entry(request, key, version, ref, new_owner);
     }
   }
-  ack_leader_entries(ref);
+  ack_leader_log_entries(ref);
   return version;
 }
 
@@ -69,17 +69,17 @@ Process LeaderBased::flush_leader_log(ReplicaRequest request, Key key, Version v
   const bool flushed = co_await cluster_[request.from].storage()->wait_until_durable();
   group_of(ref, key);
   if (!flushed) {
-    mark_lagging(ref.group, request.from);
+    mark_replica_lagging(ref.group, request.from);
     co_return;
   }
   const ReplicaGroup& g = leadership_[ref.group];
-  if (mark_entry_stored(ref, request.from, version) == 0 || !leadership_.has_active_leader(g))
+  if (mark_log_entry_stored(ref, request.from, version) == 0 || !leadership_.has_active_leader(g))
     co_return;
-  if (g.members[g.leader] == request.from) ack_leader_entries(ref);
+  if (g.members[g.leader] == request.from) ack_leader_log_entries(ref);
 }
 
-Process LeaderBased::forward_entry(ReplicaRequest request, Key key, Version version, GroupRef ref,
-                                   NodeId new_owner) {
+Process LeaderBased::forward_log_entry(ReplicaRequest request, Key key, Version version,
+                                       GroupRef ref, NodeId new_owner) {
   for (;;) {
     bool passed = false;
     if (cluster_[request.to].is_up()) passed = co_await forward_write(request, new_owner, version);
@@ -100,7 +100,7 @@ Process LeaderBased::forward_entry(ReplicaRequest request, Key key, Version vers
   if (member_index == g.members.size()) co_return;
   LogEntry& entry = g.log[g.log.find(version)];
   entry.owed = static_cast<std::uint8_t>(entry.owed & ~(1u << member_index));
-  if (member_index == g.leader && leadership_.has_active_leader(g)) ack_leader_entries(ref);
+  if (member_index == g.leader && leadership_.has_active_leader(g)) ack_leader_log_entries(ref);
 }
 
 Process LeaderBased::write_follower(ReplicaRequest request, Key key, Version version,
@@ -111,7 +111,7 @@ Process LeaderBased::write_follower(ReplicaRequest request, Key key, Version ver
       network_.send(request.from, request.to, kHeader + request.size, bits.a, &request.context);
   if (const bool arrived = co_await hop; !arrived) {
     group_of(ref, key);
-    mark_lagging(ref.group, request.to);
+    mark_replica_lagging(ref.group, request.to);
     co_return;
   }
   cluster_[request.to].count_request();
@@ -120,7 +120,7 @@ Process LeaderBased::write_follower(ReplicaRequest request, Key key, Version ver
       &request.context);
   add_write_io(job, request);
   co_await job;
-  if (job.served() && !accept_entry(request, key, version, ref, sent)) co_return;
+  if (job.served() && !apply_log_entry_on_follower(request, key, version, ref, sent)) co_return;
   bool stored = job.served();
   NodeId new_owner;
   if (stored && find_new_owner(request.record, request.to, new_owner)) {
@@ -128,15 +128,15 @@ Process LeaderBased::write_follower(ReplicaRequest request, Key key, Version ver
   }
   group_of(ref, key);
   if (!stored) {
-    mark_lagging(ref.group, request.to);
+    mark_replica_lagging(ref.group, request.to);
     co_return;
   }
-  const std::uint64_t upto = mark_entry_stored(ref, request.to, version);
+  const std::uint64_t upto = mark_log_entry_stored(ref, request.to, version);
   if (upto == 0) co_return;
   hop = network_.send(request.to, request.from, kHeader, bits.b, &request.context);
   if (const bool arrived = co_await hop; !arrived) {
     group_of(ref, key);
-    mark_lagging(ref.group, request.to);
+    mark_replica_lagging(ref.group, request.to);
     co_return;
   }
   record_follower_ack(ref, request.from, request.to, upto);
@@ -150,13 +150,13 @@ Process LeaderBased::write_follower_batched(ReplicaRequest request, Key key, Ver
   stored = stored && slot.reply().is_success();
   bool moves = false;
   if (stored) {
-    if (!accept_entry(request, key, version, ref, sent)) co_return;
+    if (!apply_log_entry_on_follower(request, key, version, ref, sent)) co_return;
     NodeId new_owner;
     moves = find_new_owner(request.record, request.to, new_owner);
     if (moves) stored = co_await forward_write(request, new_owner, version);
   }
   group_of(ref, key);
-  const std::uint64_t upto = stored ? mark_entry_stored(ref, request.to, version) : 0;
+  const std::uint64_t upto = stored ? mark_log_entry_stored(ref, request.to, version) : 0;
   if (stored) {
     if (upto == 0) co_return;
     if (!moves) {
@@ -171,22 +171,22 @@ Process LeaderBased::write_follower_batched(ReplicaRequest request, Key key, Ver
     record_follower_ack(ref, request.from, request.to, upto);
   } else {
     group_of(ref, key);
-    mark_lagging(ref.group, request.to);
+    mark_replica_lagging(ref.group, request.to);
   }
 }
 
-bool LeaderBased::accept_entry(const ReplicaRequest& request, const Key& key, Version version,
-                               GroupRef& ref, Time sent) {
+bool LeaderBased::apply_log_entry_on_follower(const ReplicaRequest& request, const Key& key,
+                                              Version version, GroupRef& ref, Time sent_at) {
   ReplicaGroup& g = group_of(ref, key);
   const std::size_t member_index = g.index_of(request.to);
   if (member_index == g.members.size() || g.log.find(version) == g.log.end()) return false;
-  g.heard[member_index] = std::max(g.heard[member_index], sent);
+  g.heard[member_index] = std::max(g.heard[member_index], sent_at);
   shards_.versions().apply(request.record, request.to, version);
   shards_.work().stored += request.size;
   return true;
 }
 
-std::uint64_t LeaderBased::mark_entry_stored(GroupRef ref, NodeId node, Version version) {
+std::uint64_t LeaderBased::mark_log_entry_stored(GroupRef ref, NodeId node, Version version) {
   ReplicaGroup& g = leadership_[ref.group];
   const std::size_t member_index = g.index_of(node);
   const std::uint64_t i = g.log.find(version);
@@ -196,45 +196,46 @@ std::uint64_t LeaderBased::mark_entry_stored(GroupRef ref, NodeId node, Version 
 }
 
 void LeaderBased::record_follower_ack(GroupRef ref, NodeId leader, NodeId member,
-                                      std::uint64_t upto) {
+                                      std::uint64_t log_end_index) {
   if (ref.generation != leadership_.generation()) return;
   ReplicaGroup& g = leadership_[ref.group];
   if (!leadership_.has_active_leader(g)) {
     // The leader crashed meanwhile and lost its pending requests. The next leader commits or
     // truncates the entry.
-    mark_lagging(ref.group, member);
+    mark_replica_lagging(ref.group, member);
     return;
   }
   if (g.members[g.leader] != leader) return;
   const std::size_t member_index = g.index_of(member);
-  g.log.acknowledge(member_index, std::min(upto, g.log.stored_end_index(member_index)));
+  g.log.acknowledge(member_index, std::min(log_end_index, g.log.stored_end_index(member_index)));
   commit_ready_entries(ref);
 }
 
-void LeaderBased::ack_leader_entries(GroupRef ref) {
+void LeaderBased::ack_leader_log_entries(GroupRef ref) {
   ReplicaGroup& g = leadership_[ref.group];
   g.log.acknowledge(g.leader, g.log.forwarded_until(g.leader));
   commit_ready_entries(ref);
 }
 
-bool LeaderBased::can_commit_next(const ReplicaGroup& g) const {
-  const std::uint64_t next = g.log.committed_end_index();
-  if (next >= g.log.end()) return false;
+bool LeaderBased::can_commit_next_log_entry(const ReplicaGroup& group) const {
+  const std::uint64_t next = group.log.committed_end_index();
+  if (next >= group.log.end()) return false;
   std::size_t have = 0;
   bool all = true;
-  for (std::size_t m = 0; m < g.members.size(); ++m) {
-    const bool has = g.log.acknowledged_end_index(m) > next;
+  for (std::size_t m = 0; m < group.members.size(); ++m) {
+    const bool has = group.log.acknowledged_end_index(m) > next;
     have += has ? 1 : 0;
-    all = all && (has || (g.out >> m & 1u) != 0);
+    all = all && (has || (group.out >> m & 1u) != 0);
   }
-  if (config_.commits_on_majority()) return have >= Leadership::majority_size(g.members.size());
-  return g.log.acknowledged_end_index(g.leader) > next &&
+  if (config_.commits_on_majority()) return have >= Leadership::majority_size(group.members.size());
+  return group.log.acknowledged_end_index(group.leader) > next &&
          (all || config_.leader.commit == PrimaryCommit::none);
 }
 
 void LeaderBased::commit_ready_entries(GroupRef ref) {
   // A write resumed by its commit may begin a new placement epoch, which invalidates `ref`.
-  while (ref.generation == leadership_.generation() && can_commit_next(leadership_[ref.group])) {
+  while (ref.generation == leadership_.generation() &&
+         can_commit_next_log_entry(leadership_[ref.group])) {
     CommitWait* wait = leadership_[ref.group].log.commit_next(simulation_.now());
     if (wait != nullptr) wait->resume_with_outcome(true);
   }

@@ -71,41 +71,41 @@ Task<Reply> Leaderless::get(CoordinatedRequest coordinated, Route route, Bytes s
 // Kept out of get() so that g++ does not store the reply in the coroutine frame.
 Reply Leaderless::build_read_reply(const Request& request, const Key& key,
                                    const ConsistencyObserver::Expected& expected,
-                                   const Join<Reply>& quorum, Time answered) {
+                                   const Join<Reply>& quorum, Time answered_at) {
   Reply reply = merge_quorum_replies(quorum);
-  reply.parts.straggler += simulation_.now() - answered;
+  reply.parts.straggler += simulation_.now() - answered_at;
   reply.stale = observer_.record_read_staleness(request, key, expected, Version{reply.version},
                                                 simulation_.now());
   return reply;
 }
 
-std::size_t Leaderless::reachable_replica_count(NodeId self, const Key& key,
+std::size_t Leaderless::reachable_replica_count(NodeId coordinator, const Key& key,
                                                 const ReplicaSet& replicas) const {
-  const std::size_t up = count_believed_up(self, replicas);
+  const std::size_t up = count_believed_up(coordinator, replicas);
   if (up == replicas.size() || !handoff_.uses_sloppy_quorum()) [[likely]]
     return up;
-  return handoff_.sloppy_replicas(self, key, replicas).size();
+  return handoff_.sloppy_replicas(coordinator, key, replicas).size();
 }
 
 ReadRepair::Handle Leaderless::send_reads(const ReplicaRequest& request, const Route& route,
-                                          std::size_t need, Join<Reply>& quorum) {
+                                          std::size_t required_replies, Join<Reply>& quorum) {
   if (handoff_.uses_sloppy_quorum()) [[unlikely]] {
     return send_reads_to(request, route.key,
-                         handoff_.sloppy_replicas(request.from, route.key, route.replicas), need,
-                         quorum);
+                         handoff_.sloppy_replicas(request.from, route.key, route.replicas),
+                         required_replies, quorum);
   }
-  return send_reads_to(request, route.key, route.replicas, need, quorum);
+  return send_reads_to(request, route.key, route.replicas, required_replies, quorum);
 }
 
 ReadRepair::Handle Leaderless::send_reads_to(ReplicaRequest request, const Key& key,
-                                             const ReplicaSet& replicas, std::size_t need,
-                                             Join<Reply>& quorum) {
+                                             const ReplicaSet& replicas,
+                                             std::size_t required_replies, Join<Reply>& quorum) {
   ReadRepair::Handle repair = repair_.track_read(request, key);
   request.context = with_hedge_cancellation(request.context);
   // Read from all replicas or only from a quorum. The coordinator comes first if it is a replica;
   // the others follow from a random offset.
   const std::size_t n = replicas.size();
-  std::size_t left = config_.read_from == ReadFrom::all ? n : need;
+  std::size_t left = config_.read_from == ReadFrom::all ? n : required_replies;
   if (choice_.compares_replica_scores() && left < n) {
     for (const std::uint16_t replica :
          choice_.choose_read_replicas(request.from, request.draws, replicas, left, views_)) {
@@ -116,7 +116,7 @@ ReadRepair::Handle Leaderless::send_reads_to(ReplicaRequest request, const Key& 
       if (messages_.is_batching()) [[unlikely]] {
         read_replica_batched(request, key, quorum.branch(), repair.new_reference());
       } else {
-        read_replica_timed(request, key, quorum.branch(), repair.new_reference());
+        read_replica_and_record_latency(request, key, quorum.branch(), repair.new_reference());
       }
     }
     return repair;
@@ -183,8 +183,9 @@ Process Leaderless::read_replica_batched(ReplicaRequest request, Key key,
   answer_coordinator(reply, sent, quorum);
 }
 
-Process Leaderless::read_replica_timed(ReplicaRequest request, Key key, Join<Reply>::Branch quorum,
-                                       ReadRepair::Handle repair) {
+Process Leaderless::read_replica_and_record_latency(ReplicaRequest request, Key key,
+                                                    Join<Reply>::Branch quorum,
+                                                    ReadRepair::Handle repair) {
   const Time sent = simulation_.now();
   views_.record_request(request.from.index(), request.to);
   Join<Reply> answer{simulation_, 1};
@@ -314,13 +315,14 @@ bool Leaderless::apply_if_owner(const ReplicaRequest& request, Version version,
 }
 
 void Leaderless::schedule_hint_for_missed_write(const ReplicaRequest& request, Version version,
-                                                Time sent) {
-  if (handoff_.is_enabled()) store_hint_after_timeout(request, version, sent);
+                                                Time sent_at) {
+  if (handoff_.is_enabled()) store_hint_after_timeout(request, version, sent_at);
 }
 
-Process Leaderless::store_hint_after_timeout(ReplicaRequest request, Version version, Time sent) {
+Process Leaderless::store_hint_after_timeout(ReplicaRequest request, Version version,
+                                             Time sent_at) {
   const std::uint32_t incarnation = cluster_[request.from].incarnation();
-  co_await simulation_.until(std::max(simulation_.now(), sent + kWriteTimeout));
+  co_await simulation_.until(std::max(simulation_.now(), sent_at + kWriteTimeout));
   if (!cluster_[request.from].is_up() || cluster_[request.from].incarnation() != incarnation)
     co_return;
   const NodeId target = request.to;
@@ -332,10 +334,12 @@ Process Leaderless::store_hint_after_timeout(ReplicaRequest request, Version ver
   handoff_.write_to_fallback(request, target, version, {});
 }
 
-void Leaderless::send_hint(ReplicaRequest request, const Route& route, std::size_t down,
-                           Version version, Join<Reply>& quorum) {
+void Leaderless::send_hint(ReplicaRequest request, const Route& route,
+                           std::size_t down_replica_index, Version version, Join<Reply>& quorum) {
   const NodeId target = request.to;
-  if (!handoff_.find_fallback(request.from, route.key, route.replicas, down, request.to)) return;
+  if (!handoff_.find_fallback(request.from, route.key, route.replicas, down_replica_index,
+                              request.to))
+    return;
   handoff_.write_to_fallback(
       request, target, version,
       handoff_.uses_sloppy_quorum() ? quorum.branch() : Join<Reply>::Branch{});

@@ -36,27 +36,28 @@ class Leaderless final : public Replication {
  private:
   /// The number of nodes that can serve a key: replicas not marked down plus, with sloppy quorums,
   /// fallback nodes.
-  std::size_t reachable_replica_count(NodeId self, const Key& key,
+  std::size_t reachable_replica_count(NodeId coordinator, const Key& key,
                                       const ReplicaSet& replicas) const;
   /// Sends a read to the record's replicas. With sloppy quorums, fallback nodes replace replicas
   /// that are marked down.
-  ReadRepair::Handle send_reads(const ReplicaRequest& request, const Route& route, std::size_t need,
-                                Join<Reply>& quorum);
+  ReadRepair::Handle send_reads(const ReplicaRequest& request, const Route& route,
+                                std::size_t required_replies, Join<Reply>& quorum);
   ReadRepair::Handle send_reads_to(ReplicaRequest request, const Key& key,
-                                   const ReplicaSet& replicas, std::size_t need,
+                                   const ReplicaSet& replicas, std::size_t required_replies,
                                    Join<Reply>& quorum);
-  /// Builds the reply to a read that reached its quorum at `answered`, and records its staleness.
+  /// Builds the reply to a read that reached its quorum at `answered_at`, and records its
+  /// staleness.
   Reply build_read_reply(const Request& request, const Key& key,
                          const ConsistencyObserver::Expected& expected, const Join<Reply>& quorum,
-                         Time answered);
+                         Time answered_at);
   Process read_replica(ReplicaRequest request, Key key, Join<Reply>::Branch quorum,
                        ReadRepair::Handle repair);
   /// read_replica() within a multi-key request, batched into one message per node.
   Process read_replica_batched(ReplicaRequest request, Key key, Join<Reply>::Branch quorum,
                                ReadRepair::Handle repair);
   /// read_replica() that also records the replica's response time, for adaptive replica selection.
-  Process read_replica_timed(ReplicaRequest request, Key key, Join<Reply>::Branch quorum,
-                             ReadRepair::Handle repair);
+  Process read_replica_and_record_latency(ReplicaRequest request, Key key,
+                                          Join<Reply>::Branch quorum, ReadRepair::Handle repair);
   /// Sends a write to all replicas, and hints for those that are down.
   void send_writes(ReplicaRequest request, const Route& route, Version version,
                    Join<Reply>& quorum);
@@ -70,10 +71,10 @@ class Leaderless final : public Replication {
   bool apply_if_owner(const ReplicaRequest& request, Version version, std::uint32_t epoch);
   /// Called when a replica will never acknowledge a write. The coordinator stores a hint once the
   /// write timeout expires.
-  void schedule_hint_for_missed_write(const ReplicaRequest& request, Version version, Time sent);
-  Process store_hint_after_timeout(ReplicaRequest request, Version version, Time sent);
-  void send_hint(ReplicaRequest request, const Route& route, std::size_t down, Version version,
-                 Join<Reply>& quorum);
+  void schedule_hint_for_missed_write(const ReplicaRequest& request, Version version, Time sent_at);
+  Process store_hint_after_timeout(ReplicaRequest request, Version version, Time sent_at);
+  void send_hint(ReplicaRequest request, const Route& route, std::size_t down_replica_index,
+                 Version version, Join<Reply>& quorum);
 
   /// The version of a key on `node`. `record` is kAbsent if the key was unwritten when the read
   /// began.

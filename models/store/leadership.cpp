@@ -29,15 +29,15 @@ std::size_t Leadership::GroupHash::operator()(const GroupId& id) const {
   return h;
 }
 
-std::uint32_t Leadership::find(const Located& where) const {
+std::uint32_t Leadership::find(const Located& location) const {
   if (groups_.empty()) return kNone;
-  const auto found = index_.find({where.partition, where.replicas});
+  const auto found = index_.find({location.partition, location.replicas});
   return found == index_.end() ? kNone : found->second;
 }
 
-std::uint32_t Leadership::find_or_add(const Located& where) {
-  if (const std::uint32_t found = find(where); found != kNone) return found;
-  add_group({where.partition, where.replicas});
+std::uint32_t Leadership::find_or_add(const Located& location) {
+  if (const std::uint32_t found = find(location); found != kNone) return found;
+  add_group({location.partition, location.replicas});
   return static_cast<std::uint32_t>(groups_.size() - 1);
 }
 
@@ -51,22 +51,22 @@ ReplicaGroup& Leadership::add_group(const GroupId& id) {
   return g;
 }
 
-void Leadership::update_cached_leader(const Located& where, NodeId node) {
-  const std::uint32_t group = find(where);
+void Leadership::update_cached_leader(const Located& location, NodeId node) {
+  const std::uint32_t group = find(location);
   if (group == kNone || !groups_[group]->members.contains(node)) return;
   groups_[group]->known = static_cast<std::uint8_t>(groups_[group]->index_of(node));
 }
 
-bool Leadership::find_leader(const Located& where, NodeId& node) const {
-  if (const std::uint32_t group = find(where); group != kNone) {
+bool Leadership::find_leader(const Located& location, NodeId& node) const {
+  if (const std::uint32_t group = find(location); group != kNone) {
     const ReplicaGroup& g = *groups_[group];
     node = g.members[g.leader];
     return has_active_leader(g);
   }
-  node = where.replicas[0];
+  node = location.replicas[0];
   return cluster_[node].is_up() &&
          cluster_[node].incarnation() == incarnation_at_epoch_start(node) &&
-         !should_step_down(where.replicas, 0);
+         !should_step_down(location.replicas, 0);
 }
 
 bool Leadership::are_connected(NodeId a, NodeId b) const {
@@ -190,32 +190,32 @@ Process Leadership::run_election(std::uint32_t group) {
   resume_waiters(group);
 }
 
-Leadership::ElectionState Leadership::initial_election_state(const ReplicaGroup& g) const {
+Leadership::ElectionState Leadership::initial_election_state(const ReplicaGroup& group) const {
   ElectionState election;
-  const Time lost = std::max(g.lost_at, g.hopeless_at);
-  for (std::size_t m = 0; m < g.members.size(); ++m) {
-    election.term[m] = election.voted[m] = g.term;
-    election.timer[m] = lost + election_timeout(g, m, g.term + 1);
+  const Time lost = std::max(group.lost_at, group.hopeless_at);
+  for (std::size_t m = 0; m < group.members.size(); ++m) {
+    election.term[m] = election.voted[m] = group.term;
+    election.timer[m] = lost + election_timeout(group, m, group.term + 1);
   }
   // The old leader has just restarted, so its timeout expires after the others'.
-  election.timer[g.leader] += config_.leader.election_timeout_max;
+  election.timer[group.leader] += config_.leader.election_timeout_max;
   return election;
 }
 
-bool Leadership::request_votes(const ReplicaGroup& g, ElectionState& election,
+bool Leadership::request_votes(const ReplicaGroup& group, ElectionState& election,
                                std::size_t candidate, Time& won_at) const {
-  const std::size_t n = g.members.size();
+  const std::size_t n = group.members.size();
   const std::size_t need = config_.commits_on_majority() ? majority_size(n) : 1;
-  const NodeId self = g.members[candidate];
+  const NodeId self = group.members[candidate];
   const Time asked = election.timer[candidate];
   const std::uint32_t term = ++election.term[candidate];
   election.voted[candidate] = term;
-  election.timer[candidate] = asked + election_timeout(g, candidate, term + 1);
+  election.timer[candidate] = asked + election_timeout(group, candidate, term + 1);
   std::array<Time, kMaxReplicas> votes{};
   std::size_t granted = 0;
   votes[granted++] = asked;
   for (std::size_t m = 0; m < n && config_.commits_on_majority(); ++m) {
-    const NodeId node = g.members[m];
+    const NodeId node = group.members[m];
     if (m == candidate) continue;
     // The vote request and reply are sent for traffic accounting only; their latency is computed
     // below.
@@ -231,68 +231,70 @@ bool Leadership::request_votes(const ReplicaGroup& g, ElectionState& election,
     }
     election.term[m] = term;
     static_cast<void>(cluster_.network().send(node, self, Bytes{100}, 0));
-    if ((g.empty >> m & 1u) != 0) continue;  // the member lost its vote history with its disk
-    if (election.voted[m] == term || g.log.stored_end_index(m) > g.log.stored_end_index(candidate))
+    if ((group.empty >> m & 1u) != 0) continue;  // the member lost its vote history with its disk
+    if (election.voted[m] == term ||
+        group.log.stored_end_index(m) > group.log.stored_end_index(candidate))
       continue;
     election.voted[m] = term;
-    election.timer[m] = asked + latency + election_timeout(g, m, term + 1);
+    election.timer[m] = asked + latency + election_timeout(group, m, term + 1);
     // Keep the votes sorted by arrival time.
     std::size_t at = granted++;
     for (; votes[at - 1] > asked + 2 * latency; --at) votes[at] = votes[at - 1];
     votes[at] = asked + 2 * latency;
   }
-  if (granted < need || !can_become_leader(g, candidate)) return false;
+  if (granted < need || !can_become_leader(group, candidate)) return false;
   won_at = votes[need - 1];
   return true;
 }
 
-bool Leadership::can_become_leader(const ReplicaGroup& g, std::size_t member) const {
+bool Leadership::can_become_leader(const ReplicaGroup& group, std::size_t member) const {
   if (config_.commits_on_majority())
-    return g.log.stored_end_index(member) >= g.log.committed_end_index();
+    return group.log.stored_end_index(member) >= group.log.committed_end_index();
   if (config_.leader.commit == PrimaryCommit::all) {
-    return (g.out >> member & 1u) == 0 &&
-           g.log.stored_end_index(member) >= g.log.committed_end_index();
+    return (group.out >> member & 1u) == 0 &&
+           group.log.stored_end_index(member) >= group.log.committed_end_index();
   }
-  for (std::size_t m = 0; m < g.members.size(); ++m) {
-    if (cluster_[g.members[m]].is_up() &&
-        g.log.stored_end_index(m) > g.log.stored_end_index(member))
+  for (std::size_t m = 0; m < group.members.size(); ++m) {
+    if (cluster_[group.members[m]].is_up() &&
+        group.log.stored_end_index(m) > group.log.stored_end_index(member))
       return false;
   }
   return true;
 }
 
-bool Leadership::can_elect_leader(const ReplicaGroup& g) const {
-  const std::size_t n = g.members.size();
+bool Leadership::can_elect_leader(const ReplicaGroup& group) const {
+  const std::size_t n = group.members.size();
   const std::size_t need = config_.commits_on_majority() ? majority_size(n) : 1;
   for (std::size_t c = 0; c < n; ++c) {
-    if (!cluster_[g.members[c]].is_up() || !can_become_leader(g, c)) continue;
+    if (!cluster_[group.members[c]].is_up() || !can_become_leader(group, c)) continue;
     std::size_t votes = 0;
     for (std::size_t m = 0; m < n; ++m) {
-      const bool may_vote =
-          (g.empty >> m & 1u) == 0 && g.log.stored_end_index(m) <= g.log.stored_end_index(c);
-      votes += may_vote && are_connected(g.members[c], g.members[m]) ? 1 : 0;
+      const bool may_vote = (group.empty >> m & 1u) == 0 &&
+                            group.log.stored_end_index(m) <= group.log.stored_end_index(c);
+      votes += may_vote && are_connected(group.members[c], group.members[m]) ? 1 : 0;
     }
     if (votes >= need) return true;
   }
   return false;
 }
 
-Duration Leadership::election_timeout(const ReplicaGroup& g, std::size_t member,
+Duration Leadership::election_timeout(const ReplicaGroup& group, std::size_t member,
                                       std::uint32_t term) const {
   const Duration min_timeout = config_.leader.election_timeout_min;
   const Duration width = config_.leader.election_timeout_max - min_timeout;
-  const std::uint64_t who = (std::uint64_t{g.partition.value} << 32) | g.members[member].value;
+  const std::uint64_t who =
+      (std::uint64_t{group.partition.value} << 32) | group.members[member].value;
   const RandomBits bits = random_.bits({.request = who, .entity = term});
   return min_timeout + Duration{static_cast<std::int64_t>(uniform_int_below(
                            bits.a, static_cast<std::uint64_t>(width.count()) + 1))};
 }
 
 void Leadership::become_leader(std::uint32_t group, std::size_t member, std::uint32_t term,
-                               Time at) {
+                               Time elected_at) {
   ReplicaGroup& g = *groups_[group];
   truncate_log_to(g, member);
   ++counters_.elections;
-  add_leaderless_time(g.lost_at, at, counters_);
+  add_leaderless_time(g.lost_at, elected_at, counters_);
   g.leader = static_cast<std::uint8_t>(member);
   g.life = cluster_[g.members[member]].incarnation();
   g.term = term;
@@ -322,10 +324,10 @@ bool Leadership::restore_preferred_leader(std::uint32_t group) {
   return true;
 }
 
-void Leadership::truncate_log_to(ReplicaGroup& g, std::size_t member) {
+void Leadership::truncate_log_to(ReplicaGroup& group, std::size_t member) {
   std::vector<CommitWait*> dropped;
-  while (g.log.end() > g.log.stored_end_index(member)) {
-    const LogEntry entry = g.log.drop_last();
+  while (group.log.end() > group.log.stored_end_index(member)) {
+    const LogEntry entry = group.log.drop_last();
     shards_.versions().roll_back_write(entry.record, entry.version, entry.previous);
     if (entry.committed_at != kNever) ++counters_.dropped_writes;
     if (entry.waiting != nullptr) dropped.push_back(entry.waiting);
@@ -389,14 +391,14 @@ void Leadership::begin_epoch() {
   migrate_logs(std::exchange(groups_, {}));
 }
 
-void Leadership::migrate_logs(const std::vector<std::unique_ptr<ReplicaGroup>>& before) {
+void Leadership::migrate_logs(const std::vector<std::unique_ptr<ReplicaGroup>>& previous_groups) {
   // Committed entries carry over into each record's new group, since some replicas may still lack
   // them. Uncommitted entries are rolled back everywhere, and their requests are retried.
   Versions& versions = shards_.versions();
   std::vector<LogEntry> kept;
   std::vector<CommitWait*> dropped;
   std::vector<std::coroutine_handle<>> waiting;
-  for (const auto& g : before) {
+  for (const auto& g : previous_groups) {
     for (std::uint64_t i = g->log.end(); i-- > g->log.begin();) {
       const LogEntry& entry = g->log[i];
       if (entry.committed_at != kNever) {
@@ -427,24 +429,26 @@ void Leadership::migrate_logs(const std::vector<std::unique_ptr<ReplicaGroup>>& 
   for (const std::coroutine_handle<> process : waiting) process.resume();
 }
 
-void Leadership::assign_initial_leader(ReplicaGroup& g) {
+void Leadership::assign_initial_leader(ReplicaGroup& group) {
   // Choose the live member with the longest log, and treat it as having caught up before the epoch
   // began.
   std::size_t best = 0;
-  for (std::size_t m = 1; m < g.members.size(); ++m) {
-    const bool up = cluster_[g.members[m]].is_up();
-    const bool best_up = cluster_[g.members[best]].is_up();
-    if (up != best_up ? up : g.log.stored_end_index(m) > g.log.stored_end_index(best)) best = m;
+  for (std::size_t m = 1; m < group.members.size(); ++m) {
+    const bool up = cluster_[group.members[m]].is_up();
+    const bool best_up = cluster_[group.members[best]].is_up();
+    if (up != best_up ? up : group.log.stored_end_index(m) > group.log.stored_end_index(best))
+      best = m;
   }
-  for (std::uint64_t i = g.log.stored_end_index(best); i < g.log.end(); ++i) {
-    shards_.versions().apply(g.log[i].record, g.members[best], g.log[i].version);
-    g.log.mark_stored(i, best);
+  for (std::uint64_t i = group.log.stored_end_index(best); i < group.log.end(); ++i) {
+    shards_.versions().apply(group.log[i].record, group.members[best], group.log[i].version);
+    group.log.mark_stored(i, best);
   }
-  while (g.log.committed_end_index() < g.log.end()) g.log.commit_next(simulation().now());
-  g.leader = g.known = static_cast<std::uint8_t>(best);
-  g.life = cluster_[g.members[best]].incarnation();
-  for (std::size_t m = 0; m < g.members.size(); ++m) {
-    if (cluster_[g.members[m]].is_up()) g.log.acknowledge(m, g.log.stored_end_index(m));
+  while (group.log.committed_end_index() < group.log.end())
+    group.log.commit_next(simulation().now());
+  group.leader = group.known = static_cast<std::uint8_t>(best);
+  group.life = cluster_[group.members[best]].incarnation();
+  for (std::size_t m = 0; m < group.members.size(); ++m) {
+    if (cluster_[group.members[m]].is_up()) group.log.acknowledge(m, group.log.stored_end_index(m));
   }
 }
 

@@ -90,17 +90,18 @@ class Leadership : public CountedByCluster {
 
   ReplicaGroup& operator[](std::uint32_t group) { return *groups_[group]; }
   const ReplicaGroup& operator[](std::uint32_t group) const { return *groups_[group]; }
-  /// The index of the replication group at `where`; kNone if its state has not been created yet.
-  std::uint32_t find(const Located& where) const;
-  std::uint32_t find_or_add(const Located& where);
+  /// The index of the replication group at `location`; kNone if its state has not been created yet.
+  std::uint32_t find(const Located& location) const;
+  std::uint32_t find_or_add(const Located& location);
 
-  /// Updates the clients' cached leader for the group of `where`.
-  void update_cached_leader(const Located& where, NodeId node);
+  /// Updates the clients' cached leader for the group of `location`.
+  void update_cached_leader(const Located& location, NodeId node);
   /// Finds the current leader; false if there is none.
-  bool find_leader(const Located& where, NodeId& node) const;
-  bool has_active_leader(const ReplicaGroup& g) const {
-    const Node& node = cluster_[g.members[g.leader]];
-    return node.is_up() && node.incarnation() == g.life && !should_step_down(g.members, g.leader);
+  bool find_leader(const Located& location, NodeId& node) const;
+  bool has_active_leader(const ReplicaGroup& group) const {
+    const Node& node = cluster_[group.members[group.leader]];
+    return node.is_up() && node.incarnation() == group.life &&
+           !should_step_down(group.members, group.leader);
   }
   /// The number of members that are up, or went down recently enough to still count toward the
   /// leader's lease.
@@ -193,23 +194,24 @@ class Leadership : public CountedByCluster {
 
   ReplicaGroup& add_group(const GroupId& id);
   void begin_epoch();
-  void migrate_logs(const std::vector<std::unique_ptr<ReplicaGroup>>& before);
-  void assign_initial_leader(ReplicaGroup& g);
+  void migrate_logs(const std::vector<std::unique_ptr<ReplicaGroup>>& previous_groups);
+  void assign_initial_leader(ReplicaGroup& group);
   std::uint32_t incarnation_at_epoch_start(NodeId node) const {
     return node.index() < epoch_incarnations_.size() ? epoch_incarnations_[node.index()] : 0;
   }
 
   Process run_election(std::uint32_t group);
-  ElectionState initial_election_state(const ReplicaGroup& g) const;
+  ElectionState initial_election_state(const ReplicaGroup& group) const;
   /// Runs one candidate's vote round. Returns whether it won; `won_at` is when the deciding vote
   /// arrives.
-  bool request_votes(const ReplicaGroup& g, ElectionState& election, std::size_t candidate,
+  bool request_votes(const ReplicaGroup& group, ElectionState& election, std::size_t candidate,
                      Time& won_at) const;
-  bool can_become_leader(const ReplicaGroup& g, std::size_t member) const;
-  bool can_elect_leader(const ReplicaGroup& g) const;
-  Duration election_timeout(const ReplicaGroup& g, std::size_t member, std::uint32_t term) const;
-  void become_leader(std::uint32_t group, std::size_t member, std::uint32_t term, Time at);
-  void truncate_log_to(ReplicaGroup& g, std::size_t member);
+  bool can_become_leader(const ReplicaGroup& group, std::size_t member) const;
+  bool can_elect_leader(const ReplicaGroup& group) const;
+  Duration election_timeout(const ReplicaGroup& group, std::size_t member,
+                            std::uint32_t term) const;
+  void become_leader(std::uint32_t group, std::size_t member, std::uint32_t term, Time elected_at);
+  void truncate_log_to(ReplicaGroup& group, std::size_t member);
   void resume_waiters(std::uint32_t group);
   void add_leaderless_time(Time from, Time to, ElectionCounters& counters) const;
 

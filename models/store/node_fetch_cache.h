@@ -37,15 +37,18 @@ class NodeFetchCache {
     return has ? &slot.newest : nullptr;
   }
   /// Caches an object fetched at `fetched_at`, unless it is cached already.
-  void insert_if_absent(NodeId node, std::uint64_t hash, Time fetched_at, std::uint64_t newest) {
-    if (is_enabled() && find(node, hash, fetched_at) == nullptr) {
-      insert_or_refresh(node, hash, fetched_at, newest);
+  void insert_if_absent(NodeId node, std::uint64_t key_hash, Time fetched_at,
+                        std::uint64_t newest_version) {
+    if (is_enabled() && find(node, key_hash, fetched_at) == nullptr) {
+      insert_or_refresh(node, key_hash, fetched_at, newest_version);
     }
   }
   /// Overwrites an entry and restarts its TTL; for append-only objects such as logs.
-  void insert_or_refresh(NodeId node, std::uint64_t hash, Time fetched_at, std::uint64_t newest) {
+  void insert_or_refresh(NodeId node, std::uint64_t key_hash, Time fetched_at,
+                         std::uint64_t newest_version) {
     if (is_enabled())
-      slot_of(node, hash) = {hash, fetched_at + ttl_, newest, cluster_[node].incarnation()};
+      slot_of(node, key_hash) = {key_hash, fetched_at + ttl_, newest_version,
+                                 cluster_[node].incarnation()};
   }
 
   // Compatibility aliases.

@@ -60,7 +60,7 @@ ReplicaSet ReadRepair::stale_replicas(const Read& read) const {
 
 Task<bool> ReadRepair::repair_stale(const Handle* handle) {
   Read& read = *handle->read_;
-  count_mismatch(read);
+  count_replica_version_mismatch(read);
   const ReplicaSet replicas = stale_replicas(read);
   Join<char> written{simulation_, replicas.size()};
   for (const NodeId replica : replicas) repair_replica(read, replica, written.branch());
@@ -73,15 +73,15 @@ void ReadRepair::repair_in_background(Read& read) {
   if (!cluster_[self].is_up() || cluster_[self].incarnation() != read.incarnation ||
       !read.differs())
     return;
-  count_mismatch(read);
+  count_replica_version_mismatch(read);
   for (const NodeId replica : stale_replicas(read)) repair_replica(read, replica, {});
 }
 
-void ReadRepair::count_mismatch(Read& read) {
+void ReadRepair::count_replica_version_mismatch(Read& read) {
   if (!std::exchange(read.counted, true)) ++reads_that_differed_;
 }
 
-void ReadRepair::repair_replica(Read& read, NodeId replica, Join<char>::Branch written) {
+void ReadRepair::repair_replica(Read& read, NodeId replica, Join<char>::Branch completion) {
   const Version newest = read.newest();
   std::ranges::find(read.answer, replica, &Answer::node)->version = newest;
   const ReplicaSet replicas = shards_.route(read.key).replicas;
@@ -89,11 +89,11 @@ void ReadRepair::repair_replica(Read& read, NodeId replica, Join<char>::Branch w
   request.draws.replica =
       static_cast<std::uint16_t>(std::ranges::find(replicas, replica) - replicas.begin());
   request.to = replica;
-  write_newest_version(request, read.key, newest, std::move(written));
+  write_newest_version(request, read.key, newest, std::move(completion));
 }
 
 Process ReadRepair::write_newest_version(ReplicaRequest request, Key key, Version version,
-                                         Join<char>::Branch written) {
+                                         Join<char>::Branch completion) {
   const RandomBits bits = network_random_bits(request, DrawFor::read_repair);
   Network::Message hop = network_.send(request.from, request.to, kHeader + request.size, bits.a);
   if (const bool arrived = co_await hop; !arrived) co_return;
@@ -110,7 +110,7 @@ Process ReadRepair::write_newest_version(ReplicaRequest request, Key key, Versio
     ++repairs_;
   }
   hop = network_.send(request.to, request.from, kHeader, bits.b);
-  if (const bool arrived = co_await hop; arrived) written.answer('w');
+  if (const bool arrived = co_await hop; arrived) completion.answer('w');
 }
 
 }  // namespace shardsim

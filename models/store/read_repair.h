@@ -100,11 +100,11 @@ class ReadRepair final : public ReplicaWork {
   /// The replicas that returned an older version than the newest reply.
   ReplicaSet stale_replicas(const Read& read) const;
   void repair_in_background(Read& read);
-  void count_mismatch(Read& read);
+  void count_replica_version_mismatch(Read& read);
   /// Sends the newest version to one stale replica and marks that replica as current in `read`.
-  void repair_replica(Read& read, NodeId replica, Join<char>::Branch written);
+  void repair_replica(Read& read, NodeId replica, Join<char>::Branch completion);
   Process write_newest_version(ReplicaRequest request, Key key, Version version,
-                               Join<char>::Branch written);
+                               Join<char>::Branch completion);
 
   bool on_;
   std::uint64_t reads_that_differed_{};

@@ -105,15 +105,15 @@ const Rebalancer::Flow* Rebalancer::flow_of(NodeId source, NodeId destination) c
   return found == flow_index_.end() ? nullptr : &flows_[found->second];
 }
 
-ReplicaSet Rebalancer::current_replicas(const Key& key, const ReplicaSet& before) const {
+ReplicaSet Rebalancer::current_replicas(const Key& key, const ReplicaSet& old_replicas) const {
   const std::uint64_t rank = move_order(key);
-  return replicas_during_migration(before, next_.placement->locate(key).replicas,
-                                   [&](NodeId from, NodeId to) {
-                                     // A node pair with no sampled key has no flow; its few keys
-                                     // are cut over at the epoch change.
-                                     const Flow* flow = flow_of(from, to);
-                                     return flow != nullptr && is_rank_before(rank, flow->moved);
-                                   });
+  return replicas_during_migration(
+      old_replicas, next_.placement->locate(key).replicas, [&](NodeId from, NodeId to) {
+        // A node pair with no sampled key has no flow; its few keys
+        // are cut over at the epoch change.
+        const Flow* flow = flow_of(from, to);
+        return flow != nullptr && is_move_rank_before(rank, flow->moved);
+      });
 }
 
 bool Rebalancer::must_forward(const Key& key, Versions::Index record, NodeId node,
@@ -126,11 +126,12 @@ bool Rebalancer::must_forward(const Key& key, Versions::Index record, NodeId nod
     if (m.from != node && !is_dead(m.from)) continue;
     Flow* flow = flow_of(m.from, m.to);
     if (m.from != node) {  // a dead source can't forward; ship the write with the chunk
-      if (flow != nullptr && !is_rank_before(rank, flow->moved)) flow->late.insert({rank, record});
+      if (flow != nullptr && !is_move_rank_before(rank, flow->moved))
+        flow->late.insert({rank, record});
       continue;
     }
     // Keys too rare to be sampled have no flow, so their writes go to both nodes from the start.
-    if (flow == nullptr || is_rank_before(rank, flow->read)) {
+    if (flow == nullptr || is_move_rank_before(rank, flow->read)) {
       new_owner = m.to;
       found = true;
     } else {
@@ -148,7 +149,7 @@ void Rebalancer::begin_migration(PlannedEpoch planned) {
   RebalanceOperation& log = log_.emplace_back(std::move(planned.log));
   log.start = simulation().now();
   const std::vector<Key> keys = table_.keys.sampled_keys(kKeysCounted);
-  begin_flows(log, keys);
+  begin_migration_flows(log, keys);
   collect_written_records();
   assign_chunks(keys);
   log.flows = flows_.size();
@@ -192,7 +193,7 @@ std::size_t Rebalancer::max_concurrent_senders() const {
   return limit == 0 ? senders : std::min(senders, limit);
 }
 
-void Rebalancer::begin_flows(RebalanceOperation& log, std::span<const Key> keys) {
+void Rebalancer::begin_migration_flows(RebalanceOperation& log, std::span<const Key> keys) {
   const Movement m = movement(*table_.now.placement, *next_.placement, keys);
   flows_.clear();
   flow_index_.clear();
@@ -277,7 +278,7 @@ void Rebalancer::assign_chunks(std::span<const Key> keys) {
   std::ranges::stable_sort(assignments_, {}, &Assignment::sender);
 }
 
-Duration Rebalancer::chunk_interval(const Flow& flow) const {
+Duration Rebalancer::chunk_send_interval(const Flow& flow) const {
   return Duration{static_cast<std::int64_t>(static_cast<double>(flow.chunk.count) * 1e9 /
                                             static_cast<double>(config_.throttle.count))};
 }
@@ -295,7 +296,7 @@ Process Rebalancer::run_sender(Join<char>::Branch done) {
     const std::size_t turn = next_sender_++;
     const RandomBits start =
         random_.bits({.request = next_.membership.epoch, .entity = sender.value + 1});
-    const Duration pause = chunk_interval(flows_[assignments_[first + turn % count].flow]);
+    const Duration pause = chunk_send_interval(flows_[assignments_[first + turn % count].flow]);
     next_send_time_[sender] =
         simulation().now() +
         Duration{static_cast<std::int64_t>(uniform_unit_interval(start.a) *
@@ -343,7 +344,7 @@ Task<char> Rebalancer::send_assigned_chunks(Assignment* assigned, Permits* in_fl
         is_node_up(assigned->sender) || is_dead(flow.source) ? assigned->sender : flow.source;
     Time& next_send = next_send_time_[sender];
     const Time begin = std::max(next_send, simulation().now());
-    next_send = begin + chunk_interval(flow);
+    next_send = begin + chunk_send_interval(flow);
     co_await simulation().until(begin);
     const std::uint64_t c = flow.begun++;
     SHARDSIM_CHECK(c < flow.chunks, "each chunk has one sender");
@@ -368,9 +369,9 @@ Process Rebalancer::send_chunk(std::size_t flow, Chunk chunk, Permits* in_flight
   in_flight->give_back();
 }
 
-Task<bool> Rebalancer::try_send_chunk(std::size_t i, Chunk chunk) {
+Task<bool> Rebalancer::try_send_chunk(std::size_t flow_index, Chunk chunk) {
   Cluster& cluster = table_.cluster;
-  Flow& flow = flows_[i];
+  Flow& flow = flows_[flow_index];
   const NodeId to = flow.destination;
   if (!can_send(flow, chunk.sender)) co_return false;
   if (is_dead(chunk.sender)) {  // no replica survives
@@ -395,7 +396,8 @@ Task<bool> Rebalancer::try_send_chunk(std::size_t i, Chunk chunk) {
     co_return false;
   if (chunk.sender != flow.source) {
     const NodeId source = is_dead(flow.source) ? chunk.sender : flow.source;
-    const bool there = co_await send_newer_versions(i, source, sent.newer_at_source, number);
+    const bool there =
+        co_await send_newer_versions(flow_index, source, sent.newer_at_source, number);
     if (!there) co_return false;
   }
   if (const bool taken = co_await run_chunk_job(to, each.draw_sum(kib, at_target.b), flow.chunk);
@@ -406,8 +408,8 @@ Task<bool> Rebalancer::try_send_chunk(std::size_t i, Chunk chunk) {
   co_return true;
 }
 
-Task<bool> Rebalancer::send_newer_versions(std::size_t i, NodeId source, std::int64_t records,
-                                           std::uint64_t chunk) {
+Task<bool> Rebalancer::send_newer_versions(std::size_t flow_index, NodeId source,
+                                           std::int64_t records, std::uint64_t chunk) {
   const RandomBits bits = random_.bits({.request = chunk, .replica = 2});
   const Bytes size{table_.record_size.count * records};
   const Durations& each = table_.cluster.config().node.service.stream;
@@ -417,17 +419,17 @@ Task<bool> Rebalancer::send_newer_versions(std::size_t i, NodeId source, std::in
     if (!read) co_return false;
   }
   if (!is_node_up(source)) co_return false;
-  const bool there = co_await table_.cluster.network().send(source, flows_[i].destination,
+  const bool there = co_await table_.cluster.network().send(source, flows_[flow_index].destination,
                                                             ReplicaWork::kHeader + size, bits.a);
   co_return there;
 }
 
-Task<bool> Rebalancer::run_chunk_job(NodeId node, Duration demand, Bytes size) {
+Task<bool> Rebalancer::run_chunk_job(NodeId node, Duration cpu_time, Bytes size) {
   Node& worker = table_.cluster[node];
   Permits& slots =
       chunk_slots_.try_emplace(node, simulation(), worker.setup().servers).first->second;
   co_await slots.take();
-  Node::Job job = worker.serve(demand);
+  Node::Job job = worker.serve(cpu_time);
   if (NodeStorage* storage = worker.storage()) storage->stream(job, size, true);
   const bool served = co_await job;
   slots.give_back();
@@ -458,7 +460,7 @@ Rebalancer::Contents Rebalancer::read_chunk(Flow& flow, const Chunk& chunk) {
   flow.read = std::max(flow.read, chunk.until);
   Contents sent;
   const auto take = [&](auto at, auto end) {
-    for (; at != end && is_rank_before(at->first, chunk.until); ++at) {
+    for (; at != end && is_move_rank_before(at->first, chunk.until); ++at) {
       const Version source_has = source_version(flow, at->second);
       const Version sender_has = versions_.version_on_node(at->second, chunk.sender);
       sent.records.emplace_back(at->second, std::max(source_has, sender_has));
@@ -470,17 +472,18 @@ Rebalancer::Contents Rebalancer::read_chunk(Flow& flow, const Chunk& chunk) {
   return sent;
 }
 
-void Rebalancer::apply_chunk(Flow& flow, const Chunk& chunk, const std::vector<SentVersion>& sent) {
+void Rebalancer::apply_chunk(Flow& flow, const Chunk& chunk,
+                             const std::vector<SentVersion>& sent_versions) {
   SHARDSIM_CHECK(chunk.from >= flow.moved && !flow.ahead.contains(chunk.from),
                  "a chunk is applied once");
-  for (const auto& [record, version] : sent) {
+  for (const auto& [record, version] : sent_versions) {
     // If a new leader has rolled the write back meanwhile, use the source's current version.
     const Version now = versions_.is_rolled_back(version) ? source_version(flow, record) : version;
     versions_.apply(record, flow.destination, now);
   }
   const auto late = flow.late.lower_bound({chunk.from, 0});
   const auto later = std::find_if(late, flow.late.end(), [&](const OrderedRecord& p) {
-    return !is_rank_before(p.first, chunk.until);
+    return !is_move_rank_before(p.first, chunk.until);
   });
   if (is_dead(flow.source)) {
     for (auto at = late; at != later; ++at) {

@@ -61,9 +61,9 @@ class Rebalancer {
 
   bool is_migrating() const { return next_.placement != nullptr; }
 
-  /// The nodes that hold `key` during a migration: the replicas `before` it, with the destination
-  /// replacing the source once the key is cut over.
-  ReplicaSet current_replicas(const Key& key, const ReplicaSet& before) const;
+  /// The nodes that hold `key` during a migration: `old_replicas`, with the
+  /// destination replacing the source once the key is cut over.
+  ReplicaSet current_replicas(const Key& key, const ReplicaSet& old_replicas) const;
 
   /// Call after `node` has applied a write of `key` during a migration. Returns true if the write
   /// must be forwarded to `new_owner` before it is acknowledged.
@@ -76,10 +76,10 @@ class Rebalancer {
   Task<Epoch> run_migration();
   /// Stops the migration once the chunks in flight have finished.
   void interrupt_migration() { interrupted_ = true; }
-  /// Declares a node dead (`gone`) or alive again. Flows do not wait for a dead source.
-  void set_node_dead(NodeId node, bool gone) {
+  /// Declares a node dead (`is_declared_dead`) or alive again. Flows do not wait for a dead source.
+  void set_node_dead(NodeId node, bool is_declared_dead) {
     if (node.index() >= dead_.size()) dead_.resize(node.index() + 1);
-    dead_[node.index()] = gone;
+    dead_[node.index()] = is_declared_dead;
   }
 
   const std::vector<RebalanceOperation>& migration_log() const { return log_; }
@@ -140,8 +140,8 @@ class Rebalancer {
   };
   /// Sentinel end of the last chunk, past the rank of every key.
   static constexpr std::uint64_t kEnd = UINT64_MAX;
-  static bool is_rank_before(std::uint64_t rank, std::uint64_t end) {
-    return rank < end || end == kEnd;
+  static bool is_move_rank_before(std::uint64_t move_rank, std::uint64_t end_rank) {
+    return move_rank < end_rank || end_rank == kEnd;
   }
   static std::uint64_t node_pair_key(NodeId source, NodeId destination) {
     return (static_cast<std::uint64_t>(source.value) << 32) | destination.value;
@@ -152,7 +152,7 @@ class Rebalancer {
   }
 
   bool is_planned_by_strategy() const { return config_.planner_kind().plan == nullptr; }
-  void begin_flows(RebalanceOperation& log, std::span<const Key> keys);
+  void begin_migration_flows(RebalanceOperation& log, std::span<const Key> keys);
   void collect_written_records();
   void assign_chunks(std::span<const Key> keys);
   std::size_t max_concurrent_senders() const;
@@ -172,7 +172,7 @@ class Rebalancer {
   Version source_version(const Flow& flow, Versions::Index record) const;
   Epoch finish_epoch();
   /// The throttle's minimum interval between two chunks of this flow at one sender.
-  Duration chunk_interval(const Flow& flow) const;
+  Duration chunk_send_interval(const Flow& flow) const;
   Process run_sender(Join<char>::Branch done);
   /// Starts the assigned chunks in order; each holds a permit until it is applied. Returns early if
   /// the source or the destination is down.
@@ -184,9 +184,9 @@ class Rebalancer {
   Task<bool> send_newer_versions(std::size_t flow, NodeId source, std::int64_t records,
                                  std::uint64_t chunk);
   Contents read_chunk(Flow& flow, const Chunk& chunk);
-  void apply_chunk(Flow& flow, const Chunk& chunk, const std::vector<SentVersion>& sent);
+  void apply_chunk(Flow& flow, const Chunk& chunk, const std::vector<SentVersion>& sent_versions);
   /// Runs the job that reads or applies a chunk on `node`; false if the job was not served.
-  Task<bool> run_chunk_job(NodeId node, Duration demand, Bytes size);
+  Task<bool> run_chunk_job(NodeId node, Duration cpu_time, Bytes size);
 
   const TableView table_;
   const RebalanceConfig& config_;

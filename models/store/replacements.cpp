@@ -60,9 +60,10 @@ void Replacements::replace_overdue_nodes() {
   table_.replace(due);
 }
 
-void Replacements::record_completed_migration(const Membership& now) {
+void Replacements::record_completed_migration(const Membership& new_membership) {
   for (std::uint32_t i = 0; i < nodes_.size(); ++i) {
-    const bool has_data = std::ranges::binary_search(now.members, NodeId{i}, {}, &Member::node);
+    const bool has_data =
+        std::ranges::binary_search(new_membership.members, NodeId{i}, {}, &Member::node);
     if (!has_data) mark_replicas_available(nodes_[i]);
   }
 }

@@ -36,7 +36,7 @@ class Replacements {
     return node.index() < nodes_.size() && nodes_[node.index()].given_up;
   }
   /// Called when a migration completes, with the nodes that now hold the table's data.
-  void record_completed_migration(const Membership& now);
+  void record_completed_migration(const Membership& new_membership);
   std::optional<ReplacementReport> report() const;
 
   // Compatibility aliases.

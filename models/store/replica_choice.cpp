@@ -8,16 +8,17 @@ using View = NodeViews::View;
 
 double constant_score(const View&, Duration) { return 0; }
 double latency_score(const View&, Duration latency) { return static_cast<double>(latency.count()); }
-double outstanding_score(const View& seen, Duration) { return seen.outstanding; }
+double outstanding_score(const View& replica_stats, Duration) { return replica_stats.outstanding; }
 
 /// The score of C3 (Suresh, Canini, Schmid and Feldmann, NSDI 2015, section 3.1): R - 1/mu +
 /// q^3/mu, where R is the response time and 1/mu the service time. The length q of the queue is
 /// estimated as 1 + w * outstanding requests + the queue that answers report. The weight w is the
 /// number of clients in the paper, and 1 here, since an observer stands for all clients of its
 /// zone. The rate control of section 3.2 is left out.
-double c3_score(const View& seen, Duration) {
-  const double queue = 1 + seen.outstanding + seen.queue;
-  return seen.response_ns - seen.service_ns + queue * queue * queue * seen.service_ns;
+double c3_score(const View& replica_stats, Duration) {
+  const double queue = 1 + replica_stats.outstanding + replica_stats.queue;
+  return replica_stats.response_ns - replica_stats.service_ns +
+         queue * queue * queue * replica_stats.service_ns;
 }
 
 constexpr std::size_t kAll = kMaxReplicas;
@@ -42,11 +43,11 @@ std::span<const Option> ReplicaChoice::options() { return kOptions; }
 bool ReplicaChoice::needs_node_views(std::size_t strategy) { return kRanks[strategy].watches; }
 
 template <class Score>
-std::size_t ReplicaChoice::pick_lowest_score(std::size_t n, RandomBits bits,
+std::size_t ReplicaChoice::pick_lowest_score(std::size_t candidate_count, RandomBits bits,
                                              const Score& score) const {
-  const std::size_t first = uniform_int_below(bits.a, n);
+  const std::size_t first = uniform_int_below(bits.a, candidate_count);
   const std::size_t compared = kRanks[strategy_].compared;
-  if (compared == 1 || n == 1) return first;
+  if (compared == 1 || candidate_count == 1) return first;
   std::size_t best = first;
   double min_score = score(first);
   const auto consider = [&](std::size_t i) {
@@ -57,9 +58,9 @@ std::size_t ReplicaChoice::pick_lowest_score(std::size_t n, RandomBits bits,
     }
   };
   if (compared == 2) {
-    consider((first + 1 + uniform_int_below(bits.b, n - 1)) % n);
+    consider((first + 1 + uniform_int_below(bits.b, candidate_count - 1)) % candidate_count);
   } else {
-    for (std::size_t i = 1; i < n; ++i) consider((first + i) % n);
+    for (std::size_t i = 1; i < candidate_count; ++i) consider((first + i) % candidate_count);
   }
   return best;
 }

@@ -71,7 +71,8 @@ class ReplicaChoice {
 
  private:
   template <class Score>
-  std::size_t pick_lowest_score(std::size_t n, RandomBits bits, const Score& score) const;
+  std::size_t pick_lowest_score(std::size_t candidate_count, RandomBits bits,
+                                const Score& score) const;
 
   std::size_t strategy_;
   const Cluster& cluster_;

@@ -18,9 +18,9 @@ void ReplicaLog::append(const LogEntry& entry) {
   entries_.push_back(entry);
 }
 
-void ReplicaLog::mark_stored(std::uint64_t i, std::size_t member) {
+void ReplicaLog::mark_stored(std::uint64_t log_index, std::size_t member) {
   const auto bit = static_cast<std::uint8_t>(1u << member);
-  LogEntry& entry = (*this)[i];
+  LogEntry& entry = (*this)[log_index];
   entry.held = static_cast<std::uint8_t>(entry.held | bit);
   std::uint64_t& stored = stored_[member];
   while (stored < end() && ((*this)[stored].held & bit) != 0) ++stored;
@@ -47,37 +47,39 @@ LogEntry ReplicaLog::drop_last() {
   return entry;
 }
 
-void ReplicaLog::restore_entries_after_disk_loss(std::size_t member, std::size_t members,
-                                                 std::vector<LogEntry> newest) {
-  const auto all = static_cast<std::uint8_t>((1u << members) - 1);
-  for (LogEntry& entry : newest) {
+void ReplicaLog::restore_entries_after_disk_loss(std::size_t member, std::size_t member_count,
+                                                 std::vector<LogEntry> newest_entries) {
+  const auto all = static_cast<std::uint8_t>((1u << member_count) - 1);
+  for (LogEntry& entry : newest_entries) {
     entry.held = all;
     entry.committed_at = kStart;
   }
   // Merge rather than prepend: after an epoch change the log may also hold older entries.
   // Uncommitted entries are the newest and keep their indices.
-  base_ -= newest.size();
+  base_ -= newest_entries.size();
   std::vector<LogEntry> merged;
-  merged.reserve(newest.size() + entries_.size() - head_);
-  std::merge(newest.begin(), newest.end(), entries_.begin() + static_cast<std::ptrdiff_t>(head_),
-             entries_.end(), std::back_inserter(merged),
+  merged.reserve(newest_entries.size() + entries_.size() - head_);
+  std::merge(newest_entries.begin(), newest_entries.end(),
+             entries_.begin() + static_cast<std::ptrdiff_t>(head_), entries_.end(),
+             std::back_inserter(merged),
              [](const LogEntry& a, const LogEntry& b) { return a.version < b.version; });
   entries_ = std::move(merged);
   head_ = 0;
   for (LogEntry& entry : entries_) {
     entry.held = static_cast<std::uint8_t>(entry.held & ~(1u << member));
   }
-  for (std::size_t m = 0; m < members; ++m) {
+  for (std::size_t m = 0; m < member_count; ++m) {
     stored_[m] = begin();
     while (stored_[m] < end() && ((*this)[stored_[m]].held >> m & 1u) != 0) ++stored_[m];
   }
   acknowledged_[member] = begin();
 }
 
-void ReplicaLog::trim(std::size_t members, Time before) {
+void ReplicaLog::trim(std::size_t member_count, Time cutoff_time) {
   std::uint64_t everywhere = committed_;
-  for (std::size_t m = 0; m < members; ++m) everywhere = std::min(everywhere, stored_[m]);
-  while (base_ < everywhere && entries_[head_].committed_at < before && entries_[head_].owed == 0) {
+  for (std::size_t m = 0; m < member_count; ++m) everywhere = std::min(everywhere, stored_[m]);
+  while (base_ < everywhere && entries_[head_].committed_at < cutoff_time &&
+         entries_[head_].owed == 0) {
     ++head_;
     ++base_;
   }
@@ -87,21 +89,22 @@ void ReplicaLog::trim(std::size_t members, Time before) {
   head_ = 0;
 }
 
-Version ReplicaLog::newest_readable_version(Version version, std::uint64_t upto, Time known) const {
+Version ReplicaLog::newest_readable_version(Version version, std::uint64_t log_end_index,
+                                            Time commits_known_until) const {
   for (;;) {
     const std::uint64_t i = find(version);
     if (i == end()) return version;
     const LogEntry& entry = (*this)[i];
-    if (i < upto && entry.committed_at <= known) return version;
+    if (i < log_end_index && entry.committed_at <= commits_known_until) return version;
     version = entry.previous;
   }
 }
 
-Time ReplicaLog::fresh_until(std::uint64_t upto, Time heard) const {
-  for (std::uint64_t i = std::max(upto, base_); i < end(); ++i) {
-    heard = std::min(heard, (*this)[i].committed_at);
+Time ReplicaLog::fresh_until(std::uint64_t log_end_index, Time last_leader_contact) const {
+  for (std::uint64_t i = std::max(log_end_index, base_); i < end(); ++i) {
+    last_leader_contact = std::min(last_leader_contact, (*this)[i].committed_at);
   }
-  return heard;
+  return last_leader_contact;
 }
 
 }  // namespace shardsim

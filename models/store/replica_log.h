@@ -79,14 +79,14 @@ class ReplicaLog {
   std::uint64_t committed_end_index() const { return committed_; }
 
   void append(const LogEntry& entry);
-  /// Marks entry `i` as stored on `member`'s disk.
-  void mark_stored(std::uint64_t i, std::size_t member);
+  /// Marks entry `log_index` as stored on `member`'s disk.
+  void mark_stored(std::uint64_t log_index, std::size_t member);
   /// The index of the first entry that `member` has not yet stored, or not yet forwarded to its
   /// migration's destination.
   std::uint64_t forwarded_until(std::size_t member) const;
-  /// Records at the leader that `member` has acknowledged all entries before `upto`.
-  void acknowledge(std::size_t member, std::uint64_t upto) {
-    acknowledged_[member] = std::max(acknowledged_[member], upto);
+  /// Records at the leader that `member` has acknowledged all entries before `log_end_index`.
+  void acknowledge(std::size_t member, std::uint64_t log_end_index) {
+    acknowledged_[member] = std::max(acknowledged_[member], log_end_index);
   }
   /// Clears all acknowledgments after a leader change.
   void clear_acknowledgments() { acknowledged_.fill(0); }
@@ -96,20 +96,23 @@ class ReplicaLog {
   /// Removes the last entry and returns it.
   LogEntry drop_last();
   /// Handles the loss of `member`'s disk by restoring the trimmed entries that it needs for
-  /// catch-up. `newest` has the last trimmed write of each record, in ascending version order;
-  /// `members` is the group size.
-  void restore_entries_after_disk_loss(std::size_t member, std::size_t members,
-                                       std::vector<LogEntry> newest);
-  /// Trims entries that are on the disks of all `members`, have been forwarded, and were committed
-  /// before `before`.
-  void trim(std::size_t members, Time before);
+  /// catch-up. `newest_entries` has the last trimmed write of each record, in ascending version
+  /// order; `member_count` is the group size.
+  void restore_entries_after_disk_loss(std::size_t member, std::size_t member_count,
+                                       std::vector<LogEntry> newest_entries);
+  /// Trims entries that are on the disks of all members, have been forwarded, and were
+  /// committed before `cutoff_time`.
+  void trim(std::size_t member_count, Time cutoff_time);
 
   /// The newest version of a record that a member may return to a reader. The member stores
-  /// `version`, has the entries before `upto`, and knows of all commits up to time `known`.
-  Version newest_readable_version(Version version, std::uint64_t upto, Time known) const;
-  /// The time as of which a member is up to date, given the entries before `upto` and last leader
-  /// contact at `heard`. Earlier than `heard` if the member lacks a committed entry.
-  Time fresh_until(std::uint64_t upto, Time heard) const;
+  /// `version`, has the entries before `log_end_index`, and knows of all commits up to time
+  /// `commits_known_until`.
+  Version newest_readable_version(Version version, std::uint64_t log_end_index,
+                                  Time commits_known_until) const;
+  /// The time as of which a member is up to date, given the entries before `log_end_index` and last
+  /// leader contact at `last_leader_contact`. Earlier than `last_leader_contact` if the member
+  /// lacks a committed entry.
+  Time fresh_until(std::uint64_t log_end_index, Time last_leader_contact) const;
 
   // Compatibility aliases.
   std::uint64_t handed_on(std::size_t member) const { return forwarded_until(member); }

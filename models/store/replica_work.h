@@ -86,20 +86,20 @@ class ReplicaWork : public CountedByCluster {
     if (stores_) [[unlikely]]
       add_storage_write(job, request.to, request.record, request.size);
   }
-  /// Adds sequential bulk I/O: a read, or a write if it `changes` the node's data.
-  void add_sequential_io(Node::Job& job, NodeId node, Bytes size, bool changes = false) {
+  /// Adds sequential bulk I/O: a read, or a write if `modifies_data`.
+  void add_sequential_io(Node::Job& job, NodeId node, Bytes size, bool modifies_data = false) {
     if (stores_) [[unlikely]]
-      add_stream_io(job, node, size, changes);
+      add_stream_io(job, node, size, modifies_data);
   }
 
   /// Whether a node has left the cluster, with all its data, while a read waited for its disk.
   bool has_left_during_read(NodeId node) const {
     return stores_ && cluster_.left_at(node) != kNever;
   }
-  /// Delivers an arriving replica reply to the quorum, adding the network time since `sent`.
-  void answer_coordinator(Reply reply, Time sent, Join<Reply>::Branch& quorum) const {
+  /// Delivers an arriving replica reply to the quorum, adding the network time since `sent_at`.
+  void answer_coordinator(Reply reply, Time sent_at, Join<Reply>::Branch& quorum) const {
     if (!reply.is_success()) return quorum.refuse();
-    reply.parts.network = simulation_.now() - sent - reply.parts.queue - reply.parts.service;
+    reply.parts.network = simulation_.now() - sent_at - reply.parts.queue - reply.parts.service;
     quorum.answer(reply);
   }
   /// Merges a quorum's replies: the newest version, the latency breakdown of the first reply, and
@@ -113,8 +113,8 @@ class ReplicaWork : public CountedByCluster {
     return reply;
   }
   /// The coordinator's reply when the quorum was not reached.
-  static Reply quorum_failure_reply(Joined how) {
-    return {.failure = how == Joined::refused ? Failure::rejected : Failure::timeout};
+  static Reply quorum_failure_reply(Joined join_outcome) {
+    return {.failure = join_outcome == Joined::refused ? Failure::rejected : Failure::timeout};
   }
 
   /// Whether a write just applied on `node` must be forwarded to the record's `new_owner` during a
@@ -133,44 +133,46 @@ class ReplicaWork : public CountedByCluster {
   /// The number of these replicas that an observer (a node, or the clients of a zone) believes to
   /// be up.
   template <class Observer>
-  std::size_t count_believed_up(Observer by, const ReplicaSet& replicas) const {
+  std::size_t count_believed_up(Observer observer, const ReplicaSet& replicas) const {
     if (cluster_.all_reachable()) [[likely]]
       return replicas.size();
     std::size_t up = 0;
-    for (const NodeId node : replicas) up += cluster_.is_believed_up(by, node) ? 1 : 0;
+    for (const NodeId node : replicas) up += cluster_.is_believed_up(observer, node) ? 1 : 0;
     return up;
   }
 
   RandomBits network_random_bits(const ReplicaRequest& request,
-                                 DrawFor what = DrawFor::operation) const {
-    return network_random_.bits(draw_for(request.draws, what));
+                                 DrawFor purpose = DrawFor::operation) const {
+    return network_random_.bits(draw_for(request.draws, purpose));
   }
-  /// Sends a request to its replica. `back` receives the random bits for the reply message, which
-  /// keeps the caller's coroutine frame small.
-  Network::Message send_request(const ReplicaRequest& request, Bytes size, std::uint64_t& back) {
+  /// Sends a request to its replica. `reply_random_bits` receives the random bits for the reply
+  /// message, which keeps the caller's coroutine frame small.
+  Network::Message send_request(const ReplicaRequest& request, Bytes size,
+                                std::uint64_t& reply_random_bits) {
     const RandomBits bits = network_random_bits(request);
-    back = bits.b;
+    reply_random_bits = bits.b;
     return network_.send(request.from, request.to, size, bits.a, &request.context);
   }
   /// Draws a replica's service time for a request: `service` for the first record, plus the
   /// marginal cost of each further record in the message.
   Duration draw_service_time(const Durations& service, const ReplicaRequest& request,
-                             DrawFor what = DrawFor::operation) const {
-    return draw_total_service_time(request.records, service, request, what);
+                             DrawFor purpose = DrawFor::operation) const {
+    return draw_total_service_time(request.records, service, request, purpose);
   }
-  /// Draws the service time of `n` lookups, rows or KiB, each sampled independently.
-  Duration draw_total_service_time(std::uint64_t n, const Durations& service,
+  /// Draws the service time of `operation_count` lookups, rows or KiB, each sampled independently.
+  Duration draw_total_service_time(std::uint64_t operation_count, const Durations& service,
                                    const ReplicaRequest& request,
-                                   DrawFor what = DrawFor::operation) const {
-    const std::uint64_t bits = service_time_random_bits(request, what);
-    if (n == 1) [[likely]]
+                                   DrawFor purpose = DrawFor::operation) const {
+    const std::uint64_t bits = service_time_random_bits(request, purpose);
+    if (operation_count == 1) [[likely]]
       return service.draw(bits);
     const Durations& further = costs_.additional_record_time(service);
-    if (&further == &service || n == 0) return service.draw_sum(n, bits);
-    return service.draw(bits) + further.draw_sum(n - 1, mix64(bits, 1));
+    if (&further == &service || operation_count == 0)
+      return service.draw_sum(operation_count, bits);
+    return service.draw(bits) + further.draw_sum(operation_count - 1, mix64(bits, 1));
   }
-  std::uint64_t service_time_random_bits(const ReplicaRequest& request, DrawFor what) const {
-    return service_.bits(draw_for(request.draws, what)).a;
+  std::uint64_t service_time_random_bits(const ReplicaRequest& request, DrawFor purpose) const {
+    return service_.bits(draw_for(request.draws, purpose)).a;
   }
 
   Shards& shards_;
@@ -231,7 +233,7 @@ class ReplicaWork : public CountedByCluster {
   }
 
  private:
-  void add_stream_io(Node::Job& job, NodeId node, Bytes size, bool changes);
+  void add_stream_io(Node::Job& job, NodeId node, Bytes size, bool modifies_data);
   // Call only through forward_write(). This coroutine takes `request` by value, and a coroutine
   // that called it directly would reserve room for the copy in its own frame.
   Task<bool> forward_write_task(ReplicaRequest request, NodeId new_owner, Version version);

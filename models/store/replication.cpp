@@ -36,8 +36,8 @@ void ReplicaWork::add_storage_write(Node::Job& job, NodeId node, Versions::Index
   cluster_[node].storage()->write(job, shards_.versions().key(record).hash, size);
 }
 
-void ReplicaWork::add_stream_io(Node::Job& job, NodeId node, Bytes size, bool changes) {
-  cluster_[node].storage()->stream(job, size, changes);
+void ReplicaWork::add_stream_io(Node::Job& job, NodeId node, Bytes size, bool modifies_data) {
+  cluster_[node].storage()->stream(job, size, modifies_data);
 }
 
 Task<bool> ReplicaWork::forward_write_task(ReplicaRequest request, NodeId new_owner,

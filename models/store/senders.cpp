@@ -19,41 +19,45 @@ struct SenderPart {
 };
 
 /// Reassigns the streaming of a key range to the least loaded live replica, if that replica then
-/// still sends less than the current sender does now. `to_send` is the volume by node.
-bool reassign_to_idler_holder(SenderPart& part, std::vector<double>& to_send,
-                              const std::function<bool(NodeId)>& up) {
+/// still sends less than the current sender does now.
+bool reassign_to_least_loaded_sender(SenderPart& part, std::vector<double>& send_volume_by_node,
+                                     const std::function<bool(NodeId)>& is_up) {
   NodeId idlest = part.sender;
   for (const NodeId node : part.holders) {
-    if (to_send[node.index()] < to_send[idlest.index()] && up(node)) idlest = node;
+    if (send_volume_by_node[node.index()] < send_volume_by_node[idlest.index()] && is_up(node))
+      idlest = node;
   }
-  if (to_send[idlest.index()] + part.amount >= to_send[part.sender.index()]) return false;
-  to_send[part.sender.index()] -= part.amount;
-  to_send[idlest.index()] += part.amount;
+  if (send_volume_by_node[idlest.index()] + part.amount >= send_volume_by_node[part.sender.index()])
+    return false;
+  send_volume_by_node[part.sender.index()] -= part.amount;
+  send_volume_by_node[idlest.index()] += part.amount;
   part.sender = idlest;
   return true;
 }
 
 /// Reassigns a key range whose source node is dead to the replica with the least to send,
 /// preferring live ones.
-void replace_sender(SenderPart& part, std::vector<double>& to_send,
-                    const std::function<bool(NodeId)>& up,
-                    const std::function<bool(NodeId)>& given_up) {
+void replace_sender(SenderPart& part, std::vector<double>& send_volume_by_node,
+                    const std::function<bool(NodeId)>& is_up,
+                    const std::function<bool(NodeId)>& is_declared_dead) {
   const NodeId source = part.sender;
   for (const NodeId node : part.holders) {
-    if (given_up(node)) continue;
-    const auto rank = [&](NodeId n) { return std::pair{!up(n), to_send[n.index()]}; };
+    if (is_declared_dead(node)) continue;
+    const auto rank = [&](NodeId n) {
+      return std::pair{!is_up(n), send_volume_by_node[n.index()]};
+    };
     if (part.sender == source || rank(node) < rank(part.sender)) part.sender = node;
   }
-  to_send[source.index()] -= part.amount;
-  to_send[part.sender.index()] += part.amount;
+  send_volume_by_node[source.index()] -= part.amount;
+  send_volume_by_node[part.sender.index()] += part.amount;
 }
 
 }  // namespace
 
 std::vector<SenderShare> choose_senders(const Placement& before, const Placement& after,
                                         std::span<const Key> keys,
-                                        const std::function<bool(NodeId)>& up,
-                                        const std::function<bool(NodeId)>& given_up) {
+                                        const std::function<bool(NodeId)>& is_up,
+                                        const std::function<bool(NodeId)>& is_declared_dead) {
   std::vector<SenderPart> parts;
   std::vector<double> to_send;
   for_each_moved_part(before, after, keys, [&](const MovedPart& p) {
@@ -66,14 +70,15 @@ std::vector<SenderShare> choose_senders(const Placement& before, const Placement
     }
   });
   for (SenderPart& part : parts) {
-    if (given_up(part.sender)) replace_sender(part, to_send, up, given_up);
+    if (is_declared_dead(part.sender)) replace_sender(part, to_send, is_up, is_declared_dead);
   }
   // Each reassignment narrows the gap between two senders' data volumes, so a few rounds suffice.
   constexpr int kMaxRounds = 16;
   bool changed = true;
   for (int round = 0; changed && round < kMaxRounds; ++round) {
     changed = false;
-    for (SenderPart& part : parts) changed = reassign_to_idler_holder(part, to_send, up) || changed;
+    for (SenderPart& part : parts)
+      changed = reassign_to_least_loaded_sender(part, to_send, is_up) || changed;
   }
 
   std::ranges::stable_sort(parts, {}, [](const SenderPart& p) {

@@ -20,13 +20,14 @@ struct SenderShare {
 
 /// Chooses the nodes that stream the data between two placements. The source is the node that loses
 /// a replica, but any replica can send. Each key range (see each_part()) is greedily reassigned to
-/// the replica with the least to send, if that evens out the senders. Only nodes that are `up` take
-/// over from a source. A dead (`given_up`) source is always replaced, unless all replicas are dead.
+/// the replica with the least to send, if that evens out the senders. Only live nodes
+/// take over from a source. A dead (`is_declared_dead`) source is always replaced, unless all
+/// replicas are dead.
 ///
 /// Returns one entry per (source, destination, sender), sorted in that order.
 std::vector<SenderShare> choose_senders(const Placement& before, const Placement& after,
                                         std::span<const Key> keys,
-                                        const std::function<bool(NodeId)>& up,
-                                        const std::function<bool(NodeId)>& given_up);
+                                        const std::function<bool(NodeId)>& is_up,
+                                        const std::function<bool(NodeId)>& is_declared_dead);
 
 }  // namespace shardsim

@@ -22,30 +22,36 @@ Priority priority_of(Access a) {
   return a == Access::read ? Priority::read : Priority::write;
 }
 
-Bytes rows_size(const Request& r) { return Bytes{r.value_size.count * std::int64_t{r.rows}}; }
-
-Bytes client_request_size(const Operation& o, const Request& r) {
-  const std::int64_t written = is_write_access(o.access) ? (o.several ? r.rows : 1) : 0;
-  return kHeader + Bytes{r.written_size().count * written};
+Bytes rows_size(const Request& request) {
+  return Bytes{request.value_size.count * std::int64_t{request.rows}};
 }
 
-Bytes client_reply_size(Access a, const Request& r, const Reply& reply) {
-  return !reply.is_success() || is_write_access(a) ? kHeader : kHeader + rows_size(r);
+Bytes client_request_size(const Operation& operation, const Request& request) {
+  const std::int64_t written =
+      is_write_access(operation.access) ? (operation.several ? request.rows : 1) : 0;
+  return kHeader + Bytes{request.written_size().count * written};
 }
 
-CapacityUnits capacity_units_of(Access a, const Request& r, Bytes read, bool consistent_reads) {
-  const double reads = a == Access::write ? 0 : Capacity::read_units(read, consistent_reads);
-  return {.reads = reads, .writes = is_write_access(a) ? Capacity::write_units(r.value_size) : 0};
+Bytes client_reply_size(Access access, const Request& request, const Reply& reply) {
+  return !reply.is_success() || is_write_access(access) ? kHeader : kHeader + rows_size(request);
+}
+
+CapacityUnits capacity_units_of(Access access, const Request& request, Bytes bytes_read,
+                                bool consistent_reads) {
+  const double reads =
+      access == Access::write ? 0 : Capacity::read_units(bytes_read, consistent_reads);
+  return {.reads = reads,
+          .writes = is_write_access(access) ? Capacity::write_units(request.value_size) : 0};
 }
 
 /// Adds a secondary table's capacity counters to the total.
-void add_capacity_counters(const CapacityCounters& more, CapacityCounters& all) {
-  all.read_units += more.read_units;
-  all.write_units += more.write_units;
-  all.admitted += more.admitted;
-  all.throttled += more.throttled;
-  all.throttled_while_underused += more.throttled_while_underused;
-  all.budgets += more.budgets;
+void add_capacity_counters(const CapacityCounters& increment, CapacityCounters& total) {
+  total.read_units += increment.read_units;
+  total.write_units += increment.write_units;
+  total.admitted += increment.admitted;
+  total.throttled += increment.throttled;
+  total.throttled_while_underused += increment.throttled_while_underused;
+  total.budgets += increment.budgets;
 }
 
 }  // namespace
@@ -68,7 +74,8 @@ Service::Service(const SystemInput& input, const StoreConfig& config,
   });
 }
 
-Table& Service::add_table(const Keys& keys, Bytes record_size, const KeyScheme& scheme, bool log) {
+Table& Service::add_table(const Keys& keys, Bytes record_size, const KeyScheme& scheme,
+                          bool is_append_only) {
   working_set_fractions_.push_back(1);
   if (capacity_ != nullptr && !tables_.empty()) {
     secondary_capacity_.push_back(std::make_unique<Capacity>(capacity_->config()));
@@ -80,23 +87,23 @@ Table& Service::add_table(const Keys& keys, Bytes record_size, const KeyScheme& 
                  .record_size = record_size,
                  .seed = input_.seed,
                  .scheme = scheme,
-                 .log = log,
+                 .log = is_append_only,
                  .closed_loop = input_.workload.closed_loop_clients() > 0,
                  .let_go = [this](NodeId node) { release_node(node); },
-                 .steady_log = log && input_.steady,
+                 .steady_log = is_append_only && input_.steady,
                  .like = tables_.empty() ? nullptr : &tables_[0]->shards()}));
 }
 
-void Service::set_working_set(const Table& table, double part) {
+void Service::set_working_set(const Table& table, double accessed_fraction) {
   const auto at = std::ranges::find(tables_, &table, &std::unique_ptr<Table>::get);
-  working_set_fractions_[static_cast<std::size_t>(at - tables_.begin())] = part;
+  working_set_fractions_[static_cast<std::size_t>(at - tables_.begin())] = accessed_fraction;
 }
 
 // The request path from client to coordinator and back.
 
-void Service::prefetch(const Request& request, PrefetchStage when) {
+void Service::prefetch(const Request& request, PrefetchStage cpu_cache_stage) {
   const Route route = home(request);
-  route.table->shards().placement().prefetch(route.key, when);
+  route.table->shards().placement().prefetch(route.key, cpu_cache_stage);
 }
 
 NodeId Service::serve(const Attempt& attempt, Join<Reply>::Branch client) {
@@ -173,22 +180,22 @@ void Service::performed(const CoordinatedRequest&, const Reply&) {}
 void Service::written_by(const Request&, std::vector<Write>&) const {}
 
 Network::Message Service::send_to_coordinator(NodeId coordinator, Attempt& attempt,
-                                              std::uint64_t& back) {
+                                              std::uint64_t& reply_random_bits) {
   const Request& r = attempt.request;
   attempt.context.priority = priority_of(access_of(r));
   const RandomBits bits = network_random_.bits(draw_for(attempt.draw_key(), DrawFor::coordination));
-  back = bits.b;
+  reply_random_bits = bits.b;
   return cluster_.network().send(r.zone, coordinator,
                                  client_request_size(operations_[r.operation.index()], r), bits.a,
                                  &attempt.context);
 }
 
 Network::Message Service::send_reply(NodeId coordinator, const Attempt& attempt, const Reply& reply,
-                                     std::uint64_t bits) {
+                                     std::uint64_t network_random_bits) {
   const Request& r = attempt.request;
   const Access access = access_of(r);
-  return cluster_.network().send(coordinator, r.zone, client_reply_size(access, r, reply), bits,
-                                 &attempt.context);
+  return cluster_.network().send(coordinator, r.zone, client_reply_size(access, r, reply),
+                                 network_random_bits, &attempt.context);
 }
 
 Duration Service::coordination_time(const Attempt& attempt) const {
@@ -197,15 +204,15 @@ Duration Service::coordination_time(const Attempt& attempt) const {
 }
 
 void Service::record_coordination_time(const Route& route, const Attempt& attempt,
-                                       Duration service) {
+                                       Duration service_time) {
   const bool reads = access_of(attempt.request) == Access::read;
-  route.table->shards().work().routed[reads ? 1 : 0] += service;
+  route.table->shards().work().routed[reads ? 1 : 0] += service_time;
 }
 
 bool Service::try_admit_request(const Request& r, const Route& home) {
   if (capacity_ == nullptr) return true;
   // Salted and multi-key requests are checked against provisioned capacity per key; see
-  // access_key().
+  // read_or_write_key().
   if (r.names > 1 || operations_[r.operation.index()].several) return true;
   const Time now = simulation().now();
   const CapacityUnits cost =
@@ -280,7 +287,7 @@ Task<Reply> Service::scatter_gather(CoordinatedRequest coordinated, Table* table
   const std::uint32_t partitions = count_partitions_touched(*table);
   Join<Reply> all{simulation(), keys_.size()};
   table->begin_batch();
-  for (const Key& key : keys_) access_key(coordinated, table, key, all.branch());
+  for (const Key& key : keys_) read_or_write_key(coordinated, table, key, all.branch());
   table->send_batches();
   co_await all.first();
   Reply reply = merge_replies(coordinated.request(), all);
@@ -288,8 +295,8 @@ Task<Reply> Service::scatter_gather(CoordinatedRequest coordinated, Table* table
   co_return reply;
 }
 
-Process Service::access_key(CoordinatedRequest coordinated, Table* table, Key key,
-                            Join<Reply>::Branch done) {
+Process Service::read_or_write_key(CoordinatedRequest coordinated, Table* table, Key key,
+                                   Join<Reply>::Branch done) {
   const Request& r = coordinated.request();
   Reply reply{.failure = Failure::throttled};
   if (try_admit_request(r, key)) {
@@ -358,23 +365,24 @@ Attempt Service::make_background_attempt(const Attempt& attempt) {
   return own;
 }
 
-bool Service::choose_sender(const Attempt& attempt, Route& source, NodeId& from) const {
+bool Service::choose_replica_to_send_write(const Attempt& attempt, Route& source,
+                                           NodeId& from) const {
   source.refresh_replicas();
   // The node may have crashed without being marked down yet.
   return source.table->choose_coordinator(attempt, source, false, from) && cluster_[from].is_up();
 }
 
-Task<std::uint32_t> Service::put_with_retries(Attempt* attempt, Write write, Duration wait,
-                                              Route* source) {
+Task<std::uint32_t> Service::put_with_retries(Attempt* attempt, Write write,
+                                              Duration initial_backoff, Route* source) {
   Route route{write.table, write.key};
-  Duration pause = wait;
+  Duration pause = initial_backoff;
   for (std::uint32_t tries = 1;; ++tries) {
     NodeId from{kNoNode};
     NodeId node{kNoNode};
     route.refresh_replicas();
-    bool there =
-        write.table->choose_coordinator(*attempt, route, false, node) &&
-        (source == nullptr ? cluster_[node].is_up() : choose_sender(*attempt, *source, from));
+    bool there = write.table->choose_coordinator(*attempt, route, false, node) &&
+                 (source == nullptr ? cluster_[node].is_up()
+                                    : choose_replica_to_send_write(*attempt, *source, from));
     if (there && source != nullptr) {
       // A background write takes the same coordinator CPU time as a client's write.
       const DrawKey draw = draw_for(attempt->draw_key(attempt->next_step()), DrawFor::coordination);
@@ -398,7 +406,7 @@ Task<std::uint32_t> Service::put_with_retries(Attempt* attempt, Write write, Dur
     // Back off exponentially, or an overloaded store would never recover.
     constexpr Duration kMaxBackoff = std::chrono::seconds{10};
     co_await simulation().until(simulation().now() + pause);
-    pause = std::max(wait, std::min(2 * pause, kMaxBackoff));
+    pause = std::max(initial_backoff, std::min(2 * pause, kMaxBackoff));
   }
 }
 

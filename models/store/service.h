@@ -33,7 +33,7 @@ class Service : public System {
 
   Simulation& simulation() { return cluster_.simulation(); }
   void start() override;
-  void prefetch(const Request& request, PrefetchStage when) override;
+  void prefetch(const Request& request, PrefetchStage cpu_cache_stage) override;
   NodeId serve(const Attempt& attempt, Join<Reply>::Branch client) override;
   bool only_reads(OperationId op) const override;
   bool watches_nodes() const override;
@@ -54,18 +54,19 @@ class Service : public System {
   /// Hook called after perform(), before the coordinator replies. Takes no simulated time.
   virtual void performed(const CoordinatedRequest& coordinated, const Reply& reply);
 
-  /// Appends all records that a request writes to `all`, so that the request is admitted only if
+  /// Appends all records that a request writes to `writes`, so that the request is admitted only if
   /// every table has capacity. Multi-table systems that support /store/capacity must override this.
-  virtual void written_by(const Request& request, std::vector<Write>& all) const;
+  virtual void written_by(const Request& request, std::vector<Write>& writes) const;
 
   /// Adds a table with the records `keys`, which must live as long as the system. Tables with the
-  /// same placement strategy colocate equal partition keys. With `log`, records are immutable and
-  /// the lower 32 bits of a record's hash are its sequence number.
-  Table& add_table(const Keys& keys, Bytes record_size, const KeyScheme& scheme, bool log = false);
+  /// same placement strategy colocate equal partition keys. With `is_append_only`, records are
+  /// immutable and the lower 32 bits of a record's hash are its sequence number.
+  Table& add_table(const Keys& keys, Bytes record_size, const KeyScheme& scheme,
+                   bool is_append_only = false);
 
   /// Sets the fraction of a table's data that requests access. Only this working set occupies node
   /// memory.
-  void set_working_set(const Table& table, double part);
+  void set_working_set(const Table& table, double accessed_fraction);
 
   /// Runs all `writes` in parallel. The reply has the slowest write's latency and fails if any
   /// write fails. `writes` is read when the task starts.
@@ -73,11 +74,11 @@ class Service : public System {
   /// Executes a multi-key get or put, with one message per node involved.
   Task<Reply> execute_multi_key_request(const CoordinatedRequest& coordinated, Table& table);
   /// Writes a record in the background and retries until it succeeds, with exponential backoff from
-  /// `wait` up to 10 s. Returns the number of tries. The attempt must come from
+  /// `initial_backoff` up to 10 s. Returns the number of tries. The attempt must come from
   /// make_background_attempt(). With a `source`, a replica of that record sends the write to a
   /// coordinator, as a client would; otherwise the write starts at the coordinator. `source` must
   /// outlive the task.
-  Task<std::uint32_t> put_with_retries(Attempt* attempt, Write write, Duration wait,
+  Task<std::uint32_t> put_with_retries(Attempt* attempt, Write write, Duration initial_backoff,
                                        Route* source = nullptr);
   /// Derives an attempt for background work from `attempt`: no deadline, circuit breakers or nodes
   /// to avoid.
@@ -106,8 +107,8 @@ class Service : public System {
   /// Reads or writes all keys of a multi-key request (keys_) in parallel.
   Task<Reply> scatter_gather(CoordinatedRequest coordinated, Table* table);
   std::uint32_t count_partitions_touched(const Table& table);
-  Process access_key(CoordinatedRequest coordinated, Table* table, Key key,
-                     Join<Reply>::Branch done);
+  Process read_or_write_key(CoordinatedRequest coordinated, Table* table, Key key,
+                            Join<Reply>::Branch done);
   Reply merge_replies(const Request& request, const Join<Reply>& all);
 
   /// The last routing step after the mitigations: sends the attempt to the store.
@@ -125,7 +126,7 @@ class Service : public System {
 
   Process put(CoordinatedRequest coordinated, Write write, Join<Reply>::Branch done);
   /// Chooses a live replica of `source` to send a derived write; false if there is none.
-  bool choose_sender(const Attempt& attempt, Route& source, NodeId& from) const;
+  bool choose_replica_to_send_write(const Attempt& attempt, Route& source, NodeId& from) const;
   NodeId send_attempt(const Attempt& attempt, Join<Reply>::Branch client);
   /// Simulates one attempt end to end: request message, coordinator queue, perform(), and reply
   /// message.
@@ -133,11 +134,12 @@ class Service : public System {
                            Join<Reply>::Branch client);
   // Helpers of simulate_attempt().
 
-  Network::Message send_to_coordinator(NodeId coordinator, Attempt& attempt, std::uint64_t& back);
+  Network::Message send_to_coordinator(NodeId coordinator, Attempt& attempt,
+                                       std::uint64_t& reply_random_bits);
   Network::Message send_reply(NodeId coordinator, const Attempt& attempt, const Reply& reply,
-                              std::uint64_t bits);
+                              std::uint64_t network_random_bits);
   Duration coordination_time(const Attempt& attempt) const;
-  void record_coordination_time(const Route& route, const Attempt& attempt, Duration service);
+  void record_coordination_time(const Route& route, const Attempt& attempt, Duration service_time);
   bool try_admit_request(const Request& request, const Route& home);
   bool try_admit_request(const Request& request, const Key& key);
   Capacity& capacity_of(const Table* table);

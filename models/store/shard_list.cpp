@@ -45,14 +45,14 @@ struct Listing {
     }
     return {};
   }
-  /// The first column whose header contains one of `words` and none of `others`.
-  std::optional<std::size_t> column_with_word(Names words, Names others = {}) const {
+  /// The first column whose header contains one of `words` and none of `excluded_words`.
+  std::optional<std::size_t> column_with_word(Names words, Names excluded_words = {}) const {
     const auto has = [](const Words& all, Names some) {
       return std::ranges::find_first_of(all, some) != all.end();
     };
     for (std::size_t i = 0; i < columns.size(); ++i) {
       const Words its = split_into_words(columns[i]);
-      if (has(its, words) && !has(its, others)) return i;
+      if (has(its, words) && !has(its, excluded_words)) return i;
     }
     return {};
   }
@@ -69,12 +69,12 @@ struct Listing {
   std::vector<double> parse_numeric_column(std::size_t column, const std::string& name) const;
 };
 
-Words split(std::string_view text, std::string_view between) {
+Words split(std::string_view text, std::string_view separators) {
   Words parts;
-  for (std::size_t at = text.find_first_not_of(between); at < text.size();) {
-    const std::size_t end = std::min(text.find_first_of(between, at), text.size());
+  for (std::size_t at = text.find_first_not_of(separators); at < text.size();) {
+    const std::size_t end = std::min(text.find_first_of(separators, at), text.size());
     parts.emplace_back(text.substr(at, end - at));
-    at = text.find_first_not_of(between, end);
+    at = text.find_first_not_of(separators, end);
   }
   return parts;
 }

@@ -27,13 +27,14 @@ std::size_t prunable_log_replicas(const TableSetup& t) {
   return forgets ? std::min<std::size_t>(r.replicas, t.cluster.size()) : 0;
 }
 
-std::string membership_change_cause(std::size_t joined, std::size_t leaving, bool replaces) {
+std::string membership_change_cause(std::size_t joined_count, std::size_t leaving_count,
+                                    bool replaces) {
   const auto nodes = [](std::size_t n) {
     return fmt::format("{} {}", n, n == 1 ? "node" : "nodes");
   };
-  if (replaces) return nodes(leaving) + " replaced";
-  if (joined + leaving == 0) return "nodes have other weights";
-  return leaving == 0 ? nodes(joined) + " joined" : nodes(leaving) + " leaving";
+  if (replaces) return nodes(leaving_count) + " replaced";
+  if (joined_count + leaving_count == 0) return "nodes have other weights";
+  return leaving_count == 0 ? nodes(joined_count) + " joined" : nodes(leaving_count) + " leaving";
 }
 
 }  // namespace
@@ -135,11 +136,11 @@ void Shards::install_epoch(Epoch next) {
   if (now_.placement->keeps_order()) ranges_ = now_.planned_placement()->pieces();
 }
 
-const Shards::FullScan& Shards::full_scan_plan(NodeId self) const {
+const Shards::FullScan& Shards::full_scan_plan(NodeId coordinator) const {
   down_.clear();
   if (!cluster_.all_reachable()) {
     for (const Member& m : now_.membership.members) {
-      if (!cluster_.is_believed_up(self, m.node)) down_.push_back(m.node);
+      if (!cluster_.is_believed_up(coordinator, m.node)) down_.push_back(m.node);
     }
   }
   const auto known = std::ranges::find(full_scans_, down_, &FullScan::down);
@@ -150,8 +151,8 @@ const Shards::FullScan& Shards::full_scan_plan(NodeId self) const {
   return full_scans_.back();
 }
 
-std::vector<NodeId> Shards::scan_targets_excluding(const std::vector<NodeId>& down) const {
-  const auto up = [&](NodeId node) { return !std::ranges::binary_search(down, node); };
+std::vector<NodeId> Shards::scan_targets_excluding(const std::vector<NodeId>& down_nodes) const {
+  const auto up = [&](NodeId node) { return !std::ranges::binary_search(down_nodes, node); };
   std::vector<char> needed(cluster_.size());
   bool any = false;
   for (std::uint32_t p = 0; p < now_.placement->partitions(); ++p) {
@@ -164,7 +165,7 @@ std::vector<NodeId> Shards::scan_targets_excluding(const std::vector<NodeId>& do
   }
   // If the placement has no per-partition replica sets, every node holds some keys; check
   // availability by sampling.
-  if (!any && down.size() >= config_.replication.replicas && unavailable_fraction(up) > 0)
+  if (!any && down_nodes.size() >= config_.replication.replicas && unavailable_fraction(up) > 0)
     return {};
   std::vector<NodeId> asked;
   for (const Member& m : now_.membership.members) {
@@ -173,17 +174,17 @@ std::vector<NodeId> Shards::scan_targets_excluding(const std::vector<NodeId>& do
   return asked;
 }
 
-bool Shards::plan_scan_parts(NodeId self, const Key& first, const Key& last, std::uint32_t rows,
-                             std::vector<ScanPart>& parts) const {
+bool Shards::plan_scan_parts(NodeId coordinator, const Key& first, const Key& last,
+                             std::uint32_t rows, std::vector<ScanPart>& parts) const {
   if (!now_.placement->keeps_order()) {
     if (key_scheme_.composite() &&
         key_scheme_.collection_index(last.position) - key_scheme_.collection_index(first.position) <
             now_.membership.members.size()) {
-      return plan_collection_scan(self, first, last, rows, parts);
+      return plan_collection_scan(coordinator, first, last, rows, parts);
     }
     // Hash placement scatters adjacent keys, so the rows are divided evenly among all contacted
     // nodes.
-    const std::vector<NodeId>& asked = full_scan_plan(self).asked;
+    const std::vector<NodeId>& asked = full_scan_plan(coordinator).asked;
     const std::uint64_t n = asked.size();
     for (std::uint64_t i = 0; i < n; ++i) {
       parts.push_back(
@@ -206,8 +207,9 @@ bool Shards::plan_scan_parts(NodeId self, const Key& first, const Key& last, std
     const auto until = i + 1 == count
                            ? rows
                            : std::max(given, static_cast<std::uint32_t>(rows * (covered / width)));
-    const auto up = std::ranges::find_if(
-        piece.located.replicas, [&](NodeId node) { return cluster_.is_believed_up(self, node); });
+    const auto up = std::ranges::find_if(piece.located.replicas, [&](NodeId node) {
+      return cluster_.is_believed_up(coordinator, node);
+    });
     if (up == piece.located.replicas.end()) return false;
     parts.push_back({*up, until - given});
     given = until;
@@ -215,7 +217,7 @@ bool Shards::plan_scan_parts(NodeId self, const Key& first, const Key& last, std
   return true;
 }
 
-bool Shards::plan_collection_scan(NodeId self, const Key& first, const Key& last,
+bool Shards::plan_collection_scan(NodeId coordinator, const Key& first, const Key& last,
                                   std::uint32_t rows, std::vector<ScanPart>& parts) const {
   const double width = static_cast<double>(last.position - first.position) + 1;
   std::uint64_t from = first.position;
@@ -231,7 +233,7 @@ bool Shards::plan_collection_scan(NodeId self, const Key& first, const Key& last
     const ReplicaSet replicas =
         now_.placement->locate({.hash = first.hash, .position = from}).replicas;
     const NodeId* up = std::ranges::find_if(
-        replicas, [&](NodeId node) { return cluster_.is_believed_up(self, node); });
+        replicas, [&](NodeId node) { return cluster_.is_believed_up(coordinator, node); });
     if (up == replicas.end()) return false;
     parts.push_back({*up, until - given});
     given = until;
@@ -293,14 +295,14 @@ std::vector<HeldCopy> Shards::replica_versions_of(const Key& key) const {
   return copies;
 }
 
-std::uint64_t Shards::lost_write_count(std::span<const Version> kept_for_others) const {
+std::uint64_t Shards::lost_write_count(std::span<const Version> hinted_versions) const {
   // Version records are pruned only in runs without data loss, so no write was lost.
   if (versions_.is_pruning_enabled()) return 0;
   std::uint64_t lost = 0;
   for (Versions::Index i = 0; i < versions_.size(); ++i) {
     const Version acknowledged = versions_.acknowledged(i);
     if (acknowledged == Version{}) continue;
-    bool held = i < kept_for_others.size() && kept_for_others[i] >= acknowledged;
+    bool held = i < hinted_versions.size() && hinted_versions[i] >= acknowledged;
     for (const NodeId node : route(versions_.key(i)).replicas) {
       held = held || versions_.version_on_node(i, node) >= acknowledged;
     }
@@ -310,13 +312,13 @@ std::uint64_t Shards::lost_write_count(std::span<const Version> kept_for_others)
 }
 
 template <class Up>
-double Shards::unavailable_fraction(const Up& up) const {
+double Shards::unavailable_fraction(const Up& is_up) const {
   constexpr std::size_t kMaxSampledKeys = 1u << 16;
   std::size_t asked = 0;
   std::size_t without = 0;
   keys_.for_each_key(kMaxSampledKeys, [&](const Key& key) {
     ++asked;
-    without += std::ranges::none_of(route(key).replicas, up) ? 1 : 0;
+    without += std::ranges::none_of(route(key).replicas, is_up) ? 1 : 0;
   });
   return asked == 0 ? 0 : static_cast<double>(without) / static_cast<double>(asked);
 }
@@ -357,7 +359,7 @@ void Shards::run_balancer() {
 
 void Shards::change_membership(std::span<const NodeId> joined, std::span<const NodeId> leaving) {
   MemberChange change{{joined.begin(), joined.end()}, {leaving.begin(), leaving.end()}};
-  if (changing_ || !has_members_after(change)) {
+  if (changing_ || !has_members_after_change(change)) {
     queued_changes_.push_back(std::move(change));
   } else {
     migrate_through_epochs(plan_membership_epoch(change));
@@ -373,7 +375,7 @@ bool Shards::is_leaving(NodeId node) const {
          });
 }
 
-bool Shards::has_members_after(const MemberChange& change) const {
+bool Shards::has_members_after_change(const MemberChange& change) const {
   return change.replaces || std::ranges::any_of(now_.membership.members, [&](const Member& m) {
            return std::ranges::find(change.leaving, m.node) == change.leaving.end();
          });
@@ -457,8 +459,9 @@ Process Shards::migrate_through_epochs(PlannedEpoch next) {
 }
 
 std::optional<PlannedEpoch> Shards::plan_next_queued_change() {
-  const auto change = std::ranges::find_if(
-      queued_changes_, [this](const MemberChange& later) { return has_members_after(later); });
+  const auto change = std::ranges::find_if(queued_changes_, [this](const MemberChange& later) {
+    return has_members_after_change(later);
+  });
   if (change == queued_changes_.end()) return {};
   std::optional<PlannedEpoch> planned = plan_membership_epoch(*change);
   queued_changes_.erase(change);

@@ -79,7 +79,7 @@ class Shards {
     std::uint32_t rows{};
     std::uint32_t places{1};  ///< number of seeks on the node
   };
-  bool plan_scan_parts(NodeId self, const Key& first, const Key& last, std::uint32_t rows,
+  bool plan_scan_parts(NodeId coordinator, const Key& first, const Key& last, std::uint32_t rows,
                        std::vector<ScanPart>& parts) const;
 
   const StoreConfig& config() const { return config_; }
@@ -121,9 +121,9 @@ class Shards {
   std::vector<HeldCopy> replica_versions_of(const Key& key) const;
 
   /// The number of records whose newest acknowledged write is lost: no current replica and no hint
-  /// has that version or a newer one. `kept_for_others` is the newest hinted version by record; it
+  /// has that version or a newer one. `hinted_versions` is the newest hinted version by record; it
   /// may be empty.
-  std::uint64_t lost_write_count(std::span<const Version> kept_for_others = {}) const;
+  std::uint64_t lost_write_count(std::span<const Version> hinted_versions = {}) const;
 
   /// The fraction of keys of which every replica is down now, measured over a sample if keys are
   /// many.
@@ -166,23 +166,23 @@ class Shards {
   bool is_leaving(NodeId node) const;
   /// Whether any member remains after the change. If not (the others may have been declared dead),
   /// the change waits for a node to join.
-  bool has_members_after(const MemberChange& change) const;
+  bool has_members_after_change(const MemberChange& change) const;
   /// Dequeues and plans the first queued membership change that can start.
   std::optional<PlannedEpoch> plan_next_queued_change();
   PlacementInput placement_input(const Membership& membership) const;
   std::shared_ptr<const Placement> build_placement(const PlacementInput& input) const;
-  bool plan_collection_scan(NodeId self, const Key& first, const Key& last, std::uint32_t rows,
-                            std::vector<ScanPart>& parts) const;
+  bool plan_collection_scan(NodeId coordinator, const Key& first, const Key& last,
+                            std::uint32_t rows, std::vector<ScanPart>& parts) const;
   /// The plan of a full table scan: the nodes to contact, given one set of nodes marked down.
   struct FullScan {
     std::vector<NodeId> down;
     std::vector<NodeId> asked;  ///< nodes to scan; empty if some keys have no live replica
   };
-  const FullScan& full_scan_plan(NodeId self) const;
-  std::vector<NodeId> scan_targets_excluding(const std::vector<NodeId>& down) const;
-  /// The fraction of keys with no replica for which `up(node)` holds; sampled for large tables.
+  const FullScan& full_scan_plan(NodeId coordinator) const;
+  std::vector<NodeId> scan_targets_excluding(const std::vector<NodeId>& down_nodes) const;
+  /// The fraction of keys with no replica for which `is_up(node)` holds; sampled for large tables.
   template <class Up>
-  double unavailable_fraction(const Up& up) const;
+  double unavailable_fraction(const Up& is_up) const;
   std::unique_ptr<CreatedPartitions> make_created_partitions() const;
   std::shared_ptr<const Placement> initial_placement(const PlacementInput& input);
   TableView table_view() const;

@@ -14,18 +14,19 @@ void SharedMessages::Slot::wait(std::coroutine_handle<> process) {
   message_->last = &next_;
 }
 
-bool SharedMessages::can_join_batch(const Message& m, const ReplicaRequest& request,
-                                    const Durations& cost) {
-  return m.request.from == request.from && m.request.draws.request == request.draws.request &&
-         m.request.draws.attempt == request.draws.attempt && m.cost == &cost;
+bool SharedMessages::can_join_batch(const Message& batch, const ReplicaRequest& request,
+                                    const Durations& service_times) {
+  return batch.request.from == request.from &&
+         batch.request.draws.request == request.draws.request &&
+         batch.request.draws.attempt == request.draws.attempt && batch.cost == &service_times;
 }
 
 SharedMessages::Slot SharedMessages::reserve_slot(const ReplicaRequest& request, const Key& key,
-                                                  const Durations& cost, bool replicates) {
+                                                  const Durations& service_times, bool replicates) {
   const std::size_t node = request.to.index();
   if (node >= open_batches_.size()) open_batches_.resize(node + 1);
   Message*& message = open_batches_[node];
-  if (message != nullptr && can_join_batch(*message, request, cost)) {
+  if (message != nullptr && can_join_batch(*message, request, service_times)) {
     message->request.size += request.size;
     message->request.records =
         static_cast<std::uint16_t>(message->request.records + request.records);
@@ -33,7 +34,7 @@ SharedMessages::Slot SharedMessages::reserve_slot(const ReplicaRequest& request,
   }
   transmit_batch(&message);
   message->request = request;
-  message->cost = &cost;
+  message->cost = &service_times;
   message->replicates = replicates;
   *last_unsent_ = message;
   last_unsent_ = &message->next;

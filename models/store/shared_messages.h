@@ -68,11 +68,11 @@ class SharedMessages final : public ReplicaWork {
   /// Sends all batches opened since begin_batch().
   void send_batches();
 
-  /// Reserves a slot for `key` in the batch to request.to. `cost` is the single-record service
-  /// time: costs_.get or costs_.put. With `replicates`, the job uses Node::serve_beyond_queue() and
-  /// completes once the write is in the node's log. Otherwise the caller handles durability, as a
-  /// leader does.
-  Slot reserve_slot(const ReplicaRequest& request, const Key& key, const Durations& cost,
+  /// Reserves a slot for `key` in the batch to request.to. `service_times` is the single-record
+  /// service time: costs_.get or costs_.put. With `replicates`, the job uses
+  /// Node::serve_beyond_queue() and completes once the write is in the node's log. Otherwise the
+  /// caller handles durability, as a leader does.
+  Slot reserve_slot(const ReplicaRequest& request, const Key& key, const Durations& service_times,
                     bool replicates = false);
 
   // Compatibility aliases.
@@ -106,8 +106,8 @@ class SharedMessages final : public ReplicaWork {
     void await_resume() const noexcept {}
   };
   /// Whether the request's record may be added to this batched message.
-  static bool can_join_batch(const Message& m, const ReplicaRequest& request,
-                             const Durations& cost);
+  static bool can_join_batch(const Message& batch, const ReplicaRequest& request,
+                             const Durations& service_times);
   /// Delivers a batch to its node, runs the job and returns the reply. Sets `*created` before it
   /// first suspends.
   Process transmit_batch(Message** created);

@@ -13,7 +13,7 @@
 
 namespace shardsim {
 
-std::string StoreFactory::describe_why_sampling_is_unsafe(bool faults) const {
+std::string StoreFactory::describe_why_sampling_is_unsafe(bool has_faults) const {
   if (!store_.mitigations.effects_last()) {
     return "a hot-key mitigation adapts to every request (/store/mitigations)";
   }
@@ -22,7 +22,7 @@ std::string StoreFactory::describe_why_sampling_is_unsafe(bool faults) const {
   if (store_.rebalance.is_periodic()) {
     return "the measured load triggers moves, splits or merges (/store/rebalance)";
   }
-  if (faults && store_.rebalance.replace_after) {
+  if (has_faults && store_.rebalance.replace_after) {
     return "down nodes are replaced (/store/rebalance/replace_after)";
   }
   const ReplicationConfig& replication = store_.replication;
@@ -31,7 +31,7 @@ std::string StoreFactory::describe_why_sampling_is_unsafe(bool faults) const {
   const RepairConfig& repair = replication.repair;
   const bool reads_notice = repair.read_repair || repair.has_anti_entropy ||
                             replication.read_quorum + replication.write_quorum <= replicas();
-  if (faults && replication.leaderless() && !repair.hinted_handoff && reads_notice) {
+  if (has_faults && replication.leaderless() && !repair.hinted_handoff && reads_notice) {
     return "later requests repair the writes that a node missed "
            "(/store/replication/hinted_handoff)";
   }

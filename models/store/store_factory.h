@@ -80,7 +80,7 @@ class StoreFactory : public SystemFactory {
     return {describe_why_sampling_is_unsafe(faults), StoreFactory::effects_last()};
   }
   /// Why every request must be simulated; empty if time sampling is allowed.
-  std::string describe_why_sampling_is_unsafe(bool faults) const;
+  std::string describe_why_sampling_is_unsafe(bool has_faults) const;
   /// reject_per_key_settings() rejects settings that act on individual keys, for systems whose
   /// requests address entities with many records. `system` is the system's name, and `records`
   /// names its records, as in "orders". Planners and capacity limits are rejected too unless

@@ -9,11 +9,13 @@
 namespace shardsim {
 
 namespace {
-Bytes rows_size(Bytes row, std::uint32_t rows) { return Bytes{row.count * std::int64_t{rows}}; }
+Bytes rows_size(Bytes row_size, std::uint32_t rows) {
+  return Bytes{row_size.count * std::int64_t{rows}};
+}
 }  // namespace
 
 Task<Reply> Scans::scan_range(CoordinatedRequest coordinated, Key first, Key last,
-                              std::uint32_t rows, Bytes row, std::uint32_t max_result_rows) {
+                              std::uint32_t rows, Bytes row_size, std::uint32_t max_result_rows) {
   parts_.clear();
   if (!shards_.plan_scan_parts(coordinated.coordinator, first, last, rows, parts_)) {
     co_return Reply{.failure = Failure::unavailable};
@@ -21,18 +23,18 @@ Task<Reply> Scans::scan_range(CoordinatedRequest coordinated, Key first, Key las
   // Copy the count: another scan may reuse parts_ during the wait.
   const std::size_t parts = parts_.size();
   Join<Reply> answers{simulation_, parts};
-  send_scan_parts(coordinated, row, max_result_rows, answers);
+  send_scan_parts(coordinated, row_size, max_result_rows, answers);
   const Joined how = co_await answers.first();
-  co_return merge_scan_replies(rows_size(row, rows), static_cast<std::uint32_t>(parts), how,
+  co_return merge_scan_replies(rows_size(row_size, rows), static_cast<std::uint32_t>(parts), how,
                                answers);
 }
 
-Task<Reply> Scans::scan_at_keys(CoordinatedRequest coordinated, std::span<const Key> places,
-                                std::uint32_t rows, Bytes row) {
+Task<Reply> Scans::scan_at_keys(CoordinatedRequest coordinated, std::span<const Key> seek_keys,
+                                std::uint32_t rows, Bytes row_size) {
   parts_.clear();
-  const std::size_t asked = places.size();
+  const std::size_t asked = seek_keys.size();
   for (std::size_t i = 0; i < asked; ++i) {
-    const ReplicaSet replicas = shards_.route(places[i]).replicas;
+    const ReplicaSet replicas = shards_.route(seek_keys[i]).replicas;
     const NodeId* up = std::ranges::find_if(replicas, [&](NodeId node) {
       return cluster_.is_believed_up(coordinated.coordinator, node);
     });
@@ -49,18 +51,18 @@ Task<Reply> Scans::scan_at_keys(CoordinatedRequest coordinated, std::span<const 
   }
   const std::size_t parts = parts_.size();
   Join<Reply> answers{simulation_, parts};
-  send_scan_parts(coordinated, row, UINT32_MAX, answers);
+  send_scan_parts(coordinated, row_size, UINT32_MAX, answers);
   const Joined how = co_await answers.first();
-  co_return merge_scan_replies(rows_size(row, rows), static_cast<std::uint32_t>(asked), how,
+  co_return merge_scan_replies(rows_size(row_size, rows), static_cast<std::uint32_t>(asked), how,
                                answers);
 }
 
-void Scans::send_scan_parts(const CoordinatedRequest& coordinated, Bytes row,
+void Scans::send_scan_parts(const CoordinatedRequest& coordinated, Bytes row_size,
                             std::uint32_t max_result_rows, Join<Reply>& answers) {
   // The request's key identifies the scanned rows in a replica's memory, so a repeated scan hits
   // the cache.
   ReplicaRequest request = request_to_replica(
-      coordinated, row, static_cast<Versions::Index>(coordinated.request().key.hash));
+      coordinated, row_size, static_cast<Versions::Index>(coordinated.request().key.hash));
   request.context = with_hedge_cancellation(request.context);
   for (const Shards::ScanPart& part : parts_) {
     request.to = part.node;
@@ -69,34 +71,34 @@ void Scans::send_scan_parts(const CoordinatedRequest& coordinated, Bytes row,
   }
 }
 
-Reply Scans::merge_scan_replies(Bytes all_rows, std::uint32_t parts, Joined how,
+Reply Scans::merge_scan_replies(Bytes result_size, std::uint32_t part_count, Joined join_outcome,
                                 const Join<Reply>& answers) {
-  if (how != Joined::reached) return quorum_failure_reply(how);
-  shards_.work().read += all_rows;
+  if (join_outcome != Joined::reached) return quorum_failure_reply(join_outcome);
+  shards_.work().read += result_size;
   Reply reply = merge_quorum_replies(answers);
-  reply.partitions_touched = parts;
+  reply.partitions_touched = part_count;
   return reply;
 }
 
 void Scans::add_page_io(Node::Job& job, const ReplicaRequest& request, const Shards::ScanPart& part,
-                        std::uint32_t from, std::uint32_t page) {
+                        std::uint32_t first_row, std::uint32_t page_row_count) {
   NodeStorage& storage = *cluster_[request.to].storage();
-  const std::uint32_t until = from + page;
+  const std::uint32_t until = first_row + page_row_count;
   const std::uint64_t rows = part.rows;
   const std::uint64_t places = part.places;
   std::uint32_t accesses = 0;
   // Each seek position has an equal share of the rows, and costs a lookup even if that share is
   // empty.
-  for (std::uint64_t i = rows == 0 ? 0 : from * places / rows; i < places; ++i) {
+  for (std::uint64_t i = rows == 0 ? 0 : first_row * places / rows; i < places; ++i) {
     const auto first = static_cast<std::uint32_t>(rows * i / places);
     const auto end = static_cast<std::uint32_t>(rows * (i + 1) / places);
     if (first >= until && until < part.rows) break;
-    if (first < from && end <= from) continue;
-    const std::uint32_t begin = std::max(first, from);
+    if (first < first_row && end <= first_row) continue;
+    const std::uint32_t begin = std::max(first, first_row);
     const std::uint64_t place =
         i == 0 ? request.record : mix64(request.record, HashStream::place, i);
     accesses += storage.look_up_and_count_disk_reads(
-        mix64(place, part.rows - from), rows_size(request.size, std::min(end, until) - begin),
+        mix64(place, part.rows - first_row), rows_size(request.size, std::min(end, until) - begin),
         rows_size(request.size, begin - first));
   }
   job.accesses(std::min(accesses, Node::Job::kMaxAccesses));

@@ -22,11 +22,11 @@ class Scans final : public ReplicaWork {
   /// Scans the partitions that hold rows from `first` to `last`. Each returns at most
   /// `max_result_rows` rows.
   Task<Reply> scan_range(CoordinatedRequest coordinated, Key first, Key last, std::uint32_t rows,
-                         Bytes row, std::uint32_t max_result_rows = UINT32_MAX);
-  /// Seeks to each key in `places` and reads an equal share of the rows there, with one message per
-  /// node. `places` is read before the task suspends.
-  Task<Reply> scan_at_keys(CoordinatedRequest coordinated, std::span<const Key> places,
-                           std::uint32_t rows, Bytes row);
+                         Bytes row_size, std::uint32_t max_result_rows = UINT32_MAX);
+  /// Seeks to each key in `seek_keys` and reads an equal share of the rows there, with one message
+  /// per node. `seek_keys` is read before the task suspends.
+  Task<Reply> scan_at_keys(CoordinatedRequest coordinated, std::span<const Key> seek_keys,
+                           std::uint32_t rows, Bytes row_size);
 
   // Compatibility aliases.
   Task<Reply> range(CoordinatedRequest coordinated, Key first, Key last, std::uint32_t rows,
@@ -39,14 +39,14 @@ class Scans final : public ReplicaWork {
   }
 
  private:
-  void send_scan_parts(const CoordinatedRequest& coordinated, Bytes row,
+  void send_scan_parts(const CoordinatedRequest& coordinated, Bytes row_size,
                        std::uint32_t max_result_rows, Join<Reply>& answers);
-  Reply merge_scan_replies(Bytes all_rows, std::uint32_t parts, Joined how,
+  Reply merge_scan_replies(Bytes result_size, std::uint32_t part_count, Joined join_outcome,
                            const Join<Reply>& answers);
-  /// Adds the memory and disk I/O for rows [from, from + page) of a scan part, with one lookup per
-  /// seek position that the page covers.
+  /// Adds the memory and disk I/O for rows [first_row, first_row + page_row_count) of a scan part,
+  /// with one lookup per seek position that the page covers.
   void add_page_io(Node::Job& job, const ReplicaRequest& request, const Shards::ScanPart& part,
-                   std::uint32_t from, std::uint32_t page);
+                   std::uint32_t first_row, std::uint32_t page_row_count);
   Process scan_part(ReplicaRequest request, Shards::ScanPart part, std::uint32_t max_result_rows,
                     Join<Reply>::Branch all);
 
@@ -70,23 +70,23 @@ class Table : public CountedByCluster {
   Task<Reply> get(const CoordinatedRequest& coordinated, const Key& key, Bytes size,
                   std::uint16_t records = 1) {
     return replication_->get(coordinated.next_step(records),
-                             route_and_count(coordinated, key,
-                                             [&] {
-                                               return costs().mean_batch_time(costs().get,
-                                                                              records) +
-                                                      costs().read_time_for_size(size);
-                                             }),
+                             route_and_count_request(coordinated, key,
+                                                     [&] {
+                                                       return costs().mean_batch_time(costs().get,
+                                                                                      records) +
+                                                              costs().read_time_for_size(size);
+                                                     }),
                              size);
   }
   Task<Reply> put(const CoordinatedRequest& coordinated, const Key& key, Bytes size,
                   std::uint16_t records = 1) {
     return replication_->put(coordinated.next_step(records),
-                             route_and_count(coordinated, key,
-                                             [&] {
-                                               return costs().mean_batch_time(costs().put,
-                                                                              records) +
-                                                      costs().write_time_for_size(size);
-                                             }),
+                             route_and_count_request(coordinated, key,
+                                                     [&] {
+                                                       return costs().mean_batch_time(costs().put,
+                                                                                      records) +
+                                                              costs().write_time_for_size(size);
+                                                     }),
                              size);
   }
   /// Between begin_batch() and send_batches(), gets and puts to the same node are batched into one
@@ -94,39 +94,40 @@ class Table : public CountedByCluster {
   void begin_batch() { replication_->messages().begin_batch(); }
   void send_batches() { replication_->messages().send_batches(); }
 
-  /// Reads `rows` records of size `row` from `first` to `last` in key order, from one replica of
-  /// each partition in the range. Under hash placement, that is all partitions.
+  /// Reads `rows` records of size `row_size` from `first` to `last` in key order, from one replica
+  /// of each partition in the range. Under hash placement, that is all partitions.
   Task<Reply> scan(const CoordinatedRequest& coordinated, const Key& first, const Key& last,
-                   std::uint32_t rows, Bytes row) {
-    route_and_count(coordinated, first, [&] { return mean_scan_time(rows, row); });
-    return scans_.scan_range(coordinated.next_step(), first, last, rows, row);
+                   std::uint32_t rows, Bytes row_size) {
+    route_and_count_request(coordinated, first, [&] { return mean_scan_time(rows, row_size); });
+    return scans_.scan_range(coordinated.next_step(), first, last, rows, row_size);
   }
-  /// Reads rows only from the partitions of the keys in `places`, with one seek per key.
-  /// Consecutive keys may repeat. `places` is read before the task suspends.
-  Task<Reply> scan_each(const CoordinatedRequest& coordinated, std::span<const Key> places,
-                        std::uint32_t rows, Bytes row) {
-    for (std::size_t i = 0, next = 0; i < places.size(); i = next) {
-      while (next < places.size() && places[next] == places[i]) ++next;
-      route_and_count(coordinated, places[i], [&] {
-        return mean_scan_time(rows / places.size(), row) * static_cast<std::int64_t>(next - i);
+  /// Reads rows only from the partitions of the keys in `seek_keys`, with one seek per key.
+  /// Consecutive keys may repeat. `seek_keys` is read before the task suspends.
+  Task<Reply> scan_each(const CoordinatedRequest& coordinated, std::span<const Key> seek_keys,
+                        std::uint32_t rows, Bytes row_size) {
+    for (std::size_t i = 0, next = 0; i < seek_keys.size(); i = next) {
+      while (next < seek_keys.size() && seek_keys[next] == seek_keys[i]) ++next;
+      route_and_count_request(coordinated, seek_keys[i], [&] {
+        return mean_scan_time(rows / seek_keys.size(), row_size) *
+               static_cast<std::int64_t>(next - i);
       });
     }
-    return scans_.scan_at_keys(coordinated.next_step(), places, rows, row);
+    return scans_.scan_at_keys(coordinated.next_step(), seek_keys, rows, row_size);
   }
   /// Scans every partition. For aggregation pushdown, `max_result_rows` limits the rows that each
   /// node returns.
-  Task<Reply> scan_all(const CoordinatedRequest& coordinated, std::uint32_t rows, Bytes row,
+  Task<Reply> scan_all(const CoordinatedRequest& coordinated, std::uint32_t rows, Bytes row_size,
                        std::uint32_t max_result_rows = UINT32_MAX) {
     return scans_.scan_range(coordinated.next_step(), {.hash = 0, .position = 0},
-                             {.hash = UINT64_MAX, .position = UINT64_MAX}, rows, row,
+                             {.hash = UINT64_MAX, .position = UINT64_MAX}, rows, row_size,
                              max_result_rows);
   }
 
   /// Chooses the node that a client sends a request to; see Replication.
-  bool choose_coordinator(const Attempt& attempt, const Route& route, bool reads,
+  bool choose_coordinator(const Attempt& attempt, const Route& route, bool is_read,
                           NodeId& coordinator) const {
-    return reads ? replication_->choose_reader(attempt, route, coordinator)
-                 : replication_->choose(attempt, route, coordinator);
+    return is_read ? replication_->choose_reader(attempt, route, coordinator)
+                   : replication_->choose(attempt, route, coordinator);
   }
   /// Prefetches the record of `key`, since an operation on it will begin soon.
   void prefetch(const Key& key) const { shards_.versions().prefetch(key); }
@@ -160,21 +161,22 @@ class Table : public CountedByCluster {
 
  private:
   /// Resolves an operation's route and counts the request for its partition. Reuses the client's
-  /// route for the same record, which saves a lookup. `work()` returns the operation's mean CPU
-  /// time on a replica.
+  /// route for the same record, which saves a lookup. `mean_cpu_time()` returns the operation's
+  /// mean CPU time on a replica.
   template <class Work>
-  Route route_and_count(const CoordinatedRequest& coordinated, const Key& key, const Work& work) {
+  Route route_and_count_request(const CoordinatedRequest& coordinated, const Key& key,
+                                const Work& mean_cpu_time) {
     Route route =
         coordinated.route->is_for_record(*this, key) ? *coordinated.route : Route{this, key};
     route.refresh_replicas();
     partition_requests_.add(route.partition.value);
     if (samples_) [[unlikely]]
-      shards_.balancer().sample_request(key, route.partition, work());
+      shards_.balancer().sample_request(key, route.partition, mean_cpu_time());
     return route;
   }
   const ServiceConfig& costs() { return shards_.costs(); }
-  Duration mean_scan_time(std::uint64_t rows, Bytes row) {
-    return costs().scan.mean() + (costs().scan_row.mean() + costs().read_time_for_size(row)) *
+  Duration mean_scan_time(std::uint64_t rows, Bytes row_size) {
+    return costs().scan.mean() + (costs().scan_row.mean() + costs().read_time_for_size(row_size)) *
                                      static_cast<std::int64_t>(rows);
   }
   std::vector<std::uint64_t> request_counts_by_partition() const;

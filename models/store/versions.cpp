@@ -66,8 +66,8 @@ constexpr std::size_t kInitialIndexSlots = 1024;
 
 KeyIndex::KeyIndex() : mask_(kInitialIndexSlots - 1), slots_(kInitialIndexSlots) {}
 
-void KeyIndex::add(std::uint64_t hash, std::uint32_t number) {
-  while (!put({number, hash}, slots_)) grow();
+void KeyIndex::add(std::uint64_t hash, std::uint32_t record_index) {
+  while (!put({record_index, hash}, slots_)) grow();
 }
 
 bool KeyIndex::put(const Slot& slot, LargeVector<Slot>& slots) {
@@ -201,14 +201,14 @@ void Versions::roll_back_write(Index index, Version version, Version previous) {
   });
 }
 
-void Versions::keep_versions_only_on(Index index, std::span<const NodeId> keep) {
+void Versions::keep_versions_only_on(Index index, std::span<const NodeId> retained_nodes) {
   SHARDSIM_CHECK(!is_pruning_enabled(), "a pruned log never loses or rolls back a write");
   flush();
   VersionRecord& record = records_[index];
   std::vector<Holder> kept;
   bool all = true;
   for_each_holder(record, [&](NodeId node, Version version) {
-    if (std::ranges::find(keep, node) != keep.end()) {
+    if (std::ranges::find(retained_nodes, node) != retained_nodes.end()) {
       kept.push_back({.version = version, .node = node});
     } else {
       all = false;

@@ -118,7 +118,7 @@ class KeyIndex {
     return kAbsent;
   }
   /// Adds a hash that is not in the index yet.
-  void add(std::uint64_t hash, std::uint32_t number);
+  void add(std::uint64_t hash, std::uint32_t record_index);
   /// Prefetches the memory that find() will read.
   void prefetch(std::uint64_t hash) const { prefetch_line(&slots_[hash & mask_]); }
   std::size_t bytes() const { return slots_.capacity() * sizeof(Slot); }
@@ -226,8 +226,8 @@ class Versions {
   /// Drops all versions on a node that has lost its disk. Version 0 means both initial data and no
   /// data, so the loss of never-written records is not counted.
   void drop_versions_on_node(NodeId node);
-  /// Drops the record's versions on all nodes except `keep`.
-  void keep_versions_only_on(Index record, std::span<const NodeId> keep);
+  /// Drops the record's versions on all nodes except `retained_nodes`.
+  void keep_versions_only_on(Index record, std::span<const NodeId> retained_nodes);
   /// The memory that all records and indexes take.
   Bytes memory() const;
 
