@@ -19,8 +19,8 @@ constexpr double kImbalanceThreshold = 1.5;
 
 std::string format_load_percent(double x) { return fmt::format("{:.0f}%", 100 * x); }
 
-Problem load_warning(std::string setting, std::string what, std::string instead) {
-  return {Problem::Kind::warning, std::move(setting), std::move(what), std::move(instead)};
+Problem load_warning(std::string setting, std::string message, std::string suggestion) {
+  return {Problem::Kind::warning, std::move(setting), std::move(message), std::move(suggestion)};
 }
 
 struct LoadCheckInput {
@@ -44,20 +44,20 @@ struct LoadCheckInput {
 
 /// Warns if the CPU, disk or network interface of the most loaded node is saturated, or if the
 /// cluster is nearly idle.
-void check_node_utilization(const LoadCheckInput& p, std::vector<Problem>& found) {
-  const Pilot& t = p.pilot;
-  const double rate = p.mean_request_rate();
-  const std::string pace = p.workload.pace().first;
+void check_node_utilization(const LoadCheckInput& input, std::vector<Problem>& problems) {
+  const Pilot& t = input.pilot;
+  const double rate = input.mean_request_rate();
+  const std::string pace = input.workload.pace().first;
   const auto busy = [&](const NodeWork& work) { return rate / work.max_throughput(); };
   if (busy(t.disks) >= 1) {
-    found.push_back(load_warning(
+    problems.push_back(load_warning(
         "/cluster/node/memory",
         fmt::format("cache misses saturate the most loaded disk: it would need {} utilization",
                     format_load_percent(busy(t.disks))),
         "more memory, or more /cluster/nodes"));
   }
   if (busy(t.interfaces) >= 1) {
-    found.push_back(load_warning(
+    problems.push_back(load_warning(
         "/cluster/network/bandwidth",
         fmt::format("the most loaded network interface is saturated: it would need {} utilization",
                     format_load_percent(busy(t.interfaces))),
@@ -66,27 +66,27 @@ void check_node_utilization(const LoadCheckInput& p, std::vector<Problem>& found
   const double mean = rate * t.servers.mean_busy_ns_per_request() * 1e-9;
   const double peak = busy(t.servers);
   if (mean >= 1) {
-    found.push_back(load_warning(
+    problems.push_back(load_warning(
         pace,
         fmt::format("the cluster is overloaded: nodes would need {} CPU utilization on "
                     "average, so queues grow until they are full",
                     format_load_percent(mean)),
         "a lower request rate, or more /cluster/nodes"));
   } else if (peak >= 1) {
-    const bool due_to_hot_key =
-        p.hottest_key_share() * p.e.cluster.nodes > kImbalanceThreshold * p.hottest_key_replicas();
+    const bool due_to_hot_key = input.hottest_key_share() * input.e.cluster.nodes >
+                                kImbalanceThreshold * input.hottest_key_replicas();
     const std::string why = due_to_hot_key
                                 ? fmt::format(" (the hottest key has {:.3g}% of the requests)",
-                                              100 * p.hottest_key_share())
+                                              100 * input.hottest_key_share())
                                 : std::string{};
-    found.push_back(
+    problems.push_back(
         load_warning(due_to_hot_key ? "/workload/keys" : pace,
                      fmt::format("the most loaded node would need {} CPU utilization, "
                                  "against a mean of {}{}: its queue grows until it is full",
                                  format_load_percent(peak), format_load_percent(mean), why),
                      "a lower request rate, or better load balance"));
   } else if (peak < 0.01) {
-    found.push_back(
+    problems.push_back(
         load_warning(pace,
                      fmt::format("CPU utilization is at most {:.2g}%: there is no queueing, "
                                  "so the results say little about behavior under load",
@@ -96,18 +96,20 @@ void check_node_utilization(const LoadCheckInput& p, std::vector<Problem>& found
 }
 
 /// The longest queueing delay at a node's CPU before the node rejects or sheds requests.
-double max_cpu_wait_s(const LoadCheckInput& p) {
-  const QueueConfig& queue = p.e.cluster.node.discipline;
-  return queue.shedding == Shedding::codel ? std::min(p.pilot.full_queue_s, seconds(queue.interval))
-                                           : p.pilot.full_queue_s;
+double max_cpu_wait_s(const LoadCheckInput& input) {
+  const QueueConfig& queue = input.e.cluster.node.discipline;
+  return queue.shedding == Shedding::codel
+             ? std::min(input.pilot.full_queue_s, seconds(queue.interval))
+             : input.pilot.full_queue_s;
 }
 
 /// Warns of a rate peak whose backlog exceeds a node's queue or the client timeout.
-void check_rate_peaks(const LoadCheckInput& p, const std::vector<RatePeriod>& rates,
-                      std::vector<Problem>& found) {
-  const Pilot& t = p.pilot;
-  if (p.mean_request_rate() >= t.max_throughput()) return;  // check_node_utilization() has warned
-  const double timeout_s = seconds(p.e.clients.timeout);
+void check_rate_peaks(const LoadCheckInput& input, const std::vector<RatePeriod>& rates,
+                      std::vector<Problem>& problems) {
+  const Pilot& t = input.pilot;
+  if (input.mean_request_rate() >= t.max_throughput())
+    return;  // check_node_utilization() has warned
+  const double timeout_s = seconds(input.e.clients.timeout);
   struct Resource {
     const char* name;
     double max_throughput;
@@ -116,14 +118,14 @@ void check_rate_peaks(const LoadCheckInput& p, const std::vector<RatePeriod>& ra
   // Load-aware routing can at best spread a peak evenly over the nodes.
   const double rebalanced = t.load_aware_routing ? t.servers.load_imbalance() : 1;
   for (const Resource& r :
-       {Resource{"CPU", t.servers.max_throughput() * rebalanced, max_cpu_wait_s(p)},
+       {Resource{"CPU", t.servers.max_throughput() * rebalanced, max_cpu_wait_s(input)},
         Resource{"disk", t.disks.max_throughput(), timeout_s},
         Resource{"network interface", t.interfaces.max_throughput(), timeout_s}}) {
     if (!std::isfinite(r.max_throughput)) continue;
-    const SaturatingPeak peak = worst_saturating_peak(p.e, rates, r.max_throughput);
+    const SaturatingPeak peak = worst_saturating_peak(input.e, rates, r.max_throughput);
     if (peak.wait_s <= std::min(r.max_wait_s, timeout_s)) continue;
-    found.push_back(load_warning(
-        p.workload.pace().first,
+    problems.push_back(load_warning(
+        input.workload.pace().first,
         fmt::format("the rate peaks at {}/s, but the {} of the most loaded node saturates at {}/s: "
                     "from {} into the run its queue grows for {}, and requests {}",
                     readable_count(peak.peak_per_s), r.name, readable_count(peak.max_throughput),
@@ -149,9 +151,10 @@ double mean_rate_between(const std::vector<RatePeriod>& rates, Time from, Time t
 }
 
 /// When the slowdown of `node` by `slow` ends: by its duration, a later event, or the run's end.
-Time end_of_slowdown(const Scenario& e, const EventConfig& slow, std::uint32_t node) {
-  Duration end = slow.lasting ? std::min(e.duration, slow.at + *slow.lasting) : e.duration;
-  for (const EventConfig& later : e.events) {
+Time end_of_slowdown(const Scenario& scenario, const EventConfig& slow, std::uint32_t node) {
+  Duration end =
+      slow.lasting ? std::min(scenario.duration, slow.at + *slow.lasting) : scenario.duration;
+  for (const EventConfig& later : scenario.events) {
     if (later.at >= slow.at && std::ranges::count(later.restore, node) > 0) {
       end = std::min(end, later.at);
     }
@@ -160,13 +163,13 @@ Time end_of_slowdown(const Scenario& e, const EventConfig& slow, std::uint32_t n
 }
 
 /// The mechanism by which requests can avoid a slow node; null if there is none.
-const char* slow_node_bypass_name(const LoadCheckInput& p) {
-  if (p.e.store().replicas() < 2 || p.e.cluster.nodes < 2) return nullptr;
-  if (p.pilot.load_aware_routing) return "load-aware replica choice";
-  if (!p.e.clients.hedge.on) return nullptr;
-  const std::vector<double> shares = p.workload.operation_shares();
+const char* slow_node_bypass_name(const LoadCheckInput& input) {
+  if (input.e.store().replicas() < 2 || input.e.cluster.nodes < 2) return nullptr;
+  if (input.pilot.load_aware_routing) return "load-aware replica choice";
+  if (!input.e.clients.hedge.on) return nullptr;
+  const std::vector<double> shares = input.workload.operation_shares();
   for (std::size_t op = 0; op < shares.size(); ++op) {
-    const Access access = p.e.system().operations[op].access;
+    const Access access = input.e.system().operations[op].access;
     if (shares[op] > 0 && (access == Access::read || access == Access::scan)) return "hedged reads";
   }
   return nullptr;
@@ -174,18 +177,18 @@ const char* slow_node_bypass_name(const LoadCheckInput& p) {
 
 /// Reports each `slow` event that saturates a node, naming the most loaded of its nodes. Nodes that
 /// join during the run are not in the pilot run, and are skipped.
-void check_slow_nodes(const LoadCheckInput& p, const std::vector<RatePeriod>& rates,
-                      std::vector<Problem>& found) {
-  for (std::size_t i = 0; i < p.e.events.size(); ++i) {
-    const EventConfig& event = p.e.events[i];
+void check_slow_nodes(const LoadCheckInput& input, const std::vector<RatePeriod>& rates,
+                      std::vector<Problem>& problems) {
+  for (std::size_t i = 0; i < input.e.events.size(); ++i) {
+    const EventConfig& event = input.e.events[i];
     const double factor = event.factor.value_or(1);
     double utilization = 0;  // the node's utilization without the slowdown
     std::uint32_t most_loaded = 0;
     for (const std::uint32_t node : event.slow) {
       const double rate =
-          mean_rate_between(rates, kStart + event.at, end_of_slowdown(p.e, event, node));
-      const double own = rate / std::min(p.pilot.servers.max_throughput_of(node),
-                                         p.pilot.disks.max_throughput_of(node));
+          mean_rate_between(rates, kStart + event.at, end_of_slowdown(input.e, event, node));
+      const double own = rate / std::min(input.pilot.servers.max_throughput_of(node),
+                                         input.pilot.disks.max_throughput_of(node));
       if (own <= utilization) continue;
       utilization = own;
       most_loaded = node;
@@ -196,13 +199,13 @@ void check_slow_nodes(const LoadCheckInput& p, const std::vector<RatePeriod>& ra
     const std::string what = fmt::format(
         "node {} is at {} utilization and would need {} when {:g} times slower", most_loaded,
         format_load_percent(utilization), format_load_percent(utilization * factor), factor);
-    if (const char* bypass = slow_node_bypass_name(p)) {
-      found.push_back({Problem::Kind::note, setting,
-                       fmt::format("{}, but requests may avoid it by {}", what, bypass)});
+    if (const char* bypass = slow_node_bypass_name(input)) {
+      problems.push_back({Problem::Kind::note, setting,
+                          fmt::format("{}, but requests may avoid it by {}", what, bypass)});
       continue;
     }
-    const bool replicated = p.e.store().replicas() > 1;
-    found.push_back(
+    const bool replicated = input.e.store().replicas() > 1;
+    problems.push_back(
         load_warning(setting, what + ": its queue grows while it is slow",
                      fmt::format("a factor below {:.3g} or a lower request rate{}", 1 / utilization,
                                  replicated ? "; hedged reads (/clients/hedge) or a load-aware "
@@ -212,20 +215,20 @@ void check_slow_nodes(const LoadCheckInput& p, const std::vector<RatePeriod>& ra
 }
 
 /// Warns if the most loaded log consumer can't keep up with its partition.
-void check_log_consumer_load(const LoadCheckInput& p, std::vector<Problem>& found) {
-  const NodeWork& consumers = p.pilot.consumers;
-  const double utilization = p.mean_request_rate() / consumers.max_throughput();
+void check_log_consumer_load(const LoadCheckInput& input, std::vector<Problem>& problems) {
+  const NodeWork& consumers = input.pilot.consumers;
+  const double utilization = input.mean_request_rate() / consumers.max_throughput();
   if (utilization < 1) return;
   const double mean = utilization / consumers.load_imbalance();
   const bool skewed = mean < 1 && consumers.load_imbalance() > kImbalanceThreshold;
-  found.push_back(load_warning(
-      skewed ? "/workload/keys" : p.workload.pace().first,
+  problems.push_back(load_warning(
+      skewed ? "/workload/keys" : input.workload.pace().first,
       fmt::format("the most loaded log consumer needs {} of its one core: "
                   "its lag keeps growing, although no request fails for it",
                   format_load_percent(utilization)),
       fmt::format("a rate below {}/s, or {} (/{})", readable_count(consumers.max_throughput()),
                   skewed ? "a partition key that spreads hot keys" : "more partitions",
-                  p.e.system().name)));
+                  input.e.system().name)));
 }
 
 }  // namespace

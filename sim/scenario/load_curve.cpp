@@ -29,29 +29,29 @@ struct CoreCapacity {
 
 /// The core capacity at the start and after each event. An autoscaler is assumed to have started
 /// its maximum number of nodes.
-std::vector<CoreCapacity> core_capacity_steps(const Scenario& e) {
-  const double default_cores = e.cluster.node.servers;
-  std::vector<double> nodes(e.cluster.nodes, default_cores);
+std::vector<CoreCapacity> core_capacity_steps(const Scenario& scenario) {
+  const double default_cores = scenario.cluster.node.servers;
+  std::vector<double> nodes(scenario.cluster.nodes, default_cores);
   std::size_t next = nodes.size();
-  for (auto c = e.cluster.classes.rbegin(); c != e.cluster.classes.rend(); ++c) {
+  for (auto c = scenario.cluster.classes.rbegin(); c != scenario.cluster.classes.rend(); ++c) {
     for (std::uint32_t i = 0; i < c->count; ++i) {
-      nodes[--next] = c->servers.value_or(e.cluster.node.servers) * c->speed.value_or(1);
+      nodes[--next] = c->servers.value_or(scenario.cluster.node.servers) * c->speed.value_or(1);
     }
   }
   const auto sum = [&] { return std::accumulate(nodes.begin(), nodes.end(), 0.0); };
   std::vector<CoreCapacity> all{{kStart, sum()}};
-  if (e.cluster.autoscaling.on && nodes.size() < e.cluster.autoscaling.max_nodes) {
-    nodes.resize(e.cluster.autoscaling.max_nodes, default_cores);
+  if (scenario.cluster.autoscaling.on && nodes.size() < scenario.cluster.autoscaling.max_nodes) {
+    nodes.resize(scenario.cluster.autoscaling.max_nodes, default_cores);
     all.push_back({kStart, sum()});
   }
-  std::vector<EventConfig> events = e.events;
+  std::vector<EventConfig> events = scenario.events;
   std::ranges::stable_sort(events, {}, &EventConfig::at);
   for (const EventConfig& event : events) {
     nodes.resize(nodes.size() + event.add_nodes.value_or(0), default_cores);
     for (const std::uint32_t i : event.remove) nodes.at(i) = 0;
     for (const std::uint32_t i : event.resize) {
       nodes.at(i) =
-          event.size.servers.value_or(e.cluster.node.servers) * event.size.speed.value_or(1);
+          event.size.servers.value_or(scenario.cluster.node.servers) * event.size.speed.value_or(1);
     }
     all.push_back({kStart + event.at, sum()});
   }
@@ -79,13 +79,13 @@ Time LoadCurve::bin_start(std::size_t bin) const {
   return bin == rates_.size() ? end_ : kStart + static_cast<std::int64_t>(bin) * bin_width_;
 }
 
-std::optional<Overload> LoadCurve::next_period_above_rate(double per_s, Time t) const {
+std::optional<Overload> LoadCurve::next_period_above_rate(double threshold_per_s, Time t) const {
   if (t >= end_) return {};
   std::size_t i = bin_index_at(t);
-  while (i < rates_.size() && rates_[i] <= per_s) ++i;
+  while (i < rates_.size() && rates_[i] <= threshold_per_s) ++i;
   if (i == rates_.size()) return {};
   Overload found{.from = std::max(t, bin_start(i))};
-  for (; i < rates_.size() && rates_[i] > per_s; ++i) {
+  for (; i < rates_.size() && rates_[i] > threshold_per_s; ++i) {
     found.to = bin_start(i + 1);
     found.requests += rates_[i] * seconds(found.to - std::max(found.from, bin_start(i)));
     // Ignore rate increases below 0.1%, so that rounding noise does not move the peak time.
@@ -121,14 +121,14 @@ Problem overload_budget_error(const Overload& o, const OverloadedCluster& c) {
               readable_count(std::max(0.0, c.most_events)), readable_count(capacity))};
 }
 
-PredictedOverload predict_overload(const Scenario& e, const Workload& workload,
-                                   double carried_per_s) {
+PredictedOverload predict_overload(const Scenario& scenario, const Workload& workload,
+                                   double initial_max_throughput) {
   PredictedOverload all;
-  const LoadCurve curve{workload, e.duration};
-  const std::vector<CoreCapacity> changes = core_capacity_steps(e);
+  const LoadCurve curve{workload, scenario.duration};
+  const std::vector<CoreCapacity> changes = core_capacity_steps(scenario);
   for (std::size_t i = 0; i < changes.size(); ++i) {
-    const Time end = i + 1 < changes.size() ? changes[i + 1].from : kStart + e.duration;
-    const double capacity = carried_per_s * changes[i].servers / changes[0].servers;
+    const Time end = i + 1 < changes.size() ? changes[i + 1].from : kStart + scenario.duration;
+    const double capacity = initial_max_throughput * changes[i].servers / changes[0].servers;
     for (Time t = changes[i].from; t < end;) {
       std::optional<Overload> next = curve.next_period_above_rate(capacity, t);
       if (!next || next->from >= end) break;
@@ -152,9 +152,9 @@ std::vector<RatePeriod> offered_rates(const Workload& workload, Duration run) {
   return periods;
 }
 
-SaturatingPeak worst_saturating_peak(const Scenario& e, const std::vector<RatePeriod>& rates,
+SaturatingPeak worst_saturating_peak(const Scenario& scenario, const std::vector<RatePeriod>& rates,
                                      double max_throughput) {
-  const std::vector<CoreCapacity> changes = core_capacity_steps(e);
+  const std::vector<CoreCapacity> changes = core_capacity_steps(scenario);
   std::size_t change = 0;
   SaturatingPeak worst;
   SaturatingPeak current;

@@ -27,8 +27,8 @@ class LoadCurve {
   LoadCurve(const Workload& workload, Duration run);
   /// The rate at which the workload is expected to send requests at this time.
   double rate_at(Time t) const { return rates_[bin_index_at(t)]; }
-  /// The next period, from `t` on, in which the request rate exceeds `per_s`. O(bins).
-  std::optional<Overload> next_period_above_rate(double per_s, Time t) const;
+  /// The next period, from `t` on, in which the request rate exceeds `threshold_per_s`. O(bins).
+  std::optional<Overload> next_period_above_rate(double threshold_per_s, Time t) const;
   /// The request rate of every time bin, in time order.
   std::vector<RatePeriod> rate_periods() const;
 
@@ -66,10 +66,11 @@ struct PredictedOverload {
   Overload worst{};        ///< the overload with the most requests
   double carried_per_s{};  ///< max throughput at the time of `worst`
 };
-/// Predicts the overloads of a run. `carried_per_s` is the max throughput of the initial cluster;
-/// after membership changes and resizes it is assumed to scale with the total number of cores.
-PredictedOverload predict_overload(const Scenario& e, const Workload& workload,
-                                   double carried_per_s);
+/// Predicts the overloads of a run. `initial_max_throughput` is the max throughput of the initial
+/// cluster; after membership changes and resizes it is assumed to scale with the total number of
+/// cores.
+PredictedOverload predict_overload(const Scenario& scenario, const Workload& workload,
+                                   double initial_max_throughput);
 
 /// The workload's request rate over a run, including bursts and the peaks of a trace.
 std::vector<RatePeriod> offered_rates(const Workload& workload, Duration run);
@@ -85,7 +86,7 @@ struct SaturatingPeak {
 /// The peak with the longest queueing delay, by a fluid model: the backlog grows by the rate above
 /// the max throughput, and drains by the rate below it. `max_throughput` is that of the initial
 /// cluster, and grows with added cores as in predict_overload(). `wait_s` is 0 without such a peak.
-SaturatingPeak worst_saturating_peak(const Scenario& e, const std::vector<RatePeriod>& rates,
+SaturatingPeak worst_saturating_peak(const Scenario& scenario, const std::vector<RatePeriod>& rates,
                                      double max_throughput);
 
 // Compatibility aliases.

@@ -39,8 +39,9 @@ constexpr Duration kUnloadedPilotTimeout = std::chrono::hours{1};
 /// Whether there are more closed-loop clients than queue slots in the cluster. The excess clients
 /// are rejected and retry at a rate that depends on the queues, so the pilot needs the real
 /// capacity.
-bool can_clients_overflow_queues(const Scenario& e, const Workload& workload) {
-  return workload.closed_loop_clients() > std::uint64_t{e.cluster.nodes} * e.cluster.node.queue;
+bool can_clients_overflow_queues(const Scenario& scenario, const Workload& workload) {
+  return workload.closed_loop_clients() >
+         std::uint64_t{scenario.cluster.nodes} * scenario.cluster.node.queue;
 }
 
 ClusterConfig overprovisioned_cluster_config(ClusterConfig c) {
@@ -91,10 +92,10 @@ struct PilotSnapshot {
   double jobs{};  ///< jobs started on all nodes
 };
 
-NodeWork node_work_between(const NodeWork::Busy& before, const NodeWork::Busy& after,
-                           double requests) {
-  NodeWork::Busy busy = after;
-  for (std::size_t i = 0; i < before.size(); ++i) busy[i] -= before[i];
+NodeWork node_work_between(const NodeWork::Busy& busy_ns_before,
+                           const NodeWork::Busy& busy_ns_after, double requests) {
+  NodeWork::Busy busy = busy_ns_after;
+  for (std::size_t i = 0; i < busy_ns_before.size(); ++i) busy[i] -= busy_ns_before[i];
   NodeWork work;
   work.add(busy, requests);
   return work;
@@ -261,12 +262,12 @@ double Pilot::max_throughput() const {
   return std::min({servers.max_throughput(), disks.max_throughput(), interfaces.max_throughput()});
 }
 
-Pilot run_pilot(const Scenario& scenario, Workload& workload, double many_events) {
+Pilot run_pilot(const Scenario& scenario, Workload& workload, double event_threshold) {
   const auto run = [&](Workload& requests, bool real_capacity) {
     const double begun = cpu_seconds();
     PilotRun beginning{scenario, requests, real_capacity, scenario.clients.timeout};
     const double built = cpu_seconds();
-    Pilot pilot = beginning.run(many_events);
+    Pilot pilot = beginning.run(event_threshold);
     pilot.build_s = built - begun;
     pilot.each_event_s = (cpu_seconds() - built) / std::max(1.0, beginning.simulated_event_count());
     return pilot;

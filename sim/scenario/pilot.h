@@ -55,9 +55,9 @@ struct Pilot {
 
 /// Runs a pilot on the first requests of `workload`, which it consumes. It stops when the max
 /// utilization has converged, or after about 0.2 s of CPU time. A caller that only needs to know
-/// whether the full run exceeds `many_events` events gets an early result once the run is clearly
-/// below that.
-Pilot run_pilot(const Scenario& scenario, Workload& workload, double many_events = 0);
+/// whether the full run exceeds `event_threshold` events gets an early result once the run is
+/// clearly below that.
+Pilot run_pilot(const Scenario& scenario, Workload& workload, double event_threshold = 0);
 
 /// Mean latency of each operation without queueing or client timeouts, in seconds; 0 for an
 /// operation without finished requests.

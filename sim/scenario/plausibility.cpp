@@ -25,19 +25,21 @@ struct PlausibilityInput {
   const Pilot& pilot;
 };
 
-Problem make_plausibility_note(std::string setting, std::string what, std::string instead = {}) {
-  return {Problem::Kind::note, std::move(setting), std::move(what), std::move(instead)};
+Problem make_plausibility_note(std::string setting, std::string message,
+                               std::string suggestion = {}) {
+  return {Problem::Kind::note, std::move(setting), std::move(message), std::move(suggestion)};
 }
-Problem make_plausibility_warning(std::string setting, std::string what, std::string instead = {}) {
-  return {Problem::Kind::warning, std::move(setting), std::move(what), std::move(instead)};
+Problem make_plausibility_warning(std::string setting, std::string message,
+                                  std::string suggestion = {}) {
+  return {Problem::Kind::warning, std::move(setting), std::move(message), std::move(suggestion)};
 }
 
 // Each check below appends its findings to `found`.
 
-void check_replication_factor(const PlausibilityInput& p, std::vector<Problem>& found) {
-  const Scenario& e = p.e;
+void check_replication_factor(const PlausibilityInput& input, std::vector<Problem>& problems) {
+  const Scenario& e = input.e;
   if (e.store().replicas() <= e.cluster.nodes) return;
-  found.push_back(
+  problems.push_back(
       make_plausibility_warning("/store/replication/replicas",
                                 fmt::format("replication factor {} exceeds the number of nodes "
                                             "(/cluster/nodes): each record has only {}",
@@ -45,19 +47,19 @@ void check_replication_factor(const PlausibilityInput& p, std::vector<Problem>& 
                                 fmt::format("at most {}", e.cluster.nodes)));
 }
 
-void check_length_of_trace(const PlausibilityInput& p, std::vector<Problem>& found) {
-  const auto length = p.workload.length();
+void check_length_of_trace(const PlausibilityInput& input, std::vector<Problem>& problems) {
+  const auto length = input.workload.length();
   if (!length) return;
-  const double part = seconds(p.e.duration) / seconds(*length);
+  const double part = seconds(input.e.duration) / seconds(*length);
   if (part < 0.99) {
-    found.push_back(make_plausibility_warning(
+    problems.push_back(make_plausibility_warning(
         "/duration",
         fmt::format("the run replays only the first {} of its trace", readable_percent(part)),
         fmt::format("{:.0f}s replays all of it, and /workload/trace/from \"busiest\" selects its "
                     "peak period",
                     std::ceil(seconds(*length)))));
   } else if (part > 1.1) {
-    found.push_back(make_plausibility_warning(
+    problems.push_back(make_plausibility_warning(
         "/duration",
         fmt::format("the trace ends after {}, and nodes are idle from then on, "
                     "which lowers their mean utilization",
@@ -66,24 +68,26 @@ void check_length_of_trace(const PlausibilityInput& p, std::vector<Problem>& fou
   }
 }
 
-void check_offered_load(const PlausibilityInput& p, std::vector<Problem>& found) {
-  std::ranges::move(load_warnings(p.e, p.workload, p.pilot), std::back_inserter(found));
+void check_offered_load(const PlausibilityInput& input, std::vector<Problem>& problems) {
+  std::ranges::move(load_warnings(input.e, input.workload, input.pilot),
+                    std::back_inserter(problems));
 }
 
 /// Warns of operations that exceed the client timeout even without queueing.
-void check_client_timeout(const PlausibilityInput& p, std::vector<Problem>& found) {
-  for (const std::string& slow : describe_operations_exceeding_timeout(p.e, p.pilot)) {
-    found.push_back(make_plausibility_warning("/clients/timeout", slow + ", then retry",
-                                              "a longer timeout, or less work per request"));
+void check_client_timeout(const PlausibilityInput& input, std::vector<Problem>& problems) {
+  for (const std::string& slow : describe_operations_exceeding_timeout(input.e, input.pilot)) {
+    problems.push_back(make_plausibility_warning("/clients/timeout", slow + ", then retry",
+                                                 "a longer timeout, or less work per request"));
   }
 }
 
-void check_percentile_samples(const PlausibilityInput& p, std::vector<Problem>& found) {
-  const double rate = p.workload.mean_rate().per_second;
+void check_percentile_samples(const PlausibilityInput& input, std::vector<Problem>& problems) {
+  const double rate = input.workload.mean_rate().per_second;
   if (!(rate > 0)) return;
-  const std::vector<double> shares = p.workload.operation_shares();
-  const double simulated = p.run.whole.events > 0 ? p.run.events / p.run.whole.events : 1;
-  const double measured = rate * seconds(p.e.duration - p.e.warmup) * simulated;
+  const std::vector<double> shares = input.workload.operation_shares();
+  const double simulated =
+      input.run.whole.events > 0 ? input.run.events / input.run.whole.events : 1;
+  const double measured = rate * seconds(input.e.duration - input.e.warmup) * simulated;
   for (std::size_t op = 0; op < shares.size(); ++op) {
     const double samples = measured * shares[op];
     if (shares[op] <= 0 || samples >= 10'000) continue;
@@ -91,90 +95,94 @@ void check_percentile_samples(const PlausibilityInput& p, std::vector<Problem>& 
     // for a p99.9 give only a note.
     const bool few = samples < 1000;
     const double needed =
-        std::ceil(seconds(p.e.warmup) + (few ? 1000 : 10'000) / (rate * shares[op]));
-    found.push_back((few ? make_plausibility_warning : make_plausibility_note)(
+        std::ceil(seconds(input.e.warmup) + (few ? 1000 : 10'000) / (rate * shares[op]));
+    problems.push_back((few ? make_plausibility_warning : make_plausibility_note)(
         "/duration",
         fmt::format("about {:.0f} measured {} requests: fewer than 10 lie above {}", samples,
-                    p.e.system().operations[op].name, few ? "p99" : "p99.9"),
+                    input.e.system().operations[op].name, few ? "p99" : "p99.9"),
         fmt::format("at least {:.0f}s gives 10", needed)));
   }
 }
 
-std::string run_cost_text(const PlausibilityInput& p) {
-  return fmt::format("{} and {}", readable_seconds(p.run.takes_s),
-                     readable_bytes(p.run.memory_bytes));
+std::string run_cost_text(const PlausibilityInput& input) {
+  return fmt::format("{} and {}", readable_seconds(input.run.takes_s),
+                     readable_bytes(input.run.memory_bytes));
 }
 
 /// Whether the run is long and spends most of its events on overloads, which cannot be sampled.
-bool is_run_time_dominated_by_overload(const PlausibilityInput& p) {
-  const double of_overload = p.run.overload.requests / p.run.whole.requests * p.run.whole.events;
-  return of_overload > p.run.events / 2 && p.run.takes_s > kLongRunSeconds;
+bool is_run_time_dominated_by_overload(const PlausibilityInput& input) {
+  const double of_overload =
+      input.run.overload.requests / input.run.whole.requests * input.run.whole.events;
+  return of_overload > input.run.events / 2 && input.run.takes_s > kLongRunSeconds;
 }
 
 /// The note for a run that a sustained overload makes long: its cost, the cause and the remedies.
-Problem long_overload_note(const PlausibilityInput& p) {
-  const PredictedOverload& o = p.run.overload;
+Problem long_overload_note(const PlausibilityInput& input) {
+  const PredictedOverload& o = input.run.overload;
   const std::string text = fmt::format(
       "the run takes about {}: from {} into the run, the rate reaches {}/s, and the most loaded "
       "node saturates at {}/s. Queues grow throughout an overload, so it cannot be sampled: {} in "
       "total, with {} events. The run is faster with more /cluster/nodes, a lower rate, or a "
       "shorter overload",
-      run_cost_text(p), readable_seconds(seconds(o.worst.from - kStart)),
+      run_cost_text(input), readable_seconds(seconds(o.worst.from - kStart)),
       readable_count(o.worst.peak_per_s), readable_count(o.carried_per_s),
       readable_seconds(o.seconds),
-      readable_count(o.requests / p.run.whole.requests * p.run.whole.events));
+      readable_count(o.requests / input.run.whole.requests * input.run.whole.events));
   return {Problem::Kind::long_run, "/workload/arrivals/rate", text};
 }
 
-void check_sampling(const PlausibilityInput& p, std::vector<Problem>& found) {
-  const FullRunCost& whole = p.run.whole;
-  if (!p.run.why_whole.empty()) {
-    found.push_back({Problem::Kind::long_run, "/detail",
-                     fmt::format("the run takes about {}: all its {} events are simulated, since "
-                                 "{}",
-                                 run_cost_text(p), readable_count(whole.events), p.run.why_whole),
-                     "a shorter /duration or a lower request rate is faster"});
+void check_sampling(const PlausibilityInput& input, std::vector<Problem>& problems) {
+  const FullRunCost& whole = input.run.whole;
+  if (!input.run.why_whole.empty()) {
+    problems.push_back(
+        {Problem::Kind::long_run, "/detail",
+         fmt::format("the run takes about {}: all its {} events are simulated, since "
+                     "{}",
+                     run_cost_text(input), readable_count(whole.events), input.run.why_whole),
+         "a shorter /duration or a lower request rate is faster"});
     return;
   }
-  if (is_run_time_dominated_by_overload(p)) found.push_back(long_overload_note(p));
-  if (p.run.events >= whole.events) return;
-  const bool changing = p.e.cluster.autoscaling.on;
-  found.push_back(make_plausibility_note(
+  if (is_run_time_dominated_by_overload(input)) problems.push_back(long_overload_note(input));
+  if (input.run.events >= whole.events) return;
+  const bool changing = input.e.cluster.autoscaling.on;
+  problems.push_back(make_plausibility_note(
       "/detail", fmt::format("the whole run would take {} events: about {} of them are "
                              "simulated{}, in samples that are extrapolated to the whole run, so "
                              "results have a sampling error; \"all\" disables sampling",
-                             readable_count(whole.events), readable_count(p.run.events),
+                             readable_count(whole.events), readable_count(input.run.events),
                              changing ? ", and many more if the autoscaler often changes the "
                                         "cluster or leaves a node saturated (/cluster/autoscaling)"
                                       : "")));
 }
 
-void check_hot_key_imbalance(const PlausibilityInput& p, std::vector<Problem>& found) {
-  if (auto skew = hot_key_note(p.e, p.workload, p.pilot)) found.push_back(std::move(*skew));
+void check_hot_key_imbalance(const PlausibilityInput& input, std::vector<Problem>& problems) {
+  if (auto skew = hot_key_note(input.e, input.workload, input.pilot))
+    problems.push_back(std::move(*skew));
 }
 
-void check_run_cost(const PlausibilityInput& p, std::vector<Problem>& found) {
-  const bool explained = !p.run.why_whole.empty() || is_run_time_dominated_by_overload(p);
-  if (p.run.takes_s > kLongRunSeconds && !explained) {
-    const bool could_sample = p.e.detail == Fields::kAll &&
-                              p.run.whole.events > Scenario::kDefaultMaxEvents &&
-                              sample_rules(p.e, p.workload).needs_all.empty();
-    found.push_back(make_plausibility_note(
+void check_run_cost(const PlausibilityInput& input, std::vector<Problem>& problems) {
+  const bool explained = !input.run.why_whole.empty() || is_run_time_dominated_by_overload(input);
+  if (input.run.takes_s > kLongRunSeconds && !explained) {
+    const bool could_sample = input.e.detail == Fields::kAll &&
+                              input.run.whole.events > Scenario::kDefaultMaxEvents &&
+                              sample_rules(input.e, input.workload).needs_all.empty();
+    problems.push_back(make_plausibility_note(
         "/duration",
-        fmt::format("the run takes about {} ({:.2g} requests)", run_cost_text(p), p.run.requests),
+        fmt::format("the run takes about {} ({:.2g} requests)", run_cost_text(input),
+                    input.run.requests),
         could_sample ? "without \"detail\": \"all\", the run is sampled, which is faster" : ""));
   }
-  if (p.run.memory_bytes > 16e9) {
-    const MemoryUse& largest = *std::ranges::max_element(p.run.memory, {}, &MemoryUse::bytes);
-    found.push_back(make_plausibility_warning(
+  if (input.run.memory_bytes > 16e9) {
+    const MemoryUse& largest = *std::ranges::max_element(input.run.memory, {}, &MemoryUse::bytes);
+    problems.push_back(make_plausibility_warning(
         largest.pointer,
         fmt::format("{} need about {} of memory", largest.what, readable_bytes(largest.bytes))));
   }
 }
 
-void check_inserted_key_position(const PlausibilityInput& p, std::vector<Problem>& found) {
-  if (!p.workload.new_keys_last()) return;
-  found.push_back(make_plausibility_note(
+void check_inserted_key_position(const PlausibilityInput& input, std::vector<Problem>& problems) {
+  if (!input.workload.new_keys_last()) return;
+  problems.push_back(make_plausibility_note(
       std::string{kNewKeysSetting},
       "new keys are assumed to increase monotonically, like sequence numbers or "
       "timestamps: range partitioning sends all inserts to one node",
@@ -182,33 +190,33 @@ void check_inserted_key_position(const PlausibilityInput& p, std::vector<Problem
       "locality \"scattered\")"));
 }
 
-void check_warmup(const PlausibilityInput& p, std::vector<Problem>& found) {
-  for (std::size_t i = 0; i < p.e.events.size(); ++i) {
-    if (p.e.events[i].at >= p.e.warmup) continue;
-    found.push_back(make_plausibility_note(
+void check_warmup(const PlausibilityInput& input, std::vector<Problem>& problems) {
+  for (std::size_t i = 0; i < input.e.events.size(); ++i) {
+    if (input.e.events[i].at >= input.e.warmup) continue;
+    problems.push_back(make_plausibility_note(
         fmt::format("/events/{}/at", i),
         "the event happens during the warm-up, whose requests are not measured"));
   }
 }
 
 /// Collects the system's warnings about its own settings.
-void add_system_warnings(const PlausibilityInput& p, std::vector<Problem>& found) {
-  const bool data_moves =
-      p.e.cluster.autoscaling.on || std::ranges::any_of(p.e.events, [](const EventConfig& c) {
-        return c.add_nodes || !c.remove.empty();
-      });
-  for (Problem& w : p.e.store().warnings(p.workload, p.e.duration, data_moves)) {
-    found.push_back(std::move(w));
+void add_system_warnings(const PlausibilityInput& input, std::vector<Problem>& problems) {
+  const bool data_moves = input.e.cluster.autoscaling.on ||
+                          std::ranges::any_of(input.e.events, [](const EventConfig& c) {
+                            return c.add_nodes || !c.remove.empty();
+                          });
+  for (Problem& w : input.e.store().warnings(input.workload, input.e.duration, data_moves)) {
+    problems.push_back(std::move(w));
   }
 }
 
-void add_file_notes(std::vector<FileRead> files, std::vector<Problem>& found) {
+void add_file_notes(std::vector<FileRead> files, std::vector<Problem>& problems) {
   for (FileRead& f : files) {
-    found.push_back({Problem::Kind::file, std::move(f.setting), std::move(f.text)});
+    problems.push_back({Problem::Kind::file, std::move(f.setting), std::move(f.text)});
   }
 }
-void add_input_file_notes(const PlausibilityInput& p, std::vector<Problem>& found) {
-  add_file_notes(p.workload.files_read(), found);
+void add_input_file_notes(const PlausibilityInput& input, std::vector<Problem>& problems) {
+  add_file_notes(input.workload.files_read(), problems);
 }
 
 /// All plausibility checks, in the order in which their warnings are printed.
@@ -220,37 +228,37 @@ constexpr std::array kChecks{
 
 }  // namespace
 
-std::vector<std::string> describe_operations_exceeding_timeout(const Scenario& e,
+std::vector<std::string> describe_operations_exceeding_timeout(const Scenario& scenario,
                                                                const Pilot& pilot) {
   std::vector<std::string> all;
   std::vector<double> times_s;
   for (std::size_t op = 0; op < pilot.too_late.size(); ++op) {
     if (pilot.too_late[op] <= Pilot::kMaxTimeoutShare) continue;
-    if (times_s.empty()) times_s = unloaded_latencies(e);
+    if (times_s.empty()) times_s = unloaded_latencies(scenario);
     const double takes_us = 1e6 * times_s[op];
-    const double timeout_us = microseconds(e.clients.timeout);
+    const double timeout_us = microseconds(scenario.clients.timeout);
     all.push_back(fmt::format("{} takes {} even without queueing, and clients time out after {}",
-                              e.system().operations[op].name,
+                              scenario.system().operations[op].name,
                               takes_us > timeout_us ? "about " + readable_us(takes_us) : "longer",
                               readable_us(timeout_us)));
   }
   return all;
 }
 
-std::vector<Problem> scenario_warnings(const Scenario& e) {
+std::vector<Problem> scenario_warnings(const Scenario& scenario) {
   RunEstimate run;
-  return scenario_warnings(e, run);
+  return scenario_warnings(scenario, run);
 }
 
-std::vector<Problem> scenario_warnings(const Scenario& e, RunEstimate& run) {
+std::vector<Problem> scenario_warnings(const Scenario& scenario, RunEstimate& run) {
   std::vector<Problem> findings;
-  if (e.study() != nullptr) {
-    add_file_notes(e.study()->files_read(), findings);
+  if (scenario.study() != nullptr) {
+    add_file_notes(scenario.study()->files_read(), findings);
     return findings;
   }
-  const std::unique_ptr<Workload> workload = build_scenario_workload(e);
-  run = estimate_run_cost(e, *workload);
-  for (const auto& check : kChecks) check({e, *workload, run, run.pilot}, findings);
+  const std::unique_ptr<Workload> workload = build_scenario_workload(scenario);
+  run = estimate_run_cost(scenario, *workload);
+  for (const auto& check : kChecks) check({scenario, *workload, run, run.pilot}, findings);
   return findings;
 }
 

@@ -27,9 +27,11 @@ std::vector<Problem> scenario_warnings(const Scenario& scenario);
 std::vector<Problem> scenario_warnings(const Scenario& scenario, RunEstimate& run);
 
 // Compatibility aliases.
-inline std::vector<Problem> doubts_about(const Scenario& s) { return scenario_warnings(s); }
-inline std::vector<Problem> doubts_about(const Scenario& s, RunEstimate& run) {
-  return scenario_warnings(s, run);
+inline std::vector<Problem> doubts_about(const Scenario& scenario) {
+  return scenario_warnings(scenario);
+}
+inline std::vector<Problem> doubts_about(const Scenario& scenario, RunEstimate& run) {
+  return scenario_warnings(scenario, run);
 }
 inline std::vector<std::string> too_slow_for_clients(const Scenario& scenario, const Pilot& pilot) {
   return describe_operations_exceeding_timeout(scenario, pilot);

@@ -42,7 +42,7 @@ struct Registries {
   FileFacts (*look_at_file)(const FitFileRequest& question){};
 };
 
-/// The metrics of a study.
+/// The metrics of a lab study (a scenario without simulated time).
 std::vector<MetricName> metric_names(const Registries& registries, const StudyKind& study);
 /// The metrics of a system: the common metrics, then the system-specific ones.
 std::vector<MetricName> metric_names(const SystemKind& system);

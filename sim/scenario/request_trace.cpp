@@ -105,17 +105,17 @@ std::vector<const Span*> request_critical_path(const TracedRequest& r) {
   return path;
 }
 
-std::string_view traced_fault_name(NodeFault what) {
+std::string_view traced_fault_name(NodeFault fault) {
   constexpr std::array<std::string_view, kNodeFaults> kWords{"crash", "pause", "slow", "cut off"};
-  return kWords.at(static_cast<std::size_t>(what));
+  return kWords.at(static_cast<std::size_t>(fault));
 }
 
 /// The node faults, merged where kind, start and end are equal, and the network faults that the
 /// config lists.
-std::vector<TracedFault> collect_traced_faults(std::span<const FaultSpan> of_nodes,
+std::vector<TracedFault> collect_traced_faults(std::span<const FaultSpan> node_faults,
                                                const std::vector<EventConfig>& events, Time end) {
   std::vector<TracedFault> faults;
-  for (const FaultSpan& f : of_nodes) {
+  for (const FaultSpan& f : node_faults) {
     const Time until = std::min(f.end, end);
     const auto same = std::ranges::find_if(faults, [&](const TracedFault& other) {
       return other.begin == f.begin && other.end == until &&
@@ -140,7 +140,7 @@ std::vector<TracedFault> collect_traced_faults(std::span<const FaultSpan> of_nod
 
 }  // namespace
 
-RequestTrace trace_requests(const Scenario& scenario, const NotableRequests& chosen,
+RequestTrace trace_requests(const Scenario& scenario, const NotableRequests& requests_to_record,
                             const std::function<void(const RunProgress&)>& progress) {
   RequestTrace trace;
   std::vector<RequestId> ids;
@@ -150,9 +150,10 @@ RequestTrace trace_requests(const Scenario& scenario, const NotableRequests& cho
       ids.push_back(r.request.id);
     }
   };
-  const std::size_t room = SpanLog::kMaxRequests - chosen.random_sample().size();
-  add(chosen.slowest().first(std::min(chosen.slowest().size(), room)), true);
-  add(chosen.random_sample(), false);
+  const std::size_t room = SpanLog::kMaxRequests - requests_to_record.random_sample().size();
+  add(requests_to_record.slowest().first(std::min(requests_to_record.slowest().size(), room)),
+      true);
+  add(requests_to_record.random_sample(), false);
   Tracer tracer{trace.requests, ids, scenario.duration};
   run_scenario(scenario, {.progress = progress, .observer = &tracer});
   trace.places = std::move(tracer.places);

@@ -46,7 +46,7 @@ struct RequestTrace {
 
 /// Replays the run from which the requests were chosen and records their spans. If there are more
 /// requests than a SpanLog holds, the fastest of the slow requests are dropped.
-RequestTrace trace_requests(const Scenario& scenario, const NotableRequests& chosen,
+RequestTrace trace_requests(const Scenario& scenario, const NotableRequests& requests_to_record,
                             const std::function<void(const RunProgress&)>& progress = {});
 
 /// A segment of a request's latency, with what the request was waiting for.

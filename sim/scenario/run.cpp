@@ -295,7 +295,7 @@ class Run {
 
 namespace {
 
-RunResult run_study(const Scenario& scenario, const RunOptions& options) {
+RunResult run_lab_study(const Scenario& scenario, const RunOptions& options) {
   const auto begun = std::chrono::steady_clock::now();
   StudyInput input{.seed = scenario.seed, .threads = options.threads};
   if (options.progress) {
@@ -328,13 +328,14 @@ RunResult run_study(const Scenario& scenario, const RunOptions& options) {
 
 }  // namespace
 
-std::unique_ptr<Workload> build_scenario_workload(const Scenario& e) {
-  const WorkloadInput input{.seed = e.seed,
-                            .duration = e.duration,
-                            .operations = e.system().operations,
-                            .zones = e.cluster.topology.regions * e.cluster.topology.zones,
-                            .hash_of_name = e.store().placement().hash_of_name};
-  return e.store().workload(e.workload().build(input), input);
+std::unique_ptr<Workload> build_scenario_workload(const Scenario& scenario) {
+  const WorkloadInput input{
+      .seed = scenario.seed,
+      .duration = scenario.duration,
+      .operations = scenario.system().operations,
+      .zones = scenario.cluster.topology.regions * scenario.cluster.topology.zones,
+      .hash_of_name = scenario.store().placement().hash_of_name};
+  return scenario.store().workload(scenario.workload().build(input), input);
 }
 
 std::vector<NodeProgress> RunProgress::nodes() const {
@@ -353,14 +354,15 @@ std::vector<NodeProgress> RunProgress::nodes() const {
 namespace {
 
 /// Whether a run could exceed its event budget, assuming an upper bound on events per request.
-bool may_exceed_event_budget(const Scenario& e, const Workload& workload) {
+bool may_exceed_event_budget(const Scenario& scenario, const Workload& workload) {
   constexpr double kMaxEventsPerRequest = 1e4;
   // Closed-loop runs cannot be sampled, so their cost matters only if /detail sets an explicit
   // budget.
   if (workload.closed_loop_clients() > 0) {
-    return e.detail != Fields::kAuto && e.detail != Fields::kAll;
+    return scenario.detail != Fields::kAuto && scenario.detail != Fields::kAll;
   }
-  return workload.expected_until(kStart + e.duration) * kMaxEventsPerRequest > e.max_events();
+  return workload.expected_until(kStart + scenario.duration) * kMaxEventsPerRequest >
+         scenario.max_events();
 }
 
 }  // namespace
@@ -386,7 +388,7 @@ std::vector<double> predicted_load_imbalances(Scenario& scenario, std::uint32_t 
 }
 
 RunResult run_scenario(const Scenario& scenario, const RunOptions& options) {
-  if (scenario.study() != nullptr) return run_study(scenario, options);
+  if (scenario.study() != nullptr) return run_lab_study(scenario, options);
   std::unique_ptr<Workload> workload = build_scenario_workload(scenario);
   try {
     FullRunCost whole;

@@ -52,7 +52,7 @@ struct RunOptions {
   std::function<void(const RunProgress&)> progress{};
   bool tables{false};      ///< whether to produce the CSV tables in RunResult::tables
   std::size_t threads{1};  ///< how many threads a study may use
-  /// Whether a study may measure wall-clock times; false if concurrent runs would distort them.
+  /// Whether a lab study may measure wall-clock times; false if concurrent runs would distort them.
   bool timed{true};
   RunObserver* observer{};  ///< watches the run of a system; may be null
   /// Whether to compute the random-hash baselines of load imbalance. They take up to 40 ms, as long
@@ -76,7 +76,7 @@ struct RunResult {
   std::uint64_t events{};
   std::uint64_t requests{};
   double wall_s{};
-  /// A study's named wall-clock measurements, in nanoseconds per item.
+  /// A lab study's named wall-clock measurements, in nanoseconds per item.
   std::vector<std::pair<std::string, double>> measured{};
   std::vector<CsvTable> tables{};
   /// For a sampled run, as JSON: the number of samples and, per metric, the relative half-width of

@@ -35,14 +35,14 @@ constexpr double kBuildSecondsPerNode = 6e-5;
 constexpr double kBuildSecondsPerPartition = 4e-7;
 
 /// The memory that a run allocates at startup, by component.
-std::vector<MemoryUse> startup_memory_uses(const Scenario& e, const Workload& workload,
+std::vector<MemoryUse> startup_memory_uses(const Scenario& scenario, const Workload& workload,
                                            const SystemSize& size) {
   std::vector<MemoryUse> all = size.memory;
   const double clients = workload.closed_loop_clients();
   all.push_back({"/workload/arrivals/clients", readable_count(clients) + " clients",
                  clients * (kBytesPerClient + kBytesPerQueuedRequest)});
-  all.push_back({"/cluster/nodes", readable_count(e.cluster.nodes) + " nodes",
-                 e.cluster.nodes * kBytesPerSimulatedNode});
+  all.push_back({"/cluster/nodes", readable_count(scenario.cluster.nodes) + " nodes",
+                 scenario.cluster.nodes * kBytesPerSimulatedNode});
   return all;
 }
 
@@ -61,99 +61,102 @@ void require_enough_memory(const std::vector<MemoryUse>& uses) {
                                readable_bytes(largest.bytes), readable_bytes(*left)));
 }
 
-double write_request_fraction(const Scenario& e, const Workload& workload) {
+double write_request_fraction(const Scenario& scenario, const Workload& workload) {
   const std::vector<double> shares = workload.operation_shares();
   double writes = 0;
   for (std::size_t op = 0; op < shares.size(); ++op) {
-    const Access access = e.system().operations[op].access;
+    const Access access = scenario.system().operations[op].access;
     if (access == Access::write || access == Access::read_and_write) writes += shares[op];
   }
   return writes;
 }
 
 /// The request rate in excess of the nodes' combined capacity for one resource.
-double excess_request_rate(const Pilot& t, const NodeWork& work) {
+double excess_request_rate(const Pilot& pilot, const NodeWork& work) {
   return work.mean_busy_ns_per_request() > 0
-             ? std::max(0.0, t.rate - 1e9 / work.mean_busy_ns_per_request())
+             ? std::max(0.0, pilot.rate - 1e9 / work.mean_busy_ns_per_request())
              : 0;
 }
 
 /// Mean number of attempts per unanswered request. Retries after the end of the run don't count.
-double attempts_per_unserved_request(const Scenario& e) {
+double attempts_per_unserved_request(const Scenario& scenario) {
   double all = 0;
-  for (std::uint32_t i = 0; i <= e.clients.retries; ++i) {
-    all += std::max(0.0, 1 - i * seconds(e.clients.timeout) / seconds(e.duration));
+  for (std::uint32_t i = 0; i <= scenario.clients.retries; ++i) {
+    all += std::max(0.0, 1 - i * seconds(scenario.clients.timeout) / seconds(scenario.duration));
   }
   return all;
 }
 
 }  // namespace
 
-FullRunCost full_run_cost(const Scenario& e, const Pilot& t) {
-  const double unserved = excess_request_rate(t, t.servers);
-  const double each = (t.rate - unserved) * t.events_of_request +
-                      unserved * attempts_per_unserved_request(e) * kEventsPerUnservedAttempt;
-  return {.events = each * seconds(e.duration),
-          .requests = t.rate * seconds(e.duration),
-          .carried_per_s = t.max_throughput()};
+FullRunCost full_run_cost(const Scenario& scenario, const Pilot& pilot) {
+  const double unserved = excess_request_rate(pilot, pilot.servers);
+  const double each =
+      (pilot.rate - unserved) * pilot.events_of_request +
+      unserved * attempts_per_unserved_request(scenario) * kEventsPerUnservedAttempt;
+  return {.events = each * seconds(scenario.duration),
+          .requests = pilot.rate * seconds(scenario.duration),
+          .carried_per_s = pilot.max_throughput()};
 }
 
-RunEstimate estimate_run_cost(const Scenario& e) {
-  if (e.study() != nullptr) return {};
-  return estimate_run_cost(e, *build_scenario_workload(e));
+RunEstimate estimate_run_cost(const Scenario& scenario) {
+  if (scenario.study() != nullptr) return {};
+  return estimate_run_cost(scenario, *build_scenario_workload(scenario));
 }
 
-RunEstimate estimate_run_cost(const Scenario& e, Workload& workload) {
-  if (e.study() != nullptr) return {};
+RunEstimate estimate_run_cost(const Scenario& scenario, Workload& workload) {
+  if (scenario.study() != nullptr) return {};
   RunEstimate r;
-  const SystemSize size = e.store().size(e.cluster, workload, e.duration);
-  r.memory = startup_memory_uses(e, workload, size);
+  const SystemSize size = scenario.store().size(scenario.cluster, workload, scenario.duration);
+  r.memory = startup_memory_uses(scenario, workload, size);
   require_enough_memory(r.memory);
-  if (e.cluster.nodes <= kMaxPilotNodes && size.partitions <= kMaxPilotPartitions) {
+  if (scenario.cluster.nodes <= kMaxPilotNodes && size.partitions <= kMaxPilotPartitions) {
     try {
-      r.pilot = run_pilot(e, workload);
+      r.pilot = run_pilot(scenario, workload);
     } catch (const std::bad_alloc&) {
-      throw RunError(out_of_memory_message(e, workload));
+      throw RunError(out_of_memory_message(scenario, workload));
     }
   } else {
     r.pilot.rate = workload.mean_rate().per_second;
     r.pilot.events_of_request = kEventsPerTypicalRequest;
     r.pilot.build_s =
-        e.cluster.nodes * kBuildSecondsPerNode + size.partitions * kBuildSecondsPerPartition;
+        scenario.cluster.nodes * kBuildSecondsPerNode + size.partitions * kBuildSecondsPerPartition;
     r.pilot.each_event_s = kSecondsPerEvent;
   }
   const Pilot& t = r.pilot;
-  const double run_s = seconds(e.duration);
+  const double run_s = seconds(scenario.duration);
   r.mean_utilisation = t.mean_utilization();
 
-  r.whole = full_run_cost(e, t);
+  r.whole = full_run_cost(scenario, t);
   r.requests = r.whole.requests;
   r.events = r.whole.events;
-  SamplePlan plan = plan_samples(e, workload, r.whole, kFirstPassSamples);
+  SamplePlan plan = plan_samples(scenario, workload, r.whole, kFirstPassSamples);
   r.why_whole = std::move(plan.why_whole);
-  if (!plan.samples.empty()) r.overload = predict_overload(e, workload, t.max_throughput());
+  if (!plan.samples.empty()) r.overload = predict_overload(scenario, workload, t.max_throughput());
   const double simulated = simulated_event_share(workload, r.whole, plan, r.overload.requests);
   r.events *= simulated;
   r.requests *= simulated;
   const double unsent = excess_request_rate(t, t.interfaces);
   // A third of a request's events are these messages; the rest are the jobs and the replies.
   const double messages =
-      unsent * run_s * attempts_per_unserved_request(e) * t.events_of_request / 3;
+      unsent * run_s * attempts_per_unserved_request(scenario) * t.events_of_request / 3;
   // Network interfaces reject nothing, so even an overloaded cluster sends all these messages.
   r.events = std::max(r.events, messages * simulated);
   r.takes_s = t.build_s + r.events * t.each_event_s;
   r.reference_s = kRunOverheadSeconds + r.events * kSecondsPerEvent;
 
   const double written =
-      std::min(r.requests * write_request_fraction(e, workload), workload.key_count()) +
-      (e.has_static_cluster() ? 0 : size.log_records * simulated);
+      std::min(r.requests * write_request_fraction(scenario, workload), workload.key_count()) +
+      (scenario.has_static_cluster() ? 0 : size.log_records * simulated);
   r.memory.push_back({"/workload/keys/count", readable_count(written) + " written keys",
                       written * kBytesPerWrittenKey});
-  const double max_wait_s = std::min(run_s, seconds(e.clients.timeout) * (e.clients.retries + 1.0));
+  const double max_wait_s =
+      std::min(run_s, seconds(scenario.clients.timeout) * (scenario.clients.retries + 1.0));
   // Node queues are bounded; the queues of network interfaces are not.
-  const double waiting = std::min(excess_request_rate(t, t.servers) * max_wait_s,
-                                  double{1} * e.cluster.nodes * e.cluster.node.queue) +
-                         unsent * max_wait_s;
+  const double waiting =
+      std::min(excess_request_rate(t, t.servers) * max_wait_s,
+               double{1} * scenario.cluster.nodes * scenario.cluster.node.queue) +
+      unsent * max_wait_s;
   r.memory.push_back(
       {"/workload/arrivals/rate", readable_count(waiting) + " waiting requests",
        waiting * (kBytesPerQueuedRequest + t.events_of_request * kBytesPerPendingEvent)});
@@ -161,9 +164,9 @@ RunEstimate estimate_run_cost(const Scenario& e, Workload& workload) {
                       readable_count(messages) + " messages queued at network interfaces",
                       messages * kBytesPerQueuedMessage});
   const double flows =
-      size.flows * static_cast<double>(std::ranges::count_if(e.events, [](const EventConfig& c) {
-        return c.add_nodes || !c.remove.empty();
-      }));
+      size.flows *
+      static_cast<double>(std::ranges::count_if(
+          scenario.events, [](const EventConfig& c) { return c.add_nodes || !c.remove.empty(); }));
   r.memory.push_back({"/store/placement",
                       "migrations between " + readable_count(flows) + " pairs of nodes",
                       flows * kBytesPerMigrationFlow});
@@ -182,9 +185,9 @@ double run_overhead_s(Scenario e, const RunOptions& options) {
   return cpu_seconds() - begun;
 }
 
-std::string out_of_memory_message(const Scenario& e, const Workload& workload) {
-  const std::vector<MemoryUse> uses =
-      startup_memory_uses(e, workload, e.store().size(e.cluster, workload, e.duration));
+std::string out_of_memory_message(const Scenario& scenario, const Workload& workload) {
+  const std::vector<MemoryUse> uses = startup_memory_uses(
+      scenario, workload, scenario.store().size(scenario.cluster, workload, scenario.duration));
   const MemoryUse& largest = *std::ranges::max_element(uses, {}, &MemoryUse::bytes);
   // Memory freed by the failed run stays with the process, so used memory counts as available.
   const bool known = largest.bytes > (memory_left_bytes().value_or(0) + memory_used_bytes()) / 2;

@@ -31,34 +31,36 @@ constexpr double kTargetSamplingError = 0.03;
 // Another pass is worthwhile only if it multiplies the number of samples by at least this factor.
 constexpr double kMinPassGrowth = 1.3;
 
-Duration longest_mean_service_time(const Scenario& e) {
-  const ServiceConfig& s = e.cluster.node.service;
+Duration longest_mean_service_time(const Scenario& scenario) {
+  const ServiceConfig& s = scenario.cluster.node.service;
   return std::max({s.coordinate.mean(), s.get.mean(), s.put.mean()});
 }
 
-Duration sample_lead_in(const Scenario& e, const SampleRules& rules) {
-  return std::max(std::clamp(longest_mean_service_time(e) * kLeadServiceTimes, kMinSampleLead,
-                             SamplePlan::kMaxLead),
+Duration sample_warmup_duration(const Scenario& scenario, const SampleRules& rules) {
+  return std::max(std::clamp(longest_mean_service_time(scenario) * kLeadServiceTimes,
+                             kMinSampleLead, SamplePlan::kMaxLead),
                   rules.effects_last * 3 / 2);
 }
 
-Duration planned_sample_length(const Scenario& e, const Workload& workload,
+Duration planned_sample_length(const Scenario& scenario, const Workload& workload,
                                const SampleRules& rules) {
-  const double rate = workload.expected_until(kStart + e.duration) / seconds(e.duration);
+  const double rate =
+      workload.expected_until(kStart + scenario.duration) / seconds(scenario.duration);
   const double min_requests =
-      e.cluster.autoscaling.on ? kRequestsPerAutoscaledSample : kRequestsPerSample;
+      scenario.cluster.autoscaling.on ? kRequestsPerAutoscaledSample : kRequestsPerSample;
   const double needed = rate > 0 ? min_requests / rate : 0;
-  const Duration length =
-      std::max(sample_lead_in(e, rules) * 5 / 2, Duration{static_cast<std::int64_t>(needed * 1e9)});
+  const Duration length = std::max(sample_warmup_duration(scenario, rules) * 5 / 2,
+                                   Duration{static_cast<std::int64_t>(needed * 1e9)});
   if (rules.rhythm == Duration{0}) return length;
   return (length + rules.rhythm - Duration{1}) / rules.rhythm * rules.rhythm;
 }
 
 /// How long a fault's effects last after it ends: failure detection plus client retries. If this is
 /// too short, the sampler extends the sample.
-Duration fault_recovery_time(const Scenario& e) {
-  const std::int64_t attempts = std::int64_t{e.clients.retries} + 1;
-  return std::max<Duration>(5s, 2 * (e.cluster.failure_detection + e.clients.timeout * attempts));
+Duration fault_recovery_time(const Scenario& scenario) {
+  const std::int64_t attempts = std::int64_t{scenario.clients.retries} + 1;
+  return std::max<Duration>(
+      5s, 2 * (scenario.cluster.failure_detection + scenario.clients.timeout * attempts));
 }
 
 /// Whether nodes may miss writes in this event.
@@ -88,18 +90,18 @@ Duration event_end_time(const EventConfig& event, const std::vector<EventConfig>
 
 /// The sorted, disjoint time spans that cover all cluster events and faults, with lead-in and
 /// recovery.
-std::vector<TimeSpan> incident_spans(const Scenario& e, Duration lead, Duration length) {
+std::vector<TimeSpan> incident_spans(const Scenario& scenario, Duration lead, Duration length) {
   std::vector<TimeSpan> all;
-  for (const EventConfig& event : e.events) {
-    all.push_back({kStart + event.at, kStart + event_end_time(event, e.events)});
+  for (const EventConfig& event : scenario.events) {
+    all.push_back({kStart + event.at, kStart + event_end_time(event, scenario.events)});
   }
-  for (const TimeSpan& fault :
-       random_fault_intervals(e.cluster, e.events, e.faults, e.seed, e.duration)) {
+  for (const TimeSpan& fault : random_fault_intervals(
+           scenario.cluster, scenario.events, scenario.faults, scenario.seed, scenario.duration)) {
     all.push_back(fault);
   }
   std::ranges::sort(all, {}, &TimeSpan::from);
-  const Time end = kStart + e.duration;
-  const Duration tail = fault_recovery_time(e);
+  const Time end = kStart + scenario.duration;
+  const Duration tail = fault_recovery_time(scenario);
   std::vector<TimeSpan> merged;
   for (const TimeSpan& s : all) {
     const Time from = std::max(kStart, s.from - lead);
@@ -197,17 +199,17 @@ void spread_samples_over_span(TimeSpan in, std::size_t samples, const SampleDens
 }
 
 /// Throws UsageError for an overload that takes more events than /detail allows.
-void reject_overload_beyond_budget(const Scenario& e, const Workload& workload,
-                                   const FullRunCost& whole) {
-  const bool nodes_differ = e.cluster.autoscaling.on || !e.cluster.classes.empty() ||
-                            std::ranges::any_of(e.events, [](const EventConfig& c) {
+void reject_overload_beyond_budget(const Scenario& scenario, const Workload& workload,
+                                   const FullRunCost& full_cost) {
+  const bool nodes_differ = scenario.cluster.autoscaling.on || !scenario.cluster.classes.empty() ||
+                            std::ranges::any_of(scenario.events, [](const EventConfig& c) {
                               return c.add_nodes || !c.resize.empty();
                             });
   if (nodes_differ) return;
-  const OverloadedCluster cluster{.carried_per_s = whole.carried_per_s,
-                                  .events_of_request = whole.events / whole.requests,
-                                  .most_events = e.max_events()};
-  const LoadCurve curve{workload, e.duration};
+  const OverloadedCluster cluster{.carried_per_s = full_cost.carried_per_s,
+                                  .events_of_request = full_cost.events / full_cost.requests,
+                                  .most_events = scenario.max_events()};
+  const LoadCurve curve{workload, scenario.duration};
   const std::optional<Overload> first = curve.next_period_above_rate(cluster.carried_per_s, kStart);
   const bool lasts = first && first->requests * cluster.events_of_request > cluster.most_events;
   if (lasts) throw UsageError(overload_budget_error(*first, cluster));
@@ -215,81 +217,85 @@ void reject_overload_beyond_budget(const Scenario& e, const Workload& workload,
 
 }  // namespace
 
-SampleRules sample_rules(const Scenario& e, const Workload& workload) {
-  const bool faults = !e.faults.empty() || std::ranges::any_of(e.events, &may_cause_missed_writes);
-  SampleRules rules = e.store().sample_rules(faults);
+SampleRules sample_rules(const Scenario& scenario, const Workload& workload) {
+  const bool faults =
+      !scenario.faults.empty() || std::ranges::any_of(scenario.events, &may_cause_missed_writes);
+  SampleRules rules = scenario.store().sample_rules(faults);
   const auto also = [&](bool needs_all, std::string_view why) {
     if (needs_all && rules.needs_all.empty()) rules.needs_all = why;
   };
   also(true, workload.needs_every_request());
-  also(e.cluster.node.storage.has_disk && faults,
+  also(scenario.cluster.node.storage.has_disk && faults,
        "a crashed node restarts with a cold cache, which warms up slowly (/cluster/node/memory)");
-  also(e.cluster.node.storage.has_disk && workload.popularity().groups.empty(),
+  also(scenario.cluster.node.storage.has_disk && workload.popularity().groups.empty(),
        "the cache contents follow changing key popularity (/cluster/node/memory)");
-  also(e.clients.hedge.on && e.clients.hedge.cancel,
+  also(scenario.clients.hedge.on && scenario.clients.hedge.cancel,
        "hedged requests cancel each other (/clients/hedge)");
   return rules;
 }
 
-double estimated_events_in_samples(const Workload& workload, const FullRunCost& whole,
+double estimated_events_in_samples(const Workload& workload, const FullRunCost& full_cost,
                                    const SamplePlan& plan) {
   double requests = 0;
   for (const PlannedSample& s : plan.samples) {
     requests += expected_requests_in(workload, std::max(kStart, s.from - plan.lead), s.to);
   }
-  return whole.requests > 0 ? requests / whole.requests * whole.events : 0;
+  return full_cost.requests > 0 ? requests / full_cost.requests * full_cost.events : 0;
 }
 
-double simulated_event_share(const Workload& workload, const FullRunCost& whole,
-                             const SamplePlan& plan, double in_overloads) {
+double simulated_event_share(const Workload& workload, const FullRunCost& full_cost,
+                             const SamplePlan& plan, double overload_requests) {
   if (plan.samples.empty()) return 1;
-  const double once = estimated_events_in_samples(workload, whole, plan) +
-                      in_overloads / whole.requests * whole.events;
+  const double once = estimated_events_in_samples(workload, full_cost, plan) +
+                      overload_requests / full_cost.requests * full_cost.events;
   // A second pass is often needed, unless the first has used up the event budget. With the default
   // budget, an overload may exceed it.
   const double passes = std::min(2 * once, plan.most_events);
-  return std::min(1.0, (plan.may_fail ? passes : std::max(once, passes)) / whole.events);
+  return std::min(1.0, (plan.may_fail ? passes : std::max(once, passes)) / full_cost.events);
 }
 
-SamplePlan plan_samples(const Scenario& e, const Workload& workload, const FullRunCost& whole,
-                        std::size_t samples) {
+SamplePlan plan_samples(const Scenario& scenario, const Workload& workload,
+                        const FullRunCost& full_cost, std::size_t samples) {
   SamplePlan plan;
-  if (whole.events <= e.max_events()) return plan;
+  if (full_cost.events <= scenario.max_events()) return plan;
   const auto refuse = [&](const std::string& why) {
-    if (e.detail != Fields::kAuto) {
+    if (scenario.detail != Fields::kAuto) {
       throw UsageError("/detail",
                        fmt::format("a run of {} events cannot be sampled, since {}",
-                                   readable_count(whole.events), why),
+                                   readable_count(full_cost.events), why),
                        "\"all\", or a shorter /duration");
     }
     plan.why_whole = why;
   };
-  const SampleRules rules = sample_rules(e, workload);
+  const SampleRules rules = sample_rules(scenario, workload);
   if (!rules.needs_all.empty()) {
     refuse(rules.needs_all);
     return plan;
   }
-  plan.lead = sample_lead_in(e, rules);
-  plan.length = planned_sample_length(e, workload, rules);
-  plan.service = longest_mean_service_time(e);
-  plan.may_fail = e.detail != Fields::kAuto;
-  const double each = whole.events / whole.requests;
-  const std::vector<TimeSpan> events = incident_spans(e, plan.lead, plan.length);
+  plan.lead = sample_warmup_duration(scenario, rules);
+  plan.length = planned_sample_length(scenario, workload, rules);
+  plan.service = longest_mean_service_time(scenario);
+  plan.may_fail = scenario.detail != Fields::kAuto;
+  const double each = full_cost.events / full_cost.requests;
+  const std::vector<TimeSpan> events = incident_spans(scenario, plan.lead, plan.length);
   const double incident_events = expected_requests_in(workload, events) * each;
   // The default event budget is raised to cover the samples for faults.
-  plan.most_events = std::max(
-      e.max_events(), plan.may_fail ? 0 : std::ceil(incident_events / kMaxIncidentBudgetShare));
+  plan.most_events =
+      std::max(scenario.max_events(),
+               plan.may_fail ? 0 : std::ceil(incident_events / kMaxIncidentBudgetShare));
   if (incident_events > kMaxIncidentBudgetShare * plan.most_events) {
     refuse(fmt::format("events and faults alone take {}", readable_count(incident_events)));
     return plan;
   }
   // The predicted overload is uncertain (cache hit rates, for example, show only in the run), so it
   // rejects the run only if the user set an explicit budget.
-  if (e.detail != Fields::kAuto) reject_overload_beyond_budget(e, workload, whole);
-  const double rate = workload.expected_until(kStart + e.duration) / seconds(e.duration);
+  if (scenario.detail != Fields::kAuto)
+    reject_overload_beyond_budget(scenario, workload, full_cost);
+  const double rate =
+      workload.expected_until(kStart + scenario.duration) / seconds(scenario.duration);
   const double events_per_sample = rate * seconds(plan.lead + plan.length) * each;
   const double max_samples = (0.9 * plan.most_events - incident_events) / events_per_sample;
-  if (max_samples < kMinPlannedSamples && e.detail == Fields::kAuto) {
+  if (max_samples < kMinPlannedSamples && scenario.detail == Fields::kAuto) {
     refuse(fmt::format("{} events are too few for samples of {}", readable_count(plan.most_events),
                        readable_us(seconds(plan.length) * 1e6)));
     return plan;
@@ -305,19 +311,20 @@ SamplePlan plan_samples(const Scenario& e, const Workload& workload, const FullR
   }
   samples = std::min(samples, static_cast<std::size_t>(max_samples));
   if (static_cast<double>(samples) * events_per_sample + incident_events >
-      kMaxSampledShare * whole.events) {
+      kMaxSampledShare * full_cost.events) {
     samples = static_cast<std::size_t>(
-        std::max(kMaxSampledShare * whole.events - incident_events, 0.0) / events_per_sample);
+        std::max(kMaxSampledShare * full_cost.events - incident_events, 0.0) / events_per_sample);
   }
   if (samples < kMinPlannedSamples / 2) {
     plan.why_whole = "samples and their lead-ins would cost nearly as much as the full run";
     return plan;
   }
 
-  const SampleDensity density{workload, e.duration};
-  const Time end = kStart + e.duration;
+  const SampleDensity density{workload, scenario.duration};
+  const Time end = kStart + scenario.duration;
   // A warm-up too short for its own sample is covered by the run's first sample.
-  const Time measured = e.warmup < plan.lead + plan.length ? kStart : kStart + e.warmup;
+  const Time measured =
+      scenario.warmup < plan.lead + plan.length ? kStart : kStart + scenario.warmup;
   const auto add_quiet_span = [&](Time from, Time to) {
     // Split at the end of the warm-up, so that no sample represents both warm-up and measured time.
     for (const TimeSpan part :
@@ -350,11 +357,13 @@ SamplePlan plan_samples(const Scenario& e, const Workload& workload, const FullR
   return plan;
 }
 
-std::size_t next_pass_sample_count(const SamplePlan& plan, double error, double affordable) {
-  if (plan.samples.empty() || error <= kTargetSamplingError) return 0;
+std::size_t next_pass_sample_count(const SamplePlan& plan, double max_relative_error,
+                                   double budget_in_passes) {
+  if (plan.samples.empty() || max_relative_error <= kTargetSamplingError) return 0;
   // The error shrinks with the square root of the number of samples. 20% extra is a safety margin.
-  const double needed = 1.2 * (error / kTargetSamplingError) * (error / kTargetSamplingError);
-  const double times = std::min(needed, 0.9 * affordable);
+  const double needed = 1.2 * (max_relative_error / kTargetSamplingError) *
+                        (max_relative_error / kTargetSamplingError);
+  const double times = std::min(needed, 0.9 * budget_in_passes);
   if (times < kMinPassGrowth) return 0;
   return static_cast<std::size_t>(times * static_cast<double>(plan.samples.size()));
 }

@@ -50,15 +50,15 @@ struct FullRunCost {
 };
 
 /// The system's sampling constraints, plus those of the workload, the storage and the clients.
-SampleRules sample_rules(const Scenario& e, const Workload& workload);
+SampleRules sample_rules(const Scenario& scenario, const Workload& workload);
 
 /// Estimated number of events in a plan's samples, including their lead-ins.
-double estimated_events_in_samples(const Workload& workload, const FullRunCost& whole,
+double estimated_events_in_samples(const Workload& workload, const FullRunCost& full_cost,
                                    const SamplePlan& plan);
-/// Estimates the share of a full run's events that this plan simulates. `in_overloads` is the
+/// Estimates the share of a full run's events that this plan simulates. `overload_requests` is the
 /// number of requests in overloads, which are simulated in full.
-double simulated_event_share(const Workload& workload, const FullRunCost& whole,
-                             const SamplePlan& plan, double in_overloads);
+double simulated_event_share(const Workload& workload, const FullRunCost& full_cost,
+                             const SamplePlan& plan, double overload_requests);
 
 /// Minimum number of samples in a sampled run; fewer give no reliable error estimate.
 inline constexpr std::size_t kMinPlannedSamples = 20;
@@ -68,13 +68,15 @@ inline constexpr std::size_t kFirstPassSamples = 100;
 /// Plans about `samples` samples, or fewer if the event budget (/detail) requires it. Samples are
 /// denser where the load changes. Cluster events and faults are covered by samples from start to
 /// recovery. Throws UsageError if an explicit budget is too small or cannot be met.
-SamplePlan plan_samples(const Scenario& e, const Workload& workload, const FullRunCost& whole,
-                        std::size_t samples);
+SamplePlan plan_samples(const Scenario& scenario, const Workload& workload,
+                        const FullRunCost& full_cost, std::size_t samples);
 
-/// The number of samples for the next pass, after a pass whose largest relative error was `error`.
-/// Returns 0 if the error is small enough, or if another pass could not have many more samples.
-/// `affordable` is the remaining event budget as a multiple of this pass's events.
-std::size_t next_pass_sample_count(const SamplePlan& plan, double error, double affordable);
+/// The number of samples for the next pass, after a pass whose largest relative error was
+/// `max_relative_error`. Returns 0 if the error is small enough, or if another pass could not have
+/// many more samples. `budget_in_passes` is the remaining event budget as a multiple of this pass's
+/// events.
+std::size_t next_pass_sample_count(const SamplePlan& plan, double max_relative_error,
+                                   double budget_in_passes);
 
 // Compatibility aliases.
 using WholeRun = FullRunCost;
@@ -84,9 +86,9 @@ inline constexpr auto kUsualSamples = kFirstPassSamples;
 inline std::size_t samples_needed(const SamplePlan& plan, double error, double affordable) {
   return next_pass_sample_count(plan, error, affordable);
 }
-inline double events_in_samples(const Workload& workload, const FullRunCost& whole,
+inline double events_in_samples(const Workload& workload, const FullRunCost& full_cost,
                                 const SamplePlan& plan) {
-  return estimated_events_in_samples(workload, whole, plan);
+  return estimated_events_in_samples(workload, full_cost, plan);
 }
 
 }  // namespace shardsim

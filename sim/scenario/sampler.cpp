@@ -86,7 +86,7 @@ Process Sampler::run_sample_schedule() {
     }
   }
   for (;;) {
-    if (parts_.recorder.in_flight() == 0) close_drained_sample();
+    if (parts_.recorder.in_flight() == 0) close_sample_after_requests_drain();
     if (simulation().now() >= end_) co_return;
     co_await simulation().until(
         std::min(next_counter_update_time(parts_.recorder, simulation().now(), step_), end_));
@@ -98,11 +98,12 @@ Task<bool> Sampler::skip_time_until(Time begin) {
   for (;;) {
     const Time now = simulation().now();
     if (parts_.recorder.in_flight() == 0) {
-      close_drained_sample();
+      close_sample_after_requests_drain();
       detect_cluster_changes();
       sample_.overloaded = predictor_.has_lead_in_started(now);
       if (!sample_.overloaded && now >= begin) co_return true;
-      if (sample_.overloaded || now >= std::min(next_after_change_, sample_start_before_join())) {
+      if (sample_.overloaded ||
+          now >= std::min(next_after_change_, sample_start_before_next_node_join())) {
         // A sample from before a cluster change must not represent the time after it.
         if (last_ && changed_ >= last_->sample.span.to && changed_ > now - 2 * step_) {
           weight_last_sample(now);
@@ -110,7 +111,7 @@ Task<bool> Sampler::skip_time_until(Time begin) {
         co_return false;
       }
     }
-    const Time next = std::min(begin, sample_start_before_join());
+    const Time next = std::min(begin, sample_start_before_next_node_join());
     co_await simulation().until(
         now < next ? std::min(next_counter_update_time(parts_.recorder, now, step_), next)
                    : now + kDrainPollInterval);
@@ -140,7 +141,7 @@ Task<bool> Sampler::simulate_sample(PlannedSample planned, Duration lead) {
   enter_state(State::sampling);
   parts_.recorder.begin_sample(std::max(from, std::min(measured_from_, to)), to);
   sample_.busy_before_ns = total_node_busy_ns();
-  sample_.busy_at_begin = member_busy_ns();
+  sample_.busy_at_begin = busy_ns_per_member_node();
   // Extrapolate from the end of a long sample, when its cluster events are over.
   reference_ = {std::max(from, to - plan_.length), to};
   co_await simulation().until(reference_.from);
@@ -150,7 +151,7 @@ Task<bool> Sampler::simulate_sample(PlannedSample planned, Duration lead) {
     // Planned samples may slightly exceed the event budget, but extensions may not.
     if (plan_.may_fail && sample_.overloaded) check_overload_fits_budget();
     if (plan_.may_fail && remaining_event_budget() < 0) throw_budget_exhausted();
-    if (sample_.overloaded) snapshot_counts();
+    if (sample_.overloaded) snapshot_operation_counters();
     reference_ = {to, std::min(end_, to + std::max<Duration>(plan_.length, kCounterUpdateStep))};
     to = reference_.to;
     parts_.recorder.prolong_sample(to);
@@ -158,16 +159,16 @@ Task<bool> Sampler::simulate_sample(PlannedSample planned, Duration lead) {
     send_requests_until(to);
     co_await simulation().until(to);
   }
-  if (sample_.overloaded) snapshot_counts();
+  if (sample_.overloaded) snapshot_operation_counters();
   load_.end_sample(shared_load_counters());
   node_load_.end_sample(node_load_counters());
   sample_.busy_ns = total_node_busy_ns() - sample_.busy_before_ns;
-  update_predictions();
+  update_overload_predictions();
   enter_state(State::draining);
   co_return true;
 }
 
-void Sampler::snapshot_counts() {
+void Sampler::snapshot_operation_counters() {
   Samples::Snapshot& look = sample_.looks.emplace_back();
   for (std::size_t i = 0; i < parts_.recorder.operations(); ++i) {
     look.push_back(
@@ -178,7 +179,7 @@ void Sampler::snapshot_counts() {
 void Sampler::begin_reference_window() {
   load_.begin_sample(shared_load_counters());
   node_load_.begin_sample(node_load_counters());
-  busy_at_reference_ = member_busy_ns();
+  busy_at_reference_ = busy_ns_per_member_node();
 }
 
 void Sampler::send_requests_until(Time end) {
@@ -231,7 +232,7 @@ bool Sampler::is_overload_ongoing() const {
 }
 
 double Sampler::max_utilization_since(Time from, const NodeWork::Busy& before) const {
-  const NodeWork::Busy busy = member_busy_ns();
+  const NodeWork::Busy busy = busy_ns_per_member_node();
   if (busy.size() != before.size()) return 1;
   double max_busy = 0;
   for (std::size_t i = 0; i < busy.size(); ++i) max_busy = std::max(max_busy, busy[i] - before[i]);
@@ -240,7 +241,7 @@ double Sampler::max_utilization_since(Time from, const NodeWork::Busy& before) c
 
 // Unplanned samples.
 
-Time Sampler::sample_start_before_join() const {
+Time Sampler::sample_start_before_next_node_join() const {
   const Time now = parts_.simulation.now();
   const Time join = parts_.incidents.next_join_time(now);
   if (join == kNever) return kNever;
@@ -261,7 +262,7 @@ void Sampler::detect_cluster_changes() {
   next_after_change_ = now;
 }
 
-void Sampler::update_predictions() {
+void Sampler::update_overload_predictions() {
   const Time now = simulation().now();
   const std::optional<Overload> overload =
       sample_.overloaded ? predictor_.next_overload() : std::nullopt;
@@ -279,7 +280,7 @@ void Sampler::update_predictions() {
     predictor_.reset_work();
   }
   const double requests = predictor_.expected_requests_between(span.from, span.to);
-  NodeWork::Busy busy = member_busy_ns();
+  NodeWork::Busy busy = busy_ns_per_member_node();
   work_correction_ = 1;
   // Migration work would inflate the estimate of work per request.
   const bool moved = moving_ || changed_ > span.from;
@@ -367,7 +368,7 @@ void Sampler::extrapolate_counters() {
   node_load_.extrapolate(node_load_counters(), skipped_load_factor() * work_correction_);
 }
 
-NodeWork::Busy Sampler::member_busy_ns() const {
+NodeWork::Busy Sampler::busy_ns_per_member_node() const {
   NodeWork::Busy all;
   const StorageShared* storage = parts_.cluster.storage();
   for (std::uint32_t i = 0; i < parts_.cluster.size(); ++i) {
@@ -407,7 +408,7 @@ void Sampler::begin_measurement() {
   sample_.busy_before_ns = total_node_busy_ns();
 }
 
-void Sampler::close_drained_sample() {
+void Sampler::close_sample_after_requests_drain() {
   if (state_ != State::draining) return;
   enter_state(State::resting);
   if (StorageShared* storage = parts_.cluster.storage()) storage->pause_compaction();
@@ -440,7 +441,7 @@ void Sampler::end_last_sample() {
   if (state_ == State::draining && sample_.span.to >= end_) {
     sample_.busy_ns = total_node_busy_ns() - sample_.busy_before_ns;
   }
-  close_drained_sample();
+  close_sample_after_requests_drain();
   if (last_) weight_last_sample(end_);
 }
 

@@ -108,7 +108,7 @@ class Sampler {
   /// Snapshots all load counters at the start of the reference window.
   void begin_reference_window();
   /// Appends the current request counts to the sample's snapshots.
-  void snapshot_counts();
+  void snapshot_operation_counters();
   /// Whether the sample may end: no recovery, overload, failures or backlog would carry over into a
   /// later sample.
   bool can_end_sample();
@@ -121,12 +121,12 @@ class Sampler {
   /// Start time for a sample that ends just as the currently booting nodes join; kNever if none is
   /// booting or it is too late. An autoscaler starts nodes because the load has risen, so latency
   /// peaks just before they join.
-  Time sample_start_before_join() const;
+  Time sample_start_before_next_node_join() const;
   /// Schedules a sample if membership or migration state has changed since the last call.
   void detect_cluster_changes();
   /// Updates the work per request from the reference window, then predicts the next overload and
   /// schedules the next follow-up sample.
-  void update_predictions();
+  void update_overload_predictions();
 
   // Event budget.
   /// Mean number of simulator events per request so far.
@@ -142,11 +142,11 @@ class Sampler {
   void extrapolate_counters();
   /// Per live member: its busy time per core, or its disk's busy time per queue slot if that is
   /// larger.
-  NodeWork::Busy member_busy_ns() const;
+  NodeWork::Busy busy_ns_per_member_node() const;
   double total_node_busy_ns() const;
   /// Expected requests since the end of the reference window, divided by those within it.
   double skipped_load_factor() const;
-  void close_drained_sample();
+  void close_sample_after_requests_drain();
   /// Records the last sample, weighted to represent the time up to `until`.
   void weight_last_sample(Time until);
   SimulatedPart simulated_request_share_between(Time from, Time to) const;

@@ -144,39 +144,39 @@ void Scenario::describe_system(Fields& f) {
 
 namespace {
 
-void add_objections_as_errors(const std::vector<std::string>& objections,
-                              std::vector<Problem>& errors) {
+void add_validation_messages_as_errors(const std::vector<std::string>& objections,
+                                       std::vector<Problem>& errors) {
   for (const std::string& text : objections) errors.push_back(parse_objection(text));
 }
 
 /// Adds an error for each configured fault that the system does not model.
-void add_unmodeled_faults(const Scenario& s, std::vector<Problem>& errors) {
-  const std::string why{s.store().unmodelled().cuts};
+void add_unmodeled_faults(const Scenario& scenario, std::vector<Problem>& errors) {
+  const std::string why{scenario.store().unmodelled().cuts};
   if (why.empty()) return;
   const auto refuse = [&](bool present, std::string_view list, std::size_t i,
                           std::string_view key) {
     if (present) errors.push_back({.setting = fmt::format("/{}/{}/{}", list, i, key), .what = why});
   };
-  for (std::size_t i = 0; i < s.events.size(); ++i) {
-    refuse(!s.events[i].cut_off.empty(), "events", i, "cut_off");
-    refuse(s.events[i].has_partition, "events", i, "partition");
+  for (std::size_t i = 0; i < scenario.events.size(); ++i) {
+    refuse(!scenario.events[i].cut_off.empty(), "events", i, "cut_off");
+    refuse(scenario.events[i].has_partition, "events", i, "partition");
   }
-  for (std::size_t i = 0; i < s.faults.size(); ++i) {
-    refuse(s.faults[i].what == RandomFault::cut_off, "faults", i, "what");
+  for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
+    refuse(scenario.faults[i].what == RandomFault::cut_off, "faults", i, "what");
   }
 }
 
 /// Adds an error for each event that leaves fewer nodes than the replication factor.
-void add_removals_below_replication_factor(const Scenario& s, std::vector<Problem>& errors) {
-  std::vector<std::size_t> order(s.events.size());
+void add_removals_below_replication_factor(const Scenario& scenario, std::vector<Problem>& errors) {
+  std::vector<std::size_t> order(scenario.events.size());
   for (std::size_t i = 0; i < order.size(); ++i) order[i] = i;
-  std::ranges::stable_sort(order, {}, [&](std::size_t i) { return s.events[i].at; });
-  const std::size_t replicas = s.store().replicas();
-  std::size_t members = s.cluster.nodes;
+  std::ranges::stable_sort(order, {}, [&](std::size_t i) { return scenario.events[i].at; });
+  const std::size_t replicas = scenario.store().replicas();
+  std::size_t members = scenario.cluster.nodes;
   for (const std::size_t i : order) {
     const std::size_t before = members;
-    members += s.events[i].add_nodes.value_or(0);
-    members -= std::min(members, s.events[i].remove.size());
+    members += scenario.events[i].add_nodes.value_or(0);
+    members -= std::min(members, scenario.events[i].remove.size());
     if (members == 0 || members >= replicas || before < replicas) continue;
     errors.push_back(
         {.setting = fmt::format("/events/{}/remove", i),
@@ -188,19 +188,19 @@ void add_removals_below_replication_factor(const Scenario& s, std::vector<Proble
 }
 
 /// Adds an error for each setting that conflicts with autoscaling.
-void add_autoscaling_conflicts(const Scenario& s, std::vector<Problem>& errors) {
-  const AutoscalingConfig& a = s.cluster.autoscaling;
+void add_autoscaling_conflicts(const Scenario& scenario, std::vector<Problem>& errors) {
+  const AutoscalingConfig& a = scenario.cluster.autoscaling;
   if (!a.on) return;
-  if (s.cluster.nodes < a.min_nodes || s.cluster.nodes > a.max_nodes) {
+  if (scenario.cluster.nodes < a.min_nodes || scenario.cluster.nodes > a.max_nodes) {
     errors.push_back(
         {.setting = "/cluster/nodes",
          .what = fmt::format(
              "the initial {} is outside the autoscaling range of {} to {} (/cluster/autoscaling)",
-             s.cluster.nodes, a.min_nodes, a.max_nodes),
+             scenario.cluster.nodes, a.min_nodes, a.max_nodes),
          .instead = "a number in that range"});
   }
-  for (std::size_t i = 0; i < s.events.size(); ++i) {
-    const EventConfig& e = s.events[i];
+  for (std::size_t i = 0; i < scenario.events.size(); ++i) {
+    const EventConfig& e = scenario.events[i];
     if (!e.add_nodes && e.remove.empty()) continue;
     errors.push_back(
         {.setting = fmt::format("/events/{}/{}", i, e.add_nodes ? "add_nodes" : "remove"),
@@ -218,14 +218,15 @@ double Scenario::max_events() const {
 
 std::vector<Problem> Scenario::problems() const {
   std::vector<Problem> errors;
-  add_objections_as_errors(is_study() ? study_->objections() : store_->objections(cluster), errors);
+  add_validation_messages_as_errors(is_study() ? study_->objections() : store_->objections(cluster),
+                                    errors);
   if (is_study()) return errors;
   if (errors.empty()) {
     // Check again with the nodes that join later. They belong to no class of nodes, so only the
     // number of nodes without a class grows.
     ClusterConfig grown = cluster;
     for (const EventConfig& e : events) grown.nodes += e.add_nodes.value_or(0);
-    add_objections_as_errors(store_->objections(grown), errors);
+    add_validation_messages_as_errors(store_->objections(grown), errors);
     for (Problem& p : errors) p.what += " (once the nodes that /events adds have joined)";
   }
   add_autoscaling_conflicts(*this, errors);

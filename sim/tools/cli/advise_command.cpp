@@ -21,14 +21,16 @@ struct AdviseArguments : SearchArguments {
   std::optional<double> budget;
 
   AdviseArguments() : SearchArguments(10) {}
-  void add_options(CLI::App& c) {
-    add_config_argument(c, config, "A config, a result file or a built-in scenario");
-    add_objective_option(c, objective, "errors below 0.1% and 30% headroom");
-    add_overrides(c, set, seed);
-    c.add_option("--write", write, "Where to write the best config [results/NAME_advised.json]")
+  void add_options(CLI::App& command) {
+    add_config_argument(command, config, "A config, a result file or a built-in scenario");
+    add_objective_option(command, objective, "errors below 0.1% and 30% headroom");
+    add_overrides(command, set, seed);
+    command
+        .add_option("--write", write, "Where to write the best config [results/NAME_advised.json]")
         ->type_name("PATH");
-    add_budget_option(c, budget, "Stop after this many simulated requests [about half a minute]");
-    add_search_options(c, "Seeds for the final comparison [10]");
+    add_budget_option(command, budget,
+                      "Stop after this many simulated requests [about half a minute]");
+    add_search_options(command, "Seeds for the final comparison [10]");
   }
 
   std::string rerun_arguments_text() const {
@@ -39,25 +41,26 @@ struct AdviseArguments : SearchArguments {
   }
 };
 
-int advise_on_config(const Session& session, const AdviseArguments& a) {
+int advise_on_config(const Session& session, const AdviseArguments& arguments) {
   const Terminal& t = session.terminal;
-  const ConfigFile config = load_config(resolve_config_path(a.config, &t),
-                                        {.set = a.set, .seed = a.seed}, session.registries);
-  AdviseOptions options{.objective = chosen_objective(a.objective, config),
-                        .seeds = a.seeds,
-                        .jobs = a.jobs,
-                        .budget = a.budget.value_or(0)};
+  const ConfigFile config =
+      load_config(resolve_config_path(arguments.config, &t),
+                  {.set = arguments.set, .seed = arguments.seed}, session.registries);
+  AdviseOptions options{.objective = chosen_objective(arguments.objective, config),
+                        .seeds = arguments.seeds,
+                        .jobs = arguments.jobs,
+                        .budget = arguments.budget.value_or(0)};
   const std::filesystem::path path =
-      a.write.empty() ? std::filesystem::path{"results"} / (config.name + "_advised.json")
-                      : std::filesystem::path{a.write};
+      arguments.write.empty() ? std::filesystem::path{"results"} / (config.name + "_advised.json")
+                              : std::filesystem::path{arguments.write};
   check_writable(path);
-  const Verbosity level = verbosity_of(a.quiet, a.verbose);
+  const Verbosity level = verbosity_of(arguments.quiet, arguments.verbose);
   // If stdout is for programs, the log goes to stderr.
-  std::ostream& log_stream = a.json || t.tables != TableFormat::text ? t.err : t.out;
+  std::ostream& log_stream = arguments.json || t.tables != TableFormat::text ? t.err : t.out;
   Terminal screen = t;
   screen.tables = TableFormat::text;
   AdviceLog log{config};
-  ProgressBar progress{t, a.quiet};
+  ProgressBar progress{t, arguments.quiet};
   const GracefulInterrupt signal;
   options.progress = [&](double share) { progress.show(share, 0); };
   options.tried = [&](const Advice& so_far, const RemedyTrial& trial, bool best) {
@@ -71,17 +74,18 @@ int advise_on_config(const Session& session, const AdviseArguments& a) {
     tell(t, "stopped before the first run finished; there is no result");
     return signal.status();
   }
-  if (!a.quiet) log_stream << "\n";
+  if (!arguments.quiet) log_stream << "\n";
   std::string file;
-  if (advice.best != advice.as_it_is || a.json || !a.write.empty()) {
-    const std::vector<std::string>& slo = a.objective.empty() ? config.objective : a.objective;
+  if (advice.best != advice.as_it_is || arguments.json || !arguments.write.empty()) {
+    const std::vector<std::string>& slo =
+        arguments.objective.empty() ? config.objective : arguments.objective;
     write_atomically(path, format_recommended_config(config, advice, path, slo));
     file = path.string();
   }
-  if (a.json) {
+  if (arguments.json) {
     t.out << advice_json(config, advice, file);
   } else {
-    print(session, advice_document(config, advice, a.rerun_arguments_text(), file), level);
+    print(session, advice_document(config, advice, arguments.rerun_arguments_text(), file), level);
   }
   return signal.status();
 }

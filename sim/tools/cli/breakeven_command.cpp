@@ -26,38 +26,42 @@ struct BreakevenArguments : SearchArguments {
   std::string out;
 
   BreakevenArguments() : SearchArguments(5) {}
-  void add_options(CLI::App& c) {
-    add_config_argument(c, config, "A config or built-in scenario that sweeps designs");
-    c.add_option("--over", over, "The setting and its range; give two for a map of the best design")
+  void add_options(CLI::App& command) {
+    add_config_argument(command, config, "A config or built-in scenario that sweeps designs");
+    command
+        .add_option("--over", over,
+                    "The setting and its range; give two for a map of the best design")
         ->required()
         ->type_name("KEY=FROM..TO")
         ->expected(1, 2)
         ->allow_extra_args(false);
-    c.add_option("--metric", metric, "The metric to compare by [the config's first, or else p99]")
+    command
+        .add_option("--metric", metric,
+                    "The metric to compare by [the config's first, or else p99]")
         ->type_name("NAME");
-    add_overrides(c, set, seed);
-    add_report_option(c, out);
-    add_search_options(c, "Seeds per design and value [5]");
+    add_overrides(command, set, seed);
+    add_report_option(command, out);
+    add_search_options(command, "Seeds per design and value [5]");
   }
 };
 
 /// Parses --over, such as "cluster.nodes=5..100".
-BreakevenOptions parse_over_option(const std::string& over) {
+BreakevenOptions parse_over_option(const std::string& option_text) {
   const std::string malformed = fmt::format(
       "--over: \"{}\" must be a setting and a range, such as workload.mix.scan=0.01..0.5 or "
       "clients.timeout=5ms..1s",
-      over);
-  const std::size_t equals = over.find('=');
-  const std::size_t dots = over.find("..", equals);
+      option_text);
+  const std::size_t equals = option_text.find('=');
+  const std::size_t dots = option_text.find("..", equals);
   if (equals == 0 || dots == std::string::npos) throw UsageError(malformed);
-  std::string setting = over.substr(0, equals);
+  std::string setting = option_text.substr(0, equals);
   if (setting[0] != '/') {
     std::ranges::replace(setting, '.', '/');
     setting.insert(0, "/");
   }
   const auto from =
-      parse_any_quantity(option_value(over.substr(equals + 1, dots - equals - 1), "--over"));
-  const auto to = parse_any_quantity(option_value(over.substr(dots + 2), "--over"));
+      parse_any_quantity(option_value(option_text.substr(equals + 1, dots - equals - 1), "--over"));
+  const auto to = parse_any_quantity(option_value(option_text.substr(dots + 2), "--over"));
   if (!from || !to || (from->time != to->time && from->value != 0)) throw UsageError(malformed);
   if (from->value >= to->value) {
     throw UsageError(
@@ -66,14 +70,14 @@ BreakevenOptions parse_over_option(const std::string& over) {
   return {.setting = setting, .from = from->value, .to = to->value, .time = to->time, .metric = {}};
 }
 
-int find_breakeven(const Session& session, const BreakevenArguments& a) {
-  BreakevenOptions options = parse_over_option(a.over[0]);
-  options.seeds = a.seeds;
-  options.jobs = a.jobs;
-  const std::string path = resolve_config_path(a.config, &session.terminal);
+int find_breakeven(const Session& session, const BreakevenArguments& arguments) {
+  BreakevenOptions options = parse_over_option(arguments.over[0]);
+  options.seeds = arguments.seeds;
+  options.jobs = arguments.jobs;
+  const std::string path = resolve_config_path(arguments.config, &session.terminal);
   const auto load = [&](std::vector<std::string> set) {
-    set.insert(set.begin(), a.set.begin(), a.set.end());
-    return load_config(path, {.set = std::move(set), .seed = a.seed}, session.registries);
+    set.insert(set.begin(), arguments.set.begin(), arguments.set.end());
+    return load_config(path, {.set = std::move(set), .seed = arguments.seed}, session.registries);
   };
   ConfigFile config = load({});
   if (config.first->study() != nullptr) {
@@ -82,22 +86,24 @@ int find_breakeven(const Session& session, const BreakevenArguments& a) {
   }
   config.objective.clear();  // the SLO does not choose the default metric
   const std::vector<std::string> named = config.requested_metrics();
-  options.metric = !a.metric.empty() ? resolve_metric_pointer(a.metric)
-                   : named.empty()   ? kP99
-                                     : named[0];
-  if (!a.out.empty()) check_writable(a.out);
-  ProgressBar progress{session.terminal, a.quiet};
+  options.metric = !arguments.metric.empty() ? resolve_metric_pointer(arguments.metric)
+                   : named.empty()           ? kP99
+                                             : named[0];
+  if (!arguments.out.empty()) check_writable(arguments.out);
+  ProgressBar progress{session.terminal, arguments.quiet};
   options.progress = [&](double share) { progress.show(share, 0); };
   const BreakevenMap map =
       breakeven_map(load, options,
-                    a.over.size() > 1 ? std::optional{parse_over_option(a.over[1])} : std::nullopt);
+                    arguments.over.size() > 1 ? std::optional{parse_over_option(arguments.over[1])}
+                                              : std::nullopt);
   progress.clear();
-  if (!a.out.empty())
-    write_atomically(a.out, format_search_report_file(breakeven_report(config, map)));
-  if (a.json) {
+  if (!arguments.out.empty())
+    write_atomically(arguments.out, format_search_report_file(breakeven_report(config, map)));
+  if (arguments.json) {
     session.terminal.out << json_text(breakeven_json(map), 1) << "\n";
   } else {
-    print(session, breakeven_document(config, map), verbosity_of(a.quiet, a.verbose));
+    print(session, breakeven_document(config, map),
+          verbosity_of(arguments.quiet, arguments.verbose));
   }
   return kGood;
 }

@@ -27,16 +27,19 @@ struct CapacityArguments : SearchArguments {
   std::string out;
 
   CapacityArguments() : SearchArguments(5) {}
-  void add_options(CLI::App& c) {
-    add_config_argument(c, config, "A config, a result file or a built-in scenario");
-    add_objective_option(c, objective, "no saturated node, network interface, disk or consumer");
-    c.add_option("--rate", rate, "Find the fewest nodes that sustain this rate, such as 40k/s")
+  void add_options(CLI::App& command) {
+    add_config_argument(command, config, "A config, a result file or a built-in scenario");
+    add_objective_option(command, objective,
+                         "no saturated node, network interface, disk or consumer");
+    command
+        .add_option("--rate", rate, "Find the fewest nodes that sustain this rate, such as 40k/s")
         ->type_name("RATE");
-    c.add_option("--spare", spare, "Assume a permanent worst-case failure of N nodes or a zone")
+    command
+        .add_option("--spare", spare, "Assume a permanent worst-case failure of N nodes or a zone")
         ->type_name("N|zone");
-    add_overrides(c, set, seed);
-    add_report_option(c, out);
-    add_search_options(c, "Seeds per design [5]");
+    add_overrides(command, set, seed);
+    add_report_option(command, out);
+    add_search_options(command, "Seeds per design [5]");
   }
 };
 
@@ -59,24 +62,25 @@ std::optional<Rate> parse_target_rate(const std::string& option) {
   return rate.value;
 }
 
-int find_capacity(const Session& session, const CapacityArguments& a) {
-  const ConfigFile config = load_config(resolve_config_path(a.config, &session.terminal),
-                                        {.set = a.set, .seed = a.seed}, session.registries);
-  CapacityOptions options{.rate = parse_target_rate(a.rate),
-                          .seeds = a.seeds,
-                          .jobs = a.jobs,
-                          .spare = parse_spare_option(a.spare),
-                          .explain = !a.quiet || a.json};
-  options.objective = chosen_objective(a.objective, config);
-  if (!a.out.empty()) {
+int find_capacity(const Session& session, const CapacityArguments& arguments) {
+  const ConfigFile config =
+      load_config(resolve_config_path(arguments.config, &session.terminal),
+                  {.set = arguments.set, .seed = arguments.seed}, session.registries);
+  CapacityOptions options{.rate = parse_target_rate(arguments.rate),
+                          .seeds = arguments.seeds,
+                          .jobs = arguments.jobs,
+                          .spare = parse_spare_option(arguments.spare),
+                          .explain = !arguments.quiet || arguments.json};
+  options.objective = chosen_objective(arguments.objective, config);
+  if (!arguments.out.empty()) {
     if (options.rate || options.spare.any()) {
       throw UsageError("--out: the chart is for the configured cluster; remove --rate and --spare");
     }
-    check_writable(a.out);
+    check_writable(arguments.out);
   }
-  ProgressBar progress{session.terminal, a.quiet};
+  ProgressBar progress{session.terminal, arguments.quiet};
   options.progress = [&](double share) { progress.show(share, 0); };
-  if (!a.quiet) {
+  if (!arguments.quiet) {
     options.tell = [&](const std::string& line) {
       progress.clear();
       tell(session.terminal, line);
@@ -84,19 +88,19 @@ int find_capacity(const Session& session, const CapacityArguments& a) {
   }
   const Capacities found = capacities(config, options);
   const Document doc = capacity_document(config, found, options);
-  if (!a.out.empty()) {
-    write_atomically(
-        a.out, format_search_report_file({{"name", config.name},
-                                          {"question", "What is the max throughput?"},
-                                          {"answer", as_sentences(doc.summary_lines())},
-                                          {"load", load_curves_json(config, found, options)}}));
+  if (!arguments.out.empty()) {
+    write_atomically(arguments.out, format_search_report_file(
+                                        {{"name", config.name},
+                                         {"question", "What is the max throughput?"},
+                                         {"answer", as_sentences(doc.summary_lines())},
+                                         {"load", load_curves_json(config, found, options)}}));
   }
   progress.clear();
-  if (a.json) {
+  if (arguments.json) {
     session.terminal.out << json_text(capacity_json(config, found, options, doc.summary_lines()), 1)
                          << "\n";
   } else {
-    print(session, doc, verbosity_of(a.quiet, a.verbose));
+    print(session, doc, verbosity_of(arguments.quiet, arguments.verbose));
   }
   const auto has_limit = [](const SustainedLoad& c) { return c.error.empty(); };
   return std::ranges::all_of(found.points, has_limit) ? kGood : kExpectFailed;

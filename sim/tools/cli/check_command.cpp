@@ -23,55 +23,56 @@ struct CheckArguments {
   bool json{false};
   bool quiet{false};
 
-  void add_options(CLI::App& c) {
-    c.add_option("configs", configs, "Config files, result files or names of built-in scenarios")
+  void add_options(CLI::App& command) {
+    command
+        .add_option("configs", configs, "Config files, result files or names of built-in scenarios")
         ->required()
         ->type_name("");
-    add_overrides(c, set, seed);
-    c.add_flag("--strict", strict, "Treat warnings as errors");
-    c.add_flag("--resolved", resolved, "Show the value of every setting and its origin");
-    c.add_flag("--json", json, "Print the findings as JSON");
-    c.add_flag("-q,--quiet", quiet, "Print only errors and warnings");
+    add_overrides(command, set, seed);
+    command.add_flag("--strict", strict, "Treat warnings as errors");
+    command.add_flag("--resolved", resolved, "Show the value of every setting and its origin");
+    command.add_flag("--json", json, "Print the findings as JSON");
+    command.add_flag("-q,--quiet", quiet, "Print only errors and warnings");
   }
 };
 
-ConfigCheck check_config_argument(const Session& session, const CheckArguments& a,
+ConfigCheck check_config_argument(const Session& session, const CheckArguments& arguments,
                                   const std::string& file) {
   ConfigCheck check{file};
   try {
-    const ConfigFile config =
-        load_config(resolve_config_path(file, &session.terminal),
-                    {.set = a.set, .seed = a.seed, .built_in = is_built_in_scenario_name(file)},
-                    session.registries);
+    const ConfigFile config = load_config(
+        resolve_config_path(file, &session.terminal),
+        {.set = arguments.set, .seed = arguments.seed, .built_in = is_built_in_scenario_name(file)},
+        session.registries);
     check_config(config, check);
-    if (a.resolved && !a.json) print(session, resolved_settings_document(config));
+    if (arguments.resolved && !arguments.json) print(session, resolved_settings_document(config));
   } catch (const UsageError& e) {
     for (const Problem& p : e.problems()) check.findings.push_back({p});
   } catch (const RunError& e) {
     check.findings.push_back({e.problem()});
   }
   for (ConfigWarning& f : check.findings) {
-    if (a.strict && f.kind == Problem::Kind::warning) f.kind = Problem::Kind::error;
+    if (arguments.strict && f.kind == Problem::Kind::warning) f.kind = Problem::Kind::error;
   }
   return check;
 }
 
-int check_configs(const Session& session, const CheckArguments& a) {
+int check_configs(const Session& session, const CheckArguments& arguments) {
   int status = kGood;
   nlohmann::ordered_json all = nlohmann::ordered_json::array();
-  for (const std::string& file : a.configs) {
-    const ConfigCheck check = check_config_argument(session, a, file);
+  for (const std::string& file : arguments.configs) {
+    const ConfigCheck check = check_config_argument(session, arguments, file);
     const bool valid = check.count(Problem::Kind::error) == 0;
     if (!valid) status = kBadUsage;
     all.push_back(check_json(check));
-    if (a.json) continue;
+    if (arguments.json) continue;
     for (const ConfigWarning& f : check.findings) {
-      if (a.quiet && severity_name(f) == "note") continue;
+      if (arguments.quiet && severity_name(f) == "note") continue;
       tell(session.terminal, fmt::format("{}: {}", severity_name(f), finding_text(f)));
     }
-    if (valid) print(session, check_document(check), verbosity_of(a.quiet));
+    if (valid) print(session, check_document(check), verbosity_of(arguments.quiet));
   }
-  if (a.json) session.terminal.out << json_text(all, 2) << "\n";
+  if (arguments.json) session.terminal.out << json_text(all, 2) << "\n";
   return status;
 }
 

@@ -32,25 +32,29 @@ struct CompareArguments {
   bool quiet{false};
   bool verbose{false};
 
-  void add_options(CLI::App& c) {
-    c.add_option("results", results,
-                 "Result files, sweep folders or configs (which run first); the first is the "
-                 "baseline. Or one of these and a table or log of real measurements")
+  void add_options(CLI::App& command) {
+    command
+        .add_option("results", results,
+                    "Result files, sweep folders or configs (which run first); the first is the "
+                    "baseline. Or one of these and a table or log of real measurements")
         ->required()
         ->type_name("");
-    c.add_option("--baseline", baseline, "Use this result as the baseline")->type_name("PATH");
-    c.add_option("--fail-if", fail_if,
-                 "Exit with status 3 if a metric changes beyond a limit, such as 'ops.get.p99 > "
-                 "+5%'; repeatable")
+    command.add_option("--baseline", baseline, "Use this result as the baseline")
+        ->type_name("PATH");
+    command
+        .add_option("--fail-if", fail_if,
+                    "Exit with status 3 if a metric changes beyond a limit, such as 'ops.get.p99 > "
+                    "+5%'; repeatable")
         ->type_name("TEXT")
         ->allow_extra_args(false);
-    c.add_flag("--force", force, "Compare even if the workloads differ or a result was edited");
-    c.add_option("-o,--out", out, "With measurements: write a data file for `report`")
+    command.add_flag("--force", force,
+                     "Compare even if the workloads differ or a result was edited");
+    command.add_option("-o,--out", out, "With measurements: write a data file for `report`")
         ->type_name("FILE");
-    add_format_option(c);
-    c.add_flag("--json", json, "Print JSON instead of a table");
-    c.add_flag("-q,--quiet", quiet, "Print only the summary");
-    add_verbose_option(c, verbose);
+    add_format_option(command);
+    command.add_flag("--json", json, "Print JSON instead of a table");
+    command.add_flag("-q,--quiet", quiet, "Print only the summary");
+    add_verbose_option(command, verbose);
   }
 };
 
@@ -76,56 +80,58 @@ std::string obtain_result_path(const Session& session, const std::string& given,
   return a.out;
 }
 
-int compare_to_measurements(const Session& session, const CompareArguments& a,
+int compare_to_measurements(const Session& session, const CompareArguments& arguments,
                             const std::string& result, const std::string& measured) {
-  if (!a.fail_if.empty()) throw UsageError("--fail-if: applies to results, not to measurements");
+  if (!arguments.fail_if.empty())
+    throw UsageError("--fail-if: applies to results, not to measurements");
   const MeasuredComparison c =
       compare_with_measurements(obtain_result_path(session, result, 1), measured);
-  if (!a.out.empty()) {
+  if (!arguments.out.empty()) {
     if (c.curves.empty()) {
       throw UsageError(fmt::format(
           "--out: the chart shows latency over load, but {} has no load for any operation of {}; "
           "add a column with requests/s, or leave out --out",
           measured, c.result));
     }
-    write_atomically(
-        a.out, measured_report_file(c.curves, std::filesystem::path{measured}.stem().string()));
+    write_atomically(arguments.out, measured_report_file(
+                                        c.curves, std::filesystem::path{measured}.stem().string()));
   }
-  if (a.json) {
+  if (arguments.json) {
     session.terminal.out << json_text(measured_json(c), 1) << "\n";
   } else {
-    print(session, measured_document(c, a.out), verbosity_of(a.quiet, a.verbose));
+    print(session, measured_document(c, arguments.out),
+          verbosity_of(arguments.quiet, arguments.verbose));
   }
   return kGood;
 }
 
-int compare_results(const Session& session, const CompareArguments& a) {
-  std::vector<std::string> all = a.results;
-  if (!a.baseline.empty()) all.insert(all.begin(), a.baseline);
+int compare_results(const Session& session, const CompareArguments& arguments) {
+  std::vector<std::string> all = arguments.results;
+  if (!arguments.baseline.empty()) all.insert(all.begin(), arguments.baseline);
   if (all.size() < 2) throw UsageError("compare: give at least two results, or one and --baseline");
   if (all.size() == 2 && may_be_measurement_file(all[0])) std::swap(all[0], all[1]);
   if (all.size() == 2 && may_be_measurement_file(all[1])) {
-    return compare_to_measurements(session, a, all[0], all[1]);
+    return compare_to_measurements(session, arguments, all[0], all[1]);
   }
-  if (!a.out.empty()) {
+  if (!arguments.out.empty()) {
     throw UsageError("--out: applies only to measurements; `report` draws results side by side");
   }
   std::vector<ChangeLimit> limits;
-  for (const std::string& text : a.fail_if) limits.push_back(parse_change_limit(text));
+  for (const std::string& text : arguments.fail_if) limits.push_back(parse_change_limit(text));
   for (std::size_t i = 0; i < all.size(); ++i) all[i] = obtain_result_path(session, all[i], i + 1);
   const std::vector<ComparedResult> compared =
-      compare_with_first(all, limits, a.force, session.registries);
+      compare_with_first(all, limits, arguments.force, session.registries);
   // A changed default alters the workload, so it is reported even where settings are not listed.
   for (const ComparedResult& c : compared) {
     for (const std::string& setting : c.settings) {
-      if (!a.json && setting.ends_with(kChangedDefaultMark))
+      if (!arguments.json && setting.ends_with(kChangedDefaultMark))
         tell(session.terminal, "note: " + setting);
     }
   }
-  if (a.json) {
+  if (arguments.json) {
     session.terminal.out << json_text(comparison_json(compared), 1) << "\n";
   } else {
-    print(session, comparison_document(compared), verbosity_of(a.quiet, a.verbose));
+    print(session, comparison_document(compared), verbosity_of(arguments.quiet, arguments.verbose));
   }
   return std::ranges::any_of(compared, &ComparedResult::fails) ? kExpectFailed : kGood;
 }

@@ -18,23 +18,23 @@ struct ExplainArguments {
   std::vector<std::string> words;
   bool json{false};
 
-  void add_options(CLI::App& c) {
-    c.add_option("name", words, "A name from configs or results, or words to search for")
+  void add_options(CLI::App& command) {
+    command.add_option("name", words, "A name from configs or results, or words to search for")
         ->required()
         ->type_name("");
-    c.add_flag("--json", json, "Print JSON");
+    command.add_flag("--json", json, "Print JSON");
   }
 };
 
-int explain_name(const Session& session, const ExplainArguments& a) {
-  const std::string query = fmt::format("{}", fmt::join(a.words, " "));
+int explain_name(const Session& session, const ExplainArguments& arguments) {
+  const std::string query = fmt::format("{}", fmt::join(arguments.words, " "));
   const Explainer explainer{session.registries};
   const std::vector<Explanation> found = explainer.explain(query);
   if (found.empty()) {
     throw UsageError(fmt::format("explain: nothing matches \"{}\"; shardsim list shows names{}",
                                  query, did_you_mean(query, explainer.names())));
   }
-  if (a.json) {
+  if (arguments.json) {
     session.terminal.out << json_text(explain_json(found), 2) << "\n";
   } else {
     print(session, explain_document(found));

@@ -34,41 +34,50 @@ struct FitArguments {
   bool costs{false};
   bool writes{false};
 
-  void add_options(CLI::App& c) {
-    c.add_option(
-         "file", files,
-         "A table or JSON file with timestamps and keys, an access log, a key list, a follower "
-         "graph or a video catalog; or one or more files with measurements of your database")
+  void add_options(CLI::App& command) {
+    command
+        .add_option(
+            "file", files,
+            "A table or JSON file with timestamps and keys, an access log, a key list, a follower "
+            "graph or a video catalog; or one or more files with measurements of your database")
         ->required()
         ->type_name("");
-    c.add_option("-o,--out", out, "The config to write [the file's name with .json, here]")
+    command.add_option("-o,--out", out, "The config to write [the file's name with .json, here]")
         ->type_name("PATH");
-    c.add_flag("--overwrite", overwrite, "Replace an existing config");
-    c.add_option("--system", system, "The system to model, such as orders [detected]")
+    command.add_flag("--overwrite", overwrite, "Replace an existing config");
+    command.add_option("--system", system, "The system to model, such as orders [detected]")
         ->type_name("NAME");
-    c.add_option("--time", columns.time, "The timestamp column")->type_name("COLUMN");
-    c.add_option("--key", columns.key, "The key column")->type_name("COLUMN");
-    c.add_option("--size", columns.size, "The column with value sizes in bytes")
+    command.add_option("--time", columns.time, "The timestamp column")->type_name("COLUMN");
+    command.add_option("--key", columns.key, "The key column")->type_name("COLUMN");
+    command.add_option("--size", columns.size, "The column with value sizes in bytes")
         ->type_name("COLUMN");
-    c.add_option("--operation", columns.operation, "The operation column")->type_name("COLUMN");
-    c.add_option("--order-id", columns.order_id,
-                 "The column by which line items are merged into orders, or none")
+    command.add_option("--operation", columns.operation, "The operation column")
         ->type_name("COLUMN");
-    c.add_option("--nodes", nodes, "Cluster size [6]")->type_name("N");
-    c.add_option("--rate", rate,
-                 "Peak request rate [the file's own, or more if that leaves nodes idle]")
+    command
+        .add_option("--order-id", columns.order_id,
+                    "The column by which line items are merged into orders, or none")
+        ->type_name("COLUMN");
+    command.add_option("--nodes", nodes, "Cluster size [6]")->type_name("N");
+    command
+        .add_option("--rate", rate,
+                    "Peak request rate [the file's own, or more if that leaves nodes idle]")
         ->type_name("RATE");
-    c.add_option("--whole", whole,
-                 "Compress the file's whole time span to this length, instead of running its peak")
+    command
+        .add_option(
+            "--whole", whole,
+            "Compress the file's whole time span to this length, instead of running its peak")
         ->type_name("DURATION");
-    c.add_flag("--replay", replay, "Replay the rows instead of drawing requests");
-    c.add_flag("--names", names, "Keep the names of the hottest keys in the config [anonymized]");
-    c.add_flag("-q,--quiet", quiet, "Print only what was written");
-    c.add_flag("--costs", costs,
-               "Calibrate request costs even if the file has keys [only if it has none]");
-    c.add_option("--latency", latency, "The latency column, for --costs")->type_name("COLUMN");
-    c.add_option("--cores", cores, "Cores available to the measured server [1]")->type_name("N");
-    c.add_flag("--writes", writes, "Count measured requests of unknown type as writes");
+    command.add_flag("--replay", replay, "Replay the rows instead of drawing requests");
+    command.add_flag("--names", names,
+                     "Keep the names of the hottest keys in the config [anonymized]");
+    command.add_flag("-q,--quiet", quiet, "Print only what was written");
+    command.add_flag("--costs", costs,
+                     "Calibrate request costs even if the file has keys [only if it has none]");
+    command.add_option("--latency", latency, "The latency column, for --costs")
+        ->type_name("COLUMN");
+    command.add_option("--cores", cores, "Cores available to the measured server [1]")
+        ->type_name("N");
+    command.add_flag("--writes", writes, "Count measured requests of unknown type as writes");
   }
 };
 
@@ -90,63 +99,72 @@ std::string default_config_path(const std::string& file) {
 }
 
 /// The path of the config to write. Throws UsageError if it must not be replaced.
-std::string checked_config_path(const FitArguments& a) {
-  std::string config = a.out.empty() ? default_config_path(a.files[0]) : a.out;
-  for (const std::string& file : a.files) protect_input_file(std::filesystem::path{file});
+std::string checked_config_path(const FitArguments& arguments) {
+  std::string config =
+      arguments.out.empty() ? default_config_path(arguments.files[0]) : arguments.out;
+  for (const std::string& file : arguments.files) protect_input_file(std::filesystem::path{file});
   check_writable(config);
-  if (!a.overwrite && std::filesystem::exists(config)) {
+  if (!arguments.overwrite && std::filesystem::exists(config)) {
     throw UsageError(
         fmt::format("{}: the file exists; --overwrite replaces it, and -o names another", config));
   }
   return config;
 }
 
-bool should_calibrate_costs(const FitArguments& a) {
-  if (a.costs || a.writes || !a.latency.empty() || a.files.size() > 1) return true;
-  return a.system.empty() && a.columns.key.empty() && !a.replay && is_measurement(a.files[0]);
+bool should_calibrate_costs(const FitArguments& arguments) {
+  if (arguments.costs || arguments.writes || !arguments.latency.empty() ||
+      arguments.files.size() > 1)
+    return true;
+  return arguments.system.empty() && arguments.columns.key.empty() && !arguments.replay &&
+         is_measurement(arguments.files[0]);
 }
 
-int fit_measurements(const Session& session, const FitArguments& a) {
-  if (a.cores == 0) throw UsageError("--cores: must be above 0");
+int fit_measurements(const Session& session, const FitArguments& arguments) {
+  if (arguments.cores == 0) throw UsageError("--cores: must be above 0");
   // Assigned one by one: g++ 12 mishandles exceptions within a braced initializer.
-  CostChoices choices{.cores = a.cores, .quiet = a.quiet};
-  choices.config = checked_config_path(a);
-  choices.rate = parse_positive_option(a.rate, "--rate", &parse_rate);
-  choices.measured = {.files = a.files,
-                      .time = a.columns.time,
-                      .latency = a.latency,
-                      .size = a.columns.size,
-                      .operation = a.columns.operation,
-                      .writes = a.writes,
-                      .cores = a.cores};
-  print(session, write_calibrated_config(choices, session.registries), verbosity_of(a.quiet));
+  CostChoices choices{.cores = arguments.cores, .quiet = arguments.quiet};
+  choices.config = checked_config_path(arguments);
+  choices.rate = parse_positive_option(arguments.rate, "--rate", &parse_rate);
+  choices.measured = {.files = arguments.files,
+                      .time = arguments.columns.time,
+                      .latency = arguments.latency,
+                      .size = arguments.columns.size,
+                      .operation = arguments.columns.operation,
+                      .writes = arguments.writes,
+                      .cores = arguments.cores};
+  print(session, write_calibrated_config(choices, session.registries),
+        verbosity_of(arguments.quiet));
   return kGood;
 }
 
-int fit_config_to_file(const Session& session, const FitArguments& a) {
-  if (should_calibrate_costs(a)) return fit_measurements(session, a);
+int fit_config_to_file(const Session& session, const FitArguments& arguments) {
+  if (should_calibrate_costs(arguments)) return fit_measurements(session, arguments);
   const Registries& registries = session.registries;
   if (registries.look_at_file == nullptr) throw UsageError("fit: this program can't read files");
-  const SystemKind* system = system_by_name(a.system, registries);
-  FitChoices choices{.file = a.files[0], .names = a.names, .nodes = a.nodes, .replay = a.replay};
-  choices.rate = parse_positive_option(a.rate, "--rate", &parse_rate);
-  choices.whole = parse_positive_option(a.whole, "--whole", &parse_duration);
-  if (a.nodes == 0) throw UsageError("--nodes: must be above 0");
-  if (a.replay && choices.whole && choices.rate) {
+  const SystemKind* system = system_by_name(arguments.system, registries);
+  FitChoices choices{.file = arguments.files[0],
+                     .names = arguments.names,
+                     .nodes = arguments.nodes,
+                     .replay = arguments.replay};
+  choices.rate = parse_positive_option(arguments.rate, "--rate", &parse_rate);
+  choices.whole = parse_positive_option(arguments.whole, "--whole", &parse_duration);
+  if (arguments.nodes == 0) throw UsageError("--nodes: must be above 0");
+  if (arguments.replay && choices.whole && choices.rate) {
     throw UsageError(
         "--rate: --replay and --whole already determine the rate; leave out one of the three");
   }
-  choices.config = checked_config_path(a);
-  FitFileRequest request = a.columns;
+  choices.config = checked_config_path(arguments);
+  FitFileRequest request = arguments.columns;
   request.file = choices.file;
   request.key_words = key_column_words(system, registries);
   const FileFacts facts = registries.look_at_file(request);
   // The file's statistics are printed first, since they help to diagnose a fitting error.
   const Terminal& t = session.terminal;
-  print(session, file_facts_document(facts, choices.file, t.utf8), verbosity_of(a.quiet));
-  if (!a.quiet) t.out << "\n" << std::flush;
-  if (a.quiet && facts.merged_rows > 0) tell(t, "note: merged " + merged_rows_text(facts));
-  print(session, write_fitted_config(facts, system, choices, registries), verbosity_of(a.quiet));
+  print(session, file_facts_document(facts, choices.file, t.utf8), verbosity_of(arguments.quiet));
+  if (!arguments.quiet) t.out << "\n" << std::flush;
+  if (arguments.quiet && facts.merged_rows > 0) tell(t, "note: merged " + merged_rows_text(facts));
+  print(session, write_fitted_config(facts, system, choices, registries),
+        verbosity_of(arguments.quiet));
   return kGood;
 }
 

@@ -14,29 +14,30 @@ struct ListArguments {
   std::string what;
   bool json{false};
 
-  void add_options(CLI::App& c) {
-    c.add_option("what", what,
-                 "systems, studies, placements, workloads, configs, metrics or gallery")
+  void add_options(CLI::App& command) {
+    command
+        .add_option("what", what,
+                    "systems, studies, placements, workloads, configs, metrics or gallery")
         ->required()
         ->type_name("");
-    c.add_flag("--json", json, "Print JSON");
+    command.add_flag("--json", json, "Print JSON");
   }
 };
 
-int print_list(const Session& session, const ListArguments& a) {
-  if (a.what == "gallery") {
+int print_list(const Session& session, const ListArguments& arguments) {
+  if (arguments.what == "gallery") {
     const std::vector<GalleryRow> rows = gallery_rows(session.registries);
-    session.terminal.out << (a.json ? json_text(gallery_json(rows), 2) + "\n"
-                                    : gallery_document(rows).render(session.terminal));
+    session.terminal.out << (arguments.json ? json_text(gallery_json(rows), 2) + "\n"
+                                            : gallery_document(rows).render(session.terminal));
     return kGood;
   }
-  const std::vector<ListEntry> entries = list_entries(a.what, session.registries);
-  if (a.json) {
+  const std::vector<ListEntry> entries = list_entries(arguments.what, session.registries);
+  if (arguments.json) {
     session.terminal.out << json_text(list_json(entries), 2) << "\n";
   } else if (entries.empty()) {
     tell(session.terminal,
-         "there are no " + a.what +
-             (a.what == "configs" ? " here; SHARDSIM_CONFIGS names a folder" : ""));
+         "there are no " + arguments.what +
+             (arguments.what == "configs" ? " here; SHARDSIM_CONFIGS names a folder" : ""));
   } else {
     print(session, list_document(entries, session.terminal));
   }

@@ -154,18 +154,19 @@ struct PartitionArguments {
   bool quiet{false};
   bool verbose{false};
 
-  void add_options(CLI::App& c) {
+  void add_options(CLI::App& command) {
     for (std::size_t i = 0; i < kPartitionOptions.size(); ++i) {
-      c.add_option(kPartitionOptions[i].name, settings[i], kPartitionOptions[i].meaning)
+      command.add_option(kPartitionOptions[i].name, settings[i], kPartitionOptions[i].meaning)
           ->type_name(kPartitionOptions[i].type);
     }
-    c.add_option("--seed", seed, "The random seed [1]")->type_name("N");
-    c.add_option("-o,--out", out, "Write a result file, which `run` can repeat")->type_name("PATH");
-    c.add_option("--csv", csv, "Write the tables as CSV")->type_name("DIR");
-    add_jobs_option(c, jobs, "Threads [one per core]");
-    add_verbose_option(c, verbose);
-    c.add_flag("--json", json, "Print JSON instead of tables");
-    c.add_flag("-q,--quiet", quiet, "Print only the summary, and no progress");
+    command.add_option("--seed", seed, "The random seed [1]")->type_name("N");
+    command.add_option("-o,--out", out, "Write a result file, which `run` can repeat")
+        ->type_name("PATH");
+    command.add_option("--csv", csv, "Write the tables as CSV")->type_name("DIR");
+    add_jobs_option(command, jobs, "Threads [one per core]");
+    add_verbose_option(command, verbose);
+    command.add_flag("--json", json, "Print JSON instead of tables");
+    command.add_flag("-q,--quiet", quiet, "Print only the summary, and no progress");
   }
 };
 
@@ -177,46 +178,50 @@ std::string all_strategy_names_text(const Registries& registries) {
   return all;
 }
 
-ConfigOverrides partition_overrides(const Registries& registries, const PartitionArguments& a) {
+ConfigOverrides partition_overrides(const Registries& registries,
+                                    const PartitionArguments& arguments) {
   ConfigOverrides o;
-  o.seed = a.seed;
+  o.seed = arguments.seed;
   for (std::size_t i = 0; i < kPartitionOptions.size(); ++i) {
     const SettingOption& option = kPartitionOptions[i];
-    if (!a.settings[i]) continue;
-    const bool all = std::string_view{option.setting} == "strategies" && *a.settings[i] == "all";
-    const std::string text = all ? all_strategy_names_text(registries) : *a.settings[i];
+    if (!arguments.settings[i]) continue;
+    const bool all =
+        std::string_view{option.setting} == "strategies" && *arguments.settings[i] == "all";
+    const std::string text = all ? all_strategy_names_text(registries) : *arguments.settings[i];
     o.values.emplace_back(fmt::format("/lab/{}", option.setting), option.parse(text, option.name));
   }
   return o;
 }
 
-int compare_placements(const Session& session, const PartitionArguments& a) {
+int compare_placements(const Session& session, const PartitionArguments& arguments) {
   const ConfigFile config =
-      config_from_text(kPartitionConfig, "partition", partition_overrides(session.registries, a),
-                       session.registries);
+      config_from_text(kPartitionConfig, "partition",
+                       partition_overrides(session.registries, arguments), session.registries);
   for (const Problem& p : config.without_effect) {
     tell(session.terminal, "warning: " + p.text());
   }
-  const std::filesystem::path out{a.out};
-  if (!a.out.empty()) check_writable(out);
-  if (!a.csv.empty()) check_writable(std::filesystem::path{a.csv} / "strategies.csv");
-  ProgressBar progress{session.terminal, a.quiet};
+  const std::filesystem::path out{arguments.out};
+  if (!arguments.out.empty()) check_writable(out);
+  if (!arguments.csv.empty())
+    check_writable(std::filesystem::path{arguments.csv} / "strategies.csv");
+  ProgressBar progress{session.terminal, arguments.quiet};
   RunOptions options;
-  options.tables = !a.csv.empty();
-  options.threads = effective_thread_count(a.jobs);
+  options.tables = !arguments.csv.empty();
+  options.threads = effective_thread_count(arguments.jobs);
   options.progress = [&](const RunProgress& p) {
     progress.show(seconds(p.simulated) / seconds(p.duration), 0);
   };
   Result result = run_point(*config.first, options);
   progress.clear();
-  if (!a.out.empty()) result.config_folder = config.folder_from(out.parent_path());
-  const std::optional<RunError> unwritten = write_result(result, out, a.csv);
-  if (a.json) {
+  if (!arguments.out.empty()) result.config_folder = config.folder_from(out.parent_path());
+  const std::optional<RunError> unwritten = write_result(result, out, arguments.csv);
+  if (arguments.json) {
     session.terminal.out << study_json(result);
   } else {
     Document doc = placement_study_header(config, result).append(study_document(result));
     for (const FileRead& f : config.first->study()->files_read()) doc.value("Read", f.text);
-    print(session, doc.append(study_summary(result)), verbosity_of(a.quiet, a.verbose));
+    print(session, doc.append(study_summary(result)),
+          verbosity_of(arguments.quiet, arguments.verbose));
   }
   if (unwritten) throw *unwritten;
   return kGood;

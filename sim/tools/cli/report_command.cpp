@@ -24,29 +24,32 @@ struct ReportArguments {
   bool atlas{false};
   bool laboratory{false};
 
-  void add_options(CLI::App& c) {
-    c.add_option("results", results,
-                 "Result files, sweep folders, output of `capacity --json`, or folders of these")
+  void add_options(CLI::App& command) {
+    command
+        .add_option("results", results,
+                    "Result files, sweep folders, output of `capacity --json`, or folders of these")
         ->type_name("");
-    c.add_option("-o,--out", out, "The HTML file [report.html], or the atlas folder [atlas]")
+    command.add_option("-o,--out", out, "The HTML file [report.html], or the atlas folder [atlas]")
         ->type_name("PATH");
-    c.add_option("--figures", figures, "Write the charts as SVG files; HTML only with --out")
+    command.add_option("--figures", figures, "Write the charts as SVG files; HTML only with --out")
         ->type_name("DIR");
-    c.add_flag("--pdf", pdf, "With --figures: also write PDF files");
-    c.add_flag("--narrow", narrow, "With --figures: fit one column of a two-column paper");
-    c.add_option("--data", data, "Write the report's data as JSON; HTML only with --out")
+    command.add_flag("--pdf", pdf, "With --figures: also write PDF files");
+    command.add_flag("--narrow", narrow, "With --figures: fit one column of a two-column paper");
+    command.add_option("--data", data, "Write the report's data as JSON; HTML only with --out")
         ->type_name("FILE");
-    c.add_flag("--atlas", atlas, "Build a site with the stored results of all built-in scenarios");
-    c.add_flag("--laboratory", laboratory,
-               "Build an interactive page that compares placement strategies, also on your keys");
+    command.add_flag("--atlas", atlas,
+                     "Build a site with the stored results of all built-in scenarios");
+    command.add_flag(
+        "--laboratory", laboratory,
+        "Build an interactive page that compares placement strategies, also on your keys");
   }
 };
 
-int write_atlas_report(const Session& session, const ReportArguments& a) {
-  if (!a.results.empty() || !a.figures.empty() || !a.data.empty()) {
+int write_atlas_report(const Session& session, const ReportArguments& arguments) {
+  if (!arguments.results.empty() || !arguments.figures.empty() || !arguments.data.empty()) {
     throw UsageError("report: --atlas shows the built-in scenarios and takes only --out");
   }
-  const std::filesystem::path folder = a.out.empty() ? "atlas" : a.out;
+  const std::filesystem::path folder = arguments.out.empty() ? "atlas" : arguments.out;
   check_writable(folder / "index.html");
   for (const std::string& config : write_atlas(folder, session.registries)) {
     tell(session.terminal, fmt::format("warning: left out: {}: has no reference result; "
@@ -57,11 +60,12 @@ int write_atlas_report(const Session& session, const ReportArguments& a) {
   return kGood;
 }
 
-int write_laboratory_report(const Session& session, const ReportArguments& a) {
-  if (a.atlas || !a.results.empty() || !a.figures.empty() || !a.data.empty()) {
+int write_laboratory_report(const Session& session, const ReportArguments& arguments) {
+  if (arguments.atlas || !arguments.results.empty() || !arguments.figures.empty() ||
+      !arguments.data.empty()) {
     throw UsageError("report: --laboratory takes only --out; reports of `partition` include it");
   }
-  const std::string out = a.out.empty() ? "laboratory.html" : a.out;
+  const std::string out = arguments.out.empty() ? "laboratory.html" : arguments.out;
   check_writable(out);
   require_laboratory_wasm_module();
   write_atomically(out, report_page("{}", true));
@@ -69,34 +73,36 @@ int write_laboratory_report(const Session& session, const ReportArguments& a) {
   return kGood;
 }
 
-int write_report(const Session& session, const ReportArguments& a) {
-  if (a.laboratory) return write_laboratory_report(session, a);
-  if (a.atlas) return write_atlas_report(session, a);
-  if (a.results.empty()) {
+int write_report(const Session& session, const ReportArguments& arguments) {
+  if (arguments.laboratory) return write_laboratory_report(session, arguments);
+  if (arguments.atlas) return write_atlas_report(session, arguments);
+  if (arguments.results.empty()) {
     throw UsageError("report: give result files or sweep folders, or --atlas or --laboratory");
   }
-  if ((a.pdf || a.narrow) && a.figures.empty()) {
-    throw UsageError(fmt::format("report: --{} needs --figures DIR", a.pdf ? "pdf" : "narrow"));
+  if ((arguments.pdf || arguments.narrow) && arguments.figures.empty()) {
+    throw UsageError(
+        fmt::format("report: --{} needs --figures DIR", arguments.pdf ? "pdf" : "narrow"));
   }
-  const ReportData data = report_data(a.results, &session.registries);
+  const ReportData data = report_data(arguments.results, &session.registries);
   for (const std::string& why : data.left_out) tell(session.terminal, "warning: left out: " + why);
-  const bool page = !a.out.empty() || (a.figures.empty() && a.data.empty());
-  const std::string out = a.out.empty() ? "report.html" : a.out;
+  const bool page = !arguments.out.empty() || (arguments.figures.empty() && arguments.data.empty());
+  const std::string out = arguments.out.empty() ? "report.html" : arguments.out;
   // Building the page can take a minute, so the path is checked first.
   if (page) check_writable(out);
-  if (!a.data.empty()) {
-    write_atomically(a.data, report_file(data));
-    print(session, Document{}.verbatim("Data: " + a.data));
+  if (!arguments.data.empty()) {
+    write_atomically(arguments.data, report_file(data));
+    print(session, Document{}.verbatim("Data: " + arguments.data));
   }
-  if (!a.figures.empty()) check_writable(std::filesystem::path{a.figures} / "figure.svg");
+  if (!arguments.figures.empty())
+    check_writable(std::filesystem::path{arguments.figures} / "figure.svg");
   if (page) {
     const bool placements = data.json.find("\"placed\":") != std::string::npos;
     write_atomically(out, report_page(data.json, placements));
     print(session, Document{}.verbatim("Report: " + out));
   }
-  if (!a.figures.empty()) {
-    draw_figures(data.json, a.figures, {.pdf = a.pdf, .narrow = a.narrow});
-    print(session, Document{}.verbatim("Figures: " + a.figures));
+  if (!arguments.figures.empty()) {
+    draw_figures(data.json, arguments.figures, {.pdf = arguments.pdf, .narrow = arguments.narrow});
+    print(session, Document{}.verbatim("Figures: " + arguments.figures));
   }
   return kGood;
 }

@@ -9,16 +9,17 @@ namespace shardsim {
 namespace {
 
 struct RunCommandArguments : RunArguments {
-  void add_options(CLI::App& c) {
-    add_budget_option(c, budget, "Max requests to simulate when adding seeds to a sweep [6000000]");
-    RunArguments::add_options(c);
-    add_trace_option(c, trace_out);
-    c.add_flag("--live", live, "Print node utilization during the run");
+  void add_options(CLI::App& command) {
+    add_budget_option(command, budget,
+                      "Max requests to simulate when adding seeds to a sweep [6000000]");
+    RunArguments::add_options(command);
+    add_trace_option(command, trace_out);
+    command.add_flag("--live", live, "Print node utilization during the run");
   }
 };
 
-int execute_run_command(const Session& session, const RunCommandArguments& a) {
-  return run_config(session, a);
+int execute_run_command(const Session& session, const RunCommandArguments& arguments) {
+  return run_config(session, arguments);
 }
 
 }  // namespace

@@ -27,22 +27,23 @@ namespace {
 
 /// Prints warnings about settings without effect. With --quiet, only those about settings from the
 /// command line are printed, since the user has just typed them.
-void print_no_effect_warnings(const Session& session, const RunArguments& a,
+void print_no_effect_warnings(const Session& session, const RunArguments& arguments,
                               const std::vector<Problem>& without_effect) {
   for (const Problem& p : without_effect) {
-    if (a.quiet && !p.place.starts_with("--")) continue;
+    if (arguments.quiet && !p.place.starts_with("--")) continue;
     tell(session.terminal, "warning: " + p.text());
   }
 }
 
 /// Prints a note if the runs will take long, and returns whether it did. The estimates are for a
 /// reference machine, so that a config gets the same note everywhere.
-bool warn_if_runs_take_long(const Session& session, const RunArguments& a, const ConfigFile& config,
-                            const std::vector<RunEstimate>& points) {
+bool warn_if_runs_take_long(const Session& session, const RunArguments& arguments,
+                            const ConfigFile& config,
+                            const std::vector<RunEstimate>& run_estimates) {
   constexpr double kLongS = 20;  // of CPU time: ten seconds on two cores
   double takes_s = 0;
   double requests = 0;
-  for (const RunEstimate& point : points) {
+  for (const RunEstimate& point : run_estimates) {
     takes_s += point.reference_s;
     requests += point.requests;
   }
@@ -50,11 +51,12 @@ bool warn_if_runs_take_long(const Session& session, const RunArguments& a, const
     takes_s += max_throughput_search_s(config, i);
   }
   const std::uint32_t runs =
-      config.replications_given || a.once
+      config.replications_given || arguments.once
           ? config.replications
-          : interim_look_sample_sizes(max_replications(points.size(), requests)).front();
-  if (a.quiet || a.merge || this_rank() > 0 || takes_s * runs <= kLongS) return false;
-  const std::size_t all = points.size() * runs;
+          : interim_look_sample_sizes(max_replications(run_estimates.size(), requests)).front();
+  if (arguments.quiet || arguments.merge || this_rank() > 0 || takes_s * runs <= kLongS)
+    return false;
+  const std::size_t all = run_estimates.size() * runs;
   tell(session.terminal,
        fmt::format("note: this takes about {} of CPU time, for {} requests in {}; a shorter "
                    "/duration takes less",
@@ -73,62 +75,69 @@ int print_sweep_rerun_comparison(const Session& session, const ConfigFile& confi
   return c.same ? kGood : kRunFailed;
 }
 
-SweepPart parse_shard_option(const std::string& written) {
+SweepPart parse_shard_option(const std::string& option_text) {
   SweepPart part;
   char slash = 0;
-  std::istringstream text{written};
+  std::istringstream text{option_text};
   if (!(text >> part.number >> slash >> part.of) || slash != '/' || !text.eof() ||
       part.number < 1 || part.number > part.of) {
     throw UsageError(
-        fmt::format("--shard {}: must be I/N, such as 2/8 for the second of eight", written));
+        fmt::format("--shard {}: must be I/N, such as 2/8 for the second of eight", option_text));
   }
   return part;
 }
 
 /// Reads --over, such as "/cluster/nodes=10,20", into a setting and its list of values, for the
 /// `grid` of the config's sweep. A comma within brackets or quotes does not end a value.
-std::pair<std::string, JsonValue> parse_swept_values(const std::string& over) {
-  const std::size_t equals = over.find('=');
-  if (equals == std::string::npos || equals == 0 || equals + 1 == over.size()) {
+std::pair<std::string, JsonValue> parse_swept_values(const std::string& option_text) {
+  const std::size_t equals = option_text.find('=');
+  if (equals == std::string::npos || equals == 0 || equals + 1 == option_text.size()) {
     throw UsageError(fmt::format(
-        "--over {}: must be SETTING=VALUE,VALUE,..., such as /cluster/nodes=10,20", over));
+        "--over {}: must be SETTING=VALUE,VALUE,..., such as /cluster/nodes=10,20", option_text));
   }
   JsonValue list{.kind = JsonValue::Kind::array};
   list.origin = "--over";
   int depth = 0;
   bool quoted = false;
-  for (std::size_t from = equals + 1, i = from; i <= over.size(); ++i) {
-    const char c = i < over.size() ? over[i] : ',';
+  for (std::size_t from = equals + 1, i = from; i <= option_text.size(); ++i) {
+    const char c = i < option_text.size() ? option_text[i] : ',';
     if (c == '"') quoted = !quoted;
     if (!quoted && (c == '[' || c == '{')) ++depth;
     if (!quoted && (c == ']' || c == '}')) --depth;
-    if (i < over.size() && (c != ',' || quoted || depth > 0)) continue;
-    list.elements.push_back(option_value(over.substr(from, i - from), "--over"));
+    if (i < option_text.size() && (c != ',' || quoted || depth > 0)) continue;
+    list.elements.push_back(option_value(option_text.substr(from, i - from), "--over"));
     from = i + 1;
   }
-  return {"/sweep/grid/" + escape_pointer_segment(to_json_pointer(over.substr(0, equals))),
+  return {"/sweep/grid/" + escape_pointer_segment(to_json_pointer(option_text.substr(0, equals))),
           std::move(list)};
 }
 
 }  // namespace
 
-void RunArguments::add_options(CLI::App& c) {
-  add_config_argument(c, config, "A config file, a result file or the name of a built-in scenario");
-  add_overrides(c, set, seed);
-  c.add_option("-o,--out", out, "The result file, or the result folder of a sweep [results/NAME]")
+void RunArguments::add_options(CLI::App& command) {
+  add_config_argument(command, config,
+                      "A config file, a result file or the name of a built-in scenario");
+  add_overrides(command, set, seed);
+  command
+      .add_option("-o,--out", out,
+                  "The result file, or the result folder of a sweep [results/NAME]")
       ->type_name("PATH");
-  c.add_option("--csv", csv, "Also write the tables as CSV files")->type_name("DIR");
-  add_jobs_option(c, jobs, "Threads for a sweep [one per core; one per process under mpirun]");
-  c.add_flag("--fresh", fresh, "Rerun points whose results are cached in the folder");
-  c.add_flag("--alone", alone, "Under mpirun or srun, do not share the sweep with the other tasks");
-  c.add_flag("--yes", yes, "Allow a sweep of more than 100000 runs");
-  c.add_option("--rank-by", rank_by,
-               "Rank designs by this metric, such as p99, errors or ops.get.p50 [max throughput]")
+  command.add_option("--csv", csv, "Also write the tables as CSV files")->type_name("DIR");
+  add_jobs_option(command, jobs,
+                  "Threads for a sweep [one per core; one per process under mpirun]");
+  command.add_flag("--fresh", fresh, "Rerun points whose results are cached in the folder");
+  command.add_flag("--alone", alone,
+                   "Under mpirun or srun, do not share the sweep with the other tasks");
+  command.add_flag("--yes", yes, "Allow a sweep of more than 100000 runs");
+  command
+      .add_option(
+          "--rank-by", rank_by,
+          "Rank designs by this metric, such as p99, errors or ops.get.p50 [max throughput]")
       ->type_name("METRIC");
-  add_format_option(c);
-  add_verbose_option(c, verbose);
-  c.add_flag("--json", json, "Print the result as JSON instead of a summary");
-  c.add_flag("-q,--quiet", quiet, "Print only the summary, without progress");
+  add_format_option(command);
+  add_verbose_option(command, verbose);
+  command.add_flag("--json", json, "Print the result as JSON instead of a summary");
+  command.add_flag("-q,--quiet", quiet, "Print only the summary, without progress");
 }
 
 int run_config(const Session& session, const RunArguments& given) {

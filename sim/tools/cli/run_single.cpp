@@ -20,8 +20,8 @@ int status_of(const std::vector<Verdict>& verdicts) {
   return std::ranges::all_of(verdicts, &Verdict::passed) ? kGood : kExpectFailed;
 }
 
-std::string capacity_command_text(const RunArguments& a, const ConfigFile& config) {
-  std::string command = "shardsim capacity " + quote_for_shell(a.config);
+std::string capacity_command_text(const RunArguments& arguments, const ConfigFile& config) {
+  std::string command = "shardsim capacity " + quote_for_shell(arguments.config);
   for (const std::string& set : config.set) {
     const std::string setting = to_json_pointer(set.substr(0, set.find('=')));
     if (setting != "/replications" && setting != "/rank_by" && setting != "/objective")
@@ -30,33 +30,36 @@ std::string capacity_command_text(const RunArguments& a, const ConfigFile& confi
   return command;
 }
 
-int run_single_simulation(const Session& session, const RunArguments& a, const ConfigFile& config,
-                          std::vector<ConfigWarning> doubts) {
+int run_single_simulation(const Session& session, const RunArguments& arguments,
+                          const ConfigFile& config,
+                          std::vector<ConfigWarning> config_warning_list) {
   const std::filesystem::path file =
-      a.out.empty() ? std::filesystem::path{"results"} / (file_name(config.name) + ".json")
-                    : std::filesystem::path{a.out};
+      arguments.out.empty() ? std::filesystem::path{"results"} / (file_name(config.name) + ".json")
+                            : std::filesystem::path{arguments.out};
   std::error_code unknown;  // ignored: check_writable() reports a bad path
   if (std::filesystem::is_directory(file, unknown)) {
-    throw UsageError(fmt::format("--out {}: is a folder; a single run writes one file", a.out));
+    throw UsageError(
+        fmt::format("--out {}: is a folder; a single run writes one file", arguments.out));
   }
   // Rerunning a result file does not overwrite it, so that a difference stays visible.
-  const bool keep = !config.earlier_metrics || !a.out.empty();
+  const bool keep = !config.earlier_metrics || !arguments.out.empty();
   if (keep) check_writable(file);
-  if (!a.csv.empty()) check_writable(std::filesystem::path{a.csv} / "operations.csv");
-  ProgressBar progress{session.terminal, a.quiet};
+  if (!arguments.csv.empty())
+    check_writable(std::filesystem::path{arguments.csv} / "operations.csv");
+  ProgressBar progress{session.terminal, arguments.quiet};
   LiveLoad live{session.terminal};
   RunOptions options;
-  options.tables = !a.csv.empty();
+  options.tables = !arguments.csv.empty();
   options.progress = [&](const RunProgress& p) {
-    if (a.live) progress.print(live.take_due_lines(p));
+    if (arguments.live) progress.print(live.take_due_lines(p));
     progress.show(p.completed_fraction(), static_cast<double>(p.requests));
   };
-  options.threads = effective_thread_count(a.jobs);
+  options.threads = effective_thread_count(arguments.jobs);
   Scenario& scenario = *config.first;
   NotableRequests notable = requests_to_trace(scenario);
-  if (!a.trace_out.empty()) options.observer = &notable;
+  if (!arguments.trace_out.empty()) options.observer = &notable;
   Result result = run_point(scenario, options);
-  result.doubts = std::move(doubts);
+  result.doubts = std::move(config_warning_list);
   result.config_folder = config.folder_from(keep ? file.parent_path() : ".");
   progress.clear();
   std::vector<RunRecord> runs{{.point = config.points[0].values,
@@ -71,22 +74,24 @@ int run_single_simulation(const Session& session, const RunArguments& a, const C
   result.answer = authored.empty() ? run_summary_text(result, slo) : authored;
 
   const std::string replaced = keep ? result_member(file, "config") : "";
-  const std::optional<RunError> unwritten = write_result(result, keep ? file : "", a.csv);
+  const std::optional<RunError> unwritten = write_result(result, keep ? file : "", arguments.csv);
   std::string where = !keep       ? "Not written: the earlier result stays (--out PATH writes one)"
                       : unwritten ? kNotWritten
                                   : "Result: " + file.string();
   if (!replaced.empty() && !unwritten && replaced != result_member(file, "config")) {
     where += ", replacing a result of other settings";
-    if (a.out.empty()) where += " (--out keeps both)";
+    if (arguments.out.empty()) where += " (--out keeps both)";
   }
   const std::string traced =
-      a.trace_out.empty() ? "" : write_trace(session, config, notable, a.trace_out, a.quiet);
+      arguments.trace_out.empty()
+          ? ""
+          : write_trace(session, config, notable, arguments.trace_out, arguments.quiet);
 
-  if (a.json) {
+  if (arguments.json) {
     session.terminal.out << result_text(result);
   } else {
     RunDocumentOptions shown{
-        .capacity = config.points[0].closed_loop ? "" : capacity_command_text(a, config),
+        .capacity = config.points[0].closed_loop ? "" : capacity_command_text(arguments, config),
         .utf8 = session.terminal.utf8};
     if (scenario.study() == nullptr) shown.bottleneck = bottleneck_of(result.metrics, scenario);
     print(session,
@@ -96,12 +101,12 @@ int run_single_simulation(const Session& session, const RunArguments& a, const C
                                                   Document{}.verbatim(where).verbatim(traced)))
               .append(run_summary(result, slo))
               .summary(authored),
-          verbosity_of(a.quiet, a.verbose));
+          verbosity_of(arguments.quiet, arguments.verbose));
   }
   if (config.earlier_metrics) {
     const Comparison c = compare_with_stored_result(config, result.metrics);
-    (a.json || session.terminal.tables != TableFormat::text ? session.terminal.err
-                                                            : session.terminal.out)
+    (arguments.json || session.terminal.tables != TableFormat::text ? session.terminal.err
+                                                                    : session.terminal.out)
         << c.text << "\n";
     if (!c.same) return kRunFailed;
   }

@@ -19,13 +19,14 @@ namespace shardsim {
 
 namespace {
 
-std::filesystem::path sweep_output_folder(const RunArguments& a, const std::string& name) {
-  return a.out.empty() ? std::filesystem::path{"results"} / file_name(name)
-                       : std::filesystem::path{a.out};
+std::filesystem::path sweep_output_folder(const RunArguments& arguments, const std::string& name) {
+  return arguments.out.empty() ? std::filesystem::path{"results"} / file_name(name)
+                               : std::filesystem::path{arguments.out};
 }
 
-std::filesystem::path checked_sweep_output_folder(const RunArguments& a, const ConfigFile& config) {
-  std::filesystem::path folder = sweep_output_folder(a, config.name);
+std::filesystem::path checked_sweep_output_folder(const RunArguments& arguments,
+                                                  const ConfigFile& config) {
+  std::filesystem::path folder = sweep_output_folder(arguments, config.name);
   std::error_code unknown;  // ignored: execute_sweep() reports a bad path
   if (std::filesystem::exists(folder, unknown) && !std::filesystem::is_directory(folder, unknown)) {
     throw UsageError(
@@ -46,13 +47,13 @@ std::filesystem::path checked_sweep_output_folder(const RunArguments& a, const C
   return folder;
 }
 
-SweepOptions make_sweep_options(const RunArguments& a, const std::filesystem::path& folder,
+SweepOptions make_sweep_options(const RunArguments& arguments, const std::filesystem::path& folder,
                                 ProgressBar& progress) {
   return {.folder = folder,
-          .csv = a.csv,
-          .jobs = a.jobs,
-          .fresh = a.fresh,
-          .merge = a.merge,
+          .csv = arguments.csv,
+          .jobs = arguments.jobs,
+          .fresh = arguments.fresh,
+          .merge = arguments.merge,
           .progress = [&progress](const RunnerProgress& p) {
             std::string note = fmt::format("{} of {}", p.done + p.failed, p.total);
             if (p.failed > 0) note += fmt::format(", {} failed", p.failed);
@@ -95,19 +96,22 @@ void warn_if_model_version_differs(const Session& session, const std::filesystem
 
 }  // namespace
 
-std::optional<int> run_whole_sweep(const Session& session, const RunArguments& a,
-                                   ConfigFile& config, const std::vector<ConfigWarning>& doubts,
+std::optional<int> run_whole_sweep(const Session& session, const RunArguments& arguments,
+                                   ConfigFile& config,
+                                   const std::vector<ConfigWarning>& config_warning_list,
                                    bool takes_long) {
-  const std::filesystem::path folder = checked_sweep_output_folder(a, config);
-  if (!a.csv.empty()) check_writable(std::filesystem::path{a.csv} / "operations.csv");
-  if (!a.fresh && (!a.quiet || a.merge)) warn_if_model_version_differs(session, folder, config);
+  const std::filesystem::path folder = checked_sweep_output_folder(arguments, config);
+  if (!arguments.csv.empty())
+    check_writable(std::filesystem::path{arguments.csv} / "operations.csv");
+  if (!arguments.fresh && (!arguments.quiet || arguments.merge))
+    warn_if_model_version_differs(session, folder, config);
   SweepResult sweep;
-  const bool shared = !a.alone && ranks_started() > 1;
+  const bool shared = !arguments.alone && ranks_started() > 1;
   std::optional<SharedSweep> task;  // its marker tells late tasks that there is a coordinator
   {
-    ProgressBar progress{session.terminal, a.quiet || (shared && this_rank() > 0)};
+    ProgressBar progress{session.terminal, arguments.quiet || (shared && this_rank() > 0)};
     LiveLoad live{session.terminal};
-    SweepOptions options = make_sweep_options(a, folder, progress);
+    SweepOptions options = make_sweep_options(arguments, folder, progress);
     if (shared) {
       options.jobs = 1;
       bool complete = true;
@@ -117,33 +121,34 @@ std::optional<int> run_whole_sweep(const Session& session, const RunArguments& a
         tell(session.terminal, "note: " + note);
       });
       if (!coordinator) return {};
-      options = make_sweep_options(a, folder, progress);
+      options = make_sweep_options(arguments, folder, progress);
       if (complete) {  // the tasks have written all results and tables
         options.fresh = false;
         options.csv.clear();
       }
     }
-    options.doubts = doubts;
+    options.doubts = config_warning_list;
     if (takes_long) {
       options.so_far = [&](const std::string& answer) {
         progress.clear();
         tell(session.terminal, "note: so far, after one run of each point: " + answer);
       };
     }
-    if (a.budget) options.budget = *a.budget;
-    if (a.live) {
+    if (arguments.budget) options.budget = *arguments.budget;
+    if (arguments.live) {
       options.fresh = true;
       options.first_run = [&](const RunProgress& p) { progress.print(live.take_due_lines(p)); };
     }
-    sweep = config.replications_given || a.once ? execute_sweep(config, options)
-                                                : execute_sweep_until_settled(config, options);
+    sweep = config.replications_given || arguments.once
+                ? execute_sweep(config, options)
+                : execute_sweep_until_settled(config, options);
   }
   std::string traced;
-  if (!a.trace_out.empty()) {
+  if (!arguments.trace_out.empty()) {
     const Scenario& scenario = *config.first;
     NotableRequests notable = requests_to_trace(scenario);
     run_scenario(scenario, {.observer = &notable});
-    traced = write_trace(session, config, notable, a.trace_out, a.quiet);
+    traced = write_trace(session, config, notable, arguments.trace_out, arguments.quiet);
   }
   const std::vector<RunRecord>& outcomes = sweep.runs;
   const std::string& unwritten = sweep.error;
@@ -159,26 +164,26 @@ std::optional<int> run_whole_sweep(const Session& session, const RunArguments& a
     where +=
         fmt::format(" ({} of {} runs were cached; --fresh reruns them)", cached, outcomes.size());
   }
-  if (a.json) {
-    session.terminal.out << summary_json(ranked, doubts);
+  if (arguments.json) {
+    session.terminal.out << summary_json(ranked, config_warning_list);
   } else {
     print(session,
-          sweep_document(ranked, doubts, Document{}.verbatim(where).verbatim(traced),
-                         capacity_command_text(a, config)),
-          verbosity_of(a.quiet, a.verbose));
+          sweep_document(ranked, config_warning_list, Document{}.verbatim(where).verbatim(traced),
+                         capacity_command_text(arguments, config)),
+          verbosity_of(arguments.quiet, arguments.verbose));
   }
   return status == kGood ? status_of(sweep.verdicts) : status;
 }
 
-int run_shard(const Session& session, const RunArguments& a, const ConfigFile& config,
+int run_shard(const Session& session, const RunArguments& arguments, const ConfigFile& config,
               const SweepPart& part) {
-  const std::filesystem::path folder = checked_sweep_output_folder(a, config);
-  ProgressBar progress{session.terminal, a.quiet};
+  const std::filesystem::path folder = checked_sweep_output_folder(arguments, config);
+  ProgressBar progress{session.terminal, arguments.quiet};
   const std::vector<RunRecord> outcomes =
-      execute_sweep_part(config, part, make_sweep_options(a, folder, progress));
+      execute_sweep_part(config, part, make_sweep_options(arguments, folder, progress));
   progress.clear();
   const int status = print_errors(session, folder, outcomes);
-  if (a.quiet || a.json) return status;  // only the whole sweep has a summary
+  if (arguments.quiet || arguments.json) return status;  // only the whole sweep has a summary
   print(session,
         Document{}.text(fmt::format(
             "Part {} of {}: {} of {} runs, in {}. When all parts have finished, the same command "

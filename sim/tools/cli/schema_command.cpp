@@ -17,20 +17,21 @@ namespace {
 struct SchemaArguments {
   std::string what;
 
-  void add_options(CLI::App& c) {
-    c.add_option("what", what, "config or result")->required()->type_name("");
+  void add_options(CLI::App& command) {
+    command.add_option("what", what, "config or result")->required()->type_name("");
   }
 };
 
-int print_schema(const Session& session, const SchemaArguments& a) {
-  if (a.what == "config") {
+int print_schema(const Session& session, const SchemaArguments& arguments) {
+  if (arguments.what == "config") {
     session.terminal.out << schema_of_configs(session.registries);
-  } else if (a.what == "result") {
+  } else if (arguments.what == "result") {
     session.terminal.out << result_schema(metrics_schema(session.registries));
   } else {
     const std::vector<std::string> known{"config", "result"};
-    throw UsageError(fmt::format("schema: there is no schema of \"{}\"; one of {}{}", a.what,
-                                 fmt::join(known, ", "), did_you_mean(a.what, known)));
+    throw UsageError(fmt::format("schema: there is no schema of \"{}\"; one of {}{}",
+                                 arguments.what, fmt::join(known, ", "),
+                                 did_you_mean(arguments.what, known)));
   }
   return kGood;
 }

@@ -8,21 +8,22 @@ namespace {
 
 struct SweepArguments : RunArguments {
   SweepArguments() { once = true; }
-  void add_options(CLI::App& c) {
-    c.add_option("--over", over, "Sweep a setting over these values; repeatable")
+  void add_options(CLI::App& command) {
+    command.add_option("--over", over, "Sweep a setting over these values; repeatable")
         ->type_name("KEY=V,V,...")
         ->allow_extra_args(false);
-    c.add_option("--shard", shard, "Run part I of N of the points, as one task of a job array")
+    command
+        .add_option("--shard", shard, "Run part I of N of the points, as one task of a job array")
         ->type_name("I/N");
-    c.add_flag(
+    command.add_flag(
         "--merge", merge,
         "Combine the results of --shard jobs without running anything, or list the missing ones");
-    RunArguments::add_options(c);
+    RunArguments::add_options(command);
   }
 };
 
-int execute_sweep_command(const Session& session, const SweepArguments& a) {
-  return run_config(session, a);
+int execute_sweep_command(const Session& session, const SweepArguments& arguments) {
+  return run_config(session, arguments);
 }
 
 }  // namespace

@@ -25,45 +25,47 @@ struct WhyArguments {
   bool json{false};
   bool quiet{false};
 
-  void add_options(CLI::App& c) {
-    add_config_argument(c, config,
+  void add_options(CLI::App& command) {
+    add_config_argument(command, config,
                         "A config, a result file (which is rerun) or a built-in scenario");
-    add_overrides(c, set, seed);
-    c.add_option("--requests", requests, "How many of the slowest requests to show [10]")
+    add_overrides(command, set, seed);
+    command.add_option("--requests", requests, "How many of the slowest requests to show [10]")
         ->type_name("N")
         ->check(CLI::Range(0, 1000));
-    add_trace_option(c, trace_out);
-    add_report_option(c, out);
-    add_format_option(c);
-    c.add_flag("--json", json, "Print JSON instead of a table");
-    c.add_flag("-q,--quiet", quiet, "Print only the diagnosis, and no progress");
+    add_trace_option(command, trace_out);
+    add_report_option(command, out);
+    add_format_option(command);
+    command.add_flag("--json", json, "Print JSON instead of a table");
+    command.add_flag("-q,--quiet", quiet, "Print only the diagnosis, and no progress");
   }
 };
 
-int explain_slowest_requests(const Session& session, const WhyArguments& a) {
+int explain_slowest_requests(const Session& session, const WhyArguments& arguments) {
   const Terminal& t = session.terminal;
-  const ConfigFile config = load_config(resolve_config_path(a.config, &t),
-                                        {.set = a.set, .seed = a.seed}, session.registries);
-  if (!a.trace_out.empty()) validate_trace_output(config, a.trace_out);
-  if (!a.out.empty()) check_writable(a.out);
-  const bool on_screen = !a.quiet && !a.json && t.tables == TableFormat::text;
-  ProgressBar progress{t, a.quiet};
+  const ConfigFile config =
+      load_config(resolve_config_path(arguments.config, &t),
+                  {.set = arguments.set, .seed = arguments.seed}, session.registries);
+  if (!arguments.trace_out.empty()) validate_trace_output(config, arguments.trace_out);
+  if (!arguments.out.empty()) check_writable(arguments.out);
+  const bool on_screen = !arguments.quiet && !arguments.json && t.tables == TableFormat::text;
+  ProgressBar progress{t, arguments.quiet};
   const std::vector<PointDiagnosis> points =
-      diagnose_points(config, {.requests = a.requests,
-                               .trace_slowest = on_screen || !a.out.empty(),
+      diagnose_points(config, {.requests = arguments.requests,
+                               .trace_slowest = on_screen || !arguments.out.empty(),
                                .progress = [&](double share) { progress.show(share, 0); }});
   progress.clear();
   std::string trace_line;
-  if (!a.trace_out.empty()) {
-    trace_line = write_trace(session, config, points.front().requests, a.trace_out, a.quiet);
-    if (!on_screen && !a.quiet && !a.json) t.err << trace_line << "\n";
+  if (!arguments.trace_out.empty()) {
+    trace_line =
+        write_trace(session, config, points.front().requests, arguments.trace_out, arguments.quiet);
+    if (!on_screen && !arguments.quiet && !arguments.json) t.err << trace_line << "\n";
   }
-  if (!a.out.empty())
-    write_atomically(a.out, format_search_report_file(why_report(config, points)));
-  if (a.json) {
+  if (!arguments.out.empty())
+    write_atomically(arguments.out, format_search_report_file(why_report(config, points)));
+  if (arguments.json) {
     t.out << why_json(config, points);
   } else {
-    print(session, why_document(config, points, trace_line), verbosity_of(a.quiet));
+    print(session, why_document(config, points, trace_line), verbosity_of(arguments.quiet));
   }
   return kGood;
 }

@@ -103,7 +103,7 @@ class MeasurementMatcher {
     return std::nullopt;
   }
 
-  MeasuredPoint& add_point(const MeasuredSpan& span) {
+  MeasuredPoint& add_measured_vs_predicted_entry(const MeasuredSpan& span) {
     MeasuredPoint& point =
         out_.points.emplace_back(MeasuredPoint{span.operation, simulated_operation_pointer(span)});
     if (!point.metrics) point.unmatched = "the result has no such operation";
@@ -128,7 +128,7 @@ class MeasurementMatcher {
   }
 
   void compare_at_closest_load(std::span<const MeasuredSpan> repeated, double rate) {
-    MeasuredPoint& point = add_point(repeated[0]);
+    MeasuredPoint& point = add_measured_vs_predicted_entry(repeated[0]);
     point.rate = rate;
     const MetricValues* closest = runs_.data();
     if (point.metrics) {
@@ -157,7 +157,7 @@ class MeasurementMatcher {
 
   /// Compares a measurement with the interval of the timeline that contains `time_s`.
   void compare_with_timeline(const MeasuredSpan& span, double time_s) {
-    MeasuredPoint& point = add_point(span);
+    MeasuredPoint& point = add_measured_vs_predicted_entry(span);
     point.time_s = time_s;
     const double interval_s = runs_[0]["/metrics/timeline/interval_s"];
     const auto row = static_cast<std::size_t>(time_s / interval_s);
@@ -187,10 +187,10 @@ class MeasurementMatcher {
     return std::ranges::max(offered) > kConstantLoadRatio * std::ranges::min(offered);
   }
 
-  void add_to_latency_curves(const MeasuredSpan& s) {
-    const std::optional<std::string> op = simulated_operation_pointer(s);
-    if (!op || !s.steady || !(s.rate() > 0)) return;
-    const std::string name = s.operation.empty() ? "all" : s.operation;
+  void add_to_latency_curves(const MeasuredSpan& measurement) {
+    const std::optional<std::string> op = simulated_operation_pointer(measurement);
+    if (!op || !measurement.steady || !(measurement.rate() > 0)) return;
+    const std::string name = measurement.operation.empty() ? "all" : measurement.operation;
     auto curves = std::ranges::find(out_.curves, name, &LatencyCurves::operation);
     if (curves == out_.curves.end()) {
       curves = out_.curves.insert(curves, LatencyCurves{name});
@@ -201,7 +201,8 @@ class MeasurementMatcher {
       }
       std::ranges::sort(curves->predicted, {}, &LatencyCurves::Load::rate_per_s);
     }
-    curves->measured.push_back({s.rate(), s.latency.p50, s.latency.p99});
+    curves->measured.push_back(
+        {measurement.rate(), measurement.latency.p50, measurement.latency.p99});
   }
 
   std::vector<MetricValues> runs_;

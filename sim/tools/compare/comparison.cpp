@@ -157,9 +157,9 @@ class BaselineComparer {
     return found == points_[result].end() ? Series{} : found->series(metric);
   }
 
-  RatioInterval ratio_confidence_interval(std::size_t result, const Change& c) const {
-    return ratio_interval(series(result, c.point, c.metric), series(0, c.point, c.metric),
-                          kDefaultAlpha);
+  RatioInterval ratio_confidence_interval(std::size_t result, const Change& change) const {
+    return ratio_interval(series(result, change.point, change.metric),
+                          series(0, change.point, change.metric), kDefaultAlpha);
   }
 
   /// A metric's change from the baseline; nullopt if a result lacks the sweep point or metric.
@@ -200,7 +200,7 @@ class BaselineComparer {
 
   /// The change that a limit applies to. A percentile that is infinite on both sides cannot change,
   /// so the error rate replaces it, or the number of failures in results of earlier versions.
-  Change change_subject_to_limit(std::size_t result, const Change& c) const {
+  Change metric_change_to_check_against_limit(std::size_t result, const Change& c) const {
     if (c.before.value != INFINITY || c.after.value != INFINITY) return c;
     const std::string latency = c.metric.substr(0, c.metric.rfind('/'));
     const std::string operation = latency.substr(0, latency.rfind('/'));
@@ -223,7 +223,7 @@ class BaselineComparer {
     const double alpha = kDefaultAlpha / static_cast<double>(points);  // Bonferroni correction
     for (Change& listed : compared.changes) {
       if (listed.metric != limit.metric) continue;
-      Change c = change_subject_to_limit(result, listed);
+      Change c = metric_change_to_check_against_limit(result, listed);
       if (c.before.value == c.after.value && c.chance == 1) continue;
       const Series x = series(0, c.point, c.metric);
       const Series y = series(result, c.point, c.metric);

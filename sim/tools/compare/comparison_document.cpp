@@ -34,27 +34,28 @@ std::string relative_change_text(const Change& c, bool csv = false) {
   return low == high ? change : fmt::format("{} ({} to {})", change, low, high);
 }
 
-std::string change_cell_text(const Change& c, bool csv) {
-  if (c.none()) return "none";
-  if (!c.differs) return csv ? "can't tell" : "not significant";
-  return relative_change_text(c, csv) + (!c.luck ? "" : csv ? " or luck" : ", 1 seed");
+std::string change_cell_text(const Change& change, bool csv) {
+  if (change.none()) return "none";
+  if (!change.differs) return csv ? "can't tell" : "not significant";
+  return relative_change_text(change, csv) + (!change.luck ? "" : csv ? " or luck" : ", 1 seed");
 }
 
 /// A change as one line: "[ring] get p99 2.85ms to 3.19ms, +12.0% (+8.1% to +16.2%)"
-std::string format_change_line(const Change& c) {
-  const std::string relative = relative_change_text(c);
-  return fmt::format("{}{} {} to {}{}", c.point.empty() ? "" : "[" + design_name(c.point) + "] ",
-                     metric_label(c.metric), format_table_value(c.metric, c.before.value),
-                     format_table_value(c.metric, c.after.value),
-                     relative == "-" ? "" : ", " + relative);
+std::string format_change_line(const Change& change) {
+  const std::string relative = relative_change_text(change);
+  return fmt::format(
+      "{}{} {} to {}{}", change.point.empty() ? "" : "[" + design_name(change.point) + "] ",
+      metric_label(change.metric), format_table_value(change.metric, change.before.value),
+      format_table_value(change.metric, change.after.value),
+      relative == "-" ? "" : ", " + relative);
 }
 
-TableCell baseline_cell(const Change& c) {
-  return NumberCell{c.metric, c.before, c.letter_before, false};
+TableCell baseline_cell(const Change& change) {
+  return NumberCell{change.metric, change.before, change.letter_before, false};
 }
 
-TableCell result_cell(const Change& c) {
-  return NumberCell{c.metric, c.after, c.letter_after, false};
+TableCell result_cell(const Change& change) {
+  return NumberCell{change.metric, change.after, change.letter_after, false};
 }
 
 /// The cells that follow the label of a change's metric.
@@ -133,11 +134,11 @@ std::string comparison_summary_text(const ComparedResult& compared) {
 }
 
 /// One result against the baseline. Among several results, only its significant changes are listed.
-Document result_document(const ComparedResult& compared, bool alone) {
+Document result_document(const ComparedResult& compared, bool is_only_result) {
   constexpr std::size_t kMaxSettings = 12;
   Document doc;
   doc.heading(fmt::format("{} against baseline {}", compared.after, compared.before),
-              alone ? Verbosity::normal : Verbosity::quiet);
+              is_only_result ? Verbosity::normal : Verbosity::quiet);
   doc.text(compared.settings.empty() ? "Changed settings: none" : "Changed settings:");
   for (std::size_t i = 0; i < compared.settings.size(); ++i) {
     doc.note(compared.settings[i], i < kMaxSettings ? Verbosity::normal : Verbosity::verbose);
@@ -147,11 +148,11 @@ Document result_document(const ComparedResult& compared, bool alone) {
   }
   if (!compared.runs.empty()) doc.text("Seeds: " + compared.runs);
   std::vector<Change> changes = compared.changes;
-  if (!alone) std::erase_if(changes, [](const Change& c) { return !c.differs; });
+  if (!is_only_result) std::erase_if(changes, [](const Change& c) { return !c.differs; });
   const auto cells = [](const Change& c, bool csv) {
     return std::vector<TableCell>{baseline_cell(c), result_cell(c), change_cell_text(c, csv)};
   };
-  doc.append(change_tables(changes, {"before", "after", "change"}, cells, alone));
+  doc.append(change_tables(changes, {"before", "after", "change"}, cells, is_only_result));
   if (!changes.empty()) doc.note("± and ranges are 95% confidence intervals");
   doc.note("Values that share a letter do not differ significantly.", Verbosity::verbose).gap();
   for (const LimitCheck& limit : compared.limits) {

@@ -124,19 +124,19 @@ DataTable predictions_table(const std::vector<MeasuredPoint>& points) {
 }
 
 /// For each operation, the command that simulates the measured loads which the result lacks.
-Document suggest_runs_for_missing_loads(const MeasuredComparison& c) {
+Document suggest_runs_for_missing_loads(const MeasuredComparison& comparison) {
   std::map<std::string, std::set<double>> missing;
-  for (const MeasuredPoint& p : c.points) {
+  for (const MeasuredPoint& p : comparison.points) {
     if (!p.unmatched.empty() && p.metrics && p.rate > 0) missing[*p.metrics].insert(p.rate);
   }
   Document doc;
-  if (!c.can_sweep_rate || missing.empty()) return doc;
+  if (!comparison.can_sweep_rate || missing.empty()) return doc;
   doc.text("To simulate these loads, then compare with the new folder:");
   for (const auto& [metrics, rates] : missing) {
     const std::string op = metrics.substr(metrics.rfind('/') + 1);
     std::vector<std::string> loads;
     for (const double rate : rates) loads.push_back(fmt::format("\"{}/s\"", readable_count(rate)));
-    doc.verbatim(fmt::format("  shardsim run {} --out {} \\", quote_for_shell(c.result),
+    doc.verbatim(fmt::format("  shardsim run {} --out {} \\", quote_for_shell(comparison.result),
                              quote_for_shell("results/" + op)));
     if (metrics.starts_with("/metrics/ops/")) {
       doc.verbatim("    --set " + quote_for_shell("workload.mix={\"" + op + "\": 1}") + " \\");
@@ -150,16 +150,16 @@ Document suggest_runs_for_missing_loads(const MeasuredComparison& c) {
 
 }  // namespace
 
-Document measured_document(const MeasuredComparison& c, const std::string& data_file) {
+Document measured_document(const MeasuredComparison& comparison, const std::string& data_file) {
   Document doc;
-  doc.table(predictions_table(c.points));
-  for (const LatencyCurves& curves : c.curves) {
+  doc.table(predictions_table(comparison.points));
+  for (const LatencyCurves& curves : comparison.curves) {
     doc.chart([curves](const Terminal& t) { return latency_curves_chart(curves, t); });
   }
   std::vector<std::string> unmatched;
   std::string summary = "No measurement matches a simulated load";
   double max_error = -1;
-  for (const MeasuredPoint& p : c.points) {
+  for (const MeasuredPoint& p : comparison.points) {
     const std::string entry = fmt::format("{} ({})", measured_point_name(p), p.unmatched);
     if (!p.unmatched.empty() && std::ranges::count(unmatched, entry) == 0)
       unmatched.push_back(entry);
@@ -173,20 +173,20 @@ Document measured_document(const MeasuredComparison& c, const std::string& data_
     }
   }
   doc.gap();
-  if (!c.unmeasured.empty()) {
-    doc.text(fmt::format("Simulated but not measured: {}", fmt::join(c.unmeasured, ", ")));
+  if (!comparison.unmeasured.empty()) {
+    doc.text(fmt::format("Simulated but not measured: {}", fmt::join(comparison.unmeasured, ", ")));
   }
   if (!unmatched.empty()) {
     doc.text(fmt::format("Measured but not simulated: {}", fmt::join(unmatched, "; ")));
   }
-  doc.append(suggest_runs_for_missing_loads(c));
+  doc.append(suggest_runs_for_missing_loads(comparison));
   if (!data_file.empty()) doc.verbatim("Chart: shardsim report " + quote_for_shell(data_file));
   return doc.summary(summary);
 }
 
-Json measured_json(const MeasuredComparison& c) {
+Json measured_json(const MeasuredComparison& comparison) {
   Json all = Json::array();
-  for (const MeasuredPoint& p : c.points) {
+  for (const MeasuredPoint& p : comparison.points) {
     for (const MeasuredStatistic& s : p.statistics) {
       Json row{{"operation", p.operation}};
       if (!std::isnan(p.rate)) row["rate_per_s"] = p.rate;

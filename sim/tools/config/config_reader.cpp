@@ -69,7 +69,7 @@ class ConfigReader {
     drop_unknown_settings(combinations);
     const bool names_are_valid = errors_.size() == earlier_errors;
     find_overridden_sweep_settings(combinations);
-    for (const SweepValues& values : combinations) add_point(root, values);
+    for (const SweepValues& values : combinations) add_sweep_point(root, values);
     reject_unused_lab_section(root);
     warn_of_unused_settings();
     if (!names_are_valid) return;
@@ -84,10 +84,10 @@ class ConfigReader {
     return value_origin_text(value, config_.file);
   }
 
-  void add_config_error(const JsonValue& value, std::string setting, std::string what,
-                        std::string instead = {}) {
-    errors_.push_back({Problem::Kind::error, std::move(setting), std::move(what),
-                       std::move(instead), location(value)});
+  void add_config_error(const JsonValue& value, std::string setting, std::string message,
+                        std::string suggestion = {}) {
+    errors_.push_back({Problem::Kind::error, std::move(setting), std::move(message),
+                       std::move(suggestion), location(value)});
   }
 
   void warn_unless_swept(const JsonValue& value, const char* setting, const char* why) {
@@ -224,7 +224,7 @@ class ConfigReader {
   }
 
   /// Reads and checks one combination of the sweep, and adds its replications to the points.
-  void add_point(const JsonValue& root, SweepValues values) {
+  void add_sweep_point(const JsonValue& root, SweepValues values) {
     // A sweep point's name may be stale once the command line overrides a swept setting.
     if (!pins_.empty()) std::erase_if(values, [](const auto& v) { return v.first == kPointName; });
     JsonValue config = root;
@@ -303,21 +303,22 @@ class ConfigReader {
                      "set it, or leave this section out");
   }
 
-  void check_metric(const std::string& metric, const std::string& where) {
+  void validate_metric_name(const std::string& metric, const std::string& where) {
     std::string error = metrics_.validate(metric);
     if (!error.empty()) errors_.push_back({.what = std::move(error), .place = where});
   }
 
   void check_expectation_targets(const std::vector<SweepValues>& combinations) {
-    for (const Expectation& e : config_.expectations) check_metric(e.metric, e.where + "/metric");
-    if (!pins_.empty()) drop_expectations_of_removed_points(combinations);
+    for (const Expectation& e : config_.expectations)
+      validate_metric_name(e.metric, e.where + "/metric");
+    if (!pins_.empty()) drop_expectations_of_removed_sweep_points(combinations);
     for (std::string& text : unmatched_selections(config_.expectations, selections_)) {
       errors_.push_back({.what = std::move(text)});
     }
   }
 
   /// Drops, with a warning, the expectations about points that the command line has removed.
-  void drop_expectations_of_removed_points(const std::vector<SweepValues>& combinations) {
+  void drop_expectations_of_removed_sweep_points(const std::vector<SweepValues>& combinations) {
     std::vector<Selection> written;
     for (const SweepValues& values : combinations) {
       Selection& one = written.emplace_back();
@@ -338,8 +339,8 @@ class ConfigReader {
 
   void validate_shown_metrics(const JsonValue& show) {
     for (std::size_t i = 0; i < config_.show.size(); ++i) {
-      check_metric(shown_metric(config_.show[i]),
-                   fmt::format("{}: /show/{}", location(show.elements[i]), i));
+      validate_metric_name(shown_metric(config_.show[i]),
+                           fmt::format("{}: /show/{}", location(show.elements[i]), i));
     }
     warn_unless_swept(show, "/show", "a single run has no table of points");
   }
@@ -351,7 +352,7 @@ class ConfigReader {
         !metrics_.validate(metric).empty()) {
       return config_.rank_by.clear();
     }
-    check_metric(metric, location(value) + ": /rank_by");
+    validate_metric_name(metric, location(value) + ": /rank_by");
     warn_unless_swept(value, "/rank_by", "a single run has no designs to rank");
   }
 

@@ -65,11 +65,12 @@ class ExpectReader {
       return pointer;
     }
     const auto suggestion = nearest_path(pointer, known_);
-    add_config_error(value, at,
-                     fmt::format("there is no metric {}; see shardsim list metrics{}", pointer,
-                                 suggestion ? fmt::format("; did you mean \"{}\"?",
-                                                          example_metric(*suggestion, pointer))
-                                            : ""));
+    add_config_error(
+        value, at,
+        fmt::format("there is no metric {}; see shardsim list metrics{}", pointer,
+                    suggestion ? fmt::format("; did you mean \"{}\"?",
+                                             example_metric_name_for_pattern(*suggestion, pointer))
+                               : ""));
     return pointer;
   }
   std::string read_table_column(const JsonValue& value, const std::string& at) {
@@ -95,8 +96,10 @@ class ExpectReader {
     }
     return shown.name();
   }
-  void add_config_error(const JsonValue& value, const std::string& at, const std::string& what) {
-    errors_.push_back({.setting = at, .what = what, .place = value_origin_text(value, file_)});
+  void add_config_error(const JsonValue& value, const std::string& setting_path,
+                        const std::string& message) {
+    errors_.push_back(
+        {.setting = setting_path, .what = message, .place = value_origin_text(value, file_)});
   }
 
  private:
@@ -142,27 +145,28 @@ class ExpectReader {
     return fmt::format("{0} was taken as {0} {1}", value.text, *unit == "us" ? "µs" : *unit);
   }
 
-  void read_expectation_field(Expectation& e, const ExpectSettings& known, const std::string& name,
-                              const JsonValue& value, const std::string& at) {
+  void read_expectation_field(Expectation& expectation, const ExpectSettings& known,
+                              const std::string& name, const JsonValue& value,
+                              const std::string& at) {
     if (&value == known.at_most || &value == known.at_least || &value == known.equals) {
-      e.assumed = describe_assumed_unit(value, e.metric);
+      expectation.assumed = describe_assumed_unit(value, expectation.metric);
     }
     if (&value == known.of) {
-      e.of = read_point_selection(value, at);
+      expectation.of = read_point_selection(value, at);
     } else if (&value == known.than) {
-      e.than = read_point_selection(value, at);
+      expectation.than = read_point_selection(value, at);
     } else if (&value == known.at_most) {
-      e.at_most = read_bound_in_metric_unit(value, at, e.metric);
+      expectation.at_most = read_bound_in_metric_unit(value, at, expectation.metric);
     } else if (&value == known.at_least) {
-      e.at_least = read_bound_in_metric_unit(value, at, e.metric);
+      expectation.at_least = read_bound_in_metric_unit(value, at, expectation.metric);
     } else if (&value == known.at_most_times) {
-      e.at_most_times = read_number(value, at);
+      expectation.at_most_times = read_number(value, at);
     } else if (&value == known.at_least_times) {
-      e.at_least_times = read_number(value, at);
+      expectation.at_least_times = read_number(value, at);
     } else if (&value == known.equals) {
-      e.equals = read_bound_in_metric_unit(value, at, e.metric);
+      expectation.equals = read_bound_in_metric_unit(value, at, expectation.metric);
     } else if (&value == known.published) {
-      e.published = read_published_value(value, at);
+      expectation.published = read_published_value(value, at);
     } else {
       const std::vector<std::string> names = names_of_fields<ExpectSettings>();
       add_config_error(value, at,
@@ -178,7 +182,8 @@ class ExpectReader {
   }
   /// An example of a metric that fits `pattern`, for a message. Wildcards are filled in from
   /// `written` where possible.
-  std::string example_metric(std::string_view pattern, std::string_view written) const {
+  std::string example_metric_name_for_pattern(std::string_view pattern,
+                                              std::string_view written) const {
     const std::vector<std::string> steps = split_json_pointer(written);
     const std::vector<std::string> all = split_json_pointer(pattern);
     std::string name;
@@ -250,8 +255,8 @@ class ExpectReader {
     }
     return s;
   }
-  void check_bounds(const Expectation& e, const ExpectSettings& given, const JsonValue& entry,
-                    const std::string& at) {
+  void check_bounds(const Expectation& expectation, const ExpectSettings& given,
+                    const JsonValue& entry, const std::string& at) {
     if (given.metric == nullptr) add_config_error(entry, at, "needs a \"metric\"");
     const bool absolute = given.at_most || given.at_least || given.equals;
     const bool ratio = given.at_most_times || given.at_least_times;
@@ -271,10 +276,11 @@ class ExpectReader {
     if (absolute && ratio) {
       add_config_error(entry, at, "has both an absolute and a ratio bound; use two entries");
     }
-    if (e.at_most && e.at_least && *e.at_most < *e.at_least) {
-      add_config_error(
-          entry, at,
-          fmt::format("no value is at most {} and at least {}", *e.at_most, *e.at_least));
+    if (expectation.at_most && expectation.at_least &&
+        *expectation.at_most < *expectation.at_least) {
+      add_config_error(entry, at,
+                       fmt::format("no value is at most {} and at least {}", *expectation.at_most,
+                                   *expectation.at_least));
     }
   }
 

@@ -156,10 +156,10 @@ std::string unpack_if_embedded(const std::string& path) {
   return file == nullptr ? path : unpack_scenario(*file).string();
 }
 
-/// Whether a path ends in `written`, with or without ".json".
-bool path_ends_with(std::string path, const std::string& written) {
-  if (!written.ends_with(".json")) path.resize(path.size() - std::string_view{".json"}.size());
-  return path == written || path.ends_with("/" + written);
+/// Whether a path ends in `suffix`, with or without ".json".
+bool path_ends_with(std::string path, const std::string& suffix) {
+  if (!suffix.ends_with(".json")) path.resize(path.size() - std::string_view{".json"}.size());
+  return path == suffix || path.ends_with("/" + suffix);
 }
 
 }  // namespace
@@ -190,22 +190,23 @@ std::vector<BuiltInScenario> built_in_scenarios() {
 
 namespace {
 
-/// The paths of the built-in scenarios named `written`, or else of those whose path ends in it.
-std::vector<std::string> matching_scenario_paths(const std::string& written,
+/// The paths of the built-in scenarios named `name_or_path`, or else of those whose path ends in
+/// it.
+std::vector<std::string> matching_scenario_paths(const std::string& name_or_path,
                                                  const std::vector<BuiltInScenario>& scenarios) {
   std::vector<std::string> by_name;
   std::vector<std::string> by_path;
   for (const BuiltInScenario& c : scenarios) {
-    if (c.name == written) by_name.push_back(c.path);
-    if (path_ends_with(c.path, written)) by_path.push_back(c.path);
+    if (c.name == name_or_path) by_name.push_back(c.path);
+    if (path_ends_with(c.path, name_or_path)) by_path.push_back(c.path);
   }
   return by_name.empty() ? by_path : by_name;
 }
 
-/// The file that `written` names, with or without ".json"; empty if there is none.
-std::string existing_config_file(const std::string& written) {
+/// The file that `name_or_path` names, with or without ".json"; empty if there is none.
+std::string existing_config_file(const std::string& name_or_path) {
   std::error_code ignored;
-  for (const std::string& file : {written, written + ".json"}) {
+  for (const std::string& file : {name_or_path, name_or_path + ".json"}) {
     if (std::filesystem::exists(file, ignored) && !std::filesystem::is_directory(file, ignored)) {
       return file;
     }
@@ -215,40 +216,42 @@ std::string existing_config_file(const std::string& written) {
 
 }  // namespace
 
-bool is_built_in_scenario_name(const std::string& written) {
-  return existing_config_file(written).empty() &&
-         !matching_scenario_paths(written, built_in_scenarios()).empty();
+bool is_built_in_scenario_name(const std::string& name_or_path) {
+  return existing_config_file(name_or_path).empty() &&
+         !matching_scenario_paths(name_or_path, built_in_scenarios()).empty();
 }
 
-std::string resolve_config_path(const std::string& written, const Terminal* notes) {
+std::string resolve_config_path(const std::string& name_or_path, const Terminal* notes) {
   std::error_code ignored;
-  std::string file = existing_config_file(written);
-  const bool plain = written.find('/') == std::string::npos && !written.ends_with(".json");
+  std::string file = existing_config_file(name_or_path);
+  const bool plain =
+      name_or_path.find('/') == std::string::npos && !name_or_path.ends_with(".json");
   if (!file.empty()) {
     if (std::filesystem::is_regular_file(file, ignored))
       unpack_data_files_for_rerun(read_entire_file(file));
     if (!plain || notes == nullptr) return file;
-    const std::vector<std::string> others = matching_scenario_paths(written, built_in_scenarios());
+    const std::vector<std::string> others =
+        matching_scenario_paths(name_or_path, built_in_scenarios());
     if (!others.empty()) {
       notes->err << fmt::format(
-          "shardsim: note: {} is the file {} here; the built-in scenario is {}\n", written, file,
-          others.front());
+          "shardsim: note: {} is the file {} here; the built-in scenario is {}\n", name_or_path,
+          file, others.front());
     }
     return file;
   }
   const std::vector<BuiltInScenario> scenarios = built_in_scenarios();
-  const std::vector<std::string> matches = matching_scenario_paths(written, scenarios);
+  const std::vector<std::string> matches = matching_scenario_paths(name_or_path, scenarios);
   if (matches.size() == 1) return unpack_if_embedded(matches.front());
   if (matches.size() > 1) {
-    throw UsageError(fmt::format("{}: the name is ambiguous; use one of these paths: {}", written,
-                                 fmt::join(matches, ", ")));
+    throw UsageError(fmt::format("{}: the name is ambiguous; use one of these paths: {}",
+                                 name_or_path, fmt::join(matches, ", ")));
   }
-  if (std::filesystem::exists(written, ignored)) return written;  // a folder
+  if (std::filesystem::exists(name_or_path, ignored)) return name_or_path;  // a folder
   std::vector<std::string> names;
   for (const BuiltInScenario& c : scenarios) names.insert(names.end(), {c.name, c.path});
-  const std::string hint = did_you_mean(written, names);
-  if (hint.empty()) return written;  // reading this file then reports the error
-  throw UsageError(fmt::format("{}: there is no such file{}", written, hint));
+  const std::string hint = did_you_mean(name_or_path, names);
+  if (hint.empty()) return name_or_path;  // reading this file then reports the error
+  throw UsageError(fmt::format("{}: there is no such file{}", name_or_path, hint));
 }
 
 }  // namespace shardsim

@@ -41,11 +41,11 @@ std::vector<BuiltInScenario> built_in_scenarios();
 /// The readable path for a config argument: a file, with or without ".json", or else a built-in
 /// scenario's name ("hot_keys") or path suffix ("gallery/copysets"). If a file shadows a built-in
 /// scenario, a note goes to `notes`. Throws UsageError if the name is ambiguous or misspelled.
-std::string resolve_config_path(const std::string& written, const Terminal* notes = nullptr);
+std::string resolve_config_path(const std::string& name_or_path, const Terminal* notes = nullptr);
 
-/// Whether resolve_config_path() takes `written` for the name of a built-in scenario rather than a
-/// path.
-bool is_built_in_scenario_name(const std::string& written);
+/// Whether resolve_config_path() takes `name_or_path` for the name of a built-in scenario rather
+/// than a path.
+bool is_built_in_scenario_name(const std::string& name_or_path);
 
 // Compatibility aliases.
 using ReadyConfig = BuiltInScenario;

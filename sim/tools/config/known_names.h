@@ -47,8 +47,8 @@ class KnownSettings {
 /// The metrics that the results of a config will have, against which metric names are validated.
 class KnownMetrics {
  public:
-  /// Adds the metrics that the result of this point will have. A study has metrics of its own and
-  /// none of a simulated system.
+  /// Adds the metrics that the result of this point will have. A lab study has metrics of its own
+  /// and none of a simulated system.
   void add(const Scenario& scenario);
 
   /// The error if no result has the metric or the workload lacks its operation; otherwise empty.

@@ -125,11 +125,11 @@ class ShorthandExpander {
     return std::ranges::any_of(swept_, covers) ? Source::sweep : Source::file;
   }
 
-  void add_config_error(std::string setting, const JsonValue& value, std::string what,
-                        std::string instead) {
+  void add_config_error(std::string setting, const JsonValue& value, std::string message,
+                        std::string suggestion) {
     errors_.push_back({.setting = std::move(setting),
-                       .what = std::move(what),
-                       .instead = std::move(instead),
+                       .what = std::move(message),
+                       .instead = std::move(suggestion),
                        .place = value_origin_text(value, file_)});
   }
 

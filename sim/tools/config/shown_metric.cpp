@@ -46,22 +46,22 @@ ShownMetric parse_shown_metric(std::string_view name) {
   return shown;
 }
 
-std::string resolve_metric_pointer(std::string_view written) {
-  std::string label{written};
+std::string resolve_metric_pointer(std::string_view metric_name) {
+  std::string label{metric_name};
   std::ranges::replace_if(
       label, [](char c) { return c == '_' || c == '-'; }, ' ');
   for (const auto& [metric, headline] : kHeadlineLabels) {
     if (headline == label) return std::string{metric};
   }
-  return metric_pointer(written);
+  return metric_pointer(metric_name);
 }
 
-std::string expand_column_spec(std::string_view written) {
-  const bool worst = written.starts_with(kWorst);
-  if (worst) written.remove_prefix(kWorst.size());
-  const std::optional<MetricBound> condition = split_metric_bound(written);
+std::string expand_column_spec(std::string_view column_spec) {
+  const bool worst = column_spec.starts_with(kWorst);
+  if (worst) column_spec.remove_prefix(kWorst.size());
+  const std::optional<MetricBound> condition = split_metric_bound(column_spec);
   ShownMetric shown{
-      .metric = resolve_metric_pointer(trimmed(condition ? condition->metric : written)),
+      .metric = resolve_metric_pointer(trimmed(condition ? condition->metric : column_spec)),
       .worst = worst && !condition};
   if (condition) {
     const auto bound = parse_any_quantity(JsonValue::of_string(std::string{condition->bound}));

@@ -31,10 +31,10 @@ ShownMetric parse_shown_metric(std::string_view name);
 
 /// The JSON pointer of a metric that a user names: by its path, or a headline metric by its label,
 /// such as "max_throughput" or "errors".
-std::string resolve_metric_pointer(std::string_view written);
+std::string resolve_metric_pointer(std::string_view metric_name);
 
 /// Expands a short form such as "worst ops.get.p99" or "ops.get.p99 > 20ms", without validation.
-std::string expand_column_spec(std::string_view written);
+std::string expand_column_spec(std::string_view column_spec);
 
 /// The JSON pointer of the metric that a column is about.
 std::string shown_metric(std::string_view name);

@@ -44,7 +44,7 @@ class SweepReader {
       add_config_error(sweep, "/sweep", "sweeps nothing; \"grid\", \"zip\" or \"list\" says what");
     }
     reject_duplicate_points(points);
-    if (known.names != nullptr) name_points(points, *known.names, sweep);
+    if (known.names != nullptr) assign_sweep_point_names(points, *known.names, sweep);
     for (const SweepValues& values : points) reject_overlapping_settings(values);
     return points;
   }
@@ -66,8 +66,8 @@ class SweepReader {
     }
   }
   /// Names the points, unless the command line has changed the sweep and made the names stale.
-  void name_points(std::vector<SweepValues>& points, const JsonValue& names,
-                   const JsonValue& sweep) {
+  void assign_sweep_point_names(std::vector<SweepValues>& points, const JsonValue& names,
+                                const JsonValue& sweep) {
     const bool texts =
         names.is_array() && std::ranges::all_of(names.elements, &JsonValue::is_string);
     if (!texts) return add_config_error(names, "/sweep/names", "must be a list of texts");
@@ -121,16 +121,18 @@ class SweepReader {
                               fmt::format("{} is listed twice; list it once", point));
     }
   }
-  void add_config_error(const JsonValue& value, const std::string& at, const std::string& what) {
-    errors_.push_back({.setting = at, .what = what, .place = value_origin_text(value, file_)});
+  void add_config_error(const JsonValue& value, const std::string& setting_path,
+                        const std::string& message) {
+    errors_.push_back(
+        {.setting = setting_path, .what = message, .place = value_origin_text(value, file_)});
   }
   static void apply_cartesian_product(std::vector<SweepValues>& points,
-                                      const std::vector<SweepValues>& by) {
-    if (by.empty()) return;  // an earlier error left no values, and it was reported already
+                                      const std::vector<SweepValues>& other_axis) {
+    if (other_axis.empty()) return;  // an earlier error left no values, and it was reported already
     std::vector<SweepValues> all;
-    all.reserve(points.size() * by.size());
+    all.reserve(points.size() * other_axis.size());
     for (const SweepValues& p : points) {
-      for (const SweepValues& b : by) {
+      for (const SweepValues& b : other_axis) {
         all.push_back(p);
         all.back().insert(all.back().end(), b.begin(), b.end());
       }

@@ -47,12 +47,12 @@ class WarningCollector {
     for (std::size_t i = 0; i < points; ++i) {
       const std::size_t run = i * config_.replications;
       if (chosen[i]) {
-        check_point(config_.points[run], *config_.known_scenario(run));
+        collect_sweep_point_warnings(config_.points[run], *config_.known_scenario(run));
       } else {
         runs_.push_back(runs_.back());
       }
     }
-    if (!all) add_note_on_sampled_points(points);
+    if (!all) note_that_only_some_sweep_points_were_checked(points);
     if (!errors_.empty()) throw UsageError(errors_);
     for (const auto& [about, where] : reported_) {
       if (where.similar == 0) continue;
@@ -68,7 +68,7 @@ class WarningCollector {
   }
 
  private:
-  void check_point(const Point& point, const Scenario& scenario) {
+  void collect_sweep_point_warnings(const Point& sweep_point, const Scenario& scenario) {
     try {
       for (Problem& p : scenario_warnings(scenario, runs_.emplace_back())) {
         const auto is_it = [&](const std::string& a) { return to_json_pointer(a) == p.setting; };
@@ -80,12 +80,13 @@ class WarningCollector {
           first->second.similar += text == first->second.text ? 0 : 1;
           continue;
         }
-        warnings_.push_back({located(std::move(p), point.config, config_.file), point.values});
+        warnings_.push_back(
+            {located(std::move(p), sweep_point.config, config_.file), sweep_point.values});
       }
     } catch (const UsageError& e) {
-      for (const Problem& p : e.problems()) add_config_error(point, p);
+      for (const Problem& p : e.problems()) add_config_error(sweep_point, p);
     } catch (const RunError& e) {
-      add_config_error(point, e.problem());
+      add_config_error(sweep_point, e.problem());
     }
   }
 
@@ -107,7 +108,7 @@ class WarningCollector {
     errors_.push_back(located(std::move(p), point.config, config_.file));
   }
 
-  void add_note_on_sampled_points(std::size_t points) {
+  void note_that_only_some_sweep_points_were_checked(std::size_t points) {
     const std::string text = fmt::format(
         "{} of the {} points were sampled: the others may have other warnings, and are assumed to "
         "take as long; --set checks a specific point",

@@ -127,13 +127,13 @@ class Diagnoser {
     return m_["/metrics/requests/failed/" + cause] / offered_;
   }
   bool has_high_error_rate() const { return error_rate_of_cause("total") > kManyFailures; }
-  double tail_latency_component_us(const std::string& part) const {
-    const double us = m_["/metrics/requests/latency_parts_us/slowest_1_percent/" + part];
+  double tail_latency_component_us(const std::string& component) const {
+    const double us = m_["/metrics/requests/latency_parts_us/slowest_1_percent/" + component];
     return std::isfinite(us) ? us : 0;
   }
   /// The share of the load that the hottest "node", "partition" or "key" has.
-  double max_load_share(const std::string& what) const {
-    return m_["/metrics/hotspot/" + what + "/hottest/0/share"];
+  double max_load_share(const std::string& item_kind) const {
+    return m_["/metrics/hotspot/" + item_kind + "/hottest/0/share"];
   }
   bool is_disk_saturated() const {
     return m_["/metrics/storage/disk_utilisation"] > kNearlySaturated;

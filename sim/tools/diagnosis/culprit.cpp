@@ -52,20 +52,20 @@ double remaining_symptom_fraction(Bottleneck cause, const Symptoms& before, cons
 }  // namespace
 
 std::optional<Culprit> find_culprit_setting(const ConfigFile& config, std::size_t point,
-                                            const Diagnosis& why, const RunMetrics& metrics,
+                                            const Diagnosis& diagnosis, const RunMetrics& metrics,
                                             std::size_t max_runs) {
   constexpr double kBudgetS = 6;  // CPU time budget of all trial runs, in seconds
   constexpr double kMaxRemaining = 0.8;
   constexpr double kTieFactor = 1.15;  // within this factor, the likelier change wins
-  if (why.what == Bottleneck::none) return {};
+  if (diagnosis.what == Bottleneck::none) return {};
   const ConfigFile alone = config_of_sweep_point(config, point);
-  std::vector<CandidateChange> likely = likely_changes(alone, why, metrics);
+  std::vector<CandidateChange> likely = likely_changes(alone, diagnosis, metrics);
   std::ranges::move(changes_to_defaults(alone), std::back_inserter(likely));
   const CandidateChanges changes{alone, std::move(likely)};
   std::vector<std::size_t> tried;
   for (std::size_t i = 0; i < changes.all().size() && tried.size() < max_runs; ++i) {
     const std::string& setting = changes.all()[i].settings.front().first;
-    if (can_setting_fix_bottleneck(why.what, setting) && changes.config_with_changes({i}))
+    if (can_setting_fix_bottleneck(diagnosis.what, setting) && changes.config_with_changes({i}))
       tried.push_back(i);
   }
   if (tried.empty()) return {};
@@ -88,7 +88,7 @@ std::optional<Culprit> find_culprit_setting(const ConfigFile& config, std::size_
   const Symptoms before = symptoms_of(*runs[0]);
   std::vector<double> remaining;
   for (std::size_t i = 1; i < runs.size(); ++i) {
-    remaining.push_back(remaining_symptom_fraction(why.what, before, symptoms_of(*runs[i])));
+    remaining.push_back(remaining_symptom_fraction(diagnosis.what, before, symptoms_of(*runs[i])));
   }
   const double tied = kTieFactor * std::ranges::min(remaining);
   const auto found =

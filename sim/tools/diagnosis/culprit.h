@@ -36,7 +36,7 @@ struct Culprit {
 /// run, and returns the one that helps most. The candidates include resetting settings to their
 /// defaults. Nullopt if none reduces the symptom by a fifth.
 std::optional<Culprit> find_culprit_setting(const ConfigFile& config, std::size_t point,
-                                            const Diagnosis& why, const RunMetrics& metrics,
+                                            const Diagnosis& diagnosis, const RunMetrics& metrics,
                                             std::size_t max_runs);
 
 // Compatibility aliases.

@@ -15,7 +15,7 @@ namespace shardsim {
 /// Adds the --trace-out option to a command. Defined in sim/tools/cli/why_command.cpp.
 void add_trace_option(CLI::App& command, std::string& file);
 
-/// Throws UsageError unless the config has exactly one point and is not a study. The message
+/// Throws UsageError unless the config has exactly one point and is not a lab study. The message
 /// begins with `option`.
 void require_single_run_config(const ConfigFile& config, const std::string& option);
 /// Checks that the config has a single run to trace and that `file` is writable.

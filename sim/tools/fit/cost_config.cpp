@@ -19,8 +19,8 @@ std::string cost_text(double us) {
   return us < 1 ? fmt::format("{:.0f}ns", us * 1000) : readable_us(us);
 }
 
-std::string half_width_text(double within_us) {
-  return std::isnan(within_us) ? "unknown" : cost_text(within_us);
+std::string half_width_text(double half_width_us) {
+  return std::isnan(half_width_us) ? "unknown" : cost_text(half_width_us);
 }
 
 namespace {
@@ -38,21 +38,22 @@ struct ServiceLine {
 
 /// Adds the settings of reads or of writes. Costs that the measurements do not separate are
 /// included in the per-request cost.
-void add_service_time_settings(const CalibratedWork& work, const char* one, const char* further,
-                               const char* kib, bool several, const std::string& note,
+void add_service_time_settings(const CalibratedWork& work, const char* per_request_setting,
+                               const char* per_record_setting, const char* per_kib_setting,
+                               bool is_multi_key_request, const std::string& note,
                                std::vector<ServiceLine>& lines) {
-  const std::string within = fmt::format("included in \"{}\"", one);
-  lines.push_back({one,
+  const std::string within = fmt::format("included in \"{}\"", per_request_setting);
+  lines.push_back({per_request_setting,
                    work.has_cv
                        ? fmt::format(R"({{ "gamma": {{ "mean": "{}", "cv": {:.3g} }} }})",
                                      cost_text(work.request.us), work.cv)
                        : fmt::format(R"({{ "exponential": "{}" }})", cost_text(work.request.us)),
                    note.empty() ? confidence_interval_comment(work.request) : note});
-  if (work.record.known || several) {
-    lines.push_back({further, fmt::format("\"{}\"", cost_text(work.record.us)),
+  if (work.record.known || is_multi_key_request) {
+    lines.push_back({per_record_setting, fmt::format("\"{}\"", cost_text(work.record.us)),
                      work.record.known ? confidence_interval_comment(work.record) : within});
   }
-  lines.push_back({kib, fmt::format("\"{}\"", cost_text(work.kib.us)),
+  lines.push_back({per_kib_setting, fmt::format("\"{}\"", cost_text(work.kib.us)),
                    work.kib.known ? confidence_interval_comment(work.kib) : within});
 }
 

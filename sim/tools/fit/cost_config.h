@@ -11,7 +11,7 @@ namespace shardsim {
 /// A time with three significant digits, or in whole nanoseconds; valid in configs.
 std::string cost_text(double us);
 /// The half-width of a service time's confidence interval, or "unknown".
-std::string half_width_text(double within_us);
+std::string half_width_text(double half_width_us);
 
 /// The config of one node with these costs, under the measured mix at `rate` ops/s. `files` names
 /// the measurements in a comment.

@@ -21,14 +21,14 @@ constexpr double kOverloaded = 0.98;    ///< from here on, queues grow without b
 
 using Spans = std::vector<MeasuredSpan>;
 
-bool has_quantiles(const MeasuredSpan& s) {
-  return !std::isnan(s.latency.p50) && !std::isnan(s.latency.p99);
+bool has_quantiles(const MeasuredSpan& measurement) {
+  return !std::isnan(measurement.latency.p50) && !std::isnan(measurement.latency.p99);
 }
 
-double mean_service_time_us(const CalibratedCosts& costs, const MeasuredSpan& s) {
-  return (costs.reads.mean_us(s.reads) * s.reads.requests +
-          costs.writes.mean_us(s.writes) * s.writes.requests) /
-         s.requests();
+double mean_service_time_us(const CalibratedCosts& costs, const MeasuredSpan& measurement) {
+  return (costs.reads.mean_us(measurement.reads) * measurement.reads.requests +
+          costs.writes.mean_us(measurement.writes) * measurement.writes.requests) /
+         measurement.requests();
 }
 
 MeasuredLoad merge_into_load_level(const Spans& spans, const CalibratedCosts& costs) {
@@ -87,7 +87,7 @@ bool has_write_ahead_log_delay(const Spans& reads, const Spans& writes,
 
 /// Calibrates the log from spans that mix reads and writes: the log wait is the extra non-CPU
 /// latency of writes. If there is one, the spans are left with the latencies of their reads.
-CalibratedLog extract_log_wait(Spans& spans, const CalibratedCosts& costs) {
+CalibratedLog extract_write_ahead_log_wait(Spans& spans, const CalibratedCosts& costs) {
   std::vector<double> more_us;
   std::vector<double> writes_us;
   std::vector<double> rates;
@@ -135,7 +135,7 @@ void calibrate_latency_distribution(const Spans& spans, std::uint32_t cores,
   for (const MeasuredSpan& s : spans) {
     if (has_quantiles(s)) mixed.push_back(s);
   }
-  if (!mixed.empty()) costs.log = extract_log_wait(mixed, costs);
+  if (!mixed.empty()) costs.log = extract_write_ahead_log_wait(mixed, costs);
   calibrate(mixed, costs.reads);
   costs.writes.cv = costs.reads.cv;
   costs.writes.way_us = costs.reads.way_us;
@@ -280,7 +280,7 @@ Spans steady_load_spans(const Spans& spans, const CalibratedCosts& costs, std::u
 CalibratedCosts calibrate_from_latency(Spans spans, std::uint32_t cores,
                                        const Registries& registries) {
   CalibratedCosts costs{.by_latency = true};
-  costs.log = extract_log_wait(spans, costs);
+  costs.log = extract_write_ahead_log_wait(spans, costs);
   CalibratedWork& work = costs.reads;
   for (int i = 0; i < 2; ++i) {
     work.request = {.us = fit_service_time_to_latency_us(spans, cores, work.cv),

@@ -57,8 +57,9 @@ std::string comma_separated_lines(const std::vector<std::string>& items, std::si
   return text;
 }
 
-/// Keys often identify people, and configs get shared, so keys are numbered unless `names` is set.
-std::string format_key_settings(const FileFacts& facts, bool names) {
+/// Keys often identify people, and configs get shared, so keys are numbered unless
+/// `include_key_names` is set.
+std::string format_key_settings(const FileFacts& facts, bool include_key_names) {
   // A steep Zipf law extrapolates to a huge number of keys that are almost never requested.
   const double count = std::round(std::min(facts.keys_in_all, 10 * facts.keys));
   std::string text = fmt::format("\"keys\": {{ \"count\": {:.0f}, ", count);
@@ -68,7 +69,7 @@ std::string format_key_settings(const FileFacts& facts, bool names) {
   }
   std::vector<std::string> keys;
   for (const FileFacts::HotKey& key : facts.hottest) {
-    const std::string name = names ? key.name : fmt::format("{}", keys.size() + 1);
+    const std::string name = include_key_names ? key.name : fmt::format("{}", keys.size() + 1);
     keys.push_back(fmt::format("{{ \"name\": {}, \"share\": {} }}", json_quoted(name),
                                round_significant(key.share, 5)));
   }

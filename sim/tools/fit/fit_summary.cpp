@@ -87,15 +87,15 @@ std::string rate_sparkline(const FileFacts::Times& t, bool utf8) {
   return block_sparkline(rows, utf8) + " from the first row to the last";
 }
 
-std::string describe_used_columns(const FileFacts& f) {
+std::string describe_used_columns(const FileFacts& facts) {
   std::vector<std::string> used;
   const auto add = [&](const char* what, const std::string& column) {
     if (!column.empty()) used.push_back(fmt::format("{} \"{}\"", what, column));
   };
-  add("time", f.time);
-  add("key", f.key);
-  add("size", f.size);
-  add("operation", f.operation);
+  add("time", facts.time);
+  add("key", facts.key);
+  add("size", facts.size);
+  add("operation", facts.operation);
   return fmt::format("{} (--time, --key, --size and --operation choose others)",
                      fmt::join(used, ", "));
 }
@@ -140,82 +140,84 @@ void add_arrival_statistics(Document& doc, const FileFacts::Times& t, bool utf8)
                                     readable_ratio(t.dispersion), text_of(t.window)));
 }
 
-void add_key_statistics(Document& doc, const FileFacts& f) {
-  std::string keys = readable_count(f.keys);
-  if (f.keys_in_all > 1.2 * f.keys && f.keys_in_all < 10 * f.keys) {
-    keys += fmt::format("; about {} including unobserved ones", readable_count(f.keys_in_all));
+void add_key_statistics(Document& doc, const FileFacts& facts) {
+  std::string keys = readable_count(facts.keys);
+  if (facts.keys_in_all > 1.2 * facts.keys && facts.keys_in_all < 10 * facts.keys) {
+    keys += fmt::format("; about {} including unobserved ones", readable_count(facts.keys_in_all));
   }
   doc.value("Keys", keys);
-  const std::size_t listed = f.hottest.size();
+  const std::size_t listed = facts.hottest.size();
   std::vector<std::string> hot;
   double top_100 = 0;
   for (std::size_t i = 0; i < std::min<std::size_t>(listed, 100); ++i) {
-    if (i < 5) hot.push_back(f.hottest[i].name + " " + format_percent(f.hottest[i].share));
-    top_100 += f.hottest[i].share;
+    if (i < 5) hot.push_back(facts.hottest[i].name + " " + format_percent(facts.hottest[i].share));
+    top_100 += facts.hottest[i].share;
   }
   if (listed > 0) {
-    const char* what = f.kind == FileKind::followers ? "followers"
-                       : f.kind == FileKind::videos  ? "videos"
-                                                     : "rows";
+    const char* what = facts.kind == FileKind::followers ? "followers"
+                       : facts.kind == FileKind::videos  ? "videos"
+                                                         : "rows";
     doc.value("Hottest", fmt::format("{} of the {}{}", fmt::join(hot, ", "), what,
                                      listed > 100 ? "; top 100: " + format_percent(top_100) : ""));
   }
-  const char* quality = f.gap < 0.01 ? "close" : f.gap < 0.05 ? "rough" : "poor";
-  std::string skew = fmt::format("Zipf {:.3f}, a {} fit (max CDF error {} points)", f.exponent,
-                                 quality, readable_ratio(100 * f.gap));
-  if (listed > 0 && f.gap >= 0.01 && static_cast<double>(listed) <= f.keys / 2) {
-    skew += fmt::format("; Zipf {:.3f} after the top {}", f.tail_exponent, listed);
+  const char* quality = facts.gap < 0.01 ? "close" : facts.gap < 0.05 ? "rough" : "poor";
+  std::string skew = fmt::format("Zipf {:.3f}, a {} fit (max CDF error {} points)", facts.exponent,
+                                 quality, readable_ratio(100 * facts.gap));
+  if (listed > 0 && facts.gap >= 0.01 && static_cast<double>(listed) <= facts.keys / 2) {
+    skew += fmt::format("; Zipf {:.3f} after the top {}", facts.tail_exponent, listed);
   }
   doc.value("Skew", skew);
 }
 
 /// The shares of the six most frequent operations.
-std::string format_operation_shares(const FileFacts& f) {
+std::string format_operation_shares(const FileFacts& facts) {
   double all = 0;
-  for (const auto& [name, rows] : f.operations) all += static_cast<double>(rows);
+  for (const auto& [name, rows] : facts.operations) all += static_cast<double>(rows);
   std::vector<std::string> shares;
-  for (const auto& [name, rows] : f.operations) {
+  for (const auto& [name, rows] : facts.operations) {
     if (shares.size() == 6) break;
     shares.push_back(name + " " + format_percent(static_cast<double>(rows) / all));
   }
-  return fmt::format("{}{}", fmt::join(shares, ", "), f.operations.size() > 6 ? ", …" : "");
+  return fmt::format("{}{}", fmt::join(shares, ", "), facts.operations.size() > 6 ? ", …" : "");
 }
 
 }  // namespace
 
-std::string merged_rows_text(const FileFacts& f) {
+std::string merged_rows_text(const FileFacts& facts) {
   return fmt::format(
       "{} line items into {}: consecutive rows with the same \"{}\" and key (--order-id none keeps "
       "every row)",
-      format_with_commas(f.rows + f.merged_rows), format_count_with_noun(f.rows, "order"),
-      f.order_id);
+      format_with_commas(facts.rows + facts.merged_rows),
+      format_count_with_noun(facts.rows, "order"), facts.order_id);
 }
 
-Document file_facts_document(const FileFacts& f, const std::string& file, bool utf8) {
-  std::string head = fmt::format("{} {}", format_with_commas(f.rows), file_kind_noun(f.kind));
-  if (f.times) {
-    const FileFacts::Times& t = *f.times;
+Document file_facts_document(const FileFacts& facts, const std::string& file, bool utf8) {
+  std::string head =
+      fmt::format("{} {}", format_with_commas(facts.rows), file_kind_noun(facts.kind));
+  if (facts.times) {
+    const FileFacts::Times& t = *facts.times;
     head += t.dates ? fmt::format(", {} UTC", format_utc_range(t.first_ns, t.last_ns)) : "";
     head += fmt::format(", {}", time_span_text(t.last_ns - t.first_ns));
   }
-  if (!f.layout.empty() && f.layout != "commas") head += "; read as " + f.layout;
+  if (!facts.layout.empty() && facts.layout != "commas") head += "; read as " + facts.layout;
   Document doc;
   doc.title(file).value("Contents", head);
-  if (!f.time.empty() && f.kind != FileKind::cache_trace)
-    doc.value("Columns", describe_used_columns(f));
-  if (f.merged_rows > 0) doc.value("Merged", merged_rows_text(f));
-  if (f.bad_rows > 0) {
-    doc.value("Skipped",
-              fmt::format("{}; the first: {}", format_count_with_noun(f.bad_rows, "unreadable row"),
-                          f.first_bad));
+  if (!facts.time.empty() && facts.kind != FileKind::cache_trace)
+    doc.value("Columns", describe_used_columns(facts));
+  if (facts.merged_rows > 0) doc.value("Merged", merged_rows_text(facts));
+  if (facts.bad_rows > 0) {
+    doc.value("Skipped", fmt::format("{}; the first: {}",
+                                     format_count_with_noun(facts.bad_rows, "unreadable row"),
+                                     facts.first_bad));
   }
-  if (f.times) add_arrival_statistics(doc, *f.times, utf8);
-  add_key_statistics(doc, f);
-  if (f.sizes) {
-    doc.value("Sizes", fmt::format("mean {}, p50 {}, p99 {}", readable_bytes(f.sizes->mean),
-                                   readable_bytes(f.sizes->median), readable_bytes(f.sizes->p99)));
+  if (facts.times) add_arrival_statistics(doc, *facts.times, utf8);
+  add_key_statistics(doc, facts);
+  if (facts.sizes) {
+    doc.value("Sizes",
+              fmt::format("mean {}, p50 {}, p99 {}", readable_bytes(facts.sizes->mean),
+                          readable_bytes(facts.sizes->median), readable_bytes(facts.sizes->p99)));
   }
-  doc.value("Operations", format_operation_shares(f));
+  doc.value("Operations", format_operation_shares(facts));
   return doc;
 }
 

@@ -26,15 +26,16 @@ enum Unknown : std::size_t {
   unknowns
 };
 
-std::vector<double> regressors_of(const MeasuredSpan& s, double at_rest_per_s) {
+std::vector<double> cpu_time_regression_row(const MeasuredSpan& measurement, double at_rest_per_s) {
   std::vector<double> row(unknowns);
-  row[read_request] = s.reads.requests / s.seconds;
-  row[write_request] = s.writes.requests / s.seconds;
-  row[read_record] = (s.reads.records - s.reads.requests) / s.seconds;
-  row[write_record] = (s.writes.records - s.writes.requests) / s.seconds;
+  row[read_request] = measurement.reads.requests / measurement.seconds;
+  row[write_request] = measurement.writes.requests / measurement.seconds;
+  row[read_record] = (measurement.reads.records - measurement.reads.requests) / measurement.seconds;
+  row[write_record] =
+      (measurement.writes.records - measurement.writes.requests) / measurement.seconds;
   row[at_rest] = at_rest_per_s;
-  row[read_kib] = s.reads.kib / s.seconds;
-  row[write_kib] = s.writes.kib / s.seconds;
+  row[read_kib] = measurement.reads.kib / measurement.seconds;
+  row[write_kib] = measurement.writes.kib / measurement.seconds;
   return row;
 }
 
@@ -64,12 +65,13 @@ Spans with_writes_counted_as_reads(Spans spans) {
   return spans;
 }
 
-/// Fits the mean costs to the CPU time, and returns the residual sum of squares. `wakes` has, for
-/// each span, how many times per second `costs.wake` is incurred.
-double fit_mean_service_times(const Spans& spans, const std::vector<double>& wakes,
+/// Fits the mean costs to the CPU time, and returns the residual sum of squares. `wakeups_per_s`
+/// has, for each span, how many times per second `costs.wake` is incurred.
+double fit_mean_service_times(const Spans& spans, const std::vector<double>& wakeups_per_s,
                               CalibratedCosts& costs) {
   std::vector<std::vector<double>> rows;
-  for (std::size_t i = 0; i < spans.size(); ++i) rows.push_back(regressors_of(spans[i], wakes[i]));
+  for (std::size_t i = 0; i < spans.size(); ++i)
+    rows.push_back(cpu_time_regression_row(spans[i], wakeups_per_s[i]));
   const std::vector<std::size_t> columns = independent_columns(rows);
   const auto best = solve_jackknife_subsample(spans, rows, columns, spans.size(), spans.size() + 1);
   if (!best) return 0;
@@ -101,7 +103,7 @@ double fit_mean_service_times(const Spans& spans, const std::vector<double>& wak
 
 /// As fit_mean_service_times(), but reads and writes get equal costs unless the data separates
 /// them.
-double fit_read_write_costs(const Spans& spans, const std::vector<double>& wakes,
+double fit_read_write_costs(const Spans& spans, const std::vector<double>& wakeups_per_s,
                             CalibratedCosts& costs) {
   MeasuredWork reads;
   MeasuredWork writes;
@@ -120,12 +122,12 @@ double fit_read_write_costs(const Spans& spans, const std::vector<double>& wakes
       s.processor_s -= s.reads.busy_s;
       s.reads = {.requests = s.reads.requests, .records = s.reads.requests};
     }
-    squares = fit_mean_service_times(rest, wakes, costs);
+    squares = fit_mean_service_times(rest, wakeups_per_s, costs);
     costs.writes = costs.reads;
     costs.reads.request.us += 1e6 * reads.busy_s / std::max(reads.requests, 1.0);
     costs.writes.request.us += 1e6 * writes.busy_s / std::max(writes.requests, 1.0);
   } else {
-    squares = fit_mean_service_times(spans, wakes, costs);
+    squares = fit_mean_service_times(spans, wakeups_per_s, costs);
     const CostEstimate& read = costs.reads.request;
     const CostEstimate& write = costs.writes.request;
     const bool distinct =
@@ -134,7 +136,7 @@ double fit_read_write_costs(const Spans& spans, const std::vector<double>& wakes
     if (reads.requests > 0 && writes.requests > 0 && !distinct) {
       costs.reads = costs.writes = {};
       costs.wake = {};
-      squares = fit_mean_service_times(with_writes_counted_as_reads(spans), wakes, costs);
+      squares = fit_mean_service_times(with_writes_counted_as_reads(spans), wakeups_per_s, costs);
       costs.writes = costs.reads;
     }
   }

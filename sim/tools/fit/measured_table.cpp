@@ -316,11 +316,11 @@ std::string_view MeasuredTable::text(Role role) const {
   return at < columns_.size() ? trimmed_field(reader_.fields()[at]) : std::string_view{};
 }
 
-double MeasuredTable::duration_in_column_s(std::size_t column, double usual) const {
+double MeasuredTable::duration_in_column_s(std::size_t column, double default_unit_s) const {
   const Field found = parse_field(column);
   if (!found.number) return kNotMeasured;
   const double named = found.seconds > 0 ? found.seconds : columns_[column].seconds;
-  const double unit = named > 0 ? named : usual;
+  const double unit = named > 0 ? named : default_unit_s;
   const std::string& name = reader_.columns()[column];
   if (unit > 0) return *found.number * unit;
   throw UsageError(
@@ -328,9 +328,9 @@ double MeasuredTable::duration_in_column_s(std::size_t column, double usual) con
                   name, name, name, name));
 }
 
-double MeasuredTable::time(Role role, double usual) const {
+double MeasuredTable::time(Role role, double default_unit_s) const {
   const std::size_t at = column_index_of(role);
-  return at < columns_.size() ? duration_in_column_s(at, usual) : kNotMeasured;
+  return at < columns_.size() ? duration_in_column_s(at, default_unit_s) : kNotMeasured;
 }
 
 double MeasuredTable::processor_s() const {

@@ -62,8 +62,8 @@ class MeasuredTable {
   double number(Role role, double otherwise = kNotMeasured) const;
   std::string_view text(Role role) const;
   /// The row's duration in seconds. The unit comes from the field ("0.4 ms") or the column name
-  /// (`latency_ms`), and otherwise is `usual` seconds. Throws UsageError if that is 0.
-  double time(Role role, double usual = 0) const;
+  /// (`latency_ms`), and otherwise is `default_unit_s` seconds. Throws UsageError if that is 0.
+  double time(Role role, double default_unit_s = 0) const;
   /// The row's CPU time in seconds; user and system columns are summed.
   double processor_s() const;
   /// The row's timestamp in seconds; NaN if it has none.
@@ -100,7 +100,7 @@ class MeasuredTable {
   void choose_cpu_columns();
   void infer_formats_from_first_rows();
   Field parse_field(std::size_t column) const;
-  double duration_in_column_s(std::size_t column, double usual) const;
+  double duration_in_column_s(std::size_t column, double default_unit_s) const;
   std::size_t column_index_of(Role role) const;
   bool has_column_named(std::string_view name) const;
 

@@ -32,8 +32,8 @@ MeasuredLatency latency_statistics(std::vector<float> latencies) {
           .p95 = at(0.95)};
 }
 
-void add_requests(MeasuredSpan& span, std::span<const LoggedRequest> requests,
-                  const std::vector<std::string>& operations) {
+void add_logged_requests_to_span(MeasuredSpan& span, std::span<const LoggedRequest> requests,
+                                 const std::vector<std::string>& operations) {
   std::vector<float> latencies;
   std::vector<float> reads;
   std::vector<float> writes;
@@ -91,10 +91,10 @@ std::uint32_t RequestsLog::operation(std::string_view name) {
   return index;
 }
 
-std::vector<MeasuredSpan> split_into_spans(RequestsLog log, bool apart) {
+std::vector<MeasuredSpan> split_into_spans(RequestsLog log, bool per_operation) {
   std::vector<MeasuredSpan> spans;
   if (log.requests.empty()) return spans;
-  if (apart && log.operations.size() > 1) {
+  if (per_operation && log.operations.size() > 1) {
     for (std::uint32_t i = 0; i < log.operations.size(); ++i) {
       RequestsLog one{.operations = {log.operations[i]}};
       for (LoggedRequest r : log.requests) {
@@ -126,7 +126,7 @@ std::vector<MeasuredSpan> split_into_spans(RequestsLog log, bool apart) {
                          ? log.requests.end()
                          : std::ranges::lower_bound(at, log.requests.end(), span.start_s + part, {},
                                                     &LoggedRequest::time_s);
-    add_requests(span, {at, end}, log.operations);
+    add_logged_requests_to_span(span, {at, end}, log.operations);
     span.steady = !has_load_change(span, {at, end});
     at = end;
     if (span.requests() > 0) spans.push_back(std::move(span));
@@ -140,12 +140,12 @@ void add_log_to_spans(std::vector<MeasuredSpan>& spans, RequestsLog log) {
     const auto first_at = [&](double time) {
       return std::ranges::lower_bound(log.requests, time, {}, &LoggedRequest::time_s);
     };
-    add_requests(span, {first_at(span.start_s), first_at(span.start_s + span.seconds)},
-                 log.operations);
+    add_logged_requests_to_span(
+        span, {first_at(span.start_s), first_at(span.start_s + span.seconds)}, log.operations);
   }
 }
 
-bool is_write_operation(std::string_view operation, bool otherwise) {
+bool is_write_operation(std::string_view operation, bool default_answer) {
   static constexpr std::array<std::string_view, 40> kWrites{
       "put",    "set",    "write",  "insert", "update", "delete", "upsert", "post",
       "patch",  "append", "add",    "push",   "incr",   "decr",   "mset",   "hset",
@@ -161,7 +161,7 @@ bool is_write_operation(std::string_view operation, bool otherwise) {
     if (std::ranges::find(kWrites, word) != kWrites.end()) return true;
     if (std::ranges::find(kReads, word) != kReads.end()) return false;
   }
-  return otherwise;
+  return default_answer;
 }
 
 }  // namespace shardsim

@@ -26,15 +26,16 @@ struct RequestsLog {
   std::uint32_t operation(std::string_view name);
 };
 
-/// Splits a log into spans of equal length, each with enough requests for a p99. With `apart`, each
-/// operation gets its own spans.
-std::vector<MeasuredSpan> split_into_spans(RequestsLog log, bool apart);
+/// Splits a log into spans of equal length, each with enough requests for a p99. With
+/// `per_operation`, each operation gets its own spans.
+std::vector<MeasuredSpan> split_into_spans(RequestsLog log, bool per_operation);
 
 /// Fills in the request counts and latencies that spans lack from the log's requests in their time.
 void add_log_to_spans(std::vector<MeasuredSpan>& spans, RequestsLog log);
 
-/// Whether an operation writes, by its name or its SQL verb; `otherwise` if it is not recognized.
-bool is_write_operation(std::string_view operation, bool otherwise);
+/// Whether an operation writes, by its name or its SQL verb; `default_answer` if it is not
+/// recognized.
+bool is_write_operation(std::string_view operation, bool default_answer);
 
 // Compatibility aliases.
 inline constexpr auto& spans_of = split_into_spans;

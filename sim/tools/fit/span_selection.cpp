@@ -19,7 +19,7 @@ constexpr double kSameLoad = 0.85;            ///< rates within this factor are 
 
 using Spans = std::vector<MeasuredSpan>;
 
-std::string format_whole_percent(double part) { return fmt::format("{:.0f}%", 100 * part); }
+std::string format_whole_percent(double fraction) { return fmt::format("{:.0f}%", 100 * fraction); }
 
 constexpr const char* kMeasuringAdvice =
     "measure at 20%, 40% and 60% of the server's max throughput";
@@ -66,8 +66,8 @@ void check_utilizations(const Spans& spans, std::uint32_t cores, const std::stri
 
 }  // namespace
 
-double span_utilization(const MeasuredSpan& s, std::uint32_t cores) {
-  return s.processor_s / s.seconds / cores;
+double span_utilization(const MeasuredSpan& measurement, std::uint32_t cores) {
+  return measurement.processor_s / measurement.seconds / cores;
 }
 
 double median_value(std::vector<double> values) {

@@ -15,7 +15,7 @@ namespace shardsim {
 /// Below this CPU utilization, a request costs much more than under load.
 inline constexpr double kMinCalibrationLoad = 0.2;
 
-double span_utilization(const MeasuredSpan& s, std::uint32_t cores);
+double span_utilization(const MeasuredSpan& measurement, std::uint32_t cores);
 
 /// The median; NaN if there are no values.
 double median_value(std::vector<double> values);

@@ -38,12 +38,12 @@ class PausedLatencies {
                        (pause_delay_tail_probability((us - run_.mean) / pauses.length_us) - usual);
   }
   /// Linear interpolation between this run (0) and `other` (1).
-  PausedLatencies interpolated(const PausedLatencies& other, double part) const {
+  PausedLatencies interpolated(const PausedLatencies& other, double other_weight) const {
     PausedLatencies mixed = *this;
     for (const auto statistic :
          {&MeasuredLatency::mean, &MeasuredLatency::p50, &MeasuredLatency::p90,
           &MeasuredLatency::p99, &MeasuredLatency::p999}) {
-      mixed.run_.*statistic = std::lerp(run_.*statistic, other.run_.*statistic, part);
+      mixed.run_.*statistic = std::lerp(run_.*statistic, other.run_.*statistic, other_weight);
     }
     return mixed;
   }
@@ -197,16 +197,17 @@ double flush_time_for_wait(double rate, double waited_us) {
 
 }  // namespace
 
-CalibratedLog fit_write_ahead_log_to_wait(double writes_per_s, double waited_us, double within_us) {
+CalibratedLog fit_write_ahead_log_to_wait(double writes_per_s, double waited_us,
+                                          double half_width_us) {
   const double flush_us = flush_time_for_wait(writes_per_s, waited_us);
   return {.flush = {.us = flush_us,
-                    .within_us = within_us / mean_write_wait_in_flushes(writes_per_s, flush_us),
+                    .within_us = half_width_us / mean_write_wait_in_flushes(writes_per_s, flush_us),
                     .known = true}};
 }
 
-MeasuredLatency with_pauses(const MeasuredLatency& run, double busy,
+MeasuredLatency with_pauses(const MeasuredLatency& pause_free_latency, double utilization,
                             const CalibratedPauses& pauses) {
-  return PausedLatencies{run, busy}.latencies_with_pauses(pauses);
+  return PausedLatencies{pause_free_latency, utilization}.latencies_with_pauses(pauses);
 }
 
 void calibrate_service_time_cv(const Loads& loads, std::uint32_t cores,

@@ -31,12 +31,14 @@ void calibrate_service_time_cv(const std::vector<MeasuredLoad>& loads, std::uint
 void calibrate_write_ahead_log(const std::vector<MeasuredLoad>& loads, std::uint32_t cores,
                                const Registries& registries, CalibratedCosts& costs);
 
-/// Adds the effect of pauses to the latencies of a run without pauses, at CPU utilization `busy`.
-MeasuredLatency with_pauses(const MeasuredLatency& run, double busy,
+/// Adds the effect of pauses to the latencies of a run without pauses, at CPU utilization
+/// `utilization`.
+MeasuredLatency with_pauses(const MeasuredLatency& pause_free_latency, double utilization,
                             const CalibratedPauses& pauses);
 
 /// The write-ahead log parameters that cause this mean write wait under Poisson arrivals.
-CalibratedLog fit_write_ahead_log_to_wait(double writes_per_s, double waited_us, double within_us);
+CalibratedLog fit_write_ahead_log_to_wait(double writes_per_s, double waited_us,
+                                          double half_width_us);
 
 // Compatibility aliases.
 inline constexpr auto& learn_spread = calibrate_service_time_cv;

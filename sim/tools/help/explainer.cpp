@@ -104,7 +104,7 @@ std::vector<Explanation> Explainer::explain(const std::string& query) const {
   }
   if (!is_name && !is_headline) add_metrics_with_column_title(name, found);
   if (!is_name) add_settings_accepting_value(name, found);
-  add_glossary(name, !is_name, found);
+  add_glossary_explanations(name, !is_name, found);
   // A misspelled path gets a suggestion rather than search results.
   const bool is_path = name.find(' ') == name.npos && name.find_first_of("./") != name.npos;
   if (is_name || is_path) return found;
@@ -134,7 +134,7 @@ std::vector<Explanation> Explainer::explanations_by_name(const std::string& name
       found.push_back({name, fmt::format("operation of {}", s->name), std::string{o.meaning}});
     }
   }
-  add_studies(name, found);
+  add_lab_study_explanations(name, found);
   for (const WorkloadPart& w : registries_.workload_parts) {
     if (w.name != name) continue;
     std::vector<FieldRow> own = rows_;
@@ -143,8 +143,8 @@ std::vector<Explanation> Explainer::explanations_by_name(const std::string& name
     found.push_back(
         explain_registry_entry(w, fmt::format("{} of a workload", w.kind), std::move(own)));
   }
-  if (!add_setting(name, found) && found.empty()) add_settings_by_suffix(name, found);
-  add_metrics(name, found);
+  if (!add_setting_explanation(name, found) && found.empty()) add_settings_by_suffix(name, found);
+  add_metric_explanations(name, found);
   return found;
 }
 
@@ -178,23 +178,24 @@ Explanation Explainer::explain_system(const SystemKind& system) const {
   return e;
 }
 
-void Explainer::add_studies(const std::string& name, Explanations& found) const {
+void Explainer::add_lab_study_explanations(const std::string& name,
+                                           Explanations& explanations) const {
   std::vector<std::string_view> studies;
   for (const StudyKind* s : registries_.studies) {
     studies.push_back(s->name);
     if (s->name != name) continue;
     const auto study = s->make(registries_.placements);
-    found.push_back(explain_registry_entry(*s, "study of the lab",
-                                           field_rows([&](Fields& f) { study->describe(f); })));
-    found.back().metrics = metric_names(registries_, *s);
+    explanations.push_back(explain_registry_entry(
+        *s, "study of the lab", field_rows([&](Fields& f) { study->describe(f); })));
+    explanations.back().metrics = metric_names(registries_, *s);
   }
   if (studies.empty() || name != kLab.name) return;
-  found.push_back({name, "system", std::string{kLab.meaning},
-                   fmt::format("/lab/study chooses one of: {}.", fmt::join(studies, ", "))});
+  explanations.push_back({name, "system", std::string{kLab.meaning},
+                          fmt::format("/lab/study chooses one of: {}.", fmt::join(studies, ", "))});
 }
 
-bool Explainer::add_setting(const std::string& name, Explanations& found) const {
-  const std::size_t before = found.size();
+bool Explainer::add_setting_explanation(const std::string& name, Explanations& explanations) const {
+  const std::size_t before = explanations.size();
   const std::string pointer = to_json_pointer(name);
   for (const FieldRow& r : rows_) {
     if (r.pointer != pointer) continue;
@@ -206,12 +207,12 @@ bool Explainer::add_setting(const std::string& name, Explanations& found) const 
     const auto min_depth = depth(std::ranges::min(members, {}, depth));
     std::erase_if(members, [&](const FieldRow& m) { return depth(m) > min_depth; });
     if (pointer == "/workload/mix") members = {default_operation_mix_row(r, registries_)};
-    found.push_back({pointer, "setting", r.meaning, {}, {}, std::move(members)});
+    explanations.push_back({pointer, "setting", r.meaning, {}, {}, std::move(members)});
   }
-  return found.size() > before;
+  return explanations.size() > before;
 }
 
-void Explainer::add_settings_by_suffix(const std::string& name, Explanations& found) const {
+void Explainer::add_settings_by_suffix(const std::string& name, Explanations& explanations) const {
   const std::string suffix = to_json_pointer(name);
   std::vector<FieldRow> rows;
   std::string last_object;
@@ -225,14 +226,15 @@ void Explainer::add_settings_by_suffix(const std::string& name, Explanations& fo
     if (setting_rows_under_path(rows_, r.pointer).empty()) {
       if (std::ranges::none_of(rows, same)) rows.push_back(r);
     } else if (std::exchange(last_object, r.pointer) != r.pointer) {
-      add_setting(r.pointer, found);
+      add_setting_explanation(r.pointer, explanations);
     }
   }
   if (rows.empty()) return;
-  found.push_back({dotted(suffix), rows.size() == 1 ? "setting" : "settings", "", {}, {}, rows});
+  explanations.push_back(
+      {dotted(suffix), rows.size() == 1 ? "setting" : "settings", "", {}, {}, rows});
 }
 
-void Explainer::add_metrics(const std::string& name, Explanations& found) const {
+void Explainer::add_metric_explanations(const std::string& name, Explanations& explanations) const {
   const std::string pointer = metric_pointer(name);
   const std::string part = pointer.substr(pointer.starts_with("/metrics/") ? 8 : 0);
   std::vector<MetricName> matches;
@@ -245,26 +247,29 @@ void Explainer::add_metrics(const std::string& name, Explanations& found) const 
   }
   // A single word may be the full name of one metric and the last segment of many others.
   if (exact != nullptr && (name.find_first_of("./") != name.npos || matches.size() == 1)) {
-    found.push_back(
+    explanations.push_back(
         {dotted_name(exact->pointer), "metric, in " + exact->unit_and_range(), exact->meaning});
   } else if (!matches.empty()) {
-    found.push_back({name, matches.size() == 1 ? "metric" : "metrics", "", {}, {}, {}, matches});
+    explanations.push_back(
+        {name, matches.size() == 1 ? "metric" : "metrics", "", {}, {}, {}, matches});
   }
 }
 
-bool Explainer::add_headline_metric(const std::string& name, Explanations& found) const {
+bool Explainer::add_headline_metric(const std::string& name, Explanations& explanations) const {
   for (const auto& [pointer, label] : kHeadlineLabels) {
     if (search_key(label) != search_key(name)) continue;
     for (const MetricName& m : metrics_) {
       if ("/metrics" + m.pointer != pointer) continue;
-      found.insert(found.begin(), {std::string{label}, "headline metric", "", {}, {}, {}, {m}});
+      explanations.insert(explanations.begin(),
+                          {std::string{label}, "headline metric", "", {}, {}, {}, {m}});
       return true;
     }
   }
   return false;
 }
 
-void Explainer::add_metrics_with_column_title(const std::string& name, Explanations& found) const {
+void Explainer::add_metrics_with_column_title(const std::string& name,
+                                              Explanations& explanations) const {
   // "keys moved (first)" is the title "keys moved" of the first entry of a list.
   const std::size_t worst = name.find(", worst ");
   const std::string title = name.substr(0, name.ends_with(')') ? name.find(" (") : worst);
@@ -274,42 +279,44 @@ void Explainer::add_metrics_with_column_title(const std::string& name, Explanati
            title_matches(m.heading, title);
   });
   if (!matches.empty() && !title.empty()) {
-    found.push_back({title, "column title", "", {}, {}, {}, std::move(matches)});
+    explanations.push_back({title, "column title", "", {}, {}, {}, std::move(matches)});
   }
   if (name.starts_with("runs with ")) {
-    found.push_back({name, "column of a sweep's table",
-                     "The share of a point's runs that meet this condition, with its 95% "
-                     "confidence interval. In `show`: \"failed.unavailable > 0\"."});
+    explanations.push_back({name, "column of a sweep's table",
+                            "The share of a point's runs that meet this condition, with its 95% "
+                            "confidence interval. In `show`: \"failed.unavailable > 0\"."});
   } else if (worst != name.npos) {
-    found.push_back({name, "column of a sweep's table",
-                     "The worst value in any run of the point. In `show`: \"worst ops.get.p99\"."});
+    explanations.push_back(
+        {name, "column of a sweep's table",
+         "The worst value in any run of the point. In `show`: \"worst ops.get.p99\"."});
   }
 }
 
-void Explainer::add_settings_accepting_value(const std::string& name, Explanations& found) const {
+void Explainer::add_settings_accepting_value(const std::string& name,
+                                             Explanations& explanations) const {
   for (const FieldRow& r : rows_) {
     for (const auto& [value, meaning] : r.options) {
       if (lowercase(value) != name) continue;
-      found.push_back({value, "value of " + dotted(r.pointer), meaning});
+      explanations.push_back({value, "value of " + dotted(r.pointer), meaning});
     }
   }
 }
 
-void Explainer::add_glossary(const std::string& name, bool with_references,
-                             Explanations& found) const {
+void Explainer::add_glossary_explanations(const std::string& name, bool with_references,
+                                          Explanations& explanations) const {
   const std::string key = search_key(name);
   for (const GlossaryEntry& entry : glossary()) {
     const auto term = std::ranges::find_if(entry.terms, [&](std::string_view t) {
       return t == name || (!key.empty() && search_key(t) == key);
     });
     if (term == entry.terms.end()) continue;
-    found.push_back({std::string{*term}, "term", std::string{entry.meaning}});
+    explanations.push_back({std::string{*term}, "term", std::string{entry.meaning}});
     for (const std::string_view pointer : entry.references) {
       if (!with_references) break;
       const auto row = std::ranges::find(rows_, pointer, &FieldRow::pointer);
-      if (row != rows_.end()) found.back().settings.push_back(*row);
+      if (row != rows_.end()) explanations.back().settings.push_back(*row);
       for (const MetricName& m : metrics_) {
-        if ("/metrics" + m.pointer == pointer) found.back().metrics.push_back(m);
+        if ("/metrics" + m.pointer == pointer) explanations.back().metrics.push_back(m);
       }
     }
   }

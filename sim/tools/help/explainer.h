@@ -50,21 +50,22 @@ class Explainer {
 
   Explanations explanations_by_name(const std::string& name) const;
   Explanation explain_system(const SystemKind& system) const;
-  void add_studies(const std::string& name, Explanations& found) const;
+  void add_lab_study_explanations(const std::string& name, Explanations& explanations) const;
   /// Adds the setting with this full name, or the members of such an object. Returns whether the
   /// setting exists.
-  bool add_setting(const std::string& name, Explanations& found) const;
+  bool add_setting_explanation(const std::string& name, Explanations& explanations) const;
   /// Adds the settings whose path ends in `name`, such as "virtual_nodes".
-  void add_settings_by_suffix(const std::string& name, Explanations& found) const;
+  void add_settings_by_suffix(const std::string& name, Explanations& explanations) const;
   /// Adds the metric with this full name, or else those whose path contains it: "hotspot.node".
-  void add_metrics(const std::string& name, Explanations& found) const;
+  void add_metric_explanations(const std::string& name, Explanations& explanations) const;
   /// Adds the metric with this label of kHeadlineLabels. Returns whether there is one.
-  bool add_headline_metric(const std::string& name, Explanations& found) const;
+  bool add_headline_metric(const std::string& name, Explanations& explanations) const;
   /// Adds the metrics that have this column title, such as "get p99, worst of 20 runs".
-  void add_metrics_with_column_title(const std::string& name, Explanations& found) const;
+  void add_metrics_with_column_title(const std::string& name, Explanations& explanations) const;
   /// Adds the settings that accept this value, as store.replication.read_from accepts "quorum".
-  void add_settings_accepting_value(const std::string& name, Explanations& found) const;
-  void add_glossary(const std::string& name, bool with_references, Explanations& found) const;
+  void add_settings_accepting_value(const std::string& name, Explanations& explanations) const;
+  void add_glossary_explanations(const std::string& name, bool with_references,
+                                 Explanations& explanations) const;
 
   const Registries& registries_;
   std::vector<FieldRow> rows_;

@@ -43,24 +43,24 @@ nlohmann::ordered_json reference_result(const std::string& config) {
 
 namespace {
 
-std::string bounds_text(const Expectation& e) {
-  const auto low = e.at_least ? e.at_least : e.at_least_times;
-  const auto high = e.at_most ? e.at_most : e.at_most_times;
-  if (e.equals) return "exactly";
+std::string bounds_text(const Expectation& expectation) {
+  const auto low = expectation.at_least ? expectation.at_least : expectation.at_least_times;
+  const auto high = expectation.at_most ? expectation.at_most : expectation.at_most_times;
+  if (expectation.equals) return "exactly";
   if (low && high) return number_text(*low) + " to " + number_text(*high);
   return low ? "at least " + number_text(*low) : "at most " + number_text(*high);
 }
 
 /// Appends the points of an expectation to a metric's name: "max_over_mean: workers 50".
-std::string append_sweep_point_labels(const Expectation& e, std::string text) {
+std::string append_sweep_point_labels(const Expectation& expectation, std::string text) {
   const auto add = [&](const Selection& selection, std::string before) {
     for (const auto& [pointer, value] : selection) {
       text += before + pointer.substr(pointer.rfind('/') + 1) + " " + value_text(value);
       before = ", ";
     }
   };
-  add(e.of, ": ");
-  add(e.than, " over ");
+  add(expectation.of, ": ");
+  add(expectation.than, " over ");
   return text;
 }
 

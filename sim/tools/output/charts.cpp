@@ -30,7 +30,7 @@ struct LatencyBar {
 using LatencyPairs = std::vector<std::array<double, 2>>;
 
 /// Merges the buckets into bars on the finest log scale that needs at most 14 bars.
-std::vector<LatencyBar> latency_bars(const LatencyPairs& pairs) {
+std::vector<LatencyBar> latency_histogram_bars(const LatencyPairs& pairs) {
   constexpr int kMaxLatencyBars = 14;
   int in_decade = 20;
   int first = 0;
@@ -88,12 +88,13 @@ std::string charted_operation_name(const nlohmann::ordered_json& metrics) {
 
 }  // namespace
 
-std::string latency_chart(const nlohmann::ordered_json& metrics, const Terminal& t) {
+std::string latency_chart(const nlohmann::ordered_json& metrics, const Terminal& terminal) {
   const nlohmann::ordered_json::json_pointer at{"/requests/latency_us/histogram"};
   if (!metrics.contains(at)) return {};
   const auto pairs = metrics.at(at).get<LatencyPairs>();
   const auto failed = metrics.at("/requests/failed/total"_json_pointer).get<double>();
-  std::vector<LatencyBar> bars = pairs.empty() ? std::vector<LatencyBar>{} : latency_bars(pairs);
+  std::vector<LatencyBar> bars =
+      pairs.empty() ? std::vector<LatencyBar>{} : latency_histogram_bars(pairs);
   if (failed > 0) bars.push_back({.up_to = INFINITY, .requests = failed});
   if (bars.empty()) return {};
   const std::size_t slow = mark_percentiles(bars);
@@ -105,21 +106,22 @@ std::string latency_chart(const nlohmann::ordered_json& metrics, const Terminal&
   constexpr std::size_t kShare = 8;
   std::size_t marks = 0;
   for (const LatencyBar& b : bars) marks = std::max(marks, b.marks.size());
-  const std::size_t width = t.width - 2 - kLabel - 2 - 1 - kShare - 2 - marks;
-  std::string lines = heading(t, fmt::format("Latency of {}", charted_operation_name(metrics)));
+  const std::size_t width = terminal.width - 2 - kLabel - 2 - 1 - kShare - 2 - marks;
+  std::string lines =
+      heading(terminal, fmt::format("Latency of {}", charted_operation_name(metrics)));
   for (std::size_t i = 0; i < bars.size(); ++i) {
     const LatencyBar& b = bars[i];
-    const std::string drawn = bar(b.requests / peak, width, t.utf8);
+    const std::string drawn = bar(b.requests / peak, width, terminal.utf8);
     const std::string gap(width - display_width(drawn), ' ');
     const Ink ink = std::isinf(b.up_to) ? Ink::red : (i >= slow ? Ink::yellow : Ink::green);
-    std::string line =
-        fmt::format("  {:>{}}  {}{} {:>{}}  {}", readable_us(b.up_to), kLabel, inked(t, ink, drawn),
-                    gap, b.requests > 0 ? format_percent(b.requests / all) : "", kShare, b.marks);
+    std::string line = fmt::format(
+        "  {:>{}}  {}{} {:>{}}  {}", readable_us(b.up_to), kLabel, inked(terminal, ink, drawn), gap,
+        b.requests > 0 ? format_percent(b.requests / all) : "", kShare, b.marks);
     line.erase(line.find_last_not_of(' ') + 1);
     lines += line + "\n";
   }
   return lines +
-         inked(t, Ink::dim,
+         inked(terminal, Ink::dim,
                fmt::format("  {:>{}}  a full bar is {} requests", "up to", kLabel,
                            readable_count(peak))) +
          "\n";
@@ -136,22 +138,24 @@ struct Shade {
 constexpr std::array<Shade, 5> kShades{
     {{0.5, " ", " "}, {2, "░", "."}, {4, "▒", "+"}, {8, "▓", "%"}, {INFINITY, "█", "#"}}};
 
-std::string_view shade_char(const Shade& shade, const Terminal& t) {
-  return t.utf8 ? shade.utf8 : shade.ascii;
+std::string_view shade_char(const Shade& shade, const Terminal& terminal) {
+  return terminal.utf8 ? shade.utf8 : shade.ascii;
 }
 
-const Shade& heat_map_shade_for_load(double times_mean) {
-  return *std::ranges::find_if(kShades, [&](const Shade& s) { return times_mean <= s.up_to; });
+const Shade& heat_map_shade_for_load(double load_over_mean) {
+  return *std::ranges::find_if(kShades, [&](const Shade& s) { return load_over_mean <= s.up_to; });
 }
 
-/// Groups the heat map's columns into at most `room` time spans, and returns their ends. Each span
-/// has enough requests that no cell reaches twice the mean by chance. The last takes the remainder.
-std::vector<std::size_t> heat_map_time_bucket_ends(std::size_t columns, double mean,
-                                                   std::size_t room) {
+/// Groups the heat map's columns into at most `max_buckets` time spans, and returns their ends.
+/// Each span has enough requests that no cell reaches twice the mean by chance. The last takes the
+/// remainder.
+std::vector<std::size_t> heat_map_time_bucket_ends(std::size_t columns,
+                                                   double mean_requests_per_cell,
+                                                   std::size_t max_buckets) {
   constexpr double kMinRequestsPerCell = 25;
-  const std::size_t to_fit = (columns + room - 1) / room;
-  const auto against_noise =
-      static_cast<std::size_t>(std::ceil(std::min(kMinRequestsPerCell / mean, 1e6)));
+  const std::size_t to_fit = (columns + max_buckets - 1) / max_buckets;
+  const auto against_noise = static_cast<std::size_t>(
+      std::ceil(std::min(kMinRequestsPerCell / mean_requests_per_cell, 1e6)));
   const std::size_t per_span = std::min(columns, std::max(to_fit, against_noise));
   std::vector<std::size_t> ends;
   for (std::size_t end = per_span; end <= columns; end += per_span) ends.push_back(end);
@@ -177,19 +181,19 @@ std::vector<double> peak_load_per_time_bucket(std::span<const std::vector<double
   return hottest;
 }
 
-std::string heat_map_legend_text(const Terminal& t) {
+std::string heat_map_legend_text(const Terminal& terminal) {
   std::string text = "peak load as a multiple of the mean: ";
   for (const Shade& s : kShades) {
     if (s.up_to < 1) continue;
-    text += std::isinf(s.up_to) ? fmt::format("{} more", shade_char(s, t))
-                                : fmt::format("{} up to {:g}, ", shade_char(s, t), s.up_to);
+    text += std::isinf(s.up_to) ? fmt::format("{} more", shade_char(s, terminal))
+                                : fmt::format("{} up to {:g}, ", shade_char(s, terminal), s.up_to);
   }
   return text;
 }
 
 }  // namespace
 
-std::string format_key_heat_map(const nlohmann::ordered_json& metrics, const Terminal& t) {
+std::string format_key_heat_map(const nlohmann::ordered_json& metrics, const Terminal& terminal) {
   constexpr std::size_t kLines = 10;
   constexpr std::size_t kMargin = 7;  // "  90%  "
   const nlohmann::ordered_json::json_pointer at{"/heatmap/requests"};
@@ -201,7 +205,7 @@ std::string format_key_heat_map(const nlohmann::ordered_json& metrics, const Ter
   }
   if (mean <= 0 || rows.size() < kLines) return {};
   const std::size_t columns = rows[0].size();
-  const std::size_t room = t.width - kMargin;
+  const std::size_t room = terminal.width - kMargin;
   const std::vector<std::size_t> ends = heat_map_time_bucket_ends(columns, mean, room);
   const std::size_t wide = room / ends.size();
 
@@ -214,7 +218,8 @@ std::string format_key_heat_map(const nlohmann::ordered_json& metrics, const Ter
     for (const double times :
          peak_load_per_time_bucket(std::span{rows}.subspan(first, last - first), ends, mean)) {
       hottest = std::max(hottest, times);
-      for (std::size_t i = 0; i < wide; ++i) lines += shade_char(heat_map_shade_for_load(times), t);
+      for (std::size_t i = 0; i < wide; ++i)
+        lines += shade_char(heat_map_shade_for_load(times), terminal);
     }
     lines += "\n";
   }
@@ -223,13 +228,14 @@ std::string format_key_heat_map(const nlohmann::ordered_json& metrics, const Ter
       metrics.at("/heatmap/column_s"_json_pointer).get<double>() * static_cast<double>(columns);
   const std::string axis =
       fmt::format("{:{}}0s{:>{}}", "", kMargin, format_duration(end_s), ends.size() * wide - 2);
-  return heading(t, "Requests by key range over time") + lines +
-         inked(t, Ink::dim,
-               fmt::format("{}\n{}", axis, wrapped(heat_map_legend_text(t), t.width, 2))) +
+  return heading(terminal, "Requests by key range over time") + lines +
+         inked(terminal, Ink::dim,
+               fmt::format("{}\n{}", axis,
+                           wrapped(heat_map_legend_text(terminal), terminal.width, 2))) +
          "\n";
 }
 
-std::string waterfall(const nlohmann::ordered_json& steps, const Terminal& t) {
+std::string waterfall(const nlohmann::ordered_json& steps, const Terminal& terminal) {
   struct Step {
     std::string words;
     double begin_us{};
@@ -250,7 +256,7 @@ std::string waterfall(const nlohmann::ordered_json& steps, const Terminal& t) {
   std::ranges::stable_sort(shown, {}, &Step::begin_us);
 
   const std::size_t margin = label + 13;  // the words, and the time with its spaces
-  const std::size_t width = std::clamp(t.width, margin + 4, margin + 50) - margin;
+  const std::size_t width = std::clamp(terminal.width, margin + 4, margin + 50) - margin;
   std::string lines;
   for (const Step& s : shown) {
     const auto column = [&](double us) {
@@ -258,9 +264,11 @@ std::string waterfall(const nlohmann::ordered_json& steps, const Terminal& t) {
     };
     const std::size_t from = std::min(column(s.begin_us), width - 1);
     const std::size_t columns = std::min(column(s.took_us), width - from);
-    const std::string drawn = columns > 0 ? bar(1, columns, t.utf8) : t.utf8 ? "▏" : "|";
+    const std::string drawn = columns > 0     ? bar(1, columns, terminal.utf8)
+                              : terminal.utf8 ? "▏"
+                                              : "|";
     lines += fmt::format("  {:<{}}  {:>7}  {:{}}{}\n", s.words, label, readable_us(s.took_us), "",
-                         from, inked(t, Ink::yellow, drawn));
+                         from, inked(terminal, Ink::yellow, drawn));
   }
   if (shown.size() == steps.size()) return lines;
   return lines + fmt::format("  The {} longest of {} steps\n", shown.size(), steps.size());

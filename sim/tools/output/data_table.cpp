@@ -28,8 +28,8 @@ std::size_t total_width(const TextColumns& columns, std::size_t indent) {
 }
 
 /// Narrows the widest labels, to no less than `min_width`, until the columns fit.
-void shorten_labels(TextColumns& columns, std::size_t room, std::size_t min_width) {
-  while (total_width(columns, 0) > room) {
+void shorten_labels(TextColumns& columns, std::size_t available_width, std::size_t min_width) {
+  while (total_width(columns, 0) > available_width) {
     TextColumn& widest = *std::ranges::max_element(
         columns, {}, [](const TextColumn& c) { return c.align == Align::left ? c.width : 0; });
     if (widest.align != Align::left || widest.width <= min_width) return;

@@ -87,7 +87,7 @@ std::vector<std::string> Document::summary_lines() const {
   return lines;
 }
 
-std::string Document::terminal_text(const Terminal& t, Verbosity level) const {
+std::string Document::terminal_text(const Terminal& terminal, Verbosity level) const {
   std::size_t label_width = 0;
   for (const Block& b : blocks_) {
     if (b.level <= level) label_width = std::max(label_width, display_width(b.label));
@@ -98,28 +98,29 @@ std::string Document::terminal_text(const Terminal& t, Verbosity level) const {
     std::string lines;
     switch (b.kind) {
       case Kind::title:
-        lines = inked(t, Ink::bold, wrapped(b.text, t.width)) + "\n";
+        lines = inked(terminal, Ink::bold, wrapped(b.text, terminal.width)) + "\n";
         break;
       case Kind::text:
       case Kind::note:
-        lines = wrapped(b.text, t.width, b.kind == Kind::note ? 2 : 0) + "\n";
+        lines = wrapped(b.text, terminal.width, b.kind == Kind::note ? 2 : 0) + "\n";
         break;
       case Kind::verbatim:
         lines = b.text + "\n";
         break;
       case Kind::value:
-        lines =
-            wrap_with_hanging_indent(fmt::format("  {:<{}}  ", b.label, label_width), b.text, t);
+        lines = wrap_with_hanging_indent(fmt::format("  {:<{}}  ", b.label, label_width), b.text,
+                                         terminal);
         break;
       case Kind::warning:
-        lines = wrap_with_hanging_indent(inked(t, Ink::yellow, "Warning: "), b.text, t);
+        lines =
+            wrap_with_hanging_indent(inked(terminal, Ink::yellow, "Warning: "), b.text, terminal);
         break;
       case Kind::table:
         if (!is_table_shown_in_format(b.formats, TableFormat::text)) break;
-        lines = terminal_table(b.table, t, 2, level == Verbosity::verbose);
+        lines = terminal_table(b.table, terminal, 2, level == Verbosity::verbose);
         break;
       case Kind::chart:
-        lines = b.draw(t);
+        lines = b.draw(terminal);
         break;
       case Kind::gap:
         lines = "\n";

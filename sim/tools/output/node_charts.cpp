@@ -55,7 +55,7 @@ std::vector<LoadBar> load_bars(const MetricValues& metrics) {
 
 }  // namespace
 
-std::string utilization_chart(const MetricValues& metrics, const Terminal& t) {
+std::string utilization_chart(const MetricValues& metrics, const Terminal& terminal) {
   const std::vector<LoadBar> bars = load_bars(metrics);
   if (bars.empty()) return {};
   std::size_t label = 0;
@@ -64,7 +64,7 @@ std::string utilization_chart(const MetricValues& metrics, const Terminal& t) {
     label = std::max(label, b.label.size());
     most = std::max(most, b.load);
   }
-  const std::size_t width = std::min<std::size_t>(50, t.width - label - 14);
+  const std::size_t width = std::min<std::size_t>(50, terminal.width - label - 14);
   // The scale does not simply end at the hottest node's load. That node would then look busy even
   // in an idle cluster.
   double whole = 1;
@@ -72,12 +72,12 @@ std::string utilization_chart(const MetricValues& metrics, const Terminal& t) {
     if (most <= share) whole = share;
   }
   std::string lines = heading(
-      t,
-      wrapped(fmt::format("CPU utilization by node (a full bar is {:g}%)", 100 * whole), t.width));
+      terminal, wrapped(fmt::format("CPU utilization by node (a full bar is {:g}%)", 100 * whole),
+                        terminal.width));
   for (const LoadBar& b : bars) {
-    const std::string drawn = bar(b.load / whole, width, t.utf8);
+    const std::string drawn = bar(b.load / whole, width, terminal.utf8);
     const Ink ink = b.load > 0.95 ? Ink::red : (b.load > 0.8 ? Ink::yellow : Ink::green);
-    lines += fmt::format("  {:<{}}  {} {}\n", b.label, label, inked(t, ink, drawn),
+    lines += fmt::format("  {:<{}}  {} {}\n", b.label, label, inked(terminal, ink, drawn),
                          readable_percent(b.load));
   }
   return lines;

@@ -89,7 +89,8 @@ std::string stored_summary_text(const StoredResults& stored) {
 
 /// The settings in which flattened configs differ. Nullopt if there are more than three, or if only
 /// some configs have a setting, such as a cache or a crash.
-std::optional<std::vector<std::string>> few_differing_settings(const std::vector<Json>& configs) {
+std::optional<std::vector<std::string>> differing_settings_if_at_most_three(
+    const std::vector<Json>& configs) {
   std::vector<std::string> settings;
   for (const Json& config : configs) {
     if (config.size() != configs[0].size()) return std::nullopt;
@@ -115,7 +116,7 @@ void group_results_into_sweep_points(SectionRuns& section, const std::vector<std
       if (is_condition(setting)) condition[setting] = value;
     }
   }
-  const auto settings = few_differing_settings(configs);
+  const auto settings = differing_settings_if_at_most_three(configs);
   const auto first_equal = [&](const std::vector<Json>& all, std::size_t i) {
     return names[static_cast<std::size_t>(std::ranges::find(all, all[i]) - all.begin())];
   };

@@ -11,7 +11,8 @@ class MetricValues;
 nlohmann::ordered_json run_chart_data(const nlohmann::ordered_json& metrics,
                                       const nlohmann::ordered_json& config);
 
-/// The error rate; in results of earlier versions, failed over offered requests. NaN for a study.
+/// The error rate; in results of earlier versions, failed over offered requests. NaN for a lab
+/// study.
 double error_rate_of(const MetricValues& run);
 
 // Compatibility aliases.

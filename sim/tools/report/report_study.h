@@ -14,14 +14,15 @@ struct StudiedStrategies {
   std::vector<nlohmann::ordered_json> shown;  ///< the chart data of each run
 };
 
-/// The placement strategies of a study's result; empty unless it compares at least two.
+/// The placement strategies of a lab study's result; empty unless it compares at least two.
 StudiedStrategies studied_strategies(const nlohmann::ordered_json& metrics,
                                      const nlohmann::ordered_json& config);
 
-/// The load by node, as in run_chart_data(), of a study with one strategy; otherwise null.
+/// The load by node, as in run_chart_data(), of a lab study with one strategy; otherwise null.
 nlohmann::ordered_json single_strategy_load(const nlohmann::ordered_json& metrics);
 
-/// The data for `report/src/placements.js` of a study with one strategy; otherwise an empty object.
+/// The data for `report/src/placements.js` of a lab study with one strategy; otherwise an empty
+/// object.
 nlohmann::ordered_json single_strategy_charts(const nlohmann::ordered_json& metrics,
                                               const nlohmann::ordered_json& config);
 

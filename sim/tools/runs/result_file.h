@@ -34,7 +34,7 @@ struct Result {
   std::string answer{};                 ///< the summary text; empty for a sweep point
   std::vector<ConfigWarning> doubts{};  ///< warnings; a sweep has them in its summary instead
   double wall_s{};
-  /// Wall-clock times that a study measured; see RunResult.
+  /// Wall-clock times that a lab study measured; see RunResult.
   std::vector<std::pair<std::string, double>> measured{};
   std::uint64_t events{};
   std::uint64_t requests{};

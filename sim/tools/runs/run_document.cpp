@@ -114,13 +114,14 @@ class RunWriter {
   }
 
   /// The hottest keys or partitions with their load shares: "key 17 (6.50%), key 4 (3.27%)"
-  std::string format_hottest_items(const std::string& what, std::size_t count) const {
+  std::string format_hottest_items(const std::string& item_kind, std::size_t count) const {
     std::vector<std::string> items;
-    for (const Json& entry : m_.json("/metrics/hotspot/" + what + "/hottest")) {
+    for (const Json& entry : m_.json("/metrics/hotspot/" + item_kind + "/hottest")) {
       if (items.size() == count) break;
       const std::string name = entry.value("name", "");
       items.push_back(fmt::format(
-          "{} ({})", what == "node" ? fmt::format("node {} in {}", entry["id"].dump(), name) : name,
+          "{} ({})",
+          item_kind == "node" ? fmt::format("node {} in {}", entry["id"].dump(), name) : name,
           format_percent(number_of_json(entry["share"]).value_or(NAN))));
     }
     return join_with_commas(items);

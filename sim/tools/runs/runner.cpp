@@ -28,7 +28,7 @@ class ScenarioPool {
   template <class Use>
   auto with_scenario_of_run(std::size_t run, const Use& use) {
     const std::size_t point = run / config_.replications;
-    std::optional<Scenario> scenario = take(point);
+    std::optional<Scenario> scenario = take_idle_scenario(point);
     if (!scenario) scenario = config_.scenario(run);
     scenario->seed = config_.points[run].seed;
     auto result = use(*scenario);
@@ -38,7 +38,7 @@ class ScenarioPool {
   }
 
  private:
-  std::optional<Scenario> take(std::size_t point) {
+  std::optional<Scenario> take_idle_scenario(std::size_t point) {
     const std::lock_guard lock{mutex_};
     idle_.erase(idle_.begin(), idle_.lower_bound(point));  // runs start in ascending order
     auto node = idle_.extract(point);
@@ -130,7 +130,8 @@ std::function<void(const RunnerProgress&)> adapt_fraction_done_callback(
   return [callback = std::move(callback)](const RunnerProgress& p) { callback(p.share); };
 }
 
-std::vector<RunRecord> Runner::execute(std::size_t tasks, bool partial, const Task& task) {
+std::vector<RunRecord> Runner::execute(std::size_t tasks, bool report_within_tasks,
+                                       const Task& task) {
   std::vector<RunRecord> records(tasks);
   std::atomic<bool> stopped{stopped_};
   run_tasks_in_parallel(tasks, options_.jobs, [&](std::size_t i) {
@@ -146,7 +147,7 @@ std::vector<RunRecord> Runner::execute(std::size_t tasks, bool partial, const Ta
     try {
       task(i, record, [&](const RunProgress& p) {
         if (options_.stop && options_.stop()) throw RunStopped{};
-        if (!partial) return;
+        if (!report_within_tasks) return;
         const std::lock_guard lock{mutex_};
         advance(p.completed_fraction(), static_cast<double>(p.requests));
       });
@@ -237,14 +238,14 @@ std::size_t Runner::runs_left(double part) const {
 }
 
 RunRecord simulate(const Scenario& scenario, const RunOptions& options,
-                   const std::vector<std::string>& also) {
+                   const std::vector<std::string>& extra_metrics) {
   RunOptions with_metrics = options;
-  with_metrics.chance = std::ranges::any_of(also, needs_random_baseline);
-  with_metrics.stored = std::ranges::any_of(also, needs_stored_data_sizes);
+  with_metrics.chance = std::ranges::any_of(extra_metrics, needs_random_baseline);
+  with_metrics.stored = std::ranges::any_of(extra_metrics, needs_stored_data_sizes);
   const RunResult result = run_scenario(scenario, with_metrics);
   return {.seed = scenario.seed,
           .status = RunStatus::ok,
-          .metrics = MetricValues{parse_numeric_metrics(result.metrics, also)},
+          .metrics = MetricValues{parse_numeric_metrics(result.metrics, extra_metrics)},
           .requests = static_cast<double>(result.requests),
           .events = static_cast<double>(result.events),
           .wall_s = result.wall_s};

@@ -93,8 +93,9 @@ class Runner {
  private:
   using ProgressCallback = std::function<void(const RunProgress&)>;
   using Task = std::function<void(std::size_t, RunRecord&, const ProgressCallback&)>;
-  /// Runs tasks in parallel. With `partial`, progress within each simulation is reported too.
-  std::vector<RunRecord> execute(std::size_t tasks, bool partial, const Task& task);
+  /// Runs tasks in parallel. With `report_within_tasks`, progress within each simulation is
+  /// reported too.
+  std::vector<RunRecord> execute(std::size_t tasks, bool report_within_tasks, const Task& task);
   void report_progress() const;
 
   RunnerOptions options_;
@@ -110,9 +111,10 @@ class Runner {
   bool stopped_{};
 };
 
-/// Runs a scenario for RunRequest::run. Costly metrics are computed only if `also` names them.
+/// Runs a scenario for RunRequest::run. Costly metrics are computed only if `extra_metrics` names
+/// them.
 RunRecord simulate(const Scenario& scenario, const RunOptions& options,
-                   const std::vector<std::string>& also = {});
+                   const std::vector<std::string>& extra_metrics = {});
 
 /// Throws the error of a failed run, as UsageError or RunError.
 [[noreturn]] void throw_error(const RunRecord& run);

@@ -84,24 +84,26 @@ constexpr auto kStoredValues = std::to_array<StoredValue>({
     {"/compared/*/metrics/*", kObjectType},
 });
 
-/// Throws UsageError if the value at the pointer `rest` below `json` has the wrong type, or is
-/// required and missing. `at` is the pointer of `json` in the file.
-void validate_stored_json(const Json& json, const std::string& at, std::string_view rest,
-                          const StoredValue& value, const std::string& path) {
-  if (rest.empty()) {
+/// Throws UsageError if the value at the pointer `remaining_pointer` below `json` has the wrong
+/// type, or is required and missing. `json_pointer` is the pointer of `json` in the file.
+void validate_stored_json(const Json& json, const std::string& json_pointer,
+                          std::string_view remaining_pointer, const StoredValue& value,
+                          const std::string& path) {
+  if (remaining_pointer.empty()) {
     if ((json.*value.type.has)()) return;
-    throw edited_file_error(path, at, fmt::format("must be {}", value.type.name));
+    throw edited_file_error(path, json_pointer, fmt::format("must be {}", value.type.name));
   }
-  const std::string step{rest.substr(1, rest.find('/', 1) - 1)};
-  rest.remove_prefix(step.size() + 1);
+  const std::string step{remaining_pointer.substr(1, remaining_pointer.find('/', 1) - 1)};
+  remaining_pointer.remove_prefix(step.size() + 1);
   if (step == "*") {
     for (const auto& [name, inner] : json.items()) {
-      validate_stored_json(inner, at + "/" + escape_pointer_segment(name), rest, value, path);
+      validate_stored_json(inner, json_pointer + "/" + escape_pointer_segment(name),
+                           remaining_pointer, value, path);
     }
   } else if (json.contains(step)) {
-    validate_stored_json(json[step], at + "/" + step, rest, value, path);
-  } else if (rest.empty() && value.required) {
-    throw edited_file_error(path, at + "/" + step, "is missing");
+    validate_stored_json(json[step], json_pointer + "/" + step, remaining_pointer, value, path);
+  } else if (remaining_pointer.empty() && value.required) {
+    throw edited_file_error(path, json_pointer + "/" + step, "is missing");
   }
 }
 
@@ -199,7 +201,8 @@ std::string result_member(const std::filesystem::path& file, std::string_view na
   return is_result(text) ? std::string{member_text(text, name).value_or("")} : "";
 }
 
-RunRecord load_cached_run(const std::filesystem::path& file, std::span<const std::string> also) {
+RunRecord load_cached_run(const std::filesystem::path& file,
+                          std::span<const std::string> extra_metrics) {
   try {
     const std::string text = read_entire_file(file);
     Json all = Json::parse(text);
@@ -207,7 +210,7 @@ RunRecord load_cached_run(const std::filesystem::path& file, std::span<const std
                              std::move(all.at("metrics"))};
     if (all.at("metrics_hash") != hash_of_text(metrics.text())) return {};
     const Json& facts = all.at("run");
-    RunRecord run{.metrics = MetricValues{metrics, also},
+    RunRecord run{.metrics = MetricValues{metrics, extra_metrics},
                   .requests = facts.value("requests", 0.0),
                   .wall_s = facts.value("wall_s", 0.0),
                   .config_hash = all.at("config_hash").get<std::string>(),

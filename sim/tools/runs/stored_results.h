@@ -34,8 +34,9 @@ nlohmann::ordered_json result_json(const std::filesystem::path& file);
 std::string result_member(const std::filesystem::path& file, std::string_view name);
 
 /// The run in a result file of an earlier sweep. It has the status `not_run` if the file is
-/// truncated or was edited. `also`: see MetricValues.
-RunRecord load_cached_run(const std::filesystem::path& file, std::span<const std::string> also);
+/// truncated or was edited. `extra_metrics`: see MetricValues.
+RunRecord load_cached_run(const std::filesystem::path& file,
+                          std::span<const std::string> extra_metrics);
 
 /// Whether the folder has the summary of a finished sweep.
 bool is_sweep_folder(const std::filesystem::path& folder);

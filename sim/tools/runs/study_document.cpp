@@ -25,7 +25,7 @@ std::string format_as_multiple(double ratio) {
   return readable_ratio(ratio) + (std::isfinite(ratio) ? "x" : "");
 }
 
-/// A study's CSV tables are written by --csv; `--format csv` has none.
+/// A lab study's CSV tables are written by --csv; `--format csv` has none.
 void add_study_table(Document& doc, DataTable table, Verbosity level = Verbosity::normal) {
   doc.gap().table(std::move(table), TableIn::all_but_csv, level);
 }
@@ -37,78 +37,79 @@ struct StrategyColumn {
   bool optional{};
 };
 
-/// A row per strategy, with the metrics below `group`, such as "/load/".
-DataTable strategy_table(const PlacementResults& p, std::string title, const std::string& group,
+/// A row per strategy, with the metrics below `metric_prefix`, such as "/load/".
+DataTable strategy_table(const PlacementResults& results, std::string title,
+                         const std::string& metric_prefix,
                          const std::vector<StrategyColumn>& columns) {
   DataTable table{{{std::move(title)}}};
   for (const StrategyColumn& c : columns) {
     table.columns.push_back({c.title, Align::right, "", c.optional});
   }
-  for (const auto& s : p.strategies) {
+  for (const auto& s : results.strategies) {
     std::vector<TableCell>& row = table.rows.emplace_back(1, s.label);
     for (const StrategyColumn& c : columns) {
-      row.emplace_back(c.format(p.metrics[s.path + group + c.metric]));
+      row.emplace_back(c.format(results.metrics[s.path + metric_prefix + c.metric]));
     }
   }
   return table;
 }
 
-DataTable imbalance_table(const PlacementResults& p, const char* title, const char* group) {
-  return strategy_table(p, title, group,
+DataTable imbalance_table(const PlacementResults& results, const char* title, const char* group) {
+  return strategy_table(results, title, group,
                         {{"imbalance (max/mean)", "max_over_mean", &format_as_multiple},
                          {"random hash", "chance", &format_as_multiple},
                          {"lower bound", "best", &format_as_multiple}});
 }
 
-DataTable node_share_table(const PlacementResults& p, const char* title, const char* group) {
-  return strategy_table(p, title, group,
+DataTable node_share_table(const PlacementResults& results, const char* title, const char* group) {
+  return strategy_table(results, title, group,
                         {{"min", "min", &format_percent},
                          {"max", "max", &format_percent},
                          {"cv", "cv", &readable_ratio}});
 }
 
-void add_salting_tables(Document& doc, const PlacementResults& p) {
-  add_study_table(doc, imbalance_table(p, "salted writes", "/salted_load/"));
-  add_study_table(doc, node_share_table(p, "salted writes per node", "/salted_load/"),
+void add_salting_tables(Document& doc, const PlacementResults& results) {
+  add_study_table(doc, imbalance_table(results, "salted writes", "/salted_load/"));
+  add_study_table(doc, node_share_table(results, "salted writes per node", "/salted_load/"),
                   Verbosity::verbose);
   DataTable reads{{{"salted reads"}, {"max load/unsalted mean", Align::right}}};
-  for (const auto& s : p.strategies) {
-    reads.rows.push_back({s.label, (p.is_salted_read_load_exact() ? "" : "at least ") +
-                                       format_as_multiple(p.salted_read_load(s))});
+  for (const auto& s : results.strategies) {
+    reads.rows.push_back({s.label, (results.is_salted_read_load_exact() ? "" : "at least ") +
+                                       format_as_multiple(results.salted_read_load(s))});
   }
   add_study_table(doc, std::move(reads));
 }
 
-void add_data_movement_tables(Document& doc, const PlacementResults& p,
+void add_data_movement_tables(Document& doc, const PlacementResults& results,
                               const PlacementResults::Change& change) {
   const std::string group = "/" + change.metric + "/";
   const bool weights = change.metric == "reweight";
   add_study_table(
-      doc, strategy_table(p, change.title, group,
+      doc, strategy_table(results, change.title, group,
                           {{"data moved", "keys_moved_fraction", &format_percent},
                            {weights ? "ideal" : "ideal (1/n)", "least_fraction", &format_percent},
                            {weights ? "between other nodes" : "between existing nodes",
                             "moved_between_survivors_fraction", &format_percent, true},
                            {"imbalance", "max_over_mean", &format_as_multiple}}));
   add_study_table(doc,
-                  strategy_table(p, change.title, group,
+                  strategy_table(results, change.title, group,
                                  {{"hash space moved", "exact_moved_fraction", &format_percent},
                                   {"load moved", "load_moved_fraction", &format_percent}}),
                   Verbosity::verbose);
 }
 
 /// The nodes of each key before and after a change; nothing if there are too many keys to list.
-void add_key_ownership_table(Document& doc, const PlacementResults& p, std::string title,
+void add_key_ownership_table(Document& doc, const PlacementResults& results, std::string title,
                              const std::string& change) {
   DataTable table{{{std::move(title)}}};
-  for (const Json& key : p.metrics.json("/metrics/strategies/0/each_key")) {
+  for (const Json& key : results.metrics.json("/metrics/strategies/0/each_key")) {
     table.rows.emplace_back(1, key.value("name", ""));
   }
   if (table.rows.empty()) return;
-  for (const auto& s : p.strategies) {
+  for (const auto& s : results.strategies) {
     table.columns.push_back({s.label});
     auto row = table.rows.begin();
-    for (const Json& key : p.metrics.json(s.path + "/each_key")) {
+    for (const Json& key : results.metrics.json(s.path + "/each_key")) {
       const auto before = key.at("nodes").get<std::vector<int>>();
       const auto after = key.at(change).get<std::vector<int>>();
       std::string cell = fmt::format("{}", fmt::join(before, ","));
@@ -121,8 +122,9 @@ void add_key_ownership_table(Document& doc, const PlacementResults& p, std::stri
   add_study_table(doc, std::move(table));
 }
 
-DataTable lookup_cost_table(const PlacementResults& p, const Result& result) {
-  DataTable table = strategy_table(p, "cost", "/", {{"memory", "memory_bytes", &readable_bytes}});
+DataTable lookup_cost_table(const PlacementResults& results, const Result& result) {
+  DataTable table =
+      strategy_table(results, "cost", "/", {{"memory", "memory_bytes", &readable_bytes}});
   if (!result.measured.empty()) table.columns.push_back({"lookup on this machine", Align::right});
   for (std::size_t i = 0; i < table.rows.size(); ++i) {
     for (const auto& [name, ns] : result.measured) {
@@ -134,14 +136,14 @@ DataTable lookup_cost_table(const PlacementResults& p, const Result& result) {
 }
 
 /// The three hottest keys as a value, and all ten as a verbose table.
-void add_hottest_keys(Document& doc, const PlacementResults& p) {
+void add_hottest_keys(Document& doc, const PlacementResults& results) {
   DataTable table{{{"hottest keys"}, {"load share", Align::right}}};
-  if (p.has_salted_keys()) {
+  if (results.has_salted_keys()) {
     table.columns.push_back({"per salt", Align::right});
     table.columns.push_back({"read fan-out", Align::right});
   }
   std::vector<std::string> top;
-  for (const Json& key : p.metrics.json("/metrics/hot_keys")) {
+  for (const Json& key : results.metrics.json("/metrics/hot_keys")) {
     const std::string name = key.value("name", "");
     const double share = key.value("share", 0.0);
     table.rows.push_back({name, format_percent(share),
@@ -184,29 +186,31 @@ std::vector<ShareBar> node_share_bars(const Json& list) {
 }
 
 /// Bar charts of each node's share of the keys and of the load, on one scale for all strategies.
-std::string node_share_charts(const PlacementResults& p, const Terminal& t) {
+std::string node_share_charts(const PlacementResults& results, const Terminal& terminal) {
   double max_share = 0;
-  for (const auto& s : p.strategies) {
-    max_share =
-        std::max({max_share, p.metrics[s.path + "/keys/max"], p.metrics[s.path + "/load/max"]});
+  for (const auto& s : results.strategies) {
+    max_share = std::max(
+        {max_share, results.metrics[s.path + "/keys/max"], results.metrics[s.path + "/load/max"]});
   }
   constexpr std::size_t kLabel = 9;
   constexpr std::size_t kValueWidth = 7;
   constexpr std::size_t kTaken = 2 + kLabel + 2 * (kValueWidth + 2);
   const std::size_t width =
-      std::clamp<std::size_t>((std::max(t.width, kTaken) - kTaken) / 2, 8, 40);
+      std::clamp<std::size_t>((std::max(terminal.width, kTaken) - kTaken) / 2, 8, 40);
   const auto cell = [&](double share, Ink ink) {
-    const std::string drawn = bar(share / max_share, width, t.utf8);
-    return fmt::format("{}{:{}} {:>{}}", inked(t, ink, drawn), "",
+    const std::string drawn = bar(share / max_share, width, terminal.utf8);
+    return fmt::format("{}{:{}} {:>{}}", inked(terminal, ink, drawn), "",
                        width - std::min(width, display_width(drawn)), format_percent(share),
                        kValueWidth);
   };
   std::string lines;
-  for (const auto& s : p.strategies) {
-    lines += heading(t, s.label);
+  for (const auto& s : results.strategies) {
+    lines += heading(terminal, s.label);
     lines += fmt::format("  {:<{}}{:<{}}load\n", "", kLabel, "keys", width + kValueWidth + 2);
-    const std::vector<ShareBar> keys = node_share_bars(p.metrics.json(s.path + "/keys/shares"));
-    const std::vector<ShareBar> load = node_share_bars(p.metrics.json(s.path + "/load/shares"));
+    const std::vector<ShareBar> keys =
+        node_share_bars(results.metrics.json(s.path + "/keys/shares"));
+    const std::vector<ShareBar> load =
+        node_share_bars(results.metrics.json(s.path + "/load/shares"));
     for (std::size_t i = 0; i < keys.size() && i < load.size(); ++i) {
       lines += fmt::format("  {:<{}}{} {}\n", keys[i].label, kLabel,
                            cell(keys[i].share, Ink::green), cell(load[i].share, Ink::yellow));
@@ -232,9 +236,9 @@ Document metric_lists_document(const Result& result) {
 using StrategyValues = std::vector<std::pair<double, std::string>>;
 
 template <class ValueOf>
-StrategyValues values_by_strategy(const PlacementResults& p, const ValueOf& value_of) {
+StrategyValues values_by_strategy(const PlacementResults& results, const ValueOf& value_of) {
   StrategyValues values;
-  for (const auto& s : p.strategies) values.emplace_back(value_of(s), s.label);
+  for (const auto& s : results.strategies) values.emplace_back(value_of(s), s.label);
   std::ranges::stable_sort(values, {}, &StrategyValues::value_type::first);
   return values;
 }

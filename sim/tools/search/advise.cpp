@@ -108,18 +108,18 @@ class Advisor {
   }
 
   /// Tries single changes and then combinations, until the objective is met.
-  void try_changes_until_slo_met(const std::vector<ChangeSet>& singles) {
+  void try_changes_until_slo_met(const std::vector<ChangeSet>& single_changes) {
     constexpr std::size_t kMaxCombinations = 28;
     std::vector<ChangeSet> batch;
-    for (const ChangeSet& set : singles) {
+    for (const ChangeSet& set : single_changes) {
       if (!should_continue_search()) return;
       if (!trials_.was_tried(set)) batch.push_back(set);
-      if (batch.size() < kSinglesPerBatch && set != singles.back()) continue;
+      if (batch.size() < kSinglesPerBatch && set != single_changes.back()) continue;
       trials_.run_untried_sets(batch);
       batch.clear();
     }
     while (should_continue_search() &&
-           trials_.runs.size() < 1 + singles.size() + kMaxCombinations) {
+           trials_.runs.size() < 1 + single_changes.size() + kMaxCombinations) {
       batch = promising_combinations();
       if (batch.empty()) return;
       trials_.run_untried_sets(batch);

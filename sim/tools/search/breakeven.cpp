@@ -77,24 +77,28 @@ class CrossoverSearch {
   }
   void plan_runs(double runs) { runner_.plan_runs(runs); }
 
-  /// Locates the crossover of two points. `before` must be better at the lowest value in `gaps`,
-  /// and `after` at the highest.
-  void bisect_crossover(Crossover& turn, std::size_t before, std::size_t after,
-                        std::map<double, RelativeGap> gaps) {
+  /// Locates the crossover of two points. `design_better_below` must be better at the lowest value
+  /// in `gaps`, and `design_better_above` at the highest.
+  void bisect_crossover(Crossover& crossover, std::size_t design_better_below,
+                        std::size_t design_better_above, std::map<double, RelativeGap> gaps) {
     double low = gaps.begin()->first;
     double high = gaps.rbegin()->first;
     for (std::size_t i = 0; i < kMaxBisections; ++i) {
       const double value = bisection_midpoint(low, high);
       if (value <= low || value >= high) break;
-      const std::vector<Series> found = measure_designs_at(value, {before, after});
-      const RelativeGap gap = relative_metric_gap(found[before], found[after]);
+      const std::vector<Series> found =
+          measure_designs_at(value, {design_better_below, design_better_above});
+      const RelativeGap gap =
+          relative_metric_gap(found[design_better_below], found[design_better_above]);
       gaps[value] = gap;
       if (!gap.is_significant()) break;  // closer values would only measure noise
       (gap.value < 0 ? low : high) = value;
     }
-    turn.low = last_value_before_crossing(interpolate_zero_crossing(gaps, +1), gaps.begin()->first);
-    turn.at = last_value_before_crossing(interpolate_zero_crossing(gaps, 0), gaps.begin()->first);
-    turn.high =
+    crossover.low =
+        last_value_before_crossing(interpolate_zero_crossing(gaps, +1), gaps.begin()->first);
+    crossover.at =
+        last_value_before_crossing(interpolate_zero_crossing(gaps, 0), gaps.begin()->first);
+    crossover.high =
         last_value_before_crossing(interpolate_zero_crossing(gaps, -1), gaps.begin()->first);
   }
 

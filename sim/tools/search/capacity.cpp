@@ -136,10 +136,10 @@ class CapacitySearch {
   };
 
   /// Reports the estimated wall time if it exceeds 30 s, and returns whether it does.
-  bool announce_duration_if_long(const Searches& firsts) {
+  bool announce_duration_if_long(const Searches& first_seed_searches) {
     const LimitSearches searches{options_.objective, run_takes_s_, runner_};
     double wall_s = 0;
-    for (const LimitSearch& s : firsts)
+    for (const LimitSearch& s : first_seed_searches)
       wall_s += options_.seeds * runs_ * searches.estimated_run_cpu_s(s);
     wall_s /= static_cast<double>(effective_thread_count(options_.jobs));
     constexpr double kLongS = 30;
@@ -161,18 +161,23 @@ class CapacitySearch {
     LimitSearches{options_.objective, run_takes_s_, runner_}.run(all);
   }
 
-  /// Repeats the first seed's finished search under the other seeds, from the template `like`. Each
-  /// starts at the first seed's limit, scaled by its own predicted evenness.
-  Searches search_other_seeds(LimitSearch ended, const LimitSearch& like, std::uint32_t seeds,
-                              const std::vector<double>& even) {
-    const bool found = ended.holds && (ended.breaks || like.rate > 0);
-    Searches first{std::move(ended)};
-    Searches others(found ? seeds - 1 : 0, like);
+  /// Repeats the first seed's finished search under the other seeds, from the template
+  /// `search_template`. Each starts at the first seed's limit, scaled by its own predicted
+  /// evenness.
+  Searches repeat_limit_search_with_other_seeds(LimitSearch first_seed_search,
+                                                const LimitSearch& search_template,
+                                                std::uint32_t seeds,
+                                                const std::vector<double>& inverse_imbalances) {
+    const bool found =
+        first_seed_search.holds && (first_seed_search.breaks || search_template.rate > 0);
+    Searches first{std::move(first_seed_search)};
+    Searches others(found ? seeds - 1 : 0, search_template);
     for (std::uint32_t seed = 1; seed <= others.size(); ++seed) {
       LimitSearch& s = others[seed - 1];
       s.seed = seed;
       s.next = first[0].holds->load;
-      if (s.rate == 0 && seed < even.size()) s.next *= even[seed] / even[0];
+      if (s.rate == 0 && seed < inverse_imbalances.size())
+        s.next *= inverse_imbalances[seed] / inverse_imbalances[0];
       constexpr double kSmallStep = 1.03;
       s.step = s.rate == 0 ? kSmallStep : 1;
     }
@@ -210,8 +215,8 @@ class CapacitySearch {
   SustainedLoad find_limit_across_seeds(const Design& design, LimitSearch first) {
     SustainedLoad c;
     c.values = config_.points[design.point].values;
-    Searches seeds = search_other_seeds(std::move(first), make_first_seed_search(design),
-                                        options_.seeds, design.evenness);
+    Searches seeds = repeat_limit_search_with_other_seeds(
+        std::move(first), make_first_seed_search(design), options_.seeds, design.evenness);
     const auto without = std::ranges::find_if(
         seeds, [this](const LimitSearch& s) { return !s.holds || (!s.breaks && !options_.rate); });
     if (without != seeds.end()) {
@@ -227,7 +232,7 @@ class CapacitySearch {
       return c;
     }
     summarize_runs(design, seeds, c);
-    add_even_load_estimate(design, c);
+    estimate_nodes_needed_if_load_were_even(design, c);
     return c;
   }
 
@@ -252,7 +257,8 @@ class CapacitySearch {
     }
   }
 
-  void add_even_load_estimate(const Design& design, SustainedLoad& sustained) const {
+  void estimate_nodes_needed_if_load_were_even(const Design& design,
+                                               SustainedLoad& sustained) const {
     const double nodes = options_.rate ? sustained.nodes : design.probe.nodes();
     const double live = sustained.metrics.value_or("/metrics/hotspot/serving_nodes/count", nodes);
     double even = sustained.imbalance() > 1 ? std::ceil(live / sustained.imbalance()) : live;
@@ -305,19 +311,21 @@ class CapacitySearch {
   }
 
   /// Sets `best` and the significance letters.
-  void rank_designs(Capacities& all) const {
+  void rank_designs(Capacities& capacity_results) const {
     std::vector<Series> series;
     std::vector<std::size_t> of;
-    all.best = designs_.size();
+    capacity_results.best = designs_.size();
     for (std::size_t i = 0; i < designs_.size(); ++i) {
-      const SustainedLoad& c = all.points[i];
+      const SustainedLoad& c = capacity_results.points[i];
       if (!c.error.empty()) continue;
       series.push_back(c.limits);
       of.push_back(i);
-      if (all.best == designs_.size() || has_better_limit(c, all.points[all.best])) all.best = i;
+      if (capacity_results.best == designs_.size() ||
+          has_better_limit(c, capacity_results.points[capacity_results.best]))
+        capacity_results.best = i;
     }
     const std::vector<std::string> letters = significance_letters(series, kDefaultAlpha);
-    for (std::size_t i = 0; i < of.size(); ++i) all.points[of[i]].letters = letters[i];
+    for (std::size_t i = 0; i < of.size(); ++i) capacity_results.points[of[i]].letters = letters[i];
   }
   bool has_better_limit(const SustainedLoad& a, const SustainedLoad& b) const {
     if (!options_.rate) return a.limit.value > b.limit.value;
@@ -347,11 +355,12 @@ class CapacitySearch {
 
   /// Measures max throughput with more nodes. With one replica per zone, or with a hot key, an
   /// added node may not help.
-  std::vector<OtherSize> measure_larger_cluster_sizes(const Design& design, std::uint32_t now) {
+  std::vector<OtherSize> measure_larger_cluster_sizes(const Design& design,
+                                                      std::uint32_t current_nodes) {
     constexpr std::uint32_t kSeeds = 2;
     constexpr std::uint32_t kMaxAdded = 4;
     std::vector<OtherSize> all;
-    for (std::uint32_t nodes = now; nodes <= now + kMaxAdded; ++nodes) {
+    for (std::uint32_t nodes = current_nodes; nodes <= current_nodes + kMaxAdded; ++nodes) {
       LimitSearch like = make_limit_search(design, options_.spare, 0);
       like.nodes = nodes;
       like.next = all.empty()
@@ -360,14 +369,16 @@ class CapacitySearch {
       Searches first{like};
       run_limit_searches(first);
       double sum = 0;
-      for (const LimitSearch& s :
-           search_other_seeds(first[0], like, std::min(kSeeds, options_.seeds), {})) {
+      for (const LimitSearch& s : repeat_limit_search_with_other_seeds(
+               first[0], like, std::min(kSeeds, options_.seeds), {})) {
         if (!s.holds || !s.breaks) return {};
         sum += s.holds->load;
       }
       const double rate = sum / std::min(kSeeds, options_.seeds);
       const double more = all.empty() ? 0 : rate / all.front().rate_per_s - 1;
-      all.push_back({nodes, rate, nodes > now && more > (nodes - now) / (3.0 * now)});
+      all.push_back(
+          {nodes, rate,
+           nodes > current_nodes && more > (nodes - current_nodes) / (3.0 * current_nodes)});
       if (all.back().helps) break;
     }
     return all.size() > 2 ? all : std::vector<OtherSize>{};

@@ -166,7 +166,7 @@ class CapacityWriter {
             : (options_.rate ? "with one node fewer, " : "at a higher rate, ") + best.breaks_first,
         best.limited_by_config ? Verbosity::quiet : Verbosity::normal);
     doc_.value("Headroom", format_headroom(best), Verbosity::quiet);
-    doc_.value("Even load", format_even_load_limit(best), Verbosity::quiet);
+    doc_.value("Even load", format_capacity_if_load_were_even(best), Verbosity::quiet);
     if (const auto& down = found_.one_down) {
       doc_.value("One node down",
                  down->more == 0
@@ -194,7 +194,7 @@ class CapacityWriter {
                        format_rate(sustained.limit.value / (1 + sustained.headroom)), remark);
   }
 
-  std::string format_even_load_limit(const SustainedLoad& sustained) const {
+  std::string format_capacity_if_load_were_even(const SustainedLoad& sustained) const {
     const std::string nodes = format_counted_noun(sustained.even_load_nodes, "node") + " would do";
     constexpr double kBalanced = 1.1;
     if (!(sustained.imbalance() > kBalanced)) return nodes + "; the imbalance is below 10%";
@@ -297,9 +297,9 @@ class CapacityWriter {
 
 }  // namespace
 
-Document capacity_document(const ConfigFile& config, const Capacities& found,
+Document capacity_document(const ConfigFile& config, const Capacities& capacity_results,
                            const CapacityOptions& options) {
-  return CapacityWriter{config, found, options}.write();
+  return CapacityWriter{config, capacity_results, options}.write();
 }
 
 }  // namespace shardsim

@@ -8,16 +8,17 @@
 namespace shardsim {
 
 /// The output of `capacity`: each design's limit, details of the best design, and the ranking.
-Document capacity_document(const ConfigFile& config, const Capacities& found,
+Document capacity_document(const ConfigFile& config, const Capacities& capacity_results,
                            const CapacityOptions& options);
 
 /// What `capacity --json` prints. `summary` is the document's summary lines.
-nlohmann::ordered_json capacity_json(const ConfigFile& config, const Capacities& found,
+nlohmann::ordered_json capacity_json(const ConfigFile& config, const Capacities& capacity_results,
                                      const CapacityOptions& options,
                                      const std::vector<std::string>& summary);
 
 /// Simulates each design's latency-throughput curve, for the `load` of a report.
-nlohmann::ordered_json load_curves_json(const ConfigFile& config, const Capacities& found,
+nlohmann::ordered_json load_curves_json(const ConfigFile& config,
+                                        const Capacities& capacity_results,
                                         const CapacityOptions& options);
 
 }  // namespace shardsim

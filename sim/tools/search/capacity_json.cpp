@@ -35,10 +35,10 @@ Json capacity_limit_json(const SustainedLoad& sustained) {
 
 }  // namespace
 
-Json capacity_json(const ConfigFile& config, const Capacities& found,
+Json capacity_json(const ConfigFile& config, const Capacities& capacity_results,
                    const CapacityOptions& options, const std::vector<std::string>& summary) {
-  Json all{{"name", config.name}, {"objective", found.objective}};
-  for (const SustainedLoad& c : found.points) {
+  Json all{{"name", config.name}, {"objective", capacity_results.objective}};
+  for (const SustainedLoad& c : capacity_results.points) {
     Json& design = all["strategies"].emplace_back(capacity_design_json(c));
     design[options.rate ? "nodes" : "rate_per_s"] = capacity_limit_json(c);
     design["letters"] = c.letters;
@@ -50,14 +50,18 @@ Json capacity_json(const ConfigFile& config, const Capacities& found,
     design["headroom"] = json_of_number(c.headroom);
   }
   for (const char* key : {"even_load_nodes", "headroom"}) {
-    all[key] = found.best < found.points.size() ? all["strategies"][found.best][key] : Json();
+    all[key] = capacity_results.best < capacity_results.points.size()
+                   ? all["strategies"][capacity_results.best][key]
+                   : Json();
   }
   if (!options.spare.any()) {
     Json& down = all["with_one_node_down"];  // null if it is unknown
-    if (found.one_down) down = {{"nodes", found.one_down->nodes}, {"more", found.one_down->more}};
+    if (capacity_results.one_down)
+      down = {{"nodes", capacity_results.one_down->nodes},
+              {"more", capacity_results.one_down->more}};
   }
   all["costs"] = Json::array();
-  for (const CostEffect& c : found.costs) {
+  for (const CostEffect& c : capacity_results.costs) {
     all["costs"].push_back({{"setting", fmt::format("{}/{}", kServiceTimesSetting, c.name)},
                             {"cost_s", json_of_number(seconds(c.cost))},
                             {"rate_if_twice", json_of_number(c.if_twice)}});
@@ -67,7 +71,7 @@ Json capacity_json(const ConfigFile& config, const Capacities& found,
   return all;
 }
 
-Json load_curves_json(const ConfigFile& config, const Capacities& found,
+Json load_curves_json(const ConfigFile& config, const Capacities& capacity_results,
                       const CapacityOptions& options) {
   Json bounds = Json::array();
   for (const Expectation& e : options.objective) {
@@ -78,8 +82,8 @@ Json load_curves_json(const ConfigFile& config, const Capacities& found,
   }
   Json designs = Json::array();
   std::vector<LoadLimit> limits;
-  for (std::size_t i = 0; i < found.points.size(); ++i) {
-    const SustainedLoad& c = found.points[i];
+  for (std::size_t i = 0; i < capacity_results.points.size(); ++i) {
+    const SustainedLoad& c = capacity_results.points[i];
     Json& design = designs.emplace_back(capacity_design_json(c));
     design["curve"] = Json::array();
     if (!c.error.empty()) continue;

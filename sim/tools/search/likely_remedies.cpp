@@ -235,9 +235,9 @@ void add_leaf_settings(const JsonValue& value, const std::string& pointer, Selec
 
 }  // namespace
 
-std::vector<CandidateChange> likely_changes(const ConfigFile& config, const Diagnosis& why,
+std::vector<CandidateChange> likely_changes(const ConfigFile& config, const Diagnosis& diagnosis,
                                             const RunMetrics& metrics) {
-  return LikelyChanges{config, metrics}.changes_for_bottleneck(why.what);
+  return LikelyChanges{config, metrics}.changes_for_bottleneck(diagnosis.what);
 }
 
 std::vector<CandidateChange> changes_to_defaults(const ConfigFile& config) {

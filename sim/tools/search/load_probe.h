@@ -14,7 +14,7 @@ namespace shardsim {
 /// through its replay speed.
 class LoadProbe {
  public:
-  /// Throws UsageError if there is no rate to change: in a closed loop, or in a study.
+  /// Throws UsageError if there is no rate to change: in a closed loop, or in a lab study.
   LoadProbe(const ConfigFile& config, std::size_t point);
   /// Probes the config of a single run; `file` and `folder` are as in ConfigFile.
   LoadProbe(const JsonValue& config, const std::string& file, const std::string& folder,

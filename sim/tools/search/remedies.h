@@ -11,7 +11,7 @@
 
 namespace shardsim {
 
-/// Throws UsageError if the config is a study, which has no cluster to advise on.
+/// Throws UsageError if the config is a lab study, which has no cluster to advise on.
 void throw_if_lab_study(const ConfigFile& config);
 
 /// A combination of config changes, as ascending indices into CandidateChanges::all().
@@ -23,7 +23,7 @@ using ChangeSet = std::vector<std::size_t>;
 class CandidateChanges {
  public:
   /// Leaves out changes that the config already has, and all but the first of those that give the
-  /// same config. Throws UsageError for a study.
+  /// same config. Throws UsageError for a lab study.
   explicit CandidateChanges(const ConfigFile& config, std::vector<CandidateChange> likely = {});
 
   const std::vector<CandidateChange>& all() const { return all_; }

@@ -121,7 +121,8 @@ class Ranker {
   /// `best` must have the better mean. The leader is tested against each other design at the full
   /// significance level, which needs no correction for having picked it (Hung and Fithian, Annals
   /// of Statistics, 2019). With one run per design, the measured difference decides.
-  Lead classify_lead(std::size_t best, std::size_t other, const std::string& metric) const {
+  Lead classify_significance_of_lead(std::size_t best, std::size_t other,
+                                     const std::string& metric) const {
     const Series a = r_.points[best].series(metric);
     const Series b = r_.points[other].series(metric);
     const double x = mean_of(a, 1).value;
@@ -158,7 +159,7 @@ class Ranker {
     c.result = Contest::Result::winner;
     c.leaders = {order[0]};
     for (const std::size_t d : std::span{order}.subspan(1)) {
-      const Lead l = classify_lead(order[0], d, metric);
+      const Lead l = classify_significance_of_lead(order[0], d, metric);
       if (!c.rival) c.rival = d;
       if (l == Lead::clear) continue;
       c.leaders.push_back(d);
@@ -175,12 +176,12 @@ class Ranker {
     return c;
   }
 
-  /// "Clearly more" errors: significantly more on average, or more in every run than `fewest` has
-  /// in any.
-  bool has_more_errors(std::size_t design, std::size_t fewest) const {
-    const Lead l = classify_lead(fewest, design, kErrorRate);
+  /// "Clearly more" errors: significantly more on average, or more in every run than
+  /// `lowest_error_design` has in any.
+  bool has_clearly_higher_error_rate(std::size_t design, std::size_t lowest_error_design) const {
+    const Lead l = classify_significance_of_lead(lowest_error_design, design, kErrorRate);
     if (l != Lead::uncertain) return l == Lead::clear;
-    const double worst = std::ranges::max(r_.points[fewest].series(kErrorRate).values);
+    const double worst = std::ranges::max(r_.points[lowest_error_design].series(kErrorRate).values);
     return std::ranges::min(r_.points[design].series(kErrorRate).values) >
            (1 + r_.criteria.matters) * worst + kUsualFailures;
   }
@@ -201,7 +202,7 @@ class Ranker {
         all_have_metric(designs, kErrorRate)) {
       const std::size_t fewest = sorted_by(designs, kErrorRate).front();
       flag(DesignFlag::more_errors,
-           [&](std::size_t d) { return d != fewest && has_more_errors(d, fewest); });
+           [&](std::size_t d) { return d != fewest && has_clearly_higher_error_rate(d, fewest); });
     }
     if (!r_.metric.empty()) {
       flag(DesignFlag::no_value, [&](std::size_t d) { return !all_have_metric({d}, r_.metric); });
@@ -230,9 +231,10 @@ class Ranker {
     return g;
   }
 
-  void find_trade_offs(RankedGroup& g, const Designs& candidates) const {
-    const Designs& leaders =
-        g.deciding_comparison().leaders.empty() ? candidates : g.deciding_comparison().leaders;
+  void find_trade_offs(RankedGroup& group, const Designs& candidates) const {
+    const Designs& leaders = group.deciding_comparison().leaders.empty()
+                                 ? candidates
+                                 : group.deciding_comparison().leaders;
     const std::size_t seeds = r_.points[leaders[0]].runs.size();
     const bool saturation = all_have_metric(candidates, kMaxThroughput);
     for (const std::string& metric : ranking_metrics()) {
@@ -244,8 +246,8 @@ class Ranker {
       // A metric measured under only one of several seeds cannot show a significant trade-off.
       if (better == than || (seeds > 1 && r_.points[than].series(metric).values.size() < 2))
         continue;
-      if (classify_lead(better, than, metric) == Lead::clear)
-        g.trade_offs.push_back({metric, better, than});
+      if (classify_significance_of_lead(better, than, metric) == Lead::clear)
+        group.trade_offs.push_back({metric, better, than});
     }
   }
 

@@ -101,7 +101,7 @@ Ranking rank_designs(std::span<const RunRecord> runs, const RankingCriteria& cri
 std::vector<std::string> ranking_metrics();
 
 /// Whether a setting is a condition rather than a design: the workload, events, faults, length,
-/// seed, or a parameter of a study.
+/// seed, or a parameter of a lab study.
 bool is_condition(std::string_view setting);
 /// Whether a setting is the number of nodes or of cores per node.
 bool is_cluster_size(std::string_view setting);

@@ -97,18 +97,18 @@ class RankingWriter {
     return worst.text();
   }
 
-  Designs designs_with_flag(const RankedGroup& g, DesignFlag flag) const {
-    Designs designs = g.order;
+  Designs designs_with_flag(const RankedGroup& group, DesignFlag flag) const {
+    Designs designs = group.order;
     std::erase_if(designs, [&](std::size_t d) { return r_.flags[d] != flag; });
     return designs;
   }
 
-  void write_disqualified_designs(const RankedGroup& g) {
+  void write_disqualified_designs(const RankedGroup& group) {
     const auto missed = [&](std::size_t d) {
       return fmt::format("{} ({})", design_label(d), describe_slo_status(d));
     };
-    const Designs misses = designs_with_flag(g, DesignFlag::misses_slo);
-    if (misses.size() == g.order.size()) {
+    const Designs misses = designs_with_flag(group, DesignFlag::misses_slo);
+    if (misses.size() == group.order.size()) {
       const auto usage = [&](std::size_t d) { return worst_slo_check(d).usage; };
       add("SLO missed by all; closest: " + missed(*std::ranges::min_element(misses, {}, usage)));
     } else if (!misses.empty()) {
@@ -118,15 +118,15 @@ class RankingWriter {
       for (const Expectation& part : r_.criteria.objective) parts.push_back(slo_text(part));
       add(fmt::format("SLO met by all: {}", fmt::join(parts, ", ")));
     }
-    if (const Designs d = designs_with_flag(g, DesignFlag::more_errors); !d.empty()) {
+    if (const Designs d = designs_with_flag(group, DesignFlag::more_errors); !d.empty()) {
       add("More errors, so ranked last: " + format_designs_with_values(d, kErrorRate));
     }
-    if (const Designs d = designs_with_flag(g, DesignFlag::no_value); !d.empty()) {
+    if (const Designs d = designs_with_flag(group, DesignFlag::no_value); !d.empty()) {
       add(fmt::format(
           "No {}, so ranked last: {}", label_,
           format_design_list(d, [&](std::size_t design) { return design_label(design); })));
     }
-    Designs failing = designs_with_flag(g, DesignFlag::none);
+    Designs failing = designs_with_flag(group, DesignFlag::none);
     std::erase_if(failing,
                   [&](std::size_t d) { return !(r_.points[d].mean(kErrorRate) > kUsualFailures); });
     if (!failing.empty() && r_.metric != kErrorRate)
@@ -142,10 +142,10 @@ class RankingWriter {
                        format_design_with_value(*c.rival, c.metric));
   }
 
-  void write_winner_or_tie(const RankedGroup& g) {
-    const Contest& c = g.contest;
+  void write_winner_or_tie(const RankedGroup& group) {
+    const Contest& c = group.contest;
     if (c.result == Contest::Result::none) {
-      if (designs_with_flag(g, DesignFlag::none).empty()) return;
+      if (designs_with_flag(group, DesignFlag::none).empty()) return;
       return add(fmt::format("No winner by {}: it is unbounded for every design", label_));
     }
     const PointRuns& first = r_.points[c.leaders[0]];
@@ -153,12 +153,12 @@ class RankingWriter {
     const std::string more =
         fmt::format("try {}{}", seeds_option_, std::max<std::size_t>(5, 4 * seeds));
     const bool one_seed = first.runs.size() == 1 &&
-                          std::isnan(g.deciding_comparison().ratio.within) && c.rival &&
-                          (seeds == 1 || g.tie_break);
+                          std::isnan(group.deciding_comparison().ratio.within) && c.rival &&
+                          (seeds == 1 || group.tie_break);
     const std::string caveat = one_seed ? "; 1 seed, " + more : "";
-    if (g.tie_break) {
+    if (group.tie_break) {
       add(fmt::format("Best by p99, after a tie in {}: {}{}", label_,
-                      describe_leader_vs_runner_up(*g.tie_break), caveat));
+                      describe_leader_vs_runner_up(*group.tie_break), caveat));
     } else if (c.result == Contest::Result::winner) {
       add(fmt::format("Best by {}: {}{}", label_, describe_leader_vs_runner_up(c), caveat));
     } else if (c.result == Contest::Result::tie) {
@@ -171,11 +171,11 @@ class RankingWriter {
     }
   }
 
-  void write_trade_offs(const RankedGroup& g) {
+  void write_trade_offs(const RankedGroup& group) {
     std::vector<std::string> items;
     std::map<std::size_t, std::vector<std::string>> advantages;  // by design
-    for (const TradeOff& t : g.trade_offs) {
-      const bool of_winner = g.deciding_comparison().result == Contest::Result::winner;
+    for (const TradeOff& t : group.trade_offs) {
+      const bool of_winner = group.deciding_comparison().result == Contest::Result::winner;
       advantages[t.better].push_back(fmt::format(
           "{} {} ({} against {}{})", r_.higher_is_better(t.metric) ? "higher" : "lower",
           metric_label(t.metric), format_metric_mean(t.better, t.metric),
@@ -188,8 +188,8 @@ class RankingWriter {
   }
 
   /// Reports the metric's range over sweep points that differ only in workload or faults.
-  void write_metric_range(const RankedGroup& g) {
-    Designs known = g.order;
+  void write_metric_range(const RankedGroup& group) {
+    Designs known = group.order;
     const auto mean = [&](std::size_t d) { return r_.points[d].mean(r_.metric); };
     std::erase_if(known, [&](std::size_t d) { return std::isnan(mean(d)); });
     if (known.empty()) return;
@@ -215,15 +215,15 @@ class RankingWriter {
                     describe_slo_status(0)));
   }
 
-  void write_group(const RankedGroup& g) {
+  void write_group(const RankedGroup& group) {
     if (r_.points.size() == 1) return write_only_design();
-    alone_ = g.order.size() == 1;
-    write_disqualified_designs(g);
+    alone_ = group.order.size() == 1;
+    write_disqualified_designs(group);
     if (r_.metric.empty()) return;
-    if (r_.conditions_only) return write_metric_range(g);
-    if (g.sizes_only && !r_.smallest.empty() && r_.criteria.rank_by.empty()) return;
-    write_winner_or_tie(g);
-    write_trade_offs(g);
+    if (r_.conditions_only) return write_metric_range(group);
+    if (group.sizes_only && !r_.smallest.empty() && r_.criteria.rank_by.empty()) return;
+    write_winner_or_tie(group);
+    write_trade_offs(group);
   }
 
   void write_smallest_cluster(const SmallestCluster& s) {

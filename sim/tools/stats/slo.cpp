@@ -17,32 +17,34 @@ namespace shardsim {
 
 namespace {
 
-double slo_threshold(const Expectation& part) {
-  return part.at_most.value_or(part.at_least.value_or(0));
+double slo_threshold(const Expectation& slo_condition) {
+  return slo_condition.at_most.value_or(slo_condition.at_least.value_or(0));
 }
 
 }  // namespace
 
-std::string slo_metric(const Expectation& part) {
-  return part.metric == kFailedShare ? kErrorRate : part.metric;
+std::string slo_metric(const Expectation& slo_condition) {
+  return slo_condition.metric == kFailedShare ? kErrorRate : slo_condition.metric;
 }
 
-double slo_value(const Expectation& part, const MetricValues& run) {
-  return run.find(slo_metric(part)).value_or(NAN);
+double slo_value(const Expectation& slo_condition, const MetricValues& run) {
+  return run.find(slo_metric(slo_condition)).value_or(NAN);
 }
 
-double slo_value_to_bound_ratio(const Expectation& part, const MetricValues& run) {
-  const double value = slo_value(part, run);
-  if (value == slo_threshold(part)) return 1;  // this also covers the case that both are 0
-  const double used = part.at_most ? value / slo_threshold(part) : slo_threshold(part) / value;
+double slo_value_to_bound_ratio(const Expectation& slo_condition, const MetricValues& run) {
+  const double value = slo_value(slo_condition, run);
+  if (value == slo_threshold(slo_condition)) return 1;  // this also covers the case that both are 0
+  const double used = slo_condition.at_most ? value / slo_threshold(slo_condition)
+                                            : slo_threshold(slo_condition) / value;
   if (std::isfinite(used)) return used;
   return std::max(std::exp(3), run[kErrorRate] / kUsualFailures);
 }
 
-std::string slo_text(const Expectation& part) {
-  return fmt::format("{} {} {}{}", metric_label(slo_metric(part)), part.at_most ? "<" : ">",
-                     readable_bound(part.metric, slo_threshold(part)),
-                     part.assumed.empty() ? "" : " (" + part.assumed + ")");
+std::string slo_text(const Expectation& slo_condition) {
+  return fmt::format("{} {} {}{}", metric_label(slo_metric(slo_condition)),
+                     slo_condition.at_most ? "<" : ">",
+                     readable_bound(slo_condition.metric, slo_threshold(slo_condition)),
+                     slo_condition.assumed.empty() ? "" : " (" + slo_condition.assumed + ")");
 }
 
 std::string SloCheck::text() const {
@@ -69,24 +71,25 @@ std::vector<SloCheck> check_slo(std::span<const Expectation> slo, const PointRun
   return checks;
 }
 
-std::string objective_text(const Expectation& part) {
-  const double bound = slo_threshold(part);
-  const char* words = part.at_most ? "at most" : "at least";
-  if (part.metric == kFailedShare) {
+std::string objective_text(const Expectation& slo_condition) {
+  const double bound = slo_threshold(slo_condition);
+  const char* words = slo_condition.at_most ? "at most" : "at least";
+  if (slo_condition.metric == kFailedShare) {
     return fmt::format("{} {} of the requests fail", words, readable_percent(bound));
   }
-  return fmt::format("{} is {} {}{}", phrase(part.metric), words,
-                     readable_metric(part.metric, bound),
-                     part.assumed.empty() ? "" : " (" + part.assumed + ")");
+  return fmt::format("{} is {} {}{}", phrase(slo_condition.metric), words,
+                     readable_metric(slo_condition.metric, bound),
+                     slo_condition.assumed.empty() ? "" : " (" + slo_condition.assumed + ")");
 }
 
-std::string breach_text(const Expectation& part) {
-  const double bound = slo_threshold(part);
-  if (part.metric == kFailedShare) {
+std::string breach_text(const Expectation& slo_condition) {
+  const double bound = slo_threshold(slo_condition);
+  if (slo_condition.metric == kFailedShare) {
     return fmt::format("{} of the requests fail", readable_percent(bound));
   }
-  return fmt::format("{} {} {}", phrase(part.metric), part.at_most ? "reaches" : "falls to",
-                     readable_metric(part.metric, bound));
+  return fmt::format("{} {} {}", phrase(slo_condition.metric),
+                     slo_condition.at_most ? "reaches" : "falls to",
+                     readable_metric(slo_condition.metric, bound));
 }
 
 std::vector<Expectation> chosen_objective(const std::vector<std::string>& given,

@@ -60,12 +60,12 @@ MeanResiduals residuals_of(const Series& s) {
   return p;
 }
 
-/// `a` - `times` * `b`, with the residuals subtracted run by run.
-MeanResiduals paired_difference(MeanResiduals a, const MeanResiduals& b, double times) {
-  a.value -= times * b.value;
-  for (std::size_t i = 0; i < a.runs.size(); ++i) a.runs[i] -= times * b.runs[i];
+/// `a` - `b_factor` * `b`, with the residuals subtracted run by run.
+MeanResiduals paired_difference(MeanResiduals a, const MeanResiduals& b, double b_factor) {
+  a.value -= b_factor * b.value;
+  for (std::size_t i = 0; i < a.runs.size(); ++i) a.runs[i] -= b_factor * b.runs[i];
   a.predicted.resize(std::max(a.predicted.size(), b.predicted.size()));
-  for (std::size_t i = 0; i < b.predicted.size(); ++i) a.predicted[i] -= times * b.predicted[i];
+  for (std::size_t i = 0; i < b.predicted.size(); ++i) a.predicted[i] -= b_factor * b.predicted[i];
   return a;
 }
 
@@ -93,14 +93,14 @@ ErrorOfMean error_of_mean(const MeanResiduals& p) {
   return {std::sqrt(both), freedom};
 }
 
-/// The standard error of `a` - `times` * `b` for independent means (Welch, Biometrika, 1947).
+/// The standard error of `a` - `b_factor` * `b` for independent means (Welch, Biometrika, 1947).
 ///
 /// Welch's degrees of freedom are an estimate. With 4 runs against 12 it is often too high, and 7%
 /// to 10% of comparisons over several metrics are false positives. The degrees of freedom of the
 /// smaller sample are safe but lose power. The geometric mean of both holds the 5% level.
-ErrorOfMean welch_standard_error(const ErrorOfMean& a, const ErrorOfMean& b, double times) {
+ErrorOfMean welch_standard_error(const ErrorOfMean& a, const ErrorOfMean& b, double b_factor) {
   const double one = a.standard * a.standard;
-  const double other = times * times * b.standard * b.standard;
+  const double other = b_factor * b_factor * b.standard * b.standard;
   const double both = one + other;
   const double min_freedom = std::min(a.freedom, b.freedom);
   if (both == 0) return {0, min_freedom};
@@ -130,7 +130,7 @@ bool has_paired_runs(const Series& a, const Series& b) {
          (a.values.size() > 1 || a.batches.size() == b.batches.size());
 }
 
-/// The difference `a` - `times` * `b` of two means, with its standard error.
+/// The difference `a` - `b_factor` * `b` of two means, with its standard error.
 struct MeanDifference {
   double value{};
   ErrorOfMean error;
@@ -138,7 +138,7 @@ struct MeanDifference {
 
 /// Nullopt if the standard error cannot be estimated. Batches say nothing about the variance
 /// between seeds, so a single run is compared only with another single run.
-std::optional<MeanDifference> mean_difference(const Series& a, const Series& b, double times) {
+std::optional<MeanDifference> mean_difference(const Series& a, const Series& b, double b_factor) {
   if (!all_values_finite(a) || !all_values_finite(b) ||
       (a.values.size() == 1) != (b.values.size() == 1))
     return {};
@@ -146,16 +146,16 @@ std::optional<MeanDifference> mean_difference(const Series& a, const Series& b, 
   const MeanResiduals other = residuals_of(b);
   if (one.runs.size() < 2 || other.runs.size() < 2) return {};
   if (has_paired_runs(a, b)) {
-    const MeanResiduals d = paired_difference(std::move(one), other, times);
+    const MeanResiduals d = paired_difference(std::move(one), other, b_factor);
     return MeanDifference{d.value, error_of_mean(d)};
   }
-  return MeanDifference{one.value - times * other.value,
-                        welch_standard_error(error_of_mean(one), error_of_mean(other), times)};
+  return MeanDifference{one.value - b_factor * other.value,
+                        welch_standard_error(error_of_mean(one), error_of_mean(other), b_factor)};
 }
 
-/// The p-value of the difference `a` - `times` * `b` of two means, by Student's t.
-double t_test_p_value(const Series& a, const Series& b, double times) {
-  const auto d = mean_difference(a, b, times);
+/// The p-value of the difference `a` - `b_factor` * `b` of two means, by Student's t.
+double t_test_p_value(const Series& a, const Series& b, double b_factor) {
+  const auto d = mean_difference(a, b, b_factor);
   if (!d) return 1;
   if (d->error.standard == 0) return d->value == 0 ? 1 : 0;
   const StudentsT t{d->error.freedom};
@@ -167,11 +167,11 @@ bool all_values_positive(const Series& s) {
   return std::ranges::all_of(s.values, above_zero) && std::ranges::all_of(s.batches, above_zero);
 }
 
-/// Replaces each value x by log(`times` * x).
-Series log_transformed(Series s, double times) {
+/// Replaces each value x by log(`factor` * x).
+Series log_transformed(Series s, double factor) {
   s.foreseen.clear();
   for (std::vector<double>* all : {&s.values, &s.batches}) {
-    for (double& x : *all) x = std::log(times * x);
+    for (double& x : *all) x = std::log(factor * x);
   }
   return s;
 }
@@ -180,19 +180,19 @@ std::ptrdiff_t count_infinite_values(const Series& s) {
   return std::ranges::count(s.values, kInfinity);
 }
 
-/// Fisher's exact test for an event that occurred in `some` of `all` runs at one point and in
-/// `others` of `all_others` independent runs at another.
-double fisher_p_value(std::ptrdiff_t some, std::size_t all, std::ptrdiff_t others,
-                      std::size_t all_others) {
-  const auto seen = static_cast<unsigned>(some);
-  const auto both = static_cast<unsigned>(some + others);
-  const auto runs = static_cast<unsigned>(all + all_others);
-  const Hypergeometric under_null{both, static_cast<unsigned>(all), runs};
+/// Fisher's exact test for an event that occurred in `events_a` of `runs_a` runs at one point and
+/// in `events_b` of `runs_b` independent runs at another.
+double fisher_p_value(std::ptrdiff_t events_a, std::size_t runs_a, std::ptrdiff_t events_b,
+                      std::size_t runs_b) {
+  const auto seen = static_cast<unsigned>(events_a);
+  const auto both = static_cast<unsigned>(events_a + events_b);
+  const auto runs = static_cast<unsigned>(runs_a + runs_b);
+  const Hypergeometric under_null{both, static_cast<unsigned>(runs_a), runs};
   const double measured = boost::math::pdf(under_null, seen);
   constexpr double kRounding = 1 + 1e-9;
   double p = 0;
-  const unsigned min_count = both > all_others ? both - static_cast<unsigned>(all_others) : 0;
-  for (unsigned k = min_count; k <= std::min(both, static_cast<unsigned>(all)); ++k) {
+  const unsigned min_count = both > runs_b ? both - static_cast<unsigned>(runs_b) : 0;
+  for (unsigned k = min_count; k <= std::min(both, static_cast<unsigned>(runs_a)); ++k) {
     const double mass = boost::math::pdf(under_null, k);
     if (mass <= measured * kRounding) p += mass;
   }
@@ -203,7 +203,7 @@ double fisher_p_value(std::ptrdiff_t some, std::size_t all, std::ptrdiff_t other
 /// sign test (Dixon and Mood, JASA 1946) counts the seeds under which each point is higher. If the
 /// point that is usually lower is also infinite more often, the evidence conflicts and the p-value
 /// is 1. Unpaired runs get Fisher's test on the counts instead.
-double sign_test_p_value(const Series& a, const Series& b, double times) {
+double sign_test_p_value(const Series& a, const Series& b, double b_factor) {
   const std::size_t runs = a.values.size();
   const auto unknown = [](double x) { return std::isnan(x); };
   if (runs < 2 || b.values.size() < 2 || std::ranges::any_of(a.values, unknown) ||
@@ -224,8 +224,8 @@ double sign_test_p_value(const Series& a, const Series& b, double times) {
   double higher = 0;
   double lower = 0;
   for (std::size_t i = 0; i < runs; ++i) {
-    higher += a.values[i] > times * b.values[i] ? 1 : 0;
-    lower += a.values[i] < times * b.values[i] ? 1 : 0;
+    higher += a.values[i] > b_factor * b.values[i] ? 1 : 0;
+    lower += a.values[i] < b_factor * b.values[i] ? 1 : 0;
   }
   const std::ptrdiff_t more = infinite - other_infinite;
   if (more > 0 ? higher < lower : more < 0 && lower < higher) return 1;
@@ -316,13 +316,14 @@ Estimate ratio_of(const Series& a, const Series& b, double alpha) {
   return e;
 }
 
-double p_value(const Series& a, const Series& b, double times) {
+double p_value(const Series& a, const Series& b, double b_factor) {
   if (!all_values_finite(a) || !all_values_finite(b) || a.share)
-    return sign_test_p_value(a, b, times);
-  const double p = t_test_p_value(a, b, times);
-  if (has_paired_runs(a, b) || !all_values_positive(a) || !all_values_positive(b) || !(times > 0))
+    return sign_test_p_value(a, b, b_factor);
+  const double p = t_test_p_value(a, b, b_factor);
+  if (has_paired_runs(a, b) || !all_values_positive(a) || !all_values_positive(b) ||
+      !(b_factor > 0))
     return p;
-  return std::max(p, t_test_p_value(log_transformed(a, 1), log_transformed(b, times), 1));
+  return std::max(p, t_test_p_value(log_transformed(a, 1), log_transformed(b, b_factor), 1));
 }
 
 RatioInterval ratio_interval(const Series& a, const Series& b, double alpha) {
@@ -406,14 +407,15 @@ std::vector<std::uint32_t> interim_look_sample_sizes(std::uint32_t max_runs) {
   return looks;
 }
 
-bool are_all_comparisons_conclusive(std::span<const Series> points, double alpha, double matters) {
+bool are_all_comparisons_conclusive(std::span<const Series> points, double alpha,
+                                    double relative_tolerance) {
   return std::ranges::all_of(holm_tests(points, alpha), [&](const PairTest& pair) {
     if (pair.differs) return true;
     const Series& a = points[pair.a];
     const Series& b = points[pair.b];
     const Estimate d = difference_of(a, b, alpha);
     const double larger = std::max(std::abs(mean_of(a, 1).value), std::abs(mean_of(b, 1).value));
-    return std::abs(d.value) + d.within <= matters * larger;
+    return std::abs(d.value) + d.within <= relative_tolerance * larger;
   });
 }
 

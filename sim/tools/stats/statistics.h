@@ -53,9 +53,9 @@ Estimate mean_of(const Series& s, double alpha);
 Estimate difference_of(const Series& a, const Series& b, double alpha);
 Estimate ratio_of(const Series& a, const Series& b, double alpha);
 
-/// The two-sided p-value for the hypothesis that the mean of `a` is `times` the mean of `b`.
-/// `times` tests a bound on a ratio without dividing by an uncertain mean.
-double p_value(const Series& a, const Series& b, double times = 1);
+/// The two-sided p-value for the hypothesis that the mean of `a` is `b_factor` the mean of `b`.
+/// `b_factor` tests a bound on a ratio without dividing by an uncertain mean.
+double p_value(const Series& a, const Series& b, double b_factor = 1);
 
 /// The confidence interval of the ratio `a` / `b`: all ratios that p_value() does not reject
 /// (Fieller, Journal of the Royal Statistical Society B, 1954). It is asymmetric, starts at 0 or
@@ -83,8 +83,9 @@ std::vector<std::string> significance_letters(std::span<const Series> points, do
 std::vector<std::uint32_t> interim_look_sample_sizes(std::uint32_t max_runs);
 
 /// Whether each pair of points either differs significantly, or has a confidence interval of the
-/// difference within `matters` times the larger mean. More runs are then unnecessary.
-bool are_all_comparisons_conclusive(std::span<const Series> points, double alpha, double matters);
+/// difference within `relative_tolerance` times the larger mean. More runs are then unnecessary.
+bool are_all_comparisons_conclusive(std::span<const Series> points, double alpha,
+                                    double relative_tolerance);
 
 // Compatibility aliases.
 using Figure = Estimate;

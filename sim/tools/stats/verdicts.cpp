@@ -26,10 +26,11 @@ bool selects_point(const Selection& selection, const Selection& values) {
 
 /// Whether two points agree in all settings except those that the expectation's `of` or `than`
 /// names.
-bool is_matching_baseline_point(const Expectation& e, const Selection& a, const Selection& b) {
+bool is_matching_baseline_point(const Expectation& expectation, const Selection& a,
+                                const Selection& b) {
   return std::ranges::all_of(a, [&](const auto& value) {
-    if (selected_value(e.of, value.first) != nullptr ||
-        selected_value(e.than, value.first) != nullptr) {
+    if (selected_value(expectation.of, value.first) != nullptr ||
+        selected_value(expectation.than, value.first) != nullptr) {
       return true;
     }
     const std::string* other = selected_value(b, value.first);
@@ -48,13 +49,15 @@ struct BoundCheck {
   double margin() const { return upper ? bound - measured : measured - bound; }
 };
 
-std::vector<BoundCheck> bound_checks(const Expectation& e, double value, double other) {
+std::vector<BoundCheck> bound_checks(const Expectation& expectation, double value, double other) {
   std::vector<BoundCheck> all;
   const double ratio = value / other;  // 0 / 0 is NaN, which fails every bound
-  if (e.at_most) all.push_back({"at most", value, *e.at_most, true, false});
-  if (e.at_least) all.push_back({"at least", value, *e.at_least, false, false});
-  if (e.at_most_times) all.push_back({"at most", ratio, *e.at_most_times, true, true});
-  if (e.at_least_times) all.push_back({"at least", ratio, *e.at_least_times, false, true});
+  if (expectation.at_most) all.push_back({"at most", value, *expectation.at_most, true, false});
+  if (expectation.at_least) all.push_back({"at least", value, *expectation.at_least, false, false});
+  if (expectation.at_most_times)
+    all.push_back({"at most", ratio, *expectation.at_most_times, true, true});
+  if (expectation.at_least_times)
+    all.push_back({"at least", ratio, *expectation.at_least_times, false, true});
   return all;
 }
 
@@ -99,41 +102,47 @@ std::string point_text(const Selection& selected_by, const Selection& values) {
   return selection_text(named || selected_by.empty() ? values : selected_by);
 }
 
-std::string assumed_unit_note_text(const Expectation& e) {
-  return e.assumed.empty() ? "" : "; " + e.assumed;
+std::string assumed_unit_note_text(const Expectation& expectation) {
+  return expectation.assumed.empty() ? "" : "; " + expectation.assumed;
 }
 
-Verdict make_expectation_verdict(const Expectation& e, const BoundCheck& t, const PointRuns& of,
-                                 const Estimate& value, const PointRuns* than,
-                                 const Estimate& other, const Estimate& ratio) {
-  const std::string where = point_text(e.of, of.values);
-  std::string text = phrase(e.metric) + " is " + format_estimate(e.metric, value);
+Verdict make_expectation_verdict(const Expectation& expectation, const BoundCheck& bound,
+                                 const PointRuns& checked_point, const Estimate& value,
+                                 const PointRuns* baseline_point, const Estimate& baseline_value,
+                                 const Estimate& ratio) {
+  const std::string where = point_text(expectation.of, checked_point.values);
+  std::string text =
+      phrase(expectation.metric) + " is " + format_estimate(expectation.metric, value);
   if (!where.empty()) text += " " + format_sweep_point_clause(where);
-  if (std::isinf(value.value)) text += describe_infinite_value_cause(e.metric, of.runs);
-  if (than != nullptr) {
-    text += fmt::format(", against {} {}", format_estimate(e.metric, other),
-                        format_sweep_point_clause(point_text(e.than, than->values)));
+  if (std::isinf(value.value))
+    text += describe_infinite_value_cause(expectation.metric, checked_point.runs);
+  if (baseline_point != nullptr) {
+    text += fmt::format(
+        ", against {} {}", format_estimate(expectation.metric, baseline_value),
+        format_sweep_point_clause(point_text(expectation.than, baseline_point->values)));
     // A ratio is meaningless with a zero denominator or an infinite value.
-    if (!std::isinf(value.value) && !std::isinf(other.value) && other.value != 0) {
+    if (!std::isinf(value.value) && !std::isinf(baseline_value.value) &&
+        baseline_value.value != 0) {
       text += fmt::format(", so {} times", format_estimate("", ratio));
     }
-    text += fmt::format(" ({} {} times)", t.relation, t.bound);
+    text += fmt::format(" ({} {} times)", bound.relation, bound.bound);
   } else {
-    text += fmt::format(" ({} {}{})", t.relation, format_value(e.metric, t.bound),
-                        assumed_unit_note_text(e));
+    text += fmt::format(" ({} {}{})", bound.relation, format_value(expectation.metric, bound.bound),
+                        assumed_unit_note_text(expectation));
   }
-  return {.metric = e.metric,
+  return {.metric = expectation.metric,
           .text = text,
-          .passed = t.margin() >= 0,
-          .measured = t.measured,
-          .bound = t.bound,
-          .within = t.is_ratio ? ratio.within : value.within,
-          .ratio = t.is_ratio};
+          .passed = bound.margin() >= 0,
+          .measured = bound.measured,
+          .bound = bound.bound,
+          .within = bound.is_ratio ? ratio.within : value.within,
+          .ratio = bound.is_ratio};
 }
 
 /// Checks an expectation at all its points and returns the verdict with the smallest margin
 /// relative to the bound. A NaN margin is the worst.
-Verdict check_expectation(const Expectation& e, std::span<const PointRuns> groups, double alpha) {
+Verdict check_expectation(const Expectation& expectation, std::span<const PointRuns> groups,
+                          double alpha) {
   std::optional<Verdict> worst;
   double min_margin = std::numeric_limits<double>::infinity();
   const auto keep_if_worse = [&](Verdict v, double margin) {
@@ -142,46 +151,48 @@ Verdict check_expectation(const Expectation& e, std::span<const PointRuns> group
     min_margin = std::isnan(margin) ? -std::numeric_limits<double>::infinity() : margin;
   };
   for (const PointRuns& group : groups) {
-    if (!selects_point(e.of, group.values)) continue;
-    const Series series = group.series(e.metric);
+    if (!selects_point(expectation.of, group.values)) continue;
+    const Series series = group.series(expectation.metric);
     const Estimate mean = mean_of(series, alpha);
     const double value = mean.value;
-    if (e.equals) {
-      const bool same = value == *e.equals;
+    if (expectation.equals) {
+      const bool same = value == *expectation.equals;
       keep_if_worse(
-          {.metric = e.metric,
-           .text = fmt::format("{} is {}{} (expected {})", phrase(e.metric),
-                               format_value(e.metric, value),
-                               e.of.empty() ? "" : " with " + point_text(e.of, group.values),
-                               format_value(e.metric, *e.equals) + assumed_unit_note_text(e)),
+          {.metric = expectation.metric,
+           .text = fmt::format(
+               "{} is {}{} (expected {})", phrase(expectation.metric),
+               format_value(expectation.metric, value),
+               expectation.of.empty() ? "" : " with " + point_text(expectation.of, group.values),
+               format_value(expectation.metric, *expectation.equals) +
+                   assumed_unit_note_text(expectation)),
            .passed = same,
            .measured = value,
-           .bound = *e.equals},
+           .bound = *expectation.equals},
           same ? 0 : -std::numeric_limits<double>::infinity());
     }
-    if (e.than.empty()) {
-      for (const BoundCheck& t : bound_checks(e, value, 1)) {
-        keep_if_worse(make_expectation_verdict(e, t, group, mean, nullptr, {}, {}),
+    if (expectation.than.empty()) {
+      for (const BoundCheck& t : bound_checks(expectation, value, 1)) {
+        keep_if_worse(make_expectation_verdict(expectation, t, group, mean, nullptr, {}, {}),
                       t.margin() / std::max(std::abs(t.bound), 1e-300));
       }
       continue;
     }
     for (const PointRuns& other : groups) {
-      if (!selects_point(e.than, other.values) ||
-          !is_matching_baseline_point(e, group.values, other.values))
+      if (!selects_point(expectation.than, other.values) ||
+          !is_matching_baseline_point(expectation, group.values, other.values))
         continue;
-      const Series others = other.series(e.metric);
+      const Series others = other.series(expectation.metric);
       const Estimate base = mean_of(others, alpha);
       const Estimate ratio = ratio_of(series, others, alpha);
-      for (const BoundCheck& t : bound_checks(e, value, base.value)) {
-        keep_if_worse(make_expectation_verdict(e, t, group, mean, &other, base, ratio),
+      for (const BoundCheck& t : bound_checks(expectation, value, base.value)) {
+        keep_if_worse(make_expectation_verdict(expectation, t, group, mean, &other, base, ratio),
                       t.margin() / std::max(std::abs(t.bound), 1e-300));
       }
     }
   }
   if (!worst) {
-    return {.metric = e.metric,
-            .text = phrase(e.metric) + " is unknown: none of its points has a result",
+    return {.metric = expectation.metric,
+            .text = phrase(expectation.metric) + " is unknown: none of its points has a result",
             .passed = false,
             .measured = std::numeric_limits<double>::quiet_NaN(),
             .bound = std::numeric_limits<double>::quiet_NaN()};

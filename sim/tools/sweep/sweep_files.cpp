@@ -76,13 +76,13 @@ class MeansOfPoints {
       }
     }
   }
-  void add_titles(std::vector<std::string>& row) const {
+  void append_csv_column_titles(std::vector<std::string>& row) const {
     for (const std::string& m : metrics_) {
       row.push_back(dotted_name(m) + (needs_many_runs(m) ? "" : ".mean"));
       row.push_back(dotted_name(m) + ".within");
     }
   }
-  void add_cells(const Selection& point, std::vector<std::string>& row) const {
+  void append_csv_cells(const Selection& point, std::vector<std::string>& row) const {
     const auto found = cells_.find(point);
     const std::size_t width = row.size() + 2 * metrics_.size();
     if (found != cells_.end()) row.insert(row.end(), found->second.begin(), found->second.end());
@@ -175,7 +175,7 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep) {
   for (const std::string& s : settings) row.push_back(dotted_name(s));
   row.insert(row.end(), {"replication", "seed", "config_hash", "error"});
   for (const std::string& m : metrics) row.push_back(dotted_name(m));
-  means.add_titles(row);
+  means.append_csv_column_titles(row);
   std::string text = csv_line(row);
   for (std::size_t i = 0; i < sweep.runs.size(); ++i) {
     const Point& p = config.points[i];
@@ -186,7 +186,7 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep) {
                            run.config_hash, run.error});
     for (const std::string& m : metrics)
       row.push_back(csv_number(run.metrics.find(m).value_or(NAN)));
-    means.add_cells(p.values, row);
+    means.append_csv_cells(p.values, row);
     text += csv_line(row);
   }
   return text;
@@ -228,7 +228,8 @@ std::string points_csv(const RankedSweep& ranked) {
   return text;
 }
 
-std::string summary_json(const RankedSweep& ranked, const std::vector<ConfigWarning>& doubts) {
+std::string summary_json(const RankedSweep& ranked,
+                         const std::vector<ConfigWarning>& config_warning_list) {
   const ConfigFile& config = ranked.config;
   const SweepResult& sweep = ranked.sweep;
   const std::vector<RunRecord>& outcomes = sweep.runs;
@@ -275,7 +276,7 @@ std::string summary_json(const RankedSweep& ranked, const std::vector<ConfigWarn
   all["compared"] = compared_json(sweep.runs, compared, sweep.alpha);
   all["ranking"] = ranking_json(ranked.ranking, ranked.summary.lines);
   all["expect"] = std::move(judged);
-  all["doubts"] = Json::parse(warnings_json(doubts));
+  all["doubts"] = Json::parse(warnings_json(config_warning_list));
   all["answer"] = ranked.answer();
   return json_text(all, 1) + "\n";
 }

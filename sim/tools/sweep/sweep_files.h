@@ -31,7 +31,8 @@ nlohmann::ordered_json compared_json(std::span<const RunRecord> runs,
 
 /// `summary.json`: the config, from which the sweep can run again, each run with its main metrics,
 /// the comparison, the ranking, the verdicts, the warnings and the answer.
-std::string summary_json(const RankedSweep& ranked, const std::vector<ConfigWarning>& doubts);
+std::string summary_json(const RankedSweep& ranked,
+                         const std::vector<ConfigWarning>& config_warning_list);
 
 /// `index.csv`: a row per run with its swept values and main metrics. With replications, each shown
 /// metric also has its point's `mean` and the half-width of the confidence interval (`within`).
