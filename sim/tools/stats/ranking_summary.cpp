@@ -187,6 +187,17 @@ class RankingWriter {
     if (!items.empty()) add(fmt::format("Trade-off: {}", fmt::join(items, "; ")));
   }
 
+  /// Values near zero tie by an absolute margin; see Ranker::negligible_difference().
+  std::string describe_tie_margin(const Contest& tie) const {
+    const auto mean = [&](std::size_t d) { return r_.points[d].mean(tie.metric); };
+    const auto [low, high] = std::ranges::minmax(tie.leaders, {}, mean);
+    if (!(mean(high) - mean(low) > r_.criteria.matters * std::abs(mean(high)))) {
+      return fmt::format("{:g}%", 100 * r_.criteria.matters);
+    }
+    return fmt::format("{:g}% of all {}", 100 * kUsualFailures,
+                       tie.metric == kDataMoved ? "data" : "requests");
+  }
+
   /// Reports the metric's range over sweep points that differ only in workload or faults.
   void write_metric_range(const RankedGroup& group) {
     Designs known = group.order;
