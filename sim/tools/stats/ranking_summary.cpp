@@ -279,7 +279,9 @@ std::string design_name(const Selection& values, const Selection& conditions) {
     const bool kind = (entry.second.starts_with('[') || entry.second.starts_with('{')) &&
                       text != "none" && std::isalpha(static_cast<unsigned char>(text[0])) != 0;
     const std::string part = kind ? text : selection_text({entry});
-    if (std::ranges::count(parts, part) == 0) parts.push_back(part);
+    // Settings of the same name and value appear once; bare words such as "local" are positional.
+    const bool has_name = part.find(' ') != std::string::npos;
+    if (!has_name || std::ranges::count(parts, part) == 0) parts.push_back(part);
   }
   return parts.empty() ? "the defaults" : fmt::format("{}", fmt::join(parts, ", "));
 }

@@ -155,7 +155,9 @@ std::string ranked_column_heading(const ConfigFile& config, const Ranking& ranki
   for (const std::string& column : config.show.empty() ? config.expected_metrics : config.show) {
     if (!contains(columns, column)) columns.push_back(column);
   }
-  return column_headings(columns)[0];
+  const std::string heading = column_headings(columns)[0];
+  // A column that duplicates the ranked one replaces it in the table, under the same label.
+  return heading.ends_with(')') ? heading : metric_label(ranking.metric);
 }
 
 }  // namespace
