@@ -96,6 +96,7 @@ void describe_counts(const OrderCounts& counts, const OrderBacklog& b, const Kap
   sink.integer("split_customers", counts.split,
                "Customers whose new orders are split over several partition keys.");
   sink.integer("index_backlog", b.in_outbox, "Writes pending in the outbox at the end of the run.");
+  sink.called("the index backlog");
   sink.background(Background::backlog, "index backlog");
   sink.integer("without_entry", b.without_entry,
                "Acknowledged orders not yet in every index at the end of the run.");

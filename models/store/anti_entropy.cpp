@@ -175,8 +175,7 @@ Task<bool> AntiEntropy::send_repair_message(NodeId from, NodeId to, Bytes messag
   co_return arrived;
 }
 
-// NOLINTNEXTLINE(cppcoreguidelines-avoid-reference-coroutine-parameters): run_repair_exchange()
-// keeps it
+// NOLINTNEXTLINE(cppcoreguidelines-avoid-reference-coroutine-parameters): the caller keeps it
 Task<bool> AntiEntropy::repair_rows(NodeId from, NodeId to, const Difference& difference,
                                     Bytes size) {
   // Snapshot the sender's versions. Later writes are left to the next round.

@@ -41,6 +41,7 @@ void describe_counts(const VideoCounts& counts, std::uint64_t in_outbox, const I
   sink.integer("remembered_lists", counts.cached,
                "Top lists served from a node's cache (top_refresh).");
   sink.integer("index_backlog", in_outbox, "Changes pending in the outbox at the end of the run.");
+  sink.called("the index backlog");
   sink.background(Background::backlog, "index backlog");
   sink.integer("without_entry", faults.missing,
                "Videos not yet in every index at the end of the run.");

@@ -172,7 +172,8 @@ TEST(Expect, LatencyPercentileIsInfiniteIfTooManyRequestsFail) {
       {R"({"of": {"/store/placement/strategy": "ring"}, "at_most_times": 0.5,
            "than": {"/store/placement/strategy": "modulo"}})",
        true,
-       "the p99 latency of get is 2.00ms with ring, against never with modulo (at most 0.5 times)"},
+       "the p99 latency of get is 2.00ms with ring, against unbounded with modulo (at most 0.5 "
+       "times)"},
       {R"({"of": {"/store/placement/strategy": "ring"}, "at_least_times": 0.5,
            "than": {"/store/placement/strategy": "modulo"}})",
        false,

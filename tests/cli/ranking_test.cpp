@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include <cstring>
+#include <fstream>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <regex>
@@ -306,13 +307,12 @@ TEST_P(RandomSweepSlow, SummaryNamesBestDesignThatMeetsSloAndMatchesTheResultTab
   int winners = 0;
   for (std::uint64_t seed = 0; seed < kExtras.size(); ++seed) {
     const std::uint64_t draw = mix64(seed, std::strlen(GetParam().grid));
-    write_atomically(
-        "c.json",
-        fmt::format(R"({{ "system": "{}", "seed": {}, "duration": "1s", "warmup": "300ms", {}
+    std::ofstream{"c.json"} << fmt::format(
+        R"({{ "system": "{}", "seed": {}, "duration": "1s", "warmup": "300ms", {}
         "cluster": {{ "nodes": {} }}, "workload": {{ "arrivals": {{ "rate": {} }}, "keys": {{ "count": 10000 }} }},
         "replications": {}, "sweep": {{ "grid": {{ {} }} }} }})",
-                    GetParam().system, seed, kExtras[seed], 5 + draw % 5, 1000 + draw % 7000,
-                    seed == 0 ? 2 : 1 + draw % 3, GetParam().grid));
+        GetParam().system, seed, kExtras[seed], 5 + draw % 5, 1000 + draw % 7000,
+        seed == 0 ? 2 : 1 + draw % 3, GetParam().grid);
     const Spoken quiet = say({"run", "c.json", "-o", "out", "-q"});
     const std::string table = say({"run", "c.json", "-o", "out", "--format", "markdown"}).out;
     SCOPED_TRACE(fmt::format("seed {}\n{}{}{}", seed, table, quiet.out, quiet.err));
@@ -359,15 +359,20 @@ TEST_P(RandomSweepSlow, SummaryNamesBestDesignThatMeetsSloAndMatchesTheResultTab
 }
 
 // The placement and the hot keys depend on the seed, so both methods get the same two seeds.
+// Extrapolation does not see bursts that overflow queues below saturation (docs/results.md, "Max
+// throughput"), so analytics counts each event here instead of writing all counts when a pane ends.
 TEST_P(RandomSweepSlow, ExtrapolatedMaxThroughputIsWithinTenPercentOfCapacitySearch) {
   const InFreshFolder folder{fmt::format("random_limit_{}", GetParam().system)};
   const std::uint64_t seed = mix64(7, std::strlen(GetParam().grid)) % 1000;
   SCOPED_TRACE(fmt::format("seed {}", seed));
-  write_atomically("c.json",
-                   fmt::format(R"({{ "system": "{}", "seed": {}, "duration": "3s", "warmup": "1s",
+  const bool analytics = std::string_view{GetParam().system} == "analytics";
+  write_atomically(
+      "c.json", fmt::format(R"({{ "system": "{}", {} "seed": {}, "duration": "3s", "warmup": "1s",
       "cluster": {{ "nodes": {}, "node": {{ "servers": 1 }} }}, "replications": 2, "rank_by": "max_throughput",
       "workload": {{ "arrivals": {{ "rate": {} }}, "keys": {{ "count": 10000 }} }} }})",
-                               GetParam().system, seed, 3 + seed % 4, 200 + 3 * seed));
+                            GetParam().system,
+                            analytics ? R"("analytics": { "counting": "each_event" },)" : "", seed,
+                            3 + seed % 4, 200 + 3 * seed));
   ASSERT_EQ(say({"run", "c.json", "-o", "out", "-q"}).status, 0);
   const Capacities searched =
       capacities(load_config("c.json", {}, built_in()), {.seeds = 2, .jobs = 1, .explain = false});

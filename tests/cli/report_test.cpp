@@ -164,7 +164,7 @@ TEST_F(Report, SweepMarksThePointsThatMeetTheSlo) {
 
   // An SLO from the command line replaces that of the config.
   ASSERT_EQ(
-      say({"run", "c.json", "-q", "--out", "sweep", "--set", R"(objective=["get p99 < 8ms"])"})
+      say({"run", "c.json", "-q", "--out", "sweep", "--set", R"(objective=["ops.get.p99 < 8ms"])"})
           .status,
       0);
   EXPECT_EQ(error({"sweep"}, 0), "");

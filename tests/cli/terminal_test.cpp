@@ -265,7 +265,7 @@ TEST(Titles, ColumnHeadingsOfArrayMetricsGetOrdinals) {
                                          "/metrics/rebalance/operations/1/moved_bytes"};
   EXPECT_EQ(
       column_headings(metrics),
-      (std::vector<std::string>{"interventions", "data moved (first)", "data moved (second)"}));
+      (std::vector<std::string>{"interventions", "bytes moved (first)", "bytes moved (second)"}));
   EXPECT_EQ(column_titles(std::vector{metrics[0]}), std::vector<std::string>{"acted"});
 }
 

@@ -77,6 +77,7 @@ Complaints wrong_directions(const std::vector<SourceFile>& files) {
 struct Barrier {
   std::vector<std::string_view> from;
   std::vector<std::string_view> must_not_reach;
+  std::vector<std::string_view> except_through{};  ///< headers whose includes are not followed
 };
 
 const std::vector<Barrier> kBarriers = {
@@ -85,8 +86,11 @@ const std::vector<Barrier> kBarriers = {
      {"models/", "workloads/", "sim/tools/", "sim/compat/"}},
     {{"models/", "workloads/"}, {"sim/tools/", "sim/compat/"}},
     {{"workloads/"}, {"models/"}},
+    {{"sim/tools/"}, {"models/", "workloads/", "sim/compat/"}},
+    // Request tracing (`why` and --trace) observes the running cluster; no other tool may.
     {{"sim/tools/"},
-     {"models/", "workloads/", "sim/compat/", "sim/cluster/node.h", "sim/cluster/cluster.h"}},
+     {"sim/cluster/node.h", "sim/cluster/cluster.h"},
+     {"sim/scenario/request_trace.h", "sim/scenario/notable_requests.h"}},
 };
 
 /// Finds transitive includes across a forbidden boundary, each reported as "a.cpp > b.h > c.h".
@@ -102,16 +106,17 @@ Complaints crossed_barriers(const std::vector<SourceFile>& files) {
   };
   Complaints complaints;
   for (const SourceFile& file : files) {
-    std::map<std::string, std::string> chains{{file.path, file.path}};
-    for (std::vector<std::string> open{file.path}; !open.empty();) {
-      const std::string from = open.back();
-      open.pop_back();
-      for (const std::string& to : includes[from]) {
-        if (chains.try_emplace(to, chains[from] + " > " + to).second) open.push_back(to);
-      }
-    }
     for (const Barrier& barrier : kBarriers) {
       if (!is_in(file.path, barrier.from)) continue;
+      std::map<std::string, std::string> chains{{file.path, file.path}};
+      for (std::vector<std::string> open{file.path}; !open.empty();) {
+        const std::string from = open.back();
+        open.pop_back();
+        if (is_in(from, barrier.except_through)) continue;
+        for (const std::string& to : includes[from]) {
+          if (chains.try_emplace(to, chains[from] + " > " + to).second) open.push_back(to);
+        }
+      }
       for (const auto& [reached, chain] : chains) {
         if (is_in(reached, barrier.must_not_reach)) complaints.push_back(chain);
       }

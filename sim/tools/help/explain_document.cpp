@@ -71,24 +71,24 @@ Document explain_document(std::span<const Explanation> explanations) {
 }
 
 nlohmann::ordered_json explain_json(std::span<const Explanation> explanations) {
-  using Json = nlohmann::ordered_json;
-  Json all = Json::array();
+  using OrderedJson = nlohmann::ordered_json;
+  OrderedJson all = OrderedJson::array();
   for (const Explanation& e : explanations) {
-    Json json{{"name", e.name}, {"kind", e.kind}, {"summary", e.summary}};
+    OrderedJson json{{"name", e.name}, {"kind", e.kind}, {"summary", e.summary}};
     if (!e.theory.empty()) json["theory"] = e.theory;
     if (!e.source.empty()) json["source"] = e.source;
-    json["settings"] = Json::array();
+    json["settings"] = OrderedJson::array();
     for (const FieldRow& r : e.settings) {
-      Json row{{"pointer", r.pointer},
-               {"type", r.type},
-               {"range", r.range},
-               {"default", r.default_value},
-               {"meaning", r.meaning}};
+      OrderedJson row{{"pointer", r.pointer},
+                      {"type", r.type},
+                      {"range", r.range},
+                      {"default", r.default_value},
+                      {"meaning", r.meaning}};
       for (const auto& [value, meaning] : r.options) row["words"][value] = meaning;
       json["settings"].push_back(std::move(row));
     }
     for (const Operation& o : e.operations) json["operations"][std::string{o.name}] = o.meaning;
-    if (!e.example.empty()) json["example"] = Json::parse(e.example);
+    if (!e.example.empty()) json["example"] = OrderedJson::parse(e.example);
     for (const MetricName& m : e.metrics) {
       json["metrics"].push_back(
           {{"name", m.pointer}, {"unit", m.unit_and_range()}, {"meaning", m.meaning}});

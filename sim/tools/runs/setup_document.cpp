@@ -134,7 +134,7 @@ class SetupWriter {
   }
 
   std::string describe_replica_settings() const {
-    const std::string factor = format_setting("/store/replication/replicas", "RF {}");
+    std::string factor = format_setting("/store/replication/replicas", "RF {}");
     if (factor == "RF 1") return factor;
     std::vector<std::string> how{format_setting("/store/replication/read_quorum", "R={}"),
                                  format_setting("/store/replication/write_quorum", "W={}"),

@@ -283,7 +283,7 @@ class Ranker {
 }  // namespace
 
 std::string_view flag_text(DesignFlag flag) {
-  constexpr std::array<std::string_view, 4> kTexts{"", "no value", "more errors", "misses SLO"};
+  constexpr std::array<std::string_view, 4> kFlagTexts{"", "no value", "more errors", "misses SLO"};
   return kTexts[static_cast<std::size_t>(flag)];
 }
 

@@ -287,9 +287,9 @@ std::string design_name(const Selection& values, const Selection& conditions) {
 }
 
 nlohmann::ordered_json ranking_json(const Ranking& ranking, const std::vector<std::string>& lines) {
-  using Json = nlohmann::ordered_json;
+  using OrderedJson = nlohmann::ordered_json;
   constexpr std::array kResults{"none", "winner", "tie", "inconclusive"};
-  Json groups = Json::array();
+  OrderedJson groups = OrderedJson::array();
   for (const RankedGroup& g : ranking.groups) {
     groups.push_back(
         {{"order", g.order},
@@ -297,7 +297,7 @@ nlohmann::ordered_json ranking_json(const Ranking& ranking, const std::vector<st
          {"decided_by", g.deciding_comparison().metric},
          {"leaders", g.deciding_comparison().leaders}});
   }
-  Json flags = Json::array();
+  OrderedJson flags = OrderedJson::array();
   for (const DesignFlag flag : ranking.flags) flags.push_back(flag_text(flag));
   return {{"metric", ranking.metric},
           {"higher_is_better", ranking.higher_is_better(ranking.metric)},
