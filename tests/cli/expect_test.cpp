@@ -177,7 +177,7 @@ TEST(Expect, LatencyPercentileIsInfiniteIfTooManyRequestsFail) {
       {R"({"of": {"/store/placement/strategy": "ring"}, "at_least_times": 0.5,
            "than": {"/store/placement/strategy": "modulo"}})",
        false,
-       "the p99 latency of get is 2.00ms with ring, against never with modulo (at least 0.5 "
+       "the p99 latency of get is 2.00ms with ring, against unbounded with modulo (at least 0.5 "
        "times)"},
       {R"({"of": {"/store/placement/strategy": "modulo"}, "at_most_times": 100,
            "than": {"/store/placement/strategy": "ring"}})",

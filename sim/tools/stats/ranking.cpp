@@ -284,7 +284,7 @@ class Ranker {
 
 std::string_view flag_text(DesignFlag flag) {
   constexpr std::array<std::string_view, 4> kFlagTexts{"", "no value", "more errors", "misses SLO"};
-  return kTexts[static_cast<std::size_t>(flag)];
+  return kFlagTexts[static_cast<std::size_t>(flag)];
 }
 
 bool is_condition(std::string_view setting) {
