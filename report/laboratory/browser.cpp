@@ -39,7 +39,7 @@ Parsed<Sizes> parse_sizes(const JsonValue&) { return {}; }
 JsonValue json_of(const Durations&) { return {}; }
 JsonValue json_of(const Sizes&) { return {}; }
 
-void on_threads(std::size_t, const std::function<void(std::size_t)>& work) { work(0); }
+void run_on_threads(std::size_t, const std::function<void(std::size_t)>& work) { work(0); }
 
 }  // namespace shardsim
 

@@ -19,8 +19,8 @@ std::string& pasted_keys() {
   return text;
 }
 
-bool is_missing(const std::string&) { return false; }
-std::string path_from(const std::string&, const std::string& file) { return file; }
+bool is_file_missing(const std::string&) { return false; }
+std::string resolve_data_file_path(const std::string&, const std::string& file) { return file; }
 std::string hash_of_file(const std::string&, const std::string&) {
   return fmt::format("{:016x}", xxhash_of_name(pasted_keys()));
 }

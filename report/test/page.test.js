@@ -20,6 +20,7 @@ const config = {
   events: [{ at: '1s', crash: [2], for: '1s' }],
   sweep: { grid: { '/store/placement/strategy': ['modulo', 'ring'] } },
   replications: 3,
+  rank_by: 'hotspot.node.max',
 };
 
 const folder = freshFolder('report');

@@ -261,7 +261,7 @@ struct SweptSystem {
   const char* grid;
 };
 constexpr SweptSystem kSweptSystems[] = {
-    {"kv_store", R"("/store/placement/strategy": ["modulo", "ring", "range"])"},
+    {"kv_store", R"("/store/replication/read_from": ["all", "quorum"])"},
     {"orders", R"("/orders/partition_by": ["customer", "order", "time"])"},
     {"time_series", R"("/time_series/partition_by": ["device", "window"])"},
     {"feed", R"("/feed/fan_out": ["write", "read"])"},
