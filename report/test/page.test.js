@@ -203,6 +203,7 @@ test('a sweep over two numbers shows who is the best where', async () => {
   const short = { duration: '300ms', warmup: '10ms', replications: 1 };
   const map = { ...config, ...short, question: 'Who?', sweep: { grid } };
   delete map.events;
+  delete map.rank_by;
   writeFileSync(join(folder, 'map.json'), JSON.stringify(map));
   shardsim('run', 'map.json', '--out', 'map', '--quiet');
   shardsim('report', 'map', '--figures', 'map_figures');

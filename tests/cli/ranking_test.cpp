@@ -31,7 +31,7 @@ struct MadeSweep {
   RankingCriteria criteria;
 
   /// Each metric has a value per seed; p99 is 1 ms and the error rate 0 unless given.
-  MadeSweep& add(Selection point, const RankedValues& values) {
+  MadeSweep& add(const Selection& point, const RankedValues& values) {
     for (std::size_t seed = 0; seed < values.begin()->second.size(); ++seed) {
       Numbers numbers{{kP99, 1000}, {kErrorRate, 0}};
       for (const auto& [metric, series] : values) numbers[metric] = series[seed];
