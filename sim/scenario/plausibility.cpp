@@ -116,7 +116,7 @@ bool is_run_time_dominated_by_overload(const PlausibilityInput& input) {
   return of_overload > input.run.events / 2 && input.run.takes_s > kLongRunSeconds;
 }
 
-/// The note for a run that a sustained overload makes long: its cost, the cause and the remedies.
+/// The note for a run that a sustained overload makes long: its cost, cause and fixes.
 Problem long_overload_note(const PlausibilityInput& input) {
   const PredictedOverload& o = input.run.overload;
   const std::string text = fmt::format(

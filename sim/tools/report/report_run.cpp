@@ -65,8 +65,8 @@ bool has_slow_nodes(const Json& config) {
          any("/cluster/classes", [](const Json& c) { return c.contains("speed"); });
 }
 
-/// Each node's load over the mean, in descending order, with its id and failure domain, and the
-/// lower bound and random-hash baselines.
+/// Each node's load divided by the mean, in descending order, with its id and failure domain, and
+/// the lower bound and random-hash baselines.
 Json node_load_chart_data(const Json& metrics, const Json& config) {
   const Json::json_pointer at{"/hotspot/node"};
   if (!metrics.contains(at)) return single_strategy_load(metrics);

@@ -84,7 +84,7 @@ struct Ranking {
   std::vector<PointRuns> points{};  ///< the sweep points in config order; they refer to the runs
   std::vector<DesignFlag> flags{};  ///< the disqualification of each sweep point
   std::string metric{};             ///< the ranking metric; empty if none is available
-  /// The points differ only in their conditions, so they are ordered but none is a winner.
+  /// The sweep varies only the workload, events or faults: rows are sorted, but none wins.
   bool conditions_only{};
   std::vector<RankedGroup> groups{};
   std::vector<SmallestCluster> smallest{};
