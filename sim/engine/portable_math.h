@@ -1,6 +1,8 @@
 #pragma once
 
+#include <array>
 #include <bit>
+#include <cstddef>
 #include <cstdint>
 #include <limits>
 
@@ -14,7 +16,7 @@ inline constexpr double kLn2High = 0x1.62e42fee00000p-1;
 inline constexpr double kLn2Low = 0x1.a39ef35793c76p-33;
 
 /// Natural logarithm of a positive, finite, normal number.
-inline double log(double x) {
+constexpr double log(double x) {
   const auto bits = std::bit_cast<std::uint64_t>(x);
   // x = 2^e m with m in [0.7071, 1.4142): shift the mantissa's range by adding to the exponent.
   const std::uint64_t shifted = bits + (0x3ff0000000000000u - 0x3fe6a09e667f3bcdu);
@@ -66,9 +68,32 @@ inline double expm1_divided_by_argument(double t) {
   return w == 0 ? -1 / t : (w - 1) / log(w);
 }
 
-/// Draws an exponential variate with mean 1 from 64 random bits, by inversion.
+/// The upper ends c of 256 equal intervals of [0.5, 1), for exponential().
+struct LogTableEntry {
+  double inverse;    ///< 1 / c
+  double minus_log;  ///< -log(c)
+};
+inline constexpr auto kLogTable = [] {
+  std::array<LogTableEntry, 256> table{};
+  for (std::size_t i = 0; i < table.size(); ++i) {
+    const double c = static_cast<double>(table.size() + i + 1) / (2 * table.size());
+    table[i] = {1 / c, -log(c)};
+  }
+  return table;
+}();
+
+/// Draws a positive exponential variate with mean 1 from 64 random bits, by inversion. The absolute
+/// error is below 1e-10.
 inline double exponential(std::uint64_t random_bits) {
-  return -log((static_cast<double>(random_bits >> 12) + 0.5) * 0x1p-52);
+  // The uniform number is (2n + 1) / 2^53 = m / 2^k, with m in [0.5, 1).
+  const auto odd = static_cast<std::int64_t>(random_bits >> 11 | 1);
+  const auto bits = std::bit_cast<std::uint64_t>(static_cast<double>(odd));
+  const auto k = static_cast<double>(1075 - static_cast<std::int64_t>(bits >> 52));
+  const double m = std::bit_cast<double>((bits & 0x000fffffffffffffu) | 0x3fe0000000000000u);
+  const LogTableEntry& c = kLogTable[bits >> 44 & 255];
+  // -log(m / c) = r + r^2/2 + r^3/3 + ..., where r < 2^-8.
+  const double r = 1 - m * c.inverse;
+  return (k * (kLn2High + kLn2Low) + c.minus_log) + r * (1 + r * (1.0 / 2 + r * (1.0 / 3)));
 }
 
 // Compatibility aliases.

@@ -1,10 +1,10 @@
 #pragma once
 
-#include <Random123/philox.h>
-
 #include <array>
 #include <cmath>
 #include <cstdint>
+
+#include "sim/engine/portable_math.h"
 
 namespace shardsim {
 
@@ -44,6 +44,18 @@ enum class Purpose : std::uint32_t {
   pause = 63,     ///< times and lengths of stop-the-world pauses
   test = 1000,
 };
+
+/// Whether draws of this purpose are made for every request, message or job. The other purposes
+/// determine a run's layout, such as ring tokens, key hashes and fault times.
+constexpr bool is_drawn_per_request(Purpose purpose) {
+  using enum Purpose;
+  for (const Purpose p :
+       {arrival, operation, key, value_size, scan_length, route, service, network, backoff,
+        think_time, sampling, zone, salt, order, event, shard, flush, disk}) {
+    if (p == purpose) return true;
+  }
+  return false;
+}
 
 /// The `output_index`-th output of SplitMix64 seeded with `seed`: 64 pseudorandom bits,
 /// uncorrelated for adjacent `seed` or `output_index`. A bijection for each fixed `output_index`.
@@ -95,22 +107,35 @@ struct DrawKey {
 
 /// A counter-based random number generator: the output depends only on (seed, purpose, DrawKey),
 /// never on earlier draws. Two strategies run with one seed therefore see the same random inputs in
-/// any event order (common random numbers). Uses Philox4x32-10 (Salmon et al., SC 2011) from
-/// Random123; about 10 ns per draw.
+/// any event order (common random numbers).
+///
+/// Per-request purposes use SplitMix64, about 25 instructions per draw. Layout purposes use
+/// Philox4x32-10 (Salmon et al., SC 2011) from Random123, about 125; a seed gives the same layout
+/// in every release.
 class RandomStream {
  public:
   RandomStream(std::uint64_t seed, Purpose purpose)
-      : RandomStream(mix64(seed, static_cast<std::uint64_t>(purpose) + 1)) {}
+      : key_(mix64(seed, static_cast<std::uint64_t>(purpose) + 1)),
+        is_per_request_(is_drawn_per_request(purpose)) {}
 
-  /// The random bits of draw `draw_key`. Not inlined: a dozen copies of Philox's ten rounds would
-  /// fill the instruction cache.
-  RandomBits bits(DrawKey draw_key) const;
+  /// The random bits of draw `draw_key`.
+  [[gnu::always_inline]] RandomBits bits(DrawKey draw_key) const {
+    if (!is_per_request_) [[unlikely]]
+      return philox_bits(draw_key);
+    // The key is a position in a lattice. Each axis has its own odd increment, so that the draws
+    // along any axis are a SplitMix64 sequence.
+    const std::uint32_t lane = std::uint32_t{draw_key.attempt} << 16 | draw_key.replica;
+    const std::uint64_t position =
+        key_ + draw_key.entity * 0xd1b54a32d192ed03u + lane * 0xaef17502108ef2d9u;
+    return {mix64(position, draw_key.request),
+            mix64(position + 0xdb4f0b9175ae2165u, draw_key.request)};
+  }
 
  private:
-  explicit RandomStream(std::uint64_t key)
-      : key_{{static_cast<std::uint32_t>(key), static_cast<std::uint32_t>(key >> 32)}} {}
+  RandomBits philox_bits(DrawKey draw_key) const;
 
-  std::array<std::uint32_t, 2> key_;
+  std::uint64_t key_;
+  bool is_per_request_;
 };
 
 /// Turns random bits into a uniform number in (0, 1). It is never 0 nor 1, so that its logarithm is
@@ -126,13 +151,10 @@ inline std::uint64_t uniform_int_below(std::uint64_t bits, std::uint64_t n) {
   return static_cast<std::uint64_t>((static_cast<Wide>(bits) * n) >> 64);
 }
 
-/// Draws an exponential number of mean 1, by inversion. Round it to an integer before it affects a
-/// result, since the last bit of libm's functions differs between processors.
-inline double exponential(std::uint64_t random_bits) {
-  return -std::log(uniform_unit_interval(random_bits));
-}
+/// Draws an exponential number of mean 1, by inversion.
+inline double exponential(std::uint64_t random_bits) { return portable::exponential(random_bits); }
 
-/// Draws a standard normal number by inversion (with Boost.Math's erfc_inv); takes about 60 ns.
+/// Draws a standard normal number by inversion, with Boost.Math's erfc_inv.
 double standard_normal(std::uint64_t random_bits);
 /// The inverse CDF of the standard normal distribution.
 double normal_quantile(double probability);
@@ -145,16 +167,12 @@ class DrawBitGenerator {
   static constexpr result_type min() { return 0; }
   static constexpr result_type max() { return UINT64_MAX; }
 
-  explicit DrawBitGenerator(std::uint64_t bits)
-      : key_{{static_cast<std::uint32_t>(bits), static_cast<std::uint32_t>(bits >> 32)}} {}
-  result_type operator()() {
-    const auto out = r123::Philox4x32{}({{next_++, 0, 0, 0}}, key_);
-    return (std::uint64_t{out[1]} << 32) | out[0];
-  }
+  explicit DrawBitGenerator(std::uint64_t bits) : seed_(bits) {}
+  result_type operator()() { return mix64(seed_, ++drawn_); }
 
  private:
-  r123::Philox4x32::key_type key_;
-  std::uint32_t next_{};
+  std::uint64_t seed_;
+  std::uint64_t drawn_{};
 };
 
 // Compatibility aliases.
