@@ -217,7 +217,7 @@ class Network : public CountedByCluster {
     if (from == to) return;
     ++counters_.cross_zone_messages;
     counters_.cross_zone_bytes += size.count;
-    if (topology_.region_of(from) == topology_.region_of(to)) return;
+    if (topology_.in_same_region(from, to)) return;
     ++counters_.cross_region_messages;
     counters_.cross_region_bytes += size.count;
   }

@@ -29,6 +29,9 @@ class Topology {
   RegionId region_of(ZoneId zone) const {
     return RegionId{static_cast<std::uint32_t>(zone.index() / zones_in_region_)};
   }
+  bool in_same_region(ZoneId a, ZoneId b) const {
+    return zones() == zones_in_region_ || region_of(a) == region_of(b);
+  }
   std::string name_of(RackId rack) const;  ///< a path such as "region0/zone1/rack2"
 
   /// Latency of a message between nodes of two racks.

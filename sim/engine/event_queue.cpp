@@ -159,12 +159,11 @@ void EventQueue::grow_chunk_pool() {
 
 void EventQueue::retune_slot_width_and_count() {
   const std::size_t now = near_.last.size();
-  const std::size_t slots =
-      std::clamp(std::bit_ceil(2 * size() / kCrowded), now, kMaxCalendarSlots);
+  const std::size_t slots = std::clamp(std::bit_ceil(size() / 2), now, kMaxCalendarSlots);
   unsigned shift = shift_;
-  if (far_pushes_ * 8 > events_drained_ + far_pushes_) {
+  if (far_pushes_ * 32 > events_drained_ + far_pushes_) {
     shift = std::min(shift + (far_pushes_ > events_drained_ ? 3 : 1), kMaxSlotShift);
-  } else if (events_drained_ > kCrowded * slots_drained_ && far_pushes_ * 64 < events_drained_) {
+  } else if (events_drained_ > kCrowded * slots_drained_ && far_pushes_ * 256 < events_drained_) {
     // Either use more slots for the same time span, or halve the span; the next
     // retune_slot_width_and_count() may undo the latter.
     const int more = std::countr_zero(slots) - std::countr_zero(now);

@@ -5,6 +5,11 @@
 
 namespace shardsim {
 
+namespace {
+// This many coroutine frames fit in the L2 cache, so that prefetching them would only cost time.
+constexpr std::size_t kMaxCachedFrames = 1024;
+}  // namespace
+
 TimeoutList::TimeoutList(Simulation& simulation, Duration duration)
     : Action{&TimeoutList::fire_due_timeouts}, simulation_(simulation), duration_(duration) {
   sentinel_.previous_ = sentinel_.next_ = &sentinel_;
@@ -73,7 +78,7 @@ inline void Simulation::prefetch_upcoming_frames(std::span<const Event> next) {
 
 inline void Simulation::execute_next_event(std::span<const Event> next) {
   const Event e = next.front();
-  prefetch_upcoming_frames(next);
+  if (frames_.blocks_in_use() > kMaxCachedFrames) prefetch_upcoming_frames(next);
   queue_.pop_earliest();
   now_ = e.time;
   current_sequence_ = e.sequence;
