@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <utility>
 
 #include "sim/engine/random.h"
 
@@ -36,6 +37,7 @@ std::uint64_t finalize_hash(std::uint64_t partial) { return partial ^ (partial >
 
 constexpr std::size_t kMembersPerBatch = 4;
 constexpr std::size_t kBranchlessPrefix = 16;
+constexpr std::size_t kFewDomains = 8;
 
 // The costs of all members for one key. A lookup scans all members, and most costs are not below
 // the best so far (the limit), so each member is first tested against a cheaper `Bound`. With equal
@@ -128,6 +130,26 @@ void take_from_distinct_domains(const Costs& costs, std::size_t members,
   for (std::size_t i = 0; i < found; ++i) choice.take(best[i].member);
 }
 
+// Gives the same replicas as take_from_distinct_domains() for an empty `choice` and at most
+// kFewDomains failure domains. It keeps each domain's minimum without unpredictable branches.
+void take_from_few_domains(const EqualWeightCosts& costs, std::size_t members,
+                           SpreadRule::Choice& choice) {
+  const SpreadRule& rule = choice.rule();
+  std::array<std::pair<EqualWeightCosts::Cost, std::uint32_t>, kFewDomains> best;
+  best.fill({EqualWeightCosts::kMaxCost, 0});
+  for (std::uint32_t i = 0; i < members; ++i) {
+    auto& [min_cost, member] = best[rule.domain_of(i)];
+    const EqualWeightCosts::Cost cost = costs.cost_of_member(i);
+    member += (i - member) * static_cast<std::uint32_t>(cost < min_cost);
+    min_cost = std::min(min_cost, cost);
+  }
+  while (!choice.complete()) {
+    auto& winner = *std::ranges::min_element(std::span{best}.first(rule.domains()));
+    choice.take(winner.second);
+    winner.first = EqualWeightCosts::kMaxCost;
+  }
+}
+
 template <class Costs, class IsEligible>
 std::uint32_t lowest_cost_member(const Costs& costs, std::size_t members,
                                  const IsEligible& is_eligible) {
@@ -168,8 +190,11 @@ std::uint32_t lowest_cost_member(const Costs& costs, std::size_t members,
 template <class Costs>
 void add_lowest_cost_replicas(const Costs& costs, std::size_t members, SpreadRule::Choice& choice) {
   if (choice.rule().domains() >= choice.rule().copies()) {
-    take_from_distinct_domains(costs, members, choice);
-    return;
+    if constexpr (Costs::kCheap) {
+      if (choice.size() == 0 && choice.rule().domains() <= kFewDomains)
+        return take_from_few_domains(costs, members, choice);
+    }
+    return take_from_distinct_domains(costs, members, choice);
   }
   while (!choice.complete()) {
     if (choice.round_over()) {

@@ -71,7 +71,7 @@ struct RandomHashImbalance {
 /// `weights`.
 ///
 /// This is a Monte Carlo estimate. The hottest keys are placed individually; the long tail is
-/// replaced by fewer, larger keys with the same load variance. Takes about 10 ms, or 50 ms for
+/// replaced by fewer, larger keys with the same load variance. Takes about 10 ms for up to
 /// 1,000 nodes. Recent results are cached per thread.
 RandomHashImbalance random_hash_imbalance(const Popularity& popularity,
                                           std::span<const double> weights,

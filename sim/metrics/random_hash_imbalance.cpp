@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 #include <numeric>
+#include <utility>
 #include <vector>
 
 #include "sim/engine/random.h"
@@ -26,7 +27,8 @@ class IdealHash {
       for (const ReplicaSet& set : rules.sets) sets_[set[0].index()].push_back(&set);
       for (std::size_t i = 0; i < weights_.size(); ++i) weights_[i] *= sets_[i].empty() ? 0 : 1;
     }
-    if (domain_of_.empty()) {
+    // A single failure domain constrains nothing.
+    if (std::ranges::adjacent_find(domain_of_, std::not_equal_to{}) == domain_of_.end()) {
       domain_of_.resize(weights_.size());
       std::iota(domain_of_.begin(), domain_of_.end(), 0u);
     }
@@ -45,34 +47,20 @@ class IdealHash {
     replicas_ =
         sets_.empty() ? std::min({rules.copies, usable, kMaxReplicas}) : rules.sets[0].size();
     per_domain_ = replicas_per_domain(nodes_in_, replicas_);
+    is_uniform_ = sets_.empty() && std::ranges::min(weights_) == max_weight_ &&
+                  (per_domain_.whole == 0 || (per_domain_.whole == 1 && per_domain_.more == 0));
   }
   std::size_t replication_factor() const { return replicas_; }
   /// The expected fraction of first replicas on a node.
   double first_replica_share(std::size_t node) const { return weights_[node] / total_; }
 
-  /// Places the next key and returns its replica nodes, first replica first.
-  std::span<const std::uint32_t> place_key() {
-    if (!sets_.empty()) {
-      const std::vector<const ReplicaSet*>& sets = sets_[draw_node_by_weight()];
-      size_ = 0;
-      for (const NodeId node : *sets[uniform_int_below(next_random_bits(), sets.size())])
-        chosen_[size_++] = node.value;
-      return {chosen_.data(), size_};
-    }
-    size_ = domains_with_extra_ = 0;
-    for (int tries = 0; size_ < replicas_; ++tries) {
-      std::uint32_t node = draw_node_by_weight();
-      // Rejection sampling stalls if the remaining nodes have tiny weights; fall back to a linear
-      // scan.
-      while (tries > 1000 && !may_hold_replica(node)) {
-        node = (node + 1) % static_cast<std::uint32_t>(weights_.size());
-      }
-      if (!may_hold_replica(node)) continue;
-      domains_with_extra_ += replicas_in_[domain_of_[node]]++ == per_domain_.whole ? 1 : 0;
-      chosen_[size_++] = node;
-    }
-    for (std::size_t i = 0; i < size_; ++i) replicas_in_[domain_of_[chosen_[i]]] = 0;
-    return {chosen_.data(), size_};
+  /// Places `key_count` keys and stores the nodes of their replicas in `nodes`, first replica
+  /// first.
+  void place_keys(std::size_t key_count, std::vector<std::uint32_t>& nodes) {
+    nodes.resize(key_count * replicas_);
+    if (is_uniform_) return place_keys_uniformly(nodes);
+    for (auto out = nodes.begin(); out != nodes.end();)
+      out = std::ranges::copy(place_key(), out).out;
   }
 
   /// The expected number of replicas per key on each node, estimated from the replica counts after
@@ -108,6 +96,46 @@ class IdealHash {
   }
 
  private:
+  /// The common case of place_keys(): equal weights, and at most one replica per failure domain.
+  void place_keys_uniformly(std::span<std::uint32_t> nodes) {
+    const std::uint64_t node_count = weights_.size();
+    std::vector<std::size_t> last_key_in(nodes_in_.size(), SIZE_MAX);
+    std::uint64_t drawn = drawn_;
+    for (std::size_t first = 0; first < nodes.size(); first += replicas_) {
+      for (std::size_t i = first; i < first + replicas_;) {
+        const std::uint64_t node = ((mix64(seed_, drawn++) >> 32) * node_count) >> 32;
+        if (std::exchange(last_key_in[domain_of_[node]], first) != first)
+          nodes[i++] = static_cast<std::uint32_t>(node);
+      }
+    }
+    drawn_ = drawn;
+  }
+
+  /// Places the next key and returns its replica nodes, first replica first.
+  std::span<const std::uint32_t> place_key() {
+    if (!sets_.empty()) {
+      const std::vector<const ReplicaSet*>& sets = sets_[draw_node_by_weight()];
+      size_ = 0;
+      for (const NodeId node : *sets[uniform_int_below(next_random_bits(), sets.size())])
+        chosen_[size_++] = node.value;
+      return {chosen_.data(), size_};
+    }
+    size_ = domains_with_extra_ = 0;
+    for (int tries = 0; size_ < replicas_; ++tries) {
+      std::uint32_t node = draw_node_by_weight();
+      // Rejection sampling stalls if the remaining nodes have tiny weights; fall back to a linear
+      // scan.
+      while (tries > 1000 && !may_hold_replica(node)) {
+        node = (node + 1) % static_cast<std::uint32_t>(weights_.size());
+      }
+      if (!may_hold_replica(node)) continue;
+      domains_with_extra_ += replicas_in_[domain_of_[node]]++ == per_domain_.whole ? 1 : 0;
+      chosen_[size_++] = node;
+    }
+    for (std::size_t i = 0; i < size_; ++i) replicas_in_[domain_of_[chosen_[i]]] = 0;
+    return {chosen_.data(), size_};
+  }
+
   std::uint64_t next_random_bits() { return mix64(seed_, drawn_++); }
   std::uint32_t draw_node_by_weight() {
     for (;;) {
@@ -136,6 +164,7 @@ class IdealHash {
   std::vector<std::vector<const ReplicaSet*>> sets_;  ///< by node: the copysets that start with it
   std::size_t replicas_{};
   ReplicasPerDomain per_domain_{};
+  bool is_uniform_{};
   // State of the key being placed.
   std::array<std::uint32_t, kMaxReplicas> chosen_{};
   std::size_t size_{};
@@ -200,9 +229,9 @@ RandomHashImbalance simulate_random_hashes(const Popularity& popularity,
   const auto copies = static_cast<double>(hash.replication_factor());
   const ReducedKeyLoads parts = reduce_key_loads(popularity, 1000 + 64 * n / copies);
   // Choose the number of simulated hash functions for a budget of about 10 ms and 16 MB, or more
-  // for very large clusters.
+  // for very large clusters. The maximum over many nodes varies little, so these need fewer.
   const auto keys = static_cast<double>(parts.keys.size());
-  const double min_hashes = std::clamp(3.2e5 / n, 8.0, 64.0);
+  const double min_hashes = std::clamp(2.4e4 / n, 8.0, 64.0);
   const double max_hashes = std::clamp(2e6 / n, min_hashes, 1000.0);
   const auto hashes =
       static_cast<std::size_t>(std::clamp(1e6 / (keys * copies), min_hashes, max_hashes));
@@ -211,14 +240,17 @@ RandomHashImbalance simulate_random_hashes(const Popularity& popularity,
   const double first = copies * rules.first_alone;
   std::vector<std::vector<double>> loads(hashes, std::vector<double>(weights.size()));
   std::vector<double> placed_replicas(weights.size());
+  std::vector<std::uint32_t> nodes;
   for (std::vector<double>& load : loads) {
+    hash.place_keys(parts.keys.size(), nodes);
+    const std::uint32_t* replicas = nodes.data();
     for (const double key : parts.keys) {
-      const std::span<const std::uint32_t> chosen = hash.place_key();
-      for (const std::uint32_t node : chosen) {
+      for (const std::uint32_t node : std::span{replicas, hash.replication_factor()}) {
         load[node] += each * key;
         placed_replicas[node] += 1;
       }
-      load[chosen[0]] += first * key;
+      load[replicas[0]] += first * key;
+      replicas += hash.replication_factor();
     }
   }
   const std::vector<double> mean_replicas =
