@@ -436,9 +436,10 @@ class FeedFactory final : public StoreFactory {
     if (config_.watch.on) rules.needs_all = "a single post is measured (/feed/watch)";
     return rules;
   }
-  std::vector<DoubtfulSetting> doubts(const Workload&, Duration duration, bool) const override {
+  std::vector<Problem> warnings(const Workload&, Duration duration, bool) const override {
     if (!config_.watch.on || config_.watch.posts_at < duration) return {};
-    return {{"/feed/watch/posts_at", "the run ends before this time; less than /duration"}};
+    return {{Problem::Kind::warning, "/feed/watch/posts_at",
+             "the run ends before this time; less than /duration"}};
   }
   std::vector<std::string> objections(const ClusterConfig& cluster) const override;
   SystemSize size(const ClusterConfig& cluster, const Workload& workload,

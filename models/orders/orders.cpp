@@ -405,12 +405,12 @@ class Orders final : public ServiceByTable<Orders> {
       if (prepared.is_success()) record_committed_order(coordinated, order);
       co_return prepared;  // the coordinator has crashed, so its client gets no answer
     }
-    if (prepared.silent()) co_return prepared;
+    if (prepared.sends_no_reply()) co_return prepared;
     // The second round is an abort if any table failed to prepare. A participant that misses the
     // decision does not change it.
     Reply decided = (co_await write_to_participants(coordinated, order, kDecision, 1))
                         .plus_latency_of(prepared);
-    if (!decided.silent()) decided.failure = prepared.failure;
+    if (!decided.sends_no_reply()) decided.failure = prepared.failure;
     if (!decided.is_success()) co_return decided;
     record_committed_order(coordinated, order);
     co_return decided.plus_latency_of(co_await write_commit_record(coordinated, order));

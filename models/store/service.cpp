@@ -167,7 +167,7 @@ Process Service::simulate_attempt(Attempt attempt, Route route, NodeId coordinat
     }
   }
   // Send no reply if the coordinator has crashed meanwhile or is waiting for unresponsive replicas.
-  if (reply.silent() || cluster_[coordinator].incarnation() != incarnation) co_return;
+  if (reply.sends_no_reply() || cluster_[coordinator].incarnation() != incarnation) co_return;
 
   reply.parts.network += arrived - attempt.sent;
   attempt.sent = simulation().now();  // now the send time of the reply
@@ -325,7 +325,7 @@ Reply Service::merge_replies(const Request& request, const Join<Reply>& all) {
   Duration staleness{};
   for (const Reply& one : all.answers()) {
     // A timeout takes precedence over other failures: the client gets no reply at all.
-    if (!one.is_success() && !reply.silent()) reply.failure = one.failure;
+    if (!one.is_success() && !reply.sends_no_reply()) reply.failure = one.failure;
     if (!one.is_success()) continue;
     reply.version = std::max(reply.version, one.version);
     reply.stale = std::max(reply.stale, one.stale);

@@ -100,8 +100,8 @@ struct Reply {
     operator LatencyParts() const;
   };
 
-  /// True if no reply will come, so that the sender must time out. Released programs read `silent`
-  /// both as a flag and as a function. It overlays `failure`, so a copy keeps its value.
+  /// Compatibility alias of sends_no_reply(), which released programs read both as a flag and as a
+  /// function. It overlays `failure`, so it takes no space and a copy keeps its value.
   struct Silent {
     unsigned char failure;
     // NOLINTNEXTLINE(google-explicit-constructor)
@@ -121,6 +121,8 @@ struct Reply {
   Duration stale{};         ///< staleness: time since a newer value was acknowledged; 0 if fresh
 
   bool is_success() const { return failure == Failure::none; }
+  /// Whether the sender will hear nothing and must time out.
+  bool sends_no_reply() const { return failure == Failure::timeout; }
   /// This reply with the latency of `earlier_reply` added, for two operations that ran in sequence.
   Reply plus_latency_of(const Reply& earlier_reply) const {
     Reply both = *this;

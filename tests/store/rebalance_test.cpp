@@ -148,7 +148,7 @@ class RebalanceFixture final : public System {
   Process handle(Attempt attempt, Route route, NodeId self, Join<Reply>::Branch client) {
     Reply reply;
     reply = co_await table_->execute(attempt.request.operation.value != 0, self, attempt, route);
-    if (reply.silent() || !(*cluster_)[self].is_up()) co_return;
+    if (reply.sends_no_reply() || !(*cluster_)[self].is_up()) co_return;
     client.answer(Reply{.failure = reply.failure});
   }
   Process read_back(Versions::Index i) {
