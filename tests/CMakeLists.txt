@@ -193,6 +193,18 @@ foreach(file IN LISTS bench_files)
   set_tests_properties(bench.${bench} PROPERTIES LABELS bench TIMEOUT 300)
 endforeach()
 
+add_executable(quorum_floor bench/quorum_floor.cpp)
+target_include_directories(quorum_floor PRIVATE ${PROJECT_SOURCE_DIR})
+target_compile_features(quorum_floor PRIVATE cxx_std_20)
+target_link_libraries(quorum_floor PRIVATE shardsim_flags)
+add_dependencies(tests_bench quorum_floor)
+if(TARGET shardsim_cli)
+  add_test(NAME bench.InstructionsPerRequestStayWithin5PercentOfRecord
+           COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/bench/speed --check $<TARGET_FILE:shardsim_cli>)
+  set_tests_properties(bench.InstructionsPerRequestStayWithin5PercentOfRecord
+                       PROPERTIES LABELS bench TIMEOUT 600 SKIP_RETURN_CODE 77)
+endif()
+
 # libm selects its implementations by CPU features. This test checks every eighth fingerprint with fused
 # multiply-add and AVX2 disabled.
 add_test(NAME determinism.Fingerprint.WithoutFma

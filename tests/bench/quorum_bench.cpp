@@ -1,7 +1,6 @@
-// Runs thousand_nodes with all metrics, as `run` does, alternately with a minimal baseline of the
-// same events (quorum_floor.h). `ratio` is requests per CPU second of the simulator over the
-// baseline; the target is at least 0.6. Orders have a different number of events per request, so
-// their ratio is of events per second.
+// orders/*: runs orders on 1,000 nodes alternately with the floor program (quorum_floor.h). `ratio`
+// is events per CPU second of the simulator over the floor. tests/bench/speed does the same for
+// the key-value store.
 //
 // jobs/*: node jobs (docs/model.md) simulated per CPU second for other systems, relative to
 // thousand_nodes in the same run. Each config has eight million jobs or slightly more, so that
@@ -34,9 +33,9 @@ const Registries& built_in() {
   return registries;
 }
 
-ConfigFile thousand_nodes(const char* duration = "duration=1500ms") {
+ConfigFile thousand_nodes() {
   return load_config(SHARDSIM_SOURCE_DIR "/configs/kv_store/thousand_nodes.json",
-                     {.set = {"warmup=0s", duration}, .seed = {}}, built_in());
+                     {.set = {"warmup=0s", "duration=1s"}, .seed = {}}, built_in());
 }
 
 // Orders are looked up by id, partitioned by customer, and indexed by time.
@@ -57,7 +56,8 @@ struct Work {
   double events_per_s() const { return events / s; }
 };
 
-void compare_with_baseline(benchmark::State& state, const ConfigFile& config, bool same_events) {
+void orders_beside_floor(benchmark::State& state) {
+  const ConfigFile config = config_from_text(kOrders, "orders", {}, built_in());
   Work product;
   Work baseline;
   for (auto _ : state) {
@@ -76,18 +76,11 @@ void compare_with_baseline(benchmark::State& state, const ConfigFile& config, bo
   }
   state.counters["product_per_s"] = product.per_s();
   state.counters["floor_per_s"] = baseline.per_s();
-  state.counters["ratio"] = same_events ? product.per_s() / baseline.per_s()
-                                        : product.events_per_s() / baseline.events_per_s();
+  state.counters["ratio"] = product.events_per_s() / baseline.events_per_s();
   state.counters["product_events"] = product.events / product.requests;
   state.counters["floor_events"] = baseline.events / baseline.requests;
 }
 
-void quorum(benchmark::State& state) { compare_with_baseline(state, thousand_nodes(), true); }
-BENCHMARK(quorum)->Name("quorum/thousand_nodes")->Unit(benchmark::kSecond);
-
-void orders_beside_floor(benchmark::State& state) {
-  compare_with_baseline(state, config_from_text(kOrders, "orders", {}, built_in()), false);
-}
 BENCHMARK(orders_beside_floor)->Name("orders/thousand_nodes")->Unit(benchmark::kSecond);
 
 /// The node job count of a benchmark run, and its CPU time.
@@ -128,7 +121,7 @@ constexpr const char* kBatchedWrites = R"({
 
 void jobs(benchmark::State& state, const char* config) {
   const ConfigFile system = config_from_text(config, "jobs", {}, built_in());
-  const ConfigFile reads = thousand_nodes("duration=1s");
+  const ConfigFile reads = thousand_nodes();
   Jobs own;
   Jobs others;
   for (auto _ : state) {
