@@ -7,8 +7,8 @@
 
 #include "sim/engine/portable_math.h"
 #include "sim/engine/random.h"
-#include "workloads/fit/key_census.h"
-#include "workloads/fit/size_profile.h"
+#include "workloads/profiling/key_census.h"
+#include "workloads/profiling/size_profile.h"
 #include "workloads/rate_profile.h"
 #include "workloads/zipf.h"
 

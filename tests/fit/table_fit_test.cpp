@@ -14,7 +14,7 @@
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
 #include "tests/fit/fit_support.h"
-#include "workloads/fit/table_profiler.h"
+#include "workloads/profiling/table_profiler.h"
 
 namespace shardsim::fit_support {
 namespace {

@@ -42,7 +42,7 @@ const std::vector<Rule> kRules = {
     {"models/lab/", {"sim/", "models/placement/", "workloads/"}},
     {"models/",
      {"sim/", "models/placement/", "models/mitigations/", "models/store/", "models/systems.h"}},
-    {"workloads/fit/", {"sim/", "workloads/"}},
+    {"workloads/profiling/", {"sim/", "workloads/"}},
     {"workloads/", {"sim/"}},
 };
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "sim/cluster/system_kind.h"
-#include "sim/scenario/file_facts.h"
+#include "sim/records/file_profile.h"
 #include "sim/scenario/registries.h"
 
 namespace shardsim {

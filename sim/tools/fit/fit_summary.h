@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "sim/scenario/file_facts.h"
+#include "sim/records/file_profile.h"
 #include "sim/tools/output/document.h"
 
 namespace shardsim {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/scenario/file_facts.h"
+#include "sim/records/file_profile.h"
 #include "sim/tools/fit/fit_config.h"
 
 // The parts of a fitted config that are specific to the table system.

@@ -1,4 +1,4 @@
-#include "workloads/fit/look_at_file.h"
+#include "workloads/profiling/file_profiler.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -17,11 +17,11 @@
 #include "sim/records/table_preview.h"
 #include "sim/records/table_reader.h"
 #include "sim/records/web_log.h"
-#include "workloads/fit/key_census.h"
-#include "workloads/fit/log_columns.h"
-#include "workloads/fit/size_profile.h"
-#include "workloads/fit/table_design.h"
-#include "workloads/fit/table_profiler.h"
+#include "workloads/profiling/key_census.h"
+#include "workloads/profiling/log_columns.h"
+#include "workloads/profiling/size_profile.h"
+#include "workloads/profiling/table_design.h"
+#include "workloads/profiling/table_profiler.h"
 #include "workloads/rate_profile.h"
 #include "workloads/trace_reader.h"
 

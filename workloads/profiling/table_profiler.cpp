@@ -1,4 +1,4 @@
-#include "workloads/fit/table_profiler.h"
+#include "workloads/profiling/table_profiler.h"
 
 #include <algorithm>
 #include <array>
@@ -10,7 +10,7 @@
 #include "sim/config/parse_double.h"
 #include "sim/records/names.h"
 #include "sim/records/record_reader.h"
-#include "workloads/fit/key_census.h"
+#include "workloads/profiling/key_census.h"
 
 namespace shardsim::workloads {
 

@@ -1,4 +1,4 @@
-#include "workloads/fit/log_columns.h"
+#include "workloads/profiling/log_columns.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

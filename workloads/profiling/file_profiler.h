@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/scenario/file_facts.h"
+#include "sim/records/file_profile.h"
 #include "workloads/trace_config.h"
 
 namespace shardsim::workloads {

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/records/file_profile.h"
 #include "sim/records/table_preview.h"
-#include "sim/scenario/file_facts.h"
 
 namespace shardsim::workloads {
 

@@ -1,4 +1,4 @@
-#include "workloads/fit/table_design.h"
+#include "workloads/profiling/table_design.h"
 
 #include <fmt/format.h>
 
@@ -7,7 +7,7 @@
 #include <tuple>
 
 #include "sim/engine/error.h"
-#include "workloads/fit/log_columns.h"
+#include "workloads/profiling/log_columns.h"
 
 namespace shardsim::workloads {
 

@@ -1,4 +1,4 @@
-#include "workloads/fit/size_profile.h"
+#include "workloads/profiling/size_profile.h"
 
 #include <algorithm>
 #include <bit>

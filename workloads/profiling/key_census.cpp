@@ -1,4 +1,4 @@
-#include "workloads/fit/key_census.h"
+#include "workloads/profiling/key_census.h"
 
 #include <xxhash.h>
 

@@ -16,9 +16,9 @@
 
 namespace shardsim {
 
-// The interface between the two halves of `fit`. workloads/fit analyzes a file with the readers and
-// distributions that simulations use; sim/tools/fit writes the config and prints. Neither layer may
-// include the other.
+// The profile of a traffic file: its columns, arrival rate, key skew and value sizes.
+// workloads/profiling computes it with the trace reader and the distributions that simulations use.
+// The tools include no workloads, so they get it through Registries::look_at_file.
 
 /// The system that takes any columns, and so any log.
 inline constexpr std::string_view kTableSystem = "table";
@@ -31,7 +31,7 @@ struct SystemNames {
   std::string operations{};  ///< space-separated, like the others
 };
 
-/// A data file for `fit` to analyze, with the column names that the user gave. Columns left empty
+/// A data file to profile, with the column names that the user gave. Columns left empty
 /// here are detected from the file's header and contents.
 struct FitFileRequest {
   std::string file{};
@@ -61,7 +61,7 @@ enum class FileKind : std::uint8_t {
   videos,       ///< a video catalog
 };
 
-/// The statistics that `fit` extracts from a data file.
+/// The statistics of a data file.
 struct FileFacts {
   FileKind kind{};
   std::vector<std::string> columns{};  ///< the names of all columns; empty if there is no header

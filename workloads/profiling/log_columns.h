@@ -4,9 +4,9 @@
 #include <string>
 
 #include "sim/records/column_roles.h"
+#include "sim/records/file_profile.h"
 #include "sim/records/table_preview.h"
-#include "sim/scenario/file_facts.h"
-#include "workloads/fit/look_at_file.h"
+#include "workloads/profiling/file_profiler.h"
 
 namespace shardsim::workloads {
 

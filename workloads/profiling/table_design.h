@@ -4,9 +4,9 @@
 #include <utility>
 #include <vector>
 
-#include "sim/scenario/file_facts.h"
-#include "workloads/fit/look_at_file.h"
-#include "workloads/fit/table_profiler.h"
+#include "sim/records/file_profile.h"
+#include "workloads/profiling/file_profiler.h"
+#include "workloads/profiling/table_profiler.h"
 
 namespace shardsim::workloads {
 
