@@ -4,7 +4,7 @@
 #include "sim/engine/memory.h"
 #include "sim/tools/cli/main_command.h"
 #include "workloads/factory.h"
-#include "workloads/fit/look_at_file.h"
+#include "workloads/profiling/file_profiler.h"
 
 /// Registers the built-in models and workloads, which no other file in sim/ may include.
 int main(int argc, char** argv) {

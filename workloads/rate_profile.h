@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "sim/engine/rate_steps.h"
-#include "sim/scenario/file_facts.h"
+#include "sim/records/file_profile.h"
 
 namespace shardsim::workloads {
 

@@ -8,7 +8,7 @@
 #include "sim/cluster/system_kind.h"
 #include "sim/cluster/workload.h"
 #include "sim/metrics/metric_names.h"
-#include "sim/scenario/file_facts.h"
+#include "sim/records/file_profile.h"
 #include "sim/scenario/study.h"
 
 // For compatibility: external programs may rely on these transitive includes.

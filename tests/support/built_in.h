@@ -5,7 +5,7 @@
 #include "models/systems.h"
 #include "sim/scenario/registries.h"
 #include "workloads/factory.h"
-#include "workloads/fit/look_at_file.h"
+#include "workloads/profiling/file_profiler.h"
 
 namespace shardsim {
 
