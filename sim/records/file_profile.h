@@ -33,7 +33,7 @@ struct SystemNames {
 
 /// A data file to profile, with the column names that the user gave. Columns left empty
 /// here are detected from the file's header and contents.
-struct FitFileRequest {
+struct ProfileRequest {
   std::string file{};
   std::string time{};
   std::string key{};
@@ -62,7 +62,7 @@ enum class FileKind : std::uint8_t {
 };
 
 /// The statistics of a data file.
-struct FileFacts {
+struct FileProfile {
   FileKind kind{};
   std::vector<std::string> columns{};  ///< the names of all columns; empty if there is no header
   // The columns that were used; empty for those that the file lacks.
@@ -174,6 +174,7 @@ struct FileFacts {
 };
 
 // Compatibility aliases.
-using FileQuestion = FitFileRequest;
+using FileFacts = FileProfile;
+using FileQuestion = ProfileRequest;
 
 }  // namespace shardsim

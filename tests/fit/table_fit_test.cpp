@@ -169,10 +169,10 @@ TEST(TableProfiler, EstimatesFromSketchesAgreeWithTheTruth) {
   EXPECT_NEAR(profiler.profile(1).top.share, 0.2, 0.005);
   EXPECT_EQ(profiler.profile(2).distinct, 50);
   EXPECT_EQ(profiler.profile(3).empty_share, 0.25);
-  EXPECT_TRUE(profiler.is_unique(0, 0) && profiler.only_grows(0, 0));
-  EXPECT_FALSE(profiler.is_unique(1, 0) || profiler.only_grows(1, 0));
-  EXPECT_TRUE(profiler.lies_within(1, 2));
-  EXPECT_FALSE(profiler.lies_within(1, 3));
+  EXPECT_TRUE(profiler.is_unique(0, 0) && profiler.increases_over_time(0, 0));
+  EXPECT_FALSE(profiler.is_unique(1, 0) || profiler.increases_over_time(1, 0));
+  EXPECT_TRUE(profiler.determines_parent_value(1, 2));
+  EXPECT_FALSE(profiler.determines_parent_value(1, 3));
 }
 
 }  // namespace

@@ -30,7 +30,7 @@ namespace shardsim::workloads {
 namespace {
 
 /// Whether the first row names the columns. If all cells are text, only its words can tell.
-bool has_header_row(const FitFileRequest& request, const TablePreview& preview) {
+bool has_header_row(const ProfileRequest& request, const TablePreview& preview) {
   if (!preview.names || preview.header) return preview.names;
   const auto is_value = [](const ColumnPreview& c) { return c.values.contains(c.name); };
   const auto is_known = [](const ColumnPreview& c) {
@@ -44,7 +44,7 @@ bool has_header_row(const FitFileRequest& request, const TablePreview& preview) 
 }
 
 /// Classifies a table that has a header, and gives the columns of a log their roles.
-void classify_table_file(const FitFileRequest& request, const TablePreview& preview,
+void classify_table_file(const ProfileRequest& request, const TablePreview& preview,
                          FileLayout& layout) {
   const auto has = [&](std::string_view name) {
     return find_column_index(layout.columns, name, request.file) < layout.columns.size();
@@ -63,12 +63,12 @@ void classify_table_file(const FitFileRequest& request, const TablePreview& prev
   } else if (!log && !columns.has_operation() && narrow && !tenants) {
     layout.kind = FileKind::keys;
   } else {
-    columns.complete(layout);
+    columns.assign_system_and_remaining_roles(layout);
   }
 }
 
 /// Classifies a list without a header. Throws UsageError if its kind is ambiguous.
-FileKind classify_list_file(const FitFileRequest& request, const TablePreview& preview) {
+FileKind classify_list_file(const ProfileRequest& request, const TablePreview& preview) {
   const std::vector<ColumnPreview>& columns = preview.columns;
   const auto is_name = [](const ColumnPreview& c) { return !c.numbers && !c.dates; };
   if (columns.size() == 1) {
@@ -96,7 +96,7 @@ FileKind classify_list_file(const FitFileRequest& request, const TablePreview& p
       request.file, preview.separator, preview.separator, preview.separator));
 }
 
-void describe_web_log(const FitFileRequest& request, FileLayout& layout) {
+void set_web_log_layout(const ProfileRequest& request, FileLayout& layout) {
   layout.kind = FileKind::web_log;
   layout.columns.assign(kWebLogColumns.begin(), kWebLogColumns.end());
   layout.trace.format = TraceFormat::common_log;
@@ -116,8 +116,8 @@ void describe_web_log(const FitFileRequest& request, FileLayout& layout) {
   layout.uses = roles.uses();
 }
 
-void describe_table_or_list(const FitFileRequest& request, const TablePreview& preview,
-                            FileLayout& layout) {
+void detect_table_or_list_layout(const ProfileRequest& request, const TablePreview& preview,
+                                 FileLayout& layout) {
   const std::vector<ColumnPreview>& columns = preview.columns;
   if (columns.empty()) throw UsageError(fmt::format("{}: the file has no rows", request.file));
   if (columns.size() == 7 && preview.separator == ',' && columns[0].numbers &&
@@ -137,7 +137,7 @@ void describe_table_or_list(const FitFileRequest& request, const TablePreview& p
 
 }  // namespace
 
-FileLayout detect_file_layout(const FitFileRequest& request) {
+FileLayout detect_file_layout(const ProfileRequest& request) {
   LineReader lines{request.file, request.file};
   FileLayout layout{.system = request.system};
   layout.trace.file = request.file;
@@ -146,9 +146,9 @@ FileLayout detect_file_layout(const FitFileRequest& request) {
   std::array<std::string_view, kWebLogColumns.size()> fields{};
   if (!lines.next(line)) throw UsageError(fmt::format("{}: the file is empty", request.file));
   if (split_web_log_line(line.text(), fields)) {
-    describe_web_log(request, layout);
+    set_web_log_layout(request, layout);
   } else {
-    describe_table_or_list(request, preview_table(lines), layout);
+    detect_table_or_list_layout(request, preview_table(lines), layout);
   }
   // Indexed by FileKind.
   constexpr std::array kSystemOfKind{"", "analytics", "kv_store", "kv_store", "feed", "video"};
@@ -211,12 +211,12 @@ constexpr std::size_t kMaxListedKeys = 300;
 
 /// The factor that turns key weights into request counts. Counting takes time per request, so
 /// fractional weights, or a total above 4 million, are scaled to a total of 1 million.
-double census_scale(double requests, bool whole) {
+double weight_to_count_factor(double requests, bool whole) {
   return whole && requests <= 4e6 ? 1 : 1e6 / requests;
 }
 
-void skip_row(FileFacts& facts, std::string_view cause, std::uint64_t line,
-              const std::string& problem) {
+void count_skipped_row(FileProfile& facts, std::string_view cause, std::uint64_t line,
+                       const std::string& problem) {
   if (facts.bad_rows++ == 0) facts.first_bad = problem;
   facts.skipped.add(cause, line, problem);
 }
@@ -225,7 +225,7 @@ void skip_row(FileFacts& facts, std::string_view cause, std::uint64_t line,
 constexpr std::array<Operation, 2> kCacheOperations{
     {{{"get", ""}, Access::read}, {{"put", ""}, Access::write}}};
 
-double census_scale_of_log(TraceReader& reader) {
+double weight_to_count_factor_of_log(TraceReader& reader) {
   double requests = 0;
   bool whole = true;
   TraceRow row;
@@ -235,74 +235,75 @@ double census_scale_of_log(TraceReader& reader) {
     whole = whole && row.weight == std::floor(row.weight);
   }
   reader.rewind();
-  return census_scale(requests, whole);
+  return weight_to_count_factor(requests, whole);
 }
 
-void count_log_rows(const FitFileRequest& request, const FileLayout& layout, FileCounts& c,
-                    FileFacts& facts) {
+void count_log_rows(const ProfileRequest& request, const FileLayout& layout, FileCounts& counts,
+                    FileProfile& facts) {
   const bool cache = layout.kind == FileKind::cache_trace;
   TraceConfig trace = layout.trace;
   const TraceColumns& columns = trace.columns;
   if (layout.system == kTableSystem) {
-    c.table.emplace(layout.uses.size());
+    counts.table.emplace(layout.uses.size());
     trace.columns.key.clear();  // queries need not fill it
   }
   TraceReader reader{
       trace, trace.file,
       cache ? std::span<const Operation>{kCacheOperations} : std::span<const Operation>{}};
   const bool weighted = !columns.weight.empty();
-  const double scale = weighted ? census_scale_of_log(reader) : 1;
+  const double scale = weighted ? weight_to_count_factor_of_log(reader) : 1;
   // Without an operation column, a row is a new record, unless it is a count of requests.
-  const std::string_view only_operation = !c.table || !columns.client.empty() ? ""
-                                          : weighted                          ? "read"
-                                                                              : "insert";
+  const std::string_view only_operation = !counts.table || !columns.client.empty() ? ""
+                                          : weighted                               ? "read"
+                                                                                   : "insert";
   double scaled_requests = 0;
   TraceRow row;
   for (auto found = reader.next(row); found != TraceReader::Found::end; found = reader.next(row)) {
     if (found == TraceReader::Found::bad_row) {
       const std::string_view column = reader.problem_column();
-      skip_row(facts, column.empty() ? "malformed" : fmt::format("bad \"{}\"", column),
-               reader.line(), reader.problem());
+      count_skipped_row(facts, column.empty() ? "malformed" : fmt::format("bad \"{}\"", column),
+                        reader.line(), reader.problem());
       continue;
     }
     const std::string_view name = cache ? kCacheOperations[row.operation->index()].name
                                   : row.client.empty() ? only_operation
                                                        : row.client;
     const char* const cause =
-        row.weight == 0                                                            ? "no requests"
-        : weighted && is_total_row(reader.fields(), row.weight, facts.requests)    ? "a total"
-        : c.table && (name.empty() || reader.fields().size() < layout.uses.size()) ? "no operation"
-                                                                                   : nullptr;
+        row.weight == 0                                                         ? "no requests"
+        : weighted && is_total_row(reader.fields(), row.weight, facts.requests) ? "a total"
+        : counts.table && (name.empty() || reader.fields().size() < layout.uses.size())
+            ? "no operation"
+            : nullptr;
     if (cause != nullptr) {
-      skip_row(facts, cause, reader.line(), "");
+      count_skipped_row(facts, cause, reader.line(), "");
       continue;
     }
     if (++facts.rows % 16'384 == 0 && request.progress) request.progress(reader.share_read());
     facts.requests += row.weight;
     if (!columns.time.empty())
-      c.rate.add(row.time_ns, static_cast<std::uint64_t>(std::ceil(row.weight)));
-    const std::size_t operation = name.empty() ? 0 : c.operations.add(name, row.weight);
-    if (c.table && operation == OperationCounts::kMaxNames) {
+      counts.rate.add(row.time_ns, static_cast<std::uint64_t>(std::ceil(row.weight)));
+    const std::size_t operation = name.empty() ? 0 : counts.operations.add(name, row.weight);
+    if (counts.table && operation == OperationCounts::kMaxNames) {
       throw UsageError(
           fmt::format("{}:{}: the column \"{}\" has more than {} operations; --operation names "
                       "another column, or none",
                       trace.file, reader.line(), columns.client, OperationCounts::kMaxNames));
     }
-    if (c.table) c.table->add(reader.fields(), row.weight, operation, row.time_ns);
+    if (counts.table) counts.table->add(reader.fields(), row.weight, operation, row.time_ns);
     // Carrying the remainder keeps rows that are lighter than one scaled request in proportion.
     for (scaled_requests += row.weight * scale; scaled_requests >= 0.5; --scaled_requests) {
-      if (!c.table) c.keys.add(row.key);
-      if (row.value_size) c.sizes.add(row.value_size->count);
+      if (!counts.table) counts.keys.add(row.key);
+      if (row.value_size) counts.sizes.add(row.value_size->count);
     }
   }
   facts.merged_rows = reader.merged_rows();
   if (facts.merged_rows > 0) facts.order_id = columns.order_id;
-  c.dates = reader.has_dates();
+  counts.dates = reader.has_dates();
   facts.layout = reader.describe_layout();
 }
 
-void count_list_rows(const FitFileRequest& request, FileKind kind, FileCounts& c,
-                     FileFacts& facts) {
+void count_list_rows(const ProfileRequest& request, FileKind kind, FileCounts& counts,
+                     FileProfile& facts) {
   const std::string& file = request.file;
   if (kind == FileKind::keys) {
     double weight = 0;
@@ -312,10 +313,10 @@ void count_list_rows(const FitFileRequest& request, FileKind kind, FileCounts& c
       facts.requests += weight;
       whole = whole && weight == std::floor(weight);
     }
-    const double scale = census_scale(facts.requests, whole);
+    const double scale = weight_to_count_factor(facts.requests, whole);
     KeyReader keys{file, file, "", request.weight};
     for (std::string_view key; facts.requests > 0 && keys.next(key, weight);) {
-      for (auto n = std::llround(weight * scale); n > 0; --n) c.keys.add(key);
+      for (auto n = std::llround(weight * scale); n > 0; --n) counts.keys.add(key);
     }
     facts.layout = first.describe_detected_format();
     return;
@@ -323,7 +324,7 @@ void count_list_rows(const FitFileRequest& request, FileKind kind, FileCounts& c
   if (kind == FileKind::followers) {
     EdgeReader edges{file, file, false};
     for (std::pair<std::string_view, std::string_view> edge; edges.next(edge);) {
-      c.keys.add(edge.second);
+      counts.keys.add(edge.second);
     }
     facts.layout = edges.describe_detected_format();
   } else {
@@ -334,9 +335,9 @@ void count_list_rows(const FitFileRequest& request, FileKind kind, FileCounts& c
               ? trimmed_field(videos.fields()[videos.file_column_of(0)])
               : "";
       if (!creator.empty()) {
-        c.keys.add(creator);
+        counts.keys.add(creator);
       } else {
-        skip_row(facts, "no creator", videos.line(), "");
+        count_skipped_row(facts, "no creator", videos.line(), "");
       }
     }
     facts.layout = videos.describe_layout();
@@ -347,18 +348,18 @@ void count_list_rows(const FitFileRequest& request, FileKind kind, FileCounts& c
     }
     facts.uses = roles.uses();
   }
-  facts.rows = c.keys.rows();
+  facts.rows = counts.keys.rows();
   facts.requests = static_cast<double>(facts.rows);
 }
 
-void fill_key_statistics(const FileCounts& c, FileFacts& facts) {
-  const KeyCurve curve = c.keys.frequency_histogram();
+void fill_key_statistics(const FileCounts& counts, FileProfile& facts) {
+  const KeyCurve curve = counts.keys.frequency_histogram();
   const ZipfFit fit = fit_zipf(curve);
-  facts.keys = c.keys.distinct_key_count();
+  facts.keys = counts.keys.distinct_key_count();
   facts.exponent = fit.exponent;
   facts.keys_of_law = fit.keys;
   facts.gap = max_cdf_error(curve, fit);
-  for (KeyCensus::HotKey& key : c.keys.hottest_keys(kMaxListedKeys)) {
+  for (KeyCensus::HotKey& key : counts.keys.hottest_keys(kMaxListedKeys)) {
     facts.hottest.push_back({std::move(key.name), key.share});
   }
   const auto listed = static_cast<double>(facts.hottest.size());
@@ -368,14 +369,14 @@ void fill_key_statistics(const FileCounts& c, FileFacts& facts) {
 }
 
 /// Counts per time bucket (`weighted`) do not show when their requests arrived.
-FileFacts::Times arrival_statistics(const FileCounts& c, bool weighted) {
-  const RateProfile& rate = c.rate;
-  FileFacts::Times t{.dates = c.dates,
-                     .first_ns = rate.first_ns(),
-                     .last_ns = rate.last_ns(),
-                     .parts = rate.time_intervals(),
-                     .busiest = rate.busiest(),
-                     .steps = rate.rate_steps()};
+FileProfile::Times arrival_statistics(const FileCounts& counts, bool weighted) {
+  const RateProfile& rate = counts.rate;
+  FileProfile::Times t{.dates = counts.dates,
+                       .first_ns = rate.first_ns(),
+                       .last_ns = rate.last_ns(),
+                       .parts = rate.time_intervals(),
+                       .busiest = rate.busiest(),
+                       .steps = rate.rate_steps()};
   const std::vector<RateProfile::Dispersion> all = rate.dispersions();
   if (all.empty() || weighted) return t;
   // Report the most informative window: the one with the most significant burstiness or, if there
@@ -399,7 +400,7 @@ FileFacts::Times arrival_statistics(const FileCounts& c, bool weighted) {
 
 }  // namespace workloads
 
-double FileFacts::Times::mean_rate() const {
+double FileProfile::Times::mean_rate() const {
   double counted = 0;
   double seconds = 0;
   for (const Part& p : parts) {
@@ -409,58 +410,58 @@ double FileFacts::Times::mean_rate() const {
   return counted / seconds;
 }
 
-FileFacts analyze_data_file(const FitFileRequest& request) {
+FileProfile profile_data_file(const ProfileRequest& request) {
   using namespace workloads;
   const FileLayout layout = detect_file_layout(request);
   const TraceColumns& columns = layout.trace.columns;
-  FileFacts facts{.kind = layout.kind,
-                  .columns = layout.columns,
-                  .time = columns.time,
-                  .key = columns.key,
-                  .size = columns.value_size,
-                  .operation = columns.client,
-                  .system = layout.system,
-                  .system_reason = layout.system_reason,
-                  .uses = layout.uses,
-                  .time_of_day = columns.time_of_day,
-                  .weight = columns.weight};
-  FileCounts c;
+  FileProfile facts{.kind = layout.kind,
+                    .columns = layout.columns,
+                    .time = columns.time,
+                    .key = columns.key,
+                    .size = columns.value_size,
+                    .operation = columns.client,
+                    .system = layout.system,
+                    .system_reason = layout.system_reason,
+                    .uses = layout.uses,
+                    .time_of_day = columns.time_of_day,
+                    .weight = columns.weight};
+  FileCounts counts;
   if (layout.kind <= FileKind::cache_trace) {
-    count_log_rows(request, layout, c, facts);
+    count_log_rows(request, layout, counts, facts);
   } else {
-    count_list_rows(request, layout.kind, c, facts);
+    count_list_rows(request, layout.kind, counts, facts);
   }
-  if (facts.rows == 0 || (!c.table && c.keys.rows() == 0)) {
+  if (facts.rows == 0 || (!counts.table && counts.keys.rows() == 0)) {
     const std::vector<std::string> skipped = facts.skipped.describe();
     throw UsageError(fmt::format("{}: no row has a request{}{}", request.file,
                                  skipped.empty() ? "" : "; skipped ", fmt::join(skipped, "; ")));
   }
-  if (!columns.time.empty() && c.rate.first_ns() == c.rate.last_ns()) {
+  if (!columns.time.empty() && counts.rate.first_ns() == counts.rate.last_ns()) {
     throw UsageError(fmt::format(
         "{}: {}; a rate needs rows of different times (--time none ignores the column \"{}\")",
         request.file, facts.rows == 1 ? "there is one row only" : "all rows have the same time",
         columns.time));
   }
-  if (!columns.time.empty()) facts.times = arrival_statistics(c, !columns.weight.empty());
-  if (c.table) {
-    c.table->finish();
-    design_table(request, layout, *c.table, c.operations.counts(), facts);
-  } else if (c.keys.distinct_key_count() < 2) {
+  if (!columns.time.empty()) facts.times = arrival_statistics(counts, !columns.weight.empty());
+  if (counts.table) {
+    counts.table->finish();
+    infer_table_schema(request, layout, *counts.table, counts.operations.counts(), facts);
+  } else if (counts.keys.distinct_key_count() < 2) {
     throw UsageError(
         fmt::format("{}: all rows have the same key, {}, so there is nothing to spread over nodes. "
                     "--key names another column; if these are measurements of a database, --costs "
                     "calibrates service times from them",
-                    request.file, c.keys.example_key_name()));
+                    request.file, counts.keys.example_key_name()));
   } else {
-    fill_key_statistics(c, facts);
+    fill_key_statistics(counts, facts);
   }
-  if (c.sizes.rows() > 0) {
-    facts.sizes = FileFacts::ValueSizes{.measured = c.sizes.size_distribution(),
-                                        .mean = c.sizes.mean(),
-                                        .median = c.sizes.quantile(0.5),
-                                        .p99 = c.sizes.quantile(0.99)};
+  if (counts.sizes.rows() > 0) {
+    facts.sizes = FileProfile::ValueSizes{.measured = counts.sizes.size_distribution(),
+                                          .mean = counts.sizes.mean(),
+                                          .median = counts.sizes.quantile(0.5),
+                                          .p99 = counts.sizes.quantile(0.99)};
   }
-  for (const auto& [name, requests] : c.operations.counts()) {
+  for (const auto& [name, requests] : counts.operations.counts()) {
     facts.operations.emplace_back(name, static_cast<std::uint64_t>(std::ceil(requests)));
   }
   std::ranges::sort(facts.operations);

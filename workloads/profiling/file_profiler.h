@@ -24,10 +24,10 @@ struct FileLayout {
 
 /// Detects the kind of a file from its first rows, and the system and columns that `request` does
 /// not name. Throws UsageError if a column is missing or the kind is ambiguous.
-FileLayout detect_file_layout(const FitFileRequest& request);
+FileLayout detect_file_layout(const ProfileRequest& request);
 
 // Compatibility aliases.
-inline FileLayout find_layout(const FitFileRequest& question) {
+inline FileLayout find_layout(const ProfileRequest& question) {
   return detect_file_layout(question);
 }
 
@@ -36,11 +36,11 @@ inline FileLayout find_layout(const FitFileRequest& question) {
 namespace shardsim {
 
 /// Scans a file in constant memory and returns its statistics; see Registries::look_at_file.
-FileFacts analyze_data_file(const FitFileRequest& request);
+FileProfile profile_data_file(const ProfileRequest& request);
 
 // Compatibility aliases.
-inline FileFacts look_at_file(const FitFileRequest& question) {
-  return analyze_data_file(question);
+inline FileProfile look_at_file(const ProfileRequest& question) {
+  return profile_data_file(question);
 }
 
 }  // namespace shardsim

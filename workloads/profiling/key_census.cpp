@@ -228,7 +228,7 @@ double max_cdf_error(const KeyCurve& curve, const ZipfFit& fit) {
 KeyCensus::KeyCensus() : entries_(1024), names_(kSketchCounters) {}
 
 // The low bits of a hash select the slot; the high bits decide whether the key is sampled.
-KeyCensus::Entry& KeyCensus::slot_for(std::uint64_t hash) {
+KeyCensus::Entry& KeyCensus::hash_table_slot(std::uint64_t hash) {
   const std::size_t mask = entries_.size() - 1;
   std::size_t at = hash & mask;
   while (entries_[at].count != 0 && entries_[at].hash != hash) at = (at + 1) & mask;
@@ -243,7 +243,7 @@ void KeyCensus::grow_table_or_subsample() {
   used_ = 0;
   for (const Entry& e : all) {
     if (e.count == 0 || e.hash > max_hash_) continue;
-    slot_for(e.hash) = e;
+    hash_table_slot(e.hash) = e;
     ++used_;
   }
 }
@@ -263,7 +263,7 @@ void KeyCensus::add(std::string_view key) {
     std::memcpy(name.text.data(), key.data(), size);
   }
   if (hash > max_hash_) return;
-  Entry& e = slot_for(hash);
+  Entry& e = hash_table_slot(hash);
   if (e.count != 0) {
     ++e.count;
     return;
@@ -282,7 +282,7 @@ double KeyCensus::distinct_key_count() const {
 
 std::uint64_t KeyCensus::exact_count(std::uint64_t hash) const {
   if (hash > max_hash_) return 0;
-  return const_cast<KeyCensus*>(this)->slot_for(hash).count;
+  return const_cast<KeyCensus*>(this)->hash_table_slot(hash).count;
 }
 
 KeyCurve KeyCensus::frequency_histogram() const {

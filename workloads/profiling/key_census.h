@@ -89,7 +89,7 @@ class KeyCensus {
   };
   static constexpr std::size_t kSketchCounters = 8192;
   static constexpr std::uint64_t kMinHotCount = 25;
-  Entry& slot_for(std::uint64_t hash);
+  Entry& hash_table_slot(std::uint64_t hash);
   void grow_table_or_subsample();
   double sample_weight() const;
   std::uint64_t exact_count(std::uint64_t hash) const;

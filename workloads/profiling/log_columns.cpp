@@ -80,7 +80,7 @@ bool has_unix_times(const ColumnPreview& column) {
 }
 
 /// The column whose name best matches one of `words` as a whole or as its end.
-const ColumnPreview* find_identifier(const TablePreview& preview, std::string_view words) {
+const ColumnPreview* find_id_column(const TablePreview& preview, std::string_view words) {
   const ColumnRole role{.names = words, .parts = words, .identifier = true};
   const ColumnPreview* best = nullptr;
   NameRank best_rank{.match = NameRank::Match::part};
@@ -95,7 +95,7 @@ const ColumnPreview* find_identifier(const TablePreview& preview, std::string_vi
 
 }  // namespace
 
-std::string objection_to_shard_key(const ColumnPreview& column) {
+std::string why_unsuitable_as_shard_key(const ColumnPreview& column) {
   if (column.filled == 0) return "always empty";
   if (column.has_dates() || column.has_clock_times()) return "a time";
   if (has_id_suffix(column.name)) return "";
@@ -112,10 +112,10 @@ std::string objection_to_shard_key(const ColumnPreview& column) {
   return named || 2 * prose > column.values.size() ? "free text or a list" : "";
 }
 
-LogColumns::LogColumns(const FitFileRequest& request, const TablePreview& preview)
+LogColumns::LogColumns(const ProfileRequest& request, const TablePreview& preview)
     : request_(request), preview_(preview), roles_(request.file, preview.column_names()) {
   // The user's choices come first, so that no other role takes their columns.
-  columns_.key = name_of(roles_.assign_named({.label = "key", .option = "--key"}, request.key));
+  columns_.key = column_name(roles_.assign_named({.label = "key", .option = "--key"}, request.key));
   roles_.assign_named(kSizeRole, request.size);
   roles_.assign_named(kLogWeightRole, request.weight);
   roles_.assign_named(kOperationRole, request.operation);
@@ -123,12 +123,12 @@ LogColumns::LogColumns(const FitFileRequest& request, const TablePreview& previe
   assign_operation();
 }
 
-std::string LogColumns::name_of(std::optional<std::size_t> column) const {
+std::string LogColumns::column_name(std::optional<std::size_t> column) const {
   return column ? preview_.columns[*column].name : "";
 }
 
-std::optional<std::size_t> LogColumns::assign(const ColumnRole& role, const std::string& given,
-                                              const ColumnRoles::Objection& objection) {
+std::optional<std::size_t> LogColumns::assign_column_to_role(
+    const ColumnRole& role, const std::string& given, const ColumnRoles::Objection& objection) {
   return given.empty() ? roles_.assign_by_name(role, objection) : roles_.assign_named(role, given);
 }
 
@@ -173,7 +173,7 @@ void LogColumns::assign_time() {
     }
   }
   if (!time) return;
-  columns_.time = name_of(time);
+  columns_.time = column_name(time);
   assign_time_of_day(*time);
   for (std::size_t i = 0; i < columns.size(); ++i) {
     if (columns[i].has_dates()) roles_.note_rival(i, kTimeRole);
@@ -200,13 +200,13 @@ void LogColumns::assign_time_of_day(std::size_t date) {
       if (columns[i].has_clock_times()) roles_.note_rival(i, kTimeOfDayRole);
     }
   }
-  columns_.time_of_day = name_of(clock);
+  columns_.time_of_day = column_name(clock);
 }
 
 void LogColumns::assign_operation() {
   const std::vector<ColumnPreview>& columns = preview_.columns;
   std::optional<std::size_t> operation =
-      assign(kOperationRole, request_.operation, [&](std::size_t i) {
+      assign_column_to_role(kOperationRole, request_.operation, [&](std::size_t i) {
         const ColumnPreview& c = columns[i];
         const bool few =
             c.values.size() <= kMaxCategoryValues ||
@@ -227,11 +227,11 @@ void LogColumns::assign_operation() {
     if (!operation) roles_.assign(operation.emplace(i), kOperationRole.label);
     roles_.note_rival(i, kOperationRole);
   }
-  columns_.client = name_of(operation);
+  columns_.client = column_name(operation);
 }
 
 bool LogColumns::has_tenants() const {
-  return find_identifier(preview_, "tenant workspace organization org company") != nullptr;
+  return find_id_column(preview_, "tenant workspace organization org company") != nullptr;
 }
 
 void LogColumns::choose_system(FileLayout& layout) const {
@@ -243,7 +243,7 @@ void LogColumns::choose_system(FileLayout& layout) const {
     const ColumnPreview& c = preview_.columns[i];
     std::ranges::copy(split_into_words(c.name), std::back_inserter(words));
     const bool candidate = (roles_.is_free(i) || c.name == columns_.key) &&
-                           c.has_repeated_values() && objection_to_shard_key(c).empty() &&
+                           c.has_repeated_values() && why_unsuitable_as_shard_key(c).empty() &&
                            !c.has_any_word_in_name(kItemWords);
     // Whole numbers without an id's name may be readings.
     const bool entity = has_operation() || (c.values.size() > kMaxCategoryValues &&
@@ -259,8 +259,8 @@ void LogColumns::choose_system(FileLayout& layout) const {
   for (const SystemNames& system : request_.systems) {
     const std::vector<std::string> keys = split_into_words(system.keys);
     if (keys.empty()) continue;
-    const ColumnPreview* const key = find_identifier(preview_, system.keys);
-    const bool main_key = find_identifier(preview_, keys[0]) != nullptr;
+    const ColumnPreview* const key = find_id_column(preview_, system.keys);
+    const bool main_key = find_id_column(preview_, keys[0]) != nullptr;
     std::vector<std::string> subjects = split_into_words(system.subjects);
     std::erase_if(subjects,
                   [&](const std::string& s) { return std::ranges::count(words, s) == 0; });
@@ -320,7 +320,7 @@ void LogColumns::assign_key(const std::string& system) {
       // key_size is a measure, but a column named key has keys, whatever they look like.
       const bool part = rank_column_name(columns[i].name, role).match == NameRank::Match::part;
       const bool unsuitable = part || columns[i].filled == 0 || columns[i].has_dates();
-      return unsuitable ? objection_to_shard_key(columns[i]) : "";
+      return unsuitable ? why_unsuitable_as_shard_key(columns[i]) : "";
     });
   }
   // Without such a name, the first column of identifiers is the key. With very many keys, none may
@@ -341,7 +341,7 @@ void LogColumns::assign_key(const std::string& system) {
                     "column with --key",
                     request_.file, preview_.column_names_text()));
   }
-  columns_.key = name_of(key);
+  columns_.key = column_name(key);
 }
 
 /// Rows are line items only if the table has a column of items.
@@ -351,7 +351,7 @@ void LogColumns::assign_order_id() {
   ColumnRole role = kOrderIdRole;
   // Shopify's export calls the order id "Name".
   if (preview_.find_column_named_any_of("lineitem") < columns.size()) role.names = "order name";
-  columns_.order_id = name_of(roles_.assign_by_name(
+  columns_.order_id = column_name(roles_.assign_by_name(
       role,
       [&](std::size_t i) {
         const NameRank::Match match = rank_column_name(columns[i].name, role).match;
@@ -362,19 +362,19 @@ void LogColumns::assign_order_id() {
       [](std::size_t) { return true; }));
 }
 
-void LogColumns::complete(FileLayout& layout) {
+void LogColumns::assign_system_and_remaining_roles(FileLayout& layout) {
   const std::vector<ColumnPreview>& columns = preview_.columns;
   if (layout.system.empty() && !request_.systems.empty()) choose_system(layout);
   const bool table = layout.system == kTableSystem;
   if (!table) assign_key(layout.system);
-  columns_.order_id = name_of(roles_.assign_named(kOrderIdRole, request_.order_id));
+  columns_.order_id = column_name(roles_.assign_named(kOrderIdRole, request_.order_id));
   if (!table && request_.order_id.empty()) assign_order_id();
   const auto needs_numbers = [&](std::size_t i) {
     return columns[i].has_numbers() ? "" : "no numbers";
   };
-  columns_.value_size = name_of(assign(kSizeRole, request_.size, needs_numbers));
-  columns_.weight =
-      name_of(assign(kLogWeightRole, request_.weight, [&](std::size_t i) -> std::string {
+  columns_.value_size = column_name(assign_column_to_role(kSizeRole, request_.size, needs_numbers));
+  columns_.weight = column_name(
+      assign_column_to_role(kLogWeightRole, request_.weight, [&](std::size_t i) -> std::string {
         const std::size_t entry = rank_column_name(columns[i].name, kLogWeightRole).entry;
         // Elsewhere a count is a quantity or a reading. Rates at given times don't add up to
         // requests.
@@ -384,7 +384,7 @@ void LogColumns::complete(FileLayout& layout) {
         return requests ? needs_numbers(i) : "--weight selects it";
       }));
   if (table && has_operation())
-    layout.returned_rows = name_of(roles_.assign_by_name(kReturnedRowsRole, needs_numbers));
+    layout.returned_rows = column_name(roles_.assign_by_name(kReturnedRowsRole, needs_numbers));
   for (std::size_t i = 0; i < columns.size(); ++i) {
     if (columns[i].has_numbers() && columns[i].has_any_word_in_name("size"))
       roles_.note_rival(i, kSizeRole);

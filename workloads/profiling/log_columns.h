@@ -15,7 +15,7 @@ namespace shardsim::workloads {
 class LogColumns {
  public:
   /// Finds the time and the operation, which all systems share.
-  LogColumns(const FitFileRequest& request, const TablePreview& preview);
+  LogColumns(const ProfileRequest& request, const TablePreview& preview);
 
   bool has_time() const { return !columns_.time.empty(); }
   bool has_operation() const { return !columns_.client.empty(); }
@@ -23,7 +23,7 @@ class LogColumns {
   bool has_tenants() const;
   /// Chooses the system and the remaining roles. Throws UsageError if the system needs a key and no
   /// column has one.
-  void complete(FileLayout& layout);
+  void assign_system_and_remaining_roles(FileLayout& layout);
 
  private:
   void assign_time();
@@ -33,17 +33,17 @@ class LogColumns {
   void assign_order_id();
   void choose_system(FileLayout& layout) const;
   /// The column that `given` names or, if it is empty, the one with the best name.
-  std::optional<std::size_t> assign(const ColumnRole& role, const std::string& given,
-                                    const ColumnRoles::Objection& objection);
-  std::string name_of(std::optional<std::size_t> column) const;
+  std::optional<std::size_t> assign_column_to_role(const ColumnRole& role, const std::string& given,
+                                                   const ColumnRoles::Objection& objection);
+  std::string column_name(std::optional<std::size_t> column) const;
 
-  const FitFileRequest& request_;
+  const ProfileRequest& request_;
   const TablePreview& preview_;
   ColumnRoles roles_;
   TraceColumns columns_;
 };
 
 /// Why a column's cells can't be a shard key, such as "a measure"; empty if they can.
-std::string objection_to_shard_key(const ColumnPreview& column);
+std::string why_unsuitable_as_shard_key(const ColumnPreview& column);
 
 }  // namespace shardsim::workloads

@@ -13,8 +13,8 @@ namespace shardsim::workloads {
 
 namespace {
 
-using ColumnFacts = FileFacts::Column;
-using QueryFacts = FileFacts::Query;
+using ColumnFacts = FileProfile::Column;
+using QueryFacts = FileProfile::Query;
 
 constexpr std::size_t kMaxTableColumns = 30;  ///< the system takes 32, with a time and a row id
 constexpr std::size_t kMaxShardKeys = 8;
@@ -23,8 +23,8 @@ constexpr double kAssumedListRows = 20;
 
 class TableDesigner {
  public:
-  TableDesigner(const FitFileRequest& request, const FileLayout& layout,
-                const TableProfiler& profiler, FileFacts& facts)
+  TableDesigner(const ProfileRequest& request, const FileLayout& layout,
+                const TableProfiler& profiler, FileProfile& facts)
       : request_(request),
         layout_(layout),
         profiler_(profiler),
@@ -40,12 +40,12 @@ class TableDesigner {
       if (!use.role.empty() && !chosen && use.name != layout_.trace.columns.order_id) continue;
       ColumnPreview cells = profiler_.preview(i);
       cells.name = use.name;
-      const std::string objection = use.name.empty() ? "no name"
-                                    : std::ranges::count(columns_, use.name, &ColumnFacts::name) > 1
-                                        ? "its name is taken"
-                                    : column.distinct == 1          ? "constant"
-                                    : chosen && column.distinct > 0 ? ""
-                                                                    : objection_to_shard_key(cells);
+      const std::string objection =
+          use.name.empty()                                                 ? "no name"
+          : std::ranges::count(columns_, use.name, &ColumnFacts::name) > 1 ? "its name is taken"
+          : column.distinct == 1                                           ? "constant"
+          : chosen && column.distinct > 0                                  ? ""
+                                          : why_unsuitable_as_shard_key(cells);
       use.role = objection.empty() ? "column" : "";
       if (objection.empty()) modeled_.push_back(i);
       if (use.note.empty()) use.note = objection;
@@ -70,7 +70,8 @@ class TableDesigner {
       QueryFacts query{
           .name = name, .share = requests / facts_.requests, .effect = operation_effect(name)};
       for (const std::size_t i : modeled_) {
-        const double filled = profiler_.requests_filling(facts_.queries.size(), i) / requests;
+        const double filled =
+            profiler_.requests_with_nonempty_cell(facts_.queries.size(), i) / requests;
         if (filled >= 0.5) query.where.push_back(columns_[i].name);
         if (filled > 0.05 && filled < 0.95)
           query.partly_filled.emplace_back(columns_[i].name, filled);
@@ -97,7 +98,7 @@ class TableDesigner {
       std::size_t source = TableProfiler::kAllOperations;
       double max_requests = 30;  // fewer inserts may lack repeats by chance
       for (std::size_t q = 0; q < facts_.queries.size(); ++q) {
-        const double requests = profiler_.requests_filling(q, i);
+        const double requests = profiler_.requests_with_nonempty_cell(q, i);
         if (facts_.queries[q].effect != OperationEffect::insert || requests <= max_requests)
           continue;
         max_requests = requests;
@@ -106,14 +107,15 @@ class TableDesigner {
       // A row with a count is the total of a value, so it says nothing about repeats.
       if (!layout_.trace.columns.weight.empty()) continue;
       columns_[i].unique = profiler_.is_unique(i, source);
-      columns_[i].grows = (facts_.times || columns_[i].unique) && profiler_.only_grows(i, source);
+      columns_[i].grows =
+          (facts_.times || columns_[i].unique) && profiler_.increases_over_time(i, source);
     }
     std::vector<std::size_t> ordinary = modeled_;
     std::erase_if(ordinary, [&](std::size_t i) { return columns_[i].unique || columns_[i].grows; });
     std::ranges::stable_sort(ordinary, {}, [&](std::size_t i) { return columns_[i].distinct; });
     for (std::size_t child = 0; child < ordinary.size(); ++child) {
       for (std::size_t parent = child; parent-- > 0;) {  // the finest parent first
-        if (!profiler_.lies_within(ordinary[child], ordinary[parent])) continue;
+        if (!profiler_.determines_parent_value(ordinary[child], ordinary[parent])) continue;
         columns_[ordinary[child]].within = columns_[ordinary[parent]].name;
         break;
       }
@@ -129,8 +131,9 @@ class TableDesigner {
           layout_.returned_rows.empty()
               ? NAN
               : profiler_.mean(q, static_cast<std::size_t>(counts - columns_.begin()));
-      const bool one_row = std::ranges::any_of(
-          modeled_, [&](std::size_t i) { return columns_[i].unique && fixes(query, i); });
+      const bool one_row = std::ranges::any_of(modeled_, [&](std::size_t i) {
+        return columns_[i].unique && filters_on_column(query, i);
+      });
       query.rows_assumed = std::isnan(mean) && !one_row;
       query.rows = query.rows_assumed
                        ? (layout_.trace.columns.client.empty() ? 1 : kAssumedListRows)
@@ -144,21 +147,21 @@ class TableDesigner {
   void choose_shard_keys() {
     using Key = std::vector<std::size_t>;
     const auto nodes = static_cast<double>(request_.nodes);
-    const bool has_lookups = routed_share({}) > 0;
+    const bool has_lookups = single_shard_request_share({}) > 0;
     std::vector<Key> singles;
     std::vector<Key> pairs;
     for (const std::size_t i : modeled_) {
       const ColumnFacts& a = columns_[i];
-      if (is_alias(i)) continue;
+      if (duplicates_other_column(i)) continue;
       if (a.distinct >= nodes || is_chosen(i)) singles.push_back({i});
       for (const std::size_t j : modeled_) {
         const ColumnFacts& b = columns_[j];
         const bool finer = std::pair{b.distinct, j} > std::pair{a.distinct, i};
         // A category adds nothing to a column that is fine enough by itself.
-        if (finer && !b.unique && !a.unique && !is_alias(j) && a.top.share > 0.5 / nodes &&
-            a.distinct * b.distinct >= nodes &&
+        if (finer && !b.unique && !a.unique && !duplicates_other_column(j) &&
+            a.top.share > 0.5 / nodes && a.distinct * b.distinct >= nodes &&
             (a.distinct >= nodes || b.distinct < nodes || b.top.share > 0.5 / nodes) &&
-            (!has_lookups || routed_share({i, j}) > 0)) {
+            (!has_lookups || single_shard_request_share({i, j}) > 0)) {
           pairs.push_back({i, j});
         }
       }
@@ -168,8 +171,12 @@ class TableDesigner {
       // Among equals, the levels of a hierarchy, such as tenant and user, are the usual keys.
       const bool in_hierarchy = !first.within.empty() ||
                                 std::ranges::count(columns_, first.name, &ColumnFacts::within) > 0;
-      return std::tuple{is_chosen(key[0]), routed_share(key), first.distinct >= 10 * nodes,
-                        in_hierarchy,      first.distinct,    columns_[key.back()].distinct};
+      return std::tuple{is_chosen(key[0]),
+                        single_shard_request_share(key),
+                        first.distinct >= 10 * nodes,
+                        in_hierarchy,
+                        first.distinct,
+                        columns_[key.back()].distinct};
     };
     std::ranges::stable_sort(singles, std::greater<>{}, merit);
     std::ranges::stable_sort(pairs, std::greater<>{}, merit);
@@ -189,40 +196,42 @@ class TableDesigner {
 
  private:
   bool is_chosen(std::size_t column) const { return layout_.uses[column].role == "key"; }
-  bool fixes(const QueryFacts& query, std::size_t column) const {
+  bool filters_on_column(const QueryFacts& query, std::size_t column) const {
     return std::ranges::count(query.where, columns_[column].name) > 0;
   }
   /// The share of the requests that are reads or updates and fix all columns of the key.
-  double routed_share(const std::vector<std::size_t>& key) const {
+  double single_shard_request_share(const std::vector<std::size_t>& key) const {
     double share = 0;
     for (const QueryFacts& query : facts_.queries) {
-      const bool routed = std::ranges::all_of(key, [&](std::size_t i) { return fixes(query, i); });
+      const bool routed =
+          std::ranges::all_of(key, [&](std::size_t i) { return filters_on_column(query, i); });
       if (routed && query.effect != OperationEffect::insert) share += query.share;
     }
     return share;
   }
   /// Whether a column is another one under a second name, as user_email is for user_id.
-  bool is_alias(std::size_t column) const {
+  bool duplicates_other_column(std::size_t column) const {
     return !is_chosen(column) && std::ranges::any_of(modeled_, [&](std::size_t i) {
       return columns_[i].name == columns_[column].within &&
              columns_[i].distinct == columns_[column].distinct &&
-             routed_share({i, column}) == routed_share({column});
+             single_shard_request_share({i, column}) == single_shard_request_share({column});
     });
   }
 
-  const FitFileRequest& request_;
+  const ProfileRequest& request_;
   const FileLayout& layout_;
   const TableProfiler& profiler_;
-  FileFacts& facts_;
+  FileProfile& facts_;
   std::vector<ColumnFacts>& columns_;
   std::vector<std::size_t> modeled_;  ///< the columns that the table has, other than the time
 };
 
 }  // namespace
 
-void design_table(const FitFileRequest& request, const FileLayout& layout,
-                  const TableProfiler& profiler,
-                  const std::vector<std::pair<std::string, double>>& operations, FileFacts& facts) {
+void infer_table_schema(const ProfileRequest& request, const FileLayout& layout,
+                        const TableProfiler& profiler,
+                        const std::vector<std::pair<std::string, double>>& operations,
+                        FileProfile& facts) {
   TableDesigner designer{request, layout, profiler, facts};
   designer.profile_columns();
   designer.derive_queries(operations);

@@ -96,7 +96,7 @@ void TableProfiler::finish() {
   }
 }
 
-double TableProfiler::estimate_distinct(std::size_t column) const {
+double TableProfiler::estimate_distinct_values(std::size_t column) const {
   constexpr std::size_t kRegisters = std::size_t{1} << kRegisterBits;
   constexpr auto kCount = static_cast<double>(kRegisters);
   double sum = 0;
@@ -110,8 +110,8 @@ double TableProfiler::estimate_distinct(std::size_t column) const {
   return 0.7213 / (1 + 1.079 / kCount) * kCount * kCount / sum;
 }
 
-std::vector<std::size_t> TableProfiler::rows_filling(std::size_t column,
-                                                     std::size_t operation) const {
+std::vector<std::size_t> TableProfiler::rows_with_nonempty_cell(std::size_t column,
+                                                                std::size_t operation) const {
   std::vector<std::size_t> rows;
   for (std::size_t r = 0; r < sample_.size(); ++r) {
     const bool selected = operation == kAllOperations || sample_[r].operation == operation;
@@ -120,12 +120,12 @@ std::vector<std::size_t> TableProfiler::rows_filling(std::size_t column,
   return rows;
 }
 
-double TableProfiler::requests_filling(std::size_t operation, std::size_t column) const {
+double TableProfiler::requests_with_nonempty_cell(std::size_t operation, std::size_t column) const {
   const std::size_t at = operation * columns_ + column;
   return at < filled_.size() ? filled_[at] : 0;
 }
 
-FileFacts::Column TableProfiler::profile(std::size_t column) const {
+FileProfile::Column TableProfiler::profile(std::size_t column) const {
   struct Value {
     double requests{};
     std::size_t rows{};
@@ -133,7 +133,7 @@ FileFacts::Column TableProfiler::profile(std::size_t column) const {
   };
   std::vector<Value> values;
   double total = 0;
-  for (const std::size_t r : rows_filling(column, kAllOperations)) {
+  for (const std::size_t r : rows_with_nonempty_cell(column, kAllOperations)) {
     const std::uint32_t id = value_ids_[column][r];
     if (id == values.size()) values.push_back({.first_row = r});
     values[id].requests += sample_[r].weight;
@@ -141,11 +141,11 @@ FileFacts::Column TableProfiler::profile(std::size_t column) const {
     total += sample_[r].weight;
   }
   std::ranges::stable_sort(values, std::greater<>{}, &Value::requests);
-  FileFacts::Column facts{.distinct = static_cast<double>(values.size())};
+  FileProfile::Column facts{.distinct = static_cast<double>(values.size())};
   // A sample in which no value is rare has missed none.
   if (sample_.size() < rows_) {
     const double estimate =
-        std::min(std::round(estimate_distinct(column)), static_cast<double>(rows_));
+        std::min(std::round(estimate_distinct_values(column)), static_cast<double>(rows_));
     const bool rare = std::ranges::count(values, std::size_t{1}, &Value::rows) > 0;
     if (rare || estimate > 1.03 * facts.distinct)
       facts.distinct = std::max(facts.distinct, estimate);
@@ -181,7 +181,7 @@ FileFacts::Column TableProfiler::profile(std::size_t column) const {
 
 ColumnPreview TableProfiler::preview(std::size_t column) const {
   constexpr std::size_t kCells = 500;
-  const std::vector<std::size_t> rows = rows_filling(column, kAllOperations);
+  const std::vector<std::size_t> rows = rows_with_nonempty_cell(column, kAllOperations);
   ColumnPreview cells;
   for (std::size_t i = 0; i < rows.size(); i += rows.size() / kCells + 1) {
     cells.add(sample_[rows[i]].cell(column));
@@ -192,7 +192,7 @@ ColumnPreview TableProfiler::preview(std::size_t column) const {
 double TableProfiler::mean(std::size_t operation, std::size_t column) const {
   double sum = 0;
   double requests = 0;
-  for (const std::size_t r : rows_filling(column, operation)) {
+  for (const std::size_t r : rows_with_nonempty_cell(column, operation)) {
     const std::string_view cell = sample_[r].cell(column);
     double number = NAN;
     parse_double(cell.data(), cell.data() + cell.size(), number);
@@ -204,7 +204,7 @@ double TableProfiler::mean(std::size_t operation, std::size_t column) const {
 }
 
 bool TableProfiler::is_unique(std::size_t column, std::size_t operation) const {
-  const std::vector<std::size_t> rows = rows_filling(column, operation);
+  const std::vector<std::size_t> rows = rows_with_nonempty_cell(column, operation);
   std::vector<bool> seen(sample_.size());
   double repeats = 0;
   for (const std::size_t r : rows) {
@@ -217,9 +217,9 @@ bool TableProfiler::is_unique(std::size_t column, std::size_t operation) const {
          repeats <= 0.02 * sampled_share * static_cast<double>(rows.size());
 }
 
-bool TableProfiler::only_grows(std::size_t column, std::size_t operation) const {
+bool TableProfiler::increases_over_time(std::size_t column, std::size_t operation) const {
   std::vector<std::string_view> cells;
-  for (const std::size_t r : rows_filling(column, operation))
+  for (const std::size_t r : rows_with_nonempty_cell(column, operation))
     cells.push_back(sample_[r].cell(column));
   if (cells.size() < kMinEvidenceRows) return false;
   // Rows far apart are compared, since concurrent writers disorder neighbors. Two distances rule
@@ -234,7 +234,7 @@ bool TableProfiler::only_grows(std::size_t column, std::size_t operation) const 
                              });
 }
 
-bool TableProfiler::lies_within(std::size_t child, std::size_t parent) const {
+bool TableProfiler::determines_parent_value(std::size_t child, std::size_t parent) const {
   const std::vector<std::uint32_t>& children = value_ids_[child];
   const std::vector<std::uint32_t>& parents = value_ids_[parent];
   // A majority vote (Boyer and Moore) finds each child's usual parent.

@@ -29,11 +29,11 @@ class TableProfiler {
   void finish();
 
   /// The distinct values, empty cells and value distribution of a column.
-  FileFacts::Column profile(std::size_t column) const;
+  FileProfile::Column profile(std::size_t column) const;
   /// Evenly spaced cells of a column, which show its type.
   ColumnPreview preview(std::size_t column) const;
   /// The requests of an operation that fill a column.
-  double requests_filling(std::size_t operation, std::size_t column) const;
+  double requests_with_nonempty_cell(std::size_t operation, std::size_t column) const;
   /// The mean of a numeric column over the rows of an operation; NaN if they have no number.
   double mean(std::size_t operation, std::size_t column) const;
 
@@ -42,10 +42,10 @@ class TableProfiler {
   /// Whether no value of a column repeats in the rows of an operation, except for 2% of retries.
   bool is_unique(std::size_t column, std::size_t operation) const;
   /// Whether later rows of an operation have larger values. Digits compare as numbers.
-  bool only_grows(std::size_t column, std::size_t operation) const;
+  bool increases_over_time(std::size_t column, std::size_t operation) const;
   /// Whether each value of `child` occurs with one value of `parent`, in 98% of the rows and far
   /// more often than by chance.
-  bool lies_within(std::size_t child, std::size_t parent) const;
+  bool determines_parent_value(std::size_t child, std::size_t parent) const;
 
  private:
   struct Row {
@@ -64,9 +64,9 @@ class TableProfiler {
   static constexpr std::uint32_t kEmpty = UINT32_MAX;
 
   void sample_row(std::span<const std::string_view> fields, Row row);
-  double estimate_distinct(std::size_t column) const;
+  double estimate_distinct_values(std::size_t column) const;
   /// The indexes of the sampled rows of an operation that fill a column.
-  std::vector<std::size_t> rows_filling(std::size_t column, std::size_t operation) const;
+  std::vector<std::size_t> rows_with_nonempty_cell(std::size_t column, std::size_t operation) const;
 
   std::size_t columns_;
   std::size_t max_sampled_rows_;

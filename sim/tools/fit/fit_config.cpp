@@ -25,7 +25,7 @@ namespace {
 
 /// Keys often identify people, and configs get shared, so keys are numbered unless
 /// `include_key_names` is set.
-std::string format_key_settings(const FileFacts& facts, bool include_key_names) {
+std::string format_key_settings(const FileProfile& facts, bool include_key_names) {
   // A steep Zipf law extrapolates to a huge number of keys that are almost never requested.
   const double count = std::round(std::min(facts.keys_in_all, 10 * facts.keys));
   std::string text = fmt::format("\"keys\": {{ \"count\": {:.0f}, ", count);
@@ -34,7 +34,7 @@ std::string format_key_settings(const FileFacts& facts, bool include_key_names) 
                               round_significant(facts.exponent, 4));
   }
   std::vector<std::string> keys;
-  for (const FileFacts::HotKey& key : facts.hottest) {
+  for (const FileProfile::HotKey& key : facts.hottest) {
     const std::string name = include_key_names ? key.name : fmt::format("{}", keys.size() + 1);
     keys.push_back(fmt::format("{{ \"name\": {}, \"share\": {} }}", json_quoted(name),
                                round_significant(key.share, 5)));
@@ -58,7 +58,7 @@ std::string equivalent_operation(std::string name, const SystemKind& system) {
 
 /// The file's operation counts as JSON members; empty unless the system has an equivalent for over
 /// 95% of the rows.
-std::string format_measured_operation_mix(const FileFacts& facts, const SystemKind& system) {
+std::string format_measured_operation_mix(const FileProfile& facts, const SystemKind& system) {
   std::map<std::string, std::uint64_t> counts;
   std::uint64_t all = 0;
   for (const auto& [name, rows] : facts.operations) {
@@ -82,7 +82,7 @@ std::string format_default_operation_mix(const SystemKind& system) {
   return mix;
 }
 
-std::string format_operation_mix_setting(const FileFacts& facts, const SystemKind& system) {
+std::string format_operation_mix_setting(const FileProfile& facts, const SystemKind& system) {
   const std::string own = facts.queries.empty() ? format_measured_operation_mix(facts, system)
                                                 : format_query_mix(facts);
   const std::string mix = own.empty() ? format_default_operation_mix(system) : own;
@@ -91,20 +91,20 @@ std::string format_operation_mix_setting(const FileFacts& facts, const SystemKin
              : fmt::format(",\n    \"mix\": {{ {} }}{}", mix, own.empty() ? "  // assumed" : "");
 }
 
-bool can_replay_operations_from_file(const FileFacts& facts, const SystemKind& system) {
+bool can_replay_operations_from_file(const FileProfile& facts, const SystemKind& system) {
   return facts.kind == FileKind::cache_trace ||
          (!facts.operation.empty() &&
           (!facts.queries.empty() || !format_measured_operation_mix(facts, system).empty()));
 }
 
 /// The speedup that compresses the file's time span to `whole`.
-double replay_speedup(const FileFacts& facts, Duration whole) {
+double replay_speedup(const FileProfile& facts, Duration whole) {
   return static_cast<double>(facts.times->last_ns - facts.times->first_ns) /
          static_cast<double>(whole.count());
 }
 
-std::string arrivals_text(const FileFacts& facts, const FitChoices& choices, double rate) {
-  const FileFacts::Times* times = facts.times ? &*facts.times : nullptr;
+std::string arrivals_text(const FileProfile& facts, const FitChoices& choices, double rate) {
+  const FileProfile::Times* times = facts.times ? &*facts.times : nullptr;
   // The speedup of arrivals relative to the file.
   double faster = times != nullptr ? rate / times->busiest.rate() : 1;
   std::string text = json_quoted(format_three_digits(Rate{rate}));
@@ -147,7 +147,7 @@ std::string data_path_relative_to_config(const FitChoices& choices) {
   return relative.empty() ? file.string() : relative.string();
 }
 
-std::string format_trace_setting(const FileFacts& facts, const SystemKind& system,
+std::string format_trace_setting(const FileProfile& facts, const SystemKind& system,
                                  const FitChoices& choices, double rate) {
   std::string columns;
   bool some_bad = facts.bad_rows > 0;
@@ -183,7 +183,7 @@ std::string format_trace_setting(const FileFacts& facts, const SystemKind& syste
 
 /// The section that describes a table, or loads a follower graph or a video catalog; empty for
 /// other files.
-std::string format_dataset_setting(const FileFacts& facts, const SystemKind& system,
+std::string format_dataset_setting(const FileProfile& facts, const SystemKind& system,
                                    const FitChoices& choices) {
   if (system.name == kTableSystem) return format_table_section(facts, choices);
   const char* setting = facts.kind == FileKind::followers ? "graph"
@@ -194,7 +194,7 @@ std::string format_dataset_setting(const FileFacts& facts, const SystemKind& sys
                      json_quoted(data_path_relative_to_config(choices)));
 }
 
-std::string fitted_config_text(const FileFacts& facts, const SystemKind& system,
+std::string fitted_config_text(const FileProfile& facts, const SystemKind& system,
                                const FitChoices& choices, double rate) {
   const std::string name = std::filesystem::path{choices.config}.stem().string();
   const double seconds_of_run =
@@ -228,7 +228,7 @@ std::string fitted_config_text(const FileFacts& facts, const SystemKind& system,
 
 }  // namespace
 
-std::string describe_assumed_mix(const FileFacts& facts, const SystemKind& system) {
+std::string describe_assumed_mix(const FileProfile& facts, const SystemKind& system) {
   if (system.name == kTableSystem) return "";
   std::vector<std::string> mapped;
   std::vector<std::string> unknown;
@@ -257,13 +257,13 @@ std::string describe_assumed_mix(const FileFacts& facts, const SystemKind& syste
       unknown.empty() ? "" : ", or keep the file's operations with --system table");
 }
 
-const SystemKind* detect_system(const FileFacts& facts, const std::string&,
+const SystemKind* detect_system(const FileProfile& facts, const std::string&,
                                 const Registries& registries) {
   const auto found = std::ranges::find(registries.systems, facts.system, &SystemKind::name);
   return found == registries.systems.end() ? nullptr : *found;
 }
 
-FittedConfig fitted_config(const FileFacts& facts, const SystemKind& system,
+FittedConfig fitted_config(const FileProfile& facts, const SystemKind& system,
                            const FitChoices& choices, const Registries& registries) {
   constexpr double kProbeRate = 1000;  // ops/s; only used to estimate the CPU cost per request
   constexpr double kIdle = 0.05;       // below this CPU utilization, designs hardly differ

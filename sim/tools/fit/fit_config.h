@@ -21,12 +21,12 @@ struct FitChoices {
 };
 
 /// The system that `facts` names; null if the program lacks it.
-const SystemKind* detect_system(const FileFacts& facts, const std::string& file,
+const SystemKind* detect_system(const FileProfile& facts, const std::string& file,
                                 const Registries& registries);
 
 /// Says how the file's operations map to the system's, or which mix the config assumes instead.
 /// Empty if the file has the system's own operations.
-std::string describe_assumed_mix(const FileFacts& facts, const SystemKind& system);
+std::string describe_assumed_mix(const FileProfile& facts, const SystemKind& system);
 
 struct FittedConfig {
   std::string text{};
@@ -35,7 +35,7 @@ struct FittedConfig {
 
 /// Builds a config whose workload matches the file. If the file's rate would leave the nodes nearly
 /// idle, the config gets a higher one.
-FittedConfig fitted_config(const FileFacts& facts, const SystemKind& system,
+FittedConfig fitted_config(const FileProfile& facts, const SystemKind& system,
                            const FitChoices& choices, const Registries& registries);
 
 // Compatibility aliases.

@@ -63,13 +63,13 @@ std::string block_sparkline(const std::vector<double>& heights, bool utf8) {
 }
 
 /// A sparkline of the rate: by hour of the day if the file spans several days, else over its time.
-std::string rate_sparkline(const FileFacts::Times& t, bool utf8) {
+std::string rate_sparkline(const FileProfile::Times& t, bool utf8) {
   const bool by_hour =
       t.last_ns - t.first_ns >= 2 * kDay && t.parts.size() > 24 && t.parts[1].length_ns <= kHour;
   std::vector<double> rows(by_hour ? 24 : std::min<std::size_t>(t.parts.size(), 48));
   if (by_hour) {
     std::array<double, 24> length{};
-    for (const FileFacts::Part& p : t.parts) {
+    for (const FileProfile::Part& p : t.parts) {
       const auto hour = static_cast<std::size_t>(p.at_ns / kHour % 24);
       rows[hour] += p.rows;
       length[hour] += static_cast<double>(p.length_ns);
@@ -87,12 +87,12 @@ std::string rate_sparkline(const FileFacts::Times& t, bool utf8) {
   return block_sparkline(rows, utf8) + " from the first row to the last";
 }
 
-std::string column_traits(const FileFacts::Column& column) {
+std::string column_traits(const FileProfile::Column& column) {
   if (!column.within.empty()) return "within " + column.within;
   return column.grows ? "only grows" : column.unique ? "unique" : "";
 }
 
-DataTable column_profile_table(const FileFacts& facts) {
+DataTable column_profile_table(const FileProfile& facts) {
   DataTable table{{{"column"},
                    {"role"},
                    {"distinct", Align::right},
@@ -100,7 +100,7 @@ DataTable column_profile_table(const FileFacts& facts) {
                    {"empty", Align::right},
                    {"values"}}};
   for (std::size_t i = 0; i < facts.profiles.size(); ++i) {
-    const FileFacts::Column& c = facts.profiles[i];
+    const FileProfile::Column& c = facts.profiles[i];
     const ColumnUse& use = facts.uses[i];
     const bool candidate = std::ranges::any_of(
         facts.shard_keys, [&](const auto& key) { return std::ranges::count(key, c.name) > 0; });
@@ -116,9 +116,9 @@ DataTable column_profile_table(const FileFacts& facts) {
   return table;
 }
 
-DataTable query_table(const FileFacts& facts) {
+DataTable query_table(const FileProfile& facts) {
   DataTable table{{{"operation"}, {"share", Align::right}, {"type"}, {"fixes"}}};
-  for (const FileFacts::Query& q : facts.queries) {
+  for (const FileProfile::Query& q : facts.queries) {
     const bool insert = q.effect == OperationEffect::insert;
     table.rows.push_back({q.name, format_percent(q.share),
                           insert                                ? "insert"
@@ -149,7 +149,7 @@ std::string file_kind_noun(FileKind kind) {
   return "";
 }
 
-void add_arrival_statistics(Document& doc, const FileFacts::Times& t, bool utf8) {
+void add_arrival_statistics(Document& doc, const FileProfile::Times& t, bool utf8) {
   const std::string peak_start =
       t.dates ? format_utc_time(t.busiest.at_ns)
               : time_span_text(t.busiest.at_ns - t.first_ns) + " after the first row";
@@ -171,7 +171,7 @@ void add_arrival_statistics(Document& doc, const FileFacts::Times& t, bool utf8)
                                     readable_ratio(t.dispersion), text_of(t.window)));
 }
 
-void add_key_statistics(Document& doc, const FileFacts& facts) {
+void add_key_statistics(Document& doc, const FileProfile& facts) {
   std::string keys = readable_count(facts.keys);
   if (facts.keys_in_all > 1.2 * facts.keys && facts.keys_in_all < 10 * facts.keys) {
     keys += fmt::format("; about {} including unobserved ones", readable_count(facts.keys_in_all));
@@ -202,7 +202,7 @@ void add_key_statistics(Document& doc, const FileFacts& facts) {
 }
 
 /// The shares of the six most frequent operations.
-std::string format_operation_shares(const FileFacts& facts) {
+std::string format_operation_shares(const FileProfile& facts) {
   double all = 0;
   for (const auto& [name, rows] : facts.operations) all += static_cast<double>(rows);
   std::vector<std::string> shares;
@@ -215,7 +215,7 @@ std::string format_operation_shares(const FileFacts& facts) {
 
 }  // namespace
 
-std::string merged_rows_text(const FileFacts& facts) {
+std::string merged_rows_text(const FileProfile& facts) {
   return fmt::format(
       "{} line items into {}: consecutive rows with the same \"{}\" and key (--order-id none keeps "
       "every row)",
@@ -223,14 +223,14 @@ std::string merged_rows_text(const FileFacts& facts) {
       format_count_with_noun(facts.rows, "order"), facts.order_id);
 }
 
-Document file_facts_document(const FileFacts& facts, const std::string& file, bool utf8) {
+Document file_facts_document(const FileProfile& facts, const std::string& file, bool utf8) {
   std::string head =
       fmt::format("{} {}", format_with_commas(facts.rows), file_kind_noun(facts.kind));
   if (facts.requests != static_cast<double>(facts.rows)) {
     head += fmt::format(" with {} requests", format_with_thousands_separators(facts.requests, 1));
   }
   if (facts.times) {
-    const FileFacts::Times& t = *facts.times;
+    const FileProfile::Times& t = *facts.times;
     head += t.dates ? fmt::format(", {} UTC", format_utc_range(t.first_ns, t.last_ns)) : "";
     head += fmt::format(", {}", time_span_text(t.last_ns - t.first_ns));
   }

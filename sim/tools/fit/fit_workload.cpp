@@ -39,7 +39,7 @@ std::vector<std::string> key_column_words(const SystemKind* chosen, const Regist
   return best_first;
 }
 
-Document write_fitted_config(const FileFacts& facts, const SystemKind* system,
+Document write_fitted_config(const FileProfile& facts, const SystemKind* system,
                              const FitChoices& choices, const Registries& registries) {
   if (system == nullptr) system = detect_system(facts, choices.file, registries);
   if (system == nullptr) {

@@ -18,7 +18,7 @@ std::vector<std::string> key_column_words(const SystemKind* chosen, const Regist
 /// Writes the config for a data file, and returns its assumptions and the commands to run next. A
 /// null `system` is detected. Throws UsageError if that fails, or if the choices don't suit the
 /// file.
-Document write_fitted_config(const FileFacts& facts, const SystemKind* system,
+Document write_fitted_config(const FileProfile& facts, const SystemKind* system,
                              const FitChoices& choices, const Registries& registries);
 
 }  // namespace shardsim

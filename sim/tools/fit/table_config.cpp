@@ -14,7 +14,7 @@ namespace shardsim {
 
 namespace {
 
-double assumed_table_rows(const FileFacts& facts) {
+double assumed_table_rows(const FileProfile& facts) {
   return std::max(1e8, static_cast<double>(facts.rows));
 }
 
@@ -25,12 +25,13 @@ std::string json_name_list(const std::vector<std::string>& names) {
 }
 
 /// Values often identify people, so they appear only with --names; a replay needs their hashes.
-std::string format_value_distribution(const FileFacts::Column& column, const FitChoices& choices) {
+std::string format_value_distribution(const FileProfile::Column& column,
+                                      const FitChoices& choices) {
   const double exponent = round_significant(column.exponent, 3);
   if (column.hottest.empty())
     return exponent > 0 ? fmt::format("{{ \"zipf\": {} }}", exponent) : "\"uniform\"";
   std::vector<std::string> values;
-  for (const FileFacts::HotKey& value : column.hottest) {
+  for (const FileProfile::HotKey& value : column.hottest) {
     // Rounded down, so that the shares add up to at most 1.
     values.push_back(
         fmt::format("{{ {}{}\"share\": {} }}",
@@ -42,7 +43,7 @@ std::string format_value_distribution(const FileFacts::Column& column, const Fit
                      comma_separated_lines(values, 8));
 }
 
-std::string format_table_column(const FileFacts::Column& column, const FileFacts& facts,
+std::string format_table_column(const FileProfile::Column& column, const FileProfile& facts,
                                 const FitChoices& choices) {
   const char* const kind = column.grows ? "growing" : "unique";
   if (column.unique && !column.grows && column.top.share >= 0.01 && !column.hottest.empty()) {
@@ -61,7 +62,7 @@ std::string format_table_column(const FileFacts::Column& column, const FileFacts
       format_value_distribution(column, choices));
 }
 
-std::string format_table_query(const FileFacts::Query& query) {
+std::string format_table_query(const FileProfile::Query& query) {
   if (query.effect == OperationEffect::insert) return "{ \"insert\": true }";
   const bool update = query.effect == OperationEffect::update;
   return fmt::format("{{ {}\"where\": {}{} }}", update ? "\"update\": true, " : "",
@@ -70,7 +71,7 @@ std::string format_table_query(const FileFacts::Query& query) {
 }
 
 /// What the config assumes about a query: "is a read, returns 20 rows". Empty if nothing.
-std::string query_assumptions(const FileFacts::Query& query) {
+std::string query_assumptions(const FileProfile::Query& query) {
   const bool insert = query.effect == OperationEffect::insert;
   std::vector<std::string> parts;
   if (query.effect_assumed) parts.emplace_back(insert ? "is an insert" : "is a read");
@@ -85,23 +86,23 @@ std::string query_assumptions(const FileFacts::Query& query) {
 
 /// Request counts, such as those of tenants, name no row. Their requests are assumed to read one
 /// row by this further column. Empty for other files.
-std::string assumed_id_column(const FileFacts& facts) {
+std::string assumed_id_column(const FileProfile& facts) {
   if (!facts.operation.empty() || facts.weight.empty()) return "";
   std::string name = "row_id";
   while (std::ranges::count(facts.columns, name) > 0) name += '_';
   return name;
 }
 
-bool has_only_inserts(const FileFacts& facts) {
-  return std::ranges::count(facts.queries, OperationEffect::insert, &FileFacts::Query::effect) ==
+bool has_only_inserts(const FileProfile& facts) {
+  return std::ranges::count(facts.queries, OperationEffect::insert, &FileProfile::Query::effect) ==
          std::ssize(facts.queries);
 }
 
 }  // namespace
 
-std::string format_table_section(const FileFacts& facts, const FitChoices& choices) {
+std::string format_table_section(const FileProfile& facts, const FitChoices& choices) {
   std::vector<std::string> columns;
-  for (const FileFacts::Column& column : facts.profiles) {
+  for (const FileProfile::Column& column : facts.profiles) {
     if (column.in_table)
       columns.push_back(json_quoted(column.name) + ": " +
                         format_table_column(column, facts, choices));
@@ -110,7 +111,7 @@ std::string format_table_section(const FileFacts& facts, const FitChoices& choic
   const std::string id = assumed_id_column(facts);
   if (!id.empty()) columns.push_back(json_quoted(id) + ": \"unique\"  // assumed");
   std::string queries;
-  for (FileFacts::Query query : facts.queries) {
+  for (FileProfile::Query query : facts.queries) {
     if (!id.empty()) query.where.push_back(id);
     const std::string assumed = query_assumptions(query);
     queries += fmt::format("      {}: {}{}{}\n", json_quoted(query.name), format_table_query(query),
@@ -135,24 +136,24 @@ std::string format_table_section(const FileFacts& facts, const FitChoices& choic
       fmt::join(columns, ",\n      "), queries, json_name_list(facts.shard_keys[0]));
 }
 
-std::string format_query_mix(const FileFacts& facts) {
+std::string format_query_mix(const FileProfile& facts) {
   std::vector<std::string> shares;
-  for (const FileFacts::Query& query : facts.queries) {
+  for (const FileProfile::Query& query : facts.queries) {
     shares.push_back(
         fmt::format("{}: {}", json_quoted(query.name), round_significant(query.share, 4)));
   }
   return fmt::format("{}", fmt::join(shares, ", "));
 }
 
-std::string format_shard_key_sweep(const FileFacts& facts, std::uint32_t nodes) {
+std::string format_shard_key_sweep(const FileProfile& facts, std::uint32_t nodes) {
   std::vector<std::string> keys;
   for (const std::vector<std::string>& key : facts.shard_keys) keys.push_back(json_name_list(key));
   if (keys.size() > 1) {
     return fmt::format(",\n  \"sweep\": {{ \"grid\": {{ \"/table/shard_key\": [{} ] }} }}",
                        comma_separated_lines(keys, 4));
   }
-  const FileFacts::Column& key =
-      *std::ranges::find(facts.profiles, facts.shard_keys[0][0], &FileFacts::Column::name);
+  const FileProfile::Column& key =
+      *std::ranges::find(facts.profiles, facts.shard_keys[0][0], &FileProfile::Column::name);
   const auto large = std::ranges::count_if(
       key.hottest, [&](const auto& value) { return value.share * nodes > 1; });
   if (large == 0 || key.unique || key.grows) return "";
@@ -169,12 +170,12 @@ std::string format_shard_key_sweep(const FileFacts& facts, std::uint32_t nodes) 
               : "");
 }
 
-std::vector<std::string> table_assumptions(const FileFacts& facts) {
+std::vector<std::string> table_assumptions(const FileProfile& facts) {
   std::vector<std::string> all{
       fmt::format("the table has {} rows of {}, with only the values that occur in the file",
                   readable_count(assumed_table_rows(facts)),
                   facts.sizes ? readable_bytes(facts.sizes->mean) : "1 KB")};
-  for (const FileFacts::Query& query : facts.queries) {
+  for (const FileProfile::Query& query : facts.queries) {
     const std::string assumed = query_assumptions(query);
     if (!assumed.empty())
       all.push_back((facts.operation.empty() ? "every request" : query.name) + " " + assumed);
