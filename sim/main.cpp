@@ -14,6 +14,6 @@ int main(int argc, char** argv) {
                                       .workload_parts = shardsim::built_in_workload_parts(),
                                       .make_workload = &shardsim::make_built_in_workload_factory,
                                       .studies = shardsim::built_in_studies(),
-                                      .look_at_file = &shardsim::analyze_data_file};
+                                      .look_at_file = &shardsim::profile_data_file};
   return shardsim::run_command(argc, argv, built_in);
 }

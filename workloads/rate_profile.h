@@ -33,7 +33,7 @@ class RateProfile {
   std::int64_t timestamp_resolution_ns() const;
 
   /// A time interval and its row count.
-  using Span = FileFacts::Part;
+  using Span = FileProfile::Part;
   /// Splits the file's time span into intervals: hours, or shorter ones for a short file.
   /// The first and last are truncated to the span.
   std::vector<Span> time_intervals() const;

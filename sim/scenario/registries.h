@@ -39,7 +39,7 @@ struct Registries {
   std::vector<const StudyKind*> studies{};
   /// Analyzes a user's data file for `fit`. Throws UsageError and RunError. If null, the `fit`
   /// command is unavailable.
-  FileFacts (*look_at_file)(const FitFileRequest& question){};
+  FileProfile (*look_at_file)(const ProfileRequest& request){};
   /// Rebalancing planners that configs can name besides the built-in ones; see plugin.h.
   std::vector<const Plugin*> planner_plugins{};
 };

@@ -51,7 +51,7 @@ class TemporaryFile {
 /// Parses a table as `fit` does: decompression, encodings, CSV, JSON lines, web logs, columns.
 void parse_table(std::string_view input) {
   const TemporaryFile file{input};
-  analyze_data_file({.file = file.path(), .key_words = {"customer", "key"}});
+  profile_data_file({.file = file.path(), .key_words = {"customer", "key"}});
 }
 
 void parse_key_list(std::string_view input) {

@@ -16,7 +16,7 @@ inline const Registries& built_in() {
                               .workload_parts = built_in_workload_parts(),
                               .make_workload = &make_built_in_workload_factory,
                               .studies = built_in_studies(),
-                              .look_at_file = &analyze_data_file};
+                              .look_at_file = &profile_data_file};
   return all;
 }
 

@@ -21,7 +21,7 @@ namespace shardsim {
 namespace {
 
 struct FitArguments {
-  FitFileRequest columns;
+  ProfileRequest columns;
   std::vector<std::string> files;
   std::string out;
   std::string system;
@@ -175,7 +175,7 @@ int fit_config_to_file(const Session& session, const FitArguments& arguments) {
         "--rate: --replay and --whole already determine the rate; leave out one of the three");
   }
   choices.config = checked_config_path(arguments);
-  FitFileRequest request = arguments.columns;
+  ProfileRequest request = arguments.columns;
   request.file = choices.file;
   request.key_words = key_column_words(system, registries);
   request.system = arguments.system;
@@ -187,7 +187,7 @@ int fit_config_to_file(const Session& session, const FitArguments& arguments) {
   }
   ProgressBar progress{session.terminal, arguments.quiet};
   request.progress = [&](double share) { progress.show(share, 0); };
-  const FileFacts facts = registries.look_at_file(request);
+  const FileProfile facts = registries.look_at_file(request);
   progress.clear();
   // The file's statistics are printed first, since they help to diagnose a fitting error.
   const Terminal& t = session.terminal;
