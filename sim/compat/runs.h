@@ -19,9 +19,32 @@ namespace shardsim {
 inline constexpr const char* kCarried = kMaxThroughput;
 inline constexpr const char* kOverallLatency = kP99;
 inline constexpr const char* kFailedRequests = kErrorRate;
-using LoadDial = LoadProbe;
+
+inline constexpr auto& with_point = format_sweep_point_clause;
+inline constexpr auto& know_metrics = register_metric_declarations;
+inline constexpr double kUsualFalseAlarm = kDefaultAlpha;
+inline constexpr auto& looks_until = interim_look_sample_sizes;
+inline constexpr auto& all_decided = are_all_comparisons_conclusive;
 using SweepFolder = ResultFolder;
 using SweepProgress = RunnerProgress;
+
+struct LoadDial : LoadProbe {
+  using LoadProbe::LoadProbe;
+  bool trace() const { return is_trace_replay(); }
+  double sending_s(double rate) const { return arrival_duration_s(rate); }
+  bool steady() const { return is_stationary(); }
+  double full() const { return saturation_rate_per_s(); }
+  const TopologyConfig& places() const { return topology(); }
+  std::vector<double> foreseen() const { return predicted_inverse_imbalance(); }
+  double request_takes_s() const { return request_cpu_s(); }
+};
+
+using Doubt = ConfigWarning;
+inline std::vector<Doubt> doubts_of(const ConfigFile& c) { return config_warnings(c); }
+inline std::vector<Doubt> doubts_of(const ConfigFile& c, std::vector<RunEstimate>& runs) {
+  return config_warnings(c, runs);
+}
+inline constexpr auto& doubts_json = warnings_json;
 
 struct JudgedRun {
   Selection values;
@@ -194,7 +217,8 @@ inline double measured(const Expectation& part, const Numbers& numbers) {
 }
 inline BusiestPart busiest_part(const Numbers& run) { return busiest_part(MetricValues{run}); }
 inline double find_carried(const LoadProbe& probe, const Numbers& run) {
-  const double rate = probe.steady() ? extrapolate_max_throughput(probe, MetricValues{run}) : NAN;
+  const double rate =
+      probe.is_stationary() ? extrapolate_max_throughput(probe, MetricValues{run}) : NAN;
   return std::isnan(rate) ? search_max_throughput(probe) : rate;
 }
 

@@ -16,8 +16,10 @@ inline constexpr auto& phrase = metric_prose_name;
 inline constexpr auto& phrase_of_any_entry = prose_name_without_list_index;
 inline constexpr auto& result_model = result_model_version;
 inline constexpr auto& folder_scenario = scenario_name_in_folder;
-using ShownFigure = ShownMetric;
-inline constexpr auto& shown_figure = parse_shown_metric;
+struct ShownFigure : ShownMetric {
+  bool holds(double value) const { return is_satisfied_by(value); }
+};
+inline ShownFigure shown_figure(std::string_view name) { return {parse_shown_metric(name)}; }
 inline constexpr auto& letters_of = significance_letters;
 inline constexpr auto& largest_chance = p_value_threshold;
 inline double chance_of(const Series& a, const Series& b, double times = 1) {

@@ -27,6 +27,9 @@ Batches latency_batches(const nlohmann::ordered_json& metrics);
 
 /// The metrics of a run, both as the exact JSON text that the run wrote and as parsed JSON. The
 /// text is parsed once and the result is shared by all readers.
+///
+/// It derives from std::string because the first release declared `Result::metrics` as one, and its
+/// programs call string functions on that member. The library itself uses only text() and json().
 class RunMetrics : public std::string {
  public:
   RunMetrics();
@@ -39,10 +42,7 @@ class RunMetrics : public std::string {
   /// The numbers in these metrics by JSON pointer; see parse_numeric_metrics().
   Numbers numbers(std::span<const std::string> extra_pointers = {}) const;
   /// The latency batch means; see latency_batches().
-  Batches latency_batch_means() const { return latency_batches(*json_); }
-
-  // Compatibility aliases.
-  Batches batches() const { return latency_batch_means(); }
+  Batches batches() const { return latency_batches(*json_); }
 
  private:
   std::shared_ptr<const nlohmann::ordered_json> json_;

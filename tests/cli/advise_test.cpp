@@ -18,7 +18,7 @@
 
 #include "sim/engine/threads.h"
 #include "sim/scenario/run.h"
-#include "sim/tools/search/remedies.h"
+#include "sim/tools/search/candidate_changes.h"
 #include "sim/tools/stats/slo.h"
 #include "tests/cli/built_in.h"
 

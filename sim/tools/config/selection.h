@@ -50,7 +50,4 @@ std::string format_sweep_point_clause(const std::string& text);
 /// Writes a selection with the name of every setting, as in "strategy ring, nodes 20".
 std::string full_selection_text(const Selection& selection);
 
-// Compatibility aliases.
-inline constexpr auto& with_point = format_sweep_point_clause;
-
 }  // namespace shardsim

@@ -22,9 +22,6 @@ struct ShownMetric {
   /// Whether the condition holds in a run with this value.
   bool is_satisfied_by(double value) const;
   std::string name() const;
-
-  // Compatibility aliases.
-  bool holds(double value) const { return is_satisfied_by(value); }
 };
 
 ShownMetric parse_shown_metric(std::string_view name);

@@ -40,12 +40,4 @@ std::vector<ConfigWarning> config_warnings(const ConfigFile& config,
 /// The warnings, without the notes, as a JSON list of { "setting", "text", "point" }.
 std::string warnings_json(std::span<const ConfigWarning> warnings);
 
-// Compatibility aliases.
-using Doubt = ConfigWarning;
-inline std::vector<Doubt> doubts_of(const ConfigFile& c) { return config_warnings(c); }
-inline std::vector<Doubt> doubts_of(const ConfigFile& c, std::vector<RunEstimate>& runs) {
-  return config_warnings(c, runs);
-}
-inline constexpr auto& doubts_json = warnings_json;
-
 }  // namespace shardsim

@@ -29,7 +29,4 @@ SimulatedCosts simulate_costs(const CalibratedCosts& costs, std::uint32_t cores,
                               const Registries& registries,
                               const std::string& operation = "requests");
 
-// Compatibility aliases.
-inline constexpr auto& within_text = half_width_text;
-
 }  // namespace shardsim

@@ -104,14 +104,4 @@ struct CalibratedCosts {
 CalibratedCosts calibrate_costs(const std::vector<MeasuredSpan>& spans, std::uint32_t cores,
                                 const std::string& file, const Registries& registries);
 
-// Compatibility aliases.
-using LearntCost = CostEstimate;
-using LearntWork = CalibratedWork;
-using LearntLog = CalibratedLog;
-using LearntPauses = CalibratedPauses;
-using LearntMix = MeasuredMix;
-using LearntCosts = CalibratedCosts;
-using HeldOut = HoldoutCheck;
-inline constexpr auto& learn_costs = calibrate_costs;
-
 }  // namespace shardsim

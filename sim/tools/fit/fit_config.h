@@ -38,8 +38,4 @@ struct FittedConfig {
 FittedConfig fitted_config(const FileProfile& facts, const SystemKind& system,
                            const FitChoices& choices, const Registries& registries);
 
-// Compatibility aliases.
-inline constexpr auto& system_meant = detect_system;
-inline constexpr auto& assumed_mix = describe_assumed_mix;
-
 }  // namespace shardsim

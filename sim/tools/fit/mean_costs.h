@@ -23,9 +23,4 @@ double erlang_wait_probability(double load, std::uint32_t cores);
 /// Twice the jackknife standard error, given the leave-one-out estimates.
 double jackknife_half_width(const std::vector<double>& estimates);
 
-// Compatibility aliases.
-inline constexpr auto& learn_means = calibrate_mean_costs;
-inline constexpr auto& share_that_waits = erlang_wait_probability;
-inline constexpr auto& jackknife_within = jackknife_half_width;
-
 }  // namespace shardsim

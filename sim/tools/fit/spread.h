@@ -40,9 +40,4 @@ MeasuredLatency with_pauses(const MeasuredLatency& pause_free_latency, double ut
 CalibratedLog fit_write_ahead_log_to_wait(double writes_per_s, double waited_us,
                                           double half_width_us);
 
-// Compatibility aliases.
-inline constexpr auto& learn_spread = calibrate_service_time_cv;
-inline constexpr auto& learn_log = calibrate_write_ahead_log;
-inline constexpr auto& log_by_wait = fit_write_ahead_log_to_wait;
-
 }  // namespace shardsim

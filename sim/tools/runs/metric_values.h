@@ -107,7 +107,4 @@ BusiestPart busiest_part(const MetricValues& run);
 /// may not show.
 inline constexpr double kSaturated = 0.99;
 
-// Compatibility aliases.
-inline constexpr auto& know_metrics = register_metric_declarations;
-
 }  // namespace shardsim

@@ -7,7 +7,7 @@
 
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/search/change_trials.h"
-#include "sim/tools/search/likely_remedies.h"
+#include "sim/tools/search/likely_changes.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {

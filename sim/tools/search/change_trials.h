@@ -8,7 +8,7 @@
 
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/search/advise.h"
-#include "sim/tools/search/remedies.h"
+#include "sim/tools/search/candidate_changes.h"
 #include "sim/tools/search/short_run.h"
 
 namespace shardsim {

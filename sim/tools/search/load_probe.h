@@ -41,15 +41,6 @@ class LoadProbe {
   /// its whole duration, because they have fixed times.
   RunRecord run(double rate, std::uint32_t replication = 0) const;
 
-  // Compatibility aliases.
-  bool trace() const { return is_trace_replay(); }
-  double sending_s(double rate) const { return arrival_duration_s(rate); }
-  bool steady() const { return is_stationary(); }
-  double full() const { return saturation_rate_per_s(); }
-  const TopologyConfig& places() const { return topology(); }
-  std::vector<double> foreseen() const { return predicted_inverse_imbalance(); }
-  double request_takes_s() const { return request_cpu_s(); }
-
  private:
   std::string file_;
   std::string folder_;

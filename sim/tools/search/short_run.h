@@ -16,10 +16,8 @@ class ShortRun {
   ShortRun(const Scenario& scenario, double takes_s);
 
   Scenario shorten(Scenario scenario) const;
+  Scenario of(Scenario scenario) const { return shorten(std::move(scenario)); }  ///< released name
   double takes_s() const { return part_ * whole_s_; }
-
-  // Compatibility aliases.
-  Scenario of(Scenario scenario) const { return shorten(std::move(scenario)); }
 
  private:
   double whole_s_;

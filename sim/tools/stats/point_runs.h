@@ -25,7 +25,4 @@ struct PointRuns {
 /// points into `runs`.
 std::vector<PointRuns> group_by_point(std::span<const RunRecord> runs);
 
-// Compatibility aliases.
-inline constexpr double kUsualFalseAlarm = kDefaultAlpha;
-
 }  // namespace shardsim

@@ -89,7 +89,4 @@ bool are_all_comparisons_conclusive(std::span<const Series> points, double alpha
 
 // Compatibility aliases.
 using Figure = Estimate;
-inline constexpr auto& looks_until = interim_look_sample_sizes;
-inline constexpr auto& all_decided = are_all_comparisons_conclusive;
-
 }  // namespace shardsim

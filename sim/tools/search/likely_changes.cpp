@@ -1,4 +1,4 @@
-#include "sim/tools/search/likely_remedies.h"
+#include "sim/tools/search/likely_changes.h"
 
 #include <fmt/format.h>
 

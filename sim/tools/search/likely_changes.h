@@ -23,9 +23,4 @@ std::vector<CandidateChange> changes_to_defaults(const ConfigFile& config);
 /// Whether a change of this setting can remove the bottleneck at all.
 bool can_setting_fix_bottleneck(Bottleneck cause, std::string_view setting);
 
-// Compatibility aliases.
-inline constexpr auto& may_remove = can_setting_fix_bottleneck;
-inline constexpr auto& likely_remedies = likely_changes;
-inline constexpr auto& usual_values = changes_to_defaults;
-
 }  // namespace shardsim

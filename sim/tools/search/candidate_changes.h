@@ -38,12 +38,6 @@ class CandidateChanges {
   /// Whether two changes touch the same setting, so that they cannot be combined.
   bool are_mutually_exclusive(std::size_t a, std::size_t b) const;
 
-  // Compatibility aliases.
-  bool exclude(std::size_t a, std::size_t b) const { return are_mutually_exclusive(a, b); }
-  std::vector<std::string> prices(const ChangeSet& set) const { return drawbacks_of(set); }
-  std::optional<ConfigFile> applied(const ChangeSet& set) const { return config_with_changes(set); }
-  std::size_t swept() const { return sweep_change_count(); }
-
  private:
   void remove_duplicates(const std::string& unchanged);
 
@@ -57,9 +51,5 @@ class CandidateChanges {
 
 /// The name of a change in --format csv output, which keeps its released wording.
 std::string csv_change_name(const std::string& name);
-
-// Compatibility aliases.
-inline constexpr auto& refuse_study = throw_if_lab_study;
-using Remedies = CandidateChanges;
 
 }  // namespace shardsim

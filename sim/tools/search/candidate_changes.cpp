@@ -1,4 +1,4 @@
-#include "sim/tools/search/remedies.h"
+#include "sim/tools/search/candidate_changes.h"
 
 #include <fmt/format.h>
 

@@ -1,0 +1,36 @@
+#pragma once
+
+#include <algorithm>
+
+#include "sim/tools/fit/cost_config.h"
+#include "sim/tools/fit/fit_config.h"
+#include "sim/tools/fit/mean_costs.h"
+#include "sim/tools/fit/spread.h"
+
+// Released names of sim/tools/fit; see cmake/moved_headers.cmake.
+
+namespace shardsim {
+
+using LearntCost = CostEstimate;
+using LearntWork = CalibratedWork;
+using LearntLog = CalibratedLog;
+using LearntPauses = CalibratedPauses;
+using LearntMix = MeasuredMix;
+using LearntCosts = CalibratedCosts;
+using HeldOut = HoldoutCheck;
+inline constexpr auto& learn_costs = calibrate_costs;
+inline constexpr auto& within_text = half_width_text;
+inline constexpr auto& learn_means = calibrate_mean_costs;
+inline constexpr auto& share_that_waits = erlang_wait_probability;
+inline constexpr auto& jackknife_within = jackknife_half_width;
+inline constexpr auto& learn_spread = calibrate_service_time_cv;
+inline constexpr auto& learn_log = calibrate_write_ahead_log;
+inline constexpr auto& log_by_wait = fit_write_ahead_log_to_wait;
+inline constexpr auto& assumed_mix = describe_assumed_mix;
+inline const SystemKind* system_meant(const FileProfile& profile, const std::string& /*file*/,
+                                      const Registries& registries) {
+  const auto found = std::ranges::find(registries.systems, profile.system, &SystemKind::name);
+  return found == registries.systems.end() ? nullptr : *found;
+}
+
+}  // namespace shardsim

@@ -1,0 +1,23 @@
+#pragma once
+
+#include "sim/tools/search/candidate_changes.h"
+#include "sim/tools/search/likely_changes.h"
+
+// Released names of sim/tools/search; see cmake/moved_headers.cmake.
+
+namespace shardsim {
+
+inline constexpr auto& may_remove = can_setting_fix_bottleneck;
+inline constexpr auto& likely_remedies = likely_changes;
+inline constexpr auto& usual_values = changes_to_defaults;
+inline constexpr auto& refuse_study = throw_if_lab_study;
+
+struct Remedies : CandidateChanges {
+  using CandidateChanges::CandidateChanges;
+  bool exclude(std::size_t a, std::size_t b) const { return are_mutually_exclusive(a, b); }
+  std::vector<std::string> prices(const ChangeSet& set) const { return drawbacks_of(set); }
+  std::optional<ConfigFile> applied(const ChangeSet& set) const { return config_with_changes(set); }
+  std::size_t swept() const { return sweep_change_count(); }
+};
+
+}  // namespace shardsim
