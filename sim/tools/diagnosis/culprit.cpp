@@ -9,8 +9,8 @@
 
 #include "sim/tools/runs/result_file.h"
 #include "sim/tools/runs/runner.h"
-#include "sim/tools/search/likely_remedies.h"
-#include "sim/tools/search/remedies.h"
+#include "sim/tools/search/candidate_changes.h"
+#include "sim/tools/search/likely_changes.h"
 #include "sim/tools/search/short_run.h"
 
 namespace shardsim {
