@@ -7,6 +7,7 @@
 #include <functional>
 #include <nlohmann/json.hpp>
 #include <numeric>
+#include <set>
 
 #include "sim/config/readable.h"
 #include "sim/engine/threads.h"
@@ -40,47 +41,42 @@ void estimate_config_cost(const ConfigFile& config, const std::vector<RunEstimat
   cost.memory_bytes = std::accumulate(bytes.begin(), bytes.end(), 0.0);
 }
 
-std::vector<std::string_view> events_not_covered_by_pilot_run(const Scenario& scenario) {
-  std::vector<std::string_view> changes;
+/// Adds the events that a pilot run does not simulate.
+void add_unchecked_events(const Scenario& scenario, std::vector<std::string>& events) {
   for (const EventConfig& e : scenario.events) {
-    if (!e.crash.empty() || !e.outage.empty()) changes.emplace_back("crashes");
-    if (!e.pause.empty()) changes.emplace_back("pauses");
-    if (e.has_partition || !e.cut_off.empty()) changes.emplace_back("network partitions");
-    if (e.loss) changes.emplace_back("packet loss");
-    if (!e.resize.empty()) changes.emplace_back("resizing");
-    if (e.add_nodes || !e.remove.empty()) changes.emplace_back("rebalancing");
+    if (!e.crash.empty() || !e.outage.empty()) append_unique(events, "crashes");
+    if (!e.pause.empty()) append_unique(events, "pauses");
+    if (e.has_partition || !e.cut_off.empty()) append_unique(events, "network partitions");
+    if (e.loss) append_unique(events, "packet loss");
+    if (!e.resize.empty()) append_unique(events, "resizing");
+    if (e.add_nodes || !e.remove.empty()) append_unique(events, "rebalancing");
   }
-  if (!scenario.faults.empty()) changes.emplace_back("random faults");
-  if (scenario.cluster.autoscaling.on) changes.emplace_back("autoscaling");
-  if (scenario.system_factory().has_planner()) changes.emplace_back("planners");
-  return changes;
+  if (!scenario.faults.empty()) append_unique(events, "random faults");
+  if (scenario.cluster.autoscaling.on) append_unique(events, "autoscaling");
+  if (scenario.system_factory().has_planner()) append_unique(events, "planners");
 }
 
 std::vector<std::string> describe_unchecked_config_parts(const ConfigFile& config) {
-  std::vector<std::string_view> changes;
-  std::vector<const SystemKind*> systems;
-  const auto add_once = [](auto& list, const auto& item) {
-    if (std::ranges::find(list, item) == list.end()) list.push_back(item);
-  };
+  std::vector<std::string> events;
+  std::set<const SystemKind*> systems;
   for (std::size_t run = 0; run < config.runs(); run += config.replications) {
     const std::shared_ptr<const Scenario> scenario = config.known_scenario(run);
     if (scenario->study() != nullptr) continue;
-    for (const std::string_view change : events_not_covered_by_pilot_run(*scenario))
-      add_once(changes, change);
-    add_once(systems, &scenario->system());
+    add_unchecked_events(*scenario, events);
+    systems.insert(&scenario->system());
   }
   std::vector<std::string> parts;
-  if (!changes.empty()) {
+  if (!events.empty()) {
     parts.push_back(fmt::format("the effect of {}{}{}",
-                                fmt::join(changes.begin(), changes.end() - 1, ", "),
-                                changes.size() > 1 ? " and " : "", changes.back()));
+                                fmt::join(events.begin(), events.end() - 1, ", "),
+                                events.size() > 1 ? " and " : "", events.back()));
   }
   if (std::ranges::any_of(config.points, &Point::closed_loop)) {
     parts.emplace_back("utilization in a closed loop");
   }
   for (const SystemKind* system : systems) {
     for (const MetricName& metric : system_specific_metric_names(*system)) {
-      if (metric.background != Background::none) add_once(parts, "background backlog");
+      if (metric.background != Background::none) append_unique(parts, "background backlog");
     }
   }
   if (!config.expectations.empty()) parts.emplace_back("the expectations");

@@ -24,18 +24,6 @@ namespace shardsim {
 
 namespace {
 
-std::string folder_of(const std::string& file) {
-  return std::filesystem::path{file}.parent_path().string();
-}
-
-/// The folder of the config that produced a result, which stores it relative to its own folder.
-std::string original_config_folder(const JsonValue& result, const std::string& file) {
-  const JsonValue* run = result.find("run");
-  const JsonValue* relative = run == nullptr ? nullptr : run->find("config_folder");
-  const std::filesystem::path own{folder_of(file)};
-  return relative == nullptr ? own.string() : (own / relative->text).lexically_normal().string();
-}
-
 /// Throws UsageError if the text is YAML, TOML or a data file, judged by its first line that is not
 /// a comment. Other text is left to the JSON parser's messages.
 void reject_other_formats(std::string_view text, const std::string& path) {
@@ -58,15 +46,12 @@ void reject_other_formats(std::string_view text, const std::string& path) {
   const bool json = line.empty() || line.starts_with('{') || line.starts_with('/');
   const bool section = line.size() > 2 && line[0] == '[' && is_name(line[1]) &&
                        line.find_first_of(", ") == line.npos && line.ends_with(']');
-  const char* const language =
-      json                                                                       ? nullptr
-      : is_one_of(".yaml .yml ") || line == "---" || after_name.starts_with(':') ? "YAML"
-      : is_one_of(".toml ") || section || after_name.starts_with('=')            ? "TOML"
-                                                                                 : nullptr;
-  if (language != nullptr) {
+  const bool yaml = is_one_of(".yaml .yml ") || line == "---" || after_name.starts_with(':');
+  const bool toml = is_one_of(".toml ") || section || after_name.starts_with('=');
+  if (!json && (yaml || toml)) {
     throw UsageError(fmt::format(
-        "{}: this is {}, but a config is JSON, such as {{ \"cluster\": {{ \"nodes\": 5 }} }}", path,
-        language));
+        R"({}: this is {}, but a config is JSON, such as {{ "cluster": {{ "nodes": 5 }} }})", path,
+        yaml ? "YAML" : "TOML"));
   }
   const bool table = !json && !line.starts_with('[') && line.find_first_of(",;\t|") != line.npos &&
                      line.find("\":") == line.npos;
@@ -76,6 +61,20 @@ void reject_other_formats(std::string_view text, const std::string& path) {
         "{}: this is a data file, not a config; `shardsim fit {}` writes a config for it", path,
         quote_for_shell(path)));
   }
+}
+
+/// A stored config names its database even if the user relied on the default. Results of model 7
+/// and earlier lack the settings for product behavior, which must not then default to the
+/// product's.
+void keep_stored_product_behavior(JsonValue& config) {
+  if (value_at(config, "/cluster/node/database") == nullptr ||
+      value_at(config, "/cluster/node/contention") != nullptr) {
+    return;
+  }
+  set_value(config, "/cluster/node/contention", JsonValue::of_string("none"));
+  if (value_at(config, "/store/replication/commit") == nullptr) return;
+  set_value(config, "/store/replication/failover", JsonValue::of_string("election_timeout"));
+  set_value(config, "/store/replication/min_sync_backups", parse_json("0", "config"));
 }
 
 }  // namespace
@@ -110,15 +109,17 @@ std::shared_ptr<const Scenario> ConfigFile::known_scenario(std::size_t point) co
   return point == 0 ? first : std::make_shared<Scenario>(scenario(point));
 }
 
+bool is_plain_file_name_character(char c) {
+  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
+         c == '.';
+}
+
 std::string file_name(const std::string& name) {
-  std::string safe;
-  for (const char c : name) {
-    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                       c == '_' || c == '-' || c == '.';
-    safe += plain ? c : '_';
-  }
   constexpr std::size_t kMaxLength = 200;  // a file system's limit is 255
-  if (safe.size() > kMaxLength) safe.resize(kMaxLength);
+  std::string safe = name.substr(0, kMaxLength);
+  for (char& c : safe) {
+    if (!is_plain_file_name_character(c)) c = '_';
+  }
   return safe.empty() || safe.front() == '.' ? "_" + safe : safe;
 }
 
@@ -158,9 +159,7 @@ std::vector<std::string> ConfigFile::requested_metrics() const {
   for (const std::string& column : show) names.push_back(shown_metric(column));
   if (!rank_by.empty()) names.push_back(shown_metric(rank_by));
   if (objective.empty()) return names;
-  for (const Expectation& e : read_objective(objective, file, *registries)) {
-    names.push_back(slo_metric(e));
-  }
+  for (const auto& e : read_objective(objective, file, *registries)) names.push_back(slo_metric(e));
   return names;
 }
 
@@ -195,9 +194,7 @@ RankingCriteria ConfigFile::ranking_criteria() const {
 std::vector<std::string> ConfigFile::swept_settings() const {
   std::vector<std::string> settings;
   for (const Point& p : points) {
-    for (const auto& [pointer, value] : p.values) {
-      if (std::ranges::find(settings, pointer) == settings.end()) settings.push_back(pointer);
-    }
+    for (const auto& [pointer, value] : p.values) append_unique(settings, pointer);
   }
   return settings;
 }
@@ -208,8 +205,7 @@ std::vector<std::string> ConfigFile::varying_settings() const {
     const auto differs = [&](const Point& p) {
       return setting_text(p, target) != setting_text(points.front(), target);
     };
-    const bool listed = std::ranges::find(settings, target) != settings.end();
-    if (!listed && std::ranges::any_of(points, differs)) settings.push_back(target);
+    if (std::ranges::any_of(points, differs)) append_unique(settings, target);
   }
   return settings;
 }
@@ -239,40 +235,24 @@ std::string ConfigFile::folder_from(const std::filesystem::path& other) const {
   return canonical_path(folder).lexically_relative(canonical_path(other)).generic_string();
 }
 
-namespace {
-
-/// A stored config names its database even if the user relied on the default. Results of model 7
-/// and earlier lack the settings for product behavior, which must not then default to the
-/// product's.
-void keep_stored_product_behavior(JsonValue& config) {
-  if (value_at(config, "/cluster/node/database") == nullptr ||
-      value_at(config, "/cluster/node/contention") != nullptr) {
-    return;
-  }
-  set_value(config, "/cluster/node/contention", JsonValue::of_string("none"));
-  if (value_at(config, "/store/replication/commit") == nullptr) return;
-  set_value(config, "/store/replication/failover", JsonValue::of_string("election_timeout"));
-  set_value(config, "/store/replication/min_sync_backups", parse_json("0", "config"));
-}
-
-}  // namespace
-
 ConfigFile config_from_text(const std::string& text, const std::string& file,
                             const ConfigOverrides& overrides, const Registries& registries) {
   ConfigFile config;
   config.file = file;
   config.registries = &registries;
   JsonValue root = parse_json(text, file);
-  config.folder = folder_of(file);
+  const std::filesystem::path own_folder = std::filesystem::path{file}.parent_path();
+  config.folder = own_folder.string();
   config.overridden = overrides.changes_settings() || overrides.seed;
   if (is_result(text)) {
     config.resolved = true;
     // A rerun is compared with the stored metrics, unless the command line changes the config.
     if (!config.overridden) config.earlier_metrics = std::string{*member_text(text, "metrics")};
     config.earlier_model = model_version_of(text);
-    config.folder = original_config_folder(root, file);
-    JsonValue inner = std::move(*root.find("config"));
-    root = std::move(inner);
+    // A result stores the folder of its config relative to its own.
+    if (const JsonValue* relative = value_at(root, "/run/config_folder"))
+      config.folder = (own_folder / relative->text).lexically_normal().string();
+    root = JsonValue{std::move(*root.find("config"))};
     keep_stored_product_behavior(root);
   }
   if (!root.is_object()) {

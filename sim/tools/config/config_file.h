@@ -132,6 +132,8 @@ ReadScenario read_scenario(const JsonValue& config, const std::string& file,
                            const std::string& folder, const Registries& registries,
                            const SettingHints* hints = nullptr);
 
+/// Whether a character is an ASCII letter, a digit, '-' or '.'.
+bool is_plain_file_name_character(char c);
 /// Sanitizes a config's name for use as a file name.
 std::string file_name(const std::string& name);
 

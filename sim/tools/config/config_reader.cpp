@@ -11,7 +11,6 @@
 #include "sim/config/nearest.h"
 #include "sim/config/renamed.h"
 #include "sim/engine/error.h"
-#include "sim/tools/config/input_defaults.h"
 #include "sim/tools/config/known_names.h"
 #include "sim/tools/config/shorthands.h"
 #include "sim/tools/config/shown_metric.h"
@@ -38,10 +37,10 @@ class ConfigReader {
   ConfigReader(ConfigFile& config, const JsonValue& root, const ConfigOverrides& overrides,
                std::vector<Problem>& errors)
       : config_(config),
-        known_(*config.registries, root),
+        known_(registries_, root),
         options_(overrides),
         overrides_(override_values(overrides, errors)),
-        errors_(errors) {}
+        errors_{config.file, errors} {}
 
   void read(JsonValue root) {
     for (const auto& [pointer, value] : overrides_) set(root, pointer, value);
@@ -54,34 +53,34 @@ class ConfigReader {
     if (top.replications != nullptr) read_replications(*top.replications);
     config_.swept = top.sweep != nullptr || config_.replications > 1;
     if (top.sweep != nullptr) check_sweep_size(*top.sweep);
-    const std::size_t earlier_errors = errors_.size();
-    std::vector<SweepValues> combinations = sweep_points(top.sweep, config_.file, errors_);
-    const Registries& registries = *config_.registries;
-    if (top.expect != nullptr) {
-      config_.expectations = read_expectations(*top.expect, config_.file, registries, errors_);
-    }
-    if (top.show != nullptr) {
-      config_.show = read_metrics(*top.show, "/show", config_.file, registries, errors_);
-    }
+    const std::size_t earlier_errors = errors_.list.size();
+    std::vector<SweepValues> combinations = sweep_points(top.sweep, config_.file, errors_.list);
+    if (top.expect != nullptr)
+      config_.expectations =
+          read_expectations(*top.expect, config_.file, registries_, errors_.list);
+    if (top.show != nullptr)
+      config_.show = read_metrics(*top.show, "/show", config_.file, registries_, errors_.list);
     if (top.rank_by != nullptr) read_rank_by(*top.rank_by);
-    drop_unknown_settings(combinations);
+    for (SweepValues& values : combinations) drop_unknown_settings(values);
     SweepValues alternatives = alternative_values(top.sweep);
-    std::erase_if(alternatives,
-                  [&](const auto& a) { return !check_setting_name(a.first, a.second, "/sweep"); });
-    const bool names_are_valid = errors_.size() == earlier_errors;
+    drop_unknown_settings(alternatives);
+    const bool names_are_valid = errors_.list.size() == earlier_errors;
     const bool plugins_added =
         options_.add_plugins && add_unnamed_plugins(root, combinations, alternatives);
-    if (top.answer != nullptr && is_answer_template_valid_after_overrides() && !plugins_added) {
+    // The config's `answer` may be false if the command line changes what is simulated.
+    const bool same_simulation = std::ranges::all_of(overrides_, [](const auto& v) {
+      return v.first == "/seed" || v.first == "/replications" || v.first == "/rank_by";
+    });
+    if (top.answer != nullptr && same_simulation && !plugins_added) {
       config_.answer = AnswerTemplate{read_string_setting(*top.answer, "/answer")};
     }
+    names_metrics_ = top.expect || top.answer || top.show || top.rank_by;
     find_overridden_sweep_settings(combinations);
     add_own_values_of_alternatives(root, alternatives, combinations);
     for (const SweepValues& values : combinations) add_sweep_point(root, values);
-    for (const auto& alternative : alternatives) {
-      for (SweepValues& values :
-           combinations_with_alternative(combinations, alternative.first, alternative.second)) {
-        add_sweep_point(root, std::move(values), {alternative});
-      }
+    for (const auto& [setting, value] : alternatives) {
+      for (const SweepValues& values : combinations_with_alternative(combinations, setting, value))
+        add_sweep_point(root, values, {{setting, value}});
     }
     warn_of_idle_planner_plugins();
     reject_unused_lab_section(root);
@@ -100,12 +99,6 @@ class ConfigReader {
     return value_origin_text(value, config_.file);
   }
 
-  void add_config_error(const JsonValue& value, std::string setting, std::string message,
-                        std::string suggestion = {}) {
-    errors_.push_back({Problem::Kind::error, std::move(setting), std::move(message),
-                       std::move(suggestion), location(value)});
-  }
-
   void warn_unless_swept(const JsonValue& value, const char* setting, const char* why) {
     if (config_.swept) return;
     config_.without_effect.push_back({Problem::Kind::warning, setting,
@@ -120,7 +113,7 @@ class ConfigReader {
       known_.set(config, pointer, value);
       apply_setting_renames(config, config_.file);
     } catch (const UsageError& e) {
-      add_config_error(value, section, e.what());
+      errors_.add(value, section, e.what());
     }
   }
 
@@ -134,13 +127,13 @@ class ConfigReader {
       std::string hint = did_you_mean(name, names);
       if (hint.empty()) hint = known_.hint("/" + escape_pointer_segment(name));
       if (hint.empty()) hint = fmt::format("; there are {}", fmt::join(names, ", "));
-      add_config_error(value, "/" + name, "there is no such setting" + hint);
+      errors_.add(value, "/" + name, "there is no such setting" + hint);
       return true;
     });
   }
 
   std::string read_string_setting(const JsonValue& value, std::string_view at) {
-    if (!value.is_string()) add_config_error(value, std::string{at}, "must be text");
+    if (!value.is_string()) errors_.add(value, std::string{at}, "must be text");
     return value.text;
   }
 
@@ -148,24 +141,23 @@ class ConfigReader {
     if (value.is_string() && !value.origin.empty()) {  // --set 'slo=p99 < 5ms'
       config_.objective.push_back(value.text);
     } else if (!value.is_array() || value.elements.empty()) {
-      return add_config_error(value, "/objective",
-                              "must be a list such as [\"ops.get.p99 < 20ms\", \"failed < 0.1%\"]");
+      return errors_.add(value, "/objective",
+                         "must be a list such as [\"ops.get.p99 < 20ms\", \"failed < 0.1%\"]");
     }
     for (const JsonValue& v : value.elements)
       config_.objective.push_back(read_string_setting(v, "/objective"));
     try {
-      read_objective(config_.objective, location(value), *config_.registries);
+      read_objective(config_.objective, location(value), registries_);
     } catch (const UsageError& e) {
-      errors_.insert(errors_.end(), e.problems().begin(), e.problems().end());
+      errors_.list.insert(errors_.list.end(), e.problems().begin(), e.problems().end());
     }
   }
 
   void read_tie_threshold(const JsonValue& value) {
     config_.matters = value.is_number() ? value.number() : -1;
     if (config_.matters >= 0 && config_.matters < 1) return;
-    add_config_error(
-        value, "/matters",
-        compact_json_text(value) + " is not a fraction from 0 to below 1, such as 0.1");
+    errors_.add(value, "/matters",
+                compact_json_text(value) + " is not a fraction from 0 to below 1, such as 0.1");
   }
 
   void read_rank_by(JsonValue value) {
@@ -174,32 +166,28 @@ class ConfigReader {
       config_.higher_is_better = direction == "highest ";
       value.text.erase(0, direction.size());
     }
-    config_.rank_by =
-        read_shown_metric(value, "/rank_by", config_.file, *config_.registries, errors_);
+    config_.rank_by = read_shown_metric(value, "/rank_by", config_.file, registries_, errors_.list);
     if (config_.rank_by == kFailedShare) config_.rank_by = kErrorRate;
   }
 
   void read_baseline(const JsonValue* value) {
     if (value == nullptr) return;
-    for (const auto& [setting, wanted] : value->members) {
-      config_.baseline.emplace_back(to_json_pointer(setting), compact_json_text(wanted));
-    }
+    config_.baseline = to_selection(value->members);
     const auto selected = [&](const Selection& s) { return selects_point(config_.baseline, s); };
-    const bool some =
-        std::ranges::any_of(selections_, selected) && !std::ranges::all_of(selections_, selected);
-    if (some) return;
+    const auto count = std::ranges::count_if(selections_, selected);
+    if (count > 0 && count < std::ssize(selections_)) return;
     config_.baseline.clear();
     // The command line may have removed the baseline or its rivals.
-    if (options_.changes_settings() || !errors_.empty()) return;
-    add_config_error(*value, "/sweep/baseline", "must select some of the points, but not all",
-                     R"(give swept settings with values, such as {"/cluster/nodes": 10})");
+    if (options_.changes_settings() || !errors_.list.empty()) return;
+    errors_.add(*value, "/sweep/baseline", "must select some of the points, but not all",
+                R"(give swept settings with values, such as {"/cluster/nodes": 10})");
   }
 
   void read_replications(const JsonValue& value) {
     const double n = value.is_number() ? value.number() : 0;
     if (!(n >= 1 && n <= 10'000) || n != std::floor(n)) {
-      return add_config_error(value, "/replications",
-                              compact_json_text(value) + " is not a whole number from 1 to 10000");
+      return errors_.add(value, "/replications",
+                         compact_json_text(value) + " is not a whole number from 1 to 10000");
     }
     config_.replications = static_cast<std::uint32_t>(n);
     config_.replications_given = true;
@@ -210,28 +198,25 @@ class ConfigReader {
     constexpr double kMaxRuns = 100'000;
     const double runs = sweep_size(sweep) * config_.replications;
     if (options_.any_size || runs <= kMaxRuns) return;
-    add_config_error(sweep, "/sweep", fmt::format("makes {:.0f} runs", runs),
-                     "sweep fewer values, or --yes runs them");
-    throw UsageError(errors_);
+    errors_.add(sweep, "/sweep", fmt::format("makes {:.0f} runs", runs),
+                "sweep fewer values, or --yes runs them");
+    throw UsageError(errors_.list);
   }
 
-  /// Removes the values of unknown settings from `combinations`, with one error per setting.
-  void drop_unknown_settings(std::vector<SweepValues>& combinations) {
-    std::map<std::string, bool> exists;
-    for (SweepValues& values : combinations) {
-      std::erase_if(values, [&](const auto& value) {
-        const auto [entry, is_new] = exists.try_emplace(value.first);
-        if (is_new) entry->second = check_setting_name(value.first, value.second, "/sweep");
-        return !entry->second;
-      });
-    }
+  /// Removes the values of unknown settings from `values`, with one error per setting.
+  void drop_unknown_settings(SweepValues& values) {
+    std::erase_if(values, [&](const auto& value) {
+      const auto [entry, is_new] = setting_exists_.try_emplace(value.first);
+      if (is_new) entry->second = check_setting_name(value.first, value.second, "/sweep");
+      return !entry->second;
+    });
   }
 
   /// Whether the setting exists. If not, reports an error for the setting `at`.
   bool check_setting_name(const std::string& pointer, const JsonValue& value, std::string at) {
     if (known_.has(pointer)) return true;
-    add_config_error(value, std::move(at),
-                     fmt::format("there is no setting {}{}", pointer, known_.hint(pointer)));
+    errors_.add(value, std::move(at),
+                fmt::format("there is no setting {}{}", pointer, known_.hint(pointer)));
     return false;
   }
 
@@ -244,8 +229,8 @@ class ConfigReader {
         const auto swept = std::ranges::find_if(values, overlaps);
         if (swept == values.end() && std::ranges::none_of(values, linked)) continue;
         if (swept != values.end() && !swept->second.origin.empty()) {
-          add_config_error(override_value.second, pointer, swept->second.origin + " also sweeps it",
-                           "keep only one");
+          errors_.add(override_value.second, pointer, swept->second.origin + " also sweeps it",
+                      "keep only one");
         }
         pins_.push_back(override_value);
         break;
@@ -258,7 +243,7 @@ class ConfigReader {
   bool add_unnamed_plugins(const JsonValue& root, const std::vector<SweepValues>& combinations,
                            SweepValues& alternatives) {
     std::set<std::string> extended;
-    for (const StrategyChoice& plugin : registered_plugins(*config_.registries)) {
+    for (const StrategyChoice& plugin : registered_plugins(registries_)) {
       const auto names_it = [&](const SweepValues& values) {
         return std::ranges::any_of(values, [&](const auto& value) {
           JsonValue alone = JsonValue::of_object();
@@ -273,8 +258,8 @@ class ConfigReader {
       name.origin = plugin_option(plugin.kind);
       if (const JsonValue* system = root.find("system");
           system != nullptr && system->text == kLab.name) {
-        add_config_error(name, "", fmt::format("the study does not use \"{}\"", plugin.name),
-                         "a study of placements takes a placement in /lab/strategies");
+        errors_.add(name, "", fmt::format("the study does not use \"{}\"", plugin.name),
+                    "a study of placements takes a placement in /lab/strategies");
         continue;
       }
       alternatives.emplace_back(plugin.setting, std::move(name));
@@ -298,7 +283,7 @@ class ConfigReader {
                                       std::vector<SweepValues>& combinations) const {
     if (alternatives.empty()) return;
     const std::vector<ResolvedValue> resolved =
-        read_scenario(root, config_.file, config_.folder, *config_.registries).report.values;
+        read_scenario(root, config_.file, config_.folder, registries_).report.values;
     for (const auto& alternative : alternatives) {
       const std::string& setting = alternative.first;
       const auto own = std::ranges::find(resolved, setting, &ResolvedValue::pointer);
@@ -315,7 +300,7 @@ class ConfigReader {
 
   /// A planner that is never called would look like one that makes no moves.
   void warn_of_idle_planner_plugins() {
-    for (const StrategyChoice& plugin : registered_plugins(*config_.registries)) {
+    for (const StrategyChoice& plugin : registered_plugins(registries_)) {
       const auto uses_it = [&](const Point& p) { return uses_plugin(p.config, plugin); };
       const auto calls_it = [&](const Point& p) { return uses_it(p) && !p.stationary; };
       if (plugin.kind != PluginKind::planner || std::ranges::none_of(config_.points, uses_it) ||
@@ -344,7 +329,7 @@ class ConfigReader {
       const JsonValue* now = pins_.empty() ? &value : value_at(config, pointer);
       if (now != nullptr) selection.emplace_back(pointer, compact_json_text(*now));
     }
-    std::ranges::move(expand_shorthands(config, values, config_), std::back_inserter(errors_));
+    expand_shorthands(config, values, config_, errors_.list);
     if (!pins_.empty()) {
       // Combinations that differ only in overridden settings are duplicates and run once.
       if (!seen_.insert(compact_json_text(config)).second) return;
@@ -354,26 +339,23 @@ class ConfigReader {
       }
     }
     auto [scenario, report] =
-        read_scenario(config, config_.file, config_.folder, *config_.registries, &known_.hints());
-    suggest_plugin_options(report.errors, config, *config_.registries,
+        read_scenario(config, config_.file, config_.folder, registries_, &known_.hints());
+    suggest_plugin_options(report.errors, config, registries_,
                            config_.resolved || config_.file.ends_with("summary.json"));
-    errors_.insert(errors_.end(), report.errors.begin(), report.errors.end());
-    for (const Problem& p : report.without_effect) unused_[p.setting].add(p);
+    errors_.list.insert(errors_.list.end(), report.errors.begin(), report.errors.end());
+    for (const Problem& p : report.without_effect) unused_[p.setting].push_back(p);
     if (report.errors.empty()) {
       for (Problem& p : scenario.problems()) {
-        errors_.push_back(with_source_location(std::move(p), config, config_.file));
+        errors_.list.push_back(with_source_location(std::move(p), config, config_.file));
       }
-      input_defaults_.apply(config, scenario);
+      apply_input_file_defaults(config, scenario, config_, trace_lengths_);
     }
     for (std::size_t i = 0; i < scenario.accept.size(); ++i) {
       const std::string at = fmt::format("/accept/{}", i);
       check_setting_name(to_json_pointer(scenario.accept[i]), *value_at(config, at), at);
     }
     has_study_ = has_study_ || scenario.study() != nullptr;
-    if (!config_.expectations.empty() || !config_.answer.empty() || !config_.show.empty() ||
-        !config_.rank_by.empty()) {
-      metrics_.add(scenario);
-    }
+    if (names_metrics_) metrics_.add(scenario);
     const auto process =
         std::ranges::find(report.values, "/workload/arrivals/process", &ResolvedValue::pointer);
     const Point first{
@@ -384,9 +366,8 @@ class ConfigReader {
         .closed_loop = process != report.values.end() && process->value == R"("closed_loop")",
         .stationary = scenario.study() == nullptr && scenario.has_steady_state()};
     selections_.push_back(selection);
-    for (std::uint32_t r = 0; r < config_.replications; ++r) {
+    for (std::uint32_t r = 0; r < config_.replications; ++r)
       config_.points.push_back(replicated(first, r));
-    }
     if (config_.first == nullptr) {
       const JsonValue* name = root.find("name");
       config_.name = name == nullptr ? scenario.name : name->text;
@@ -399,10 +380,8 @@ class ConfigReader {
   /// so there only those from the command line count.
   void warn_of_unused_settings() {
     for (const auto& [setting, unused] : unused_) {
-      const bool given = !config_.resolved || unused.first.place == "--set";
-      if (given && unused.points == selections_.size()) {
-        config_.without_effect.push_back(unused.first);
-      }
+      const bool given = !config_.resolved || unused[0].place == "--set";
+      if (given && unused.size() == selections_.size()) config_.without_effect.push_back(unused[0]);
     }
   }
 
@@ -410,13 +389,13 @@ class ConfigReader {
   void reject_unused_lab_section(const JsonValue& root) {
     const JsonValue* lab = root.find(kLab.name);
     if (lab == nullptr || config_.resolved || has_study_) return;
-    add_config_error(*lab, "/lab", "studies need \"system\": \"lab\"",
-                     "set it, or leave this section out");
+    errors_.add(*lab, "/lab", "studies need \"system\": \"lab\"",
+                "set it, or leave this section out");
   }
 
   void validate_metric_name(const std::string& metric, const std::string& where) {
     std::string error = metrics_.validate(metric);
-    if (!error.empty()) errors_.push_back({.what = std::move(error), .place = where});
+    if (!error.empty()) errors_.list.push_back({.what = std::move(error), .place = where});
   }
 
   void check_expectation_targets(const std::vector<SweepValues>& combinations) {
@@ -424,18 +403,14 @@ class ConfigReader {
       validate_metric_name(e.metric, e.where + "/metric");
     if (!pins_.empty()) drop_expectations_of_removed_sweep_points(combinations);
     for (std::string& text : unmatched_selections(config_.expectations, selections_)) {
-      errors_.push_back({.what = std::move(text)});
+      errors_.list.push_back({.what = std::move(text)});
     }
   }
 
   /// Drops, with a warning, the expectations about points that the command line has removed.
   void drop_expectations_of_removed_sweep_points(const std::vector<SweepValues>& combinations) {
     std::vector<Selection> written;
-    for (const SweepValues& values : combinations) {
-      Selection& one = written.emplace_back();
-      for (const auto& [pointer, value] : values)
-        one.emplace_back(pointer, compact_json_text(value));
-    }
+    for (const SweepValues& values : combinations) written.push_back(to_selection(values));
     std::erase_if(config_.expectations, [&](const Expectation& e) {
       const std::vector<std::string> missing = unmatched_selections({&e, 1}, selections_);
       if (missing.empty() || !unmatched_selections({&e, 1}, written).empty()) return false;
@@ -483,46 +458,32 @@ class ConfigReader {
     warn_unless_swept(value, "/rank_by", "a single run has no designs to rank");
   }
 
-  /// The config's `answer` may be false if the command line changes what is simulated.
-  bool is_answer_template_valid_after_overrides() const {
-    return std::ranges::all_of(overrides_, [](const auto& value) {
-      return value.first == "/seed" || value.first == "/replications" || value.first == "/rank_by";
-    });
-  }
-
   void validate_answer_template(const JsonValue& answer) {
-    std::vector<std::string> errors =
-        config_.answer.objections(config_.expectations.size(), selections_);
+    for (std::string& error : config_.answer.objections(config_.expectations.size(), selections_))
+      errors_.add(answer, "/answer", std::move(error));
     for (const std::string& metric : config_.answer.metrics()) {
-      errors.push_back(metrics_.validate_name(shown_metric(metric)));
-    }
-    for (std::string& error : errors) {
-      if (!error.empty()) add_config_error(answer, "/answer", std::move(error));
+      const std::string error = metrics_.validate_name(shown_metric(metric));
+      if (!error.empty()) errors_.add(answer, "/answer", error);
     }
   }
-
-  /// The number of points at which a setting has no effect, and the warning at the first one.
-  struct UnusedSetting {
-    Problem first;
-    std::size_t points{};
-    void add(const Problem& warning) {
-      if (points++ == 0) first = warning;
-    }
-  };
 
   ConfigFile& config_;
+  const Registries& registries_{*config_.registries};
   KnownSettings known_;
   const ConfigOverrides& options_;
   SweepValues overrides_;
   /// Command-line overrides of swept settings. They take precedence at every sweep point.
   SweepValues pins_;
-  std::vector<Problem>& errors_;
-  InputDefaults input_defaults_{config_};
+  ConfigErrors errors_;
+  TraceLengths trace_lengths_;
+  std::map<std::string, bool> setting_exists_;
   KnownMetrics metrics_;
+  bool names_metrics_{};  ///< only then is metrics_ filled, which is slow
   bool has_study_{};
   std::vector<Selection> selections_;  ///< the swept values of each point, without replications
   std::set<std::string> seen_;         ///< the configs of the points so far, to find duplicates
-  std::map<std::string, UnusedSetting> unused_;
+  /// By setting: its warning at each point at which it has no effect.
+  std::map<std::string, std::vector<Problem>> unused_;
 };
 
 }  // namespace
@@ -540,16 +501,14 @@ JsonValue without_expectations_and_answer(JsonValue root, const ConfigOverrides&
 
 void read_config(ConfigFile& config, JsonValue root, const ConfigOverrides& overrides,
                  std::vector<Problem>& errors) {
-  const JsonValue authored = std::exchange(root, without_expectations_and_answer(root, overrides));
-  ConfigReader reader{config, root, overrides, errors};
-  const bool dropped = authored.find("expect") != nullptr && root.find("expect") == nullptr;
-  reader.read(std::move(root));
-  std::vector<Problem> ignored;
-  for (const Expectation& e : dropped ? read_expectations(*authored.find("expect"), config.file,
-                                                          *config.registries, ignored)
-                                      : config.expectations) {
-    config.expected_metrics.push_back(e.metric);
+  const JsonValue kept = without_expectations_and_answer(root, overrides);
+  ConfigReader{config, root, overrides, errors}.read(kept);
+  std::vector<Expectation> authored = config.expectations;
+  if (const JsonValue* expect = root.find("expect"); expect && !kept.find("expect")) {
+    std::vector<Problem> ignored;
+    authored = read_expectations(*expect, config.file, *config.registries, ignored);
   }
+  for (const Expectation& e : authored) config.expected_metrics.push_back(e.metric);
 }
 
 }  // namespace shardsim

@@ -16,7 +16,7 @@ namespace shardsim {
 
 namespace {
 
-std::vector<FieldRow> single_run_setting_rows(const Registries& registries) {
+std::vector<FieldRow> single_run_settings(const Registries& registries) {
   std::vector<FieldRow> rows = list_all_settings(Scenario::all_settings(registries));
   std::ranges::move(shorthand_rows(), std::back_inserter(rows));
   return rows;
@@ -44,33 +44,22 @@ std::vector<FieldRow> setting_rows_of_chosen_system(std::vector<FieldRow> rows,
 }  // namespace
 
 KnownSettings::KnownSettings(const Registries& registries, const JsonValue& config)
-    : KnownSettings(registries, config, single_run_setting_rows(registries)) {}
-
-KnownSettings::KnownSettings(const Registries& registries, const JsonValue& config,
-                             std::vector<FieldRow> rows)
     : registries_(registries),
-      open_{kConsistencySetting},
-      hints_(setting_rows_of_chosen_system(rows, config, registries)) {
-  for (FieldRow& r : rows) {
-    if (r.type.starts_with("shares") || r.type.find("distribution") != std::string::npos) {
-      open_.push_back(r.pointer);
-    }
-    pointers_.push_back(std::move(r.pointer));
-  }
-}
+      settings_(single_run_settings(registries)),
+      hints_(setting_rows_of_chosen_system(settings_, config, registries)) {}
 
 bool KnownSettings::has(const std::string& pointer) const {
-  const auto matches = [&](const std::string& p) { return pointer_matches(p, pointer); };
-  const auto is_above = [&](const std::string& p) {
-    return pointer.size() > p.size() && is_within(pointer, p);
-  };
-  return std::ranges::any_of(pointers_, matches) || std::ranges::any_of(open_, is_above);
+  return std::ranges::any_of(settings_, [&](const FieldRow& r) {
+    const bool free_form = r.pointer == kConsistencySetting || r.type.starts_with("shares") ||
+                           r.type.find("distribution") != std::string::npos;
+    return pointer_matches(r.pointer, pointer) || (free_form && is_within(pointer, r.pointer));
+  });
 }
 
 std::vector<std::string> KnownSettings::top_names() const {
   std::vector<std::string> names;
-  for (const std::string& p : pointers_) {
-    if (p.find('/', 1) == std::string::npos) names.push_back(p.substr(1));
+  for (const FieldRow& r : settings_) {
+    if (r.pointer.find('/', 1) == std::string::npos) names.push_back(r.pointer.substr(1));
   }
   return names;
 }
@@ -88,27 +77,23 @@ void KnownSettings::set(JsonValue& config, const std::string& pointer,
 void KnownSettings::insert_default_mix(JsonValue& config, std::string_view pointer) const {
   constexpr std::string_view kMix = "/workload/mix";
   if (!is_within(pointer, kMix) || pointer == kMix) return;
-  for (const std::string_view other :
-       {kMix, std::string_view{"/workload/preset"}, std::string_view{"/workload/profile"}}) {
+  for (const char* other : {"/workload/mix", "/workload/preset", "/workload/profile"}) {
     if (value_at(config, other) != nullptr) return;
   }
+  const auto set_share = [&](std::string_view operation, double share) {
+    set_value(config, fmt::format("{}/{}", kMix, escape_pointer_segment(operation)),
+              JsonValue::of_number(fmt::format("{}", share)));
+  };
   if (const JsonValue* queries = value_at(config, "/table/queries")) {
-    for (const auto& [query, unused] : queries->members) {
-      set_value(config, fmt::format("{}/{}", kMix, escape_pointer_segment(query)),
-                JsonValue::of_number(
-                    fmt::format("{}", 1 / static_cast<double>(queries->members.size()))));
-    }
+    for (const auto& query : queries->members)
+      set_share(query.first, 1 / static_cast<double>(queries->members.size()));
     return;
   }
   const JsonValue* name = config.find("system");
   for (const SystemKind* system : registries_.systems) {
-    const bool chosen =
-        name == nullptr ? system == registries_.systems.front() : system->name == name->text;
-    if (!chosen) continue;
+    if (name == nullptr ? system != registries_.systems[0] : system->name != name->text) continue;
     for (const Operation& o : system->operations) {
-      if (o.share == 0) continue;
-      set_value(config, fmt::format("{}/{}", kMix, o.name),
-                JsonValue::of_number(fmt::format("{}", o.share)));
+      if (o.share != 0) set_share(o.name, o.share);
     }
   }
 }
@@ -121,7 +106,7 @@ void KnownMetrics::add(const Scenario& scenario) {
   const bool lab = scenario.study() != nullptr;
   const std::string kind{lab ? scenario.study_kind().name : ""};
   const std::string_view system = lab ? kLab.name : scenario.system().name;
-  kinds_.insert(kind);
+  kinds_.insert(lab ? "the study \"" + kind + "\"" : "systems in simulated time");
   if (!known_.insert(fmt::format("{} {}", system, kind)).second) return;
   for (const MetricName& m : lab ? metric_names(scenario.registries(), scenario.study_kind())
                                  : metric_names(scenario.system())) {
@@ -132,7 +117,7 @@ void KnownMetrics::add(const Scenario& scenario) {
 std::string KnownMetrics::validate_name(const std::string& metric) const {
   const auto matches = [&](const std::string& m) { return metric_matches_pattern(metric, m); };
   if (std::ranges::any_of(metrics_, matches)) return {};
-  return fmt::format("{} is no metric of {}{}", metric, system_and_study_names_text(),
+  return fmt::format("{} is no metric of {}{}", metric, fmt::join(kinds_, " or "),
                      did_you_mean_path(metric, metrics_));
 }
 
@@ -151,15 +136,6 @@ std::string KnownMetrics::validate(const std::string& named) const {
   if (steps.size() < 3 || steps[1] != "ops" || operations_.contains(steps[2])) return {};
   return fmt::format("the system has no operation \"{}\"; one of {}{}", steps[2],
                      fmt::join(operations_, ", "), did_you_mean(steps[2], operations_));
-}
-
-std::string KnownMetrics::system_and_study_names_text() const {
-  std::string text;
-  for (const std::string& kind : kinds_) {
-    text += (text.empty() ? "" : " or ") +
-            (kind.empty() ? "systems in simulated time" : "the study \"" + kind + "\"");
-  }
-  return text;
 }
 
 }  // namespace shardsim

@@ -35,12 +35,10 @@ class KnownSettings {
   const SettingHints& signposts() const { return hints_; }
 
  private:
-  KnownSettings(const Registries& registries, const JsonValue& config, std::vector<FieldRow> rows);
   void insert_default_mix(JsonValue& config, std::string_view pointer) const;
 
   const Registries& registries_;
-  std::vector<std::string> pointers_;
-  std::vector<std::string> open_;  ///< settings with free-form keys
+  std::vector<FieldRow> settings_;
   SettingHints hints_;
 };
 
@@ -61,12 +59,10 @@ class KnownMetrics {
   std::string unknown(const std::string& metric) const { return validate_name(metric); }
 
  private:
-  std::string system_and_study_names_text() const;
-
   std::vector<std::string> metrics_;  ///< the JSON pointers of the metrics
   /// The systems and studies whose metrics are in metrics_ already.
   std::set<std::string> known_;
-  /// The kinds of studies among the points; "" stands for a simulated system.
+  /// What the points are, for messages: simulated systems, or a kind of study.
   std::set<std::string> kinds_;
   std::set<std::string> operations_;  ///< the operations of the systems at the points
   /// The operations for which some point's workload has requests.

@@ -9,6 +9,9 @@
 
 #if __has_include(<mach-o/dyld.h>)
 #include <mach-o/dyld.h>
+
+#include "sim/config/whole_file.h"
+#include "sim/engine/error.h"
 #endif
 
 namespace shardsim {
@@ -58,6 +61,15 @@ std::filesystem::path installed_folder() {
   if (executable.empty()) return {};
   return folder_if_owner_is_trusted(
       (executable.parent_path() / build_paths().share_from_bin).lexically_normal());
+}
+
+std::string file_text_or_empty(const std::filesystem::path& path) {
+  try {
+    std::error_code error;
+    return std::filesystem::is_regular_file(path, error) ? read_entire_file(path) : "";
+  } catch (const UsageError&) {  // for example without read permission
+    return {};
+  }
 }
 
 }  // namespace shardsim

@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 
 namespace shardsim {
@@ -35,5 +36,8 @@ BuildPaths build_paths();
 std::filesystem::path source_folder();
 /// The data folder of this program's installation. Empty if it is missing or not trusted.
 std::filesystem::path installed_folder();
+
+/// The text of a regular file; empty if there is no such file or it is unreadable.
+std::string file_text_or_empty(const std::filesystem::path& path);
 
 }  // namespace shardsim

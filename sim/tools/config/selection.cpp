@@ -1,6 +1,7 @@
 #include "sim/tools/config/selection.h"
 
 #include <algorithm>
+#include <cmath>
 #include <nlohmann/json.hpp>
 
 #include "sim/config/json_value.h"
@@ -15,25 +16,17 @@ std::string setting_name(std::string_view pointer) {
 }
 
 std::string json_value_text(const JsonValue& value) {
-  if (value.is_array()) {
-    std::string items;
-    for (const JsonValue& v : value.elements) {
-      items += (items.empty() ? "" : " + ") + json_value_text(v);
-    }
-    std::ranges::replace(items, '_', ' ');
-    return items.empty() ? "none" : items;
-  }
-  if (!value.is_object()) return value.text;
+  if (!value.is_array() && !value.is_object()) return value.text;
   std::string text;
+  for (const JsonValue& v : value.elements)
+    text += (text.empty() ? "" : " + ") + json_value_text(v);
   for (const auto& [name, member] : value.members) {
-    // The first member usually says what kind of thing the object is, as in { "kind": "front_cache"
-    // }. Its value is clear without its name.
+    // A first member such as "kind": "front_cache" is clear without its name.
     const bool kind = text.empty() && member.is_string();
-    std::string part = kind ? member.text : name + " " + json_value_text(member);
-    std::ranges::replace(part, '_', ' ');
-    text += (text.empty() ? "" : ", ") + part;
+    text += (text.empty() ? "" : ", ") + (kind ? "" : name + " ") + json_value_text(member);
   }
-  return text;
+  std::ranges::replace(text, '_', ' ');
+  return text.empty() && value.is_array() ? "none" : text;
 }
 
 }  // namespace
@@ -45,12 +38,12 @@ const std::string* selected_value(const Selection& selection, std::string_view p
 
 bool same_value(std::string_view a, std::string_view b) {
   if (a == b) return true;
-  double x = 0;
-  double y = 0;
-  const auto one = parse_double(a.data(), a.data() + a.size(), x);
-  const auto two = parse_double(b.data(), b.data() + b.size(), y);
-  return one.ec == std::errc{} && two.ec == std::errc{} && one.ptr == a.data() + a.size() &&
-         two.ptr == b.data() + b.size() && x == y;
+  const auto number = [](std::string_view text) {
+    double value = 0;
+    const auto [end, error] = parse_double(text.data(), text.data() + text.size(), value);
+    return error == std::errc{} && end == text.data() + text.size() ? value : NAN;
+  };
+  return number(a) == number(b);
 }
 
 bool selects_point(const Selection& selection, const Selection& values) {

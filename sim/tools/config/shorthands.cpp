@@ -4,11 +4,14 @@
 
 #include <algorithm>
 #include <cctype>
+#include <chrono>
 #include <cmath>
 #include <optional>
 
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
+#include "sim/scenario/run.h"
+#include "sim/tools/config/top_settings.h"
 
 namespace shardsim {
 
@@ -48,23 +51,23 @@ class ShorthandExpander {
  public:
   /// `point` must no longer have the shorthands. Errors in it are ignored, because the caller reads
   /// it again after the expansion.
-  ShorthandExpander(JsonValue& point, const SweepValues& swept, const ConfigFile& config)
+  ShorthandExpander(JsonValue& point, const SweepValues& swept, const ConfigFile& config,
+                    std::vector<Problem>& errors)
       : point_(point),
         swept_(swept),
-        file_(config.file),
+        errors_{config.file, errors},
         values_(read_scenario(point, config.file, config.folder, *config.registries).report.values),
-        replicas_(parse_count(setting_value_or_default("/store/replication/replicas"))
-                      .value.value_or(1)) {}
+        replicas_(parse_count(resolved_value("/store/replication/replicas")).value.value_or(1)) {}
 
   void expand_consistency(const JsonValue& value) {
-    const JsonValue scheme = setting_value_or_default("/store/replication/scheme");
+    const JsonValue scheme = resolved_value("/store/replication/scheme");
     if (scheme.text != "leaderless") {
-      return add_config_error(
-          kConsistencySetting, value, "consistency levels need leaderless replication",
-          scheme.is_null() ? "this system has no replicated store"
-                           : fmt::format("the scheme \"{}\" has a leader, so use "
-                                         "/store/replication/reads instead",
-                                         scheme.text));
+      return errors_.add(value, kConsistencySetting,
+                         "consistency levels need leaderless replication",
+                         scheme.is_null() ? "this system has no replicated store"
+                                          : fmt::format("the scheme \"{}\" has a leader, so use "
+                                                        "/store/replication/reads instead",
+                                                        scheme.text));
     }
     if (value.members.empty()) {
       set_quorum_from_level(kConsistencySetting, value, kReadQuorumSetting);
@@ -73,12 +76,10 @@ class ShorthandExpander {
     for (const auto& [name, level] : value.members) {
       const std::string at =
           fmt::format("{}/{}", kConsistencySetting, escape_pointer_segment(name));
-      if (name == "reads" || name == "read") {
-        set_quorum_from_level(at, level, kReadQuorumSetting);
-      } else if (name == "writes" || name == "write") {
-        set_quorum_from_level(at, level, kWriteQuorumSetting);
+      if (name == "reads" || name == "read" || name == "writes" || name == "write") {
+        set_quorum_from_level(at, level, name[0] == 'r' ? kReadQuorumSetting : kWriteQuorumSetting);
       } else {
-        add_config_error(at, level, "there is no such key", "one of reads, writes");
+        errors_.add(level, at, "there is no such key", "one of reads, writes");
       }
     }
     set_read_replica_policy();
@@ -86,37 +87,35 @@ class ShorthandExpander {
 
   void expand_data_size(const JsonValue& value) {
     const bool has_trace = value_at(point_, "/workload/trace") != nullptr;
-    if (has_trace || setting_value_or_default("/system").text != "kv_store") {
-      return add_config_error(kDataSizeSetting, value,
-                              has_trace ? "a trace has its own keys (/workload/trace)"
-                                        : "only \"system\": \"kv_store\" supports it",
-                              "remove it");
+    if (has_trace || resolved_value("/system").text != "kv_store") {
+      return errors_.add(value, kDataSizeSetting,
+                         has_trace ? "a trace has its own keys (/workload/trace)"
+                                   : "only \"system\": \"kv_store\" supports it",
+                         "remove it");
     }
     const Parsed<Bytes> size = parse_bytes(value);
     if (!size.value)
-      return add_config_error(kDataSizeSetting, value, size.wrong.what, size.wrong.instead);
-    const Parsed<Sizes> sizes = parse_sizes(setting_value_or_default("/workload/value_size"));
+      return errors_.add(value, kDataSizeSetting, size.wrong.what, size.wrong.instead);
+    const Parsed<Sizes> sizes = parse_sizes(resolved_value("/workload/value_size"));
     if (!sizes.value) return;  // the workload has no value size, which the reader reports
     const double mean = std::clamp(std::round(sizes.value->bytes().mean()), 1.0, 1e15);
     const double per_key = mean * static_cast<double>(replicas_);
     const double keys = static_cast<double>(size.value->count) / per_key;
     if (keys < 1) {
-      return add_config_error(kDataSizeSetting, value,
-                              compact_json_text(value) + " is less than one replicated record",
-                              "at least " + readable_bytes(per_key));
+      return errors_.add(value, kDataSizeSetting,
+                         compact_json_text(value) + " is less than one replicated record",
+                         "at least " + readable_bytes(per_key));
     }
     set_expanded_setting(kDataSizeSetting, value, kKeyCountSetting,
                          JsonValue::of_number(fmt::format("{:.0f}", keys)));
   }
 
-  std::vector<Problem> take_errors() { return std::move(errors_); }
-
  private:
   enum class Source : std::uint8_t { file, sweep, command_line };
 
-  JsonValue setting_value_or_default(std::string_view setting) const {
+  JsonValue resolved_value(std::string_view setting) const {
     const auto found = std::ranges::find(values_, setting, &ResolvedValue::pointer);
-    return found == values_.end() ? JsonValue{} : parse_json(found->value, file_);
+    return found == values_.end() ? JsonValue{} : parse_json(found->value, errors_.file);
   }
 
   Source setting_precedence(std::string_view setting, const JsonValue& value) const {
@@ -125,23 +124,15 @@ class ShorthandExpander {
     return std::ranges::any_of(swept_, covers) ? Source::sweep : Source::file;
   }
 
-  void add_config_error(std::string setting, const JsonValue& value, std::string message,
-                        std::string suggestion) {
-    errors_.push_back({.setting = std::move(setting),
-                       .what = std::move(message),
-                       .instead = std::move(suggestion),
-                       .place = value_origin_text(value, file_)});
-  }
-
   /// Sets `target` for the shorthand at `at`, unless a source of higher precedence has set it.
   void set_expanded_setting(const std::string& at, const JsonValue& shorthand,
                             std::string_view target, JsonValue value) {
     if (const JsonValue* given = value_at(point_, target)) {
-      if (setting_precedence(target, *given) > setting_precedence(at, shorthand)) return;
-      if (setting_precedence(target, *given) == setting_precedence(at, shorthand)) {
-        return add_config_error(at, shorthand, fmt::format("conflicts with {}", target),
-                                "keep only one");
-      }
+      const Source other = setting_precedence(target, *given);
+      const Source own = setting_precedence(at, shorthand);
+      if (other == own)
+        errors_.add(shorthand, at, fmt::format("conflicts with {}", target), "keep only one");
+      if (other >= own) return;
     }
     try {
       set_value(point_, target, with_source_location_of(std::move(value), shorthand));
@@ -153,8 +144,8 @@ class ShorthandExpander {
                              std::string_view target) {
     const std::uint64_t quorum = quorum_of_consistency_level(level.text, replicas_);
     if (quorum == 0) {
-      return add_config_error(at, level, compact_json_text(level) + " is not a consistency level",
-                              "one of \"ONE\", \"QUORUM\", \"ALL\"");
+      return errors_.add(level, at, compact_json_text(level) + " is not a consistency level",
+                         "one of \"ONE\", \"QUORUM\", \"ALL\"");
     }
     set_expanded_setting(at, level, target, JsonValue::of_number(fmt::format("{}", quorum)));
     if (target == kReadQuorumSetting) read_level_ = &level;
@@ -171,11 +162,10 @@ class ShorthandExpander {
 
   JsonValue& point_;
   const SweepValues& swept_;
-  const std::string& file_;
+  ConfigErrors errors_;
   std::vector<ResolvedValue> values_;
   std::uint64_t replicas_;
   const JsonValue* read_level_{};  ///< null if `consistency` has no valid level for reads
-  std::vector<Problem> errors_;
 };
 
 }  // namespace
@@ -217,15 +207,45 @@ void split_read_write_consistency(JsonValue& config, std::string_view pointer) {
   set_value(config, kConsistencySetting, std::move(both));
 }
 
-std::vector<Problem> expand_shorthands(JsonValue& point, const SweepValues& swept,
-                                       const ConfigFile& config) {
+void expand_shorthands(JsonValue& point, const SweepValues& swept, const ConfigFile& config,
+                       std::vector<Problem>& errors) {
   const std::optional<JsonValue> consistency = extract_setting(point, kConsistencySetting);
   const std::optional<JsonValue> data_size = extract_setting(point, kDataSizeSetting);
-  if (!consistency && !data_size) return {};
-  ShorthandExpander expander{point, swept, config};
+  if (!consistency && !data_size) return;
+  ShorthandExpander expander{point, swept, config, errors};
   if (consistency) expander.expand_consistency(*consistency);
   if (data_size) expander.expand_data_size(*data_size);
-  return expander.take_errors();
+}
+
+void apply_input_file_defaults(JsonValue& point, Scenario& scenario, const ConfigFile& config,
+                               TraceLengths& known_lengths) {
+  if (scenario.study() != nullptr) return;
+  JsonValue changed = point;
+  try {
+    if (value_at(point, "/workload/trace") == nullptr) {
+      if (value_at(point, kKeyCountSetting) != nullptr) return;
+      const std::optional<std::uint64_t> keys = scenario.system_factory().keys_in_files();
+      if (!keys) return;
+      set_value(changed, kKeyCountSetting, JsonValue::of_number(fmt::format("{}", *keys)));
+    } else {
+      // The run ends soon after a short trace, because idle time would lower the mean utilization.
+      if (point.find("duration") != nullptr) return;
+      const auto [length, is_new] =
+          known_lengths.try_emplace(compact_json_text(*point.find("workload")));
+      if (is_new) length->second = build_scenario_workload(scenario)->length();
+      if (!length->second) return;
+      constexpr Duration kDrainTime = std::chrono::milliseconds{100};
+      const auto end = std::chrono::ceil<std::chrono::milliseconds>(*length->second + kDrainTime);
+      if (end >= scenario.duration) return;
+      set_value(changed, "/duration", JsonValue::of_string(fmt::format("{}ms", end.count())));
+    }
+    // The usual default stays if the point would become invalid, as with events beyond the trace.
+    ReadScenario read = read_scenario(changed, config.file, config.folder, *config.registries);
+    if (!read.report.errors.empty() || !read.scenario.problems().empty()) return;
+    point = std::move(changed);
+    scenario = std::move(read.scenario);
+  } catch (const UsageError&) {  // an unreadable file
+  }
 }
 
 }  // namespace shardsim

@@ -1,15 +1,18 @@
 #pragma once
 
 #include <array>
+#include <map>
 #include <string_view>
 #include <vector>
 
 #include "sim/config/explain.h"
 #include "sim/tools/config/config_file.h"
 
+// Settings that are derived at each point of a sweep, from shorthands and from input files.
+//
 // A shorthand is a setting that stands for other settings: a consistency level for the quorums, and
-// a data size for the key count. It is expanded at each point of a sweep, because its meaning
-// depends on the replication factor. Scenarios and results see only the expanded settings.
+// a data size for the key count. Its meaning depends on the point's replication factor. Scenarios
+// and results see only the expanded settings.
 
 namespace shardsim {
 
@@ -33,10 +36,19 @@ bool mentions_shorthand(std::string_view json);
 /// word into an object, so that the other level keeps its value.
 void split_read_write_consistency(JsonValue& config, std::string_view pointer);
 
-/// Replaces the shorthands in the config of one point, and returns the errors. `swept` has the
+/// Replaces the shorthands in the config of one point, and appends to `errors`. `swept` has the
 /// values that the sweep set. Between a shorthand and its target, the command line overrides the
 /// sweep, which overrides the file; setting both in the same source is an error.
-std::vector<Problem> expand_shorthands(JsonValue& point, const SweepValues& swept,
-                                       const ConfigFile& config);
+void expand_shorthands(JsonValue& point, const SweepValues& swept, const ConfigFile& config,
+                       std::vector<Problem>& errors);
+
+/// The length of each trace that was read, by the JSON text of its workload.
+using TraceLengths = std::map<std::string, std::optional<Duration>>;
+
+/// Adds the defaults that follow from a point's input files to its config and scenario: the key
+/// count from the system's data files, and the duration from the trace. Unreadable files are left
+/// to config_warnings() and the run.
+void apply_input_file_defaults(JsonValue& point, Scenario& scenario, const ConfigFile& config,
+                               TraceLengths& known_lengths);
 
 }  // namespace shardsim

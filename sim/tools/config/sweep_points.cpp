@@ -27,13 +27,12 @@ std::string combination_key(const SweepValues& values) {
 
 class SweepReader {
  public:
-  SweepReader(const std::string& file, std::vector<Problem>& errors)
-      : file_(file), errors_(errors) {}
+  explicit SweepReader(const ConfigErrors& errors) : errors_(errors) {}
 
   std::vector<SweepValues> read(const JsonValue& sweep) {
     std::vector<SweepValues> points{{}};
     if (!sweep.is_object()) {
-      add_config_error(sweep, "/sweep", "must be an object with \"grid\", \"zip\" or \"list\"");
+      errors_.add(sweep, "/sweep", "must be an object with \"grid\", \"zip\" or \"list\"");
       return points;
     }
     const auto known = settings_in<SweepSettings>(sweep);
@@ -47,15 +46,14 @@ class SweepReader {
         apply_cartesian_product(points, expand_list_block(block, at));
       } else if (&block == known.also) {
         if (!validate_sweep_block(block, at)) continue;
-        for (const auto& [pointer, values] : block.members) read_swept_values(pointer, values, at);
-      } else if (&block == known.names || &block == known.baseline) {
-        continue;
-      } else {
+        for (const auto& [pointer, values] : block.members)
+          validate_value_list(pointer, values, at);
+      } else if (&block != known.names && &block != known.baseline) {
         reject_unknown_key(name, block, at);
       }
     }
     if (sweep.members.empty()) {
-      add_config_error(sweep, "/sweep", "sweeps nothing; \"grid\", \"zip\" or \"list\" says what");
+      errors_.add(sweep, "/sweep", "sweeps nothing; \"grid\", \"zip\" or \"list\" says what");
     }
     reject_duplicate_points(points);
     if (known.names != nullptr) assign_sweep_point_names(points, *known.names, sweep);
@@ -65,35 +63,24 @@ class SweepReader {
 
  private:
   void reject_unknown_key(const std::string& name, const JsonValue& value, const std::string& at) {
-    const std::vector<std::string> known = names_of_fields<SweepSettings>();
-    const std::string all = fmt::format("{}", fmt::join(known, ", "));
-    if (value.is_array()) {
-      add_config_error(
-          value, "/sweep",
-          fmt::format("there is no \"{}\"; one of {}; did you mean {{ \"grid\": {{ \"{}\": {} }} "
-                      "}}?",
-                      name, all, name, compact_json_text(value)));
-    } else {
-      add_config_error(
-          value, at,
-          fmt::format("there is no such key; one of {}{}", all, did_you_mean(name, known)));
-    }
+    if (!value.is_array()) return errors_.add(value, at, unknown_key_message<SweepSettings>(name));
+    errors_.add(
+        value, "/sweep",
+        fmt::format(
+            R"(there is no "{0}"; one of {1}; did you mean {{ "grid": {{ "{0}": {2} }} }}?)", name,
+            fmt::join(names_of_fields<SweepSettings>(), ", "), compact_json_text(value)));
   }
   /// Names the points, unless the command line has changed the sweep and made the names stale.
   void assign_sweep_point_names(std::vector<SweepValues>& points, const JsonValue& names,
                                 const JsonValue& sweep) {
-    const bool texts =
-        names.is_array() && std::ranges::all_of(names.elements, &JsonValue::is_string);
-    if (!texts) return add_config_error(names, "/sweep/names", "must be a list of texts");
+    if (!names.is_array() || !std::ranges::all_of(names.elements, &JsonValue::is_string))
+      return errors_.add(names, "/sweep/names", "must be a list of texts");
+    const auto is_from_option = [](const auto& member) { return !member.second.origin.empty(); };
     for (const auto& [name, block] : sweep.members) {
-      if (name != "also" && std::ranges::any_of(block.members, [](const auto& m) {
-            return !m.second.origin.empty();
-          })) {
-        return;
-      }
+      if (name != "also" && std::ranges::any_of(block.members, is_from_option)) return;
     }
     if (names.elements.size() != points.size()) {
-      return add_config_error(
+      return errors_.add(
           names, "/sweep/names",
           fmt::format("has {} names for {} point{}; each needs one", names.elements.size(),
                       points.size(), points.size() == 1 ? "" : "s"));
@@ -102,8 +89,8 @@ class SweepReader {
     for (std::size_t i = 0; i < points.size(); ++i) {
       const JsonValue& name = names.elements[i];
       if (!seen.insert(name.text).second) {
-        return add_config_error(name, "/sweep/names",
-                                fmt::format("two points are called {}", compact_json_text(name)));
+        return errors_.add(name, "/sweep/names",
+                           fmt::format("two points are called {}", compact_json_text(name)));
       }
       points[i].emplace_back(std::string{kPointName}, name);
     }
@@ -114,11 +101,11 @@ class SweepReader {
         const auto& [pointer, value] = values[i];
         if (!is_within(values[before].first, pointer) || !replaced_.insert(pointer).second)
           continue;
-        add_config_error(value, "/sweep",
-                         values[before].first == pointer
-                             ? fmt::format("{} is swept twice; sweep it once", pointer)
-                             : fmt::format("{} replaces {}, which is swept before it; put it first",
-                                           pointer, values[before].first));
+        errors_.add(value, "/sweep",
+                    values[before].first == pointer
+                        ? fmt::format("{} is swept twice; sweep it once", pointer)
+                        : fmt::format("{} replaces {}, which is swept before it; put it first",
+                                      pointer, values[before].first));
       }
     }
   }
@@ -127,25 +114,18 @@ class SweepReader {
     std::set<std::string> seen;
     for (const SweepValues& values : points) {
       std::string point;
-      for (const auto& [pointer, value] : values) {
-        point +=
-            fmt::format("{}{} {}", point.empty() ? "" : ", ", pointer, compact_json_text(value));
-      }
+      for (const auto& [pointer, text] : to_selection(values))
+        point += fmt::format("{}{} {}", point.empty() ? "" : ", ", pointer, text);
       if (seen.insert(point).second) continue;
-      return add_config_error(values.back().second, "/sweep",
-                              fmt::format("{} is listed twice; list it once", point));
+      return errors_.add(values.back().second, "/sweep",
+                         fmt::format("{} is listed twice; list it once", point));
     }
-  }
-  void add_config_error(const JsonValue& value, const std::string& setting_path,
-                        const std::string& message) {
-    errors_.push_back(
-        {.setting = setting_path, .what = message, .place = value_origin_text(value, file_)});
   }
   static void apply_cartesian_product(std::vector<SweepValues>& points,
                                       const std::vector<SweepValues>& other_axis) {
     if (other_axis.empty()) return;  // an earlier error left no values, and it was reported already
     std::vector<SweepValues> all;
-    all.reserve(points.size() * other_axis.size());
+
     for (const SweepValues& p : points) {
       for (const SweepValues& b : other_axis) {
         all.push_back(p);
@@ -154,91 +134,84 @@ class SweepReader {
     }
     points = std::move(all);
   }
-  /// The values that a sweep gives for one setting; null if they are not a list or there are none.
-  const std::vector<JsonValue>* read_swept_values(const std::string& pointer,
-                                                  const JsonValue& value, const std::string& at) {
-    if (!value.is_array()) {
-      add_config_error(value, at, pointer + " must have a list of values");
-      return nullptr;
-    }
-    if (value.elements.empty()) {
-      add_config_error(value, at, pointer + " has no values; at least one");
-      return nullptr;
-    }
-    return &value.elements;
+  bool validate_value_list(const std::string& pointer, const JsonValue& list,
+                           const std::string& at) {
+    if (!list.elements.empty()) return true;
+    errors_.add(list, at,
+                pointer + (list.is_array() ? " has no values; at least one"
+                                           : " must have a list of values"));
+    return false;
   }
   bool validate_sweep_block(const JsonValue& block, const std::string& at) {
-    if (!block.is_object()) {
-      add_config_error(block, at,
-                       "must be an object of pointers with lists of values, such as "
-                       "{\"/cluster/nodes\": [10, 20]}");
-      return false;
-    }
-    if (block.members.empty()) add_config_error(block, at, "sweeps nothing; at least one pointer");
-    return !block.members.empty();
+    if (!block.members.empty()) return true;
+    errors_.add(block, at,
+                block.is_object() ? "sweeps nothing; at least one pointer"
+                                  : "must be an object of pointers with lists of values, such as "
+                                    R"({"/cluster/nodes": [10, 20]})");
+    return false;
   }
   std::vector<SweepValues> expand_grid_block(const JsonValue& block, const std::string& at) {
     if (!validate_sweep_block(block, at)) return {};
     std::vector<SweepValues> points{{}};
-    for (const auto& [pointer, value] : block.members) {
-      const auto* list = read_swept_values(pointer, value, at);
-      if (list == nullptr) continue;
-      std::vector<SweepValues> one;
-      for (const JsonValue& v : *list) one.push_back({{to_json_pointer(pointer), v}});
-      apply_cartesian_product(points, one);
+    for (const auto& [pointer, list] : block.members) {
+      if (!validate_value_list(pointer, list, at)) continue;
+      std::vector<SweepValues> axis;
+      for (const JsonValue& v : list.elements) axis.push_back({{to_json_pointer(pointer), v}});
+      apply_cartesian_product(points, axis);
     }
     return points;
   }
   std::vector<SweepValues> expand_zip_block(const JsonValue& block, const std::string& at) {
     if (!validate_sweep_block(block, at)) return {};
+    const auto count = [](const auto& list) {
+      return format_counted_noun(static_cast<double>(list.size()), "value");
+    };
     std::vector<SweepValues> points;
-    const std::string& first = block.members.front().first;
-    for (const auto& [pointer, value] : block.members) {
-      const auto* list = read_swept_values(pointer, value, at);
-      if (list == nullptr) continue;
-      if (points.empty()) points.resize(list->size());
-      if (list->size() != points.size()) {
-        add_config_error(
-            value, at,
+    for (const auto& [pointer, list] : block.members) {
+      if (!validate_value_list(pointer, list, at)) continue;
+      if (points.empty()) points.resize(list.elements.size());
+      if (list.elements.size() != points.size()) {
+        errors_.add(
+            list, at,
             fmt::format("{} has {} and {} has {}; zipped lists must have the same length", pointer,
-                        format_counted_noun(static_cast<double>(list->size()), "value"), first,
-                        format_counted_noun(static_cast<double>(points.size()), "value")));
+                        count(list.elements), block.members[0].first, count(points)));
         continue;
       }
-      for (std::size_t i = 0; i < list->size(); ++i)
-        points[i].emplace_back(to_json_pointer(pointer), (*list)[i]);
+      for (std::size_t i = 0; i < points.size(); ++i)
+        points[i].emplace_back(to_json_pointer(pointer), list.elements[i]);
     }
     return points;
   }
   std::vector<SweepValues> expand_list_block(const JsonValue& block, const std::string& at) {
+    if (block.elements.empty())
+      errors_.add(block, at, R"(must be a list of points, such as [{"/cluster/nodes": 10}])");
     std::vector<SweepValues> points;
-    if (!block.is_array() || block.elements.empty()) {
-      add_config_error(block, at, "must be a list of points, such as [{\"/cluster/nodes\": 10}]");
-      return points;
-    }
     for (std::size_t i = 0; i < block.elements.size(); ++i) {
-      const JsonValue& element = block.elements[i];
-      const std::string here = fmt::format("{}/{}", at, i);
-      if (!element.is_object() || element.members.empty()) {
-        add_config_error(element, here, "must be an object of pointers with values");
+      const JsonValue& point = block.elements[i];
+      if (point.members.empty()) {
+        errors_.add(point, fmt::format("{}/{}", at, i),
+                    "must be an object of pointers with values");
         continue;
       }
-      SweepValues point;
-      for (const auto& [pointer, value] : element.members) {
-        point.emplace_back(to_json_pointer(pointer), value);
-      }
-      points.push_back(std::move(point));
+      for (auto& [setting, value] : points.emplace_back(point.members))
+        setting = to_json_pointer(setting);
     }
     return points;
   }
 
-  const std::string& file_;
-  std::vector<Problem>& errors_;
+  ConfigErrors errors_;
   /// Pointers for which reject_overlapping_settings() has reported an error already.
   std::set<std::string> replaced_;
 };
 
 }  // namespace
+
+Selection to_selection(const SweepValues& values) {
+  Selection selection;
+  for (const auto& [setting, value] : values)
+    selection.emplace_back(to_json_pointer(setting), compact_json_text(value));
+  return selection;
+}
 
 bool is_within(std::string_view inner, std::string_view outer) {
   return inner.starts_with(outer) && (inner.size() == outer.size() || inner[outer.size()] == '/');
@@ -247,15 +220,13 @@ bool is_within(std::string_view inner, std::string_view outer) {
 double sweep_size(const JsonValue& sweep) {
   double size = 1;
   const auto multiply_by = [&size](const JsonValue& list) {
-    size *= static_cast<double>(std::max<std::size_t>(1, list.elements.size()));
+    size *= std::max(1.0, static_cast<double>(list.elements.size()));
   };
-  const auto blocks = settings_in<SweepSettings>(sweep);
-  if (blocks.list != nullptr) multiply_by(*blocks.list);
-  if (blocks.zip != nullptr && !blocks.zip->members.empty()) {
-    multiply_by(blocks.zip->members.front().second);
-  }
-  if (blocks.grid != nullptr) {
-    for (const auto& [pointer, values] : blocks.grid->members) multiply_by(values);
+  for (const auto& [name, block] : sweep.members) {
+    if (name == "list") multiply_by(block);
+    if (name == "zip" && !block.members.empty()) multiply_by(block.members.front().second);
+    if (name != "grid") continue;
+    for (const auto& [pointer, values] : block.members) multiply_by(values);
   }
   return size * static_cast<double>(1 + alternative_values(&sweep).size());
 }
@@ -305,7 +276,7 @@ std::vector<SweepValues> combinations_with_alternative(const std::vector<SweepVa
 std::vector<SweepValues> sweep_points(const JsonValue* sweep, const std::string& file,
                                       std::vector<Problem>& errors) {
   if (sweep == nullptr) return {{}};
-  return SweepReader{file, errors}.read(*sweep);
+  return SweepReader{{file, errors}}.read(*sweep);
 }
 
 void set_origin(JsonValue& value, const std::string& origin) {

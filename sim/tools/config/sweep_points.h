@@ -7,12 +7,16 @@
 
 #include "sim/config/json_value.h"
 #include "sim/engine/error.h"
+#include "sim/tools/config/selection.h"
 
 namespace shardsim {
 
 /// One combination of a sweep: the settings that it sets, with their values, in the order of the
 /// config.
 using SweepValues = std::vector<std::pair<std::string, JsonValue>>;
+
+/// The same settings as JSON pointers, with their values as JSON text.
+Selection to_selection(const SweepValues& values);
 
 /// The number of combinations of a sweep, computed without building them.
 double sweep_size(const JsonValue& sweep);

@@ -1,14 +1,31 @@
 #pragma once
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <string>
 #include <vector>
 
 #include "sim/config/fields.h"
 #include "sim/config/json_value.h"
+#include "sim/config/nearest.h"
 #include "sim/config/outline.h"
 #include "sim/config/reader.h"
+#include "sim/engine/error.h"
 
 namespace shardsim {
+
+/// Collects the errors of a config, each with the source location of the value that is wrong.
+struct ConfigErrors {
+  const std::string& file;
+  std::vector<Problem>& list;
+
+  void add(const JsonValue& value, std::string setting, std::string what,
+           std::string instead = {}) const {
+    list.push_back({Problem::Kind::error, std::move(setting), std::move(what), std::move(instead),
+                    value_origin_text(value, file)});
+  }
+};
 
 // The settings that span several runs: the sweep, the SLO, the ranking and the expectations.
 // Scenario has those of a single run. Each member is the raw JSON, or null if it is not set.
@@ -66,6 +83,14 @@ template <DescribesFields Struct>
 std::vector<std::string> names_of_fields() {
   Struct blank;
   return top_level_field_names([&](Fields& f) { f.add(blank); });
+}
+
+/// The error for a key that is not one of the struct's.
+template <DescribesFields Struct>
+std::string unknown_key_message(const std::string& key) {
+  const std::vector<std::string> keys = names_of_fields<Struct>();
+  return fmt::format("there is no such key; one of {}{}", fmt::join(keys, ", "),
+                     did_you_mean(key, keys));
 }
 
 }  // namespace shardsim

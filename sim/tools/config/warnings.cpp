@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <numeric>
 
+#include "sim/config/json_text.h"
 #include "sim/engine/error.h"
 #include "sim/scenario/plugin.h"
 #include "sim/tools/config/config_file.h"
@@ -15,12 +16,6 @@
 namespace shardsim {
 
 namespace {
-
-/// A warning's text without numbers, as a key to deduplicate it across sweep points.
-std::string strip_digits_from_text(std::string text) {
-  std::erase_if(text, [](char c) { return c == '.' || (c >= '0' && c <= '9'); });
-  return text;
-}
 
 /// The max sweep points to check; each needs a pilot run of up to 0.2 s.
 constexpr std::size_t kMaxCheckedPoints = 100;
@@ -57,7 +52,13 @@ class WarningCollector {
         runs_.push_back(runs_.back());
       }
     }
-    if (!all) note_that_only_some_sweep_points_were_checked(points);
+    if (!all) {
+      const std::string text = fmt::format(
+          "{} of the {} points were sampled: the others may have other warnings, and are assumed "
+          "to take as long; --set checks a specific point",
+          kMaxCheckedPoints, points);
+      warnings_.push_back({{Problem::Kind::note, "/sweep", text, "", config_.file}});
+    }
     if (!errors_.empty()) throw UsageError(errors_);
     for (const auto& [about, where] : reported_) {
       if (where.similar == 0) continue;
@@ -73,30 +74,30 @@ class WarningCollector {
   }
 
  private:
-  void collect_sweep_point_warnings(const Point& sweep_point, const Scenario& scenario) {
+  void collect_sweep_point_warnings(const Point& point, const Scenario& scenario) {
     try {
       for (Problem& p : scenario_warnings(scenario, runs_.emplace_back())) {
         const auto is_it = [&](const std::string& a) { return to_json_pointer(a) == p.setting; };
         if (std::ranges::any_of(scenario.accept, is_it)) continue;
         const std::string text = p.text();
-        const auto [first, is_new] =
-            reported_.try_emplace(strip_digits_from_text(text), Reported{warnings_.size(), text});
-        if (!is_new) {
-          first->second.similar += text == first->second.text ? 0 : 1;
-          continue;
-        }
-        warnings_.push_back({with_source_location(std::move(p), sweep_point.config, config_.file),
-                             sweep_point.values});
+        // Warnings that differ only in their numbers are reported once.
+        std::string key = text;
+        std::erase_if(key, [](char c) { return c == '.' || (c >= '0' && c <= '9'); });
+        const auto [first, is_new] = reported_.try_emplace(key, Reported{warnings_.size(), text});
+        if (text != first->second.text) ++first->second.similar;
+        if (!is_new) continue;
+        warnings_.push_back(
+            {with_source_location(std::move(p), point.config, config_.file), point.values});
       }
     } catch (const UsageError& e) {
-      for (const Problem& p : e.problems()) add_config_error(sweep_point, p);
+      for (const Problem& p : e.problems()) add_config_error(point, p);
     } catch (const PluginError& e) {
       if (!config_.swept) throw;
       // The config is valid, so the other points still run. `check` reports this error.
-      warnings_.push_back({e.problem(), sweep_point.values});
+      warnings_.push_back({e.problem(), point.values});
       plugin_failed_ = true;
     } catch (const RunError& e) {
-      add_config_error(sweep_point, e.problem());
+      add_config_error(point, e.problem());
     }
   }
 
@@ -116,14 +117,6 @@ class WarningCollector {
       if (p.setting.empty() && value_at(point.config, file) != nullptr) p.setting = file;
     }
     errors_.push_back(with_source_location(std::move(p), point.config, config_.file));
-  }
-
-  void note_that_only_some_sweep_points_were_checked(std::size_t points) {
-    const std::string text = fmt::format(
-        "{} of the {} points were sampled: the others may have other warnings, and are assumed to "
-        "take as long; --set checks a specific point",
-        kMaxCheckedPoints, points);
-    warnings_.push_back({{Problem::Kind::note, "/sweep", text, "", config_.file}});
   }
 
   const ConfigFile& config_;
@@ -159,7 +152,7 @@ std::string warnings_json(std::span<const ConfigWarning> warnings) {
                    {"text", d.problem_and_fix_text()},
                    {"point", selection_json(d.point)}});
   }
-  return all.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
+  return json_text(all);
 }
 
 }  // namespace shardsim

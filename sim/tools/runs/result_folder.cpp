@@ -13,6 +13,7 @@
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/config/program_files.h"
 #include "sim/tools/runs/result_file.h"
 
 namespace shardsim {
@@ -20,15 +21,6 @@ namespace shardsim {
 namespace {
 
 constexpr const char* kSweepJournal = ".shardsim-sweep";
-
-std::string file_text_or_empty(const std::filesystem::path& path) {
-  try {
-    std::error_code error;
-    return std::filesystem::is_regular_file(path, error) ? read_entire_file(path) : "";
-  } catch (const UsageError&) {  // for example without read permission
-    return {};
-  }
-}
 
 /// The result files in a sweep's index.csv: the first cell of each row. Quoted cells may contain
 /// newlines, and are never file names.
