@@ -2,10 +2,9 @@
 
 #include <algorithm>
 
-#include "sim/tools/fit/cost_config.h"
-#include "sim/tools/fit/fit_config.h"
-#include "sim/tools/fit/mean_costs.h"
-#include "sim/tools/fit/spread.h"
+#include "sim/tools/fit/calibration_steps.h"
+#include "sim/tools/fit/fit_costs.h"
+#include "sim/tools/fit/fit_workload.h"
 
 // Released names of sim/tools/fit; see cmake/moved_headers.cmake.
 

@@ -15,7 +15,7 @@
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/engine/random.h"
-#include "sim/tools/fit/least_squares.h"
+#include "sim/tools/fit/calibration_steps.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -4,13 +4,12 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <utility>
 
 #include "sim/engine/error.h"
-#include "sim/tools/fit/cost_config.h"
-#include "sim/tools/fit/mean_costs.h"
-#include "sim/tools/fit/span_selection.h"
-#include "sim/tools/fit/spread.h"
+#include "sim/tools/fit/calibration_steps.h"
+#include "sim/tools/fit/fit_costs.h"
 
 namespace shardsim {
 
@@ -33,7 +32,7 @@ double mean_service_time_us(const CalibratedCosts& costs, const MeasuredSpan& me
 
 MeasuredLoad merge_into_load_level(const Spans& spans, const CalibratedCosts& costs) {
   MeasuredLoad load{
-      .rate = span_median(spans, [](const MeasuredSpan& s) { return s.rate(); }),
+      .rate = span_median(spans, &MeasuredSpan::rate),
       .mean_us =
           span_median(spans, [&](const MeasuredSpan& s) { return mean_service_time_us(costs, s); }),
       .p50_us = span_median(spans, [](const MeasuredSpan& s) { return s.latency.p50; })};
@@ -131,10 +130,8 @@ void calibrate_latency_distribution(const Spans& spans, std::uint32_t cores,
   scale_cv_to_request(reads, costs.reads);
   scale_cv_to_request(writes, costs.writes);
   if (costs.reads.has_cv || costs.writes.has_cv) return;
-  Spans mixed;
-  for (const MeasuredSpan& s : spans) {
-    if (has_quantiles(s)) mixed.push_back(s);
-  }
+  Spans mixed = spans;
+  std::erase_if(mixed, std::not_fn(has_quantiles));
   if (!mixed.empty()) costs.log = extract_write_ahead_log_wait(mixed, costs);
   calibrate(mixed, costs.reads);
   costs.writes.cv = costs.reads.cv;
@@ -151,8 +148,7 @@ double mean_queueing_delay_us(double rate, std::uint32_t cores, double mean_us, 
 }
 
 double fit_service_time_to_latency_us(const Spans& spans, std::uint32_t cores, double cv) {
-  double max_rate = 0;
-  for (const MeasuredSpan& s : spans) max_rate = std::max(max_rate, s.rate());
+  const double max_rate = max_span_rate(spans);
   double best = 0;
   double min_squares = INFINITY;
   constexpr int kSteps = 1000;
@@ -243,9 +239,7 @@ double predicted_utilization(const CalibratedCosts& costs, const MeasuredLoad& a
 HoldoutCheck check_holdout(Spans spans, CalibratedCosts costs, std::uint32_t cores,
                            const Registries& registries) {
   const bool reads = costs.log.flush.known && !std::isnan(spans[0].read_latency.p50);
-  if (reads) {
-    for (MeasuredSpan& s : spans) s.latency = s.read_latency;
-  }
+  for (MeasuredSpan& s : spans) s.latency = reads ? s.read_latency : s.latency;
   costs.mix = {};
   summarize_workload(spans, costs);
   const MeasuredLoad target = merge_into_load_level(spans, costs);
@@ -288,20 +282,14 @@ CalibratedCosts calibrate_from_latency(Spans spans, std::uint32_t cores,
                     .known = true};
     costs.writes.request = work.request;
     Spans calm = steady_load_spans(spans, costs, cores);
-    std::erase_if(calm, [](const MeasuredSpan& s) { return !has_quantiles(s); });
+    std::erase_if(calm, std::not_fn(has_quantiles));
     if (calm.empty()) break;
     calibrate_service_time_cv(top_load_levels(calm, costs), cores, registries, true, costs, work);
   }
-  const std::size_t groups = std::min<std::size_t>(spans.size(), 20);
   std::vector<double> others;
-  for (std::size_t g = 0; g < groups; ++g) {
-    Spans rest;
-    for (std::size_t i = 0; i < spans.size(); ++i) {
-      if (i % groups != g) rest.push_back(spans[i]);
-    }
+  for (const Spans& rest : jackknife_subsamples(spans))
     others.push_back(fit_service_time_to_latency_us(rest, cores, work.cv));
-  }
-  if (groups > 3) work.request.within_us = jackknife_half_width(others);
+  if (others.size() > 3) work.request.within_us = jackknife_half_width(others);
   costs.writes = work;
   summarize_workload(spans, costs);
   costs.reads.request.known = costs.mix.get + costs.mix.multi_get > 0;
@@ -333,16 +321,10 @@ double CalibratedWork::mean_us(const MeasuredWork& work) const {
 
 CalibratedCosts calibrate_costs(const Spans& all, std::uint32_t cores, const std::string& file,
                                 const Registries& registries) {
-  Spans spans;
-  for (const MeasuredSpan& s : all) {
-    if (!std::isnan(s.processor_s)) spans.push_back(s);
-  }
+  Spans spans = all;
+  std::erase_if(spans, [](const MeasuredSpan& s) { return std::isnan(s.processor_s); });
   const bool by_latency = spans.empty();
-  if (by_latency) {
-    spans = spans_with_latencies(all, file);
-  } else {
-    spans = spans_at_typical_load(spans, cores, file);
-  }
+  spans = by_latency ? spans_with_latencies(all, file) : spans_at_typical_load(spans, cores, file);
   const auto calibrate = [&](const Spans& from) {
     return by_latency ? calibrate_from_latency(from, cores, registries)
                       : calibrate_from_cpu_time(from, cores, registries);
@@ -359,9 +341,8 @@ CalibratedCosts calibrate_costs(const Spans& all, std::uint32_t cores, const std
   }
   if (highest.empty()) return costs;
   const CalibratedCosts without = calibrate(lower);
-  for (const Spans& s : highest) {
+  for (const Spans& s : highest)
     costs.held_out.push_back(check_holdout(s, without, cores, registries));
-  }
   return costs;
 }
 

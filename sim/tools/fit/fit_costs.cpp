@@ -3,19 +3,138 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <cmath>
 #include <filesystem>
 
+#include "sim/cluster/cluster_config.h"
+#include "sim/config/json_value.h"
+#include "sim/config/quantities.h"
 #include "sim/config/readable.h"
 #include "sim/config/whole_file.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/fit/cost_config.h"
+#include "sim/tools/fit/config_text.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/runner.h"
 
 namespace shardsim {
 
 namespace {
+
+std::string confidence_interval_comment(const CostEstimate& cost) {
+  return "± " + half_width_text(cost.within_us);
+}
+
+/// The lines of the config's `service`, with the confidence intervals as comments. Costs that the
+/// measurements do not separate are included in the per-request cost.
+std::string format_service_time_settings(const CalibratedCosts& costs) {
+  std::string text = "        \"coordinate\": \"0s\",\n";
+  for (const bool reads : {true, false}) {
+    const std::string request = reads ? "get" : "put";
+    const auto add = [&](const std::string& setting, const CostEstimate& cost) {
+      text += fmt::format(
+          "        \"{}\": \"{}\"{}  // {}\n", setting, cost_text(cost.us),
+          setting == "write_kib" ? "" : ",",
+          cost.known ? confidence_interval_comment(cost) : "included in \"" + request + "\"");
+    };
+    // Unmeasured reads get the service times of writes and vice versa, not database defaults.
+    const bool measured = (reads ? costs.reads : costs.writes).request.known;
+    const CalibratedWork& work = reads == measured ? costs.reads : costs.writes;
+    const std::string mean = cost_text(work.request.us);
+    text += fmt::format(
+        "        \"{}\": {},  // {}\n", request,
+        work.has_cv
+            ? fmt::format(R"({{ "gamma": {{ "mean": "{}", "cv": {:.3g} }} }})", mean, work.cv)
+            : fmt::format(R"({{ "exponential": "{}" }})", mean),
+        measured ? confidence_interval_comment(work.request)
+        : reads  ? R"(as "put": no reads were measured)"
+                 : R"(as "get": no writes were measured)");
+    if (work.record.known || (reads ? costs.mix.multi_get : costs.mix.multi_put) > 0)
+      add("multi_" + request, work.record);
+    add(reads ? "read_kib" : "write_kib", work.kib);
+  }
+  return text;
+}
+
+std::string format_write_ahead_log_settings(const CalibratedLog& log) {
+  if (!log.flush.known) return {};
+  const std::string stalls =
+      log.stall_us > 0
+          ? fmt::format(R"(, "stall": "{}", "stall_every": "{}")", cost_text(log.stall_us),
+                        cost_text(log.stall_us / CalibratedLog::kStalled))
+          : std::string{};
+  return fmt::format(
+      "      // Writes wait for a log flush (group commit).\n"
+      "      \"log\": {{ \"flush\": \"{}\"{} }},  // {}\n",
+      cost_text(log.flush.us), stalls, confidence_interval_comment(log.flush));
+}
+
+std::string format_wakeup_and_pause_settings(const CalibratedCosts& costs) {
+  std::string text;
+  if (costs.wake.known) {
+    text += fmt::format("      \"wake\": \"{}\",  // {}; for a request that finds a core idle\n",
+                        cost_text(costs.wake.us), confidence_interval_comment(costs.wake));
+  }
+  if (costs.pauses.share > 0) {
+    text += fmt::format(
+        R"(      // Stop-the-world pauses take {} of the time and explain the tail latency.
+      "pauses": {{ "every": "{}", "length": {{ "lognormal": {{ "mean": "{}", "cv": {} }} }} }},
+)",
+        readable_percent(costs.pauses.share), cost_text(costs.pauses.every_us()),
+        cost_text(costs.pauses.length_us), CalibratedPauses::kCv);
+  }
+  return text;
+}
+
+std::string network_text(const CalibratedWork& usual) {
+  // Latency must not decrease with distance, so a long round trip also raises `cross_region`.
+  const std::string one_way = cost_text(usual.way_us / 2);
+  const std::string further = usual.way_us / 2 > 0.99 * microseconds(NetworkConfig{}.cross_region)
+                                  ? fmt::format(R"( "cross_region": "{}",)", one_way)
+                                  : "";
+  return fmt::format(
+      R"(    // One-way latency, including all other non-CPU delays; ± {} for the round trip.
+    "network": {{ "same_rack": "0s", "same_zone": "{}", "cross_zone": "{}",{}
+      "jitter": "0s" }})",
+      half_width_text(usual.way_within_us), one_way, one_way, further);
+}
+
+constexpr double kMaxKeys = 1000;  ///< limit of `multi_keys`
+
+/// Caps the keys per request at the config's limit, and scales up the cost per record to match.
+CalibratedCosts with_capped_keys_per_request(CalibratedCosts costs) {
+  if (costs.mix.keys <= kMaxKeys) return costs;
+  const double more = (costs.mix.keys - 1) / (kMaxKeys - 1);
+  for (CostEstimate* cost : {&costs.reads.record, &costs.writes.record}) {
+    cost->us *= more;
+    cost->within_us *= more;
+  }
+  costs.mix.keys = kMaxKeys;
+  return costs;
+}
+
+/// The settings of `workload`. Sets `records` to the mean records per request.
+std::string workload_text(const CalibratedCosts& costs, double rate, double& records) {
+  const MeasuredMix& mix = costs.mix;
+  const double all = mix.get + mix.put + mix.multi_get + mix.multi_put;
+  records = 1;
+  std::vector<std::string> shares;
+  const auto add = [&](const char* operation, double requests, double its_keys) {
+    const double share = std::round(1000 * requests / all) / 1000;
+    if (share > 0) shares.push_back(fmt::format("\"{}\": {:.3g}", operation, share));
+    records += share * (its_keys - 1);
+  };
+  add("get", mix.get, 1);
+  add("put", mix.put, 1);
+  add("multi_get", mix.multi_get, mix.keys);
+  add("multi_put", mix.multi_put, mix.keys);
+  return fmt::format(R"("arrivals": {{ "rate": "{}/s" }}, "mix": {{ {} }},
+    {}"value_size": "{:.0f}B"{})",
+                     rate, fmt::join(shares, ", "),
+                     records > 1 ? fmt::format("\"multi_keys\": {:.0f}, ", mix.keys) : "",
+                     std::max(1.0, std::round(costs.record_kib * 1024)),
+                     records > 1 && mix.keys_differ ? "  // multi_keys is a mean" : "");
+}
 
 DataTable calibrated_costs_table(const CalibratedCosts& costs) {
   DataTable table{{{"cost"}, {"mean", Align::right}, {"±", Align::right}, {"setting"}}};
@@ -45,8 +164,8 @@ DataTable calibrated_costs_table(const CalibratedCosts& costs) {
 }
 
 /// "1.20ms (+4%)": a measurement, and the relative error of its prediction.
-std::string format_value_and_prediction_error(double measured, double predicted,
-                                              std::string (*format)(double)) {
+std::string with_prediction_error(double measured, double predicted,
+                                  std::string (*format)(double)) {
   if (std::isnan(measured)) return "";
   if (std::isnan(predicted)) return format(measured);
   if (std::isinf(predicted)) return format(measured) + " (overload)";
@@ -58,13 +177,12 @@ DataTable holdout_table(const CalibratedCosts& costs) {
   for (const char* title : {"ops/s", "CPU", "p50", "p99"})
     table.columns.push_back({title, Align::right});
   for (const HoldoutCheck& h : costs.held_out) {
-    table.rows.push_back(
-        {h.operation.empty() ? "all" : h.operation, readable_count(h.rate),
-         std::isnan(h.busy)
-             ? format_percent(h.busy_predicted)
-             : format_value_and_prediction_error(h.busy, h.busy_predicted, &format_percent),
-         format_value_and_prediction_error(h.p50_us, h.p50_predicted_us, &readable_us),
-         format_value_and_prediction_error(h.p99_us, h.p99_predicted_us, &readable_us)});
+    table.rows.push_back({h.operation.empty() ? "all" : h.operation, readable_count(h.rate),
+                          std::isnan(h.busy)
+                              ? format_percent(h.busy_predicted)
+                              : with_prediction_error(h.busy, h.busy_predicted, &format_percent),
+                          with_prediction_error(h.p50_us, h.p50_predicted_us, &readable_us),
+                          with_prediction_error(h.p99_us, h.p99_predicted_us, &readable_us)});
   }
   return table;
 }
@@ -85,6 +203,83 @@ std::string describe_calibration_inputs(const CalibratedCosts& costs, std::uint3
 
 }  // namespace
 
+std::string cost_text(double us) {
+  return us < 1 ? fmt::format("{:.0f}ns", us * 1000) : readable_us(us);
+}
+
+std::string half_width_text(double half_width_us) {
+  return std::isnan(half_width_us) ? "unknown" : cost_text(half_width_us);
+}
+
+std::string cost_config(const CalibratedCosts& calibrated, std::uint32_t cores, double rate,
+                        const std::string& name, const std::string& files) {
+  const CalibratedCosts costs = with_capped_keys_per_request(calibrated);
+  const bool reads = costs.mix.get + costs.mix.multi_get > 0 && costs.reads.has_cv;
+  double records = 1;
+  const std::string workload = workload_text(costs, rate, records);
+  // Each record is an event, so runs with multi-key requests get fewer requests.
+  double requests = std::clamp(2e6 / records, 20'000.0, 200'000.0);
+  // A few long pauses decide the p99, so a run should contain about 2,000 pauses.
+  if (costs.pauses.share > 0) {
+    const double for_pauses = 2000 * costs.pauses.every_us() * 1e-6 * rate;
+    requests = std::max(requests, std::min(for_pauses, 1e6 / records));
+  }
+  const double run_s = std::clamp(std::round(requests / rate), 2.0, 600.0);
+  // Queues reach their steady state after a few hundred requests. A short warm-up lets users
+  // shorten the run.
+  const double warmup_ms = std::min(10 * run_s, std::ceil(2e6 / rate));
+  return fmt::format(
+      R"({{
+  "name": {},
+  "system": "kv_store",
+  "duration": "{}s", "warmup": "{}ms",
+  "cluster": {{
+    "nodes": 1, "topology": {{ "zones": 1, "racks": 1 }},
+    "node": {{
+      "servers": {},
+{}      // Service times, calibrated from {}
+      "service": {{
+{}      }}
+    }},
+{}
+  }},
+  "store": {{ "replication": {{ "replicas": 1, "read_quorum": 1, "write_quorum": 1 }} }},
+  "workload": {{
+    {}
+  }}
+}}
+)",
+      json_quoted(name), run_s, warmup_ms, cores,
+      format_wakeup_and_pause_settings(costs) + format_write_ahead_log_settings(costs.log), files,
+      format_service_time_settings(costs), network_text(reads ? costs.reads : costs.writes),
+      workload);
+}
+
+SimulatedCosts simulate_costs(const CalibratedCosts& costs, std::uint32_t cores, double rate,
+                              const Registries& registries, const std::string& operation) {
+  // Each record is an event.
+  const double keys = costs.mix.multi_get + costs.mix.multi_put > 0 ? costs.mix.keys : 1;
+  const double all = std::clamp(1e6 / keys, 4'000.0, 40'000.0);
+  const auto seconds = [&](double requests) { return fmt::format("{:.6f}s", requests / rate); };
+  const ConfigFile config = config_from_text(
+      cost_config(costs, cores, rate, "fit", ""), "fit",
+      {.set = {"duration=" + seconds(1.1 * all), "warmup=" + seconds(0.1 * all),
+               "clients.timeout=1h", "clients.retries=0", "cluster.node.queue=1000000",
+               "workload.keys.count=1000", "workload.keys.distribution=uniform"},
+       .seed = {}},
+      registries);
+  const MetricValues metrics = simulate(*config.first, {}).metrics;
+  const auto latency = [&](const char* name) {
+    return metrics["/metrics/" + operation + "/latency_us/" + name];
+  };
+  return {.latency = {.mean = latency("mean"),
+                      .p50 = latency("p50"),
+                      .p90 = latency("p90"),
+                      .p99 = latency("p99"),
+                      .p999 = latency("p999")},
+          .busy = metrics["/metrics/hotspot/node/mean"]};
+}
+
 Document write_calibrated_config(const CostChoices& choices, const Registries& registries) {
   const std::string files = fmt::format("{}", fmt::join(choices.measured.files, ", "));
   MeasurementNotes notes;
@@ -104,14 +299,11 @@ Document write_calibrated_config(const CostChoices& choices, const Registries& r
   doc.gap().text("Calibrated from " + describe_calibration_inputs(costs, choices.cores) + ".");
   doc.gap().table(calibrated_costs_table(costs)).gap();
   for (const std::string& warning : notes.warnings) doc.warning(warning, Verbosity::quiet).gap();
-  if (costs.held_out.empty()) {
-    doc.text("Holdout check: needs measurements at one more load");
-  } else {
-    doc.text(
-           "Holdout check: the highest load as measured (error of its prediction from the lower "
-           "loads)")
-        .table(holdout_table(costs));
-  }
+  doc.text(costs.held_out.empty()
+               ? "Holdout check: needs measurements at one more load"
+               : "Holdout check: the highest load as measured (error of its prediction "
+                 "from the lower loads)");
+  if (!costs.held_out.empty()) doc.table(holdout_table(costs));
   doc.gap();
   if (!choices.quiet && !choices.rate && !costs.by_latency) {
     const MetricValues run = simulate(*config.first, {}).metrics;

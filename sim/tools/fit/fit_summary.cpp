@@ -48,43 +48,28 @@ std::string row_rate_text(double per_second) {
   return readable_ratio(per_second * 86400) + "/day";
 }
 
-/// One block character per value, scaled to the maximum.
-std::string block_sparkline(const std::vector<double>& heights, bool utf8) {
-  static constexpr std::array<const char*, 8> kHigh{"▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
-  static constexpr std::array<const char*, 8> kPlain{"_", ".", ":", "-", "=", "+", "*", "#"};
-  const double max_height = std::ranges::max(heights);
-  std::string text;
-  for (const double h : heights) {
-    const auto level =
-        static_cast<std::size_t>(max_height > 0 ? std::min(7.0, 8 * h / max_height) : 0);
-    text += (utf8 ? kHigh : kPlain)[level];
-  }
-  return text;
-}
-
 /// A sparkline of the rate: by hour of the day if the file spans several days, else over its time.
 std::string rate_sparkline(const FileProfile::Times& t, bool utf8) {
   const bool by_hour =
       t.last_ns - t.first_ns >= 2 * kDay && t.parts.size() > 24 && t.parts[1].length_ns <= kHour;
-  std::vector<double> rows(by_hour ? 24 : std::min<std::size_t>(t.parts.size(), 48));
-  if (by_hour) {
-    std::array<double, 24> length{};
-    for (const FileProfile::Part& p : t.parts) {
-      const auto hour = static_cast<std::size_t>(p.at_ns / kHour % 24);
-      rows[hour] += p.rows;
-      length[hour] += static_cast<double>(p.length_ns);
-    }
-    for (std::size_t i = 0; i < rows.size(); ++i) rows[i] /= std::max(length[i], 1.0);
-    return block_sparkline(rows, utf8) + " by hour of the day, from 0 to 23";
-  }
-  std::vector<double> spans(rows.size());
+  std::vector<double> rates(by_hour ? 24 : std::min<std::size_t>(t.parts.size(), 48));
+  std::vector<double> lengths_ns(rates.size());
   for (std::size_t i = 0; i < t.parts.size(); ++i) {
-    const std::size_t at = i * rows.size() / t.parts.size();
-    rows[at] += t.parts[i].rows;
-    spans[at] += static_cast<double>(t.parts[i].length_ns);
+    const std::size_t at = by_hour ? static_cast<std::size_t>(t.parts[i].at_ns / kHour % 24)
+                                   : i * rates.size() / t.parts.size();
+    rates[at] += t.parts[i].rows;
+    lengths_ns[at] += static_cast<double>(t.parts[i].length_ns);
   }
-  for (std::size_t i = 0; i < rows.size(); ++i) rows[i] /= spans[i];
-  return block_sparkline(rows, utf8) + " from the first row to the last";
+  for (std::size_t i = 0; i < rates.size(); ++i) rates[i] /= std::max(lengths_ns[i], 1.0);
+  static constexpr std::array<const char*, 8> kBlocks{"▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
+  static constexpr std::array<const char*, 8> kAscii{"_", ".", ":", "-", "=", "+", "*", "#"};
+  const double peak = std::ranges::max(rates);
+  std::string text;
+  for (const double rate : rates) {
+    const auto level = static_cast<std::size_t>(peak > 0 ? std::min(7.0, 8 * rate / peak) : 0);
+    text += (utf8 ? kBlocks : kAscii)[level];
+  }
+  return text + (by_hour ? " by hour of the day, from 0 to 23" : " from the first row to the last");
 }
 
 std::string column_traits(const FileProfile::Column& column) {
@@ -120,34 +105,21 @@ DataTable query_table(const FileProfile& facts) {
   DataTable table{{{"operation"}, {"share", Align::right}, {"type"}, {"fixes"}}};
   for (const FileProfile::Query& q : facts.queries) {
     const bool insert = q.effect == OperationEffect::insert;
-    table.rows.push_back({q.name, format_percent(q.share),
-                          insert                                ? "insert"
-                          : q.effect == OperationEffect::update ? "update"
-                                                                : "read",
-                          insert            ? ""
-                          : q.where.empty() ? "no column"
-                                            : fmt::format("{}", fmt::join(q.where, ", "))});
+    const char* type = insert ? "insert" : q.effect == OperationEffect::update ? "update" : "read";
+    const std::string columns =
+        q.where.empty() ? "no column" : fmt::format("{}", fmt::join(q.where, ", "));
+    table.rows.push_back({q.name, format_percent(q.share), type, insert ? "" : columns});
   }
   return table;
 }
 
-std::string file_kind_noun(FileKind kind) {
-  switch (kind) {
-    case FileKind::table:
-      return "rows";
-    case FileKind::web_log:
-      return "lines of an access log";
-    case FileKind::cache_trace:
-      return "rows of a cache trace";
-    case FileKind::keys:
-      return "rows of a key list";
-    case FileKind::followers:
-      return "edges of a follower graph";
-    case FileKind::videos:
-      return "videos";
-  }
-  return "";
-}
+/// What the rows of a file are, in the order of FileKind.
+constexpr std::array kRowNouns{"rows",
+                               "lines of an access log",
+                               "rows of a cache trace",
+                               "rows of a key list",
+                               "edges of a follower graph",
+                               "videos"};
 
 void add_arrival_statistics(Document& doc, const FileProfile::Times& t, bool utf8) {
   const std::string peak_start =
@@ -224,8 +196,8 @@ std::string merged_rows_text(const FileProfile& facts) {
 }
 
 Document file_facts_document(const FileProfile& facts, const std::string& file, bool utf8) {
-  std::string head =
-      fmt::format("{} {}", format_with_commas(facts.rows), file_kind_noun(facts.kind));
+  std::string head = fmt::format("{} {}", format_with_commas(facts.rows),
+                                 kRowNouns[static_cast<std::size_t>(facts.kind)]);
   if (facts.requests != static_cast<double>(facts.rows)) {
     head += fmt::format(" with {} requests", format_with_thousands_separators(facts.requests, 1));
   }

@@ -1,12 +1,40 @@
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
-#include "sim/tools/fit/fit_config.h"
+#include "sim/cluster/system_kind.h"
+#include "sim/records/file_profile.h"
+#include "sim/scenario/registries.h"
 #include "sim/tools/output/document.h"
 
 namespace shardsim {
+
+/// The user's options for a config that is fitted to a data file.
+struct FitChoices {
+  std::string config{};  ///< the path of the config
+  std::string file{};    ///< the data file
+  bool names{};          ///< keep the hottest keys' names instead of anonymizing them
+  std::uint32_t nodes{6};
+  std::optional<Rate> rate{};       ///< overrides the file's peak rate
+  std::optional<Duration> whole{};  ///< compress the file's whole time span to this length
+  bool replay{};                    ///< replay the rows instead of drawing requests
+};
+
+/// Says how the file's operations map to the system's, or which mix the config assumes instead.
+/// Empty if the file has the system's own operations.
+std::string describe_assumed_mix(const FileProfile& facts, const SystemKind& system);
+
+struct FittedConfig {
+  std::string text{};
+  std::string note{};  ///< explains the config's rate; may be empty
+};
+
+/// Builds a config whose workload matches the file. If the file's rate would leave the nodes nearly
+/// idle, the config gets a higher one.
+FittedConfig fitted_config(const FileProfile& facts, const SystemKind& system,
+                           const FitChoices& choices, const Registries& registries);
 
 /// The system that --system names; null for an empty name. Throws UsageError if it is unknown.
 const SystemKind* system_by_name(const std::string& name, const Registries& registries);

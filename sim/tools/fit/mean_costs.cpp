@@ -1,57 +1,60 @@
-#include "sim/tools/fit/mean_costs.h"
-
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <cstddef>
 #include <optional>
 #include <utility>
 
-#include "sim/tools/fit/least_squares.h"
+#include "sim/tools/fit/calibration_steps.h"
 
 namespace shardsim {
 
 namespace {
 
-using Spans = std::vector<MeasuredSpan>;
+using DesignMatrix = std::span<const std::vector<double>>;
 
-/// The coefficients of the CPU time regression. Of collinear ones, the first is used.
-enum Unknown : std::size_t {
-  read_request,
-  write_request,
-  read_record,
-  write_record,
-  at_rest,  ///< the cost of waking a core, or background CPU use
-  read_kib,
-  write_kib,
-  unknowns
-};
-
-std::vector<double> cpu_time_regression_row(const MeasuredSpan& measurement, double at_rest_per_s) {
-  std::vector<double> row(unknowns);
-  row[read_request] = measurement.reads.requests / measurement.seconds;
-  row[write_request] = measurement.writes.requests / measurement.seconds;
-  row[read_record] = (measurement.reads.records - measurement.reads.requests) / measurement.seconds;
-  row[write_record] =
-      (measurement.writes.records - measurement.writes.requests) / measurement.seconds;
-  row[at_rest] = at_rest_per_s;
-  row[read_kib] = measurement.reads.kib / measurement.seconds;
-  row[write_kib] = measurement.writes.kib / measurement.seconds;
-  return row;
-}
-
-std::optional<std::vector<double>> solve_jackknife_subsample(
-    const Spans& spans, const std::vector<std::vector<double>>& rows,
-    const std::vector<std::size_t>& columns, std::size_t without, std::size_t groups) {
-  std::vector<std::vector<double>> x;
-  std::vector<double> y;
-  for (std::size_t i = 0; i < spans.size(); ++i) {
-    if (i % groups == without) continue;
-    std::vector<double>& chosen = x.emplace_back();
-    for (const std::size_t c : columns) chosen.push_back(rows[i][c]);
-    y.push_back(spans[i].processor_s / spans[i].seconds);
+/// Solves the normal equations for the chosen columns by Gaussian elimination. Nullopt if a
+/// column's squared residual against the earlier ones is below `tolerance` times its squared norm.
+std::optional<std::vector<double>> least_squares(DesignMatrix x, std::span<const double> y,
+                                                 const std::vector<std::size_t>& columns,
+                                                 double tolerance = 1e-10) {
+  const std::size_t n = columns.size();
+  std::vector<std::vector<double>> a(n, std::vector<double>(n + 1));
+  for (std::size_t r = 0; r < x.size(); ++r) {
+    for (std::size_t i = 0; i < n; ++i) {
+      for (std::size_t j = 0; j < n; ++j) a[i][j] += x[r][columns[i]] * x[r][columns[j]];
+      a[i][n] += x[r][columns[i]] * y[r];
+    }
   }
-  return non_negative_least_squares(x, y);
+  for (std::size_t i = 0; i < n; ++i) {
+    const double before = a[i][i];
+    for (std::size_t k = 0; k < i; ++k) {
+      const double factor = a[i][k] / a[k][k];
+      for (std::size_t j = k; j <= n; ++j) a[i][j] -= factor * a[k][j];
+    }
+    if (!(a[i][i] > tolerance * before)) return {};
+  }
+  std::vector<double> b(n);
+  for (std::size_t i = n; i-- > 0;) {
+    double residual = a[i][n];
+    for (std::size_t j = i + 1; j < n; ++j) residual -= a[i][j] * b[j];
+    b[i] = residual / a[i][i];
+  }
+  return b;
 }
+
+double residual_sum_of_squares(DesignMatrix x, std::span<const double> y,
+                               const std::vector<double>& b) {
+  double squares = 0;
+  for (std::size_t r = 0; r < x.size(); ++r) {
+    double residual = y[r];
+    for (std::size_t i = 0; i < b.size(); ++i) residual -= x[r][i] * b[i];
+    squares += residual * residual;
+  }
+  return squares;
+}
+
+using Spans = std::vector<MeasuredSpan>;
 
 MeasuredWork sum_request_totals(const MeasuredWork& a, const MeasuredWork& b) {
   return {a.requests + b.requests, a.records + b.records, a.kib + b.kib, a.busy_s + b.busy_s};
@@ -69,36 +72,40 @@ Spans with_writes_counted_as_reads(Spans spans) {
 /// has, for each span, how many times per second `costs.wake` is incurred.
 double fit_mean_service_times(const Spans& spans, const std::vector<double>& wakeups_per_s,
                               CalibratedCosts& costs) {
-  std::vector<std::vector<double>> rows;
-  for (std::size_t i = 0; i < spans.size(); ++i)
-    rows.push_back(cpu_time_regression_row(spans[i], wakeups_per_s[i]));
-  const std::vector<std::size_t> columns = independent_columns(rows);
-  const auto best = solve_jackknife_subsample(spans, rows, columns, spans.size(), spans.size() + 1);
+  // The coefficients of the regression, and their regressors. Of collinear ones, the first is used.
+  const std::array targets{&costs.reads.request, &costs.writes.request, &costs.reads.record,
+                           &costs.writes.record, &costs.wake,           &costs.reads.kib,
+                           &costs.writes.kib};
+  std::vector<std::vector<double>> x;
+  std::vector<double> y;
+  for (const MeasuredSpan& s : spans) {
+    const auto per_s = [&s](double amount) { return amount / s.seconds; };
+    x.push_back({per_s(s.reads.requests), per_s(s.writes.requests),
+                 per_s(s.reads.records - s.reads.requests),
+                 per_s(s.writes.records - s.writes.requests), wakeups_per_s[y.size()],
+                 per_s(s.reads.kib), per_s(s.writes.kib)});
+    y.push_back(per_s(s.processor_s));
+  }
+  const std::vector<std::size_t> columns = independent_columns(x);
+  for (std::vector<double>& row : x) {
+    for (std::size_t i = 0; i < columns.size(); ++i) row[i] = row[columns[i]];
+    row.resize(columns.size());
+  }
+  const auto best = non_negative_least_squares(x, y);
   if (!best) return 0;
-  const std::size_t groups = std::min<std::size_t>(spans.size(), 20);
-  std::vector<std::vector<double>> estimates;
-  for (std::size_t g = 0; g < groups; ++g) {
-    if (auto solved = solve_jackknife_subsample(spans, rows, columns, g, groups))
-      estimates.push_back(std::move(*solved));
+  std::vector<std::vector<double>> estimates_us(columns.size());  // by column and subsample
+  const auto x_samples = jackknife_subsamples(x);
+  const auto y_samples = jackknife_subsamples(y);
+  for (std::size_t sample = 0; sample < x_samples.size(); ++sample) {
+    const auto b = non_negative_least_squares(x_samples[sample], y_samples[sample]);
+    for (std::size_t i = 0; b && i < columns.size(); ++i) estimates_us[i].push_back((*b)[i] * 1e6);
   }
-  const std::array<CostEstimate*, unknowns> targets{
-      &costs.reads.request, &costs.writes.request, &costs.reads.record, &costs.writes.record,
-      &costs.wake,          &costs.reads.kib,      &costs.writes.kib};
   for (std::size_t i = 0; i < columns.size(); ++i) {
-    std::vector<double> values;
-    for (const auto& b : estimates) values.push_back(b[i] * 1e6);
-    const bool enough = spans.size() > columns.size() + 1 && values.size() > 2;
-    *targets[columns[i]] = {.us = (*best)[i] * 1e6,
-                            .within_us = enough ? jackknife_half_width(values) : kNotMeasured,
-                            .known = true};
+    const bool enough = spans.size() > columns.size() + 1 && estimates_us[i].size() > 2;
+    const double half_width_us = enough ? jackknife_half_width(estimates_us[i]) : kNotMeasured;
+    *targets[columns[i]] = {.us = (*best)[i] * 1e6, .within_us = half_width_us, .known = true};
   }
-  double squares = 0;
-  for (std::size_t r = 0; r < rows.size(); ++r) {
-    double rest = spans[r].processor_s / spans[r].seconds;
-    for (std::size_t i = 0; i < columns.size(); ++i) rest -= rows[r][columns[i]] * (*best)[i];
-    squares += rest * rest;
-  }
-  return squares;
+  return residual_sum_of_squares(x, y, *best);
 }
 
 /// As fit_mean_service_times(), but reads and writes get equal costs unless the data separates
@@ -146,6 +153,39 @@ double fit_read_write_costs(const Spans& spans, const std::vector<double>& wakeu
 }
 
 }  // namespace
+
+std::optional<std::vector<double>> non_negative_least_squares(DesignMatrix x,
+                                                              std::span<const double> y) {
+  if (x.empty()) return {};
+  const std::size_t width = x[0].size();
+  std::optional<std::vector<double>> best;
+  double min_squares = 0;
+  for (std::size_t choice = 0; choice < std::size_t{1} << width; ++choice) {
+    std::vector<std::size_t> columns;
+    for (std::size_t i = 0; i < width; ++i) {
+      if ((choice >> i) % 2 == 1) columns.push_back(i);
+    }
+    const auto solved = least_squares(x, y, columns);
+    if (!solved || std::ranges::any_of(*solved, [](double b) { return b < 0; })) continue;
+    std::vector<double> b(width);
+    for (std::size_t i = 0; i < columns.size(); ++i) b[columns[i]] = (*solved)[i];
+    const double squares = residual_sum_of_squares(x, y, b);
+    if (best && !(squares < min_squares)) continue;
+    best = std::move(b);
+    min_squares = squares;
+  }
+  return best;
+}
+
+std::vector<std::size_t> independent_columns(DesignMatrix x) {
+  const std::vector<double> y(x.size());
+  std::vector<std::size_t> found;
+  for (std::size_t c = 0; !x.empty() && c < x[0].size(); ++c) {
+    found.push_back(c);
+    if (!least_squares(x, y, found, 0.05 * 0.05)) found.pop_back();
+  }
+  return found;
+}
 
 double jackknife_half_width(const std::vector<double>& estimates) {
   const auto n = static_cast<double>(estimates.size());

@@ -1,5 +1,3 @@
-#include "sim/tools/fit/span_selection.h"
-
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -7,6 +5,7 @@
 
 #include "sim/config/readable.h"
 #include "sim/engine/error.h"
+#include "sim/tools/fit/calibration_steps.h"
 #include "sim/tools/output/metric_text.h"
 
 namespace shardsim {
@@ -32,12 +31,9 @@ constexpr const char* kMeasuringAdvice =
 }
 
 void check_utilizations(const Spans& spans, std::uint32_t cores, const std::string& file) {
-  double min_load = INFINITY;
-  double max_load = 0;
-  for (const MeasuredSpan& s : spans) {
-    min_load = std::min(min_load, span_utilization(s, cores));
-    max_load = std::max(max_load, span_utilization(s, cores));
-  }
+  const auto utilization = [&](const MeasuredSpan& s) { return span_utilization(s, cores); };
+  const double min_load = utilization(std::ranges::min(spans, {}, utilization));
+  const double max_load = utilization(std::ranges::max(spans, {}, utilization));
   if (max_load > 1.1) {
     throw UsageError(
         fmt::format("{}: the CPU time amounts to {:.1f} cores, but --cores says {}; give the "
@@ -57,11 +53,9 @@ void check_utilizations(const Spans& spans, std::uint32_t cores, const std::stri
                     file, format_whole_percent(max_load), kMeasuringAdvice,
                     cores > 1 ? fmt::format(", or give fewer --cores than {}", cores) : ""));
   }
-  if (max_load < 1.2 * min_load)
-    throw_single_load_level(
-        file, format_whole_percent(span_median(
-                  spans, [&](const MeasuredSpan& s) { return span_utilization(s, cores); })) +
-                  " CPU utilization");
+  if (max_load >= 1.2 * min_load) return;
+  const std::string typical = format_whole_percent(span_median(spans, utilization));
+  throw_single_load_level(file, typical + " CPU utilization");
 }
 
 }  // namespace
@@ -76,14 +70,14 @@ double median_value(std::vector<double> values) {
   return (values[(values.size() - 1) / 2] + values[values.size() / 2]) / 2;
 }
 
-Spans highest_load_spans(const Spans& spans) {
-  double max_load = 0;
-  for (const MeasuredSpan& s : spans) max_load = std::max(max_load, s.rate());
-  Spans found;
-  for (const MeasuredSpan& s : spans) {
-    if (s.rate() >= kSameLoad * max_load) found.push_back(s);
-  }
-  return found;
+double max_span_rate(const Spans& spans) {
+  return spans.empty() ? 0 : std::ranges::max(spans, {}, &MeasuredSpan::rate).rate();
+}
+
+Spans highest_load_spans(Spans spans) {
+  const double min_rate = kSameLoad * max_span_rate(spans);
+  std::erase_if(spans, [&](const MeasuredSpan& s) { return !(s.rate() >= min_rate); });
+  return spans;
 }
 
 Spans spans_at_typical_load(const Spans& spans, std::uint32_t cores, const std::string& file) {
@@ -115,21 +109,15 @@ std::vector<Spans> hold_out_highest_loads(Spans& spans) {
     by_operation[fmt::format("{}/{:.1f}", s.operation, records)].push_back(s);
   }
   std::vector<Spans> taken;
-  Spans left;
+  spans.clear();
   for (const auto& [name, all] : by_operation) {
-    const Spans highest = highest_load_spans(all);
-    double max_load = 0;
-    for (const MeasuredSpan& s : highest) max_load = std::max(max_load, s.rate());
-    Spans lower;
-    for (const MeasuredSpan& s : all) {
-      if (s.rate() < kSameLoad * max_load) lower.push_back(s);
-    }
-    const bool two = !lower.empty() && highest_load_spans(lower).size() < lower.size();
-    if (two) taken.push_back(highest);
-    const Spans& stay = two ? lower : all;
-    left.insert(left.end(), stay.begin(), stay.end());
+    const double min_rate = kSameLoad * max_span_rate(all);
+    Spans lower = all;
+    std::erase_if(lower, [&](const MeasuredSpan& s) { return s.rate() >= min_rate; });
+    const bool two = highest_load_spans(lower).size() < lower.size();
+    if (two) taken.push_back(highest_load_spans(all));
+    std::ranges::copy(two ? lower : all, std::back_inserter(spans));
   }
-  spans = std::move(left);
   return taken;
 }
 
@@ -157,10 +145,8 @@ Spans spans_with_latencies(Spans spans, const std::string& file) {
                     "several loads; {}, with at least 2,000 requests each",
                     file, readable_count(spans[0].requests()), kMeasuringAdvice));
   }
-  const Spans highest = highest_load_spans(spans);
-  if (highest.size() == spans.size()) {
-    throw_single_load_level(file, format_rate(highest[0].rate()));
-  }
+  if (highest_load_spans(spans).size() == spans.size())
+    throw_single_load_level(file, format_rate(spans[0].rate()));
   return spans;
 }
 

@@ -1,11 +1,10 @@
-#include "sim/tools/fit/spread.h"
-
 #include <algorithm>
 #include <array>
 #include <cmath>
 #include <numbers>
 
-#include "sim/tools/fit/cost_config.h"
+#include "sim/tools/fit/calibration_steps.h"
+#include "sim/tools/fit/fit_costs.h"
 
 namespace shardsim {
 
@@ -132,18 +131,6 @@ LatencyFit evaluate_latency_fit(const Loads& loads, const std::vector<PausedLate
   return e;
 }
 
-/// The search grid for pauses: 0.1% to 20% of the time, and 0.1 to 1,000 times a request's cost.
-std::vector<CalibratedPauses> pause_parameter_grid(double cost_us) {
-  std::vector<CalibratedPauses> all;
-  for (int share = 0; share < 24; ++share) {
-    for (int length = 0; length <= 32; ++length) {
-      all.push_back({.share = 1e-3 * std::pow(10, share / 10.0),
-                     .length_us = cost_us / 10 * std::pow(10, length / 8.0)});
-    }
-  }
-  return all;
-}
-
 LatencyFit best_latency_fit(const Loads& loads, std::uint32_t cores, const Registries& registries,
                             bool find_pauses, const CalibratedCosts& costs,
                             const CalibratedLog& log) {
@@ -169,9 +156,14 @@ LatencyFit best_latency_fit(const Loads& loads, std::uint32_t cores, const Regis
     };
     consider(find_pauses ? CalibratedPauses{} : costs.pauses, 0);
     if (!find_pauses) continue;
-    // Pauses must improve the fit by more than the simulation's noise.
-    for (const CalibratedPauses& pauses : pause_parameter_grid(std::max(loads[0].mean_us, 1.0))) {
-      consider(pauses, kLatencyNoise);
+    // The grid covers 0.1% to 20% of the time, and 0.1 to 1,000 times a request's cost. Pauses must
+    // improve the fit by more than the simulation's noise.
+    const double shortest_us = std::max(loads[0].mean_us, 1.0) / 10;
+    for (int share = 0; share < 24; ++share) {
+      for (int length = 0; length <= 32; ++length) {
+        consider({1e-3 * std::pow(10, share / 10.0), shortest_us * std::pow(10, length / 8.0)},
+                 kLatencyNoise);
+      }
     }
   }
   return best;
@@ -184,22 +176,16 @@ double mean_write_wait_in_flushes(double rate, double flush_us) {
   return 1 + 0.5 * writes / (writes + std::exp(-writes));
 }
 
-/// The write-ahead log flush time that makes writes wait `waited_us` on average.
-double flush_time_for_wait(double rate, double waited_us) {
-  double low = waited_us / 1.5;
-  double high = waited_us;
-  for (int i = 0; i < 40; ++i) {
-    const double us = (low + high) / 2;
-    (us * mean_write_wait_in_flushes(rate, us) < waited_us ? low : high) = us;
-  }
-  return low;
-}
-
 }  // namespace
 
 CalibratedLog fit_write_ahead_log_to_wait(double writes_per_s, double waited_us,
                                           double half_width_us) {
-  const double flush_us = flush_time_for_wait(writes_per_s, waited_us);
+  double flush_us = waited_us / 1.5;  // the lower end of a bisection
+  double high = waited_us;
+  for (int i = 0; i < 40; ++i) {
+    const double us = (flush_us + high) / 2;
+    (us * mean_write_wait_in_flushes(writes_per_s, us) < waited_us ? flush_us : high) = us;
+  }
   return {.flush = {.us = flush_us,
                     .within_us = half_width_us / mean_write_wait_in_flushes(writes_per_s, flush_us),
                     .known = true}};
