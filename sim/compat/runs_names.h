@@ -1,7 +1,7 @@
 #pragma once
 
-#include "sim/tools/runs/rerun_comparison.h"
-#include "sim/tools/runs/study_document.h"
+#include "sim/tools/runs/run_document.h"
+#include "sim/tools/runs/stored_results.h"
 
 // Released names of sim/tools/runs; see cmake/moved_headers.cmake.
 

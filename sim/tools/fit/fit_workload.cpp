@@ -20,7 +20,7 @@
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/fit/config_text.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/runs/setup_document.h"
+#include "sim/tools/runs/run_document.h"
 
 namespace shardsim {
 

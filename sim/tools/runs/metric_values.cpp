@@ -43,33 +43,26 @@ void register_metric_declarations(std::function<std::vector<MetricName>()> names
 
 std::optional<MetricName> declared_metric(std::string_view pointer) {
   if (pointer.starts_with(kMetricsRoot)) pointer.remove_prefix(kMetricsRoot.size());
-  MetricCatalog& catalog = metric_catalog();
-  const std::lock_guard lock{catalog.mutex};
-  for (const MetricName& m : catalog.all()) {
+  const std::lock_guard lock{metric_catalog().mutex};
+  for (const MetricName& m : metric_catalog().all()) {
     if (metric_matches_pattern(pointer, m.pointer)) return m;
   }
   return {};
 }
 
 std::vector<MetricName> background_metrics() {
-  MetricCatalog& catalog = metric_catalog();
-  const std::lock_guard lock{catalog.mutex};
+  const std::lock_guard lock{metric_catalog().mutex};
   std::vector<MetricName> found;
-  for (const MetricName& m : catalog.all()) {
-    if (m.background == Background::none) continue;
-    found.push_back(m);
-    found.back().pointer.insert(0, kMetricsRoot);
+  for (const MetricName& m : metric_catalog().all()) {
+    if (m.background != Background::none) found.emplace_back(m).pointer.insert(0, kMetricsRoot);
   }
   return found;
 }
 
 MetricValues::MetricValues(Numbers numbers) : numbers_(std::move(numbers)) {
-  if (const auto mean = find("/metrics/hotspot/node/mean")) {
-    numbers_.try_emplace(kMeanUtilization, *mean);
-  }
-  if (const auto imbalance = find("/metrics/hotspot/node/max_over_mean")) {
-    numbers_.try_emplace(kImbalance, *imbalance);
-  }
+  if (const auto x = find("/metrics/hotspot/node/mean")) numbers_.try_emplace(kMeanUtilization, *x);
+  if (const auto x = find("/metrics/hotspot/node/max_over_mean"))
+    numbers_.try_emplace(kImbalance, *x);
 }
 
 MetricValues::MetricValues(const RunMetrics& metrics, std::span<const std::string> also)

@@ -26,34 +26,89 @@ using Json = nlohmann::ordered_json;
 std::string cpu_model() {
   std::ifstream info{"/proc/cpuinfo"};
   for (std::string line; std::getline(info, line);) {
-    if (!line.starts_with("model name")) continue;
     const std::size_t at = line.find(": ");
-    if (at != std::string::npos) return line.substr(at + 2);
+    if (line.starts_with("model name") && at != line.npos) return line.substr(at + 2);
   }
   return "unknown";
 }
 
-std::size_t json_value_end_offset(std::string_view json, std::size_t at) {
+/// The offset of the next ':', ',' or closing bracket that is outside of strings and of nested
+/// values; the size of `json` if there is none.
+std::size_t next_json_delimiter(std::string_view json, std::size_t from) {
   int depth = 0;
-  for (std::size_t i = at; i < json.size(); ++i) {
+  for (std::size_t i = from; i < json.size(); ++i) {
     const char c = json[i];
     if (c == '"') {
-      for (++i; i < json.size() && json[i] != '"'; ++i) {
-        if (json[i] == '\\') ++i;
-      }
-    } else if (c == '{' || c == '[') {
-      ++depth;
-    } else if (c == '}' || c == ']') {
-      if (depth == 0) return i;
-      --depth;
-    } else if (c == ',' && depth == 0) {
-      return i;
+      for (++i; i < json.size() && json[i] != '"';) i += json[i] == '\\' ? 2 : 1;
     }
+    if (c == '{' || c == '[') ++depth;
+    if (c == '}' || c == ']') --depth;
+    if (depth < 0 || (depth == 0 && (c == ':' || c == ','))) return i;
   }
   return json.size();
 }
 
-constexpr std::string_view kBlank = " \t\r\n";
+std::string_view without_surrounding_whitespace(std::string_view text) {
+  constexpr std::string_view kBlank = " \t\r\n";
+  text.remove_prefix(std::min(text.find_first_not_of(kBlank), text.size()));
+  return text.substr(0, text.find_last_not_of(kBlank) + 1);
+}
+
+/// The JSON Schema of a result file, except for its metrics and the numbers of its verdicts.
+constexpr std::string_view kResultSchema =
+    R"({
+"$schema": "https://json-schema.org/draft/2020-12/schema",
+"title": "A result of shardsim", "type": "object",
+"required": ["shardsim", "name", "seed", "config_hash", "config", "metrics", "expect", "run"],
+"additionalProperties": false,
+"properties": {
+  "$schema": {"type": "string"},
+  "shardsim": {"type": "string", "description": "The shardsim version that wrote the result."},
+  "model": {"type": "integer", "minimum": 1,
+    "description": "The model version. Results of the same config may differ between versions."},
+  "name": {"type": "string", "description": "The config's name."},
+  "question": {"type": "string", "description": "The config's question."},
+  "seed": {"type": "integer", "minimum": 0},
+  "config_hash": {"type": "string", "pattern": "^[0-9a-f]{16}$",
+    "description": "Hash of the resolved config, the model version and input files."},
+  "metrics_hash": {"type": "string", "description": "Hash of the metrics' text, to detect edits."},
+  "config": {"type": "object",
+    "description": "The resolved config, with every setting. It can be run again."},
+  "metrics": {},
+  "sampling": {"type": "object", "description":
+    "Present for a sampled run, whose metrics are extrapolated from short samples of time.",
+    "additionalProperties": false, "properties": {
+    "samples": {"type": "integer", "description": "The number of samples."},
+    "simulated_s": {"type": "number",
+      "description": "The simulated time in which clients sent requests."},
+    "requests": {"type": "integer", "description": "Requests that were simulated and counted."},
+    "error": {"type": "object", "description": "By metric: the half-width of its 95% confidence )"
+    R"(interval, relative to its value; null if it cannot be estimated."}}},
+  "carried_per_s": {"type": "array", "items": {"type": ["number", "null"]},
+    "description": "Max throughput in ops/s, if additional runs measured it: under the run's own )"
+    R"(seed, then under further seeds."},
+  "expect": {"type": "array", "items": {"type": "object",
+    "required": ["text", "passed", "metric", "measured", "bound"], "properties": {
+    "text": {"type": "string", "description": "The measured value and the bound, in words."},
+    "passed": {"type": "boolean"},
+    "metric": {"type": "string", "description": "A JSON pointer into the result."}}}},
+  "answer": {"type": "string", "description": "The config's answer, or else the run's summary."},
+  "doubts": {"type": "array", "description": "Warnings about the config.",
+    "items": {"type": "object", "required": ["setting", "text", "point"], "properties": {
+    "setting": {"type": "string", "description": "A JSON pointer into the config."},
+    "text": {"type": "string", "description": "The problem and a suggested fix."},
+    "point": {"type": "object", "description": "The point's swept values, if any."}}}},
+  "run": {"type": "object",
+    "description": "Everything that may differ between two runs of the same config.",
+    "properties": {
+    "wall_s": {"type": "number"},
+    "events": {"type": "integer"},
+    "events_per_s": {"type": "number"},
+    "requests": {"type": "integer"},
+    "config_folder": {"type": "string", "description":
+      "The base folder of the config's file paths, relative to the result's folder."},
+    "measured": {"type": "object", "description": "Wall-clock times that a study measured."},
+    "host": {"type": "object"}}}}})";
 
 }  // namespace
 
@@ -146,31 +201,17 @@ std::string result_text(const Result& r) {
 }
 
 std::optional<std::string_view> member_text(std::string_view json, std::string_view name) {
-  std::size_t at = json.find_first_not_of(kBlank);
-  if (at == std::string_view::npos || json[at] != '{') return {};
-  ++at;
-  while (true) {
-    at = json.find_first_not_of(kBlank, at);
-    if (at == std::string_view::npos || json[at] != '"') return {};
-    std::size_t end = at + 1;
-    while (end < json.size() && json[end] != '"') end += json[end] == '\\' ? 2 : 1;
-    if (end >= json.size()) return {};
-    const std::string_view key = json.substr(at + 1, end - at - 1);
-    at = json.find_first_not_of(kBlank, end + 1);
-    if (at == std::string_view::npos || json[at] != ':') return {};
-    at = json.find_first_not_of(kBlank, at + 1);
-    if (at == std::string_view::npos) return {};
-    end = json_value_end_offset(json, at);
-    if (key == name) {
-      std::string_view value = json.substr(at, end - at);
-      while (!value.empty() && kBlank.find(value.back()) != std::string_view::npos) {
-        value.remove_suffix(1);
-      }
-      return value;
-    }
-    if (end >= json.size() || json[end] != ',') return {};
-    at = end + 1;
+  json = without_surrounding_whitespace(json);
+  for (char before = '{'; json.starts_with(before); before = ',') {
+    const std::size_t colon = next_json_delimiter(json, 1);
+    const std::string_view key = without_surrounding_whitespace(json.substr(1, colon - 1));
+    if (!key.starts_with('"') || colon + 1 >= json.size() || json[colon] != ':') break;
+    const std::size_t end = next_json_delimiter(json, colon + 1);
+    if (key.substr(1, key.size() - 2) == name)
+      return without_surrounding_whitespace(json.substr(colon + 1, end - colon - 1));
+    json.remove_prefix(end);
   }
+  return {};
 }
 
 bool is_result(std::string_view json) {
@@ -196,87 +237,14 @@ Comparison compare_metrics(std::string_view before, std::string_view after) {
 }
 
 std::string result_schema(std::string_view metrics_schema) {
-  Json metrics = Json::parse(metrics_schema);
-  metrics.erase("$schema");
-  metrics.erase("$id");
-  const Json text{{"type", "string"}};
-  const auto described = [](const char* type, const char* meaning) {
-    return Json{{"type", type}, {"description", meaning}};
-  };
-  const Json number{{"anyOf", Json::array({Json{{"type", {"number", "null"}}},
-                                           Json{{"const", json_of_number(kInfinite)}}})}};
-  Json schema{{"$schema", "https://json-schema.org/draft/2020-12/schema"},
-              {"title", "A result of shardsim"},
-              {"type", "object"},
-              {"required", Json::array({"shardsim", "name", "seed", "config_hash", "config",
-                                        "metrics", "expect", "run"})},
-              {"additionalProperties", false}};
-  Json& p = schema["properties"];
-  p["$schema"] = text;
-  p["shardsim"] = described("string", "The shardsim version that wrote the result.");
-  p["model"] = Json{{"type", "integer"},
-                    {"minimum", 1},
-                    {"description",
-                     "The model version. Results of the same config may differ between versions."}};
-  p["name"] = described("string", "The config's name.");
-  p["question"] = described("string", "The config's question.");
-  p["seed"] = Json{{"type", "integer"}, {"minimum", 0}};
-  p["config_hash"] =
-      Json{{"type", "string"},
-           {"pattern", "^[0-9a-f]{16}$"},
-           {"description", "Hash of the resolved config, the model version and input files."}};
-  p["metrics_hash"] = described("string", "Hash of the metrics' text, to detect edits.");
-  p["config"] =
-      described("object", "The resolved config, with every setting. It can be run again.");
-  p["metrics"] = std::move(metrics);
-  Json sampling{
-      {"type", "object"},
-      {"description",
-       "Present for a sampled run, whose metrics are extrapolated from short samples of time."},
-      {"additionalProperties", false}};
-  sampling["properties"] = Json{
-      {"samples", described("integer", "The number of samples.")},
-      {"simulated_s", described("number", "The simulated time in which clients sent requests.")},
-      {"requests", described("integer", "Requests that were simulated and counted.")},
-      {"error", described("object",
-                          "By metric: the half-width of its 95% confidence interval, relative to "
-                          "its value; null if it cannot be estimated.")}};
-  p["sampling"] = std::move(sampling);
-  p["carried_per_s"] = Json{{"type", "array"},
-                            {"items", {{"type", {"number", "null"}}}},
-                            {"description",
-                             "Max throughput in ops/s, if additional runs measured it: under the "
-                             "run's own seed, then under further seeds."}};
-  Json verdict{{"type", "object"},
-               {"required", Json::array({"text", "passed", "metric", "measured", "bound"})}};
-  verdict["properties"] =
-      Json{{"text", described("string", "The measured value and the bound, in words.")},
-           {"passed", Json{{"type", "boolean"}}},
-           {"metric", described("string", "A JSON pointer into the result.")},
-           {"measured", number},
-           {"bound", number}};
-  p["expect"] = Json{{"type", "array"}, {"items", std::move(verdict)}};
-  p["answer"] = described("string", "The config's answer, or else the run's summary.");
-  Json warning{{"type", "object"}, {"required", Json::array({"setting", "text", "point"})}};
-  warning["properties"] = Json{{"setting", described("string", "A JSON pointer into the config.")},
-                               {"text", described("string", "The problem and a suggested fix.")},
-                               {"point", described("object", "The point's swept values, if any.")}};
-  p["doubts"] = Json{{"type", "array"},
-                     {"description", "Warnings about the config."},
-                     {"items", std::move(warning)}};
-  p["run"] = Json{
-      {"type", "object"},
-      {"description", "Everything that may differ between two runs of the same config."},
-      {"properties",
-       {{"wall_s", {{"type", "number"}}},
-        {"events", {{"type", "integer"}}},
-        {"events_per_s", {{"type", "number"}}},
-        {"requests", {{"type", "integer"}}},
-        {"config_folder",
-         described("string",
-                   "The base folder of the config's file paths, relative to the result's folder.")},
-        {"measured", described("object", "Wall-clock times that a study measured.")},
-        {"host", {{"type", "object"}}}}}};
+  Json schema = Json::parse(kResultSchema);
+  Json& members = schema["properties"];
+  members["metrics"] = Json::parse(metrics_schema);
+  for (const char* key : {"$schema", "$id"}) members["metrics"].erase(key);
+  for (const char* key : {"measured", "bound"}) {
+    members["expect"]["items"]["properties"][key] =
+        Json::parse(R"({"anyOf": [{"type": ["number", "null"]}, {"const": "Infinity"}]})");
+  }
   return json_text(schema, 2) + "\n";
 }
 

@@ -48,9 +48,15 @@ std::string read_result_file_header(const std::filesystem::path& file) {
   return head;
 }
 
-/// The JSON text of a member of a result file. Empty if there is no such member or no such file.
-std::string read_result_header_member(const std::filesystem::path& file, std::string_view name) {
-  return std::string{member_text(read_result_file_header(file), name).value_or("")};
+/// A string member at the start of a result file. Empty if there is no such member or no such file.
+std::string read_result_header_string(const std::filesystem::path& file, std::string_view name) {
+  const std::string json{member_text(read_result_file_header(file), name).value_or("")};
+  return json.starts_with('"') ? value_text(json) : "";
+}
+
+void insert_journal_entries(const std::filesystem::path& folder, std::set<std::string>& names) {
+  std::istringstream journal{file_text_or_empty(folder / kSweepJournal)};
+  for (std::string name; std::getline(journal, name);) names.insert(name);
 }
 
 }  // namespace
@@ -65,18 +71,13 @@ std::string point_name(const ConfigFile& config, std::size_t point) {
     // A number is prefixed with the name of its setting.
     if (!value.starts_with('"')) name += pointer.substr(pointer.rfind('/') + 1) + "-";
     for (const char c : value_text(value)) {
-      const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-                         (c >= '0' && c <= '9') || c == '.' || c == '-';
-      if (plain) {
-        name += c;
-      } else if (!name.empty() && name.back() != '-') {
-        name += '-';
-      }
+      const bool plain = is_plain_file_name_character(c);
+      if (plain || (!name.empty() && name.back() != '-')) name += plain ? c : '-';
     }
   }
   while (!name.empty() && name.back() == '-') name.pop_back();
   constexpr std::size_t kMaxLength = 80;
-  if (name.size() > kMaxLength) name = name.substr(0, kMaxLength);
+  name = name.substr(0, kMaxLength);
   if (p.replication > 0) name += fmt::format("{}r{}", name.empty() ? "" : "_", p.replication);
   const std::size_t index = point / config.replications;
   return fmt::format("{:03}{}{}", index, name.empty() ? "" : "_", name);
@@ -87,8 +88,7 @@ std::string result_name(const ConfigFile& config, std::size_t point) {
 }
 
 std::string result_config_hash(const std::filesystem::path& file) {
-  const std::string hash = read_result_header_member(file, "config_hash");
-  return hash.size() > 2 ? hash.substr(1, hash.size() - 2) : "";
+  return read_result_header_string(file, "config_hash");
 }
 
 std::optional<int> result_model_version(const std::filesystem::path& file) {
@@ -99,17 +99,12 @@ std::optional<int> result_model_version(const std::filesystem::path& file) {
 
 std::string scenario_name_in_folder(const std::filesystem::path& folder,
                                     std::set<std::string> results) {
-  const auto name_in = [&](const std::string& file) {
-    const std::string name = read_result_header_member(folder / file, "name");
-    return name.starts_with('"') ? parse_json(name, file).text : "";
-  };
-  if (std::string name = name_in("summary.json"); !name.empty()) return name;
-  std::istringstream journal{file_text_or_empty(folder / kSweepJournal)};
-  for (std::string file; std::getline(journal, file);) results.insert(file);
+  std::string name = read_result_header_string(folder / "summary.json", "name");
+  insert_journal_entries(folder, results);
   for (const std::string& file : results) {
-    if (std::string name = name_in(file); !name.empty()) return name;
+    if (name.empty()) name = read_result_header_string(folder / file, "name");
   }
-  return {};
+  return name;
 }
 
 ResultFolder::ResultFolder(std::filesystem::path folder, std::set<std::string> results)
@@ -136,12 +131,10 @@ void ResultFolder::clear_earlier_sweep() {
   for (const auto* names : {&earlier_, &results_}) {
     for (const std::string& name : *names) journal += name + "\n";
   }
-  std::istringstream lines{file_text_or_empty(journal_->path())};
-  for (std::string name; std::getline(lines, name);) earlier_.insert(name);
+  insert_journal_entries(folder_, earlier_);
   write_all(journal_->descriptor(), journal, journal_->path());
-  for (const char* summary_file : {"index.csv", "points.csv", "summary.json"}) {
-    ::unlink((folder_ / summary_file).c_str());
-  }
+  for (const char* name : {"index.csv", "points.csv", "summary.json"})
+    ::unlink((folder_ / name).c_str());
   for (const std::string& name : results_) {
     if (earlier_.contains(name) && !kept_.contains(name)) remove_result(name);
   }

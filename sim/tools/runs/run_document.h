@@ -3,11 +3,20 @@
 #include <span>
 #include <string>
 
+#include "sim/tools/config/config_file.h"
 #include "sim/tools/diagnosis/bottleneck.h"
 #include "sim/tools/output/document.h"
+#include "sim/tools/runs/metric_values.h"
 #include "sim/tools/runs/result_file.h"
 
 namespace shardsim {
+
+/// The first lines of a command's output: what is simulated, the config's question, and `Assumed:`
+/// with the defaults that decide the result. Swept settings are left out, and so are those at or
+/// below a pointer in `searched`. `first_run` adds the data size and the hottest key's share; it
+/// may be empty.
+Document setup_document(const ConfigFile& config, const MetricValues& first_run,
+                        std::vector<std::string> searched = {});
 
 struct RunDocumentOptions {
   Diagnosis bottleneck{};
@@ -34,5 +43,24 @@ Document warnings_and_files_document(std::span<const ConfigWarning> warnings,
 Document verdicts_document(std::span<const Verdict> verdicts);
 /// Notes on a trace whose times are rounded or that has unreadable rows.
 Document trace_quality_notes(double spread_over_s, double bad_rows);
+
+// Lab studies (study_document.cpp).
+
+/// Whether the result comes from a lab study rather than a simulated system.
+bool is_study_result(const Result& result);
+
+/// The first lines of `partition`: what was studied, and `Assumed:` with the defaults that decide
+/// the result. `config` must be a single run of the study `placements`.
+Document placement_study_header(const ConfigFile& config, const Result& result);
+
+/// The tables of a lab study. For placement strategies they show the balance, the keys that move,
+/// the cost and the hot keys; for other studies, the lists in the result.
+Document study_document(const Result& result);
+
+/// The summary lines of a lab study; none unless it compares placement strategies.
+Document study_summary(const Result& result);
+
+/// The metrics as JSON text. Wall-clock times differ between runs, so they are in the member `run`.
+std::string study_json(const Result& result);
 
 }  // namespace shardsim

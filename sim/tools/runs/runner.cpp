@@ -7,6 +7,7 @@
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/engine/threads.h"
+#include "sim/scenario/run_estimate.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/plugins/plugin_names.h"
 #include "sim/tools/runs/result_file.h"
@@ -29,23 +30,19 @@ class ScenarioPool {
   template <class Use>
   auto with_scenario_of_run(std::size_t run, const Use& use) {
     const std::size_t point = run / config_.replications;
-    std::optional<Scenario> scenario = take_idle_scenario(point);
-    if (!scenario) scenario = config_.scenario(run);
-    scenario->seed = config_.points[run].seed;
-    auto result = use(*scenario);
-    const std::lock_guard lock{mutex_};
-    idle_.emplace(point, std::move(*scenario));
+    std::unique_lock lock{mutex_};
+    idle_.erase(idle_.begin(), idle_.lower_bound(point));  // runs start in ascending order
+    auto idle = idle_.extract(point);
+    lock.unlock();
+    Scenario scenario = idle ? std::move(idle.mapped()) : config_.scenario(run);
+    scenario.seed = config_.points[run].seed;
+    auto result = use(scenario);
+    lock.lock();
+    idle_.emplace(point, std::move(scenario));
     return result;
   }
 
  private:
-  std::optional<Scenario> take_idle_scenario(std::size_t point) {
-    const std::lock_guard lock{mutex_};
-    idle_.erase(idle_.begin(), idle_.lower_bound(point));  // runs start in ascending order
-    auto node = idle_.extract(point);
-    return node ? std::optional{std::move(node.mapped())} : std::nullopt;
-  }
-
   const ConfigFile& config_;
   std::mutex mutex_;
   std::multimap<std::size_t, Scenario> idle_;
@@ -128,11 +125,6 @@ class StoredRuns {
   ScenarioPool scenarios_;
 };
 
-void record_error(RunRecord& record, RunStatus status, const char* message) {
-  record.status = record.has_metrics() ? RunStatus::not_saved : status;
-  record.error = message;
-}
-
 }  // namespace
 
 std::function<void(const RunnerProgress&)> adapt_fraction_done_callback(
@@ -155,6 +147,11 @@ std::vector<RunRecord> Runner::execute(std::size_t tasks, bool report_within_tas
       running_requests_ += new_requests - std::exchange(requests, new_requests);
       report_progress();
     };
+    const auto fail = [&record](RunStatus status, const char* message, std::exception_ptr cause) {
+      record.status = record.has_metrics() ? RunStatus::not_saved : status;
+      record.error = message;
+      record.exception = std::move(cause);
+    };
     try {
       task(i, record, [&](const RunProgress& p) {
         if (options_.stop && options_.stop()) throw RunStopped{};
@@ -163,13 +160,11 @@ std::vector<RunRecord> Runner::execute(std::size_t tasks, bool report_within_tas
         advance(p.completed_fraction(), static_cast<double>(p.requests));
       });
     } catch (const UsageError& e) {
-      record_error(record, RunStatus::invalid_config, e.what());
-      record.exception = std::current_exception();
+      fail(RunStatus::invalid_config, e.what(), std::current_exception());
     } catch (const RunError& e) {
-      record_error(record, RunStatus::failed, e.what());
-      record.exception = std::current_exception();
+      fail(RunStatus::failed, e.what(), std::current_exception());
     } catch (const std::bad_alloc&) {
-      record_error(record, RunStatus::failed, "this needs more memory than there is");
+      fail(RunStatus::failed, "this needs more memory than there is", nullptr);
     } catch (const RunStopped&) {
       stopped = true;
       return;
@@ -247,10 +242,8 @@ std::vector<RunRecord> Runner::run(const ConfigFile& config, std::span<const std
 
 SingleRun Runner::run(const ConfigFile& config, const SingleRunStore& store) {
   if (!store.file.empty()) check_writable(store.file);
-  if (!store.csv.empty()) {
-    check_writable(store.csv /
-                   (config.first->study() != nullptr ? "strategies.csv" : "operations.csv"));
-  }
+  const char* const table = config.first->study() != nullptr ? "strategies.csv" : "operations.csv";
+  if (!store.csv.empty()) check_writable(store.csv / table);
   SingleRun single;
   Result& result = single.result;
   const std::vector<RunRecord> records =
@@ -300,6 +293,24 @@ void throw_error(const RunRecord& run) {
   if (run.exception) std::rethrow_exception(run.exception);
   if (run.status == RunStatus::invalid_config) throw UsageError(run.error);
   throw RunError(run.error);
+}
+
+ShortRun::ShortRun(const Scenario& scenario, double takes_s)
+    : whole_s_(estimate_run_cost(scenario).reference_s) {
+  if (!scenario.has_static_cluster()) return;
+  const double min_part = 1 / std::max(seconds(scenario.duration - scenario.warmup), 1e-9);
+  part_ = std::min(1.0, std::max(takes_s / whole_s_, min_part));
+}
+
+Scenario ShortRun::shorten(Scenario scenario) const {
+  if (part_ == 1) return scenario;
+  const auto shorter = [this](Duration d) {
+    return Duration{static_cast<std::int64_t>(static_cast<double>(d.count()) * part_)};
+  };
+  scenario.duration = shorter(scenario.duration);
+  // Without a longer warm-up, empty queues and cold caches would weigh more in a shorter run.
+  scenario.warmup = std::max(shorter(scenario.warmup), scenario.duration / 4);
+  return scenario;
 }
 
 }  // namespace shardsim

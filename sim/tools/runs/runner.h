@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "sim/scenario/run.h"
+#include "sim/scenario/scenario.h"
 #include "sim/tools/runs/result_file.h"
 #include "sim/tools/runs/run_record.h"
 
@@ -146,5 +147,23 @@ RunRecord simulate(const Scenario& scenario, const RunOptions& options,
 
 /// Throws the error of a failed run, as UsageError or RunError.
 [[noreturn]] void throw_error(const RunRecord& run);
+
+/// Shortens the runs of a config and of its variants to one length, so that they are comparable.
+/// The first quarter of a shortened run is warm-up. Runs with events or faults keep their length,
+/// because those have fixed times.
+class ShortRun {
+ public:
+  /// Each run takes up to `takes_s` of CPU time, but simulates at least a second, so that requests
+  /// can reach their timeout.
+  ShortRun(const Scenario& scenario, double takes_s);
+
+  Scenario shorten(Scenario scenario) const;
+  Scenario of(Scenario scenario) const { return shorten(std::move(scenario)); }  ///< released name
+  double takes_s() const { return part_ * whole_s_; }
+
+ private:
+  double whole_s_;
+  double part_{1};
+};
 
 }  // namespace shardsim

@@ -1,5 +1,3 @@
-#include "sim/tools/runs/setup_document.h"
-
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -11,6 +9,7 @@
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/run_document.h"
 
 namespace shardsim {
 
@@ -29,17 +28,16 @@ class SetupWriter {
   }
 
   std::string describe_simulated_setup() const {
-    std::vector<std::string> parts{setting_value_text("/system")};
-    const auto add = [&](std::string text) {
-      if (!text.empty()) parts.push_back(std::move(text));
-    };
-    const std::string nodes = format_setting_with_noun("/cluster/nodes", "node");
-    const std::string cores = format_setting_with_noun("/cluster/node/servers", "core");
-    add(cores.empty() ? nodes : nodes.empty() ? cores + " per node" : nodes + " x " + cores);
-    add(describe_replica_settings());
-    add(describe_placement());
-    add(data_size_text());
-    add(describe_offered_load());
+    const std::string nodes = format_count("/cluster/nodes", "node");
+    const std::string cores = format_count("/cluster/node/servers", "core");
+    std::vector<std::string> parts{value_of("/system"),
+                                   cores.empty()   ? nodes
+                                   : nodes.empty() ? cores + " per node"
+                                                   : nodes + " x " + cores,
+                                   describe_replica_settings(),
+                                   describe_placement(),
+                                   data_size_text(),
+                                   describe_offered_load()};
     std::erase(parts, "");
     return fmt::format("{}", fmt::join(parts, ", "));
   }
@@ -49,62 +47,54 @@ class SetupWriter {
     const auto add = [&](std::string_view setting, const std::string& text) {
       if (is_default(setting) && !text.empty()) parts.push_back(text);
     };
+    const auto add_value = [&](std::string_view setting, const char* pattern) {
+      add(setting, format_setting(setting, pattern));
+    };
     const bool has_trace = find("/workload/trace/file") != nullptr;
     const bool has_table = find("/table/rows") != nullptr;
     add("/table/rows", key_count_text());
-    add("/table/row_size", format_setting("/table/row_size", "{} rows"));
+    add_value("/table/row_size", "{} rows");
     if (!has_trace && is_default("/workload/preset") && is_default("/workload/profile")) {
       if (!has_table) add("/workload/keys/distribution", describe_key_distribution());
       add("/workload/mix", describe_operation_mix());
     }
     if (!has_trace && !has_table) {
       add("/workload/keys/count", key_count_text());
-      add("/workload/value_size", format_setting("/workload/value_size", "{} values"));
+      add_value("/workload/value_size", "{} values");
     }
     if (!has_trace) add("/workload/arrivals/rate", arrival_rate_text());
     if (const std::string times = describe_service_times(); !times.empty()) parts.push_back(times);
-    add("/cluster/nodes", format_setting_with_noun("/cluster/nodes", "node"));
-    add("/cluster/node/servers",
-        format_setting_with_noun("/cluster/node/servers", "core") + " per node");
+    add("/cluster/nodes", format_count("/cluster/nodes", "node"));
+    add("/cluster/node/servers", format_count("/cluster/node/servers", "core") + " per node");
     add("/cluster/node/contention", describe_contention());
     add("/cluster/node/memory", "all data in memory");
-    add("/store/replication/replicas", format_setting("/store/replication/replicas", "RF {}"));
-    if (setting_value_text("/store/replication/replicas") != "1") {
-      add("/store/replication/read_quorum",
-          format_setting("/store/replication/read_quorum", "R={}"));
-      add("/store/replication/write_quorum",
-          format_setting("/store/replication/write_quorum", "W={}"));
-      add("/store/replication/read_from",
-          setting_value_text("/store/replication/read_from") == "all" ? "reads go to all replicas"
-                                                                      : "");
+    add_value("/store/replication/replicas", "RF {}");
+    if (value_of("/store/replication/replicas") != "1") {
+      add_value("/store/replication/read_quorum", "R={}");
+      add_value("/store/replication/write_quorum", "W={}");
+      if (value_of("/store/replication/read_from") == "all")
+        add("/store/replication/read_from", "reads go to all replicas");
     }
     const bool imported = find("/store/shards/file") != nullptr;
-    if (!imported)
-      add("/store/placement/strategy", format_setting("/store/placement/strategy", "{} placement"));
+    if (!imported) add_value("/store/placement/strategy", "{} placement");
     if (!imported && !is_swept("/store/placement/strategy")) {
       add("/store/placement/virtual_nodes",
-          format_setting_with_noun("/store/placement/virtual_nodes", "vnode"));
+          format_count("/store/placement/virtual_nodes", "vnode"));
     }
-    if (run_.value_or("/metrics/rebalance/count", 0) > 0) {
-      add("/store/rebalance/throttle",
-          format_setting("/store/rebalance/throttle", "rebalancing at {}/s per node"));
+    if (run_["/metrics/rebalance/count"] > 0)
+      add_value("/store/rebalance/throttle", "rebalancing at {}/s per node");
+    const bool nodes_marked_down = run_["/metrics/faults/suspected"] > 0;
+    if (run_[kErrorRate] > 0 || nodes_marked_down) {
+      add_value("/clients/timeout", "{} timeout");
+      add_value("/clients/retries", "up to {} retries");
     }
-    if (run_.value_or(kErrorRate, 0) > 0 || run_.value_or("/metrics/faults/suspected", 0) > 0) {
-      add("/clients/timeout", format_setting("/clients/timeout", "{} timeout"));
-      add("/clients/retries", format_setting("/clients/retries", "up to {} retries"));
-    }
-    if (run_.value_or("/metrics/faults/suspected", 0) > 0) {
-      // A shard list can set this default after the config has been read.
-      const bool varies = is_swept("/cluster/node/database") || is_swept("/store/shards");
+    // A shard list can set this default after the config has been read.
+    if (nodes_marked_down && !is_swept("/cluster/node/database") && !is_swept("/store/shards")) {
       add("/cluster/failure_detection",
-          varies ? ""
-                 : "failure detection in " + text_of(config_.first->cluster.failure_detection));
+          "failure detection in " + text_of(config_.first->cluster.failure_detection));
     }
-    if (run_.value_or("/metrics/replication/leaders/elections", 0) > 0 &&
-        !is_swept("/cluster/node/database")) {
-      add("/store/replication/election_timeout_max",
-          format_setting("/store/replication/election_timeout_max", "elections within {}"));
-    }
+    if (run_["/metrics/replication/leaders/elections"] > 0 && !is_swept("/cluster/node/database"))
+      add_value("/store/replication/election_timeout_max", "elections within {}");
     return parts.empty() ? "no defaults that decide the result"
                          : fmt::format("{}", fmt::join(parts, ", "));
   }
@@ -121,7 +111,7 @@ class SetupWriter {
   }
 
   /// A setting's value as text; empty if the setting is swept or does not apply.
-  std::string setting_value_text(std::string_view setting) const {
+  std::string value_of(std::string_view setting) const {
     const ResolvedValue* v = find(setting);
     return v == nullptr || is_swept(setting) ? "" : value_text(v->value);
   }
@@ -135,12 +125,12 @@ class SetupWriter {
   }
 
   std::string format_setting(std::string_view setting, const char* pattern) const {
-    const std::string text = setting_value_text(setting);
+    const std::string text = value_of(setting);
     return text.empty() ? "" : fmt::format(fmt::runtime(pattern), text);
   }
 
-  std::string format_setting_with_noun(std::string_view setting, std::string_view noun) const {
-    const std::string text = setting_value_text(setting);
+  std::string format_count(std::string_view setting, std::string_view noun) const {
+    const std::string text = value_of(setting);
     return text.empty() ? "" : fmt::format("{} {}{}", text, noun, text == "1" ? "" : "s");
   }
 
@@ -149,7 +139,7 @@ class SetupWriter {
     if (factor == "RF 1") return factor;
     std::vector<std::string> how{format_setting("/store/replication/read_quorum", "R={}"),
                                  format_setting("/store/replication/write_quorum", "W={}"),
-                                 setting_value_text("/store/replication/scheme")};
+                                 value_of("/store/replication/scheme")};
     std::erase_if(how, [](const std::string& s) { return s.empty() || s == "leaderless"; });
     if (how.empty()) return factor;
     const std::string details = fmt::format("{}", fmt::join(how, ", "));
@@ -159,8 +149,8 @@ class SetupWriter {
   std::string describe_placement() const {
     if (find("/store/shards/file") != nullptr)
       return format_setting("/store/shards/file", "shards from {}");
-    const std::string strategy = setting_value_text("/store/placement/strategy");
-    const std::string vnodes = format_setting_with_noun("/store/placement/virtual_nodes", "vnode");
+    const std::string strategy = value_of("/store/placement/strategy");
+    const std::string vnodes = format_count("/store/placement/virtual_nodes", "vnode");
     return strategy.empty() ? ""
            : vnodes.empty() ? strategy + " placement"
                             : strategy + " with " + vnodes;
@@ -168,11 +158,9 @@ class SetupWriter {
 
   std::string key_count_text() const {
     const bool has_table = find("/table/rows") != nullptr;
-    const std::string count =
-        setting_value_text(has_table ? "/table/rows" : "/workload/keys/count");
-    return count.empty() ? ""
-                         : readable_count(std::strtod(count.c_str(), nullptr)) +
-                               (has_table ? " rows" : " keys");
+    const std::string count = value_of(has_table ? "/table/rows" : "/workload/keys/count");
+    if (count.empty()) return {};
+    return readable_count(std::strtod(count.c_str(), nullptr)) + (has_table ? " rows" : " keys");
   }
 
   std::string data_size_text() const {
@@ -182,7 +170,7 @@ class SetupWriter {
     }
     const bool same = !is_swept("/workload/keys/count") && !is_swept("/workload/value_size") &&
                       !is_swept("/store/replication/replicas") &&
-                      !is_swept("/" + setting_value_text("/system"));
+                      !is_swept("/" + value_of("/system"));
     return bytes > 0 && same ? readable_bytes(bytes) + " stored" : key_count_text();
   }
 
@@ -194,19 +182,18 @@ class SetupWriter {
   }
 
   std::string describe_offered_load() const {
-    std::string text =
-        config_.points.front().closed_loop
-            ? format_setting_with_noun("/workload/arrivals/clients", "closed-loop client")
-            : format_setting("/workload/trace/file", "trace {}");
+    std::string text = config_.points.front().closed_loop
+                           ? format_count("/workload/arrivals/clients", "closed-loop client")
+                           : format_setting("/workload/trace/file", "trace {}");
     if (text.empty()) text = arrival_rate_text();
-    const std::string duration = setting_value_text("/duration");
+    const std::string duration = value_of("/duration");
     return text.empty() || duration.empty() ? text + duration : text + " for " + duration;
   }
 
   std::string describe_key_distribution() const {
-    const std::string exponent = setting_value_text("/workload/keys/distribution/zipf/exponent");
+    const std::string exponent = value_of("/workload/keys/distribution/zipf/exponent");
     const std::string kind =
-        exponent.empty() ? setting_value_text("/workload/keys/distribution") : "Zipf " + exponent;
+        exponent.empty() ? value_of("/workload/keys/distribution") : "Zipf " + exponent;
     const double hottest =
         is_swept("/workload/keys") ? NAN : run_["/metrics/workload/top_1_share/expected"];
     return kind + " keys" +
@@ -235,7 +222,7 @@ class SetupWriter {
   }
 
   std::string describe_service_times() const {
-    const std::string database = setting_value_text("/cluster/node/database");
+    const std::string database = value_of("/cluster/node/database");
     if (database.empty() || is_swept("/cluster/node/service")) return {};
     std::vector<std::string> given;
     bool any_default = false;

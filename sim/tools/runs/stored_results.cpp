@@ -7,12 +7,18 @@
 #include <nlohmann/json.hpp>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "sim/config/json_text.h"
 #include "sim/config/json_value.h"
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
+#include "sim/metrics/metric_path.h"
 #include "sim/metrics/renamed_metrics.h"
+#include "sim/scenario/version.h"
+#include "sim/tools/config/program_files.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/metric_values.h"
 #include "sim/tools/runs/result_file.h"
 
 namespace shardsim {
@@ -22,13 +28,6 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 constexpr const char* kSummary = "summary.json";
-
-Json parse_stored_json(const std::string& text, const std::string& path) {
-  // The last argument allows comments, which configs may have.
-  Json all = Json::parse(text, nullptr, false, true);
-  if (all.is_discarded()) throw UsageError(fmt::format("{}: is truncated or not valid JSON", path));
-  return all;
-}
 
 UsageError edited_file_error(const std::string& path, std::string_view pointer,
                              std::string_view what) {
@@ -84,102 +83,79 @@ constexpr auto kStoredValues = std::to_array<StoredValue>({
     {"/compared/*/metrics/*", kObjectType},
 });
 
-/// Throws UsageError if the value at the pointer `remaining_pointer` below `json` has the wrong
-/// type, or is required and missing. `json_pointer` is the pointer of `json` in the file.
-void validate_stored_json(const Json& json, const std::string& json_pointer,
-                          std::string_view remaining_pointer, const StoredValue& value,
-                          const std::string& path) {
-  if (remaining_pointer.empty()) {
+/// Throws UsageError if the value at `pattern` below `json` has the wrong type, or is required and
+/// missing. `at` is the pointer of `json` in the file.
+void validate_stored_json(const Json& json, const std::string& at, std::string_view pattern,
+                          const StoredValue& value, const std::string& path) {
+  if (pattern.empty()) {
     if ((json.*value.type.has)()) return;
-    throw edited_file_error(path, json_pointer, fmt::format("must be {}", value.type.name));
+    throw edited_file_error(path, at, fmt::format("must be {}", value.type.name));
   }
-  const std::string step{remaining_pointer.substr(1, remaining_pointer.find('/', 1) - 1)};
-  remaining_pointer.remove_prefix(step.size() + 1);
-  if (step == "*") {
-    for (const auto& [name, inner] : json.items()) {
-      validate_stored_json(inner, json_pointer + "/" + escape_pointer_segment(name),
-                           remaining_pointer, value, path);
-    }
-  } else if (json.contains(step)) {
-    validate_stored_json(json[step], json_pointer + "/" + step, remaining_pointer, value, path);
-  } else if (remaining_pointer.empty() && value.required) {
-    throw edited_file_error(path, json_pointer + "/" + step, "is missing");
+  const std::string step{pattern.substr(1, pattern.find('/', 1) - 1)};
+  pattern.remove_prefix(step.size() + 1);
+  if (pattern.empty() && value.required && !json.contains(step))
+    throw edited_file_error(path, at + "/" + step, "is missing");
+  for (const auto& [name, inner] : json.items()) {
+    if (step != "*" && step != name) continue;
+    validate_stored_json(inner, at + "/" + escape_pointer_segment(name), pattern, value, path);
   }
 }
 
-void validate_stored_json(const Json& all, const std::string& path) {
+/// Parses and validates a result file, or else the summary of a sweep.
+Json parse_stored_json(const std::string& text, const std::string& path, bool is_result_file) {
+  // The last argument allows comments, which configs may have.
+  Json all = Json::parse(text, nullptr, false, true);
+  if (all.is_discarded()) throw UsageError(path + ": is truncated or not valid JSON");
+  if (is_result_file &&
+      !(all.contains("config") && all.contains("metrics") && all.contains("shardsim"))) {
+    throw UsageError(path + R"(: is not a result file; "shardsim run" creates one from a config)");
+  }
   for (const StoredValue& value : kStoredValues)
     validate_stored_json(all, "", value.pointer, value, path);
-}
-
-Json parse_result_json(const std::string& text, const std::string& path) {
-  Json all = parse_stored_json(text, path);
-  if (!all.contains("config") || !all.contains("metrics") || !all.contains("shardsim")) {
-    throw UsageError(
-        fmt::format("{}: is not a result file; \"shardsim run\" creates one from a config", path));
-  }
-  validate_stored_json(all, path);
   return all;
 }
 
-Batches read_latency_batches(const RunMetrics& metrics, const std::string& path) {
+StoredResults read_result(const std::string& path) {
+  StoredResults read{.path = path, .text = read_entire_file(path), .json = {}};
+  protect_input_file(std::filesystem::path{path});
+  Json all = parse_stored_json(read.text, path, true);
+  read.metrics = {std::string{member_text(read.text, "metrics").value_or("")},
+                  std::move(all["metrics"])};
+  all.erase("metrics");
+  read.edited =
+      all.contains("metrics_hash") && all["metrics_hash"] != hash_of_text(read.metrics.text());
+  RunRecord& run = read.runs.emplace_back(RunRecord{.status = RunStatus::ok, .file = path});
+  run.seed = all.value("seed", std::uint64_t{0});
+  run.metrics = MetricValues{with_current_metric_names(read.metrics.numbers())};
   try {
-    return metrics.batches();
+    run.batches = read.metrics.batches();
   } catch (const UsageError& e) {
     throw edited_file_error(path, e.problems().front().setting, e.problems().front().what);
   }
+  read.json = std::make_shared<Json>(std::move(all));
+  return read;
 }
 
-StoredResults read_result(const std::string& path) {
-  std::string text = read_entire_file(path);
-  protect_input_file(std::filesystem::path{path});
-  Json all = parse_result_json(text, path);
-  const RunMetrics metrics{std::string{member_text(text, "metrics").value_or("")},
-                           std::move(all["metrics"])};
-  all.erase("metrics");
-  const std::uint64_t seed = all.value("seed", std::uint64_t{0});
-  const bool edited =
-      all.contains("metrics_hash") && all["metrics_hash"] != hash_of_text(metrics.text());
-  return {.path = path,
-          .text = std::move(text),
-          .json = std::make_shared<Json>(std::move(all)),
-          .metrics = metrics,
-          .edited = edited,
-          .runs = {{.seed = seed,
-                    .status = RunStatus::ok,
-                    .metrics = MetricValues{with_current_metric_names(metrics.numbers())},
-                    .batches = read_latency_batches(metrics, path),
-                    .file = path}}};
-}
-
-StoredResults read_sweep(const std::string& folder) {
-  const std::string summary = (std::filesystem::path{folder} / kSummary).string();
-  if (!is_sweep_folder(folder)) {
-    throw UsageError(fmt::format("{}: has no summary.json, so it is not a finished sweep", folder));
-  }
-  std::string text = read_entire_file(summary);
-  auto json = std::make_shared<Json>(parse_stored_json(text, summary));
-  StoredResults read{.path = folder, .text = std::move(text), .json = std::move(json)};
-  const Json& all = *read.json;
-  validate_stored_json(all, summary);
-  if (!all.contains("points")) throw edited_file_error(summary, "/points", "is missing");
-  for (const Json& point : all.at("points")) {
-    RunRecord& run = read.runs.emplace_back();
-    Numbers numbers;
-    for (const auto& [setting, value] : point.at("values").items()) {
+StoredResults read_sweep(const std::filesystem::path& folder) {
+  if (!is_sweep_folder(folder))
+    throw UsageError(folder.string() + ": has no summary.json, so it is not a finished sweep");
+  const std::string summary = folder / kSummary;
+  StoredResults read{.path = folder, .text = read_entire_file(summary), .json = {}};
+  read.json = std::make_shared<Json>(parse_stored_json(read.text, summary, false));
+  if (!read.json->contains("points")) throw edited_file_error(summary, "/points", "is missing");
+  for (const Json& point : read.json->at("points")) {
+    RunRecord& run = read.runs.emplace_back(RunRecord{.status = RunStatus::ok});
+    for (const auto& [setting, value] : point.at("values").items())
       run.point.emplace_back(setting, json_text(value));
-    }
+    Numbers numbers;
     for (const auto& [metric, value] : point.at("metrics").items()) {
-      if (const auto number = number_of_json(value)) {
-        numbers.emplace(current_metric_name(metric), *number);
-      }
+      if (const auto x = number_of_json(value)) numbers.emplace(current_metric_name(metric), *x);
     }
     run.seed = point.at("seed").get<std::uint64_t>();
-    run.status = RunStatus::ok;
     run.metrics = MetricValues{std::move(numbers)};
-    run.file = std::filesystem::path{folder} / point.at("file").get<std::string>();
+    run.file = folder / point.at("file").get<std::string>();
   }
-  if (read.runs.empty()) throw UsageError(fmt::format("{}: has no points", summary));
+  if (read.runs.empty()) throw UsageError(summary + ": has no points");
   return read;
 }
 
@@ -191,13 +167,11 @@ StoredResults load_results(const std::string& path) {
 }
 
 Json result_json(const std::filesystem::path& file) {
-  return parse_result_json(read_entire_file(file), file.string());
+  return parse_stored_json(read_entire_file(file), file.string(), true);
 }
 
 std::string result_member(const std::filesystem::path& file, std::string_view name) {
-  std::error_code unknown;
-  if (!std::filesystem::is_regular_file(file, unknown)) return {};
-  const std::string text = read_entire_file(file);
+  const std::string text = file_text_or_empty(file);
   return is_result(text) ? std::string{member_text(text, name).value_or("")} : "";
 }
 
@@ -227,6 +201,30 @@ RunRecord load_cached_run(const std::filesystem::path& file,
 bool is_sweep_folder(const std::filesystem::path& folder) {
   std::error_code unknown;
   return std::filesystem::exists(folder / kSummary, unknown);
+}
+
+Comparison compare_with_stored_result(const ConfigFile& config, const RunMetrics& metrics) {
+  const std::string& before = *config.earlier_metrics;
+  Comparison c = compare_metrics(before, metrics.text());
+  if (c.same || config.earlier_model == kModelVersion) return c;
+  constexpr std::size_t kMaxListed = 8;
+  const Numbers earlier = parse_numeric_metrics(before);
+  const Numbers now = metrics.numbers();
+  std::string changes;
+  std::size_t changed = 0;
+  for (const std::string& metric : main_metrics(now)) {
+    if (!earlier.contains(metric)) continue;
+    const std::string was = readable_metric(metric, earlier.at(metric));
+    const std::string is = readable_metric(metric, now.at(metric));
+    if (was != is && ++changed <= kMaxListed)
+      changes += fmt::format("\n  {}: {}, now {}", dotted_name(metric), was, is);
+  }
+  if (changed > kMaxListed) changes += fmt::format("\n  and {} more", changed - kMaxListed);
+  return {true,
+          fmt::format("The earlier result is from model version {}, this one from version {}, "
+                      "which simulates the same config differently:{}",
+                      config.earlier_model, kModelVersion,
+                      changes.empty() ? "\n  " + c.text : changes)};
 }
 
 }  // namespace shardsim

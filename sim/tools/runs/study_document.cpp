@@ -1,11 +1,10 @@
-#include "sim/tools/runs/study_document.h"
-
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
 #include <nlohmann/json.hpp>
+#include <numeric>
 
 #include "sim/config/json_text.h"
 #include "sim/config/readable.h"
@@ -13,13 +12,110 @@
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/output/node_charts.h"
-#include "sim/tools/runs/placement_results.h"
+#include "sim/tools/runs/metric_values.h"
+#include "sim/tools/runs/run_document.h"
 
 namespace shardsim {
 
 namespace {
 
 using Json = nlohmann::ordered_json;
+
+/// The strategy's name, and each setting that it or a namesake changes from the default. `all` has
+/// the metrics of all strategies.
+std::string placement_label(const Json& settings, const Json& all) {
+  std::string label = settings.value("strategy", "");
+  for (const auto& item : settings.items()) {
+    const auto changes = [&](const Json& other) {
+      return other.at("strategy") == settings.at("strategy") &&
+             (" " + other.value("settings", "")).find(" " + item.key() + "=") != std::string::npos;
+    };
+    if (std::none_of(all.begin(), all.end(), changes)) continue;
+    const Json& value = item.value();
+    if (item.key() == "virtual_nodes") {
+      label += ", " + format_counted_noun(value.get<double>(), "vnode");
+    } else {
+      label += fmt::format(", {}={}", item.key(),
+                           value.is_string() ? value.get<std::string>() : value.dump());
+    }
+  }
+  return label;
+}
+
+/// A result of the study `placements`, with what its tables and summary derive from the metrics.
+struct PlacementResults {
+  struct Strategy {
+    std::string path;   ///< the JSON pointer of its metrics: "/metrics/strategies/0"
+    std::string label;  ///< the display name: "ring, 16 vnodes"
+  };
+  /// A membership or weight change.
+  struct Change {
+    std::string metric;  ///< the metric group: "add", "remove" or "reweight"
+    std::string action;  ///< the summary label: "Add 1 node"
+    std::string title;   ///< the table title: "10 to 11 nodes"
+  };
+
+  explicit PlacementResults(const Result& result);
+
+  /// The most loaded node's load after salting if all requests are reads, relative to the mean load
+  /// without salting. Loads are per unit of node weight. Above 1,000 nodes the metrics lack the
+  /// per-node shares, so this is a lower bound; see is_salted_read_load_exact().
+  double salted_read_load(const Strategy& strategy) const;
+  bool is_salted_read_load_exact() const {
+    return !metrics.json("/metrics/strategies/0/salted_load/hot_shares").empty();
+  }
+  bool has_salted_keys() const { return metrics["/metrics/salted_keys"] > 0; }
+
+  MetricValues metrics;
+  Json settings;                     ///< the section `lab` of the resolved config
+  std::vector<Strategy> strategies;  ///< the compared strategies; empty for other studies
+  std::vector<Change> changes;       ///< the cluster changes that the config requests
+};
+
+PlacementResults::PlacementResults(const Result& result) : metrics(result.metrics) {
+  if (metrics.json("/metrics/strategies/0/add").is_null()) return;
+  settings = Json::parse(result.config).at("lab");
+  const Json& all = metrics.json("/metrics/strategies");
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    strategies.push_back({fmt::format("/metrics/strategies/{}", i),
+                          placement_label(settings.at("strategies").at(i), all)});
+  }
+  const double before = metrics["/metrics/nodes"];
+  for (const std::string change : {"add", "remove"}) {
+    const double after = metrics[strategies[0].path + "/" + change + "/nodes"];
+    if (after == before) continue;
+    changes.push_back({change,
+                       (after > before ? "Add " : "Remove ") +
+                           format_counted_noun(std::abs(after - before), "node"),
+                       fmt::format("{:.0f} to {}", before, format_counted_noun(after, "node"))});
+  }
+  if (!settings.value("reweight", Json{}).empty()) {
+    changes.push_back({"reweight", "Reweight", "new weights"});
+  }
+}
+
+double PlacementResults::salted_read_load(const Strategy& strategy) const {
+  const std::string writes = strategy.path + "/salted_load";
+  // The mean read load is reads_per_read, and no node gets fewer reads than it would get writes.
+  if (!is_salted_read_load_exact()) {
+    return std::max(metrics["/metrics/reads_per_read"], metrics[writes + "/max_over_mean"]);
+  }
+  const auto shares = metrics.json(writes + "/shares").get<std::vector<double>>();
+  const auto salted_shares = metrics.json(writes + "/hot_shares").get<std::vector<double>>();
+  std::vector<double> weights;
+  for (const Json& group : settings.at("weights")) {
+    weights.insert(weights.end(), group.value("count", std::size_t{1}), group.value("weight", 1.0));
+  }
+  weights.resize(shares.size(), 1);
+  // A salt gets 1/salts of its key's writes but all of its reads. Other keys count once.
+  const double salts = settings.at("salt").get<double>();
+  double max_load = 0;
+  for (std::size_t n = 0; n < shares.size(); ++n) {
+    max_load = std::max(max_load, (shares[n] + (salts - 1) * salted_shares[n]) / weights[n]);
+  }
+  return max_load * std::accumulate(weights.begin(), weights.end(), 0.0);
+}
+
 using NumberFormat = std::string (*)(double);
 
 std::string format_as_multiple(double ratio) {
@@ -55,24 +151,23 @@ DataTable strategy_table(const PlacementResults& results, std::string title,
   return table;
 }
 
-DataTable imbalance_table(const PlacementResults& results, const char* title, const char* group) {
-  return strategy_table(results, title, group,
-                        {{"imbalance (max/mean)", "max_over_mean", &format_as_multiple},
-                         {"random hash", "chance", &format_as_multiple},
-                         {"lower bound", "best", &format_as_multiple}});
-}
-
-DataTable node_share_table(const PlacementResults& results, const char* title, const char* group) {
-  return strategy_table(results, title, group,
-                        {{"min", "min", &format_percent},
-                         {"max", "max", &format_percent},
-                         {"cv", "cv", &readable_ratio}});
+/// The imbalance of keys, load or writes, and with --verbose the range of the nodes' shares.
+void add_balance_tables(Document& doc, const PlacementResults& results, const std::string& title,
+                        const char* group, Verbosity level = Verbosity::normal) {
+  const std::vector<StrategyColumn> imbalance{
+      {"imbalance (max/mean)", "max_over_mean", &format_as_multiple},
+      {"random hash", "chance", &format_as_multiple},
+      {"lower bound", "best", &format_as_multiple}};
+  const std::vector<StrategyColumn> shares{{"min", "min", &format_percent},
+                                           {"max", "max", &format_percent},
+                                           {"cv", "cv", &readable_ratio}};
+  add_study_table(doc, strategy_table(results, title, group, imbalance), level);
+  add_study_table(doc, strategy_table(results, title + " per node", group, shares),
+                  Verbosity::verbose);
 }
 
 void add_salting_tables(Document& doc, const PlacementResults& results) {
-  add_study_table(doc, imbalance_table(results, "salted writes", "/salted_load/"));
-  add_study_table(doc, node_share_table(results, "salted writes per node", "/salted_load/"),
-                  Verbosity::verbose);
+  add_balance_tables(doc, results, "salted writes", "/salted_load/");
   DataTable reads{{{"salted reads"}, {"max load/unsalted mean", Align::right}}};
   for (const auto& s : results.strategies) {
     reads.rows.push_back({s.label, (results.is_salted_read_load_exact() ? "" : "at least ") +
@@ -204,23 +299,17 @@ Document metric_lists_document(const Result& result) {
   return doc;
 }
 
-/// Pairs of a value and a strategy's label, in ascending order.
-using StrategyValues = std::vector<std::pair<double, std::string>>;
-
+/// A value of each strategy, in ascending order: "9.09% (jump), 90.9% (modulo)". More than three
+/// strategies give a range, and there are no labels if all values read the same.
 template <class ValueOf>
-StrategyValues values_by_strategy(const PlacementResults& results, const ValueOf& value_of) {
-  StrategyValues values;
-  for (const auto& s : results.strategies) values.emplace_back(value_of(s), s.label);
-  std::ranges::stable_sort(values, {}, &StrategyValues::value_type::first);
-  return values;
-}
-
-/// "9.09% (jump), 90.9% (modulo)"; a range for more than three strategies, and no labels if all
-/// values read the same.
-std::string strategy_values_text(const StrategyValues& values, NumberFormat format) {
-  if (format(values.front().first) == format(values.back().first)) return format(values[0].first);
+std::string strategy_values_text(const PlacementResults& results, NumberFormat format,
+                                 const ValueOf& value_of) {
+  std::vector<PlacementResults::Strategy> sorted = results.strategies;
+  std::ranges::stable_sort(sorted, {}, value_of);
+  std::string lowest = format(value_of(sorted.front()));
+  if (lowest == format(value_of(sorted.back()))) return lowest;
   std::vector<std::string> items;
-  for (const auto& [value, label] : values) items.push_back(format(value) + " (" + label + ")");
+  for (const auto& s : sorted) items.push_back(format(value_of(s)) + " (" + s.label + ")");
   return items.size() > 3 ? items.front() + " to " + items.back()
                           : fmt::format("{}", fmt::join(items, ", "));
 }
@@ -258,21 +347,21 @@ Document placement_study_header(const ConfigFile& config, const Result& result) 
   };
   const double key_count = p.metrics["/metrics/keys"];
   const std::string keys = readable_count(key_count) + (key_count == 1 ? " key" : " keys");
-  if (const std::string file = p.settings->value("key_file", ""); !file.empty()) {
+  if (const std::string file = p.settings.value("key_file", ""); !file.empty()) {
     studied.push_back(keys + " from " + (file == "-" ? "standard input" : file));
   } else {
     add("keys", keys);
-    add("zipf", fmt::format("Zipf {}", p.settings->value("zipf", 0.0)));
+    add("zipf", fmt::format("Zipf {}", p.settings.value("zipf", 0.0)));
   }
   add("nodes", format_counted_noun(p.metrics["/metrics/nodes"], "node"));
-  add("replicas", fmt::format("RF {}", p.settings->value("replicas", 1)));
+  add("replicas", fmt::format("RF {}", p.settings.value("replicas", 1)));
   if (p.has_salted_keys()) {
     studied.push_back(format_counted_noun(p.metrics["/metrics/salted_keys"], "key") + " with " +
-                      format_counted_noun(p.settings->value("salt", 1.0), "salt"));
+                      format_counted_noun(p.settings.value("salt", 1.0), "salt"));
     assume("salted_keys", "salts for keys above a fifth of a node's mean load");
   }
   for (std::size_t i = 0; i < p.strategies.size(); ++i) {
-    const Json& settings = p.settings->at("strategies").at(i);
+    const Json& settings = p.settings.at("strategies").at(i);
     const std::string changed = p.metrics.text(p.strategies[i].path + "/settings");
     if (!settings.contains("virtual_nodes") || changed.find("virtual_nodes=") != changed.npos ||
         settings.value("tokens", "") == "equal_partitions") {
@@ -281,7 +370,7 @@ Document placement_study_header(const ConfigFile& config, const Result& result) 
     assumed.push_back(fmt::format("{} vnodes for {}", settings.value("virtual_nodes", 0),
                                   settings.value("strategy", "")));
   }
-  if (p.settings->value("remove", 0) > 0 && given.find("remove_nodes") == nullptr) {
+  if (p.settings.value("remove", 0) > 0 && given.find("remove_nodes") == nullptr) {
     assume("remove_order", "the last nodes leave");
   }
   if (assumed.empty()) assumed.emplace_back("no defaults that decide the result");
@@ -301,10 +390,8 @@ Document study_document(const Result& result) {
     if (change.metric != "reweight")
       add_key_ownership_table(doc, p, "each key, " + change.title, change.metric);
   }
-  add_study_table(doc, imbalance_table(p, "keys", "/keys/"), Verbosity::verbose);
-  add_study_table(doc, node_share_table(p, "keys per node", "/keys/"), Verbosity::verbose);
-  add_study_table(doc, imbalance_table(p, "load", "/load/"));
-  add_study_table(doc, node_share_table(p, "load per node", "/load/"), Verbosity::verbose);
+  add_balance_tables(doc, p, "keys", "/keys/", Verbosity::verbose);
+  add_balance_tables(doc, p, "load", "/load/");
   if (p.has_salted_keys()) add_salting_tables(doc, p);
   for (const auto& change : p.changes) add_data_movement_tables(doc, p, change);
   add_study_table(doc, lookup_cost_table(p, result), Verbosity::verbose);
@@ -320,11 +407,11 @@ Document study_summary(const Result& result) {
   const auto line = [&](const std::string& label, const std::string& text) {
     doc.value(label, text, Verbosity::quiet);
   };
-  const auto values = [&](const std::string& metric) {
-    return values_by_strategy(p, [&](const auto& s) { return p.metrics[s.path + metric]; });
+  const auto value_at_path = [&p](const std::string& metric) {
+    return [&p, metric](const auto& strategy) { return p.metrics[strategy.path + metric]; };
   };
   const auto imbalances = [&](const std::string& group) {
-    return strategy_values_text(values(group + "/max_over_mean"), &format_as_multiple);
+    return strategy_values_text(p, &format_as_multiple, value_at_path(group + "/max_over_mean"));
   };
   // Baselines and ideals are the same for all strategies.
   const auto shared = [&](const std::string& metric) {
@@ -333,21 +420,23 @@ Document study_summary(const Result& result) {
   line("Imbalance", fmt::format("{}; random hash {}, lower bound {}", imbalances("/load"),
                                 format_as_multiple(shared("/load/chance")),
                                 format_as_multiple(shared("/load/best"))));
-  line("Cause", describe_imbalance_cause(values("/load/max_over_mean").back().first,
+  const auto imbalance = value_at_path("/load/max_over_mean");
+  line("Cause", describe_imbalance_cause(imbalance(std::ranges::max(p.strategies, {}, imbalance)),
                                          shared("/load/best"), shared("/load/chance")));
   if (p.has_salted_keys()) {
-    const auto reads = values_by_strategy(p, [&](const auto& s) { return p.salted_read_load(s); });
+    const auto read_load = [&](const auto& strategy) { return p.salted_read_load(strategy); };
     line("Salted writes", "imbalance " + imbalances("/salted_load"));
     line("Salted reads", fmt::format("read amplification {}; max load over the unsalted mean {}{}",
                                      format_as_multiple(p.metrics["/metrics/reads_per_read"]),
                                      p.is_salted_read_load_exact() ? "" : "at least ",
-                                     strategy_values_text(reads, &format_as_multiple)));
+                                     strategy_values_text(p, &format_as_multiple, read_load)));
   }
   for (const auto& change : p.changes) {
     const std::string group = "/" + change.metric;
     line(change.action,
          fmt::format("data moved {}; ideal {}",
-                     strategy_values_text(values(group + "/keys_moved_fraction"), &format_percent),
+                     strategy_values_text(p, &format_percent,
+                                          value_at_path(group + "/keys_moved_fraction")),
                      format_percent(shared(group + "/least_fraction"))));
     line("After " + change.metric, "imbalance " + imbalances(group));
   }

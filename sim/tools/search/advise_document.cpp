@@ -12,7 +12,7 @@
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/runs/setup_document.h"
+#include "sim/tools/runs/run_document.h"
 #include "sim/tools/search/candidate_changes.h"
 #include "sim/tools/stats/slo.h"
 

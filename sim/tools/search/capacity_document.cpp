@@ -8,7 +8,7 @@
 
 #include "sim/config/readable.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/runs/setup_document.h"
+#include "sim/tools/runs/run_document.h"
 #include "sim/tools/stats/ranking_summary.h"
 #include "sim/tools/stats/slo.h"
 

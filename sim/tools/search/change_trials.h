@@ -9,7 +9,6 @@
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/search/advise.h"
 #include "sim/tools/search/candidate_changes.h"
-#include "sim/tools/search/short_run.h"
 
 namespace shardsim {
 
