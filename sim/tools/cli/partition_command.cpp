@@ -11,8 +11,8 @@
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/output/progress.h"
 #include "sim/tools/plugins/plugin_names.h"
+#include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/runner.h"
-#include "sim/tools/runs/study_document.h"
 
 namespace shardsim {
 

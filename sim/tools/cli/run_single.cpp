@@ -7,10 +7,9 @@
 #include "sim/tools/diagnosis/trace_file.h"
 #include "sim/tools/output/live_load.h"
 #include "sim/tools/output/progress.h"
-#include "sim/tools/runs/rerun_comparison.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/runner.h"
-#include "sim/tools/runs/setup_document.h"
+#include "sim/tools/runs/stored_results.h"
 
 namespace shardsim {
 

@@ -11,7 +11,6 @@
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/search/candidate_changes.h"
 #include "sim/tools/search/likely_changes.h"
-#include "sim/tools/search/short_run.h"
 
 namespace shardsim {
 

@@ -13,8 +13,8 @@
 #include "sim/tools/diagnosis/trace_file.h"
 #include "sim/tools/output/charts.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/runner.h"
-#include "sim/tools/runs/setup_document.h"
 
 namespace shardsim {
 

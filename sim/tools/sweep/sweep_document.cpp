@@ -8,7 +8,6 @@
 #include "sim/tools/config/shown_metric.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/run_document.h"
-#include "sim/tools/runs/setup_document.h"
 #include "sim/tools/sweep/sweep_files.h"
 
 namespace shardsim {
