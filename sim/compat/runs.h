@@ -6,7 +6,7 @@
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/runs/stored_results.h"
-#include "sim/tools/search/max_throughput.h"
+#include "sim/tools/search/load_probe.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/sweep/shared_sweep.h"
 #include "sim/tools/sweep/sweep_document.h"

@@ -17,7 +17,6 @@
 
 #include "sim/engine/error.h"
 #include "sim/scenario/run.h"
-#include "sim/tools/search/capacity_document.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

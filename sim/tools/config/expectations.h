@@ -26,16 +26,16 @@ struct Published {
 /// easily.
 struct Expectation {
   std::string metric;  ///< the JSON pointer of the metric in a result: "/metrics/…"
-  Selection of;        ///< selects the points at which the bound must hold
-  Selection than;      ///< selects the points with which those are compared, for a ratio
-  std::optional<double> at_most;
-  std::optional<double> at_least;
-  std::optional<double> at_most_times;  ///< an upper bound for the ratio to the point of `than`
-  std::optional<double> at_least_times;
-  std::optional<double> equals;
+  Selection of{};      ///< selects the points at which the bound must hold
+  Selection than{};    ///< selects the points with which those are compared, for a ratio
+  std::optional<double> at_most{};
+  std::optional<double> at_least{};
+  std::optional<double> at_most_times{};  ///< an upper bound for the ratio to the point of `than`
+  std::optional<double> at_least_times{};
+  std::optional<double> equals{};
   /// The published value in the metric's unit, or a ratio if the bound is one.
-  std::optional<Published> published;
-  std::string where;  ///< the entry's location for messages: "file:line: /expect/0"
+  std::optional<Published> published{};
+  std::string where{};  ///< the entry's location for messages: "file:line: /expect/0"
   /// The assumed unit of a bare bound on a time: "20 was taken as 20 µs".
   std::string assumed{};
 };

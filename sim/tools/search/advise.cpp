@@ -22,33 +22,32 @@ class Advisor {
   AdviceEnd search() {
     constexpr double kSafeUsage = 0.7;  // below this SLO usage, other seeds also pass
     constexpr std::size_t kMaxRounds = 4;
-    trials_.run_untried_sets({{}});
-    if (is_stop_requested()) return AdviceEnd::stopped;
-    if (const double usage = trials_.mean_or_median_slo_usage({}); usage <= 1) {
+    trials_.run_untried_sets(std::vector<ChangeSet>(1));  // the unchanged config
+
+    if (trials_.runner.stopped()) return AdviceEnd::stopped;
+    if (const double usage = trials_.typical_slo_usage({}); usage <= 1) {
       const bool one_run_suffices =
           !has_slo_ && usage < kSafeUsage && changes_.sweep_change_count() == 0;
       if (!one_run_suffices) trials_.run_with_more_seeds({{}}, seeds_);
-      met_unchanged_ = trials_.mean_or_median_slo_usage({}) <= 1;
+      met_unchanged_ = trials_.typical_slo_usage({}) <= 1;
     }
     std::vector<ChangeSet> singles;
     for (std::size_t i = 0; i < changes_.all().size(); ++i) singles.push_back({i});
-    trials_.run_untried_sets(
-        {singles.begin(),
-         singles.begin() + static_cast<std::ptrdiff_t>(changes_.sweep_change_count())});
+    trials_.run_untried_sets(std::span{singles}.first(changes_.sweep_change_count()));
     // A trial may meet the objective in its first run and miss it under other seeds. The search
     // then continues with another round.
     for (std::size_t round = 1; round <= kMaxRounds; ++round) {
       try_changes_until_slo_met(singles);
       const bool met = is_slo_met_without_more_nodes();
       compare_finalists(!met);
-      if (!met || trials_.mean_or_median_slo_usage(best_) <= 1) break;
-      if (trials_.budget_spent || is_stop_requested() || round == kMaxRounds) {
+      if (!met || trials_.typical_slo_usage(best_) <= 1) break;
+      if (trials_.budget_spent || trials_.runner.stopped() || round == kMaxRounds) {
         compare_finalists(true);
         break;
       }
     }
-    if (is_stop_requested()) return AdviceEnd::stopped;
-    if (trials_.mean_or_median_slo_usage(best_) <= 1) return AdviceEnd::holds;
+    if (trials_.runner.stopped()) return AdviceEnd::stopped;
+    if (trials_.typical_slo_usage(best_) <= 1) return AdviceEnd::holds;
     return trials_.budget_spent ? AdviceEnd::budget : AdviceEnd::nothing;
   }
 
@@ -84,10 +83,9 @@ class Advisor {
   static constexpr std::size_t kSinglesPerBatch = 8;
   static constexpr std::size_t kCombinationsPerBatch = 4;
 
-  bool is_stop_requested() const { return trials_.runner.stopped(); }
   bool is_slo_met_without_more_nodes() const { return min_log_slo_usage(false) <= 0; }
   bool should_continue_search() const {
-    return !is_slo_met_without_more_nodes() && !trials_.budget_spent && !is_stop_requested();
+    return !is_slo_met_without_more_nodes() && !trials_.budget_spent && !trials_.runner.stopped();
   }
   bool adds_nodes(const ChangeSet& set) const {
     return std::ranges::any_of(set, [this](std::size_t i) { return changes_.adds_nodes(i); });
@@ -102,7 +100,7 @@ class Advisor {
     double min = HUGE_VAL;
     for (const auto& [set, runs] : trials_.runs) {
       if (set.empty() ? !met_unchanged_ : adds_nodes(set) != with_more_nodes) continue;
-      min = std::min(min, log_slo_usage(trials_.mean_or_median_slo_usage(set)));
+      min = std::min(min, log_slo_usage(trials_.typical_slo_usage(set)));
     }
     return min;
   }
@@ -113,7 +111,7 @@ class Advisor {
     std::vector<ChangeSet> batch;
     for (const ChangeSet& set : single_changes) {
       if (!should_continue_search()) return;
-      if (!trials_.was_tried(set)) batch.push_back(set);
+      if (!trials_.tried.contains(set)) batch.push_back(set);
       if (batch.size() < kSinglesPerBatch && set != single_changes.back()) continue;
       trials_.run_untried_sets(batch);
       batch.clear();
@@ -145,7 +143,8 @@ class Advisor {
         ChangeSet next = set;
         next.insert(std::ranges::upper_bound(next, i), i);
         // A change without any effect alone does not help others either.
-        if (effect == 0 || trials_.was_tried(next) || (with <= 0 && adds_nodes(next))) continue;
+        if (effect == 0 || trials_.tried.contains(next) || (with <= 0 && adds_nodes(next)))
+          continue;
         predictions.emplace(first_run_log_slo_usage(set) + effect, std::move(next));
       }
     }
@@ -213,21 +212,18 @@ bool dominates(const RemedyTrial& a, const RemedyTrial& b) {
 /// The objective where no SLO is given. `first` is the run of the unchanged config.
 std::vector<Expectation> default_objective(AdviceGoal goal, const MetricValues& first) {
   constexpr double kSafeUtilization = 0.7;
-  std::vector<Expectation> all(2);
-  all[0].metric = kFailedShare;
-  all[0].at_most = kUsualFailures;
+  std::vector<Expectation> all{{.metric = kFailedShare, .at_most = kUsualFailures}};
   if (goal == AdviceGoal::utilization) {
-    all[1].metric = kMaxUtilization;
-    all[1].at_most = kSafeUtilization;
+    all.push_back({.metric = kMaxUtilization, .at_most = kSafeUtilization});
     for (const char* limit : {kMaxConsumerUtilization, kMaxCoreUtilization, kMaxLockUtilization}) {
-      if (first[limit] > 0) all.emplace_back(Expectation{all[1]}).metric = limit;
+      if (first[limit] > 0) all.push_back({.metric = limit, .at_most = kSafeUtilization});
     }
   } else if (goal == AdviceGoal::throughput) {
-    all[1].metric = kGoodput;
-    all[1].at_least = first.value_or(kGoodput, 0) * busiest_part(first).busy / kSafeUtilization;
+    const double needed = first.value_or(kGoodput, 0) * busiest_part(first).busy;
+    all.push_back({.metric = kGoodput, .at_least = needed / kSafeUtilization});
   } else {
-    all[1].metric = kMaxThroughput;
-    all[1].at_least = first.value_or(kOfferedRate, 0) / kSafeUtilization;
+    all.push_back(
+        {.metric = kMaxThroughput, .at_least = first.value_or(kOfferedRate, 0) / kSafeUtilization});
   }
   return all;
 }
@@ -266,10 +262,8 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
     return record;
   };
   const RunRecord* first = runner.run({{.id = "", .replication = 0, .run = run_first}}).front();
-  if (first == nullptr) {
-    advice.end = AdviceEnd::stopped;
-    return advice;
-  }
+  advice.end = AdviceEnd::stopped;
+  if (first == nullptr) return advice;
   if (!first->error.empty()) throw_error(*first);
   advice.first_run = first->metrics;
   advice.offered_per_s = first->metrics.value_or(kOfferedRate, 0);

@@ -1,12 +1,14 @@
 #pragma once
 
 #include <cstdint>
+#include <filesystem>
 #include <functional>
 #include <string>
 #include <vector>
 
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/diagnosis/bottleneck.h"
+#include "sim/tools/output/document.h"
 #include "sim/tools/runs/metric_values.h"
 #include "sim/tools/stats/statistics.h"
 
@@ -99,5 +101,31 @@ struct Advice {
 /// dropped after each seed until three are left, and later two. Each change must improve the result
 /// by 2%. More nodes are recommended only if nothing else meets the objective.
 Advice advise_on(const ConfigFile& config, const AdviseOptions& options);
+
+/// What `advise` prints while it searches, from the arguments of AdviseOptions::tried: the setup,
+/// the goal and the bottleneck, then each trial that is the best so far.
+class AdviceLog {
+ public:
+  explicit AdviceLog(const ConfigFile& config) : config_(config) {}
+  Document add(const Advice& so_far, const RemedyTrial& trial, bool best);
+
+ private:
+  const ConfigFile& config_;
+  std::size_t no_better_{};  ///< number of trials since the last improvement
+};
+
+/// What `advise` prints at the end: the best trials, how to continue an unfinished search, and the
+/// recommendation. `arguments` are the shell words of the config and of the options that affect the
+/// search. `file` is the written config; it may be empty.
+Document advice_document(const ConfigFile& config, const Advice& advice,
+                         const std::string& arguments, const std::string& file);
+
+/// The advice as JSON text, for `advise --json`.
+std::string advice_json(const ConfigFile& config, const Advice& advice, const std::string& file);
+
+/// The text of the config with the recommended changes and the SLO, to be written to `file`.
+std::string format_recommended_config(const ConfigFile& config, const Advice& advice,
+                                      const std::filesystem::path& file,
+                                      const std::vector<std::string>& slo);
 
 }  // namespace shardsim

@@ -1,5 +1,3 @@
-#include "sim/tools/search/advise_document.h"
-
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -13,6 +11,7 @@
 #include "sim/config/readable.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/run_document.h"
+#include "sim/tools/search/advise.h"
 #include "sim/tools/search/candidate_changes.h"
 #include "sim/tools/stats/slo.h"
 
@@ -31,11 +30,6 @@ constexpr std::array<std::pair<const char*, double RemedyCost::*>, 3> kRelativeC
 
 std::string trial_name(const RemedyTrial& trial) {
   return trial.remedies.empty() ? "unchanged" : fmt::format("{}", fmt::join(trial.remedies, " + "));
-}
-
-std::string csv_trial_name(RemedyTrial trial) {
-  for (std::string& name : trial.remedies) name = csv_change_name(name);
-  return trial.remedies.empty() ? "as it is" : trial_name(trial);
 }
 
 /// Formats one SLO metric of a trial: "get p99 12.1 ± 0.3ms".
@@ -101,7 +95,10 @@ DataTable trials_table(const Advice& advice, const TrialList& trials, bool csv) 
   };
   const auto usage = [](auto& t) { return NumberCell{"", t.used, t.letters, false}; };
   if (csv) {
-    add({"remedies"}, csv_trial_name);
+    add({"remedies"}, [](RemedyTrial t) {
+      for (std::string& name : t.remedies) name = csv_change_name(name);
+      return t.remedies.empty() ? "as it is" : trial_name(t);
+    });
     add({"of the limit"}, usage);
     add({"breaks first"}, [&](auto& t) {
       const std::string& metric = advice.objective[t.nearest].metric;

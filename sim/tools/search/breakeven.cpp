@@ -18,12 +18,8 @@ namespace {
 constexpr std::size_t kGridValues = 5;  ///< number of setting values at which all designs run
 constexpr std::size_t kMaxBisections = 5;
 
-/// How much worse one design is than another, relative to the larger mean: from -1 to 1.
-struct RelativeGap {
-  double value{};
-  double within{};
-  bool is_significant() const { return std::abs(value) > within; }
-};
+/// Whether a difference lies outside its confidence interval.
+bool is_significant(const Estimate& gap) { return std::abs(gap.value) > gap.within; }
 
 class CrossoverSearch {
  public:
@@ -48,9 +44,6 @@ class CrossoverSearch {
     all.erase(std::unique(all.begin(), all.end()), all.end());
     return all;
   }
-  double bisection_midpoint(double a, double b) const {
-    return round_setting_value(a > 0 && b / a > 2 ? std::sqrt(a * b) : (a + b) / 2);
-  }
 
   /// Runs these sweep points at one value of the setting, and returns the metric of each.
   std::vector<Series> measure_designs_at(double value, const std::vector<std::size_t>& points) {
@@ -58,12 +51,10 @@ class CrossoverSearch {
     std::vector<RunRequest> wanted;
     for (const std::size_t p : points) {
       for (std::uint32_t seed = 0; seed < options_.seeds; ++seed) {
-        wanted.push_back(
-            {.id = fmt::format("{} {}", value, p),
-             .replication = seed,
-             .run = [&config, this, run = p * options_.seeds + seed](const RunOptions& options) {
-               return simulate(config.scenario(run), options, {options_.metric});
-             }});
+        const auto run = [&, index = p * options_.seeds + seed](const RunOptions& options) {
+          return simulate(config.scenario(index), options, {options_.metric});
+        };
+        wanted.push_back({fmt::format("{} {}", value, p), seed, run});
       }
     }
     const std::vector<const RunRecord*> found = runner_.run(wanted);
@@ -77,40 +68,37 @@ class CrossoverSearch {
   }
   void plan_runs(double runs) { runner_.plan_runs(runs); }
 
-  /// Locates the crossover of two points. `design_better_below` must be better at the lowest value
-  /// in `gaps`, and `design_better_above` at the highest.
-  void bisect_crossover(Crossover& crossover, std::size_t design_better_below,
-                        std::size_t design_better_above, std::map<double, RelativeGap> gaps) {
+  /// Locates the crossover of two points. `before` must be better at the lowest value in `gaps`,
+  /// and `after` at the highest.
+  void bisect_crossover(Crossover& crossover, std::size_t before, std::size_t after,
+                        std::map<double, Estimate> gaps) {
     double low = gaps.begin()->first;
     double high = gaps.rbegin()->first;
     for (std::size_t i = 0; i < kMaxBisections; ++i) {
-      const double value = bisection_midpoint(low, high);
+      const double value =
+          round_setting_value(low > 0 && high / low > 2 ? std::sqrt(low * high) : (low + high) / 2);
       if (value <= low || value >= high) break;
-      const std::vector<Series> found =
-          measure_designs_at(value, {design_better_below, design_better_above});
-      const RelativeGap gap =
-          relative_metric_gap(found[design_better_below], found[design_better_above]);
-      gaps[value] = gap;
-      if (!gap.is_significant()) break;  // closer values would only measure noise
+      const std::vector<Series> found = measure_designs_at(value, {before, after});
+      const Estimate gap = gaps[value] = relative_metric_gap(found[before], found[after]);
+      if (!is_significant(gap)) break;  // closer values would only measure noise
       (gap.value < 0 ? low : high) = value;
     }
-    crossover.low =
-        last_value_before_crossing(interpolate_zero_crossing(gaps, +1), gaps.begin()->first);
-    crossover.at =
-        last_value_before_crossing(interpolate_zero_crossing(gaps, 0), gaps.begin()->first);
-    crossover.high =
-        last_value_before_crossing(interpolate_zero_crossing(gaps, -1), gaps.begin()->first);
+    const auto crossing = [&](double half_widths) {
+      const double at = interpolate_zero_crossing(gaps, half_widths);
+      return integer_ ? std::max(std::ceil(at) - 1, gaps.begin()->first) : at;
+    };
+    crossover.low = crossing(+1);
+    crossover.at = crossing(0);
+    crossover.high = crossing(-1);
   }
 
-  /// The relative difference by which design `a` is worse than `b`; negative if it is better.
-  RelativeGap relative_metric_gap(const Series& a, const Series& b) const {
+  /// How much worse design `a` is than `b`, relative to the larger mean: from -1 to 1.
+  Estimate relative_metric_gap(const Series& a, const Series& b) const {
     const double sign = more_is_better(options_.metric) ? -1 : 1;
     const double mean_a = mean_of(a, kDefaultAlpha).value;
     const double mean_b = mean_of(b, kDefaultAlpha).value;
-    if (std::isinf(mean_a) || std::isinf(mean_b)) {
-      if (std::isinf(mean_a) && std::isinf(mean_b)) return {0, 1};
-      return {std::isinf(mean_a) ? sign : -sign, 0};
-    }
+    if (std::isinf(mean_a) && std::isinf(mean_b)) return {0, 1};
+    if (std::isinf(mean_a) || std::isinf(mean_b)) return {std::isinf(mean_a) ? sign : -sign, 0};
     const double larger = std::max(std::abs(mean_a), std::abs(mean_b));
     if (!(larger > 0)) return {0, 0};
     const Estimate difference = difference_of(a, b, kDefaultAlpha);
@@ -118,10 +106,6 @@ class CrossoverSearch {
   }
 
  private:
-  /// For an integer setting, the largest integer below the crossing, but at least `first`.
-  double last_value_before_crossing(double crossing, double first) const {
-    return integer_ ? std::max(std::ceil(crossing) - 1, first) : crossing;
-  }
   double round_setting_value(double value) const { return integer_ ? std::round(value) : value; }
   /// Whether the config is invalid with a fraction and valid with the integer next to it.
   bool is_integer_setting() const {
@@ -136,9 +120,9 @@ class CrossoverSearch {
     }
   }
   /// Interpolates the value at which the gap plus `intervals` half-widths becomes positive.
-  static double interpolate_zero_crossing(const std::map<double, RelativeGap>& gaps,
+  static double interpolate_zero_crossing(const std::map<double, Estimate>& gaps,
                                           double intervals) {
-    const auto of = [&](const RelativeGap& g) { return g.value + intervals * g.within; };
+    const auto of = [&](const Estimate& g) { return g.value + intervals * g.within; };
     auto last = gaps.begin();
     if (of(last->second) >= 0) return last->first;
     for (auto next = std::next(last); next != gaps.end(); last = next++) {
@@ -158,9 +142,8 @@ class CrossoverSearch {
 }  // namespace
 
 std::string format_set_option(const BreakevenOptions& options, double value) {
-  const Duration time{options.time ? std::llround(value * 1e9) : 0};
-  return options.time ? fmt::format("{}={}", options.setting, text_of(time))
-                      : fmt::format("{}={}", options.setting, value);
+  if (!options.time) return fmt::format("{}={}", options.setting, value);
+  return options.setting + "=" + text_of(Duration{std::llround(value * 1e9)});
 }
 
 std::vector<double> setting_grid_values(const LoadWith& load, const BreakevenOptions& options) {
@@ -176,20 +159,16 @@ Breakeven find_crossovers(const LoadWith& load, const BreakevenOptions& options)
   for (const Problem& p : first.without_effect) {
     if (p.setting == options.setting) throw UsageError(p);
   }
-  if (first.replications > 1) {
-    throw UsageError(
-        fmt::format("{}: /replications: breakeven takes --seeds instead; remove it", first.file));
-  }
+  if (first.replications > 1)
+    throw UsageError(first.file + ": /replications: breakeven takes --seeds instead; remove it");
   std::vector<std::size_t> designs;
   for (const Point& p : first.points) {
     designs.push_back(all.points.size());
     all.points.push_back(p.values);
     std::erase_if(all.points.back(), [&](const auto& v) { return v.first == options.setting; });
   }
-  if (designs.size() < 2) {
-    throw UsageError(
-        fmt::format("{}: there is only one design; add a /sweep to compare several", first.file));
-  }
+  if (designs.size() < 2)
+    throw UsageError(first.file + ": there is only one design; add a /sweep to compare several");
   search.plan_runs(static_cast<double>(options.seeds) *
                    static_cast<double>(designs.size() * all.values.size() + 2 * kMaxBisections));
 
@@ -204,35 +183,23 @@ Breakeven find_crossovers(const LoadWith& load, const BreakevenOptions& options)
     }
   }
 
-  const auto better = [&](std::size_t at, std::size_t a, std::size_t b) {
-    const RelativeGap gap = search.relative_metric_gap(series[at][a], series[at][b]);
-    return gap.is_significant() && gap.value < 0;
+  const auto gap = [&](std::size_t at, std::size_t a, std::size_t b) {
+    return search.relative_metric_gap(series[at][a], series[at][b]);
   };
-  const auto better_before = [&](std::size_t at, std::size_t a, std::size_t b) {
-    for (std::size_t i = 0; i < at; ++i) {
-      if (better(i, a, b)) return true;
-    }
-    return false;
-  };
-  const auto best_at = [&](std::size_t at) {
-    std::size_t best = 0;
-    for (std::size_t p = 1; p < designs.size(); ++p) {
-      if (search.relative_metric_gap(series[at][p], series[at][best]).value < 0) best = p;
-    }
-    return best;
-  };
-  std::size_t leader = best_at(0);
+  const auto is_better = [](const Estimate& g) { return is_significant(g) && g.value < 0; };
+  std::size_t leader = 0;
   std::size_t since = 0;  // last grid index at which the leading design is best
-  for (std::size_t i = 1; i < all.values.size(); ++i) {
-    const std::size_t best = best_at(i);
-    if (best != leader && !better(i, best, leader)) continue;
+  for (std::size_t i = 0; i < all.values.size(); ++i) {
+    std::size_t best = 0;
+    for (std::size_t p = 1; p < designs.size(); ++p) best = gap(i, p, best).value < 0 ? p : best;
+    if (i > 0 && best != leader && !is_better(gap(i, best, leader))) continue;
     // If the initially best design was never significantly better, its lead was noise, not a
     // crossover.
-    if (best != leader && (!all.turns.empty() || better_before(i, leader, best))) {
-      std::map<double, RelativeGap> gaps;
-      for (std::size_t j = since; j <= i; ++j) {
-        gaps[all.values[j]] = search.relative_metric_gap(series[j][leader], series[j][best]);
-      }
+    bool had_lead = !all.turns.empty();
+    for (std::size_t j = 0; j < i; ++j) had_lead = had_lead || is_better(gap(j, leader, best));
+    if (best != leader && had_lead) {
+      std::map<double, Estimate> gaps;
+      for (std::size_t j = since; j <= i; ++j) gaps[all.values[j]] = gap(j, leader, best);
       Crossover turn{.before = all.points[leader], .after = all.points[best]};
       search.bisect_crossover(turn, leader, best, std::move(gaps));
       all.turns.push_back(std::move(turn));

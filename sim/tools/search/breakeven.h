@@ -2,11 +2,13 @@
 
 #include <cstdint>
 #include <functional>
+#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/output/document.h"
 #include "sim/tools/stats/statistics.h"
 
 namespace shardsim {
@@ -75,5 +77,14 @@ inline constexpr auto& breakeven_of = find_crossovers;
 inline constexpr auto& values_along = setting_grid_values;
 inline constexpr auto& setting_option = format_set_option;
 using Turn = Crossover;
+
+/// The output of `breakeven`: the metric at each value, or with two settings the best design.
+Document breakeven_document(const ConfigFile& config, const BreakevenMap& map);
+
+/// What `breakeven --json` prints.
+nlohmann::ordered_json breakeven_json(const BreakevenMap& map);
+
+/// The input of format_search_report_file(), with each design and value as a point of a sweep.
+nlohmann::ordered_json breakeven_report(const ConfigFile& config, const BreakevenMap& map);
 
 }  // namespace shardsim

@@ -1,5 +1,3 @@
-#include "sim/tools/search/breakeven_document.h"
-
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -11,6 +9,7 @@
 #include "sim/config/readable.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/run_document.h"
+#include "sim/tools/search/breakeven.h"
 
 namespace shardsim {
 

@@ -36,18 +36,12 @@ std::vector<CandidateChange> changes_from_sweep(const ConfigFile& config) {
   std::vector<CandidateChange> all;
   const Selection& first = config.points.front().values;
   for (std::size_t i = 0; i < config.points.size(); i += config.replications) {
-    Selection changed;
-    for (const auto& [pointer, value] : config.points[i].values) {
-      const std::string* before = selected_value(first, pointer);
-      if (!is_design_setting(pointer) || (before != nullptr && same_value(*before, value)))
-        continue;
-      changed.emplace_back(pointer, value);
-    }
-    if (changed.empty() ||
-        std::ranges::find(all, changed, &CandidateChange::settings) != all.end()) {
-      continue;
-    }
-    all.push_back({full_selection_text(changed), changed});
+    Selection changed = config.points[i].values;
+    std::erase_if(changed, [&](const auto& v) {
+      return !is_design_setting(v.first) || selects_point({v}, first);
+    });
+    const bool is_new = std::ranges::count(all, changed, &CandidateChange::settings) == 0;
+    if (is_new && !changed.empty()) all.push_back({full_selection_text(changed), changed});
   }
   // In a large sweep, the points that differ in several settings are left to the combinations.
   if (all.size() > kMaxSweptChanges) {
@@ -57,26 +51,20 @@ std::vector<CandidateChange> changes_from_sweep(const ConfigFile& config) {
   return all;
 }
 
-/// One candidate change for each partition key that the system supports.
-std::vector<CandidateChange> partition_key_changes(const Scenario& scenario) {
+/// Each partition key that the system supports, then a higher and a lower value of each partition
+/// count in the resolved config.
+std::vector<CandidateChange> partitioning_changes(const Scenario& scenario,
+                                                  const JsonValue& resolved) {
   std::vector<CandidateChange> all;
-  const std::string setting = fmt::format("/{}/partition_by", scenario.system().name);
+  const std::string system = fmt::format("/{}", scenario.system().name);
   for (const FieldRow& row : list_all_settings(Scenario::all_settings(scenario.registries()))) {
-    if (row.pointer != setting) continue;
-    for (const auto& [word, meaning] : row.options) {
-      all.push_back({"partition_by " + word, {{setting, "\"" + word + "\""}}});
-    }
+    if (row.pointer != system + "/partition_by") continue;
+    for (const auto& [word, meaning] : row.options)
+      all.push_back({"partition_by " + word, {{row.pointer, "\"" + word + "\""}}});
   }
-  return all;
-}
-
-/// Candidate changes that raise and lower each partition count in the config.
-std::vector<CandidateChange> partition_count_changes(const Scenario& scenario,
-                                                     const JsonValue& resolved) {
   constexpr double kFactor = 8;
-  std::vector<CandidateChange> all;
-  for (const std::string& setting : {std::string{"/store/placement/partitions"},
-                                     fmt::format("/{}/partitions", scenario.system().name)}) {
+  for (const std::string& setting :
+       {std::string{"/store/placement/partitions"}, system + "/partitions"}) {
     const JsonValue* now = value_at(resolved, setting);
     if (now == nullptr || !now->is_number()) continue;
     for (const double number : {now->number() * kFactor, std::floor(now->number() / kFactor)}) {
@@ -88,7 +76,7 @@ std::vector<CandidateChange> partition_count_changes(const Scenario& scenario,
 }
 
 /// Whether changing the setting moves nearly all records to other nodes.
-bool changing_setting_moves_all_data(std::string_view setting) {
+bool moves_all_data(std::string_view setting) {
   return setting.starts_with("/store/placement") || setting.ends_with("/partition_by") ||
          setting.ends_with("/shard_key") || setting.ends_with("/partitions");
 }
@@ -110,19 +98,15 @@ CandidateChanges::CandidateChanges(const ConfigFile& config, std::vector<Candida
   throw_if_lab_study(config);
   const Scenario& scenario = *config.first;
   const std::string unchanged = resolved_config(*config.first);
-  const auto add = [this](std::vector<CandidateChange> more) {
-    std::ranges::move(more, std::back_inserter(all_));
-  };
-  add(changes_from_sweep(config));
+  all_ = changes_from_sweep(config);
   swept_ = all_.size();
-  add(std::move(likely));
-  add(scenario.system_factory().remedies(scenario.cluster));
-  add(partition_key_changes(scenario));
-  add(partition_count_changes(scenario, parse_json(unchanged, file_)));
+  for (const auto& more : {std::move(likely), scenario.system_factory().remedies(scenario.cluster),
+                           partitioning_changes(scenario, parse_json(unchanged, file_))}) {
+    all_.insert(all_.end(), more.begin(), more.end());
+  }
   for (CandidateChange& r : all_) {
-    const bool moves = std::ranges::any_of(r.settings, [](const auto& setting) {
-      return changing_setting_moves_all_data(setting.first);
-    });
+    const bool moves =
+        std::ranges::any_of(r.settings, moves_all_data, &Selection::value_type::first);
     if (moves && r.price.empty()) r.price = "a one-time migration of nearly all data";
   }
   const std::uint32_t more = nodes_ + (nodes_ + 1) / 2;
@@ -158,8 +142,7 @@ std::optional<ConfigFile> CandidateChanges::config_with_changes(const ChangeSet&
       const bool adds = pointer.ends_with(kListAppend);
       const std::string at =
           adds ? pointer.substr(0, pointer.size() - kListAppend.size()) : pointer;
-      const auto earlier =
-          std::ranges::find(overrides.values, at, &std::pair<std::string, JsonValue>::first);
+      const auto earlier = std::ranges::find(overrides.values, at, &SweepValues::value_type::first);
       JsonValue value = option_value(json, kOrigin);
       if (earlier != overrides.values.end()) {
         if (!adds) return {};
@@ -177,9 +160,7 @@ std::optional<ConfigFile> CandidateChanges::config_with_changes(const ChangeSet&
   }
   try {
     ConfigFile config = config_from_text(compact_json_text(config_), file_, overrides, registries_);
-    const bool ineffective = std::ranges::any_of(
-        config.without_effect, [](const Problem& p) { return p.place == kOrigin; });
-    if (ineffective) return {};
+    if (std::ranges::count(config.without_effect, kOrigin, &Problem::place) > 0) return {};
     return config;
   } catch (const UsageError&) {
     return {};

@@ -53,18 +53,6 @@ std::vector<CostEffect> service_times_of(const ServiceConfig& s) {
           {"write_kib", "writing a KiB", s.write_kib}};
 }
 
-/// Replaces closed-loop clients with open-loop arrivals. Returns false if there are none.
-bool make_open_loop(JsonValue& config, const Scenario& scenario) {
-  if (scenario.study() != nullptr || build_scenario_workload(scenario)->closed_loop_clients() == 0)
-    return false;
-  JsonValue arrivals = JsonValue::of_object();
-  arrivals.members.emplace_back(
-      "rate", JsonValue::of_number(
-                  fmt::format("{}", std::max(1.0, estimate_run_cost(scenario).pilot.rate))));
-  set_value(config, "/workload/arrivals", std::move(arrivals));
-  return true;
-}
-
 class CapacitySearch {
   using Searches = std::vector<LimitSearch>;
 
@@ -80,7 +68,14 @@ class CapacitySearch {
       const Scenario e = config.scenario(i);
       if (e.study() == nullptr) validate_failure_to_survive(options.spare, e.cluster);
       JsonValue open_loop = config.points[i].config;
-      const bool closed_loop = make_open_loop(open_loop, e);
+      const bool closed_loop =
+          e.study() == nullptr && build_scenario_workload(e)->closed_loop_clients() > 0;
+      if (closed_loop) {
+        const double rate = std::max(1.0, estimate_run_cost(e).pilot.rate);
+        set_value(open_loop, "/workload/arrivals", JsonValue::of_object());
+        set_value(open_loop, "/workload/arrivals/rate",
+                  JsonValue::of_number(fmt::format("{}", rate)));
+      }
       designs_.push_back({i, open_loop,
                           LoadProbe{open_loop, config.file, config.folder, *config.registries},
                           static_cast<std::uint32_t>(e.system_factory().replicas()), closed_loop});
@@ -103,7 +98,7 @@ class CapacitySearch {
     const bool is_long = options_.tell && announce_duration_if_long(firsts);
     run_limit_searches(firsts);
     for (std::size_t i = 0; i < designs_.size(); ++i) {
-      all.points.push_back(find_limit_across_seeds(designs_[i], std::move(firsts[i])));
+      all.points.push_back(find_limit_across_seeds(designs_[i], firsts[i]));
       if (is_long) options_.tell(format_progress_line(all.points.back()));
     }
     rank_designs(all);
@@ -119,9 +114,8 @@ class CapacitySearch {
     const bool all_up = !options_.spare.any() && best.probe.is_stationary();
     if (cheap() && all_up) all.one_down = find_size_with_one_node_down(best, limit);
     if (cheap())
-      all.sizes =
-          measure_larger_cluster_sizes(best, options_.rate ? limit.nodes : best.probe.nodes());
-    if (cheap() && !options_.rate) all.costs = measure_service_time_sensitivity(best, limit);
+      all.sizes = measure_larger_sizes(best, options_.rate ? limit.nodes : best.probe.nodes());
+    if (cheap() && !options_.rate) all.costs = measure_cost_sensitivity(best, limit);
     return all;
   }
 
@@ -150,40 +144,33 @@ class CapacitySearch {
                               options_.seeds));
     return true;
   }
-  std::string format_progress_line(const SustainedLoad& sustained) const {
-    const std::string found = !sustained.error.empty() ? sustained.error
-                              : options_.rate ? format_counted_noun(sustained.nodes, "node")
-                                              : format_estimate(kMaxThroughput, sustained.limit);
-    return sustained.values.empty() ? found : selection_text(sustained.values) + ": " + found;
+  std::string format_progress_line(const SustainedLoad& limit) const {
+    const std::string found = !limit.error.empty() ? limit.error
+                              : options_.rate      ? format_counted_noun(limit.nodes, "node")
+                                                   : format_estimate(kMaxThroughput, limit.limit);
+    return limit.values.empty() ? found : selection_text(limit.values) + ": " + found;
   }
 
   void run_limit_searches(Searches& all) {
     LimitSearches{options_.objective, run_takes_s_, runner_}.run(all);
   }
 
-  /// Repeats the first seed's finished search under the other seeds, from the template
-  /// `search_template`. Each starts at the first seed's limit, scaled by its own predicted
-  /// evenness.
-  Searches repeat_limit_search_with_other_seeds(LimitSearch first_seed_search,
-                                                const LimitSearch& search_template,
-                                                std::uint32_t seeds,
-                                                const std::vector<double>& inverse_imbalances) {
-    const bool found =
-        first_seed_search.holds && (first_seed_search.breaks || search_template.rate > 0);
-    Searches first{std::move(first_seed_search)};
-    Searches others(found ? seeds - 1 : 0, search_template);
-    for (std::uint32_t seed = 1; seed <= others.size(); ++seed) {
-      LimitSearch& s = others[seed - 1];
+  /// Repeats the first seed's finished search under the other seeds, as copies of `fresh`. Each
+  /// starts at the first seed's limit, scaled by its own predicted `evenness`.
+  Searches repeat_with_other_seeds(const LimitSearch& first, const LimitSearch& fresh,
+                                   std::uint32_t seeds, const std::vector<double>& evenness) {
+    constexpr double kSmallStep = 1.03;
+    Searches all{first};
+    const bool found = first.holds && (first.breaks || fresh.rate > 0);
+    for (std::uint32_t seed = 1; found && seed < seeds; ++seed) {
+      LimitSearch& s = all.emplace_back(fresh);
       s.seed = seed;
-      s.next = first[0].holds->load;
-      if (s.rate == 0 && seed < inverse_imbalances.size())
-        s.next *= inverse_imbalances[seed] / inverse_imbalances[0];
-      constexpr double kSmallStep = 1.03;
+      s.next = first.holds->load;
+      if (s.rate == 0 && seed < evenness.size()) s.next *= evenness[seed] / evenness[0];
       s.step = s.rate == 0 ? kSmallStep : 1;
     }
-    run_limit_searches(others);
-    std::ranges::move(others, std::back_inserter(first));
-    return first;
+    run_limit_searches(all);
+    return all;
   }
 
   std::uint32_t min_cluster_size(const Design& design, const Spare& spare) const {
@@ -212,11 +199,11 @@ class CapacitySearch {
 
   /// Finds a design's max throughput or minimum cluster size over all seeds. `first` is the first
   /// seed's finished search.
-  SustainedLoad find_limit_across_seeds(const Design& design, LimitSearch first) {
+  SustainedLoad find_limit_across_seeds(const Design& design, const LimitSearch& first) {
     SustainedLoad c;
     c.values = config_.points[design.point].values;
-    Searches seeds = repeat_limit_search_with_other_seeds(
-        std::move(first), make_first_seed_search(design), options_.seeds, design.evenness);
+    Searches seeds = repeat_with_other_seeds(first, make_first_seed_search(design), options_.seeds,
+                                             design.evenness);
     const auto without = std::ranges::find_if(
         seeds, [this](const LimitSearch& s) { return !s.holds || (!s.breaks && !options_.rate); });
     if (without != seeds.end()) {
@@ -232,46 +219,45 @@ class CapacitySearch {
       return c;
     }
     summarize_runs(design, seeds, c);
-    estimate_nodes_needed_if_load_were_even(design, c);
+    estimate_even_load_nodes(design, c);
     return c;
   }
 
-  void summarize_runs(const Design& design, const Searches& seeds, SustainedLoad& sustained) const {
+  void summarize_runs(const Design& design, const Searches& seeds, SustainedLoad& limit) const {
     const auto n = static_cast<double>(seeds.size());
     double bottleneck = 0;
     for (const LimitSearch& s : seeds) {
       const MetricValues& run = *s.holds->metrics;
-      sustained.hottest_utilisation += run[kMaxUtilization] / n;
-      sustained.mean_utilisation += run["/metrics/hotspot/node/mean"] / n;
-      sustained.live_utilization += run[kMeanUtilization] / n;
+      limit.hottest_utilisation += run[kMaxUtilization] / n;
+      limit.mean_utilisation += run["/metrics/hotspot/node/mean"] / n;
+      limit.live_utilization += run[kMeanUtilization] / n;
       bottleneck += busiest_part(run).busy / n;
-      if (!sustained.breaks_first.empty() || !s.breaks) continue;
-      sustained.breaks_first = s.breaks->breaks;
-      sustained.limited_by_config = s.breaks->invalid;
+      if (!limit.breaks_first.empty() || !s.breaks) continue;
+      limit.breaks_first = s.breaks->breaks;
+      limit.limited_by_config = s.breaks->invalid;
     }
-    sustained.metrics = *seeds[0].holds->metrics;
+    limit.metrics = *seeds[0].holds->metrics;
     if (options_.rate) {
-      sustained.headroom = std::max(0.0, 1 / bottleneck - 1);
+      limit.headroom = std::max(0.0, 1 / bottleneck - 1);
     } else if (!design.closed_loop) {
-      sustained.headroom = sustained.limit.value / design.probe.rate() - 1;
+      limit.headroom = limit.limit.value / design.probe.rate() - 1;
     }
   }
 
-  void estimate_nodes_needed_if_load_were_even(const Design& design,
-                                               SustainedLoad& sustained) const {
-    const double nodes = options_.rate ? sustained.nodes : design.probe.nodes();
-    const double live = sustained.metrics.value_or("/metrics/hotspot/serving_nodes/count", nodes);
-    double even = sustained.imbalance() > 1 ? std::ceil(live / sustained.imbalance()) : live;
+  void estimate_even_load_nodes(const Design& design, SustainedLoad& limit) const {
+    const double nodes = options_.rate ? limit.nodes : design.probe.nodes();
+    const double live = limit.metrics.value_or("/metrics/hotspot/serving_nodes/count", nodes);
+    double even = limit.imbalance() > 1 ? std::ceil(live / limit.imbalance()) : live;
     const TopologyConfig& topology = design.probe.topology();
     const double zones = std::min<double>(topology.regions * topology.zones, nodes);
     if (options_.spare.zone) even = std::ceil(even * zones / (zones - 1));
     even += options_.spare.nodes;
-    sustained.even_load_nodes = std::max(static_cast<std::uint32_t>(std::min(even, nodes)),
-                                         min_cluster_size(design, options_.spare));
-    sustained.hot_key_share =
-        sustained.metrics.value_or("/metrics/workload/top_1_share/expected",
-                                   sustained.metrics["/metrics/hotspot/key/hottest/0/share"]);
-    sustained.hot_key_excess = sustained.hot_key_share * (live / design.replicas - 1);
+    limit.even_load_nodes = std::max(static_cast<std::uint32_t>(std::min(even, nodes)),
+                                     min_cluster_size(design, options_.spare));
+    limit.hot_key_share =
+        limit.metrics.value_or("/metrics/workload/top_1_share/expected",
+                               limit.metrics["/metrics/hotspot/key/hottest/0/share"]);
+    limit.hot_key_excess = limit.hot_key_share * (live / design.replicas - 1);
   }
 
   /// The fewest nodes that suffice under every seed; 0 if a few attempts find no such size. Balance
@@ -311,36 +297,33 @@ class CapacitySearch {
   }
 
   /// Sets `best` and the significance letters.
-  void rank_designs(Capacities& capacity_results) const {
+  void rank_designs(Capacities& all) const {
+    const auto cost = [this](const SustainedLoad& c) {
+      return std::pair{c.nodes, options_.rate ? c.limit.value : -c.limit.value};
+    };
     std::vector<Series> series;
-    std::vector<std::size_t> of;
-    capacity_results.best = designs_.size();
+    std::vector<std::size_t> found;
     for (std::size_t i = 0; i < designs_.size(); ++i) {
-      const SustainedLoad& c = capacity_results.points[i];
-      if (!c.error.empty()) continue;
-      series.push_back(c.limits);
-      of.push_back(i);
-      if (capacity_results.best == designs_.size() ||
-          has_better_limit(c, capacity_results.points[capacity_results.best]))
-        capacity_results.best = i;
+      if (!all.points[i].error.empty()) continue;
+      series.push_back(all.points[i].limits);
+      found.push_back(i);
     }
+    all.best = found.empty() ? designs_.size() : std::ranges::min(found, {}, [&](std::size_t i) {
+      return cost(all.points[i]);
+    });
     const std::vector<std::string> letters = significance_letters(series, kDefaultAlpha);
-    for (std::size_t i = 0; i < of.size(); ++i) capacity_results.points[of[i]].letters = letters[i];
-  }
-  bool has_better_limit(const SustainedLoad& a, const SustainedLoad& b) const {
-    if (!options_.rate) return a.limit.value > b.limit.value;
-    return a.nodes != b.nodes ? a.nodes < b.nodes : a.limit.value < b.limit.value;
+    for (std::size_t i = 0; i < found.size(); ++i) all.points[found[i]].letters = letters[i];
   }
 
   /// Finds the cluster size that sustains the load with one node down, up to about twice the
   /// current size.
   std::optional<OneDown> find_size_with_one_node_down(const Design& design,
-                                                      const SustainedLoad& sustained) {
-    const std::uint32_t now = options_.rate ? sustained.nodes : design.probe.nodes();
+                                                      const SustainedLoad& limit) {
+    const std::uint32_t now = options_.rate ? limit.nodes : design.probe.nodes();
     Searches seeds;
     for (std::uint32_t seed = 0; seed < options_.seeds; ++seed) {
       LimitSearch& s = seeds.emplace_back(make_limit_search(
-          design, {.nodes = 1}, options_.rate ? rate_ : sustained.limits.values[seed]));
+          design, {.nodes = 1}, options_.rate ? rate_ : limit.limits.values[seed]));
       s.seed = seed;
       s.nodes = std::max(s.nodes, now);
       s.next = s.nodes;
@@ -355,8 +338,7 @@ class CapacitySearch {
 
   /// Measures max throughput with more nodes. With one replica per zone, or with a hot key, an
   /// added node may not help.
-  std::vector<OtherSize> measure_larger_cluster_sizes(const Design& design,
-                                                      std::uint32_t current_nodes) {
+  std::vector<OtherSize> measure_larger_sizes(const Design& design, std::uint32_t current_nodes) {
     constexpr std::uint32_t kSeeds = 2;
     constexpr std::uint32_t kMaxAdded = 4;
     std::vector<OtherSize> all;
@@ -369,8 +351,8 @@ class CapacitySearch {
       Searches first{like};
       run_limit_searches(first);
       double sum = 0;
-      for (const LimitSearch& s : repeat_limit_search_with_other_seeds(
-               first[0], like, std::min(kSeeds, options_.seeds), {})) {
+      for (const LimitSearch& s :
+           repeat_with_other_seeds(first[0], like, std::min(kSeeds, options_.seeds), {})) {
         if (!s.holds || !s.breaks) return {};
         sum += s.holds->load;
       }
@@ -386,8 +368,8 @@ class CapacitySearch {
 
   /// Doubles each service time in a search of its own, under the first seed, and returns those that
   /// lower max throughput by more than 3%.
-  std::vector<CostEffect> measure_service_time_sensitivity(const Design& design,
-                                                           const SustainedLoad& sustained) {
+  std::vector<CostEffect> measure_cost_sensitivity(const Design& design,
+                                                   const SustainedLoad& limit) {
     constexpr double kRelevantFactor = 0.97;
     const Scenario e = config_.scenario(design.point);
     const ServiceConfig& now = e.cluster.node.service;
@@ -417,7 +399,7 @@ class CapacitySearch {
       LimitSearch& s = searches.emplace_back(make_limit_search(design, options_.spare, 0));
       s.design += fmt::format(" cost {}", i);
       s.dial = &probes.back();
-      s.next = kRelevantFactor * sustained.limits.values.front();
+      s.next = kRelevantFactor * limit.limits.values.front();
     }
     run_limit_searches(searches);
     const double before = searches[0].holds ? searches[0].holds->load : HUGE_VAL;

@@ -3,12 +3,14 @@
 #include <cmath>
 #include <cstdint>
 #include <functional>
+#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "sim/engine/units.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/output/document.h"
 #include "sim/tools/runs/metric_values.h"
 #include "sim/tools/stats/statistics.h"
 
@@ -115,5 +117,18 @@ struct Capacities {
 /// Throws UsageError if the request rate cannot be changed (see LoadProbe), or if no node would
 /// survive CapacityOptions::spare.
 Capacities capacities(const ConfigFile& config, const CapacityOptions& options);
+
+/// The output of `capacity`: each design's limit, details of the best design, and the ranking.
+Document capacity_document(const ConfigFile& config, const Capacities& found,
+                           const CapacityOptions& options);
+
+/// What `capacity --json` prints. `summary` is the document's summary lines.
+nlohmann::ordered_json capacity_json(const ConfigFile& config, const Capacities& found,
+                                     const CapacityOptions& options,
+                                     const std::vector<std::string>& summary);
+
+/// Simulates each design's latency-throughput curve, for the `load` of a report.
+nlohmann::ordered_json load_curves_json(const ConfigFile& config, const Capacities& found,
+                                        const CapacityOptions& options);
 
 }  // namespace shardsim

@@ -1,5 +1,3 @@
-#include "sim/tools/search/capacity_document.h"
-
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -9,6 +7,7 @@
 #include "sim/config/readable.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/run_document.h"
+#include "sim/tools/search/capacity.h"
 #include "sim/tools/stats/ranking_summary.h"
 #include "sim/tools/stats/slo.h"
 
@@ -94,19 +93,12 @@ class CapacityWriter {
     doc_.text(slo.empty() ? "SLO: none, so the limit is saturation or an error rate of 0.1%"
                           : fmt::format("SLO: {}", fmt::join(slo, ", ")));
     if (options_.spare.any()) {
-      doc_.text(fmt::format("Failure: permanent and worst-case, among the {}{}",
-                            options_.spare.zone ? "largest zones" : "four most loaded nodes",
-                            config_.first->has_static_cluster_and_placement() || has_events()
-                                ? ""
-                                : "; the config's events and faults are left out"));
+      doc_.text(fmt::format(
+          "Failure: permanent and worst-case, among the {}{}",
+          options_.spare.zone ? "largest zones" : "four most loaded nodes",
+          has_events_ && drops_events_ ? "; the config's events and faults are left out" : ""));
     }
     if (found_.waiting_clients) doc_.text("Load: open-loop arrivals replace closed-loop clients");
-  }
-
-  /// Whether the runs had events or faults of the config; see LimitSearches::scenario().
-  bool has_events() const {
-    return !config_.first->has_static_cluster_and_placement() &&
-           !(options_.spare.any() && options_.objective.empty());
   }
 
   /// The values of the swept settings, then the limit and the utilizations. CSV has the released
@@ -143,20 +135,20 @@ class CapacityWriter {
     return table;
   }
 
-  std::vector<TableCell> result_cells(const SustainedLoad& sustained, bool csv) const {
-    if (!sustained.error.empty()) return {"-"};
-    TableCell limit = NumberCell{kMaxThroughput, sustained.limit, sustained.letters};
+  std::vector<TableCell> result_cells(const SustainedLoad& design, bool csv) const {
+    if (!design.error.empty()) return {"-"};
+    TableCell limit = NumberCell{kMaxThroughput, design.limit, design.letters};
     if (options_.rate) {
-      limit = fmt::format("{}{}", sustained.nodes,
-                          csv && !sustained.letters.empty() ? " " + sustained.letters : "");
+      limit = fmt::format("{}{}", design.nodes,
+                          csv && !design.letters.empty() ? " " + design.letters : "");
     }
     if (csv) {
-      return {limit, readable_percent(sustained.hottest_utilisation) + " busy",
-              readable_percent(sustained.mean_utilisation)};
+      return {limit, readable_percent(design.hottest_utilisation) + " busy",
+              readable_percent(design.mean_utilisation)};
     }
-    return {limit, NumberCell{kMaxUtilization, {sustained.hottest_utilisation}},
-            NumberCell{kMeanUtilization, {sustained.live_utilization}},
-            NumberCell{kImbalance, {sustained.imbalance()}}};
+    return {limit, NumberCell{kMaxUtilization, {design.hottest_utilisation}},
+            NumberCell{kMeanUtilization, {design.live_utilization}},
+            NumberCell{kImbalance, {design.imbalance()}}};
   }
 
   void write_best_design_details(const SustainedLoad& best) {
@@ -169,7 +161,7 @@ class CapacityWriter {
             : (options_.rate ? "with one node fewer, " : "at a higher rate, ") + best.breaks_first,
         best.limited_by_config ? Verbosity::quiet : Verbosity::normal);
     doc_.value("Headroom", format_headroom(best), Verbosity::quiet);
-    doc_.value("Even load", format_capacity_if_load_were_even(best), Verbosity::quiet);
+    doc_.value("Even load", describe_even_load(best), Verbosity::quiet);
     if (const auto& down = found_.one_down) {
       doc_.value("One node down",
                  down->more == 0
@@ -181,40 +173,39 @@ class CapacityWriter {
         .value("Sensitivity", describe_service_time_sensitivity(best));
   }
 
-  std::string format_headroom(const SustainedLoad& sustained) const {
+  std::string format_headroom(const SustainedLoad& design) const {
     constexpr double kTight = 0.2;
-    if (!std::isfinite(sustained.headroom)) return {};
-    const char* remark = sustained.headroom < 0        ? " (overloaded)"
-                         : sustained.headroom < kTight ? " (tight)"
-                                                       : "";
+    if (!std::isfinite(design.headroom)) return {};
+    const char* remark = design.headroom < 0        ? " (overloaded)"
+                         : design.headroom < kTight ? " (tight)"
+                                                    : "";
     if (options_.rate) {
       return fmt::format("{} more load until the most loaded {} saturates{}",
-                         format_percent(sustained.headroom), busiest_part(sustained.metrics).name,
+                         format_percent(design.headroom), busiest_part(design.metrics).name,
                          remark);
     }
-    return fmt::format("the limit is {}x the configured {}{}",
-                       readable_ratio(1 + sustained.headroom),
-                       format_rate(sustained.limit.value / (1 + sustained.headroom)), remark);
+    return fmt::format("the limit is {}x the configured {}{}", readable_ratio(1 + design.headroom),
+                       format_rate(design.limit.value / (1 + design.headroom)), remark);
   }
 
-  std::string format_capacity_if_load_were_even(const SustainedLoad& sustained) const {
-    const std::string nodes = format_counted_noun(sustained.even_load_nodes, "node") + " would do";
+  std::string describe_even_load(const SustainedLoad& design) const {
+    const std::string nodes = format_counted_noun(design.even_load_nodes, "node") + " would do";
     constexpr double kBalanced = 1.1;
-    if (!(sustained.imbalance() > kBalanced)) return nodes + "; the imbalance is below 10%";
+    if (!(design.imbalance() > kBalanced)) return nodes + "; the imbalance is below 10%";
     std::vector<std::string> causes;
     constexpr double kRelevantPart = 0.2;
-    const bool skewed = sustained.hot_key_excess > kRelevantPart * (sustained.imbalance() - 1);
+    const bool skewed = design.hot_key_excess > kRelevantPart * (design.imbalance() - 1);
     if (skewed) {
       const bool trace = value_at(config_.points[0].config, "/workload/trace/file") != nullptr;
       causes.push_back(fmt::format("key skew (hottest key {}; /workload/{})",
-                                   format_percent(sustained.hot_key_share),
+                                   format_percent(design.hot_key_share),
                                    trace ? "trace" : "keys/distribution"));
     }
     // Placement is no cause where the imbalance is close to its lower bound for any placement.
-    const bool unavoidable = kBalanced * sustained.metrics["/metrics/hotspot/node/best"] >
-                             sustained.metrics["/metrics/hotspot/node/max_over_mean"];
+    const bool unavoidable = kBalanced * design.metrics["/metrics/hotspot/node/best"] >
+                             design.metrics["/metrics/hotspot/node/max_over_mean"];
     if (!skewed || !unavoidable) causes.emplace_back("placement (/store/placement)");
-    if (has_events()) causes.emplace_back("possibly events or faults");
+    if (has_events_ && !drops_events_) causes.emplace_back("possibly events or faults");
     return fmt::format("{}; the imbalance comes from {}", nodes, fmt::join(causes, " and "));
   }
 
@@ -294,6 +285,9 @@ class CapacityWriter {
   const ConfigFile& config_;
   const Capacities& found_;
   const CapacityOptions& options_;
+  const bool has_events_{!config_.first->has_static_cluster_and_placement()};
+  /// See LimitSearches::make_run_scenario().
+  const bool drops_events_{options_.spare.any() && options_.objective.empty()};
   std::vector<RunRecord> records_;  ///< one record per design and seed; `ranking_` points into them
   Ranking ranking_;
   Document doc_;
@@ -301,9 +295,9 @@ class CapacityWriter {
 
 }  // namespace
 
-Document capacity_document(const ConfigFile& config, const Capacities& capacity_results,
+Document capacity_document(const ConfigFile& config, const Capacities& found,
                            const CapacityOptions& options) {
-  return CapacityWriter{config, capacity_results, options}.write();
+  return CapacityWriter{config, found, options}.write();
 }
 
 }  // namespace shardsim

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "sim/tools/search/capacity_document.h"
+#include "sim/tools/search/capacity.h"
 #include "sim/tools/search/load_curve.h"
 #include "sim/tools/search/load_probe.h"
 
@@ -14,31 +14,29 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 /// A design's name, and its error if it has no limit.
-Json capacity_design_json(const SustainedLoad& sustained) {
-  Json design{
-      {"name", sustained.values.empty() ? "the cluster" : selection_text(sustained.values)}};
-  if (!sustained.error.empty()) design["error"] = sustained.error;
+Json capacity_design_json(const SustainedLoad& limit) {
+  Json design{{"name", limit.values.empty() ? "the cluster" : selection_text(limit.values)}};
+  if (!limit.error.empty()) design["error"] = limit.error;
   return design;
 }
 
 /// A design's max throughput with its confidence interval, or its minimum node count, where `low`
 /// suffices under one seed and `high` under all.
-Json capacity_limit_json(const SustainedLoad& sustained) {
-  const bool nodes = sustained.nodes > 0;
-  const double value = nodes ? sustained.nodes : sustained.limit.value;
-  const double low =
-      nodes ? std::ranges::min(sustained.limits.values) : value - sustained.limit.within;
+Json capacity_limit_json(const SustainedLoad& limit) {
+  const bool nodes = limit.nodes > 0;
+  const double value = nodes ? limit.nodes : limit.limit.value;
+  const double low = nodes ? std::ranges::min(limit.limits.values) : value - limit.limit.within;
   return {{"value", json_of_number(value)},
           {"low", json_of_number(low)},
-          {"high", json_of_number(nodes ? value : value + sustained.limit.within)}};
+          {"high", json_of_number(nodes ? value : value + limit.limit.within)}};
 }
 
 }  // namespace
 
-Json capacity_json(const ConfigFile& config, const Capacities& capacity_results,
+Json capacity_json(const ConfigFile& config, const Capacities& found,
                    const CapacityOptions& options, const std::vector<std::string>& summary) {
-  Json all{{"name", config.name}, {"objective", capacity_results.objective}};
-  for (const SustainedLoad& c : capacity_results.points) {
+  Json all{{"name", config.name}, {"objective", found.objective}};
+  for (const SustainedLoad& c : found.points) {
     Json& design = all["strategies"].emplace_back(capacity_design_json(c));
     design[options.rate ? "nodes" : "rate_per_s"] = capacity_limit_json(c);
     design["letters"] = c.letters;
@@ -50,18 +48,14 @@ Json capacity_json(const ConfigFile& config, const Capacities& capacity_results,
     design["headroom"] = json_of_number(c.headroom);
   }
   for (const char* key : {"even_load_nodes", "headroom"}) {
-    all[key] = capacity_results.best < capacity_results.points.size()
-                   ? all["strategies"][capacity_results.best][key]
-                   : Json();
+    all[key] = found.best < found.points.size() ? all["strategies"][found.best][key] : Json();
   }
   if (!options.spare.any()) {
     Json& down = all["with_one_node_down"];  // null if it is unknown
-    if (capacity_results.one_down)
-      down = {{"nodes", capacity_results.one_down->nodes},
-              {"more", capacity_results.one_down->more}};
+    if (found.one_down) down = {{"nodes", found.one_down->nodes}, {"more", found.one_down->more}};
   }
   all["costs"] = Json::array();
-  for (const CostEffect& c : capacity_results.costs) {
+  for (const CostEffect& c : found.costs) {
     all["costs"].push_back({{"setting", fmt::format("{}/{}", kServiceTimesSetting, c.name)},
                             {"cost_s", json_of_number(seconds(c.cost))},
                             {"rate_if_twice", json_of_number(c.if_twice)}});
@@ -71,7 +65,7 @@ Json capacity_json(const ConfigFile& config, const Capacities& capacity_results,
   return all;
 }
 
-Json load_curves_json(const ConfigFile& config, const Capacities& capacity_results,
+Json load_curves_json(const ConfigFile& config, const Capacities& found,
                       const CapacityOptions& options) {
   Json bounds = Json::array();
   for (const Expectation& e : options.objective) {
@@ -84,8 +78,8 @@ Json load_curves_json(const ConfigFile& config, const Capacities& capacity_resul
   }
   Json designs = Json::array();
   std::vector<LoadLimit> limits;
-  for (std::size_t i = 0; i < capacity_results.points.size(); ++i) {
-    const SustainedLoad& c = capacity_results.points[i];
+  for (std::size_t i = 0; i < found.points.size(); ++i) {
+    const SustainedLoad& c = found.points[i];
     Json& design = designs.emplace_back(capacity_design_json(c));
     design["curve"] = Json::array();
     if (!c.error.empty()) continue;

@@ -7,7 +7,7 @@
 #include <cmath>
 
 #include "sim/tools/search/limit_search.h"
-#include "sim/tools/search/max_throughput.h"
+#include "sim/tools/search/load_probe.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {
@@ -15,8 +15,7 @@ namespace shardsim {
 namespace {
 
 /// The mean of a metric over the runs of a trial; 0 stands in where a run did not measure it.
-Estimate mean_metric_over_trial_runs(std::span<const ChangeTrials::Run> runs,
-                                     std::string_view metric) {
+Estimate mean_over_runs(std::span<const ChangeTrials::Run> runs, std::string_view metric) {
   Series s;
   for (const ChangeTrials::Run& run : runs) s.values.push_back(run.metrics->value_or(metric, 0));
   return mean_of(s, kDefaultAlpha);
@@ -37,32 +36,26 @@ void probe_max_throughput(const ConfigFile& config, RunRecord& run) {
   run.metrics.set(kMaxThroughput, std::isnan(rate) ? search_max_throughput(probe) : rate);
 }
 
-void ChangeTrials::run_untried_sets(const std::vector<ChangeSet>& sets) {
+void ChangeTrials::run_untried_sets(std::span<const ChangeSet> sets) {
   constexpr double kSearchShare = 0.7;  // the rest of the budget is for the final comparison
   const std::size_t max_runs = runner.runs_left(kSearchShare);
   std::vector<ChangeSet> fresh;
   for (const ChangeSet& set : sets) {
-    if (was_tried(set)) continue;
+    if (tried.contains(set)) continue;
     // The unchanged config ran before the search began, so it costs no budget.
     if (!set.empty() && fresh.size() >= max_runs) {
       budget_spent = true;
       break;
     }
-    if (changes.config_with_changes(set)) {
-      fresh.push_back(set);
-    } else {
-      invalid.insert(set);
-    }
+    if (changes.config_with_changes(set)) fresh.push_back(set);
+    tried.insert(set);
   }
   run_seeds(fresh, 0, 0);
   for (const ChangeSet& set : fresh) {
-    if (!runs.contains(set)) {
-      invalid.insert(set);
-    } else if (options.tried) {
-      const bool best = first_run_slo_usage(set) < (1 - kMinChangeGain) * min_first_usage;
-      if (best) min_first_usage = first_run_slo_usage(set);
-      options.tried(advice, summarize_trial(set), best);
-    }
+    if (!options.tried || !runs.contains(set)) continue;
+    const bool best = first_run_slo_usage(set) < (1 - kMinChangeGain) * min_first_usage;
+    if (best) min_first_usage = first_run_slo_usage(set);
+    options.tried(advice, summarize_trial(set), best);
   }
 }
 
@@ -113,7 +106,7 @@ std::span<const ChangeTrials::Run> ChangeTrials::unbiased_runs(const ChangeSet& 
   return all.size() > 1 ? all.subspan(1) : all;
 }
 
-double ChangeTrials::mean_or_median_slo_usage(const ChangeSet& set) const {
+double ChangeTrials::typical_slo_usage(const ChangeSet& set) const {
   Series s;
   for (const Run& run : unbiased_runs(set)) s.values.push_back(run.usage);
   if (advice.goal == AdviceGoal::slo) return mean_of(s, 1).value;
@@ -131,19 +124,15 @@ std::vector<ChangeSet> ChangeTrials::rank_best_first(std::vector<ChangeSet> sets
       std::erase_if(tied, [&](const ChangeSet& s) { return value(s) > limit; });
     };
     if (advice.goal != AdviceGoal::slo) {
-      keep_lowest([this](const auto& s) { return mean_or_median_slo_usage(s); }, kTieFactor);
-      keep_lowest(
-          [this](const auto& s) {
-            return mean_metric_over_trial_runs(unbiased_runs(s), kP99).value;
-          },
-          kTieFactor);
+      keep_lowest([this](const auto& s) { return typical_slo_usage(s); }, kTieFactor);
+      keep_lowest([this](auto& s) { return mean_over_runs(unbiased_runs(s), kP99).value; },
+                  kTieFactor);
       keep_lowest([](const auto& s) { return static_cast<double>(s.size()); }, 1);
     }
     // Each config change incurs a penalty, so that a trial with more changes must be measurably
     // better.
     order.push_back(std::ranges::min(tied, {}, [this](const ChangeSet& s) {
-      return log_slo_usage(mean_or_median_slo_usage(s)) +
-             kMinChangeGain * static_cast<double>(s.size());
+      return log_slo_usage(typical_slo_usage(s)) + kMinChangeGain * static_cast<double>(s.size());
     }));
     std::erase(sets, order.back());
   }
@@ -166,16 +155,16 @@ RemedyTrial ChangeTrials::summarize_trial(const ChangeSet& set) const {
   Series usages;
   for (const Run& run : counted) usages.values.push_back(run.usage);
   t.used = mean_of(usages, kDefaultAlpha);
-  t.used.value = mean_or_median_slo_usage(set);
+  t.used.value = typical_slo_usage(set);
   t.nearest = std::ranges::max(counted, {}, &Run::usage).worst_part;
   for (const Run& run : counted) t.kept += run.usage <= 1 ? 1 : 0;
   t.seeds = static_cast<std::uint32_t>(counted.size());
-  t.cost = {.node_hours = mean_metric_over_trial_runs(counted, "/metrics/cost/node_hours").value,
-            .messages = mean_metric_over_trial_runs(counted, "/metrics/network/messages").value,
-            .bytes = mean_metric_over_trial_runs(counted, "/metrics/network/bytes").value,
-            .stale_reads = mean_metric_over_trial_runs(counted, kStaleReads).value};
-  t.failed = mean_metric_over_trial_runs(counted, kErrorRate);
-  t.p99_us = mean_metric_over_trial_runs(counted, kP99);
+  t.cost = {.node_hours = mean_over_runs(counted, "/metrics/cost/node_hours").value,
+            .messages = mean_over_runs(counted, "/metrics/network/messages").value,
+            .bytes = mean_over_runs(counted, "/metrics/network/bytes").value,
+            .stale_reads = mean_over_runs(counted, kStaleReads).value};
+  t.failed = mean_over_runs(counted, kErrorRate);
+  t.p99_us = mean_over_runs(counted, kP99);
   return t;
 }
 

@@ -37,24 +37,23 @@ struct ChangeTrials {
   const ShortRun& length;
   Runner& runner;
   std::map<ChangeSet, std::vector<Run>> runs{};
-  std::set<ChangeSet> invalid{};     ///< sets that give no valid config, or whose run failed
+  std::set<ChangeSet> tried{};       ///< those in `runs`, and those that are invalid or failed
   double min_first_usage{HUGE_VAL};  ///< first-run SLO usage of the best trial reported so far
   bool budget_spent{};
 
   /// Runs each untried set of changes once. Omits the last ones if they exceed the budget.
-  void run_untried_sets(const std::vector<ChangeSet>& sets);
+  void run_untried_sets(std::span<const ChangeSet> sets);
   /// Runs the sets under the first `seeds` further seeds. Returns false if the search was stopped,
   /// or, without running any, if the budget has no room for all.
   bool run_with_more_seeds(const std::vector<ChangeSet>& sets, std::uint32_t seeds);
 
-  bool was_tried(const ChangeSet& set) const { return runs.contains(set) || invalid.contains(set); }
   double first_run_slo_usage(const ChangeSet& set) const { return runs.at(set).front().usage; }
   /// The runs that count toward a trial's result: all but the first, which has selection bias; the
   /// first if there is no other.
   std::span<const Run> unbiased_runs(const ChangeSet& set) const;
   /// A trial's SLO usage, as the mean over unbiased_runs(). Without an SLO it is the median,
   /// because a run that fails at any rate has an arbitrarily high usage.
-  double mean_or_median_slo_usage(const ChangeSet& set) const;
+  double typical_slo_usage(const ChangeSet& set) const;
   /// Sorts the change sets by SLO usage, the best first. Without an SLO, ties are broken by p99 and
   /// then by fewer changes.
   std::vector<ChangeSet> rank_best_first(std::vector<ChangeSet> sets) const;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <cstdlib>
 #include <utility>
 
 #include "sim/scenario/plausibility.h"
@@ -25,51 +26,32 @@ class LikelyChanges {
         m_(metrics) {}
 
   std::vector<CandidateChange> changes_for_bottleneck(Bottleneck cause) && {
-    switch (cause) {
-      case Bottleneck::slow_node:
-        propose_restoring_slow_node();
-        break;
-      case Bottleneck::all_nodes:
-        propose_more_nodes();
-        break;
-      case Bottleneck::interface:
-        propose_more_bandwidth();
-        break;
-      case Bottleneck::straggler:
-      case Bottleneck::distance:
-        propose_waiting_for_fewer_replies();
-        break;
-      case Bottleneck::throttled:
-        propose_more_capacity_units();
-        break;
-      case Bottleneck::retries:
-      case Bottleneck::fault:
-        propose_fault_tolerance();
-        break;
-      case Bottleneck::hot_partition:
-      case Bottleneck::uneven:
-        propose_more_partitions();
-        break;
-      case Bottleneck::disk:
-        add_candidate("twice the memory", "/cluster/node/memory",
-                      fmt::format("{}", 2 * scenario_.cluster.node.storage.memory.count),
-                      "a memory upgrade of every node");
-        break;
-      case Bottleneck::timeout:
-        propose_longer_timeout();
-        break;
-      case Bottleneck::consumer:
-        propose_more_salts();
-        break;
-      case Bottleneck::row_lock:
-        if (scenario_.cluster.node.contention.lock_hold.mean() == 0ns) break;
-        add_candidate("shorter transactions", "/cluster/node/lock_hold", R"("0s")",
-                      "the application must commit in one round trip");
-        break;
-      default:  // the system's own changes are the likely ones
-        break;
+    // For the other bottlenecks, the system's own changes are the likely ones.
+    if (cause == Bottleneck::slow_node) propose_restoring_slow_node();
+    if (cause == Bottleneck::all_nodes) propose_more_nodes();
+    if (cause == Bottleneck::straggler || cause == Bottleneck::distance) propose_fewer_replies();
+    if (cause == Bottleneck::throttled) propose_more_capacity_units();
+    if (cause == Bottleneck::retries || cause == Bottleneck::fault) propose_fault_tolerance();
+    if (cause == Bottleneck::hot_partition || cause == Bottleneck::uneven)
+      propose_more_partitions();
+    if (cause == Bottleneck::timeout) propose_longer_timeout();
+    if (cause == Bottleneck::consumer) propose_more_salts();
+    const NodeConfig& node = scenario_.cluster.node;
+    if (cause == Bottleneck::interface) {
+      const double mbit_per_s = scenario_.cluster.network.bandwidth.bits_per_second / 1e6;
+      add_candidate("faster network interfaces", "/cluster/network/bandwidth",
+                    fmt::format("\"{:.0f}Mbit/s\"", 10 * mbit_per_s), "a network upgrade");
     }
-    if (m_.value_or("/metrics/requests/failed/rejected", 0) > 0) propose_longer_queues();
+    if (cause == Bottleneck::disk) {
+      add_candidate("twice the memory", "/cluster/node/memory", 2 * node.storage.memory.count,
+                    "a memory upgrade of every node");
+    }
+    if (cause == Bottleneck::row_lock && node.contention.lock_hold.mean() != 0ns) {
+      add_candidate("shorter transactions", "/cluster/node/lock_hold", R"("0s")",
+                    "the application must commit in one round trip");
+    }
+    if (m_["/metrics/requests/failed/rejected"] > 0)
+      add_candidate("longer queues", "/cluster/node/queue", std::max(1000.0, 10.0 * node.queue));
     return std::move(all_);
   }
 
@@ -78,9 +60,11 @@ class LikelyChanges {
     const JsonValue* value = value_at(resolved_, pointer);
     return value == nullptr || !value->is_number() ? 0 : value->number();
   }
-  void add_candidate(std::string name, std::string pointer, std::string value,
-                     std::string price = {}) {
-    all_.push_back({std::move(name), {{std::move(pointer), std::move(value)}}, std::move(price)});
+  /// `json` is a number or JSON text.
+  void add_candidate(std::string name, std::string setting, const auto& json,
+                     std::string drawback = {}) {
+    all_.push_back(
+        {std::move(name), {{std::move(setting), fmt::format("{}", json)}}, std::move(drawback)});
   }
 
   /// Undoes each setting that slows the most loaded node.
@@ -116,8 +100,8 @@ class LikelyChanges {
         std::max(estimate_run_cost(scenario_).mean_utilisation, m_.value_or(kMeanUtilization, 0));
     const auto nodes =
         static_cast<std::uint32_t>(std::ceil(mean_cpu / kTargetMeanCpu * scenario_.cluster.nodes));
-    if (nodes <= scenario_.cluster.nodes) return;
-    add_candidate(fmt::format("{} nodes", nodes), "/cluster/nodes", fmt::format("{}", nodes));
+    if (nodes > scenario_.cluster.nodes)
+      add_candidate(fmt::format("{} nodes", nodes), "/cluster/nodes", nodes);
   }
 
   /// Proposes enough partitions that the placement of a single one hardly affects balance.
@@ -126,8 +110,8 @@ class LikelyChanges {
     const char* pointer = "/store/placement/partitions";
     const double now = numeric_setting_at(pointer);
     const double wanted = kPartitionsPerNode * scenario_.cluster.nodes;
-    if (now == 0 || now >= wanted) return;
-    add_candidate(fmt::format("{} partitions", wanted), pointer, fmt::format("{}", wanted));
+    if (now != 0 && now < wanted)
+      add_candidate(fmt::format("{} partitions", wanted), pointer, wanted);
   }
 
   /// Proposes a client timeout of twice the unloaded latency of the slowest operation.
@@ -141,16 +125,10 @@ class LikelyChanges {
   void propose_more_salts() {
     const std::string pointer = fmt::format("/{}/salts", scenario_.system().name);
     const double salts = 4 * numeric_setting_at(pointer);
-    if (salts > 4) add_candidate(fmt::format("{} salts", salts), pointer, fmt::format("{}", salts));
+    if (salts > 4) add_candidate(fmt::format("{} salts", salts), pointer, salts);
   }
 
-  void propose_more_bandwidth() {
-    const double mbit_per_s = scenario_.cluster.network.bandwidth.bits_per_second / 1e6;
-    add_candidate("faster network interfaces", "/cluster/network/bandwidth",
-                  fmt::format("\"{:.0f}Mbit/s\"", 10 * mbit_per_s), "a network upgrade");
-  }
-
-  void propose_waiting_for_fewer_replies() {
+  void propose_fewer_replies() {
     if (numeric_setting_at("/store/replication/read_quorum") > 1) {
       add_candidate("read quorum of 1", "/store/replication/read_quorum", "1",
                     "reads may be stale");
@@ -168,10 +146,8 @@ class LikelyChanges {
       const std::string pointer = fmt::format("/store/capacity/{}_units", kind);
       const JsonValue* value = value_at(resolved_, pointer);
       if (value == nullptr) continue;
-      const double rate =
-          value->is_number() ? value->number() : std::strtod(value->text.c_str(), nullptr);
-      const std::string unit = value->text.substr(
-          std::min(value->text.find_first_not_of("0123456789.eE+-"), value->text.size()));
+      char* unit = nullptr;
+      const double rate = std::strtod(value->text.c_str(), &unit);
       add_candidate(fmt::format("more {} units", kind), pointer,
                     fmt::format("\"{:.3g}{}\"", std::ceil(rate * 1.5 / served), unit),
                     "more capacity units");
@@ -216,11 +192,6 @@ class LikelyChanges {
     }
   }
 
-  void propose_longer_queues() {
-    add_candidate("longer queues", "/cluster/node/queue",
-                  fmt::format("{}", std::max(1000.0, 10.0 * scenario_.cluster.node.queue)));
-  }
-
   const Scenario& scenario_;
   JsonValue resolved_;
   MetricValues m_;
@@ -229,10 +200,7 @@ class LikelyChanges {
 
 /// Appends every leaf setting at or below `pointer`, with its value.
 void add_leaf_settings(const JsonValue& value, const std::string& pointer, Selection& all) {
-  if (!value.is_object()) {
-    all.emplace_back(pointer, compact_json_text(value));
-    return;
-  }
+  if (!value.is_object()) all.emplace_back(pointer, compact_json_text(value));
   for (const auto& [name, member] : value.members) {
     add_leaf_settings(member, pointer + "/" + escape_pointer_segment(name), all);
   }
@@ -247,13 +215,10 @@ std::vector<CandidateChange> likely_changes(const ConfigFile& config, const Diag
 
 std::vector<CandidateChange> changes_to_defaults(const ConfigFile& config) {
   const JsonValue& own = config.points.front().config;
-  constexpr std::array<std::string_view, 5> kSections{"/store", "/clients", "/cluster/node/queue",
-                                                      "/cluster/node/queue_order",
-                                                      "/cluster/node/shedding"};
   Selection given;
-  for (const std::string_view section : kSections) {
-    const JsonValue* value = value_at(own, section);
-    if (value != nullptr) add_leaf_settings(*value, std::string{section}, given);
+  for (const char* section : {"/store", "/clients", "/cluster/node/queue",
+                              "/cluster/node/queue_order", "/cluster/node/shedding"}) {
+    if (const JsonValue* value = value_at(own, section)) add_leaf_settings(*value, section, given);
   }
   if (given.empty()) return {};
   JsonValue plain = JsonValue::of_object();
@@ -274,52 +239,28 @@ std::vector<CandidateChange> changes_to_defaults(const ConfigFile& config) {
 }
 
 bool can_setting_fix_bottleneck(Bottleneck cause, std::string_view setting) {
-  const auto begins = [setting](std::initializer_list<std::string_view> with) {
-    return std::ranges::any_of(with, [&](std::string_view w) { return setting.starts_with(w); });
+  using enum Bottleneck;
+  const auto begins = [setting](auto... prefixes) {
+    return (setting.starts_with(prefixes) || ...);
   };
-  const bool of_store = begins({"/store"});
-  const bool of_system = !begins({"/store", "/cluster", "/clients", "/events", "/faults"});
-  const bool placement = begins({"/store/placement"});
-  switch (cause) {
-    case Bottleneck::hot_key:
-    case Bottleneck::hot_core:
-      return of_system || (of_store && !placement);
-    case Bottleneck::row_lock:
-      return of_system || begins({"/store/mitigations", "/cluster/node/lock_hold"});
-    case Bottleneck::hot_partition:
-      return of_system || of_store;
-    case Bottleneck::uneven:
-      return placement || of_system || begins({"/store/replication"});
-    case Bottleneck::consumer:
-      return of_system;
-    case Bottleneck::all_nodes:
-      return of_system || begins({"/cluster/nodes", "/store/replication"});
-    case Bottleneck::slow_node:
-      return begins({"/events", "/faults", "/cluster/classes", "/store/replication"});
-    case Bottleneck::bursts:
-      return begins({"/cluster/node/queue", "/store/replication", "/clients"}) || of_system;
-    case Bottleneck::interface:
-      return begins({"/cluster/network", "/store/replication"}) || of_system;
-    case Bottleneck::distance:
-    case Bottleneck::straggler:
-      return begins({"/store/replication", "/clients/hedge"}) || of_system;
-    case Bottleneck::throttled:
-      return begins({"/store/capacity", "/store/mitigations"});
-    case Bottleneck::disk:
-      return begins({"/cluster/node", "/store/replication"}) || of_system;
-    case Bottleneck::log:
-      return begins({"/cluster/node/log", "/store/replication"}) || of_system;
-    case Bottleneck::retries:
-    case Bottleneck::fault:
-      return begins({"/clients", "/store/replication", "/cluster/failure_detection"});
-    case Bottleneck::work:
-    case Bottleneck::timeout:
-    case Bottleneck::clients:
-      return begins({"/clients", "/store/replication"}) || of_system;
-    case Bottleneck::none:
-      break;
+  const auto is = [cause](auto... causes) { return ((cause == causes) || ...); };
+  if (!begins("/store", "/cluster", "/clients", "/events",
+              "/faults")) {  // the system's own section
+    return !is(none, slow_node, throttled, retries, fault);
   }
-  return false;
+  if (begins("/store/replication")) return !is(none, row_lock, consumer, throttled);
+  return (is(hot_key, hot_core) && begins("/store") && !begins("/store/placement")) ||
+         (is(row_lock) && begins("/store/mitigations", "/cluster/node/lock_hold")) ||
+         (is(hot_partition) && begins("/store")) || (is(uneven) && begins("/store/placement")) ||
+         (is(all_nodes) && begins("/cluster/nodes")) ||
+         (is(slow_node) && begins("/events", "/faults", "/cluster/classes")) ||
+         (is(bursts) && begins("/cluster/node/queue")) ||
+         (is(interface) && begins("/cluster/network")) ||
+         (is(distance, straggler) && begins("/clients/hedge")) ||
+         (is(throttled) && begins("/store/capacity", "/store/mitigations")) ||
+         (is(disk) && begins("/cluster/node")) || (is(log) && begins("/cluster/node/log")) ||
+         (is(retries, fault) && begins("/cluster/failure_detection")) ||
+         (is(bursts, retries, fault, work, timeout, clients) && begins("/clients"));
 }
 
 }  // namespace shardsim

@@ -13,6 +13,8 @@ namespace shardsim {
 
 namespace {
 
+using Down = LimitSearch::Down;
+
 /// A search ends when its passing and failing rates are within this ratio, or its passing and
 /// failing cluster sizes differ by one node.
 constexpr double kFinalBracket = 1.01;
@@ -64,11 +66,12 @@ void LimitSearches::run(std::vector<LimitSearch>& searches) {
     for (LimitSearch& s : searches) {
       if (s.next == 0) continue;
       active.push_back(&s);
-      wanted.push_back(
-          {.id = fmt::format("{} {} {} {} {} {}", s.design, s.spare.nodes, s.spare.zone, s.rate,
-                             s.rate > 0 ? 0 : s.nodes, s.next),
-           .replication = s.seed,
-           .run = [this, &s](const RunOptions& options) { return run_at_next_load(s, options); }});
+      const auto run = [this, &s](const RunOptions& options) {
+        return run_at_next_load(s, options);
+      };
+      wanted.push_back({fmt::format("{} {} {} {} {} {}", s.design, s.spare.nodes, s.spare.zone,
+                                    s.rate, s.rate > 0 ? 0 : s.nodes, s.next),
+                        s.seed, run});
     }
     if (active.empty()) return;
     const std::vector<const RunRecord*> found = runner_.run(wanted);
@@ -104,10 +107,8 @@ RunRecord LimitSearches::run_at_next_load(LimitSearch& search, const RunOptions&
   const double rate = search.rate > 0 ? search.rate : search.next;
   const std::uint32_t nodes =
       search.rate > 0 ? static_cast<std::uint32_t>(search.next) : search.nodes;
-  auto down = search.down.find(nodes);
-  if (down == search.down.end()) {
-    down = search.down.emplace(nodes, find_worst_case_failure(search, rate, nodes, options)).first;
-  }
+  if (!search.down.contains(nodes))
+    search.down[nodes] = find_worst_case_failure(search, rate, nodes, options);
   if (objective_.empty() && !search.spare.any() && !search.dial->is_stationary() &&
       !search.unavoidable) {
     constexpr double kLowLoad = 0.2;
@@ -115,13 +116,13 @@ RunRecord LimitSearches::run_at_next_load(LimitSearch& search, const RunOptions&
         search.dial->run(kLowLoad * search.dial->saturation_rate_per_s(), search.seed)
             .metrics[kErrorRate];
   }
-  return simulate(make_run_scenario(search, rate, nodes, down->second, 1), options, metrics_);
+  return simulate(make_run_scenario(search, rate, nodes, search.down[nodes], 1), options, metrics_);
 }
 
 /// The scenario of a run with `part` of the usual length. With a spare and no SLO, the config's own
 /// events, faults and autoscaling are dropped.
 Scenario LimitSearches::make_run_scenario(const LimitSearch& search, double rate,
-                                          std::uint32_t nodes, const LimitSearch::Down& down,
+                                          std::uint32_t nodes, const Down& down,
                                           double part) const {
   Scenario e = search.dial->scenario(rate, nodes, search.seed);
   if (objective_.empty() && search.spare.any()) {
@@ -160,20 +161,19 @@ Scenario LimitSearches::make_run_scenario(const LimitSearch& search, double rate
 
 /// Chooses the failure that causes the highest utilization: one of the largest zones, or greedily
 /// one of the most loaded nodes after another.
-LimitSearch::Down LimitSearches::find_worst_case_failure(const LimitSearch& search, double rate,
-                                                         std::uint32_t nodes,
-                                                         const RunOptions& options) const {
+Down LimitSearches::find_worst_case_failure(const LimitSearch& search, double rate,
+                                            std::uint32_t nodes, const RunOptions& options) const {
   constexpr double kTrialLength = 0.15;
-  const auto run = [&](const LimitSearch::Down& down) {
+  const auto run = [&](const Down& down) {
     return simulate(make_run_scenario(search, rate, nodes, down, kTrialLength), options, metrics_)
         .metrics;
   };
-  const auto worst = [&](const std::vector<LimitSearch::Down>& tried) {
+  const auto worst = [&](const std::vector<Down>& tried) {
     if (tried.size() == 1) return tried.front();
     return *std::ranges::max_element(
         tried, {}, [&](const auto& down) { return busiest_part(run(down)).busy; });
   };
-  std::vector<LimitSearch::Down> tried;
+  std::vector<Down> tried;
   if (search.spare.zone) {
     // Nodes are assigned to zones round-robin, so the first zones are the largest.
     const TopologyConfig& topology = search.dial->topology();
@@ -184,7 +184,7 @@ LimitSearch::Down LimitSearches::find_worst_case_failure(const LimitSearch& sear
     }
     return worst(tried);
   }
-  LimitSearch::Down down;
+  Down down;
   while (down.nodes.size() < search.spare.nodes) {
     // The most loaded nodes hold the hottest keys, whose other replicas take over their load.
     constexpr std::size_t kCandidates = 4;
@@ -207,13 +207,12 @@ LimitSearch::Down LimitSearches::find_worst_case_failure(const LimitSearch& sear
 LoadOutcome LimitSearches::evaluate_against_slo(const LimitSearch& search,
                                                 const MetricValues& run) const {
   const bool events_fail = search.unavoidable && *search.unavoidable > kUsualFailures / 10;
-  std::vector<Expectation> default_slo(1);
-  default_slo[0].metric = kFailedShare;
   // The number of requests that an event hits is random, so the error rate at low load may be
   // exceeded by half, but by no more than two percentage points.
-  default_slo[0].at_most =
-      kUsualFailures +
-      (events_fail ? std::min(1.5 * *search.unavoidable, *search.unavoidable + 0.02) : 0);
+  const double allowance =
+      events_fail ? std::min(1.5 * *search.unavoidable, *search.unavoidable + 0.02) : 0;
+  const std::vector<Expectation> default_slo{
+      {.metric = kFailedShare, .at_most = kUsualFailures + allowance}};
   LoadOutcome o{.load = search.next, .beyond = -HUGE_VAL, .metrics = &run};
   for (const Expectation& e : objective_.empty() ? default_slo : objective_) {
     const double used = std::log(slo_value_to_bound_ratio(e, run));
@@ -239,7 +238,7 @@ void LimitSearches::update_bracket(LimitSearch& search, LoadOutcome outcome) con
   const bool hopeless = search.rate > 0 && !search.holds && search.breaks && idle &&
                         outcome.load > 1.5 * search.breaks->load &&
                         outcome.beyond > 0.95 * search.breaks->beyond;
-  (outcome.has_passed() ? search.holds : search.breaks) = std::move(outcome);
+  (outcome.holds() ? search.holds : search.breaks) = std::move(outcome);
   if (hopeless) {
     search.next = 0;
   } else if (search.rate > 0) {

@@ -21,10 +21,7 @@ struct LoadOutcome {
   std::string breaks{};           ///< describes that failure: "the most loaded node is saturated"
   const MetricValues* metrics{};  ///< the run's metrics, owned by the Runner; null if nothing ran
   bool invalid{};                 ///< the config is invalid with so few nodes
-  bool has_passed() const { return beyond <= 0; }
-
-  // Compatibility aliases.
-  bool holds() const { return has_passed(); }
+  bool holds() const { return beyond <= 0; }  ///< whether the run passed
 };
 
 /// The state of one design's search under one seed, for max throughput or for the fewest nodes.

@@ -45,10 +45,8 @@ std::vector<std::vector<LoadPoint>> load_curves(const ConfigFile& config,
   std::vector<LoadProbe> probes;
   for (const LoadLimit& limit : limits) {
     JsonValue changed = config.points[limit.point].config;
-    if (!options.events) {
-      for (const char* list : {"/events", "/faults"}) {
-        set_value(changed, list, parse_json("[]", ""));
-      }
+    for (const char* list : {"/events", "/faults"}) {
+      if (!options.events) set_value(changed, list, parse_json("[]", ""));
     }
     probes.emplace_back(changed, config.file, config.folder, *config.registries);
   }
@@ -57,10 +55,9 @@ std::vector<std::vector<LoadPoint>> load_curves(const ConfigFile& config,
   for (std::size_t design = 0; design < limits.size(); ++design) {
     for (const double load : kCurveLoads) {
       for (std::uint32_t seed = 0; seed < seeds; ++seed) {
-        requests.push_back(
-            {fmt::format("{} {}", design, load), seed, [&, design, load, seed](const RunOptions&) {
-               return probes[design].run(load * limits[design].seeds[seed], seed);
-             }});
+        const double rate = load * limits[design].seeds[seed];
+        const auto run = [=, &probes](const RunOptions&) { return probes[design].run(rate, seed); };
+        requests.push_back({fmt::format("{} {}", design, load), seed, run});
       }
     }
   }

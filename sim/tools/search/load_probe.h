@@ -21,9 +21,8 @@ class LoadProbe {
             const Registries& registries);
 
   double rate() const { return rate_; }  ///< the configured mean rate, in requests/s
-  double saturation_rate_per_s() const {
-    return full_;
-  }  ///< the estimated rate at 100% mean CPU utilization
+                                         /// The estimated rate at 100% mean CPU utilization.
+  double saturation_rate_per_s() const { return full_; }
   std::uint32_t nodes() const { return nodes_; }
   const TopologyConfig& topology() const { return topology_; }
   bool is_trace_replay() const { return trace_; }
@@ -59,5 +58,20 @@ class LoadProbe {
   double request_cpu_s_{};
   bool steady_{};
 };
+
+/// Searches for max throughput as `capacity` does, under one seed, in the caller's thread. NaN if
+/// requests fail at any rate.
+double search_max_throughput(const LoadProbe& probe, std::uint32_t replication = 0);
+
+/// The estimated CPU time of search_max_throughput(), in seconds.
+double max_throughput_search_s(const LoadProbe& probe);
+
+/// Extrapolates from the metrics of the point's own run. If its utilization was too low or too
+/// high for that, short runs at other rates follow. NaN if requests fail in those too, as
+/// under bursty load; then only a search can tell.
+double extrapolate_max_throughput(const LoadProbe& probe, const MetricValues& own_run);
+
+/// Extrapolates max throughput under another seed, given its value `first` under the first seed.
+double extrapolate_max_throughput(const LoadProbe& probe, std::uint32_t replication, double first);
 
 }  // namespace shardsim
