@@ -1,8 +1,6 @@
 // Goal: a comparison reports each design's max throughput, independent of the configured arrival
 // rate. Method: nodes, network interfaces and consumers whose capacity follows from their service
 // times; the `capacity` search on built-in scenarios.
-#include "sim/tools/search/max_throughput.h"
-
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -11,6 +9,7 @@
 
 #include "sim/config/whole_file.h"
 #include "sim/tools/search/capacity.h"
+#include "sim/tools/search/load_probe.h"
 #include "tests/cli/built_in.h"
 #include "tests/systems/system_run.h"
 

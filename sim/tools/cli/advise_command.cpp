@@ -7,7 +7,7 @@
 #include "sim/tools/cli/interrupt.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/output/progress.h"
-#include "sim/tools/search/advise_document.h"
+#include "sim/tools/search/advise.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {

@@ -14,7 +14,7 @@
 #include "sim/tools/config/shown_metric.h"
 #include "sim/tools/output/progress.h"
 #include "sim/tools/report/report_data.h"
-#include "sim/tools/search/breakeven_document.h"
+#include "sim/tools/search/breakeven.h"
 
 namespace shardsim {
 

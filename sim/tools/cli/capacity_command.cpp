@@ -14,7 +14,7 @@
 #include "sim/tools/output/progress.h"
 #include "sim/tools/plugins/plugin_names.h"
 #include "sim/tools/report/report_data.h"
-#include "sim/tools/search/capacity_document.h"
+#include "sim/tools/search/capacity.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {

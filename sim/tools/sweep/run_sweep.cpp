@@ -14,7 +14,7 @@
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/config/shown_metric.h"
 #include "sim/tools/runs/result_folder.h"
-#include "sim/tools/search/max_throughput.h"
+#include "sim/tools/search/load_probe.h"
 #include "sim/tools/sweep/sweep_document.h"
 #include "sim/tools/sweep/sweep_files.h"
 
