@@ -15,7 +15,7 @@
 #include "sim/config/whole_file.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/output/metric_labels.h"
-#include "sim/tools/stats/ranking_summary.h"
+#include "sim/tools/stats/ranking.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -18,7 +18,6 @@
 #include "sim/engine/random.h"
 #include "sim/tools/output/data_table.h"
 #include "sim/tools/search/capacity.h"
-#include "sim/tools/stats/ranking_summary.h"
 #include "sim/tools/stats/slo.h"
 #include "tests/cli/built_in.h"
 

@@ -8,7 +8,7 @@
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/search/capacity.h"
-#include "sim/tools/stats/ranking_summary.h"
+#include "sim/tools/stats/ranking.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {

@@ -59,18 +59,15 @@ std::vector<AnswerPlaceholder> placeholders_in(std::string_view text) {
   return placeholders;
 }
 
-/// Whether a point has the value that users write as `word`: "ring" for a strategy, "nodes 20" for
-/// /cluster/nodes. An object also matches by its first member alone.
-bool point_has_value(const Selection& values, const std::string& word) {
-  return std::ranges::any_of(values, [&](const auto& value) {
-    const std::string text = value_text(value.second);
-    const std::string setting = value.first.substr(value.first.rfind('/') + 1);
-    return text == word || text.starts_with(word + ", ") || setting + " " + text == word;
-  });
-}
+/// Whether a point has all values that users write as `words`: "ring" for a strategy, "nodes 20"
+/// for /cluster/nodes. An object also matches by its first member alone.
 bool point_has_values(const Selection& values, const std::vector<std::string>& words) {
-  return std::ranges::all_of(words,
-                             [&](const std::string& w) { return point_has_value(values, w); });
+  return std::ranges::all_of(words, [&](const std::string& word) {
+    return std::ranges::any_of(values, [&](const auto& value) {
+      const std::string text = value_text(value.second);
+      return text == word || text.starts_with(word + ", ") || full_selection_text({value}) == word;
+    });
+  });
 }
 
 /// Like format_estimate(), but an exact integer has no decimals.
@@ -136,21 +133,19 @@ std::string AnswerTemplate::filled(std::span<const Verdict> verdicts,
                                    std::span<const RunRecord> runs, double alpha) const {
   const std::vector<PointRuns> points = group_by_point(runs);
   if (points.empty() || !std::ranges::all_of(verdicts, &Verdict::passed)) return {};
-  std::string text = text_;
-  const std::vector<AnswerPlaceholder> placeholders = placeholders_in(text_);
-  for (auto placeholder = placeholders.rbegin(); placeholder != placeholders.rend();
-       ++placeholder) {
-    std::string value;
-    if (!placeholder->expectation) {
-      value = format_metric_placeholder(*placeholder, points, alpha);
-    } else if (*placeholder->expectation < verdicts.size()) {
-      const Verdict& v = verdicts[*placeholder->expectation];
-      value = format_estimate_for_prose(v.ratio ? "" : v.metric, {v.measured, v.within});
+  std::string text;
+  const char* copied_to = text_.data();
+  for (const AnswerPlaceholder& placeholder : placeholders_in(text_)) {
+    text.append(copied_to, placeholder.text.data());
+    copied_to = placeholder.text.data() + placeholder.text.size();
+    if (!placeholder.expectation) {
+      text += format_metric_placeholder(placeholder, points, alpha);
+    } else if (*placeholder.expectation < verdicts.size()) {
+      const Verdict& v = verdicts[*placeholder.expectation];
+      text += format_estimate_for_prose(v.ratio ? "" : v.metric, {v.measured, v.within});
     }
-    text.replace(static_cast<std::size_t>(placeholder->text.data() - text_.data()),
-                 placeholder->text.size(), value);
   }
-  return text;
+  return text.append(copied_to, text_.data() + text_.size());
 }
 
 }  // namespace shardsim

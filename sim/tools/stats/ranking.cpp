@@ -27,6 +27,14 @@ bool is_hardware_setting(std::string_view setting) {
          std::ranges::none_of(kPolicies, [&](const char* p) { return setting.starts_with(p); });
 }
 
+std::vector<std::string> backlog_metrics() {
+  std::vector<std::string> all;
+  for (const MetricName& m : background_metrics()) {
+    if (m.background == Background::backlog) all.push_back(m.pointer);
+  }
+  return all;
+}
+
 /// How the better of two designs relates to the other one.
 enum class Lead : std::uint8_t { clear, tie, settled_tie, uncertain };
 
@@ -34,9 +42,6 @@ class Ranker {
  public:
   explicit Ranker(Ranking& ranking) : r_(ranking), all_(r_.points.size()) {
     std::iota(all_.begin(), all_.end(), std::size_t{0});
-    for (const MetricName& m : background_metrics()) {
-      if (m.background == Background::backlog) backlogs_.push_back(m.pointer);
-    }
   }
 
   void rank() {
@@ -122,8 +127,7 @@ class Ranker {
   /// `best` must have the better mean. The leader is tested against each other design at the full
   /// significance level, which needs no correction for having picked it (Hung and Fithian, Annals
   /// of Statistics, 2019). With one run per design, the measured difference decides.
-  Lead classify_significance_of_lead(std::size_t best, std::size_t other,
-                                     const std::string& metric) const {
+  Lead classify_lead(std::size_t best, std::size_t other, const std::string& metric) const {
     const Series a = r_.points[best].series(metric);
     const Series b = r_.points[other].series(metric);
     const double x = mean_of(a, 1).value;
@@ -153,14 +157,14 @@ class Ranker {
     return designs;
   }
 
-  Contest compare_designs_by_metric(const Designs& designs, const std::string& metric) const {
+  Contest compare_by_metric(const Designs& designs, const std::string& metric) const {
     Contest c{.metric = metric, .settled = true};
     const Designs order = sorted_by(designs, metric);
     if (order.empty() || !std::isfinite(mean(order[0], metric))) return c;
     c.result = Contest::Result::winner;
     c.leaders = {order[0]};
     for (const std::size_t d : std::span{order}.subspan(1)) {
-      const Lead l = classify_significance_of_lead(order[0], d, metric);
+      const Lead l = classify_lead(order[0], d, metric);
       if (!c.rival) c.rival = d;
       if (l == Lead::clear) continue;
       c.leaders.push_back(d);
@@ -180,7 +184,7 @@ class Ranker {
   /// "Clearly more" errors: significantly more on average, or more in every run than
   /// `lowest_error_design` has in any.
   bool has_clearly_higher_error_rate(std::size_t design, std::size_t lowest_error_design) const {
-    const Lead l = classify_significance_of_lead(lowest_error_design, design, kErrorRate);
+    const Lead l = classify_lead(lowest_error_design, design, kErrorRate);
     if (l != Lead::uncertain) return l == Lead::clear;
     const double worst = std::ranges::max(r_.points[lowest_error_design].series(kErrorRate).values);
     return std::ranges::min(r_.points[design].series(kErrorRate).values) >
@@ -222,10 +226,10 @@ class Ranker {
     const Designs candidates = flag_and_filter_designs(std::move(designs));
     std::ranges::stable_sort(g.order, {}, [&](std::size_t d) { return r_.flags[d]; });
     if (r_.metric.empty() || r_.conditions_only) return g;
-    g.contest = compare_designs_by_metric(candidates, r_.metric);
+    g.contest = compare_by_metric(candidates, r_.metric);
     if (g.contest.result == Contest::Result::tie && r_.metric != kP99 &&
         all_have_metric(g.contest.leaders, kP99)) {
-      if (Contest c = compare_designs_by_metric(g.contest.leaders, kP99);
+      if (Contest c = compare_by_metric(g.contest.leaders, kP99);
           c.result == Contest::Result::winner) {
         const auto winner = std::ranges::find(g.order, c.leaders[0]);
         std::rotate(g.order.begin(), winner, winner + 1);
@@ -251,7 +255,7 @@ class Ranker {
       // A metric measured under only one of several seeds cannot show a significant trade-off.
       if (better == than || (seeds > 1 && r_.points[than].series(metric).values.size() < 2))
         continue;
-      if (classify_significance_of_lead(better, than, metric) == Lead::clear)
+      if (classify_lead(better, than, metric) == Lead::clear)
         group.trade_offs.push_back({metric, better, than});
     }
   }
@@ -282,7 +286,7 @@ class Ranker {
 
   Ranking& r_;
   Designs all_;
-  std::vector<std::string> backlogs_;
+  const std::vector<std::string> backlogs_{backlog_metrics()};
   const SettingTest is_condition_{
       [this](std::string_view s) { return r_.criteria.is_condition(s); }};
 };
@@ -317,9 +321,7 @@ bool is_cluster_size(std::string_view setting) {
 std::vector<std::string> ranking_metrics() {
   std::vector<std::string> all{kMaxThroughput, kGoodput,   kP99,       kErrorRate,
                                kImbalance,     kDataMoved, kStaleReads};
-  for (const MetricName& m : background_metrics()) {
-    if (m.background == Background::backlog) all.push_back(m.pointer);
-  }
+  std::ranges::copy(backlog_metrics(), std::back_inserter(all));
   return all;
 }
 

@@ -1,5 +1,3 @@
-#include "sim/tools/stats/ranking_summary.h"
-
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -10,6 +8,7 @@
 #include <set>
 
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/stats/ranking.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {

@@ -17,34 +17,37 @@ namespace shardsim {
 
 namespace {
 
-double slo_bound(const Expectation& slo_condition) {
-  return slo_condition.at_most.value_or(slo_condition.at_least.value_or(0));
+double slo_bound(const Expectation& condition) {
+  return condition.at_most.value_or(condition.at_least.value_or(0));
+}
+
+/// The value relative to the bound; 1 if they are equal, also at 0.
+double bound_usage(const Expectation& condition, double value) {
+  const double bound = slo_bound(condition);
+  return value == bound ? 1 : condition.at_most ? value / bound : bound / value;
 }
 
 }  // namespace
 
-std::string slo_metric(const Expectation& slo_condition) {
-  return slo_condition.metric == kFailedShare ? kErrorRate : slo_condition.metric;
+std::string slo_metric(const Expectation& condition) {
+  return condition.metric == kFailedShare ? kErrorRate : condition.metric;
 }
 
-double slo_value(const Expectation& slo_condition, const MetricValues& run) {
-  return run.find(slo_metric(slo_condition)).value_or(NAN);
+double slo_value(const Expectation& condition, const MetricValues& run) {
+  return run.find(slo_metric(condition)).value_or(NAN);
 }
 
-double slo_value_to_bound_ratio(const Expectation& slo_condition, const MetricValues& run) {
-  const double value = slo_value(slo_condition, run);
-  if (value == slo_bound(slo_condition)) return 1;  // this also covers the case that both are 0
-  const double used =
-      slo_condition.at_most ? value / slo_bound(slo_condition) : slo_bound(slo_condition) / value;
+double slo_value_to_bound_ratio(const Expectation& condition, const MetricValues& run) {
+  const double used = bound_usage(condition, slo_value(condition, run));
   if (std::isfinite(used)) return used;
   return std::max(std::exp(3), run[kErrorRate] / kUsualFailures);
 }
 
-std::string slo_text(const Expectation& slo_condition) {
-  return fmt::format("{} {} {}{}", metric_label(slo_metric(slo_condition)),
-                     slo_condition.at_most ? "<" : ">",
-                     readable_bound(slo_condition.metric, slo_bound(slo_condition)),
-                     slo_condition.assumed.empty() ? "" : " (" + slo_condition.assumed + ")");
+std::string slo_text(const Expectation& condition) {
+  return fmt::format("{} {} {}{}", metric_label(slo_metric(condition)),
+                     condition.at_most ? "<" : ">",
+                     readable_bound(condition.metric, slo_bound(condition)),
+                     condition.assumed.empty() ? "" : " (" + condition.assumed + ")");
 }
 
 std::string SloCheck::text() const {
@@ -61,35 +64,30 @@ std::vector<SloCheck> check_slo(std::span<const Expectation> slo, const PointRun
   std::vector<SloCheck> checks;
   for (const Expectation& part : slo) {
     const double value = point.mean(slo_metric(part));
-    const double usage = part.at_most ? value / slo_bound(part) : slo_bound(part) / value;
-    checks.push_back({&part, value,
-                      value == slo_bound(part) ? 1
-                      : std::isnan(usage)      ? HUGE_VAL
-                                               : usage});
+    const double usage = bound_usage(part, value);
+    checks.push_back({&part, value, std::isnan(usage) ? HUGE_VAL : usage});
   }
   std::ranges::stable_sort(checks, std::greater{}, &SloCheck::usage);
   return checks;
 }
 
-std::string objective_text(const Expectation& slo_condition) {
-  const double bound = slo_bound(slo_condition);
-  const char* words = slo_condition.at_most ? "at most" : "at least";
-  if (slo_condition.metric == kFailedShare) {
+std::string objective_text(const Expectation& condition) {
+  const double bound = slo_bound(condition);
+  const char* words = condition.at_most ? "at most" : "at least";
+  if (condition.metric == kFailedShare) {
     return fmt::format("{} {} of the requests fail", words, readable_percent(bound));
   }
-  return fmt::format("{} is {} {}{}", metric_prose_name(slo_condition.metric), words,
-                     readable_metric(slo_condition.metric, bound),
-                     slo_condition.assumed.empty() ? "" : " (" + slo_condition.assumed + ")");
+  return fmt::format("{} is {} {}{}", metric_prose_name(condition.metric), words,
+                     readable_metric(condition.metric, bound),
+                     condition.assumed.empty() ? "" : " (" + condition.assumed + ")");
 }
 
-std::string breach_text(const Expectation& slo_condition) {
-  const double bound = slo_bound(slo_condition);
-  if (slo_condition.metric == kFailedShare) {
-    return fmt::format("{} of the requests fail", readable_percent(bound));
-  }
-  return fmt::format("{} {} {}", metric_prose_name(slo_condition.metric),
-                     slo_condition.at_most ? "reaches" : "falls to",
-                     readable_metric(slo_condition.metric, bound));
+std::string breach_text(const Expectation& condition) {
+  const double bound = slo_bound(condition);
+  if (condition.metric == kFailedShare) return readable_percent(bound) + " of the requests fail";
+  return fmt::format("{} {} {}", metric_prose_name(condition.metric),
+                     condition.at_most ? "reaches" : "falls to",
+                     readable_metric(condition.metric, bound));
 }
 
 std::vector<Expectation> chosen_objective(const std::vector<std::string>& given,
@@ -104,12 +102,12 @@ std::vector<Expectation> chosen_objective(const std::vector<std::string>& given,
     if (scenario.workload().may_have(o.name)) names.emplace_back(o.name);
   }
   for (const Expectation& part : objective) {
-    std::vector<std::string> steps = split_json_pointer(part.metric);
-    for (std::string& step : steps) step = unescape_pointer_segment(step);
-    if (steps.size() < 3 || steps[1] != "ops" || std::ranges::find(names, steps[2]) != names.end())
-      continue;
-    throw UsageError(fmt::format("{}: no request is a \"{}\"; one of {}{}", where, steps[2],
-                                 fmt::join(names, ", "), did_you_mean(steps[2], names)));
+    const std::vector<std::string> steps = split_json_pointer(part.metric);
+    if (steps.size() < 3 || steps[1] != "ops") continue;
+    const std::string operation = unescape_pointer_segment(steps[2]);
+    if (std::ranges::count(names, operation) > 0) continue;
+    throw UsageError(fmt::format("{}: no request is a \"{}\"; one of {}{}", where, operation,
+                                 fmt::join(names, ", "), did_you_mean(operation, names)));
   }
   return objective;
 }

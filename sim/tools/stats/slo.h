@@ -18,13 +18,13 @@ struct ConfigFile;
 inline constexpr double kUsualFailures = 0.001;
 
 /// The JSON pointer of the metric that an SLO condition bounds, and its value in a run.
-std::string slo_metric(const Expectation& slo_condition);
-double slo_value(const Expectation& slo_condition, const MetricValues& run);
+std::string slo_metric(const Expectation& condition);
+double slo_value(const Expectation& condition, const MetricValues& run);
 
 /// The value of a run relative to the bound: above 1, the part is missed. An infinite or missing
 /// value gives at least 20, and more with an error rate above 2%, so that a search still sees
 /// progress.
-double slo_value_to_bound_ratio(const Expectation& slo_condition, const MetricValues& run);
+double slo_value_to_bound_ratio(const Expectation& condition, const MetricValues& run);
 
 /// One SLO condition, checked against the mean over a sweep point's runs.
 struct SloCheck {
@@ -37,11 +37,10 @@ struct SloCheck {
 /// Checks each SLO condition at a sweep point; the worst result comes first.
 std::vector<SloCheck> check_slo(std::span<const Expectation> slo, const PointRuns& point);
 
-std::string slo_text(const Expectation& slo_condition);  ///< "get p99 < 20ms"
+std::string slo_text(const Expectation& condition);  ///< "get p99 < 20ms"
 std::string objective_text(
-    const Expectation& slo_condition);  ///< "the p99 latency of get is at most 20.0ms"
-std::string breach_text(
-    const Expectation& slo_condition);  ///< "the p99 latency of get reaches 20.0ms"
+    const Expectation& condition);  ///< "the p99 latency of get is at most 20.0ms"
+std::string breach_text(const Expectation& condition);  ///< "the p99 latency of get reaches 20.0ms"
 
 /// The SLO from --objective, or else from the config; empty if neither has one. Throws UsageError
 /// if a text is invalid or names an operation that the workload lacks.

@@ -113,12 +113,6 @@ double confidence_half_width(const ErrorOfMean& error, double alpha) {
   return boost::math::quantile(boost::math::complement(t, alpha / 2)) * error.standard;
 }
 
-Estimate estimate_from_residuals(const MeanResiduals& p, double alpha) {
-  Estimate e{.value = p.value};
-  if (p.runs.size() >= 2) e.within = confidence_half_width(error_of_mean(p), alpha);
-  return e;
-}
-
 bool all_values_finite(const Series& s) {
   return !s.values.empty() &&
          std::ranges::all_of(s.values, [](double x) { return std::isfinite(x); });
@@ -237,11 +231,9 @@ double sign_test_p_value(const Series& a, const Series& b, double b_factor) {
 Estimate clopper_pearson_interval(const Series& s, double alpha) {
   const auto runs = static_cast<double>(s.values.size());
   const auto happened = static_cast<double>(std::ranges::count(s.values, 1));
-  Estimate e{.value = happened / runs};
-  e.low = Binomial::find_lower_bound_on_p(runs, happened, alpha / 2);
-  e.high = Binomial::find_upper_bound_on_p(runs, happened, alpha / 2);
-  e.within = (e.high - e.low) / 2;
-  return e;
+  const double low = Binomial::find_lower_bound_on_p(runs, happened, alpha / 2);
+  const double high = Binomial::find_upper_bound_on_p(runs, happened, alpha / 2);
+  return {.value = happened / runs, .within = (high - low) / 2, .low = low, .high = high};
 }
 
 /// The significance test of two points, given by their indices.
@@ -266,27 +258,14 @@ std::vector<PairTest> holm_tests(std::span<const Series> points, double alpha) {
   return pairs;
 }
 
-/// Sets of points without a significant difference, one per letter. A set has a membership flag for
-/// each point.
-using LetterSets = std::vector<std::vector<bool>>;
+/// The sets of points without a significant difference, one per letter, as bit masks.
+using LetterSets = std::vector<std::uint32_t>;
 
+/// Of equal sets, the last stays.
 void remove_subsets(LetterSets& sets) {
-  const auto within = [](const std::vector<bool>& small, const std::vector<bool>& large) {
-    for (std::size_t i = 0; i < small.size(); ++i) {
-      if (small[i] && !large[i]) return false;
-    }
-    return true;
-  };
-  for (std::size_t i = 0; i < sets.size();) {
-    bool absorbed = false;
-    for (std::size_t j = 0; j < sets.size() && !absorbed; ++j) {
-      absorbed = i != j && within(sets[i], sets[j]);
-    }
-    if (absorbed) {
-      sets.erase(sets.begin() + static_cast<std::ptrdiff_t>(i));
-    } else {
-      ++i;
-    }
+  for (auto set = sets.begin(); set != sets.end();) {
+    const auto contains_it = [&](std::uint32_t other) { return (*set & ~other) == 0; };
+    set = std::ranges::count_if(sets, contains_it) > 1 ? sets.erase(set) : set + 1;
   }
 }
 
@@ -295,15 +274,15 @@ void remove_subsets(LetterSets& sets) {
 Estimate mean_of(const Series& s, double alpha) {
   if (s.values.empty()) return {};
   if (!all_values_finite(s)) return {.value = mean(s.values)};
-  return s.share ? clopper_pearson_interval(s, alpha)
-                 : estimate_from_residuals(residuals_of(s), alpha);
+  if (s.share) return clopper_pearson_interval(s, alpha);
+  const MeanResiduals r = residuals_of(s);
+  return {r.value, r.runs.size() < 2 ? NAN : confidence_half_width(error_of_mean(r), alpha)};
 }
 
 Estimate difference_of(const Series& a, const Series& b, double alpha) {
-  Estimate e{.value = mean_of(a, 1).value - mean_of(b, 1).value};
-  if (const auto d = mean_difference(a, b, 1))
-    e = {d->value, confidence_half_width(d->error, alpha)};
-  return e;
+  const auto d = mean_difference(a, b, 1);
+  if (!d) return {.value = mean_of(a, 1).value - mean_of(b, 1).value};
+  return {d->value, confidence_half_width(d->error, alpha)};
 }
 
 Estimate ratio_of(const Series& a, const Series& b, double alpha) {
@@ -366,14 +345,14 @@ std::vector<std::string> significance_letters(std::span<const Series> points, do
   for (const Series& s : points) {
     if (s.values.size() < 2) return letters;
   }
-  LetterSets sets{std::vector<bool>(points.size(), true)};
+  const auto bit = [](std::size_t point) { return std::uint32_t{1} << point; };
+  LetterSets sets{bit(points.size()) - 1};
   for (const PairTest& pair : holm_tests(points, alpha)) {
     if (!pair.differs) break;
     for (std::size_t i = sets.size(); i-- > 0;) {
-      if (!sets[i][pair.a] || !sets[i][pair.b]) continue;
-      sets.push_back(sets[i]);
-      sets[i][pair.a] = false;
-      sets.back()[pair.b] = false;
+      if (!(sets[i] & bit(pair.a)) || !(sets[i] & bit(pair.b))) continue;
+      sets.push_back(sets[i] & ~bit(pair.b));
+      sets[i] &= ~bit(pair.a);
     }
     remove_subsets(sets);
     if (sets.size() > kMaxLetters) return letters;
@@ -381,21 +360,18 @@ std::vector<std::string> significance_letters(std::span<const Series> points, do
   // The letter "a" goes to the set that has the point with the lowest mean. Among infinite means,
   // the one with fewer infinite runs is lower.
   using Level = std::pair<double, std::ptrdiff_t>;
-  std::vector<Level> levels;
-  for (const Series& s : points) {
-    levels.emplace_back(mean_of(s, alpha).value, count_infinite_values(s));
-  }
-  const auto lowest_mean = [&](const std::vector<bool>& set) {
+  const auto lowest_mean = [&](std::uint32_t set) {
     Level lowest{kInfinity, PTRDIFF_MAX};
-    for (std::size_t i = 0; i < set.size(); ++i) {
-      if (set[i]) lowest = std::min(lowest, levels[i]);
+    for (std::size_t i = 0; i < points.size(); ++i) {
+      if (!(set & bit(i))) continue;
+      lowest = std::min(lowest, {mean_of(points[i], 1).value, count_infinite_values(points[i])});
     }
     return lowest;
   };
   std::ranges::stable_sort(sets, std::less{}, lowest_mean);
   for (std::size_t i = 0; i < sets.size(); ++i) {
     for (std::size_t p = 0; p < points.size(); ++p) {
-      if (sets[i][p]) letters[p] += static_cast<char>('a' + i);
+      if (sets[i] & bit(p)) letters[p] += static_cast<char>('a' + i);
     }
   }
   return letters;
