@@ -9,7 +9,7 @@
 #include "sim/config/readable.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/report/report_section.h"
-#include "sim/tools/stats/ranking_summary.h"
+#include "sim/tools/stats/ranking.h"
 
 namespace shardsim {
 

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "sim/tools/output/document.h"
-#include "sim/tools/stats/ranking_summary.h"
+#include "sim/tools/stats/ranking.h"
 #include "sim/tools/sweep/run_sweep.h"
 
 namespace shardsim {
