@@ -1,7 +1,6 @@
 #pragma once
 
 #include "sim/tools/search/candidate_changes.h"
-#include "sim/tools/search/likely_changes.h"
 
 // Released names of sim/tools/search; see cmake/moved_headers.cmake.
 

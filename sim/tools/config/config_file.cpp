@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <filesystem>
 
 #include "sim/config/renamed.h"
 #include "sim/config/whole_file.h"

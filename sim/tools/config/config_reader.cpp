@@ -21,17 +21,6 @@ namespace shardsim {
 
 namespace {
 
-/// Removes the members that TopSettings declares from a config's root, and returns them.
-JsonValue extract_top_level_settings(JsonValue& root) {
-  const std::vector<std::string> names = names_of_fields<TopSettings>();
-  JsonValue top = JsonValue::of_object();
-  for (auto& member : std::exchange(root.members, {})) {
-    const bool is_top = std::ranges::find(names, member.first) != names.end();
-    (is_top ? top : root).members.push_back(std::move(member));
-  }
-  return top;
-}
-
 class ConfigReader {
  public:
   ConfigReader(ConfigFile& config, const JsonValue& root, const ConfigOverrides& overrides,
@@ -44,8 +33,7 @@ class ConfigReader {
 
   void read(JsonValue root) {
     for (const auto& [pointer, value] : overrides_) set(root, pointer, value);
-    refuse_unknown_keys(root);
-    const JsonValue top_object = extract_top_level_settings(root);
+    const JsonValue top_object = extract_top_settings(root);
     const auto top = settings_in<TopSettings>(top_object);
     if (top.source != nullptr) config_.source = read_string_setting(*top.source, "/source");
     if (top.objective != nullptr) read_slo(*top.objective);
@@ -95,15 +83,12 @@ class ConfigReader {
   }
 
  private:
-  std::string location(const JsonValue& value) const {
-    return value_origin_text(value, config_.file);
-  }
+  std::string location(const JsonValue& v) const { return value_origin_text(v, config_.file); }
 
-  void warn_unless_swept(const JsonValue& value, const char* setting, const char* why) {
+  void warn_unless_swept(const JsonValue& value, const char* setting, const std::string& why) {
     if (config_.swept) return;
-    config_.without_effect.push_back({Problem::Kind::warning, setting,
-                                      fmt::format("it changes nothing here: {}", why), "",
-                                      location(value)});
+    config_.without_effect.push_back(
+        {Problem::Kind::warning, setting, "it changes nothing here: " + why, "", location(value)});
   }
 
   /// Sets a value in a config. An error is attributed to the setting `section`.
@@ -117,19 +102,24 @@ class ConfigReader {
     }
   }
 
-  /// Removes unknown top-level keys. The error for each suggests the most similar key.
-  void refuse_unknown_keys(JsonValue& root) {
-    std::vector<std::string> names = names_of_fields<TopSettings>();
+  /// Leaves only the settings of a run in `root`, and returns those of TopSettings. The error for
+  /// an unknown key suggests the most similar one.
+  JsonValue extract_top_settings(JsonValue& root) {
+    const std::vector<std::string> top_names = names_of_fields<TopSettings>();
+    std::vector<std::string> names = top_names;
     std::ranges::copy(known_.top_names(), std::back_inserter(names));
-    std::erase_if(root.members, [&](const auto& member) {
-      const auto& [name, value] = member;
-      if (name == "$schema" || std::ranges::find(names, name) != names.end()) return false;
+    JsonValue top = JsonValue::of_object();
+    for (auto& [name, value] : std::exchange(root.members, {})) {
+      if (name == "$schema" || std::ranges::count(names, name) > 0) {
+        (std::ranges::count(top_names, name) > 0 ? top : root).members.emplace_back(name, value);
+        continue;
+      }
       std::string hint = did_you_mean(name, names);
       if (hint.empty()) hint = known_.hint("/" + escape_pointer_segment(name));
       if (hint.empty()) hint = fmt::format("; there are {}", fmt::join(names, ", "));
       errors_.add(value, "/" + name, "there is no such setting" + hint);
-      return true;
-    });
+    }
+    return top;
   }
 
   std::string read_string_setting(const JsonValue& value, std::string_view at) {
@@ -256,8 +246,7 @@ class ConfigReader {
         continue;
       JsonValue name = JsonValue::of_string(plugin.name);
       name.origin = plugin_option(plugin.kind);
-      if (const JsonValue* system = root.find("system");
-          system != nullptr && system->text == kLab.name) {
+      if (const JsonValue* system = root.find("system"); system && system->text == kLab.name) {
         errors_.add(name, "", fmt::format("the study does not use \"{}\"", plugin.name),
                     "a study of placements takes a placement in /lab/strategies");
         continue;
@@ -401,14 +390,14 @@ class ConfigReader {
   void check_expectation_targets(const std::vector<SweepValues>& combinations) {
     for (const Expectation& e : config_.expectations)
       validate_metric_name(e.metric, e.where + "/metric");
-    if (!pins_.empty()) drop_expectations_of_removed_sweep_points(combinations);
+    if (!pins_.empty()) drop_expectations_of_removed_points(combinations);
     for (std::string& text : unmatched_selections(config_.expectations, selections_)) {
       errors_.list.push_back({.what = std::move(text)});
     }
   }
 
   /// Drops, with a warning, the expectations about points that the command line has removed.
-  void drop_expectations_of_removed_sweep_points(const std::vector<SweepValues>& combinations) {
+  void drop_expectations_of_removed_points(const std::vector<SweepValues>& combinations) {
     std::vector<Selection> written;
     for (const SweepValues& values : combinations) written.push_back(to_selection(values));
     std::erase_if(config_.expectations, [&](const Expectation& e) {

@@ -3,14 +3,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
 #include <cstdlib>
 
 #include "sim/config/json_value.h"
 #include "sim/config/metric_bound.h"
 #include "sim/config/nearest.h"
 #include "sim/config/quantities.h"
-#include "sim/engine/error.h"
 #include "sim/metrics/metric_names.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/tools/config/shown_metric.h"

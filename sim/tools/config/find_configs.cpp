@@ -6,11 +6,7 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <ostream>
-#include <string>
-#include <string_view>
 #include <utility>
-#include <vector>
 
 #include "sim/config/json_value.h"
 #include "sim/config/nearest.h"
@@ -52,18 +48,28 @@ fs::path write_to_cache(const std::vector<EmbeddedFile>& files) {
   return {};
 }
 
-void collect_referenced_data_files(const JsonValue& value, std::vector<std::string>& files) {
-  for (const auto& [name, member] : value.members) {
-    if (name == "file" && member.is_string()) files.push_back(member.text);
-    collect_referenced_data_files(member, files);
-  }
-  for (const JsonValue& element : value.elements) collect_referenced_data_files(element, files);
-}
-
 const EmbeddedFile* embedded_file(std::string_view path) {
   const auto all = embedded_files();
   const auto found = std::ranges::find(all, path, &EmbeddedFile::path);
   return found == all.end() ? nullptr : &*found;
+}
+
+/// Adds the data files that `value`, a part of the config `files[0]`, names.
+void add_named_data_files(const JsonValue& value, std::vector<EmbeddedFile>& files) {
+  for (const JsonValue& element : value.elements) add_named_data_files(element, files);
+  for (const auto& [name, member] : value.members) {
+    add_named_data_files(member, files);
+    if (name != "file" || !member.is_string()) continue;
+    const fs::path path = (fs::path{files[0].path}.parent_path() / member.text).lexically_normal();
+    const EmbeddedFile* file = embedded_file(path.generic_string());
+    if (file == nullptr) {
+      throw UsageError(
+          fmt::format("{}: needs {}, which is too large to be embedded; run the "
+                      "config from a checkout of shardsim",
+                      files[0].path, path.generic_string()));
+    }
+    files.push_back(*file);
+  }
 }
 
 /// Reads a scenario's name and question. An unparsable config is listed under its file name.
@@ -112,22 +118,9 @@ std::string existing_config_file(const std::string& name_or_path) {
 }  // namespace
 
 fs::path unpack_scenario(const EmbeddedFile& config) {
-  const fs::path path{config.path};
-  std::vector<std::string> named;
-  collect_referenced_data_files(parse_json(config.text, path.string()), named);
   std::vector<EmbeddedFile> files{config};
-  for (const std::string& name : named) {
-    const std::string needed = (path.parent_path() / name).lexically_normal().generic_string();
-    const EmbeddedFile* file = embedded_file(needed);
-    if (file == nullptr) {
-      throw UsageError(
-          fmt::format("{}: needs {}, which is too large to be embedded; run the config from a "
-                      "checkout of shardsim",
-                      config.path, needed));
-    }
-    files.push_back(*file);
-  }
-  return write_to_cache(files) / path;
+  add_named_data_files(parse_json(config.text, std::string{config.path}), files);
+  return write_to_cache(files) / config.path;
 }
 
 void unpack_data_files_for_rerun(std::string_view text) {

@@ -4,11 +4,9 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <utility>
 
 #include "sim/config/nearest.h"
 #include "sim/metrics/metric_path.h"
-#include "sim/scenario/scenario.h"
 #include "sim/tools/config/shorthands.h"
 #include "sim/tools/config/sweep_points.h"
 
@@ -28,9 +26,7 @@ std::vector<FieldRow> setting_rows_of_chosen_system(std::vector<FieldRow> rows,
   const JsonValue* system = config.find("system");
   const bool lab = system != nullptr && system->text == kLab.name;
   for (const SystemKind* other : registries.systems) {
-    if (system == nullptr || other->name == system->text || config.find(other->name) != nullptr) {
-      continue;
-    }
+    if (!system || other->name == system->text || config.find(other->name)) continue;
     const std::string section = fmt::format("/{}/", other->name);
     std::erase_if(rows, [&](const FieldRow& r) { return r.pointer.starts_with(section); });
   }
@@ -104,10 +100,9 @@ void KnownMetrics::add(const Scenario& scenario) {
     if (scenario.workload().may_have(o.name)) requested_.emplace(o.name);
   }
   const bool lab = scenario.study() != nullptr;
-  const std::string kind{lab ? scenario.study_kind().name : ""};
-  const std::string_view system = lab ? kLab.name : scenario.system().name;
-  kinds_.insert(lab ? "the study \"" + kind + "\"" : "systems in simulated time");
-  if (!known_.insert(fmt::format("{} {}", system, kind)).second) return;
+  const std::string kind = lab ? fmt::format("the study \"{}\"", scenario.study_kind().name) : "";
+  kinds_.insert(lab ? kind : "systems in simulated time");
+  if (!known_.emplace(lab ? kind : scenario.system().name).second) return;
   for (const MetricName& m : lab ? metric_names(scenario.registries(), scenario.study_kind())
                                  : metric_names(scenario.system())) {
     metrics_.push_back("/metrics" + m.pointer);

@@ -1,6 +1,8 @@
 #include "sim/tools/config/selection.h"
 
-#include <algorithm>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <cmath>
 #include <nlohmann/json.hpp>
 
@@ -59,6 +61,10 @@ nlohmann::ordered_json selection_json(const Selection& selection) {
     values[setting] = nlohmann::ordered_json::parse(value, nullptr, false);
   }
   return values;
+}
+
+std::string join_with_commas(const std::vector<std::string>& items) {
+  return fmt::format("{}", fmt::join(items, ", "));
 }
 
 std::string value_text(std::string_view json) {

@@ -37,6 +37,8 @@ inline void append_unique(std::vector<std::string>& names, const std::string& na
 
 // Labels for summaries and tables.
 
+std::string join_with_commas(const std::vector<std::string>& items);
+
 /// Writes a JSON value without quotes and braces: `ring` for "ring", `front cache, entries 1000`
 /// for { "kind": "front_cache", "entries": 1000 }, `none` for an empty list.
 std::string value_text(std::string_view json);

@@ -33,9 +33,7 @@ std::string ShownMetric::name() const {
 }
 
 ShownMetric parse_shown_metric(std::string_view name) {
-  if (name.starts_with(kWorst)) {
-    return {.metric = std::string{name.substr(kWorst.size())}, .worst = true};
-  }
+  if (name.starts_with(kWorst)) return {std::string{name.substr(kWorst.size())}, true};
   // A condition ends in " SIGN BOUND". The pointer itself may have signs and spaces in it, as in
   // "/ops/<operation>/offered", but its last segment has neither.
   const std::size_t bound = name.rfind(' ');
@@ -56,11 +54,9 @@ std::string resolve_metric_pointer(std::string_view metric_name) {
   }
   // Tables and SLOs label an operation's latency "get p99".
   const std::size_t space = metric_name.find(" p");
-  if (space != std::string_view::npos) {
-    return metric_pointer(
-        fmt::format("ops.{}.{}", metric_name.substr(0, space), metric_name.substr(space + 1)));
-  }
-  return metric_pointer(metric_name);
+  if (space == std::string_view::npos) return metric_pointer(metric_name);
+  return metric_pointer(
+      fmt::format("ops.{}.{}", metric_name.substr(0, space), metric_name.substr(space + 1)));
 }
 
 std::string expand_column_spec(std::string_view column_spec) {

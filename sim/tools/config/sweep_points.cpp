@@ -5,10 +5,7 @@
 
 #include <algorithm>
 #include <set>
-#include <utility>
 
-#include "sim/config/nearest.h"
-#include "sim/tools/config/selection.h"
 #include "sim/tools/config/top_settings.h"
 #include "sim/tools/output/metric_text.h"
 
@@ -25,6 +22,10 @@ std::string combination_key(const SweepValues& values) {
   return fmt::format("{}", fmt::join(parts, "\n"));
 }
 
+std::string count_of(const auto& list, const char* noun) {
+  return format_counted_noun(static_cast<double>(list.size()), noun);
+}
+
 class SweepReader {
  public:
   explicit SweepReader(const ConfigErrors& errors) : errors_(errors) {}
@@ -35,20 +36,19 @@ class SweepReader {
       errors_.add(sweep, "/sweep", "must be an object with \"grid\", \"zip\" or \"list\"");
       return points;
     }
-    const auto known = settings_in<SweepSettings>(sweep);
+
     for (const auto& [name, block] : sweep.members) {
       const std::string at = "/sweep/" + name;
-      if (&block == known.grid) {
-        apply_cartesian_product(points, expand_grid_block(block, at));
-      } else if (&block == known.zip) {
-        apply_cartesian_product(points, expand_zip_block(block, at));
-      } else if (&block == known.list) {
+      if (name == "grid" || name == "zip" || name == "also") {
+        validate_sweep_block(block, at);
+        if (name == "zip") apply_cartesian_product(points, zip_value_lists(block.members, at));
+        for (const auto& list : block.members) {
+          if (name == "grid") apply_cartesian_product(points, zip_value_lists({list}, at));
+          if (name == "also") validate_value_list(list.first, list.second, at);
+        }
+      } else if (name == "list") {
         apply_cartesian_product(points, expand_list_block(block, at));
-      } else if (&block == known.also) {
-        if (!validate_sweep_block(block, at)) continue;
-        for (const auto& [pointer, values] : block.members)
-          validate_value_list(pointer, values, at);
-      } else if (&block != known.names && &block != known.baseline) {
+      } else if (name != "names" && name != "baseline") {
         reject_unknown_key(name, block, at);
       }
     }
@@ -56,7 +56,7 @@ class SweepReader {
       errors_.add(sweep, "/sweep", "sweeps nothing; \"grid\", \"zip\" or \"list\" says what");
     }
     reject_duplicate_points(points);
-    if (known.names != nullptr) assign_sweep_point_names(points, *known.names, sweep);
+    if (const auto* names = sweep.find("names")) assign_sweep_point_names(points, *names, sweep);
     for (const SweepValues& values : points) reject_overlapping_settings(values);
     return points;
   }
@@ -80,33 +80,30 @@ class SweepReader {
       if (name != "also" && std::ranges::any_of(block.members, is_from_option)) return;
     }
     if (names.elements.size() != points.size()) {
-      return errors_.add(
-          names, "/sweep/names",
-          fmt::format("has {} names for {} point{}; each needs one", names.elements.size(),
-                      points.size(), points.size() == 1 ? "" : "s"));
+      return errors_.add(names, "/sweep/names",
+                         fmt::format("has {} names for {}; each needs one", names.elements.size(),
+                                     count_of(points, "point")));
     }
     std::set<std::string> seen;
     for (std::size_t i = 0; i < points.size(); ++i) {
       const JsonValue& name = names.elements[i];
-      if (!seen.insert(name.text).second) {
+      if (!seen.insert(name.text).second)
         return errors_.add(name, "/sweep/names",
-                           fmt::format("two points are called {}", compact_json_text(name)));
-      }
+                           "two points are called " + compact_json_text(name));
       points[i].emplace_back(std::string{kPointName}, name);
     }
   }
   void reject_overlapping_settings(const SweepValues& values) {
-    for (std::size_t i = 1; i < values.size(); ++i) {
-      for (std::size_t before = 0; before < i; ++before) {
-        const auto& [pointer, value] = values[i];
-        if (!is_within(values[before].first, pointer) || !replaced_.insert(pointer).second)
-          continue;
-        errors_.add(value, "/sweep",
-                    values[before].first == pointer
-                        ? fmt::format("{} is swept twice; sweep it once", pointer)
-                        : fmt::format("{} replaces {}, which is swept before it; put it first",
-                                      pointer, values[before].first));
-      }
+    for (auto later = values.begin(); later != values.end(); ++later) {
+      const std::string& pointer = later->first;
+      const auto earlier = std::find_if(values.begin(), later,
+                                        [&](const auto& v) { return is_within(v.first, pointer); });
+      if (earlier == later || !replaced_.insert(pointer).second) continue;
+      errors_.add(later->second, "/sweep",
+                  earlier->first == pointer
+                      ? pointer + " is swept twice; sweep it once"
+                      : fmt::format("{} replaces {}, which is swept before it; put it first",
+                                    pointer, earlier->first));
     }
   }
   /// Refuses a sweep with two equal points, since their results would have the same name.
@@ -117,8 +114,7 @@ class SweepReader {
       for (const auto& [pointer, text] : to_selection(values))
         point += fmt::format("{}{} {}", point.empty() ? "" : ", ", pointer, text);
       if (seen.insert(point).second) continue;
-      return errors_.add(values.back().second, "/sweep",
-                         fmt::format("{} is listed twice; list it once", point));
+      return errors_.add(values.back().second, "/sweep", point + " is listed twice; list it once");
     }
   }
   static void apply_cartesian_product(std::vector<SweepValues>& points,
@@ -142,39 +138,24 @@ class SweepReader {
                                            : " must have a list of values"));
     return false;
   }
-  bool validate_sweep_block(const JsonValue& block, const std::string& at) {
-    if (!block.members.empty()) return true;
+  void validate_sweep_block(const JsonValue& block, const std::string& at) {
+    if (!block.members.empty()) return;
     errors_.add(block, at,
                 block.is_object() ? "sweeps nothing; at least one pointer"
                                   : "must be an object of pointers with lists of values, such as "
                                     R"({"/cluster/nodes": [10, 20]})");
-    return false;
   }
-  std::vector<SweepValues> expand_grid_block(const JsonValue& block, const std::string& at) {
-    if (!validate_sweep_block(block, at)) return {};
-    std::vector<SweepValues> points{{}};
-    for (const auto& [pointer, list] : block.members) {
-      if (!validate_value_list(pointer, list, at)) continue;
-      std::vector<SweepValues> axis;
-      for (const JsonValue& v : list.elements) axis.push_back({{to_json_pointer(pointer), v}});
-      apply_cartesian_product(points, axis);
-    }
-    return points;
-  }
-  std::vector<SweepValues> expand_zip_block(const JsonValue& block, const std::string& at) {
-    if (!validate_sweep_block(block, at)) return {};
-    const auto count = [](const auto& list) {
-      return format_counted_noun(static_cast<double>(list.size()), "value");
-    };
+  /// The n-th point has the n-th value of each list. Invalid lists are left out.
+  std::vector<SweepValues> zip_value_lists(const SweepValues& lists, const std::string& at) {
     std::vector<SweepValues> points;
-    for (const auto& [pointer, list] : block.members) {
+    for (const auto& [pointer, list] : lists) {
       if (!validate_value_list(pointer, list, at)) continue;
       if (points.empty()) points.resize(list.elements.size());
       if (list.elements.size() != points.size()) {
-        errors_.add(
-            list, at,
-            fmt::format("{} has {} and {} has {}; zipped lists must have the same length", pointer,
-                        count(list.elements), block.members[0].first, count(points)));
+        errors_.add(list, at,
+                    fmt::format("{} has {} and {} has {}; zipped lists must have the same length",
+                                pointer, count_of(list.elements, "value"), lists[0].first,
+                                count_of(points, "value")));
         continue;
       }
       for (std::size_t i = 0; i < points.size(); ++i)

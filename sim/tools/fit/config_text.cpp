@@ -5,11 +5,10 @@
 
 #include <algorithm>
 #include <cmath>
-#include <cstdint>
 
 #include "sim/config/json_value.h"
-#include "sim/config/quantities.h"
 #include "sim/config/readable.h"
+#include "sim/tools/config/selection.h"
 #include "sim/tools/output/metric_text.h"
 
 namespace shardsim {
@@ -83,7 +82,7 @@ std::string query_assumptions(const FileProfile::Query& query) {
     parts.push_back(fmt::format("{} fixes {} (filled in {})", share >= 0.5 ? "always" : "never",
                                 json_quoted(column), format_percent(share)));
   }
-  return fmt::format("{}", fmt::join(parts, ", "));
+  return join_with_commas(parts);
 }
 
 /// Request counts, such as those of tenants, name no row. Their requests are assumed to read one
@@ -174,7 +173,7 @@ std::string format_query_mix(const FileProfile& facts) {
     shares.push_back(
         fmt::format("{}: {}", json_quoted(query.name), round_significant(query.share, 4)));
   }
-  return fmt::format("{}", fmt::join(shares, ", "));
+  return join_with_commas(shares);
 }
 
 std::string format_shard_key_sweep(const FileProfile& facts, std::uint32_t nodes) {

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cmath>
 #include <functional>
 #include <utility>
 
@@ -20,21 +19,20 @@ constexpr double kOverloaded = 0.98;    ///< from here on, queues grow without b
 
 using Spans = std::vector<MeasuredSpan>;
 
-bool has_quantiles(const MeasuredSpan& measurement) {
-  return !std::isnan(measurement.latency.p50) && !std::isnan(measurement.latency.p99);
+bool has_quantiles(const MeasuredSpan& span) {
+  return !std::isnan(span.latency.p50) && !std::isnan(span.latency.p99);
 }
 
-double mean_service_time_us(const CalibratedCosts& costs, const MeasuredSpan& measurement) {
-  return (costs.reads.mean_us(measurement.reads) * measurement.reads.requests +
-          costs.writes.mean_us(measurement.writes) * measurement.writes.requests) /
-         measurement.requests();
+double mean_cost_us(const CalibratedCosts& costs, const MeasuredSpan& span) {
+  return (costs.reads.mean_us(span.reads) * span.reads.requests +
+          costs.writes.mean_us(span.writes) * span.writes.requests) /
+         span.requests();
 }
 
 MeasuredLoad merge_into_load_level(const Spans& spans, const CalibratedCosts& costs) {
   MeasuredLoad load{
       .rate = span_median(spans, &MeasuredSpan::rate),
-      .mean_us =
-          span_median(spans, [&](const MeasuredSpan& s) { return mean_service_time_us(costs, s); }),
+      .mean_us = span_median(spans, [&](const MeasuredSpan& s) { return mean_cost_us(costs, s); }),
       .p50_us = span_median(spans, [](const MeasuredSpan& s) { return s.latency.p50; })};
   for (const MeasuredSpan& s : spans) load.latencies.push_back(s.latency);
   return load;
@@ -52,7 +50,7 @@ std::vector<MeasuredLoad> top_load_levels(Spans spans, const CalibratedCosts& co
   return loads;
 }
 
-/// The read-only or write-only measurement intervals that have the fewest records per request.
+/// The read-only or write-only spans that have the fewest records per request.
 Spans read_only_or_write_only_spans(const Spans& spans, MeasuredWork MeasuredSpan::*work) {
   Spans found;
   double min_records = INFINITY;
@@ -68,20 +66,16 @@ Spans read_only_or_write_only_spans(const Spans& spans, MeasuredWork MeasuredSpa
   return found;
 }
 
-/// The median non-CPU part of the p50 over all loads, including queueing.
-double non_cpu_latency_us(const Spans& spans, const CalibratedCosts& costs) {
-  return span_median(
-      spans, [&](const MeasuredSpan& s) { return s.latency.p50 - mean_service_time_us(costs, s); });
-}
-
 /// Whether writes have a non-CPU delay beyond that of reads. A difference below a quarter of the
 /// write latency may be noise.
 bool has_write_ahead_log_delay(const Spans& reads, const Spans& writes,
                                const CalibratedCosts& costs) {
   if (reads.empty() || writes.empty()) return false;
   const double min_us = merge_into_load_level(highest_load_spans(writes), costs).p50_us / 4;
+  // The non-CPU part of the p50 includes queueing.
+  const auto non_cpu_us = [&](const auto& s) { return s.latency.p50 - mean_cost_us(costs, s); };
   return costs.writes.way_us - costs.reads.way_us > min_us &&
-         non_cpu_latency_us(writes, costs) - non_cpu_latency_us(reads, costs) > min_us;
+         span_median(writes, non_cpu_us) - span_median(reads, non_cpu_us) > min_us;
 }
 
 /// Calibrates the log from spans that mix reads and writes: the log wait is the extra non-CPU
@@ -215,8 +209,8 @@ void summarize_workload(const Spans& spans, CalibratedCosts& costs) {
     requests += s.requests();
     records += s.reads.records + s.writes.records;
     kib += s.reads.kib + s.writes.kib;
-    work_us += mean_service_time_us(costs, s) * s.requests();
-    max_us = std::max(max_us, mean_service_time_us(costs, s) * s.rate());
+    work_us += mean_cost_us(costs, s) * s.requests();
+    max_us = std::max(max_us, mean_cost_us(costs, s) * s.rate());
   }
   set_keys_per_request(spans, costs, mix);
   costs.spans = spans.size();
@@ -266,7 +260,7 @@ HoldoutCheck check_holdout(Spans spans, CalibratedCosts costs, std::uint32_t cor
 Spans steady_load_spans(const Spans& spans, const CalibratedCosts& costs, std::uint32_t cores) {
   Spans calm = spans;
   std::erase_if(calm, [&](const MeasuredSpan& s) {
-    return s.rate() * mean_service_time_us(costs, s) * 1e-6 > kMaxSteadyLoad * cores;
+    return s.rate() * mean_cost_us(costs, s) * 1e-6 > kMaxSteadyLoad * cores;
   });
   return calm.empty() ? spans : calm;
 }

@@ -8,8 +8,6 @@
 #include <filesystem>
 
 #include "sim/cluster/cluster_config.h"
-#include "sim/config/json_value.h"
-#include "sim/config/quantities.h"
 #include "sim/config/readable.h"
 #include "sim/config/whole_file.h"
 #include "sim/tools/config/config_file.h"
@@ -281,7 +279,7 @@ SimulatedCosts simulate_costs(const CalibratedCosts& costs, std::uint32_t cores,
 }
 
 Document write_calibrated_config(const CostChoices& choices, const Registries& registries) {
-  const std::string files = fmt::format("{}", fmt::join(choices.measured.files, ", "));
+  const std::string files = join_with_commas(choices.measured.files);
   MeasurementNotes notes;
   const std::vector<MeasuredSpan> spans = read_measurements(choices.measured, notes);
   const CalibratedCosts costs = calibrate_costs(spans, choices.cores, files, registries);

@@ -1,5 +1,3 @@
-#include "sim/tools/fit/fit_summary.h"
-
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -12,6 +10,8 @@
 #include "sim/config/readable.h"
 #include "sim/records/file_read.h"
 #include "sim/records/time_column.h"
+#include "sim/tools/config/selection.h"
+#include "sim/tools/fit/fit_workload.h"
 #include "sim/tools/output/metric_text.h"
 
 namespace shardsim {
@@ -106,8 +106,7 @@ DataTable query_table(const FileProfile& facts) {
   for (const FileProfile::Query& q : facts.queries) {
     const bool insert = q.effect == OperationEffect::insert;
     const char* type = insert ? "insert" : q.effect == OperationEffect::update ? "update" : "read";
-    const std::string columns =
-        q.where.empty() ? "no column" : fmt::format("{}", fmt::join(q.where, ", "));
+    const std::string columns = q.where.empty() ? "no column" : join_with_commas(q.where);
     table.rows.push_back({q.name, format_percent(q.share), type, insert ? "" : columns});
   }
   return table;
@@ -227,8 +226,8 @@ Document file_facts_document(const FileProfile& facts, const std::string& file, 
   for (const ColumnUse& use : facts.uses) {
     if (!use.note.empty()) notes.push_back(fmt::format("{} ({})", use.name, use.note));
   }
-  doc.value("Remarks", fmt::format("{}", fmt::join(notes, ", ")));
-  return doc.value("Shard keys", fmt::format("{}", fmt::join(keys, ", ")));
+  doc.value("Remarks", join_with_commas(notes));
+  return doc.value("Shard keys", join_with_commas(keys));
 }
 
 }  // namespace shardsim

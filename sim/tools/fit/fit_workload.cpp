@@ -16,7 +16,7 @@
 #include "sim/engine/error.h"
 #include "sim/records/names.h"
 #include "sim/records/operation_names.h"
-#include "sim/scenario/plausibility.h"
+#include "sim/scenario/run_estimate.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/fit/config_text.h"
 #include "sim/tools/output/metric_text.h"
@@ -80,7 +80,7 @@ std::string format_measured_operation_mix(const FileProfile& facts, const System
   for (const auto& [name, rows] : counts) {
     if (!name.empty()) members.push_back(fmt::format("{}: {}", json_quoted(name), rows));
   }
-  return 20 * counts[""] < all ? fmt::format("{}", fmt::join(members, ", ")) : "";
+  return 20 * counts[""] < all ? join_with_commas(members) : "";
 }
 
 std::string format_operation_mix_setting(const FileProfile& facts, const SystemKind& system) {
@@ -233,7 +233,7 @@ std::string describe_assumed_mix(const FileProfile& facts, const SystemKind& sys
   }
   if (!format_measured_operation_mix(facts, system).empty()) {
     if (!unknown.empty()) mapped.push_back(fmt::format("left out: {}", fmt::join(unknown, ", ")));
-    return fmt::format("{}", fmt::join(mapped, ", "));
+    return join_with_commas(mapped);
   }
   double all = 0;
   for (const Operation& o : system.operations) all += o.share;

@@ -11,6 +11,12 @@
 
 namespace shardsim {
 
+/// The statistics of a data file as labeled values. `utf8` allows block characters.
+Document file_facts_document(const FileProfile& facts, const std::string& file, bool utf8);
+
+/// Says how many line items were merged into orders, and by which column.
+std::string merged_rows_text(const FileProfile& facts);
+
 /// The user's options for a config that is fitted to a data file.
 struct FitChoices {
   std::string config{};  ///< the path of the config

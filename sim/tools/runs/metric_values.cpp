@@ -1,7 +1,6 @@
 #include "sim/tools/runs/metric_values.h"
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <mutex>
 #include <nlohmann/json.hpp>

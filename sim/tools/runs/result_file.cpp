@@ -14,7 +14,6 @@
 #include "sim/config/json_text.h"
 #include "sim/config/whole_file.h"
 #include "sim/metrics/metric_path.h"
-#include "sim/metrics/metric_sink.h"
 #include "sim/scenario/version.h"
 
 namespace shardsim {

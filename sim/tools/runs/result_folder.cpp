@@ -7,10 +7,7 @@
 #include <cerrno>
 #include <fstream>
 #include <sstream>
-#include <utility>
 
-#include "sim/config/json_value.h"
-#include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/program_files.h"

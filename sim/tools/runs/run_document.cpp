@@ -1,7 +1,6 @@
 #include "sim/tools/runs/run_document.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
@@ -19,10 +18,6 @@ namespace shardsim {
 namespace {
 
 using Json = nlohmann::ordered_json;
-
-std::string join_with_commas(const std::vector<std::string>& items) {
-  return fmt::format("{}", fmt::join(items, ", "));
-}
 
 class RunWriter {
  public:
@@ -117,11 +112,10 @@ class RunWriter {
     std::vector<std::string> items;
     for (const Json& entry : m_.json("/metrics/hotspot/" + item_kind + "/hottest")) {
       if (items.size() == count) break;
-      const std::string name = entry.value("name", "");
-      items.push_back(fmt::format(
-          "{} ({})",
-          item_kind == "node" ? fmt::format("node {} in {}", entry["id"].dump(), name) : name,
-          format_percent(number_of_json(entry["share"]).value_or(NAN))));
+      std::string name = entry.value("name", "");
+      if (item_kind == "node") name = fmt::format("node {} in {}", entry["id"].dump(), name);
+      const double share = number_of_json(entry["share"]).value_or(NAN);
+      items.push_back(name + " (" + format_percent(share) + ")");
     }
     return join_with_commas(items);
   }
@@ -188,15 +182,14 @@ class RunWriter {
     }
     doc_.value("Errors", join_with_commas(causes));
     if (const double down = m_["/metrics/faults/nodes_down_at_end"]; down > 0) {
-      doc_.value(
-          "Down at end",
-          fmt::format("{}; {} of the keys have no live replica", format_counted_noun(down, "node"),
-                      format_percent(m_["/metrics/faults/keys_without_replica_fraction"])));
+      const double lost = m_["/metrics/faults/keys_without_replica_fraction"];
+      doc_.value("Down at end", format_counted_noun(down, "node") + "; " + format_percent(lost) +
+                                    " of the keys have no live replica");
     }
   }
 
   /// The progress of one rebalancing operation, and its estimated duration if it is unfinished.
-  std::string describe_rebalancing_progress(const std::string& op) const {
+  std::string rebalancing_progress(const std::string& op) const {
     const double planned = m_[op + "/planned_bytes"];
     const double moved = m_[op + "/moved_bytes"];
     const double ideal = m_[op + "/least_fraction"];
@@ -225,16 +218,13 @@ class RunWriter {
     };
     if (count > 2) {
       const bool open = m_.json(path(listed - 1) + "/finished") == false;
-      doc_.value(
-          "Rebalancing",
-          fmt::format(
-              "{} moved {}{}", format_counted_noun(count, "operation"),
-              readable_bytes(m_["/metrics/rebalance/moved_bytes"]),
-              open ? "; unfinished: " + describe_rebalancing_progress(path(listed - 1)) : ""),
-          Verbosity::quiet);
+      std::string text = format_counted_noun(count, "operation") + " moved " +
+                         readable_bytes(m_["/metrics/rebalance/moved_bytes"]);
+      if (open) text += "; unfinished: " + rebalancing_progress(path(listed - 1));
+      doc_.value("Rebalancing", text, Verbosity::quiet);
     }
     for (std::size_t i = 0; i < std::min(listed, kMaxVerbose); ++i) {
-      doc_.value("Rebalancing", describe_rebalancing_progress(path(i)),
+      doc_.value("Rebalancing", rebalancing_progress(path(i)),
                  count > 2 ? Verbosity::verbose : Verbosity::quiet);
       std::vector<std::string> effects;
       for (const auto& [name, unused] : m_.json(path(i) + "/p99_us").items()) {
@@ -325,17 +315,14 @@ Document warnings_and_files_document(std::span<const ConfigWarning> warnings,
   Document doc;
   doc.gap();
   std::map<std::string_view, std::size_t> count;
-  for (const ConfigWarning& d : warnings)
-    count[d.setting] += d.kind == Problem::Kind::warning ? 1 : 0;
+  for (const ConfigWarning& d : warnings) count[d.setting] += d.kind == Problem::Kind::warning;
   for (const ConfigWarning& d : warnings) {
     // Only the first warning about each setting is printed.
-    const std::size_t same =
-        d.kind == Problem::Kind::warning ? std::exchange(count[d.setting], 0) : 0;
-    if (same == 0) continue;
-    doc.warning(
-        fmt::format("{}: {}{}{}", d.setting, d.problem_and_fix_text(),
-                    d.point.empty() ? "" : " (" + full_selection_text(d.point) + ")",
-                    same == 1 ? "" : fmt::format("; and {} more (shardsim check)", same - 1)));
+    if (d.kind != Problem::Kind::warning || count[d.setting] == 0) continue;
+    const std::size_t more = std::exchange(count[d.setting], 0) - 1;
+    doc.warning(fmt::format("{}: {}{}{}", d.setting, d.problem_and_fix_text(),
+                            d.point.empty() ? "" : " (" + full_selection_text(d.point) + ")",
+                            more == 0 ? "" : fmt::format("; and {} more (shardsim check)", more)));
   }
   for (const ConfigWarning& d : warnings) {
     if (d.kind == Problem::Kind::file) doc.text("Read " + d.problem_and_fix_text());
@@ -367,8 +354,7 @@ Document trace_quality_notes(double spread_over_s, double bad_rows) {
         spread_over_s));
   }
   if (bad_rows > 0)
-    doc.note(
-        fmt::format("Unreadable rows of the trace were skipped: {}.", readable_count(bad_rows)));
+    doc.note("Unreadable rows of the trace were skipped: " + readable_count(bad_rows) + ".");
   return doc;
 }
 

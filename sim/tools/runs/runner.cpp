@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <atomic>
-#include <optional>
 
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
@@ -10,7 +9,6 @@
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/plugins/plugin_names.h"
-#include "sim/tools/runs/result_file.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/stored_results.h"
 
@@ -21,12 +19,13 @@ namespace {
 /// The exception that aborts a simulation when a stop is requested.
 struct RunStopped {};
 
-/// Scenarios that no thread is using. The runs of a point differ only in their seed, so a scenario
-/// is reused, along with whatever it has read from files. No two threads use one at the same time.
-class ScenarioPool {
+/// The runs of a config and their result files.
+class StoredRuns {
  public:
-  explicit ScenarioPool(const ConfigFile& config) : config_(config) {}
+  StoredRuns(const ConfigFile& config, const ResultStore& store) : config_(config), store_(store) {}
 
+  /// The runs of a point differ only in their seed, so a scenario is reused, along with whatever it
+  /// has read from files. No two threads use one at the same time.
   template <class Use>
   auto with_scenario_of_run(std::size_t run, const Use& use) {
     const std::size_t point = run / config_.replications;
@@ -42,27 +41,15 @@ class ScenarioPool {
     return result;
   }
 
- private:
-  const ConfigFile& config_;
-  std::mutex mutex_;
-  std::multimap<std::size_t, Scenario> idle_;
-};
-
-/// The runs of a config and their result files.
-class StoredRuns {
- public:
-  StoredRuns(const ConfigFile& config, const ResultStore& store)
-      : config_(config), store_(store), scenarios_(config) {}
-
   /// Whether the folder has a result of the same config, seed and model version. Results contain no
   /// tables, so runs that need tables are repeated.
   bool is_cached(std::size_t run) {
     if (store_.fresh || !store_.csv.empty()) return false;
     if (!store_.reuse_plugin_runs && uses_plugin_in_run(run)) return false;
     const std::string hash = result_config_hash(store_.folder / result_name(config_, run));
-    return !hash.empty() && hash == scenarios_.with_scenario_of_run(run, [](Scenario& s) {
-      return config_hash(resolved_config(s), s.content_hash());
-    });
+    return !hash.empty() && hash == with_scenario_of_run(run, [](Scenario& s) {
+                              return config_hash(resolved_config(s), s.content_hash());
+                            });
   }
 
   void load_or_execute_run(std::size_t run, bool cached,
@@ -82,7 +69,7 @@ class StoredRuns {
       std::filesystem::remove(store_.folder / file, ignored);
     }
 
-    Result result = scenarios_.with_scenario_of_run(run, [&](Scenario& s) {
+    Result result = with_scenario_of_run(run, [&](Scenario& s) {
       return run_point(s, {.progress = progress, .tables = !store_.csv.empty(), .timed = false});
     });
     record.metrics = MetricValues{result.metrics, store_.keep};
@@ -122,7 +109,8 @@ class StoredRuns {
 
   const ConfigFile& config_;
   const ResultStore& store_;
-  ScenarioPool scenarios_;
+  std::mutex mutex_;
+  std::multimap<std::size_t, Scenario> idle_;  ///< scenarios that no thread is using, by point
 };
 
 }  // namespace

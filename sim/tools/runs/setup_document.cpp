@@ -39,7 +39,7 @@ class SetupWriter {
                                    data_size_text(),
                                    describe_offered_load()};
     std::erase(parts, "");
-    return fmt::format("{}", fmt::join(parts, ", "));
+    return join_with_commas(parts);
   }
 
   std::string describe_assumed_defaults() const {
@@ -95,8 +95,7 @@ class SetupWriter {
     }
     if (run_["/metrics/replication/leaders/elections"] > 0 && !is_swept("/cluster/node/database"))
       add_value("/store/replication/election_timeout_max", "elections within {}");
-    return parts.empty() ? "no defaults that decide the result"
-                         : fmt::format("{}", fmt::join(parts, ", "));
+    return parts.empty() ? "no defaults that decide the result" : join_with_commas(parts);
   }
 
  private:
@@ -142,7 +141,7 @@ class SetupWriter {
                                  value_of("/store/replication/scheme")};
     std::erase_if(how, [](const std::string& s) { return s.empty() || s == "leaderless"; });
     if (how.empty()) return factor;
-    const std::string details = fmt::format("{}", fmt::join(how, ", "));
+    const std::string details = join_with_commas(how);
     return factor.empty() ? details : fmt::format("{} ({})", factor, details);
   }
 

@@ -7,7 +7,6 @@
 #include <nlohmann/json.hpp>
 #include <string_view>
 #include <utility>
-#include <vector>
 
 #include "sim/config/json_text.h"
 #include "sim/config/json_value.h"
@@ -19,7 +18,6 @@
 #include "sim/tools/config/program_files.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/metric_values.h"
-#include "sim/tools/runs/result_file.h"
 
 namespace shardsim {
 

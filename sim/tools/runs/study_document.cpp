@@ -249,7 +249,7 @@ void add_hottest_keys(Document& doc, const PlacementResults& results) {
     if (top.size() < 3 && share >= 0.01) top.push_back(name + " (" + format_percent(share) + ")");
   }
   add_study_table(doc, std::move(table), Verbosity::verbose);
-  doc.gap().value("Hottest keys", fmt::format("{}", fmt::join(top, ", ")));
+  doc.gap().value("Hottest keys", join_with_commas(top));
 }
 
 /// Bar charts of each node's share of the keys and of the load, on one scale for all strategies.
@@ -310,8 +310,7 @@ std::string strategy_values_text(const PlacementResults& results, NumberFormat f
   if (lowest == format(value_of(sorted.back()))) return lowest;
   std::vector<std::string> items;
   for (const auto& s : sorted) items.push_back(format(value_of(s)) + " (" + s.label + ")");
-  return items.size() > 3 ? items.front() + " to " + items.back()
-                          : fmt::format("{}", fmt::join(items, ", "));
+  return items.size() > 3 ? items.front() + " to " + items.back() : join_with_commas(items);
 }
 
 /// Names the baseline that accounts for the imbalance of even the worst strategy, if one does: for

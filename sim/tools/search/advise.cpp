@@ -2,12 +2,11 @@
 
 #include <algorithm>
 #include <cmath>
-#include <functional>
 #include <optional>
 
 #include "sim/scenario/run_estimate.h"
+#include "sim/tools/search/candidate_changes.h"
 #include "sim/tools/search/change_trials.h"
-#include "sim/tools/search/likely_changes.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {

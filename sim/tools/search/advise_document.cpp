@@ -58,7 +58,7 @@ std::string format_trial_result(const Advice& advice, const RemedyTrial& trial) 
   if (fails) items.push_back("errors " + format_percent(trial.failed.value));
   if (std::isfinite(trial.p99_us.value))
     items.push_back("p99 " + format_value(kP99, trial.p99_us.value));
-  return fmt::format("{}", fmt::join(items, ", "));
+  return join_with_commas(items);
 }
 
 bool has_more_stale_reads(const RemedyTrial& trial, const RemedyTrial& unchanged) {
@@ -226,13 +226,11 @@ Document AdviceLog::add(const Advice& so_far, const RemedyTrial& trial, bool bes
     if (no_better_ % kTrialsPerNote != 0) return {};
     return Document{}.note(fmt::format("Tried {} more changes; none is better", no_better_));
   }
-  std::vector<std::string> bounds;
-  for (const Expectation& part : so_far.objective) bounds.push_back(slo_text(part));
   const bool has_slo = so_far.goal == AdviceGoal::slo;
   return setup_document(config_, so_far.first_run)
       .gap()
       .value(has_slo ? "SLO" : "Goal",
-             fmt::format("{}{}", fmt::join(bounds, ", "), has_slo ? "" : " (--slo sets another)"))
+             slo_list_text(so_far.objective) + (has_slo ? "" : " (--slo sets another)"))
       .value("First run", format_trial_result(so_far, trial))
       .value("Bottleneck", so_far.why.cause)
       .value("Diagnosis", so_far.why.details, Verbosity::verbose);

@@ -1,5 +1,4 @@
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
@@ -118,7 +117,7 @@ DataTable best_designs_table(const BreakevenMap& map) {
     }
     std::vector<std::string> values;
     for (const Crossover& c : found.turns) values.push_back(format_crossover_value(map.options, c));
-    row.emplace_back(values.empty() ? "-" : fmt::format("{}", fmt::join(values, ", ")));
+    row.emplace_back(values.empty() ? "-" : join_with_commas(values));
   }
   return table;
 }

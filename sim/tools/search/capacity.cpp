@@ -3,12 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cmath>
 
 #include "sim/config/quantities.h"
 #include "sim/engine/error.h"
 #include "sim/engine/threads.h"
-#include "sim/scenario/machine.h"
 #include "sim/scenario/run.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/output/metric_text.h"
@@ -404,8 +402,7 @@ class CapacitySearch {
     run_limit_searches(searches);
     const double before = searches[0].holds ? searches[0].holds->load : HUGE_VAL;
     for (std::size_t i = 0; i < costs.size(); ++i) {
-      const auto& limit = searches[i + 1].holds;
-      costs[i].if_twice = limit ? limit->load / before : 1;
+      costs[i].if_twice = searches[i + 1].holds ? searches[i + 1].holds->load / before : 1;
     }
     std::erase_if(costs, [](const CostEffect& cost) { return cost.if_twice >= kRelevantFactor; });
     std::ranges::sort(costs, {}, &CostEffect::if_twice);

@@ -88,10 +88,9 @@ class CapacityWriter {
   }
 
   void write_pass_criteria() {
-    std::vector<std::string> slo;
-    for (const Expectation& part : options_.objective) slo.push_back(slo_text(part));
-    doc_.text(slo.empty() ? "SLO: none, so the limit is saturation or an error rate of 0.1%"
-                          : fmt::format("SLO: {}", fmt::join(slo, ", ")));
+    const std::string slo = slo_list_text(options_.objective);
+    doc_.text("SLO: " +
+              (slo.empty() ? "none, so the limit is saturation or an error rate of 0.1%" : slo));
     if (options_.spare.any()) {
       doc_.text(fmt::format(
           "Failure: permanent and worst-case, among the {}{}",

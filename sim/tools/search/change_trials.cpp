@@ -4,24 +4,12 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cmath>
 
 #include "sim/tools/search/limit_search.h"
 #include "sim/tools/search/load_probe.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {
-
-namespace {
-
-/// The mean of a metric over the runs of a trial; 0 stands in where a run did not measure it.
-Estimate mean_over_runs(std::span<const ChangeTrials::Run> runs, std::string_view metric) {
-  Series s;
-  for (const ChangeTrials::Run& run : runs) s.values.push_back(run.metrics->value_or(metric, 0));
-  return mean_of(s, kDefaultAlpha);
-}
-
-}  // namespace
 
 double log_slo_usage(double usage) { return std::log(std::max(usage, 1e-4)); }
 
@@ -114,6 +102,12 @@ double ChangeTrials::typical_slo_usage(const ChangeSet& set) const {
   return s.values[s.values.size() / 2];
 }
 
+Estimate ChangeTrials::mean_metric(const ChangeSet& set, std::string_view metric) const {
+  Series s;
+  for (const Run& run : unbiased_runs(set)) s.values.push_back(run.metrics->value_or(metric, 0));
+  return mean_of(s, kDefaultAlpha);
+}
+
 std::vector<ChangeSet> ChangeTrials::rank_best_first(std::vector<ChangeSet> sets) const {
   constexpr double kTieFactor = 1.1;
   std::vector<ChangeSet> order;
@@ -125,8 +119,7 @@ std::vector<ChangeSet> ChangeTrials::rank_best_first(std::vector<ChangeSet> sets
     };
     if (advice.goal != AdviceGoal::slo) {
       keep_lowest([this](const auto& s) { return typical_slo_usage(s); }, kTieFactor);
-      keep_lowest([this](auto& s) { return mean_over_runs(unbiased_runs(s), kP99).value; },
-                  kTieFactor);
+      keep_lowest([this](const auto& s) { return mean_metric(s, kP99).value; }, kTieFactor);
       keep_lowest([](const auto& s) { return static_cast<double>(s.size()); }, 1);
     }
     // Each config change incurs a penalty, so that a trial with more changes must be measurably
@@ -159,12 +152,12 @@ RemedyTrial ChangeTrials::summarize_trial(const ChangeSet& set) const {
   t.nearest = std::ranges::max(counted, {}, &Run::usage).worst_part;
   for (const Run& run : counted) t.kept += run.usage <= 1 ? 1 : 0;
   t.seeds = static_cast<std::uint32_t>(counted.size());
-  t.cost = {.node_hours = mean_over_runs(counted, "/metrics/cost/node_hours").value,
-            .messages = mean_over_runs(counted, "/metrics/network/messages").value,
-            .bytes = mean_over_runs(counted, "/metrics/network/bytes").value,
-            .stale_reads = mean_over_runs(counted, kStaleReads).value};
-  t.failed = mean_over_runs(counted, kErrorRate);
-  t.p99_us = mean_over_runs(counted, kP99);
+  t.cost = {.node_hours = mean_metric(set, "/metrics/cost/node_hours").value,
+            .messages = mean_metric(set, "/metrics/network/messages").value,
+            .bytes = mean_metric(set, "/metrics/network/bytes").value,
+            .stale_reads = mean_metric(set, kStaleReads).value};
+  t.failed = mean_metric(set, kErrorRate);
+  t.p99_us = mean_metric(set, kP99);
   return t;
 }
 

@@ -60,6 +60,8 @@ struct ChangeTrials {
   RemedyTrial summarize_trial(const ChangeSet& set) const;
 
  private:
+  /// The mean over unbiased_runs(); 0 stands in where a run did not measure the metric.
+  Estimate mean_metric(const ChangeSet& set, std::string_view metric) const;
   void run_seeds(const std::vector<ChangeSet>& sets, std::uint32_t first, std::uint32_t last);
 };
 

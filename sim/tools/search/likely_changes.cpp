@@ -1,17 +1,15 @@
-#include "sim/tools/search/likely_changes.h"
-
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <cstdlib>
 #include <utility>
 
-#include "sim/scenario/plausibility.h"
+#include "sim/scenario/run_estimate.h"
 #include "sim/scenario/scenario.h"
 #include "sim/tools/runs/metric_values.h"
 #include "sim/tools/runs/result_file.h"
+#include "sim/tools/search/candidate_changes.h"
 
 namespace shardsim {
 

@@ -6,10 +6,9 @@
 #include <cmath>
 
 #include "sim/config/quantities.h"
-#include "sim/config/reader.h"
 #include "sim/engine/error.h"
-#include "sim/scenario/plausibility.h"
 #include "sim/scenario/run.h"
+#include "sim/scenario/run_estimate.h"
 #include "sim/tools/runs/result_file.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/search/limit_search.h"

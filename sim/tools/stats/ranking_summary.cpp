@@ -128,9 +128,7 @@ class RankingWriter {
     } else if (!misses.empty()) {
       add("SLO missed: " + format_design_list(misses, missed));
     } else if (!r_.criteria.objective.empty() && r_.groups.size() == 1) {
-      std::vector<std::string> parts;
-      for (const Expectation& part : r_.criteria.objective) parts.push_back(slo_text(part));
-      add(fmt::format("SLO met by all: {}", fmt::join(parts, ", ")));
+      add("SLO met by all: " + slo_list_text(r_.criteria.objective));
     }
     if (const Designs d = designs_with_flag(group, DesignFlag::more_errors); !d.empty()) {
       add("More errors, so ranked last: " + format_designs_with_values(d, kErrorRate));
@@ -298,7 +296,7 @@ std::string design_name(const Selection& values, const Selection& conditions) {
     const bool has_name = part.find(' ') != std::string::npos;
     if (!has_name || std::ranges::count(parts, part) == 0) parts.push_back(part);
   }
-  return parts.empty() ? "the defaults" : fmt::format("{}", fmt::join(parts, ", "));
+  return parts.empty() ? "the defaults" : join_with_commas(parts);
 }
 
 nlohmann::ordered_json ranking_json(const Ranking& ranking, const std::vector<std::string>& lines) {

@@ -50,6 +50,12 @@ std::string slo_text(const Expectation& condition) {
                      condition.assumed.empty() ? "" : " (" + condition.assumed + ")");
 }
 
+std::string slo_list_text(std::span<const Expectation> slo) {
+  std::vector<std::string> conditions;
+  for (const Expectation& condition : slo) conditions.push_back(slo_text(condition));
+  return join_with_commas(conditions);
+}
+
 std::string SloCheck::text() const {
   const char* sign = met() == part->at_most.has_value() ? "<" : ">";
   if (value == slo_bound(*part)) sign = "=";

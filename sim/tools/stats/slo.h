@@ -37,10 +37,13 @@ struct SloCheck {
 /// Checks each SLO condition at a sweep point; the worst result comes first.
 std::vector<SloCheck> check_slo(std::span<const Expectation> slo, const PointRuns& point);
 
+/// "get p99 < 20ms, errors < 0.1%"
+std::string slo_list_text(std::span<const Expectation> slo);
 std::string slo_text(const Expectation& condition);  ///< "get p99 < 20ms"
-std::string objective_text(
-    const Expectation& condition);  ///< "the p99 latency of get is at most 20.0ms"
-std::string breach_text(const Expectation& condition);  ///< "the p99 latency of get reaches 20.0ms"
+/// "the p99 latency of get is at most 20.0ms"
+std::string objective_text(const Expectation& condition);
+/// "the p99 latency of get reaches 20.0ms"
+std::string breach_text(const Expectation& condition);
 
 /// The SLO from --objective, or else from the config; empty if neither has one. Throws UsageError
 /// if a text is invalid or names an operation that the workload lacks.

@@ -5,8 +5,6 @@
 #include <boost/math/distributions/hypergeometric.hpp>
 #include <boost/math/distributions/students_t.hpp>
 #include <cmath>
-#include <cstdint>
-#include <cstdlib>
 #include <functional>
 #include <numeric>
 #include <optional>

@@ -6,9 +6,6 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <functional>
-#include <limits>
-#include <map>
 #include <nlohmann/json.hpp>
 
 #include "sim/config/nearest.h"
