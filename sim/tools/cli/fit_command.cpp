@@ -12,7 +12,6 @@
 #include "sim/tools/cli/command.h"
 #include "sim/tools/config/sweep_points.h"
 #include "sim/tools/fit/fit_costs.h"
-#include "sim/tools/fit/fit_summary.h"
 #include "sim/tools/fit/fit_workload.h"
 #include "sim/tools/output/progress.h"
 

@@ -10,7 +10,6 @@
 #include "sim/tools/runs/result_file.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/search/candidate_changes.h"
-#include "sim/tools/search/likely_changes.h"
 
 namespace shardsim {
 
