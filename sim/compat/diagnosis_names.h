@@ -1,5 +1,6 @@
 #pragma once
 
+#include "sim/tools/cli/options.h"
 #include "sim/tools/diagnosis/culprit.h"
 #include "sim/tools/diagnosis/trace_file.h"
 
@@ -8,6 +9,7 @@
 namespace shardsim {
 
 inline constexpr auto& culprit_of = find_culprit_setting;
+inline constexpr auto& slow_node = find_slow_node;
 using Trouble = Symptoms;
 inline constexpr auto& check_trace = validate_trace_output;
 inline constexpr auto& check_one_run = require_single_run_config;

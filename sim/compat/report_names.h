@@ -3,7 +3,6 @@
 #include "sim/tools/report/report_data.h"
 #include "sim/tools/report/report_page.h"
 #include "sim/tools/report/report_run.h"
-#include "sim/tools/report/report_study.h"
 
 // Released names of sim/tools/report; see cmake/moved_headers.cmake.
 

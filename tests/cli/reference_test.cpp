@@ -13,7 +13,7 @@
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/help/gallery.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/report/report_study.h"
+#include "sim/tools/report/report_run.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -4,7 +4,6 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/config/json_text.h"
-#include "sim/tools/cli/command.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/config_check.h"
 #include "sim/tools/config/find_configs.h"
@@ -15,20 +14,16 @@ namespace shardsim {
 
 namespace {
 
-struct CheckArguments {
+struct CheckArguments : OutputFlags {
   std::vector<std::string> configs;
   std::vector<std::string> set;
   std::optional<std::string> seed;
   bool strict{false};
   bool resolved{false};
-  bool json{false};
-  bool quiet{false};
 
   void add_options(CLI::App& command) {
-    command
-        .add_option("configs", configs, "Config files, result files or names of built-in scenarios")
-        ->required()
-        ->type_name("");
+    add_required_argument(command, "configs", configs,
+                          "Config files, result files or names of built-in scenarios");
     add_overrides(command, set, seed);
     command.add_flag("--strict", strict, "Treat warnings as errors");
     command.add_flag("--resolved", resolved, "Show the value of every setting and its origin");
@@ -74,7 +69,7 @@ int check_configs(const Session& session, const CheckArguments& arguments) {
       if (arguments.quiet && severity_name(f) == "note") continue;
       print_message(session.terminal, fmt::format("{}: {}", severity_name(f), finding_text(f)));
     }
-    if (valid) print(session, check_document(check), verbosity_of(arguments.quiet));
+    if (valid) print(session, check_document(check), arguments.verbosity());
   }
   if (arguments.json) session.terminal.out << json_text(all, 2) << "\n";
   return status;

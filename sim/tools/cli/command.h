@@ -24,7 +24,7 @@ inline void print(const Session& session, const Document& document,
   session.terminal.out << document.render(session.terminal, level);
 }
 
-inline Verbosity verbosity_of(bool quiet, bool verbose = false) {
+inline Verbosity verbosity_of(bool quiet, bool verbose) {
   return quiet ? Verbosity::quiet : verbose ? Verbosity::verbose : Verbosity::normal;
 }
 
@@ -36,8 +36,8 @@ inline constexpr int kExpectFailed = 3;
 
 /// A command, such as `shardsim run`. Its source file holds only options and dispatch.
 ///
-/// To add a command, write `foo_command.cpp` beside this file, which defines `const Command
-/// commands::foo`, and add the line `COMMAND(foo)` to commands.inc.
+/// To add a command, define `const Command commands::foo` in a source beside this file, and add the
+/// line `COMMAND(foo)` to commands.inc.
 struct Command {
   /// Executes the command. It prints its output on the terminal's `out`, notes and
   /// progress on its `err`, and returns the exit status. It may throw UsageError and RunError,

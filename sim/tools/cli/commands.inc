@@ -1,4 +1,4 @@
-// The commands, in the order of `shardsim --help`. Each NAME has its own source, NAME_command.cpp.
+// The commands, in the order of `shardsim --help`. The sources beside this file define them.
 COMMAND(run)
 COMMAND(sweep)
 COMMAND(why)

@@ -6,14 +6,12 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "sim/config/json_text.h"
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
-#include "sim/tools/cli/command.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/cli/run_config.h"
-#include "sim/tools/compare/comparison_document.h"
-#include "sim/tools/compare/measured_document.h"
+#include "sim/tools/compare/compare_measured.h"
+#include "sim/tools/compare/comparison.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/runs/result_file.h"
@@ -22,35 +20,27 @@ namespace shardsim {
 
 namespace {
 
-struct CompareArguments {
+struct CompareArguments : OutputFlags {
   std::vector<std::string> results;
   std::string baseline;
   std::vector<std::string> fail_if;
   std::string out;
   bool force{false};
-  bool json{false};
-  bool quiet{false};
-  bool verbose{false};
 
   void add_options(CLI::App& command) {
-    command
-        .add_option("results", results,
-                    "Result files, sweep folders or configs (which run first); the first is the "
-                    "baseline. Or one of these and a table or log of real measurements")
-        ->required()
-        ->type_name("");
-    command.add_option("--baseline", baseline, "Use this result as the baseline")
-        ->type_name("PATH");
-    command
-        .add_option("--fail-if", fail_if,
-                    "Exit with status 3 if a metric changes beyond a limit, such as 'ops.get.p99 > "
-                    "+5%'; repeatable")
-        ->type_name("TEXT")
-        ->allow_extra_args(false);
+    add_required_argument(
+        command, "results", results,
+        "Result files, sweep folders or configs (which run first); the first is the "
+        "baseline. Or one of these and a table or log of real measurements");
+    add_value_option(command, "--baseline", baseline, "PATH", "Use this result as the baseline");
+    add_value_option(
+        command, "--fail-if", fail_if, "TEXT",
+        "Exit with status 3 if a metric changes beyond a limit, such as 'ops.get.p99 > "
+        "+5%'; repeatable");
     command.add_flag("--force", force,
                      "Compare even if the workloads differ or a result was edited");
-    command.add_option("-o,--out", out, "With measurements: write a data file for `report`")
-        ->type_name("FILE");
+    add_value_option(command, "-o,--out", out, "FILE",
+                     "With measurements: write a data file for `report`");
     add_format_option(command);
     command.add_flag("--json", json, "Print JSON instead of a table");
     command.add_flag("-q,--quiet", quiet, "Print only the summary");
@@ -74,10 +64,7 @@ std::string obtain_result_path(const Session& session, const std::string& given,
   a.alone = true;
   a.add_plugins = false;
   std::ostringstream discarded;
-  const Terminal silent{.out = discarded,
-                        .err = session.terminal.err,
-                        .err_is_terminal = session.terminal.err_is_terminal,
-                        .json_messages = session.terminal.json_messages};
+  const Terminal silent = session.terminal.with_streams(discarded, session.terminal.err);
   run_config({session.registries, silent}, a);
   return a.out;
 }
@@ -98,12 +85,7 @@ int compare_to_measurements(const Session& session, const CompareArguments& argu
     write_atomically(arguments.out, measured_report_file(
                                         c.curves, std::filesystem::path{measured}.stem().string()));
   }
-  if (arguments.json) {
-    session.terminal.out << json_text(measured_json(c), 1) << "\n";
-  } else {
-    print(session, measured_document(c, arguments.out),
-          verbosity_of(arguments.quiet, arguments.verbose));
-  }
+  arguments.print_document_or_json(session, measured_document(c, arguments.out), measured_json(c));
   return kGood;
 }
 
@@ -130,11 +112,8 @@ int compare_results(const Session& session, const CompareArguments& arguments) {
         print_message(session.terminal, "note: " + setting);
     }
   }
-  if (arguments.json) {
-    session.terminal.out << json_text(comparison_json(compared), 1) << "\n";
-  } else {
-    print(session, comparison_document(compared), verbosity_of(arguments.quiet, arguments.verbose));
-  }
+  arguments.print_document_or_json(session, comparison_document(compared),
+                                   comparison_json(compared));
   return std::ranges::any_of(compared, &ComparedResult::fails) ? kExpectFailed : kGood;
 }
 

@@ -9,8 +9,7 @@
 #include "sim/config/quantities.h"
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
-#include "sim/tools/cli/command.h"
-#include "sim/tools/config/sweep_points.h"
+#include "sim/tools/cli/options.h"
 #include "sim/tools/fit/fit_costs.h"
 #include "sim/tools/fit/fit_summary.h"
 #include "sim/tools/fit/fit_workload.h"
@@ -20,87 +19,58 @@ namespace shardsim {
 
 namespace {
 
-struct FitArguments {
+struct FitArguments : OutputFlags {
   FitFileRequest columns;
+  FitChoices workload;
+  MeasuredFiles measured;
   std::vector<std::string> files;
   std::string out;
-  std::string system;
   std::string rate;
   std::string whole;
-  std::uint32_t nodes{6};
-  bool replay{false};
-  bool names{false};
   bool overwrite{false};
-  bool quiet{false};
-  std::string latency;
-  std::uint32_t cores{1};
   bool costs{false};
-  bool writes{false};
 
   void add_options(CLI::App& command) {
-    command
-        .add_option(
-            "file", files,
-            "A query or event log as a table or JSON, an access log, a key list, a follower "
-            "graph or a video catalog; or one or more files with measurements of your database")
-        ->required()
-        ->type_name("");
-    command.add_option("-o,--out", out, "The config to write [the file's name with .json, here]")
-        ->type_name("PATH");
+    add_required_argument(
+        command, "file", files,
+        "A query or event log as a table or JSON, an access log, a key list, a follower "
+        "graph or a video catalog; or one or more files with measurements of your database");
+    add_value_option(command, "-o,--out", out, "PATH",
+                     "The config to write [the file's name with .json, here]");
     command.add_flag("--overwrite", overwrite, "Replace an existing config");
-    command
-        .add_option("--system", system,
-                    "The system to model, such as orders [by the column names, or else table]")
-        ->type_name("NAME");
-    command.add_option("--time", columns.time, "The timestamp column")->type_name("COLUMN");
-    command
-        .add_option("--time-of-day", columns.time_of_day,
-                    "The column to join with a column of dates")
-        ->type_name("COLUMN");
-    command.add_option("--key", columns.key, "The key column; for a table, the first candidate")
-        ->type_name("COLUMN");
-    command.add_option("--weight", columns.weight, "The column with each row's number of requests")
-        ->type_name("COLUMN");
-    command.add_option("--size", columns.size, "The column with value sizes")->type_name("COLUMN");
-    command.add_option("--operation", columns.operation, "The operation column")
-        ->type_name("COLUMN");
-    command
-        .add_option("--order-id", columns.order_id,
-                    "The column by which line items are merged into orders, or none")
-        ->type_name("COLUMN");
-    command.add_option("--nodes", nodes, "Cluster size [6]")->type_name("N");
-    command
-        .add_option("--rate", rate,
-                    "Peak request rate [the file's own, or more if that leaves nodes idle]")
-        ->type_name("RATE");
-    command
-        .add_option(
-            "--whole", whole,
-            "Compress the file's whole time span to this length, instead of running its peak")
-        ->type_name("DURATION");
-    command.add_flag("--replay", replay, "Replay the rows instead of drawing requests");
-    command.add_flag("--names", names,
+    add_value_option(command, "--system", columns.system, "NAME",
+                     "The system to model, such as orders [by the column names, or else table]");
+    add_value_option(command, "--time", columns.time, "COLUMN", "The timestamp column");
+    add_value_option(command, "--time-of-day", columns.time_of_day, "COLUMN",
+                     "The column to join with a column of dates");
+    add_value_option(command, "--key", columns.key, "COLUMN",
+                     "The key column; for a table, the first candidate");
+    add_value_option(command, "--weight", columns.weight, "COLUMN",
+                     "The column with each row's number of requests");
+    add_value_option(command, "--size", columns.size, "COLUMN", "The column with value sizes");
+    add_value_option(command, "--operation", columns.operation, "COLUMN", "The operation column");
+    add_value_option(command, "--order-id", columns.order_id, "COLUMN",
+                     "The column by which line items are merged into orders, or none");
+    add_value_option(command, "--nodes", workload.nodes, "N", "Cluster size [6]");
+    add_value_option(command, "--rate", rate, "RATE",
+                     "Peak request rate [the file's own, or more if that leaves nodes idle]");
+    add_value_option(
+        command, "--whole", whole, "DURATION",
+        "Compress the file's whole time span to this length, instead of running its peak");
+    command.add_flag("--replay", workload.replay, "Replay the rows instead of drawing requests");
+    command.add_flag("--names", workload.names,
                      "Keep the names of the hottest keys and values in the config [anonymized]");
     command.add_flag("-q,--quiet", quiet, "Print only what was written");
     command.add_flag("--costs", costs,
                      "Calibrate request costs even if the file has keys [only if it has none]");
-    command.add_option("--latency", latency, "The latency column, for --costs")
-        ->type_name("COLUMN");
-    command.add_option("--cores", cores, "Cores available to the measured server [1]")
-        ->type_name("N");
-    command.add_flag("--writes", writes, "Count measured requests of unknown type as writes");
+    add_value_option(command, "--latency", measured.latency, "COLUMN",
+                     "The latency column, for --costs");
+    add_value_option(command, "--cores", measured.cores, "N",
+                     "Cores available to the measured server [1]");
+    command.add_flag("--writes", measured.writes,
+                     "Count measured requests of unknown type as writes");
   }
 };
-
-template <class T>
-std::optional<T> parse_positive_option(const std::string& text, const char* option,
-                                       Parsed<T> (*parse)(const JsonValue&)) {
-  if (text.empty()) return {};
-  const Parsed<T> read = parse(option_value(text, option));
-  if (!read.value) throw UsageError(fmt::format("{}: {}", option, read.wrong.text()));
-  if (!(T{} < *read.value)) throw UsageError(fmt::format("{}: must be above 0", option));
-  return read.value;
-}
 
 /// The default name of the fitted config: "orders.json" for "data/orders.csv.gz".
 std::string default_config_path(const std::string& file) {
@@ -123,31 +93,28 @@ std::string checked_config_path(const FitArguments& arguments) {
 }
 
 bool asks_for_costs(const FitArguments& arguments) {
-  return arguments.costs || arguments.writes || !arguments.latency.empty();
+  return arguments.costs || arguments.measured.writes || !arguments.measured.latency.empty();
 }
 
 bool should_calibrate_costs(const FitArguments& arguments) {
   if (asks_for_costs(arguments) || arguments.files.size() > 1) return true;
-  return arguments.system.empty() && arguments.columns.key.empty() && !arguments.replay &&
-         is_measurement(arguments.files[0]);
+  return arguments.columns.system.empty() && arguments.columns.key.empty() &&
+         !arguments.workload.replay && is_measurement(arguments.files[0]);
 }
 
 int fit_measurements(const Session& session, const FitArguments& arguments) {
-  if (arguments.cores == 0) throw UsageError("--cores: must be above 0");
+  if (arguments.measured.cores == 0) throw UsageError("--cores: must be above 0");
   // Assigned one by one: g++ 12 mishandles exceptions within a braced initializer.
-  CostChoices choices{.cores = arguments.cores, .quiet = arguments.quiet};
+  CostChoices choices{.cores = arguments.measured.cores, .quiet = arguments.quiet};
   choices.config = checked_config_path(arguments);
   choices.rate = parse_positive_option(arguments.rate, "--rate", &parse_rate);
-  choices.measured = {.files = arguments.files,
-                      .time = arguments.columns.time,
-                      .latency = arguments.latency,
-                      .size = arguments.columns.size,
-                      .operation = arguments.columns.operation,
-                      .writes = arguments.writes,
-                      .cores = arguments.cores};
+  choices.measured = arguments.measured;
+  choices.measured.files = arguments.files;
+  choices.measured.time = arguments.columns.time;
+  choices.measured.size = arguments.columns.size;
+  choices.measured.operation = arguments.columns.operation;
   try {
-    print(session, write_calibrated_config(choices, session.registries),
-          verbosity_of(arguments.quiet));
+    print(session, write_calibrated_config(choices, session.registries), arguments.verbosity());
   } catch (const UsageError& e) {
     if (asks_for_costs(arguments) || std::ranges::any_of(arguments.files, is_measurement)) throw;
     throw UsageError(fmt::format(
@@ -162,15 +129,13 @@ int fit_config_to_file(const Session& session, const FitArguments& arguments) {
   if (should_calibrate_costs(arguments)) return fit_measurements(session, arguments);
   const Registries& registries = session.registries;
   if (registries.look_at_file == nullptr) throw UsageError("fit: this program can't read files");
-  const SystemKind* system = system_by_name(arguments.system, registries);
-  FitChoices choices{.file = arguments.files[0],
-                     .names = arguments.names,
-                     .nodes = arguments.nodes,
-                     .replay = arguments.replay};
+  const SystemKind* system = system_by_name(arguments.columns.system, registries);
+  FitChoices choices = arguments.workload;
+  choices.file = arguments.files[0];
   choices.rate = parse_positive_option(arguments.rate, "--rate", &parse_rate);
   choices.whole = parse_positive_option(arguments.whole, "--whole", &parse_duration);
-  if (arguments.nodes == 0) throw UsageError("--nodes: must be above 0");
-  if (arguments.replay && choices.whole && choices.rate) {
+  if (choices.nodes == 0) throw UsageError("--nodes: must be above 0");
+  if (choices.replay && choices.whole && choices.rate) {
     throw UsageError(
         "--rate: --replay and --whole already determine the rate; leave out one of the three");
   }
@@ -178,8 +143,7 @@ int fit_config_to_file(const Session& session, const FitArguments& arguments) {
   FitFileRequest request = arguments.columns;
   request.file = choices.file;
   request.key_words = key_column_words(system, registries);
-  request.system = arguments.system;
-  request.nodes = arguments.nodes;
+  request.nodes = choices.nodes;
   for (const SystemKind* s : registries.systems) {
     SystemNames& names = request.systems.emplace_back(SystemNames{
         std::string{s->name}, std::string{s->tables.keys}, std::string{s->tables.about}});
@@ -191,14 +155,14 @@ int fit_config_to_file(const Session& session, const FitArguments& arguments) {
   progress.clear();
   // The file's statistics are printed first, since they help to diagnose a fitting error.
   const Terminal& t = session.terminal;
-  print(session, file_facts_document(facts, choices.file, t.utf8), verbosity_of(arguments.quiet));
-  if (!arguments.quiet) t.out << "\n" << std::flush;
-  if (arguments.quiet && facts.merged_rows > 0) tell(t, "note: merged " + merged_rows_text(facts));
-  for (const std::string& rows : facts.skipped.describe()) {
-    if (arguments.quiet) tell(t, "note: skipped " + rows);
+  print(session, file_facts_document(facts, choices.file, t.utf8), arguments.verbosity());
+  if (arguments.quiet) {
+    if (facts.merged_rows > 0) print_message(t, "note: merged " + merged_rows_text(facts));
+    for (const auto& rows : facts.skipped.describe()) print_message(t, "note: skipped " + rows);
+  } else {
+    t.out << "\n" << std::flush;
   }
-  print(session, write_fitted_config(facts, system, choices, registries),
-        verbosity_of(arguments.quiet));
+  print(session, write_fitted_config(facts, system, choices, registries), arguments.verbosity());
   return kGood;
 }
 

@@ -7,6 +7,8 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <cstdlib>
+#include <map>
 #include <new>
 #include <ostream>
 
@@ -15,7 +17,6 @@
 #include "sim/engine/error.h"
 #include "sim/scenario/machine.h"
 #include "sim/scenario/version.h"
-#include "sim/tools/cli/command.h"
 #include "sim/tools/cli/commit.h"
 #include "sim/tools/cli/interrupt.h"
 #include "sim/tools/cli/options.h"
@@ -65,11 +66,9 @@ std::string parse_error_message(const CLI::App& app, const std::vector<std::stri
   const bool known = std::ranges::find(names, first) != names.end();
   if (!known && !first.starts_with('-')) {
     const std::string hint = did_you_mean(first, names);
-    const std::vector<BuiltInScenario> scenarios =
-        hint.empty() ? built_in_scenarios() : std::vector<BuiltInScenario>{};
-    const bool config =
-        first.ends_with(".json") ||
-        std::ranges::find(scenarios, first, &BuiltInScenario::name) != scenarios.end();
+    const bool config = first.ends_with(".json") ||
+                        (hint.empty() && std::ranges::count(built_in_scenarios(), first,
+                                                            &BuiltInScenario::name) > 0);
     return fmt::format("there is no command \"{}\"; one of {}{}", first, fmt::join(names, ", "),
                        config ? fmt::format("; did you mean \"shardsim run {}\"?", first) : hint);
   }
@@ -109,55 +108,34 @@ std::string version_and_commit_text() {
   return commit().empty() ? version : fmt::format("{} (commit {})", version, commit());
 }
 
-/// The CLI11 parser with all commands and their options.
-class CommandLine {
- public:
-  CommandLine() {
-    app_.require_subcommand(1);
-    app_.set_version_flag("--version", version_and_commit_text());
-    app_.footer(kExamples);
-    app_.get_formatter()->column_width(30);
-    for (const Command* command : kCommands) {
-      CLI::App* added = app_.add_subcommand(command->name, command->summary);
-      runs_.emplace_back(added, command->add_options(*added));
-      if (command->plugins != Command::Plugins::none) {
-        add_plugin_options(*added, plugins_, command->plugins == Command::Plugins::all);
-      }
-      if (*command->examples != '\0') added->footer(command->examples);
-    }
+void add_plugin_options(CLI::App& command, PluginOptions& plugins, bool planners) {
+  if (planners) {
+    add_value_option(command, "--planner", plugins.planners, "NAME=COMMAND",
+                     "Add a program as a rebalancing planner; repeatable");
   }
-  CLI::App& app() { return app_; }
+  add_value_option(command, "--placement", plugins.placements, "NAME=COMMAND",
+                   "Add a program as a placement strategy; repeatable");
+  const auto check_positive = [](const std::string& text) {
+    return std::strtod(text.c_str(), nullptr) > 0
+               ? ""
+               : "\"" + text + "\" is not a positive number of seconds";
+  };
+  add_value_option(command, "--plugin-timeout", plugins.timeout_s, "SECONDS",
+                   "The longest wait for a reply of such a program [30]")
+      ->check(check_positive);
+}
 
-  /// The help of the named command, or of all. It appends the examples itself, because newer
-  /// versions of CLI11 reflow footers.
-  std::string help_text() {
-    const std::vector<CLI::App*> chosen = app_.get_subcommands();
-    CLI::App& command = chosen.empty() ? app_ : *chosen.front();
-    const std::string examples = command.get_footer();
-    command.footer(std::string{});
-    std::string text = command.help(chosen.empty() ? "" : "shardsim");
-    text.erase(text.find_last_not_of('\n') + 1);
-    return examples.empty() ? text + "\n" : fmt::format("{}\n\n{}\n", text, examples);
-  }
-
-  /// Runs the command that the user has named. Tables have the format that --format chooses.
-  int run(const Session& session) const {
-    for (const auto& [command, run] : runs_) {
-      if (!command->parsed()) continue;
-      Terminal terminal{session.terminal};
-      terminal.tables = table_format(*command);
-      const PluginSet plugins{plugins_, session.registries};
-      return run({plugins.registries(), terminal});
-    }
-    return kBadUsage;
-  }
-
- private:
-  CLI::App app_{"Simulates sharded clusters: partitioning, hot keys, rebalancing and failures.",
-                "shardsim"};
-  std::vector<std::pair<const CLI::App*, Command::Run>> runs_;
-  PluginOptions plugins_;
-};
+/// The help of the parsed command, or of all. It appends the examples itself, because newer
+/// versions of CLI11 reflow footers.
+std::string help_text(CLI::App& app) {
+  const std::vector<CLI::App*> chosen = app.get_subcommands();
+  CLI::App& command = chosen.empty() ? app : *chosen.front();
+  const std::string examples = command.get_footer();
+  command.footer(std::string{});
+  std::string text = command.help(chosen.empty() ? "" : "shardsim");
+  text.erase(text.find_last_not_of('\n') + 1);
+  return examples.empty() ? text + "\n" : fmt::format("{}\n\n{}\n", text, examples);
+}
 
 int print_error_and_return(const Terminal& terminal, const std::string& message, int status) {
   terminal.out.flush();
@@ -165,25 +143,42 @@ int print_error_and_return(const Terminal& terminal, const std::string& message,
   return status;
 }
 
-int parse_and_run(std::vector<std::string> arguments, const Session& session) {
+int parse_and_run(std::vector<std::string> arguments, const Registries& registries,
+                  Terminal terminal) {
+  CLI::App app{"Simulates sharded clusters: partitioning, hot keys, rebalancing and failures.",
+               "shardsim"};
+  app.require_subcommand(1);
+  app.set_version_flag("--version", version_and_commit_text());
+  app.footer(kExamples);
+  app.get_formatter()->column_width(30);
+  std::map<std::string, Command::Run> runs;
+  PluginOptions plugins;
+  for (const Command* command : kCommands) {
+    CLI::App* added = app.add_subcommand(command->name, command->summary);
+    runs[command->name] = command->add_options(*added);
+    if (command->plugins != Command::Plugins::none) {
+      add_plugin_options(*added, plugins, command->plugins == Command::Plugins::all);
+    }
+    if (*command->examples != '\0') added->footer(command->examples);
+  }
   normalize_arguments(arguments);
-  CommandLine line;
-  const Terminal& terminal = session.terminal;
-  const std::vector<std::string> given = arguments;
-  std::ranges::reverse(arguments);  // CLI11 expects the last argument first
   try {
-    line.app().parse(std::move(arguments));
+    // CLI11 expects the last argument first.
+    app.parse(std::vector<std::string>(arguments.rbegin(), arguments.rend()));
   } catch (const CLI::CallForHelp&) {
-    terminal.out << line.help_text();
+    terminal.out << help_text(app);
     return kGood;
   } catch (const CLI::CallForVersion&) {
     terminal.out << version_and_commit_text() << "\n";
     return kGood;
   } catch (const CLI::ParseError& e) {
     return print_error_and_return(
-        terminal, parse_error_message(line.app(), given, e) + " (see shardsim --help)", kBadUsage);
+        terminal, parse_error_message(app, arguments, e) + " (see shardsim --help)", kBadUsage);
   }
-  const int status = line.run(session);
+  const CLI::App* command = app.get_subcommands().front();
+  terminal.tables = table_format(*command);
+  const PluginSet with_plugins{plugins, registries};
+  const int status = runs[command->get_name()]({with_plugins.registries(), terminal});
   terminal.out.flush();
   // Output to a full disk or a closed pipe is an error, even if the command succeeded.
   if (!terminal.out)
@@ -197,19 +192,11 @@ int run_command(std::vector<std::string> arguments, const Registries& registries
                 const Terminal& given) {
   VisibleText out{given.out};
   VisibleText err{given.err};
-  const Terminal terminal{.out = out,
-                          .err = err,
-                          .out_is_terminal = given.out_is_terminal,
-                          .err_is_terminal = given.err_is_terminal,
-                          .utf8 = given.utf8,
-                          .colour = given.colour,
-                          .width = given.width,
-                          .json_messages = given.json_messages};
-  const Session session{registries, terminal};
+  const Terminal terminal = given.with_streams(out, err);
   clear_protected_input_files();
   register_metric_declarations([registries] { return metric_names(registries); });
   try {
-    return parse_and_run(std::move(arguments), session);
+    return parse_and_run(std::move(arguments), registries, terminal);
   } catch (const UsageError& e) {
     terminal.out.flush();
     for (const Problem& p : e.problems()) print_problem(terminal, Problem::Kind::error, p);

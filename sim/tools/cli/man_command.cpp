@@ -38,21 +38,16 @@ void print_footer(const std::string& footer, std::ostream& out) {
   if (example) out << ".fi\n.RE\n";
 }
 
-/// The placeholder of an option's value, such as N, without CLI11's validator; empty for a flag.
-std::string option_value_placeholder(const CLI::Option& option) {
-  if (option.get_items_expected_max() == 0) return {};
-  const std::string type = option.get_type_name();
-  return type.substr(0, type.find(':'));
-}
-
 void print_option(const CLI::Option& o, std::ostream& out) {
   std::vector<std::string> names;
   for (const std::string& name : o.get_snames()) names.push_back("-" + name);
   for (const std::string& name : o.get_lnames()) names.push_back("--" + name);
   if (o.get_positional()) names = {o.get_name(true)};
   out << ".TP\n\\fB" << escape_groff(fmt::format("{}", fmt::join(names, ", "))) << "\\fR";
-  const std::string value = o.get_positional() ? std::string{} : option_value_placeholder(o);
-  if (!value.empty()) out << " \\fI" << escape_groff(value) << "\\fR";
+  if (!o.get_positional() && o.get_items_expected_max() > 0) {
+    const std::string type = o.get_type_name();  // a placeholder, then ":" and CLI11's validator
+    out << " \\fI" << escape_groff(type.substr(0, type.find(':'))) << "\\fR";
+  }
   out << "\n" << escape_groff(o.get_description()) << "\n";
 }
 

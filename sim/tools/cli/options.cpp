@@ -4,46 +4,40 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <cstdlib>
+#include <nlohmann/json.hpp>
 
-#include "sim/tools/cli/command.h"
+#include "sim/config/json_text.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/plugins/plugin_names.h"
-#include "sim/tools/plugins/plugin_set.h"
 
 namespace shardsim {
 
 void add_config_argument(CLI::App& command, std::string& config, const char* help) {
-  command.add_option("config", config, help)->required()->type_name("");
+  add_required_argument(command, "config", config, help);
 }
 
 void add_overrides(CLI::App& command, std::vector<std::string>& set,
                    std::optional<std::string>& seed) {
-  command.add_option("--set", set, "Override a setting: a.b=value or /a/b=value; repeatable")
-      ->type_name("KEY=VALUE")
-      ->allow_extra_args(false);
-  command.add_option("--seed", seed, "Override the config's seed")->type_name("N");
+  add_value_option(command, "--set", set, "KEY=VALUE",
+                   "Override a setting: a.b=value or /a/b=value; repeatable");
+  add_value_option(command, "--seed", seed, "N", "Override the config's seed");
 }
 
 void add_jobs_option(CLI::App& command, std::uint32_t& jobs, const char* help) {
-  command.add_option("-j,--jobs", jobs, help)->type_name("N")->check(CLI::Range(1, 4096));
+  add_value_option(command, "-j,--jobs", jobs, "N", help)->check(CLI::Range(1, 4096));
 }
 
 void add_objective_option(CLI::App& command, std::vector<std::string>& objective,
                           const char* default_slo) {
-  command
-      .add_option(
-          "--slo,--objective", objective,
-          fmt::format(
-              "The SLO, such as 'ops.get.p99 < 20ms'; repeatable [the config's, or else {}]",
-              default_slo))
-      ->type_name("TEXT")
-      ->allow_extra_args(false);
+  add_value_option(
+      command, "--slo,--objective", objective, "TEXT",
+      fmt::format("The SLO, such as 'ops.get.p99 < 20ms'; repeatable [the config's, or else {}]",
+                  default_slo));
 }
 
 void add_budget_option(CLI::App& command, std::optional<double>& budget, const char* help) {
-  command.add_option("--budget", budget, help)->type_name("N")->check([](const std::string& n) {
+  add_value_option(command, "--budget", budget, "N", help)->check([](const std::string& n) {
     const bool number = n.find_first_not_of("0123456789.e+") == std::string::npos &&
                         n.find_first_of("123456789") != std::string::npos;
     return number ? "" : "\"" + n + "\" is not a number of requests; at least 1";
@@ -51,8 +45,13 @@ void add_budget_option(CLI::App& command, std::optional<double>& budget, const c
 }
 
 void add_report_option(CLI::App& command, std::string& file) {
-  command.add_option("-o,--out", file, "Also write a file that `report` can chart")
-      ->type_name("FILE");
+  add_value_option(command, "-o,--out", file, "FILE", "Also write a file that `report` can chart");
+}
+
+void add_trace_option(CLI::App& command, std::string& file) {
+  add_value_option(
+      command, "--trace-out", file, "FILE",
+      "Write a trace of the slowest requests and a random sample, for ui.perfetto.dev");
 }
 
 void add_verbose_option(CLI::App& command, bool& verbose) {
@@ -75,28 +74,16 @@ TableFormat table_format(const CLI::App& command) {
   return word == "latex" ? TableFormat::latex : TableFormat::csv;
 }
 
-void add_plugin_options(CLI::App& command, PluginOptions& plugins, bool planners) {
-  const auto add = [&](const char* name, std::vector<std::string>& values, const char* help) {
-    command.add_option(name, values, help)->type_name("NAME=COMMAND")->allow_extra_args(false);
-  };
-  if (planners)
-    add("--planner", plugins.planners, "Add a program as a rebalancing planner; repeatable");
-  add("--placement", plugins.placements, "Add a program as a placement strategy; repeatable");
-  command
-      .add_option("--plugin-timeout", plugins.timeout_s,
-                  "The longest wait for a reply of such a program [30]")
-      ->type_name("SECONDS")
-      ->check([](const std::string& text) {
-        return std::strtod(text.c_str(), nullptr) > 0
-                   ? ""
-                   : "\"" + text + "\" is not a positive number of seconds";
-      });
+void OutputFlags::print_document_or_json(const Session& session, const Document& document,
+                                         const nlohmann::ordered_json& as_json,
+                                         int json_indent) const {
+  session.terminal.out << (json ? json_text(as_json, json_indent) + "\n"
+                                : document.render(session.terminal, verbosity()));
 }
 
-ConfigFile load_config_naming_all_plugins(const Session& session, const std::string& config,
-                                          const ConfigOverrides& overrides) {
-  ConfigFile loaded =
-      load_config(resolve_config_path(config, &session.terminal), overrides, session.registries);
+ConfigFile ConfigArguments::load_config_naming_all_plugins(const Session& session) const {
+  ConfigFile loaded = load_config(resolve_config_path(config, &session.terminal),
+                                  {.set = set, .seed = seed}, session.registries);
   for (const StrategyChoice& plugin : registered_plugins(session.registries)) {
     const auto uses_it = [&](const Point& p) { return uses_plugin(p.config, plugin); };
     if (std::ranges::any_of(loaded.points, uses_it)) continue;
@@ -108,7 +95,7 @@ ConfigFile load_config_naming_all_plugins(const Session& session, const std::str
 }
 
 void SearchArguments::add_search_options(CLI::App& command, const char* seeds_help) {
-  command.add_option("--seeds", seeds, seeds_help)->type_name("N")->check(CLI::Range(2, 1000));
+  add_value_option(command, "--seeds", seeds, "N", seeds_help)->check(CLI::Range(2, 1000));
   add_jobs_option(command, jobs, "Threads [one per core]");
   add_format_option(command);
   add_verbose_option(command, verbose);

@@ -1,22 +1,42 @@
 #pragma once
 
 #include <cstdint>
+#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "sim/tools/output/terminal.h"
-
-namespace CLI {
-class App;
-}
+#include "sim/config/quantities.h"
+#include "sim/tools/cli/command.h"
+#include "sim/tools/config/sweep_points.h"
 
 namespace shardsim {
 
 struct ConfigFile;
-struct ConfigOverrides;
-struct PluginOptions;
-struct Session;
+
+// `command` is a CLI::App, whose header is too slow to include here.
+
+/// Adds an option with a value, which --help shows as `placeholder`. An option for a vector may be
+/// repeated, with one value each time.
+auto* add_value_option(auto& command, const char* names, auto& value, const char* placeholder,
+                       const std::string& help) {
+  return command.add_option(names, value, help)->type_name(placeholder)->allow_extra_args(false);
+}
+/// Adds a required positional argument, or several for a vector.
+void add_required_argument(auto& command, const char* name, auto& value, const char* help) {
+  command.add_option(name, value, help)->required()->type_name("");
+}
+
+/// Parses a rate or a duration; nullopt for an empty text. Throws UsageError unless it is above 0.
+template <class T>
+std::optional<T> parse_positive_option(const std::string& text, const char* option,
+                                       Parsed<T> (*parse)(const JsonValue&)) {
+  if (text.empty()) return {};
+  const Parsed<T> read = parse(option_value(text, option));
+  if (!read.value) throw UsageError(option + (": " + read.wrong.text()));
+  if (!(T{} < *read.value)) throw UsageError(option + std::string{": must be above 0"});
+  return read.value;
+}
 
 // Options that several commands share.
 
@@ -40,6 +60,9 @@ void add_budget_option(CLI::App& command, std::optional<double>& budget, const c
 /// Adds --out, for a file that `report` can chart.
 void add_report_option(CLI::App& command, std::string& file);
 
+/// Adds --trace-out, for a trace of the slowest requests and a random sample.
+void add_trace_option(CLI::App& command, std::string& file);
+
 /// Adds --verbose.
 void add_verbose_option(CLI::App& command, bool& verbose);
 
@@ -47,24 +70,32 @@ void add_verbose_option(CLI::App& command, bool& verbose);
 void add_format_option(CLI::App& command);
 TableFormat table_format(const CLI::App& command);
 
-/// Adds --placement, --plugin-timeout and, with `planners`, --planner.
-void add_plugin_options(CLI::App& command, PluginOptions& plugins, bool planners);
-
-/// Loads the config argument of a command that analyzes the config as it is, and so adds no plug-in
-/// to its sweep. Throws UsageError if the config does not name a plug-in of the command line.
-ConfigFile load_config_naming_all_plugins(const Session& session, const std::string& config,
-                                          const ConfigOverrides& overrides);
-
-/// The arguments that the search commands share.
-struct SearchArguments {
-  std::string config;
-  std::vector<std::string> set;
-  std::optional<std::string> seed;
-  std::uint32_t seeds;
-  std::uint32_t jobs{0};  ///< how many threads to use; 0 for one per core
+/// --json, --quiet and --verbose. Each command describes these flags itself.
+struct OutputFlags {
   bool json{false};
   bool quiet{false};
   bool verbose{false};
+
+  Verbosity verbosity() const { return verbosity_of(quiet, verbose); }
+  void print_document_or_json(const Session& session, const Document& document,
+                              const nlohmann::ordered_json& as_json, int json_indent = 1) const;
+};
+
+/// The arguments of a command that analyzes one config.
+struct ConfigArguments : OutputFlags {
+  std::string config;
+  std::vector<std::string> set;
+  std::optional<std::string> seed;
+
+  /// Loads the config as it is, and so adds no plug-in to its sweep. Throws UsageError if the
+  /// config does not name a plug-in of the command line.
+  ConfigFile load_config_naming_all_plugins(const Session& session) const;
+};
+
+/// The arguments that the search commands share.
+struct SearchArguments : ConfigArguments {
+  std::uint32_t seeds;
+  std::uint32_t jobs{0};  ///< how many threads to use; 0 for one per core
 
   explicit SearchArguments(std::uint32_t default_seeds) : seeds(default_seeds) {}
   /// Adds --seeds, --jobs, --format, --verbose, --json and --quiet.

@@ -1,12 +1,13 @@
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <array>
+#include <boost/algorithm/string/split.hpp>
 #include <ostream>
 
 #include "sim/engine/error.h"
-#include "sim/tools/cli/command.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/output/progress.h"
@@ -22,9 +23,7 @@ constexpr const char* kPartitionConfig =
     R"({"name": "partition", "system": "lab", "lab": {"study": "placements"}})";
 
 JsonValue parse_string_option(const std::string& text, const char* option) {
-  JsonValue value = JsonValue::of_string(text);
-  value.origin = option;
-  return value;
+  return {.kind = JsonValue::Kind::string, .text = text, .origin = option};
 }
 
 JsonValue make_option_object(const char* option,
@@ -44,13 +43,7 @@ JsonValue parse_scalar_option(const std::string& text, const char* option) {
 
 std::vector<std::string> split_option(const std::string& list, char separator = ',') {
   std::vector<std::string> parts;
-  std::size_t from = 0;
-  for (std::size_t at = list.find(separator); at != std::string::npos;
-       at = list.find(separator, from)) {
-    parts.push_back(list.substr(from, at - from));
-    from = at + 1;
-  }
-  parts.push_back(list.substr(from));
+  boost::split(parts, list, [&](char c) { return c == separator; });
   return parts;
 }
 
@@ -142,26 +135,23 @@ constexpr std::array<SettingOption, 18> kPartitionOptions{{
      "Number of hottest keys to salt [those above 1/(5 nodes) of the load]", &parse_scalar_option},
 }};
 
-struct PartitionArguments {
+struct PartitionArguments : OutputFlags {
   /// The option values, in the order of kPartitionOptions.
   std::array<std::optional<std::string>, kPartitionOptions.size()> settings;
   std::optional<std::string> seed;
   std::string out;  ///< the result file; empty for none
   std::string csv;  ///< the folder for CSV tables; empty for none
   std::uint32_t jobs{0};
-  bool json{false};
-  bool quiet{false};
-  bool verbose{false};
 
   void add_options(CLI::App& command) {
     for (std::size_t i = 0; i < kPartitionOptions.size(); ++i) {
-      command.add_option(kPartitionOptions[i].name, settings[i], kPartitionOptions[i].meaning)
-          ->type_name(kPartitionOptions[i].type);
+      const SettingOption& o = kPartitionOptions[i];
+      add_value_option(command, o.name, settings[i], o.type, o.meaning);
     }
-    command.add_option("--seed", seed, "The random seed [1]")->type_name("N");
-    command.add_option("-o,--out", out, "Write a result file, which `run` can repeat")
-        ->type_name("PATH");
-    command.add_option("--csv", csv, "Write the tables as CSV")->type_name("DIR");
+    add_value_option(command, "--seed", seed, "N", "The random seed [1]");
+    add_value_option(command, "-o,--out", out, "PATH",
+                     "Write a result file, which `run` can repeat");
+    add_value_option(command, "--csv", csv, "DIR", "Write the tables as CSV");
     add_jobs_option(command, jobs, "Threads [one per core]");
     add_verbose_option(command, verbose);
     command.add_flag("--json", json, "Print JSON instead of tables");
@@ -169,18 +159,11 @@ struct PartitionArguments {
   }
 };
 
-std::string all_strategy_names_text(const Registries& registries) {
-  std::string all;
-  for (const PlacementStrategy* p : registries.placements) {
-    all += fmt::format("{}{}", all.empty() ? "" : ",", p->name);
-  }
-  return all;
-}
-
 /// The list of --strategies, or the default, followed by the plug-ins that it does not name.
 std::optional<std::string> strategies_with_plugins(const Registries& registries,
                                                    std::optional<std::string> list) {
-  if (list == "all") return all_strategy_names_text(registries);
+  if (list == "all")
+    return fmt::format("{}", fmt::join(strategy_names(PluginKind::placement, registries), ","));
   for (const StrategyChoice& plugin : registered_plugins(registries)) {
     if (!list) list = "modulo,ring,jump";
     const auto names_it = [&](const std::string& item) {
@@ -193,8 +176,7 @@ std::optional<std::string> strategies_with_plugins(const Registries& registries,
 
 ConfigOverrides partition_overrides(const Registries& registries,
                                     const PartitionArguments& arguments) {
-  ConfigOverrides o;
-  o.seed = arguments.seed;
+  ConfigOverrides o{.set = {}, .seed = arguments.seed};
   for (std::size_t i = 0; i < kPartitionOptions.size(); ++i) {
     const SettingOption& option = kPartitionOptions[i];
     std::optional<std::string> text = arguments.settings[i];
@@ -225,8 +207,7 @@ int compare_placements(const Session& session, const PartitionArguments& argumen
   } else {
     Document doc = placement_study_header(config, result).append(study_document(result));
     for (const FileRead& f : config.first->study()->files_read()) doc.value("Read", f.text);
-    print(session, doc.append(study_summary(result)),
-          verbosity_of(arguments.quiet, arguments.verbose));
+    print(session, doc.append(study_summary(result)), arguments.verbosity());
   }
   if (run.write_error) throw *run.write_error;
   return kGood;

@@ -5,8 +5,7 @@
 
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
-#include "sim/tools/cli/command.h"
-#include "sim/tools/report/atlas.h"
+#include "sim/tools/cli/options.h"
 #include "sim/tools/report/report_data.h"
 #include "sim/tools/report/report_page.h"
 
@@ -29,14 +28,14 @@ struct ReportArguments {
         .add_option("results", results,
                     "Result files, sweep folders, output of `capacity --json`, or folders of these")
         ->type_name("");
-    command.add_option("-o,--out", out, "The HTML file [report.html], or the atlas folder [atlas]")
-        ->type_name("PATH");
-    command.add_option("--figures", figures, "Write the charts as SVG files; HTML only with --out")
-        ->type_name("DIR");
+    add_value_option(command, "-o,--out", out, "PATH",
+                     "The HTML file [report.html], or the atlas folder [atlas]");
+    add_value_option(command, "--figures", figures, "DIR",
+                     "Write the charts as SVG files; HTML only with --out");
     command.add_flag("--pdf", pdf, "With --figures: also write PDF files");
     command.add_flag("--narrow", narrow, "With --figures: fit one column of a two-column paper");
-    command.add_option("--data", data, "Write the report's data as JSON; HTML only with --out")
-        ->type_name("FILE");
+    add_value_option(command, "--data", data, "FILE",
+                     "Write the report's data as JSON; HTML only with --out");
     command.add_flag("--atlas", atlas,
                      "Build a site with the stored results of all built-in scenarios");
     command.add_flag(
@@ -94,8 +93,8 @@ int write_report(const Session& session, const ReportArguments& arguments) {
     write_atomically(arguments.data, report_file(data));
     print(session, Document{}.verbatim("Data: " + arguments.data));
   }
-  if (!arguments.figures.empty())
-    check_writable(std::filesystem::path{arguments.figures} / "figure.svg");
+  const std::filesystem::path figures{arguments.figures};
+  if (!figures.empty()) check_writable(figures / "figure.svg");
   if (page) {
     const bool placements = data.json.find("\"placed\":") != std::string::npos;
     write_atomically(out, report_page(data.json, placements));

@@ -2,80 +2,36 @@
 
 #include <fmt/format.h>
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <filesystem>
-#include <functional>
 #include <nlohmann/json.hpp>
 #include <ostream>
 #include <set>
 #include <sstream>
 
 #include "sim/config/readable.h"
+#include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
-#include "sim/tools/cli/options.h"
-#include "sim/tools/cli/run_modes.h"
+#include "sim/scenario/version.h"
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/diagnosis/trace_file.h"
+#include "sim/tools/output/progress.h"
 #include "sim/tools/plugins/plugin_names.h"
+#include "sim/tools/runs/rerun_comparison.h"
+#include "sim/tools/runs/result_folder.h"
+#include "sim/tools/runs/run_document.h"
+#include "sim/tools/runs/runner.h"
+#include "sim/tools/runs/setup_document.h"
 #include "sim/tools/runs/stored_results.h"
 #include "sim/tools/sweep/shared_sweep.h"
-#include "sim/tools/sweep/sweep_rerun.h"
+#include "sim/tools/sweep/sweep_document.h"
+#include "sim/tools/sweep/sweep_files.h"
 
 namespace shardsim {
 
 namespace {
 
-/// Prints warnings about settings without effect. With --quiet, only those about settings from the
-/// command line are printed, since the user has just typed them.
-void print_no_effect_warnings(const Session& session, const RunArguments& arguments,
-                              const std::vector<Problem>& without_effect) {
-  for (const Problem& p : without_effect) {
-    if (arguments.quiet && !p.place.starts_with("--")) continue;
-    print_problem(session.terminal, Problem::Kind::warning, p);
-  }
-}
-
-/// Prints a note if the runs will take long, and returns whether it did. The estimates are for a
-/// reference machine, so that a config gets the same note everywhere.
-bool warn_if_runs_take_long(const Session& session, const RunArguments& arguments,
-                            const ConfigFile& config,
-                            const std::vector<RunEstimate>& run_estimates) {
-  constexpr double kLongS = 20;  // of CPU time: ten seconds on two cores
-  double takes_s = 0;
-  double requests = 0;
-  for (const RunEstimate& point : run_estimates) {
-    takes_s += point.reference_s;
-    requests += point.requests;
-  }
-  for (std::size_t i = 0; i < config.points.size(); i += config.replications) {
-    takes_s += max_throughput_search_s(config, i);
-  }
-  const std::uint32_t runs =
-      config.replications_given || arguments.once
-          ? config.replications
-          : interim_look_sample_sizes(max_replications(run_estimates.size(), requests)).front();
-  if (arguments.quiet || arguments.merge || this_rank() > 0 || takes_s * runs <= kLongS)
-    return false;
-  const std::size_t all = run_estimates.size() * runs;
-  print_message(
-      session.terminal,
-      fmt::format("note: this takes about {} of CPU time, for {} requests in {}; a shorter "
-                  "/duration takes less",
-                  readable_seconds(takes_s * runs), readable_count(requests * runs),
-                  all == 1 ? "one run" : fmt::format("{} runs", all)));
-  return true;
-}
-
-/// Prints how many results of a sweep equal those of the stored one. Returns the exit status.
-int print_sweep_rerun_comparison(const Session& session, const ConfigFile& config,
-                                 const std::filesystem::path& earlier,
-                                 const std::filesystem::path& now) {
-  const Comparison c = compare_sweeps(config, earlier, now);
-  const Terminal& t = session.terminal;
-  (t.tables == TableFormat::text ? t.out : t.err) << wrapped(c.text, t.width) << "\n";
-  return c.same ? kGood : kRunFailed;
-}
+constexpr const char* kNotWritten = "Results were not written completely; see the error.";
 
 SweepPart parse_shard_option(const std::string& option_text) {
   SweepPart part;
@@ -97,8 +53,7 @@ std::pair<std::string, JsonValue> parse_swept_values(const std::string& option_t
     throw UsageError(fmt::format(
         "--over {}: must be SETTING=VALUE,VALUE,..., such as /cluster/nodes=10,20", option_text));
   }
-  JsonValue list{.kind = JsonValue::Kind::array};
-  list.origin = "--over";
+  JsonValue list{.kind = JsonValue::Kind::array, .origin = "--over"};
   int depth = 0;
   bool quoted = false;
   for (std::size_t from = equals + 1, i = from; i <= option_text.size(); ++i) {
@@ -114,33 +69,328 @@ std::pair<std::string, JsonValue> parse_swept_values(const std::string& option_t
           std::move(list)};
 }
 
-}  // namespace
-
-void RunArguments::add_options(CLI::App& command) {
-  add_config_argument(command, config,
-                      "A config file, a result file or the name of a built-in scenario");
-  add_overrides(command, set, seed);
-  command
-      .add_option("-o,--out", out,
-                  "The result file, or the result folder of a sweep [results/NAME]")
-      ->type_name("PATH");
-  command.add_option("--csv", csv, "Also write the tables as CSV files")->type_name("DIR");
-  add_jobs_option(command, jobs,
-                  "Threads for a sweep [one per core; one per process under mpirun]");
-  command.add_flag("--fresh", fresh, "Rerun points whose results are cached in the folder");
-  command.add_flag("--alone", alone,
-                   "Under mpirun or srun, do not share the sweep with the other tasks");
-  command.add_flag("--yes", yes, "Allow a sweep of more than 100000 runs");
-  command
-      .add_option(
-          "--rank-by", rank_by,
-          "Rank designs by this metric, such as p99, errors or ops.get.p50 [max throughput]")
-      ->type_name("METRIC");
-  add_format_option(command);
-  add_verbose_option(command, verbose);
-  command.add_flag("--json", json, "Print the result as JSON instead of a summary");
-  command.add_flag("-q,--quiet", quiet, "Print only the summary, without progress");
+int exit_status_for_verdicts(const std::vector<Verdict>& verdicts) {
+  return std::ranges::all_of(verdicts, &Verdict::passed) ? kGood : kExpectFailed;
 }
+
+/// Runs a loaded config. Each run_…() prints its output and returns the exit status.
+class ConfigRun {
+ public:
+  ConfigRun(const Session& session, const RunArguments& arguments, ConfigFile& config)
+      : session_(session), arguments_(arguments), config_(config) {}
+
+  /// `stored_sweep` is the folder of the sweep that is being rerun; empty if there is none.
+  int run(const std::string& stored_sweep) {
+    if (!arguments_.shard.empty()) return run_shard(parse_shard_option(arguments_.shard));
+    std::vector<RunEstimate> estimates;
+    warnings_ = config_warnings(config_, estimates);
+    bool noted = false;
+    for (const ConfigWarning& w : warnings_) {
+      if (w.kind != Problem::Kind::long_run || arguments_.quiet) continue;
+      print_message(terminal_, fmt::format("note: {}: {}", w.setting, w.problem_and_fix_text()));
+      noted = true;
+    }
+    const bool takes_long = noted || warn_if_runs_take_long(estimates);
+    if (!config_.swept) return run_single_simulation();
+    const std::optional<int> status = run_whole_sweep(takes_long);
+    const bool changed = !arguments_.set.empty() || arguments_.seed || !arguments_.over.empty();
+    if (!status || stored_sweep.empty() || changed || arguments_.json)
+      return status.value_or(kGood);
+    const Comparison c = compare_sweeps(config_, stored_sweep, arguments_.out);
+    stream_for_text() << wrapped(c.text, terminal_.width) << "\n";
+    return *status == kGood && !c.same ? kRunFailed : *status;
+  }
+
+ private:
+  int run_single_simulation() {
+    const std::filesystem::path file = output_path(".json");
+    std::error_code unknown;  // ignored: the Runner reports a bad path
+    if (std::filesystem::is_directory(file, unknown)) {
+      throw UsageError(
+          fmt::format("--out {}: is a folder; a single run writes one file", arguments_.out));
+    }
+    // Rerunning a result file does not overwrite it, so that a difference stays visible.
+    const bool keep = !config_.earlier_metrics || !arguments_.out.empty();
+    ProgressBar progress{terminal_, arguments_.quiet};
+    LiveLoad live{terminal_};
+    const Scenario& scenario = *config_.first;
+    NotableRequests notable = requests_to_trace(scenario);
+    SingleRunStore store{.file = keep ? file : "", .csv = arguments_.csv};
+    if (!arguments_.trace_out.empty()) store.observer = &notable;
+    if (arguments_.live) {
+      store.progress = [&](const RunProgress& p) { progress.print(live.take_due_lines(p)); };
+    }
+    const std::vector<Expectation> slo = config_.ranking_criteria().objective;
+    std::vector<RunRecord> runs;
+    std::string authored;
+    store.complete = [&](Result& finished) {
+      progress.clear();
+      runs.push_back({.point = config_.points[0].values,
+                      .status = RunStatus::ok,
+                      .metrics = MetricValues{finished.metrics, config_.requested_metrics()},
+                      .batches = finished.batches()});
+      complete_max_throughput(config_, 0, runs[0]);
+      finished.carried_per_s = runs[0].max_throughputs;
+      finished.doubts = std::move(warnings_);
+      finished.expect = check_expectations(config_.expectations, runs);
+      authored = config_.answer.filled(finished.expect, runs, kDefaultAlpha);
+      finished.answer = authored.empty() ? run_summary_text(finished, slo) : authored;
+    };
+    const auto show_progress = [&](const RunnerProgress& p) { progress.show(p.share, p.requests); };
+    const auto [result, unwritten, replaced] =
+        Runner{{.jobs = arguments_.jobs, .progress = show_progress}}.run(config_, store);
+
+    std::string where = !keep ? "Not written: the earlier result stays (--out PATH writes one)"
+                        : unwritten ? kNotWritten
+                                    : "Result: " + file.string();
+    if (replaced) {
+      where += ", replacing a result of other settings";
+      if (arguments_.out.empty()) where += " (--out keeps both)";
+    }
+    const Document files = Document{}.verbatim(where).verbatim(write_requested_trace(notable));
+
+    if (arguments_.json) {
+      terminal_.out << result_text(result);
+    } else {
+      RunDocumentOptions shown{.utf8 = terminal_.utf8};
+      if (!config_.points[0].closed_loop) shown.capacity = capacity_command_text();
+      if (scenario.study() == nullptr) shown.bottleneck = bottleneck_of(result.metrics, scenario);
+      Document doc = setup_document(config_, runs[0].metrics);
+      doc.append(run_document(result, shown))
+          .append(warnings_and_files_document(result.doubts, files));
+      print(session_, doc.append(run_summary(result, slo)).summary(authored), verbosity_);
+    }
+    if (config_.earlier_metrics) {
+      const Comparison c = compare_with_stored_result(config_, result.metrics);
+      stream_for_text() << c.text << "\n";
+      if (!c.same) return kRunFailed;
+    }
+    if (unwritten) throw *unwritten;
+    return exit_status_for_verdicts(result.expect);
+  }
+
+  /// Returns nullopt if another MPI or Slurm task prints the output. `takes_long`: also print the
+  /// summary after the first run of each point.
+  std::optional<int> run_whole_sweep(bool takes_long) {
+    const std::filesystem::path folder = checked_sweep_output_folder();
+    if (!arguments_.csv.empty())
+      check_writable(std::filesystem::path{arguments_.csv} / "operations.csv");
+    if (!arguments_.fresh && (!arguments_.quiet || arguments_.merge))
+      warn_if_model_version_differs(folder);
+    SweepResult sweep;
+    const bool shared = !arguments_.alone && ranks_started() > 1;
+    std::optional<SharedSweep> task;  // its marker tells late tasks that there is a coordinator
+    {
+      ProgressBar progress{terminal_, arguments_.quiet || (shared && this_rank() > 0)};
+      LiveLoad live{terminal_};
+      SweepOptions options = make_sweep_options(folder, progress);
+      if (shared) {
+        options.jobs = 1;
+        bool complete = true;
+        const bool coordinator = task.emplace(config_, options).run([&](const std::string& note) {
+          complete = false;
+          progress.print_message("note: " + note);
+        });
+        if (!coordinator) return {};
+        options = make_sweep_options(folder, progress);
+        if (complete) {  // the tasks have written all results and tables
+          options.fresh = false;
+          options.reuse_plugin_runs = true;
+          options.csv.clear();
+        }
+      }
+      options.doubts = warnings_;
+      if (takes_long) {
+        options.so_far = [&](const std::string& answer) {
+          progress.print_message("note: so far, after one run of each point: " + answer);
+        };
+      }
+      if (arguments_.budget) options.budget = *arguments_.budget;
+      if (arguments_.live) {
+        options.fresh = true;
+        options.first_run = [&](const RunProgress& p) { progress.print(live.take_due_lines(p)); };
+      }
+      sweep = config_.replications_given || arguments_.once
+                  ? execute_sweep(config_, options)
+                  : execute_sweep_until_settled(config_, options);
+    }
+    NotableRequests notable = requests_to_trace(*config_.first);
+    if (!arguments_.trace_out.empty()) run_scenario(*config_.first, {.observer = &notable});
+    const std::string traced = write_requested_trace(notable);
+    int status = print_errors(folder, sweep.runs);
+    if (!sweep.error.empty()) {
+      print_message(terminal_, "error: " + sweep.error);
+      status = kRunFailed;
+    }
+    const RankedSweep ranked{config_, sweep};
+    std::string where = sweep.error.empty() ? "Results: " + (folder / "").string() : kNotWritten;
+    const auto cached = std::ranges::count_if(sweep.runs, &RunRecord::cached);
+    if (cached > 0 && !shared) {
+      where += fmt::format(" ({} of {} runs were cached; --fresh reruns them)", cached,
+                           sweep.runs.size());
+    }
+    if (arguments_.json) {
+      terminal_.out << summary_json(ranked, warnings_);
+    } else {
+      const Document files = Document{}.verbatim(where).verbatim(traced);
+      print(session_, sweep_document(ranked, warnings_, files, capacity_command_text()),
+            verbosity_);
+    }
+    return status == kGood ? exit_status_for_verdicts(sweep.verdicts) : status;
+  }
+
+  /// Runs one part of a sweep, for --shard.
+  int run_shard(const SweepPart& part) {
+    const std::filesystem::path folder = checked_sweep_output_folder();
+    ProgressBar progress{terminal_, arguments_.quiet};
+    const std::vector<RunRecord> outcomes =
+        execute_sweep_part(config_, part, make_sweep_options(folder, progress));
+    progress.clear();
+    const int status = print_errors(folder, outcomes);
+    if (arguments_.quiet || arguments_.json) return status;  // only the whole sweep has a summary
+    print(session_,
+          Document{}.text(fmt::format(
+              "Part {} of {}: {} of {} runs, in {}. When all parts have finished, the same command "
+              "with --merge instead of --shard writes the index and the summary.",
+              part.number, part.of, outcomes.size(), config_.points.size(), folder.string())));
+    return status;
+  }
+
+  std::filesystem::path checked_sweep_output_folder() {
+    std::filesystem::path folder = output_path("");
+    std::error_code unknown;  // ignored: execute_sweep() reports a bad path
+    if (std::filesystem::exists(folder, unknown) &&
+        !std::filesystem::is_directory(folder, unknown)) {
+      throw UsageError(
+          fmt::format("{}: is a file; the results of a sweep go into a folder", folder.string()));
+    }
+    // If the results' names differ, none identifies the sweep.
+    if (std::ranges::count(config_.swept_settings(), "/name") > 0) return folder;
+    std::set<std::string> results;
+    for (std::size_t i = 0; i < config_.points.size(); ++i) results.insert(result_name(config_, i));
+    const std::string other = scenario_name_in_folder(folder, std::move(results));
+    if (!other.empty() && other != config_.name) {
+      throw UsageError(fmt::format(
+          "{}: has the results of \"{}\", which those of \"{}\" would replace; --out names "
+          "another folder",
+          folder.string(), other, config_.name));
+    }
+    return folder;
+  }
+
+  SweepOptions make_sweep_options(const std::filesystem::path& folder, ProgressBar& progress) {
+    const auto show = [&progress](const RunnerProgress& p) {
+      const std::string failed = p.failed > 0 ? fmt::format(", {} failed", p.failed) : "";
+      progress.show(p.share, p.requests,
+                    fmt::format("{} of {}{}", p.done + p.failed, p.total, failed));
+    };
+    return {.folder = folder,
+            .csv = arguments_.csv,
+            .jobs = arguments_.jobs,
+            .fresh = arguments_.fresh,
+            .merge = arguments_.merge,
+            .progress = show};
+  }
+
+  /// Prints the errors of all runs and returns the exit status for them.
+  int print_errors(const std::filesystem::path& folder, const std::vector<RunRecord>& outcomes) {
+    int status = kGood;
+    for (const RunRecord& o : outcomes) {
+      if (o.replaced) {
+        print_message(terminal_,
+                      fmt::format("warning: {}: was truncated or edited, so its point ran again",
+                                  (folder / o.file).string()));
+      }
+      if (o.error.empty()) continue;
+      print_message(terminal_, fmt::format("error: {}: {}", o.file, o.error));
+      status =
+          o.status == RunStatus::invalid_config && status != kRunFailed ? kBadUsage : kRunFailed;
+    }
+    return status;
+  }
+
+  /// Prints a note if the folder's results are from another model version, so that all points must
+  /// run again.
+  void warn_if_model_version_differs(const std::filesystem::path& folder) {
+    for (std::size_t i = 0; i < config_.points.size(); ++i) {
+      const std::optional<int> model = result_model_version(folder / result_name(config_, i));
+      if (!model) continue;
+      if (*model != kModelVersion) {
+        print_message(terminal_, fmt::format("note: {}: has results from model version {}; this is "
+                                             "version {}, so all points must run again",
+                                             folder.string(), *model, kModelVersion));
+      }
+      return;
+    }
+  }
+
+  /// Prints a note if the runs will take long, and returns whether it did. The estimates are for a
+  /// reference machine, so that a config gets the same note everywhere.
+  bool warn_if_runs_take_long(const std::vector<RunEstimate>& run_estimates) {
+    constexpr double kLongS = 20;  // of CPU time: ten seconds on two cores
+    double takes_s = 0;
+    double requests = 0;
+    for (const RunEstimate& point : run_estimates) {
+      takes_s += point.reference_s;
+      requests += point.requests;
+    }
+    for (std::size_t i = 0; i < config_.points.size(); i += config_.replications) {
+      takes_s += max_throughput_search_s(config_, i);
+    }
+    const std::uint32_t runs =
+        config_.replications_given || arguments_.once
+            ? config_.replications
+            : interim_look_sample_sizes(max_replications(run_estimates.size(), requests)).front();
+    if (arguments_.quiet || arguments_.merge || this_rank() > 0 || takes_s * runs <= kLongS)
+      return false;
+    const std::size_t all = run_estimates.size() * runs;
+    print_message(
+        terminal_,
+        fmt::format("note: this takes about {} of CPU time, for {} requests in {}; a shorter "
+                    "/duration takes less",
+                    readable_seconds(takes_s * runs), readable_count(requests * runs),
+                    all == 1 ? "one run" : fmt::format("{} runs", all)));
+    return true;
+  }
+
+  /// The `capacity` command for the same config and settings, quoted for a shell.
+  std::string capacity_command_text() {
+    std::string command = "shardsim capacity " + quote_for_shell(arguments_.config);
+    for (const std::string& set : config_.set) {
+      const std::string setting = to_json_pointer(set.substr(0, set.find('=')));
+      if (setting != "/replications" && setting != "/rank_by" && setting != "/objective" &&
+          !is_within(setting, "/sweep/also"))
+        command += " --set " + quote_for_shell(set);
+    }
+    return command;
+  }
+
+  /// The path of --out, or the default with this extension.
+  std::filesystem::path output_path(const char* extension) const {
+    if (!arguments_.out.empty()) return arguments_.out;
+    return std::filesystem::path{"results"} / (file_name(config_.name) + extension);
+  }
+
+  /// stdout, unless that is for programs.
+  std::ostream& stream_for_text() const {
+    return arguments_.json || terminal_.tables != TableFormat::text ? terminal_.err : terminal_.out;
+  }
+
+  /// Returns the output line that names the trace; empty without --trace-out.
+  std::string write_requested_trace(const NotableRequests& requests) const {
+    if (arguments_.trace_out.empty()) return {};
+    return write_trace(session_, config_, requests, arguments_.trace_out, arguments_.quiet);
+  }
+
+  const Session& session_;
+  const Terminal& terminal_{session_.terminal};
+  const RunArguments& arguments_;
+  const Verbosity verbosity_{verbosity_of(arguments_.quiet, arguments_.verbose)};
+  ConfigFile& config_;
+  std::vector<ConfigWarning> warnings_;
+};
+
+}  // namespace
 
 int run_config(const Session& session, const RunArguments& given) {
   RunArguments a = given;
@@ -176,28 +426,14 @@ int run_config(const Session& session, const RunArguments& given) {
         "run\" runs a single point",
         a.config));
   }
-  print_no_effect_warnings(session, a, config.without_effect);
+  // --quiet keeps the warnings about settings of the command line, which the user has just typed.
+  for (const Problem& p : config.without_effect) {
+    if (!a.quiet || p.place.starts_with("--"))
+      print_problem(session.terminal, Problem::Kind::warning, p);
+  }
   if (!a.trace_out.empty()) validate_trace_output(config, a.trace_out);
   if (a.live) require_single_run_config(config, "--live");
-  if (!a.shard.empty()) return run_shard(session, a, config, parse_shard_option(a.shard));
-  std::vector<RunEstimate> points;
-  std::vector<ConfigWarning> warnings = config_warnings(config, points);
-  bool noted = false;
-  for (const ConfigWarning& d : warnings) {
-    if (d.kind != Problem::Kind::long_run || a.quiet) continue;
-    print_message(session.terminal,
-                  fmt::format("note: {}: {}", d.setting, d.problem_and_fix_text()));
-    noted = true;
-  }
-  const bool takes_long = noted || warn_if_runs_take_long(session, a, config, points);
-  if (!config.swept) return run_single_simulation(session, a, config, std::move(warnings));
-  const std::optional<int> finished = run_whole_sweep(session, a, config, warnings, takes_long);
-  if (!finished) return kGood;
-  const int status = *finished;
-  const bool changed = !a.set.empty() || a.seed || !a.over.empty();
-  if (!is_rerun || changed || a.json) return status;
-  const int compared = print_sweep_rerun_comparison(session, config, file, a.out);
-  return status == kGood ? compared : status;
+  return ConfigRun{session, a, config}.run(is_rerun ? file : "");
 }
 
 }  // namespace shardsim

@@ -3,7 +3,6 @@
 #include <ostream>
 
 #include "sim/config/whole_file.h"
-#include "sim/tools/cli/command.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/diagnosis/trace_file.h"
 #include "sim/tools/diagnosis/why.h"
@@ -14,22 +13,17 @@ namespace shardsim {
 
 namespace {
 
-struct WhyArguments {
-  std::string config;
-  std::vector<std::string> set;
-  std::optional<std::string> seed;
+struct WhyArguments : ConfigArguments {
   std::uint32_t requests{10};
   std::string trace_out;  ///< the trace file; empty for none
   std::string out;        ///< the file for `report`; empty for none
-  bool json{false};
-  bool quiet{false};
 
   void add_options(CLI::App& command) {
     add_config_argument(command, config,
                         "A config, a result file (which is rerun) or a built-in scenario");
     add_overrides(command, set, seed);
-    command.add_option("--requests", requests, "How many of the slowest requests to show [10]")
-        ->type_name("N")
+    add_value_option(command, "--requests", requests, "N",
+                     "How many of the slowest requests to show [10]")
         ->check(CLI::Range(0, 1000));
     add_trace_option(command, trace_out);
     add_report_option(command, out);
@@ -41,8 +35,7 @@ struct WhyArguments {
 
 int explain_slowest_requests(const Session& session, const WhyArguments& arguments) {
   const Terminal& t = session.terminal;
-  const ConfigFile config = load_config_naming_all_plugins(
-      session, arguments.config, {.set = arguments.set, .seed = arguments.seed});
+  const ConfigFile config = arguments.load_config_naming_all_plugins(session);
   if (!arguments.trace_out.empty()) validate_trace_output(config, arguments.trace_out);
   if (!arguments.out.empty()) check_writable(arguments.out);
   const bool on_screen = !arguments.quiet && !arguments.json && t.tables == TableFormat::text;
@@ -60,22 +53,12 @@ int explain_slowest_requests(const Session& session, const WhyArguments& argumen
   }
   if (!arguments.out.empty())
     write_atomically(arguments.out, format_search_report_file(why_report(config, points)));
-  if (arguments.json) {
-    t.out << why_json(config, points);
-  } else {
-    print(session, why_document(config, points, trace_line), verbosity_of(arguments.quiet));
-  }
+  arguments.print_document_or_json(session, why_document(config, points, trace_line),
+                                   why_json(config, points));
   return kGood;
 }
 
 }  // namespace
-
-void add_trace_option(CLI::App& command, std::string& file) {
-  command
-      .add_option("--trace-out", file,
-                  "Write a trace of the slowest requests and a random sample, for ui.perfetto.dev")
-      ->type_name("FILE");
-}
 
 constinit const Command commands::why{
     .name = "why",

@@ -1,9 +1,12 @@
 #pragma once
 
 #include <cmath>
+#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
 #include <vector>
+
+#include "sim/tools/output/document.h"
 
 namespace shardsim {
 
@@ -53,5 +56,15 @@ bool may_be_measurement_file(const std::string& path);
 /// UsageError if there is nothing to compare.
 MeasuredComparison compare_with_measurements(const std::string& result,
                                              const std::string& measured);
+
+/// Measured beside predicted values, charts of latency over load, and the commands that simulate
+/// the missing loads. `data_file` is the file that --out wrote, if any.
+Document measured_document(const MeasuredComparison& comparison, const std::string& data_file);
+
+/// What `compare --json` prints: a row per statistic.
+nlohmann::ordered_json measured_json(const MeasuredComparison& comparison);
+
+/// A data file for `report`, which draws all curves in one chart.
+std::string measured_report_file(const std::vector<LatencyCurves>& curves, const std::string& name);
 
 }  // namespace shardsim

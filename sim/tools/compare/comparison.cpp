@@ -157,11 +157,6 @@ class BaselineComparer {
     return found == points_[result].end() ? Series{} : found->series(metric);
   }
 
-  RatioInterval ratio_confidence_interval(std::size_t result, const Change& change) const {
-    return ratio_interval(series(result, change.point, change.metric),
-                          series(0, change.point, change.metric), kDefaultAlpha);
-  }
-
   /// A metric's change from the baseline; nullopt if a result lacks the sweep point or metric.
   std::optional<Change> metric_change(std::size_t result, const Selection& point,
                                       const std::string& metric) const {
@@ -194,7 +189,7 @@ class BaselineComparer {
                       ? c.chance <= threshold
                       : c.letter_after.find_first_of(c.letter_before) == std::string::npos;
       c.luck = c.luck && c.differs;
-      if (c.differs) c.times = ratio_confidence_interval(result, c);
+      if (c.differs) c.times = ratio_interval(all[result], all[0], kDefaultAlpha);
     }
   }
 
@@ -234,7 +229,7 @@ class BaselineComparer {
       if (decided && !exceeded) continue;
       // The summary must not report "no significant difference" beside an exceeded limit.
       if (decided) c.differs = listed.differs = true;
-      c.times = ratio_confidence_interval(result, c);
+      c.times = ratio_interval(y, x, kDefaultAlpha);
       compared.limits.push_back({limit.text, std::move(c), !decided});
     }
   }

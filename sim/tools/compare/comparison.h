@@ -1,11 +1,14 @@
 #pragma once
 
 #include <cmath>
+#include <nlohmann/json_fwd.hpp>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "sim/scenario/registries.h"
 #include "sim/tools/config/selection.h"
+#include "sim/tools/output/document.h"
 #include "sim/tools/runs/stored_results.h"
 #include "sim/tools/stats/statistics.h"
 
@@ -71,5 +74,12 @@ struct ComparedResult {
 std::vector<ComparedResult> compare_with_first(const std::vector<std::string>& paths,
                                                const std::vector<ChangeLimit>& limits, bool force,
                                                const Registries& registries);
+
+/// The changed settings, the table of changes and the summary. Several results begin with a table
+/// that has a column for each.
+Document comparison_document(std::span<const ComparedResult> all);
+
+/// What `compare --json` prints: an object for one result, a list for several.
+nlohmann::ordered_json comparison_json(std::span<const ComparedResult> all);
 
 }  // namespace shardsim

@@ -1,5 +1,3 @@
-#include "sim/tools/compare/comparison_document.h"
-
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -7,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/config/readable.h"
+#include "sim/tools/compare/comparison.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/report/report_section.h"
 #include "sim/tools/stats/ranking_summary.h"
@@ -72,11 +71,6 @@ Document change_tables(const std::vector<Change>& changes, const std::vector<std
     for (const std::string& title : titles) columns.push_back({title, Align::right});
     return DataTable{std::move(columns)};
   };
-  const auto add_row = [&](DataTable& table, std::vector<TableCell> row, const Change& c,
-                           bool csv) {
-    std::ranges::move(cells(c, csv), std::back_inserter(row));
-    table.rows.push_back(std::move(row));
-  };
   Document doc;
   DataTable csv = table_with({{"metric"}, {"at"}});
   for (auto c = changes.begin(); c != changes.end();) {
@@ -85,8 +79,10 @@ Document change_tables(const std::vector<Change>& changes, const std::vector<std
     for (; c != changes.end() && c->point == point; ++c) {
       const auto m =
           static_cast<std::size_t>(std::ranges::find(metrics, c->metric) - metrics.begin());
-      add_row(table, {labels[m]}, *c, false);
-      add_row(csv, {csv_labels[m], selection_text(point)}, *c, true);
+      std::ranges::move(cells(*c, false),
+                        std::back_inserter(table.rows.emplace_back(1, labels[m])));
+      csv.rows.push_back({csv_labels[m], selection_text(point)});
+      std::ranges::move(cells(*c, true), std::back_inserter(csv.rows.back()));
     }
     doc.gap().table(std::move(table), exported ? TableIn::all_but_csv : TableIn::terminal);
   }

@@ -1,5 +1,3 @@
-#include "sim/tools/compare/measured_document.h"
-
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -10,6 +8,7 @@
 #include <set>
 
 #include "sim/config/readable.h"
+#include "sim/tools/compare/compare_measured.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/report/report_data.h"
 #include "sim/tools/runs/metric_values.h"

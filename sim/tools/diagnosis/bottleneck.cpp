@@ -87,13 +87,13 @@ class Diagnoser {
                                             {"straggler", "waiting for the slowest reply"},
                                             {"client_wait", "waiting at the client"},
                                             {"lock", "waiting for or holding row locks"}}};
-    for (const MetricWords& part : parts) tail_us_ += tail_latency_component_us(part.name);
-    largest_ = std::ranges::max(
-        parts, {}, [this](auto& part) { return tail_latency_component_us(part.name); });
+    for (const MetricWords& part : parts) tail_us_ += tail_component_us(part.name);
+    largest_ =
+        std::ranges::max(parts, {}, [this](auto& part) { return tail_component_us(part.name); });
   }
 
   Diagnosis diagnose() const {
-    if (!(offered_ > 0) || (tail_us_ <= 0 && !(error_rate_of_cause("total") > 0))) {
+    if (!(offered_ > 0) || (tail_us_ <= 0 && !(failed_ > 0))) {
       return {.text = "No request was measured.", .details = "No request was measured."};
     }
     const Finding found = find_main_bottleneck();
@@ -127,8 +127,8 @@ class Diagnoser {
   double error_rate_of_cause(const std::string& cause) const {
     return m_["/metrics/requests/failed/" + cause] / offered_;
   }
-  bool has_high_error_rate() const { return error_rate_of_cause("total") > kManyFailures; }
-  double tail_latency_component_us(const std::string& component) const {
+  bool has_high_error_rate() const { return failed_ > kManyFailures; }
+  double tail_component_us(const std::string& component) const {
     const double us = m_["/metrics/requests/latency_parts_us/slowest_1_percent/" + component];
     return std::isfinite(us) ? us : 0;
   }
@@ -141,11 +141,9 @@ class Diagnoser {
   }
 
   Finding find_main_bottleneck() const {
-    if (error_rate_of_cause("throttled") >
-        std::max(kManyFailures, error_rate_of_cause("total") / 2))
+    if (error_rate_of_cause("throttled") > std::max(kManyFailures, failed_ / 2))
       return diagnose_throttling();
-    if (has_high_error_rate() &&
-        2 * error_rate_of_cause("timeout") >= error_rate_of_cause("total")) {
+    if (has_high_error_rate() && 2 * error_rate_of_cause("timeout") >= failed_) {
       const auto too_slow =
           describe_operations_exceeding_timeout(scenario_, estimate_run_cost(scenario_).pilot);
       if (!too_slow.empty()) {
@@ -163,7 +161,7 @@ class Diagnoser {
         (part == "retry" && std::max({max_cpu_, core_, lock_}) > kNearlySaturated) ||
         (has_high_error_rate() && std::max(core_, lock_) > kNearlySaturated) ||
         (has_high_error_rate() && is_disk_saturated());
-    const bool unavailable = error_rate_of_cause("unavailable") > error_rate_of_cause("total") / 2;
+    const bool unavailable = error_rate_of_cause("unavailable") > failed_ / 2;
     Finding found =
         queues && !unavailable ? diagnose_queueing() : diagnose_largest_tail_component();
     const std::string fault = has_high_error_rate() ? describe_fault_with_most_failures() : "";
@@ -186,7 +184,7 @@ class Diagnoser {
 
   /// The error rate with its main cause; empty if errors are rare.
   std::string describe_error_rate() const {
-    const double error_rate = m_.value_or(kErrorRate, error_rate_of_cause("total"));
+    const double error_rate = m_.value_or(kErrorRate, failed_);
     std::vector<std::string> causes;
     if (has_high_error_rate()) {
       const std::array<MetricWords, 4> all{{{"timeout", "timed out"},
@@ -195,12 +193,11 @@ class Diagnoser {
                                             {"unavailable", "found too few live replicas"}}};
       const MetricWords top =
           std::ranges::max(all, {}, [this](auto& c) { return error_rate_of_cause(c.name); });
-      causes.push_back(fmt::format(
-          "{} failed requests {}",
-          error_rate_of_cause(top.name) == error_rate_of_cause("total") ? "all" : "most",
-          top.words));
+      causes.push_back(fmt::format("{} failed requests {}",
+                                   error_rate_of_cause(top.name) == failed_ ? "all" : "most",
+                                   top.words));
     }
-    if (error_rate - error_rate_of_cause("total") > kManyFailures) {
+    if (error_rate - failed_ > kManyFailures) {
       causes.push_back(readable_count(m_["/metrics/requests/in_flight"]) +
                        " requests were unanswered when the run ended");
     }
@@ -213,8 +210,7 @@ class Diagnoser {
     if (tail_us_ <= 0) return {};
     return fmt::format("The slowest 1% of {}requests average {}, of which {} is {}.",
                        has_high_error_rate() ? "completed " : "", format_duration(tail_us_ / 1e6),
-                       format_percent(tail_latency_component_us(largest_.name) / tail_us_),
-                       largest_.words);
+                       format_percent(tail_component_us(largest_.name) / tail_us_), largest_.words);
   }
 
   /// The event during which most failures occurred, provided that the failure rate was then more
@@ -274,8 +270,7 @@ class Diagnoser {
   std::optional<Finding> diagnose_storage_wait() const {
     const double disk_us = m_["/metrics/storage/disk_wait_mean_us"];
     const double misses = m_["/metrics/storage/miss_fraction"];
-    if (is_disk_saturated() ||
-        (misses > 0.001 && disk_us > tail_latency_component_us("queue") / 2)) {
+    if (is_disk_saturated() || (misses > 0.001 && disk_us > tail_component_us("queue") / 2)) {
       return Finding{Bottleneck::disk,
                      fmt::format("disk: {} of reads miss memory and wait {} on average",
                                  format_percent(misses), format_duration(disk_us / 1e6)),
@@ -295,10 +290,9 @@ class Diagnoser {
     const std::string max_cpu =
         fmt::format("Max CPU is {}, and more cores or nodes do not help", format_percent(max_cpu_));
     if (largest_.name == "lock" && max_cpu_ < kNearlySaturated && lock_ < 0.5) {
-      return Finding{
-          Bottleneck::row_lock,
-          "row locks, held for " + readable_us(m_["/metrics/locks/hold_mean_us"]) + " on average",
-          "Shorten the transaction (/cluster/node/lock_hold) or its commit."};
+      const std::string held = readable_us(m_["/metrics/locks/hold_mean_us"]);
+      return Finding{Bottleneck::row_lock, "row locks, held for " + held + " on average",
+                     "Shorten the transaction (/cluster/node/lock_hold) or its commit."};
     }
     if (lock_ >= 0.5 && lock_ > max_cpu_) {
       return Finding{Bottleneck::row_lock,
@@ -368,8 +362,8 @@ class Diagnoser {
     if (part == "service") return {Bottleneck::work, "service time; no queueing"};
     const char* const retries = "retries after timeouts: nodes were down or messages were lost";
     if (part == "queue") return {Bottleneck::retries, retries};
-    const std::string share = fmt::format(
-        " ({} of tail latency)", format_percent(tail_latency_component_us(part) / tail_us_));
+    const std::string share =
+        fmt::format(" ({} of tail latency)", format_percent(tail_component_us(part) / tail_us_));
     if (part == "lock") return {Bottleneck::row_lock, "row locks" + share};
     if (part == "retry") return {Bottleneck::retries, retries + share};
     if (part == "client_wait") return {Bottleneck::clients, "waiting at the client" + share};
@@ -385,7 +379,7 @@ class Diagnoser {
     const Duration longest_hop = c.topology.regions > 1 ? c.network.cross_region
                                  : c.topology.zones > 1 ? c.network.cross_zone
                                                         : c.network.same_zone;
-    if (tail_latency_component_us(part) <= 8 * microseconds(longest_hop)) {
+    if (tail_component_us(part) <= 8 * microseconds(longest_hop)) {
       return {Bottleneck::distance, "network round trips" + share};
     }
     return {Bottleneck::interface, "network bandwidth or jitter" + share,
@@ -396,6 +390,7 @@ class Diagnoser {
   const MetricValues m_;
   const Scenario& scenario_;
   const double offered_{m_["/metrics/requests/offered"]};
+  const double failed_{error_rate_of_cause("total")};
   const double max_cpu_{m_[kMaxUtilization]};
   const double consumer_{m_[kMaxConsumerUtilization]};
   const double core_{m_.value_or(kMaxCoreUtilization, 0)};

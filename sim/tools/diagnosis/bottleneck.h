@@ -65,9 +65,4 @@ struct SlowNode {
 /// is none, or if the cluster is too large for per-node metrics.
 std::optional<SlowNode> find_slow_node(const nlohmann::ordered_json& metrics);
 
-// Compatibility aliases.
-inline std::optional<SlowNode> slow_node(const nlohmann::ordered_json& metrics) {
-  return find_slow_node(metrics);
-}
-
 }  // namespace shardsim

@@ -17,15 +17,6 @@ namespace shardsim {
 
 namespace {
 
-/// Extracts one sweep point as a standalone config.
-ConfigFile config_of_sweep_point(const ConfigFile& config, std::size_t point) {
-  ConfigFile alone = config;
-  alone.points = {config.points[point]};
-  alone.replications = 1;
-  alone.first = std::make_shared<Scenario>(config.scenario(point));
-  return alone;
-}
-
 Symptoms symptoms_of(const RunRecord& run) {
   // A run fails if the change does not suit the config.
   if (!run.error.empty()) return {.slowest_us = HUGE_VAL, .failed = 1, .consumer = HUGE_VAL};
@@ -58,7 +49,10 @@ std::optional<Culprit> find_culprit_setting(const ConfigFile& config, std::size_
   constexpr double kMaxRemaining = 0.8;
   constexpr double kTieFactor = 1.15;  // within this factor, the likelier change wins
   if (diagnosis.what == Bottleneck::none) return {};
-  const ConfigFile alone = config_of_sweep_point(config, point);
+  ConfigFile alone = config;  // the point as a standalone config
+  alone.points = {config.points[point]};
+  alone.replications = 1;
+  alone.first = std::make_shared<Scenario>(config.scenario(point));
   std::vector<CandidateChange> likely = likely_changes(alone, diagnosis, metrics);
   std::ranges::move(changes_to_defaults(alone), std::back_inserter(likely));
   const CandidateChanges changes{alone, std::move(likely)};
@@ -77,11 +71,11 @@ std::optional<Culprit> find_culprit_setting(const ConfigFile& config, std::size_
     tried.resize(static_cast<std::size_t>(affordable));
   std::vector<RunRequest> requests;
   for (std::size_t i = 0; i <= tried.size(); ++i) {
-    requests.push_back({.id = fmt::format("{}", i), .run = [&, i](const RunOptions& options) {
-                          const auto changed =
-                              i == 0 ? alone : *changes.config_with_changes({tried[i - 1]});
-                          return simulate(length.shorten(changed.scenario(0)), options);
-                        }});
+    const auto run = [&, i](const RunOptions& options) {
+      const auto changed = i == 0 ? alone : *changes.config_with_changes({tried[i - 1]});
+      return simulate(length.shorten(changed.scenario(0)), options);
+    };
+    requests.push_back({.id = fmt::format("{}", i), .run = run});
   }
   Runner runner{{}};
   const std::vector<const RunRecord*> runs = runner.run(requests);

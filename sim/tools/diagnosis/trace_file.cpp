@@ -147,25 +147,25 @@ class TraceWriter {
             {"lock_us", microseconds(p.lock)}};
   }
 
-  /// The flow id of a message, which connects the two ends of its arrow.
-  std::uint32_t message_flow_id(std::size_t request, std::size_t span) const {
-    return first_span_[request] + static_cast<std::uint32_t>(span) + 1;
-  }
-  /// Whether a message gets an arrow, which needs a slice at both ends.
-  static bool has_flow_arrow(const Span& s) {
-    return s.kind == Span::Kind::message && s.end != kNever &&
-           (s.sent_by_client() || s.cause != Span::kNone);
+  /// Appends the flow id of a message, which connects the two ends of its arrow. A message has an
+  /// arrow only if there is a slice at both ends.
+  void add_flow_arrow(std::vector<std::uint32_t>& arrows, std::size_t request,
+                      std::size_t span) const {
+    const Span& s = trace_.requests[request].spans[span];
+    if (s.kind == Span::Kind::message && s.end != kNever &&
+        (s.sent_by_client() || s.cause != Span::kNone)) {
+      arrows.push_back(first_span_[request] + static_cast<std::uint32_t>(span) + 1);
+    }
   }
 
   /// Writes the track of a request: its latency segments, with the client's events nested in them.
   /// Replies that arrived after the request ended follow at the end.
   void write_request(std::size_t i) {
     const TracedRequest& r = trace_.requests[i];
-    const Track track = new_track(
-        r.slowest ? kSlowestProcess : kSampledProcess,
-        fmt::format(
-            "{}, {}", format_request_title(r),
-            r.of.failure == Failure::none ? readable_us(microseconds(r.of.latency())) : "failed"));
+    const std::string outcome =
+        r.of.failure == Failure::none ? readable_us(microseconds(r.of.latency())) : "failed";
+    const Track track = new_track(r.slowest ? kSlowestProcess : kSampledProcess,
+                                  format_request_title(r) + ", " + outcome);
     Slice whole{.name = format_request_title(r),
                 .begin = r.of.request.intended_start,
                 .end = r.of.end,
@@ -178,13 +178,8 @@ class TraceWriter {
       const auto within = std::ranges::find_if(whole.parts, [&](const Slice& s) {
         return s.begin <= instant.begin && instant.begin < s.end;
       });
-      if (within != whole.parts.end()) {
-        within->parts.push_back(std::move(instant));
-      } else if (instant.begin <= whole.end) {
-        whole.parts.push_back(std::move(instant));
-      } else {
-        late.push_back(std::move(instant));
-      }
+      std::vector<Slice>& after_parts = instant.begin <= whole.end ? whole.parts : late;
+      (within != whole.parts.end() ? within->parts : after_parts).push_back(std::move(instant));
     }
     write(track, whole);
     for (const Slice& instant : late) write(track, instant);
@@ -200,11 +195,11 @@ class TraceWriter {
       const Span& s = spans[m];
       if (s.sent_by_client()) {
         Slice sent{.name = "sent to " + endpoint_name(s.at), .begin = s.begin, .end = s.begin};
-        if (has_flow_arrow(s)) sent.arrows_out.push_back(message_flow_id(i, m));
+        add_flow_arrow(sent.arrows_out, i, m);
         instants.push_back(std::move(sent));
       } else if (s.kind == Span::Kind::message && s.at == kNoNode && s.end != kNever) {
         Slice reply{.name = "reply from " + endpoint_name(s.from), .begin = s.end, .end = s.end};
-        if (has_flow_arrow(s)) reply.arrows_in.push_back(message_flow_id(i, m));
+        add_flow_arrow(reply.arrows_in, i, m);
         instants.push_back(std::move(reply));
       }
     }
@@ -225,7 +220,7 @@ class TraceWriter {
       const Span& s = r.spans[k];
       if (s.cause == Span::kNone || s.sent_by_client()) continue;
       if (s.kind == Span::Kind::message) {
-        if (has_flow_arrow(s)) sent[s.cause].push_back(message_flow_id(i, k));
+        add_flow_arrow(sent[s.cause], i, k);
       } else if (r.spans[s.cause].kind == Span::Kind::message && job[s.cause] == Span::kNone &&
                  r.spans[s.cause].end == s.begin) {
         job[s.cause] = k;
@@ -239,7 +234,7 @@ class TraceWriter {
       if (s.kind == Span::Kind::message) {
         Slice transit{
             .name = "network from " + endpoint_name(s.from), .begin = s.begin, .end = s.end};
-        if (has_flow_arrow(s)) transit.arrows_in.push_back(message_flow_id(i, k));
+        add_flow_arrow(transit.arrows_in, i, k);
         transit.arrows_out = std::move(sent[k]);
         visit.parts.push_back(std::move(transit));
         if (job[k] != Span::kNone) add_job_slices(visit, r.spans[job[k]], std::move(sent[job[k]]));

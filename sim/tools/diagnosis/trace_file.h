@@ -12,9 +12,6 @@ namespace shardsim {
 
 // The option --trace-out, which writes a trace of the slowest requests and a random sample.
 
-/// Adds the --trace-out option to a command. Defined in sim/tools/cli/why_command.cpp.
-void add_trace_option(CLI::App& command, std::string& file);
-
 /// Throws UsageError unless the config has exactly one point and is not a lab study. The message
 /// begins with `option`.
 void require_single_run_config(const ConfigFile& config, const std::string& option);

@@ -1,13 +1,11 @@
 #include "sim/tools/diagnosis/why.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
 
-#include "sim/config/json_text.h"
 #include "sim/engine/error.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/diagnosis/trace_file.h"
@@ -89,16 +87,15 @@ Document culprit_document(const Culprit& culprit, Bottleneck bottleneck) {
                        format_value(unit, culprit.before.*what),
                        format_value(unit, culprit.after.*what));
   };
-  return Document{}
-      .value("Change", change, Verbosity::quiet)
-      .value("Effect",
-             bottleneck == Bottleneck::consumer
-                 ? effect("consumer utilization", kMaxUtilization, &Symptoms::consumer)
-             : culprit.before.has_high_error_rate()
-                 ? effect("errors", kErrorRate, &Symptoms::failed)
-                 : effect("mean latency of the slowest 1%", kP99, &Symptoms::slowest_us),
-             Verbosity::quiet)
-      .value("Drawback", culprit.price, Verbosity::quiet);
+  std::string text = effect("mean latency of the slowest 1%", kP99, &Symptoms::slowest_us);
+  if (bottleneck == Bottleneck::consumer) {
+    text = effect("consumer utilization", kMaxUtilization, &Symptoms::consumer);
+  } else if (culprit.before.has_high_error_rate()) {
+    text = effect("errors", kErrorRate, &Symptoms::failed);
+  }
+  Document doc;
+  doc.value("Change", change, Verbosity::quiet).value("Effect", text, Verbosity::quiet);
+  return doc.value("Drawback", culprit.price, Verbosity::quiet);
 }
 
 Json culprit_json(const Culprit& culprit) {
@@ -181,7 +178,7 @@ Document why_document(const ConfigFile& config, std::span<const PointDiagnosis> 
   return doc;
 }
 
-std::string why_json(const ConfigFile& config, std::span<const PointDiagnosis> points) {
+Json why_json(const ConfigFile& config, std::span<const PointDiagnosis> points) {
   Json all = Json::array();
   for (const PointDiagnosis& p : points) {
     Json slowest = Json::array();
@@ -201,7 +198,7 @@ std::string why_json(const ConfigFile& config, std::span<const PointDiagnosis> p
                    {"change", p.culprit ? culprit_json(*p.culprit) : Json{}},
                    {"slowest", std::move(slowest)}});
   }
-  return json_text(Json{{"name", config.name}, {"points", std::move(all)}}, 1) + "\n";
+  return {{"name", config.name}, {"points", std::move(all)}};
 }
 
 Json why_report(const ConfigFile& config, std::span<const PointDiagnosis> points) {

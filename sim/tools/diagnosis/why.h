@@ -37,8 +37,8 @@ std::vector<PointDiagnosis> diagnose_points(const ConfigFile& config, const WhyO
 /// names the trace file; it may be empty.
 Document why_document(const ConfigFile& config, std::span<const PointDiagnosis> points,
                       const std::string& trace_line);
-/// The diagnoses as JSON text, for `why --json`.
-std::string why_json(const ConfigFile& config, std::span<const PointDiagnosis> points);
+/// What `why --json` prints.
+nlohmann::ordered_json why_json(const ConfigFile& config, std::span<const PointDiagnosis> points);
 /// The data of the report that `why --out` writes; see format_search_report_file().
 nlohmann::ordered_json why_report(const ConfigFile& config, std::span<const PointDiagnosis> points);
 

@@ -1,9 +1,8 @@
-#include "sim/tools/help/explain_document.h"
-
 #include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 
+#include "sim/tools/help/explainer.h"
 #include "sim/tools/help/settings.h"
 #include "sim/tools/output/metric_text.h"
 

@@ -4,14 +4,19 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <boost/algorithm/string/case_conv.hpp>
+#include <cctype>
+#include <functional>
 #include <iterator>
+#include <map>
+#include <set>
+#include <sstream>
 
 #include "sim/metrics/metric_path.h"
 #include "sim/metrics/renamed_metrics.h"
 #include "sim/scenario/scenario.h"
 #include "sim/tools/help/glossary.h"
 #include "sim/tools/help/settings.h"
-#include "sim/tools/help/text_search.h"
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/runs/metric_values.h"
 
@@ -46,17 +51,12 @@ std::string alias_target(std::string name, bool by_suffix) {
 }
 
 /// Whether a column title fits a pattern: "get p99" fits "<operation> p99".
-bool title_matches(std::string_view pattern, std::string_view title) {
-  while (!pattern.empty() && !title.empty()) {
-    const std::size_t one = std::min(pattern.find(' '), pattern.size());
-    const std::size_t other = std::min(title.find(' '), title.size());
-    if (lowercase(pattern.substr(0, one)) != title.substr(0, other) && !pattern.starts_with('<')) {
-      return false;
-    }
-    pattern.remove_prefix(std::min(one + 1, pattern.size()));
-    title.remove_prefix(std::min(other + 1, title.size()));
-  }
-  return pattern.empty() && title.empty();
+bool title_matches(const std::string& pattern, const std::string& title) {
+  using Words = std::istream_iterator<std::string>;
+  std::istringstream expected{boost::to_lower_copy(pattern)};
+  std::istringstream given{title};
+  return std::equal(Words{expected}, Words{}, Words{given}, Words{},
+                    [](const auto& a, const auto& b) { return a == b || a.starts_with('<'); });
 }
 
 /// The row of `workload.mix`, with the default mix of each system as its options.
@@ -82,6 +82,102 @@ Explanation explain_registry_entry(const Kind& k, std::string kind,
           std::string{k.theory}, std::string{k.source}, std::move(settings)};
 }
 
+/// Strips common suffixes, so that "rebalancing" matches "rebalance", and "saturation" "saturated".
+std::string word_stem(std::string word) {
+  if (word.size() > 3 && word.ends_with('s') && !word.ends_with("ss")) word.pop_back();
+  for (const std::string_view suffix : {"ing", "ed", "ion", "e"}) {
+    if (word.size() >= suffix.size() + 4 && word.ends_with(suffix)) {
+      word.resize(word.size() - suffix.size());
+    }
+  }
+  return word;
+}
+
+/// The lowercase word stems of a text, each between spaces: " hot partit " for "Hot partitions".
+/// Empty if the text has no letters or digits.
+std::string search_key(std::string_view text) {
+  std::string key;
+  std::string word;
+  for (const char c : boost::to_lower_copy(std::string{text}) + " ") {
+    if (std::isalnum(static_cast<unsigned char>(c)) != 0) {
+      word += c;
+    } else if (!word.empty()) {
+      key += " " + word_stem(std::exchange(word, {}));
+    }
+  }
+  return key.empty() ? key : key + " ";
+}
+
+/// Keeps the best matches of one kind. Among equal scores, the first one added wins.
+template <class Item>
+class BestMatches {
+ public:
+  explicit BestMatches(const std::string& query) : query_(search_key(query)) {}
+
+  void add(std::string_view name, std::string_view description, const Item& item) {
+    const std::string in_name = search_key(name);
+    const std::string in_all = in_name + search_key(description);
+    int score = in_name.starts_with(query_) ? 20 : in_all.find(query_) != in_all.npos ? 10 : 0;
+    std::istringstream words{query_};
+    for (std::string word; words >> word;) {
+      word = " " + word + " ";
+      if (in_all.find(word) == in_all.npos) return;
+      score += in_name.find(word) != in_name.npos ? 3 : 1;
+    }
+    if (!query_.empty()) by_score_.emplace(score, item);
+  }
+
+  void append_to(std::vector<Item>& items, std::size_t limit) const {
+    for (auto m = by_score_.begin(); m != by_score_.end() && limit > 0; ++m, --limit) {
+      items.push_back(m->second);
+    }
+  }
+
+ private:
+  std::string query_;
+  std::multimap<int, Item, std::greater<>> by_score_;
+};
+
+/// Searches settings, their values, metrics and built-in scenarios, and returns the best few of
+/// each kind that `shown` does not have. A match contains every word of the query. A word in its
+/// name counts more than one in its description, and the whole phrase counts most, above all at the
+/// start of the name.
+Explanation search_descriptions(const std::string& query, std::span<const FieldRow> settings,
+                                std::span<const MetricName> metrics,
+                                std::span<const Explanation> shown) {
+  // Many settings and metrics share a description. The first one stands for the others.
+  std::set<std::string> seen;
+  for (const Explanation& e : shown) {
+    seen.insert(e.summary);
+    for (const FieldRow& r : e.settings) seen.insert(r.meaning);
+    for (const MetricName& m : e.metrics) seen.insert(m.meaning);
+  }
+  BestMatches<FieldRow> best_settings{query};
+  BestMatches<FieldRow> best_values{query};
+  for (FieldRow r : settings) {
+    for (const auto& [value, meaning] : std::exchange(r.options, {})) {
+      if (!seen.insert(meaning).second) continue;
+      best_values.add(value, meaning, {r.pointer, fmt::format("\"{}\"", value), "", "", meaning});
+    }
+    if (!seen.insert(r.meaning).second) continue;
+    best_settings.add(r.pointer.substr(r.pointer.rfind('/')), r.pointer + " " + r.meaning, r);
+  }
+  BestMatches<MetricName> best_metrics{query};
+  for (const MetricName& m : metrics) {
+    if (seen.insert(m.meaning).second) best_metrics.add(m.pointer + " " + m.heading, m.meaning, m);
+  }
+  BestMatches<BuiltInScenario> best_scenarios{query};
+  for (const BuiltInScenario& s : built_in_scenarios()) {
+    best_scenarios.add(s.name + " " + s.question, s.answer + " " + s.source, s);
+  }
+  Explanation results{query, "search results", ""};
+  best_settings.append_to(results.settings, 3);
+  best_values.append_to(results.settings, 3);
+  best_metrics.append_to(results.metrics, 3);
+  best_scenarios.append_to(results.scenarios, 5);
+  return results;
+}
+
 }  // namespace
 
 Explainer::Explainer(const Registries& registries)
@@ -90,7 +186,7 @@ Explainer::Explainer(const Registries& registries)
       metrics_(metric_names(registries)) {}
 
 std::vector<Explanation> Explainer::explain(const std::string& query) const {
-  const std::string name = lowercase(query);
+  const std::string name = boost::to_lower_copy(query);
   Explanations found = explanations_by_name(query);
   if (found.empty() && name != query) found = explanations_by_name(name);
   const std::string target = alias_target(name, found.empty());
@@ -178,24 +274,23 @@ Explanation Explainer::explain_system(const SystemKind& system) const {
   return e;
 }
 
-void Explainer::add_lab_study_explanations(const std::string& name,
-                                           Explanations& explanations) const {
+void Explainer::add_lab_study_explanations(const std::string& name, Explanations& found) const {
   std::vector<std::string_view> studies;
   for (const StudyKind* s : registries_.studies) {
     studies.push_back(s->name);
     if (s->name != name) continue;
     const auto study = s->make(registries_.placements);
-    explanations.push_back(explain_registry_entry(
+    found.push_back(explain_registry_entry(
         *s, "study of the lab", list_all_settings([&](Fields& f) { study->describe(f); })));
-    explanations.back().metrics = metric_names(registries_, *s);
+    found.back().metrics = metric_names(registries_, *s);
   }
   if (studies.empty() || name != kLab.name) return;
-  explanations.push_back({name, "system", std::string{kLab.meaning},
-                          fmt::format("/lab/study chooses one of: {}.", fmt::join(studies, ", "))});
+  found.push_back({name, "system", std::string{kLab.meaning},
+                   fmt::format("/lab/study chooses one of: {}.", fmt::join(studies, ", "))});
 }
 
-bool Explainer::add_setting_explanation(const std::string& name, Explanations& explanations) const {
-  const std::size_t before = explanations.size();
+bool Explainer::add_setting_explanation(const std::string& name, Explanations& found) const {
+  const std::size_t before = found.size();
   const std::string pointer = to_json_pointer(name);
   for (const FieldRow& r : rows_) {
     if (r.pointer != pointer) continue;
@@ -208,12 +303,12 @@ bool Explainer::add_setting_explanation(const std::string& name, Explanations& e
     const auto min_depth = depth(std::ranges::min(members, {}, depth));
     std::erase_if(members, [&](const FieldRow& m) { return depth(m) > min_depth; });
     if (pointer == "/workload/mix") members = {default_operation_mix_row(r, registries_)};
-    explanations.push_back({pointer, "setting", r.meaning, {}, {}, std::move(members)});
+    found.push_back({pointer, "setting", r.meaning, {}, {}, std::move(members)});
   }
-  return explanations.size() > before;
+  return found.size() > before;
 }
 
-void Explainer::add_settings_by_suffix(const std::string& name, Explanations& explanations) const {
+void Explainer::add_settings_by_suffix(const std::string& name, Explanations& found) const {
   const std::string suffix = to_json_pointer(name);
   std::vector<FieldRow> rows;
   std::string last_object;
@@ -227,15 +322,15 @@ void Explainer::add_settings_by_suffix(const std::string& name, Explanations& ex
     if (setting_rows_under_path(rows_, r.pointer).empty()) {
       if (std::ranges::none_of(rows, same)) rows.push_back(r);
     } else if (std::exchange(last_object, r.pointer) != r.pointer) {
-      add_setting_explanation(r.pointer, explanations);
+      add_setting_explanation(r.pointer, found);
     }
   }
   if (rows.empty()) return;
-  explanations.push_back(
+  found.push_back(
       {dotted_setting_name(suffix), rows.size() == 1 ? "setting" : "settings", "", {}, {}, rows});
 }
 
-void Explainer::add_metric_explanations(const std::string& name, Explanations& explanations) const {
+void Explainer::add_metric_explanations(const std::string& name, Explanations& found) const {
   const std::string pointer = metric_pointer(name);
   const std::string part = pointer.substr(pointer.starts_with("/metrics/") ? 8 : 0);
   std::vector<MetricName> matches;
@@ -248,29 +343,26 @@ void Explainer::add_metric_explanations(const std::string& name, Explanations& e
   }
   // A single word may be the full name of one metric and the last segment of many others.
   if (exact != nullptr && (name.find_first_of("./") != name.npos || matches.size() == 1)) {
-    explanations.push_back(
+    found.push_back(
         {dotted_name(exact->pointer), "metric, in " + exact->unit_and_range(), exact->meaning});
   } else if (!matches.empty()) {
-    explanations.push_back(
-        {name, matches.size() == 1 ? "metric" : "metrics", "", {}, {}, {}, matches});
+    found.push_back({name, matches.size() == 1 ? "metric" : "metrics", "", {}, {}, {}, matches});
   }
 }
 
-bool Explainer::add_headline_metric(const std::string& name, Explanations& explanations) const {
+bool Explainer::add_headline_metric(const std::string& name, Explanations& found) const {
   for (const auto& [pointer, label] : kHeadlineLabels) {
     if (search_key(label) != search_key(name)) continue;
     for (const MetricName& m : metrics_) {
       if ("/metrics" + m.pointer != pointer) continue;
-      explanations.insert(explanations.begin(),
-                          {std::string{label}, "headline metric", "", {}, {}, {}, {m}});
+      found.insert(found.begin(), {std::string{label}, "headline metric", "", {}, {}, {}, {m}});
       return true;
     }
   }
   return false;
 }
 
-void Explainer::add_metrics_with_column_title(const std::string& name,
-                                              Explanations& explanations) const {
+void Explainer::add_metrics_with_column_title(const std::string& name, Explanations& found) const {
   // "keys moved (first)" is the title "keys moved" of the first entry of a list.
   const std::size_t worst = name.find(", worst ");
   const std::string title = name.substr(0, name.ends_with(')') ? name.find(" (") : worst);
@@ -280,44 +372,42 @@ void Explainer::add_metrics_with_column_title(const std::string& name,
            title_matches(m.heading, title);
   });
   if (!matches.empty() && !title.empty()) {
-    explanations.push_back({title, "column title", "", {}, {}, {}, std::move(matches)});
+    found.push_back({title, "column title", "", {}, {}, {}, std::move(matches)});
   }
   if (name.starts_with("runs with ")) {
-    explanations.push_back({name, "column of a sweep's table",
-                            "The share of a point's runs that meet this condition, with its 95% "
-                            "confidence interval. In `show`: \"failed.unavailable > 0\"."});
+    found.push_back({name, "column of a sweep's table",
+                     "The share of a point's runs that meet this condition, with its 95% "
+                     "confidence interval. In `show`: \"failed.unavailable > 0\"."});
   } else if (worst != name.npos) {
-    explanations.push_back(
-        {name, "column of a sweep's table",
-         "The worst value in any run of the point. In `show`: \"worst ops.get.p99\"."});
+    found.push_back({name, "column of a sweep's table",
+                     "The worst value in any run of the point. In `show`: \"worst ops.get.p99\"."});
   }
 }
 
-void Explainer::add_settings_accepting_value(const std::string& name,
-                                             Explanations& explanations) const {
+void Explainer::add_settings_accepting_value(const std::string& name, Explanations& found) const {
   for (const FieldRow& r : rows_) {
     for (const auto& [value, meaning] : r.options) {
-      if (lowercase(value) != name) continue;
-      explanations.push_back({value, "value of " + dotted_setting_name(r.pointer), meaning});
+      if (boost::to_lower_copy(value) != name) continue;
+      found.push_back({value, "value of " + dotted_setting_name(r.pointer), meaning});
     }
   }
 }
 
 void Explainer::add_glossary_explanations(const std::string& name, bool with_references,
-                                          Explanations& explanations) const {
+                                          Explanations& found) const {
   const std::string key = search_key(name);
   for (const GlossaryEntry& entry : glossary()) {
     const auto term = std::ranges::find_if(entry.terms, [&](std::string_view t) {
       return t == name || (!key.empty() && search_key(t) == key);
     });
     if (term == entry.terms.end()) continue;
-    explanations.push_back({std::string{*term}, "term", std::string{entry.meaning}});
+    found.push_back({std::string{*term}, "term", std::string{entry.meaning}});
     for (const std::string_view pointer : entry.references) {
       if (!with_references) break;
       const auto row = std::ranges::find(rows_, pointer, &FieldRow::pointer);
-      if (row != rows_.end()) explanations.back().settings.push_back(*row);
+      if (row != rows_.end()) found.back().settings.push_back(*row);
       for (const MetricName& m : metrics_) {
-        if ("/metrics" + m.pointer == pointer) explanations.back().metrics.push_back(m);
+        if ("/metrics" + m.pointer == pointer) found.back().metrics.push_back(m);
       }
     }
   }

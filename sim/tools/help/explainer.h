@@ -1,13 +1,16 @@
 #pragma once
 
+#include <nlohmann/json_fwd.hpp>
+#include <span>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "sim/config/explain.h"
 #include "sim/metrics/metric_names.h"
 #include "sim/scenario/registries.h"
 #include "sim/tools/config/find_configs.h"
+#include "sim/tools/help/explainer.h"
+#include "sim/tools/output/document.h"
 
 namespace shardsim {
 
@@ -50,26 +53,29 @@ class Explainer {
 
   Explanations explanations_by_name(const std::string& name) const;
   Explanation explain_system(const SystemKind& system) const;
-  void add_lab_study_explanations(const std::string& name, Explanations& explanations) const;
+  void add_lab_study_explanations(const std::string& name, Explanations& found) const;
   /// Adds the setting with this full name, or the members of such an object. Returns whether the
   /// setting exists.
-  bool add_setting_explanation(const std::string& name, Explanations& explanations) const;
+  bool add_setting_explanation(const std::string& name, Explanations& found) const;
   /// Adds the settings whose path ends in `name`, such as "virtual_nodes".
-  void add_settings_by_suffix(const std::string& name, Explanations& explanations) const;
+  void add_settings_by_suffix(const std::string& name, Explanations& found) const;
   /// Adds the metric with this full name, or else those whose path contains it: "hotspot.node".
-  void add_metric_explanations(const std::string& name, Explanations& explanations) const;
+  void add_metric_explanations(const std::string& name, Explanations& found) const;
   /// Adds the metric with this label of kHeadlineLabels. Returns whether there is one.
-  bool add_headline_metric(const std::string& name, Explanations& explanations) const;
+  bool add_headline_metric(const std::string& name, Explanations& found) const;
   /// Adds the metrics that have this column title, such as "get p99, worst of 20 runs".
-  void add_metrics_with_column_title(const std::string& name, Explanations& explanations) const;
+  void add_metrics_with_column_title(const std::string& name, Explanations& found) const;
   /// Adds the settings that accept this value, as store.replication.read_from accepts "quorum".
-  void add_settings_accepting_value(const std::string& name, Explanations& explanations) const;
+  void add_settings_accepting_value(const std::string& name, Explanations& found) const;
   void add_glossary_explanations(const std::string& name, bool with_references,
-                                 Explanations& explanations) const;
+                                 Explanations& found) const;
 
   const Registries& registries_;
   std::vector<FieldRow> rows_;
   std::vector<MetricName> metrics_;
 };
+
+Document explain_document(std::span<const Explanation> explanations);
+nlohmann::ordered_json explain_json(std::span<const Explanation> explanations);
 
 }  // namespace shardsim

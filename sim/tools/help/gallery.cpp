@@ -13,7 +13,7 @@
 #include "sim/metrics/metric_sink.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/find_configs.h"
-#include "sim/tools/help/lists.h"
+#include "sim/tools/help/settings.h"
 #include "sim/tools/output/metric_text.h"
 
 namespace shardsim {

@@ -1,48 +1,54 @@
 #include "sim/tools/help/settings.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
+#include <array>
 #include <nlohmann/json.hpp>
 
 #include "sim/config/json_text.h"
+#include "sim/config/nearest.h"
 #include "sim/config/quantities.h"
 #include "sim/config/renamed.h"
 #include "sim/config/schema.h"
+#include "sim/engine/error.h"
 #include "sim/metrics/metric_path.h"
+#include "sim/tools/config/find_configs.h"
 #include "sim/tools/config/shorthands.h"
 #include "sim/tools/config/top_settings.h"
-#include "sim/tools/help/lists.h"
 
 namespace shardsim {
 
 namespace {
+
+using Json = nlohmann::ordered_json;
 
 void declare_top_level_settings(Fields& f) {
   TopSettings blank;
   f.add(blank);
 }
 
-nlohmann::ordered_json::json_pointer schema_location(std::string_view setting) {
+Json::json_pointer schema_location(std::string_view setting) {
   std::string location;
   for (const std::string& step : split_json_pointer(setting)) {
     location += step.starts_with('<') ? "/items" : "/properties/" + step;
   }
-  return nlohmann::ordered_json::json_pointer{location};
+  return Json::json_pointer{location};
 }
 
-nlohmann::ordered_json shorthand_schema(const FieldRow& row) {
+Json shorthand_schema(const FieldRow& row) {
   if (row.pointer == kDataSizeSetting) {
-    return {{"type", nlohmann::ordered_json::array({"string", "integer"})},
+    return {{"type", Json::array({"string", "integer"})},
             {"pattern", quantity_schema_regex("size")},
             {"description", row.meaning}};
   }
   // Editors complete the names in `enum`; the pattern accepts them in any case.
-  const nlohmann::ordered_json level =
-      nlohmann::ordered_json::parse(R"json({"anyOf": [{"enum": ["ONE", "QUORUM", "ALL"]},
+  const Json level = Json::parse(R"json({"anyOf": [{"enum": ["ONE", "QUORUM", "ALL"]},
       {"type": "string", "pattern": "^([Oo][Nn][Ee]|[Qq][Uu][Oo][Rr][Uu][Mm]|[Aa][Ll][Ll])$"}]})json");
-  nlohmann::ordered_json both{
-      {"type", "object"}, {"additionalProperties", false}, {"minProperties", 1}};
+  Json both{{"type", "object"}, {"additionalProperties", false}, {"minProperties", 1}};
   for (const char* key : {"reads", "writes", "read", "write"}) both["properties"][key] = level;
-  return {{"anyOf", nlohmann::ordered_json::array({level, both})}, {"description", row.meaning}};
+  return {{"anyOf", Json::array({level, both})}, {"description", row.meaning}};
 }
 
 }  // namespace
@@ -97,21 +103,89 @@ Document resolved_settings_document(const ConfigFile& config) {
 }
 
 std::string schema_of_configs(const Registries& registries) {
-  nlohmann::ordered_json schema = nlohmann::ordered_json::parse(config_schema(
-      "A config of shardsim", "config.schema.json", Scenario::all_settings(registries)));
-  schema["properties"].update(nlohmann::ordered_json::parse(
-      config_schema("", "", declare_top_level_settings))["properties"]);
+  Json schema = Json::parse(config_schema("A config of shardsim", "config.schema.json",
+                                          Scenario::all_settings(registries)));
+  schema["properties"].update(
+      Json::parse(config_schema("", "", declare_top_level_settings))["properties"]);
   for (const FieldRow& row : shorthand_rows()) {
     schema[schema_location(row.pointer)] = shorthand_schema(row);
   }
   for (const Renamed& alias : renamed_settings()) {
     if (!schema.contains(schema_location(alias.now))) continue;
-    nlohmann::ordered_json copy = schema[schema_location(alias.now)];
+    Json copy = schema[schema_location(alias.now)];
     copy.erase("default");
     copy["description"] = "Alias of " + alias.now + ". " + copy.value("description", "");
     schema[schema_location(alias.before)] = std::move(copy);
   }
   return json_text(schema, 2) + "\n";
+}
+
+std::vector<ListEntry> list_entries(const std::string& list, const Registries& registries) {
+  std::vector<ListEntry> entries;
+  const auto add = [&](std::string_view name, std::string_view text, std::string_view kind = {}) {
+    entries.push_back({std::string{name}, std::string{text}, std::string{kind}});
+  };
+  if (list == "systems") {
+    for (const SystemKind* s : registries.systems) add(s->name, s->summary);
+    if (!registries.studies.empty()) add(kLab.name, kLab.meaning);
+  } else if (list == "studies") {
+    for (const StudyKind* s : registries.studies) add(s->name, s->summary);
+  } else if (list == "placements") {
+    for (const PlacementStrategy* p : registries.placements) add(p->name, p->summary);
+  } else if (list == "workloads") {
+    for (const WorkloadPart& w : registries.workload_parts) add(w.name, w.summary, w.kind);
+  } else if (list == "configs") {
+    for (const BuiltInScenario& s : built_in_scenarios()) add(s.path, s.question);
+  } else if (list == "metrics") {
+    for (const MetricName& m : metric_names(registries)) add(m.pointer, m.meaning, m.unit);
+  } else {
+    constexpr std::array kLists{"systems", "studies", "placements", "workloads",
+                                "configs", "metrics", "gallery"};
+    throw UsageError(fmt::format("list: there is no list of \"{}\"; one of {}{}", list,
+                                 fmt::join(kLists, ", "), did_you_mean(list, kLists)));
+  }
+  return entries;
+}
+
+Document list_document(const std::vector<ListEntry>& entries, const Terminal& terminal) {
+  const auto label = [](const ListEntry& e) {
+    return e.kind.empty() ? e.name : fmt::format("{} ({})", e.name, e.kind);
+  };
+  if (terminal.out_is_terminal) {
+    constexpr std::size_t kMinSummaryWidth = 44;
+    const bool side_by_side = std::ranges::all_of(entries, [&](const ListEntry& e) {
+      return !e.summary.empty() && label(e).size() + kMinSummaryWidth <= terminal.width;
+    });
+    Document doc;
+    for (const ListEntry& e : entries) {
+      side_by_side ? doc.value(label(e), e.summary) : doc.verbatim(label(e)).note(e.summary);
+    }
+    return doc;
+  }
+  DataTable table;
+  for (const ListEntry& e : entries) {
+    std::vector<TableCell>& row =
+        table.rows.emplace_back(std::vector<TableCell>{e.name, e.summary});
+    if (!e.kind.empty()) row.insert(row.begin() + 1, e.kind);
+    table.columns.resize(std::max(table.columns.size(), row.size()));
+  }
+  return unabridged_table(std::move(table));
+}
+
+Json list_json(const std::vector<ListEntry>& entries) {
+  Json all = Json::array();
+  for (const ListEntry& e : entries) {
+    all.push_back({{"name", e.name}, {"summary", e.summary}});
+    if (!e.kind.empty()) all.back()["kind"] = e.kind;
+  }
+  return all;
+}
+
+Document unabridged_table(DataTable table, std::size_t indent) {
+  return Document{}.chart([whole = std::move(table), indent](Terminal terminal) {
+    terminal.width = 100'000;
+    return terminal_table(whole, terminal, indent);
+  });
 }
 
 }  // namespace shardsim

@@ -19,6 +19,8 @@ namespace shardsim {
 
 namespace {
 
+constexpr const char* kNodeLoads = "/metrics/hotspot/node/loads";
+
 /// A bar of the chart: the requests above the previous bar, up to `up_to` microseconds.
 struct LatencyBar {
   double up_to{};
@@ -32,18 +34,14 @@ using LatencyPairs = std::vector<std::array<double, 2>>;
 /// Merges the buckets into bars on the finest log scale that needs at most 14 bars.
 std::vector<LatencyBar> latency_histogram_bars(const LatencyPairs& pairs) {
   constexpr int kMaxLatencyBars = 14;
-  int in_decade = 20;
-  int first = 0;
-  int last = 0;
-  for (const int n : {20, 10, 5, 2, 1}) {
-    in_decade = n;
-    first = static_cast<int>(std::ceil(n * std::log10(pairs.front()[0]) - 1e-9));
-    last = static_cast<int>(std::ceil(n * std::log10(pairs.back()[0]) - 1e-9));
-    if (last - first < kMaxLatencyBars) break;
-  }
   std::vector<LatencyBar> bars;
-  for (int i = first; i <= last; ++i) {
-    bars.push_back({.up_to = std::pow(10, i * (1.0 / in_decade))});
+  for (const int per_decade : {20, 10, 5, 2, 1}) {
+    const auto step = [&](double us) { return std::ceil(per_decade * std::log10(us) - 1e-9); };
+    bars.clear();
+    for (double i = step(pairs.front()[0]); i <= step(pairs.back()[0]); ++i) {
+      bars.push_back({.up_to = std::pow(10, i * (1.0 / per_decade))});
+    }
+    if (std::ssize(bars) <= kMaxLatencyBars) break;
   }
   std::size_t bar = 0;
   for (const auto& [up_to, requests] : pairs) {
@@ -54,22 +52,14 @@ std::vector<LatencyBar> latency_histogram_bars(const LatencyPairs& pairs) {
 }
 
 /// Marks the bar of each percentile, unless that is the maximum. Returns the first bar above p99.
-std::size_t mark_percentiles(std::vector<LatencyBar>& bars) {
-  constexpr std::array<std::pair<double, const char*>, 6> kShares{{{0.5, "p50"},
-                                                                   {0.9, "p90"},
-                                                                   {0.95, "p95"},
-                                                                   {0.99, "p99"},
-                                                                   {0.999, "p99.9"},
-                                                                   {0.9999, "p99.99"}}};
-  double all = 0;
-  for (const LatencyBar& b : bars) all += b.requests;
+std::size_t mark_percentiles(std::vector<LatencyBar>& bars, double all) {
   std::size_t slow = bars.size();
-  for (const auto& [share, name] : kShares) {
+  for (const double share : {0.5, 0.9, 0.95, 0.99, 0.999, 0.9999}) {
     const auto rank = static_cast<double>(percentile_rank(share, static_cast<std::uint64_t>(all)));
     if (rank >= all) break;
     std::size_t at = 0;
     for (double seen = bars[0].requests; seen < rank; seen += bars[at].requests) ++at;
-    bars[at].marks += fmt::format("{}{}", bars[at].marks.empty() ? "" : " ", name);
+    bars[at].marks += fmt::format("{}p{:g}", bars[at].marks.empty() ? "" : " ", 100 * share);
     if (share == 0.99) slow = at + 1;
   }
   return slow;
@@ -86,65 +76,13 @@ std::string charted_operation_name(const nlohmann::ordered_json& metrics) {
   return one;
 }
 
-}  // namespace
-
-std::string latency_chart(const nlohmann::ordered_json& metrics, const Terminal& terminal) {
-  const nlohmann::ordered_json::json_pointer at{"/requests/latency_us/histogram"};
-  if (!metrics.contains(at)) return {};
-  const auto pairs = metrics.at(at).get<LatencyPairs>();
-  const auto failed = metrics.at("/requests/failed/total"_json_pointer).get<double>();
-  std::vector<LatencyBar> bars =
-      pairs.empty() ? std::vector<LatencyBar>{} : latency_histogram_bars(pairs);
-  if (failed > 0) bars.push_back({.up_to = INFINITY, .requests = failed});
-  if (bars.empty()) return {};
-  const std::size_t slow = mark_percentiles(bars);
-
-  double all = 0;
-  for (const LatencyBar& b : bars) all += b.requests;
-  const double peak = std::ranges::max(bars, {}, &LatencyBar::requests).requests;
-  constexpr std::size_t kLabel = 6;
-  constexpr std::size_t kShare = 8;
-  std::size_t marks = 0;
-  for (const LatencyBar& b : bars) marks = std::max(marks, b.marks.size());
-  const std::size_t width = terminal.width - 2 - kLabel - 2 - 1 - kShare - 2 - marks;
-  std::string lines =
-      heading(terminal, fmt::format("Latency of {}", charted_operation_name(metrics)));
-  for (std::size_t i = 0; i < bars.size(); ++i) {
-    const LatencyBar& b = bars[i];
-    const std::string drawn = bar(b.requests / peak, width, terminal.utf8);
-    const std::string gap(width - display_width(drawn), ' ');
-    const Ink ink = std::isinf(b.up_to) ? Ink::red : (i >= slow ? Ink::yellow : Ink::green);
-    std::string line =
-        fmt::format("  {:>{}}  {}{} {:>{}}  {}", readable_us(b.up_to), kLabel,
-                    with_text_style(terminal, ink, drawn), gap,
-                    b.requests > 0 ? format_percent(b.requests / all) : "", kShare, b.marks);
-    line.erase(line.find_last_not_of(' ') + 1);
-    lines += line + "\n";
-  }
-  return lines +
-         with_text_style(terminal, Ink::dim,
-                         fmt::format("  {:>{}}  a full bar is {} requests", "up to", kLabel,
-                                     readable_count(peak))) +
-         "\n";
-}
-
-namespace {
-
-/// The shade for loads of up to `up_to` times the mean. The last shade is for all higher loads.
-struct Shade {
-  double up_to{};
-  std::string_view utf8{};
-  std::string_view ascii{};
-};
-constexpr std::array<Shade, 5> kShades{
-    {{0.5, " ", " "}, {2, "░", "."}, {4, "▒", "+"}, {8, "▓", "%"}, {INFINITY, "█", "#"}}};
-
-std::string_view heat_map_character(const Shade& shade, const Terminal& terminal) {
-  return terminal.utf8 ? shade.utf8 : shade.ascii;
-}
-
-const Shade& heat_map_shade_for_load(double load_over_mean) {
-  return *std::ranges::find_if(kShades, [&](const Shade& s) { return load_over_mean <= s.up_to; });
+/// The character for a cell of the heat map.
+std::string_view heat_map_shade(double load_over_mean, bool utf8) {
+  constexpr std::array kUpperBounds{0.5, 2.0, 4.0, 8.0};
+  constexpr std::array kBlocks{" ", "░", "▒", "▓", "█"};
+  const auto level = static_cast<std::size_t>(
+      std::ranges::lower_bound(kUpperBounds, load_over_mean) - kUpperBounds.begin());
+  return utf8 ? kBlocks[level] : std::string_view{" .+%#"}.substr(level, 1);
 }
 
 /// Groups the heat map's columns into at most `max_buckets` time spans, and returns their ends.
@@ -182,18 +120,45 @@ std::vector<double> peak_load_per_time_bucket(std::span<const std::vector<double
   return hottest;
 }
 
-std::string heat_map_legend_text(const Terminal& terminal) {
-  std::string text = "peak load as a multiple of the mean: ";
-  for (const Shade& s : kShades) {
-    if (s.up_to < 1) continue;
-    text += std::isinf(s.up_to)
-                ? fmt::format("{} more", heat_map_character(s, terminal))
-                : fmt::format("{} up to {:g}, ", heat_map_character(s, terminal), s.up_to);
-  }
-  return text;
-}
-
 }  // namespace
+
+std::string latency_chart(const nlohmann::ordered_json& metrics, const Terminal& terminal) {
+  const nlohmann::ordered_json::json_pointer at{"/requests/latency_us/histogram"};
+  if (!metrics.contains(at)) return {};
+  const auto pairs = metrics.at(at).get<LatencyPairs>();
+  const auto failed = metrics.at("/requests/failed/total"_json_pointer).get<double>();
+  std::vector<LatencyBar> bars =
+      pairs.empty() ? std::vector<LatencyBar>{} : latency_histogram_bars(pairs);
+  if (failed > 0) bars.push_back({.up_to = INFINITY, .requests = failed});
+  if (bars.empty()) return {};
+  double all = 0;
+  for (const LatencyBar& b : bars) all += b.requests;
+  const std::size_t slow = mark_percentiles(bars, all);
+
+  const double peak = std::ranges::max(bars, {}, &LatencyBar::requests).requests;
+  constexpr std::size_t kLabel = 6;
+  constexpr std::size_t kShare = 8;
+  std::size_t marks = 0;
+  for (const LatencyBar& b : bars) marks = std::max(marks, b.marks.size());
+  const std::size_t width = terminal.width - 2 - kLabel - 2 - 1 - kShare - 2 - marks;
+  std::string lines =
+      heading(terminal, fmt::format("Latency of {}", charted_operation_name(metrics)));
+  for (std::size_t i = 0; i < bars.size(); ++i) {
+    const LatencyBar& b = bars[i];
+    const std::string drawn = bar(b.requests / peak, width, terminal.utf8);
+    const std::string gap(width - display_width(drawn), ' ');
+    const Ink ink = std::isinf(b.up_to) ? Ink::red : (i >= slow ? Ink::yellow : Ink::green);
+    std::string line =
+        fmt::format("  {:>{}}  {}{} {:>{}}  {}", readable_us(b.up_to), kLabel,
+                    with_text_style(terminal, ink, drawn), gap,
+                    b.requests > 0 ? format_percent(b.requests / all) : "", kShare, b.marks);
+    line.erase(line.find_last_not_of(' ') + 1);
+    lines += line + "\n";
+  }
+  const std::string legend =
+      fmt::format("   up to  a full bar is {} requests", readable_count(peak));
+  return lines + with_text_style(terminal, Ink::dim, legend) + "\n";
+}
 
 std::string format_key_heat_map(const nlohmann::ordered_json& metrics, const Terminal& terminal) {
   constexpr std::size_t kLines = 10;
@@ -220,8 +185,7 @@ std::string format_key_heat_map(const nlohmann::ordered_json& metrics, const Ter
     for (const double times :
          peak_load_per_time_bucket(std::span{rows}.subspan(first, last - first), ends, mean)) {
       hottest = std::max(hottest, times);
-      for (std::size_t i = 0; i < wide; ++i)
-        lines += heat_map_character(heat_map_shade_for_load(times), terminal);
+      for (std::size_t i = 0; i < wide; ++i) lines += heat_map_shade(times, terminal.utf8);
     }
     lines += "\n";
   }
@@ -230,10 +194,12 @@ std::string format_key_heat_map(const nlohmann::ordered_json& metrics, const Ter
       metrics.at("/heatmap/column_s"_json_pointer).get<double>() * static_cast<double>(columns);
   const std::string axis =
       fmt::format("{:{}}0s{:>{}}", "", kMargin, format_duration(end_s), ends.size() * wide - 2);
+  std::string legend = "peak load as a multiple of the mean: ";
+  for (const int n : {2, 4, 8})
+    legend += fmt::format("{} up to {}, ", heat_map_shade(n, terminal.utf8), n);
+  legend += fmt::format("{} more", heat_map_shade(INFINITY, terminal.utf8));
   return heading(terminal, "Requests by key range over time") + lines +
-         with_text_style(terminal, Ink::dim,
-                         fmt::format("{}\n{}", axis,
-                                     wrapped(heat_map_legend_text(terminal), terminal.width, 2))) +
+         with_text_style(terminal, Ink::dim, axis + "\n" + wrapped(legend, terminal.width, 2)) +
          "\n";
 }
 
@@ -266,14 +232,76 @@ std::string waterfall(const nlohmann::ordered_json& steps, const Terminal& termi
     };
     const std::size_t from = std::min(column(s.begin_us), width - 1);
     const std::size_t columns = std::min(column(s.took_us), width - from);
-    const std::string drawn = columns > 0     ? bar(1, columns, terminal.utf8)
-                              : terminal.utf8 ? "▏"
-                                              : "|";
+    std::string drawn = bar(1, columns, terminal.utf8);
+    if (drawn.empty()) drawn = terminal.utf8 ? "▏" : "|";
     lines += fmt::format("  {:<{}}  {:>7}  {:{}}{}\n", s.words, label, readable_us(s.took_us), "",
                          from, with_text_style(terminal, Ink::yellow, drawn));
   }
   if (shown.size() == steps.size()) return lines;
   return lines + fmt::format("  The {} longest of {} steps\n", shown.size(), steps.size());
+}
+
+std::vector<LoadBar> node_load_bars(std::vector<double> loads, bool by_node_id) {
+  constexpr std::size_t kMaxBars = 20;
+  std::vector<LoadBar> bars;
+  if (loads.empty() || (loads.size() <= kMaxBars && by_node_id)) {
+    for (const double load : loads) bars.push_back({fmt::format("node {}", bars.size()), load});
+    return bars;
+  }
+  std::ranges::sort(loads);
+  constexpr std::array kLabels{"max", "p99", "p95", "p90", "p75", "median", "p25", "p10", "min"};
+  for (const double q : {1.0, 0.99, 0.95, 0.9, 0.75, 0.5, 0.25, 0.1, 0.0}) {
+    const double rank = q * static_cast<double>(loads.size() - 1) + 0.5;
+    bars.push_back({kLabels[bars.size()], loads[static_cast<std::size_t>(rank)]});
+  }
+  return bars;
+}
+
+std::string utilization_chart(const MetricValues& metrics, const Terminal& terminal) {
+  const std::vector<LoadBar> bars = node_load_bars(
+      metrics.number_list(kNodeLoads), metrics.text("/metrics/hotspot/node/loads_by") == "id");
+  if (bars.empty()) return {};
+  std::size_t label = 0;
+  for (const LoadBar& b : bars) label = std::max(label, b.label.size());
+  const double peak = std::ranges::max(bars, {}, &LoadBar::load).load;
+  const std::size_t width = std::min<std::size_t>(50, terminal.width - label - 14);
+  // The scale does not simply end at the hottest node's load. That node would then look busy even
+  // in an idle cluster.
+  double whole = 1;
+  for (const double share : {0.5, 0.2, 0.1, 0.05, 0.02, 0.01}) {
+    if (peak <= share) whole = share;
+  }
+  std::string lines = heading(
+      terminal, wrapped(fmt::format("CPU utilization by node (a full bar is {:g}%)", 100 * whole),
+                        terminal.width));
+  for (const LoadBar& b : bars) {
+    const std::string drawn = bar(b.load / whole, width, terminal.utf8);
+    const Ink ink = b.load > 0.95 ? Ink::red : (b.load > 0.8 ? Ink::yellow : Ink::green);
+    lines += fmt::format("  {:<{}}  {} {}\n", b.label, label, with_text_style(terminal, ink, drawn),
+                         readable_percent(b.load));
+  }
+  return lines;
+}
+
+std::string_view utilization_mark(double utilization, bool utf8) {
+  static constexpr std::array<std::string_view, 8> kHeights{"▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
+  static constexpr std::string_view kDigits = "0123456789";
+  const double share = std::clamp(utilization, 0.0, 1.0);
+  if (!utf8)
+    return kDigits.substr(std::min<std::size_t>(static_cast<std::size_t>(share * 10), 9), 1);
+  return kHeights.at(std::min<std::size_t>(static_cast<std::size_t>(share * 8), 7));
+}
+
+std::string utilization_sparkline(const MetricValues& metrics, bool utf8) {
+  constexpr std::size_t kMaxColumns = 24;
+  const std::vector<double> loads = metrics.number_list(kNodeLoads);
+  const std::size_t together = (loads.size() + kMaxColumns - 1) / kMaxColumns;
+  std::string line;
+  for (std::size_t i = 0; i < loads.size(); i += together) {
+    const auto nodes = std::span{loads}.subspan(i, std::min(together, loads.size() - i));
+    line += utilization_mark(std::ranges::max(nodes), utf8);
+  }
+  return line;
 }
 
 }  // namespace shardsim

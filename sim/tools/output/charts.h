@@ -2,8 +2,11 @@
 
 #include <nlohmann/json_fwd.hpp>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "sim/tools/output/terminal.h"
+#include "sim/tools/runs/metric_values.h"
 
 namespace shardsim {
 
@@ -18,5 +21,22 @@ std::string format_key_heat_map(const nlohmann::ordered_json& metrics, const Ter
 /// A waterfall chart of a request's critical path. Each step has "words", "begin_us" and "end_us",
 /// and begins where the previous one ends. Of many steps, only the longest are drawn.
 std::string waterfall(const nlohmann::ordered_json& steps, const Terminal& terminal);
+
+/// The character for a utilization from 0 to 1: a block of that height, or a digit without UTF-8.
+std::string_view utilization_mark(double utilization, bool utf8);
+
+/// A sparkline of CPU utilization by node. Above 24 nodes, a character is the max of several.
+std::string utilization_sparkline(const MetricValues& metrics, bool utf8);
+
+struct LoadBar {
+  std::string label;
+  double load{};
+};
+/// A bar per node if `loads` are `by_node_id` and there are at most 20; otherwise bars for
+/// quantiles.
+std::vector<LoadBar> node_load_bars(std::vector<double> loads, bool by_node_id = true);
+
+/// A bar chart of CPU utilization by node, or by quantile if there are more than 20 nodes.
+std::string utilization_chart(const MetricValues& metrics, const Terminal& terminal);
 
 }  // namespace shardsim

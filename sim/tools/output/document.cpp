@@ -28,33 +28,9 @@ Document& Document::add(Kind kind, Verbosity level, std::string text, std::strin
   return *this;
 }
 
-Document& Document::title(std::string text, Verbosity level) {
-  return add(Kind::title, level, std::move(text));
-}
-
 Document& Document::heading(std::string text, Verbosity level) {
   blocks_.push_back({Kind::gap, std::max(level, Verbosity::normal)});
   return title(std::move(text), level);
-}
-
-Document& Document::text(std::string text, Verbosity level) {
-  return add(Kind::text, level, std::move(text));
-}
-
-Document& Document::note(std::string text, Verbosity level) {
-  return add(Kind::note, level, std::move(text));
-}
-
-Document& Document::verbatim(std::string line, Verbosity level) {
-  return add(Kind::verbatim, level, std::move(line));
-}
-
-Document& Document::value(std::string label, std::string text, Verbosity level) {
-  return add(Kind::value, level, std::move(text), std::move(label));
-}
-
-Document& Document::warning(std::string text, Verbosity level) {
-  return add(Kind::warning, level, std::move(text));
 }
 
 Document& Document::table(DataTable table, TableIn formats, Verbosity level) {
@@ -87,6 +63,28 @@ std::vector<std::string> Document::summary_lines() const {
   return lines;
 }
 
+std::string Document::Block::terminal_text(const Terminal& t, Verbosity shown,
+                                           std::size_t label_width) const {
+  switch (kind) {
+    case Kind::title:
+      return with_text_style(t, Ink::bold, wrapped(text, t.width)) + "\n";
+    case Kind::text:
+    case Kind::note:
+      return wrapped(text, t.width, kind == Kind::note ? 2 : 0) + "\n";
+    case Kind::value:
+      return wrap_with_hanging_indent(fmt::format("  {:<{}}  ", label, label_width), text, t);
+    case Kind::warning:
+      return wrap_with_hanging_indent(with_text_style(t, Ink::yellow, "Warning: "), text, t);
+    case Kind::table:
+      if (!is_table_shown_in_format(formats, TableFormat::text)) return {};
+      return terminal_table(table, t, 2, shown == Verbosity::verbose);
+    case Kind::chart:
+      return draw(t);
+    default:  // a verbatim line, or a gap, which has no text
+      return text + "\n";
+  }
+}
+
 std::string Document::terminal_text(const Terminal& terminal, Verbosity level) const {
   std::size_t label_width = 0;
   for (const Block& b : blocks_) {
@@ -95,37 +93,7 @@ std::string Document::terminal_text(const Terminal& terminal, Verbosity level) c
   std::string text;
   for (const Block& b : blocks_) {
     if (b.level > level) continue;
-    std::string lines;
-    switch (b.kind) {
-      case Kind::title:
-        lines = with_text_style(terminal, Ink::bold, wrapped(b.text, terminal.width)) + "\n";
-        break;
-      case Kind::text:
-      case Kind::note:
-        lines = wrapped(b.text, terminal.width, b.kind == Kind::note ? 2 : 0) + "\n";
-        break;
-      case Kind::verbatim:
-        lines = b.text + "\n";
-        break;
-      case Kind::value:
-        lines = wrap_with_hanging_indent(fmt::format("  {:<{}}  ", b.label, label_width), b.text,
-                                         terminal);
-        break;
-      case Kind::warning:
-        lines = wrap_with_hanging_indent(with_text_style(terminal, Ink::yellow, "Warning: "),
-                                         b.text, terminal);
-        break;
-      case Kind::table:
-        if (!is_table_shown_in_format(b.formats, TableFormat::text)) break;
-        lines = terminal_table(b.table, terminal, 2, level == Verbosity::verbose);
-        break;
-      case Kind::chart:
-        lines = b.draw(terminal);
-        break;
-      case Kind::gap:
-        lines = "\n";
-        break;
-    }
+    const std::string lines = b.terminal_text(terminal, level, label_width);
     const bool after_gap = text.empty() || text.ends_with("\n\n");
     text += after_gap && lines.starts_with('\n') ? lines.substr(1) : lines;
   }
@@ -135,11 +103,9 @@ std::string Document::terminal_text(const Terminal& terminal, Verbosity level) c
 
 std::string Document::render(const Terminal& terminal, Verbosity level) const {
   const TableFormat format = terminal.tables;
-  if (format == TableFormat::text && level != Verbosity::quiet) {
-    return terminal_text(terminal, level);
-  }
   std::string text;
   if (format == TableFormat::text) {
+    if (level != Verbosity::quiet) return terminal_text(terminal, level);
     for (const std::string& line : summary_lines()) text += line + "\n";
     return text;
   }

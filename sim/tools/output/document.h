@@ -21,18 +21,30 @@ enum class TableIn : std::uint8_t { all, terminal, exports, csv, all_but_csv };
 class Document {
  public:
   /// Adds a bold title line; heading() puts an empty line before it.
-  Document& title(std::string text, Verbosity level = Verbosity::normal);
+  Document& title(std::string text, Verbosity level = Verbosity::normal) {
+    return add(Kind::title, level, std::move(text));
+  }
   Document& heading(std::string text, Verbosity level = Verbosity::normal);
   /// Adds a word-wrapped paragraph; note() indents it.
-  Document& text(std::string text, Verbosity level = Verbosity::normal);
-  Document& note(std::string text, Verbosity level = Verbosity::normal);
+  Document& text(std::string text, Verbosity level = Verbosity::normal) {
+    return add(Kind::text, level, std::move(text));
+  }
+  Document& note(std::string text, Verbosity level = Verbosity::normal) {
+    return add(Kind::note, level, std::move(text));
+  }
   /// A line of the summary, which --quiet prints too.
   Document& summary(std::string line) { return text(std::move(line), Verbosity::quiet); }
   /// A line that is never wrapped, such as a path or a command to copy.
-  Document& verbatim(std::string line, Verbosity level = Verbosity::normal);
+  Document& verbatim(std::string line, Verbosity level = Verbosity::normal) {
+    return add(Kind::verbatim, level, std::move(line));
+  }
   /// Adds a labeled value, aligned with adjacent ones. --quiet prints it as "label: value".
-  Document& value(std::string label, std::string text, Verbosity level = Verbosity::normal);
-  Document& warning(std::string text, Verbosity level = Verbosity::normal);
+  Document& value(std::string label, std::string text, Verbosity level = Verbosity::normal) {
+    return add(Kind::value, level, std::move(text), std::move(label));
+  }
+  Document& warning(std::string text, Verbosity level = Verbosity::normal) {
+    return add(Kind::warning, level, std::move(text));
+  }
   Document& table(DataTable table, TableIn formats = TableIn::all,
                   Verbosity level = Verbosity::normal);
   /// Adds a text chart. `draw` returns whole lines, and is called only for terminal output.
@@ -57,6 +69,8 @@ class Document {
     DataTable table{};
     TableIn formats{};
     std::function<std::string(const Terminal&)> draw{};
+
+    std::string terminal_text(const Terminal& t, Verbosity shown, std::size_t label_width) const;
   };
   /// Appends a block; a text block with empty text is skipped.
   Document& add(Kind kind, Verbosity level, std::string text, std::string label = {});

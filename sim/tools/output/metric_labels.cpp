@@ -4,15 +4,13 @@
 
 #include <algorithm>
 #include <array>
-#include <cmath>
 #include <cstddef>
-#include <cstdlib>
 #include <optional>
 #include <utility>
 
 #include "sim/config/json_value.h"
-#include "sim/config/readable.h"
 #include "sim/metrics/metric_path.h"
+#include "sim/tools/config/selection.h"
 #include "sim/tools/config/shown_metric.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/metric_values.h"
@@ -64,13 +62,6 @@ std::string fill_label_placeholders(std::string label, std::string_view pattern,
   return label;
 }
 
-/// The dotted name that a metric has within an entry of a list: "keys.best" for
-/// "/strategies/<index>/keys/best".
-std::string metric_name_within_list_entry(std::string_view pattern) {
-  const std::size_t at = pattern.rfind(kIndex);
-  return dotted_name(at == std::string_view::npos ? pattern : pattern.substr(at + kIndex.size()));
-}
-
 enum class LabelTarget : std::uint8_t { csv, terminal };
 
 std::string title_of_metric(std::string_view pointer, LabelTarget target) {
@@ -110,6 +101,17 @@ std::string column_title(std::string_view name, std::size_t runs, LabelTarget ta
   return runs == 0 ? title + ", worst run" : fmt::format("{}, worst of {} runs", title, runs);
 }
 
+/// The last `n` segments of a pointer in dotted form: "keys.count".
+std::string dotted_path_suffix(const std::string& pointer, std::size_t n) {
+  std::size_t begin = pointer.size();
+  for (std::size_t i = 0; i < n && begin != std::string::npos && begin > 0; ++i) {
+    begin = pointer.rfind('/', begin - 1);
+  }
+  std::string name = pointer.substr(begin == std::string::npos ? 0 : begin + 1);
+  std::ranges::replace(name, '/', '.');
+  return name;
+}
+
 }  // namespace
 
 std::string dotted_name(std::string_view pointer) {
@@ -136,8 +138,10 @@ std::string metric_prose_name(std::string_view pointer) {
   }
   const std::optional<MetricName> m = declared_metric(pointer);
   if (!m || (m->phrase.empty() && m->phrase_end.empty())) return dotted_name(pointer);
-  std::string label =
-      (m->phrase.empty() ? metric_name_within_list_entry(m->pointer) : m->phrase) + m->phrase_end;
+  // Without a phrase, "/strategies/<index>/keys/best" has its name within the entry: "keys.best".
+  const std::size_t at = m->pointer.rfind(kIndex);
+  const std::string in_entry = m->pointer.substr(at == std::string::npos ? 0 : at + kIndex.size());
+  std::string label = (m->phrase.empty() ? dotted_name(in_entry) : m->phrase) + m->phrase_end;
   if (label_applies_to_list_entry(label, m->pointer, pointer)) {
     label = fill_label_placeholders(std::move(label), m->pointer, pointer, true);
     if (!label.empty()) return label;
@@ -170,34 +174,6 @@ std::string prose_name_without_list_index(std::string_view pointer) {
   return m ? m->phrase : std::string{};
 }
 
-namespace {
-
-/// The last `n` segments of a pointer in dotted form: "keys.count".
-std::string dotted_path_suffix(const std::string& pointer, std::size_t n) {
-  std::size_t begin = pointer.size();
-  for (std::size_t i = 0; i < n && begin != std::string::npos && begin > 0; ++i) {
-    begin = pointer.rfind('/', begin - 1);
-  }
-  std::string name = pointer.substr(begin == std::string::npos ? 0 : begin + 1);
-  std::ranges::replace(name, '/', '.');
-  return name;
-}
-
-bool are_titles_unique(std::vector<std::string> titles) {
-  std::ranges::sort(titles);
-  return std::ranges::adjacent_find(titles) == titles.end();
-}
-
-std::vector<std::string> metric_column_titles(std::span<const std::string> pointers,
-                                              std::size_t runs, LabelTarget target) {
-  std::vector<std::string> titles;
-  titles.reserve(pointers.size());
-  for (const std::string& p : pointers) titles.push_back(column_title(p, runs, target));
-  return titles;
-}
-
-}  // namespace
-
 std::string_view list_entry_ordinal(std::string_view pointer) {
   const std::optional<MetricName> m = declared_metric(pointer);
   if (!m || m->heading.find(kIndex) != std::string::npos) return {};
@@ -209,24 +185,24 @@ std::string_view list_entry_ordinal(std::string_view pointer) {
 }
 
 std::vector<std::string> column_titles(std::span<const std::string> pointers, std::size_t runs) {
-  std::vector<std::string> titles = metric_column_titles(pointers, runs, LabelTarget::csv);
-  if (are_titles_unique(titles)) return titles;
-  std::vector<std::string> whole;
-  whole.reserve(pointers.size());
-  for (const std::string& p : pointers) whole.push_back(dotted_name(p));
-  return whole;
+  std::vector<std::string> titles;
+  for (const std::string& p : pointers)
+    append_unique(titles, column_title(p, runs, LabelTarget::csv));
+  if (titles.size() == pointers.size()) return titles;
+  titles.clear();
+  for (const std::string& p : pointers) titles.push_back(dotted_name(p));
+  return titles;
 }
 
 std::vector<std::string> column_headings(std::span<const std::string> pointers, std::size_t runs) {
-  const std::vector<std::string> titles =
-      metric_column_titles(pointers, runs, LabelTarget::terminal);
+  std::vector<std::string> titles;
+  for (const std::string& p : pointers)
+    titles.push_back(column_title(p, runs, LabelTarget::terminal));
   std::vector<std::string> headings = titles;
   for (std::size_t i = 0; i < titles.size(); ++i) {
     const std::string_view entry = list_entry_ordinal(shown_metric(pointers[i]));
     const bool needed = entry != "first" || std::ranges::count(titles, titles[i]) > 1;
-    if (needed && !entry.empty()) {
-      headings[i] += fmt::format(" ({})", entry);
-    }
+    if (needed && !entry.empty()) headings[i] += fmt::format(" ({})", entry);
   }
   const std::vector<std::string> before = headings;
   for (std::size_t i = 0; i < headings.size(); ++i) {
@@ -238,18 +214,13 @@ std::vector<std::string> column_headings(std::span<const std::string> pointers, 
 std::string metric_label(const std::string& pointer) { return column_headings({&pointer, 1})[0]; }
 
 std::vector<std::string> setting_titles(std::span<const std::string> pointers) {
-  const auto is_unique = [&](const std::string& pointer, std::size_t steps) {
-    return std::ranges::count(pointers, dotted_path_suffix(pointer, steps),
-                              [&](const std::string& p) { return dotted_path_suffix(p, steps); }) <
-           2;
-  };
   constexpr std::size_t kMaxDepth = 16;
   std::vector<std::string> titles;
-  titles.reserve(pointers.size());
   for (const std::string& p : pointers) {
     std::size_t steps = 1;
-    while (steps < kMaxDepth && !is_unique(p, steps)) ++steps;
-    titles.push_back(dotted_path_suffix(p, steps));
+    const auto suffix = [&](const std::string& of) { return dotted_path_suffix(of, steps); };
+    while (steps < kMaxDepth && std::ranges::count(pointers, suffix(p), suffix) > 1) ++steps;
+    titles.push_back(suffix(p));
   }
   return titles;
 }

@@ -2,12 +2,15 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cmath>
 #include <nlohmann/json.hpp>
 #include <ostream>
+#include <utility>
 
 #include "sim/config/readable.h"
-#include "sim/tools/output/terminal.h"
+#include "sim/tools/output/charts.h"
+#include "sim/tools/output/metric_text.h"
 
 namespace shardsim {
 
@@ -69,6 +72,59 @@ void ProgressBar::print(const std::string& lines) {
   if (drawn_) terminal_.err << kMark << 'K';
   terminal_.err << lines << std::flush;
   drawn_ = false;
+}
+
+void ProgressBar::print_message(const std::string& message) {
+  clear();
+  shardsim::print_message(terminal_, message);
+}
+
+std::string LiveLoad::take_due_lines(const RunProgress& p) {
+  constexpr int kLinesOfRun = 20;
+  if (p.cluster == nullptr || p.simulated * kLinesOfRun < p.duration * (lines_ + 1)) return {};
+  struct Load {
+    std::size_t node{};
+    RackId rack{};
+    double busy{};  ///< CPU utilization since the last line
+    bool up{};      ///< the node is up and belongs to the cluster
+  };
+  const std::vector<NodeProgress> nodes = p.nodes();
+  const double interval_s = seconds(p.simulated - std::exchange(last_, p.simulated));
+  busy_.resize(nodes.size());
+  std::vector<Load> loads;
+  for (std::size_t n = 0; n < nodes.size(); ++n) {
+    const double busy_s = seconds(nodes[n].busy - std::exchange(busy_[n], nodes[n].busy));
+    loads.push_back({n, nodes[n].rack, busy_s / (interval_s * nodes[n].servers), nodes[n].there});
+  }
+  // The rest of a line is "  12.5s  " and "  max 99.9% (node 1234); 1234 down".
+  const std::size_t margin = 35 + 2 * fmt::formatted_size("{}", loads.size());
+  const std::size_t room = terminal_.width - margin;
+  const std::size_t per_column = (loads.size() + room - 1) / room;
+  if (per_column > 1)
+    std::ranges::stable_sort(loads, {}, [](const Load& l) { return l.rack.value; });
+  std::string text;
+  if (lines_++ == 0) {
+    const std::string several =
+        per_column > 1 ? fmt::format("; each column is the max of {} nodes", per_column) : "";
+    const std::string legend = fmt::format(
+        "CPU by node, from {} (idle) to {} (saturated); x is down or removed{}:",
+        utilization_mark(0, terminal_.utf8), utilization_mark(1, terminal_.utf8), several);
+    text = wrapped(legend, terminal_.width) + "\n";
+  }
+  std::string columns;
+  for (std::size_t from = 0; from < loads.size(); from += per_column) {
+    double peak = -1;
+    for (std::size_t n = from; n < std::min(from + per_column, loads.size()); ++n) {
+      if (loads[n].up) peak = std::max(peak, loads[n].busy);
+    }
+    columns += peak < 0 ? "x" : utilization_mark(peak, terminal_.utf8);
+  }
+  const auto busiest = std::ranges::max_element(loads, {}, &Load::busy);
+  const auto down = std::ranges::count(loads, false, &Load::up);
+  return text + fmt::format("{:>7}  {}  max {} (node {}){}\n",
+                            format_duration(seconds(p.simulated)), columns,
+                            format_percent(busiest->busy), busiest->node,
+                            down > 0 ? fmt::format("; {} down", down) : "");
 }
 
 }  // namespace shardsim

@@ -4,10 +4,14 @@
 #include <cstddef>
 #include <mutex>
 #include <string>
+#include <vector>
+
+#include "sim/scenario/run.h"
+#include "sim/tools/output/terminal.h"
 
 namespace shardsim {
 
-struct Terminal;
+// What a command shows on stderr while it simulates.
 
 /// A progress line on the terminal's stderr with a bar, the rate and the time left. It appears
 /// after half a second, changes at most ten times a second, and disappears at the end. It is
@@ -28,6 +32,8 @@ class ProgressBar {
   void clear();
   /// Prints lines above the progress line, even if that is off.
   void print(const std::string& lines);
+  /// Removes the line and prints a message; see shardsim::print_message().
+  void print_message(const std::string& message);
 
   /// The text of the line when `seconds` have passed since the start.
   static std::string line(double share, double requests, double seconds, const std::string& note,
@@ -41,6 +47,26 @@ class ProgressBar {
   Clock::time_point start_;
   Clock::time_point last_;
   std::mutex mutex_;
+};
+
+/// The output of --live: a line per twentieth of the run, with a column per node for its CPU
+/// utilization. If there are more nodes than columns, a column shows the max of several nodes from
+/// the same racks, so that a rack or zone outage appears as a gap.
+class LiveLoad {
+ public:
+  explicit LiveLoad(const Terminal& terminal) : terminal_(terminal) {}
+
+  /// The lines that are due since the last call, each with its line break; usually none.
+  std::string take_due_lines(const RunProgress& progress);
+
+  // Compatibility aliases.
+  std::string due(const RunProgress& progress) { return take_due_lines(progress); }
+
+ private:
+  const Terminal& terminal_;
+  int lines_{};
+  Duration last_{};
+  std::vector<Duration> busy_;  ///< per node: its total CPU time at the last line
 };
 
 }  // namespace shardsim

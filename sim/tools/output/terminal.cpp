@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/algorithm/string/case_conv.hpp>
 #include <cctype>
 #include <cstdlib>
 #include <iostream>
@@ -26,9 +27,7 @@ bool locale_is_utf8() {
   for (const char* name : {"LC_ALL", "LC_CTYPE", "LANG"}) {
     std::string value = environment_variable(name);
     if (value.empty()) continue;
-    std::ranges::transform(value, value.begin(), [](char c) {
-      return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-    });
+    boost::to_lower(value);
     return value.find("utf-8") != std::string::npos || value.find("utf8") != std::string::npos;
   }
   return false;
@@ -46,6 +45,32 @@ void print_json_message(const Terminal& terminal, std::string_view type, const P
 }
 
 bool starts_code_point(char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; }
+
+/// The characters that may follow kMark: the values of Ink, and K to erase the line.
+constexpr std::string_view kStyleCodes = "012345K";
+constexpr std::array kAnsiSequences{"\x1b[0m",  "\x1b[1m",  "\x1b[2m", "\x1b[31m",
+                                    "\x1b[32m", "\x1b[33m", "\r\x1b[K"};
+
+/// The UTF-8 lead byte of U+0080 to U+00BF, whose lower half are the C1 control characters.
+constexpr char kC1LeadByte = '\xc2';
+/// The UTF-8 lead byte of U+2000 to U+2FFF, which include bidirectional formatting characters and
+/// line separators.
+constexpr char kPunctuationLeadByte = '\xe2';
+
+/// Whether a character with one of these lead bytes must be replaced.
+bool is_unicode_control(std::string_view bytes) {
+  const auto last = static_cast<unsigned char>(bytes.back());
+  if (bytes[0] == kC1LeadByte) return last >= 0x80 && last < 0xa0;
+  if (bytes.size() < 3) return false;
+  return bytes[1] == '\x80' ? last == 0x8e || last == 0x8f || (last >= 0xa8 && last <= 0xae)
+                            : last >= 0xa6 && last <= 0xa9;
+}
+
+bool needs_sanitizing(char c) {
+  const auto byte = static_cast<unsigned char>(c);
+  return (byte < ' ' && c != '\n' && c != '\t') || byte == 0x7f || c == kMark || c == kC1LeadByte ||
+         c == kPunctuationLeadByte;
+}
 
 }  // namespace
 
@@ -90,14 +115,9 @@ std::size_t display_width(std::string_view text) {
 std::string truncate_to_width(std::string_view text, std::size_t width, bool utf8) {
   if (display_width(text) <= width) return std::string{text};
   if (width == 0) return {};
-  std::size_t columns = 0;
   std::size_t end = 0;
-  while (end < text.size()) {
-    if (starts_code_point(text[end])) {
-      if (columns + 1 == width) break;
-      ++columns;
-    }
-    ++end;
+  for (std::size_t columns = 0; end < text.size(); ++end) {
+    if (starts_code_point(text[end]) && ++columns == width) break;
   }
   return std::string{text.substr(0, end)} + (utf8 ? "…" : "~");
 }
@@ -115,27 +135,14 @@ std::string bar(double share, std::size_t width, bool utf8) {
 std::string wrapped(std::string_view text, std::size_t width, std::size_t indent) {
   std::string lines;
   std::size_t column = 0;
-  std::size_t at = 0;
-  while (at < text.size()) {
-    const std::size_t begin = text.find_first_not_of(" \n", at);
-    if (begin == std::string_view::npos) break;
-    const std::size_t end = std::min(text.find_first_of(" \n", begin), text.size());
-    const std::string_view word = text.substr(begin, end - begin);
+  for (std::size_t at = 0; (at = text.find_first_not_of(" \n", at)) != std::string_view::npos;) {
+    const std::string_view word = text.substr(at, text.find_first_of(" \n", at) - at);
     const std::size_t need = display_width(word);
-    if (column == 0) {
-      lines += std::string(indent, ' ');
-      column = indent;
-    } else if (column + 1 + need > width) {
-      lines += '\n';
-      lines.append(indent, ' ');
-      column = indent;
-    } else {
-      lines += ' ';
-      ++column;
-    }
+    const bool fits = column > 0 && column + 1 + need <= width;
+    lines += fits ? " " : (column > 0 ? "\n" : "") + std::string(indent, ' ');
     lines += word;
-    column += need;
-    at = end;
+    column = (fits ? column + 1 : indent) + need;
+    at += word.size();
   }
   return lines;
 }
@@ -176,46 +183,11 @@ void print_message(const Terminal& terminal, std::string_view message) {
   terminal.err << text << "\n" << std::flush;
 }
 
-namespace {
-
-constexpr std::array<std::pair<char, std::string_view>, 7> kAnsiSequences{{{'0', "\x1b[0m"},
-                                                                           {'1', "\x1b[1m"},
-                                                                           {'2', "\x1b[2m"},
-                                                                           {'3', "\x1b[31m"},
-                                                                           {'4', "\x1b[32m"},
-                                                                           {'5', "\x1b[33m"},
-                                                                           {'K', "\r\x1b[K"}}};
-
-/// The UTF-8 lead byte of U+0080 to U+00BF, whose lower half are the C1 control characters.
-constexpr char kC1LeadByte = '\xc2';
-/// The UTF-8 lead byte of U+2000 to U+2FFF, which include bidirectional formatting characters and
-/// line separators.
-constexpr char kPunctuationLeadByte = '\xe2';
-
-/// Whether a character with one of these lead bytes must be replaced.
-bool is_unicode_control(std::string_view bytes) {
-  const auto last = static_cast<unsigned char>(bytes.back());
-  if (bytes[0] == kC1LeadByte) return last >= 0x80 && last < 0xa0;
-  if (bytes.size() < 3) return false;
-  return bytes[1] == '\x80' ? last == 0x8e || last == 0x8f || (last >= 0xa8 && last <= 0xae)
-                            : last >= 0xa6 && last <= 0xa9;
-}
-
-bool needs_sanitizing(char c) {
-  const auto byte = static_cast<unsigned char>(c);
-  return (byte < ' ' && c != '\n' && c != '\t') || byte == 0x7f || c == kMark || c == kC1LeadByte ||
-         c == kPunctuationLeadByte;
-}
-
-}  // namespace
-
 void VisibleText::Buffer::put(char c) {
   const std::string first = std::exchange(pending_, {});
   if (first.starts_with(kMark)) {
-    const auto code =
-        std::ranges::find(kAnsiSequences, c, &std::pair<char, std::string_view>::first);
-    if (code != kAnsiSequences.end()) {
-      to_ << code->second;
+    if (const std::size_t code = kStyleCodes.find(c); code != std::string_view::npos) {
+      to_ << kAnsiSequences[code];
       return;
     }
     to_.put('?');
@@ -238,18 +210,6 @@ void VisibleText::Buffer::put(char c) {
   }
 }
 
-void VisibleText::Buffer::put(std::string_view text) {
-  while (!text.empty()) {
-    const auto plain = static_cast<std::size_t>(
-        !pending_.empty() ? 0 : std::ranges::find_if(text, &needs_sanitizing) - text.begin());
-    to_.write(text.data(), static_cast<std::streamsize>(plain));
-    text.remove_prefix(plain);
-    if (text.empty()) break;
-    put(text.front());
-    text.remove_prefix(1);
-  }
-}
-
 VisibleText::Buffer::int_type VisibleText::Buffer::overflow(int_type c) {
   if (traits_type::eq_int_type(c, traits_type::eof())) return traits_type::not_eof(c);
   put(traits_type::to_char_type(c));
@@ -257,7 +217,12 @@ VisibleText::Buffer::int_type VisibleText::Buffer::overflow(int_type c) {
 }
 
 std::streamsize VisibleText::Buffer::xsputn(const char* text, std::streamsize size) {
-  put(std::string_view{text, static_cast<std::size_t>(size)});
+  for (const char* end = text + size; text != end;) {
+    const char* special = pending_.empty() ? std::find_if(text, end, &needs_sanitizing) : text;
+    to_.write(text, special - text);
+    text = special;
+    if (text != end) put(*text++);
+  }
   return to_ ? size : 0;
 }
 

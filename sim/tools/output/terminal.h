@@ -1,7 +1,6 @@
 #pragma once
 
 #include <cstddef>
-#include <iosfwd>
 #include <ostream>
 #include <streambuf>
 #include <string>
@@ -24,8 +23,12 @@ struct Terminal {
   bool colour{false};  ///< `out` supports colors; NO_COLOR and TERM=dumb turn them off
   std::size_t width{80};
   TableFormat tables{TableFormat::text};
-  bool json_messages{
-      false};  ///< messages and progress on `err` are JSON lines (SHARDSIM_STDERR=json)
+  bool json_messages{};  ///< messages and progress on `err` are JSON lines (SHARDSIM_STDERR=json)
+
+  Terminal with_streams(std::ostream& new_out, std::ostream& new_err) const {
+    return {new_out, new_err, out_is_terminal, err_is_terminal, utf8,
+            colour,  width,   tables,          json_messages};
+  }
 };
 
 /// stdout and stderr, with their capabilities from isatty, the locale and the environment.
@@ -84,7 +87,6 @@ class VisibleText final : public std::ostream {
     int sync() override;
 
    private:
-    void put(std::string_view text);
     void put(char c);
 
     std::ostream& to_;

@@ -1,5 +1,3 @@
-#include "sim/tools/report/atlas.h"
-
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -15,7 +15,6 @@
 #include "sim/metrics/renamed_metrics.h"
 #include "sim/tools/report/report_run.h"
 #include "sim/tools/report/report_section.h"
-#include "sim/tools/report/report_study.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/stored_results.h"
 #include "sim/tools/sweep/sweep_files.h"

@@ -60,25 +60,19 @@ std::string read_report_asset(const std::filesystem::path& folder, const std::st
   return std::filesystem::exists(folder / name, unknown) ? read_entire_file(folder / name) : "";
 }
 
-/// A copy of a script in a private temporary folder.
-class TemporaryScript {
- public:
-  TemporaryScript(const std::string& name, const std::string& text) {
-    std::string folder = std::filesystem::temp_directory_path() / "shardsim-XXXXXX";
-    if (::mkdtemp(folder.data()) == nullptr) throw make_write_error(folder, errno);
-    path_ = std::filesystem::path{folder} / name;
-    write_atomically(path_, text);
-  }
-  TemporaryScript(const TemporaryScript&) = delete;
-  TemporaryScript& operator=(const TemporaryScript&) = delete;
-  ~TemporaryScript() {
-    std::error_code ignored;
-    std::filesystem::remove_all(path_.parent_path(), ignored);
-  }
-  const std::filesystem::path& path() const { return path_; }
+/// A private temporary folder, which is removed with its files.
+struct TemporaryFolder {
+  std::string path = std::filesystem::temp_directory_path() / "shardsim-XXXXXX";
 
- private:
-  std::filesystem::path path_;
+  TemporaryFolder() {
+    if (::mkdtemp(path.data()) == nullptr) throw make_write_error(path, errno);
+  }
+  TemporaryFolder(const TemporaryFolder&) = delete;
+  TemporaryFolder& operator=(const TemporaryFolder&) = delete;
+  ~TemporaryFolder() {
+    std::error_code ignored;
+    std::filesystem::remove_all(path, ignored);
+  }
 };
 
 }  // namespace
@@ -115,9 +109,9 @@ std::string report_page(const std::string& data, bool laboratory) {
 void draw_figures(const std::string& data, const std::filesystem::path& folder, FigureFiles files) {
   const std::string name = "figures.mjs";
   const std::filesystem::path page = report_assets_folder();
-  std::optional<TemporaryScript> copy;
-  const std::string program =
-      page.empty() ? copy.emplace(name, read_report_asset(page, name)).path() : page / name;
+  std::optional<TemporaryFolder> copy;
+  const std::string program = (page.empty() ? copy.emplace().path : page.string()) + "/" + name;
+  if (page.empty()) write_atomically(program, read_report_asset(page, name));
   if (std::system("command -v node >/dev/null") != 0) {
     throw RunError("--figures needs node, which is not installed: sudo apt-get install -y nodejs");
   }

@@ -2,6 +2,9 @@
 
 #include <filesystem>
 #include <string>
+#include <vector>
+
+#include "sim/scenario/registries.h"
 
 namespace shardsim {
 
@@ -21,5 +24,11 @@ struct FigureFiles {
 };
 /// Writes the charts as SVG files into a folder. Needs node, but no browser.
 void draw_figures(const std::string& data, const std::filesystem::path& folder, FigureFiles files);
+
+/// Writes the atlas: an HTML page for each folder of built-in scenarios, with their reference
+/// results, and index.html. Returns the scenarios without a reference result. Throws UsageError if
+/// none has one, and RunError as report_page() does.
+std::vector<std::string> write_atlas(const std::filesystem::path& folder,
+                                     const Registries& registries);
 
 }  // namespace shardsim

@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
+#include <cstring>
 #include <functional>
 #include <nlohmann/json.hpp>
 
@@ -12,7 +14,7 @@
 #include "sim/metrics/renamed_metrics.h"
 #include "sim/tools/config/selection.h"
 #include "sim/tools/diagnosis/bottleneck.h"
-#include "sim/tools/report/report_study.h"
+#include "sim/tools/output/metric_labels.h"
 #include "sim/tools/runs/metric_values.h"
 
 namespace shardsim {
@@ -24,12 +26,11 @@ using Json = nlohmann::ordered_json;
 /// Each node's failure domain, such as "region0/zone1/rack2". As in Topology, nodes beyond
 /// `node_racks` go round-robin to the zones, and within a zone to its racks.
 std::vector<std::string> failure_domain_names(const Json& config, std::size_t nodes) {
-  const Json::json_pointer at{"/cluster/topology"};
-  if (!config.contains(at)) return {};
-  const auto count = [&](const char* what) { return config.at(at).value(what, std::size_t{1}); };
+  const Json topology = config.value("/cluster/topology"_json_pointer, Json::object());
+  const auto count = [&](const char* what) { return topology.value(what, std::size_t{1}); };
   const std::size_t zones = count("regions") * count("zones");
   if (zones * count("racks") < 2) return {};
-  auto all = config.at(at).value("node_racks", std::vector<std::string>{});
+  auto all = topology.value("node_racks", std::vector<std::string>{});
   all.resize(std::min(all.size(), nodes));
   for (std::size_t node = all.size(); node < nodes; ++node) {
     all.push_back(fmt::format("region{}/zone{}/rack{}", node % zones / count("zones"),
@@ -58,8 +59,7 @@ std::vector<std::size_t> nodes_downed_by_events(const Json& config,
 
 bool has_slow_nodes(const Json& config) {
   const auto any = [&config](const char* pointer, const auto& slows) {
-    const Json::json_pointer at{pointer};
-    return config.contains(at) && std::ranges::any_of(config.at(at), slows);
+    return std::ranges::any_of(config.value(Json::json_pointer{pointer}, Json::array()), slows);
   };
   return any("/events", [](const Json& e) { return e.contains("slow"); }) ||
          any("/faults", [](const Json& f) { return f.value("what", "") == "slow"; }) ||
@@ -104,10 +104,9 @@ Json node_load_chart_data(const Json& metrics, const Json& config) {
 
 Json timeline_chart_data(const Json& metrics) {
   if (!metrics.contains("timeline")) return {};
-  const Json& timeline = metrics.at("timeline");
   Json shown = Json::object();
   for (const char* column : {"interval_s", "start_s", "completed", "failed", "p99_us"}) {
-    shown[column] = timeline.at(column);
+    shown[column] = metrics.at("timeline").at(column);
   }
   return shown;
 }
@@ -169,9 +168,7 @@ Json data_moved_chart_data(const MetricValues& run) {
 
 Json rebalancing_markers(const Json& metrics) {
   Json moves = Json::array();
-  const Json::json_pointer at{"/rebalance/operations"};
-  if (!metrics.contains(at)) return moves;
-  for (const Json& o : metrics.at(at)) {
+  for (const Json& o : metrics.value("/rebalance/operations"_json_pointer, Json::array())) {
     const bool finished = o.value("finished", true);
     const double until_end = metrics.at("window").value("end_s", 0.0) - o.value("start_s", 0.0);
     moves.push_back({{"at_s", o.at("start_s")},
@@ -179,6 +176,81 @@ Json rebalancing_markers(const Json& metrics) {
                      {"text", o.at("cause")}});
   }
   return moves;
+}
+
+// Lab studies that compare placement strategies.
+
+/// JSON pointers into an entry of the result's `strategies`.
+constexpr std::array<const char*, 4> kStudyMetrics{"/add/keys_moved_fraction",
+                                                   "/remove/keys_moved_fraction",
+                                                   "/load/max_over_mean", "/memory_bytes"};
+/// Only studies that compare placements have this metric.
+const Json::json_pointer kKeysMovedOnJoin{"/strategies/0/add/keys_moved_fraction"};
+constexpr const char* kStrategiesPath = "/metrics/strategies";
+
+/// Each node's load as a multiple of the mean, the largest first.
+Json strategy_load_chart_data(const Json& load) {
+  std::vector<double> loads = load.at("shares").get<std::vector<double>>();
+  const auto nodes = static_cast<double>(loads.size());
+  for (double& share : loads) share = std::round(share * nodes * 1e4) / 1e4;
+  std::ranges::sort(loads, std::greater{});
+  return {{"loads", loads},
+          {"quantiles", false},
+          {"best", load.at("best")},
+          {"chance", load.at("chance")}};
+}
+
+/// A list of shares, rounded for charts. Empty if a result of an earlier version lacks it.
+Json rounded_fractions_json(const Json& from, const char* pointer) {
+  Json numbers = from.value(Json::json_pointer{pointer}, Json::array());
+  for (Json& n : numbers) n = std::round(n.get<double>() * 1e6) / 1e6;
+  return numbers;
+}
+
+/// The data moved between nodes, as rows of {from, to, share of all replicas}.
+Json rounded_data_movement_json(const Json& change) {
+  Json rows = change.value("moves", Json::array());
+  for (Json& row : rows) row[2] = std::round(row[2].get<double>() * 1e6) / 1e6;
+  return {{"nodes", change.at("nodes")}, {"moves", rows}};
+}
+
+/// The study's settings, which the laboratory below the results starts with.
+Json laboratory_settings(const Json& strategy, const Json& config) {
+  const Json lab = config.value("lab", Json::object());
+  Json with{{"settings", strategy.at("settings")}};
+  for (const char* name : {"keys", "zipf", "replicas", "salt"}) {
+    if (lab.contains(name)) with[name] = lab[name];
+  }
+  with["own_keys"] = !lab.value("key_file", "").empty();
+  return with;
+}
+
+/// Keys and load by node, and the data moved. `metrics` are those of the whole study.
+Json placement_chart_data(const Json& strategy, const Json& metrics, const Json& config) {
+  const Json::json_pointer salts{"/hot_keys/0/reads_after_salting"};
+  Json placed{{"strategy", strategy.at("strategy")},
+              {"nodes", metrics.at("nodes")},  // above 1,000, the shares are quantiles
+              {"even", config.value("/lab/weights"_json_pointer, Json{}).empty()},
+              {"hot_keys", metrics.value("hot_key_count", Json{})},
+              {"keys", rounded_fractions_json(strategy, "/keys/shares")},
+              {"load", rounded_fractions_json(strategy, "/load/shares")},
+              {"hot", rounded_fractions_json(strategy, "/load/hot_shares")}};
+  if (metrics.value("salted_keys", 0) > 0 && metrics.contains(salts)) {
+    placed["salts"] = metrics.at(salts);
+    placed["reads_per_read"] = metrics.at("reads_per_read");
+    placed["salted"] = rounded_fractions_json(strategy, "/salted_load/shares");
+    placed["salted_hot"] = rounded_fractions_json(strategy, "/salted_load/hot_shares");
+  }
+  for (const char* change : {"add", "remove"})
+    placed[change] = rounded_data_movement_json(strategy.at(change));
+  placed["with"] = laboratory_settings(strategy, config);
+  return placed;
+}
+
+Json strategy_chart_data(const Json& strategy, const Json& metrics, const Json& config) {
+  Json ring{{"before", strategy.at("arcs")}, {"after", strategy.at("add").at("arcs")}};
+  if (const Json keys = strategy.value("each_key", Json{}); !keys.empty()) ring["keys"] = keys;
+  return {{"placed", placement_chart_data(strategy, metrics, config)}, {"ring", std::move(ring)}};
 }
 
 }  // namespace
@@ -193,7 +265,7 @@ Json run_chart_data(const Json& metrics, const Json& config) {
   Json shown = Json::object();
   Json missing = Json::array();
   // An old or edited result may lack the data of a chart; the other charts are still shown.
-  const auto add = [&](const char* name, const char* what, const auto& part, Json fallback = {}) {
+  const auto add = [&](const char* name, const char* what, Json fallback, const auto& part) {
     try {
       shown[name] = part();
     } catch (const nlohmann::json::exception&) {
@@ -201,9 +273,9 @@ Json run_chart_data(const Json& metrics, const Json& config) {
       missing.push_back(what);
     }
   };
-  add("nodes", "load by node", [&] { return node_load_chart_data(metrics, config); });
-  add("timeline", "timeline", [&] { return timeline_chart_data(metrics); });
-  add("heat", "heat map", [&] { return heat_map_chart_data(metrics); });
+  add("nodes", "load by node", nullptr, [&] { return node_load_chart_data(metrics, config); });
+  add("timeline", "timeline", nullptr, [&] { return timeline_chart_data(metrics); });
+  add("heat", "heat map", nullptr, [&] { return heat_map_chart_data(metrics); });
   const auto tail = "/requests/latency_parts_us/slowest_1_percent"_json_pointer;
   shown["slowest"] = metrics.contains(tail) ? metrics[tail] : Json{};
   // Only runs that wait for row locks show that component.
@@ -211,12 +283,59 @@ Json run_chart_data(const Json& metrics, const Json& config) {
     parts.erase("lock");
   shown["never"] = json_of_number(error_rate_of(run));
   shown["moved"] = data_moved_chart_data(run);
-  add(
-      "events", "events", [&] { return event_markers(config); }, Json::array());
-  add(
-      "moves", "rebalancing", [&] { return rebalancing_markers(metrics); }, Json::array());
+  add("events", "events", Json::array(), [&] { return event_markers(config); });
+  add("moves", "rebalancing", Json::array(), [&] { return rebalancing_markers(metrics); });
   if (!missing.empty()) shown["missing"] = std::move(missing);
   return shown;
+}
+
+Json single_strategy_load(const Json& metrics) {
+  const Json::json_pointer load{"/strategies/0/salted_load"};
+  if (!metrics.contains(load) || metrics.at("strategies").size() > 1) return {};
+  return strategy_load_chart_data(metrics.at(load));
+}
+
+Json single_strategy_charts(const Json& metrics, const Json& config) {
+  const bool one = !single_strategy_load(metrics).is_null() && metrics.contains(kKeysMovedOnJoin);
+  return one ? strategy_chart_data(metrics.at("strategies")[0], metrics, config) : Json::object();
+}
+
+StudiedStrategies studied_strategies(const Json& metrics, const Json& config) {
+  StudiedStrategies all;
+  if (!metrics.contains(kKeysMovedOnJoin) || metrics.at("strategies").size() < 2) return all;
+  for (const Json& strategy : metrics.at("strategies")) {
+    const auto settings = strategy.at("settings").get<std::string>();
+    const std::string name =
+        strategy.at("strategy").get<std::string>() + (settings.empty() ? "" : ", ") + settings;
+    RunRecord& run = all.runs.emplace_back(
+        RunRecord{.point = {{"/strategy", json_text(Json(name))}}, .status = RunStatus::ok});
+    for (const char* metric : kStudyMetrics) {
+      const auto number = number_of_json(strategy.at(Json::json_pointer{metric}));
+      run.metrics.set(std::string{kStrategiesPath} + metric, number.value_or(NAN));
+    }
+    Json& shown = all.shown.emplace_back(strategy_chart_data(strategy, metrics, config));
+    shown["nodes"] = strategy_load_chart_data(strategy.at("load"));
+  }
+  return all;
+}
+
+std::vector<std::string> study_metrics() {
+  std::vector<std::string> metrics;
+  for (const char* metric : kStudyMetrics) metrics.push_back(std::string{kStrategiesPath} + metric);
+  return metrics;
+}
+
+std::string metric_pointer_for_first_strategy(const std::string& metric) {
+  for (const std::string name : kStudyMetrics) {
+    if (metric == kStrategiesPath + name) return kStrategiesPath + ("/0" + name);
+  }
+  return metric;
+}
+
+std::string describe_study_metric(const std::string& metric) {
+  const std::string first = metric_pointer_for_first_strategy(metric);
+  return first == metric ? std::string{}
+                         : prose_name_without_list_index(first).substr(std::strlen("the "));
 }
 
 }  // namespace shardsim

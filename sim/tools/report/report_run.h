@@ -1,10 +1,12 @@
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
+#include <string>
+#include <vector>
+
+#include "sim/tools/runs/run_record.h"
 
 namespace shardsim {
-
-class MetricValues;
 
 /// The data for the charts of one run: load by node, timeline, heat map, tail latency, rebalancing
 /// and events. Its member `missing` lists the charts for which the result lacks data.
@@ -14,5 +16,31 @@ nlohmann::ordered_json run_chart_data(const nlohmann::ordered_json& metrics,
 /// The error rate; in results of earlier versions, failed over offered requests. NaN for a lab
 /// study.
 double error_rate_of(const MetricValues& run);
+
+/// The placement strategies that one study compares. The report treats each as a run.
+struct StudiedStrategies {
+  std::vector<RunRecord> runs;                ///< with only the metrics of study_metrics()
+  std::vector<nlohmann::ordered_json> shown;  ///< the chart data of each run
+};
+
+/// The placement strategies of a lab study's result; empty unless it compares at least two.
+StudiedStrategies studied_strategies(const nlohmann::ordered_json& metrics,
+                                     const nlohmann::ordered_json& config);
+
+/// The load by node, as in run_chart_data(), of a lab study with one strategy; otherwise null.
+nlohmann::ordered_json single_strategy_load(const nlohmann::ordered_json& metrics);
+
+/// The data for `report/src/placements.js` of a lab study with one strategy; otherwise an empty
+/// object.
+nlohmann::ordered_json single_strategy_charts(const nlohmann::ordered_json& metrics,
+                                              const nlohmann::ordered_json& config);
+
+/// The metrics that strategies are compared by, as JSON pointers without the strategy's index.
+std::vector<std::string> study_metrics();
+/// Inserts the index 0 into one of study_metrics(), which makes it a declared metric with a unit.
+/// Other metrics are unchanged.
+std::string metric_pointer_for_first_strategy(const std::string& metric);
+/// The description of one of study_metrics(), without an article; empty for other metrics.
+std::string describe_study_metric(const std::string& metric);
 
 }  // namespace shardsim

@@ -10,7 +10,7 @@
 
 #include "sim/config/json_text.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/report/report_study.h"
+#include "sim/tools/report/report_run.h"
 #include "sim/tools/stats/ranking_summary.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/sweep/sweep_files.h"

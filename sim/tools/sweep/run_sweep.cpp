@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <numeric>
 
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
@@ -24,12 +23,6 @@ namespace {
 
 constexpr std::uint32_t kMinReplications = 3;
 constexpr std::uint32_t kMaxReplications = 32;
-
-std::vector<std::size_t> all_run_indices(const ConfigFile& config) {
-  std::vector<std::size_t> all(config.points.size());
-  std::iota(all.begin(), all.end(), std::size_t{0});
-  return all;
-}
 
 bool is_max_throughput_requested(const ConfigFile& config) {
   const std::vector<std::string> named = config.requested_metrics();
@@ -89,6 +82,16 @@ ResultStore make_result_store(const ConfigFile& config, const SweepOptions& opti
           .reuse_plugin_runs = options.merge || options.reuse_plugin_runs};
 }
 
+/// Plans and executes the runs of a part, by default all. `folder` is null if it is shared.
+std::vector<RunRecord> execute_runs(Runner& runner, const ConfigFile& config,
+                                    const SweepOptions& options, ResultFolder* folder,
+                                    const SweepPart& part = {}) {
+  std::vector<std::size_t> runs;
+  for (std::size_t i = part.number - 1; i < config.points.size(); i += part.of) runs.push_back(i);
+  runner.plan_runs(static_cast<double>(runs.size()));
+  return runner.run(config, runs, make_result_store(config, options, folder));
+}
+
 void finish_sweep(const ConfigFile& config, SweepResult& sweep, const SweepOptions& options,
                   ResultFolder& folder) {
   sweep.verdicts = check_expectations(config.expectations, sweep.runs, sweep.alpha);
@@ -125,13 +128,13 @@ bool has_enough_seeds(const ConfigFile& config, std::span<const RunRecord> runs,
     return rank_designs(runs, config.ranking_criteria(), alpha).settled();
   constexpr double kNegligible = 0.05;
   const std::vector<PointRuns> points = group_by_point(runs);
-  return std::ranges::all_of(compared_metrics(config.expected_metrics, runs),
-                             [&](const std::string& metric) {
-                               std::vector<Series> series;
-                               for (const PointRuns& p : points) series.push_back(p.series(metric));
-                               return metric == kMaxThroughput ||
-                                      are_all_comparisons_conclusive(series, alpha, kNegligible);
-                             });
+  for (const std::string& metric : compared_metrics(config.expected_metrics, runs)) {
+    if (metric == kMaxThroughput) continue;
+    std::vector<Series> series;
+    for (const PointRuns& p : points) series.push_back(p.series(metric));
+    if (!are_all_comparisons_conclusive(series, alpha, kNegligible)) return false;
+  }
+  return true;
 }
 
 /// The max replications after one run of each point. Results do not count the requests of the
@@ -177,9 +180,7 @@ std::uint32_t max_replications(std::size_t points, double requests, double budge
 SweepResult execute_sweep(const ConfigFile& config, const SweepOptions& options) {
   ResultFolder folder{options.folder, {}};
   Runner runner{{.jobs = options.jobs, .progress = options.progress}};
-  runner.plan_runs(static_cast<double>(config.points.size()));
-  SweepResult sweep{
-      runner.run(config, all_run_indices(config), make_result_store(config, options, &folder))};
+  SweepResult sweep{execute_runs(runner, config, options, &folder)};
   if (options.merge) throw_if_results_missing(sweep, options);
   finish_sweep(config, sweep, options, folder);
   return sweep;
@@ -188,11 +189,8 @@ SweepResult execute_sweep(const ConfigFile& config, const SweepOptions& options)
 std::vector<RunRecord> execute_sweep_part(const ConfigFile& config, const SweepPart& part,
                                           const SweepOptions& options) {
   check_writable(options.folder / "index.csv");
-  std::vector<std::size_t> runs;
-  for (std::size_t i = part.number - 1; i < config.points.size(); i += part.of) runs.push_back(i);
   Runner runner{{.jobs = options.jobs, .progress = options.progress}};
-  runner.plan_runs(static_cast<double>(runs.size()));
-  return runner.run(config, runs, make_result_store(config, options, nullptr));
+  return execute_runs(runner, config, options, nullptr, part);
 }
 
 SweepResult execute_sweep_until_settled(ConfigFile& config, const SweepOptions& given) {
@@ -208,9 +206,7 @@ SweepResult execute_sweep_until_settled(ConfigFile& config, const SweepOptions& 
   }
   ResultFolder folder{options.folder, {}};
   Runner runner{{.jobs = options.jobs, .progress = options.progress}};
-  runner.plan_runs(static_cast<double>(points));
-  SweepResult sweep{
-      runner.run(config, all_run_indices(config), make_result_store(config, options, &folder))};
+  SweepResult sweep{execute_runs(runner, config, options, &folder)};
   const std::uint32_t limit = affordable_replications(config, sweep.runs, options.budget);
   if (limit > 1) {
     if (options.so_far && config.is_seed_count_set_by_ranking())

@@ -24,6 +24,18 @@ namespace {
 constexpr std::chrono::seconds kJoinTimeout{5};
 constexpr std::chrono::milliseconds kPollInterval{20};
 
+/// The number in the first of these environment variables that is set; `otherwise` if none is.
+std::size_t number_in_environment(std::initializer_list<const char*> names, std::size_t otherwise) {
+  for (const char* name : names) {
+    const char* value = std::getenv(name);
+    if (value == nullptr) continue;
+    const std::string_view text{value};
+    std::from_chars(text.data(), text.data() + text.size(), otherwise);
+    break;
+  }
+  return otherwise;
+}
+
 }  // namespace
 
 SharedSweep::SharedSweep(const ConfigFile& config, SweepOptions options)
@@ -78,22 +90,6 @@ bool SharedSweep::run(const std::function<void(const std::string&)>& note) {
   }
   return true;
 }
-
-namespace {
-
-/// The number in the first of these environment variables that is set; `otherwise` if none is.
-std::size_t number_in_environment(std::initializer_list<const char*> names, std::size_t otherwise) {
-  for (const char* name : names) {
-    const char* value = std::getenv(name);
-    if (value == nullptr) continue;
-    const std::string_view text{value};
-    std::from_chars(text.data(), text.data() + text.size(), otherwise);
-    break;
-  }
-  return otherwise;
-}
-
-}  // namespace
 
 // The environment variables of Open MPI's mpirun, of other PMI launchers, and of Slurm's srun.
 std::size_t ranks_started() {

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cmath>
 
 #include "sim/tools/config/shown_metric.h"
 #include "sim/tools/output/metric_text.h"
@@ -79,9 +78,8 @@ std::vector<std::string> released_csv_metrics(const RankedSweep& ranked) {
 /// headline metrics and background work unless they are zero throughout, and each operation's p99.
 std::vector<std::string> default_extra_column_metrics(const RankedSweep& ranked) {
   if (!ranked.config.show.empty()) return {};
-  std::vector<std::string> all;
-  all.insert(all.end(), {ranked.ranking.criteria.closed_loop ? kGoodput : kMaxThroughput, kP99,
-                         kDataMoved, kErrorRate});
+  std::vector<std::string> all{ranked.ranking.criteria.closed_loop ? kGoodput : kMaxThroughput,
+                               kP99, kDataMoved, kErrorRate};
   for (const MetricName& m : background_metrics()) all.push_back(m.pointer);
   all.insert(all.end(), {kMaxLockUtilization, kMaxCoreUtilization, kMaxUtilization, kImbalance});
   std::vector<std::string> latencies = compared_metrics({}, ranked.sweep.runs, SIZE_MAX);
@@ -175,13 +173,11 @@ const Point& RankedSweep::point(std::size_t design) const {
 std::vector<std::string> RankedSweep::metrics() const {
   std::vector<std::string> all = config.show;
   for (const std::string& metric : summary.metrics) {
-    const bool shown =
-        contains(all, metric) ||
-        (metric == kImbalance && contains(all, "/metrics/hotspot/node/max_over_mean") &&
-         std::ranges::all_of(ranking.points, [](const PointRuns& p) {
-           return p.mean(kImbalance) == p.mean("/metrics/hotspot/node/max_over_mean");
-         }));
-    if (!shown) all.push_back(metric);
+    constexpr const char* kOfAllNodes = "/metrics/hotspot/node/max_over_mean";
+    const auto same = [&](const PointRuns& p) { return p.mean(metric) == p.mean(kOfAllNodes); };
+    const bool repeated = metric == kImbalance && contains(all, kOfAllNodes) &&
+                          std::ranges::all_of(ranking.points, same);
+    if (!repeated) append_unique(all, metric);
   }
   return all;
 }

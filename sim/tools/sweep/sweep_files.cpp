@@ -8,13 +8,19 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
+#include <utility>
+#include <vector>
 
 #include "sim/config/json_text.h"
 #include "sim/config/quantities.h"
+#include "sim/engine/error.h"
 #include "sim/metrics/metric_sink.h"
 #include "sim/records/csv_text.h"
+#include "sim/scenario/version.h"
 #include "sim/tools/config/shown_metric.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/result_folder.h"
+#include "sim/tools/runs/stored_results.h"
 #include "sim/tools/sweep/sweep_document.h"
 
 namespace shardsim {
@@ -58,40 +64,43 @@ void append_missing_names(std::vector<std::string>& list, const std::vector<std:
   for (const std::string& name : names) append_unique(list, name);
 }
 
-/// The mean of each shown metric and its uncertainty, as columns in which all runs of a point have
-/// the same cells. There are no such columns if each point ran only once.
-class MeansOfPoints {
- public:
-  MeansOfPoints(const ConfigFile& config, std::span<const RunRecord> runs, double alpha) {
-    if (config.replications < 2) return;
-    metrics_ = shown_metrics(config, runs);
-    for (const PointRuns& p : group_by_point(runs)) {
-      std::vector<std::string>& cells = cells_[p.values];
-      for (const std::string& metric : metrics_) {
-        const Estimate mean = mean_of(p.series(metric), alpha);
-        cells.push_back(csv_number(mean.value));
-        cells.push_back(csv_number(mean.within));
+/// Rebuilds a sweep from the resolved config in the first result of each point.
+ConfigFile config_from_results(const StoredResults& stored, const ConfigOverrides& overrides,
+                               const Registries& registries) {
+  std::optional<ConfigFile> sweep;
+  std::set<Selection> seen;
+  for (std::size_t i = 0; i < stored.runs.size(); ++i) {
+    const Selection& values = stored.runs[i].point;
+    if (!seen.insert(values).second) continue;
+    const ConfigFile one = load_config(stored.runs[i].file, overrides, registries);
+    if (one.points.size() > one.replications) {
+      throw UsageError(fmt::format(
+          "{}: its summary.json has no config, so --over cannot extend it; name the config itself",
+          stored.path));
+    }
+    if (!sweep) {
+      sweep = one;
+      sweep->points.clear();
+      if (!one.replications_given) {
+        sweep->replications =
+            static_cast<std::uint32_t>(std::ranges::count(stored.runs, values, &RunRecord::point));
       }
     }
-  }
-  void append_csv_column_titles(std::vector<std::string>& row) const {
-    for (const std::string& m : metrics_) {
-      row.push_back(dotted_name(m) + (needs_many_runs(m) ? "" : ".mean"));
-      row.push_back(dotted_name(m) + ".within");
+    Point first = one.points.front();
+    for (const auto& [setting, value] : values) {
+      first.values.emplace_back(to_json_pointer(setting), value);
+    }
+    for (std::uint32_t r = 0; r < sweep->replications; ++r) {
+      sweep->points.push_back(replicated(first, r));
     }
   }
-  void append_csv_cells(const Selection& point, std::vector<std::string>& row) const {
-    const auto found = cells_.find(point);
-    const std::size_t width = row.size() + 2 * metrics_.size();
-    if (found != cells_.end()) row.insert(row.end(), found->second.begin(), found->second.end());
-    row.resize(width);
-  }
-
- private:
-  std::vector<std::string> metrics_;
-  /// The CSV cells of each sweep point: metric means and confidence half-widths.
-  std::map<Selection, std::vector<std::string>> cells_;
-};
+  sweep->name = stored.json->value("name", sweep->name);
+  sweep->text.clear();  // no single config describes these points
+  sweep->earlier_metrics.reset();
+  sweep->swept = true;
+  sweep->replications_given = true;
+  return std::move(*sweep);
+}
 
 }  // namespace
 
@@ -162,13 +171,25 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep) {
     append_missing_names(metrics, metrics_listed_in_index(run));
   std::vector<std::string> settings = config.swept_settings();
   std::erase(settings, "/seed");  // each run has its own seed, which is in another column
-  const MeansOfPoints means{config, sweep.runs, sweep.alpha};
+  // With replications, all runs of a point have its means and their confidence half-widths.
+  std::vector<std::string> averaged;
+  if (config.replications > 1) averaged = shown_metrics(config, sweep.runs);
+  std::map<Selection, std::vector<std::string>> means;
+  for (const PointRuns& p : group_by_point(sweep.runs)) {
+    for (const std::string& m : averaged) {
+      const Estimate mean = mean_of(p.series(m), sweep.alpha);
+      for (const double x : {mean.value, mean.within}) means[p.values].push_back(csv_number(x));
+    }
+  }
 
   std::vector<std::string> row{"file"};
   for (const std::string& s : settings) row.push_back(dotted_name(s));
   row.insert(row.end(), {"replication", "seed", "config_hash", "error"});
   for (const std::string& m : metrics) row.push_back(dotted_name(m));
-  means.append_csv_column_titles(row);
+  for (const std::string& m : averaged) {
+    row.push_back(dotted_name(m) + (needs_many_runs(m) ? "" : ".mean"));
+    row.push_back(dotted_name(m) + ".within");
+  }
   std::string text = csv_line(row);
   for (std::size_t i = 0; i < sweep.runs.size(); ++i) {
     const Point& p = config.points[i];
@@ -179,7 +200,8 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep) {
                            run.config_hash, run.error});
     for (const std::string& m : metrics)
       row.push_back(csv_number(run.metrics.find(m).value_or(NAN)));
-    means.append_csv_cells(p.values, row);
+    means[p.values].resize(2 * averaged.size());  // all runs of the point may have failed
+    std::ranges::copy(means[p.values], std::back_inserter(row));
     text += csv_line(row);
   }
   return text;
@@ -221,8 +243,7 @@ std::string points_csv(const RankedSweep& ranked) {
   return text;
 }
 
-std::string summary_json(const RankedSweep& ranked,
-                         const std::vector<ConfigWarning>& config_warning_list) {
+std::string summary_json(const RankedSweep& ranked, const std::vector<ConfigWarning>& warnings) {
   const ConfigFile& config = ranked.config;
   const SweepResult& sweep = ranked.sweep;
   Json points = Json::array();
@@ -244,9 +265,7 @@ std::string summary_json(const RankedSweep& ranked,
     judged.push_back(verdict_json(v));
     judged.back()["within"] = json_of_number(v.within);
   }
-  Json all = Json::object();
-  all["name"] = config.name;
-  all["question"] = config.question;
+  Json all{{"name", config.name}, {"question", config.question}};
   if (!config.text.empty()) all["config"] = Json::parse(config.text, nullptr, false);
   all["set"] = config.set;
   all["objective"] = config.objective;
@@ -256,9 +275,53 @@ std::string summary_json(const RankedSweep& ranked,
   all["compared"] = compared_json(sweep.runs, compared, sweep.alpha);
   all["ranking"] = ranking_json(ranked.ranking, ranked.summary.lines);
   all["expect"] = std::move(judged);
-  all["doubts"] = Json::parse(warnings_json(config_warning_list));
+  all["doubts"] = Json::parse(warnings_json(warnings));
   all["answer"] = ranked.answer();
   return json_text(all, 1) + "\n";
+}
+
+ConfigFile config_of_sweep(const std::string& folder, ConfigOverrides overrides,
+                           const Registries& registries) {
+  const StoredResults stored = load_results(folder);
+  const nlohmann::ordered_json& summary = *stored.json;
+  if (!summary.contains("config") || !summary.contains("set")) {
+    return config_from_results(stored, overrides, registries);
+  }
+  const auto set = summary["set"].get<std::vector<std::string>>();
+  overrides.set.insert(overrides.set.begin(), set.begin(), set.end());
+  // The config's file paths are relative to its original folder, which each result records.
+  const std::filesystem::path from =
+      result_json(stored.runs.front().file).at("run").value("config_folder", "");
+  const std::filesystem::path file = std::filesystem::path{folder} / from / "summary.json";
+  return config_from_text(json_text(summary["config"]), file.lexically_normal().string(), overrides,
+                          registries);
+}
+
+Comparison compare_sweeps(const ConfigFile& config, const std::filesystem::path& earlier,
+                          const std::filesystem::path& now) {
+  std::size_t same = 0;
+  std::size_t both = 0;
+  bool as_expected = true;
+  std::string first_difference;
+  for (std::size_t i = 0; i < config.points.size(); ++i) {
+    const std::string name = result_name(config, i);
+    if (!std::filesystem::exists(earlier / name) || !std::filesystem::exists(now / name)) continue;
+    const Comparison c = compare_metrics(result_member(earlier / name, "metrics"),
+                                         result_member(now / name, "metrics"));
+    ++both;
+    same += c.same ? 1 : 0;
+    if (c.same) continue;
+    const int model = result_model_version(earlier / name).value_or(kModelVersion);
+    as_expected = as_expected && model != kModelVersion;
+    if (!first_difference.empty()) continue;
+    first_difference = fmt::format("; {}: {}", name, c.text);
+    if (model != kModelVersion) {
+      first_difference +=
+          fmt::format(" (it is from model version {}; this is version {})", model, kModelVersion);
+    }
+  }
+  return {as_expected, fmt::format("{} of {} results are the same as in {}{}", same, both,
+                                   earlier.string(), first_difference)};
 }
 
 }  // namespace shardsim

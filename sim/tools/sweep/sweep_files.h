@@ -1,13 +1,17 @@
 #pragma once
 
+#include <filesystem>
 #include <nlohmann/json_fwd.hpp>
 #include <span>
 #include <string>
 #include <vector>
 
+#include "sim/tools/config/config_file.h"
+#include "sim/tools/runs/result_file.h"
 #include "sim/tools/sweep/run_sweep.h"
 
-// The three files that summarize a sweep. Their keys and columns are released.
+// The three files that summarize a sweep, whose keys and columns are released, and reruns from
+// them.
 
 namespace shardsim {
 
@@ -31,8 +35,7 @@ nlohmann::ordered_json compared_json(std::span<const RunRecord> runs,
 
 /// `summary.json`: the config, from which the sweep can run again, each run with its main metrics,
 /// the comparison, the ranking, the verdicts, the warnings and the answer.
-std::string summary_json(const RankedSweep& ranked,
-                         const std::vector<ConfigWarning>& config_warning_list);
+std::string summary_json(const RankedSweep& ranked, const std::vector<ConfigWarning>& warnings);
 
 /// `index.csv`: a row per run with its swept values and main metrics. With replications, each shown
 /// metric also has its point's `mean` and the half-width of the confidence interval (`within`).
@@ -42,5 +45,15 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep);
 /// `points.csv`: a row per design with its swept values, its rank and flag, and the `mean` and the
 /// interval bounds `low` and `high` of each metric. Units are as in `index.csv`.
 std::string points_csv(const RankedSweep& ranked);
+
+/// The config of a finished sweep, from the folder with its results. If `summary.json` has no
+/// config, as in older releases, the points come from the configs in the result files.
+ConfigFile config_of_sweep(const std::string& folder, ConfigOverrides overrides,
+                           const Registries& registries);
+
+/// Compares the results of a sweep in two folders. Results of another model version are expected to
+/// differ: the text says so, and `same` stays true.
+Comparison compare_sweeps(const ConfigFile& config, const std::filesystem::path& earlier,
+                          const std::filesystem::path& now);
 
 }  // namespace shardsim

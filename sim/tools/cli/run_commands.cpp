@@ -1,0 +1,82 @@
+#include <CLI/CLI.hpp>
+
+#include "sim/tools/cli/options.h"
+#include "sim/tools/cli/run_config.h"
+
+namespace shardsim {
+
+namespace {
+
+Command::Run add_run_options(CLI::App& command) {
+  const auto a = std::make_shared<RunArguments>();
+  add_budget_option(command, a->budget,
+                    "Max requests to simulate when adding seeds to a sweep [6000000]");
+  a->add_options(command);
+  add_trace_option(command, a->trace_out);
+  command.add_flag("--live", a->live, "Print node utilization during the run");
+  return [a](const Session& session) { return run_config(session, *a); };
+}
+
+Command::Run add_sweep_options(CLI::App& command) {
+  const auto a = std::make_shared<RunArguments>();
+  a->once = true;
+  add_value_option(command, "--over", a->over, "KEY=V,V,...",
+                   "Sweep a setting over these values; repeatable");
+  add_value_option(command, "--shard", a->shard, "I/N",
+                   "Run part I of N of the points, as one task of a job array");
+  command.add_flag(
+      "--merge", a->merge,
+      "Combine the results of --shard jobs without running anything, or list the missing ones");
+  a->add_options(command);
+  return [a](const Session& session) { return run_config(session, *a); };
+}
+
+}  // namespace
+
+void RunArguments::add_options(CLI::App& command) {
+  add_config_argument(command, config,
+                      "A config file, a result file or the name of a built-in scenario");
+  add_overrides(command, set, seed);
+  add_value_option(command, "-o,--out", out, "PATH",
+                   "The result file, or the result folder of a sweep [results/NAME]");
+  add_value_option(command, "--csv", csv, "DIR", "Also write the tables as CSV files");
+  add_jobs_option(command, jobs,
+                  "Threads for a sweep [one per core; one per process under mpirun]");
+  command.add_flag("--fresh", fresh, "Rerun points whose results are cached in the folder");
+  command.add_flag("--alone", alone,
+                   "Under mpirun or srun, do not share the sweep with the other tasks");
+  command.add_flag("--yes", yes, "Allow a sweep of more than 100000 runs");
+  add_value_option(
+      command, "--rank-by", rank_by, "METRIC",
+      "Rank designs by this metric, such as p99, errors or ops.get.p50 [max throughput]");
+  add_format_option(command);
+  add_verbose_option(command, verbose);
+  command.add_flag("--json", json, "Print the result as JSON instead of a summary");
+  command.add_flag("-q,--quiet", quiet, "Print only the summary, without progress");
+}
+
+constinit const Command commands::run{
+    .name = "run",
+    .summary = "Run a config, adding seeds until its designs are ranked",
+    .examples = R"(Examples:
+  shardsim run hot_keys                    a built-in scenario; see shardsim list configs
+  shardsim run config.json --set store.placement.strategy=jump --out results/jump.json
+  shardsim run config.json --set replications=10    exactly ten seeds per point
+  shardsim run balancer_benchmark --planner 'mine=python3 mine.py'    rank your own balancer
+  shardsim run results/hot_keys.json       rerun a result and check that it is bit-identical
+  shardsim run results/shop                the same for a whole sweep)",
+    .add_options = &add_run_options,
+    .plugins = Command::Plugins::all};
+
+constinit const Command commands::sweep{.name = "sweep",
+                                        .summary = "Run each point of a config's sweep once",
+                                        .examples = R"(Examples:
+  shardsim sweep config.json --over /cluster/nodes=10,20,40 --over /seed=1,2,3
+  shardsim sweep hot_keys --over store.replication.replicas=3,5 --out results/rf
+  shardsim sweep config.json --shard $SLURM_ARRAY_TASK_ID/8 --out /shared/results
+  shardsim sweep config.json --merge --out /shared/results
+  mpirun -n 64 shardsim sweep config.json --out /shared/results)",
+                                        .add_options = &add_sweep_options,
+                                        .plugins = Command::Plugins::all};
+
+}  // namespace shardsim

@@ -1,0 +1,277 @@
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+#include <ostream>
+
+#include "sim/config/quantities.h"
+#include "sim/config/whole_file.h"
+#include "sim/engine/error.h"
+#include "sim/tools/cli/interrupt.h"
+#include "sim/tools/cli/options.h"
+#include "sim/tools/config/find_configs.h"
+#include "sim/tools/config/shown_metric.h"
+#include "sim/tools/output/progress.h"
+#include "sim/tools/plugins/plugin_names.h"
+#include "sim/tools/report/report_data.h"
+#include "sim/tools/search/advise_document.h"
+#include "sim/tools/search/breakeven_document.h"
+#include "sim/tools/search/capacity_document.h"
+#include "sim/tools/stats/slo.h"
+
+// The commands that search with many short runs: capacity, breakeven and advise.
+
+namespace shardsim {
+
+namespace {
+
+struct CapacityArguments : SearchArguments {
+  std::vector<std::string> objective;
+  std::string rate;
+  std::string spare;
+  std::string out;
+
+  CapacityArguments() : SearchArguments(5) {}
+  void add_options(CLI::App& command) {
+    add_config_argument(command, config, "A config, a result file or a built-in scenario");
+    add_objective_option(command, objective,
+                         "no saturated node, network interface, disk or consumer");
+    add_value_option(command, "--rate", rate, "RATE",
+                     "Find the fewest nodes that sustain this rate, such as 40k/s");
+    add_value_option(command, "--spare", spare, "N|zone",
+                     "Assume a permanent worst-case failure of N nodes or a zone");
+    add_overrides(command, set, seed);
+    add_report_option(command, out);
+    add_search_options(command, "Seeds per design [5]");
+  }
+};
+
+Spare parse_spare_option(const std::string& option) {
+  if (option.empty()) return {};
+  if (option == "zone") return {.zone = true};
+  const Parsed<std::uint64_t> nodes = parse_count(option_value(option, "--spare"));
+  if (!nodes.value || *nodes.value == 0 || *nodes.value > UINT32_MAX) {
+    throw UsageError(
+        fmt::format("--spare: \"{}\" must be a positive number of nodes or \"zone\"", option));
+  }
+  return {.nodes = static_cast<std::uint32_t>(*nodes.value)};
+}
+
+int find_capacity(const Session& session, const CapacityArguments& arguments) {
+  const ConfigFile config =
+      load_config(resolve_config_path(arguments.config, &session.terminal),
+                  {.set = arguments.set,
+                   .seed = arguments.seed,
+                   .add_plugins = !registered_plugins(session.registries).empty()},
+                  session.registries);
+  CapacityOptions options{.rate = parse_positive_option(arguments.rate, "--rate", &parse_rate),
+                          .seeds = arguments.seeds,
+                          .jobs = arguments.jobs,
+                          .spare = parse_spare_option(arguments.spare),
+                          .explain = !arguments.quiet || arguments.json};
+  options.objective = chosen_objective(arguments.objective, config);
+  if (!arguments.out.empty()) {
+    if (options.rate || options.spare.any()) {
+      throw UsageError("--out: the chart is for the configured cluster; remove --rate and --spare");
+    }
+    check_writable(arguments.out);
+  }
+  ProgressBar progress{session.terminal, arguments.quiet};
+  options.progress = [&](double share) { progress.show(share, 0); };
+  if (!arguments.quiet)
+    options.tell = [&](const std::string& line) { progress.print_message(line); };
+  const Capacities found = capacities(config, options);
+  const Document doc = capacity_document(config, found, options);
+  if (!arguments.out.empty()) {
+    write_atomically(arguments.out, format_search_report_file(
+                                        {{"name", config.name},
+                                         {"question", "What is the max throughput?"},
+                                         {"answer", as_sentences(doc.summary_lines())},
+                                         {"load", load_curves_json(config, found, options)}}));
+  }
+  progress.clear();
+  arguments.print_document_or_json(session, doc,
+                                   capacity_json(config, found, options, doc.summary_lines()));
+  const auto has_limit = [](const SustainedLoad& c) { return c.error.empty(); };
+  return std::ranges::all_of(found.points, has_limit) ? kGood : kExpectFailed;
+}
+
+struct BreakevenArguments : SearchArguments {
+  std::vector<std::string> over;
+  std::string metric;
+  std::string out;
+
+  BreakevenArguments() : SearchArguments(5) {}
+  void add_options(CLI::App& command) {
+    add_config_argument(command, config, "A config or built-in scenario that sweeps designs");
+    add_value_option(command, "--over", over, "KEY=FROM..TO",
+                     "The setting and its range; give two for a map of the best design")
+        ->required()
+        ->expected(1, 2);
+    add_value_option(command, "--metric", metric, "NAME",
+                     "The metric to compare by [the config's first, or else p99]");
+    add_overrides(command, set, seed);
+    add_report_option(command, out);
+    add_search_options(command, "Seeds per design and value [5]");
+  }
+};
+
+/// Parses --over, such as "cluster.nodes=5..100".
+BreakevenOptions parse_over_option(const std::string& option_text) {
+  const std::string malformed = fmt::format(
+      "--over: \"{}\" must be a setting and a range, such as workload.mix.scan=0.01..0.5 or "
+      "clients.timeout=5ms..1s",
+      option_text);
+  const std::size_t equals = option_text.find('=');
+  const std::size_t dots = option_text.find("..", equals);
+  if (equals == 0 || dots == std::string::npos) throw UsageError(malformed);
+  const std::string setting = to_json_pointer(option_text.substr(0, equals));
+  const auto from =
+      parse_any_quantity(option_value(option_text.substr(equals + 1, dots - equals - 1), "--over"));
+  const auto to = parse_any_quantity(option_value(option_text.substr(dots + 2), "--over"));
+  if (!from || !to || (from->time != to->time && from->value != 0)) throw UsageError(malformed);
+  if (from->value >= to->value) {
+    throw UsageError(
+        fmt::format("--over: the range is empty: {:g} is not below {:g}", from->value, to->value));
+  }
+  return {.setting = setting, .from = from->value, .to = to->value, .time = to->time, .metric = {}};
+}
+
+int find_breakeven(const Session& session, const BreakevenArguments& arguments) {
+  BreakevenOptions options = parse_over_option(arguments.over[0]);
+  options.seeds = arguments.seeds;
+  options.jobs = arguments.jobs;
+  const std::string path = resolve_config_path(arguments.config);
+  const auto load = [&](std::vector<std::string> set) {
+    set.insert(set.begin(), arguments.set.begin(), arguments.set.end());
+    return load_config(path, {.set = std::move(set), .seed = arguments.seed}, session.registries);
+  };
+  ConfigFile config = arguments.load_config_naming_all_plugins(session);
+  if (config.first->study() != nullptr) {
+    throw UsageError(
+        fmt::format("{}: breakeven needs a simulated system, not a lab study", config.file));
+  }
+  config.objective.clear();  // the SLO does not choose the default metric
+  const std::vector<std::string> named = config.requested_metrics();
+  options.metric = named.empty() ? kP99 : named[0];
+  if (!arguments.metric.empty()) options.metric = resolve_metric_pointer(arguments.metric);
+  if (!arguments.out.empty()) check_writable(arguments.out);
+  ProgressBar progress{session.terminal, arguments.quiet};
+  options.progress = [&](double share) { progress.show(share, 0); };
+  std::optional<BreakevenOptions> second;
+  if (arguments.over.size() > 1) second = parse_over_option(arguments.over[1]);
+  const BreakevenMap map = breakeven_map(load, options, second);
+  progress.clear();
+  if (!arguments.out.empty())
+    write_atomically(arguments.out, format_search_report_file(breakeven_report(config, map)));
+  arguments.print_document_or_json(session, breakeven_document(config, map), breakeven_json(map));
+  return kGood;
+}
+
+struct AdviseArguments : SearchArguments {
+  std::vector<std::string> objective;  ///< the SLO; empty for that of the config
+  std::string write;                   ///< the file for the best config; empty for the default
+  std::optional<double> budget;
+
+  AdviseArguments() : SearchArguments(10) {}
+  void add_options(CLI::App& command) {
+    add_config_argument(command, config, "A config, a result file or a built-in scenario");
+    add_objective_option(command, objective, "errors below 0.1% and 30% headroom");
+    add_overrides(command, set, seed);
+    add_value_option(command, "--write", write, "PATH",
+                     "Where to write the best config [results/NAME_advised.json]");
+    add_budget_option(command, budget,
+                      "Stop after this many simulated requests [about half a minute]");
+    add_search_options(command, "Seeds for the final comparison [10]");
+  }
+
+  std::string rerun_arguments_text() const {
+    std::string words = quote_for_shell(config);
+    for (const std::string& bound : objective) words += " --slo " + quote_for_shell(bound);
+    for (const std::string& setting : set) words += " --set " + quote_for_shell(setting);
+    return seed ? words + " --seed " + quote_for_shell(*seed) : words;
+  }
+};
+
+int advise_on_config(const Session& session, const AdviseArguments& arguments) {
+  const Terminal& t = session.terminal;
+  const ConfigFile config = arguments.load_config_naming_all_plugins(session);
+  AdviseOptions options{.objective = chosen_objective(arguments.objective, config),
+                        .seeds = arguments.seeds,
+                        .jobs = arguments.jobs,
+                        .budget = arguments.budget.value_or(0)};
+  std::filesystem::path path{arguments.write};
+  if (path.empty()) path = std::filesystem::path{"results"} / (config.name + "_advised.json");
+  check_writable(path);
+  const Verbosity level = arguments.verbosity();
+  // If stdout is for programs, the log goes to stderr.
+  std::ostream& log_stream = arguments.json || t.tables != TableFormat::text ? t.err : t.out;
+  Terminal screen = t;
+  screen.tables = TableFormat::text;
+  AdviceLog log{config};
+  ProgressBar progress{t, arguments.quiet};
+  const GracefulInterrupt signal;
+  options.progress = [&](double share) { progress.show(share, 0); };
+  options.tried = [&](const Advice& so_far, const RemedyTrial& trial, bool best) {
+    progress.clear();
+    log_stream << log.add(so_far, trial, best).render(screen, level) << std::flush;
+  };
+  options.stop = [&signal] { return signal.requested(); };
+  const Advice advice = advise_on(config, options);
+  progress.clear();
+  if (advice.trials.empty()) {
+    print_message(t, "stopped before the first run finished; there is no result");
+    return signal.status();
+  }
+  if (!arguments.quiet) log_stream << "\n";
+  std::string file;
+  if (advice.best != advice.as_it_is || arguments.json || !arguments.write.empty()) {
+    const std::vector<std::string>& slo =
+        arguments.objective.empty() ? config.objective : arguments.objective;
+    write_atomically(path, format_recommended_config(config, advice, path, slo));
+    file = path.string();
+  }
+  if (arguments.json) {
+    t.out << advice_json(config, advice, file);
+  } else {
+    print(session, advice_document(config, advice, arguments.rerun_arguments_text(), file), level);
+  }
+  return signal.status();
+}
+
+}  // namespace
+
+constinit const Command commands::capacity{
+    .name = "capacity",
+    .summary = "Find a config's max throughput, or the fewest nodes for a given rate",
+    .examples = R"(Examples:
+  shardsim capacity hot_keys
+  shardsim capacity config.json --rate 40k/s             size the cluster
+  shardsim capacity config.json --rate 40k/s --spare 1   the same with a node down
+  shardsim capacity hot_keys --out load.json             then: shardsim report load.json
+  shardsim capacity config.json --slo 'ops.get.p99 < 20ms' --slo 'failed < 0.1%')",
+    .add_options = &add_options<CapacityArguments, find_capacity>,
+    .plugins = Command::Plugins::all};
+
+constinit const Command commands::breakeven{
+    .name = "breakeven",
+    .summary = "Find the value of a setting at which another design becomes the best",
+    .examples = R"(Examples:
+  shardsim breakeven local_or_global --over workload.mix.tag=0.05..1 --metric hotspot.node.mean
+  shardsim breakeven config.json --over cluster.nodes=5..100 --metric ops.get.p99)",
+    .add_options = &add_options<BreakevenArguments, find_breakeven>,
+    .plugins = Command::Plugins::all};
+
+constinit const Command commands::advise{
+    .name = "advise",
+    .summary = "Find the config changes that help most, and their cost",
+    .examples = R"(Examples:
+  shardsim advise popular_keys
+  shardsim advise config.json --slo 'ops.get.p99 < 20ms' --write better.json
+  shardsim advise config.json --set workload.arrivals.rate=60k/s    at peak load)",
+    .add_options = &add_options<AdviseArguments, advise_on_config>,
+    .plugins = Command::Plugins::all};
+
+}  // namespace shardsim
