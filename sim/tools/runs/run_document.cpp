@@ -11,7 +11,6 @@
 #include "sim/config/readable.h"
 #include "sim/tools/output/charts.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/output/node_charts.h"
 #include "sim/tools/runs/study_document.h"
 #include "sim/tools/stats/slo.h"
 

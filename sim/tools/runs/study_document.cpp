@@ -11,8 +11,8 @@
 #include "sim/config/readable.h"
 #include "sim/scenario/study_tables.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/output/charts.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/output/node_charts.h"
 #include "sim/tools/runs/placement_results.h"
 
 namespace shardsim {
