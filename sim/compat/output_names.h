@@ -1,11 +1,26 @@
 #pragma once
 
 #include "sim/tools/output/charts.h"
+#include "sim/tools/output/metric_text.h"
 
 // Released names of sim/tools/output; see cmake/moved_headers.cmake.
 
 namespace shardsim {
 
 inline constexpr auto& heat_strip = format_key_heat_map;
+inline constexpr auto& inked = with_text_style;
+inline constexpr auto& cut_to = truncate_to_width;
+inline constexpr auto& readable_figure = format_csv_estimate;
+inline constexpr auto& waterfall = format_waterfall_chart;
+// These are functions, since a user's local variable of the same name would shadow a reference.
+inline std::string bar(double share, std::size_t width, bool utf8) {
+  return format_bar(share, width, utf8);
+}
+inline std::string heading(const Terminal& terminal, std::string_view text) {
+  return format_heading(terminal, text);
+}
+inline std::string wrapped(std::string_view text, std::size_t width, std::size_t indent = 0) {
+  return wrap_text(text, width, indent);
+}
 
 }  // namespace shardsim

@@ -117,7 +117,7 @@ TEST(HeatStrip, ShowsWhereAndWhenKeysAreHot) {
 TEST(Waterfall, ChartDrawsEachRequestSpanAtItsStartTime) {
   const Metrics steps = Metrics::parse(R"([{"words": "first", "begin_us": 0, "end_us": 200},
     {"words": "short", "begin_us": 200, "end_us": 201}, {"words": "last", "begin_us": 201, "end_us": 1000}])");
-  const std::vector<std::string> lines = lines_of(drawn(&waterfall, steps, false));
+  const std::vector<std::string> lines = lines_of(drawn(&format_waterfall_chart, steps, false));
   ASSERT_EQ(lines.size(), 3U);
   const std::string before(10, ' ');
   EXPECT_EQ(lines[0], "  first    200us  " + std::string(10, '#'));
@@ -131,7 +131,7 @@ TEST(Waterfall, ChartShowsOnlyTheTwelveLongestSpansOfARequest) {
     steps.push_back(
         {{"words", std::to_string(i)}, {"begin_us", i * i}, {"end_us", (i + 1) * (i + 1)}});
   }
-  const std::vector<std::string> lines = lines_of(drawn(&waterfall, steps, true));
+  const std::vector<std::string> lines = lines_of(drawn(&format_waterfall_chart, steps, true));
   EXPECT_TRUE(lines.front().starts_with("  8 ")) << lines.front();
   EXPECT_EQ(lines.back(), "  The 12 longest of 20 steps");
 }

@@ -30,11 +30,13 @@ TEST(Shown, FractionOfRunsHasClopperPearsonInterval) {
 
 TEST(Shown, CsvNumberFormatStaysBackwardCompatible) {
   const std::string count = "/metrics/requests/completed";
-  EXPECT_EQ(readable_figure(count, {.value = 37'400, .within = 12'500}), "37,400 ± 12,500");
-  EXPECT_EQ(readable_figure(count, {.value = 1'234'567, .within = 54'321}), "1,230,000 ± 50,000");
-  EXPECT_EQ(readable_figure(count, {.value = 37'400}), "37.4k");
-  EXPECT_EQ(readable_figure("/metrics/replication/stale_fraction", {.value = 0.1, .within = 0.02}),
-            "10.0 ± 2.0%");
+  EXPECT_EQ(format_csv_estimate(count, {.value = 37'400, .within = 12'500}), "37,400 ± 12,500");
+  EXPECT_EQ(format_csv_estimate(count, {.value = 1'234'567, .within = 54'321}),
+            "1,230,000 ± 50,000");
+  EXPECT_EQ(format_csv_estimate(count, {.value = 37'400}), "37.4k");
+  EXPECT_EQ(
+      format_csv_estimate("/metrics/replication/stale_fraction", {.value = 0.1, .within = 0.02}),
+      "10.0 ± 2.0%");
   EXPECT_EQ(readable_bound("/metrics/ops/get/latency_us/p99", 20'000), "20ms");
   EXPECT_EQ(readable_bound("/metrics/ops/get/latency_us/p99", 1'250), "1.25ms");
 }

@@ -80,17 +80,17 @@ TEST(Document, RendersBlocksByVerbosityAndFormat) {
 }
 
 TEST(Terminal, DrawsBarsInEighthsOrInAscii) {
-  EXPECT_EQ(bar(0, 4, true), "");
-  EXPECT_EQ(bar(1, 4, true), "████");
-  EXPECT_EQ(bar(0.53125, 4, true), "██▏");
-  EXPECT_EQ(bar(2, 2, true), "██");
-  EXPECT_EQ(bar(0.5, 4, false), "##");
+  EXPECT_EQ(format_bar(0, 4, true), "");
+  EXPECT_EQ(format_bar(1, 4, true), "████");
+  EXPECT_EQ(format_bar(0.53125, 4, true), "██▏");
+  EXPECT_EQ(format_bar(2, 2, true), "██");
+  EXPECT_EQ(format_bar(0.5, 4, false), "##");
 }
 
 TEST(Terminal, WrapsAtSpaces) {
-  EXPECT_EQ(wrapped("one two three", 9), "one two\nthree");
-  EXPECT_EQ(wrapped("one two three", 9, 2), "  one two\n  three");
-  EXPECT_EQ(wrapped("", 9), "");
+  EXPECT_EQ(wrap_text("one two three", 9), "one two\nthree");
+  EXPECT_EQ(wrap_text("one two three", 9, 2), "  one two\n  three");
+  EXPECT_EQ(wrap_text("", 9), "");
 }
 
 TEST(Terminal, StylesTextOnlyWithColorSupport) {

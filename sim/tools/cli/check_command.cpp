@@ -44,7 +44,8 @@ ConfigCheck check_config_argument(const Session& session, const CheckArguments& 
                      .add_plugins = !registered_plugins(session.registries).empty()},
                     session.registries);
     check_config(config, check);
-    if (arguments.resolved && !arguments.json) print(session, resolved_settings_document(config));
+    if (arguments.resolved && !arguments.json)
+      print_document(session, resolved_settings_document(config));
   } catch (const UsageError& e) {
     for (const Problem& p : e.problems()) check.findings.push_back({p});
   } catch (const RunError& e) {
@@ -69,7 +70,7 @@ int check_configs(const Session& session, const CheckArguments& arguments) {
       if (arguments.quiet && severity_name(f) == "note") continue;
       print_message(session.terminal, fmt::format("{}: {}", severity_name(f), finding_text(f)));
     }
-    if (valid) print(session, check_document(check), arguments.verbosity());
+    if (valid) print_document(session, check_document(check), arguments.verbosity());
   }
   if (arguments.json) session.terminal.out << json_text(all, 2) << "\n";
   return status;

@@ -19,12 +19,12 @@ struct Session {
   const Terminal& terminal;
 };
 
-inline void print(const Session& session, const Document& document,
-                  Verbosity level = Verbosity::normal) {
+inline void print_document(const Session& session, const Document& document,
+                           Verbosity level = Verbosity::normal) {
   session.terminal.out << document.render(session.terminal, level);
 }
 
-inline Verbosity verbosity_of(bool quiet, bool verbose) {
+inline Verbosity verbosity_from_flags(bool quiet, bool verbose) {
   return quiet ? Verbosity::quiet : verbose ? Verbosity::verbose : Verbosity::normal;
 }
 

@@ -50,8 +50,8 @@ struct CompareArguments : OutputFlags {
 
 /// The path of the result for an argument. A config runs first, and its result's name begins with
 /// the argument's `position`.
-std::string obtain_result_path(const Session& session, const std::string& given,
-                               std::size_t position) {
+std::string run_if_config_and_get_result_path(const Session& session, const std::string& given,
+                                              std::size_t position) {
   std::error_code unknown;
   if (std::filesystem::is_directory(given, unknown)) return given;
   std::string file = resolve_config_path(given, &session.terminal);
@@ -74,7 +74,7 @@ int compare_to_measurements(const Session& session, const CompareArguments& argu
   if (!arguments.fail_if.empty())
     throw UsageError("--fail-if: applies to results, not to measurements");
   const MeasuredComparison c =
-      compare_with_measurements(obtain_result_path(session, result, 1), measured);
+      compare_with_measurements(run_if_config_and_get_result_path(session, result, 1), measured);
   if (!arguments.out.empty()) {
     if (c.curves.empty()) {
       throw UsageError(fmt::format(
@@ -102,7 +102,8 @@ int compare_results(const Session& session, const CompareArguments& arguments) {
   }
   std::vector<ChangeLimit> limits;
   for (const std::string& text : arguments.fail_if) limits.push_back(parse_change_limit(text));
-  for (std::size_t i = 0; i < all.size(); ++i) all[i] = obtain_result_path(session, all[i], i + 1);
+  for (std::size_t i = 0; i < all.size(); ++i)
+    all[i] = run_if_config_and_get_result_path(session, all[i], i + 1);
   const std::vector<ComparedResult> compared =
       compare_with_first(all, limits, arguments.force, session.registries);
   // A changed default alters the workload, so it is reported even where settings are not listed.

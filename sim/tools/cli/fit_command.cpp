@@ -92,12 +92,12 @@ std::string checked_config_path(const FitArguments& arguments) {
   return config;
 }
 
-bool asks_for_costs(const FitArguments& arguments) {
+bool has_cost_calibration_option(const FitArguments& arguments) {
   return arguments.costs || arguments.measured.writes || !arguments.measured.latency.empty();
 }
 
 bool should_calibrate_costs(const FitArguments& arguments) {
-  if (asks_for_costs(arguments) || arguments.files.size() > 1) return true;
+  if (has_cost_calibration_option(arguments) || arguments.files.size() > 1) return true;
   return arguments.columns.system.empty() && arguments.columns.key.empty() &&
          !arguments.workload.replay && is_measurement(arguments.files[0]);
 }
@@ -114,9 +114,12 @@ int fit_measurements(const Session& session, const FitArguments& arguments) {
   choices.measured.size = arguments.columns.size;
   choices.measured.operation = arguments.columns.operation;
   try {
-    print(session, write_calibrated_config(choices, session.registries), arguments.verbosity());
+    print_document(session, write_calibrated_config(choices, session.registries),
+                   arguments.verbosity());
   } catch (const UsageError& e) {
-    if (asks_for_costs(arguments) || std::ranges::any_of(arguments.files, is_measurement)) throw;
+    if (has_cost_calibration_option(arguments) ||
+        std::ranges::any_of(arguments.files, is_measurement))
+      throw;
     throw UsageError(fmt::format(
         "fit takes one log, so join the files first: cat {} | shardsim fit - (repeated headers are "
         "skipped). Several files are read as measurements of a database, which failed: {}",
@@ -155,14 +158,15 @@ int fit_config_to_file(const Session& session, const FitArguments& arguments) {
   progress.clear();
   // The file's statistics are printed first, since they help to diagnose a fitting error.
   const Terminal& t = session.terminal;
-  print(session, file_facts_document(facts, choices.file, t.utf8), arguments.verbosity());
+  print_document(session, file_facts_document(facts, choices.file, t.utf8), arguments.verbosity());
   if (arguments.quiet) {
     if (facts.merged_rows > 0) print_message(t, "note: merged " + merged_rows_text(facts));
     for (const auto& rows : facts.skipped.describe()) print_message(t, "note: skipped " + rows);
   } else {
     t.out << "\n" << std::flush;
   }
-  print(session, write_fitted_config(facts, system, choices, registries), arguments.verbosity());
+  print_document(session, write_fitted_config(facts, system, choices, registries),
+                 arguments.verbosity());
   return kGood;
 }
 

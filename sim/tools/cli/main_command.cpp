@@ -57,8 +57,8 @@ void normalize_arguments(std::vector<std::string>& arguments) {
 }
 
 /// Rewords a CLI11 error: suggests a name for an unknown one, and describes a missing argument.
-std::string parse_error_message(const CLI::App& app, const std::vector<std::string>& arguments,
-                                const CLI::ParseError& error) {
+std::string describe_parse_error(const CLI::App& app, const std::vector<std::string>& arguments,
+                                 const CLI::ParseError& error) {
   std::vector<std::string> names;
   for (const CLI::App* command : app.get_subcommands({})) names.push_back(command->get_name());
   if (arguments.empty()) return fmt::format("name a command; one of {}", fmt::join(names, ", "));
@@ -137,7 +137,7 @@ std::string help_text(CLI::App& app) {
   return examples.empty() ? text + "\n" : fmt::format("{}\n\n{}\n", text, examples);
 }
 
-int print_error_and_return(const Terminal& terminal, const std::string& message, int status) {
+int fail_with_message(const Terminal& terminal, const std::string& message, int status) {
   terminal.out.flush();
   print_message(terminal, "error: " + message);
   return status;
@@ -172,8 +172,8 @@ int parse_and_run(std::vector<std::string> arguments, const Registries& registri
     terminal.out << version_and_commit_text() << "\n";
     return kGood;
   } catch (const CLI::ParseError& e) {
-    return print_error_and_return(
-        terminal, parse_error_message(app, arguments, e) + " (see shardsim --help)", kBadUsage);
+    return fail_with_message(
+        terminal, describe_parse_error(app, arguments, e) + " (see shardsim --help)", kBadUsage);
   }
   const CLI::App* command = app.get_subcommands().front();
   terminal.tables = table_format(*command);
@@ -181,8 +181,7 @@ int parse_and_run(std::vector<std::string> arguments, const Registries& registri
   const int status = runs[command->get_name()]({with_plugins.registries(), terminal});
   terminal.out.flush();
   // Output to a full disk or a closed pipe is an error, even if the command succeeded.
-  if (!terminal.out)
-    return print_error_and_return(terminal, "the output can't be written", kRunFailed);
+  if (!terminal.out) return fail_with_message(terminal, "the output can't be written", kRunFailed);
   return status;
 }
 
@@ -206,12 +205,11 @@ int run_command(std::vector<std::string> arguments, const Registries& registries
     print_problem(terminal, Problem::Kind::error, e.problem());
     return kRunFailed;
   } catch (const std::bad_alloc&) {
-    return print_error_and_return(terminal, "out of memory", kRunFailed);
+    return fail_with_message(terminal, "out of memory", kRunFailed);
   } catch (const std::exception& e) {
-    return print_error_and_return(terminal, fmt::format("internal error: {}", e.what()),
-                                  kRunFailed);
+    return fail_with_message(terminal, fmt::format("internal error: {}", e.what()), kRunFailed);
   } catch (...) {
-    return print_error_and_return(terminal, "internal error: unknown exception", kRunFailed);
+    return fail_with_message(terminal, "internal error: unknown exception", kRunFailed);
   }
 }
 

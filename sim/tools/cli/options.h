@@ -76,7 +76,7 @@ struct OutputFlags {
   bool quiet{false};
   bool verbose{false};
 
-  Verbosity verbosity() const { return verbosity_of(quiet, verbose); }
+  Verbosity verbosity() const { return verbosity_from_flags(quiet, verbose); }
   void print_document_or_json(const Session& session, const Document& document,
                               const nlohmann::ordered_json& as_json, int json_indent = 1) const;
 };

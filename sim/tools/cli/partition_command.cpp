@@ -207,7 +207,7 @@ int compare_placements(const Session& session, const PartitionArguments& argumen
   } else {
     Document doc = placement_study_header(config, result).append(study_document(result));
     for (const FileRead& f : config.first->study()->files_read()) doc.value("Read", f.text);
-    print(session, doc.append(study_summary(result)), arguments.verbosity());
+    print_document(session, doc.append(study_summary(result)), arguments.verbosity());
   }
   if (run.write_error) throw *run.write_error;
   return kGood;

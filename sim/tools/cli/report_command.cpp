@@ -55,7 +55,7 @@ int write_atlas_report(const Session& session, const ReportArguments& arguments)
                                                 "results/reference/make --missing writes it",
                                                 config));
   }
-  print(session, Document{}.verbatim("Atlas: " + (folder / "index.html").string()));
+  print_document(session, Document{}.verbatim("Atlas: " + (folder / "index.html").string()));
   return kGood;
 }
 
@@ -68,7 +68,7 @@ int write_laboratory_report(const Session& session, const ReportArguments& argum
   check_writable(out);
   require_laboratory_wasm_module();
   write_atomically(out, report_page("{}", true));
-  print(session, Document{}.verbatim("Laboratory: " + out));
+  print_document(session, Document{}.verbatim("Laboratory: " + out));
   return kGood;
 }
 
@@ -91,18 +91,18 @@ int write_report(const Session& session, const ReportArguments& arguments) {
   if (page) check_writable(out);
   if (!arguments.data.empty()) {
     write_atomically(arguments.data, report_file(data));
-    print(session, Document{}.verbatim("Data: " + arguments.data));
+    print_document(session, Document{}.verbatim("Data: " + arguments.data));
   }
   const std::filesystem::path figures{arguments.figures};
   if (!figures.empty()) check_writable(figures / "figure.svg");
   if (page) {
     const bool placements = data.json.find("\"placed\":") != std::string::npos;
     write_atomically(out, report_page(data.json, placements));
-    print(session, Document{}.verbatim("Report: " + out));
+    print_document(session, Document{}.verbatim("Report: " + out));
   }
   if (!arguments.figures.empty()) {
     draw_figures(data.json, arguments.figures, {.pdf = arguments.pdf, .narrow = arguments.narrow});
-    print(session, Document{}.verbatim("Figures: " + arguments.figures));
+    print_document(session, Document{}.verbatim("Figures: " + arguments.figures));
   }
   return kGood;
 }

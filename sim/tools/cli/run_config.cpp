@@ -96,8 +96,8 @@ class ConfigRun {
     const bool changed = !arguments_.set.empty() || arguments_.seed || !arguments_.over.empty();
     if (!status || stored_sweep.empty() || changed || arguments_.json)
       return status.value_or(kGood);
-    const Comparison c = compare_sweeps(config_, stored_sweep, arguments_.out);
-    stream_for_text() << wrapped(c.text, terminal_.width) << "\n";
+    const Comparison c = compare_sweep_folders(config_, stored_sweep, arguments_.out);
+    stream_for_text() << wrap_text(c.text, terminal_.width) << "\n";
     return *status == kGood && !c.same ? kRunFailed : *status;
   }
 
@@ -158,7 +158,7 @@ class ConfigRun {
       Document doc = setup_document(config_, runs[0].metrics);
       doc.append(run_document(result, shown))
           .append(warnings_and_files_document(result.doubts, files));
-      print(session_, doc.append(run_summary(result, slo)).summary(authored), verbosity_);
+      print_document(session_, doc.append(run_summary(result, slo)).summary(authored), verbosity_);
     }
     if (config_.earlier_metrics) {
       const Comparison c = compare_with_stored_result(config_, result.metrics);
@@ -233,8 +233,8 @@ class ConfigRun {
       terminal_.out << summary_json(ranked, warnings_);
     } else {
       const Document files = Document{}.verbatim(where).verbatim(traced);
-      print(session_, sweep_document(ranked, warnings_, files, capacity_command_text()),
-            verbosity_);
+      print_document(session_, sweep_document(ranked, warnings_, files, capacity_command_text()),
+                     verbosity_);
     }
     return status == kGood ? exit_status_for_verdicts(sweep.verdicts) : status;
   }
@@ -248,11 +248,12 @@ class ConfigRun {
     progress.clear();
     const int status = print_errors(folder, outcomes);
     if (arguments_.quiet || arguments_.json) return status;  // only the whole sweep has a summary
-    print(session_,
-          Document{}.text(fmt::format(
-              "Part {} of {}: {} of {} runs, in {}. When all parts have finished, the same command "
-              "with --merge instead of --shard writes the index and the summary.",
-              part.number, part.of, outcomes.size(), config_.points.size(), folder.string())));
+    print_document(
+        session_,
+        Document{}.text(fmt::format(
+            "Part {} of {}: {} of {} runs, in {}. When all parts have finished, the same command "
+            "with --merge instead of --shard writes the index and the summary.",
+            part.number, part.of, outcomes.size(), config_.points.size(), folder.string())));
     return status;
   }
 
@@ -385,7 +386,7 @@ class ConfigRun {
   const Session& session_;
   const Terminal& terminal_{session_.terminal};
   const RunArguments& arguments_;
-  const Verbosity verbosity_{verbosity_of(arguments_.quiet, arguments_.verbose)};
+  const Verbosity verbosity_{verbosity_from_flags(arguments_.quiet, arguments_.verbose)};
   ConfigFile& config_;
   std::vector<ConfigWarning> warnings_;
 };
@@ -415,7 +416,7 @@ int run_config(const Session& session, const RunArguments& given) {
     overrides.values.push_back(std::move(swept));
   }
   const bool is_rerun = is_sweep_folder(file);
-  ConfigFile config = is_rerun ? config_of_sweep(file, overrides, session.registries)
+  ConfigFile config = is_rerun ? load_config_of_stored_sweep(file, overrides, session.registries)
                                : load_config(file, overrides, session.registries);
   if (is_rerun && a.out.empty()) {
     a.out = (std::filesystem::path{file} / "").parent_path().string() + "_again";

@@ -236,7 +236,8 @@ int advise_on_config(const Session& session, const AdviseArguments& arguments) {
   if (arguments.json) {
     t.out << advice_json(config, advice, file);
   } else {
-    print(session, advice_document(config, advice, arguments.rerun_arguments_text(), file), level);
+    print_document(session, advice_document(config, advice, arguments.rerun_arguments_text(), file),
+                   level);
   }
   return signal.status();
 }

@@ -105,7 +105,7 @@ class MeasurementMatcher {
     return std::nullopt;
   }
 
-  MeasuredPoint& add_measured_vs_predicted_entry(const MeasuredSpan& span) {
+  MeasuredPoint& add_measured_point(const MeasuredSpan& span) {
     MeasuredPoint& point =
         out_.points.emplace_back(MeasuredPoint{span.operation, simulated_operation_pointer(span)});
     if (!point.metrics) point.unmatched = "the result has no such operation";
@@ -130,7 +130,7 @@ class MeasurementMatcher {
   }
 
   void compare_at_closest_load(std::span<const MeasuredSpan> repeated, double rate) {
-    MeasuredPoint& point = add_measured_vs_predicted_entry(repeated[0]);
+    MeasuredPoint& point = add_measured_point(repeated[0]);
     point.rate = rate;
     const MetricValues* closest = runs_.data();
     if (point.metrics) {
@@ -159,7 +159,7 @@ class MeasurementMatcher {
 
   /// Compares a measurement with the interval of the timeline that contains `time_s`.
   void compare_with_timeline(const MeasuredSpan& span, double time_s) {
-    MeasuredPoint& point = add_measured_vs_predicted_entry(span);
+    MeasuredPoint& point = add_measured_point(span);
     point.time_s = time_s;
     const double interval_s = runs_[0]["/metrics/timeline/interval_s"];
     const auto row = static_cast<std::size_t>(time_s / interval_s);

@@ -126,7 +126,7 @@ class BaselineComparer {
       : limits_(limits) {
     for (const std::string& path : paths) results_.push_back(load_results(path));
     for (const ChangeLimit& limit : limits) limited_.push_back(limit.metric);
-    if (needs_all_metrics()) load_all_metrics();
+    if (limits_need_all_metrics()) load_all_metrics();
     keep_common_seeds();
     for (const StoredResults& result : results_) points_.push_back(group_by_point(result.runs));
   }
@@ -195,7 +195,7 @@ class BaselineComparer {
 
   /// The change that a limit applies to. A percentile that is infinite on both sides cannot change,
   /// so the error rate replaces it, or the number of failures in results of earlier versions.
-  Change metric_change_to_check_against_limit(std::size_t result, const Change& c) const {
+  Change change_subject_to_limit(std::size_t result, const Change& c) const {
     if (c.before.value != INFINITY || c.after.value != INFINITY) return c;
     const std::string latency = c.metric.substr(0, c.metric.rfind('/'));
     const std::string operation = latency.substr(0, latency.rfind('/'));
@@ -218,7 +218,7 @@ class BaselineComparer {
     const double alpha = kDefaultAlpha / static_cast<double>(points);  // Bonferroni correction
     for (Change& listed : compared.changes) {
       if (listed.metric != limit.metric) continue;
-      Change c = metric_change_to_check_against_limit(result, listed);
+      Change c = change_subject_to_limit(result, listed);
       if (c.before.value == c.after.value && c.chance == 1) continue;
       const Series x = series(0, c.point, c.metric);
       const Series y = series(result, c.point, c.metric);
@@ -252,7 +252,7 @@ class BaselineComparer {
 
   /// Whether a limit needs a metric that summary.json lacks, or the error rate that replaces an
   /// infinite latency.
-  bool needs_all_metrics() const {
+  bool limits_need_all_metrics() const {
     for (const StoredResults& result : results_) {
       for (const RunRecord& run : result.runs) {
         for (const std::string& metric : limited_) {

@@ -103,7 +103,7 @@ Document side_by_side_tables(std::span<const ComparedResult> all) {
     }
     return row;
   };
-  return change_tables(all[0].changes, short_file_names(paths), cells, true);
+  return change_tables(all[0].changes, unique_file_stems(paths), cells, true);
 }
 
 std::string comparison_summary_text(const ComparedResult& compared) {

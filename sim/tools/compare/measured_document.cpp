@@ -72,7 +72,7 @@ std::string latency_curves_chart(const LatencyCurves& curves, const Terminal& te
     for (const Load& at : curves.measured) put(column_of(at.rate_per_s), at.*p.us, p.point);
   }
 
-  std::string text = heading(terminal, "Latency over load: " + curves.operation);
+  std::string text = format_heading(terminal, "Latency over load: " + curves.operation);
   for (std::size_t r = 0; r < kRows; ++r) {
     const double us = std::exp(top - row_height * static_cast<double>(r));
     rows[r].erase(rows[r].find_last_not_of(' ') + 1);

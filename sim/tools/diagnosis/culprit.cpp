@@ -17,7 +17,7 @@ namespace shardsim {
 
 namespace {
 
-Symptoms symptoms_of(const RunRecord& run) {
+Symptoms measure_symptoms(const RunRecord& run) {
   // A run fails if the change does not suit the config.
   if (!run.error.empty()) return {.slowest_us = HUGE_VAL, .failed = 1, .consumer = HUGE_VAL};
   Symptoms s{.failed = run.metrics[kErrorRate],
@@ -79,10 +79,11 @@ std::optional<Culprit> find_culprit_setting(const ConfigFile& config, std::size_
   }
   Runner runner{{}};
   const std::vector<const RunRecord*> runs = runner.run(requests);
-  const Symptoms before = symptoms_of(*runs[0]);
+  const Symptoms before = measure_symptoms(*runs[0]);
   std::vector<double> remaining;
   for (std::size_t i = 1; i < runs.size(); ++i) {
-    remaining.push_back(remaining_symptom_fraction(diagnosis.what, before, symptoms_of(*runs[i])));
+    remaining.push_back(
+        remaining_symptom_fraction(diagnosis.what, before, measure_symptoms(*runs[i])));
   }
   const double tied = kTieFactor * std::ranges::min(remaining);
   const auto found =
@@ -98,7 +99,7 @@ std::optional<Culprit> find_culprit_setting(const ConfigFile& config, std::size_
                   .with = Selection(change.settings.begin() + 1, change.settings.end()),
                   .price = change.price,
                   .before = before,
-                  .after = symptoms_of(*runs[best + 1])};
+                  .after = measure_symptoms(*runs[best + 1])};
   const bool appends = pointer.ends_with("/-");  // an append changes the whole list setting
   if (appends) culprit.pointer.resize(pointer.size() - 2);
   if (const JsonValue* now = value_at(resolved, culprit.pointer))

@@ -268,7 +268,7 @@ class TraceWriter {
       for (const NodeId node : f.nodes) slice.args["nodes"].push_back(node.value);
       slices.push_back(std::move(slice));
     }
-    write_on_tracks(kFaultsProcess, "faults", slices);
+    write_slices_without_overlap(kFaultsProcess, "faults", slices);
   }
 
   void write_node_tracks(std::uint32_t node) {
@@ -277,11 +277,12 @@ class TraceWriter {
     const std::uint32_t process = kFirstNodeProcess + node;
     write_process_name(process, fmt::format("node {} in {}", node, trace_.places[node]));
     std::ranges::stable_sort(visits, {}, &Slice::begin);
-    write_on_tracks(process, "requests", visits);
+    write_slices_without_overlap(process, "requests", visits);
   }
 
   /// Writes slices, given in time order, on as many tracks as it takes to avoid overlaps.
-  void write_on_tracks(std::uint32_t process, const char* what, std::span<const Slice> slices) {
+  void write_slices_without_overlap(std::uint32_t process, const char* what,
+                                    std::span<const Slice> slices) {
     // The trace viewer tracks created so far, each with the end time of its last slice.
     std::vector<std::pair<Time, Track>> tracks;
     for (const Slice& slice : slices) {

@@ -31,7 +31,7 @@ constexpr std::array<std::pair<const char*, Duration LatencyParts::*>, 7> kLaten
 
 double request_start_s(const EndedRequest& r) { return seconds(r.request.intended_start - kStart); }
 
-/// The critical path of a request, for waterfall() and for reports.
+/// The critical path of a request, for format_waterfall_chart() and for reports.
 Json critical_path_json(const TracedRequest& request) {
   // In the order of LatencySegment::On; a report colors the steps by these.
   constexpr std::array kKinds{"client", "retries", "network", "queue", "service", "other"};
@@ -168,7 +168,9 @@ Document why_document(const ConfigFile& config, std::span<const PointDiagnosis> 
       doc.table(slowest_requests_table({&p, 1}), TableIn::terminal);
     if (p.slowest) {
       doc.gap().note("Critical path of the slowest request");
-      doc.chart([steps = critical_path_json(*p.slowest)](auto& t) { return waterfall(steps, t); });
+      doc.chart([steps = critical_path_json(*p.slowest)](auto& t) {
+        return format_waterfall_chart(steps, t);
+      });
     }
     doc.gap().verbatim(trace_line).gap();
     doc.value("Bottleneck", p.diagnosis.cause, Verbosity::quiet);

@@ -37,7 +37,7 @@ bool contains_path_segments(const std::string& pointer, std::string_view part) {
 
 /// The setting or metric of which `name` is an alias, or empty. With `by_suffix`, `name` may be the
 /// end of the alias.
-std::string alias_target(std::string name, bool by_suffix) {
+std::string resolve_alias(std::string name, bool by_suffix) {
   std::ranges::replace(name, '.', '/');
   const std::string pointer = name.starts_with('/') ? name : "/" + name;
   const std::string now = current_metric_name(replace_deprecated_name(pointer, renamed_settings()));
@@ -95,7 +95,7 @@ std::string word_stem(std::string word) {
 
 /// The lowercase word stems of a text, each between spaces: " hot partit " for "Hot partitions".
 /// Empty if the text has no letters or digits.
-std::string search_key(std::string_view text) {
+std::string stemmed_search_text(std::string_view text) {
   std::string key;
   std::string word;
   for (const char c : boost::to_lower_copy(std::string{text}) + " ") {
@@ -112,11 +112,11 @@ std::string search_key(std::string_view text) {
 template <class Item>
 class BestMatches {
  public:
-  explicit BestMatches(const std::string& query) : query_(search_key(query)) {}
+  explicit BestMatches(const std::string& query) : query_(stemmed_search_text(query)) {}
 
   void add(std::string_view name, std::string_view description, const Item& item) {
-    const std::string in_name = search_key(name);
-    const std::string in_all = in_name + search_key(description);
+    const std::string in_name = stemmed_search_text(name);
+    const std::string in_all = in_name + stemmed_search_text(description);
     int score = in_name.starts_with(query_) ? 20 : in_all.find(query_) != in_all.npos ? 10 : 0;
     std::istringstream words{query_};
     for (std::string word; words >> word;) {
@@ -189,7 +189,7 @@ std::vector<Explanation> Explainer::explain(const std::string& query) const {
   const std::string name = boost::to_lower_copy(query);
   Explanations found = explanations_by_name(query);
   if (found.empty() && name != query) found = explanations_by_name(name);
-  const std::string target = alias_target(name, found.empty());
+  const std::string target = resolve_alias(name, found.empty());
   if (found.empty() && !target.empty()) found = explanations_by_name(target);
   const bool is_name = !found.empty();
   if (is_name && !found.back().example.empty()) return found;  // the example must come last
@@ -352,7 +352,7 @@ void Explainer::add_metric_explanations(const std::string& name, Explanations& f
 
 bool Explainer::add_headline_metric(const std::string& name, Explanations& found) const {
   for (const auto& [pointer, label] : kHeadlineLabels) {
-    if (search_key(label) != search_key(name)) continue;
+    if (stemmed_search_text(label) != stemmed_search_text(name)) continue;
     for (const MetricName& m : metrics_) {
       if ("/metrics" + m.pointer != pointer) continue;
       found.insert(found.begin(), {std::string{label}, "headline metric", "", {}, {}, {}, {m}});
@@ -395,10 +395,10 @@ void Explainer::add_settings_accepting_value(const std::string& name, Explanatio
 
 void Explainer::add_glossary_explanations(const std::string& name, bool with_references,
                                           Explanations& found) const {
-  const std::string key = search_key(name);
+  const std::string key = stemmed_search_text(name);
   for (const GlossaryEntry& entry : glossary()) {
     const auto term = std::ranges::find_if(entry.terms, [&](std::string_view t) {
-      return t == name || (!key.empty() && search_key(t) == key);
+      return t == name || (!key.empty() && stemmed_search_text(t) == key);
     });
     if (term == entry.terms.end()) continue;
     found.push_back({std::string{*term}, "term", std::string{entry.meaning}});

@@ -29,7 +29,7 @@ void declare_top_level_settings(Fields& f) {
   f.add(blank);
 }
 
-Json::json_pointer schema_location(std::string_view setting) {
+Json::json_pointer schema_pointer_of_setting(std::string_view setting) {
   std::string location;
   for (const std::string& step : split_json_pointer(setting)) {
     location += step.starts_with('<') ? "/items" : "/properties/" + step;
@@ -108,14 +108,14 @@ std::string schema_of_configs(const Registries& registries) {
   schema["properties"].update(
       Json::parse(config_schema("", "", declare_top_level_settings))["properties"]);
   for (const FieldRow& row : shorthand_rows()) {
-    schema[schema_location(row.pointer)] = shorthand_schema(row);
+    schema[schema_pointer_of_setting(row.pointer)] = shorthand_schema(row);
   }
   for (const Renamed& alias : renamed_settings()) {
-    if (!schema.contains(schema_location(alias.now))) continue;
-    Json copy = schema[schema_location(alias.now)];
+    if (!schema.contains(schema_pointer_of_setting(alias.now))) continue;
+    Json copy = schema[schema_pointer_of_setting(alias.now)];
     copy.erase("default");
     copy["description"] = "Alias of " + alias.now + ". " + copy.value("description", "");
-    schema[schema_location(alias.before)] = std::move(copy);
+    schema[schema_pointer_of_setting(alias.before)] = std::move(copy);
   }
   return json_text(schema, 2) + "\n";
 }

@@ -142,10 +142,10 @@ std::string latency_chart(const nlohmann::ordered_json& metrics, const Terminal&
   for (const LatencyBar& b : bars) marks = std::max(marks, b.marks.size());
   const std::size_t width = terminal.width - 2 - kLabel - 2 - 1 - kShare - 2 - marks;
   std::string lines =
-      heading(terminal, fmt::format("Latency of {}", charted_operation_name(metrics)));
+      format_heading(terminal, fmt::format("Latency of {}", charted_operation_name(metrics)));
   for (std::size_t i = 0; i < bars.size(); ++i) {
     const LatencyBar& b = bars[i];
-    const std::string drawn = bar(b.requests / peak, width, terminal.utf8);
+    const std::string drawn = format_bar(b.requests / peak, width, terminal.utf8);
     const std::string gap(width - display_width(drawn), ' ');
     const Ink ink = std::isinf(b.up_to) ? Ink::red : (i >= slow ? Ink::yellow : Ink::green);
     std::string line =
@@ -198,12 +198,12 @@ std::string format_key_heat_map(const nlohmann::ordered_json& metrics, const Ter
   for (const int n : {2, 4, 8})
     legend += fmt::format("{} up to {}, ", heat_map_shade(n, terminal.utf8), n);
   legend += fmt::format("{} more", heat_map_shade(INFINITY, terminal.utf8));
-  return heading(terminal, "Requests by key range over time") + lines +
-         with_text_style(terminal, Ink::dim, axis + "\n" + wrapped(legend, terminal.width, 2)) +
+  return format_heading(terminal, "Requests by key range over time") + lines +
+         with_text_style(terminal, Ink::dim, axis + "\n" + wrap_text(legend, terminal.width, 2)) +
          "\n";
 }
 
-std::string waterfall(const nlohmann::ordered_json& steps, const Terminal& terminal) {
+std::string format_waterfall_chart(const nlohmann::ordered_json& steps, const Terminal& terminal) {
   struct Step {
     std::string words;
     double begin_us{};
@@ -232,7 +232,7 @@ std::string waterfall(const nlohmann::ordered_json& steps, const Terminal& termi
     };
     const std::size_t from = std::min(column(s.begin_us), width - 1);
     const std::size_t columns = std::min(column(s.took_us), width - from);
-    std::string drawn = bar(1, columns, terminal.utf8);
+    std::string drawn = format_bar(1, columns, terminal.utf8);
     if (drawn.empty()) drawn = terminal.utf8 ? "▏" : "|";
     lines += fmt::format("  {:<{}}  {:>7}  {:{}}{}\n", s.words, label, readable_us(s.took_us), "",
                          from, with_text_style(terminal, Ink::yellow, drawn));
@@ -271,11 +271,11 @@ std::string utilization_chart(const MetricValues& metrics, const Terminal& termi
   for (const double share : {0.5, 0.2, 0.1, 0.05, 0.02, 0.01}) {
     if (peak <= share) whole = share;
   }
-  std::string lines = heading(
-      terminal, wrapped(fmt::format("CPU utilization by node (a full bar is {:g}%)", 100 * whole),
-                        terminal.width));
+  std::string lines = format_heading(
+      terminal, wrap_text(fmt::format("CPU utilization by node (a full bar is {:g}%)", 100 * whole),
+                          terminal.width));
   for (const LoadBar& b : bars) {
-    const std::string drawn = bar(b.load / whole, width, terminal.utf8);
+    const std::string drawn = format_bar(b.load / whole, width, terminal.utf8);
     const Ink ink = b.load > 0.95 ? Ink::red : (b.load > 0.8 ? Ink::yellow : Ink::green);
     lines += fmt::format("  {:<{}}  {} {}\n", b.label, label, with_text_style(terminal, ink, drawn),
                          readable_percent(b.load));
@@ -283,7 +283,7 @@ std::string utilization_chart(const MetricValues& metrics, const Terminal& termi
   return lines;
 }
 
-std::string_view utilization_mark(double utilization, bool utf8) {
+std::string_view utilization_character(double utilization, bool utf8) {
   static constexpr std::array<std::string_view, 8> kHeights{"▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
   static constexpr std::string_view kDigits = "0123456789";
   const double share = std::clamp(utilization, 0.0, 1.0);
@@ -299,7 +299,7 @@ std::string utilization_sparkline(const MetricValues& metrics, bool utf8) {
   std::string line;
   for (std::size_t i = 0; i < loads.size(); i += together) {
     const auto nodes = std::span{loads}.subspan(i, std::min(together, loads.size() - i));
-    line += utilization_mark(std::ranges::max(nodes), utf8);
+    line += utilization_character(std::ranges::max(nodes), utf8);
   }
   return line;
 }

@@ -20,10 +20,10 @@ std::string format_key_heat_map(const nlohmann::ordered_json& metrics, const Ter
 
 /// A waterfall chart of a request's critical path. Each step has "words", "begin_us" and "end_us",
 /// and begins where the previous one ends. Of many steps, only the longest are drawn.
-std::string waterfall(const nlohmann::ordered_json& steps, const Terminal& terminal);
+std::string format_waterfall_chart(const nlohmann::ordered_json& steps, const Terminal& terminal);
 
 /// The character for a utilization from 0 to 1: a block of that height, or a digit without UTF-8.
-std::string_view utilization_mark(double utilization, bool utf8);
+std::string_view utilization_character(double utilization, bool utf8);
 
 /// A sparkline of CPU utilization by node. Above 24 nodes, a character is the max of several.
 std::string utilization_sparkline(const MetricValues& metrics, bool utf8);

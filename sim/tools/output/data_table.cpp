@@ -141,10 +141,10 @@ std::string significance_suffix(const NumberCell& cell) {
 }
 
 /// CSV cells are released, so numbers keep this format: "330,000 ± 22,000/s b".
-std::string csv_text_of(const TableCell& cell) {
+std::string csv_cell_text(const TableCell& cell) {
   const auto* number = std::get_if<NumberCell>(&cell);
   if (number == nullptr) return std::get<std::string>(cell);
-  return readable_figure(number->metric, number->value) + significance_suffix(*number);
+  return format_csv_estimate(number->metric, number->value) + significance_suffix(*number);
 }
 
 struct RowSyntax {
@@ -172,7 +172,7 @@ struct RowSyntax {
     for (const std::vector<TableCell>& row : table.rows) {
       std::vector<std::string> cells;
       for (const TableCell& cell : row) {
-        cells.push_back(csv ? csv_text_of(cell) : cell_text(cell, verbose));
+        cells.push_back(csv ? csv_cell_text(cell) : cell_text(cell, verbose));
       }
       cells.resize(table.columns.size());
       text += format_row(std::move(cells));

@@ -17,7 +17,7 @@ bool is_table_shown_in_format(TableIn formats, TableFormat format) {
 std::string wrap_with_hanging_indent(const std::string& prefix, const std::string& text,
                                      const Terminal& terminal) {
   const std::size_t indent = display_width(prefix);
-  const std::string lines = wrapped(text, terminal.width, indent);
+  const std::string lines = wrap_text(text, terminal.width, indent);
   return prefix + lines.substr(std::min(indent, lines.size())) + "\n";
 }
 
@@ -67,10 +67,10 @@ std::string Document::Block::terminal_text(const Terminal& t, Verbosity shown,
                                            std::size_t label_width) const {
   switch (kind) {
     case Kind::title:
-      return with_text_style(t, Ink::bold, wrapped(text, t.width)) + "\n";
+      return with_text_style(t, Ink::bold, wrap_text(text, t.width)) + "\n";
     case Kind::text:
     case Kind::note:
-      return wrapped(text, t.width, kind == Kind::note ? 2 : 0) + "\n";
+      return wrap_text(text, t.width, kind == Kind::note ? 2 : 0) + "\n";
     case Kind::value:
       return wrap_with_hanging_indent(fmt::format("  {:<{}}  ", label, label_width), text, t);
     case Kind::warning:

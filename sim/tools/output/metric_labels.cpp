@@ -64,7 +64,7 @@ std::string fill_label_placeholders(std::string label, std::string_view pattern,
 
 enum class LabelTarget : std::uint8_t { csv, terminal };
 
-std::string title_of_metric(std::string_view pointer, LabelTarget target) {
+std::string metric_title(std::string_view pointer, LabelTarget target) {
   for (const auto& [metric, label] : kHeadlineLabels) {
     if (target == LabelTarget::terminal && metric == pointer) return std::string{label};
   }
@@ -82,13 +82,13 @@ std::string title_of_metric(std::string_view pointer, LabelTarget target) {
   std::string step{pointer.substr(last + 1)};
   std::ranges::replace(step, '_', ' ');
   const std::string_view list = pointer.substr(0, last == std::string_view::npos ? 0 : last);
-  return declared_metric(list) ? title_of_metric(list, target) + " " + step : step;
+  return declared_metric(list) ? metric_title(list, target) + " " + step : step;
 }
 
 /// A condition in a column title, without the prefix "all ": "unavailable > 0".
 std::string format_run_condition(const ShownMetric& shown, LabelTarget target = LabelTarget::csv) {
   constexpr std::string_view kAll = "all ";
-  std::string title = title_of_metric(shown.metric, target);
+  std::string title = metric_title(shown.metric, target);
   if (title.starts_with(kAll)) title.erase(0, kAll.size());
   return fmt::format("{} {} {}", title, shown.sign, readable_bound(shown.metric, shown.bound));
 }
@@ -96,7 +96,7 @@ std::string format_run_condition(const ShownMetric& shown, LabelTarget target = 
 std::string column_title(std::string_view name, std::size_t runs, LabelTarget target) {
   const ShownMetric shown = parse_shown_metric(name);
   if (shown.is_condition()) return "runs with " + format_run_condition(shown, target);
-  std::string title = title_of_metric(shown.metric, target);
+  std::string title = metric_title(shown.metric, target);
   if (!shown.worst) return title;
   return runs == 0 ? title + ", worst run" : fmt::format("{}, worst of {} runs", title, runs);
 }

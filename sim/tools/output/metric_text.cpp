@@ -15,17 +15,17 @@ namespace shardsim {
 namespace {
 
 /// Whether a segment of a metric's path ends in a unit suffix, as in "latency_us/p99".
-bool has_unit(const std::string& pointer, std::string_view unit) {
+bool has_unit_suffix(const std::string& pointer, std::string_view unit) {
   return pointer.ends_with(unit) || pointer.find(std::string{unit} + "/") != std::string::npos;
 }
 
 /// Inserts the half-width into `text`, the formatted value, with the same scale and decimals.
-std::string insert_interval_half_width(const std::string& text, const Estimate& figure) {
+std::string insert_interval_half_width(const std::string& text, const Estimate& estimate) {
   const std::size_t digits = std::min(text.find_first_not_of("0123456789.-+e"), text.size());
   const std::size_t point = std::min(text.find('.'), digits);
   const int decimals = static_cast<int>(digits - std::min(point + 1, digits));
   const double shown = std::strtod(text.c_str(), nullptr);
-  const double within = figure.within * (shown == 0 ? 1 : std::abs(shown / figure.value));
+  const double within = estimate.within * (shown == 0 ? 1 : std::abs(shown / estimate.value));
   if (within < 0.5 * std::pow(10, -decimals)) return text;
   return fmt::format("{} ± {:.{}f}{}", text.substr(0, digits), within, decimals,
                      text.substr(digits));
@@ -49,25 +49,26 @@ double last_digit_place_value(std::string_view text) {
 
 }  // namespace
 
-std::string readable_figure(const std::string& pointer, const Estimate& figure) {
-  std::string text = readable_metric(pointer, figure.value);
-  if (std::isfinite(figure.low) && std::isfinite(figure.high)) {
-    return fmt::format("{} ({} to {})", text, readable_metric(pointer, figure.low),
-                       readable_metric(pointer, figure.high));
+std::string format_csv_estimate(const std::string& pointer, const Estimate& estimate) {
+  std::string text = readable_metric(pointer, estimate.value);
+  if (std::isfinite(estimate.low) && std::isfinite(estimate.high)) {
+    return fmt::format("{} ({} to {})", text, readable_metric(pointer, estimate.low),
+                       readable_metric(pointer, estimate.high));
   }
-  if (!std::isfinite(figure.value) || std::isnan(figure.within)) return text;
+  if (!std::isfinite(estimate.value) || std::isnan(estimate.within)) return text;
   if (const double step = last_digit_place_value(text); step > 0) {
-    const std::string within = figure.within < step / 2
-                                   ? ""
-                                   : " ± " + format_with_thousands_separators(figure.within, step);
-    return format_with_thousands_separators(figure.value, step) + within +
+    const std::string within =
+        estimate.within < step / 2
+            ? ""
+            : " ± " + format_with_thousands_separators(estimate.within, step);
+    return format_with_thousands_separators(estimate.value, step) + within +
            (text.ends_with("/s") ? "/s" : "");
   }
-  return insert_interval_half_width(text, figure);
+  return insert_interval_half_width(text, estimate);
 }
 
 std::string readable_metric(const std::string& pointer, double value) {
-  const auto has = [&](std::string_view unit) { return has_unit(pointer, unit); };
+  const auto has = [&](std::string_view unit) { return has_unit_suffix(pointer, unit); };
   if (is_share(pointer)) return readable_percent(value);
   if (has("_us")) return readable_us(value);
   if (has("_s") && !has("_per_s")) return readable_us(value * 1e6);
@@ -109,11 +110,11 @@ std::string format_counted_noun(double count, std::string_view noun) {
 
 std::string format_value(const std::string& pointer, double value) {
   if (is_share(pointer)) return format_percent(value);
-  if (has_unit(pointer, "_us")) return format_duration(value / 1e6);
+  if (has_unit_suffix(pointer, "_us")) return format_duration(value / 1e6);
   for (const char* rate : {"carried_per_s", "put_per_s", "offered_per_s", "rate_per_s"}) {
     if (pointer.ends_with(rate)) return format_rate(value);
   }
-  const bool is_time = has_unit(pointer, "_s") && !has_unit(pointer, "_per_s");
+  const bool is_time = has_unit_suffix(pointer, "_s") && !has_unit_suffix(pointer, "_per_s");
   return is_time ? format_duration(value) : readable_metric(pointer, value);
 }
 
@@ -124,8 +125,8 @@ std::string format_estimate(const std::string& pointer, const Estimate& e) {
                        format_value(pointer, e.high));
   }
   if (!std::isfinite(e.value) || !(e.within > 0) || text.starts_with('<')) return text;
-  const bool is_time = has_unit(pointer, "_us") || has_unit(pointer, "_s");
-  if (is_time && text.find(' ') != std::string::npos && !has_unit(pointer, "_per_s")) {
+  const bool is_time = has_unit_suffix(pointer, "_us") || has_unit_suffix(pointer, "_s");
+  if (is_time && text.find(' ') != std::string::npos && !has_unit_suffix(pointer, "_per_s")) {
     return text + " ± " + format_value(pointer, e.within);  // "2h 36m"
   }
   std::string with = insert_interval_half_width(text, e);

@@ -26,7 +26,7 @@ std::string format_duration(double seconds);
 std::string format_counted_noun(double count, std::string_view noun);
 
 // The formats of CSV cells, which are released: "37,400 ± 12,500/s", "9381s".
-std::string readable_figure(const std::string& pointer, const Estimate& figure);
+std::string format_csv_estimate(const std::string& pointer, const Estimate& estimate);
 std::string readable_metric(const std::string& pointer, double value);
 /// A bound, without trailing zeros: "20ms".
 std::string readable_bound(const std::string& pointer, double value);

@@ -25,7 +25,7 @@ ProgressBar::~ProgressBar() { clear(); }
 std::string ProgressBar::line(double share, double requests, double seconds,
                               const std::string& note, std::size_t width, bool utf8) {
   constexpr std::size_t kBar = 24;
-  const std::string done = bar(share, kBar, utf8);
+  const std::string done = format_bar(share, kBar, utf8);
   const double left = share > 0 ? seconds * (1 - share) / share : -1;
   std::string text =
       fmt::format("{}{}{}{} {:3.0f}%", utf8 ? "▕" : "[", done,
@@ -106,10 +106,11 @@ std::string LiveLoad::take_due_lines(const RunProgress& p) {
   if (lines_++ == 0) {
     const std::string several =
         per_column > 1 ? fmt::format("; each column is the max of {} nodes", per_column) : "";
-    const std::string legend = fmt::format(
-        "CPU by node, from {} (idle) to {} (saturated); x is down or removed{}:",
-        utilization_mark(0, terminal_.utf8), utilization_mark(1, terminal_.utf8), several);
-    text = wrapped(legend, terminal_.width) + "\n";
+    const std::string legend =
+        fmt::format("CPU by node, from {} (idle) to {} (saturated); x is down or removed{}:",
+                    utilization_character(0, terminal_.utf8),
+                    utilization_character(1, terminal_.utf8), several);
+    text = wrap_text(legend, terminal_.width) + "\n";
   }
   std::string columns;
   for (std::size_t from = 0; from < loads.size(); from += per_column) {
@@ -117,7 +118,7 @@ std::string LiveLoad::take_due_lines(const RunProgress& p) {
     for (std::size_t n = from; n < std::min(from + per_column, loads.size()); ++n) {
       if (loads[n].up) peak = std::max(peak, loads[n].busy);
     }
-    columns += peak < 0 ? "x" : utilization_mark(peak, terminal_.utf8);
+    columns += peak < 0 ? "x" : utilization_character(peak, terminal_.utf8);
   }
   const auto busiest = std::ranges::max_element(loads, {}, &Load::busy);
   const auto down = std::ranges::count(loads, false, &Load::up);

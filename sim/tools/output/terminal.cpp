@@ -96,7 +96,7 @@ std::string with_text_style(const Terminal& terminal, Ink ink, std::string_view 
   return std::string{kMark, code} + std::string{text} + std::string{kMark, '0'};
 }
 
-std::string heading(const Terminal& terminal, std::string_view text) {
+std::string format_heading(const Terminal& terminal, std::string_view text) {
   return fmt::format("\n{}\n", with_text_style(terminal, Ink::bold, text));
 }
 
@@ -122,7 +122,7 @@ std::string truncate_to_width(std::string_view text, std::size_t width, bool utf
   return std::string{text.substr(0, end)} + (utf8 ? "…" : "~");
 }
 
-std::string bar(double share, std::size_t width, bool utf8) {
+std::string format_bar(double share, std::size_t width, bool utf8) {
   static constexpr std::array kEighths{"", "▏", "▎", "▍", "▌", "▋", "▊", "▉"};
   const double clipped = share > 1 ? 1 : (share > 0 ? share : 0);  // NaN becomes 0
   const auto eighths = static_cast<std::size_t>(clipped * static_cast<double>(width) * 8 + 0.5);
@@ -132,7 +132,7 @@ std::string bar(double share, std::size_t width, bool utf8) {
   return drawn + kEighths.at(eighths % 8);
 }
 
-std::string wrapped(std::string_view text, std::size_t width, std::size_t indent) {
+std::string wrap_text(std::string_view text, std::size_t width, std::size_t indent) {
   std::string lines;
   std::size_t column = 0;
   for (std::size_t at = 0; (at = text.find_first_not_of(" \n", at)) != std::string_view::npos;) {
@@ -177,7 +177,7 @@ void print_message(const Terminal& terminal, std::string_view message) {
     std::istringstream lines{std::exchange(text, {})};
     for (std::string line; std::getline(lines, line);) {
       text += (text.empty() ? "" : "\n") +
-              (display_width(line) > terminal.width ? wrapped(line, terminal.width) : line);
+              (display_width(line) > terminal.width ? wrap_text(line, terminal.width) : line);
     }
   }
   terminal.err << text << "\n" << std::flush;

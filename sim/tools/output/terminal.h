@@ -40,7 +40,7 @@ enum class Ink { plain, bold, dim, red, green, yellow };
 std::string with_text_style(const Terminal& terminal, Ink ink, std::string_view text);
 
 /// A bold line after an empty line.
-std::string heading(const Terminal& terminal, std::string_view text);
+std::string format_heading(const Terminal& terminal, std::string_view text);
 
 /// The width of a text in columns: its number of code points, not counting style codes.
 std::size_t display_width(std::string_view text);
@@ -48,11 +48,11 @@ std::size_t display_width(std::string_view text);
 /// Truncates a text to `width` columns. A truncated text ends in "…", or in "~" without UTF-8.
 std::string truncate_to_width(std::string_view text, std::size_t width, bool utf8);
 /// A bar that fills `share` (0 to 1) of `width` columns, to an eighth of a column with UTF-8.
-std::string bar(double share, std::size_t width, bool utf8);
+std::string format_bar(double share, std::size_t width, bool utf8);
 
 /// Breaks a text at spaces and line breaks into lines of at most `width` columns. Each line begins
 /// with `indent` spaces.
-std::string wrapped(std::string_view text, std::size_t width, std::size_t indent = 0);
+std::string wrap_text(std::string_view text, std::size_t width, std::size_t indent = 0);
 
 /// Quotes a text, if necessary, so that a shell reads it as one word.
 std::string quote_for_shell(std::string_view text);
@@ -96,8 +96,6 @@ class VisibleText final : public std::ostream {
 };
 
 // Compatibility aliases.
-inline constexpr auto& inked = with_text_style;
 inline constexpr auto& tell = print_message;
-inline constexpr auto& cut_to = truncate_to_width;
 
 }  // namespace shardsim

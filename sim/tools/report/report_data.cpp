@@ -40,7 +40,7 @@ struct SectionRuns {
       run.max_throughputs.push_back(number_of_json(rate).value_or(NAN));
     }
     if (!run.max_throughputs.empty()) run.metrics.set(kMaxThroughput, run.max_throughputs[0]);
-    if (const double errors = error_rate_of(run.metrics); !std::isnan(errors)) {
+    if (const double errors = run_error_rate(run.metrics); !std::isnan(errors)) {
       run.metrics.set(kErrorRate, errors);
     }
     configs.push_back(result.json->at("config"));
@@ -136,7 +136,7 @@ Json side_by_side_section(SectionRuns section, const RankingCriteria& criteria) 
   constexpr std::size_t kMaxAnswers = 4;
   std::vector<std::string> files;
   for (const RunRecord& run : section.runs) files.push_back(run.file);
-  const std::vector<std::string> names = short_file_names(files);
+  const std::vector<std::string> names = unique_file_stems(files);
   group_results_into_sweep_points(section, names, criteria);
   section.compare_points();
   if (files.size() > 1) {

@@ -255,7 +255,7 @@ Json strategy_chart_data(const Json& strategy, const Json& metrics, const Json& 
 
 }  // namespace
 
-double error_rate_of(const MetricValues& run) {
+double run_error_rate(const MetricValues& run) {
   return run.value_or(kErrorRate,
                       run["/metrics/requests/failed/total"] / run["/metrics/requests/offered"]);
 }
@@ -281,7 +281,7 @@ Json run_chart_data(const Json& metrics, const Json& config) {
   // Only runs that wait for row locks show that component.
   if (Json& parts = shown["slowest"]; parts.contains("lock") && parts["lock"] == 0)
     parts.erase("lock");
-  shown["never"] = json_of_number(error_rate_of(run));
+  shown["never"] = json_of_number(run_error_rate(run));
   shown["moved"] = data_moved_chart_data(run);
   add("events", "events", Json::array(), [&] { return event_markers(config); });
   add("moves", "rebalancing", Json::array(), [&] { return rebalancing_markers(metrics); });

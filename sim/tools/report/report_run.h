@@ -15,7 +15,7 @@ nlohmann::ordered_json run_chart_data(const nlohmann::ordered_json& metrics,
 
 /// The error rate; in results of earlier versions, failed over offered requests. NaN for a lab
 /// study.
-double error_rate_of(const MetricValues& run);
+double run_error_rate(const MetricValues& run);
 
 /// The placement strategies that one study compares. The report treats each as a run.
 struct StudiedStrategies {

@@ -209,7 +209,7 @@ Json capacity_section(const Json& capacity) {
   return section;
 }
 
-std::vector<std::string> short_file_names(const std::vector<std::string>& paths) {
+std::vector<std::string> unique_file_stems(const std::vector<std::string>& paths) {
   std::vector<std::string> names;
   for (const std::string& path : paths) {
     std::string name = std::filesystem::path{path}.stem().string();

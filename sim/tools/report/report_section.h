@@ -29,6 +29,6 @@ nlohmann::ordered_json report_section(const nlohmann::ordered_json& summary,
 nlohmann::ordered_json capacity_section(const nlohmann::ordered_json& capacity);
 
 /// File names without folder and extension, or the whole paths if those names are not unique.
-std::vector<std::string> short_file_names(const std::vector<std::string>& paths);
+std::vector<std::string> unique_file_stems(const std::vector<std::string>& paths);
 
 }  // namespace shardsim

@@ -77,7 +77,7 @@ ResultStore make_result_store(const ConfigFile& config, const SweepOptions& opti
           .fresh = options.fresh,
           .read_only = options.merge,
           .complete = complete,
-          .keep = kept_metrics(config),
+          .keep = metrics_to_keep_in_memory(config),
           .first_run = options.first_run,
           .reuse_plugin_runs = options.merge || options.reuse_plugin_runs};
 }

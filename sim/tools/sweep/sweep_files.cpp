@@ -37,7 +37,7 @@ std::string csv_number(double value) {
 
 /// Writes a point's value of a setting as a cell of a CSV table: a number in the base unit, without
 /// the unit's name, or words.
-std::string csv_value(const Point& point, const std::string& setting) {
+std::string csv_setting_value(const Point& point, const std::string& setting) {
   const std::optional<JsonValue> value = setting_value(point, setting);
   if (!value) return {};
   const std::optional<PlainNumber> number = parse_any_quantity(*value);
@@ -65,8 +65,9 @@ void append_missing_names(std::vector<std::string>& list, const std::vector<std:
 }
 
 /// Rebuilds a sweep from the resolved config in the first result of each point.
-ConfigFile config_from_results(const StoredResults& stored, const ConfigOverrides& overrides,
-                               const Registries& registries) {
+ConfigFile rebuild_sweep_config_from_results(const StoredResults& stored,
+                                             const ConfigOverrides& overrides,
+                                             const Registries& registries) {
   std::optional<ConfigFile> sweep;
   std::set<Selection> seen;
   for (std::size_t i = 0; i < stored.runs.size(); ++i) {
@@ -104,7 +105,7 @@ ConfigFile config_from_results(const StoredResults& stored, const ConfigOverride
 
 }  // namespace
 
-std::vector<std::string> kept_metrics(const ConfigFile& config) {
+std::vector<std::string> metrics_to_keep_in_memory(const ConfigFile& config) {
   std::vector<std::string> kept = config.requested_metrics();
   std::ranges::copy(config.expected_metrics, std::back_inserter(kept));
   std::ranges::copy(ranking_metrics(), std::back_inserter(kept));
@@ -195,7 +196,7 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep) {
     const Point& p = config.points[i];
     const RunRecord& run = sweep.runs[i];
     row = {run.file};
-    for (const std::string& setting : settings) row.push_back(csv_value(p, setting));
+    for (const std::string& setting : settings) row.push_back(csv_setting_value(p, setting));
     row.insert(row.end(), {fmt::format("{}", p.replication), fmt::format("{}", p.seed),
                            run.config_hash, run.error});
     for (const std::string& m : metrics)
@@ -229,7 +230,8 @@ std::string points_csv(const RankedSweep& ranked) {
   for (std::size_t i = 0; i < ranking.points.size(); ++i) {
     const PointRuns& p = ranking.points[i];
     row = {design_name(p.values)};
-    for (const std::string& setting : settings) row.push_back(csv_value(ranked.point(i), setting));
+    for (const std::string& setting : settings)
+      row.push_back(csv_setting_value(ranked.point(i), setting));
     row.insert(row.end(), {fmt::format("{}", p.runs.size()), ranks[i],
                            std::string{flag_text(ranking.flags[i])}});
     for (const std::string& m : metrics) {
@@ -280,12 +282,12 @@ std::string summary_json(const RankedSweep& ranked, const std::vector<ConfigWarn
   return json_text(all, 1) + "\n";
 }
 
-ConfigFile config_of_sweep(const std::string& folder, ConfigOverrides overrides,
-                           const Registries& registries) {
+ConfigFile load_config_of_stored_sweep(const std::string& folder, ConfigOverrides overrides,
+                                       const Registries& registries) {
   const StoredResults stored = load_results(folder);
   const nlohmann::ordered_json& summary = *stored.json;
   if (!summary.contains("config") || !summary.contains("set")) {
-    return config_from_results(stored, overrides, registries);
+    return rebuild_sweep_config_from_results(stored, overrides, registries);
   }
   const auto set = summary["set"].get<std::vector<std::string>>();
   overrides.set.insert(overrides.set.begin(), set.begin(), set.end());
@@ -297,8 +299,8 @@ ConfigFile config_of_sweep(const std::string& folder, ConfigOverrides overrides,
                           registries);
 }
 
-Comparison compare_sweeps(const ConfigFile& config, const std::filesystem::path& earlier,
-                          const std::filesystem::path& now) {
+Comparison compare_sweep_folders(const ConfigFile& config, const std::filesystem::path& earlier,
+                                 const std::filesystem::path& now) {
   std::size_t same = 0;
   std::size_t both = 0;
   bool as_expected = true;

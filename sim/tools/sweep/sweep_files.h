@@ -18,7 +18,7 @@ namespace shardsim {
 struct RankedSweep;
 
 /// The metrics that a sweep keeps of each run, besides main_metrics().
-std::vector<std::string> kept_metrics(const ConfigFile& config);
+std::vector<std::string> metrics_to_keep_in_memory(const ConfigFile& config);
 
 /// Up to `limit` metrics to compare points by: max throughput, then the `expected` metrics, the p99
 /// of each operation and the imbalance.
@@ -48,12 +48,12 @@ std::string points_csv(const RankedSweep& ranked);
 
 /// The config of a finished sweep, from the folder with its results. If `summary.json` has no
 /// config, as in older releases, the points come from the configs in the result files.
-ConfigFile config_of_sweep(const std::string& folder, ConfigOverrides overrides,
-                           const Registries& registries);
+ConfigFile load_config_of_stored_sweep(const std::string& folder, ConfigOverrides overrides,
+                                       const Registries& registries);
 
 /// Compares the results of a sweep in two folders. Results of another model version are expected to
 /// differ: the text says so, and `same` stays true.
-Comparison compare_sweeps(const ConfigFile& config, const std::filesystem::path& earlier,
-                          const std::filesystem::path& now);
+Comparison compare_sweep_folders(const ConfigFile& config, const std::filesystem::path& earlier,
+                                 const std::filesystem::path& now);
 
 }  // namespace shardsim
