@@ -1,5 +1,6 @@
 #pragma once
 
+#include "sim/compat/output_names.h"
 #include "sim/compat/runs.h"
 #include "sim/tools/config/shown_metric.h"
 #include "sim/tools/output/data_table.h"

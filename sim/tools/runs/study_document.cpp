@@ -170,14 +170,14 @@ std::string node_share_charts(const PlacementResults& results, const Terminal& t
   const std::size_t width =
       std::clamp<std::size_t>((std::max(terminal.width, kTaken) - kTaken) / 2, 8, 40);
   const auto cell = [&](double share, Ink ink) {
-    const std::string drawn = bar(share / max_share, width, terminal.utf8);
+    const std::string drawn = format_bar(share / max_share, width, terminal.utf8);
     return fmt::format("{}{:{}} {:>{}}", with_text_style(terminal, ink, drawn), "",
                        width - std::min(width, display_width(drawn)), format_percent(share),
                        kValueWidth);
   };
   std::string lines;
   for (const auto& s : results.strategies) {
-    lines += heading(terminal, s.label);
+    lines += format_heading(terminal, s.label);
     lines += fmt::format("  {:<{}}{:<{}}load\n", "", kLabel, "keys", width + kValueWidth + 2);
     const std::vector<LoadBar> keys =
         node_load_bars(results.metrics.number_list(s.path + "/keys/shares"));
