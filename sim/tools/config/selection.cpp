@@ -75,6 +75,16 @@ std::string value_text(std::string_view json) {
   return composed ? json_value_text(parse_json(json, "value")) : std::string{json};
 }
 
+std::string value_label(std::string_view setting, std::string_view json) {
+  if (!json.starts_with('[') || setting.ends_with("/mitigations")) return value_text(json);
+  std::string names;
+  for (const JsonValue& item : parse_json(json, "value").elements) {
+    if (!item.is_string()) return value_text(json);
+    names += (names.empty() ? "" : " + ") + item.text;
+  }
+  return names.empty() ? "none" : names;
+}
+
 std::string selection_text(const Selection& selection) {
   if (const std::string* name = selected_value(selection, kPointName)) return value_text(*name);
   std::string text;
@@ -82,7 +92,7 @@ std::string selection_text(const Selection& selection) {
     if (!text.empty()) text += ", ";
     const bool word = value.size() > 1 && value[0] == '"' && !(value[1] >= '0' && value[1] <= '9');
     if (!word) text += setting_name(pointer) + " ";
-    text += value_text(value);
+    text += value_label(pointer, value);
   }
   return text;
 }
@@ -94,7 +104,7 @@ std::string format_sweep_point_clause(const std::string& text) {
 std::string full_selection_text(const Selection& selection) {
   std::string text;
   for (const auto& [pointer, value] : selection) {
-    text += (text.empty() ? "" : ", ") + setting_name(pointer) + " " + value_text(value);
+    text += (text.empty() ? "" : ", ") + setting_name(pointer) + " " + value_label(pointer, value);
   }
   return text;
 }

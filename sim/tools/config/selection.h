@@ -40,6 +40,8 @@ inline void append_unique(std::vector<std::string>& names, const std::string& na
 /// Writes a JSON value without quotes and braces: `ring` for "ring", `front cache, entries 1000`
 /// for { "kind": "front_cache", "entries": 1000 }, `none` for an empty list.
 std::string value_text(std::string_view json);
+/// Like value_text(), but a list of the user's own names, such as columns, keeps its underscores.
+std::string value_label(std::string_view setting, std::string_view json);
 
 /// Writes a selection in short, as in "ring, nodes 20, after 5ms". A quantity follows the name of
 /// its setting; a word stands alone. A point with a name is called by it.

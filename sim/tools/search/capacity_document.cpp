@@ -126,7 +126,7 @@ class CapacityWriter {
       std::vector<TableCell>& row = table.rows.emplace_back();
       for (const std::string& setting : swept) {
         const std::string* value = selected_value(c.values, setting);
-        row.emplace_back(value == nullptr ? "-" : value_text(*value));
+        row.emplace_back(value == nullptr ? "-" : value_label(setting, *value));
       }
       std::ranges::move(result_cells(c, csv), std::back_inserter(row));
     };

@@ -65,7 +65,8 @@ bool point_has_value(const Selection& values, const std::string& word) {
   return std::ranges::any_of(values, [&](const auto& value) {
     const std::string text = value_text(value.second);
     const std::string setting = value.first.substr(value.first.rfind('/') + 1);
-    return text == word || text.starts_with(word + ", ") || setting + " " + text == word;
+    return text == word || text.starts_with(word + ", ") || setting + " " + text == word ||
+           value_label(value.first, value.second) == word;
   });
 }
 bool point_has_values(const Selection& values, const std::vector<std::string>& words) {

@@ -291,7 +291,7 @@ std::string design_name(const Selection& values, const Selection& conditions) {
   for (const auto& entry : values) {
     if (selected_value(conditions, entry.first) != nullptr) continue;
     // A list or an object that begins with a kind, such as "front cache", needs no setting name.
-    const std::string text = value_text(entry.second);
+    const std::string text = value_label(entry.first, entry.second);
     const bool kind = (entry.second.starts_with('[') || entry.second.starts_with('{')) &&
                       text != "none" && std::isalpha(static_cast<unsigned char>(text[0])) != 0;
     const std::string part = kind ? text : selection_text({entry});
