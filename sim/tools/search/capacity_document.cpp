@@ -126,7 +126,9 @@ class CapacityWriter {
       std::vector<TableCell>& row = table.rows.emplace_back();
       for (const std::string& setting : swept) {
         const std::string* value = selected_value(c.values, setting);
-        row.emplace_back(value == nullptr ? "-" : value_label(setting, *value));
+        row.emplace_back(value == nullptr ? "-"
+                         : csv            ? value_text(*value)
+                                          : value_label(setting, *value));
       }
       std::ranges::move(result_cells(c, csv), std::back_inserter(row));
     };
