@@ -303,6 +303,13 @@ TEST(Answer, SummaryTemplateWithUnknownPlaceholderIsRejected) {
             0u);
 }
 
+TEST(Spoken, LabelsKeepTheUnderscoresOfColumnNames) {
+  EXPECT_EQ(selection_text({{"/table/shard_key", R"(["message_id", "user"])"}}),
+            "shard_key message_id + user");
+  EXPECT_EQ(value_label("/table/shard_key", R"(["message_id"])"), "message_id");
+  EXPECT_EQ(value_label("/store/mitigations", R"(["split_for_heat"])"), "split for heat");
+}
+
 TEST(Spoken, ValueTextOmitsJsonSyntax) {
   EXPECT_EQ(value_text("\"two_choices\""), "two_choices");
   EXPECT_EQ(value_text("\"[A] today\""), "[A] today");

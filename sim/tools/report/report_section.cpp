@@ -74,7 +74,7 @@ Json annotated_sweep_points_json(Json points, const std::vector<std::string>& se
     point["names"] = Json::array();
     for (const std::string& setting : settings) {
       point["names"].push_back(
-          setting == kPointName ? label : value_text(*selected_value(values, setting)));
+          setting == kPointName ? label : value_label(setting, *selected_value(values, setting)));
     }
     const auto found = std::ranges::find(grouped, values, &PointRuns::values);
     if (found == grouped.end()) continue;

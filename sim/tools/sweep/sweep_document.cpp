@@ -34,7 +34,8 @@ std::vector<TableCell> metric_cells(const Ranking& ranking, const std::string& m
 }
 
 /// The columns of settings, then those of `metrics`, with the rows in the order of the points.
-DataTable points_table(const RankedSweep& ranked, const std::vector<std::string>& metrics) {
+DataTable points_table(const RankedSweep& ranked, const std::vector<std::string>& metrics,
+                       bool csv) {
   const ConfigFile& config = ranked.config;
   std::vector<std::string> settings = config.swept_settings();
   // A point's name replaces its settings, which are in the CSV files.
@@ -45,7 +46,9 @@ DataTable points_table(const RankedSweep& ranked, const std::vector<std::string>
   for (std::size_t i = 0; i < ranked.ranking.points.size(); ++i) {
     std::vector<TableCell>& row = table.rows.emplace_back();
     for (const std::string& setting : settings) {
-      const std::string value = setting_text(ranked.point(i), setting);
+      const std::optional<JsonValue> given = setting_value(ranked.point(i), setting);
+      const std::string json = given ? compact_json_text(*given) : "";
+      const std::string value = csv ? value_text(json) : value_label(setting, json);
       row.emplace_back(value.empty() ? "-" : value);
     }
   }
@@ -105,7 +108,7 @@ DataTable ranked_table(const RankedSweep& ranked) {
     };
     if (std::ranges::none_of(metrics, same)) metrics.push_back(metric);
   }
-  DataTable table = points_table(ranked, metrics);
+  DataTable table = points_table(ranked, metrics, false);
   const std::size_t optional = metrics.size() - std::max<std::size_t>(required, 1);
   for (std::size_t i = 1; !metrics.empty() && i <= optional; ++i) {
     table.columns[table.columns.size() - i].optional = true;
@@ -200,7 +203,7 @@ Document sweep_document(const RankedSweep& ranked, const std::vector<ConfigWarni
   Document doc = setup_document(ranked.config, runs.front().metrics);
   doc.gap()
       .table(ranked_table(ranked), TableIn::all_but_csv)
-      .table(points_table(ranked, released_csv_metrics(ranked)), TableIn::csv)
+      .table(points_table(ranked, released_csv_metrics(ranked), true), TableIn::csv)
       .note(table_legend_text(ranked))
       .note("Values that share a letter do not differ significantly.", Verbosity::verbose)
       .append(trace_quality_notes(max_of("/metrics/workload/spread_over_s"),
