@@ -34,7 +34,7 @@ TEST_F(EmbeddedConfigs, BuiltInScenariosMatchTheSourceTree) {
 
 TEST_F(EmbeddedConfigs, BuiltInScenariosAreFoundByNameAndByPath) {
   for (const char* name : {"hot_keys", "kv_store/hot_keys", "configs/kv_store/hot_keys.json"}) {
-    const Spoken said = say({"check", name});
+    const Spoken said = say({"check", name, "--set", "workload.arrivals.rate=100"});
     EXPECT_EQ(said.status, 0) << said.err;
   }
 }
