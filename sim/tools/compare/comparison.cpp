@@ -126,7 +126,7 @@ class BaselineComparer {
       : limits_(limits) {
     for (const std::string& path : paths) results_.push_back(load_results(path));
     for (const ChangeLimit& limit : limits) limited_.push_back(limit.metric);
-    if (needs_all_metrics()) load_all_metrics();
+    if (limits_need_all_metrics()) load_all_metrics();
     keep_common_seeds();
     for (const StoredResults& result : results_) points_.push_back(group_by_point(result.runs));
   }
@@ -155,11 +155,6 @@ class BaselineComparer {
   Series series(std::size_t result, const Selection& point, const std::string& metric) const {
     const auto found = std::ranges::find(points_[result], point, &PointRuns::values);
     return found == points_[result].end() ? Series{} : found->series(metric);
-  }
-
-  RatioInterval ratio_confidence_interval(std::size_t result, const Change& change) const {
-    return ratio_interval(series(result, change.point, change.metric),
-                          series(0, change.point, change.metric), kDefaultAlpha);
   }
 
   /// A metric's change from the baseline; nullopt if a result lacks the sweep point or metric.
@@ -194,13 +189,13 @@ class BaselineComparer {
                       ? c.chance <= threshold
                       : c.letter_after.find_first_of(c.letter_before) == std::string::npos;
       c.luck = c.luck && c.differs;
-      if (c.differs) c.times = ratio_confidence_interval(result, c);
+      if (c.differs) c.times = ratio_interval(all[result], all[0], kDefaultAlpha);
     }
   }
 
   /// The change that a limit applies to. A percentile that is infinite on both sides cannot change,
   /// so the error rate replaces it, or the number of failures in results of earlier versions.
-  Change metric_change_to_check_against_limit(std::size_t result, const Change& c) const {
+  Change change_subject_to_limit(std::size_t result, const Change& c) const {
     if (c.before.value != INFINITY || c.after.value != INFINITY) return c;
     const std::string latency = c.metric.substr(0, c.metric.rfind('/'));
     const std::string operation = latency.substr(0, latency.rfind('/'));
@@ -223,7 +218,7 @@ class BaselineComparer {
     const double alpha = kDefaultAlpha / static_cast<double>(points);  // Bonferroni correction
     for (Change& listed : compared.changes) {
       if (listed.metric != limit.metric) continue;
-      Change c = metric_change_to_check_against_limit(result, listed);
+      Change c = change_subject_to_limit(result, listed);
       if (c.before.value == c.after.value && c.chance == 1) continue;
       const Series x = series(0, c.point, c.metric);
       const Series y = series(result, c.point, c.metric);
@@ -234,7 +229,7 @@ class BaselineComparer {
       if (decided && !exceeded) continue;
       // The summary must not report "no significant difference" beside an exceeded limit.
       if (decided) c.differs = listed.differs = true;
-      c.times = ratio_confidence_interval(result, c);
+      c.times = ratio_interval(y, x, kDefaultAlpha);
       compared.limits.push_back({limit.text, std::move(c), !decided});
     }
   }
@@ -257,7 +252,7 @@ class BaselineComparer {
 
   /// Whether a limit needs a metric that summary.json lacks, or the error rate that replaces an
   /// infinite latency.
-  bool needs_all_metrics() const {
+  bool limits_need_all_metrics() const {
     for (const StoredResults& result : results_) {
       for (const RunRecord& run : result.runs) {
         for (const std::string& metric : limited_) {

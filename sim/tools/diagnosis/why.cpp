@@ -1,13 +1,11 @@
 #include "sim/tools/diagnosis/why.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
 
-#include "sim/config/json_text.h"
 #include "sim/engine/error.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/diagnosis/trace_file.h"
@@ -33,7 +31,7 @@ constexpr std::array<std::pair<const char*, Duration LatencyParts::*>, 7> kLaten
 
 double request_start_s(const EndedRequest& r) { return seconds(r.request.intended_start - kStart); }
 
-/// The critical path of a request, for waterfall() and for reports.
+/// The critical path of a request, for format_waterfall_chart() and for reports.
 Json critical_path_json(const TracedRequest& request) {
   // In the order of LatencySegment::On; a report colors the steps by these.
   constexpr std::array kKinds{"client", "retries", "network", "queue", "service", "other"};
@@ -89,16 +87,15 @@ Document culprit_document(const Culprit& culprit, Bottleneck bottleneck) {
                        format_value(unit, culprit.before.*what),
                        format_value(unit, culprit.after.*what));
   };
-  return Document{}
-      .value("Change", change, Verbosity::quiet)
-      .value("Effect",
-             bottleneck == Bottleneck::consumer
-                 ? effect("consumer utilization", kMaxUtilization, &Symptoms::consumer)
-             : culprit.before.has_high_error_rate()
-                 ? effect("errors", kErrorRate, &Symptoms::failed)
-                 : effect("mean latency of the slowest 1%", kP99, &Symptoms::slowest_us),
-             Verbosity::quiet)
-      .value("Drawback", culprit.price, Verbosity::quiet);
+  std::string text = effect("mean latency of the slowest 1%", kP99, &Symptoms::slowest_us);
+  if (bottleneck == Bottleneck::consumer) {
+    text = effect("consumer utilization", kMaxUtilization, &Symptoms::consumer);
+  } else if (culprit.before.has_high_error_rate()) {
+    text = effect("errors", kErrorRate, &Symptoms::failed);
+  }
+  Document doc;
+  doc.value("Change", change, Verbosity::quiet).value("Effect", text, Verbosity::quiet);
+  return doc.value("Drawback", culprit.price, Verbosity::quiet);
 }
 
 Json culprit_json(const Culprit& culprit) {
@@ -171,7 +168,9 @@ Document why_document(const ConfigFile& config, std::span<const PointDiagnosis> 
       doc.table(slowest_requests_table({&p, 1}), TableIn::terminal);
     if (p.slowest) {
       doc.gap().note("Critical path of the slowest request");
-      doc.chart([steps = critical_path_json(*p.slowest)](auto& t) { return waterfall(steps, t); });
+      doc.chart([steps = critical_path_json(*p.slowest)](auto& t) {
+        return format_waterfall_chart(steps, t);
+      });
     }
     doc.gap().verbatim(trace_line).gap();
     doc.value("Bottleneck", p.diagnosis.cause, Verbosity::quiet);
@@ -181,7 +180,7 @@ Document why_document(const ConfigFile& config, std::span<const PointDiagnosis> 
   return doc;
 }
 
-std::string why_json(const ConfigFile& config, std::span<const PointDiagnosis> points) {
+Json why_json(const ConfigFile& config, std::span<const PointDiagnosis> points) {
   Json all = Json::array();
   for (const PointDiagnosis& p : points) {
     Json slowest = Json::array();
@@ -201,7 +200,7 @@ std::string why_json(const ConfigFile& config, std::span<const PointDiagnosis> p
                    {"change", p.culprit ? culprit_json(*p.culprit) : Json{}},
                    {"slowest", std::move(slowest)}});
   }
-  return json_text(Json{{"name", config.name}, {"points", std::move(all)}}, 1) + "\n";
+  return {{"name", config.name}, {"points", std::move(all)}};
 }
 
 Json why_report(const ConfigFile& config, std::span<const PointDiagnosis> points) {

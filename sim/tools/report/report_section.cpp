@@ -10,7 +10,7 @@
 
 #include "sim/config/json_text.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/report/report_study.h"
+#include "sim/tools/report/report_run.h"
 #include "sim/tools/stats/ranking.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/sweep/sweep_files.h"
@@ -74,7 +74,7 @@ Json annotated_sweep_points_json(Json points, const std::vector<std::string>& se
     point["names"] = Json::array();
     for (const std::string& setting : settings) {
       point["names"].push_back(
-          setting == kPointName ? label : value_text(*selected_value(values, setting)));
+          setting == kPointName ? label : value_label(setting, *selected_value(values, setting)));
     }
     const auto found = std::ranges::find(grouped, values, &PointRuns::values);
     if (found == grouped.end()) continue;
@@ -209,7 +209,7 @@ Json capacity_section(const Json& capacity) {
   return section;
 }
 
-std::vector<std::string> short_file_names(const std::vector<std::string>& paths) {
+std::vector<std::string> unique_file_stems(const std::vector<std::string>& paths) {
   std::vector<std::string> names;
   for (const std::string& path : paths) {
     std::string name = std::filesystem::path{path}.stem().string();

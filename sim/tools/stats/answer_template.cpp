@@ -63,7 +63,9 @@ bool point_has_values(const Selection& values, const std::vector<std::string>& w
   return std::ranges::all_of(words, [&](const std::string& word) {
     return std::ranges::any_of(values, [&](const auto& value) {
       const std::string text = value_text(value.second);
-      return text == word || text.starts_with(word + ", ") || full_selection_text({value}) == word;
+      const std::string setting = value.first.substr(value.first.rfind('/') + 1);
+      return text == word || text.starts_with(word + ", ") || setting + " " + text == word ||
+             value_label(value.first, value.second) == word;
     });
   });
 }

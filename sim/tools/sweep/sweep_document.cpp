@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cmath>
 
 #include "sim/tools/config/shown_metric.h"
 #include "sim/tools/output/metric_text.h"
@@ -34,7 +33,8 @@ std::vector<TableCell> metric_cells(const Ranking& ranking, const std::string& m
 }
 
 /// The columns of settings, then those of `metrics`, with the rows in the order of the points.
-DataTable points_table(const RankedSweep& ranked, const std::vector<std::string>& metrics) {
+DataTable points_table(const RankedSweep& ranked, const std::vector<std::string>& metrics,
+                       bool csv) {
   const ConfigFile& config = ranked.config;
   std::vector<std::string> settings = config.swept_settings();
   // A point's name replaces its settings, which are in the CSV files.
@@ -45,7 +45,9 @@ DataTable points_table(const RankedSweep& ranked, const std::vector<std::string>
   for (std::size_t i = 0; i < ranked.ranking.points.size(); ++i) {
     std::vector<TableCell>& row = table.rows.emplace_back();
     for (const std::string& setting : settings) {
-      const std::string value = setting_text(ranked.point(i), setting);
+      const std::optional<JsonValue> given = setting_value(ranked.point(i), setting);
+      const std::string json = given ? compact_json_text(*given) : "";
+      const std::string value = csv ? value_text(json) : value_label(setting, json);
       row.emplace_back(value.empty() ? "-" : value);
     }
   }
@@ -78,9 +80,8 @@ std::vector<std::string> released_csv_metrics(const RankedSweep& ranked) {
 /// headline metrics and background work unless they are zero throughout, and each operation's p99.
 std::vector<std::string> default_extra_column_metrics(const RankedSweep& ranked) {
   if (!ranked.config.show.empty()) return {};
-  std::vector<std::string> all;
-  all.insert(all.end(), {ranked.ranking.criteria.closed_loop ? kGoodput : kMaxThroughput, kP99,
-                         kDataMoved, kErrorRate});
+  std::vector<std::string> all{ranked.ranking.criteria.closed_loop ? kGoodput : kMaxThroughput,
+                               kP99, kDataMoved, kErrorRate};
   for (const MetricName& m : background_metrics()) all.push_back(m.pointer);
   all.insert(all.end(), {kMaxLockUtilization, kMaxCoreUtilization, kMaxUtilization, kImbalance});
   std::vector<std::string> latencies = compared_metrics({}, ranked.sweep.runs, SIZE_MAX);
@@ -106,7 +107,7 @@ DataTable ranked_table(const RankedSweep& ranked) {
     };
     if (std::ranges::none_of(metrics, same)) metrics.push_back(metric);
   }
-  DataTable table = points_table(ranked, metrics);
+  DataTable table = points_table(ranked, metrics, false);
   const std::size_t optional = metrics.size() - std::max<std::size_t>(required, 1);
   for (std::size_t i = 1; !metrics.empty() && i <= optional; ++i) {
     table.columns[table.columns.size() - i].optional = true;
@@ -174,13 +175,11 @@ const Point& RankedSweep::point(std::size_t design) const {
 std::vector<std::string> RankedSweep::metrics() const {
   std::vector<std::string> all = config.show;
   for (const std::string& metric : summary.metrics) {
-    const bool shown =
-        contains(all, metric) ||
-        (metric == kImbalance && contains(all, "/metrics/hotspot/node/max_over_mean") &&
-         std::ranges::all_of(ranking.points, [](const PointRuns& p) {
-           return p.mean(kImbalance) == p.mean("/metrics/hotspot/node/max_over_mean");
-         }));
-    if (!shown) all.push_back(metric);
+    constexpr const char* kOfAllNodes = "/metrics/hotspot/node/max_over_mean";
+    const auto same = [&](const PointRuns& p) { return p.mean(metric) == p.mean(kOfAllNodes); };
+    const bool repeated = metric == kImbalance && contains(all, kOfAllNodes) &&
+                          std::ranges::all_of(ranking.points, same);
+    if (!repeated) append_unique(all, metric);
   }
   return all;
 }
@@ -203,7 +202,7 @@ Document sweep_document(const RankedSweep& ranked, const std::vector<ConfigWarni
   Document doc = setup_document(ranked.config, runs.front().metrics);
   doc.gap()
       .table(ranked_table(ranked), TableIn::all_but_csv)
-      .table(points_table(ranked, released_csv_metrics(ranked)), TableIn::csv)
+      .table(points_table(ranked, released_csv_metrics(ranked), true), TableIn::csv)
       .note(table_legend_text(ranked))
       .note("Values that share a letter do not differ significantly.", Verbosity::verbose)
       .append(trace_quality_notes(max_of("/metrics/workload/spread_over_s"),
