@@ -39,12 +39,13 @@ struct LoadDial : LoadProbe {
   double request_takes_s() const { return request_cpu_s(); }
 };
 
-using Doubt = ConfigWarning;
-inline std::vector<Doubt> doubts_of(const ConfigFile& c) { return config_warnings(c); }
+inline std::vector<Doubt> doubts_of(const ConfigFile& c) { return to_doubts(config_warnings(c)); }
 inline std::vector<Doubt> doubts_of(const ConfigFile& c, std::vector<RunEstimate>& runs) {
-  return config_warnings(c, runs);
+  return to_doubts(config_warnings(c, runs));
 }
-inline constexpr auto& doubts_json = warnings_json;
+inline std::string doubts_json(std::span<const Doubt> doubts) {
+  return warnings_json(to_warnings(doubts));
+}
 
 struct JudgedRun {
   Selection values;
@@ -169,7 +170,7 @@ inline std::string index_csv(const ConfigFile& config, const SweepOutcome& sweep
 }
 inline std::string sweep_json(const ConfigFile& config, const SweepOutcome& sweep,
                               const std::vector<Doubt>& doubts) {
-  return summary_json({config, compat::result(config, sweep)}, doubts);
+  return summary_json({config, compat::result(config, sweep)}, to_warnings(doubts));
 }
 inline std::string sweep_answer(const ConfigFile& config, const SweepOutcome& sweep) {
   return RankedSweep{config, compat::result(config, sweep)}.answer();

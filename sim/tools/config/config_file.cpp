@@ -62,20 +62,6 @@ void reject_other_formats(std::string_view text, const std::string& path) {
   }
 }
 
-/// A stored config names its database even if the user relied on the default. Results of model 7
-/// and earlier lack the settings for product behavior, which must not then default to the
-/// product's.
-void keep_stored_product_behavior(JsonValue& config) {
-  if (value_at(config, "/cluster/node/database") == nullptr ||
-      value_at(config, "/cluster/node/contention") != nullptr) {
-    return;
-  }
-  set_value(config, "/cluster/node/contention", JsonValue::of_string("none"));
-  if (value_at(config, "/store/replication/commit") == nullptr) return;
-  set_value(config, "/store/replication/failover", JsonValue::of_string("election_timeout"));
-  set_value(config, "/store/replication/min_sync_backups", parse_json("0", "config"));
-}
-
 }  // namespace
 
 Point replicated(const Point& first, std::uint32_t replication) {
@@ -159,13 +145,6 @@ std::vector<std::string> ConfigFile::requested_metrics() const {
   if (!rank_by.empty()) names.push_back(shown_metric(rank_by));
   if (objective.empty()) return names;
   for (const auto& e : read_objective(objective, file, *registries)) names.push_back(slo_metric(e));
-  return names;
-}
-
-std::vector<std::string> ConfigFile::named_metrics() const {
-  std::vector<std::string> names = requested_metrics();
-  if (is_seed_count_set_by_ranking() || names.empty())
-    names.insert(names.end(), {kP99, kMaxThroughput, kErrorRate, kGoodput});
   return names;
 }
 

@@ -13,4 +13,9 @@ void read_config(ConfigFile& config, JsonValue root, const ConfigOverrides& over
 /// The config without the `expect` and `answer` that ConfigOverrides::built_in drops.
 JsonValue without_expectations_and_answer(JsonValue root, const ConfigOverrides& overrides);
 
+/// A stored config names its database even if the user relied on the default. Results of model 7
+/// and earlier lack the settings for product behavior, which must not then default to the
+/// product's.
+void keep_stored_product_behavior(JsonValue& config);
+
 }  // namespace shardsim

@@ -66,10 +66,6 @@ class WarningCollector {
       (d.instead.empty() ? d.what : d.instead) +=
           fmt::format("; similar at {} more point{}", where.similar, where.similar > 1 ? "s" : "");
     }
-    for (ConfigWarning& d : warnings_) {
-      d.finding = {d.kind, d.setting, d.problem_and_fix_text()};
-      d.said = d.text();
-    }
     return std::move(warnings_);
   }
 

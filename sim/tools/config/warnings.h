@@ -11,21 +11,12 @@ namespace shardsim {
 
 struct ConfigFile;
 
-/// Compatibility form of a Problem, which released programs read.
-struct Finding {
-  using Kind = Problem::Kind;
-  Kind kind{Kind::note};
-  std::string pointer{};
-  std::string text{};
-};
-
 /// A warning or note about a valid config, such as overloaded nodes. If several points of a sweep
 /// have it, it is reported once, for the first one.
 struct ConfigWarning : Problem {
   Selection point{};  ///< the values of the swept settings at that point
-  // Compatibility: a copy of the problem, and its text().
-  Finding finding{};
-  std::string said{};
+};
+std::string said{};
 };
 
 /// The warnings and notes of a config in the order of its points, except those about settings that
@@ -39,5 +30,21 @@ std::vector<ConfigWarning> config_warnings(const ConfigFile& config,
 
 /// The warnings, without the notes, as a JSON list of { "setting", "text", "point" }.
 std::string warnings_json(std::span<const ConfigWarning> warnings);
+
+// Compatibility: the released members Result::doubts and SweepOptions::doubts are lists of Doubt,
+// so the type must be complete here. sim/compat/released_forms.cpp implements it.
+struct Finding {
+  using Kind = Problem::Kind;
+  Kind kind{Kind::note};
+  std::string pointer{};
+  std::string text{};
+};
+struct Doubt : ConfigWarning {
+  Doubt(const Problem& problem = {}, Selection at = {});
+  Finding finding;   ///< a copy of the problem
+  std::string said;  ///< its text()
+};
+std::vector<Doubt> to_doubts(std::span<const ConfigWarning> warnings);
+std::vector<ConfigWarning> to_warnings(std::span<const Doubt> doubts);
 
 }  // namespace shardsim

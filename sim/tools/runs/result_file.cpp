@@ -196,7 +196,7 @@ std::string result_text(const Result& r) {
                               : fmt::format("\"carried_per_s\": {},\n", json_text(max_throughputs)),
       json_text(verdicts),
       r.answer.empty() ? "" : fmt::format("\"answer\": {},\n", json_text(Json(r.answer))),
-      warnings_json(r.doubts), json_text(run));
+      warnings_json(to_warnings(r.doubts)), json_text(run));
 }
 
 std::optional<std::string_view> member_text(std::string_view json, std::string_view name) {

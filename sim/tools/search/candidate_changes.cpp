@@ -184,41 +184,4 @@ bool CandidateChanges::are_mutually_exclusive(std::size_t a, std::size_t b) cons
   });
 }
 
-std::string csv_change_name(const std::string& name) {
-  // "{}" stands for the first number in the name.
-  static const std::map<std::string, std::string> released{
-      {"salt all keys {} ways", "all in {} places"},
-      {"salt heavy clients {} ways", "large clients in {} places"},
-      {"pre-aggregation", "counts added up first"},
-      {"fan-out on read for celebrities", "fan-out on read for the most followed"},
-      {"tweet cache", "nodes keep what they fetched"},
-      {"tweets by id", "tweets by their ids"},
-      {"split large customers 16 ways", "large customers in 16 places"},
-      {"orders by id", "orders by their ids"},
-      {"salt time buckets 16 ways", "a time in 16 places"},
-      {"read from a quorum only", "reads ask a quorum alone"},
-      {"least-loaded replica", "the copy with the least to do"},
-      {"hot keys with {} replicas", "hot keys in {} copies"},
-      {"salt hot tags 16 ways", "popular tags in 16 places"},
-      {"salt creators 4 ways", "creators in 4 places"},
-      {"top-list cache", "nodes remember top lists"},
-      {"16 counter shards per video", "16 counters a video"},
-      {"batched view counts", "nodes add views up"},
-      {"longer client timeout", "clients wait longer"},
-      {"shorter client timeout", "clients give up sooner"},
-      {"read quorum of 1", "reads wait for one copy"},
-      {"nearest replica", "the nearest copy"},
-      {"hedged reads", "a second attempt for slow reads"},
-      {"replication factor {}", "{} copies"},
-      {"sloppy quorum", "hints count towards the quorum"},
-      {"faster failure detection", "nodes that are away are noticed sooner"},
-  };
-  if (released.contains(name)) return released.at(name);
-  const std::size_t begin = name.find_first_of("0123456789");
-  if (begin == std::string::npos) return name;
-  const std::string number = name.substr(begin, name.find(' ', begin) - begin);
-  const auto found = released.find(std::string{name}.replace(begin, number.size(), "{}"));
-  return found == released.end() ? name : fmt::format(fmt::runtime(found->second), number);
-}
-
 }  // namespace shardsim
