@@ -129,7 +129,7 @@ class ConfigRun {
                       .batches = finished.batches()});
       complete_max_throughput(config_, 0, runs[0]);
       finished.carried_per_s = runs[0].max_throughputs;
-      finished.doubts = std::move(warnings_);
+      finished.doubts = to_doubts(warnings_);
       finished.expect = check_expectations(config_.expectations, runs);
       authored = config_.answer.filled(finished.expect, runs, kDefaultAlpha);
       finished.answer = authored.empty() ? run_summary_text(finished, slo) : authored;
@@ -154,8 +154,7 @@ class ConfigRun {
       if (!config_.points[0].closed_loop) shown.capacity = capacity_command_text();
       if (scenario.study() == nullptr) shown.bottleneck = bottleneck_of(result.metrics, scenario);
       Document doc = setup_document(config_, runs[0].metrics);
-      doc.append(run_document(result, shown))
-          .append(warnings_and_files_document(result.doubts, files));
+      doc.append(run_document(result, shown)).append(warnings_and_files_document(warnings_, files));
       print_document(session_, doc.append(run_summary(result, slo)).summary(authored), verbosity_);
     }
     if (config_.earlier_metrics) {
@@ -197,7 +196,7 @@ class ConfigRun {
           options.csv.clear();
         }
       }
-      options.doubts = warnings_;
+      options.doubts = to_doubts(warnings_);
       if (takes_long) {
         options.so_far = [&](const std::string& answer) {
           progress.print_message("note: so far, after one run of each point: " + answer);

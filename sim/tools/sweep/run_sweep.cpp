@@ -98,7 +98,7 @@ void finish_sweep(const ConfigFile& config, SweepResult& sweep, const SweepOptio
   try {
     const RankedSweep ranked{config, sweep};
     folder.finish(index_csv(config, sweep), points_csv(ranked),
-                  summary_json(ranked, options.doubts));
+                  summary_json(ranked, to_warnings(options.doubts)));
   } catch (const RunError& e) {
     sweep.error = e.what();
   }

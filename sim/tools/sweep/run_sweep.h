@@ -30,7 +30,7 @@ struct SweepOptions {
   std::function<void(const RunnerProgress&)> progress{};
   /// The progress of the first run alone, from any thread; may be empty.
   std::function<void(const RunProgress&)> first_run{};
-  std::vector<ConfigWarning> doubts{};  ///< the config's warnings, for `summary.json`
+  std::vector<Doubt> doubts{};  ///< the config's warnings, for `summary.json`
   /// Under how many seeds max throughput is extrapolated if each point runs only once.
   std::uint32_t carried_seeds{1};
   /// Receives the summary after one run of each point, if more runs follow; may be empty.
