@@ -246,7 +246,7 @@ ConfigFile config_from_text(const std::string& text, const std::string& file,
   if (!overrides.rank_by.empty()) config.set.push_back("/rank_by=" + overrides.rank_by);
   if (overrides.seed) config.set.push_back("/seed=" + *overrides.seed);
   std::vector<Problem> errors;
-  read_config(config, std::move(root), overrides, errors);
+  read_config(config, root, overrides, errors);
   if (!errors.empty()) throw UsageError(errors);
   return config;
 }

@@ -74,7 +74,10 @@ class ConfigReader {
     reject_unused_lab_section(root);
     warn_of_unused_settings();
     if (!names_are_valid) return;
-    check_expectation_targets(combinations);
+    for (const auto& e : config_.expectations) validate_metric_name(e.metric, e.where + "/metric");
+    if (!pins_.empty()) drop_expectations_of_removed_points(combinations);
+    for (const std::string& text : unmatched_selections(config_.expectations, selections_))
+      errors_.list.push_back({.what = text});
     if (top.sweep != nullptr) read_baseline(settings_in<SweepSettings>(*top.sweep).baseline);
     if (top.show != nullptr) validate_shown_metrics(*top.show);
     if (top.show == nullptr && top.sweep != nullptr) show_default_metrics_of_system();
@@ -387,15 +390,6 @@ class ConfigReader {
     if (!error.empty()) errors_.list.push_back({.what = std::move(error), .place = where});
   }
 
-  void check_expectation_targets(const std::vector<SweepValues>& combinations) {
-    for (const Expectation& e : config_.expectations)
-      validate_metric_name(e.metric, e.where + "/metric");
-    if (!pins_.empty()) drop_expectations_of_removed_points(combinations);
-    for (std::string& text : unmatched_selections(config_.expectations, selections_)) {
-      errors_.list.push_back({.what = std::move(text)});
-    }
-  }
-
   /// Drops, with a warning, the expectations about points that the command line has removed.
   void drop_expectations_of_removed_points(const std::vector<SweepValues>& combinations) {
     std::vector<Selection> written;
@@ -488,7 +482,7 @@ JsonValue without_expectations_and_answer(JsonValue root, const ConfigOverrides&
   return root;
 }
 
-void read_config(ConfigFile& config, JsonValue root, const ConfigOverrides& overrides,
+void read_config(ConfigFile& config, const JsonValue& root, const ConfigOverrides& overrides,
                  std::vector<Problem>& errors) {
   const JsonValue kept = without_expectations_and_answer(root, overrides);
   ConfigReader{config, root, overrides, errors}.read(kept);

@@ -31,101 +31,43 @@ std::vector<bool> sample_sweep_points(std::size_t points) {
   return chosen;
 }
 
-class WarningCollector {
- public:
-  WarningCollector(const ConfigFile& config, std::vector<RunEstimate>& runs)
-      : config_(config), runs_(runs) {}
-
-  std::vector<ConfigWarning> collect() {
-    const std::size_t points = config_.points.size() / config_.replications;
-    const bool all = points <= kMaxCheckedPoints || config_.first->study() != nullptr;
-    const std::vector<bool> chosen =
-        all ? std::vector<bool>(points, true) : sample_sweep_points(points);
-    for (std::size_t i = 0; i < points; ++i) {
-      const std::size_t run = i * config_.replications;
-      // Another pilot run might wait for the plug-in's timeout again.
-      const bool skip =
-          plugin_failed_ && uses_any_plugin(config_.points[run].config, *config_.registries);
-      if (chosen[i] && !skip) {
-        collect_sweep_point_warnings(config_.points[run], *config_.known_scenario(run));
-      } else {
-        runs_.push_back(runs_.back());
-      }
-    }
-    if (!all) {
-      const std::string text = fmt::format(
-          "{} of the {} points were sampled: the others may have other warnings, and are assumed "
-          "to take as long; --set checks a specific point",
-          kMaxCheckedPoints, points);
-      warnings_.push_back({{Problem::Kind::note, "/sweep", text, "", config_.file}});
-    }
-    if (!errors_.empty()) throw UsageError(errors_);
-    for (const auto& [about, where] : reported_) {
-      if (where.similar == 0) continue;
-      ConfigWarning& d = warnings_[where.index];
-      (d.instead.empty() ? d.what : d.instead) +=
-          fmt::format("; similar at {} more point{}", where.similar, where.similar > 1 ? "s" : "");
-    }
-    return std::move(warnings_);
-  }
-
- private:
-  void collect_sweep_point_warnings(const Point& point, const Scenario& scenario) {
-    try {
-      for (Problem& p : scenario_warnings(scenario, runs_.emplace_back())) {
-        const auto is_it = [&](const std::string& a) { return to_json_pointer(a) == p.setting; };
-        if (std::ranges::any_of(scenario.accept, is_it)) continue;
-        const std::string text = p.text();
-        // Warnings that differ only in their numbers are reported once.
-        std::string key = text;
-        std::erase_if(key, [](char c) { return c == '.' || (c >= '0' && c <= '9'); });
-        const auto [first, is_new] = reported_.try_emplace(key, Reported{warnings_.size(), text});
-        if (text != first->second.text) ++first->second.similar;
-        if (!is_new) continue;
-        warnings_.push_back(
-            {with_source_location(std::move(p), point.config, config_.file), point.values});
-      }
-    } catch (const UsageError& e) {
-      for (const Problem& p : e.problems()) add_config_error(point, p);
-    } catch (const PluginError& e) {
-      if (!config_.swept) throw;
-      // The config is valid, so the other points still run. `check` reports this error.
-      warnings_.push_back({e.problem(), point.values});
-      plugin_failed_ = true;
-    } catch (const RunError& e) {
-      add_config_error(point, e.problem());
+/// Attributes an error from building a point's workload to a setting and its source location.
+Problem locate_error(Problem p, const Point& point, const ConfigFile& config) {
+  if (p.setting.empty()) {
+    // Older systems throw "/setting: problem" as plain text. A file path looks the same, but does
+    // not start with a section of the config.
+    Problem objection = parse_validation_error(p.what);
+    const std::string section = objection.setting.substr(0, objection.setting.find('/', 1));
+    if (value_at(point.config, section) != nullptr) {
+      p.setting = std::move(objection.setting);
+      p.what = std::move(objection.what);
     }
   }
-
-  void add_config_error(const Point& point, Problem p) {
-    if (p.setting.empty()) {
-      // Older systems throw "/setting: problem" as plain text. A file path looks the same, but does
-      // not start with a section of the config.
-      Problem objection = parse_validation_error(p.what);
-      const std::string section = objection.setting.substr(0, objection.setting.find('/', 1));
-      if (value_at(point.config, section) != nullptr) {
-        p.setting = std::move(objection.setting);
-        p.what = std::move(objection.what);
-      }
-    }
-    // File readers do not know settings, so an error without one belongs to the input file.
-    for (const char* file : {"/lab/key_file", "/workload/trace/file"}) {
-      if (p.setting.empty() && value_at(point.config, file) != nullptr) p.setting = file;
-    }
-    errors_.push_back(with_source_location(std::move(p), point.config, config_.file));
+  // File readers do not know settings, so an error without one belongs to the input file.
+  for (const char* file : {"/lab/key_file", "/workload/trace/file"}) {
+    if (p.setting.empty() && value_at(point.config, file) != nullptr) p.setting = file;
   }
+  return with_source_location(std::move(p), point.config, config.file);
+}
 
-  const ConfigFile& config_;
-  std::vector<RunEstimate>& runs_;
-  std::vector<ConfigWarning> warnings_;
-  std::vector<Problem> errors_;
-  bool plugin_failed_{};
-  struct Reported {
+/// A list of warnings in which those that differ only in their numbers appear once.
+struct DistinctWarnings {
+  struct First {
     std::size_t index{};
     std::string text{};
     std::size_t similar{};  ///< further points with the same warning but other numbers
   };
-  std::map<std::string, Reported> reported_;
+  std::vector<ConfigWarning> list;
+  std::map<std::string, First> by_text_without_numbers;
+
+  void add(const Problem& p, const Point& point, const std::string& file) {
+    std::string key = p.text();
+    std::erase_if(key, [](char c) { return c == '.' || (c >= '0' && c <= '9'); });
+    const auto [at, is_new] =
+        by_text_without_numbers.try_emplace(key, First{list.size(), p.text()});
+    if (is_new) list.push_back({with_source_location(p, point.config, file), point.values});
+    if (p.text() != at->second.text) ++at->second.similar;
+  }
 };
 
 }  // namespace
@@ -137,7 +79,50 @@ std::vector<ConfigWarning> config_warnings(const ConfigFile& config) {
 
 std::vector<ConfigWarning> config_warnings(const ConfigFile& config,
                                            std::vector<RunEstimate>& runs) {
-  return WarningCollector{config, runs}.collect();
+  const std::size_t points = config.points.size() / config.replications;
+  const bool all = points <= kMaxCheckedPoints || config.first->study() != nullptr;
+  const std::vector<bool> chosen =
+      all ? std::vector<bool>(points, true) : sample_sweep_points(points);
+  DistinctWarnings warnings;
+  std::vector<Problem> errors;
+  bool plugin_failed = false;  // another pilot run might wait for its timeout again
+  for (std::size_t i = 0; i < points; ++i) {
+    const Point& point = config.points[i * config.replications];
+    if (!chosen[i] || (plugin_failed && uses_any_plugin(point.config, *config.registries))) {
+      runs.push_back(runs.back());
+      continue;
+    }
+    const auto scenario = config.known_scenario(i * config.replications);
+    try {
+      for (const Problem& p : scenario_warnings(*scenario, runs.emplace_back())) {
+        const bool accepted = std::ranges::count(scenario->accept, p.setting, to_json_pointer) > 0;
+        if (!accepted) warnings.add(p, point, config.file);
+      }
+    } catch (const UsageError& e) {
+      for (const Problem& p : e.problems()) errors.push_back(locate_error(p, point, config));
+    } catch (const PluginError& e) {
+      if (!config.swept) throw;
+      // The config is valid, so the other points still run. `check` reports this error.
+      warnings.list.push_back({e.problem(), point.values});
+      plugin_failed = true;
+    } catch (const RunError& e) {
+      errors.push_back(locate_error(e.problem(), point, config));
+    }
+  }
+  if (!errors.empty()) throw UsageError(errors);
+  for (const auto& [key, first] : warnings.by_text_without_numbers) {
+    if (first.similar == 0) continue;
+    ConfigWarning& w = warnings.list[first.index];
+    (w.instead.empty() ? w.what : w.instead) +=
+        fmt::format("; similar at {} more point{}", first.similar, first.similar > 1 ? "s" : "");
+  }
+  if (all) return warnings.list;
+  const std::string text = fmt::format(
+      "{} of the {} points were sampled: the others may have other warnings, and are assumed "
+      "to take as long; --set checks a specific point",
+      kMaxCheckedPoints, points);
+  warnings.list.push_back({{Problem::Kind::note, "/sweep", text, "", config.file}});
+  return warnings.list;
 }
 
 std::string warnings_json(std::span<const ConfigWarning> warnings) {

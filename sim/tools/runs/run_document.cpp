@@ -38,13 +38,11 @@ class RunWriter {
     write_background_work();
     doc_.value("Bottleneck", options_.bottleneck.cause);
     doc_.value("Diagnosis", options_.bottleneck.details, Verbosity::verbose);
-    const RunMetrics& metrics = result_.metrics;
-    doc_.chart(
-        [metrics](const Terminal& t) {
-          return latency_chart(metrics.json(), t) + utilization_chart(MetricValues{metrics}, t) +
-                 format_key_heat_map(metrics.json(), t);
-        },
-        Verbosity::verbose);
+    const auto charts = [metrics = m_](const Terminal& t) {
+      return latency_chart(metrics.json(), t) + utilization_chart(metrics, t) +
+             format_key_heat_map(metrics.json(), t);
+    };
+    doc_.chart(charts, Verbosity::verbose);
     return std::move(doc_);
   }
 
@@ -55,8 +53,7 @@ class RunWriter {
     const Json& error = sampling_.contains("error") ? sampling_["error"] : sampling_;
     if (!error.contains(metric)) {
       Series s{.values = {value}};
-      if (const auto found = batches_.find(metric); found != batches_.end())
-        s.batches = found->second;
+      if (batches_.contains(metric)) s.batches = batches_.at(metric);
       return NumberCell{metric, mean_of(s, kDefaultAlpha), "", false};
     }
     if (error[metric].is_null() && std::isfinite(value)) {
@@ -88,11 +85,8 @@ class RunWriter {
                           cell("max", true), readable_count(m_[op + "/completed"]),
                           failed > 0 ? readable_percent(failed) : "0"});
     }
-    const bool measured = !table.rows.empty();
-    doc_.gap()
-        .table(std::move(table), TableIn::all_but_csv)
-        .note(measured ? "" : "No request was measured.");
-    doc_.table(std::move(csv), TableIn::csv);
+    doc_.gap().table(table, TableIn::all_but_csv);
+    doc_.note(table.rows.empty() ? "No request was measured." : "").table(csv, TableIn::csv);
     if (sampling_.empty()) {
       doc_.note("1 seed; ± is a 95% confidence interval over this run's time", Verbosity::verbose);
       return;

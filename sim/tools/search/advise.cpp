@@ -1,17 +1,216 @@
 #include "sim/tools/search/advise.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <cmath>
+#include <map>
 #include <optional>
+#include <set>
+#include <span>
 
 #include "sim/scenario/run_estimate.h"
+#include "sim/tools/runs/runner.h"
 #include "sim/tools/search/candidate_changes.h"
-#include "sim/tools/search/change_trials.h"
+#include "sim/tools/search/limit_search.h"
+#include "sim/tools/search/load_probe.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {
 
 namespace {
+
+/// Minimum relative reduction in SLO usage (metric / bound) that justifies a config change.
+constexpr double kMinChangeGain = 0.02;
+
+/// The logarithm of an SLO usage (metric / bound). Some trials miss the objective by a factor of a
+/// thousand, which on a linear scale would hide the differences between the others.
+double log_slo_usage(double usage) { return std::log(std::max(usage, 1e-4)); }
+
+/// Adds max throughput to the run of a stationary config that could not extrapolate it.
+void probe_max_throughput(const ConfigFile& config, RunRecord& run) {
+  constexpr double kProbeRequests = 100'000;
+  if (!std::isnan(run.metrics[kMaxThroughput]) || !config.first->has_static_cluster_and_placement())
+    return;
+  const LoadProbe probe{config, 0};
+  const bool steady = config.first->has_steady_state();
+  run.requests += kProbeRequests * (steady ? 1 : kRunsPerSearch);
+  const double rate = steady ? extrapolate_max_throughput(probe, run.metrics) : NAN;
+  run.metrics.set(kMaxThroughput, std::isnan(rate) ? search_max_throughput(probe) : rate);
+}
+
+/// Runs and ranks the trials of advise_on(). The first run of a trial guides the search; its runs
+/// under further seeds decide the final comparison.
+struct ChangeTrials {
+  struct Run {
+    const MetricValues* metrics{};  ///< the run's metrics, owned by the Runner
+    double usage{};
+    std::size_t worst_part{};  ///< index of the SLO condition with the highest usage
+  };
+
+  const CandidateChanges& changes;
+  const Advice& advice;
+  const AdviseOptions& options;
+  const ShortRun& length;
+  Runner& runner;
+  std::map<ChangeSet, std::vector<Run>> runs{};
+  std::set<ChangeSet> tried{};       ///< those in `runs`, and those that are invalid or failed
+  double min_first_usage{HUGE_VAL};  ///< first-run SLO usage of the best trial reported so far
+  bool budget_spent{};
+
+  /// Runs each untried set of changes once. Omits the last ones if they exceed the budget.
+  void run_untried_sets(std::span<const ChangeSet> sets) {
+    constexpr double kSearchShare = 0.7;  // the rest of the budget is for the final comparison
+    const std::size_t max_runs = runner.runs_left(kSearchShare);
+    std::vector<ChangeSet> fresh;
+    for (const ChangeSet& set : sets) {
+      if (tried.contains(set)) continue;
+      // The unchanged config ran before the search began, so it costs no budget.
+      if (!set.empty() && fresh.size() >= max_runs) {
+        budget_spent = true;
+        break;
+      }
+      if (changes.config_with_changes(set)) fresh.push_back(set);
+      tried.insert(set);
+    }
+    run_seeds(fresh, 0, 0) {
+      std::vector<std::string> metrics;
+      for (const Expectation& part : advice.objective) metrics.push_back(part.metric);
+      std::vector<RunRequest> requests;
+      std::vector<const ChangeSet*> set_of_request;
+      for (const ChangeSet& set : sets) {
+        const auto known = static_cast<std::uint32_t>(runs.contains(set) ? runs.at(set).size() : 0);
+        for (std::uint32_t seed = std::max(first, known); seed <= last; ++seed) {
+          const auto run = [&, seed](const RunOptions& run_options) {
+            const ConfigFile config = *changes.config_with_changes(set);
+            Scenario scenario = length.shorten(config.scenario(0));
+            scenario.seed = replication_seed(scenario.seed, seed);
+            RunRecord record = simulate(scenario, run_options, metrics);
+            if (advice.goal == AdviceGoal::max_throughput) probe_max_throughput(config, record);
+            return record;
+          };
+          requests.push_back({fmt::format("{}", fmt::join(set, "+")), seed, run});
+          set_of_request.push_back(&set);
+        }
+      }
+      const std::vector<const RunRecord*> records = runner.run(requests);
+      for (std::size_t i = 0; i < records.size(); ++i) {
+        // Some changes do not suit the config, or need more memory than there is.
+        if (records[i] == nullptr || !records[i]->error.empty()) continue;
+        Run& run = runs[*set_of_request[i]].emplace_back(Run{&records[i]->metrics});
+        for (std::size_t part = 0; part < advice.objective.size(); ++part) {
+          const double part_usage = slo_value_to_bound_ratio(advice.objective[part], *run.metrics);
+          if (part_usage > run.usage) run = {run.metrics, part_usage, part};
+        }
+      }
+    }
+
+    for (const ChangeSet& set : fresh) {
+      if (!options.tried || !runs.contains(set)) continue;
+      const bool best = first_run_slo_usage(set) < (1 - kMinChangeGain) * min_first_usage;
+      if (best) min_first_usage = first_run_slo_usage(set);
+      options.tried(advice, summarize_trial(set), best);
+    }
+  }
+
+  /// Runs the sets under the first `seeds` further seeds. Returns false if the search was stopped,
+  /// or, without running any, if the budget has no room for all.
+  bool run_with_more_seeds(const std::vector<ChangeSet>& sets, std::uint32_t seeds) {
+    const std::size_t needed = std::size_t{seeds} + 1;
+    std::size_t missing = 0;
+    for (const ChangeSet& set : sets) missing += needed - std::min(needed, runs.at(set).size());
+    if (runner.stopped() || missing > runner.runs_left()) return false;
+    run_seeds(sets, 1, seeds);
+    return !runner.stopped();
+  }
+
+  double first_run_slo_usage(const ChangeSet& set) const { return runs.at(set).front().usage; }
+  /// The runs that count toward a trial's result: all but the first, which has selection bias; the
+  /// first if there is no other.
+  std::span<const Run> unbiased_runs(const ChangeSet& set) const {
+    const std::span<const Run> all{runs.at(set)};
+    return all.size() > 1 ? all.subspan(1) : all;
+  }
+
+  Series slo_usages(const ChangeSet& set) const {
+    Series s;
+    for (const Run& run : unbiased_runs(set)) s.values.push_back(run.usage);
+    return s;
+  }
+
+  /// A trial's SLO usage, as the mean over unbiased_runs(). Without an SLO it is the median,
+  /// because a run that fails at any rate has an arbitrarily high usage.
+  double typical_slo_usage(const ChangeSet& set) const {
+    Series s = slo_usages(set);
+    if (advice.goal == AdviceGoal::slo) return mean_of(s, 1).value;
+    std::ranges::sort(s.values);
+    return s.values[s.values.size() / 2];
+  }
+
+  /// Sorts the change sets by SLO usage, the best first. Without an SLO, ties are broken by p99 and
+  /// then by fewer changes.
+  std::vector<ChangeSet> rank_best_first(std::vector<ChangeSet> sets) const {
+    constexpr double kTieFactor = 1.1;
+    std::vector<ChangeSet> order;
+    while (!sets.empty()) {
+      std::vector<ChangeSet> tied = sets;
+      const auto keep_lowest = [&tied](const auto& value, double factor) {
+        const double limit = factor * value(std::ranges::min(tied, {}, value));
+        std::erase_if(tied, [&](const ChangeSet& s) { return value(s) > limit; });
+      };
+      if (advice.goal != AdviceGoal::slo) {
+        keep_lowest([this](const auto& s) { return typical_slo_usage(s); }, kTieFactor);
+        keep_lowest([this](const auto& s) { return mean_metric(s, kP99).value; }, kTieFactor);
+        keep_lowest([](const auto& s) { return static_cast<double>(s.size()); }, 1);
+      }
+      // Each config change incurs a penalty, so that a trial with more changes must be measurably
+      // better.
+      order.push_back(std::ranges::min(tied, {}, [this](const ChangeSet& s) {
+        return log_slo_usage(typical_slo_usage(s)) + kMinChangeGain * static_cast<double>(s.size());
+      }));
+      std::erase(sets, order.back());
+    }
+    return order;
+  }
+
+  RemedyTrial summarize_trial(const ChangeSet& set) const {
+    const std::span<const Run> counted = unbiased_runs(set);
+    RemedyTrial t;
+    for (const std::size_t change : set) t.remedies.push_back(changes.all()[change].name);
+    t.prices = changes.drawbacks_of(set);
+    for (const Expectation& part : advice.objective) {
+      // Max throughput is unknown for a run that fails at any rate.
+      Series known;
+      for (const Run& run : counted) known.values.push_back(slo_value(part, *run.metrics));
+      std::erase_if(known.values, [](double value) { return std::isnan(value); });
+      t.parts.push_back(2 * known.values.size() > counted.size() ? mean_of(known, kDefaultAlpha)
+                                                                 : Estimate{});
+    }
+    t.used = mean_of(slo_usages(set), kDefaultAlpha);
+    t.used.value = typical_slo_usage(set);
+    t.nearest = std::ranges::max(counted, {}, &Run::usage).worst_part;
+    for (const Run& run : counted) t.kept += run.usage <= 1 ? 1 : 0;
+    t.seeds = static_cast<std::uint32_t>(counted.size());
+    t.cost = {.node_hours = mean_metric(set, "/metrics/cost/node_hours").value,
+              .messages = mean_metric(set, "/metrics/network/messages").value,
+              .bytes = mean_metric(set, "/metrics/network/bytes").value,
+              .stale_reads = mean_metric(set, kStaleReads).value};
+    t.failed = mean_metric(set, kErrorRate);
+    t.p99_us = mean_metric(set, kP99);
+    return t;
+  }
+
+ private:
+  /// The mean over unbiased_runs(); 0 stands in where a run did not measure the metric.
+  Estimate mean_metric(const ChangeSet& set, std::string_view metric) const {
+    Series s;
+    for (const Run& run : unbiased_runs(set)) s.values.push_back(run.metrics->value_or(metric, 0));
+    return mean_of(s, kDefaultAlpha);
+  }
+
+  void run_seeds(const std::vector<ChangeSet>& sets, std::uint32_t first, std::uint32_t last);
+};
 
 /// Decides which trials run next; see advise_on().
 class Advisor {
@@ -22,7 +221,6 @@ class Advisor {
     constexpr double kSafeUsage = 0.7;  // below this SLO usage, other seeds also pass
     constexpr std::size_t kMaxRounds = 4;
     trials_.run_untried_sets(std::vector<ChangeSet>(1));  // the unchanged config
-
     if (trials_.runner.stopped()) return AdviceEnd::stopped;
     if (const double usage = trials_.typical_slo_usage({}); usage <= 1) {
       const bool one_run_suffices =
@@ -61,9 +259,8 @@ class Advisor {
     for (const ChangeSet& set : trials_.rank_best_first(std::move(shown))) {
       if (set == best_) advice.best = advice.trials.size();
       if (set.empty()) advice.as_it_is = advice.trials.size();
-      if (const auto runs = trials_.unbiased_runs(set); runs.size() == seeds_) {
-        Series& s = usages.emplace_back();
-        for (const ChangeTrials::Run& run : runs) s.values.push_back(log_slo_usage(run.usage));
+      if (trials_.unbiased_runs(set).size() == seeds_) {
+        for (double& u : usages.emplace_back(trials_.slo_usages(set)).values) u = log_slo_usage(u);
         finalists.push_back(advice.trials.size());
       }
       advice.trials.push_back(trials_.summarize_trial(set));
@@ -134,7 +331,7 @@ class Advisor {
     for (const auto& [set, runs] : trials_.runs) {
       if (set.empty() || set.size() == kMaxCombined) continue;
       for (std::size_t i = 0; i < changes_.all().size(); ++i) {
-        const auto conflicts = [&](std::size_t other) {
+        const auto conflicts = [&](auto other) {
           return changes_.are_mutually_exclusive(i, other);
         };
         if (!trials_.runs.contains({i}) || std::ranges::any_of(set, conflicts)) continue;

@@ -104,16 +104,16 @@ class CapacitySearch {
     constexpr double kShortRunS = 0.2;
     run_takes_s_ = std::min(run_takes_s_, kShortRunS);
     const Design& best = designs_[all.best];
-    const SustainedLoad& limit = all.points[all.best];
+    const SustainedLoad& result = all.points[all.best];
     // Above this many simulated events, the explanatory searches (other cluster sizes, service time
     // sensitivity) are skipped as too slow.
     constexpr double kMaxEvents = 1e8;
     const auto cheap = [this] { return runner_.events() < kMaxEvents; };
     const bool all_up = !options_.spare.any() && best.probe.is_stationary();
-    if (cheap() && all_up) all.one_down = find_size_with_one_node_down(best, limit);
+    if (cheap() && all_up) all.one_down = find_size_with_one_node_down(best, result);
     if (cheap())
-      all.sizes = measure_larger_sizes(best, options_.rate ? limit.nodes : best.probe.nodes());
-    if (cheap() && !options_.rate) all.costs = measure_cost_sensitivity(best, limit);
+      all.sizes = measure_larger_sizes(best, options_.rate ? result.nodes : best.probe.nodes());
+    if (cheap() && !options_.rate) all.costs = measure_cost_sensitivity(best, result);
     return all;
   }
 
@@ -142,11 +142,11 @@ class CapacitySearch {
                               options_.seeds));
     return true;
   }
-  std::string format_progress_line(const SustainedLoad& limit) const {
-    const std::string found = !limit.error.empty() ? limit.error
-                              : options_.rate      ? format_counted_noun(limit.nodes, "node")
-                                                   : format_estimate(kMaxThroughput, limit.limit);
-    return limit.values.empty() ? found : selection_text(limit.values) + ": " + found;
+  std::string format_progress_line(const SustainedLoad& result) const {
+    const std::string found = !result.error.empty() ? result.error
+                              : options_.rate       ? format_counted_noun(result.nodes, "node")
+                                                    : format_estimate(kMaxThroughput, result.limit);
+    return result.values.empty() ? found : selection_text(result.values) + ": " + found;
   }
 
   void run_limit_searches(Searches& all) {
@@ -221,41 +221,41 @@ class CapacitySearch {
     return c;
   }
 
-  void summarize_runs(const Design& design, const Searches& seeds, SustainedLoad& limit) const {
+  void summarize_runs(const Design& design, const Searches& seeds, SustainedLoad& result) const {
     const auto n = static_cast<double>(seeds.size());
     double bottleneck = 0;
     for (const LimitSearch& s : seeds) {
       const MetricValues& run = *s.holds->metrics;
-      limit.hottest_utilisation += run[kMaxUtilization] / n;
-      limit.mean_utilisation += run["/metrics/hotspot/node/mean"] / n;
-      limit.live_utilization += run[kMeanUtilization] / n;
+      result.hottest_utilisation += run[kMaxUtilization] / n;
+      result.mean_utilisation += run["/metrics/hotspot/node/mean"] / n;
+      result.live_utilization += run[kMeanUtilization] / n;
       bottleneck += busiest_part(run).busy / n;
-      if (!limit.breaks_first.empty() || !s.breaks) continue;
-      limit.breaks_first = s.breaks->breaks;
-      limit.limited_by_config = s.breaks->invalid;
+      if (!result.breaks_first.empty() || !s.breaks) continue;
+      result.breaks_first = s.breaks->breaks;
+      result.limited_by_config = s.breaks->invalid;
     }
-    limit.metrics = *seeds[0].holds->metrics;
+    result.metrics = *seeds[0].holds->metrics;
     if (options_.rate) {
-      limit.headroom = std::max(0.0, 1 / bottleneck - 1);
+      result.headroom = std::max(0.0, 1 / bottleneck - 1);
     } else if (!design.closed_loop) {
-      limit.headroom = limit.limit.value / design.probe.rate() - 1;
+      result.headroom = result.limit.value / design.probe.rate() - 1;
     }
   }
 
-  void estimate_even_load_nodes(const Design& design, SustainedLoad& limit) const {
-    const double nodes = options_.rate ? limit.nodes : design.probe.nodes();
-    const double live = limit.metrics.value_or("/metrics/hotspot/serving_nodes/count", nodes);
-    double even = limit.imbalance() > 1 ? std::ceil(live / limit.imbalance()) : live;
+  void estimate_even_load_nodes(const Design& design, SustainedLoad& result) const {
+    const double nodes = options_.rate ? result.nodes : design.probe.nodes();
+    const double live = result.metrics.value_or("/metrics/hotspot/serving_nodes/count", nodes);
+    double even = result.imbalance() > 1 ? std::ceil(live / result.imbalance()) : live;
     const TopologyConfig& topology = design.probe.topology();
     const double zones = std::min<double>(topology.regions * topology.zones, nodes);
     if (options_.spare.zone) even = std::ceil(even * zones / (zones - 1));
     even += options_.spare.nodes;
-    limit.even_load_nodes = std::max(static_cast<std::uint32_t>(std::min(even, nodes)),
-                                     min_cluster_size(design, options_.spare));
-    limit.hot_key_share =
-        limit.metrics.value_or("/metrics/workload/top_1_share/expected",
-                               limit.metrics["/metrics/hotspot/key/hottest/0/share"]);
-    limit.hot_key_excess = limit.hot_key_share * (live / design.replicas - 1);
+    result.even_load_nodes = std::max(static_cast<std::uint32_t>(std::min(even, nodes)),
+                                      min_cluster_size(design, options_.spare));
+    result.hot_key_share =
+        result.metrics.value_or("/metrics/workload/top_1_share/expected",
+                                result.metrics["/metrics/hotspot/key/hottest/0/share"]);
+    result.hot_key_excess = result.hot_key_share * (live / design.replicas - 1);
   }
 
   /// The fewest nodes that suffice under every seed; 0 if a few attempts find no such size. Balance
@@ -296,7 +296,8 @@ class CapacitySearch {
 
   /// Sets `best` and the significance letters.
   void rank_designs(Capacities& all) const {
-    const auto cost = [this](const SustainedLoad& c) {
+    const auto cost = [&](std::size_t i) {
+      const SustainedLoad& c = all.points[i];
       return std::pair{c.nodes, options_.rate ? c.limit.value : -c.limit.value};
     };
     std::vector<Series> series;
@@ -306,9 +307,7 @@ class CapacitySearch {
       series.push_back(all.points[i].limits);
       found.push_back(i);
     }
-    all.best = found.empty() ? designs_.size() : std::ranges::min(found, {}, [&](std::size_t i) {
-      return cost(all.points[i]);
-    });
+    all.best = found.empty() ? designs_.size() : std::ranges::min(found, {}, cost);
     const std::vector<std::string> letters = significance_letters(series, kDefaultAlpha);
     for (std::size_t i = 0; i < found.size(); ++i) all.points[found[i]].letters = letters[i];
   }
@@ -316,12 +315,12 @@ class CapacitySearch {
   /// Finds the cluster size that sustains the load with one node down, up to about twice the
   /// current size.
   std::optional<OneDown> find_size_with_one_node_down(const Design& design,
-                                                      const SustainedLoad& limit) {
-    const std::uint32_t now = options_.rate ? limit.nodes : design.probe.nodes();
+                                                      const SustainedLoad& result) {
+    const std::uint32_t now = options_.rate ? result.nodes : design.probe.nodes();
     Searches seeds;
     for (std::uint32_t seed = 0; seed < options_.seeds; ++seed) {
       LimitSearch& s = seeds.emplace_back(make_limit_search(
-          design, {.nodes = 1}, options_.rate ? rate_ : limit.limits.values[seed]));
+          design, {.nodes = 1}, options_.rate ? rate_ : result.limits.values[seed]));
       s.seed = seed;
       s.nodes = std::max(s.nodes, now);
       s.next = s.nodes;
@@ -367,7 +366,7 @@ class CapacitySearch {
   /// Doubles each service time in a search of its own, under the first seed, and returns those that
   /// lower max throughput by more than 3%.
   std::vector<CostEffect> measure_cost_sensitivity(const Design& design,
-                                                   const SustainedLoad& limit) {
+                                                   const SustainedLoad& result) {
     constexpr double kRelevantFactor = 0.97;
     const Scenario e = config_.scenario(design.point);
     const ServiceConfig& now = e.cluster.node.service;
@@ -397,7 +396,7 @@ class CapacitySearch {
       LimitSearch& s = searches.emplace_back(make_limit_search(design, options_.spare, 0));
       s.design += fmt::format(" cost {}", i);
       s.dial = &probes.back();
-      s.next = kRelevantFactor * limit.limits.values.front();
+      s.next = kRelevantFactor * result.limits.values.front();
     }
     run_limit_searches(searches);
     const double before = searches[0].holds ? searches[0].holds->load : HUGE_VAL;

@@ -239,13 +239,9 @@ void LimitSearches::update_bracket(LimitSearch& search, LoadOutcome outcome) con
                         outcome.load > 1.5 * search.breaks->load &&
                         outcome.beyond > 0.95 * search.breaks->beyond;
   (outcome.holds() ? search.holds : search.breaks) = std::move(outcome);
-  if (hopeless) {
-    search.next = 0;
-  } else if (search.rate > 0) {
-    choose_next_cluster_size(search);
-  } else {
-    choose_next_rate(search);
-  }
+  search.next = 0;
+  if (hopeless) return;
+  search.rate > 0 ? choose_next_cluster_size(search) : choose_next_rate(search);
 }
 
 /// Utilization is proportional to the rate, so without an SLO a passing run predicts the limit.
