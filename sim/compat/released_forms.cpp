@@ -35,7 +35,7 @@ std::vector<std::string> ConfigFile::named_metrics() const {
   return names;
 }
 
-void keep_stored_product_behavior(JsonValue& config) {
+void pin_product_settings_of_old_result(JsonValue& config) {
   if (value_at(config, "/cluster/node/database") == nullptr ||
       value_at(config, "/cluster/node/contention") != nullptr) {
     return;

@@ -231,7 +231,7 @@ ConfigFile config_from_text(const std::string& text, const std::string& file,
     if (const JsonValue* relative = value_at(root, "/run/config_folder"))
       config.folder = (own_folder / relative->text).lexically_normal().string();
     root = JsonValue{std::move(*root.find("config"))};
-    keep_stored_product_behavior(root);
+    pin_product_settings_of_old_result(root);
   }
   if (!root.is_object()) {
     throw UsageError(fmt::format("{}:{}: a config is an object: {{ … }}", file, root.line));

@@ -32,7 +32,7 @@ class ConfigReader {
         errors_{config.file, errors} {}
 
   void read(JsonValue root) {
-    for (const auto& [pointer, value] : overrides_) set(root, pointer, value);
+    for (const auto& [pointer, value] : overrides_) set_setting(root, pointer, value);
     const JsonValue top_object = extract_top_settings(root);
     const auto top = settings_in<TopSettings>(top_object);
     if (top.source != nullptr) config_.source = read_string_setting(*top.source, "/source");
@@ -64,7 +64,7 @@ class ConfigReader {
     }
     names_metrics_ = top.expect || top.answer || top.show || top.rank_by;
     find_overridden_sweep_settings(combinations);
-    add_own_values_of_alternatives(root, alternatives, combinations);
+    add_base_values_of_also_settings(root, alternatives, combinations);
     for (const SweepValues& values : combinations) add_sweep_point(root, values);
     for (const auto& [setting, value] : alternatives) {
       for (const SweepValues& values : combinations_with_alternative(combinations, setting, value))
@@ -86,17 +86,20 @@ class ConfigReader {
   }
 
  private:
-  std::string location(const JsonValue& v) const { return value_origin_text(v, config_.file); }
+  std::string source_location(const JsonValue& v) const {
+    return value_origin_text(v, config_.file);
+  }
 
   void warn_unless_swept(const JsonValue& value, const char* setting, const std::string& why) {
     if (config_.swept) return;
-    config_.without_effect.push_back(
-        {Problem::Kind::warning, setting, "it changes nothing here: " + why, "", location(value)});
+    config_.without_effect.push_back({Problem::Kind::warning, setting,
+                                      "it changes nothing here: " + why, "",
+                                      source_location(value)});
   }
 
   /// Sets a value in a config. An error is attributed to the setting `section`.
-  void set(JsonValue& config, const std::string& pointer, const JsonValue& value,
-           const std::string& section = {}) {
+  void set_setting(JsonValue& config, const std::string& pointer, const JsonValue& value,
+                   const std::string& section = {}) {
     try {
       known_.set(config, pointer, value);
       apply_setting_renames(config, config_.file);
@@ -140,7 +143,7 @@ class ConfigReader {
     for (const JsonValue& v : value.elements)
       config_.objective.push_back(read_string_setting(v, "/objective"));
     try {
-      read_objective(config_.objective, location(value), registries_);
+      read_objective(config_.objective, source_location(value), registries_);
     } catch (const UsageError& e) {
       errors_.list.insert(errors_.list.end(), e.problems().begin(), e.problems().end());
     }
@@ -271,8 +274,8 @@ class ConfigReader {
 
   /// Labels the combinations that do not sweep the setting of an alternative with the config's own
   /// value of it, or with the default.
-  void add_own_values_of_alternatives(const JsonValue& root, const SweepValues& alternatives,
-                                      std::vector<SweepValues>& combinations) const {
+  void add_base_values_of_also_settings(const JsonValue& root, const SweepValues& alternatives,
+                                        std::vector<SweepValues>& combinations) const {
     if (alternatives.empty()) return;
     const std::vector<ResolvedValue> resolved =
         read_scenario(root, config_.file, config_.folder, registries_).report.values;
@@ -313,9 +316,9 @@ class ConfigReader {
     // A sweep point's name may be stale once the command line overrides a swept setting.
     if (!pins_.empty()) std::erase_if(values, [](const auto& v) { return v.first == kPointName; });
     JsonValue config = root;
-    for (const auto& [pointer, value] : values) set(config, pointer, value, "/sweep");
-    for (const auto& [pointer, value] : pins_) set(config, pointer, value);
-    for (const auto& [pointer, value] : alternative) set(config, pointer, value, "/sweep");
+    for (const auto& [pointer, value] : values) set_setting(config, pointer, value, "/sweep");
+    for (const auto& [pointer, value] : pins_) set_setting(config, pointer, value);
+    for (const auto& [pointer, value] : alternative) set_setting(config, pointer, value, "/sweep");
     Selection selection;
     for (const auto& [pointer, value] : values) {
       const JsonValue* now = pins_.empty() ? &value : value_at(config, pointer);
@@ -425,7 +428,7 @@ class ConfigReader {
   void validate_shown_metrics(const JsonValue& show) {
     for (std::size_t i = 0; i < config_.show.size(); ++i) {
       validate_metric_name(shown_metric(config_.show[i]),
-                           fmt::format("{}: /show/{}", location(show.elements[i]), i));
+                           fmt::format("{}: /show/{}", source_location(show.elements[i]), i));
     }
     warn_unless_swept(show, "/show", "a single run has no table of points");
   }
@@ -437,7 +440,7 @@ class ConfigReader {
         !metrics_.validate(metric).empty()) {
       return config_.rank_by.clear();
     }
-    validate_metric_name(metric, location(value) + ": /rank_by");
+    validate_metric_name(metric, source_location(value) + ": /rank_by");
     warn_unless_swept(value, "/rank_by", "a single run has no designs to rank");
   }
 

@@ -16,6 +16,6 @@ JsonValue without_expectations_and_answer(JsonValue root, const ConfigOverrides&
 /// A stored config names its database even if the user relied on the default. Results of model 7
 /// and earlier lack the settings for product behavior, which must not then default to the
 /// product's.
-void keep_stored_product_behavior(JsonValue& config);
+void pin_product_settings_of_old_result(JsonValue& config);
 
 }  // namespace shardsim

@@ -20,7 +20,7 @@ namespace shardsim {
 namespace {
 
 /// `value` with this text instead, as a number if the text is one.
-JsonValue with_text(JsonValue value, std::string_view text) {
+JsonValue with_replaced_text(JsonValue value, std::string_view text) {
   value.text = text;
   char* end = nullptr;
   std::strtod(value.text.c_str(), &end);
@@ -44,17 +44,19 @@ class ExpectReader {
     if (entry.is_object()) {
       read_object_form(e, entry, at);
     } else if (!entry.is_string()) {
-      fail(entry, at,
-           R"(must be an object with a "metric" and a bound, or text like "ops.get.p99 < 20ms")");
+      add_error(
+          entry, at,
+          R"(must be an object with a "metric" and a bound, or text like "ops.get.p99 < 20ms")");
     } else if (const std::optional<MetricBound> parts = split_metric_bound(entry.text)) {
       e.metric = read_metric_pointer(entry, at, parts->metric);
-      const JsonValue bound = with_text(entry, parts->bound);
+      const JsonValue bound = with_replaced_text(entry, parts->bound);
       e.assumed = describe_assumed_unit(bound, e.metric);
       (parts->sign == '<'   ? e.at_most
        : parts->sign == '>' ? e.at_least
                             : e.equals) = read_bound(bound, at, e.metric);
     } else {
-      fail(entry, at, R"(must be a metric, <, > or =, and a bound, such as "ops.get.p99 < 20ms")");
+      add_error(entry, at,
+                R"(must be a metric, <, > or =, and a bound, such as "ops.get.p99 < 20ms")");
     }
     return e;
   }
@@ -66,20 +68,23 @@ class ExpectReader {
     if (shown.worst) written = trimmed(written.substr(kWorst.size()));
     const std::optional<MetricBound> condition = split_metric_bound(written);
     if (shown.worst && condition) {
-      fail(value, at,
-           "can show either the worst run or the share of runs that meet a condition, not both");
+      add_error(
+          value, at,
+          "can show either the worst run or the share of runs that meet a condition, not both");
       return {};
     }
     shown.metric = read_metric_pointer(value, at, condition ? condition->metric : written);
     if (condition) {
-      shown.bound = read_bound(with_text(value, condition->bound), at, shown.metric).value_or(0);
+      shown.bound =
+          read_bound(with_replaced_text(value, condition->bound), at, shown.metric).value_or(0);
       shown.sign = std::string{condition->sign} + (condition->or_equal ? "=" : "");
     }
     return shown.name();
   }
 
  private:
-  std::nullopt_t fail(const JsonValue& value, const std::string& at, std::string message) const {
+  std::nullopt_t add_error(const JsonValue& value, const std::string& at,
+                           std::string message) const {
     errors_.add(value, at, std::move(message));
     return std::nullopt;
   }
@@ -88,17 +93,17 @@ class ExpectReader {
   std::string read_metric_pointer(const JsonValue& value, const std::string& at,
                                   std::string_view name) {
     if (!value.is_string()) {
-      fail(value, at, "must be text, a metric's name");
+      add_error(value, at, "must be text, a metric's name");
       return {};
     }
     if (name == kFailedShare) return kFailedShare;
     std::string pointer = resolve_metric_pointer(name);
     const std::optional<std::string> unit = metric_unit(pointer);
-    if (unit == "text" || unit == "flag") fail(value, at, pointer + " is not a number");
+    if (unit == "text" || unit == "flag") add_error(value, at, pointer + " is not a number");
     if (!unit)
-      fail(value, at,
-           fmt::format("there is no metric {}; see shardsim list metrics{}", pointer,
-                       suggest_similar_metric(pointer)));
+      add_error(value, at,
+                fmt::format("there is no metric {}; see shardsim list metrics{}", pointer,
+                            suggest_similar_metric(pointer)));
     return pointer;
   }
 
@@ -133,13 +138,13 @@ class ExpectReader {
   std::optional<double> read_fraction(const JsonValue& value, const std::string& at) {
     const bool percent = value.text.ends_with('%');
     const JsonValue number =
-        with_text(value, value.text.substr(0, value.text.size() - (percent ? 1 : 0)));
+        with_replaced_text(value, value.text.substr(0, value.text.size() - (percent ? 1 : 0)));
     if (number.is_number()) return number.number() / (percent ? 100 : 1);
-    return fail(value, at, fmt::format("\"{}\" is not a share such as 0.1%", value.text));
+    return add_error(value, at, fmt::format("\"{}\" is not a share such as 0.1%", value.text));
   }
 
   std::optional<double> read_number(const JsonValue& value, const std::string& at) {
-    if (!value.is_number()) return fail(value, at, "must be a number");
+    if (!value.is_number()) return add_error(value, at, "must be a number");
     return value.number();
   }
 
@@ -164,7 +169,8 @@ class ExpectReader {
       read = unit == "bytes" ? parse_byte_count(value) : parse_real(value);
     }
     if (read.value) return read.value;
-    return fail(value, at, fmt::format("{}; the metric's unit is {}", read.wrong.text(), *unit));
+    return add_error(value, at,
+                     fmt::format("{}; the metric's unit is {}", read.wrong.text(), *unit));
   }
 
   std::optional<Published> read_published_value(const JsonValue& value, const std::string& at) {
@@ -172,7 +178,8 @@ class ExpectReader {
     const JsonValue* in = value.find("in");
     if (number && in && value.members.size() == 2 && number->is_number() && in->is_string())
       return Published{.value = number->number(), .in = in->text};
-    return fail(value, at, R"(must be { "value": a number, "in": the table, figure or formula })");
+    return add_error(value, at,
+                     R"(must be { "value": a number, "in": the table, figure or formula })");
   }
 
   void read_object_form(Expectation& e, const JsonValue& entry, const std::string& at) {
@@ -185,9 +192,9 @@ class ExpectReader {
       if (name == "of" || name == "than") {
         (name == "of" ? e.of : e.than) = to_selection(value.members);
         if (!value.members.empty()) continue;
-        fail(value, key,
-             R"(must be an object of swept pointers with values, such as )"
-             R"({"/store/placement/strategy": "ring"})");
+        add_error(value, key,
+                  R"(must be an object of swept pointers with values, such as )"
+                  R"({"/store/placement/strategy": "ring"})");
       } else if (name == "at_most" || name == "at_least" || name == "equals") {
         e.assumed = describe_assumed_unit(value, e.metric);
         (name == "at_most"    ? e.at_most
@@ -198,10 +205,10 @@ class ExpectReader {
       } else if (name == "published") {
         e.published = read_published_value(value, key);
       } else if (name != "metric") {
-        fail(value, key, unknown_key_message<ExpectSettings>(name));
+        add_error(value, key, unknown_key_message<ExpectSettings>(name));
       }
     }
-    const auto reject = [&](std::string message) { fail(entry, at, std::move(message)); };
+    const auto reject = [&](std::string message) { add_error(entry, at, std::move(message)); };
     const bool absolute = given.at_most || given.at_least || given.equals;
     const bool ratio = given.at_most_times || given.at_least_times;
     if (!given.metric) reject(R"(needs a "metric")");

@@ -48,7 +48,7 @@ fs::path write_to_cache(const std::vector<EmbeddedFile>& files) {
   return {};
 }
 
-const EmbeddedFile* embedded_file(std::string_view path) {
+const EmbeddedFile* find_embedded_file(std::string_view path) {
   const auto all = embedded_files();
   const auto found = std::ranges::find(all, path, &EmbeddedFile::path);
   return found == all.end() ? nullptr : &*found;
@@ -61,7 +61,7 @@ void add_named_data_files(const JsonValue& value, std::vector<EmbeddedFile>& fil
     add_named_data_files(member, files);
     if (name != "file" || !member.is_string()) continue;
     const fs::path path = (fs::path{files[0].path}.parent_path() / member.text).lexically_normal();
-    const EmbeddedFile* file = embedded_file(path.generic_string());
+    const EmbeddedFile* file = find_embedded_file(path.generic_string());
     if (file == nullptr) {
       throw UsageError(
           fmt::format("{}: needs {}, which is too large to be embedded; run the "
@@ -186,7 +186,7 @@ std::string resolve_config_path(const std::string& name_or_path, const Terminal*
   const std::vector<std::string> matches = matching_scenario_paths(name_or_path, scenarios);
   if (matches.size() == 1) {
     const EmbeddedFile* embedded =
-        fs::exists(matches[0], ignored) ? nullptr : embedded_file(matches[0]);
+        fs::exists(matches[0], ignored) ? nullptr : find_embedded_file(matches[0]);
     return embedded == nullptr ? matches[0] : unpack_scenario(*embedded).string();
   }
   if (matches.size() > 1) {

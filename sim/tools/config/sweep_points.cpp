@@ -14,7 +14,7 @@ namespace shardsim {
 namespace {
 
 /// A text that is equal for combinations with the same values, whatever their order and name.
-std::string combination_key(const SweepValues& values) {
+std::string deduplication_key(const SweepValues& values) {
   std::set<std::string> parts;
   for (const auto& [pointer, value] : values) {
     if (pointer != kPointName) parts.insert(pointer + " " + compact_json_text(value));
@@ -22,7 +22,7 @@ std::string combination_key(const SweepValues& values) {
   return fmt::format("{}", fmt::join(parts, "\n"));
 }
 
-std::string count_of(const auto& list, const char* noun) {
+std::string size_with_noun(const auto& list, const char* noun) {
   return format_counted_noun(static_cast<double>(list.size()), noun);
 }
 
@@ -82,7 +82,7 @@ class SweepReader {
     if (names.elements.size() != points.size()) {
       return errors_.add(names, "/sweep/names",
                          fmt::format("has {} names for {}; each needs one", names.elements.size(),
-                                     count_of(points, "point")));
+                                     size_with_noun(points, "point")));
     }
     std::set<std::string> seen;
     for (std::size_t i = 0; i < points.size(); ++i) {
@@ -154,8 +154,8 @@ class SweepReader {
       if (list.elements.size() != points.size()) {
         errors_.add(list, at,
                     fmt::format("{} has {} and {} has {}; zipped lists must have the same length",
-                                pointer, count_of(list.elements, "value"), lists[0].first,
-                                count_of(points, "value")));
+                                pointer, size_with_noun(list.elements, "value"), lists[0].first,
+                                size_with_noun(points, "value")));
         continue;
       }
       for (std::size_t i = 0; i < points.size(); ++i)
@@ -229,7 +229,7 @@ std::vector<SweepValues> combinations_with_alternative(const std::vector<SweepVa
   const std::string replaced =
       setting.ends_with("/strategy") ? setting.substr(0, setting.rfind('/')) : setting;
   std::set<std::string> seen;
-  for (const SweepValues& values : combinations) seen.insert(combination_key(values));
+  for (const SweepValues& values : combinations) seen.insert(deduplication_key(values));
   std::vector<SweepValues> added;
   for (SweepValues values : combinations) {
     auto own = std::ranges::find_if(
@@ -241,7 +241,7 @@ std::vector<SweepValues> combinations_with_alternative(const std::vector<SweepVa
       return v.first != pointer && is_within(v.first, replaced) &&
              !v.first.ends_with("/partitions");
     });
-    if (!seen.insert(combination_key(values)).second) continue;
+    if (!seen.insert(deduplication_key(values)).second) continue;
     for (auto& [key, name] : values) {
       if (key != kPointName) continue;
       const bool names_old_value = !old_text.empty() && name.text.ends_with(old_text);

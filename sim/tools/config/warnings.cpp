@@ -22,7 +22,7 @@ constexpr std::size_t kMaxCheckedPoints = 100;
 
 /// Selects the first point, the last, and others at a golden-ratio stride. A round stride could hit
 /// the same value of a grid's last setting every time.
-std::vector<bool> sample_sweep_points(std::size_t points) {
+std::vector<bool> choose_points_to_check(std::size_t points) {
   std::vector<bool> chosen(points);
   chosen.back() = true;
   auto step = static_cast<std::size_t>(0.618034 * static_cast<double>(points - 1));
@@ -82,7 +82,7 @@ std::vector<ConfigWarning> config_warnings(const ConfigFile& config,
   const std::size_t points = config.points.size() / config.replications;
   const bool all = points <= kMaxCheckedPoints || config.first->study() != nullptr;
   const std::vector<bool> chosen =
-      all ? std::vector<bool>(points, true) : sample_sweep_points(points);
+      all ? std::vector<bool>(points, true) : choose_points_to_check(points);
   DistinctWarnings warnings;
   std::vector<Problem> errors;
   bool plugin_failed = false;  // another pilot run might wait for its timeout again

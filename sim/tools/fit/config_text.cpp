@@ -72,7 +72,7 @@ std::string format_table_query(const FileProfile::Query& query) {
 }
 
 /// What the config assumes about a query: "is a read, returns 20 rows". Empty if nothing.
-std::string query_assumptions(const FileProfile::Query& query) {
+std::string describe_query_assumptions(const FileProfile::Query& query) {
   const bool insert = query.effect == OperationEffect::insert;
   std::vector<std::string> parts;
   if (query.effect_assumed) parts.emplace_back(insert ? "is an insert" : "is a read");
@@ -144,7 +144,7 @@ std::string format_table_section(const FileProfile& facts, const FitChoices& cho
   std::string queries;
   for (FileProfile::Query query : facts.queries) {
     if (!id.empty()) query.where.push_back(id);
-    const std::string assumed = query_assumptions(query);
+    const std::string assumed = describe_query_assumptions(query);
     queries += fmt::format("      {}: {}{}{}\n", json_quoted(query.name), format_table_query(query),
                            query.name == facts.queries.back().name ? "" : ",",
                            assumed.empty() ? "" : "  // assumed: " + assumed);
@@ -207,7 +207,7 @@ std::vector<std::string> table_assumptions(const FileProfile& facts) {
                   readable_count(assumed_table_rows(facts)),
                   facts.sizes ? readable_bytes(facts.sizes->mean) : "1 KB")};
   for (const FileProfile::Query& query : facts.queries) {
-    const std::string assumed = query_assumptions(query);
+    const std::string assumed = describe_query_assumptions(query);
     if (!assumed.empty())
       all.push_back((facts.operation.empty() ? "every request" : query.name) + " " + assumed);
   }

@@ -23,7 +23,7 @@ bool has_quantiles(const MeasuredSpan& span) {
   return !std::isnan(span.latency.p50) && !std::isnan(span.latency.p99);
 }
 
-double mean_cost_us(const CalibratedCosts& costs, const MeasuredSpan& span) {
+double mean_cpu_time_us(const CalibratedCosts& costs, const MeasuredSpan& span) {
   return (costs.reads.mean_us(span.reads) * span.reads.requests +
           costs.writes.mean_us(span.writes) * span.writes.requests) /
          span.requests();
@@ -32,7 +32,8 @@ double mean_cost_us(const CalibratedCosts& costs, const MeasuredSpan& span) {
 MeasuredLoad merge_into_load_level(const Spans& spans, const CalibratedCosts& costs) {
   MeasuredLoad load{
       .rate = span_median(spans, &MeasuredSpan::rate),
-      .mean_us = span_median(spans, [&](const MeasuredSpan& s) { return mean_cost_us(costs, s); }),
+      .mean_us =
+          span_median(spans, [&](const MeasuredSpan& s) { return mean_cpu_time_us(costs, s); }),
       .p50_us = span_median(spans, [](const MeasuredSpan& s) { return s.latency.p50; })};
   for (const MeasuredSpan& s : spans) load.latencies.push_back(s.latency);
   return load;
@@ -73,7 +74,7 @@ bool has_write_ahead_log_delay(const Spans& reads, const Spans& writes,
   if (reads.empty() || writes.empty()) return false;
   const double min_us = merge_into_load_level(highest_load_spans(writes), costs).p50_us / 4;
   // The non-CPU part of the p50 includes queueing.
-  const auto non_cpu_us = [&](const auto& s) { return s.latency.p50 - mean_cost_us(costs, s); };
+  const auto non_cpu_us = [&](const auto& s) { return s.latency.p50 - mean_cpu_time_us(costs, s); };
   return costs.writes.way_us - costs.reads.way_us > min_us &&
          span_median(writes, non_cpu_us) - span_median(reads, non_cpu_us) > min_us;
 }
@@ -209,8 +210,8 @@ void summarize_workload(const Spans& spans, CalibratedCosts& costs) {
     requests += s.requests();
     records += s.reads.records + s.writes.records;
     kib += s.reads.kib + s.writes.kib;
-    work_us += mean_cost_us(costs, s) * s.requests();
-    max_us = std::max(max_us, mean_cost_us(costs, s) * s.rate());
+    work_us += mean_cpu_time_us(costs, s) * s.requests();
+    max_us = std::max(max_us, mean_cpu_time_us(costs, s) * s.rate());
   }
   set_keys_per_request(spans, costs, mix);
   costs.spans = spans.size();
@@ -260,7 +261,7 @@ HoldoutCheck check_holdout(Spans spans, CalibratedCosts costs, std::uint32_t cor
 Spans steady_load_spans(const Spans& spans, const CalibratedCosts& costs, std::uint32_t cores) {
   Spans calm = spans;
   std::erase_if(calm, [&](const MeasuredSpan& s) {
-    return s.rate() * mean_cost_us(costs, s) * 1e-6 > kMaxSteadyLoad * cores;
+    return s.rate() * mean_cpu_time_us(costs, s) * 1e-6 > kMaxSteadyLoad * cores;
   });
   return calm.empty() ? spans : calm;
 }

@@ -84,7 +84,7 @@ std::string format_wakeup_and_pause_settings(const CalibratedCosts& costs) {
   return text;
 }
 
-std::string network_text(const CalibratedWork& usual) {
+std::string format_network_section(const CalibratedWork& usual) {
   // Latency must not decrease with distance, so a long round trip also raises `cross_region`.
   const std::string one_way = cost_text(usual.way_us / 2);
   const std::string further = usual.way_us / 2 > 0.99 * microseconds(NetworkConfig{}.cross_region)
@@ -112,7 +112,7 @@ CalibratedCosts with_capped_keys_per_request(CalibratedCosts costs) {
 }
 
 /// The settings of `workload`. Sets `records` to the mean records per request.
-std::string workload_text(const CalibratedCosts& costs, double rate, double& records) {
+std::string format_workload_section(const CalibratedCosts& costs, double rate, double& records) {
   const MeasuredMix& mix = costs.mix;
   const double all = mix.get + mix.put + mix.multi_get + mix.multi_put;
   records = 1;
@@ -162,8 +162,8 @@ DataTable calibrated_costs_table(const CalibratedCosts& costs) {
 }
 
 /// "1.20ms (+4%)": a measurement, and the relative error of its prediction.
-std::string with_prediction_error(double measured, double predicted,
-                                  std::string (*format)(double)) {
+std::string format_with_prediction_error(double measured, double predicted,
+                                         std::string (*format)(double)) {
   if (std::isnan(measured)) return "";
   if (std::isnan(predicted)) return format(measured);
   if (std::isinf(predicted)) return format(measured) + " (overload)";
@@ -175,12 +175,13 @@ DataTable holdout_table(const CalibratedCosts& costs) {
   for (const char* title : {"ops/s", "CPU", "p50", "p99"})
     table.columns.push_back({title, Align::right});
   for (const HoldoutCheck& h : costs.held_out) {
-    table.rows.push_back({h.operation.empty() ? "all" : h.operation, readable_count(h.rate),
-                          std::isnan(h.busy)
-                              ? format_percent(h.busy_predicted)
-                              : with_prediction_error(h.busy, h.busy_predicted, &format_percent),
-                          with_prediction_error(h.p50_us, h.p50_predicted_us, &readable_us),
-                          with_prediction_error(h.p99_us, h.p99_predicted_us, &readable_us)});
+    table.rows.push_back(
+        {h.operation.empty() ? "all" : h.operation, readable_count(h.rate),
+         std::isnan(h.busy)
+             ? format_percent(h.busy_predicted)
+             : format_with_prediction_error(h.busy, h.busy_predicted, &format_percent),
+         format_with_prediction_error(h.p50_us, h.p50_predicted_us, &readable_us),
+         format_with_prediction_error(h.p99_us, h.p99_predicted_us, &readable_us)});
   }
   return table;
 }
@@ -214,7 +215,7 @@ std::string cost_config(const CalibratedCosts& calibrated, std::uint32_t cores, 
   const CalibratedCosts costs = with_capped_keys_per_request(calibrated);
   const bool reads = costs.mix.get + costs.mix.multi_get > 0 && costs.reads.has_cv;
   double records = 1;
-  const std::string workload = workload_text(costs, rate, records);
+  const std::string workload = format_workload_section(costs, rate, records);
   // Each record is an event, so runs with multi-key requests get fewer requests.
   double requests = std::clamp(2e6 / records, 20'000.0, 200'000.0);
   // A few long pauses decide the p99, so a run should contain about 2,000 pauses.
@@ -249,8 +250,8 @@ std::string cost_config(const CalibratedCosts& calibrated, std::uint32_t cores, 
 )",
       json_quoted(name), run_s, warmup_ms, cores,
       format_wakeup_and_pause_settings(costs) + format_write_ahead_log_settings(costs.log), files,
-      format_service_time_settings(costs), network_text(reads ? costs.reads : costs.writes),
-      workload);
+      format_service_time_settings(costs),
+      format_network_section(reads ? costs.reads : costs.writes), workload);
 }
 
 SimulatedCosts simulate_costs(const CalibratedCosts& costs, std::uint32_t cores, double rate,

@@ -72,7 +72,7 @@ std::string rate_sparkline(const FileProfile::Times& t, bool utf8) {
   return text + (by_hour ? " by hour of the day, from 0 to 23" : " from the first row to the last");
 }
 
-std::string column_traits(const FileProfile::Column& column) {
+std::string describe_column_values(const FileProfile::Column& column) {
   if (!column.within.empty()) return "within " + column.within;
   return column.grows ? "only grows" : column.unique ? "unique" : "";
 }
@@ -96,7 +96,7 @@ DataTable column_profile_table(const FileProfile& facts) {
                                    : use.role,
          c.distinct < 1e5 ? format_with_commas(static_cast<std::uint64_t>(c.distinct))
                           : readable_count(c.distinct),
-         format_percent(c.top.share), format_percent(c.empty_share), column_traits(c)});
+         format_percent(c.top.share), format_percent(c.empty_share), describe_column_values(c)});
   }
   return table;
 }

@@ -108,7 +108,8 @@ double replay_speedup(const FileProfile& facts, Duration whole) {
          static_cast<double>(whole.count());
 }
 
-std::string arrivals_text(const FileProfile& facts, const FitChoices& choices, double rate) {
+std::string format_arrivals_setting(const FileProfile& facts, const FitChoices& choices,
+                                    double rate) {
   const FileProfile::Times* times = facts.times ? &*facts.times : nullptr;
   // The speedup of arrivals relative to the file.
   double faster = times != nullptr ? rate / times->busiest.rate() : 1;
@@ -197,8 +198,9 @@ std::string fitted_config_text(const FileProfile& facts, const SystemKind& syste
       choices.whole ? seconds(*choices.whole) : std::clamp(std::round(70'000 / rate), 2.0, 60.0);
   const Duration run{static_cast<std::int64_t>(seconds_of_run * 1e9)};
   const std::string dataset = format_dataset_setting(facts, system, choices);
-  std::string workload = choices.replay ? format_trace_setting(facts, system, choices, rate)
-                                        : "\"arrivals\": " + arrivals_text(facts, choices, rate);
+  std::string workload = choices.replay
+                             ? format_trace_setting(facts, system, choices, rate)
+                             : "\"arrivals\": " + format_arrivals_setting(facts, choices, rate);
   if (!choices.replay && dataset.empty())
     workload += ",\n    " + format_key_settings(facts, choices.names);
   if (facts.sizes && !choices.replay && system.name != kTableSystem) {

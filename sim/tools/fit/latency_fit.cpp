@@ -37,7 +37,7 @@ class PausedLatencies {
                        (pause_delay_tail_probability((us - run_.mean) / pauses.length_us) - usual);
   }
   /// Linear interpolation between this run (0) and `other` (1).
-  PausedLatencies interpolated(const PausedLatencies& other, double other_weight) const {
+  PausedLatencies interpolate_toward(const PausedLatencies& other, double other_weight) const {
     PausedLatencies mixed = *this;
     for (const auto statistic :
          {&MeasuredLatency::mean, &MeasuredLatency::p50, &MeasuredLatency::p90,
@@ -147,7 +147,7 @@ LatencyFit best_latency_fit(const Loads& loads, std::uint32_t cores, const Regis
     const double cv = std::lerp(kSimulatedCvs[s], kSimulatedCvs[s + 1], part);
     std::vector<PausedLatencies> runs;
     for (std::size_t i = 0; i < loads.size(); ++i) {
-      runs.push_back(by_cv[s][i].interpolated(by_cv[s + 1][i], part));
+      runs.push_back(by_cv[s][i].interpolate_toward(by_cv[s + 1][i], part));
     }
     const auto consider = [&](const CalibratedPauses& pauses, double penalty) {
       LatencyFit e = evaluate_latency_fit(loads, runs, cv, pauses);

@@ -182,7 +182,7 @@ class RunWriter {
   }
 
   /// The progress of one rebalancing operation, and its estimated duration if it is unfinished.
-  std::string rebalancing_progress(const std::string& op) const {
+  std::string describe_rebalancing(const std::string& op) const {
     const double planned = m_[op + "/planned_bytes"];
     const double moved = m_[op + "/moved_bytes"];
     const double ideal = m_[op + "/least_fraction"];
@@ -213,11 +213,11 @@ class RunWriter {
       const bool open = m_.json(path(listed - 1) + "/finished") == false;
       std::string text = format_counted_noun(count, "operation") + " moved " +
                          readable_bytes(m_["/metrics/rebalance/moved_bytes"]);
-      if (open) text += "; unfinished: " + rebalancing_progress(path(listed - 1));
+      if (open) text += "; unfinished: " + describe_rebalancing(path(listed - 1));
       doc_.value("Rebalancing", text, Verbosity::quiet);
     }
     for (std::size_t i = 0; i < std::min(listed, kMaxVerbose); ++i) {
-      doc_.value("Rebalancing", rebalancing_progress(path(i)),
+      doc_.value("Rebalancing", describe_rebalancing(path(i)),
                  count > 2 ? Verbosity::verbose : Verbosity::quiet);
       std::vector<std::string> effects;
       for (const auto& [name, unused] : m_.json(path(i) + "/p99_us").items()) {

@@ -28,9 +28,9 @@ class SetupWriter {
   }
 
   std::string describe_simulated_setup() const {
-    const std::string nodes = format_count("/cluster/nodes", "node");
-    const std::string cores = format_count("/cluster/node/servers", "core");
-    std::vector<std::string> parts{value_of("/system"),
+    const std::string nodes = format_setting_as_count("/cluster/nodes", "node");
+    const std::string cores = format_setting_as_count("/cluster/node/servers", "core");
+    std::vector<std::string> parts{setting_as_text("/system"),
                                    cores.empty()   ? nodes
                                    : nodes.empty() ? cores + " per node"
                                                    : nodes + " x " + cores,
@@ -50,8 +50,8 @@ class SetupWriter {
     const auto add_value = [&](std::string_view setting, const char* pattern) {
       add(setting, format_setting(setting, pattern));
     };
-    const bool has_trace = find("/workload/trace/file") != nullptr;
-    const bool has_table = find("/table/rows") != nullptr;
+    const bool has_trace = find_setting("/workload/trace/file") != nullptr;
+    const bool has_table = find_setting("/table/rows") != nullptr;
     add("/table/rows", key_count_text());
     add_value("/table/row_size", "{} rows");
     if (!has_trace && is_default("/workload/preset") && is_default("/workload/profile")) {
@@ -64,22 +64,23 @@ class SetupWriter {
     }
     if (!has_trace) add("/workload/arrivals/rate", arrival_rate_text());
     if (const std::string times = describe_service_times(); !times.empty()) parts.push_back(times);
-    add("/cluster/nodes", format_count("/cluster/nodes", "node"));
-    add("/cluster/node/servers", format_count("/cluster/node/servers", "core") + " per node");
+    add("/cluster/nodes", format_setting_as_count("/cluster/nodes", "node"));
+    add("/cluster/node/servers",
+        format_setting_as_count("/cluster/node/servers", "core") + " per node");
     add("/cluster/node/contention", describe_contention());
     add("/cluster/node/memory", "all data in memory");
     add_value("/store/replication/replicas", "RF {}");
-    if (value_of("/store/replication/replicas") != "1") {
+    if (setting_as_text("/store/replication/replicas") != "1") {
       add_value("/store/replication/read_quorum", "R={}");
       add_value("/store/replication/write_quorum", "W={}");
-      if (value_of("/store/replication/read_from") == "all")
+      if (setting_as_text("/store/replication/read_from") == "all")
         add("/store/replication/read_from", "reads go to all replicas");
     }
-    const bool imported = find("/store/shards/file") != nullptr;
+    const bool imported = find_setting("/store/shards/file") != nullptr;
     if (!imported) add_value("/store/placement/strategy", "{} placement");
     if (!imported && !is_swept("/store/placement/strategy")) {
       add("/store/placement/virtual_nodes",
-          format_count("/store/placement/virtual_nodes", "vnode"));
+          format_setting_as_count("/store/placement/virtual_nodes", "vnode"));
     }
     if (run_["/metrics/rebalance/count"] > 0)
       add_value("/store/rebalance/throttle", "rebalancing at {}/s per node");
@@ -99,7 +100,7 @@ class SetupWriter {
   }
 
  private:
-  const ResolvedValue* find(std::string_view setting) const {
+  const ResolvedValue* find_setting(std::string_view setting) const {
     const auto found = std::ranges::find(values_, setting, &ResolvedValue::pointer);
     return found == values_.end() ? nullptr : &*found;
   }
@@ -110,26 +111,26 @@ class SetupWriter {
   }
 
   /// A setting's value as text; empty if the setting is swept or does not apply.
-  std::string value_of(std::string_view setting) const {
-    const ResolvedValue* v = find(setting);
+  std::string setting_as_text(std::string_view setting) const {
+    const ResolvedValue* v = find_setting(setting);
     return v == nullptr || is_swept(setting) ? "" : value_text(v->value);
   }
 
   /// Whether the config sets neither this setting nor one below it.
   bool is_default(std::string_view setting) const {
-    return find(setting) != nullptr && !is_swept(setting) &&
+    return find_setting(setting) != nullptr && !is_swept(setting) &&
            std::ranges::none_of(values_, [&](const ResolvedValue& v) {
              return is_within(v.pointer, setting) && v.origin != "default";
            });
   }
 
   std::string format_setting(std::string_view setting, const char* pattern) const {
-    const std::string text = value_of(setting);
+    const std::string text = setting_as_text(setting);
     return text.empty() ? "" : fmt::format(fmt::runtime(pattern), text);
   }
 
-  std::string format_count(std::string_view setting, std::string_view noun) const {
-    const std::string text = value_of(setting);
+  std::string format_setting_as_count(std::string_view setting, std::string_view noun) const {
+    const std::string text = setting_as_text(setting);
     return text.empty() ? "" : fmt::format("{} {}{}", text, noun, text == "1" ? "" : "s");
   }
 
@@ -138,7 +139,7 @@ class SetupWriter {
     if (factor == "RF 1") return factor;
     std::vector<std::string> how{format_setting("/store/replication/read_quorum", "R={}"),
                                  format_setting("/store/replication/write_quorum", "W={}"),
-                                 value_of("/store/replication/scheme")};
+                                 setting_as_text("/store/replication/scheme")};
     std::erase_if(how, [](const std::string& s) { return s.empty() || s == "leaderless"; });
     if (how.empty()) return factor;
     const std::string details = join_with_commas(how);
@@ -146,18 +147,18 @@ class SetupWriter {
   }
 
   std::string describe_placement() const {
-    if (find("/store/shards/file") != nullptr)
+    if (find_setting("/store/shards/file") != nullptr)
       return format_setting("/store/shards/file", "shards from {}");
-    const std::string strategy = value_of("/store/placement/strategy");
-    const std::string vnodes = format_count("/store/placement/virtual_nodes", "vnode");
+    const std::string strategy = setting_as_text("/store/placement/strategy");
+    const std::string vnodes = format_setting_as_count("/store/placement/virtual_nodes", "vnode");
     return strategy.empty() ? ""
            : vnodes.empty() ? strategy + " placement"
                             : strategy + " with " + vnodes;
   }
 
   std::string key_count_text() const {
-    const bool has_table = find("/table/rows") != nullptr;
-    const std::string count = value_of(has_table ? "/table/rows" : "/workload/keys/count");
+    const bool has_table = find_setting("/table/rows") != nullptr;
+    const std::string count = setting_as_text(has_table ? "/table/rows" : "/workload/keys/count");
     if (count.empty()) return {};
     return readable_count(std::strtod(count.c_str(), nullptr)) + (has_table ? " rows" : " keys");
   }
@@ -169,30 +170,31 @@ class SetupWriter {
     }
     const bool same = !is_swept("/workload/keys/count") && !is_swept("/workload/value_size") &&
                       !is_swept("/store/replication/replicas") &&
-                      !is_swept("/" + value_of("/system"));
+                      !is_swept("/" + setting_as_text("/system"));
     return bytes > 0 && same ? readable_bytes(bytes) + " stored" : key_count_text();
   }
 
   std::string arrival_rate_text() const {
-    const ResolvedValue* v = find("/workload/arrivals/rate");
+    const ResolvedValue* v = find_setting("/workload/arrivals/rate");
     if (v == nullptr || is_swept(v->pointer)) return {};
     const Parsed<Rate> constant = parse_rate(parse_json(v->value, v->pointer));
     return constant.value ? format_rate(constant.value->per_second) : "a changing rate";
   }
 
   std::string describe_offered_load() const {
-    std::string text = config_.points.front().closed_loop
-                           ? format_count("/workload/arrivals/clients", "closed-loop client")
-                           : format_setting("/workload/trace/file", "trace {}");
+    std::string text =
+        config_.points.front().closed_loop
+            ? format_setting_as_count("/workload/arrivals/clients", "closed-loop client")
+            : format_setting("/workload/trace/file", "trace {}");
     if (text.empty()) text = arrival_rate_text();
-    const std::string duration = value_of("/duration");
+    const std::string duration = setting_as_text("/duration");
     return text.empty() || duration.empty() ? text + duration : text + " for " + duration;
   }
 
   std::string describe_key_distribution() const {
-    const std::string exponent = value_of("/workload/keys/distribution/zipf/exponent");
+    const std::string exponent = setting_as_text("/workload/keys/distribution/zipf/exponent");
     const std::string kind =
-        exponent.empty() ? value_of("/workload/keys/distribution") : "Zipf " + exponent;
+        exponent.empty() ? setting_as_text("/workload/keys/distribution") : "Zipf " + exponent;
     const double hottest =
         is_swept("/workload/keys") ? NAN : run_["/metrics/workload/top_1_share/expected"];
     return kind + " keys" +
@@ -200,7 +202,7 @@ class SetupWriter {
   }
 
   std::string describe_operation_mix() const {
-    const ResolvedValue* v = find("/workload/mix");
+    const ResolvedValue* v = find_setting("/workload/mix");
     std::vector<std::string> shares;
     for (const auto& [name, share] : parse_json(v == nullptr ? "{}" : v->value, "mix").members) {
       shares.push_back(fmt::format("{:.3g}% {}", 100 * share.number(), name));
@@ -221,7 +223,7 @@ class SetupWriter {
   }
 
   std::string describe_service_times() const {
-    const std::string database = value_of("/cluster/node/database");
+    const std::string database = setting_as_text("/cluster/node/database");
     if (database.empty() || is_swept("/cluster/node/service")) return {};
     std::vector<std::string> given;
     bool any_default = false;

@@ -59,9 +59,9 @@ struct PlacementResults {
 
   /// The most loaded node's load after salting if all requests are reads, relative to the mean load
   /// without salting. Loads are per unit of node weight. Above 1,000 nodes the metrics lack the
-  /// per-node shares, so this is a lower bound; see is_salted_read_load_exact().
-  double salted_read_load(const Strategy& strategy) const;
-  bool is_salted_read_load_exact() const {
+  /// per-node shares, so this is a lower bound; see has_exact_salted_read_load().
+  double max_load_of_salted_reads(const Strategy& strategy) const;
+  bool has_exact_salted_read_load() const {
     return !metrics.json("/metrics/strategies/0/salted_load/hot_shares").empty();
   }
   bool has_salted_keys() const { return metrics["/metrics/salted_keys"] > 0; }
@@ -94,10 +94,10 @@ PlacementResults::PlacementResults(const Result& result) : metrics(result.metric
   }
 }
 
-double PlacementResults::salted_read_load(const Strategy& strategy) const {
+double PlacementResults::max_load_of_salted_reads(const Strategy& strategy) const {
   const std::string writes = strategy.path + "/salted_load";
   // The mean read load is reads_per_read, and no node gets fewer reads than it would get writes.
-  if (!is_salted_read_load_exact()) {
+  if (!has_exact_salted_read_load()) {
     return std::max(metrics["/metrics/reads_per_read"], metrics[writes + "/max_over_mean"]);
   }
   const auto shares = metrics.json(writes + "/shares").get<std::vector<double>>();
@@ -170,8 +170,8 @@ void add_salting_tables(Document& doc, const PlacementResults& results) {
   add_balance_tables(doc, results, "salted writes", "/salted_load/");
   DataTable reads{{{"salted reads"}, {"max load/unsalted mean", Align::right}}};
   for (const auto& s : results.strategies) {
-    reads.rows.push_back({s.label, (results.is_salted_read_load_exact() ? "" : "at least ") +
-                                       format_as_multiple(results.salted_read_load(s))});
+    reads.rows.push_back({s.label, (results.has_exact_salted_read_load() ? "" : "at least ") +
+                                       format_as_multiple(results.max_load_of_salted_reads(s))});
   }
   add_study_table(doc, std::move(reads));
 }
@@ -423,11 +423,13 @@ Document study_summary(const Result& result) {
   line("Cause", describe_imbalance_cause(imbalance(std::ranges::max(p.strategies, {}, imbalance)),
                                          shared("/load/best"), shared("/load/chance")));
   if (p.has_salted_keys()) {
-    const auto read_load = [&](const auto& strategy) { return p.salted_read_load(strategy); };
+    const auto read_load = [&](const auto& strategy) {
+      return p.max_load_of_salted_reads(strategy);
+    };
     line("Salted writes", "imbalance " + imbalances("/salted_load"));
     line("Salted reads", fmt::format("read amplification {}; max load over the unsalted mean {}{}",
                                      format_as_multiple(p.metrics["/metrics/reads_per_read"]),
-                                     p.is_salted_read_load_exact() ? "" : "at least ",
+                                     p.has_exact_salted_read_load() ? "" : "at least ",
                                      strategy_values_text(p, &format_as_multiple, read_load)));
   }
   for (const auto& change : p.changes) {

@@ -29,7 +29,7 @@ constexpr double kMinChangeGain = 0.02;
 double log_slo_usage(double usage) { return std::log(std::max(usage, 1e-4)); }
 
 /// Adds max throughput to the run of a stationary config that could not extrapolate it.
-void probe_max_throughput(const ConfigFile& config, RunRecord& run) {
+void add_measured_max_throughput(const ConfigFile& config, RunRecord& run) {
   constexpr double kProbeRequests = 100'000;
   if (!std::isnan(run.metrics[kMaxThroughput]) || !config.first->has_static_cluster_and_placement())
     return;
@@ -87,7 +87,8 @@ struct ChangeTrials {
             Scenario scenario = length.shorten(config.scenario(0));
             scenario.seed = replication_seed(scenario.seed, seed);
             RunRecord record = simulate(scenario, run_options, metrics);
-            if (advice.goal == AdviceGoal::max_throughput) probe_max_throughput(config, record);
+            if (advice.goal == AdviceGoal::max_throughput)
+              add_measured_max_throughput(config, record);
             return record;
           };
           requests.push_back({fmt::format("{}", fmt::join(set, "+")), seed, run});
@@ -394,7 +395,7 @@ class Advisor {
 };
 
 /// Whether `a` is clearly better than `b` and costs no more in any respect.
-bool dominates(const RemedyTrial& a, const RemedyTrial& b) {
+bool is_better_at_no_higher_cost(const RemedyTrial& a, const RemedyTrial& b) {
   const auto no_more = [&](double RemedyCost::*what) {
     // Costs within 2% count as equal. The small constant covers costs that are both 0.
     return !(a.cost.*what > 1.02 * b.cost.*what + 1e-4);
@@ -454,7 +455,7 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
     RunRecord record{.status = RunStatus::ok,
                      .metrics = MetricValues{metrics.emplace(result.metrics), names},
                      .requests = static_cast<double>(result.requests)};
-    if (advice.goal == AdviceGoal::max_throughput) probe_max_throughput(config, record);
+    if (advice.goal == AdviceGoal::max_throughput) add_measured_max_throughput(config, record);
     return record;
   };
   const RunRecord* first = runner.run({{.id = "", .replication = 0, .run = run_first}}).front();
@@ -475,7 +476,8 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
   advice.requests = runner.requests();
   advisor.add_results(advice);
   for (RemedyTrial& t : advice.trials) {
-    t.dominated = std::ranges::any_of(advice.trials, [&](auto& u) { return dominates(u, t); });
+    t.dominated = std::ranges::any_of(advice.trials,
+                                      [&](auto& u) { return is_better_at_no_higher_cost(u, t); });
   }
   return advice;
 }

@@ -134,7 +134,7 @@ DataTable trials_table(const Advice& advice, const TrialList& trials, bool csv) 
 }
 
 /// The recommended trial, up to two runners-up and the unchanged config.
-TrialList top_trials(const Advice& advice) {
+TrialList trials_to_show(const Advice& advice) {
   constexpr std::size_t kMaxTop = 3;
   const RemedyTrial* unchanged = &advice.trials[advice.as_it_is];
   TrialList top{&advice.trials[advice.best]};
@@ -241,7 +241,7 @@ Document advice_document(const ConfigFile& config, const Advice& advice,
   TrialList all;
   for (const RemedyTrial& t : advice.trials) all.push_back(&t);
   Document doc;
-  if (const TrialList top = top_trials(advice); all.size() > 1) {
+  if (const TrialList top = trials_to_show(advice); all.size() > 1) {
     doc.table(trials_table(advice, top, false), TableIn::terminal);
     for (const RemedyTrial* t : top) {
       for (const std::string& price : t->prices) doc.note(trial_name(*t) + ": " + price);

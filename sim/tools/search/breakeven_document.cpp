@@ -16,21 +16,21 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-std::string axis_title(const BreakevenOptions& axis) {
+std::string varied_setting_title(const BreakevenOptions& axis) {
   return setting_titles({&axis.setting, 1}).front();
 }
 
 /// Formats a value of the varied setting: 5, 0.65, 12.5k, 20ms.
-std::string format_axis_value(const BreakevenOptions& axis, double value) {
+std::string format_setting_value(const BreakevenOptions& axis, double value) {
   if (axis.time) return readable_us(value * 1e6);
   return value < 10'000 ? fmt::format("{:.4g}", value) : readable_count(value);
 }
 
 std::string format_crossover_value(const BreakevenOptions& axis, const Crossover& crossover) {
-  if (crossover.low >= crossover.high) return format_axis_value(axis, crossover.at);
-  return fmt::format("{} ({} to {})", format_axis_value(axis, crossover.at),
-                     format_axis_value(axis, crossover.low),
-                     format_axis_value(axis, crossover.high));
+  if (crossover.low >= crossover.high) return format_setting_value(axis, crossover.at);
+  return fmt::format("{} ({} to {})", format_setting_value(axis, crossover.at),
+                     format_setting_value(axis, crossover.low),
+                     format_setting_value(axis, crossover.high));
 }
 
 struct GridLeader {
@@ -61,17 +61,17 @@ std::vector<std::string> describe_crossovers(const Breakeven& found, const Break
   std::vector<std::string> lines;
   for (const Crossover& c : found.turns) {
     lines.push_back(fmt::format("Crossover at {} {}: {} has the {} up to there, {} above",
-                                axis_title(axis), format_crossover_value(axis, c),
+                                varied_setting_title(axis), format_crossover_value(axis, c),
                                 selection_text(c.before), best, selection_text(c.after)));
   }
   if (!lines.empty()) return lines;
   const std::vector<GridLeader> leaders = best_design_per_value(found);
   const GridLeader& last = leaders.back();
   const bool always = last.significant && std::ranges::count(leaders, last) == std::ssize(leaders);
-  const std::string to = format_axis_value(axis, axis.to);
+  const std::string to = format_setting_value(axis, axis.to);
   return {fmt::format("No {}crossover for {} {} to {}: {} has the {} {}",
-                      always ? "" : "significant ", axis_title(axis),
-                      format_axis_value(axis, axis.from), to, last.name, best,
+                      always ? "" : "significant ", varied_setting_title(axis),
+                      format_setting_value(axis, axis.from), to, last.name, best,
                       always ? "throughout" : "at " + to)};
 }
 
@@ -81,20 +81,20 @@ std::vector<std::string> breakeven_summary(const BreakevenMap& map) {
   std::vector<std::string> lines;
   for (const BreakevenMap::Row* row : {&map.rows.front(), &map.rows.back()}) {
     for (const std::string& line : describe_crossovers(row->found, map.options)) {
-      lines.push_back(fmt::format("[{} {}] {}", axis_title(*map.second),
-                                  format_axis_value(*map.second, row->second_at), line));
+      lines.push_back(fmt::format("[{} {}] {}", varied_setting_title(*map.second),
+                                  format_setting_value(*map.second, row->second_at), line));
     }
   }
   return lines;
 }
 
 DataTable breakeven_table(const Breakeven& found, const BreakevenOptions& axis) {
-  DataTable table{.columns = {{axis_title(axis), Align::right}}};
+  DataTable table{.columns = {{varied_setting_title(axis), Align::right}}};
   for (const Selection& p : found.points) {
     table.columns.push_back({selection_text(p), Align::right});
   }
   for (std::size_t i = 0; i < found.values.size(); ++i) {
-    table.rows.push_back({format_axis_value(axis, found.values[i])});
+    table.rows.push_back({format_setting_value(axis, found.values[i])});
     for (const Estimate& e : found.figures[i]) {
       table.rows.back().emplace_back(NumberCell{axis.metric, e});
     }
@@ -104,14 +104,15 @@ DataTable breakeven_table(const Breakeven& found, const BreakevenOptions& axis) 
 
 DataTable best_designs_table(const BreakevenMap& map) {
   DataTable table{
-      .columns = {{axis_title(*map.second) + ", by " + axis_title(map.options), Align::right}}};
+      .columns = {{varied_setting_title(*map.second) + ", by " + varied_setting_title(map.options),
+                   Align::right}}};
   for (const double value : map.rows[0].found.values) {
-    table.columns.push_back({format_axis_value(map.options, value)});
+    table.columns.push_back({format_setting_value(map.options, value)});
   }
   table.columns.push_back({"crossover", Align::left, "turns at"});
   for (const auto& [second_at, found] : map.rows) {
     std::vector<TableCell>& row =
-        table.rows.emplace_back(1, format_axis_value(*map.second, second_at));
+        table.rows.emplace_back(1, format_setting_value(*map.second, second_at));
     for (const GridLeader& leader : best_design_per_value(found)) {
       row.emplace_back(leader.name + (leader.significant ? "" : " ~"));
     }

@@ -83,7 +83,7 @@ class CapacitySearch {
     run_takes_s_ = kCapacityBudgetS / (searches * runs_);
   }
 
-  Capacities find() {
+  Capacities find_limits() {
     Capacities all;
     all.waiting_clients = std::ranges::any_of(designs_, &Design::closed_loop);
     for (const Expectation& e : options_.objective) all.objective.push_back(objective_text(e));
@@ -112,7 +112,7 @@ class CapacitySearch {
     const bool all_up = !options_.spare.any() && best.probe.is_stationary();
     if (cheap() && all_up) all.one_down = find_size_with_one_node_down(best, result);
     if (cheap())
-      all.sizes = measure_larger_sizes(best, options_.rate ? result.nodes : best.probe.nodes());
+      all.sizes = measure_larger_clusters(best, options_.rate ? result.nodes : best.probe.nodes());
     if (cheap() && !options_.rate) all.costs = measure_cost_sensitivity(best, result);
     return all;
   }
@@ -216,12 +216,13 @@ class CapacitySearch {
       c.error = "no cluster size sufficed under every seed";
       return c;
     }
-    summarize_runs(design, seeds, c);
+    fill_utilization_and_headroom(design, seeds, c);
     estimate_even_load_nodes(design, c);
     return c;
   }
 
-  void summarize_runs(const Design& design, const Searches& seeds, SustainedLoad& result) const {
+  void fill_utilization_and_headroom(const Design& design, const Searches& seeds,
+                                     SustainedLoad& result) const {
     const auto n = static_cast<double>(seeds.size());
     double bottleneck = 0;
     for (const LimitSearch& s : seeds) {
@@ -335,7 +336,8 @@ class CapacitySearch {
 
   /// Measures max throughput with more nodes. With one replica per zone, or with a hot key, an
   /// added node may not help.
-  std::vector<OtherSize> measure_larger_sizes(const Design& design, std::uint32_t current_nodes) {
+  std::vector<OtherSize> measure_larger_clusters(const Design& design,
+                                                 std::uint32_t current_nodes) {
     constexpr std::uint32_t kSeeds = 2;
     constexpr std::uint32_t kMaxAdded = 4;
     std::vector<OtherSize> all;
@@ -420,7 +422,7 @@ class CapacitySearch {
 }  // namespace
 
 Capacities capacities(const ConfigFile& config, const CapacityOptions& options) {
-  return CapacitySearch{config, options}.find();
+  return CapacitySearch{config, options}.find_limits();
 }
 
 }  // namespace shardsim

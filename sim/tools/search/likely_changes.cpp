@@ -27,7 +27,7 @@ class LikelyChanges {
     // For the other bottlenecks, the system's own changes are the likely ones.
     if (cause == Bottleneck::slow_node) propose_restoring_slow_node();
     if (cause == Bottleneck::all_nodes) propose_more_nodes();
-    if (cause == Bottleneck::straggler || cause == Bottleneck::distance) propose_fewer_replies();
+    if (cause == Bottleneck::straggler || cause == Bottleneck::distance) propose_faster_reads();
     if (cause == Bottleneck::throttled) propose_more_capacity_units();
     if (cause == Bottleneck::retries || cause == Bottleneck::fault) propose_fault_tolerance();
     if (cause == Bottleneck::hot_partition || cause == Bottleneck::uneven)
@@ -126,7 +126,7 @@ class LikelyChanges {
     if (salts > 4) add_candidate(fmt::format("{} salts", salts), pointer, salts);
   }
 
-  void propose_fewer_replies() {
+  void propose_faster_reads() {
     if (numeric_setting_at("/store/replication/read_quorum") > 1) {
       add_candidate("read quorum of 1", "/store/replication/read_quorum", "1",
                     "reads may be stale");

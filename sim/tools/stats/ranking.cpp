@@ -127,7 +127,8 @@ class Ranker {
   /// `best` must have the better mean. The leader is tested against each other design at the full
   /// significance level, which needs no correction for having picked it (Hung and Fithian, Annals
   /// of Statistics, 2019). With one run per design, the measured difference decides.
-  Lead classify_lead(std::size_t best, std::size_t other, const std::string& metric) const {
+  Lead test_lead_significance(std::size_t best, std::size_t other,
+                              const std::string& metric) const {
     const Series a = r_.points[best].series(metric);
     const Series b = r_.points[other].series(metric);
     const double x = mean_of(a, 1).value;
@@ -164,7 +165,7 @@ class Ranker {
     c.result = Contest::Result::winner;
     c.leaders = {order[0]};
     for (const std::size_t d : std::span{order}.subspan(1)) {
-      const Lead l = classify_lead(order[0], d, metric);
+      const Lead l = test_lead_significance(order[0], d, metric);
       if (!c.rival) c.rival = d;
       if (l == Lead::clear) continue;
       c.leaders.push_back(d);
@@ -184,7 +185,7 @@ class Ranker {
   /// "Clearly more" errors: significantly more on average, or more in every run than
   /// `lowest_error_design` has in any.
   bool has_clearly_higher_error_rate(std::size_t design, std::size_t lowest_error_design) const {
-    const Lead l = classify_lead(lowest_error_design, design, kErrorRate);
+    const Lead l = test_lead_significance(lowest_error_design, design, kErrorRate);
     if (l != Lead::uncertain) return l == Lead::clear;
     const double worst = std::ranges::max(r_.points[lowest_error_design].series(kErrorRate).values);
     return std::ranges::min(r_.points[design].series(kErrorRate).values) >
@@ -195,7 +196,7 @@ class Ranker {
     return std::ranges::all_of(check_slo(r_.criteria.objective, r_.points[design]), &SloCheck::met);
   }
 
-  Designs flag_and_filter_designs(Designs designs) {
+  Designs remove_disqualified_designs(Designs designs) {
     const auto flag = [&](DesignFlag why, const auto& applies) {
       std::erase_if(designs, [&](std::size_t d) {
         if (applies(d)) r_.flags[d] = why;
@@ -223,7 +224,7 @@ class Ranker {
     RankedGroup g{.conditions = std::move(conditions), .order = sorted_by(designs, r_.metric)};
     g.sizes_only =
         !r_.criteria.cores.empty() && !differ_in_other_settings(designs, &is_cluster_size);
-    const Designs candidates = flag_and_filter_designs(std::move(designs));
+    const Designs candidates = remove_disqualified_designs(std::move(designs));
     std::ranges::stable_sort(g.order, {}, [&](std::size_t d) { return r_.flags[d]; });
     if (r_.metric.empty() || r_.conditions_only) return g;
     g.contest = compare_by_metric(candidates, r_.metric);
@@ -255,7 +256,7 @@ class Ranker {
       // A metric measured under only one of several seeds cannot show a significant trade-off.
       if (better == than || (seeds > 1 && r_.points[than].series(metric).values.size() < 2))
         continue;
-      if (classify_lead(better, than, metric) == Lead::clear)
+      if (test_lead_significance(better, than, metric) == Lead::clear)
         group.trade_offs.push_back({metric, better, than});
     }
   }

@@ -38,8 +38,8 @@ class RankingWriter {
     conditions_.clear();
     group_name_.clear();
     if (r_.groups.size() > kMaxListedGroups) {
-      add(fmt::format("{} more groups are ranked in points.csv",
-                      r_.groups.size() - kMaxListedGroups));
+      add_line(fmt::format("{} more groups are ranked in points.csv",
+                           r_.groups.size() - kMaxListedGroups));
     }
     for (const SmallestCluster& s : r_.smallest) write_smallest_cluster(s);
     return std::move(out_);
@@ -61,7 +61,7 @@ class RankingWriter {
     }
     return prefixes.size() == 1 ? *prefixes.begin() : "";
   }
-  void add(const std::string& line) {
+  void add_line(const std::string& line) {
     const std::string group = group_name_.empty() ? design_name(conditions_) : group_name_;
     out_.lines.push_back(conditions_.empty() ? line : fmt::format("[{}] {}", group, line));
   }
@@ -120,21 +120,22 @@ class RankingWriter {
     const Designs misses = designs_with_flag(group, DesignFlag::misses_slo);
     const Designs baselines = designs_with_flag(group, DesignFlag::baseline);
     if (!baselines.empty() && !r_.metric.empty()) {
-      add("Baseline, not ranked: " + format_designs_with_values(baselines, r_.metric));
+      add_line("Baseline, not ranked: " + format_designs_with_values(baselines, r_.metric));
     }
     if (!misses.empty() && misses.size() + baselines.size() == group.order.size()) {
       const auto usage = [&](std::size_t d) { return worst_slo_check(d).usage; };
-      add("SLO missed by all; closest: " + missed(*std::ranges::min_element(misses, {}, usage)));
+      add_line("SLO missed by all; closest: " +
+               missed(*std::ranges::min_element(misses, {}, usage)));
     } else if (!misses.empty()) {
-      add("SLO missed: " + format_design_list(misses, missed));
+      add_line("SLO missed: " + format_design_list(misses, missed));
     } else if (!r_.criteria.objective.empty() && r_.groups.size() == 1) {
-      add("SLO met by all: " + slo_list_text(r_.criteria.objective));
+      add_line("SLO met by all: " + slo_list_text(r_.criteria.objective));
     }
     if (const Designs d = designs_with_flag(group, DesignFlag::more_errors); !d.empty()) {
-      add("More errors, so ranked last: " + format_designs_with_values(d, kErrorRate));
+      add_line("More errors, so ranked last: " + format_designs_with_values(d, kErrorRate));
     }
     if (const Designs d = designs_with_flag(group, DesignFlag::no_value); !d.empty()) {
-      add(fmt::format(
+      add_line(fmt::format(
           "No {}, so ranked last: {}", label_,
           format_design_list(d, [&](std::size_t design) { return design_label(design); })));
     }
@@ -142,7 +143,7 @@ class RankingWriter {
     std::erase_if(failing,
                   [&](std::size_t d) { return !(r_.points[d].mean(kErrorRate) > kUsualFailures); });
     if (!failing.empty() && r_.metric != kErrorRate)
-      add("Errors: " + format_designs_with_values(failing, kErrorRate));
+      add_line("Errors: " + format_designs_with_values(failing, kErrorRate));
   }
 
   std::string describe_leader_vs_runner_up(const Contest& c) {
@@ -158,7 +159,7 @@ class RankingWriter {
     const Contest& c = group.contest;
     if (c.result == Contest::Result::none) {
       if (designs_with_flag(group, DesignFlag::none).empty()) return;
-      return add(fmt::format("No winner by {}: it is unbounded for every design", label_));
+      return add_line(fmt::format("No winner by {}: it is unbounded for every design", label_));
     }
     const PointRuns& first = r_.points[c.leaders[0]];
     const std::size_t seeds = std::max(first.series(c.metric).values.size(), first.runs.size());
@@ -169,17 +170,17 @@ class RankingWriter {
                           (seeds == 1 || group.tie_break);
     const std::string caveat = one_seed ? "; 1 seed, " + more : "";
     if (group.tie_break) {
-      add(fmt::format("Best by p99, after a tie in {}: {}{}", label_,
-                      describe_leader_vs_runner_up(*group.tie_break), caveat));
+      add_line(fmt::format("Best by p99, after a tie in {}: {}{}", label_,
+                           describe_leader_vs_runner_up(*group.tie_break), caveat));
     } else if (c.result == Contest::Result::winner) {
-      add(fmt::format("Best by {}: {}{}", label_, describe_leader_vs_runner_up(c), caveat));
+      add_line(fmt::format("Best by {}: {}{}", label_, describe_leader_vs_runner_up(c), caveat));
     } else if (c.result == Contest::Result::tie) {
-      add(fmt::format("Tie by {}, within {}: {}{}", label_, describe_tie_margin(c),
-                      format_designs_with_values(c.leaders, c.metric), caveat));
+      add_line(fmt::format("Tie by {}, within {}: {}{}", label_, describe_tie_margin(c),
+                           format_designs_with_values(c.leaders, c.metric), caveat));
     } else {
-      add(fmt::format("Inconclusive by {} with {}: {}; {}", label_,
-                      format_counted_noun(static_cast<double>(seeds), "seed"),
-                      format_designs_with_values(c.leaders, c.metric, " or "), more));
+      add_line(fmt::format("Inconclusive by {} with {}: {}; {}", label_,
+                           format_counted_noun(static_cast<double>(seeds), "seed"),
+                           format_designs_with_values(c.leaders, c.metric, " or "), more));
     }
   }
 
@@ -196,7 +197,7 @@ class RankingWriter {
     for (const auto& [design, texts] : advantages) {
       items.push_back(fmt::format("{} has {}", design_label(design), fmt::join(texts, ", ")));
     }
-    if (!items.empty()) add(fmt::format("Trade-off: {}", fmt::join(items, "; ")));
+    if (!items.empty()) add_line(fmt::format("Trade-off: {}", fmt::join(items, "; ")));
   }
 
   /// Values near zero tie by an absolute margin; see Ranker::negligible_difference().
@@ -218,10 +219,11 @@ class RankingWriter {
     if (known.empty()) return;
     const auto [low, high] = std::ranges::minmax_element(known, {}, mean);
     const std::string lowest = format_metric_mean(*low, r_.metric);
-    add(lowest == format_metric_mean(*high, r_.metric)
-            ? fmt::format("Same {} at all points: {}", label_, lowest)
-            : fmt::format("Range of {}: {} ({}) to {} ({})", label_, lowest, design_label(*low),
-                          format_metric_mean(*high, r_.metric), design_label(*high)));
+    add_line(lowest == format_metric_mean(*high, r_.metric)
+                 ? fmt::format("Same {} at all points: {}", label_, lowest)
+                 : fmt::format("Range of {}: {} ({}) to {} ({})", label_, lowest,
+                               design_label(*low), format_metric_mean(*high, r_.metric),
+                               design_label(*high)));
   }
 
   void write_only_design() {
@@ -232,10 +234,10 @@ class RankingWriter {
       if (std::isnan(r_.points[0].mean(metric))) continue;
       items.push_back(metric_label(metric) + " " + format_metric_mean(0, metric));
     }
-    if (!items.empty()) add(fmt::format("Summary: {}", fmt::join(items, ", ")));
+    if (!items.empty()) add_line(fmt::format("Summary: {}", fmt::join(items, ", ")));
     if (r_.criteria.objective.empty()) return;
-    add(fmt::format("SLO {}: {}", worst_slo_check(0).met() ? "met" : "missed",
-                    describe_slo_status(0)));
+    add_line(fmt::format("SLO {}: {}", worst_slo_check(0).met() ? "met" : "missed",
+                         describe_slo_status(0)));
   }
 
   void write_group(const RankedGroup& group) {
@@ -253,17 +255,17 @@ class RankingWriter {
     conditions_ = s.conditions;
     const bool has_slo = !r_.criteria.objective.empty();
     if (s.designs.empty()) {
-      if (!has_slo) add("No cluster size avoids saturation and errors");
+      if (!has_slo) add_line("No cluster size avoids saturation and errors");
       return;
     }
-    add(fmt::format("Smallest cluster {}: {}",
-                    has_slo ? "that meets the SLO" : "without saturation or errors (no SLO is set)",
-                    format_design_list(s.designs, [&](std::size_t d) {
-                      return fmt::format("{} ({})", design_label(d),
-                                         has_slo
-                                             ? describe_slo_status(d)
-                                             : "max CPU " + format_metric_mean(d, kMaxUtilization));
-                    })));
+    add_line(fmt::format(
+        "Smallest cluster {}: {}",
+        has_slo ? "that meets the SLO" : "without saturation or errors (no SLO is set)",
+        format_design_list(s.designs, [&](std::size_t d) {
+          return fmt::format("{} ({})", design_label(d),
+                             has_slo ? describe_slo_status(d)
+                                     : "max CPU " + format_metric_mean(d, kMaxUtilization));
+        })));
   }
 
   const Ranking& r_;

@@ -60,7 +60,7 @@ std::string describe_infinite_value_cause(std::string_view metric,
 }
 
 /// A sweep point's name, or else the values by which the expectation selects it.
-std::string point_label(const Selection& selected_by, const Selection& values) {
+std::string selected_point_label(const Selection& selected_by, const Selection& values) {
   const bool named = selected_value(values, kPointName) != nullptr;
   return selection_text(named || selected_by.empty() ? values : selected_by);
 }
@@ -96,7 +96,7 @@ Verdict check_expectation(const Expectation& e, std::span<const PointRuns> point
     if (!selects_point(e.of, point.values)) continue;
     const Series series = point.series(e.metric);
     const Estimate mean = mean_of(series, alpha);
-    const std::string where = point_label(e.of, point.values);
+    const std::string where = selected_point_label(e.of, point.values);
     if (e.equals) {
       keep_if_worse(
           fmt::format("{}{}{} (expected {}{})", subject, format_value(e.metric, mean.value),
@@ -114,10 +114,11 @@ Verdict check_expectation(const Expectation& e, std::span<const PointRuns> point
       const Estimate ratio = ratio_of(series, other.series(e.metric), alpha);
       // A ratio is meaningless with a zero denominator or an infinite value.
       const bool has_ratio = !std::isinf(mean.value) && !std::isinf(base.value) && base.value != 0;
-      check_bounds(fmt::format("{}, against {} {}{}", text, format_estimate(e.metric, base),
-                               format_sweep_point_clause(point_label(e.than, other.values)),
-                               has_ratio ? ", so " + format_estimate("", ratio) + " times" : ""),
-                   ratio, true);
+      check_bounds(
+          fmt::format("{}, against {} {}{}", text, format_estimate(e.metric, base),
+                      format_sweep_point_clause(selected_point_label(e.than, other.values)),
+                      has_ratio ? ", so " + format_estimate("", ratio) + " times" : ""),
+          ratio, true);
     }
   }
   return worst;
