@@ -197,8 +197,14 @@ TEST(Advise, StopsAtItsBudgetAndPrintsTheCommandToContinue) {
 TEST(Advise, DoesNotDependOnTheNumberOfThreads) {
   const InFreshFolder folder{"advise_threads"};
   std::ofstream{"c.json"} << hot_key("");
-  const std::string one = say({"advise", "c.json", "--json", "-j", "1"}).out;
-  EXPECT_EQ(one, say({"advise", "c.json", "--json", "-j", "3"}).out);
+  const auto advice = [](const char* jobs) {
+    return say({"advise", "c.json", "--json", "--seeds", "3", "--set", "duration=1s", "--set",
+                "warmup=200ms", "-j", jobs})
+        .out;
+  };
+  const std::string one = advice("1");
+  EXPECT_GT(nlohmann::json::parse(one)["runs"], 10) << "enough runs to finish out of order";
+  EXPECT_EQ(one, advice("3"));
 }
 
 TEST(Advise, RejectsLabStudyConfig) {

@@ -47,10 +47,11 @@ TEST(CapacitySlow, IntervalCoversTheTrueMaxThroughputOfOneServer) {
   std::uint32_t covered = 0;
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     const ConfigFile config =
-        config_from_text(one_server("40s", 1000 * seed, ""), "c.json", {}, built_in());
+        config_from_text(one_server("10s", 1000 * seed, ""), "c.json", {}, built_in());
     const Estimate rate = capacities(config, options).points.front().limit;
     covered += std::abs(rate.value - kTrueRate) <= rate.within ? 1 : 0;
   }
+  fmt::print("{} of 50 intervals cover the true rate\n", covered);
   // At least 38 of 50 intervals with 95% coverage contain the true value, except with p = 1e-6.
   EXPECT_GE(covered, 38u);
 }
@@ -211,13 +212,15 @@ TEST(Capacity, MaxThroughputWithoutAnSloIsTheSaturationPoint) {
 TEST(CapacitySlow, MaxThroughputExcludesCapacityReservedForNodeFailures) {
   const InFreshFolder folder{"spare"};
   std::ofstream{"c.json"} << fully_replicated(3, 1);
-  const auto rate = [](const char* spare) {
-    return run_capacity_json({"--spare", spare})["strategies"][0]["rate_per_s"]["value"]
-        .get<double>();
+  const auto rate = [](Spare spare) {
+    const ConfigFile config = load_config("c.json", {}, built_in());
+    return capacities(config, {.spare = spare, .explain = false}).points[0].limit.value;
   };
-  EXPECT_NEAR(rate("1"), 2000, 100);
-  EXPECT_NEAR(rate("2"), 1000, 50);
-  EXPECT_NEAR(rate("zone"), 2000, 100) << "three nodes in three zones";
+  EXPECT_NEAR(rate({.nodes = 1}), 2000, 100);
+  EXPECT_NEAR(rate({.nodes = 2}), 1000, 50);
+  const auto zone = run_capacity_json({"--spare", "zone", "--set", "duration=10s", "--seeds", "2"});
+  EXPECT_NEAR(zone["strategies"][0]["rate_per_s"]["value"].get<double>(), 2000, 100)
+      << "three nodes in three zones";
   // The read quorum is two, and with two nodes down only one replica can reply.
   std::ofstream{"c.json"} << fully_replicated(3, 2);
   const Spoken none = say({"capacity", "c.json", "-q", "--spare", "2"});
