@@ -16,8 +16,6 @@ struct ConfigFile;
 struct ConfigWarning : Problem {
   Selection point{};  ///< the values of the swept settings at that point
 };
-std::string said{};
-};
 
 /// The warnings and notes of a config in the order of its points, except those about settings that
 /// `accept` names. It builds each point's workload as a run would and throws UsageError with all
