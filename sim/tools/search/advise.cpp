@@ -74,39 +74,7 @@ struct ChangeTrials {
       if (changes.config_with_changes(set)) fresh.push_back(set);
       tried.insert(set);
     }
-    run_seeds(fresh, 0, 0) {
-      std::vector<std::string> metrics;
-      for (const Expectation& part : advice.objective) metrics.push_back(part.metric);
-      std::vector<RunRequest> requests;
-      std::vector<const ChangeSet*> set_of_request;
-      for (const ChangeSet& set : sets) {
-        const auto known = static_cast<std::uint32_t>(runs.contains(set) ? runs.at(set).size() : 0);
-        for (std::uint32_t seed = std::max(first, known); seed <= last; ++seed) {
-          const auto run = [&, seed](const RunOptions& run_options) {
-            const ConfigFile config = *changes.config_with_changes(set);
-            Scenario scenario = length.shorten(config.scenario(0));
-            scenario.seed = replication_seed(scenario.seed, seed);
-            RunRecord record = simulate(scenario, run_options, metrics);
-            if (advice.goal == AdviceGoal::max_throughput)
-              add_measured_max_throughput(config, record);
-            return record;
-          };
-          requests.push_back({fmt::format("{}", fmt::join(set, "+")), seed, run});
-          set_of_request.push_back(&set);
-        }
-      }
-      const std::vector<const RunRecord*> records = runner.run(requests);
-      for (std::size_t i = 0; i < records.size(); ++i) {
-        // Some changes do not suit the config, or need more memory than there is.
-        if (records[i] == nullptr || !records[i]->error.empty()) continue;
-        Run& run = runs[*set_of_request[i]].emplace_back(Run{&records[i]->metrics});
-        for (std::size_t part = 0; part < advice.objective.size(); ++part) {
-          const double part_usage = slo_value_to_bound_ratio(advice.objective[part], *run.metrics);
-          if (part_usage > run.usage) run = {run.metrics, part_usage, part};
-        }
-      }
-    }
-
+    run_seeds(fresh, 0, 0);
     for (const ChangeSet& set : fresh) {
       if (!options.tried || !runs.contains(set)) continue;
       const bool best = first_run_slo_usage(set) < (1 - kMinChangeGain) * min_first_usage;
@@ -210,7 +178,38 @@ struct ChangeTrials {
     return mean_of(s, kDefaultAlpha);
   }
 
-  void run_seeds(const std::vector<ChangeSet>& sets, std::uint32_t first, std::uint32_t last);
+  void run_seeds(const std::vector<ChangeSet>& sets, std::uint32_t first, std::uint32_t last) {
+    std::vector<std::string> metrics;
+    for (const Expectation& part : advice.objective) metrics.push_back(part.metric);
+    std::vector<RunRequest> requests;
+    std::vector<const ChangeSet*> set_of_request;
+    for (const ChangeSet& set : sets) {
+      const auto known = static_cast<std::uint32_t>(runs.contains(set) ? runs.at(set).size() : 0);
+      for (std::uint32_t seed = std::max(first, known); seed <= last; ++seed) {
+        const auto run = [&, seed](const RunOptions& run_options) {
+          const ConfigFile config = *changes.config_with_changes(set);
+          Scenario scenario = length.shorten(config.scenario(0));
+          scenario.seed = replication_seed(scenario.seed, seed);
+          RunRecord record = simulate(scenario, run_options, metrics);
+          if (advice.goal == AdviceGoal::max_throughput)
+            add_measured_max_throughput(config, record);
+          return record;
+        };
+        requests.push_back({fmt::format("{}", fmt::join(set, "+")), seed, run});
+        set_of_request.push_back(&set);
+      }
+    }
+    const std::vector<const RunRecord*> records = runner.run(requests);
+    for (std::size_t i = 0; i < records.size(); ++i) {
+      // Some changes do not suit the config, or need more memory than there is.
+      if (records[i] == nullptr || !records[i]->error.empty()) continue;
+      Run& run = runs[*set_of_request[i]].emplace_back(Run{&records[i]->metrics});
+      for (std::size_t part = 0; part < advice.objective.size(); ++part) {
+        const double part_usage = slo_value_to_bound_ratio(advice.objective[part], *run.metrics);
+        if (part_usage > run.usage) run = {run.metrics, part_usage, part};
+      }
+    }
+  }
 };
 
 /// Decides which trials run next; see advise_on().
