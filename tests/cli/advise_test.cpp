@@ -197,9 +197,10 @@ TEST(Advise, StopsAtItsBudgetAndPrintsTheCommandToContinue) {
 TEST(Advise, DoesNotDependOnTheNumberOfThreads) {
   const InFreshFolder folder{"advise_threads"};
   std::ofstream{"c.json"} << hot_key("");
+  // No change meets this SLO, so single changes, combinations and finalists all run in batches.
   const auto advice = [](const char* jobs) {
-    return say({"advise", "c.json", "--json", "--seeds", "3", "--set", "duration=1s", "--set",
-                "warmup=200ms", "-j", jobs})
+    return say({"advise", "c.json", "--json", "--slo", "p99 < 1ms", "--seeds", "3", "--set",
+                "duration=1s", "--set", "warmup=200ms", "-j", jobs})
         .out;
   };
   const std::string one = advice("1");
