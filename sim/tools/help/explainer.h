@@ -9,7 +9,6 @@
 #include "sim/metrics/metric_names.h"
 #include "sim/scenario/registries.h"
 #include "sim/tools/config/find_configs.h"
-#include "sim/tools/help/explainer.h"
 #include "sim/tools/output/document.h"
 
 namespace shardsim {
