@@ -218,7 +218,7 @@ TEST(CapacitySlow, MaxThroughputExcludesCapacityReservedForNodeFailures) {
   };
   EXPECT_NEAR(rate({.nodes = 1}), 2000, 100);
   EXPECT_NEAR(rate({.nodes = 2}), 1000, 50);
-  const auto zone = run_capacity_json({"--spare", "zone", "--set", "duration=10s", "--seeds", "2"});
+  const auto zone = run_capacity_json({"--spare", "zone"});
   EXPECT_NEAR(zone["strategies"][0]["rate_per_s"]["value"].get<double>(), 2000, 100)
       << "three nodes in three zones";
   // The read quorum is two, and with two nodes down only one replica can reply.
