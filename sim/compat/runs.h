@@ -4,9 +4,9 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "sim/tools/runs/result_folder.h"
+#include "sim/tools/runs/runner.h"
 #include "sim/tools/runs/stored_results.h"
-#include "sim/tools/search/max_throughput.h"
-#include "sim/tools/search/short_run.h"
+#include "sim/tools/search/load_probe.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/sweep/shared_sweep.h"
 #include "sim/tools/sweep/sweep_document.h"
@@ -19,9 +19,33 @@ namespace shardsim {
 inline constexpr const char* kCarried = kMaxThroughput;
 inline constexpr const char* kOverallLatency = kP99;
 inline constexpr const char* kFailedRequests = kErrorRate;
-using LoadDial = LoadProbe;
+
+inline constexpr auto& with_point = format_sweep_point_clause;
+inline constexpr auto& know_metrics = register_metric_declarations;
+inline constexpr double kUsualFalseAlarm = kDefaultAlpha;
+inline constexpr auto& looks_until = interim_look_sample_sizes;
+inline constexpr auto& all_decided = are_all_comparisons_conclusive;
 using SweepFolder = ResultFolder;
 using SweepProgress = RunnerProgress;
+
+struct LoadDial : LoadProbe {
+  using LoadProbe::LoadProbe;
+  bool trace() const { return is_trace_replay(); }
+  double sending_s(double rate) const { return arrival_duration_s(rate); }
+  bool steady() const { return is_stationary(); }
+  double full() const { return saturation_rate_per_s(); }
+  const TopologyConfig& places() const { return topology(); }
+  std::vector<double> foreseen() const { return predicted_inverse_imbalance(); }
+  double request_takes_s() const { return request_cpu_s(); }
+};
+
+inline std::vector<Doubt> doubts_of(const ConfigFile& c) { return to_doubts(config_warnings(c)); }
+inline std::vector<Doubt> doubts_of(const ConfigFile& c, std::vector<RunEstimate>& runs) {
+  return to_doubts(config_warnings(c, runs));
+}
+inline std::string doubts_json(std::span<const Doubt> doubts) {
+  return warnings_json(to_warnings(doubts));
+}
 
 struct JudgedRun {
   Selection values;
@@ -146,7 +170,7 @@ inline std::string index_csv(const ConfigFile& config, const SweepOutcome& sweep
 }
 inline std::string sweep_json(const ConfigFile& config, const SweepOutcome& sweep,
                               const std::vector<Doubt>& doubts) {
-  return summary_json({config, compat::result(config, sweep)}, doubts);
+  return summary_json({config, compat::result(config, sweep)}, to_warnings(doubts));
 }
 inline std::string sweep_answer(const ConfigFile& config, const SweepOutcome& sweep) {
   return RankedSweep{config, compat::result(config, sweep)}.answer();
@@ -194,7 +218,8 @@ inline double measured(const Expectation& part, const Numbers& numbers) {
 }
 inline BusiestPart busiest_part(const Numbers& run) { return busiest_part(MetricValues{run}); }
 inline double find_carried(const LoadProbe& probe, const Numbers& run) {
-  const double rate = probe.steady() ? extrapolate_max_throughput(probe, MetricValues{run}) : NAN;
+  const double rate =
+      probe.is_stationary() ? extrapolate_max_throughput(probe, MetricValues{run}) : NAN;
   return std::isnan(rate) ? search_max_throughput(probe) : rate;
 }
 

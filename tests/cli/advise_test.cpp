@@ -18,7 +18,7 @@
 
 #include "sim/engine/threads.h"
 #include "sim/scenario/run.h"
-#include "sim/tools/search/remedies.h"
+#include "sim/tools/search/candidate_changes.h"
 #include "sim/tools/stats/slo.h"
 #include "tests/cli/built_in.h"
 
@@ -197,8 +197,15 @@ TEST(Advise, StopsAtItsBudgetAndPrintsTheCommandToContinue) {
 TEST(Advise, DoesNotDependOnTheNumberOfThreads) {
   const InFreshFolder folder{"advise_threads"};
   std::ofstream{"c.json"} << hot_key("");
-  const std::string one = say({"advise", "c.json", "--json", "-j", "1"}).out;
-  EXPECT_EQ(one, say({"advise", "c.json", "--json", "-j", "3"}).out);
+  // No change meets this SLO, so single changes, combinations and finalists all run in batches.
+  const auto advice = [](const char* jobs) {
+    return say({"advise", "c.json", "--json", "--slo", "p99 < 1ms", "--seeds", "3", "--set",
+                "duration=1s", "--set", "warmup=200ms", "-j", jobs})
+        .out;
+  };
+  const std::string one = advice("1");
+  EXPECT_GT(nlohmann::json::parse(one)["runs"], 10) << "enough runs to finish out of order";
+  EXPECT_EQ(one, advice("3"));
 }
 
 TEST(Advise, RejectsLabStudyConfig) {

@@ -15,7 +15,7 @@
 #include "sim/config/whole_file.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/output/metric_labels.h"
-#include "sim/tools/stats/ranking_summary.h"
+#include "sim/tools/stats/ranking.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {
@@ -301,6 +301,13 @@ TEST(Answer, SummaryTemplateWithUnknownPlaceholderIsRejected) {
                 .find("shardsim: error: c.json:2: /answer: "
                       "/metrics/ops/get/latency is no metric of "),
             0u);
+}
+
+TEST(Spoken, LabelsKeepTheUnderscoresOfColumnNames) {
+  EXPECT_EQ(selection_text({{"/table/shard_key", R"(["message_id", "user"])"}}),
+            "shard_key message_id + user");
+  EXPECT_EQ(value_label("/table/shard_key", R"(["message_id"])"), "message_id");
+  EXPECT_EQ(value_label("/store/mitigations", R"(["split_for_heat"])"), "split for heat");
 }
 
 TEST(Spoken, ValueTextOmitsJsonSyntax) {

@@ -1,5 +1,3 @@
-#include "sim/tools/compare/measured_document.h"
-
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -10,6 +8,7 @@
 #include <set>
 
 #include "sim/config/readable.h"
+#include "sim/tools/compare/compare_measured.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/report/report_data.h"
 #include "sim/tools/runs/metric_values.h"
@@ -73,7 +72,7 @@ std::string latency_curves_chart(const LatencyCurves& curves, const Terminal& te
     for (const Load& at : curves.measured) put(column_of(at.rate_per_s), at.*p.us, p.point);
   }
 
-  std::string text = heading(terminal, "Latency over load: " + curves.operation);
+  std::string text = format_heading(terminal, "Latency over load: " + curves.operation);
   for (std::size_t r = 0; r < kRows; ++r) {
     const double us = std::exp(top - row_height * static_cast<double>(r));
     rows[r].erase(rows[r].find_last_not_of(' ') + 1);

@@ -7,10 +7,15 @@ namespace shardsim {
 /// Reads the root object of a config into `config`, whose file, folder and registries must be set.
 /// Expands the sweep and its replications into points, and validates everything. Appends errors to
 /// `errors`; if there are any, `config` must not be used.
-void read_config(ConfigFile& config, JsonValue root, const ConfigOverrides& overrides,
+void read_config(ConfigFile& config, const JsonValue& root, const ConfigOverrides& overrides,
                  std::vector<Problem>& errors);
 
 /// The config without the `expect` and `answer` that ConfigOverrides::built_in drops.
 JsonValue without_expectations_and_answer(JsonValue root, const ConfigOverrides& overrides);
+
+/// A stored config names its database even if the user relied on the default. Results of model 7
+/// and earlier lack the settings for product behavior, which must not then default to the
+/// product's.
+void pin_product_settings_of_old_result(JsonValue& config);
 
 }  // namespace shardsim

@@ -1,6 +1,9 @@
 #include "sim/tools/config/selection.h"
 
-#include <algorithm>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <cmath>
 #include <nlohmann/json.hpp>
 
 #include "sim/config/json_value.h"
@@ -15,25 +18,17 @@ std::string setting_name(std::string_view pointer) {
 }
 
 std::string json_value_text(const JsonValue& value) {
-  if (value.is_array()) {
-    std::string items;
-    for (const JsonValue& v : value.elements) {
-      items += (items.empty() ? "" : " + ") + json_value_text(v);
-    }
-    std::ranges::replace(items, '_', ' ');
-    return items.empty() ? "none" : items;
-  }
-  if (!value.is_object()) return value.text;
+  if (!value.is_array() && !value.is_object()) return value.text;
   std::string text;
+  for (const JsonValue& v : value.elements)
+    text += (text.empty() ? "" : " + ") + json_value_text(v);
   for (const auto& [name, member] : value.members) {
-    // The first member usually says what kind of thing the object is, as in { "kind": "front_cache"
-    // }. Its value is clear without its name.
+    // A first member such as "kind": "front_cache" is clear without its name.
     const bool kind = text.empty() && member.is_string();
-    std::string part = kind ? member.text : name + " " + json_value_text(member);
-    std::ranges::replace(part, '_', ' ');
-    text += (text.empty() ? "" : ", ") + part;
+    text += (text.empty() ? "" : ", ") + (kind ? "" : name + " ") + json_value_text(member);
   }
-  return text;
+  std::ranges::replace(text, '_', ' ');
+  return text.empty() && value.is_array() ? "none" : text;
 }
 
 }  // namespace
@@ -45,12 +40,12 @@ const std::string* selected_value(const Selection& selection, std::string_view p
 
 bool same_value(std::string_view a, std::string_view b) {
   if (a == b) return true;
-  double x = 0;
-  double y = 0;
-  const auto one = parse_double(a.data(), a.data() + a.size(), x);
-  const auto two = parse_double(b.data(), b.data() + b.size(), y);
-  return one.ec == std::errc{} && two.ec == std::errc{} && one.ptr == a.data() + a.size() &&
-         two.ptr == b.data() + b.size() && x == y;
+  const auto number = [](std::string_view text) {
+    double value = 0;
+    const auto [end, error] = parse_double(text.data(), text.data() + text.size(), value);
+    return error == std::errc{} && end == text.data() + text.size() ? value : NAN;
+  };
+  return number(a) == number(b);
 }
 
 bool selects_point(const Selection& selection, const Selection& values) {
@@ -68,11 +63,25 @@ nlohmann::ordered_json selection_json(const Selection& selection) {
   return values;
 }
 
+std::string join_with_commas(const std::vector<std::string>& items) {
+  return fmt::format("{}", fmt::join(items, ", "));
+}
+
 std::string value_text(std::string_view json) {
   if (json.starts_with('"') && json.find('\\') != json.npos) return parse_json(json, "value").text;
   if (json.size() >= 2 && json.front() == '"') return std::string{json.substr(1, json.size() - 2)};
   const bool composed = json.starts_with('[') || json.starts_with('{');
   return composed ? json_value_text(parse_json(json, "value")) : std::string{json};
+}
+
+std::string value_label(std::string_view setting, std::string_view json) {
+  if (!json.starts_with('[') || setting.ends_with("/mitigations")) return value_text(json);
+  std::string names;
+  for (const JsonValue& item : parse_json(json, "value").elements) {
+    if (!item.is_string()) return value_text(json);
+    names += (names.empty() ? "" : " + ") + item.text;
+  }
+  return names.empty() ? "none" : names;
 }
 
 std::string selection_text(const Selection& selection) {
@@ -82,7 +91,7 @@ std::string selection_text(const Selection& selection) {
     if (!text.empty()) text += ", ";
     const bool word = value.size() > 1 && value[0] == '"' && !(value[1] >= '0' && value[1] <= '9');
     if (!word) text += setting_name(pointer) + " ";
-    text += value_text(value);
+    text += value_label(pointer, value);
   }
   return text;
 }
@@ -94,7 +103,7 @@ std::string format_sweep_point_clause(const std::string& text) {
 std::string full_selection_text(const Selection& selection) {
   std::string text;
   for (const auto& [pointer, value] : selection) {
-    text += (text.empty() ? "" : ", ") + setting_name(pointer) + " " + value_text(value);
+    text += (text.empty() ? "" : ", ") + setting_name(pointer) + " " + value_label(pointer, value);
   }
   return text;
 }

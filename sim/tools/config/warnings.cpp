@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <numeric>
 
+#include "sim/config/json_text.h"
 #include "sim/engine/error.h"
 #include "sim/scenario/plugin.h"
 #include "sim/tools/config/config_file.h"
@@ -16,18 +17,12 @@ namespace shardsim {
 
 namespace {
 
-/// A warning's text without numbers, as a key to deduplicate it across sweep points.
-std::string strip_digits_from_text(std::string text) {
-  std::erase_if(text, [](char c) { return c == '.' || (c >= '0' && c <= '9'); });
-  return text;
-}
-
 /// The max sweep points to check; each needs a pilot run of up to 0.2 s.
 constexpr std::size_t kMaxCheckedPoints = 100;
 
 /// Selects the first point, the last, and others at a golden-ratio stride. A round stride could hit
 /// the same value of a grid's last setting every time.
-std::vector<bool> sample_sweep_points(std::size_t points) {
+std::vector<bool> choose_points_to_check(std::size_t points) {
   std::vector<bool> chosen(points);
   chosen.back() = true;
   auto step = static_cast<std::size_t>(0.618034 * static_cast<double>(points - 1));
@@ -36,107 +31,43 @@ std::vector<bool> sample_sweep_points(std::size_t points) {
   return chosen;
 }
 
-class WarningCollector {
- public:
-  WarningCollector(const ConfigFile& config, std::vector<RunEstimate>& runs)
-      : config_(config), runs_(runs) {}
-
-  std::vector<ConfigWarning> collect() {
-    const std::size_t points = config_.points.size() / config_.replications;
-    const bool all = points <= kMaxCheckedPoints || config_.first->study() != nullptr;
-    const std::vector<bool> chosen =
-        all ? std::vector<bool>(points, true) : sample_sweep_points(points);
-    for (std::size_t i = 0; i < points; ++i) {
-      const std::size_t run = i * config_.replications;
-      // Another pilot run might wait for the plug-in's timeout again.
-      const bool skip =
-          plugin_failed_ && uses_any_plugin(config_.points[run].config, *config_.registries);
-      if (chosen[i] && !skip) {
-        collect_sweep_point_warnings(config_.points[run], *config_.known_scenario(run));
-      } else {
-        runs_.push_back(runs_.back());
-      }
-    }
-    if (!all) note_that_only_some_sweep_points_were_checked(points);
-    if (!errors_.empty()) throw UsageError(errors_);
-    for (const auto& [about, where] : reported_) {
-      if (where.similar == 0) continue;
-      ConfigWarning& d = warnings_[where.index];
-      (d.instead.empty() ? d.what : d.instead) +=
-          fmt::format("; similar at {} more point{}", where.similar, where.similar > 1 ? "s" : "");
-    }
-    for (ConfigWarning& d : warnings_) {
-      d.finding = {d.kind, d.setting, d.problem_and_fix_text()};
-      d.said = d.text();
-    }
-    return std::move(warnings_);
-  }
-
- private:
-  void collect_sweep_point_warnings(const Point& sweep_point, const Scenario& scenario) {
-    try {
-      for (Problem& p : scenario_warnings(scenario, runs_.emplace_back())) {
-        const auto is_it = [&](const std::string& a) { return to_json_pointer(a) == p.setting; };
-        if (std::ranges::any_of(scenario.accept, is_it)) continue;
-        const std::string text = p.text();
-        const auto [first, is_new] =
-            reported_.try_emplace(strip_digits_from_text(text), Reported{warnings_.size(), text});
-        if (!is_new) {
-          first->second.similar += text == first->second.text ? 0 : 1;
-          continue;
-        }
-        warnings_.push_back({with_source_location(std::move(p), sweep_point.config, config_.file),
-                             sweep_point.values});
-      }
-    } catch (const UsageError& e) {
-      for (const Problem& p : e.problems()) add_config_error(sweep_point, p);
-    } catch (const PluginError& e) {
-      if (!config_.swept) throw;
-      // The config is valid, so the other points still run. `check` reports this error.
-      warnings_.push_back({e.problem(), sweep_point.values});
-      plugin_failed_ = true;
-    } catch (const RunError& e) {
-      add_config_error(sweep_point, e.problem());
+/// Attributes an error from building a point's workload to a setting and its source location.
+Problem locate_error(Problem p, const Point& point, const ConfigFile& config) {
+  if (p.setting.empty()) {
+    // Older systems throw "/setting: problem" as plain text. A file path looks the same, but does
+    // not start with a section of the config.
+    Problem objection = parse_validation_error(p.what);
+    const std::string section = objection.setting.substr(0, objection.setting.find('/', 1));
+    if (value_at(point.config, section) != nullptr) {
+      p.setting = std::move(objection.setting);
+      p.what = std::move(objection.what);
     }
   }
-
-  void add_config_error(const Point& point, Problem p) {
-    if (p.setting.empty()) {
-      // Older systems throw "/setting: problem" as plain text. A file path looks the same, but does
-      // not start with a section of the config.
-      Problem objection = parse_validation_error(p.what);
-      const std::string section = objection.setting.substr(0, objection.setting.find('/', 1));
-      if (value_at(point.config, section) != nullptr) {
-        p.setting = std::move(objection.setting);
-        p.what = std::move(objection.what);
-      }
-    }
-    // File readers do not know settings, so an error without one belongs to the input file.
-    for (const char* file : {"/lab/key_file", "/workload/trace/file"}) {
-      if (p.setting.empty() && value_at(point.config, file) != nullptr) p.setting = file;
-    }
-    errors_.push_back(with_source_location(std::move(p), point.config, config_.file));
+  // File readers do not know settings, so an error without one belongs to the input file.
+  for (const char* file : {"/lab/key_file", "/workload/trace/file"}) {
+    if (p.setting.empty() && value_at(point.config, file) != nullptr) p.setting = file;
   }
+  return with_source_location(std::move(p), point.config, config.file);
+}
 
-  void note_that_only_some_sweep_points_were_checked(std::size_t points) {
-    const std::string text = fmt::format(
-        "{} of the {} points were sampled: the others may have other warnings, and are assumed to "
-        "take as long; --set checks a specific point",
-        kMaxCheckedPoints, points);
-    warnings_.push_back({{Problem::Kind::note, "/sweep", text, "", config_.file}});
-  }
-
-  const ConfigFile& config_;
-  std::vector<RunEstimate>& runs_;
-  std::vector<ConfigWarning> warnings_;
-  std::vector<Problem> errors_;
-  bool plugin_failed_{};
-  struct Reported {
+/// A list of warnings in which those that differ only in their numbers appear once.
+struct DistinctWarnings {
+  struct First {
     std::size_t index{};
     std::string text{};
     std::size_t similar{};  ///< further points with the same warning but other numbers
   };
-  std::map<std::string, Reported> reported_;
+  std::vector<ConfigWarning> list;
+  std::map<std::string, First> by_text_without_numbers;
+
+  void add(const Problem& p, const Point& point, const std::string& file) {
+    std::string key = p.text();
+    std::erase_if(key, [](char c) { return c == '.' || (c >= '0' && c <= '9'); });
+    const auto [at, is_new] =
+        by_text_without_numbers.try_emplace(key, First{list.size(), p.text()});
+    if (is_new) list.push_back({with_source_location(p, point.config, file), point.values});
+    if (p.text() != at->second.text) ++at->second.similar;
+  }
 };
 
 }  // namespace
@@ -148,7 +79,50 @@ std::vector<ConfigWarning> config_warnings(const ConfigFile& config) {
 
 std::vector<ConfigWarning> config_warnings(const ConfigFile& config,
                                            std::vector<RunEstimate>& runs) {
-  return WarningCollector{config, runs}.collect();
+  const std::size_t points = config.points.size() / config.replications;
+  const bool all = points <= kMaxCheckedPoints || config.first->study() != nullptr;
+  const std::vector<bool> chosen =
+      all ? std::vector<bool>(points, true) : choose_points_to_check(points);
+  DistinctWarnings warnings;
+  std::vector<Problem> errors;
+  bool plugin_failed = false;  // another pilot run might wait for its timeout again
+  for (std::size_t i = 0; i < points; ++i) {
+    const Point& point = config.points[i * config.replications];
+    if (!chosen[i] || (plugin_failed && uses_any_plugin(point.config, *config.registries))) {
+      runs.push_back(runs.back());
+      continue;
+    }
+    const auto scenario = config.known_scenario(i * config.replications);
+    try {
+      for (const Problem& p : scenario_warnings(*scenario, runs.emplace_back())) {
+        const bool accepted = std::ranges::count(scenario->accept, p.setting, to_json_pointer) > 0;
+        if (!accepted) warnings.add(p, point, config.file);
+      }
+    } catch (const UsageError& e) {
+      for (const Problem& p : e.problems()) errors.push_back(locate_error(p, point, config));
+    } catch (const PluginError& e) {
+      if (!config.swept) throw;
+      // The config is valid, so the other points still run. `check` reports this error.
+      warnings.list.push_back({e.problem(), point.values});
+      plugin_failed = true;
+    } catch (const RunError& e) {
+      errors.push_back(locate_error(e.problem(), point, config));
+    }
+  }
+  if (!errors.empty()) throw UsageError(errors);
+  for (const auto& [key, first] : warnings.by_text_without_numbers) {
+    if (first.similar == 0) continue;
+    ConfigWarning& w = warnings.list[first.index];
+    (w.instead.empty() ? w.what : w.instead) +=
+        fmt::format("; similar at {} more point{}", first.similar, first.similar > 1 ? "s" : "");
+  }
+  if (all) return warnings.list;
+  const std::string text = fmt::format(
+      "{} of the {} points were sampled: the others may have other warnings, and are assumed "
+      "to take as long; --set checks a specific point",
+      kMaxCheckedPoints, points);
+  warnings.list.push_back({{Problem::Kind::note, "/sweep", text, "", config.file}});
+  return warnings.list;
 }
 
 std::string warnings_json(std::span<const ConfigWarning> warnings) {
@@ -159,7 +133,7 @@ std::string warnings_json(std::span<const ConfigWarning> warnings) {
                    {"text", d.problem_and_fix_text()},
                    {"point", selection_json(d.point)}});
   }
-  return all.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
+  return json_text(all);
 }
 
 }  // namespace shardsim

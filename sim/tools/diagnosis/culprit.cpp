@@ -9,24 +9,13 @@
 
 #include "sim/tools/runs/result_file.h"
 #include "sim/tools/runs/runner.h"
-#include "sim/tools/search/likely_remedies.h"
-#include "sim/tools/search/remedies.h"
-#include "sim/tools/search/short_run.h"
+#include "sim/tools/search/candidate_changes.h"
 
 namespace shardsim {
 
 namespace {
 
-/// Extracts one sweep point as a standalone config.
-ConfigFile config_of_sweep_point(const ConfigFile& config, std::size_t point) {
-  ConfigFile alone = config;
-  alone.points = {config.points[point]};
-  alone.replications = 1;
-  alone.first = std::make_shared<Scenario>(config.scenario(point));
-  return alone;
-}
-
-Symptoms symptoms_of(const RunRecord& run) {
+Symptoms measure_symptoms(const RunRecord& run) {
   // A run fails if the change does not suit the config.
   if (!run.error.empty()) return {.slowest_us = HUGE_VAL, .failed = 1, .consumer = HUGE_VAL};
   Symptoms s{.failed = run.metrics[kErrorRate],
@@ -58,7 +47,10 @@ std::optional<Culprit> find_culprit_setting(const ConfigFile& config, std::size_
   constexpr double kMaxRemaining = 0.8;
   constexpr double kTieFactor = 1.15;  // within this factor, the likelier change wins
   if (diagnosis.what == Bottleneck::none) return {};
-  const ConfigFile alone = config_of_sweep_point(config, point);
+  ConfigFile alone = config;  // the point as a standalone config
+  alone.points = {config.points[point]};
+  alone.replications = 1;
+  alone.first = std::make_shared<Scenario>(config.scenario(point));
   std::vector<CandidateChange> likely = likely_changes(alone, diagnosis, metrics);
   std::ranges::move(changes_to_defaults(alone), std::back_inserter(likely));
   const CandidateChanges changes{alone, std::move(likely)};
@@ -77,18 +69,19 @@ std::optional<Culprit> find_culprit_setting(const ConfigFile& config, std::size_
     tried.resize(static_cast<std::size_t>(affordable));
   std::vector<RunRequest> requests;
   for (std::size_t i = 0; i <= tried.size(); ++i) {
-    requests.push_back({.id = fmt::format("{}", i), .run = [&, i](const RunOptions& options) {
-                          const auto changed =
-                              i == 0 ? alone : *changes.config_with_changes({tried[i - 1]});
-                          return simulate(length.shorten(changed.scenario(0)), options);
-                        }});
+    const auto run = [&, i](const RunOptions& options) {
+      const auto changed = i == 0 ? alone : *changes.config_with_changes({tried[i - 1]});
+      return simulate(length.shorten(changed.scenario(0)), options);
+    };
+    requests.push_back({.id = fmt::format("{}", i), .run = run});
   }
   Runner runner{{}};
   const std::vector<const RunRecord*> runs = runner.run(requests);
-  const Symptoms before = symptoms_of(*runs[0]);
+  const Symptoms before = measure_symptoms(*runs[0]);
   std::vector<double> remaining;
   for (std::size_t i = 1; i < runs.size(); ++i) {
-    remaining.push_back(remaining_symptom_fraction(diagnosis.what, before, symptoms_of(*runs[i])));
+    remaining.push_back(
+        remaining_symptom_fraction(diagnosis.what, before, measure_symptoms(*runs[i])));
   }
   const double tied = kTieFactor * std::ranges::min(remaining);
   const auto found =
@@ -104,7 +97,7 @@ std::optional<Culprit> find_culprit_setting(const ConfigFile& config, std::size_
                   .with = Selection(change.settings.begin() + 1, change.settings.end()),
                   .price = change.price,
                   .before = before,
-                  .after = symptoms_of(*runs[best + 1])};
+                  .after = measure_symptoms(*runs[best + 1])};
   const bool appends = pointer.ends_with("/-");  // an append changes the whole list setting
   if (appends) culprit.pointer.resize(pointer.size() - 2);
   if (const JsonValue* now = value_at(resolved, culprit.pointer))

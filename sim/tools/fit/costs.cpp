@@ -3,14 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cmath>
+#include <functional>
 #include <utility>
 
 #include "sim/engine/error.h"
-#include "sim/tools/fit/cost_config.h"
-#include "sim/tools/fit/mean_costs.h"
-#include "sim/tools/fit/span_selection.h"
-#include "sim/tools/fit/spread.h"
+#include "sim/tools/fit/calibration_steps.h"
+#include "sim/tools/fit/fit_costs.h"
 
 namespace shardsim {
 
@@ -21,21 +19,21 @@ constexpr double kOverloaded = 0.98;    ///< from here on, queues grow without b
 
 using Spans = std::vector<MeasuredSpan>;
 
-bool has_quantiles(const MeasuredSpan& measurement) {
-  return !std::isnan(measurement.latency.p50) && !std::isnan(measurement.latency.p99);
+bool has_quantiles(const MeasuredSpan& span) {
+  return !std::isnan(span.latency.p50) && !std::isnan(span.latency.p99);
 }
 
-double mean_service_time_us(const CalibratedCosts& costs, const MeasuredSpan& measurement) {
-  return (costs.reads.mean_us(measurement.reads) * measurement.reads.requests +
-          costs.writes.mean_us(measurement.writes) * measurement.writes.requests) /
-         measurement.requests();
+double mean_cpu_time_us(const CalibratedCosts& costs, const MeasuredSpan& span) {
+  return (costs.reads.mean_us(span.reads) * span.reads.requests +
+          costs.writes.mean_us(span.writes) * span.writes.requests) /
+         span.requests();
 }
 
 MeasuredLoad merge_into_load_level(const Spans& spans, const CalibratedCosts& costs) {
   MeasuredLoad load{
-      .rate = span_median(spans, [](const MeasuredSpan& s) { return s.rate(); }),
+      .rate = span_median(spans, &MeasuredSpan::rate),
       .mean_us =
-          span_median(spans, [&](const MeasuredSpan& s) { return mean_service_time_us(costs, s); }),
+          span_median(spans, [&](const MeasuredSpan& s) { return mean_cpu_time_us(costs, s); }),
       .p50_us = span_median(spans, [](const MeasuredSpan& s) { return s.latency.p50; })};
   for (const MeasuredSpan& s : spans) load.latencies.push_back(s.latency);
   return load;
@@ -53,7 +51,7 @@ std::vector<MeasuredLoad> top_load_levels(Spans spans, const CalibratedCosts& co
   return loads;
 }
 
-/// The read-only or write-only measurement intervals that have the fewest records per request.
+/// The read-only or write-only spans that have the fewest records per request.
 Spans read_only_or_write_only_spans(const Spans& spans, MeasuredWork MeasuredSpan::*work) {
   Spans found;
   double min_records = INFINITY;
@@ -69,20 +67,16 @@ Spans read_only_or_write_only_spans(const Spans& spans, MeasuredWork MeasuredSpa
   return found;
 }
 
-/// The median non-CPU part of the p50 over all loads, including queueing.
-double non_cpu_latency_us(const Spans& spans, const CalibratedCosts& costs) {
-  return span_median(
-      spans, [&](const MeasuredSpan& s) { return s.latency.p50 - mean_service_time_us(costs, s); });
-}
-
 /// Whether writes have a non-CPU delay beyond that of reads. A difference below a quarter of the
 /// write latency may be noise.
 bool has_write_ahead_log_delay(const Spans& reads, const Spans& writes,
                                const CalibratedCosts& costs) {
   if (reads.empty() || writes.empty()) return false;
   const double min_us = merge_into_load_level(highest_load_spans(writes), costs).p50_us / 4;
+  // The non-CPU part of the p50 includes queueing.
+  const auto non_cpu_us = [&](const auto& s) { return s.latency.p50 - mean_cpu_time_us(costs, s); };
   return costs.writes.way_us - costs.reads.way_us > min_us &&
-         non_cpu_latency_us(writes, costs) - non_cpu_latency_us(reads, costs) > min_us;
+         span_median(writes, non_cpu_us) - span_median(reads, non_cpu_us) > min_us;
 }
 
 /// Calibrates the log from spans that mix reads and writes: the log wait is the extra non-CPU
@@ -131,10 +125,8 @@ void calibrate_latency_distribution(const Spans& spans, std::uint32_t cores,
   scale_cv_to_request(reads, costs.reads);
   scale_cv_to_request(writes, costs.writes);
   if (costs.reads.has_cv || costs.writes.has_cv) return;
-  Spans mixed;
-  for (const MeasuredSpan& s : spans) {
-    if (has_quantiles(s)) mixed.push_back(s);
-  }
+  Spans mixed = spans;
+  std::erase_if(mixed, std::not_fn(has_quantiles));
   if (!mixed.empty()) costs.log = extract_write_ahead_log_wait(mixed, costs);
   calibrate(mixed, costs.reads);
   costs.writes.cv = costs.reads.cv;
@@ -151,8 +143,7 @@ double mean_queueing_delay_us(double rate, std::uint32_t cores, double mean_us, 
 }
 
 double fit_service_time_to_latency_us(const Spans& spans, std::uint32_t cores, double cv) {
-  double max_rate = 0;
-  for (const MeasuredSpan& s : spans) max_rate = std::max(max_rate, s.rate());
+  const double max_rate = max_span_rate(spans);
   double best = 0;
   double min_squares = INFINITY;
   constexpr int kSteps = 1000;
@@ -219,8 +210,8 @@ void summarize_workload(const Spans& spans, CalibratedCosts& costs) {
     requests += s.requests();
     records += s.reads.records + s.writes.records;
     kib += s.reads.kib + s.writes.kib;
-    work_us += mean_service_time_us(costs, s) * s.requests();
-    max_us = std::max(max_us, mean_service_time_us(costs, s) * s.rate());
+    work_us += mean_cpu_time_us(costs, s) * s.requests();
+    max_us = std::max(max_us, mean_cpu_time_us(costs, s) * s.rate());
   }
   set_keys_per_request(spans, costs, mix);
   costs.spans = spans.size();
@@ -243,9 +234,7 @@ double predicted_utilization(const CalibratedCosts& costs, const MeasuredLoad& a
 HoldoutCheck check_holdout(Spans spans, CalibratedCosts costs, std::uint32_t cores,
                            const Registries& registries) {
   const bool reads = costs.log.flush.known && !std::isnan(spans[0].read_latency.p50);
-  if (reads) {
-    for (MeasuredSpan& s : spans) s.latency = s.read_latency;
-  }
+  for (MeasuredSpan& s : spans) s.latency = reads ? s.read_latency : s.latency;
   costs.mix = {};
   summarize_workload(spans, costs);
   const MeasuredLoad target = merge_into_load_level(spans, costs);
@@ -272,7 +261,7 @@ HoldoutCheck check_holdout(Spans spans, CalibratedCosts costs, std::uint32_t cor
 Spans steady_load_spans(const Spans& spans, const CalibratedCosts& costs, std::uint32_t cores) {
   Spans calm = spans;
   std::erase_if(calm, [&](const MeasuredSpan& s) {
-    return s.rate() * mean_service_time_us(costs, s) * 1e-6 > kMaxSteadyLoad * cores;
+    return s.rate() * mean_cpu_time_us(costs, s) * 1e-6 > kMaxSteadyLoad * cores;
   });
   return calm.empty() ? spans : calm;
 }
@@ -288,20 +277,14 @@ CalibratedCosts calibrate_from_latency(Spans spans, std::uint32_t cores,
                     .known = true};
     costs.writes.request = work.request;
     Spans calm = steady_load_spans(spans, costs, cores);
-    std::erase_if(calm, [](const MeasuredSpan& s) { return !has_quantiles(s); });
+    std::erase_if(calm, std::not_fn(has_quantiles));
     if (calm.empty()) break;
     calibrate_service_time_cv(top_load_levels(calm, costs), cores, registries, true, costs, work);
   }
-  const std::size_t groups = std::min<std::size_t>(spans.size(), 20);
   std::vector<double> others;
-  for (std::size_t g = 0; g < groups; ++g) {
-    Spans rest;
-    for (std::size_t i = 0; i < spans.size(); ++i) {
-      if (i % groups != g) rest.push_back(spans[i]);
-    }
+  for (const Spans& rest : jackknife_subsamples(spans))
     others.push_back(fit_service_time_to_latency_us(rest, cores, work.cv));
-  }
-  if (groups > 3) work.request.within_us = jackknife_half_width(others);
+  if (others.size() > 3) work.request.within_us = jackknife_half_width(others);
   costs.writes = work;
   summarize_workload(spans, costs);
   costs.reads.request.known = costs.mix.get + costs.mix.multi_get > 0;
@@ -333,16 +316,10 @@ double CalibratedWork::mean_us(const MeasuredWork& work) const {
 
 CalibratedCosts calibrate_costs(const Spans& all, std::uint32_t cores, const std::string& file,
                                 const Registries& registries) {
-  Spans spans;
-  for (const MeasuredSpan& s : all) {
-    if (!std::isnan(s.processor_s)) spans.push_back(s);
-  }
+  Spans spans = all;
+  std::erase_if(spans, [](const MeasuredSpan& s) { return std::isnan(s.processor_s); });
   const bool by_latency = spans.empty();
-  if (by_latency) {
-    spans = spans_with_latencies(all, file);
-  } else {
-    spans = spans_at_typical_load(spans, cores, file);
-  }
+  spans = by_latency ? spans_with_latencies(all, file) : spans_at_typical_load(spans, cores, file);
   const auto calibrate = [&](const Spans& from) {
     return by_latency ? calibrate_from_latency(from, cores, registries)
                       : calibrate_from_cpu_time(from, cores, registries);
@@ -359,9 +336,8 @@ CalibratedCosts calibrate_costs(const Spans& all, std::uint32_t cores, const std
   }
   if (highest.empty()) return costs;
   const CalibratedCosts without = calibrate(lower);
-  for (const Spans& s : highest) {
+  for (const Spans& s : highest)
     costs.held_out.push_back(check_holdout(s, without, cores, registries));
-  }
   return costs;
 }
 

@@ -1,12 +1,46 @@
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
-#include "sim/tools/fit/fit_config.h"
+#include "sim/cluster/system_kind.h"
+#include "sim/records/file_profile.h"
+#include "sim/scenario/registries.h"
 #include "sim/tools/output/document.h"
 
 namespace shardsim {
+
+/// The statistics of a data file as labeled values. `utf8` allows block characters.
+Document file_facts_document(const FileProfile& facts, const std::string& file, bool utf8);
+
+/// Says how many line items were merged into orders, and by which column.
+std::string merged_rows_text(const FileProfile& facts);
+
+/// The user's options for a config that is fitted to a data file.
+struct FitChoices {
+  std::string config{};  ///< the path of the config
+  std::string file{};    ///< the data file
+  bool names{};          ///< keep the hottest keys' names instead of anonymizing them
+  std::uint32_t nodes{6};
+  std::optional<Rate> rate{};       ///< overrides the file's peak rate
+  std::optional<Duration> whole{};  ///< compress the file's whole time span to this length
+  bool replay{};                    ///< replay the rows instead of drawing requests
+};
+
+/// Says how the file's operations map to the system's, or which mix the config assumes instead.
+/// Empty if the file has the system's own operations.
+std::string describe_assumed_mix(const FileProfile& facts, const SystemKind& system);
+
+struct FittedConfig {
+  std::string text{};
+  std::string note{};  ///< explains the config's rate; may be empty
+};
+
+/// Builds a config whose workload matches the file. If the file's rate would leave the nodes nearly
+/// idle, the config gets a higher one.
+FittedConfig fitted_config(const FileProfile& facts, const SystemKind& system,
+                           const FitChoices& choices, const Registries& registries);
 
 /// The system that --system names; null for an empty name. Throws UsageError if it is unknown.
 const SystemKind* system_by_name(const std::string& name, const Registries& registries);
@@ -18,7 +52,7 @@ std::vector<std::string> key_column_words(const SystemKind* chosen, const Regist
 /// Writes the config for a data file, and returns its assumptions and the commands to run next. A
 /// null `system` is detected. Throws UsageError if that fails, or if the choices don't suit the
 /// file.
-Document write_fitted_config(const FileFacts& facts, const SystemKind* system,
+Document write_fitted_config(const FileProfile& facts, const SystemKind* system,
                              const FitChoices& choices, const Registries& registries);
 
 }  // namespace shardsim

@@ -1,5 +1,3 @@
-#include "sim/tools/search/advise_document.h"
-
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -12,8 +10,9 @@
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/runs/setup_document.h"
-#include "sim/tools/search/remedies.h"
+#include "sim/tools/runs/run_document.h"
+#include "sim/tools/search/advise.h"
+#include "sim/tools/search/candidate_changes.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {
@@ -31,11 +30,6 @@ constexpr std::array<std::pair<const char*, double RemedyCost::*>, 3> kRelativeC
 
 std::string trial_name(const RemedyTrial& trial) {
   return trial.remedies.empty() ? "unchanged" : fmt::format("{}", fmt::join(trial.remedies, " + "));
-}
-
-std::string csv_trial_name(RemedyTrial trial) {
-  for (std::string& name : trial.remedies) name = csv_change_name(name);
-  return trial.remedies.empty() ? "as it is" : trial_name(trial);
 }
 
 /// Formats one SLO metric of a trial: "get p99 12.1 ± 0.3ms".
@@ -64,7 +58,7 @@ std::string format_trial_result(const Advice& advice, const RemedyTrial& trial) 
   if (fails) items.push_back("errors " + format_percent(trial.failed.value));
   if (std::isfinite(trial.p99_us.value))
     items.push_back("p99 " + format_value(kP99, trial.p99_us.value));
-  return fmt::format("{}", fmt::join(items, ", "));
+  return join_with_commas(items);
 }
 
 bool has_more_stale_reads(const RemedyTrial& trial, const RemedyTrial& unchanged) {
@@ -101,7 +95,10 @@ DataTable trials_table(const Advice& advice, const TrialList& trials, bool csv) 
   };
   const auto usage = [](auto& t) { return NumberCell{"", t.used, t.letters, false}; };
   if (csv) {
-    add({"remedies"}, csv_trial_name);
+    add({"remedies"}, [](RemedyTrial t) {
+      for (std::string& name : t.remedies) name = csv_change_name(name);
+      return t.remedies.empty() ? "as it is" : trial_name(t);
+    });
     add({"of the limit"}, usage);
     add({"breaks first"}, [&](auto& t) {
       const std::string& metric = advice.objective[t.nearest].metric;
@@ -137,7 +134,7 @@ DataTable trials_table(const Advice& advice, const TrialList& trials, bool csv) 
 }
 
 /// The recommended trial, up to two runners-up and the unchanged config.
-TrialList top_trials(const Advice& advice) {
+TrialList trials_to_show(const Advice& advice) {
   constexpr std::size_t kMaxTop = 3;
   const RemedyTrial* unchanged = &advice.trials[advice.as_it_is];
   TrialList top{&advice.trials[advice.best]};
@@ -229,13 +226,11 @@ Document AdviceLog::add(const Advice& so_far, const RemedyTrial& trial, bool bes
     if (no_better_ % kTrialsPerNote != 0) return {};
     return Document{}.note(fmt::format("Tried {} more changes; none is better", no_better_));
   }
-  std::vector<std::string> bounds;
-  for (const Expectation& part : so_far.objective) bounds.push_back(slo_text(part));
   const bool has_slo = so_far.goal == AdviceGoal::slo;
   return setup_document(config_, so_far.first_run)
       .gap()
       .value(has_slo ? "SLO" : "Goal",
-             fmt::format("{}{}", fmt::join(bounds, ", "), has_slo ? "" : " (--slo sets another)"))
+             slo_list_text(so_far.objective) + (has_slo ? "" : " (--slo sets another)"))
       .value("First run", format_trial_result(so_far, trial))
       .value("Bottleneck", so_far.why.cause)
       .value("Diagnosis", so_far.why.details, Verbosity::verbose);
@@ -246,7 +241,7 @@ Document advice_document(const ConfigFile& config, const Advice& advice,
   TrialList all;
   for (const RemedyTrial& t : advice.trials) all.push_back(&t);
   Document doc;
-  if (const TrialList top = top_trials(advice); all.size() > 1) {
+  if (const TrialList top = trials_to_show(advice); all.size() > 1) {
     doc.table(trials_table(advice, top, false), TableIn::terminal);
     for (const RemedyTrial* t : top) {
       for (const std::string& price : t->prices) doc.note(trial_name(*t) + ": " + price);

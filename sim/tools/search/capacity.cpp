@@ -3,12 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cmath>
 
 #include "sim/config/quantities.h"
 #include "sim/engine/error.h"
 #include "sim/engine/threads.h"
-#include "sim/scenario/machine.h"
 #include "sim/scenario/run.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/output/metric_text.h"
@@ -53,18 +51,6 @@ std::vector<CostEffect> service_times_of(const ServiceConfig& s) {
           {"write_kib", "writing a KiB", s.write_kib}};
 }
 
-/// Replaces closed-loop clients with open-loop arrivals. Returns false if there are none.
-bool make_open_loop(JsonValue& config, const Scenario& scenario) {
-  if (scenario.study() != nullptr || build_scenario_workload(scenario)->closed_loop_clients() == 0)
-    return false;
-  JsonValue arrivals = JsonValue::of_object();
-  arrivals.members.emplace_back(
-      "rate", JsonValue::of_number(
-                  fmt::format("{}", std::max(1.0, estimate_run_cost(scenario).pilot.rate))));
-  set_value(config, "/workload/arrivals", std::move(arrivals));
-  return true;
-}
-
 class CapacitySearch {
   using Searches = std::vector<LimitSearch>;
 
@@ -80,7 +66,14 @@ class CapacitySearch {
       const Scenario e = config.scenario(i);
       if (e.study() == nullptr) validate_failure_to_survive(options.spare, e.cluster);
       JsonValue open_loop = config.points[i].config;
-      const bool closed_loop = make_open_loop(open_loop, e);
+      const bool closed_loop =
+          e.study() == nullptr && build_scenario_workload(e)->closed_loop_clients() > 0;
+      if (closed_loop) {
+        const double rate = std::max(1.0, estimate_run_cost(e).pilot.rate);
+        set_value(open_loop, "/workload/arrivals", JsonValue::of_object());
+        set_value(open_loop, "/workload/arrivals/rate",
+                  JsonValue::of_number(fmt::format("{}", rate)));
+      }
       designs_.push_back({i, open_loop,
                           LoadProbe{open_loop, config.file, config.folder, *config.registries},
                           static_cast<std::uint32_t>(e.system_factory().replicas()), closed_loop});
@@ -90,7 +83,7 @@ class CapacitySearch {
     run_takes_s_ = kCapacityBudgetS / (searches * runs_);
   }
 
-  Capacities find() {
+  Capacities find_limits() {
     Capacities all;
     all.waiting_clients = std::ranges::any_of(designs_, &Design::closed_loop);
     for (const Expectation& e : options_.objective) all.objective.push_back(objective_text(e));
@@ -103,7 +96,7 @@ class CapacitySearch {
     const bool is_long = options_.tell && announce_duration_if_long(firsts);
     run_limit_searches(firsts);
     for (std::size_t i = 0; i < designs_.size(); ++i) {
-      all.points.push_back(find_limit_across_seeds(designs_[i], std::move(firsts[i])));
+      all.points.push_back(find_limit_across_seeds(designs_[i], firsts[i]));
       if (is_long) options_.tell(format_progress_line(all.points.back()));
     }
     rank_designs(all);
@@ -111,17 +104,16 @@ class CapacitySearch {
     constexpr double kShortRunS = 0.2;
     run_takes_s_ = std::min(run_takes_s_, kShortRunS);
     const Design& best = designs_[all.best];
-    const SustainedLoad& limit = all.points[all.best];
+    const SustainedLoad& result = all.points[all.best];
     // Above this many simulated events, the explanatory searches (other cluster sizes, service time
     // sensitivity) are skipped as too slow.
     constexpr double kMaxEvents = 1e8;
     const auto cheap = [this] { return runner_.events() < kMaxEvents; };
     const bool all_up = !options_.spare.any() && best.probe.is_stationary();
-    if (cheap() && all_up) all.one_down = find_size_with_one_node_down(best, limit);
+    if (cheap() && all_up) all.one_down = find_size_with_one_node_down(best, result);
     if (cheap())
-      all.sizes =
-          measure_larger_cluster_sizes(best, options_.rate ? limit.nodes : best.probe.nodes());
-    if (cheap() && !options_.rate) all.costs = measure_service_time_sensitivity(best, limit);
+      all.sizes = measure_larger_clusters(best, options_.rate ? result.nodes : best.probe.nodes());
+    if (cheap() && !options_.rate) all.costs = measure_cost_sensitivity(best, result);
     return all;
   }
 
@@ -150,40 +142,33 @@ class CapacitySearch {
                               options_.seeds));
     return true;
   }
-  std::string format_progress_line(const SustainedLoad& sustained) const {
-    const std::string found = !sustained.error.empty() ? sustained.error
-                              : options_.rate ? format_counted_noun(sustained.nodes, "node")
-                                              : format_estimate(kMaxThroughput, sustained.limit);
-    return sustained.values.empty() ? found : selection_text(sustained.values) + ": " + found;
+  std::string format_progress_line(const SustainedLoad& result) const {
+    const std::string found = !result.error.empty() ? result.error
+                              : options_.rate       ? format_counted_noun(result.nodes, "node")
+                                                    : format_estimate(kMaxThroughput, result.limit);
+    return result.values.empty() ? found : selection_text(result.values) + ": " + found;
   }
 
   void run_limit_searches(Searches& all) {
     LimitSearches{options_.objective, run_takes_s_, runner_}.run(all);
   }
 
-  /// Repeats the first seed's finished search under the other seeds, from the template
-  /// `search_template`. Each starts at the first seed's limit, scaled by its own predicted
-  /// evenness.
-  Searches repeat_limit_search_with_other_seeds(LimitSearch first_seed_search,
-                                                const LimitSearch& search_template,
-                                                std::uint32_t seeds,
-                                                const std::vector<double>& inverse_imbalances) {
-    const bool found =
-        first_seed_search.holds && (first_seed_search.breaks || search_template.rate > 0);
-    Searches first{std::move(first_seed_search)};
-    Searches others(found ? seeds - 1 : 0, search_template);
-    for (std::uint32_t seed = 1; seed <= others.size(); ++seed) {
-      LimitSearch& s = others[seed - 1];
+  /// Repeats the first seed's finished search under the other seeds, as copies of `fresh`. Each
+  /// starts at the first seed's limit, scaled by its own predicted `evenness`.
+  Searches repeat_with_other_seeds(const LimitSearch& first, const LimitSearch& fresh,
+                                   std::uint32_t seeds, const std::vector<double>& evenness) {
+    constexpr double kSmallStep = 1.03;
+    Searches all{first};
+    const bool found = first.holds && (first.breaks || fresh.rate > 0);
+    for (std::uint32_t seed = 1; found && seed < seeds; ++seed) {
+      LimitSearch& s = all.emplace_back(fresh);
       s.seed = seed;
-      s.next = first[0].holds->load;
-      if (s.rate == 0 && seed < inverse_imbalances.size())
-        s.next *= inverse_imbalances[seed] / inverse_imbalances[0];
-      constexpr double kSmallStep = 1.03;
+      s.next = first.holds->load;
+      if (s.rate == 0 && seed < evenness.size()) s.next *= evenness[seed] / evenness[0];
       s.step = s.rate == 0 ? kSmallStep : 1;
     }
-    run_limit_searches(others);
-    std::ranges::move(others, std::back_inserter(first));
-    return first;
+    run_limit_searches(all);
+    return all;
   }
 
   std::uint32_t min_cluster_size(const Design& design, const Spare& spare) const {
@@ -212,11 +197,11 @@ class CapacitySearch {
 
   /// Finds a design's max throughput or minimum cluster size over all seeds. `first` is the first
   /// seed's finished search.
-  SustainedLoad find_limit_across_seeds(const Design& design, LimitSearch first) {
+  SustainedLoad find_limit_across_seeds(const Design& design, const LimitSearch& first) {
     SustainedLoad c;
     c.values = config_.points[design.point].values;
-    Searches seeds = repeat_limit_search_with_other_seeds(
-        std::move(first), make_first_seed_search(design), options_.seeds, design.evenness);
+    Searches seeds = repeat_with_other_seeds(first, make_first_seed_search(design), options_.seeds,
+                                             design.evenness);
     const auto without = std::ranges::find_if(
         seeds, [this](const LimitSearch& s) { return !s.holds || (!s.breaks && !options_.rate); });
     if (without != seeds.end()) {
@@ -231,47 +216,47 @@ class CapacitySearch {
       c.error = "no cluster size sufficed under every seed";
       return c;
     }
-    summarize_runs(design, seeds, c);
-    estimate_nodes_needed_if_load_were_even(design, c);
+    fill_utilization_and_headroom(design, seeds, c);
+    estimate_even_load_nodes(design, c);
     return c;
   }
 
-  void summarize_runs(const Design& design, const Searches& seeds, SustainedLoad& sustained) const {
+  void fill_utilization_and_headroom(const Design& design, const Searches& seeds,
+                                     SustainedLoad& result) const {
     const auto n = static_cast<double>(seeds.size());
     double bottleneck = 0;
     for (const LimitSearch& s : seeds) {
       const MetricValues& run = *s.holds->metrics;
-      sustained.hottest_utilisation += run[kMaxUtilization] / n;
-      sustained.mean_utilisation += run["/metrics/hotspot/node/mean"] / n;
-      sustained.live_utilization += run[kMeanUtilization] / n;
+      result.hottest_utilisation += run[kMaxUtilization] / n;
+      result.mean_utilisation += run["/metrics/hotspot/node/mean"] / n;
+      result.live_utilization += run[kMeanUtilization] / n;
       bottleneck += busiest_part(run).busy / n;
-      if (!sustained.breaks_first.empty() || !s.breaks) continue;
-      sustained.breaks_first = s.breaks->breaks;
-      sustained.limited_by_config = s.breaks->invalid;
+      if (!result.breaks_first.empty() || !s.breaks) continue;
+      result.breaks_first = s.breaks->breaks;
+      result.limited_by_config = s.breaks->invalid;
     }
-    sustained.metrics = *seeds[0].holds->metrics;
+    result.metrics = *seeds[0].holds->metrics;
     if (options_.rate) {
-      sustained.headroom = std::max(0.0, 1 / bottleneck - 1);
+      result.headroom = std::max(0.0, 1 / bottleneck - 1);
     } else if (!design.closed_loop) {
-      sustained.headroom = sustained.limit.value / design.probe.rate() - 1;
+      result.headroom = result.limit.value / design.probe.rate() - 1;
     }
   }
 
-  void estimate_nodes_needed_if_load_were_even(const Design& design,
-                                               SustainedLoad& sustained) const {
-    const double nodes = options_.rate ? sustained.nodes : design.probe.nodes();
-    const double live = sustained.metrics.value_or("/metrics/hotspot/serving_nodes/count", nodes);
-    double even = sustained.imbalance() > 1 ? std::ceil(live / sustained.imbalance()) : live;
+  void estimate_even_load_nodes(const Design& design, SustainedLoad& result) const {
+    const double nodes = options_.rate ? result.nodes : design.probe.nodes();
+    const double live = result.metrics.value_or("/metrics/hotspot/serving_nodes/count", nodes);
+    double even = result.imbalance() > 1 ? std::ceil(live / result.imbalance()) : live;
     const TopologyConfig& topology = design.probe.topology();
     const double zones = std::min<double>(topology.regions * topology.zones, nodes);
     if (options_.spare.zone) even = std::ceil(even * zones / (zones - 1));
     even += options_.spare.nodes;
-    sustained.even_load_nodes = std::max(static_cast<std::uint32_t>(std::min(even, nodes)),
-                                         min_cluster_size(design, options_.spare));
-    sustained.hot_key_share =
-        sustained.metrics.value_or("/metrics/workload/top_1_share/expected",
-                                   sustained.metrics["/metrics/hotspot/key/hottest/0/share"]);
-    sustained.hot_key_excess = sustained.hot_key_share * (live / design.replicas - 1);
+    result.even_load_nodes = std::max(static_cast<std::uint32_t>(std::min(even, nodes)),
+                                      min_cluster_size(design, options_.spare));
+    result.hot_key_share =
+        result.metrics.value_or("/metrics/workload/top_1_share/expected",
+                                result.metrics["/metrics/hotspot/key/hottest/0/share"]);
+    result.hot_key_excess = result.hot_key_share * (live / design.replicas - 1);
   }
 
   /// The fewest nodes that suffice under every seed; 0 if a few attempts find no such size. Balance
@@ -311,36 +296,32 @@ class CapacitySearch {
   }
 
   /// Sets `best` and the significance letters.
-  void rank_designs(Capacities& capacity_results) const {
+  void rank_designs(Capacities& all) const {
+    const auto cost = [&](std::size_t i) {
+      const SustainedLoad& c = all.points[i];
+      return std::pair{c.nodes, options_.rate ? c.limit.value : -c.limit.value};
+    };
     std::vector<Series> series;
-    std::vector<std::size_t> of;
-    capacity_results.best = designs_.size();
+    std::vector<std::size_t> found;
     for (std::size_t i = 0; i < designs_.size(); ++i) {
-      const SustainedLoad& c = capacity_results.points[i];
-      if (!c.error.empty()) continue;
-      series.push_back(c.limits);
-      of.push_back(i);
-      if (capacity_results.best == designs_.size() ||
-          has_better_limit(c, capacity_results.points[capacity_results.best]))
-        capacity_results.best = i;
+      if (!all.points[i].error.empty()) continue;
+      series.push_back(all.points[i].limits);
+      found.push_back(i);
     }
+    all.best = found.empty() ? designs_.size() : std::ranges::min(found, {}, cost);
     const std::vector<std::string> letters = significance_letters(series, kDefaultAlpha);
-    for (std::size_t i = 0; i < of.size(); ++i) capacity_results.points[of[i]].letters = letters[i];
-  }
-  bool has_better_limit(const SustainedLoad& a, const SustainedLoad& b) const {
-    if (!options_.rate) return a.limit.value > b.limit.value;
-    return a.nodes != b.nodes ? a.nodes < b.nodes : a.limit.value < b.limit.value;
+    for (std::size_t i = 0; i < found.size(); ++i) all.points[found[i]].letters = letters[i];
   }
 
   /// Finds the cluster size that sustains the load with one node down, up to about twice the
   /// current size.
   std::optional<OneDown> find_size_with_one_node_down(const Design& design,
-                                                      const SustainedLoad& sustained) {
-    const std::uint32_t now = options_.rate ? sustained.nodes : design.probe.nodes();
+                                                      const SustainedLoad& result) {
+    const std::uint32_t now = options_.rate ? result.nodes : design.probe.nodes();
     Searches seeds;
     for (std::uint32_t seed = 0; seed < options_.seeds; ++seed) {
       LimitSearch& s = seeds.emplace_back(make_limit_search(
-          design, {.nodes = 1}, options_.rate ? rate_ : sustained.limits.values[seed]));
+          design, {.nodes = 1}, options_.rate ? rate_ : result.limits.values[seed]));
       s.seed = seed;
       s.nodes = std::max(s.nodes, now);
       s.next = s.nodes;
@@ -355,8 +336,8 @@ class CapacitySearch {
 
   /// Measures max throughput with more nodes. With one replica per zone, or with a hot key, an
   /// added node may not help.
-  std::vector<OtherSize> measure_larger_cluster_sizes(const Design& design,
-                                                      std::uint32_t current_nodes) {
+  std::vector<OtherSize> measure_larger_clusters(const Design& design,
+                                                 std::uint32_t current_nodes) {
     constexpr std::uint32_t kSeeds = 2;
     constexpr std::uint32_t kMaxAdded = 4;
     std::vector<OtherSize> all;
@@ -369,8 +350,8 @@ class CapacitySearch {
       Searches first{like};
       run_limit_searches(first);
       double sum = 0;
-      for (const LimitSearch& s : repeat_limit_search_with_other_seeds(
-               first[0], like, std::min(kSeeds, options_.seeds), {})) {
+      for (const LimitSearch& s :
+           repeat_with_other_seeds(first[0], like, std::min(kSeeds, options_.seeds), {})) {
         if (!s.holds || !s.breaks) return {};
         sum += s.holds->load;
       }
@@ -386,8 +367,8 @@ class CapacitySearch {
 
   /// Doubles each service time in a search of its own, under the first seed, and returns those that
   /// lower max throughput by more than 3%.
-  std::vector<CostEffect> measure_service_time_sensitivity(const Design& design,
-                                                           const SustainedLoad& sustained) {
+  std::vector<CostEffect> measure_cost_sensitivity(const Design& design,
+                                                   const SustainedLoad& result) {
     constexpr double kRelevantFactor = 0.97;
     const Scenario e = config_.scenario(design.point);
     const ServiceConfig& now = e.cluster.node.service;
@@ -417,13 +398,12 @@ class CapacitySearch {
       LimitSearch& s = searches.emplace_back(make_limit_search(design, options_.spare, 0));
       s.design += fmt::format(" cost {}", i);
       s.dial = &probes.back();
-      s.next = kRelevantFactor * sustained.limits.values.front();
+      s.next = kRelevantFactor * result.limits.values.front();
     }
     run_limit_searches(searches);
     const double before = searches[0].holds ? searches[0].holds->load : HUGE_VAL;
     for (std::size_t i = 0; i < costs.size(); ++i) {
-      const auto& limit = searches[i + 1].holds;
-      costs[i].if_twice = limit ? limit->load / before : 1;
+      costs[i].if_twice = searches[i + 1].holds ? searches[i + 1].holds->load / before : 1;
     }
     std::erase_if(costs, [](const CostEffect& cost) { return cost.if_twice >= kRelevantFactor; });
     std::ranges::sort(costs, {}, &CostEffect::if_twice);
@@ -442,7 +422,7 @@ class CapacitySearch {
 }  // namespace
 
 Capacities capacities(const ConfigFile& config, const CapacityOptions& options) {
-  return CapacitySearch{config, options}.find();
+  return CapacitySearch{config, options}.find_limits();
 }
 
 }  // namespace shardsim

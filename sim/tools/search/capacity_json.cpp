@@ -1,44 +1,107 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <cmath>
 #include <nlohmann/json.hpp>
+#include <span>
 
-#include "sim/tools/search/capacity_document.h"
-#include "sim/tools/search/load_curve.h"
+#include "sim/config/json_value.h"
+#include "sim/tools/runs/runner.h"
+#include "sim/tools/search/capacity.h"
 #include "sim/tools/search/load_probe.h"
 
 namespace shardsim {
 
 namespace {
 
+constexpr std::size_t kCurveSeeds = 3;
+/// The loads of a latency-throughput curve, as fractions of max throughput; denser where latency
+/// rises.
+constexpr std::array kCurveLoads{0.1, 0.35, 0.6, 0.75, 0.85, 0.92, 0.97, 1.0, 1.03, 1.08, 1.15};
+
+Numbers median_latencies(std::span<const Numbers> runs) {
+  Numbers all;
+  for (const auto& [metric, unused] : runs[0]) {
+    const bool shown = metric.ends_with("/latency_us/p50") || metric.ends_with("/latency_us/p99");
+    if (!shown || !metric.starts_with("/metrics/ops/")) continue;
+    std::vector<double> values;
+    for (const Numbers& run : runs) {
+      const auto found = run.find(metric);
+      if (found != run.end() && !std::isnan(found->second)) values.push_back(found->second);
+    }
+    if (values.empty()) continue;
+    std::ranges::sort(values);
+    all.emplace(metric, values[values.size() / 2]);
+  }
+  return all;
+}
+
 using Json = nlohmann::ordered_json;
 
 /// A design's name, and its error if it has no limit.
-Json capacity_design_json(const SustainedLoad& sustained) {
-  Json design{
-      {"name", sustained.values.empty() ? "the cluster" : selection_text(sustained.values)}};
-  if (!sustained.error.empty()) design["error"] = sustained.error;
+Json capacity_design_json(const SustainedLoad& result) {
+  Json design{{"name", result.values.empty() ? "the cluster" : selection_text(result.values)}};
+  if (!result.error.empty()) design["error"] = result.error;
   return design;
 }
 
 /// A design's max throughput with its confidence interval, or its minimum node count, where `low`
 /// suffices under one seed and `high` under all.
-Json capacity_limit_json(const SustainedLoad& sustained) {
-  const bool nodes = sustained.nodes > 0;
-  const double value = nodes ? sustained.nodes : sustained.limit.value;
-  const double low =
-      nodes ? std::ranges::min(sustained.limits.values) : value - sustained.limit.within;
+Json capacity_limit_json(const SustainedLoad& result) {
+  const bool nodes = result.nodes > 0;
+  const double value = nodes ? result.nodes : result.limit.value;
+  const double low = nodes ? std::ranges::min(result.limits.values) : value - result.limit.within;
   return {{"value", json_of_number(value)},
           {"low", json_of_number(low)},
-          {"high", json_of_number(nodes ? value : value + sustained.limit.within)}};
+          {"high", json_of_number(nodes ? value : value + result.limit.within)}};
 }
 
 }  // namespace
 
-Json capacity_json(const ConfigFile& config, const Capacities& capacity_results,
+std::vector<std::vector<LoadPoint>> load_curves(const ConfigFile& config,
+                                                const std::vector<LoadLimit>& limits,
+                                                const LoadCurveOptions& options) {
+  std::vector<LoadProbe> probes;
+  for (const LoadLimit& limit : limits) {
+    JsonValue changed = config.points[limit.point].config;
+    for (const char* list : {"/events", "/faults"}) {
+      if (!options.events) set_value(changed, list, parse_json("[]", ""));
+    }
+    probes.emplace_back(changed, config.file, config.folder, *config.registries);
+  }
+  const std::size_t seeds = limits.empty() ? 1 : std::min(kCurveSeeds, limits[0].seeds.size());
+  std::vector<RunRequest> requests;
+  for (std::size_t design = 0; design < limits.size(); ++design) {
+    for (const double load : kCurveLoads) {
+      for (std::uint32_t seed = 0; seed < seeds; ++seed) {
+        const double rate = load * limits[design].seeds[seed];
+        const auto run = [=, &probes](const RunOptions&) { return probes[design].run(rate, seed); };
+        requests.push_back({fmt::format("{} {}", design, load), seed, run});
+      }
+    }
+  }
+  Runner runner{{.jobs = options.jobs, .progress = adapt_fraction_done_callback(options.progress)}};
+  runner.plan_runs(static_cast<double>(requests.size()));
+  std::vector<Numbers> runs;
+  for (const RunRecord* run : runner.run(requests)) {
+    if (!run->has_metrics()) throw_error(*run);
+    runs.push_back(run->metrics.numbers());
+  }
+  std::vector<std::vector<LoadPoint>> curves(limits.size());
+  for (std::size_t i = 0; i < runs.size(); i += seeds) {
+    const std::size_t design = i / seeds / kCurveLoads.size();
+    curves[design].push_back(
+        {.rate_per_s = kCurveLoads[i / seeds % kCurveLoads.size()] * limits[design].rate_per_s,
+         .latencies = median_latencies({&runs[i], seeds})});
+  }
+  return curves;
+}
+
+Json capacity_json(const ConfigFile& config, const Capacities& found,
                    const CapacityOptions& options, const std::vector<std::string>& summary) {
-  Json all{{"name", config.name}, {"objective", capacity_results.objective}};
-  for (const SustainedLoad& c : capacity_results.points) {
+  Json all{{"name", config.name}, {"objective", found.objective}};
+  for (const SustainedLoad& c : found.points) {
     Json& design = all["strategies"].emplace_back(capacity_design_json(c));
     design[options.rate ? "nodes" : "rate_per_s"] = capacity_limit_json(c);
     design["letters"] = c.letters;
@@ -50,18 +113,14 @@ Json capacity_json(const ConfigFile& config, const Capacities& capacity_results,
     design["headroom"] = json_of_number(c.headroom);
   }
   for (const char* key : {"even_load_nodes", "headroom"}) {
-    all[key] = capacity_results.best < capacity_results.points.size()
-                   ? all["strategies"][capacity_results.best][key]
-                   : Json();
+    all[key] = found.best < found.points.size() ? all["strategies"][found.best][key] : Json();
   }
   if (!options.spare.any()) {
     Json& down = all["with_one_node_down"];  // null if it is unknown
-    if (capacity_results.one_down)
-      down = {{"nodes", capacity_results.one_down->nodes},
-              {"more", capacity_results.one_down->more}};
+    if (found.one_down) down = {{"nodes", found.one_down->nodes}, {"more", found.one_down->more}};
   }
   all["costs"] = Json::array();
-  for (const CostEffect& c : capacity_results.costs) {
+  for (const CostEffect& c : found.costs) {
     all["costs"].push_back({{"setting", fmt::format("{}/{}", kServiceTimesSetting, c.name)},
                             {"cost_s", json_of_number(seconds(c.cost))},
                             {"rate_if_twice", json_of_number(c.if_twice)}});
@@ -71,7 +130,7 @@ Json capacity_json(const ConfigFile& config, const Capacities& capacity_results,
   return all;
 }
 
-Json load_curves_json(const ConfigFile& config, const Capacities& capacity_results,
+Json load_curves_json(const ConfigFile& config, const Capacities& found,
                       const CapacityOptions& options) {
   Json bounds = Json::array();
   for (const Expectation& e : options.objective) {
@@ -84,17 +143,16 @@ Json load_curves_json(const ConfigFile& config, const Capacities& capacity_resul
   }
   Json designs = Json::array();
   std::vector<LoadLimit> limits;
-  for (std::size_t i = 0; i < capacity_results.points.size(); ++i) {
-    const SustainedLoad& c = capacity_results.points[i];
+  for (std::size_t i = 0; i < found.points.size(); ++i) {
+    const SustainedLoad& c = found.points[i];
     Json& design = designs.emplace_back(capacity_design_json(c));
     design["curve"] = Json::array();
     if (!c.error.empty()) continue;
     design["limit"] = capacity_limit_json(c);
     limits.push_back({i * config.replications, c.limit.value, c.limits.values});
   }
-  const auto curves = load_curves(
-      config, limits,
-      {.events = !options.objective.empty(), .jobs = options.jobs, .progress = options.progress});
+  const bool events = !options.objective.empty();
+  const auto curves = load_curves(config, limits, {events, options.jobs, options.progress});
   for (std::size_t i = 0; i < curves.size(); ++i) {
     for (const LoadPoint& at : curves[i]) {
       Json latencies = Json::object();

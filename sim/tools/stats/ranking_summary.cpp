@@ -1,5 +1,3 @@
-#include "sim/tools/stats/ranking_summary.h"
-
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -10,6 +8,7 @@
 #include <set>
 
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/stats/ranking.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {
@@ -39,8 +38,8 @@ class RankingWriter {
     conditions_.clear();
     group_name_.clear();
     if (r_.groups.size() > kMaxListedGroups) {
-      add(fmt::format("{} more groups are ranked in points.csv",
-                      r_.groups.size() - kMaxListedGroups));
+      add_line(fmt::format("{} more groups are ranked in points.csv",
+                           r_.groups.size() - kMaxListedGroups));
     }
     for (const SmallestCluster& s : r_.smallest) write_smallest_cluster(s);
     return std::move(out_);
@@ -62,7 +61,7 @@ class RankingWriter {
     }
     return prefixes.size() == 1 ? *prefixes.begin() : "";
   }
-  void add(const std::string& line) {
+  void add_line(const std::string& line) {
     const std::string group = group_name_.empty() ? design_name(conditions_) : group_name_;
     out_.lines.push_back(conditions_.empty() ? line : fmt::format("[{}] {}", group, line));
   }
@@ -121,23 +120,22 @@ class RankingWriter {
     const Designs misses = designs_with_flag(group, DesignFlag::misses_slo);
     const Designs baselines = designs_with_flag(group, DesignFlag::baseline);
     if (!baselines.empty() && !r_.metric.empty()) {
-      add("Baseline, not ranked: " + format_designs_with_values(baselines, r_.metric));
+      add_line("Baseline, not ranked: " + format_designs_with_values(baselines, r_.metric));
     }
     if (!misses.empty() && misses.size() + baselines.size() == group.order.size()) {
       const auto usage = [&](std::size_t d) { return worst_slo_check(d).usage; };
-      add("SLO missed by all; closest: " + missed(*std::ranges::min_element(misses, {}, usage)));
+      add_line("SLO missed by all; closest: " +
+               missed(*std::ranges::min_element(misses, {}, usage)));
     } else if (!misses.empty()) {
-      add("SLO missed: " + format_design_list(misses, missed));
+      add_line("SLO missed: " + format_design_list(misses, missed));
     } else if (!r_.criteria.objective.empty() && r_.groups.size() == 1) {
-      std::vector<std::string> parts;
-      for (const Expectation& part : r_.criteria.objective) parts.push_back(slo_text(part));
-      add(fmt::format("SLO met by all: {}", fmt::join(parts, ", ")));
+      add_line("SLO met by all: " + slo_list_text(r_.criteria.objective));
     }
     if (const Designs d = designs_with_flag(group, DesignFlag::more_errors); !d.empty()) {
-      add("More errors, so ranked last: " + format_designs_with_values(d, kErrorRate));
+      add_line("More errors, so ranked last: " + format_designs_with_values(d, kErrorRate));
     }
     if (const Designs d = designs_with_flag(group, DesignFlag::no_value); !d.empty()) {
-      add(fmt::format(
+      add_line(fmt::format(
           "No {}, so ranked last: {}", label_,
           format_design_list(d, [&](std::size_t design) { return design_label(design); })));
     }
@@ -145,7 +143,7 @@ class RankingWriter {
     std::erase_if(failing,
                   [&](std::size_t d) { return !(r_.points[d].mean(kErrorRate) > kUsualFailures); });
     if (!failing.empty() && r_.metric != kErrorRate)
-      add("Errors: " + format_designs_with_values(failing, kErrorRate));
+      add_line("Errors: " + format_designs_with_values(failing, kErrorRate));
   }
 
   std::string describe_leader_vs_runner_up(const Contest& c) {
@@ -161,7 +159,7 @@ class RankingWriter {
     const Contest& c = group.contest;
     if (c.result == Contest::Result::none) {
       if (designs_with_flag(group, DesignFlag::none).empty()) return;
-      return add(fmt::format("No winner by {}: it is unbounded for every design", label_));
+      return add_line(fmt::format("No winner by {}: it is unbounded for every design", label_));
     }
     const PointRuns& first = r_.points[c.leaders[0]];
     const std::size_t seeds = std::max(first.series(c.metric).values.size(), first.runs.size());
@@ -172,17 +170,17 @@ class RankingWriter {
                           (seeds == 1 || group.tie_break);
     const std::string caveat = one_seed ? "; 1 seed, " + more : "";
     if (group.tie_break) {
-      add(fmt::format("Best by p99, after a tie in {}: {}{}", label_,
-                      describe_leader_vs_runner_up(*group.tie_break), caveat));
+      add_line(fmt::format("Best by p99, after a tie in {}: {}{}", label_,
+                           describe_leader_vs_runner_up(*group.tie_break), caveat));
     } else if (c.result == Contest::Result::winner) {
-      add(fmt::format("Best by {}: {}{}", label_, describe_leader_vs_runner_up(c), caveat));
+      add_line(fmt::format("Best by {}: {}{}", label_, describe_leader_vs_runner_up(c), caveat));
     } else if (c.result == Contest::Result::tie) {
-      add(fmt::format("Tie by {}, within {}: {}{}", label_, describe_tie_margin(c),
-                      format_designs_with_values(c.leaders, c.metric), caveat));
+      add_line(fmt::format("Tie by {}, within {}: {}{}", label_, describe_tie_margin(c),
+                           format_designs_with_values(c.leaders, c.metric), caveat));
     } else {
-      add(fmt::format("Inconclusive by {} with {}: {}; {}", label_,
-                      format_counted_noun(static_cast<double>(seeds), "seed"),
-                      format_designs_with_values(c.leaders, c.metric, " or "), more));
+      add_line(fmt::format("Inconclusive by {} with {}: {}; {}", label_,
+                           format_counted_noun(static_cast<double>(seeds), "seed"),
+                           format_designs_with_values(c.leaders, c.metric, " or "), more));
     }
   }
 
@@ -199,7 +197,7 @@ class RankingWriter {
     for (const auto& [design, texts] : advantages) {
       items.push_back(fmt::format("{} has {}", design_label(design), fmt::join(texts, ", ")));
     }
-    if (!items.empty()) add(fmt::format("Trade-off: {}", fmt::join(items, "; ")));
+    if (!items.empty()) add_line(fmt::format("Trade-off: {}", fmt::join(items, "; ")));
   }
 
   /// Values near zero tie by an absolute margin; see Ranker::negligible_difference().
@@ -221,10 +219,11 @@ class RankingWriter {
     if (known.empty()) return;
     const auto [low, high] = std::ranges::minmax_element(known, {}, mean);
     const std::string lowest = format_metric_mean(*low, r_.metric);
-    add(lowest == format_metric_mean(*high, r_.metric)
-            ? fmt::format("Same {} at all points: {}", label_, lowest)
-            : fmt::format("Range of {}: {} ({}) to {} ({})", label_, lowest, design_label(*low),
-                          format_metric_mean(*high, r_.metric), design_label(*high)));
+    add_line(lowest == format_metric_mean(*high, r_.metric)
+                 ? fmt::format("Same {} at all points: {}", label_, lowest)
+                 : fmt::format("Range of {}: {} ({}) to {} ({})", label_, lowest,
+                               design_label(*low), format_metric_mean(*high, r_.metric),
+                               design_label(*high)));
   }
 
   void write_only_design() {
@@ -235,10 +234,10 @@ class RankingWriter {
       if (std::isnan(r_.points[0].mean(metric))) continue;
       items.push_back(metric_label(metric) + " " + format_metric_mean(0, metric));
     }
-    if (!items.empty()) add(fmt::format("Summary: {}", fmt::join(items, ", ")));
+    if (!items.empty()) add_line(fmt::format("Summary: {}", fmt::join(items, ", ")));
     if (r_.criteria.objective.empty()) return;
-    add(fmt::format("SLO {}: {}", worst_slo_check(0).met() ? "met" : "missed",
-                    describe_slo_status(0)));
+    add_line(fmt::format("SLO {}: {}", worst_slo_check(0).met() ? "met" : "missed",
+                         describe_slo_status(0)));
   }
 
   void write_group(const RankedGroup& group) {
@@ -256,17 +255,17 @@ class RankingWriter {
     conditions_ = s.conditions;
     const bool has_slo = !r_.criteria.objective.empty();
     if (s.designs.empty()) {
-      if (!has_slo) add("No cluster size avoids saturation and errors");
+      if (!has_slo) add_line("No cluster size avoids saturation and errors");
       return;
     }
-    add(fmt::format("Smallest cluster {}: {}",
-                    has_slo ? "that meets the SLO" : "without saturation or errors (no SLO is set)",
-                    format_design_list(s.designs, [&](std::size_t d) {
-                      return fmt::format("{} ({})", design_label(d),
-                                         has_slo
-                                             ? describe_slo_status(d)
-                                             : "max CPU " + format_metric_mean(d, kMaxUtilization));
-                    })));
+    add_line(fmt::format(
+        "Smallest cluster {}: {}",
+        has_slo ? "that meets the SLO" : "without saturation or errors (no SLO is set)",
+        format_design_list(s.designs, [&](std::size_t d) {
+          return fmt::format("{} ({})", design_label(d),
+                             has_slo ? describe_slo_status(d)
+                                     : "max CPU " + format_metric_mean(d, kMaxUtilization));
+        })));
   }
 
   const Ranking& r_;
@@ -291,7 +290,7 @@ std::string design_name(const Selection& values, const Selection& conditions) {
   for (const auto& entry : values) {
     if (selected_value(conditions, entry.first) != nullptr) continue;
     // A list or an object that begins with a kind, such as "front cache", needs no setting name.
-    const std::string text = value_text(entry.second);
+    const std::string text = value_label(entry.first, entry.second);
     const bool kind = (entry.second.starts_with('[') || entry.second.starts_with('{')) &&
                       text != "none" && std::isalpha(static_cast<unsigned char>(text[0])) != 0;
     const std::string part = kind ? text : selection_text({entry});
@@ -299,7 +298,7 @@ std::string design_name(const Selection& values, const Selection& conditions) {
     const bool has_name = part.find(' ') != std::string::npos;
     if (!has_name || std::ranges::count(parts, part) == 0) parts.push_back(part);
   }
-  return parts.empty() ? "the defaults" : fmt::format("{}", fmt::join(parts, ", "));
+  return parts.empty() ? "the defaults" : join_with_commas(parts);
 }
 
 nlohmann::ordered_json ranking_json(const Ranking& ranking, const std::vector<std::string>& lines) {

@@ -1,0 +1,186 @@
+#include "sim/tools/search/candidate_changes.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <filesystem>
+#include <set>
+
+#include "sim/config/explain.h"
+#include "sim/engine/error.h"
+#include "sim/tools/runs/result_file.h"
+
+namespace shardsim {
+
+namespace {
+
+/// The source location that messages give for changed settings.
+constexpr const char* kOrigin = "advise";
+/// The JSON pointer suffix that appends a value to a list.
+constexpr std::string_view kListAppend = "/-";
+
+/// Whether a setting belongs to the design. A change must not touch the workload or the faults.
+bool is_design_setting(std::string_view pointer) {
+  constexpr std::array<std::string_view, 8> kGiven{kPointName, "/workload", "/events", "/faults",
+                                                   "/seed",    "/duration", "/warmup", "/metrics"};
+  return std::ranges::none_of(kGiven,
+                              [&](std::string_view given) { return is_within(pointer, given); });
+}
+
+/// The config's other sweep points, each expressed as a change to the first sweep point.
+std::vector<CandidateChange> changes_from_sweep(const ConfigFile& config) {
+  constexpr std::size_t kMaxSweptChanges = 24;
+  std::vector<CandidateChange> all;
+  const Selection& first = config.points.front().values;
+  for (std::size_t i = 0; i < config.points.size(); i += config.replications) {
+    Selection changed = config.points[i].values;
+    std::erase_if(changed, [&](const auto& v) {
+      return !is_design_setting(v.first) || selects_point({v}, first);
+    });
+    const bool is_new = std::ranges::count(all, changed, &CandidateChange::settings) == 0;
+    if (is_new && !changed.empty()) all.push_back({full_selection_text(changed), changed});
+  }
+  // In a large sweep, the points that differ in several settings are left to the combinations.
+  if (all.size() > kMaxSweptChanges) {
+    std::erase_if(all, [](const CandidateChange& r) { return r.settings.size() > 1; });
+    all.resize(std::min(all.size(), kMaxSweptChanges));
+  }
+  return all;
+}
+
+/// Each partition key that the system supports, then a higher and a lower value of each partition
+/// count in the resolved config.
+std::vector<CandidateChange> partitioning_changes(const Scenario& scenario,
+                                                  const JsonValue& resolved) {
+  std::vector<CandidateChange> all;
+  const std::string system = fmt::format("/{}", scenario.system().name);
+  for (const FieldRow& row : list_all_settings(Scenario::all_settings(scenario.registries()))) {
+    if (row.pointer != system + "/partition_by") continue;
+    for (const auto& [word, meaning] : row.options)
+      all.push_back({"partition_by " + word, {{row.pointer, "\"" + word + "\""}}});
+  }
+  constexpr double kFactor = 8;
+  for (const std::string& setting :
+       {std::string{"/store/placement/partitions"}, system + "/partitions"}) {
+    const JsonValue* now = value_at(resolved, setting);
+    if (now == nullptr || !now->is_number()) continue;
+    for (const double number : {now->number() * kFactor, std::floor(now->number() / kFactor)}) {
+      if (number < scenario.cluster.nodes) continue;
+      all.push_back({fmt::format("partitions {}", number), {{setting, fmt::format("{}", number)}}});
+    }
+  }
+  return all;
+}
+
+/// Whether changing the setting moves nearly all records to other nodes.
+bool moves_all_data(std::string_view setting) {
+  return setting.starts_with("/store/placement") || setting.ends_with("/partition_by") ||
+         setting.ends_with("/shard_key") || setting.ends_with("/partitions");
+}
+
+}  // namespace
+
+void throw_if_lab_study(const ConfigFile& config) {
+  if (config.first->study() == nullptr) return;
+  throw UsageError(
+      fmt::format("{}: a study has no cluster to change; advise needs a \"system\"", config.file));
+}
+
+CandidateChanges::CandidateChanges(const ConfigFile& config, std::vector<CandidateChange> likely)
+    : registries_(*config.registries),
+      file_((std::filesystem::path{config.folder} / std::filesystem::path{config.file}.filename())
+                .string()),
+      config_(config.points.front().config),
+      nodes_(config.first->cluster.nodes) {
+  throw_if_lab_study(config);
+  const Scenario& scenario = *config.first;
+  const std::string unchanged = resolved_config(*config.first);
+  all_ = changes_from_sweep(config);
+  swept_ = all_.size();
+  for (const auto& more : {std::move(likely), scenario.system_factory().remedies(scenario.cluster),
+                           partitioning_changes(scenario, parse_json(unchanged, file_))}) {
+    all_.insert(all_.end(), more.begin(), more.end());
+  }
+  for (CandidateChange& r : all_) {
+    const bool moves =
+        std::ranges::any_of(r.settings, moves_all_data, &Selection::value_type::first);
+    if (moves && r.price.empty()) r.price = "a one-time migration of nearly all data";
+  }
+  const std::uint32_t more = nodes_ + (nodes_ + 1) / 2;
+  all_.push_back({fmt::format("{} nodes", more), {{"/cluster/nodes", fmt::format("{}", more)}}});
+  remove_duplicates(unchanged);
+}
+
+void CandidateChanges::remove_duplicates(const std::string& unchanged) {
+  std::set<std::string> known{unchanged};
+  std::vector<CandidateChange> distinct;
+  std::size_t swept = 0;
+  for (std::size_t i = 0; i < all_.size(); ++i) {
+    const std::optional<ConfigFile> with = config_with_changes({i});
+    // A change that is invalid alone may be valid in a combination.
+    if (with && !known.insert(resolved_config(*with->first)).second) continue;
+    if (i < swept_) ++swept;
+    distinct.push_back(all_[i]);
+  }
+  all_ = std::move(distinct);
+  swept_ = swept;
+}
+
+bool CandidateChanges::adds_nodes(std::size_t change) const {
+  return std::ranges::any_of(all_[change].settings, [this](const auto& setting) {
+    return setting.first == "/cluster/nodes" && std::stod(setting.second) > nodes_;
+  });
+}
+
+std::optional<ConfigFile> CandidateChanges::config_with_changes(const ChangeSet& set) const {
+  ConfigOverrides overrides;
+  for (const std::size_t i : set) {
+    for (const auto& [pointer, json] : all_[i].settings) {
+      const bool adds = pointer.ends_with(kListAppend);
+      const std::string at =
+          adds ? pointer.substr(0, pointer.size() - kListAppend.size()) : pointer;
+      const auto earlier = std::ranges::find(overrides.values, at, &SweepValues::value_type::first);
+      JsonValue value = option_value(json, kOrigin);
+      if (earlier != overrides.values.end()) {
+        if (!adds) return {};
+        earlier->second.elements.push_back(std::move(value));
+        continue;
+      }
+      if (adds) {
+        JsonValue list = option_value("[]", kOrigin);
+        if (const JsonValue* now = value_at(config_, at)) list.elements = now->elements;
+        list.elements.push_back(std::move(value));
+        value = std::move(list);
+      }
+      overrides.values.emplace_back(at, std::move(value));
+    }
+  }
+  try {
+    ConfigFile config = config_from_text(compact_json_text(config_), file_, overrides, registries_);
+    if (std::ranges::count(config.without_effect, kOrigin, &Problem::place) > 0) return {};
+    return config;
+  } catch (const UsageError&) {
+    return {};
+  }
+}
+
+std::vector<std::string> CandidateChanges::drawbacks_of(const ChangeSet& set) const {
+  std::vector<std::string> distinct;
+  for (const std::size_t i : set) {
+    if (!all_[i].price.empty()) append_unique(distinct, all_[i].price);
+  }
+  return distinct;
+}
+
+bool CandidateChanges::are_mutually_exclusive(std::size_t a, std::size_t b) const {
+  return std::ranges::any_of(all_[a].settings, [&](const auto& one) {
+    return std::ranges::any_of(all_[b].settings, [&](const auto& other) {
+      const bool both_add = one.first.ends_with(kListAppend) && other.first.ends_with(kListAppend);
+      return !both_add && settings_overlap(one.first, other.first);
+    });
+  });
+}
+
+}  // namespace shardsim
