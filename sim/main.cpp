@@ -8,7 +8,7 @@
 
 /// Registers the built-in models and workloads, which no other file in sim/ may include.
 int main(int argc, char** argv) {
-  shardsim::retain_freed_memory();
+  shardsim::disable_malloc_trimming();
   const shardsim::Registries built_in{.placements = shardsim::built_in_placements(),
                                       .systems = shardsim::built_in_systems(),
                                       .workload_parts = shardsim::built_in_workload_parts(),

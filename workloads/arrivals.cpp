@@ -49,9 +49,9 @@ class SubNanosecondClock {
   std::uint64_t fraction_{};
 };
 
-class Poisson final : public Arrivals {
+class PoissonArrivals final : public Arrivals {
  public:
-  Poisson(Rate rate, std::uint64_t seed)
+  PoissonArrivals(Rate rate, std::uint64_t seed)
       : mean_gap_ns_(1e9 / rate.per_second), stream_(seed, Purpose::arrival) {}
   Time next(RequestId request) override {
     const RandomBits bits = stream_.bits({.request = request.value});
@@ -67,9 +67,9 @@ class Poisson final : public Arrivals {
   SubNanosecondClock clock_;
 };
 
-class Constant final : public Arrivals {
+class ConstantRateArrivals final : public Arrivals {
  public:
-  explicit Constant(Rate rate) : gap_ns_(1e9 / rate.per_second) {}
+  explicit ConstantRateArrivals(Rate rate) : gap_ns_(1e9 / rate.per_second) {}
   Time next(RequestId request) override {
     if (skipped_) first_ = request.value;
     skipped_ = false;
@@ -130,7 +130,7 @@ class PiecewiseRateArrivals final : public Arrivals {
   Time now() const override { return clock_.now(); }
   void skip_to(Time t) override {
     double rest = static_cast<double>((t - kStart).count()) - clock_.nanoseconds();
-    if (rest < 0) undo_arrival_wait(-rest);
+    if (rest < 0) undo_interarrival_time(-rest);
     while (rest > 0) {
       const double part = std::min({rest, phase_left_ns_, step_left_ns_});
       advance(part);
@@ -142,7 +142,7 @@ class PiecewiseRateArrivals final : public Arrivals {
 
  private:
   /// Undoes the wait for an arrival that was drawn and is now discarded.
-  void undo_arrival_wait(double nanoseconds) {
+  void undo_interarrival_time(double nanoseconds) {
     phase_left_ns_ += nanoseconds;
     step_left_ns_ += nanoseconds;
   }
@@ -198,9 +198,9 @@ class PiecewiseRateArrivals final : public Arrivals {
 
 /// Sinusoidal rate by thinning (Lewis and Shedler 1979): candidates are drawn at the peak rate, and
 /// each is accepted with probability rate(t) / peak rate.
-class Diurnal final : public Arrivals {
+class DiurnalArrivals final : public Arrivals {
  public:
-  Diurnal(const ArrivalsConfig& c, std::uint64_t seed)
+  DiurnalArrivals(const ArrivalsConfig& c, std::uint64_t seed)
       : amplitude_(c.amplitude),
         periods_per_ns_(1 / static_cast<double>(c.period.count())),
         phase_(c.phase),
@@ -300,14 +300,14 @@ std::unique_ptr<Arrivals> make_arrivals(const ArrivalsConfig& c, std::uint64_t s
   switch (c.process) {
     case ArrivalProcess::poisson:
       if (steps) return std::make_unique<PiecewiseRateArrivals>(c, seed);
-      return std::make_unique<Poisson>(c.rate, seed);
+      return std::make_unique<PoissonArrivals>(c.rate, seed);
     case ArrivalProcess::constant:
       if (steps) return std::make_unique<PiecewiseRateArrivals>(c, seed);
-      return std::make_unique<Constant>(c.rate);
+      return std::make_unique<ConstantRateArrivals>(c.rate);
     case ArrivalProcess::on_off:
       return std::make_unique<PiecewiseRateArrivals>(c, seed);
     case ArrivalProcess::diurnal:
-      return std::make_unique<Diurnal>(c, seed);
+      return std::make_unique<DiurnalArrivals>(c, seed);
     case ArrivalProcess::closed_loop:
       break;
   }

@@ -18,12 +18,12 @@ namespace workloads {
 
 namespace {
 
-class Factory final : public WorkloadFactory {
+class BuiltInWorkloadFactory final : public WorkloadFactory {
  public:
   void set_key_exponent(double exponent) override { config_.keys.exponent = exponent; }
   void describe(Fields& f, std::span<const Operation> operations) override;
-  bool may_have(std::string_view operation) const override {
-    return has_trace_operations() || mix_includes(operation);
+  bool may_have(std::string_view operation_name) const override {
+    return has_trace_operations() || mix_includes(operation_name);
   }
   void set_base_folder(const std::string& folder) override { base_folder_ = folder; }
   std::unique_ptr<Workload> build(const WorkloadInput& input) const override;
@@ -36,7 +36,7 @@ class Factory final : public WorkloadFactory {
  private:
   void init_default_mix(std::span<const Operation> operations);
   void describe_key_settings(Fields& f, std::span<const Operation> operations);
-  void check_preset_profile_and_trace(Fields& f) const;
+  void check_workload_source_conflicts(Fields& f) const;
   void check_mix(Fields& f, std::span<const Operation> operations) const;
   void report_unused_settings(Fields& f, std::span<const Operation> operations) const;
   bool mix_includes(std::string_view operation) const;
@@ -62,7 +62,7 @@ class Factory final : public WorkloadFactory {
   std::string base_folder_{};
 };
 
-void Factory::init_default_mix(std::span<const Operation> operations) {
+void BuiltInWorkloadFactory::init_default_mix(std::span<const Operation> operations) {
   if (initialized_) return;
   initialized_ = true;
   config_.mix = default_mix(operations);
@@ -71,7 +71,7 @@ void Factory::init_default_mix(std::span<const Operation> operations) {
 // The preset and the profile are read first, because they set the defaults of the later fields. On
 // a second visit, as by the writer of resolved configs, both are unchanged and are not applied
 // again.
-void Factory::describe(Fields& f, std::span<const Operation> operations) {
+void BuiltInWorkloadFactory::describe(Fields& f, std::span<const Operation> operations) {
   init_default_mix(operations);
   const std::size_t preset_before = preset_;
   const std::size_t profile_before = profile_;
@@ -107,12 +107,13 @@ void Factory::describe(Fields& f, std::span<const Operation> operations) {
           "key comes from the trace and the others are uniform.",
           {1, 1000});
 
-  check_preset_profile_and_trace(f);
+  check_workload_source_conflicts(f);
   check_mix(f, operations);
   report_unused_settings(f, operations);
 }
 
-void Factory::describe_key_settings(Fields& f, std::span<const Operation> operations) {
+void BuiltInWorkloadFactory::describe_key_settings(Fields& f,
+                                                   std::span<const Operation> operations) {
   f.add(config_.keys);
   if (has_trace_) return;
   // Locality also determines the position of inserted keys, whatever the key distribution.
@@ -124,12 +125,12 @@ void Factory::describe_key_settings(Fields& f, std::span<const Operation> operat
   }
 }
 
-bool Factory::mix_includes(std::string_view operation) const {
+bool BuiltInWorkloadFactory::mix_includes(std::string_view operation) const {
   const auto found = config_.mix.find(operation);
   return found != config_.mix.end() && found->second > 0;
 }
 
-void Factory::check_preset_profile_and_trace(Fields& f) const {
+void BuiltInWorkloadFactory::check_workload_source_conflicts(Fields& f) const {
   const auto report_conflict = [&f](std::string_view field, std::string_view other) {
     f.objection(field,
                 fmt::format("conflicts with the {} (./{}); use only one of them", other, other));
@@ -143,17 +144,18 @@ void Factory::check_preset_profile_and_trace(Fields& f) const {
   }
 }
 
-void Factory::check_mix(Fields& f, std::span<const Operation> operations) const {
+void BuiltInWorkloadFactory::check_mix(Fields& f, std::span<const Operation> operations) const {
   if (has_trace_operations()) return;
   // An empty mix means that the profile has no published mix, which
-  // check_preset_profile_and_trace() reports.
+  // check_workload_source_conflicts() reports.
   if (profile_ != 0 && config_.mix.empty()) return;
-  if (const std::optional<std::string> error = mix_error(config_.mix, operations)) {
+  if (const std::optional<std::string> error = validate_operation_mix(config_.mix, operations)) {
     f.objection(preset_ != 0 ? "preset" : profile_ != 0 ? "profile" : "mix", *error);
   }
 }
 
-void Factory::report_unused_settings(Fields& f, std::span<const Operation> operations) const {
+void BuiltInWorkloadFactory::report_unused_settings(Fields& f,
+                                                    std::span<const Operation> operations) const {
   if (has_trace_) {
     f.without_effect("arrivals", "the trace has its own arrival times (./trace)");
     f.without_effect("keys", "the trace has its own keys (./trace)");
@@ -181,14 +183,14 @@ void Factory::report_unused_settings(Fields& f, std::span<const Operation> opera
   }
 }
 
-std::unique_ptr<Workload> Factory::build(const WorkloadInput& input) const {
+std::unique_ptr<Workload> BuiltInWorkloadFactory::build(const WorkloadInput& input) const {
   if (has_trace_) {
     const ReplayConfig replay{.trace = trace_,
                               .mix = config_.mix,
                               .value_size = config_.value_size,
                               .scan_length = config_.scan_length,
                               .multi_keys = config_.multi_keys};
-    return std::make_unique<Replay>(replay, trace_file_path(), input);
+    return std::make_unique<TraceReplay>(replay, trace_file_path(), input);
   }
   if (profile_ != 0) {
     std::vector<Problem> problems;
@@ -222,7 +224,7 @@ std::unique_ptr<Workload> Factory::build(const WorkloadInput& input) const {
                                                kMaxBursts * 1e-3)));
     }
   }
-  return std::make_unique<Generated>(config, input);
+  return std::make_unique<GeneratedWorkload>(config, input);
 }
 
 }  // namespace
@@ -230,7 +232,7 @@ std::unique_ptr<Workload> Factory::build(const WorkloadInput& input) const {
 }  // namespace workloads
 
 std::unique_ptr<WorkloadFactory> make_built_in_workload_factory() {
-  return std::make_unique<workloads::Factory>();
+  return std::make_unique<workloads::BuiltInWorkloadFactory>();
 }
 
 }  // namespace shardsim

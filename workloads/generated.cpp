@@ -12,8 +12,8 @@ namespace shardsim::workloads {
 namespace {
 
 /// The max number of keys in the run, including inserted ones.
-std::uint64_t key_capacity(const GeneratedConfig& c, double insert_share, Rate rate,
-                           Duration run_duration) {
+std::uint64_t max_key_count_with_inserts(const GeneratedConfig& c, double insert_share, Rate rate,
+                                         Duration run_duration) {
   if (insert_share <= 0) return c.keys.count;
   if (c.arrivals.process == ArrivalProcess::closed_loop) return 2 * c.keys.count;
   const double expected = insert_share * rate.per_second * seconds(run_duration);
@@ -34,7 +34,7 @@ double effective_popularity_drift(const KeysConfig& c) {
 
 }  // namespace
 
-Generated::Generated(const GeneratedConfig& config, const WorkloadInput& input)
+GeneratedWorkload::GeneratedWorkload(const GeneratedConfig& config, const WorkloadInput& input)
     : config_(config),
       mix_(config.mix, input.operations),
       insert_op_(find_insert_operation(input.operations)),
@@ -43,7 +43,8 @@ Generated::Generated(const GeneratedConfig& config, const WorkloadInput& input)
       arrivals_(make_arrivals(config.arrivals, input.seed)),
       keys_(make_key_draw(config.keys, input.seed)),
       space_(make_key_space(
-          config, key_capacity(config, mix_.share(insert_op_), mean_rate_, input.duration),
+          config,
+          max_key_count_with_inserts(config, mix_.share(insert_op_), mean_rate_, input.duration),
           input.seed)),
       changes_(config.keys.flash, effective_popularity_drift(config.keys), config.keys.count,
                input.seed),
@@ -63,7 +64,7 @@ Generated::Generated(const GeneratedConfig& config, const WorkloadInput& input)
   if (config.keys.distribution == KeyDistribution::measured) {
     const std::vector<HotKeyConfig>& hottest = config.keys.hottest;
     for (std::size_t i = 0; i < hottest.size() && i < config.keys.count; ++i) {
-      if (!hottest[i].name.empty()) names_.emplace(space_.key_number_at(i), hottest[i].name);
+      if (!hottest[i].name.empty()) names_.emplace(space_.key_number_for_index(i), hottest[i].name);
     }
   }
   if (const double inserts = mix_.share(insert_op_); inserts > 0) {
@@ -74,17 +75,17 @@ Generated::Generated(const GeneratedConfig& config, const WorkloadInput& input)
     popularity_.key_count += new_keys;
   }
   // Popularity changes during the run, so the shares of keys over the whole run are unknown.
-  if (changes_.has_flash_or_drift()) popularity_.groups.clear();
+  if (changes_.has_flash_crowd_or_drift()) popularity_.groups.clear();
 }
 
-bool Generated::next(Request& request) {
+bool GeneratedWorkload::next(Request& request) {
   request.id = RequestId{next_id_++};
   request.intended_start = arrivals_->next(request.id);
   draw(request);
   return true;
 }
 
-std::string_view Generated::needs_every_request() const {
+std::string_view GeneratedWorkload::needs_every_request() const {
   if (!arrivals_) return "clients run in a closed loop (/workload/arrivals/process)";
   if (config_.arrivals.process == ArrivalProcess::on_off) {
     return "requests come in bursts (/workload/arrivals/process)";
@@ -96,12 +97,12 @@ std::string_view Generated::needs_every_request() const {
   return {};
 }
 
-double Generated::expected_until(Time t) const {
-  const Duration passed = t - kStart;
+double GeneratedWorkload::expected_until(Time end_time) const {
+  const Duration passed = end_time - kStart;
   return workloads::mean_rate(config_.arrivals, passed).per_second * seconds(passed);
 }
 
-std::vector<RatePeriod> Generated::rate_periods(Duration run_duration) const {
+std::vector<RatePeriod> GeneratedWorkload::rate_periods(Duration run_duration) const {
   constexpr std::size_t kMaxPeriods = 16'384;
   const ArrivalsConfig& c = config_.arrivals;
   if (c.process != ArrivalProcess::on_off) return {};
@@ -119,11 +120,11 @@ std::vector<RatePeriod> Generated::rate_periods(Duration run_duration) const {
   return periods;
 }
 
-bool Generated::hottest_key_is_newest() const {
+bool GeneratedWorkload::hottest_key_is_newest() const {
   return config_.keys.distribution == KeyDistribution::latest && mix_.share(insert_op_) > 0;
 }
 
-void Generated::skip_to(Time t) {
+void GeneratedWorkload::skip_to(Time t) {
   const double inserts = mix_.share(insert_op_);
   if (inserts > 0) {
     skipped_inserts_ += inserts * (expected_until(t) - expected_until(arrivals_->now()));
@@ -140,15 +141,15 @@ void Generated::skip_to(Time t) {
   arrivals_->skip_to(t);
 }
 
-std::uint32_t Generated::closed_loop_clients() const {
+std::uint32_t GeneratedWorkload::closed_loop_clients() const {
   return arrivals_ ? 0 : config_.arrivals.clients;
 }
 
-Duration Generated::think_time(RequestId request) const {
+Duration GeneratedWorkload::think_time(RequestId request) const {
   return config_.arrivals.think_time.draw(think_stream_.bits({.request = request.value}).a);
 }
 
-std::uint64_t Generated::next_insert_index() {
+std::uint64_t GeneratedWorkload::next_insert_index() {
   if (++newest_ == space_.capacity()) {
     newest_ = config_.keys.count;
     wrapped_ = true;
@@ -156,7 +157,7 @@ std::uint64_t Generated::next_insert_index() {
   return newest_;
 }
 
-void Generated::draw(Request& request) {
+void GeneratedWorkload::draw(Request& request) {
   const DrawKey draw_key{.request = request.id.value};
   request.operation = mix_.draw(operation_stream_.bits(draw_key).a);
   inserted_ = request.operation == insert_op_;
@@ -164,15 +165,15 @@ void Generated::draw(Request& request) {
     drawn_ = {next_insert_index(), 0};
   } else {
     drawn_ = keys_->draw(request.id, newest_);
-    if (changes_.has_flash_or_drift()) [[unlikely]]
+    if (changes_.has_flash_crowd_or_drift()) [[unlikely]]
       drawn_.index = changes_.key_at(drawn_.index, request.id, request.intended_start);
   }
-  const std::uint64_t number = space_.key_number_at(drawn_.index);
+  const std::uint64_t number = space_.key_number_for_index(drawn_.index);
   request.key = space_.key(number);
-  request.detail() = request.key;
+  request.system_payload() = request.key;
   request.rows = keys_per_request_[request.operation.index()];
   // further_key() draws the remaining keys from those that exist now, so pass it `newest_`.
-  if (request.rows > 1) request.detail() = {.hash = newest_, .position = newest_};
+  if (request.rows > 1) request.system_payload() = {.hash = newest_, .position = newest_};
   if (request.operation == scan_op_) {
     const std::uint32_t length = config_.scan_length.draw(scan_stream_.bits(draw_key).a);
     const std::uint64_t last = std::min(number + length - 1, space_.capacity() - 1);
@@ -189,28 +190,30 @@ void Generated::draw(Request& request) {
   }
 }
 
-Key Generated::further_key(const Request& request, std::uint32_t i) const {
+Key GeneratedWorkload::further_key(const Request& request,
+                                   std::uint32_t key_index_in_request) const {
   // Draw with a synthetic request id that no real request reaches.
   constexpr unsigned kRequestIdBits = 44;
-  const RequestId synthetic_id{request.id.value + (std::uint64_t{i} << kRequestIdBits)};
-  std::uint64_t index = keys_->draw(synthetic_id, request.detail().hash).index;
-  if (changes_.has_flash_or_drift())
+  const RequestId synthetic_id{request.id.value +
+                               (std::uint64_t{key_index_in_request} << kRequestIdBits)};
+  std::uint64_t index = keys_->draw(synthetic_id, request.system_payload().hash).index;
+  if (changes_.has_flash_crowd_or_drift())
     index = changes_.key_at(index, synthetic_id, request.intended_start);
-  return space_.key(space_.key_number_at(index));
+  return space_.key(space_.key_number_for_index(index));
 }
 
-std::optional<std::uint64_t> Generated::last_rank() const {
-  if (changes_.has_flash_or_drift()) return {};
+std::optional<std::uint64_t> GeneratedWorkload::last_rank() const {
+  if (changes_.has_flash_crowd_or_drift()) return {};
   return inserted_ ? config_.keys.count : keys_->rank(drawn_);
 }
 
-bool Generated::new_keys_last() const {
+bool GeneratedWorkload::new_keys_last() const {
   const bool last =
       config_.keys.new_keys == NewKeys::last || config_.keys.locality == Locality::adjacent;
   return last && space_.capacity() > config_.keys.count;
 }
 
-std::vector<std::uint64_t> Generated::sorted_positions() const {
+std::vector<std::uint64_t> GeneratedWorkload::sorted_positions() const {
   // Inserted keys sort after all others, so range boundaries must cover only the initial keys.
   if (!new_keys_last()) return {};
   const std::uint64_t sample = std::min<std::uint64_t>(config_.keys.count, 65'536);
@@ -223,14 +226,14 @@ std::vector<std::uint64_t> Generated::sorted_positions() const {
   return positions;
 }
 
-std::string Generated::name_of(const Key& key) const {
+std::string GeneratedWorkload::name_of(const Key& key) const {
   const std::optional<std::uint64_t> number = space_.number_of(key);
   if (!number) return fmt::format("key of hash {:016x}", key.hash);
   const auto name = names_.find(*number);
   return name != names_.end() ? name->second : fmt::format("key {}", *number);
 }
 
-Bytes Generated::mean_value_size() const {
+Bytes GeneratedWorkload::mean_value_size() const {
   // A heavy-tailed Pareto distribution has no finite mean, but the store needs a finite size
   // estimate.
   const double mean = std::min(config_.value_size.bytes().mean(), 1e15);

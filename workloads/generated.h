@@ -36,13 +36,13 @@ struct GeneratedConfig {
 /// expected number of inserts plus six standard deviations; in a closed loop, as many inserts as
 /// there are initial keys. When the reserve is exhausted, inserts wrap around to the first inserted
 /// key.
-class Generated final : public Workload {
+class GeneratedWorkload final : public Workload {
  public:
-  Generated(const GeneratedConfig& config, const WorkloadInput& input);
+  GeneratedWorkload(const GeneratedConfig& config, const WorkloadInput& input);
 
   bool next(Request& request) override;
   std::string_view needs_every_request() const override;
-  double expected_until(Time t) const override;
+  double expected_until(Time end_time) const override;
   /// The request rate over time; for on_off arrivals, bursts and pauses have their mean length.
   std::vector<RatePeriod> rate_periods(Duration run_duration) const override;
   void skip_to(Time t) override;
@@ -56,8 +56,8 @@ class Generated final : public Workload {
   double records() const override {
     return static_cast<double>(wrapped_ ? space_.capacity() : newest_ + 1);
   }
-  std::optional<Key> key(std::uint64_t i) const override {
-    return space_.key(space_.key_number_at(i));
+  std::optional<Key> key(std::uint64_t key_index) const override {
+    return space_.key(space_.key_number_for_index(key_index));
   }
   std::vector<std::uint64_t> sorted_positions() const override;
   bool new_keys_last() const override;
@@ -66,7 +66,7 @@ class Generated final : public Workload {
   Rate mean_rate() const override { return mean_rate_; }
   std::vector<double> operation_shares() const override { return mix_.shares(); }
   double mean_rows() const override { return config_.scan_length.mean(); }
-  Key further_key(const Request& request, std::uint32_t i) const override;
+  Key further_key(const Request& request, std::uint32_t key_index_in_request) const override;
   double mean_keys() const override { return config_.multi_keys; }
   double update_share() const override { return config_.update_share; }
   std::vector<FileRead> files_read() const override {
@@ -124,5 +124,6 @@ std::span<const Option> preset_options();
 
 // Compatibility aliases.
 inline std::span<const Preset> presets() { return ycsb_presets(); }
+using Generated = GeneratedWorkload;
 
 }  // namespace shardsim::workloads

@@ -35,8 +35,8 @@ std::uint64_t YcsbZipfian::fnv1a_hash(std::uint64_t value) {
   return (hash >> 63) != 0 ? ~hash + 1 : hash;
 }
 
-std::uint64_t YcsbZipfian::item(std::uint64_t bits) const {
-  const double u = uniform_unit_interval(bits);
+std::uint64_t YcsbZipfian::item(std::uint64_t random_bits) const {
+  const double u = uniform_unit_interval(random_bits);
   const double uz = u * kZeta;
   if (uz < 1) return 0;
   if (uz < item1_threshold_) return 1;
@@ -111,7 +111,7 @@ Popularity YcsbZipfian::popularity() const {
     return shares.back() + probability_below_item(head_items_ + rank - ranked) -
            probability_below_item(head_items_);
   };
-  return group_by_rank(keys, [&](double from, double to) {
+  return group_keys_by_rank(keys, [&](double from, double to) {
     return below_rank(to) - below_rank(from) + spread * (to - from);
   });
 }
@@ -131,7 +131,7 @@ class SingleDrawDistribution : public KeyDraw {
   RandomStream stream_;
 };
 
-class Uniform final : public SingleDrawDistribution {
+class UniformKeys final : public SingleDrawDistribution {
  public:
   using SingleDrawDistribution::SingleDrawDistribution;
   DrawnKey draw(RequestId request, std::uint64_t) const override {
@@ -153,7 +153,7 @@ class ZipfKeys : public KeyDraw {
     const double s = zipf_.exponent();
     const auto n = static_cast<double>(zipf_.size());
     const double total = generalized_harmonic_sum(0, n, s);
-    return group_by_rank(
+    return group_keys_by_rank(
         n, [=](double from, double to) { return generalized_harmonic_sum(from, to, s) / total; });
   }
 
@@ -162,18 +162,18 @@ class ZipfKeys : public KeyDraw {
   RandomStream stream_;
 };
 
-class Latest final : public ZipfKeys {
+class LatestKeys final : public ZipfKeys {
  public:
   using ZipfKeys::ZipfKeys;
-  DrawnKey draw(RequestId request, std::uint64_t newest) const override {
+  DrawnKey draw(RequestId request, std::uint64_t newest_key_index) const override {
     const std::uint64_t age = zipf_.draw(stream_, request);
-    return {newest - age, age};
+    return {newest_key_index - age, age};
   }
 };
 
-class Hotspot final : public SingleDrawDistribution {
+class HotspotKeys final : public SingleDrawDistribution {
  public:
-  Hotspot(const KeysConfig& c, std::uint64_t seed) : SingleDrawDistribution(c.count, seed) {
+  HotspotKeys(const KeysConfig& c, std::uint64_t seed) : SingleDrawDistribution(c.count, seed) {
     const double keys = std::floor(c.hot_keys * count() + 0.5);
     hot_ = std::clamp<std::uint64_t>(static_cast<std::uint64_t>(keys), 1, count_);
     hot_requests_ = hot_ == count_ ? 1 : c.hot_requests;
@@ -204,9 +204,9 @@ class Hotspot final : public SingleDrawDistribution {
 /// The popularities of the keys are lognormal. The most popular fraction q of the keys has the
 /// share Phi(sigma - z) of the requests, where z is the normal quantile of 1 - q. The inverse of
 /// this function turns a uniform number into a rank.
-class Lognormal final : public SingleDrawDistribution {
+class LognormalKeys final : public SingleDrawDistribution {
  public:
-  Lognormal(const KeysConfig& c, std::uint64_t seed)
+  LognormalKeys(const KeysConfig& c, std::uint64_t seed)
       : SingleDrawDistribution(c.count, seed), sigma_(c.sigma) {}
   DrawnKey draw(RequestId request, std::uint64_t) const override {
     const double q = normal_cdf(standard_normal(bits(request).a) - sigma_);
@@ -218,7 +218,7 @@ class Lognormal final : public SingleDrawDistribution {
       if (ranks <= 0) return 0.0;
       return ranks >= count() ? 1.0 : normal_cdf(sigma_ + normal_quantile(ranks / count()));
     };
-    return group_by_rank(count(), [&](double from, double to) { return top(to) - top(from); });
+    return group_keys_by_rank(count(), [&](double from, double to) { return top(to) - top(from); });
   }
 
  private:
@@ -229,9 +229,9 @@ class Lognormal final : public SingleDrawDistribution {
   double sigma_;
 };
 
-class YcsbScrambled final : public SingleDrawDistribution {
+class YcsbScrambledKeys final : public SingleDrawDistribution {
  public:
-  YcsbScrambled(std::uint64_t count, std::uint64_t seed)
+  YcsbScrambledKeys(std::uint64_t count, std::uint64_t seed)
       : SingleDrawDistribution(count, seed), zipfian_(count) {}
   DrawnKey draw(RequestId request, std::uint64_t) const override {
     const std::uint64_t item = zipfian_.item(bits(request).a);
@@ -246,9 +246,9 @@ class YcsbScrambled final : public SingleDrawDistribution {
 
 /// The hottest keys have the shares listed in the config, and the tail follows Zipf's law. Keys are
 /// drawn from the same groups that popularity() reports.
-class Measured final : public SingleDrawDistribution {
+class MeasuredKeys final : public SingleDrawDistribution {
  public:
-  Measured(const KeysConfig& c, std::uint64_t seed) : SingleDrawDistribution(c.count, seed) {
+  MeasuredKeys(const KeysConfig& c, std::uint64_t seed) : SingleDrawDistribution(c.count, seed) {
     const double listed = std::min(static_cast<double>(c.hottest.size()), count());
     std::vector<double> top{0};
     for (const HotKeyConfig& key : c.hottest) top.push_back(top.back() + key.share);
@@ -258,7 +258,7 @@ class Measured final : public SingleDrawDistribution {
     const double total = others ? 1 : of_listed;
     const double others_total =
         others ? generalized_harmonic_sum(listed, count(), c.tail_exponent) : 1;
-    popularity_ = group_by_rank(count(), [&](double from, double to) {
+    popularity_ = group_keys_by_rank(count(), [&](double from, double to) {
       const double own = top[static_cast<std::size_t>(std::min(to, listed))] -
                          top[static_cast<std::size_t>(std::min(from, listed))];
       if (!others || to <= listed) return own / total;
@@ -300,19 +300,19 @@ std::unique_ptr<KeyDraw> make_key_draw(const KeysConfig& c, std::uint64_t seed) 
       if (c.exponent == 0) break;
       return std::make_unique<ZipfKeys>(c.count, c.exponent, seed);
     case KeyDistribution::ycsb_scrambled:
-      return std::make_unique<YcsbScrambled>(c.count, seed);
+      return std::make_unique<YcsbScrambledKeys>(c.count, seed);
     case KeyDistribution::uniform:
       break;
     case KeyDistribution::hotspot:
-      return std::make_unique<Hotspot>(c, seed);
+      return std::make_unique<HotspotKeys>(c, seed);
     case KeyDistribution::latest:
-      return std::make_unique<Latest>(c.count, c.latest_exponent, seed);
+      return std::make_unique<LatestKeys>(c.count, c.latest_exponent, seed);
     case KeyDistribution::lognormal:
-      return std::make_unique<Lognormal>(c, seed);
+      return std::make_unique<LognormalKeys>(c, seed);
     case KeyDistribution::measured:
-      return std::make_unique<Measured>(c, seed);
+      return std::make_unique<MeasuredKeys>(c, seed);
   }
-  return std::make_unique<Uniform>(c.count, seed);
+  return std::make_unique<UniformKeys>(c.count, seed);
 }
 
 }  // namespace shardsim::workloads

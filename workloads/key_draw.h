@@ -28,7 +28,7 @@ class YcsbZipfian {
   explicit YcsbZipfian(std::uint64_t keys);
 
   /// Maps 64 random bits to an item; item 0 is the most popular.
-  std::uint64_t item(std::uint64_t bits) const;
+  std::uint64_t item(std::uint64_t random_bits) const;
   std::uint64_t key(std::uint64_t item) const { return fnv1a_hash(item) % keys_; }
   /// The probability that a drawn item is below `item`.
   double probability_below_item(double item) const;
@@ -81,7 +81,7 @@ struct DrawnKey {
 class KeyDraw {
  public:
   virtual ~KeyDraw() = default;
-  virtual DrawnKey draw(RequestId request, std::uint64_t newest) const = 0;
+  virtual DrawnKey draw(RequestId request, std::uint64_t newest_key_index) const = 0;
   /// Returns the popularity rank of a drawn key; the most popular key has rank 0.
   virtual std::uint64_t rank(const DrawnKey& drawn) const { return drawn.order; }
   virtual Popularity popularity() const = 0;

@@ -5,24 +5,24 @@
 
 namespace shardsim::workloads {
 
-void KeySketch::add(std::uint64_t hash, std::string_view text) {
-  const std::size_t length = std::min(text.size(), kText);
+void KeySketch::add(std::uint64_t key_hash, std::string_view key_name) {
+  const std::size_t length = std::min(key_name.size(), kText);
   if (!any_) {
     any_ = true;
-    std::memcpy(first_.data(), text.data(), length);
+    std::memcpy(first_.data(), key_name.data(), length);
     prefix_ = std::min(length, kText - 8);
   }
   const auto differs =
-      std::mismatch(text.begin(), text.begin() + std::min(prefix_, length), first_.begin());
-  prefix_ = static_cast<std::size_t>(differs.first - text.begin());
-  if (hash > max_hash_) return;
-  Entry entry{.hash = hash};
-  std::memcpy(entry.text.data(), text.data(), length);
+      std::mismatch(key_name.begin(), key_name.begin() + std::min(prefix_, length), first_.begin());
+  prefix_ = static_cast<std::size_t>(differs.first - key_name.begin());
+  if (key_hash > max_hash_) return;
+  Entry entry{.hash = key_hash};
+  std::memcpy(entry.text.data(), key_name.data(), length);
   entries_.push_back(entry);
-  if (entries_.size() >= 2 * kKept) keep_smallest_hashes();
+  if (entries_.size() >= 2 * kKept) trim_sample_to_smallest_hashes();
 }
 
-void KeySketch::keep_smallest_hashes() const {
+void KeySketch::trim_sample_to_smallest_hashes() const {
   // Entries with equal hashes are nearly always the same key. Break ties by text, so that the
   // result does not depend on the sort implementation.
   std::ranges::sort(entries_, [](const Entry& a, const Entry& b) {
@@ -36,22 +36,23 @@ void KeySketch::keep_smallest_hashes() const {
 }
 
 double KeySketch::distinct_key_count() const {
-  keep_smallest_hashes();
+  trim_sample_to_smallest_hashes();
   if (max_hash_ == UINT64_MAX) return static_cast<double>(entries_.size());
   return (static_cast<double>(kKept) - 1) / (static_cast<double>(max_hash_) * 0x1p-64);
 }
 
-std::uint64_t KeySketch::key_order_position(std::string_view text, std::size_t prefix) {
+std::uint64_t KeySketch::key_order_position(std::string_view key_name, std::size_t prefix_length) {
   std::uint64_t position = 0;
   for (std::size_t i = 0; i < 8; ++i) {
-    const std::size_t at = prefix + i;
-    position = (position << 8) | (at < text.size() ? static_cast<unsigned char>(text[at]) : 0u);
+    const std::size_t at = prefix_length + i;
+    position =
+        (position << 8) | (at < key_name.size() ? static_cast<unsigned char>(key_name[at]) : 0u);
   }
   return position;
 }
 
 std::vector<std::uint64_t> KeySketch::sorted_positions() const {
-  keep_smallest_hashes();
+  trim_sample_to_smallest_hashes();
   std::vector<std::uint64_t> positions;
   for (const Entry& e : entries_) {
     positions.push_back(key_order_position({e.text.data(), e.text.size()}, prefix_));

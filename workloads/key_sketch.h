@@ -17,7 +17,7 @@ class KeySketch {
   static constexpr std::size_t kKept = 65'536;
   static constexpr std::size_t kText = 64;  ///< characters stored per key
 
-  void add(std::uint64_t hash, std::string_view text);
+  void add(std::uint64_t key_hash, std::string_view key_name);
   double distinct_key_count() const;
   /// The length of the prefix common to all keys, at most kText - 8.
   std::size_t common_prefix_length() const { return prefix_; }
@@ -25,9 +25,9 @@ class KeySketch {
   /// order.
   std::vector<std::uint64_t> sorted_positions() const;
 
-  /// An order-preserving integer for a key: the eight bytes after the first `prefix`, big-endian,
-  /// padded with zeros.
-  static std::uint64_t key_order_position(std::string_view text, std::size_t prefix);
+  /// An order-preserving integer for a key: the eight bytes after the first `prefix_length`,
+  /// big-endian, padded with zeros.
+  static std::uint64_t key_order_position(std::string_view key_name, std::size_t prefix_length);
 
   // Compatibility aliases.
   double distinct() const { return distinct_key_count(); }
@@ -41,9 +41,9 @@ class KeySketch {
     std::uint64_t hash{};
     std::array<char, kText> text{};
   };
-  void keep_smallest_hashes() const;
+  void trim_sample_to_smallest_hashes() const;
   mutable std::vector<Entry>
-      entries_;  ///< sampled keys; has duplicates until keep_smallest_hashes()
+      entries_;  ///< sampled keys; has duplicates until trim_sample_to_smallest_hashes()
   mutable std::uint64_t max_hash_{UINT64_MAX};  ///< keys with larger hashes are not in the sample
   std::array<char, kText> first_{};
   std::size_t prefix_{};

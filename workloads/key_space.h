@@ -83,22 +83,22 @@ class KeySpace {
   KeySpace(std::uint64_t capacity, Locality locality, std::uint64_t seed, std::uint64_t permuted);
 
   std::uint64_t capacity() const { return capacity_; }
-  /// Returns the number of the i-th key in order of popularity or insertion. Numbers follow key
-  /// order.
-  std::uint64_t key_number_at(std::uint64_t key_index) const {
+  /// Returns the number of the key at `key_index` in order of popularity or insertion. Numbers
+  /// follow key order.
+  std::uint64_t key_number_for_index(std::uint64_t key_index) const {
     return key_index < permuted_ ? order_(key_index) : key_index;
   }
   /// Returns the key with this number, which must be below capacity().
-  Key key(std::uint64_t number) const;
+  Key key(std::uint64_t key_number) const;
   /// Returns the number of a key, or nullopt for a key of another key space.
   std::optional<std::uint64_t> number_of(const Key& key) const;
 
   // Compatibility aliases.
   std::uint64_t room() const { return capacity(); }
-  std::uint64_t number(std::uint64_t i) const { return key_number_at(i); }
+  std::uint64_t number(std::uint64_t i) const { return key_number_for_index(i); }
 
  private:
-  std::uint64_t key_order_position(std::uint64_t number) const;
+  std::uint64_t key_order_position(std::uint64_t key_number) const;
   std::uint64_t capacity_;
   std::uint64_t permuted_;  ///< number of keys that `order_` permutes
   Permutation order_;

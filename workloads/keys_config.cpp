@@ -32,7 +32,7 @@ std::uint64_t KeyChanges::flash_key(std::size_t flash_index) const {
   return uniform_int_below(bits.a, keys_);
 }
 
-std::uint64_t KeyChanges::key_at(std::uint64_t key, RequestId request, Time when) const {
+std::uint64_t KeyChanges::key_at(std::uint64_t drawn_key, RequestId request, Time when) const {
   for (std::size_t i = 0; i < flashes_.size(); ++i) {
     const FlashConfig& flash = flashes_[i];
     if (when - kStart < flash.at || when - kStart - flash.at >= flash.lasting) continue;
@@ -40,19 +40,20 @@ std::uint64_t KeyChanges::key_at(std::uint64_t key, RequestId request, Time when
         flash_stream_.bits({.request = request.value, .replica = static_cast<std::uint16_t>(i)});
     if (uniform_unit_interval(bits.a) < flash.share) return flash_key(i);
   }
-  return period_ > Duration{0} ? key_after_drift(key, when) : key;
+  return period_ > Duration{0} ? key_after_drift(drawn_key, when) : drawn_key;
 }
 
 // Each rank is reassigned once per period, at its own random phase. So drift is uniform over time,
 // and a rank's current key can be computed without replaying its history.
-std::uint64_t KeyChanges::key_after_drift(std::uint64_t key, Time when) const {
+std::uint64_t KeyChanges::key_after_drift(std::uint64_t drawn_key, Time when) const {
   const auto period = static_cast<std::uint64_t>(period_.count());
-  const std::uint64_t phase = uniform_int_below(drift_stream_.bits({.request = key}).a, period);
+  const std::uint64_t phase =
+      uniform_int_below(drift_stream_.bits({.request = drawn_key}).a, period);
   const std::uint64_t generation =
       (static_cast<std::uint64_t>((when - kStart).count()) + phase) / period;
-  if (generation == 0) return key;
+  if (generation == 0) return drawn_key;
   const RandomBits bits =
-      drift_stream_.bits({.request = key, .entity = static_cast<std::uint32_t>(generation)});
+      drift_stream_.bits({.request = drawn_key, .entity = static_cast<std::uint32_t>(generation)});
   return uniform_int_below(bits.a, keys_);
 }
 

@@ -27,18 +27,18 @@ class KeyChanges {
   KeyChanges(std::vector<FlashConfig> flashes, double drift, std::uint64_t keys,
              std::uint64_t seed);
 
-  bool has_flash_or_drift() const { return !flashes_.empty() || period_ > Duration{0}; }
+  bool has_flash_crowd_or_drift() const { return !flashes_.empty() || period_ > Duration{0}; }
   /// Returns the index of the key that a request accesses at `when`, given that the distribution
-  /// drew `key`.
-  std::uint64_t key_at(std::uint64_t key, RequestId request, Time when) const;
-  /// Returns the key that the i-th flash makes hot.
+  /// drew `drawn_key`.
+  std::uint64_t key_at(std::uint64_t drawn_key, RequestId request, Time when) const;
+  /// Returns the key that a flash crowd makes hot.
   std::uint64_t flash_key(std::size_t flash_index) const;
 
   // Compatibility aliases.
-  bool any() const { return has_flash_or_drift(); }
+  bool any() const { return has_flash_crowd_or_drift(); }
 
  private:
-  std::uint64_t key_after_drift(std::uint64_t key, Time when) const;
+  std::uint64_t key_after_drift(std::uint64_t drawn_key, Time when) const;
 
   std::vector<FlashConfig> flashes_;
   Duration period_{};  ///< time between two reassignments of a rank; 0 without drift

@@ -37,9 +37,9 @@ std::optional<OperationId> find_scan_operation(std::span<const Operation> operat
 }
 
 std::vector<std::uint32_t> keys_per_operation(std::span<const Operation> operations,
-                                              std::uint32_t keys) {
+                                              std::uint32_t keys_per_batch) {
   std::vector<std::uint32_t> all;
-  for (const Operation& o : operations) all.push_back(o.several ? keys : 1);
+  for (const Operation& o : operations) all.push_back(o.several ? keys_per_batch : 1);
   return all;
 }
 
@@ -48,7 +48,8 @@ std::optional<OperationId> find_operation(std::span<const Operation> operations,
   return find_first_operation(operations, [&](const Operation& o) { return o.name == name; });
 }
 
-std::optional<std::string> mix_error(const MixConfig& mix, std::span<const Operation> operations) {
+std::optional<std::string> validate_operation_mix(const MixConfig& mix,
+                                                  std::span<const Operation> operations) {
   double sum = 0;
   for (const auto& [name, share] : mix) {
     if (!find_operation(operations, name)) {
@@ -78,7 +79,7 @@ MixConfig default_mix(std::span<const Operation> operations) {
 }
 
 Mix::Mix(const MixConfig& mix, std::span<const Operation> operations) {
-  SHARDSIM_CHECK(!mix_error(mix, operations), "the mix must be validated before use");
+  SHARDSIM_CHECK(!validate_operation_mix(mix, operations), "the mix must be validated before use");
   double sum = 0;
   for (const auto& [name, share] : mix) sum += share;
   double cumulative = 0;

@@ -20,7 +20,8 @@ namespace shardsim::workloads {
 using MixConfig = std::map<std::string, double, std::less<>>;
 
 /// Returns why the mix is invalid for a system with these operations; nullopt if it is valid.
-std::optional<std::string> mix_error(const MixConfig& mix, std::span<const Operation> operations);
+std::optional<std::string> validate_operation_mix(const MixConfig& mix,
+                                                  std::span<const Operation> operations);
 
 /// The default mix: the shares that the system gives its operations, or equal shares if it gives
 /// none.
@@ -30,10 +31,10 @@ MixConfig default_mix(std::span<const Operation> operations);
 std::optional<OperationId> find_insert_operation(std::span<const Operation> operations);
 std::optional<OperationId> find_scan_operation(std::span<const Operation> operations);
 
-/// The number of keys per request, by operation: `keys` for multi-key operations, otherwise 1. Scan
-/// lengths are drawn separately.
+/// The number of keys per request, by operation: `keys_per_batch` for multi-key operations,
+/// otherwise 1. Scan lengths are drawn separately.
 std::vector<std::uint32_t> keys_per_operation(std::span<const Operation> operations,
-                                              std::uint32_t keys);
+                                              std::uint32_t keys_per_batch);
 
 /// The index of the operation with this name; nullopt if there is none.
 std::optional<OperationId> find_operation(std::span<const Operation> operations,
@@ -43,11 +44,11 @@ std::optional<OperationId> find_operation(std::span<const Operation> operations,
 /// every machine.
 class Mix {
  public:
-  /// Builds the operation sampler. Aborts if mix_error() rejects the mix.
+  /// Builds the operation sampler. Aborts if validate_operation_mix() rejects the mix.
   Mix(const MixConfig& mix, std::span<const Operation> operations);
-  OperationId draw(std::uint64_t bits) const {
+  OperationId draw(std::uint64_t random_bits) const {
     std::uint8_t i = 0;
-    while (i < last_ && bits >= end_[i]) ++i;
+    while (i < last_ && random_bits >= end_[i]) ++i;
     return OperationId{i};
   }
   const std::vector<double>& shares() const { return shares_; }
@@ -73,10 +74,10 @@ struct ScanLength {
   std::uint32_t least{1};   ///< min length if `kind` is uniform
   std::uint32_t most{100};  ///< max length if `kind` is uniform
 
-  std::uint32_t draw(std::uint64_t bits) const {
+  std::uint32_t draw(std::uint64_t random_bits) const {
     if (kind == ScanLengthKind::constant) return rows;
-    return least +
-           static_cast<std::uint32_t>(uniform_int_below(bits, std::uint64_t{most} - least + 1));
+    return least + static_cast<std::uint32_t>(
+                       uniform_int_below(random_bits, std::uint64_t{most} - least + 1));
   }
   double mean() const {
     return kind == ScanLengthKind::constant ? rows : (static_cast<double>(least) + most) / 2;
@@ -89,7 +90,7 @@ void describe_scan_length(ScanLength& s, std::string_view name, Fields& f);
 // Compatibility aliases.
 inline std::optional<std::string> objection_to(const MixConfig& mix,
                                                std::span<const Operation> operations) {
-  return mix_error(mix, operations);
+  return validate_operation_mix(mix, operations);
 }
 inline std::vector<std::uint32_t> keys_of(std::span<const Operation> operations,
                                           std::uint32_t keys) {

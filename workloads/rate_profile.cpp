@@ -21,7 +21,7 @@ constexpr std::int64_t kDay = 24 * kHour;
 
 }  // namespace
 
-void RateProfile::set_current_count_window(std::int64_t window) {
+void RateProfile::select_histogram_window(std::int64_t window) {
   last_window_ = window;
   last_count_ = &windows_[window];
   while (windows_.size() > kMaxWindows) {

@@ -18,7 +18,7 @@ class RateProfile {
   void add(std::int64_t time_ns, std::uint64_t rows = 1) {
     count_timestamp_divisibility(time_ns, rows);
     const std::int64_t window = time_ns / window_width_ns();
-    if (window != last_window_ || rows_ == 0) set_current_count_window(window);
+    if (window != last_window_ || rows_ == 0) select_histogram_window(window);
     *last_count_ += rows;
     first_ns_ = rows_ == 0 || time_ns < first_ns_ ? time_ns : first_ns_;
     last_ns_ = rows_ == 0 || time_ns > last_ns_ ? time_ns : last_ns_;
@@ -83,7 +83,7 @@ class RateProfile {
  private:
   static constexpr std::size_t kMaxWindows = 150'000;
   std::int64_t window_width_ns() const { return kWidths[width_index_]; }
-  void set_current_count_window(std::int64_t window);
+  void select_histogram_window(std::int64_t window);
   void count_timestamp_divisibility(std::int64_t time_ns, std::uint64_t rows) {
     std::size_t i = 0;
     while (i < kWidths.size() && time_ns % kWidths[i] == 0) ++i;

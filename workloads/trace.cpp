@@ -11,10 +11,11 @@
 
 namespace shardsim::workloads {
 
-RoundedTimes::RoundedTimes(const TraceReader& rows, std::int64_t resolution_ns, std::uint64_t seed)
+TimestampSpreader::TimestampSpreader(const TraceReader& rows, std::int64_t resolution_ns,
+                                     std::uint64_t seed)
     : lookahead_(rows), resolution_ns_(resolution_ns), stream_(seed, Purpose::arrival) {}
 
-std::int64_t RoundedTimes::next(RequestId request) {
+std::int64_t TimestampSpreader::next_offset_ns(RequestId request) {
   if (rows_left_ == 0) {
     rows_left_ = count_rows_at_next_time();
     interval_left_ = 1;
@@ -26,13 +27,13 @@ std::int64_t RoundedTimes::next(RequestId request) {
   return static_cast<std::int64_t>((1 - interval_left_) * static_cast<double>(resolution_ns_));
 }
 
-void RoundedTimes::rewind() {
+void TimestampSpreader::rewind() {
   lookahead_.rewind();
   time_ns_ = -1;
   rows_left_ = 0;
 }
 
-std::uint64_t RoundedTimes::count_rows_at_next_time() {
+std::uint64_t TimestampSpreader::count_rows_at_next_time() {
   // The previous call has already read the first row with this timestamp.
   std::uint64_t rows = time_ns_ < 0 ? 0 : 1;
   TraceRow row;
@@ -72,14 +73,15 @@ auto rethrow_as_usage_error(F&& f) {
 
 }  // namespace
 
-Replay::Replay(const ReplayConfig& config, const std::string& path, const WorkloadInput& input)
+TraceReplay::TraceReplay(const ReplayConfig& config, const std::string& path,
+                         const WorkloadInput& input)
     : config_(config),
       run_(input.duration),
       hash_of_name_(input.hash_of_name),
       reader_(rethrow_as_usage_error([&] {
         return TraceReader{config.trace, path, input.operations, input.columns};
       })),
-      summary_(rethrow_as_usage_error([&] { return scan_and_sort(input); })),
+      summary_(rethrow_as_usage_error([&] { return summarize_and_sort_trace(input); })),
       scan_op_(find_scan_operation(input.operations)),
       keys_per_request_(keys_per_operation(input.operations, config.multi_keys)),
       zones_(std::max(input.zones, 1u)),
@@ -97,7 +99,7 @@ Replay::Replay(const ReplayConfig& config, const std::string& path, const Worklo
   resolve_speed_and_start();
 }
 
-void Replay::resolve_speed_and_start() {
+void TraceReplay::resolve_speed_and_start() {
   TraceConfig& trace = config_.trace;
   configured_speed_ = trace.speed;
   if (trace.peak_rate.per_second > 0) {
@@ -110,13 +112,13 @@ void Replay::resolve_speed_and_start() {
                                                     : summary_.first_ns);
 }
 
-std::int64_t Replay::replayed_duration_ns() const {
+std::int64_t TraceReplay::replayed_duration_ns() const {
   const Duration part = is_repeating_segment() ? std::min(run_, config_.trace.repeat_after) : run_;
   const double taken = static_cast<double>(part.count()) * config_.trace.speed;
   return static_cast<std::int64_t>(std::min(taken, 4e18));
 }
 
-std::string Replay::describe_replayed_segment() const {
+std::string TraceReplay::describe_replayed_segment() const {
   const std::int64_t end = std::min(from_ns_ + replayed_duration_ns(), summary_.last_ns);
   const bool all = from_ns_ <= summary_.first_ns && end >= summary_.last_ns;
   if (all || (config_.trace.loop && !is_repeating_segment())) return "";
@@ -128,7 +130,7 @@ std::string Replay::describe_replayed_segment() const {
                                        static_cast<double>(end) * 1e-9));
 }
 
-TraceSummary Replay::scan_and_sort(const WorkloadInput& input) {
+TraceSummary TraceReplay::summarize_and_sort_trace(const WorkloadInput& input) {
   TraceSummary summary = summarize_trace(reader_, config_.trace, input);
   if (reader_.is_in_time_order()) return summary;
   bad_rows_ = summary.bad_rows;
@@ -139,7 +141,7 @@ TraceSummary Replay::scan_and_sort(const WorkloadInput& input) {
   return summary;
 }
 
-std::vector<FileRead> Replay::files_read() const {
+std::vector<FileRead> TraceReplay::files_read() const {
   const TraceSummary& s = summary_;
   const bool dates = reader_.has_dates();
   const double first_s = static_cast<double>(s.first_ns) * 1e-9;
@@ -149,17 +151,18 @@ std::vector<FileRead> Replay::files_read() const {
                config_.trace.file, reader_.describe_layout(), format_count_with_noun(s.rows, "row"),
                dates ? format_utc_range(s.first_ns, s.last_ns) + " UTC"
                      : fmt::format("{:.6g} to {:.6g} s", first_s, last_s),
-               reader_.merged_rows() > 0
-                   ? fmt::format("{} merged by \"{}\"",
-                                 format_count_with_noun(reader_.merged_rows(), "more line item"),
-                                 config_.trace.columns.order_id)
+               reader_.merged_line_item_count() > 0
+                   ? fmt::format(
+                         "{} merged by \"{}\"",
+                         format_count_with_noun(reader_.merged_line_item_count(), "more line item"),
+                         config_.trace.columns.order_id)
                    : "",
                sorted_ ? "sorted by time" : "",
                s.bad_rows > 0 ? format_count_with_noun(s.bad_rows, "row") + " left out" : "") +
                describe_replayed_segment()}};
 }
 
-std::vector<RatePeriod> Replay::rate_periods(Duration run_duration) const {
+std::vector<RatePeriod> TraceReplay::rate_periods(Duration run_duration) const {
   constexpr std::int64_t kMaxPeriods = 16'384;
   const std::int64_t length = std::min(replayed_duration_ns(), summary_.last_ns - from_ns_);
   // Periods shorter than the timestamp resolution would show peaks that are not replayed.
@@ -182,7 +185,7 @@ std::vector<RatePeriod> Replay::rate_periods(Duration run_duration) const {
   return periods;
 }
 
-std::int64_t Replay::loop_period_ns() const {
+std::int64_t TraceReplay::loop_period_ns() const {
   const std::int64_t span = round_down_to_timestamp_resolution(summary_.last_ns) -
                             round_down_to_timestamp_resolution(summary_.first_ns);
   const std::int64_t gap =
@@ -193,7 +196,7 @@ std::int64_t Replay::loop_period_ns() const {
   return span > 0 ? span + gap : 1'000'000'000;
 }
 
-bool Replay::next_row(TraceRow& row) {
+bool TraceReplay::next_row(TraceRow& row) {
   for (;;) {
     switch (reader_.next(row)) {
       case TraceReader::Found::row:
@@ -211,7 +214,7 @@ bool Replay::next_row(TraceRow& row) {
   }
 }
 
-bool Replay::next(Request& request) {
+bool TraceReplay::next(Request& request) {
   if (is_repeating_segment()) return next_in_repeated_segment(request);
   TraceRow row;
   std::int64_t jitter_ns = 0;
@@ -229,7 +232,7 @@ bool Replay::next(Request& request) {
   return true;
 }
 
-bool Replay::next_in_repeated_segment(Request& request) {
+bool TraceReplay::next_in_repeated_segment(Request& request) {
   const std::int64_t part_ns = replayed_duration_ns();
   request.id = RequestId{next_id_};
   // A whole pass over the trace without a request means that the repeated segment is empty.
@@ -252,29 +255,30 @@ bool Replay::next_in_repeated_segment(Request& request) {
 
 /// Turns `row` into the next request. `recorded_ns` is its offset from the run's start, in trace
 /// time.
-void Replay::schedule_request_from_row(const TraceRow& row, double recorded_ns, Request& request) {
+void TraceReplay::schedule_request_from_row(const TraceRow& row, double recorded_ns,
+                                            Request& request) {
   ++next_id_;
   const double start = std::min(recorded_ns / config_.trace.speed, 4e18);
   request.intended_start = Time{Duration{static_cast<std::int64_t>(start)}};
   fill_request_from_row(row, request);
 }
 
-void Replay::draw(Request& request) {
+void TraceReplay::draw(Request& request) {
   TraceRow row;
   if (next_row(row)) fill_request_from_row(row, request);
 }
 
-void Replay::fill_request_from_row(const TraceRow& row, Request& request) {
+void TraceReplay::fill_request_from_row(const TraceRow& row, Request& request) {
   const DrawKey draw_key{.request = request.id.value};
   last_hash_ = hash_of_name_(row.key);
   last_cells_ = row.cells;
   request.key = {.hash = last_hash_,
                  .position = KeySketch::key_order_position(row.key, summary_.common_prefix)};
-  request.detail() = request.key;
+  request.system_payload() = request.key;
   if (!row.page.empty()) {
     // The page key must differ from the row's key, even if both have the same text.
-    request.detail() = {.hash = XXH64(row.page.data(), row.page.size(), 0),
-                        .position = ~request.key.position};
+    request.system_payload() = {.hash = XXH64(row.page.data(), row.page.size(), 0),
+                                .position = ~request.key.position};
   }
   request.operation =
       row.operation ? *row.operation : mix_->draw(operation_stream_.bits(draw_key).a);
@@ -290,7 +294,7 @@ void Replay::fill_request_from_row(const TraceRow& row, Request& request) {
   request.zone = ZoneId{static_cast<std::uint32_t>(uniform_int_below(where, zones_))};
 }
 
-Key Replay::scan_end_key(const Key& first, std::uint32_t rows) const {
+Key TraceReplay::scan_end_key(const Key& first, std::uint32_t rows) const {
   const std::vector<std::uint64_t>& sample = summary_.sorted_positions;
   const double ahead =
       static_cast<double>(rows - 1) * static_cast<double>(sample.size()) / summary_.keys;
@@ -301,27 +305,27 @@ Key Replay::scan_end_key(const Key& first, std::uint32_t rows) const {
   return {.hash = first.hash, .position = std::max(first.position, sample[at])};
 }
 
-std::optional<std::uint64_t> Replay::last_rank() const {
+std::optional<std::uint64_t> TraceReplay::last_rank() const {
   if (summary_.popularity.groups.empty()) return {};
   const auto word = summary_.words.find(last_hash_);
   if (word == summary_.words.end()) return {};
   return word->second.rank;
 }
 
-std::string Replay::name_of(const Key& key) const {
+std::string TraceReplay::name_of(const Key& key) const {
   const auto word = summary_.words.find(key.hash);
   return word != summary_.words.end() ? word->second.text
                                       : fmt::format("key of hash {:016x}", key.hash);
 }
 
-Bytes Replay::mean_value_size() const {
+Bytes TraceReplay::mean_value_size() const {
   const double mean = summary_.sized_rows > 0
                           ? summary_.value_bytes / static_cast<double>(summary_.sized_rows)
                           : std::min(config_.value_size.bytes().mean(), 1e15);
   return Bytes{std::max<std::int64_t>(1, static_cast<std::int64_t>(mean + 0.5))};
 }
 
-std::optional<Duration> Replay::length() const {
+std::optional<Duration> TraceReplay::length() const {
   if (config_.trace.loop || is_repeating_segment()) return {};
   const std::int64_t left_ns =
       loop_period_ns() - (from_ns_ - round_down_to_timestamp_resolution(summary_.first_ns));
@@ -331,7 +335,7 @@ std::optional<Duration> Replay::length() const {
   return config_.trace.from == TraceFrom::busiest ? std::min(length, run_) : length;
 }
 
-Rate Replay::mean_rate() const {
+Rate TraceReplay::mean_rate() const {
   if (is_repeating_segment()) {
     const Duration part = std::min(run_, config_.trace.repeat_after);
     return Rate{summary_.rate.rows_in_interval(from_ns_, replayed_duration_ns()) / seconds(part)};
@@ -345,7 +349,7 @@ Rate Replay::mean_rate() const {
   return Rate{config_.trace.loop || run_s < period_s ? rows / period_s : rows / run_s};
 }
 
-std::vector<double> Replay::operation_shares() const {
+std::vector<double> TraceReplay::operation_shares() const {
   if (mix_) return mix_->shares();
   std::vector<double> shares;
   for (const std::uint64_t n : summary_.operations) {

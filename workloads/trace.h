@@ -18,10 +18,10 @@ namespace shardsim::workloads {
 /// interval. Even spacing would hide the queueing that independent clients cause.
 ///
 /// A second reader looks ahead to count the rows with the same timestamp, so memory is constant.
-class RoundedTimes {
+class TimestampSpreader {
  public:
   /// `resolution_ns` is the length of the interval.
-  RoundedTimes(const TraceReader& rows, std::int64_t resolution_ns, std::uint64_t seed);
+  TimestampSpreader(const TraceReader& rows, std::int64_t resolution_ns, std::uint64_t seed);
 
   /// Rounds a timestamp down to the start of its interval. This also rounds the few rows with a
   /// finer timestamp than the rest.
@@ -31,12 +31,13 @@ class RoundedTimes {
   /// Returns the request's offset from its round_down_to_interval() time: 0 to `resolution_ns`.
   /// Call it for every valid row, in order, from the start of the trace. Wraps around at the end of
   /// the trace.
-  std::int64_t next(RequestId request);
+  std::int64_t next_offset_ns(RequestId request);
   /// Starts again with the first row.
   void rewind();
 
   // Compatibility aliases.
   std::int64_t rounded(std::int64_t time_ns) const { return round_down_to_interval(time_ns); }
+  std::int64_t next(RequestId request) { return next_offset_ns(request); }
 
  private:
   std::uint64_t count_rows_at_next_time();
@@ -59,24 +60,24 @@ struct ReplayConfig {
 };
 
 /// Replays a trace as an open loop. A request starts at its row's offset from the first row,
-/// divided by `speed`. RoundedTimes jitters rows that share a timestamp. With `loop`, the trace
-/// restarts one mean inter-arrival time after its end. A run may also start at the busiest interval
-/// and skip all earlier rows. The constructor scans the file to collect its keys, and sorts the
-/// rows if necessary.
+/// divided by `speed`. TimestampSpreader jitters rows that share a timestamp. With `loop`, the
+/// trace restarts one mean inter-arrival time after its end. A run may also start at the busiest
+/// interval and skip all earlier rows. The constructor scans the file to collect its keys, and
+/// sorts the rows if necessary.
 ///
 /// A key's hash is the placement strategy's hash of its text. Its position in key order is the
 /// eight bytes after the prefix common to all keys. The last key of a scan is estimated from a
 /// sample of positions. Memory is constant, and requests do not allocate. The constructor throws
 /// UsageError for a malformed file.
-class Replay final : public Workload {
+class TraceReplay final : public Workload {
  public:
   /// `path` locates the file; messages use the name that the config gives it.
-  Replay(const ReplayConfig& config, const std::string& path, const WorkloadInput& input);
+  TraceReplay(const ReplayConfig& config, const std::string& path, const WorkloadInput& input);
 
   bool next(Request& request) override;
   void draw(Request& request) override;
   std::optional<std::uint64_t> last_rank() const override;
-  std::span<const std::uint64_t> last_cells() const override { return last_cells_; }
+  std::span<const std::uint64_t> last_row_cell_hashes() const override { return last_cells_; }
   const Popularity& popularity() const override { return summary_.popularity; }
   double key_count() const override { return summary_.keys; }
   std::optional<Key> key(std::uint64_t) const override { return {}; }
@@ -99,7 +100,7 @@ class Replay final : public Workload {
 
  private:
   /// Summarizes the trace, and sorts its rows if they are not in time order.
-  TraceSummary scan_and_sort(const WorkloadInput& input);
+  TraceSummary summarize_and_sort_trace(const WorkloadInput& input);
   /// Derives the replay speed from `peak_rate`, and the start time from `from`.
   void resolve_speed_and_start();
   /// The length of trace time that the run, or its repeated part, covers.
@@ -124,7 +125,7 @@ class Replay final : public Workload {
   std::uint64_t bad_rows_{};
   bool sorted_{};
   TraceSummary summary_;
-  std::optional<RoundedTimes>
+  std::optional<TimestampSpreader>
       rounded_;             ///< timestamp jitter; absent if timestamps are distinct or exact
   std::optional<Mix> mix_;  ///< operation mix; absent if the trace has an operation column
   std::optional<OperationId> scan_op_;
@@ -141,5 +142,9 @@ class Replay final : public Workload {
   std::uint64_t last_hash_{};
   std::span<const std::uint64_t> last_cells_;
 };
+
+// Compatibility aliases.
+using Replay = TraceReplay;
+using RoundedTimes = TimestampSpreader;
 
 }  // namespace shardsim::workloads

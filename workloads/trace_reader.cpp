@@ -94,7 +94,7 @@ void TraceReader::open_trace_file() {
   if (!config_.has_columns && !is_web_log()) {
     lines_ = std::make_unique<LineReader>(path_, config_.file);
     columns_ = {.time = 0, .key = 1, .operation = 5, .value_size = 3, .client = 4};
-    times_.learn("0");  // force numeric timestamps, even for values like 20240301
+    times_.infer_format_from("0");  // force numeric timestamps, even for values like 20240301
     return;
   }
   const std::vector<std::string> names = configured_column_names(config_.columns);
@@ -135,8 +135,8 @@ void TraceReader::open_trace_file() {
   }
   if (table_ && table_->separator() == ',') {
     // Beside commas that separate fields, 1.250 has a decimal point.
-    weights_.learn("0.5");
-    if (size_unit_bytes_ > 1) sizes_.learn("0.5");
+    weights_.infer_format_from("0.5");
+    if (size_unit_bytes_ > 1) sizes_.infer_format_from("0.5");
   }
   const std::vector<std::string>& header = table_ ? table_->columns() : log_columns;
   for (const std::string& name : cell_columns_) {
@@ -192,8 +192,8 @@ bool TraceReader::split_twitter_trace_line(std::string_view rest) {
 
 TraceReader::Found TraceReader::next(TraceRow& row) {
   if (sorted_rows_) return next_sorted_row(row);
-  Found found = next_fields();
-  for (; found == Found::row && is_line_item_of_previous_order(); found = next_fields())
+  Found found = read_fields_of_next_row();
+  for (; found == Found::row && is_line_item_of_previous_order(); found = read_fields_of_next_row())
     ++merged_in_pass_;
   if (found == Found::end) merged_in_file_ = merged_in_pass_;
   if (found != Found::row) return found;
@@ -228,7 +228,7 @@ bool TraceReader::is_line_item_of_previous_order() const {
 }
 
 /// Reads the fields of the next row.
-TraceReader::Found TraceReader::next_fields() {
+TraceReader::Found TraceReader::read_fields_of_next_row() {
   if (table_) {
     const Found found = table_->next();
     line_ = table_->line();
@@ -305,7 +305,7 @@ bool TraceReader::parse_operation_field(TraceRow& row) {
     row.operation = word->operation;
     return true;
   }
-  const std::string_view equivalent = get_ ? key_value_operation(text) : "";
+  const std::string_view equivalent = get_ ? map_to_get_or_put(text) : "";
   if (equivalent.empty()) {
     return reject_field(*columns_.operation,
                         fmt::format("\"{}\" is not an operation; the system has {}",

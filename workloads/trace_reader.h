@@ -29,7 +29,7 @@ struct TraceRow {
   std::optional<OperationId> operation{};  ///< operation; absent without such a column
   std::optional<Bytes> value_size{};       ///< value size; absent without such a column
   double weight{1};                        ///< the number of requests that the row stands for
-  std::span<const std::uint64_t> cells{};  ///< see Workload::last_cells()
+  std::span<const std::uint64_t> cells{};  ///< see Workload::last_row_cell_hashes()
 };
 
 /// Reads the rows of a trace one by one. Memory is constant, and only the message about a bad row
@@ -37,7 +37,7 @@ struct TraceRow {
 /// keys may contain commas.
 ///
 /// Operation names are the system's own, case-insensitive. For a system with get and put, other
-/// names of reads and writes map to these (key_value_operation()). Throws RunError if the file
+/// names of reads and writes map to these (map_to_get_or_put()). Throws RunError if the file
 /// can't be read, and UsageError if the header lacks a configured column or if the format of a time
 /// or size column is ambiguous.
 class TraceReader {
@@ -56,13 +56,13 @@ class TraceReader {
   /// Describes the last bad row: `file:line: column "time": what was wrong`.
   const std::string& problem() const { return problem_; }
   /// The column that made the last row bad; empty if the row as a whole is malformed.
-  std::string_view problem_column() const { return problem_column_; }
+  std::string_view column_of_last_error() const { return problem_column_; }
   /// The line and the fields of the last row, unless the rows were sorted.
   std::uint64_t line() const { return line_; }
   std::span<const std::string_view> fields() const { return fields_; }
   /// The share of the file that has been read.
-  double share_read() const {
-    return (table_ ? table_->text() : lines_->text()).bytes().share_read();
+  double fraction_read() const {
+    return (table_ ? table_->text() : lines_->text()).bytes().fraction_read();
   }
   void rewind();
 
@@ -74,7 +74,7 @@ class TraceReader {
 
   /// How many line items were merged into the row before them (TraceColumns::order_id). Valid once
   /// the file has been read to its end.
-  std::uint64_t merged_rows() const { return merged_in_file_; }
+  std::uint64_t merged_line_item_count() const { return merged_in_file_; }
 
   bool has_operations() const { return columns_.operation.has_value(); }
   bool has_value_sizes() const { return columns_.value_size.has_value(); }
@@ -115,7 +115,7 @@ class TraceReader {
 
   void build_operation_aliases(std::span<const Operation> operations);
   void open_trace_file();
-  Found next_fields();
+  Found read_fields_of_next_row();
   std::string_view field(std::optional<std::size_t> column) const;
   bool is_line_item_of_previous_order() const;
   Found next_sorted_row(TraceRow& row);

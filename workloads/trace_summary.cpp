@@ -94,7 +94,7 @@ TraceSummary summarize_trace(TraceReader& reader, const TraceConfig& config,
   TraceRow row;
   // Most keys of a long trace are not tracked. These tables are compact, so that a failed lookup
   // causes no cache miss.
-  NameNumbers numbers;
+  NameIdTable numbers;
   std::vector<TraceSummary::Word> words;
   bool all_keys_tracked = true;
   ResolutionDetector resolution;

@@ -52,8 +52,8 @@ class Zipf {
   double top(double ranks) const { return top_ranks_probability(ranks); }
 
  private:
-  bool try_accept_rank(std::uint64_t bits, std::uint64_t& rank) const {
-    const double u = high_ + uniform_unit_interval(bits) * (low_ - high_);
+  bool try_accept_rank(std::uint64_t random_bits, std::uint64_t& rank) const {
+    const double u = high_ + uniform_unit_interval(random_bits) * (low_ - high_);
     const double x = inverse_density_integral(u);
     const double k = std::clamp(static_cast<double>(static_cast<std::int64_t>(x + 0.5)), 1.0, n_);
     rank = static_cast<std::uint64_t>(k) - 1;

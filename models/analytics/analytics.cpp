@@ -36,19 +36,19 @@ class EventStream final : public DerivedWorkload {
       : DerivedWorkload(std::move(clients), input, "client"), config_(config) {}
 
   // Request sizes: the rows that each operation reads or writes.
-  void set_event_write_size(Request& r) const { r.rows = 1; }
-  void set_dashboard_query_size(Request& r) const {
-    set_row_count_and_size(r, config_.dashboard_rows, AnalyticsConfig::kCount);
+  void set_event_write_size(Request& request) const { request.rows = 1; }
+  void set_dashboard_query_size(Request& request) const {
+    set_row_count_and_size(request, config_.dashboard_rows, AnalyticsConfig::kCount);
   }
-  void set_range_query_size(Request& r) const {
-    set_row_count_and_size(r, config_.range_events, r.value_size);
+  void set_range_query_size(Request& request) const {
+    set_row_count_and_size(request, config_.range_events, request.value_size);
   }
   /// A `top` query has zero-size rows: nodes aggregate their own counts and return no rows.
-  void set_top_clients_query_size(Request& r) const {
-    set_row_count_and_size(r, config_.top_rows, Bytes{0});
+  void set_top_clients_query_size(Request& request) const {
+    set_row_count_and_size(request, config_.top_rows, Bytes{0});
   }
-  void set_batch_query_size(Request& r) const {
-    set_row_count_and_size(r, config_.batch_events, AnalyticsConfig::kCount);
+  void set_batch_query_size(Request& request) const {
+    set_row_count_and_size(request, config_.batch_events, AnalyticsConfig::kCount);
   }
 
  protected:
@@ -103,7 +103,7 @@ class ClientSloTracker {
   /// Prefetches the entry that count_sent_event() and count_event_stored_in_time() update.
   void prefetch(const Key& client) const { clients_.prefetch(client); }
   /// The fraction of clients with at least ten events that miss the SLO; NaN if no client has ten.
-  double miss_fraction() const {
+  double fraction_missing_slo() const {
     double eligible = 0;
     double missed = 0;
     clients_.for_each_entry([&](std::uint64_t, const Events& e) {
@@ -185,7 +185,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     report.busiest_consumer =
         consumer_context_.service_time_per_event() * static_cast<std::int64_t>(max_events);
   }
-  std::vector<Duration> consumer_demand() const override {
+  std::vector<Duration> log_consumer_cpu_demand() const override {
     const Time first_detection = kStart + EventPartitioner::kHeavyClientInterval;
     if (config_.detects_heavy_clients() && cluster_.simulation().now() <= first_detection)
       return {};
@@ -202,7 +202,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
       sent[p] -= static_cast<double>(sent_before_[p]);
     }
     counts.busiest_partition = imbalance(sent).max_over_mean;
-    counts.clients_hurt = client_slo_.miss_fraction();
+    counts.clients_hurt = client_slo_.fraction_missing_slo();
     counts.users = consumer_context_.users.estimated_count();
     counts.users_error = std::abs(counts.users / consumer_context_.users.true_count() - 1);
     const Time now = cluster_.simulation().now();
@@ -227,17 +227,17 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   }
 
  private:
-  bool is_event(const Request& r) const { return access_of(r) == Access::write; }
+  bool is_event(const Request& request) const { return access_of(request) == Access::write; }
 
   // Request routing.
 
-  Route route_event(const Request& r) { return route_to_log_partition(log_key_of(r)); }
-  Route route_dashboard(const Request& r) {
-    return {&dashboards_, by_client_.key(r.key.hash, r.key.hash)};
+  Route route_event(const Request& request) { return route_to_log_partition(log_key_of(request)); }
+  Route route_dashboard(const Request& request) {
+    return {&dashboards_, by_client_.key(request.key.hash, request.key.hash)};
   }
   /// Routes a scatter-gather request to a random log partition, since any node may coordinate it.
-  Route route_to_any_node(const Request& r) {
-    return route_to_log_partition(log_.key(random_log_partition(r), 0));
+  Route route_to_any_node(const Request& request) {
+    return route_to_log_partition(log_.key(random_log_partition(request), 0));
   }
 
   // Event ingestion.
@@ -303,12 +303,12 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     ++counts_.events;
     ++counts_.waiting;
     if (config_.complete > 0) consumer_context_.lateness.add(now - event.time);
-    if (consumer_context_.log.full()) trim_log();
+    if (consumer_context_.log.full()) drop_consumed_log_entries();
     consumers_[partition].append(
         {.client = event.client.hash, .id = event.id, .time = event.time, .stored = now});
   }
 
-  void trim_log() {
+  void drop_consumed_log_entries() {
     std::uint64_t needed = consumer_context_.log.end();
     for (const PartitionConsumer& c : consumers_)
       needed = std::min(needed, c.oldest_needed_offset());
@@ -432,12 +432,12 @@ class AnalyticsFactory final : public StoreFactory {
  public:
   using StoreFactory::StoreFactory;
 
-  void describe(Fields& f, const ClusterConfig& cluster) override {
-    StoreFactory::describe(f, cluster);
-    reject_per_key_settings(f, "analytics", "events", {});
+  void describe(Fields& settings, const ClusterConfig& cluster) override {
+    StoreFactory::describe(settings, cluster);
+    reject_per_key_settings(settings, "analytics", "events", {});
   }
   void set_cluster(const ClusterConfig& cluster) override { config_.set_cluster(cluster); }
-  void describe_own(Fields& f) override { f.add(config_); }
+  void describe_own(Fields& system_settings) override { system_settings.add(config_); }
   std::vector<CandidateChange> own_remedies(const ClusterConfig& cluster) const override {
     return AnalyticsConfig::candidate_mitigations(cluster);
   }

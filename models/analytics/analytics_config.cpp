@@ -15,14 +15,14 @@ constexpr Range<Duration> kAnalyticsDurationRange{Duration{1'000'000},
                                                   std::chrono::hours{24 * 3650}};
 }  // namespace
 
-void AnalyticsConfig::describe(Fields& f) {
-  describe_partition_settings(f);
-  describe_aggregation_settings(f);
-  describe_event_settings(f);
-  describe_query_settings(f);
+void AnalyticsConfig::describe(Fields& settings) {
+  describe_partition_settings(settings);
+  describe_aggregation_settings(settings);
+  describe_event_settings(settings);
+  describe_query_settings(settings);
 }
 
-void AnalyticsConfig::describe_partition_settings(Fields& f) {
+void AnalyticsConfig::describe_partition_settings(Fields& settings) {
   static constexpr std::array<Option, 7> kBy{
       {{"client", "hash of the client"},
        {"page", "hash of the page, regardless of the client"},
@@ -32,7 +32,7 @@ void AnalyticsConfig::describe_partition_settings(Fields& f) {
        {"d_choices",
         "like partial_key_grouping, but heavy clients get as many candidates as needed"},
        {"w_choices", "like partial_key_grouping, but heavy clients may use every partition"}}};
-  f.choice("partition_by", partition_by, kBy, "Partitioning scheme of the event log.");
+  settings.choice("partition_by", partition_by, kBy, "Partitioning scheme of the event log.");
   // A client spread over all partitions produces one sum per partition and pane, all written to the
   // same dashboard. The least-loaded schemes therefore default to few partitions. describe() runs
   // more than once; later calls must keep a value that the user set.
@@ -41,94 +41,108 @@ void AnalyticsConfig::describe_partition_settings(Fields& f) {
                             ? std::clamp(nodes_, 2U, LogPartitions::kMaxPartitions)
                             : kDefaultPartitions;
   if (is_default) partitions = default_partitions_;
-  f.field("partitions", partitions,
-          "Number of log partitions. With partial_key_grouping, d_choices and w_choices the "
-          "default is the number of nodes.",
-          {2, LogPartitions::kMaxPartitions});
+  settings.field("partitions", partitions,
+                 "Number of log partitions. With partial_key_grouping, d_choices and w_choices the "
+                 "default is the number of nodes.",
+                 {2, LogPartitions::kMaxPartitions});
   static constexpr std::array<Option, 2> kPlacements{
       {{"even", "every node has the same number of first replicas, to within one, as in Kafka"},
        {"store", "the store's placement decides, as for any other table"}}};
-  f.choice("log_placement", log_placement, kPlacements,
-           "How log partitions are assigned to nodes.");
-  f.field("bucket", bucket, "Length of a time bucket.", kAnalyticsDurationRange);
-  f.field("salts", salts,
-          "Number of partitions per partition key, chosen by its hash; queries read all of them. "
-          "With partitioning by client this is shuffle sharding: few clients share all their "
-          "partitions, and a retry goes to the next one.",
-          {1, LogPartitions::kMaxPartitions});
-  f.field(
+  settings.choice("log_placement", log_placement, kPlacements,
+                  "How log partitions are assigned to nodes.");
+  settings.field("bucket", bucket, "Length of a time bucket.", kAnalyticsDurationRange);
+  settings.field(
+      "salts", salts,
+      "Number of partitions per partition key, chosen by its hash; queries read all of them. "
+      "With partitioning by client this is shuffle sharding: few clients share all their "
+      "partitions, and a retry goes to the next one.",
+      {1, LogPartitions::kMaxPartitions});
+  settings.field(
       "heavy_share", heavy_share,
       "Salt only heavy clients, which send more than this share of a second's events. 0: salt all "
       "clients; under d_choices and w_choices, use a threshold of a fifth of a partition's share.",
       {0, 1});
 }
 
-void AnalyticsConfig::describe_aggregation_settings(Fields& f) {
+void AnalyticsConfig::describe_aggregation_settings(Fields& settings) {
   static constexpr std::array<Option, 2> kCounting{
       {{"each_event", "one dashboard write per event"},
        {"combined", "pre-aggregate: one write per partition, client and pane"}}};
-  f.choice("counting", counting, kCounting, "How events are aggregated into dashboard counts.");
-  f.field("pane", pane,
-          "Aggregation interval; a dashboard shows events up to the last closed pane.",
-          {Duration{1'000'000}, std::chrono::hours{24}});
-  f.field("staggered", staggered,
-          "Give each client's panes their own offset. Otherwise all panes end together, as in "
-          "Flink, Druid and ClickHouse, and all counts are written in one burst.");
-  f.field("window", window,
-          "Length of the sliding window, which advances by one pane; an event is added to every "
-          "window that contains it. Default: one pane (tumbling windows).",
-          {Duration{1'000'000}, std::chrono::hours{24}});
-  f.field("wait_for_late", wait_for_late,
-          "Allowed lateness: how long a pane stays open for late events. Later events are written "
-          "individually.",
-          {Duration{0}, std::chrono::hours{24}});
-  f.field("complete", complete,
-          "Adaptive allowed lateness: this quantile of the delays of the last 1000 events. 0: use "
-          "wait_for_late.",
-          {0, 1});
-  f.field("session_timeout", session_timeout,
-          "How long a consumer's node may be unresponsive before its partitions are reassigned.",
-          kAnalyticsDurationRange);
+  settings.choice("counting", counting, kCounting,
+                  "How events are aggregated into dashboard counts.");
+  settings.field("pane", pane,
+                 "Aggregation interval; a dashboard shows events up to the last closed pane.",
+                 {Duration{1'000'000}, std::chrono::hours{24}});
+  settings.field(
+      "staggered", staggered,
+      "Give each client's panes their own offset. Otherwise all panes end together, as in "
+      "Flink, Druid and ClickHouse, and all counts are written in one burst.");
+  settings.field(
+      "window", window,
+      "Length of the sliding window, which advances by one pane; an event is added to every "
+      "window that contains it. Default: one pane (tumbling windows).",
+      {Duration{1'000'000}, std::chrono::hours{24}});
+  settings.field(
+      "wait_for_late", wait_for_late,
+      "Allowed lateness: how long a pane stays open for late events. Later events are written "
+      "individually.",
+      {Duration{0}, std::chrono::hours{24}});
+  settings.field(
+      "complete", complete,
+      "Adaptive allowed lateness: this quantile of the delays of the last 1000 events. 0: use "
+      "wait_for_late.",
+      {0, 1});
+  settings.field(
+      "session_timeout", session_timeout,
+      "How long a consumer's node may be unresponsive before its partitions are reassigned.",
+      kAnalyticsDurationRange);
 }
 
-void AnalyticsConfig::describe_event_settings(Fields& f) {
+void AnalyticsConfig::describe_event_settings(Fields& settings) {
   static constexpr std::array<Option, 3> kDistinct{
       {{"none", "distinct users are not counted"},
        {"exact", "each sum carries the exact set of its users"},
        {"sketch",
         "each sum carries a HyperLogLog of at most 3 KiB, with a standard error of 1.6%"}}};
-  f.field("late_share", late_share, "Fraction of events that arrive late.", {0, 1});
-  f.field("late_by", late_by,
-          "Mean delay of late events; delays are uniform up to twice this value.",
-          kAnalyticsDurationRange);
-  f.field("prompt", prompt,
-          "Ingestion SLO: an event should be stored within this time of its intended send time. A "
-          "client misses the SLO if more than 10% of its events are not.",
-          kAnalyticsDurationRange);
-  f.choice("distinct", distinct, kDistinct,
-           "How distinct users per client are counted; event counts alone cannot give this.");
-  f.field("users", users, "Number of users; each event has a uniformly random user.",
-          {1, 1'000'000'000});
-  f.field("pages", pages,
-          "Number of pages. Page popularity follows Zipf's law, in power-of-two steps.",
-          {1, 1'000'000'000});
+  settings.field("late_share", late_share, "Fraction of events that arrive late.", {0, 1});
+  settings.field("late_by", late_by,
+                 "Mean delay of late events; delays are uniform up to twice this value.",
+                 kAnalyticsDurationRange);
+  settings.field(
+      "prompt", prompt,
+      "Ingestion SLO: an event should be stored within this time of its intended send time. A "
+      "client misses the SLO if more than 10% of its events are not.",
+      kAnalyticsDurationRange);
+  settings.choice(
+      "distinct", distinct, kDistinct,
+      "How distinct users per client are counted; event counts alone cannot give this.");
+  settings.field("users", users, "Number of users; each event has a uniformly random user.",
+                 {1, 1'000'000'000});
+  settings.field("pages", pages,
+                 "Number of pages. Page popularity follows Zipf's law, in power-of-two steps.",
+                 {1, 1'000'000'000});
 }
 
-void AnalyticsConfig::describe_query_settings(Fields& f) {
-  f.field("dashboard_rows", dashboard_rows, "Rows that a `dashboard` query reads.", {1, 1'000'000});
-  f.field("cache", cache,
-          "TTL of each node's dashboard cache (8,192 entries); a hit reads only the newer panes. "
-          "0: no cache.");
-  f.field("range", range, "Time span of a `range` query, ending now.", kAnalyticsDurationRange);
-  f.field("range_events", range_events, "Events that a `range` query returns.", {1, 100'000'000});
-  f.field("top_rows", top_rows, "Rows that a `top` query scans, over all clients.",
-          {1, 100'000'000});
-  f.field("batch_events", batch_events, "Events that a `batch` query scans, over all clients.",
-          {1, 1'000'000'000});
-  f.field("batch_groups", batch_groups,
-          "Number of groups in a `batch` query's group-by. Each node sends one sum per group, at "
-          "most one per event. 1G: no pre-aggregation.",
-          {1, 1'000'000'000});
+void AnalyticsConfig::describe_query_settings(Fields& settings) {
+  settings.field("dashboard_rows", dashboard_rows, "Rows that a `dashboard` query reads.",
+                 {1, 1'000'000});
+  settings.field(
+      "cache", cache,
+      "TTL of each node's dashboard cache (8,192 entries); a hit reads only the newer panes. "
+      "0: no cache.");
+  settings.field("range", range, "Time span of a `range` query, ending now.",
+                 kAnalyticsDurationRange);
+  settings.field("range_events", range_events, "Events that a `range` query returns.",
+                 {1, 100'000'000});
+  settings.field("top_rows", top_rows, "Rows that a `top` query scans, over all clients.",
+                 {1, 100'000'000});
+  settings.field("batch_events", batch_events,
+                 "Events that a `batch` query scans, over all clients.", {1, 1'000'000'000});
+  settings.field(
+      "batch_groups", batch_groups,
+      "Number of groups in a `batch` query's group-by. Each node sends one sum per group, at "
+      "most one per event. 1G: no pre-aggregation.",
+      {1, 1'000'000'000});
 }
 
 void AnalyticsConfig::report_unused_settings(Objections& problems) const {

@@ -47,10 +47,10 @@ enum class Distinct : std::uint8_t {
   sketch,  ///< a HyperLogLog estimates the number of users
 };
 
-/// Floor division of `time` by `length`: -1 for a time just below 0.
-constexpr std::int64_t interval_index(Duration time, Duration length) {
+/// Floor division of `time` by `interval_length`: -1 for a time just below 0.
+constexpr std::int64_t interval_index(Duration time, Duration interval_length) {
   const std::int64_t t = time.count();
-  const std::int64_t l = length.count();
+  const std::int64_t l = interval_length.count();
   return t >= 0 ? t / l : -((l - 1 - t) / l);
 }
 
@@ -118,7 +118,7 @@ struct AnalyticsConfig {
   }
   /// Records the node count, on which the default of `partitions` depends. Call before describe().
   void set_cluster(const ClusterConfig& cluster) { nodes_ = cluster.nodes; }
-  void describe(Fields& f);
+  void describe(Fields& settings);
   /// Reports contradictory settings and settings without effect.
   void check(Objections& problems) const;
   /// Candidate mitigations for heavy clients.
@@ -140,10 +140,10 @@ struct AnalyticsConfig {
   }
 
  private:
-  void describe_partition_settings(Fields& f);
-  void describe_aggregation_settings(Fields& f);
-  void describe_event_settings(Fields& f);
-  void describe_query_settings(Fields& f);
+  void describe_partition_settings(Fields& settings);
+  void describe_aggregation_settings(Fields& settings);
+  void describe_event_settings(Fields& settings);
+  void describe_query_settings(Fields& settings);
   void report_unused_settings(Objections& problems) const;
   void validate_sliding_window(Objections& problems) const;
 

@@ -12,7 +12,7 @@ void describe_analytics_metrics(const EventCounts& counts, MetricSink& sink, Tim
   sink.integer("waiting", counts.waiting,
                "Events stored but not yet on a dashboard at the end of the run.");
   sink.called("the number of events not on a dashboard");
-  sink.background(Background::backlog, "dashboard backlog");
+  sink.mark_as_background_work(Background::backlog, "dashboard backlog");
   sink.integer("late", counts.late, "Events that arrived after their pane was written.");
   sink.called("the number of late events", "", "late events");
   sink.integer("count_writes", counts.writes, "Writes of counts to dashboards.");

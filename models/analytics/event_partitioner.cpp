@@ -10,13 +10,13 @@
 
 namespace shardsim {
 
-PageEvent EventSource::page_event_of(const Request& r) const {
-  PageEvent e{.client = r.key,
-              .id = hash_integer(r.key.hash ^ hash_integer(r.id.value)),
-              .page = config_.partition_by == EventsBy::page ? draw_viewed_page_id(r) : 0,
-              .time = r.intended_start};
+PageEvent EventSource::page_event_of(const Request& request) const {
+  PageEvent e{.client = request.key,
+              .id = hash_integer(request.key.hash ^ hash_integer(request.id.value)),
+              .page = config_.partition_by == EventsBy::page ? draw_viewed_page_id(request) : 0,
+              .time = request.intended_start};
   if (config_.late_share == 0) return e;
-  const RandomBits bits = stream_.bits({.request = r.id.value});
+  const RandomBits bits = stream_.bits({.request = request.id.value});
   if (const auto late = static_cast<double>(bits.b >> 11) * 0x1p-53; late < config_.late_share) {
     const double by = 2 * late / config_.late_share;
     e.time -=
@@ -27,11 +27,12 @@ PageEvent EventSource::page_event_of(const Request& r) const {
 
 /// Draws a page from a stepwise Zipf distribution with exponent 1: the first page has as many
 /// events as the next two together, as the next four, and so on.
-std::uint64_t EventSource::draw_viewed_page_id(const Request& r) const {
-  if (r.detail() != r.key) return r.detail().hash;  // a trace names the page
+std::uint64_t EventSource::draw_viewed_page_id(const Request& request) const {
+  if (request.system_payload() != request.key)
+    return request.system_payload().hash;  // a trace names the page
   const auto steps = static_cast<std::uint64_t>(std::bit_width(config_.pages));
   for (std::uint32_t attempt = 1;; ++attempt) {
-    const RandomBits bits = stream_.bits({.request = r.id.value, .entity = attempt});
+    const RandomBits bits = stream_.bits({.request = request.id.value, .entity = attempt});
     const std::uint64_t first = std::uint64_t{1} << uniform_int_below(bits.a, steps);
     const std::uint64_t page = first + uniform_int_below(bits.b, first);
     // Rejection sampling: the last step may be incomplete.
@@ -43,9 +44,9 @@ namespace {
 
 // With this many counters, the Space-Saving error is at most an eighth of the heavy-client
 // threshold.
-std::size_t heavy_sketch_counters(const AnalyticsConfig& c) {
-  return c.detects_heavy_clients()
-             ? static_cast<std::size_t>(8 / c.heavy_client_share_threshold()) + 1
+std::size_t heavy_client_sketch_size(const AnalyticsConfig& config) {
+  return config.detects_heavy_clients()
+             ? static_cast<std::size_t>(8 / config.heavy_client_share_threshold()) + 1
              : 1;
 }
 
@@ -64,7 +65,7 @@ EventPartitioner::EventPartitioner(const AnalyticsConfig& config, std::uint64_t 
       draws_(seed, Purpose::salt),
       sent_(config.partitions),
       all_(config.partitions),
-      clients_(heavy_sketch_counters(config)),
+      clients_(heavy_client_sketch_size(config)),
       next_detection_(kStart + kHeavyClientInterval) {
   std::iota(all_.begin(), all_.end(), 0U);
 }
@@ -133,7 +134,7 @@ std::uint32_t EventPartitioner::candidate_partition_count(const Key& client) con
 }
 
 void EventPartitioner::detect_heavy_clients() {
-  constexpr std::uint64_t kMinEvents = 10;  // a client with fewer events a second is never heavy
+  constexpr std::uint64_t kMinEvents = 10;  // a client with fewer events/s is never heavy
   const auto all = static_cast<double>(clients_.total());
   clients_.top(clients_.capacity(), heaviest_);
   std::erase_if(heaviest_, [&](const HeavyHitters::Hitter& h) {

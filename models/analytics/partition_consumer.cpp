@@ -49,7 +49,7 @@ Process PartitionConsumer::poll_partition() {
   do {
     co_await simulation().until(simulation().now() + kPoll);
     prefetch_lines(this, sizeof *this / 64);
-    while (update_owner()) {
+    while (refresh_owner_node()) {
       if (const std::uint64_t events = std::min(sums_.unread_event_count(), kMaxPollRecords);
           events > 0) {
         aggregating_ = true;
@@ -84,7 +84,7 @@ NodeId PartitionConsumer::assigned_node() const {
   const Cluster& cluster = shared_.cluster;
   const Time oldest = simulation().now() - shared_.config.session_timeout;
   const NodeId* in_session = std::ranges::find_if(replicas, [&](NodeId n) {
-    return cluster.all_reachable() || !cluster.condition(n).is_unresponsive() ||
+    return cluster.all_nodes_reachable() || !cluster.condition(n).is_unresponsive() ||
            cluster.down_since(n) > oldest;
   });
   return in_session == replicas.end() ? kNoNode : *in_session;
@@ -97,7 +97,7 @@ bool PartitionConsumer::is_owner_alive() const {
 
 // As in Kafka Streams, the new owner rebuilds its state from the log, whether the old owner crashed
 // or handed the partition over.
-bool PartitionConsumer::update_owner() {
+bool PartitionConsumer::refresh_owner_node() {
   const Cluster& cluster = shared_.cluster;
   const NodeId node = assigned_node();
   if (node == kNoNode) return false;
@@ -135,7 +135,8 @@ void PartitionConsumer::aggregate_next_event() {
   shared_.users.add_event(partition_, event.id);
   const std::uint64_t first_new = sums_.next_sum_number();
   sums_.aggregate_next_event(shared_.allowed_lateness());
-  for (std::uint64_t sum = first_new; sum < sums_.next_sum_number(); ++sum) schedule_sum_write(sum);
+  for (std::uint64_t sum = first_new; sum < sums_.next_sum_number(); ++sum)
+    schedule_window_sum_write(sum);
 }
 
 void PartitionConsumer::update_memory_use() {
@@ -176,10 +177,10 @@ void PartitionConsumer::write_closed_window_sums() {
 
 /// Writes a sum to its dashboard. If the node fails before the acknowledgment, the new owner writes
 /// the sum again, overwriting the first write.
-Process PartitionConsumer::write_sum(std::uint64_t sum_number) {
+Process PartitionConsumer::write_sum(std::uint64_t window_sum_number) {
   const std::uint32_t moves = moves_;
-  const WindowSum& sum = sums_.window_sum(sum_number);
-  const PartialSum added = sums_.partial_sum(sum_number);
+  const WindowSum& sum = sums_.window_sum(window_sum_number);
+  const PartialSum added = sums_.partial_sum(window_sum_number);
   const std::uint64_t record = hash_integer(sum.client + hash_integer(partition_));
   const Bytes size = shared_.aggregate_size(added.events);
   Attempt attempt{};
@@ -188,19 +189,19 @@ Process PartitionConsumer::write_sum(std::uint64_t sum_number) {
   co_await shared_.tables.write_sum(&attempt, sum.client, record, size, kPoll);
   shared_.written_sums.add(size);
   shared_.counts.written += size;
-  record_published_sum(sums_.window_sum(sum_number), added.fresh);
+  record_published_window(sums_.window_sum(window_sum_number), added.fresh);
   if (is_owner_alive() && moves_ == moves) {
-    sums_.mark_sum_written(sum_number);
+    sums_.mark_sum_written(window_sum_number);
     update_memory_use();
   } else {
-    schedule_sum_write(sum_number);
+    schedule_window_sum_write(window_sum_number);
     ensure_polling();
   }
 }
 
 /// Updates the metrics after a sum was written to its dashboard. `new_event_count` is the number of
 /// its events whose earliest window is this one.
-void PartitionConsumer::record_published_sum(WindowSum& sum, std::uint32_t new_event_count) {
+void PartitionConsumer::record_published_window(WindowSum& sum, std::uint32_t new_event_count) {
   EventCounts& counts = shared_.counts;
   ++counts.writes;
   if (sum.late && sum.shown == 0) counts.late += new_event_count;

@@ -159,20 +159,20 @@ class alignas(64) PartitionConsumer {
   bool is_owner_alive() const;
   /// Discards the state and changes the owner if the partition was reassigned or its node has
   /// crashed. Returns whether the owner is up.
-  bool update_owner();
+  bool refresh_owner_node();
 
   Duration draw_batch_service_time(std::uint64_t events);
   void aggregate_next_event();
   void update_memory_use();
 
   Time next_window_close_time() const;
-  void schedule_sum_write(std::uint64_t sum_number) {
-    due_.push({sums_.window_sum(sum_number).ends, sum_number});
+  void schedule_window_sum_write(std::uint64_t window_sum_number) {
+    due_.push({sums_.window_sum(window_sum_number).ends, window_sum_number});
   }
   void prefetch_pending_sums_into_cpu_cache() const;
   void write_closed_window_sums();
-  Process write_sum(std::uint64_t sum_number);
-  void record_published_sum(WindowSum& sum, std::uint32_t new_event_count);
+  Process write_sum(std::uint64_t window_sum_number);
+  void record_published_window(WindowSum& sum, std::uint32_t new_event_count);
 
   std::uint32_t process_{};    ///< id of the current polling process; 0 while idle
   std::uint32_t processes_{};  ///< number of polling processes started so far

@@ -34,7 +34,8 @@ void PartitionSums::prefetch(std::uint64_t next_event_count) const {
   for (; next_event_count > 0; --next_event_count) {
     const LoggedEvent& event = (*log_)[at];
     const Window window = earliest_window_of(event);
-    partial_sums_->prefetch(partial_sum_key(sum_id(combined ? window.client : ~at, window.number)));
+    partial_sums_->prefetch(
+        partial_sum_key(make_window_sum_id(combined ? window.client : ~at, window.number)));
     at += event.after;
   }
 }
@@ -54,7 +55,8 @@ void PartitionSums::aggregate_next_event(Duration watermark_delay) {
     if (!replayed && combined && ends <= watermark_) event.missed = i + 1;
     const bool late = i < event.missed;
     const bool single_event = late || !combined;
-    const std::uint64_t name = sum_id(single_event ? ~at : first.client, first.number + i);
+    const std::uint64_t name =
+        make_window_sum_id(single_event ? ~at : first.client, first.number + i);
     PartialSum* added = partial_sums_->find(partial_sum_key(name));
     if (added == nullptr && replayed) continue;  // already published
     if (added == nullptr) {
@@ -95,7 +97,7 @@ void PartitionSums::collect_unpublished_panes(Time ended_before,
   for (std::uint64_t at = first_; at != kNone;) {
     const LoggedEvent& event = (*log_)[at];
     const Window window = earliest_window_of(event);
-    const std::uint64_t name = sum_id(combined ? window.client : ~at, window.number);
+    const std::uint64_t name = make_window_sum_id(combined ? window.client : ~at, window.number);
     const PartialSum* added = partial_sums_->find(partial_sum_key(name));
     const bool read = at < read_;
     const bool seen = added == nullptr ? read : sums_[added->sum].shown > 0;
@@ -106,12 +108,12 @@ void PartitionSums::collect_unpublished_panes(Time ended_before,
   }
 }
 
-void PartitionSums::mark_sum_written(std::uint64_t sum_number) {
-  const PartialSum& added = partial_sum(sum_number);
+void PartitionSums::mark_sum_written(std::uint64_t window_sum_number) {
+  const PartialSum& added = partial_sum(window_sum_number);
   if (added.events > 0) --held_sums_;
   held_events_ -= added.events;
-  partial_sums_->erase(partial_sum_key(sums_[sum_number].name));
-  sums_[sum_number].written = true;
+  partial_sums_->erase(partial_sum_key(sums_[window_sum_number].name));
+  sums_[window_sum_number].written = true;
   while (!sums_.empty() && sums_.front().written) sums_.drop_before(sums_.begin() + 1);
   first_ = sums_.empty() ? next_ : sums_.front().from;
 }

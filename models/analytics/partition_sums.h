@@ -34,7 +34,7 @@ class NumberedQueue {
     prefetch_next_append_slot(entries_);
     return end() - 1;
   }
-  /// Drops all entries before the n-th.
+  /// Drops all entries before `entry_number`.
   void drop_before(std::uint64_t entry_number) {
     const std::uint64_t kept = std::clamp(entry_number, begin(), end());
     first_ += static_cast<std::size_t>(kept - dropped_);
@@ -153,19 +153,21 @@ class PartitionSums {
   /// The number of the next new sum. Sums are numbered in the order of their first events, and are
   /// kept until they are written.
   std::uint64_t next_sum_number() const { return sums_.end(); }
-  WindowSum& window_sum(std::uint64_t sum_number) { return sums_[sum_number]; }
-  PartialSum& partial_sum(std::uint64_t sum_number) {
-    PartialSum* added = partial_sums_->find(partial_sum_key(sums_[sum_number].name));
+  WindowSum& window_sum(std::uint64_t window_sum_number) { return sums_[window_sum_number]; }
+  PartialSum& partial_sum(std::uint64_t window_sum_number) {
+    PartialSum* added = partial_sums_->find(partial_sum_key(sums_[window_sum_number].name));
     SHARDSIM_CHECK(added != nullptr, "a sum is kept until it is written");
     return *added;
   }
   /// Prefetch a sum's WindowSum or PartialSum into the CPU cache.
-  void prefetch_sum(std::uint64_t sum_number) const { prefetch_line(&sums_[sum_number]); }
-  void prefetch_partial_sum(std::uint64_t sum_number) const {
-    partial_sums_->prefetch(partial_sum_key(sums_[sum_number].name));
+  void prefetch_sum(std::uint64_t window_sum_number) const {
+    prefetch_line(&sums_[window_sum_number]);
+  }
+  void prefetch_partial_sum(std::uint64_t window_sum_number) const {
+    partial_sums_->prefetch(partial_sum_key(sums_[window_sum_number].name));
   }
   /// Marks a sum as acknowledged by the dashboard and releases its state.
-  void mark_sum_written(std::uint64_t sum_number);
+  void mark_sum_written(std::uint64_t window_sum_number);
 
   // Compatibility aliases.
   std::uint64_t lose() { return discard_sums_and_rewind_log(); }
@@ -182,7 +184,7 @@ class PartitionSums {
   std::uint64_t held_events() const { return in_memory_event_count(); }
   void advance(Time watermark) { advance_watermark(watermark); }
   void written(std::uint64_t number) { mark_sum_written(number); }
-  WindowSum& sum(std::uint64_t sum_number) { return window_sum(sum_number); }
+  WindowSum& sum(std::uint64_t window_sum_number) { return window_sum(window_sum_number); }
 
  private:
   Key partial_sum_key(std::uint64_t window_sum_id) const {
@@ -197,7 +199,7 @@ class PartitionSums {
   Window earliest_window_of(const LoggedEvent& event) const;
   /// The id of a sum in a window. `client_or_event_id` identifies a client, or a single event that
   /// is written separately.
-  static std::uint64_t sum_id(std::uint64_t client_or_event_id, std::int64_t window) {
+  static std::uint64_t make_window_sum_id(std::uint64_t client_or_event_id, std::int64_t window) {
     return hash_integer(client_or_event_id ^ hash_integer(static_cast<std::uint64_t>(window)));
   }
 

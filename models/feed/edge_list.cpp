@@ -48,11 +48,11 @@ void run_halves_in_parallel(const Work& work) {
 /// followers grouped by followee. Each group is sorted.
 class EdgeList final : public SocialGraph {
  public:
-  EdgeList(std::vector<std::uint64_t> edges, NameNumbers names)
+  EdgeList(std::vector<std::uint64_t> edges, NameIdTable names)
       : names_(std::move(names)), edges_(std::move(edges)) {
     while (!try_renumber_by_follower_count()) {
     }
-    names_.index();
+    names_.rebuild_hash_table();
     follows_.resize(users() + 1);
     for (const std::uint64_t e : edges_) ++follows_[packed_edge_high_bits(e) + 1];
     std::partial_sum(follows_.begin(), follows_.end(), follows_.begin());
@@ -85,11 +85,11 @@ class EdgeList final : public SocialGraph {
             [&](std::uint64_t e) { return packed_edge_high_bits(e) < first_n_users; }) -
         first);
   }
-  std::uint64_t followed(std::uint64_t user) const override {
-    return adjacency_list_size(follows_, user);
+  std::uint64_t followed(std::uint64_t follower_id) const override {
+    return adjacency_list_size(follows_, follower_id);
   }
-  std::uint64_t followed(std::uint64_t user, std::uint64_t followee_index) const override {
-    return packed_edge_low_bits(edges_[follows_[user] + followee_index]);
+  std::uint64_t followed(std::uint64_t follower_id, std::uint64_t followee_index) const override {
+    return packed_edge_low_bits(edges_[follows_[follower_id] + followee_index]);
   }
   std::uint64_t followers_of_first(std::uint64_t first_n_users) const override {
     return followers_[std::min(first_n_users, this->users())];
@@ -189,7 +189,7 @@ class EdgeList final : public SocialGraph {
     write();
   }
 
-  NameNumbers names_;
+  NameIdTable names_;
   std::vector<std::uint64_t> edges_;
   /// Offsets of each user's followees in edges_, plus an end offset.
   std::vector<std::uint32_t> follows_;
@@ -230,7 +230,7 @@ class UserNames {
     __builtin_prefetch(&small_[user_name.value]);
   }
   void prefetch_entry(Name user_name) const {
-    if (!user_name.small) numbers_.prefetch_hash(user_name.value);
+    if (!user_name.small) numbers_.prefetch_stored_hash(user_name.value);
   }
   std::uint32_t add(Name user_name) {
     if (!user_name.small) return numbers_.add(user_name.value);
@@ -238,7 +238,7 @@ class UserNames {
     if (number == kNone) number = numbers_.append(hash_of_name_(std::to_string(user_name.value)));
     return number;
   }
-  NameNumbers take_user_numbers() && {
+  NameIdTable take_name_to_id_map() && {
     std::vector<std::uint32_t>{}.swap(small_);
     return std::move(numbers_);
   }
@@ -248,7 +248,7 @@ class UserNames {
   static constexpr std::uint64_t kSmall = std::uint64_t{1} << 25;
   static constexpr std::uint32_t kNone = UINT32_MAX;
   NameHash hash_of_name_;
-  NameNumbers numbers_;
+  NameIdTable numbers_;
   std::vector<std::uint32_t> small_;  ///< user number by numeric name
 };
 
@@ -273,17 +273,17 @@ class NumberedEdges {
     // Cache misses dominate, so edges are numbered in batches.
     constexpr std::size_t kPrefetchBatch = 64;
     for (std::size_t i = 0; i < edge_chunk.edges.size(); i += kPrefetchBatch) {
-      number_and_append_edges(std::span{edge_chunk.edges}.subspan(
+      append_edges_by_user_id(std::span{edge_chunk.edges}.subspan(
           i, std::min(kPrefetchBatch, edge_chunk.edges.size() - i)));
     }
   }
   std::unique_ptr<EdgeList> build_graph() && {
     if (edges_.empty()) return {};
-    return std::make_unique<EdgeList>(std::move(edges_), std::move(names_).take_user_numbers());
+    return std::make_unique<EdgeList>(std::move(edges_), std::move(names_).take_name_to_id_map());
   }
 
  private:
-  void number_and_append_edges(std::span<const std::pair<UserNames::Name, UserNames::Name>> chunk) {
+  void append_edges_by_user_id(std::span<const std::pair<UserNames::Name, UserNames::Name>> chunk) {
     for (const auto& [follower, followed] : chunk) {
       names_.prefetch_slot(follower);
       names_.prefetch_slot(followed);
@@ -334,15 +334,16 @@ void read_all_edges(EdgeReader& reader, NameHash hash_of_name, NumberedEdges& ed
   }
 }
 
-std::unique_ptr<EdgeList> read_graph(const std::string& path, const std::string& name,
+std::unique_ptr<EdgeList> read_graph(const std::string& path, const std::string& display_name,
                                      NameHash hash_of_name, EdgeOrder order) {
-  EdgeReader reader{path, name, order == EdgeOrder::followed_first};
+  EdgeReader reader{path, display_name, order == EdgeOrder::followed_first};
   NumberedEdges edges{reader.file_size(), hash_of_name};
   read_all_edges(reader, hash_of_name, edges);
   auto graph = std::move(edges).build_graph();
   if (!graph)
-    throw UsageError(fmt::format("{}: has no edges; expected lines such as \"ann bob\"", name));
-  graph->set_parse_summary(file_read_summary(name, reader.describe_detected_format(),
+    throw UsageError(
+        fmt::format("{}: has no edges; expected lines such as \"ann bob\"", display_name));
+  graph->set_parse_summary(file_read_summary(display_name, reader.describe_detected_format(),
                                              format_count_with_noun(graph->edge_count(), "edge"),
                                              format_count_with_noun(graph->users(), "user")));
   return graph;
@@ -350,7 +351,8 @@ std::unique_ptr<EdgeList> read_graph(const std::string& path, const std::string&
 
 }  // namespace
 
-std::shared_ptr<const SocialGraph> read_edge_list(const std::string& path, const std::string& name,
+std::shared_ptr<const SocialGraph> read_edge_list(const std::string& path,
+                                                  const std::string& display_name,
                                                   NameHash hash_of_name, EdgeOrder order) {
   // Cache the last graph: the config check and all runs of a sweep use the same one.
   static std::mutex one_at_a_time;
@@ -361,12 +363,12 @@ std::shared_ptr<const SocialGraph> read_edge_list(const std::string& path, const
     std::shared_ptr<const SocialGraph> graph{};
   } last;
   const std::lock_guard lock{one_at_a_time};
-  const std::string text = hash_of_file(path, name);
+  const std::string text = hash_of_file(path, display_name);
   if (last.graph && last.text == text && last.hash_of_name == hash_of_name && last.order == order)
     return last.graph;
   last.graph = nullptr;  // memory may not hold two graphs
   try {
-    last = {text, hash_of_name, order, read_graph(path, name, hash_of_name, order)};
+    last = {text, hash_of_name, order, read_graph(path, display_name, hash_of_name, order)};
   } catch (const RunError& e) {
     throw UsageError(e.what());
   }

@@ -68,39 +68,42 @@ class Feed final : public ServiceByTable<Feed> {
   // Request routing: to a replica of the requested data, or to any node if nodes cache tweets or
   // the request is a scatter-gather.
 
-  Route route_post(const Request& r) { return {&tweets_, new_tweet_key(r)}; }
-  Route route_to_timeline(const Request& r) {
-    return {&timelines_, users_.key_of_user(FeedStream::user_number_of(r))};
+  Route route_post(const Request& request) { return {&tweets_, new_tweet_key(request)}; }
+  Route route_to_timeline(const Request& request) {
+    return {&timelines_, users_.key_of_user(FeedStream::user_number_of(request))};
   }
-  Route route_user_page(const Request& r) {
-    if (cache_.is_enabled() || config_.partition_by != TweetsBy::user) return route_to_any_node(r);
-    return {&tweets_,
-            layout_.any_key_in(layout_.partition_key(random_followee(r), 0, r.intended_start))};
+  Route route_user_page(const Request& request) {
+    if (cache_.is_enabled() || config_.partition_by != TweetsBy::user)
+      return route_to_any_node(request);
+    return {&tweets_, layout_.any_key_in(layout_.partition_key(random_followee(request), 0,
+                                                               request.intended_start))};
   }
-  Route route_tweet(const Request& r) {
-    return cache_.is_enabled() ? route_to_any_node(r) : Route{&tweets_, last_tweet_key(r)};
+  Route route_tweet(const Request& request) {
+    return cache_.is_enabled() ? route_to_any_node(request)
+                               : Route{&tweets_, last_tweet_key(request)};
   }
-  Route route_to_any_node(const Request& r) {
-    return {&timelines_, users_.key_of_user(r.id.value)};
+  Route route_to_any_node(const Request& request) {
+    return {&timelines_, users_.key_of_user(request.id.value)};
   }
 
   // The users and tweets that a request refers to.
 
   /// A random followee of the request's user, or that user if there is none. Users with many
   /// followers are chosen most often.
-  std::uint64_t random_followee(const Request& r) const {
-    const std::uint64_t user = FeedStream::user_number_of(r);
+  std::uint64_t random_followee(const Request& request) const {
+    const std::uint64_t user = FeedStream::user_number_of(request);
     const std::uint64_t all = graph_.followed(user);
-    return all == 0 ? user
-                    : graph_.followed(user, uniform_int_below(FeedStream::tweet_id_of(r), all));
+    return all == 0
+               ? user
+               : graph_.followed(user, uniform_int_below(FeedStream::tweet_id_of(request), all));
   }
-  Key new_tweet_key(const Request& r) const {
-    return layout_.tweet_key(FeedStream::user_number_of(r), FeedStream::tweet_id_of(r),
-                             r.intended_start);
+  Key new_tweet_key(const Request& request) const {
+    return layout_.tweet_key(FeedStream::user_number_of(request), FeedStream::tweet_id_of(request),
+                             request.intended_start);
   }
-  Key last_tweet_key(const Request& r) const {
-    const std::uint64_t user = FeedStream::user_number_of(r);
-    return layout_.tweet_key(user, layout_.recent_tweet_id(user, 0), r.intended_start);
+  Key last_tweet_key(const Request& request) const {
+    const std::uint64_t user = FeedStream::user_number_of(request);
+    return layout_.tweet_key(user, layout_.recent_tweet_id(user, 0), request.intended_start);
   }
 
   // Writes and fan-out.
@@ -155,7 +158,7 @@ class Feed final : public ServiceByTable<Feed> {
     counts_.record_fan_out_start(post.delivery);
     streams = std::min(streams, kMaxInFlightPerPost);
     Join<char> all{simulation(), streams};
-    for (std::size_t i = 0; i < streams; ++i) run_delivery_stream(&post, all.branch());
+    for (std::size_t i = 0; i < streams; ++i) run_fan_out_worker(&post, all.branch());
     co_await all.first();
     SHARDSIM_CHECK(post.delivery.reached == post.delivery.followers,
                    "each follower gets a post once");
@@ -166,7 +169,7 @@ class Feed final : public ServiceByTable<Feed> {
 
   /// One of a post's parallel delivery streams, with one message in flight at a time. The random
   /// draws repeat after 32,000 messages per post.
-  Process run_delivery_stream(PostToDeliver* post, Join<char>::Branch done) {
+  Process run_fan_out_worker(PostToDeliver* post, Join<char>::Branch done) {
     while (!post->remaining.empty()) {
       AudiencePart& to = post->remaining.back();
       const std::uint64_t n = std::min<std::uint64_t>(config_.batch, to.followers);
@@ -393,11 +396,11 @@ class FeedFactory final : public StoreFactory {
  public:
   using StoreFactory::StoreFactory;
 
-  void describe(Fields& f, const ClusterConfig& cluster) override {
-    StoreFactory::describe(f, cluster);
-    reject_per_key_settings(f, "feed", "tweets", {});
+  void describe(Fields& settings, const ClusterConfig& cluster) override {
+    StoreFactory::describe(settings, cluster);
+    reject_per_key_settings(settings, "feed", "tweets", {});
   }
-  void describe_own(Fields& f) override { f.add(config_); }
+  void describe_own(Fields& system_settings) override { system_settings.add(config_); }
   std::vector<CandidateChange> own_remedies(const ClusterConfig&) const override {
     return FeedConfig::candidate_mitigations();
   }
@@ -458,9 +461,9 @@ class FeedFactory final : public StoreFactory {
       throw UsageError("/feed/graph/file", e.what());
     }
   }
-  std::shared_ptr<const SocialGraph> make_follower_graph(const Workload& drawn,
+  std::shared_ptr<const SocialGraph> make_follower_graph(const Workload& base_workload,
                                                          const WorkloadInput& input) const {
-    const double users = drawn.key_count();
+    const double users = base_workload.key_count();
     if (!config_.graph.on) {
       auto drawn_graph =
           make_power_law_follower_graph(config_.followers, static_cast<std::uint64_t>(users));
@@ -476,7 +479,7 @@ class FeedFactory final : public StoreFactory {
     }
     std::shared_ptr<const SocialGraph> graph = load_graph_file(input.hash_of_name);
     // Only generated users are checked; a trace names its own.
-    if (drawn.key(0) && users > static_cast<double>(graph->users())) {
+    if (base_workload.key(0) && users > static_cast<double>(graph->users())) {
       throw UsageError(
           "/workload/keys/count",
           fmt::format("{:.0f} users, but {} has {}", users, config_.graph.file, graph->users()),
@@ -484,11 +487,12 @@ class FeedFactory final : public StoreFactory {
     }
     return graph;
   }
-  std::optional<std::uint64_t> resolve_watched_user(const SocialGraph& graph, const Workload& drawn,
+  std::optional<std::uint64_t> resolve_watched_user(const SocialGraph& graph,
+                                                    const Workload& base_workload,
                                                     const WorkloadInput& input) const {
     const FeedConfig::Watch& watch = config_.watch;
     if (!watch.on) return {};
-    if (request_share_of_operation(drawn, input.operations, "post") == 0) {
+    if (request_share_of_operation(base_workload, input.operations, "post") == 0) {
       throw UsageError(
           "/feed/watch: the workload has no posts; give \"post\" a share (/workload/mix)");
     }

@@ -4,7 +4,7 @@
 
 namespace shardsim {
 
-void FeedConfig::describe(Fields& f) {
+void FeedConfig::describe(Fields& settings) {
   static constexpr std::array<Option, 3> kBy{
       {{"user", "by author"},
        {"tweet", "by the hash of the tweet id"},
@@ -15,37 +15,41 @@ void FeedConfig::describe(Fields& f) {
        {"hybrid", "fan-out on read for celebrities (see threshold), on write for all others"},
        {"rates",
         "push to followers who read often relative to the author's post rate; the others pull"}}};
-  f.choice("partition_by", partition_by, kBy, "Partition key of the tweet table.");
-  f.field("time_bucket", time_bucket, "Length of a time bucket, with partitioning by time.",
-          {Duration{1'000'000'000}, Duration::max()});
-  f.choice("fan_out", fan_out, kFanOut,
-           "Fan-out strategy: how posts reach their author's followers.");
-  f.field(
+  settings.choice("partition_by", partition_by, kBy, "Partition key of the tweet table.");
+  settings.field("time_bucket", time_bucket, "Length of a time bucket, with partitioning by time.",
+                 {Duration{1'000'000'000}, Duration::max()});
+  settings.choice("fan_out", fan_out, kFanOut,
+                  "Fan-out strategy: how posts reach their author's followers.");
+  settings.field(
       "threshold", threshold,
       "With \"hybrid\", authors with more followers than this (celebrities) use fan-out on read.");
-  f.field("reads_per_post", reads_per_post,
-          "With \"rates\", posts are pushed to followers with at least this many timeline reads "
-          "per post of the author. Total work is lowest at the cost of writing one timeline entry "
-          "divided by the cost of pulling one author's posts.",
-          {0, 1'000'000});
-  f.field("active", active,
-          "Fraction of users, the most active first, who have a materialized home timeline. The "
-          "others use fan-out on read.",
-          {0, 1, true});
-  f.field("batch", batch,
-          "Maximum timelines of one partition per fan-out message. Twitter used 4,000; 1: one "
-          "message per follower.",
-          {1, UINT16_MAX});
-  f.field("cache", cache,
-          "TTL of each node's cache of tweets and latest user pages (8,192 entries). With a cache, "
-          "any node serves these reads. 0: no cache.");
-  f.field("page", page, "Tweets per timeline page.", {1, 1'000});
-  f.field(
+  settings.field(
+      "reads_per_post", reads_per_post,
+      "With \"rates\", posts are pushed to followers with at least this many timeline reads "
+      "per post of the author. Total work is lowest at the cost of writing one timeline entry "
+      "divided by the cost of pulling one author's posts.",
+      {0, 1'000'000});
+  settings.field(
+      "active", active,
+      "Fraction of users, the most active first, who have a materialized home timeline. The "
+      "others use fan-out on read.",
+      {0, 1, true});
+  settings.field(
+      "batch", batch,
+      "Maximum timelines of one partition per fan-out message. Twitter used 4,000; 1: one "
+      "message per follower.",
+      {1, UINT16_MAX});
+  settings.field(
+      "cache", cache,
+      "TTL of each node's cache of tweets and latest user pages (8,192 entries). With a cache, "
+      "any node serves these reads. 0: no cache.");
+  settings.field("page", page, "Tweets per timeline page.", {1, 1'000});
+  settings.field(
       "most_followed", most_followed,
       "Lossy timelines, as at Bluesky: a user who follows more accounts than this receives a "
       "random subset of their posts, which caps the timeline's write rate at that of a user with "
       "this many followees. Posts of the most followed accounts still arrive. 0: no limit.");
-  f.object(
+  settings.object(
       "followers",
       "Power-law distribution of follower counts; the most active users have the most followers. "
       "Post rates come from /workload/keys/distribution, by default Zipf with exponent 0.24: with "
@@ -61,7 +65,7 @@ void FeedConfig::describe(Fields& f) {
                   {0, 1e9});
         if (followers.mean > 0) own.without_effect("most", "the mean takes precedence (./mean)");
       });
-  f.optional_object(
+  settings.optional_object(
       "graph", graph.on, "Follower graph from an edge list file.", [this](Fields& own) {
         own.field("file", graph.file,
                   "Edge list with one follower and followee per line, separated by a space, tab, "
@@ -76,7 +80,7 @@ void FeedConfig::describe(Fields& f) {
         if (graph.on && graph.file.empty())
           own.objection("file", "name the file that has the graph");
       });
-  f.optional_object(
+  settings.optional_object(
       "watch", watch.on, "One user whose delivery lag is reported in the metrics feed.watched.",
       [this](Fields& own) {
         own.field("rank", watch.rank, "The user's rank by follower count: 1 is the most followed.",

@@ -67,7 +67,7 @@ struct FeedConfig {
   /// How many entries a home timeline keeps.
   static constexpr std::uint64_t kTimelineLength = 800;
 
-  void describe(Fields& f);
+  void describe(Fields& settings);
   /// Reports settings without effect.
   void check(Objections& problems) const;
   /// Candidate mitigations for celebrities and heavy readers.

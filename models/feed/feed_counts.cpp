@@ -57,7 +57,7 @@ void FeedCounts::describe_metrics(MetricSink& sink, Time now) const {
   sink.integer("messages", messages_, "Fan-out messages, each to one partition.");
   sink.called("the number of fan-out messages");
   sink.integer("backlog", backlog_, "Timeline writes still pending at the end of the run.");
-  sink.background(Background::backlog, "undelivered fan-out");
+  sink.mark_as_background_work(Background::backlog, "undelivered fan-out");
   sink.integer("most_backlog", max_backlog_, "Peak number of pending timeline writes.");
   sink.object(
       "delivery_lag_us",
@@ -83,7 +83,7 @@ void FeedCounts::describe_metrics(MetricSink& sink, Time now) const {
         sink.number("to_all_p99", microseconds(to_all(0.99)),
                     "p99 over posts of the time to reach all followers.", kLatency);
         sink.called("the p99 time until all followers have a post");
-        sink.background(Background::lag, "p99 fan-out lag");
+        sink.mark_as_background_work(Background::lag, "p99 fan-out lag");
         sink.number("to_all_max", microseconds(to_all(1)),
                     "Maximum over posts of the time to reach all followers.", kLatency);
         sink.called("the longest time until all followers have a post");
@@ -101,7 +101,7 @@ void FeedCounts::describe_metrics(MetricSink& sink, Time now) const {
                 "this user's posts use fan-out on read.",
                 kLatency);
     sink.called("the time until all followers have the watched user's post");
-    sink.background(Background::lag, "delivery of the watched post");
+    sink.mark_as_background_work(Background::lag, "delivery of the watched post");
   });
 }
 

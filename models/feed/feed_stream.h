@@ -14,7 +14,7 @@
 namespace shardsim {
 
 /// Turns requests whose keys are users into feed requests. Users are numbered, the most active
-/// first. Request::detail() holds a random tweet id and the user number.
+/// first. Request::system_payload() holds a random tweet id and the user number.
 class FeedStream final : public DerivedWorkload {
  public:
   /// `watched` is the user whose delivery lag is reported separately (FeedConfig::watch), if any.
@@ -38,22 +38,25 @@ class FeedStream final : public DerivedWorkload {
     return files;
   }
 
-  static std::uint64_t user_number_of(const Request& r) { return r.detail().position; }
-  static std::uint64_t tweet_id_of(const Request& r) { return r.detail().hash; }
+  static std::uint64_t user_number_of(const Request& request) {
+    return request.system_payload().position;
+  }
+  static std::uint64_t tweet_id_of(const Request& request) { return request.system_payload().hash; }
 
   // Compatibility aliases.
   std::optional<std::uint64_t> watched() const { return watched_user(); }
-  static std::uint64_t user(const Request& r) { return user_number_of(r); }
-  static std::uint64_t tweet(const Request& r) { return tweet_id_of(r); }
+  static std::uint64_t user(const Request& request) { return user_number_of(request); }
+  static std::uint64_t tweet(const Request& request) { return tweet_id_of(request); }
 
  protected:
   void shape(Request& request) override {
     request.rows = operations_[request.operation.index()].access == Access::scan ? page_ : 1;
-    request.detail() = {.hash = hash_integer(request.key.hash ^ hash_integer(request.id.value)),
-                        .position = user_number_for_key(request.key)};
+    request.system_payload() = {
+        .hash = hash_integer(request.key.hash ^ hash_integer(request.id.value)),
+        .position = user_number_for_key(request.key)};
     if (watched_ && request.intended_start >= watched_post_time_ &&
         operations_[request.operation.index()].name == "post") {
-      request.detail().position = *watched_;
+      request.system_payload().position = *watched_;
       watched_post_time_ = kNever;
     }
   }

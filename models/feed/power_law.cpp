@@ -54,12 +54,12 @@ class PowerLaw final : public SocialGraph {
     const std::uint64_t first = mul_mod(followers_of_first(user) % users_, inverse_step_);
     return count_positions_below(followers(user), first, std::min(first_n_users, users_));
   }
-  std::uint64_t followed(std::uint64_t user) const override {
-    const std::uint64_t position = mul_mod(user, step_);
-    return user < users_ && position < edges_ ? (edges_ - 1 - position) / users_ + 1 : 0;
+  std::uint64_t followed(std::uint64_t follower_id) const override {
+    const std::uint64_t position = mul_mod(follower_id, step_);
+    return follower_id < users_ && position < edges_ ? (edges_ - 1 - position) / users_ + 1 : 0;
   }
-  std::uint64_t followed(std::uint64_t user, std::uint64_t followee_index) const override {
-    const std::uint64_t edge = mul_mod(user, step_) + followee_index * users_;
+  std::uint64_t followed(std::uint64_t follower_id, std::uint64_t followee_index) const override {
+    const std::uint64_t edge = mul_mod(follower_id, step_) + followee_index * users_;
     const auto after = std::ranges::upper_bound(groups_, edge, {}, &Group::before);
     const Group& group = *(after - 1);
     return group.first + (edge - group.before) / group.followers;

@@ -23,8 +23,8 @@ class SocialGraph {
   /// How many of a user's followers are among the first `first_n_users` users.
   virtual std::uint64_t followers_among(std::uint64_t user, std::uint64_t first_n_users) const = 0;
   /// A user's followee count, and the i-th followee.
-  virtual std::uint64_t followed(std::uint64_t user) const = 0;
-  virtual std::uint64_t followed(std::uint64_t user, std::uint64_t followee_index) const = 0;
+  virtual std::uint64_t followed(std::uint64_t follower_id) const = 0;
+  virtual std::uint64_t followed(std::uint64_t follower_id, std::uint64_t followee_index) const = 0;
   /// The sum of followers over the first `first_n_users` users.
   virtual std::uint64_t followers_of_first(std::uint64_t first_n_users) const = 0;
   /// A human-readable summary of how the graph file was parsed; empty if there is no file.
@@ -48,11 +48,12 @@ class SocialGraph {
 std::unique_ptr<SocialGraph> make_power_law_follower_graph(const FollowersConfig& config,
                                                            std::uint64_t users);
 
-/// Reads an edge list from a plain or compressed text file; `name` is the file name in error
-/// messages. Duplicate edges count once. Takes 8 bytes per edge and 22 per user. The last graph is
-/// cached while the file's content is unchanged. Throws UsageError if the file is unreadable or
-/// malformed.
-std::shared_ptr<const SocialGraph> read_edge_list(const std::string& path, const std::string& name,
+/// Reads an edge list from a plain or compressed text file; `display_name` is the file name in
+/// error messages. Duplicate edges count once. Takes 8 bytes per edge and 22 per user. The last
+/// graph is cached while the file's content is unchanged. Throws UsageError if the file is
+/// unreadable or malformed.
+std::shared_ptr<const SocialGraph> read_edge_list(const std::string& path,
+                                                  const std::string& display_name,
                                                   NameHash hash_of_name,
                                                   EdgeOrder order = EdgeOrder::follower_first);
 

@@ -31,7 +31,7 @@ class KvStore final : public ServiceByTable<KvStore> {
                            KeyScheme{config.key_scheme, keys_.count()})) {}
 
  private:
-  Route route_to_key(const Request& r) { return {&records_, r.key}; }
+  Route route_to_key(const Request& request) { return {&records_, request.key}; }
 
   Task<Reply> get(CoordinatedRequest coordinated) {
     const Request& r = coordinated.request();

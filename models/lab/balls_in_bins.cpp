@@ -19,18 +19,19 @@ struct BallsInBins {
   std::uint32_t choices{2};
   bool distinct{true};
 
-  void describe(Fields& f) {
-    f.field("bins", bins, "Number of bins.", {1, 100'000'000});
-    f.field("balls", balls, "Number of balls, placed sequentially.", {1, 4'000'000'000});
-    f.field("choices", choices,
-            "Candidate bins per ball; the ball goes to the least loaded, and ties go to the first.",
-            {1, 64});
-    f.field(
+  void describe(Fields& settings) {
+    settings.field("bins", bins, "Number of bins.", {1, 100'000'000});
+    settings.field("balls", balls, "Number of balls, placed sequentially.", {1, 4'000'000'000});
+    settings.field(
+        "choices", choices,
+        "Candidate bins per ball; the ball goes to the least loaded, and ties go to the first.",
+        {1, 64});
+    settings.field(
         "distinct", distinct,
         "Whether a ball's candidate bins are distinct; otherwise they are drawn independently.");
   }
 };
-std::vector<std::string> objections_of(const BallsInBins& params) {
+std::vector<std::string> parameter_errors(const BallsInBins& params) {
   if (!params.distinct || params.choices <= params.bins) return {};
   return {fmt::format(
       "/lab/choices: {} distinct choices among {} bins; at most {}, or /lab/distinct false",
@@ -42,7 +43,7 @@ struct BallsAnswer {
   double mean{};
 };
 
-BallsAnswer answer_to(const BallsInBins& params, const StudyInput& input) {
+BallsAnswer compute_study_result(const BallsInBins& params, const StudyInput& input) {
   const RandomStream stream{input.seed, Purpose::route};
   std::vector<std::uint32_t> loads(params.bins, 0);
   std::vector<std::uint32_t> choices(params.choices);
@@ -56,7 +57,7 @@ BallsAnswer answer_to(const BallsInBins& params, const StudyInput& input) {
           .mean = static_cast<double>(params.balls) / static_cast<double>(params.bins)};
 }
 
-void metrics_of(const BallsAnswer& answer, MetricSink& metrics) {
+void emit_study_metrics(const BallsAnswer& answer, MetricSink& metrics) {
   metrics.integer("max", answer.sorted.back(), "Balls in the fullest bin.");
   metrics.called("the number of balls in the fullest bin", "", "fullest bin");
   metrics.integer("min", answer.sorted.front(), "Balls in the emptiest bin.");

@@ -35,32 +35,33 @@ struct DataLoss {
   std::uint32_t chunks_per_node() const { return std::max(1u, copies_per_node / replicas); }
   std::uint32_t permutation_count() const { return std::max(1u, scatter_width / (replicas - 1)); }
 
-  void describe(Fields& f);
+  void describe(Fields& settings);
 };
 
-void DataLoss::describe(Fields& f) {
+void DataLoss::describe(Fields& settings) {
   static constexpr std::array<Option, 3> kSets{
       {{"random", "secondary replicas on random nodes"},
        {"window", "secondary replicas among the scatter_width nodes after the primary"},
        {"copysets",
         "all replicas in one copyset, cut from scatter_width / (replicas - 1) random node "
         "permutations"}}};
-  f.field("nodes", nodes, "Number of nodes.", {2, 1'000'000});
-  f.field("replicas", replicas, "Replication factor of a chunk.", {2, kMaxReplicas});
-  f.field("copies_per_node", copies_per_node, "Chunk replicas per node.", {1, 10'000'000});
-  f.choice("replica_sets", replica_sets, kSets, "How a chunk's replica set is chosen.");
-  f.field("scatter_width", scatter_width,
-          "Number of nodes that share chunks with a node, and so can help rebuild it.",
-          {1, 1'000'000});
-  f.field("failed_fraction", failed_fraction,
-          "Fraction of nodes that fail simultaneously and lose their data.", {0, 1, true});
-  f.field("trials", trials, "Number of simulated failure events.", {1, 100'000'000});
+  settings.field("nodes", nodes, "Number of nodes.", {2, 1'000'000});
+  settings.field("replicas", replicas, "Replication factor of a chunk.", {2, kMaxReplicas});
+  settings.field("copies_per_node", copies_per_node, "Chunk replicas per node.", {1, 10'000'000});
+  settings.choice("replica_sets", replica_sets, kSets, "How a chunk's replica set is chosen.");
+  settings.field("scatter_width", scatter_width,
+                 "Number of nodes that share chunks with a node, and so can help rebuild it.",
+                 {1, 1'000'000});
+  settings.field("failed_fraction", failed_fraction,
+                 "Fraction of nodes that fail simultaneously and lose their data.", {0, 1, true});
+  settings.field("trials", trials, "Number of simulated failure events.", {1, 100'000'000});
   if (replica_sets == ReplicaSets::random) {
-    f.without_effect("scatter_width", "random placement scatters over all nodes (./replica_sets)");
+    settings.without_effect("scatter_width",
+                            "random placement scatters over all nodes (./replica_sets)");
   }
 }
 
-std::vector<std::string> objections_of(const DataLoss& params) {
+std::vector<std::string> parameter_errors(const DataLoss& params) {
   std::vector<std::string> errors;
   if (params.replicas > params.nodes) {
     errors.push_back(fmt::format("/lab/replicas: {} replicas on {} nodes (/lab/nodes); at most {}",
@@ -192,7 +193,7 @@ struct LossAnswer {
   double expected_chunks{};
 };
 
-LossAnswer answer_to(const DataLoss& params, const StudyInput& input) {
+LossAnswer compute_study_result(const DataLoss& params, const StudyInput& input) {
   SimultaneousFailure failure{params, input.seed};
   std::uint64_t trials_with_loss = 0;
   double chunks = 0;
@@ -217,7 +218,7 @@ LossAnswer answer_to(const DataLoss& params, const StudyInput& input) {
   return answer;
 }
 
-void metrics_of(const LossAnswer& answer, MetricSink& metrics) {
+void emit_study_metrics(const LossAnswer& answer, MetricSink& metrics) {
   metrics.number("loss_probability", answer.probability,
                  "Fraction of trials in which some chunk lost all replicas.", kFraction);
   metrics.called("the probability that data is lost", "", "data lost");

@@ -35,21 +35,24 @@ struct FrontCache {
     return static_cast<std::uint64_t>(cache * n * portable::log(n) + 0.5);
   }
 
-  void describe(Fields& f);
+  void describe(Fields& settings);
 };
-void FrontCache::describe(Fields& f) {
-  f.field("nodes", nodes, "Nodes behind the cache; each key is on a random node.", {2, 100'000});
-  f.field("keys", keys, "Number of keys.", {2, 100'000'000});
-  f.field("cache", cache,
-          "Cache size as a multiple of n ln n entries, for n nodes. The cache always holds the "
-          "hottest keys.",
-          {0, 1e4});
-  f.choice("requests", requests, kRequests, "The request pattern.");
-  f.field("zipf", zipf, "zipf: exponent of key popularity.", {0, workloads::Zipf::kMaxExponent});
-  f.field("placements", placements, "Number of random key placements to average over.",
-          {1, 10'000});
+void FrontCache::describe(Fields& settings) {
+  settings.field("nodes", nodes, "Nodes behind the cache; each key is on a random node.",
+                 {2, 100'000});
+  settings.field("keys", keys, "Number of keys.", {2, 100'000'000});
+  settings.field(
+      "cache", cache,
+      "Cache size as a multiple of n ln n entries, for n nodes. The cache always holds the "
+      "hottest keys.",
+      {0, 1e4});
+  settings.choice("requests", requests, kRequests, "The request pattern.");
+  settings.field("zipf", zipf, "zipf: exponent of key popularity.",
+                 {0, workloads::Zipf::kMaxExponent});
+  settings.field("placements", placements, "Number of random key placements to average over.",
+                 {1, 10'000});
 }
-std::vector<std::string> objections_of(const FrontCache& params) {
+std::vector<std::string> parameter_errors(const FrontCache& params) {
   if (params.cache_entry_count() < params.keys) return {};
   return {
       fmt::format("/lab/cache: {} n ln n are {} entries, which hold all {} keys (/lab/keys); use "
@@ -133,12 +136,12 @@ FrontCacheAnswer max_load_under_zipf(const FrontCache& params, const StudyInput&
           .asked = params.keys};
 }
 
-FrontCacheAnswer answer_to(const FrontCache& params, const StudyInput& input) {
+FrontCacheAnswer compute_study_result(const FrontCache& params, const StudyInput& input) {
   return params.requests == Requests::adversary ? max_load_under_attack(params, input)
                                                 : max_load_under_zipf(params, input);
 }
 
-void metrics_of(const FrontCacheAnswer& result, MetricSink& metrics) {
+void emit_study_metrics(const FrontCacheAnswer& result, MetricSink& metrics) {
   metrics.integer("entries", result.entries, "Keys that the cache holds.");
   metrics.called("the number of keys that the cache holds", "", "cached keys");
   metrics.number("max_over_fair_share", result.load,

@@ -16,19 +16,19 @@ struct JumpSteps {
   std::uint64_t keys{1'000'000};
   std::uint32_t buckets{1000};
 
-  void describe(Fields& f) {
-    f.field("keys", keys, "Number of random keys.", {1, 1'000'000'000});
-    f.field("buckets", buckets, "Number of buckets.", {1, 1u << 30});
+  void describe(Fields& settings) {
+    settings.field("keys", keys, "Number of random keys.", {1, 1'000'000'000});
+    settings.field("buckets", buckets, "Number of buckets.", {1, 1u << 30});
   }
 };
-std::vector<std::string> objections_of(const JumpSteps&) { return {}; }
+std::vector<std::string> parameter_errors(const JumpSteps&) { return {}; }
 
 struct JumpStepsAnswer {
   double mean{};
   std::uint32_t max_steps{};
 };
 
-JumpStepsAnswer answer_to(const JumpSteps& params, const StudyInput& input) {
+JumpStepsAnswer compute_study_result(const JumpSteps& params, const StudyInput& input) {
   const RandomStream stream{input.seed, Purpose::key};
   JumpStepsAnswer a;
   std::uint64_t sum = 0;
@@ -43,7 +43,7 @@ JumpStepsAnswer answer_to(const JumpSteps& params, const StudyInput& input) {
   return a;
 }
 
-void metrics_of(const JumpStepsAnswer& answer, MetricSink& metrics) {
+void emit_study_metrics(const JumpStepsAnswer& answer, MetricSink& metrics) {
   metrics.number("steps", answer.mean, "Mean loop iterations per key.");
   metrics.called("the mean number of iterations per key", "", "iterations");
   metrics.integer("most_steps", answer.max_steps, "Maximum loop iterations for any key.");

@@ -91,16 +91,16 @@ class KeyBlock {
     task_->keys.fill(first_, std::span{keys_}.first(size), std::span{shares_}.first(size));
     for (std::size_t s = 0; s < tallies.size(); ++s) {
       task_->keys.rehash(first_, std::span{keys_}.first(size), task_->strategies[s].hash_of_name);
-      tally_strategy(s, size, tallies[s]);
+      count_keys_for_strategy(s, size, tallies[s]);
     }
   }
 
  private:
-  void tally_strategy(std::size_t strategy, std::size_t size, StrategyTally& tally) {
+  void count_keys_for_strategy(std::size_t strategy, std::size_t key_count, StrategyTally& tally) {
     const EpochsOfStrategy& epochs = task_->strategies[strategy];
     const MembershipFlags& members = task_->present;
     task_->clear_tally(tally);
-    for (std::size_t i = 0; i < size; ++i) {
+    for (std::size_t i = 0; i < key_count; ++i) {
       const Key& key = keys_[i];
       const ReplicaSet now = epochs.now->locate(key).replicas;
       const std::uint64_t place = key_space_position(key, *epochs.now);

@@ -29,19 +29,20 @@ class GeneratedKeys final : public LabKeys {
       : space_(count, workloads::Locality::scattered, seed), zipf_(count, exponent) {
     const auto keys = static_cast<double>(count);
     const double total = workloads::generalized_harmonic_sum(0, keys, exponent);
-    popularity_ = workloads::group_by_rank(keys, [=](double from, double to) {
+    popularity_ = workloads::group_keys_by_rank(keys, [=](double from, double to) {
       return workloads::generalized_harmonic_sum(from, to, exponent) / total;
     });
   }
   std::uint64_t count() const override { return space_.capacity(); }
-  void fill(std::uint64_t first, std::span<Key> keys, std::span<double> shares) const override {
+  void fill(std::uint64_t first_rank, std::span<Key> keys,
+            std::span<double> load_shares) const override {
     for (std::size_t i = 0; i < keys.size(); ++i) {
-      keys[i] = space_.key(space_.key_number_at(first + i));
-      shares[i] = zipf_.share(first + i);
+      keys[i] = space_.key(space_.key_number_for_index(first_rank + i));
+      load_shares[i] = zipf_.share(first_rank + i);
     }
   }
   std::string name(std::uint64_t rank) const override {
-    return fmt::format("key {}", space_.key_number_at(rank));
+    return fmt::format("key {}", space_.key_number_for_index(rank));
   }
   const Popularity& popularity() const override { return popularity_; }
 
@@ -69,17 +70,18 @@ class FileKeys final : public LabKeys {
     compute_popularity();
   }
   std::uint64_t count() const override { return weights_.size(); }
-  void fill(std::uint64_t first, std::span<Key> keys, std::span<double> shares) const override {
+  void fill(std::uint64_t first_rank, std::span<Key> keys,
+            std::span<double> load_shares) const override {
     for (std::size_t i = 0; i < keys.size(); ++i) {
-      const std::uint64_t rank = first + i;
+      const std::uint64_t rank = first_rank + i;
       keys[i] = {
           .hash = numbers_.hash(static_cast<std::uint32_t>(rank)),
           .position = workloads::KeySketch::key_order_position(names_[rank], prefix_.size())};
-      shares[i] = load_share_of_rank(rank);
+      load_shares[i] = load_share_of_rank(rank);
     }
   }
-  void rehash(std::uint64_t first, std::span<Key> keys, NameHash hash) const override {
-    for (std::size_t i = 0; i < keys.size(); ++i) keys[i].hash = hash(names_[first + i]);
+  void rehash(std::uint64_t first_rank, std::span<Key> keys, NameHash hash) const override {
+    for (std::size_t i = 0; i < keys.size(); ++i) keys[i].hash = hash(names_[first_rank + i]);
   }
   std::string name(std::uint64_t rank) const override { return std::string{names_[rank]}; }
   const Popularity& popularity() const override { return popularity_; }
@@ -121,7 +123,7 @@ class FileKeys final : public LabKeys {
       }
       const auto read = std::span{batch}.first(n);
       for (const Line& line : read) numbers_.prefetch_slot(line.hash);
-      for (const Line& line : read) numbers_.prefetch_hash(line.hash);
+      for (const Line& line : read) numbers_.prefetch_stored_hash(line.hash);
       std::size_t at = 0;
       for (const Line& line : read) {
         total_ += line.weight;
@@ -175,7 +177,7 @@ class FileKeys final : public LabKeys {
 
   static constexpr std::uint64_t kSample = 65'536;
 
-  NameNumbers numbers_;
+  NameIdTable numbers_;
   NameTexts names_;
   LargeVector<double> weights_;  ///< request count of each key
   double total_{};
@@ -188,17 +190,18 @@ class FileKeys final : public LabKeys {
 
 }  // namespace
 
-std::unique_ptr<LabKeys> generated_keys(std::uint64_t count, double exponent, std::uint64_t seed) {
-  return std::make_unique<GeneratedKeys>(count, exponent, seed);
+std::unique_ptr<LabKeys> generated_keys(std::uint64_t count, double zipf_exponent,
+                                        std::uint64_t seed) {
+  return std::make_unique<GeneratedKeys>(count, zipf_exponent, seed);
 }
 
-std::unique_ptr<LabKeys> read_key_file(const std::string& path, const std::string& name,
+std::unique_ptr<LabKeys> read_key_file(const std::string& path, const std::string& display_name,
                                        const std::string& column) {
-  return std::make_unique<FileKeys>(path, name, column);
+  return std::make_unique<FileKeys>(path, display_name, column);
 }
 
 std::shared_ptr<const LabKeys> read_key_file_cached(const std::string& path,
-                                                    const std::string& name,
+                                                    const std::string& display_name,
                                                     const std::string& column) {
   static std::mutex mutex;
   static std::string text;  // cache key: content hash and column name
@@ -206,13 +209,13 @@ std::shared_ptr<const LabKeys> read_key_file_cached(const std::string& path,
   const std::lock_guard lock{mutex};
   std::string now;
   try {
-    now = hash_of_file(path, name) + column;
+    now = hash_of_file(path, display_name) + column;
   } catch (const UsageError& e) {
     throw RunError(e.what());
   }
   if (keys && now == text) return keys;
   keys = nullptr;  // free the old keys first, to limit peak memory
-  keys = read_key_file(path, name, column);
+  keys = read_key_file(path, display_name, column);
   text = now;
   return keys;
 }

@@ -17,13 +17,14 @@ class LabKeys {
  public:
   virtual ~LabKeys() = default;
   virtual std::uint64_t count() const = 0;
-  /// Writes the keys of the ranks from `first` on to `keys`, and their shares of the load to
-  /// `shares`. Both spans have the same length.
-  virtual void fill(std::uint64_t first, std::span<Key> keys, std::span<double> shares) const = 0;
-  /// Replaces the hashes of `keys`, which have the ranks from `first` on, by `hash` of their names.
-  /// Keys without names keep their hash.
-  virtual void rehash(std::uint64_t first, std::span<Key> keys, NameHash hash) const {
-    static_cast<void>(first);
+  /// Writes the keys of the ranks from `first_rank` on to `keys`, and their shares of the load to
+  /// `load_shares`. Both spans have the same length.
+  virtual void fill(std::uint64_t first_rank, std::span<Key> keys,
+                    std::span<double> load_shares) const = 0;
+  /// Replaces the hashes of `keys`, which have the ranks from `first_rank` on, by `hash` of their
+  /// names. Keys without names keep their hash.
+  virtual void rehash(std::uint64_t first_rank, std::span<Key> keys, NameHash hash) const {
+    static_cast<void>(first_rank);
     static_cast<void>(keys);
     static_cast<void>(hash);
   }
@@ -38,7 +39,8 @@ class LabKeys {
 
 /// `count` keys like those of generated workloads (workloads/key_space.h). Their shares of the load
 /// follow Zipf's law; with an exponent of 0 they are equal. Takes constant memory.
-std::unique_ptr<LabKeys> generated_keys(std::uint64_t count, double exponent, std::uint64_t seed);
+std::unique_ptr<LabKeys> generated_keys(std::uint64_t count, double zipf_exponent,
+                                        std::uint64_t seed);
 
 /// Reads the keys of a file (KeyReader); "-" is standard input. Each line stands for one request,
 /// or for as many as the number beside its key says. Keys with equal shares keep the order of the
@@ -46,11 +48,11 @@ std::unique_ptr<LabKeys> generated_keys(std::uint64_t count, double exponent, st
 /// after the prefix that all keys share. Takes some 40 bytes for each key, and its name. Throws
 /// RunError if the file can't be read, and UsageError if it has no keys. `column` names the key
 /// column of a table; if it is empty, the column is detected from the header.
-std::unique_ptr<LabKeys> read_key_file(const std::string& path, const std::string& name,
+std::unique_ptr<LabKeys> read_key_file(const std::string& path, const std::string& display_name,
                                        const std::string& column = "");
 /// Like read_key_file(), but caches the last result until the file's content or `column` changes.
 std::shared_ptr<const LabKeys> read_key_file_cached(const std::string& path,
-                                                    const std::string& name,
+                                                    const std::string& display_name,
                                                     const std::string& column = "");
 
 // Compatibility aliases.

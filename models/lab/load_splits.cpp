@@ -22,23 +22,24 @@ struct LoadSplits {
   Rate threshold{2500};
   std::uint32_t rounds{32};
 
-  void describe(Fields& f);
+  void describe(Fields& settings);
 };
-void LoadSplits::describe(Fields& f) {
-  f.field("keys", keys,
-          "Number of keys, initially in one range; popularity is independent of key order.",
-          {1, 10'000'000});
-  f.field("zipf", zipf, "Zipf exponent of key popularity; 0 is uniform.",
-          {0, workloads::Zipf::kMaxExponent});
-  f.field("hot_key", hot_key, "Fraction of requests for one hot key; the rest follow zipf.",
-          {0, 1});
-  f.field("rate", rate, "Total request rate.");
-  f.field("threshold", threshold,
-          "A range above this request rate splits at its load median, unless it is a single key.");
-  f.field("rounds", rounds, "Maximum number of rounds; each range may split once per round.",
-          {1, 1000});
+void LoadSplits::describe(Fields& settings) {
+  settings.field("keys", keys,
+                 "Number of keys, initially in one range; popularity is independent of key order.",
+                 {1, 10'000'000});
+  settings.field("zipf", zipf, "Zipf exponent of key popularity; 0 is uniform.",
+                 {0, workloads::Zipf::kMaxExponent});
+  settings.field("hot_key", hot_key, "Fraction of requests for one hot key; the rest follow zipf.",
+                 {0, 1});
+  settings.field("rate", rate, "Total request rate.");
+  settings.field(
+      "threshold", threshold,
+      "A range above this request rate splits at its load median, unless it is a single key.");
+  settings.field("rounds", rounds, "Maximum number of rounds; each range may split once per round.",
+                 {1, 1000});
 }
-std::vector<std::string> objections_of(const LoadSplits&) { return {}; }
+std::vector<std::string> parameter_errors(const LoadSplits&) { return {}; }
 
 struct LoadSplitsAnswer {
   /// A row for each round: its number, the number of ranges, and the rate of the hottest range.
@@ -82,7 +83,7 @@ std::uint64_t load_median_key(const std::vector<double>& cumulative_key_rates,
              : key;
 }
 
-LoadSplitsAnswer answer_to(const LoadSplits& params, const StudyInput& input) {
+LoadSplitsAnswer compute_study_result(const LoadSplits& params, const StudyInput& input) {
   const std::vector<double> sums = cumulative_rates(params, input.seed);
   const auto rate_of = [&](const KeyRange& r) { return sums[r.second] - sums[r.first]; };
   std::vector<KeyRange> ranges{{0, params.keys}};
@@ -110,7 +111,7 @@ LoadSplitsAnswer answer_to(const LoadSplits& params, const StudyInput& input) {
   return a;
 }
 
-void metrics_of(const LoadSplitsAnswer& answer, MetricSink& metrics) {
+void emit_study_metrics(const LoadSplitsAnswer& answer, MetricSink& metrics) {
   const std::vector<double>& end = answer.rounds.back();
   metrics.integer("rounds", answer.rounds.size() - 1, "Rounds in which a range split.");
   metrics.called("the number of rounds in which ranges split");

@@ -17,9 +17,9 @@ struct Permutation {
   std::uint32_t offset{};
   std::uint32_t skip{1};
 
-  void describe(Fields& f) {
-    f.field("offset", offset, "First slot in the backend's permutation.", {0, 1u << 26});
-    f.field("skip", skip, "Step size of the backend's permutation.", {1, 1u << 26});
+  void describe(Fields& settings) {
+    settings.field("offset", offset, "First slot in the backend's permutation.", {0, 1u << 26});
+    settings.field("skip", skip, "Step size of the backend's permutation.", {1, 1u << 26});
   }
 };
 
@@ -28,22 +28,25 @@ struct MaglevFill {
   std::vector<Permutation> backends{{3, 4}, {0, 2}, {3, 1}};
   std::vector<std::uint32_t> without{};
 
-  void describe(Fields& f);
+  void describe(Fields& settings);
 };
-void MaglevFill::describe(Fields& f) {
-  f.field("table_size", table_size, "Lookup table size, a prime.", {2, 100'000});
-  f.field("backends", backends, "The backends, each with its slot permutation.");
-  f.field("without", without, "Indices of removed backends.", {0, 100'000});
-  if (!is_prime(table_size)) f.objection("table_size", "it is not prime, so walks miss slots");
+void MaglevFill::describe(Fields& settings) {
+  settings.field("table_size", table_size, "Lookup table size, a prime.", {2, 100'000});
+  settings.field("backends", backends, "The backends, each with its slot permutation.");
+  settings.field("without", without, "Indices of removed backends.", {0, 100'000});
+  if (!is_prime(table_size))
+    settings.objection("table_size", "it is not prime, so walks miss slots");
   for (const Permutation& b : backends) {
     if (b.offset < table_size && b.skip < table_size) continue;
-    f.objection("backends", fmt::format("offset {} and skip {} must be below {} (./table_size)",
-                                        b.offset, b.skip, table_size));
+    settings.objection(
+        "backends", fmt::format("offset {} and skip {} must be below {} (./table_size)", b.offset,
+                                b.skip, table_size));
   }
   for (const std::uint32_t gone : without) {
     if (gone < backends.size()) continue;
-    f.objection("without", fmt::format("there is no backend {}; they are 0 to {} (./backends)",
-                                       gone, backends.size() - 1));
+    settings.objection("without",
+                       fmt::format("there is no backend {}; they are 0 to {} (./backends)", gone,
+                                   backends.size() - 1));
   }
 }
 
@@ -56,7 +59,7 @@ std::vector<std::uint32_t> present_backends(const MaglevFill& params) {
   return there;
 }
 
-std::vector<std::string> objections_of(const MaglevFill& params) {
+std::vector<std::string> parameter_errors(const MaglevFill& params) {
   const std::size_t there = present_backends(params).size();
   if (there == 0) return {"/lab/backends: no backend is left; at least one is required"};
   if (there <= params.table_size) return {};
@@ -68,7 +71,7 @@ struct MaglevFillAnswer {
   std::vector<std::uint32_t> table{};
 };
 
-MaglevFillAnswer answer_to(const MaglevFill& params, const StudyInput&) {
+MaglevFillAnswer compute_study_result(const MaglevFill& params, const StudyInput&) {
   const std::vector<std::uint32_t> there = present_backends(params);
   std::vector<MaglevBackend> backends;
   for (const std::uint32_t b : there) {
@@ -80,7 +83,7 @@ MaglevFillAnswer answer_to(const MaglevFill& params, const StudyInput&) {
   return a;
 }
 
-void metrics_of(const MaglevFillAnswer& answer, MetricSink& metrics) {
+void emit_study_metrics(const MaglevFillAnswer& answer, MetricSink& metrics) {
   metrics.list("slots", answer.table, "The table's slots, in order.", [&](std::uint32_t backend) {
     metrics.integer("backend", backend, "The backend that owns the slot.");
     metrics.called("the backend of the <index> slot", "", "slot <index>");

@@ -17,20 +17,21 @@ struct MultiProbeArcs {
   std::uint32_t nodes{1000};
   std::uint32_t probes{21};
 
-  void describe(Fields& f) {
-    f.field("nodes", nodes, "Number of nodes, each with one ring point.", {1, 1'000'000});
-    f.field("probes", probes, "Ring positions probed per key; the point nearest to any probe wins.",
-            {1, kMaxProbes});
+  void describe(Fields& settings) {
+    settings.field("nodes", nodes, "Number of nodes, each with one ring point.", {1, 1'000'000});
+    settings.field("probes", probes,
+                   "Ring positions probed per key; the point nearest to any probe wins.",
+                   {1, kMaxProbes});
   }
 };
-std::vector<std::string> objections_of(const MultiProbeArcs&) { return {}; }
+std::vector<std::string> parameter_errors(const MultiProbeArcs&) { return {}; }
 
 struct MultiProbeArcsAnswer {
   Imbalance balance{};
   double min_over_mean{};
 };
 
-MultiProbeArcsAnswer answer_to(const MultiProbeArcs& params, const StudyInput& input) {
+MultiProbeArcsAnswer compute_study_result(const MultiProbeArcs& params, const StudyInput& input) {
   std::vector<Member> members;
   for (std::uint32_t i = 0; i < params.nodes; ++i) members.push_back({.node = NodeId{i}});
   const MultiProbeRing ring{random_tokens(members, 1, input.seed), params.probes};
@@ -38,7 +39,7 @@ MultiProbeArcsAnswer answer_to(const MultiProbeArcs& params, const StudyInput& i
   return {.balance = imbalance(shares), .min_over_mean = std::ranges::min(shares) * params.nodes};
 }
 
-void metrics_of(const MultiProbeArcsAnswer& answer, MetricSink& metrics) {
+void emit_study_metrics(const MultiProbeArcsAnswer& answer, MetricSink& metrics) {
   metrics.number("max_over_mean", answer.balance.max_over_mean, "Imbalance: max/mean node share.",
                  kAtLeastOne);
   metrics.called("the imbalance (max/mean)", "", "max/mean");

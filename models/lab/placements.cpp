@@ -56,7 +56,8 @@ Key salted_lab_key(const Key& key, std::uint32_t salt) {
 }
 
 /// Each node's share of the hash space. nullopt if the strategy has no intervals of hashes.
-std::optional<std::vector<double>> exact_shares(const Placement& placement, std::size_t nodes) {
+std::optional<std::vector<double>> hash_space_shares_by_node(const Placement& placement,
+                                                             std::size_t nodes) {
   if (placement.keeps_order()) return {};
   const std::vector<Placement::Piece> pieces = placement.pieces();
   if (pieces.empty()) return {};
@@ -88,10 +89,11 @@ Arcs hash_ring_arcs(const Placement& placement) {
 
 /// The popularity of names after salting: each of the hottest keys becomes `salts` names that share
 /// its load.
-Popularity salted_popularity(const Popularity& p, std::uint64_t salted_keys, std::uint32_t salts) {
+Popularity salted_popularity(const Popularity& popularity, std::uint64_t salted_keys,
+                             std::uint32_t salts) {
   Popularity after;
   auto left = static_cast<double>(salted_keys);
-  for (const PopularityGroup& g : p.groups) {
+  for (const PopularityGroup& g : popularity.groups) {
     const double salted_in_group = std::min(left, g.keys);
     left -= salted_in_group;
     if (salted_in_group > 0)
@@ -165,8 +167,9 @@ void add_hot_keys(PlacementsAnswer& answer, const LabKeys& keys, const SharedSet
   }
 }
 
-ShareDistribution share_distribution(std::vector<double> loads, const ShareDistribution& baselines,
-                                     const SharedSetup& setup) {
+ShareDistribution summarize_node_loads(std::vector<double> loads,
+                                       const ShareDistribution& baselines,
+                                       const SharedSetup& setup) {
   ShareDistribution s = baselines;
   s.balance = compute_imbalance_stats(loads, setup.weights);
   s.loads = std::move(loads);
@@ -174,7 +177,7 @@ ShareDistribution share_distribution(std::vector<double> loads, const ShareDistr
 }
 
 /// Each node's share of the replicas.
-std::vector<double> replica_shares(const std::vector<std::uint64_t>& copies) {
+std::vector<double> replica_shares_by_node(const std::vector<std::uint64_t>& copies) {
   std::uint64_t all = 0;
   for (const std::uint64_t c : copies) all += c;
   std::vector<double> shares;
@@ -228,17 +231,17 @@ StrategyAnswer summarize_strategy(const Epochs& epochs, const StrategyTally& tal
                                   const SharedSetup& setup) {
   const Placement& now = *epochs.now;
   StrategyAnswer a;
-  a.keys = share_distribution(replica_shares(tally.copies), setup.key_baselines, setup);
-  a.load = share_distribution(tally.load, setup.load_baselines, setup);
+  a.keys = summarize_node_loads(replica_shares_by_node(tally.copies), setup.key_baselines, setup);
+  a.load = summarize_node_loads(tally.load, setup.load_baselines, setup);
   a.load.hot = tally.hot_load;
-  a.salted = share_distribution(
+  a.salted = summarize_node_loads(
       setup.salted_keys == 0 ? tally.load : node_loads_after_salting(now, tally.cold_load, setup),
       setup.salted_baselines, setup);
   a.salted.hot = setup.salted_keys == 0 ? tally.hot_load : a.salted.loads;
   if (setup.salted_keys > 0) {
     for (std::size_t n = 0; n < a.salted.hot.size(); ++n) a.salted.hot[n] -= tally.cold_load[n];
   }
-  if (const auto exact = exact_shares(now, setup.weights.size())) {
+  if (const auto exact = hash_space_shares_by_node(now, setup.weights.size())) {
     a.exact = compute_imbalance_stats(*exact, setup.weights);
   }
   a.arcs = hash_ring_arcs(now);
@@ -309,23 +312,23 @@ class Placements final : public Study {
     for (const std::size_t c : chosen_) factories_.push_back({c, strategies_[c]->make_factory()});
   }
 
-  void describe(Fields& f) override {
-    f.add(parameters_);
-    f.families("strategies", "strategy", chosen_, options_, "The placement strategies to compare.",
-               [this](std::size_t place, std::size_t member) -> Fields::Describe {
-                 if (place >= factories_.size()) factories_.resize(place + 1);
-                 StrategyInstance& instance = factories_[place];
-                 // describe() may run more than once; keep the factory, which holds the parsed
-                 // settings.
-                 if (instance.member != member || !instance.factory) {
-                   instance = {member, strategies_[member]->make_factory()};
-                 }
-                 return [factory = instance.factory.get()](Fields& inner) {
-                   factory->describe(inner);
-                 };
-               });
+  void describe(Fields& settings) override {
+    settings.add(parameters_);
+    settings.families(
+        "strategies", "strategy", chosen_, options_, "The placement strategies to compare.",
+        [this](std::size_t place, std::size_t member) -> Fields::Describe {
+          if (place >= factories_.size()) factories_.resize(place + 1);
+          StrategyInstance& instance = factories_[place];
+          // describe() may run more than once; keep the factory, which holds the parsed
+          // settings.
+          if (instance.member != member || !instance.factory) {
+            instance = {member, strategies_[member]->make_factory()};
+          }
+          return [factory = instance.factory.get()](Fields& inner) { factory->describe(inner); };
+        });
     factories_.resize(chosen_.size());
-    if (chosen_.empty()) f.objection("strategies", "the list is empty; name at least one strategy");
+    if (chosen_.empty())
+      settings.objection("strategies", "the list is empty; name at least one strategy");
   }
 
   std::vector<std::string> objections() const override {
@@ -363,10 +366,10 @@ class Placements final : public Study {
     return {{"/lab/key_file", file_keys()->how_read()}};
   }
   void describe_metrics(MetricSink& metrics) const override {
-    describe_placements(PlacementsAnswer{}, metrics);
+    emit_placement_metrics(PlacementsAnswer{}, metrics);
   }
   void run(const StudyInput& input, MetricSink& metrics) const override {
-    describe_placements(answer(input), metrics);
+    emit_placement_metrics(compare_strategies(input), metrics);
   }
 
  private:
@@ -397,7 +400,7 @@ class Placements final : public Study {
                                                   std::span<const Epochs> epochs,
                                                   const SharedSetup& setup,
                                                   const StudyInput& input) const;
-  PlacementsAnswer answer(const StudyInput& input) const;
+  PlacementsAnswer compare_strategies(const StudyInput& input) const;
 
   std::span<const PlacementStrategy* const> strategies_;
   std::vector<Option> options_;
@@ -495,7 +498,7 @@ SharedSetup Placements::build_shared_setup(const LabKeys& keys, std::uint64_t se
   return s;
 }
 
-PlacementsAnswer Placements::answer(const StudyInput& input) const {
+PlacementsAnswer Placements::compare_strategies(const StudyInput& input) const {
   const PlacementsParameters& p = parameters_;
   const std::shared_ptr<const LabKeys> keys =
       p.key_file.empty() ? generated_keys(p.keys, p.zipf, input.seed) : file_keys();

@@ -109,24 +109,25 @@ struct ChangePhrases {
 };
 
 /// A row for each node pair with moves: { from, to, fraction of all replicas }.
-std::vector<std::vector<double>> pairwise_moves(const MovedReplicas& counted) {
+std::vector<std::vector<double>> moves_by_node_pair(const MovedReplicas& moved_replicas) {
   std::vector<std::vector<double>> moves;
-  const std::size_t nodes = counted.inherited.size();
-  for (std::size_t i = 0; i < counted.between.size(); ++i) {
-    if (counted.between[i] == 0) continue;
+  const std::size_t nodes = moved_replicas.inherited.size();
+  for (std::size_t i = 0; i < moved_replicas.between.size(); ++i) {
+    if (moved_replicas.between[i] == 0) continue;
     const std::size_t from = i / nodes;
     moves.push_back({static_cast<double>(from), static_cast<double>(i % nodes),
-                     ratio_of(counted.between[i], counted.copies)});
+                     ratio_of(moved_replicas.between[i], moved_replicas.copies)});
   }
   return moves;
 }
 
 /// MovedReplicas::by_place as fractions of all replicas; empty if nothing moves.
-std::vector<std::vector<double>> moved_by_key_range(const MovedReplicas& counted) {
+std::vector<std::vector<double>> moved_by_key_range(const MovedReplicas& moved_replicas) {
   std::vector<std::vector<double>> rows;
-  if (counted.moved == 0) return rows;
-  for (const auto& [moved, between_survivors] : counted.by_place) {
-    rows.push_back({ratio_of(moved, counted.copies), ratio_of(between_survivors, counted.copies)});
+  if (moved_replicas.moved == 0) return rows;
+  for (const auto& [moved, between_survivors] : moved_replicas.by_place) {
+    rows.push_back({ratio_of(moved, moved_replicas.copies),
+                    ratio_of(between_survivors, moved_replicas.copies)});
   }
   return rows;
 }
@@ -177,7 +178,7 @@ void emit_data_movement_metrics(const PlacementChange& change, const ChangePhras
               "weight changes: that keep their weight); avoidable movement.",
               kFraction);
   sink.called(phrases.between_survivors, "", "excess moved");
-  sink.rows("moves", pairwise_moves(change.counted),
+  sink.rows("moves", moves_by_node_pair(change.counted),
             "Movement by node pair: [source, destination, fraction of all replicas]; empty above "
             "32 nodes.");
   sink.rows("moved_by_place", moved_by_key_range(change.counted),
@@ -185,11 +186,12 @@ void emit_data_movement_metrics(const PlacementChange& change, const ChangePhras
             "moved between surviving nodes]; empty if nothing moves.");
 }
 
-void emit_new_owner_metrics(const std::vector<std::uint64_t>& inherited, MetricSink& sink) {
+void emit_new_owner_metrics(const std::vector<std::uint64_t>& replicas_gained_by_node,
+                            MetricSink& sink) {
   std::uint64_t new_owners = 0;
   std::uint64_t largest = 0;
   std::uint64_t all = 0;
-  for (const std::uint64_t copies : inherited) {
+  for (const std::uint64_t copies : replicas_gained_by_node) {
     new_owners += copies > 0 ? 1 : 0;
     largest = std::max(largest, copies);
     all += copies;
@@ -204,7 +206,7 @@ void emit_new_owner_metrics(const std::vector<std::uint64_t>& inherited, MetricS
 
 }  // namespace
 
-void describe_placements(const PlacementsAnswer& answer, MetricSink& sink) {
+void emit_placement_metrics(const PlacementsAnswer& answer, MetricSink& sink) {
   sink.integer("keys", answer.keys, "Distinct keys.");
   sink.integer("nodes", answer.nodes, "Nodes at the start.");
   sink.integer("hot_key_count", answer.hot_keys,

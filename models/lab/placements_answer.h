@@ -98,7 +98,7 @@ struct PlacementsAnswer {
 };
 
 /// Emits each metric of the placement comparison to `sink`, with its value and description.
-void describe_placements(const PlacementsAnswer& answer, MetricSink& sink);
+void emit_placement_metrics(const PlacementsAnswer& answer, MetricSink& sink);
 
 /// Returns part / whole, or 0 if `whole` is 0.
 double ratio_of(std::uint64_t part, std::uint64_t whole);
@@ -107,8 +107,11 @@ double ratio_of(std::uint64_t part, std::uint64_t whole);
 inline Evenness evenness(std::span<const double> shares, std::span<const double> weights) {
   return compute_imbalance_stats(shares, weights);
 }
-inline constexpr auto describe_answer = describe_placements;
+inline constexpr auto describe_answer = emit_placement_metrics;
 using OfStrategy = StrategyAnswer;
 using Spreading = ShareDistribution;
+inline void describe_placements(const PlacementsAnswer& answer, MetricSink& sink) {
+  emit_placement_metrics(answer, sink);
+}
 
 }  // namespace shardsim

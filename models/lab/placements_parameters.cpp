@@ -16,45 +16,47 @@ constexpr std::uint32_t kMaxLabSalts = 10'000;
 constexpr std::uint32_t kMaxLabDomains = 10'000;
 constexpr Range<double> kWeights{0, 1e9, true};
 
-void validate_removals(const PlacementsParameters& params, Fields& f) {
+void validate_removals(const PlacementsParameters& params, Fields& settings) {
   if (params.leaving_node_count() >= params.nodes) {
-    f.objection(
+    settings.objection(
         params.remove_nodes.empty() ? "remove" : "remove_nodes",
         fmt::format("can't remove {} of {} nodes (./nodes), since one must remain; at most {}",
                     params.leaving_node_count(), params.nodes, params.nodes - 1));
   }
   for (const std::uint32_t node : params.remove_nodes) {
     if (node >= params.nodes) {
-      f.objection("remove_nodes", fmt::format("there is no node {}; they are 0 to {} (./nodes)",
-                                              node, params.nodes - 1));
+      settings.objection(
+          "remove_nodes",
+          fmt::format("there is no node {}; they are 0 to {} (./nodes)", node, params.nodes - 1));
     }
     if (std::ranges::count(params.remove_nodes, node) > 1) {
-      f.objection("remove_nodes", fmt::format("node {} is listed more than once", node));
+      settings.objection("remove_nodes", fmt::format("node {} is listed more than once", node));
     }
   }
 }
 
-void validate_placements_parameters(const PlacementsParameters& params, Fields& f) {
+void validate_placements_parameters(const PlacementsParameters& params, Fields& settings) {
   if (params.replicas > params.nodes) {
-    f.objection(
+    settings.objection(
         "replicas",
         fmt::format("{} replicas on distinct nodes need as many nodes (./nodes); at most {}",
                     params.replicas, params.nodes));
   }
-  validate_removals(params, f);
+  validate_removals(params, settings);
   std::uint64_t weighted = 0;
   for (const WeightGroup& g : params.weights) weighted += g.count;
   if (weighted > params.nodes) {
-    f.objection("weights", fmt::format("the weights cover {} nodes, but there are {} (./nodes)",
-                                       weighted, params.nodes));
+    settings.objection(
+        "weights", fmt::format("the weights cover {} nodes, but there are {} (./nodes)", weighted,
+                               params.nodes));
   }
   for (const NewWeight& n : params.reweight) {
     if (n.node >= params.nodes) {
-      f.objection("reweight", fmt::format("there is no node {}; they are 0 to {} (./nodes)", n.node,
-                                          params.nodes - 1));
+      settings.objection("reweight", fmt::format("there is no node {}; they are 0 to {} (./nodes)",
+                                                 n.node, params.nodes - 1));
     }
     if (std::ranges::count(params.reweight, n.node, &NewWeight::node) > 1) {
-      f.objection("reweight", fmt::format("node {} has more than one new weight", n.node));
+      settings.objection("reweight", fmt::format("node {} has more than one new weight", n.node));
     }
   }
 }
@@ -89,18 +91,18 @@ std::vector<std::uint32_t> removed_nodes(const PlacementsParameters& params, std
 
 }  // namespace
 
-void WeightGroup::describe(Fields& f) {
-  f.field("count", count, "Number of nodes in the group.", {1, kMaxLabNodes});
-  f.field("weight", weight, "Weight of each node in the group, relative to the default of 1.",
-          kWeights);
+void WeightGroup::describe(Fields& settings) {
+  settings.field("count", count, "Number of nodes in the group.", {1, kMaxLabNodes});
+  settings.field("weight", weight,
+                 "Weight of each node in the group, relative to the default of 1.", kWeights);
 }
 
-void NewWeight::describe(Fields& f) {
-  f.field("node", node, "Node ID.", {0, kMaxLabNodes - 1});
-  f.field("weight", weight, "The node's new weight.", kWeights);
+void NewWeight::describe(Fields& settings) {
+  settings.field("node", node, "Node ID.", {0, kMaxLabNodes - 1});
+  settings.field("weight", weight, "The node's new weight.", kWeights);
 }
 
-void PlacementsParameters::describe(Fields& f) {
+void PlacementsParameters::describe(Fields& settings) {
   static constexpr std::array<Option, 3> kOrders{{{"last", "those that joined last"},
                                                   {"first", "those that joined first"},
                                                   {"random", "random nodes, chosen by the seed"}}};
@@ -108,57 +110,69 @@ void PlacementsParameters::describe(Fields& f) {
       {{"node", "any distinct nodes"},
        {"rack", "distinct racks, if there are enough"},
        {"zone", "distinct zones, if there are enough"}}};
-  f.field("keys", keys, "How many keys are generated.", {1, 10'000'000'000});
-  f.field("key_file", key_file,
-          "Reads keys from a file instead: one per line or in a table, plain or compressed; \"-\" "
-          "is standard input. A key's load is its number of occurrences, or the count beside it.");
-  f.field("key_column", key_column, "The key column of a table, if it is not named key.");
-  f.field("zipf", zipf, "Zipf exponent of the generated keys' popularity; 0 is uniform.", {0, 10});
-  f.field("nodes", nodes, "Nodes at the start.", {1, kMaxLabNodes});
-  f.field("weights", weights, "Weights of the first nodes, group after group; all others have 1.");
-  f.field("replicas", replicas, "Replication factor; replicas are on distinct nodes.",
-          {1, static_cast<std::uint32_t>(kMaxReplicas)});
-  f.choice("spread", spread, kSpreads, "The failure domain that a key's replicas must not share.");
-  f.field("zones", zones, "Number of zones; nodes are assigned round-robin.", {1, kMaxLabDomains});
-  f.field("racks", racks, "Racks per zone; nodes are assigned round-robin.", {1, kMaxLabDomains});
-  f.field("add", add, "Nodes of weight 1 to add when measuring data movement.", {0, kMaxLabNodes});
-  f.field("remove", remove, "Nodes to remove when measuring data movement, separately from add.",
-          {0, kMaxLabNodes});
-  f.choice("remove_order", remove_order, kOrders, "Which nodes leave.");
-  f.field("remove_nodes", remove_nodes, "IDs of the nodes to remove.", {0, kMaxLabNodes - 1});
-  f.field("reweight", reweight,
-          "Weight changes to apply when measuring data movement, separately from add and remove.");
-  f.field("salt", salt,
-          "Salts per hot key: a write goes to one salt, and a read fans out to all. 1 disables "
-          "salting.",
-          {1, kMaxLabSalts});
-  f.field("salted_keys", salted_keys,
-          "How many of the hottest keys are salted; by default those with a share of at least "
-          "1 / (5 nodes).",
-          {0, 1'000'000});
-  validate_placements_parameters(*this, f);
-  if (key_file.empty()) f.without_effect("key_column", "there is no key file (./key_file)");
+  settings.field("keys", keys, "How many keys are generated.", {1, 10'000'000'000});
+  settings.field(
+      "key_file", key_file,
+      "Reads keys from a file instead: one per line or in a table, plain or compressed; \"-\" "
+      "is standard input. A key's load is its number of occurrences, or the count beside it.");
+  settings.field("key_column", key_column, "The key column of a table, if it is not named key.");
+  settings.field("zipf", zipf, "Zipf exponent of the generated keys' popularity; 0 is uniform.",
+                 {0, 10});
+  settings.field("nodes", nodes, "Nodes at the start.", {1, kMaxLabNodes});
+  settings.field("weights", weights,
+                 "Weights of the first nodes, group after group; all others have 1.");
+  settings.field("replicas", replicas, "Replication factor; replicas are on distinct nodes.",
+                 {1, static_cast<std::uint32_t>(kMaxReplicas)});
+  settings.choice("spread", spread, kSpreads,
+                  "The failure domain that a key's replicas must not share.");
+  settings.field("zones", zones, "Number of zones; nodes are assigned round-robin.",
+                 {1, kMaxLabDomains});
+  settings.field("racks", racks, "Racks per zone; nodes are assigned round-robin.",
+                 {1, kMaxLabDomains});
+  settings.field("add", add, "Nodes of weight 1 to add when measuring data movement.",
+                 {0, kMaxLabNodes});
+  settings.field("remove", remove,
+                 "Nodes to remove when measuring data movement, separately from add.",
+                 {0, kMaxLabNodes});
+  settings.choice("remove_order", remove_order, kOrders, "Which nodes leave.");
+  settings.field("remove_nodes", remove_nodes, "IDs of the nodes to remove.",
+                 {0, kMaxLabNodes - 1});
+  settings.field(
+      "reweight", reweight,
+      "Weight changes to apply when measuring data movement, separately from add and remove.");
+  settings.field(
+      "salt", salt,
+      "Salts per hot key: a write goes to one salt, and a read fans out to all. 1 disables "
+      "salting.",
+      {1, kMaxLabSalts});
+  settings.field(
+      "salted_keys", salted_keys,
+      "How many of the hottest keys are salted; by default those with a share of at least "
+      "1 / (5 nodes).",
+      {0, 1'000'000});
+  validate_placements_parameters(*this, settings);
+  if (key_file.empty()) settings.without_effect("key_column", "there is no key file (./key_file)");
   if (!key_file.empty()) {
-    f.without_effect("keys", "the keys come from a file (./key_file)");
-    f.without_effect("zipf", "the file (./key_file) gives each key's popularity");
+    settings.without_effect("keys", "the keys come from a file (./key_file)");
+    settings.without_effect("zipf", "the file (./key_file) gives each key's popularity");
   }
   if (!remove_nodes.empty()) {
-    f.without_effect("remove", "the nodes that leave are named (./remove_nodes)");
-    f.without_effect("remove_order", "the nodes that leave are named (./remove_nodes)");
+    settings.without_effect("remove", "the nodes that leave are named (./remove_nodes)");
+    settings.without_effect("remove_order", "the nodes that leave are named (./remove_nodes)");
   }
   if (spread == Spread::node) {
-    f.without_effect("zones", "replicas go to any distinct nodes (./spread)");
-    f.without_effect("racks", "replicas go to any distinct nodes (./spread)");
+    settings.without_effect("zones", "replicas go to any distinct nodes (./spread)");
+    settings.without_effect("racks", "replicas go to any distinct nodes (./spread)");
   }
   if (spread == Spread::zone) {
-    f.without_effect("racks", "replicas go to distinct zones, whatever the rack (./spread)");
+    settings.without_effect("racks", "replicas go to distinct zones, whatever the rack (./spread)");
   }
   if (replicas == 1) {
-    f.without_effect("spread", "there is one replica of each key (./replicas)");
+    settings.without_effect("spread", "there is one replica of each key (./replicas)");
   } else if (zones == 1 && (spread == Spread::zone || racks == 1)) {
-    f.without_effect("spread", "all nodes are in one zone (./zones, ./racks)");
+    settings.without_effect("spread", "all nodes are in one zone (./zones, ./racks)");
   }
-  if (salt == 1) f.without_effect("salted_keys", "nothing is salted (./salt)");
+  if (salt == 1) settings.without_effect("salted_keys", "nothing is salted (./salt)");
 }
 
 Membership members_at_start(const PlacementsParameters& params) {

@@ -14,14 +14,14 @@ namespace shardsim::study {
 struct WeightGroup {
   std::uint32_t count{1};
   double weight{1};
-  void describe(Fields& f);
+  void describe(Fields& settings);
 };
 
 /// The weight that a node gets when weights change.
 struct NewWeight {
   std::uint32_t node{};
   double weight{1};
-  void describe(Fields& f);
+  void describe(Fields& settings);
 };
 
 enum class RemoveOrder : std::uint8_t { last, first, random };
@@ -49,25 +49,27 @@ struct PlacementsParameters {
   std::size_t leaving_node_count() const {
     return remove_nodes.empty() ? remove : remove_nodes.size();
   }
-  void describe(Fields& f);
+  void describe(Fields& settings);
 
   // Compatibility aliases.
   std::size_t leaving() const { return leaving_node_count(); }
 };
 
-Membership members_at_start(const PlacementsParameters& p);
+Membership members_at_start(const PlacementsParameters& params);
 /// The members after the nodes of `add` have joined. These have weight 1 and the next free IDs.
-Membership members_after_join(const PlacementsParameters& p);
+Membership members_after_join(const PlacementsParameters& params);
 /// The members after nodes have left; `seed` decides which ones if the order is random.
-Membership members_after_leave(const PlacementsParameters& p, std::uint64_t seed);
+Membership members_after_leave(const PlacementsParameters& params, std::uint64_t seed);
 /// The members with the new weights of `reweight`.
-Membership members_after_reweight(const PlacementsParameters& p);
+Membership members_after_reweight(const PlacementsParameters& params);
 
 // Compatibility aliases.
-inline Membership reweighted(const PlacementsParameters& p) { return members_after_reweight(p); }
-inline Membership shrunk(const PlacementsParameters& p, std::uint64_t seed) {
-  return members_after_leave(p, seed);
+inline Membership reweighted(const PlacementsParameters& params) {
+  return members_after_reweight(params);
 }
-inline Membership grown(const PlacementsParameters& p) { return members_after_join(p); }
+inline Membership shrunk(const PlacementsParameters& params, std::uint64_t seed) {
+  return members_after_leave(params, seed);
+}
+inline Membership grown(const PlacementsParameters& params) { return members_after_join(params); }
 
 }  // namespace shardsim::study

@@ -40,10 +40,10 @@ struct QuorumStaleness {
   Latencies latencies{Latencies::lnkd_ssd};
   WarsDelays custom{};
 
-  void describe(Fields& f);
+  void describe(Fields& settings);
 };
 
-void QuorumStaleness::describe(Fields& f) {
+void QuorumStaleness::describe(Fields& settings) {
   static constexpr std::array<Option, 4> kLatencies{
       {{"lnkd_ssd", "LinkedIn's Voldemort on SSDs, as fitted by the paper"},
        {"lnkd_disk", "LinkedIn's Voldemort on disks: slow writes"},
@@ -52,24 +52,28 @@ void QuorumStaleness::describe(Fields& f) {
   static constexpr std::array<Option, 2> kCoordinator{
       {{"remote", "a non-replica node, as in the paper: all messages have network delay"},
        {"replica", "a random replica: its local messages have no delay"}}};
-  f.field("trials", trials, "Number of trials, each one write and one read.", {1, 100'000'000});
-  f.field("replicas", replicas, "Replication factor (N).",
-          {1, static_cast<std::uint32_t>(kMaxReplicas)});
-  f.field("read_quorum", read_quorum, "Replicas that must answer a read (R).",
-          {1, static_cast<std::uint32_t>(kMaxReplicas)});
-  f.field("write_quorum", write_quorum, "Replicas that must acknowledge a write (W).",
-          {1, static_cast<std::uint32_t>(kMaxReplicas)});
-  f.choice("coordinator", coordinator, kCoordinator, "Who coordinates reads and writes.");
-  f.choice("latencies", latencies, kLatencies, "One-way delays of messages.");
-  f.only_where(latencies == Latencies::custom, "latencies \"custom\"", [this](Fields& delays) {
-    delays.field("write", custom.write, "From a coordinator until a replica has applied a write.");
-    delays.field("acknowledge", custom.acknowledge, "From the replica back to the coordinator.");
-    delays.field("read", custom.read, "From a coordinator to a replica that is read.");
-    delays.field("respond", custom.respond, "From the replica back to the coordinator.");
-  });
+  settings.field("trials", trials, "Number of trials, each one write and one read.",
+                 {1, 100'000'000});
+  settings.field("replicas", replicas, "Replication factor (N).",
+                 {1, static_cast<std::uint32_t>(kMaxReplicas)});
+  settings.field("read_quorum", read_quorum, "Replicas that must answer a read (R).",
+                 {1, static_cast<std::uint32_t>(kMaxReplicas)});
+  settings.field("write_quorum", write_quorum, "Replicas that must acknowledge a write (W).",
+                 {1, static_cast<std::uint32_t>(kMaxReplicas)});
+  settings.choice("coordinator", coordinator, kCoordinator, "Who coordinates reads and writes.");
+  settings.choice("latencies", latencies, kLatencies, "One-way delays of messages.");
+  settings.only_where(
+      latencies == Latencies::custom, "latencies \"custom\"", [this](Fields& delays) {
+        delays.field("write", custom.write,
+                     "From a coordinator until a replica has applied a write.");
+        delays.field("acknowledge", custom.acknowledge,
+                     "From the replica back to the coordinator.");
+        delays.field("read", custom.read, "From a coordinator to a replica that is read.");
+        delays.field("respond", custom.respond, "From the replica back to the coordinator.");
+      });
 }
 
-std::vector<std::string> objections_of(const QuorumStaleness& params) {
+std::vector<std::string> parameter_errors(const QuorumStaleness& params) {
   std::vector<std::string> errors;
   for (const auto& [name, quorum] : {std::pair{"read_quorum", params.read_quorum},
                                      std::pair{"write_quorum", params.write_quorum}}) {
@@ -114,7 +118,7 @@ struct StalenessAnswer {
   std::vector<Duration> write{};
 };
 
-StalenessAnswer answer_to(const QuorumStaleness& params, const StudyInput& input) {
+StalenessAnswer compute_study_result(const QuorumStaleness& params, const StudyInput& input) {
   const RandomStream stream{input.seed, Purpose::network};
   const RandomStream route{input.seed, Purpose::route};
   const WarsDelays delays = message_delay_distributions(params);
@@ -186,7 +190,7 @@ double empirical_cdf(const std::vector<Duration>& sorted_durations, Duration thr
   return static_cast<double>(count) / static_cast<double>(sorted_durations.size());
 }
 
-void metrics_of(const StalenessAnswer& answer, MetricSink& metrics) {
+void emit_study_metrics(const StalenessAnswer& answer, MetricSink& metrics) {
   metrics.object(
       "consistent", "Probability that a read sees the write, by time since the commit.", [&] {
         metrics.number("at_0", empirical_cdf(answer.visible, 0ms), "Immediately after the commit.",
@@ -232,8 +236,9 @@ void metrics_of(const StalenessAnswer& answer, MetricSink& metrics) {
   // The staleness curve uses the same age buckets as a simulation's reads_by_age metric, so that
   // the two can be compared.
   std::vector<std::vector<double>> curve;
-  for (std::size_t b = Visibility::bucket_of(10us) + 1; Visibility::bucket_start(b) <= 10s; ++b) {
-    const Duration t = Visibility::bucket_start(b);
+  for (std::size_t b = WriteVisibility::bucket_of(10us) + 1;
+       WriteVisibility::bucket_start(b) <= 10s; ++b) {
+    const Duration t = WriteVisibility::bucket_start(b);
     curve.push_back({microseconds(t), empirical_cdf(answer.visible, t)});
   }
   metrics.rows("consistent_by_t", curve,

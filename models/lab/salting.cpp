@@ -31,24 +31,26 @@ struct Salting {
   ReplicaChoice ask{ReplicaChoice::random};
   std::uint64_t requests{2'000'000};
 
-  void describe(Fields& f);
+  void describe(Fields& settings);
 };
-void Salting::describe(Fields& f) {
-  f.field("nodes", nodes, "Number of nodes; each key or salt is placed on random nodes.",
-          {1, 100'000});
-  f.field("keys", keys, "Number of keys.", {1, 100'000'000});
-  f.field("zipf", zipf, "Zipf exponent of key popularity; 0 is uniform.",
-          {0, workloads::Zipf::kMaxExponent});
-  f.field("salted_keys", salted_keys,
-          "How many of the most popular keys are salted: a request goes to a random salt, and a "
-          "read of the whole key fans out to all salts.");
-  f.field("salts", salts, "Salts per salted key.", {1, 1'000'000});
-  f.field("replicas", replicas, "Replication factor of each key or salt, on distinct nodes.",
-          {1, 8});
-  f.choice("ask", ask, kReplicaChoices, "Which replica a request goes to.");
-  f.field("requests", requests, "Number of requests, routed sequentially.", {1, 100'000'000'000});
+void Salting::describe(Fields& settings) {
+  settings.field("nodes", nodes, "Number of nodes; each key or salt is placed on random nodes.",
+                 {1, 100'000});
+  settings.field("keys", keys, "Number of keys.", {1, 100'000'000});
+  settings.field("zipf", zipf, "Zipf exponent of key popularity; 0 is uniform.",
+                 {0, workloads::Zipf::kMaxExponent});
+  settings.field(
+      "salted_keys", salted_keys,
+      "How many of the most popular keys are salted: a request goes to a random salt, and a "
+      "read of the whole key fans out to all salts.");
+  settings.field("salts", salts, "Salts per salted key.", {1, 1'000'000});
+  settings.field("replicas", replicas, "Replication factor of each key or salt, on distinct nodes.",
+                 {1, 8});
+  settings.choice("ask", ask, kReplicaChoices, "Which replica a request goes to.");
+  settings.field("requests", requests, "Number of requests, routed sequentially.",
+                 {1, 100'000'000'000});
 }
-std::vector<std::string> objections_of(const Salting& params) {
+std::vector<std::string> parameter_errors(const Salting& params) {
   std::vector<std::string> errors;
   if (params.salted_keys > params.keys) {
     errors.push_back(fmt::format("/lab/salted_keys: {} of {} keys; at most {}", params.salted_keys,
@@ -69,7 +71,7 @@ struct SaltingAnswer {
   double fan_out{};
 };
 
-SaltingAnswer answer_to(const Salting& params, const StudyInput& input) {
+SaltingAnswer compute_study_result(const Salting& params, const StudyInput& input) {
   const workloads::Zipf zipf{params.keys, params.zipf};
   const RandomStream keys{input.seed, Purpose::key};
   const RandomStream placement_draws{input.seed, Purpose::placement};
@@ -110,7 +112,7 @@ SaltingAnswer answer_to(const Salting& params, const StudyInput& input) {
           .fan_out = 1 - salted + salted * params.salts};
 }
 
-void metrics_of(const SaltingAnswer& answer, MetricSink& metrics) {
+void emit_study_metrics(const SaltingAnswer& answer, MetricSink& metrics) {
   metrics.number("max_over_mean", answer.spread.max_over_mean,
                  "Load imbalance: max/mean requests per node.", kAtLeastOne);
   metrics.called("the imbalance (max/mean)", "", "max/mean");

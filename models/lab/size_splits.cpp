@@ -39,20 +39,21 @@ struct SizeSplits {
     return std::min<std::uint64_t>(max_capacity, ranges * ranges * ranges * capacity);
   }
 
-  void describe(Fields& f) {
-    f.choice("order", order, kInsertOrders, "The order of inserts.");
-    f.field("records", records, "Number of equally sized records to insert.", {4, 1'000'000'000});
-    f.choice("rule", rule, kSplitRules, "How the split threshold is computed.");
-    f.field("capacity", capacity,
-            "Split threshold: a range with more records splits at its median key.",
-            {1, 10'000'000});
-    f.only_where(rule == SplitRule::hbase, "hbase", [&](Fields& inner) {
+  void describe(Fields& settings) {
+    settings.choice("order", order, kInsertOrders, "The order of inserts.");
+    settings.field("records", records, "Number of equally sized records to insert.",
+                   {4, 1'000'000'000});
+    settings.choice("rule", rule, kSplitRules, "How the split threshold is computed.");
+    settings.field("capacity", capacity,
+                   "Split threshold: a range with more records splits at its median key.",
+                   {1, 10'000'000});
+    settings.only_where(rule == SplitRule::hbase, "hbase", [&](Fields& inner) {
       inner.field("most", max_capacity, "Upper limit of the split threshold, in records.",
                   {1, 10'000'000});
     });
   }
 };
-std::vector<std::string> objections_of(const SizeSplits&) { return {}; }
+std::vector<std::string> parameter_errors(const SizeSplits&) { return {}; }
 
 struct SizeSplitsAnswer {
   std::uint64_t ranges{};
@@ -86,7 +87,7 @@ class SplittingRanges {
     return last;
   }
   std::uint64_t size() const { return ranges_.size(); }
-  const std::vector<std::uint64_t>& split_sizes() const { return split_sizes_; }
+  const std::vector<std::uint64_t>& range_sizes_at_split() const { return split_sizes_; }
 
  private:
   const SizeSplits& rule_;
@@ -94,7 +95,7 @@ class SplittingRanges {
   std::map<std::uint64_t, std::vector<std::uint64_t>> ranges_;
 };
 
-SizeSplitsAnswer answer_to(const SizeSplits& params, const StudyInput& input) {
+SizeSplitsAnswer compute_study_result(const SizeSplits& params, const StudyInput& input) {
   const RandomStream stream{input.seed, Purpose::key};
   SplittingRanges ranges{params};
   SizeSplitsAnswer a{.fill_min = 1};
@@ -121,13 +122,13 @@ SizeSplitsAnswer answer_to(const SizeSplits& params, const StudyInput& input) {
     a.fill_max = std::max(a.fill_max, a.fill);
   }
   a.ranges = ranges.size();
-  a.capacities = ranges.split_sizes();
+  a.capacities = ranges.range_sizes_at_split();
   a.fill_mean = sum / log_time;
   a.last_range_writes = static_cast<double>(on_last) / static_cast<double>(params.records - from);
   return a;
 }
 
-void metrics_of(const SizeSplitsAnswer& answer, MetricSink& metrics) {
+void emit_study_metrics(const SizeSplitsAnswer& answer, MetricSink& metrics) {
   metrics.integer("ranges", answer.ranges, "Final number of ranges.");
   metrics.called("the final number of ranges");
   metrics.number("fill", answer.fill, "Final fill factor: records / total range capacity.",

@@ -39,26 +39,29 @@ struct StreamPartitioning {
 
   double hot_key_share_threshold() const { return theta.value_or(1.0 / (5.0 * workers)); }
 
-  void describe(Fields& f);
+  void describe(Fields& settings);
 };
-void StreamPartitioning::describe(Fields& f) {
-  f.choice("scheme", scheme, kSchemes, "How messages are routed to workers.");
-  f.field("workers", workers, "Number of identical workers.", {2, 10'000});
-  f.field("keys", keys, "Number of keys in the stream.", {1, 100'000'000});
-  f.field("zipf", zipf, "Zipf exponent of key popularity; 0 is uniform.",
-          {0, workloads::Zipf::kMaxExponent});
-  f.field("messages", messages, "Number of messages, routed sequentially.", {1, 100'000'000'000});
-  f.field("theta", theta,
-          "Minimum message share of a hot (head) key; by default 1 / (5 workers). The study uses "
-          "exact shares, which a real system would estimate.",
-          {1e-9, 1});
-  f.field("epsilon", epsilon, "d_choices: how far above 1 / workers a worker's share may be.",
-          {0, 1});
-  f.field("distinct", distinct,
-          "Whether the workers of a key are distinct; otherwise its hashes are independent and may "
-          "collide.");
+void StreamPartitioning::describe(Fields& settings) {
+  settings.choice("scheme", scheme, kSchemes, "How messages are routed to workers.");
+  settings.field("workers", workers, "Number of identical workers.", {2, 10'000});
+  settings.field("keys", keys, "Number of keys in the stream.", {1, 100'000'000});
+  settings.field("zipf", zipf, "Zipf exponent of key popularity; 0 is uniform.",
+                 {0, workloads::Zipf::kMaxExponent});
+  settings.field("messages", messages, "Number of messages, routed sequentially.",
+                 {1, 100'000'000'000});
+  settings.field(
+      "theta", theta,
+      "Minimum message share of a hot (head) key; by default 1 / (5 workers). The study uses "
+      "exact shares, which a real system would estimate.",
+      {1e-9, 1});
+  settings.field("epsilon", epsilon,
+                 "d_choices: how far above 1 / workers a worker's share may be.", {0, 1});
+  settings.field(
+      "distinct", distinct,
+      "Whether the workers of a key are distinct; otherwise its hashes are independent and may "
+      "collide.");
 }
-std::vector<std::string> objections_of(const StreamPartitioning& params) {
+std::vector<std::string> parameter_errors(const StreamPartitioning& params) {
   constexpr double kMaxStates = 1e9;
   if (params.workers / params.hot_key_share_threshold() <= kMaxStates) return {};
   return {fmt::format(
@@ -163,7 +166,7 @@ struct StreamAnswer {
   std::uint64_t keys_seen{};
 };
 
-StreamAnswer answer_to(const StreamPartitioning& params, const StudyInput& input) {
+StreamAnswer compute_study_result(const StreamPartitioning& params, const StudyInput& input) {
   Stream stream{params, input.seed};
   for (std::uint64_t message = 0; message < params.messages; ++message) {
     report_progress(input, message, params.messages);
@@ -179,7 +182,7 @@ StreamAnswer answer_to(const StreamPartitioning& params, const StudyInput& input
           .keys_seen = stream.distinct_key_count()};
 }
 
-void metrics_of(const StreamAnswer& answer, MetricSink& metrics) {
+void emit_study_metrics(const StreamAnswer& answer, MetricSink& metrics) {
   metrics.number("max_over_mean", answer.max_over_mean,
                  "Load imbalance: max/mean messages per worker.", kAtLeastOne);
   metrics.called("the imbalance (max/mean)", "", "max/mean");

@@ -17,6 +17,27 @@ namespace shardsim::study {
 
 namespace shardsim {
 
+// Compatibility aliases.
+// They precede StudyOf, which must see them for parameters outside this namespace.
+template <class Parameters>
+auto parameter_errors(const Parameters& params) -> decltype(objections_of(params)) {
+  return objections_of(params);
+}
+template <class Parameters>
+auto compute_study_result(const Parameters& params, const StudyInput& input)
+    -> decltype(answer_to(params, input)) {
+  return answer_to(params, input);
+}
+template <class Answer>
+auto emit_study_metrics(const Answer& answer, MetricSink& metrics)
+    -> decltype(metrics_of(answer, metrics)) {
+  return metrics_of(answer, metrics);
+}
+
+}  // namespace shardsim
+
+namespace shardsim {
+
 /// Lab studies are small Monte Carlo or analytic experiments that need no simulated cluster:
 /// balance and data movement of placement strategies, balls into bins, salting, front caches, range
 /// splits, copysets and quorum staleness. A study reads its settings from a scenario's `lab`
@@ -24,17 +45,19 @@ namespace shardsim {
 ///
 /// StudyOf builds a study from a settings struct (see Fields), a result struct, and three functions
 /// in the namespace of Parameters:
-///   std::vector<std::string> objections_of(const Parameters&)
-///   Answer answer_to(const Parameters&, const StudyInput&)
-///   void metrics_of(const Answer&, MetricSink&)
+///   std::vector<std::string> parameter_errors(const Parameters&)
+///   Answer compute_study_result(const Parameters&, const StudyInput&)
+///   void emit_study_metrics(const Answer&, MetricSink&)
 template <class Parameters, class Answer>
 class StudyOf final : public Study {
  public:
-  void describe(Fields& fields) override { fields.add(parameters_); }
-  std::vector<std::string> objections() const override { return objections_of(parameters_); }
-  void describe_metrics(MetricSink& metrics) const override { metrics_of(Answer{}, metrics); }
+  void describe(Fields& settings) override { settings.add(parameters_); }
+  std::vector<std::string> objections() const override { return parameter_errors(parameters_); }
+  void describe_metrics(MetricSink& metrics) const override {
+    emit_study_metrics(Answer{}, metrics);
+  }
   void run(const StudyInput& input, MetricSink& metrics) const override {
-    metrics_of(answer_to(parameters_, input), metrics);
+    emit_study_metrics(compute_study_result(parameters_, input), metrics);
   }
   static std::unique_ptr<Study> make(std::span<const PlacementStrategy* const>) {
     return std::make_unique<StudyOf>();

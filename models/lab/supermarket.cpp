@@ -19,17 +19,19 @@ struct Supermarket {
   double load{0.9};
   std::uint64_t requests{5'000'000};
 
-  void describe(Fields& f) {
-    f.field("servers", servers, "Number of servers, each with its own queue.", {1, 1'000'000});
-    f.field("choices", choices,
-            "Servers sampled independently per request; the request joins the shortest queue.",
-            {1, 64});
-    f.field("load", load, "Mean utilization.", {0, 0.999, true});
-    f.field("requests", requests, "Number of requests; the first fifth is warm-up.",
-            {100, 1'000'000'000'000});
+  void describe(Fields& settings) {
+    settings.field("servers", servers, "Number of servers, each with its own queue.",
+                   {1, 1'000'000});
+    settings.field(
+        "choices", choices,
+        "Servers sampled independently per request; the request joins the shortest queue.",
+        {1, 64});
+    settings.field("load", load, "Mean utilization.", {0, 0.999, true});
+    settings.field("requests", requests, "Number of requests; the first fifth is warm-up.",
+                   {100, 1'000'000'000'000});
   }
 };
-std::vector<std::string> objections_of(const Supermarket&) { return {}; }
+std::vector<std::string> parameter_errors(const Supermarket&) { return {}; }
 
 struct MarketAnswer {
   double mean_time{};
@@ -52,7 +54,7 @@ class Market {
   }
   Simulation& simulation() { return simulation_; }
 
-  MarketAnswer answer() {
+  MarketAnswer run_simulation() {
     generate_arrivals();
     simulation_.run();
     return {.mean_time = seconds(time_) / static_cast<double>(measured_),
@@ -76,7 +78,9 @@ class Market {
     for (const auto& server : servers_) with_two_ += queue_length(*server) >= 2 ? 1 : 0;
     queues_sampled_ += servers_.size();
   }
-  static std::uint32_t queue_length(const Node& n) { return n.queue_length() + n.busy_servers(); }
+  static std::uint32_t queue_length(const Node& node) {
+    return node.queue_length() + node.busy_cores();
+  }
   std::uint32_t pick_shortest_queue(std::uint64_t request) {
     const auto drawn = [&](std::uint32_t k) {
       return static_cast<std::uint32_t>(
@@ -112,10 +116,10 @@ class Market {
   std::uint64_t queues_sampled_{};
 };
 
-MarketAnswer answer_to(const Supermarket& params, const StudyInput& input) {
-  return Market{params, input}.answer();
+MarketAnswer compute_study_result(const Supermarket& params, const StudyInput& input) {
+  return Market{params, input}.run_simulation();
 }
-void metrics_of(const MarketAnswer& answer, MetricSink& metrics) {
+void emit_study_metrics(const MarketAnswer& answer, MetricSink& metrics) {
   metrics.number("mean_time", answer.mean_time,
                  "Mean response time (queueing plus service), divided by the mean service time.");
   metrics.called("the mean response time relative to the service time", "", "time/service time");

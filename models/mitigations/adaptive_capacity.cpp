@@ -21,27 +21,29 @@ class AdaptiveCapacity final : public Mitigation, public CapacityRule {
 
   CapacityRule* rule() override { return this; }
   void round(std::vector<Budget>& partition_budgets) override {
-    const bool reads =
-        lend_spare_units(partition_budgets, &CapacityUnits::reads, limits_.partition_read_units);
-    const bool writes =
-        lend_spare_units(partition_budgets, &CapacityUnits::writes, limits_.partition_write_units);
+    const bool reads = lend_unused_capacity(partition_budgets, &CapacityUnits::reads,
+                                            limits_.partition_read_units);
+    const bool writes = lend_unused_capacity(partition_budgets, &CapacityUnits::writes,
+                                             limits_.partition_write_units);
     counters_.acted += reads || writes ? 1 : 0;
   }
 
  private:
-  static bool lend_spare_units(std::vector<Budget>& budgets, double CapacityUnits::*kind,
-                               Rate partition_limit) {
+  static bool lend_unused_capacity(std::vector<Budget>& budgets,
+                                   double CapacityUnits::*read_or_write_units,
+                                   Rate partition_limit) {
     const auto deficit = [&](const Budget& b) {
-      return std::max(0.0, std::min(b.wanted.*kind, partition_limit.per_second) - b.quota.*kind);
+      return std::max(0.0, std::min(b.wanted.*read_or_write_units, partition_limit.per_second) -
+                               b.quota.*read_or_write_units);
     };
     double spare = 0;
     double total_deficit = 0;
     for (const Budget& b : budgets) {
-      spare += std::max(0.0, b.quota.*kind - b.wanted.*kind);
+      spare += std::max(0.0, b.quota.*read_or_write_units - b.wanted.*read_or_write_units);
       total_deficit += deficit(b);
     }
     const double granted = total_deficit > 0 ? std::min(1.0, spare / total_deficit) : 0;
-    for (Budget& b : budgets) b.boost.*kind = deficit(b) * granted;
+    for (Budget& b : budgets) b.boost.*read_or_write_units = deficit(b) * granted;
     return granted > 0;
   }
 

@@ -24,26 +24,28 @@ CapacityUnits subtract_units(const CapacityUnits& available, const CapacityUnits
 
 }  // namespace
 
-void CapacityConfig::describe(Fields& f) {
-  f.field("read_units", read_units,
-          "Provisioned read units per second for the whole table; a read costs half a unit per 4 "
-          "KiB, or one with ./consistent_reads.");
-  f.field(
+void CapacityConfig::describe(Fields& settings) {
+  settings.field(
+      "read_units", read_units,
+      "Provisioned read units per second for the whole table; a read costs half a unit per 4 "
+      "KiB, or one with ./consistent_reads.");
+  settings.field(
       "write_units", write_units,
       "Provisioned write units per second for the whole table; a write costs one unit per 1 KiB.");
-  f.field("consistent_reads", consistent_reads,
-          "Reads are strongly consistent and cost twice the units.");
-  f.field("partitions", partitions,
-          "Number of equal hash ranges among which the table's units are divided.", {1, 1'000'000});
-  f.field("burst", burst, "Burst capacity: how long a partition retains unused units.",
-          {Duration{1'000'000'000}, Duration{std::int64_t{86'400} * 1'000'000'000}});
-  f.field("saved", saved, "Burst capacity at the start of the run, as time spent idle.");
-  f.field("partition_read_units", partition_read_units,
-          "Max read units per second of one partition, regardless of its quota.");
-  f.field("partition_write_units", partition_write_units,
-          "Max write units per second of one partition, regardless of its quota.");
+  settings.field("consistent_reads", consistent_reads,
+                 "Reads are strongly consistent and cost twice the units.");
+  settings.field("partitions", partitions,
+                 "Number of equal hash ranges among which the table's units are divided.",
+                 {1, 1'000'000});
+  settings.field("burst", burst, "Burst capacity: how long a partition retains unused units.",
+                 {Duration{1'000'000'000}, Duration{std::int64_t{86'400} * 1'000'000'000}});
+  settings.field("saved", saved, "Burst capacity at the start of the run, as time spent idle.");
+  settings.field("partition_read_units", partition_read_units,
+                 "Max read units per second of one partition, regardless of its quota.");
+  settings.field("partition_write_units", partition_write_units,
+                 "Max write units per second of one partition, regardless of its quota.");
   if (saved > burst) {
-    f.objection(
+    settings.objection(
         "saved",
         fmt::format("a partition retains unused units for only {}s (./burst); use at most that",
                     seconds(burst)));
@@ -97,7 +99,7 @@ bool Capacity::admit(const Key& key, const CapacityUnits& cost, Time now) {
 }
 
 bool Capacity::would_admit(const Key& key, const CapacityUnits& cost, Time now) {
-  if (now >= second_ends_) end_second(now);
+  if (now >= second_ends_) end_one_second_window(now);
   Budget& b = partition_budget_of(key);
   refill_tokens(b, now);
   return has_units_for(b.saved, cost) && has_units_for(b.ceiling, cost);
@@ -111,14 +113,14 @@ void Capacity::consume_units(Budget& budget, const CapacityUnits& cost) {
   counters_.write_units += cost.writes;
 }
 
-void Capacity::end_second(Time now) {
+void Capacity::end_one_second_window(Time now) {
   CapacityUnits taken;
   std::uint64_t throttled = 0;
   for (Budget& b : budgets_) {
     refill_tokens(b, now);
     taken = taken + b.taken;
     throttled += b.throttled;
-    b.single_item.end_second();
+    b.single_item.end_one_second_window();
     b.hot_rounds = b.throttled > 0 ? b.hot_rounds + 1 : 0;
   }
   if (taken.reads < config_.read_units.per_second &&

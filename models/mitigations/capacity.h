@@ -22,7 +22,7 @@ struct CapacityConfig {
   Duration saved{300'000'000'000};
   Rate partition_read_units{3000};
   Rate partition_write_units{1000};
-  void describe(Fields& f);
+  void describe(Fields& settings);
 };
 
 /// An amount of capacity: read units and write units.
@@ -46,7 +46,7 @@ class DominantKeyDetector {
     if (votes_ == 0) candidate_ = key_hash;
     votes_ += key_hash == candidate_ ? 1 : -1;
   }
-  void end_second() {
+  void end_one_second_window() {
     // A new majority candidate has no exact request count yet, but its votes are a lower bound.
     found_ = 2 * std::max(watched_requests_, votes_) > requests_;
     watched_ = candidate_;
@@ -57,6 +57,7 @@ class DominantKeyDetector {
 
   // Compatibility aliases.
   bool found() const { return has_dominant_key(); }
+  void end_second() { end_one_second_window(); }
 
  private:
   std::uint64_t candidate_{};
@@ -139,9 +140,9 @@ class Capacity {
     return static_cast<double>(std::max<std::int64_t>(1, (size.count + unit - 1) / unit));
   }
   Budget& partition_budget_of(const Key& key);
-  void consume_units(Budget& b, const CapacityUnits& cost);
-  void refill_tokens(Budget& b, Time now) const;
-  void end_second(Time now);
+  void consume_units(Budget& budget, const CapacityUnits& cost);
+  void refill_tokens(Budget& budget, Time now) const;
+  void end_one_second_window(Time now);
 
   CapacityConfig config_;
   std::vector<Budget> budgets_;  ///< token buckets of each partition, sorted by Budget::first

@@ -18,19 +18,19 @@ struct FrontCacheSettings {
   CachedKeys keys{CachedKeys::all};
   HotConfig hot{};
 
-  void describe(Fields& f);
+  void describe(Fields& settings);
 };
-void FrontCacheSettings::describe(Fields& f) {
+void FrontCacheSettings::describe(Fields& settings) {
   static constexpr std::array<Option, 2> kKeys{
       {{"all", "every key that is read"}, {"hot", "only keys detected as hot (./hot)"}}};
-  f.field("entries", entries, "Max number of entries in the cache of each client zone.",
-          {1, 10'000'000});
-  f.field("ttl", ttl, "Time to live of a cached value, which bounds staleness.",
-          {Duration{1}, Duration::max()});
-  f.field("hit_time", hit_time, "Latency of a cache hit.");
-  f.choice("keys", keys, kKeys, "Which keys are cached.");
-  f.field("hot", hot, "Hot-key detection.");
-  if (keys == CachedKeys::all) f.without_effect("hot", "every key is cached (./keys)");
+  settings.field("entries", entries, "Max number of entries in the cache of each client zone.",
+                 {1, 10'000'000});
+  settings.field("ttl", ttl, "Time to live of a cached value, which bounds staleness.",
+                 {Duration{1}, Duration::max()});
+  settings.field("hit_time", hit_time, "Latency of a cache hit.");
+  settings.choice("keys", keys, kKeys, "Which keys are cached.");
+  settings.field("hot", hot, "Hot-key detection.");
+  if (keys == CachedKeys::all) settings.without_effect("hot", "every key is cached (./keys)");
 }
 
 /// An LRU cache at the router of each client zone. A read miss fills the cache. A finished write
@@ -46,8 +46,9 @@ class FrontCache final : public Mitigation {
   static std::optional<Duration> effects_last(const FrontCacheSettings& settings) {
     return settings.keys == CachedKeys::all ? std::optional{settings.ttl} : std::nullopt;
   }
-  static double memory(const FrontCacheSettings& settings, std::uint32_t zones, double keys) {
-    return zones * LruCache::memory_bytes_for(effective_entries(settings, keys));
+  static double memory(const FrontCacheSettings& settings, std::uint32_t zone_count,
+                       double key_count) {
+    return zone_count * LruCache::memory_bytes_for(effective_entries(settings, key_count));
   }
 
   void serve(const Attempt& attempt, Join<Reply>::Branch client) override {
@@ -78,8 +79,8 @@ class FrontCache final : public Mitigation {
   }
 
  private:
-  static std::size_t effective_entries(const FrontCacheSettings& settings, double keys) {
-    return static_cast<std::size_t>(std::clamp<double>(keys, 1, settings.entries));
+  static std::size_t effective_entries(const FrontCacheSettings& settings, double key_count) {
+    return static_cast<std::size_t>(std::clamp<double>(key_count, 1, settings.entries));
   }
   LruCache& client_zone_cache(const Attempt& attempt) {
     return caches_[attempt.request.zone.index()];

@@ -13,13 +13,14 @@ std::size_t hot_key_sketch_size(double hot_share_threshold) {
 
 }  // namespace
 
-void HotConfig::describe(Fields& f) {
-  f.field("share", share,
-          "A key with this share of a window's requests (and at least 10 requests) is hot in the "
-          "next window, and stays hot down to half of this share.",
-          {1e-4, 1});
-  f.field("window", window, "Length of the window in which requests are counted.",
-          {Duration{1'000'000}, Duration::max()});
+void HotConfig::describe(Fields& settings) {
+  settings.field(
+      "share", share,
+      "A key with this share of a window's requests (and at least 10 requests) is hot in the "
+      "next window, and stays hot down to half of this share.",
+      {1e-4, 1});
+  settings.field("window", window, "Length of the window in which requests are counted.",
+                 {Duration{1'000'000}, Duration::max()});
 }
 
 HotKeys::HotKeys(const HotConfig& config)

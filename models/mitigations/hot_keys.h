@@ -14,7 +14,7 @@ namespace shardsim {
 struct HotConfig {
   double share{0.01};
   Duration window{1'000'000'000};
-  void describe(Fields& f);
+  void describe(Fields& settings);
 };
 
 /// Online hot-key detection, as production systems do it. All routers feed one Space-Saving sketch,

@@ -157,13 +157,13 @@ class MitigationFactory {
  public:
   virtual ~MitigationFactory() = default;
   /// Declares the mitigation's settings.
-  virtual void describe(Fields& fields) = 0;
+  virtual void describe(Fields& settings) = 0;
   /// Creates the mitigation for one run.
   virtual std::unique_ptr<Mitigation> build(const MitigationInput& input) const = 0;
   /// Estimated memory use in bytes, if it grows with the settings.
-  virtual double memory(std::uint32_t zones, double keys) const {
-    static_cast<void>(zones);
-    static_cast<void>(keys);
+  virtual double memory(std::uint32_t zone_count, double key_count) const {
+    static_cast<void>(zone_count);
+    static_cast<void>(key_count);
     return 0;
   }
   /// How long a request can affect later ones. nullopt if the mitigation's state depends on all
@@ -193,15 +193,15 @@ struct MitigationKind {
 template <class Settings, class Type>
 class MitigationFactoryOf final : public MitigationFactory {
  public:
-  void describe(Fields& fields) override { fields.add(settings_); }
+  void describe(Fields& settings) override { settings.add(settings_); }
   std::unique_ptr<Mitigation> build(const MitigationInput& input) const override {
     return std::make_unique<Type>(settings_, input);
   }
-  double memory(std::uint32_t zones, double keys) const override {
-    if constexpr (requires { Type::memory(settings_, zones, keys); }) {
-      return Type::memory(settings_, zones, keys);
+  double memory(std::uint32_t zone_count, double key_count) const override {
+    if constexpr (requires { Type::memory(settings_, zone_count, key_count); }) {
+      return Type::memory(settings_, zone_count, key_count);
     } else {
-      return MitigationFactory::memory(zones, keys);
+      return MitigationFactory::memory(zone_count, key_count);
     }
   }
   std::optional<Duration> effects_last() const override {

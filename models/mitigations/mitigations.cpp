@@ -35,11 +35,12 @@ MitigationsConfig::MitigationsConfig() {
   for (const MitigationKind* k : built_in_mitigations()) options_.push_back({k->name, k->summary});
 }
 
-void MitigationsConfig::describe(Fields& f) {
-  f.optional_object("capacity", has_capacity_,
-                    "Provisioned capacity in units per second; excess requests are throttled.",
-                    [this](Fields& inner) { inner.add(capacity_); });
-  f.families(
+void MitigationsConfig::describe(Fields& settings) {
+  settings.optional_object(
+      "capacity", has_capacity_,
+      "Provisioned capacity in units per second; excess requests are throttled.",
+      [this](Fields& inner) { inner.add(capacity_); });
+  settings.families(
       "mitigations", "kind", chosen_, options_,
       "Mitigations of hot keys and hot partitions; requests pass through them in list order.",
       [this](std::size_t index, std::size_t kind) -> Fields::Describe {
@@ -52,10 +53,10 @@ void MitigationsConfig::describe(Fields& f) {
         return [factory = entry.factory.get()](Fields& inner) { factory->describe(inner); };
       });
   factories_.resize(chosen_.size());
-  validate(f);
+  validate(settings);
 }
 
-void MitigationsConfig::validate(Fields& f) const {
+void MitigationsConfig::validate(Fields& settings) const {
   const auto at = [&](std::string_view name) {
     const auto found = std::ranges::find_if(
         chosen_, [&](std::size_t kind) { return options_[kind].name == name; });
@@ -65,21 +66,22 @@ void MitigationsConfig::validate(Fields& f) const {
     const MitigationKind& kind = *built_in_mitigations()[chosen_[i]];
     const std::string pointer = fmt::format("mitigations/{}", i);
     if (at(kind.name) != i) {
-      f.objection(pointer,
-                  fmt::format("{} is already in the list (./mitigations/{}); remove the duplicate",
-                              kind.name, at(kind.name)));
+      settings.objection(
+          pointer, fmt::format("{} is already in the list (./mitigations/{}); remove the duplicate",
+                               kind.name, at(kind.name)));
     }
     if (kind.seam == MitigationSeam::capacity && !has_capacity_) {
-      f.objection(pointer, fmt::format("{} divides provisioned capacity, and there is none; give "
-                                       "./capacity",
-                                       kind.name));
+      settings.objection(pointer,
+                         fmt::format("{} divides provisioned capacity, and there is none; give "
+                                     "./capacity",
+                                     kind.name));
     }
   }
   const std::size_t spread = at("salting");
   const std::size_t copied = at("key_copies");
   if (spread < chosen_.size() && copied < chosen_.size()) {
-    f.objection(fmt::format("mitigations/{}", std::max(spread, copied)),
-                "salting and key_copies can't be combined; use only one of them");
+    settings.objection(fmt::format("mitigations/{}", std::max(spread, copied)),
+                       "salting and key_copies can't be combined; use only one of them");
   }
 }
 
@@ -93,10 +95,10 @@ std::optional<Duration> MitigationsConfig::max_effect_duration() const {
   return longest;
 }
 
-double MitigationsConfig::estimated_memory_bytes(std::uint32_t zones, double keys) const {
+double MitigationsConfig::estimated_memory_bytes(std::uint32_t zone_count, double key_count) const {
   double bytes = 0;
   for (std::size_t i = 0; i < chosen_.size(); ++i)
-    bytes += factories_[i].factory->memory(zones, keys);
+    bytes += factories_[i].factory->memory(zone_count, key_count);
   return bytes;
 }
 

@@ -25,14 +25,14 @@ std::span<const MitigationKind* const> built_in_mitigations();
 class MitigationsConfig {
  public:
   MitigationsConfig();
-  void describe(Fields& f);
+  void describe(Fields& settings);
   bool has_any_mitigation() const { return !chosen_.empty(); }
   bool limits_capacity() const { return has_capacity_; }
   const CapacityConfig& capacity() const { return capacity_; }
   /// The maximum of MitigationFactory::effects_last(); nullopt if any mitigation returns nullopt.
   std::optional<Duration> max_effect_duration() const;
   /// Estimated memory use of all mitigations, in bytes.
-  double estimated_memory_bytes(std::uint32_t zones, double keys) const;
+  double estimated_memory_bytes(std::uint32_t zone_count, double key_count) const;
   /// Estimates how all mitigations together spread a key with this fraction of the traffic.
   Treatment estimate_hot_key_spreading(double key_request_share) const;
   /// Like estimate_hot_key_spreading(), but only of the mitigations that spread a key over several
@@ -46,8 +46,8 @@ class MitigationsConfig {
   Treatment spreading(double share) const { return estimate_spreading_over_salted_keys(share); }
   bool any() const { return has_any_mitigation(); }
   std::optional<Duration> effects_last() const { return max_effect_duration(); }
-  double memory(std::uint32_t zones, double keys) const {
-    return estimated_memory_bytes(zones, keys);
+  double memory(std::uint32_t zone_count, double key_count) const {
+    return estimated_memory_bytes(zone_count, key_count);
   }
   Treatment treatment(double key_request_share) const {
     return estimate_hot_key_spreading(key_request_share);
@@ -55,7 +55,7 @@ class MitigationsConfig {
 
  private:
   friend class Mitigations;
-  void validate(Fields& f) const;
+  void validate(Fields& settings) const;
   struct KindAndFactory {
     std::size_t kind{};
     std::unique_ptr<MitigationFactory> factory{};

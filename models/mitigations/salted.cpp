@@ -5,13 +5,13 @@
 
 namespace shardsim {
 
-void SaltedSettings::describe(Fields& f) {
+void SaltedSettings::describe(Fields& settings) {
   static constexpr std::array<Option, 2> kKeys{{{"hot", "only keys detected as hot (./hot)"},
                                                 {"all", "every key, from the start of the run"}}};
-  f.field("salts", salts, "Number of salted keys per key.", {2, Salted::kMaxSalts});
-  f.choice("keys", keys, kKeys, "Which keys are salted.");
-  f.field("hot", hot, "Hot-key detection.");
-  if (keys == SaltedKeys::all) f.without_effect("hot", "every key is salted (./keys)");
+  settings.field("salts", salts, "Number of salted keys per key.", {2, Salted::kMaxSalts});
+  settings.choice("keys", keys, kKeys, "Which keys are salted.");
+  settings.field("hot", hot, "Hot-key detection.");
+  if (keys == SaltedKeys::all) settings.without_effect("hot", "every key is salted (./keys)");
 }
 
 Key Salted::salted_key(const Key& key, std::uint32_t salt_index, std::uint32_t salt_count) {
@@ -28,9 +28,9 @@ Attempt Salted::with_salt(const Attempt& attempt, std::uint32_t salt_index) cons
   return other;
 }
 
-Attempt Salted::with_random_salt(const Attempt& attempt, std::size_t i) const {
-  const RandomBits bits = salt_stream_.bits(
-      random_draw_key_for(attempt.random_draw_key(static_cast<std::uint16_t>(i)), DrawFor::choice));
+Attempt Salted::with_random_salt(const Attempt& attempt, std::size_t key_index) const {
+  const RandomBits bits = salt_stream_.bits(random_draw_key_for(
+      attempt.random_draw_key(static_cast<std::uint16_t>(key_index)), DrawFor::choice));
   Attempt other = attempt;
   other.request.key = salted_key(
       attempt.request.key, static_cast<std::uint32_t>(uniform_int_below(bits.a, settings_.salts)),

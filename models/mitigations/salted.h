@@ -15,7 +15,7 @@ struct SaltedSettings {
   std::uint32_t salts{8};
   SaltedKeys keys{SaltedKeys::hot};
   HotConfig hot{};
-  void describe(Fields& f);
+  void describe(Fields& settings);
   /// The number of salted variants of a key with this share of the traffic; 1 if it is not salted.
   double salted_key_count(double key_request_share) const {
     return keys == SaltedKeys::all || key_request_share >= hot.share ? salts : 1;
@@ -50,9 +50,9 @@ class Salted : public Mitigation {
  protected:
   /// A copy of the attempt for the i-th salted key, with its own random draws.
   Attempt with_salt(const Attempt& attempt, std::uint32_t salt_index) const;
-  /// A copy of the attempt for a random salted key, with the same random draws. `i` is the key's
-  /// index in a multi-key request.
-  Attempt with_random_salt(const Attempt& attempt, std::size_t i = 0) const;
+  /// A copy of the attempt for a random salted key, with the same random draws. `key_index` is the
+  /// key's index in a multi-key request.
+  Attempt with_random_salt(const Attempt& attempt, std::size_t key_index = 0) const;
   /// Counts the request, and returns whether its key is treated as hot.
   bool record_request_and_check_hot(const Attempt& attempt);
 
@@ -89,8 +89,8 @@ class Salted : public Mitigation {
   std::uint64_t subrequest_id(const Request& request, std::uint32_t salt_index) const {
     return request.id.value * settings_.salts + salt_index + 1;
   }
-  PendingPart& pending_subrequest_slot(std::uint64_t part) {
-    return pending_parts_[part % kMaxPendingParts];
+  PendingPart& pending_subrequest_slot(std::uint64_t subrequest) {
+    return pending_parts_[subrequest % kMaxPendingParts];
   }
   /// The node to which the unfinished subrequest for salt `salt_index` was sent. kNoNode if it
   /// succeeded, or if a later subrequest has overwritten its table entry.

@@ -11,10 +11,11 @@ struct SplitForHeatSettings {
   std::uint32_t after{5};
   std::uint32_t max_partitions{1024};
 
-  void describe(Fields& f) {
-    f.field("after", after, "Consecutive seconds of throttling after which a partition splits.",
-            {1, 86'400});
-    f.field("most", max_partitions, "Max number of partitions.", {2, 1'000'000});
+  void describe(Fields& settings) {
+    settings.field("after", after,
+                   "Consecutive seconds of throttling after which a partition splits.",
+                   {1, 86'400});
+    settings.field("most", max_partitions, "Max number of partitions.", {2, 1'000'000});
   }
 };
 

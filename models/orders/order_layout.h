@@ -10,8 +10,8 @@
 
 namespace shardsim {
 
-/// An order as encoded in a request: the key is the customer, and Request::detail() holds the
-/// order's id and time.
+/// An order as encoded in a request: the key is the customer, and Request::system_payload() holds
+/// the order's id and time.
 struct Order {
   Key customer{};
   std::uint64_t id{};    ///< random order id
@@ -22,11 +22,13 @@ struct Order {
   /// The age of the oldest orders when a run begins: 30 days, in ns.
   static constexpr std::uint64_t kPast = std::uint64_t{30} * 24 * 3600 * 1'000'000'000;
 
-  static Order from_request(const Request& r) {
-    return {.customer = r.key, .id = r.detail().hash, .time = r.detail().position};
+  static Order from_request(const Request& request) {
+    return {.customer = request.key,
+            .id = request.system_payload().hash,
+            .time = request.system_payload().position};
   }
-  static std::uint64_t timestamp_at(Time t) {
-    return kOpening + static_cast<std::uint64_t>((t - kStart).count());
+  static std::uint64_t timestamp_at(Time time) {
+    return kOpening + static_cast<std::uint64_t>((time - kStart).count());
   }
   /// The i-th order that a customer had placed before the run.
   static Order historical_order(const Key& customer, std::uint64_t order_index) {
@@ -35,7 +37,7 @@ struct Order {
   }
 
   // Compatibility aliases.
-  static Order of(const Request& r) { return from_request(r); }
+  static Order of(const Request& request) { return from_request(request); }
   static std::uint64_t time_of(Time t) { return timestamp_at(t); }
   static Order past(const Key& customer, std::uint64_t i) { return historical_order(customer, i); }
 };
@@ -89,10 +91,10 @@ class PastOrders final : public Keys {
   double count() const override {
     return customers_.key_count() * static_cast<double>(orders_per_customer_);
   }
-  std::optional<Key> key(std::uint64_t i) const override {
-    const std::optional<Key> customer = customers_.key(i / orders_per_customer_);
+  std::optional<Key> key(std::uint64_t key_index) const override {
+    const std::optional<Key> customer = customers_.key(key_index / orders_per_customer_);
     if (!customer) return {};
-    const Order order = Order::historical_order(*customer, i % orders_per_customer_);
+    const Order order = Order::historical_order(*customer, key_index % orders_per_customer_);
     const bool in_shards = layout_.partitioned_by() == OrdersBy::time;
     return layout_.key(order,
                        in_shards ? static_cast<std::uint32_t>(order.id % config_.time_shards) : 0);

@@ -60,7 +60,8 @@ class OrderStream final : public DerivedWorkload {
   bool own_customer_{};  ///< whether the last request kept the customer that the workload drew
 };
 
-/// Counters of the orders system since the end of the warm-up. describe_counts() documents each.
+/// Counters of the orders system since the end of the warm-up. describe_order_metrics() documents
+/// each.
 struct OrderCounts {
   std::uint64_t placed{};
   std::uint64_t half_written{};
@@ -78,8 +79,8 @@ struct OrderBacklog {
 };
 
 /// Writes the metrics of the `orders` system, with their descriptions, to `sink`.
-void describe_counts(const OrderCounts& counts, const OrderBacklog& b, const KaplanMeier& lag,
-                     MetricSink& sink) {
+void describe_order_metrics(const OrderCounts& counts, const OrderBacklog& backlog,
+                            const KaplanMeier& lag, MetricSink& sink) {
   sink.integer("placed", counts.placed, "Orders that were placed and acknowledged.");
   sink.more_is_better();
   sink.integer("half_written", counts.half_written,
@@ -96,10 +97,11 @@ void describe_counts(const OrderCounts& counts, const OrderBacklog& b, const Kap
   sink.integer("waited_for_doubt", counts.waited, "Reads that blocked on an in-doubt order.");
   sink.integer("split_customers", counts.split,
                "Customers whose new orders are split over several partition keys.");
-  sink.integer("index_backlog", b.in_outbox, "Writes pending in the outbox at the end of the run.");
+  sink.integer("index_backlog", backlog.in_outbox,
+               "Writes pending in the outbox at the end of the run.");
   sink.called("the index backlog");
-  sink.background(Background::backlog, "index backlog");
-  sink.integer("without_entry", b.without_entry,
+  sink.mark_as_background_work(Background::backlog, "index backlog");
+  sink.integer("without_entry", backlog.without_entry,
                "Acknowledged orders not yet in every index at the end of the run.");
   describe_lag("index_lag_us", lag,
                "Time from an order's acknowledgment until all indexes have it.", sink,
@@ -142,8 +144,8 @@ class Orders final : public ServiceByTable<Orders> {
     OrderCounts counts = counts_;
     counts.longest_doubt =
         in_doubt_time_.distribution_at(cluster_.simulation().now()).max_duration().value_or(0ns);
-    describe_counts(counts, {outbox_.pending_record_count(), count_unindexed_orders()},
-                    outbox_.lag_including_pending(), sink);
+    describe_order_metrics(counts, {outbox_.pending_record_count(), count_unindexed_orders()},
+                           outbox_.lag_including_pending(), sink);
   }
   std::vector<HeldCopy> copies_of(const Request& request) const override {
     std::vector<HeldCopy> all;
@@ -158,10 +160,10 @@ class Orders final : public ServiceByTable<Orders> {
   }
 
  protected:
-  void written_by(const Request& r, std::vector<Write>& writes) const override {
-    const Order order = Order::from_request(r);
+  void written_by(const Request& request, std::vector<Write>& writes) const override {
+    const Order order = Order::from_request(request);
     for (const OrderTable& t : tables_) {
-      writes.push_back({t.table, order_key(t.layout, order), r.value_size});
+      writes.push_back({t.table, order_key(t.layout, order), request.value_size});
     }
   }
 
@@ -218,18 +220,19 @@ class Orders final : public ServiceByTable<Orders> {
     return order_table == nullptr ? Route{tables_[0].table, {order.id, hash_integer(order.id)}}
                                   : route_to_order(*order_table, order);
   }
-  Route route_new_order(const Request& r) {
-    return route_to_order(tables_[0], Order::from_request(r));
+  Route route_new_order(const Request& request) {
+    return route_to_order(tables_[0], Order::from_request(request));
   }
-  Route route_by_id(const Request& r) {
-    return route_to_order_or_any_node(table_for_id_lookup(), Order::from_request(r));
+  Route route_by_id(const Request& request) {
+    return route_to_order_or_any_node(table_for_id_lookup(), Order::from_request(request));
   }
-  Route route_by_customer(const Request& r) {
+  Route route_by_customer(const Request& request) {
     return route_to_order_or_any_node(table_partitioned_by(OrdersBy::customer),
-                                      Order::from_request(r));
+                                      Order::from_request(request));
   }
-  Route route_by_time(const Request& r) {
-    return route_to_order_or_any_node(table_partitioned_by(OrdersBy::time), Order::from_request(r));
+  Route route_by_time(const Request& request) {
+    return route_to_order_or_any_node(table_partitioned_by(OrdersBy::time),
+                                      Order::from_request(request));
   }
 
   /// How many acknowledged orders are missing in one of the tables.
@@ -252,11 +255,11 @@ class Orders final : public ServiceByTable<Orders> {
 
   // Reads.
 
-  std::uint32_t records_to_read(const Request& r) const {
-    return r.rows * config_.records_per_order();
+  std::uint32_t records_to_read(const Request& request) const {
+    return request.rows * config_.records_per_order();
   }
-  Bytes record_size_of(const Request& r) const {
-    return Bytes{std::max<std::int64_t>(r.value_size.count / config_.records_per_order(), 1)};
+  Bytes record_size_of(const Request& request) const {
+    return Bytes{std::max<std::int64_t>(request.value_size.count / config_.records_per_order(), 1)};
   }
 
   // Reads an order by id, first waiting if it is in doubt. Orders are rarely in doubt, and while
@@ -335,7 +338,7 @@ class Orders final : public ServiceByTable<Orders> {
     if (!found.is_success()) co_return found;
     const Reply written =
         co_await write_order(coordinated, Order::from_request(coordinated.request()));
-    co_return reply_after_read_and_write(found, written);
+    co_return merge_read_and_write_replies(found, written);
   }
 
   /// Called once all synchronous tables have the order. Starts the asynchronous index writes and
@@ -529,7 +532,8 @@ RandomBits OrderStream::draw_random_bits_for_request(RequestId request) {
 void OrderStream::shape(Request& request) {
   const RandomBits bits = draw_random_bits_for_request(request.id);
   own_customer_ = true;
-  request.detail() = {.hash = bits.a, .position = Order::timestamp_at(request.intended_start)};
+  request.system_payload() = {.hash = bits.a,
+                              .position = Order::timestamp_at(request.intended_start)};
   (this->*Orders::kOperations[request.operation.index()].drawn)(request, bits);
 }
 
@@ -553,7 +557,7 @@ void OrderStream::draw_existing_order(Request& request, RandomBits bits) {
                           ? Order::historical_order(request.key, which % config_.past_orders)
                           : placed_[which];
   request.key = order.customer;
-  request.detail() = {.hash = order.id, .position = order.time};
+  request.system_payload() = {.hash = order.id, .position = order.time};
 }
 
 // Row counts are capped by the number of existing orders.
@@ -592,11 +596,11 @@ class OrdersFactory final : public StoreFactory {
  public:
   using StoreFactory::StoreFactory;
 
-  void describe(Fields& f, const ClusterConfig& cluster) override {
-    StoreFactory::describe(f, cluster);
-    reject_per_key_settings(f, "orders", "orders", {.capacity = true});
+  void describe(Fields& settings, const ClusterConfig& cluster) override {
+    StoreFactory::describe(settings, cluster);
+    reject_per_key_settings(settings, "orders", "orders", {.capacity = true});
   }
-  void describe_own(Fields& f) override { f.add(config_); }
+  void describe_own(Fields& system_settings) override { system_settings.add(config_); }
   /// Every table is charged for every write, so the primary table (0) stands for all of them.
   CapacityUse capacity_use(std::size_t operation, const Workload& workload) const override {
     CapacityUse use = StoreFactory::capacity_use(operation, workload);
@@ -615,15 +619,15 @@ class OrdersFactory final : public StoreFactory {
   std::vector<CandidateChange> own_remedies(const ClusterConfig& cluster) const override {
     return OrdersConfig::candidate_mitigations(cluster);
   }
-  std::unique_ptr<Workload> workload(std::unique_ptr<Workload> drawn,
+  std::unique_ptr<Workload> workload(std::unique_ptr<Workload> base_workload,
                                      const WorkloadInput& input) const override {
-    return std::make_unique<OrderStream>(std::move(drawn), input, config_);
+    return std::make_unique<OrderStream>(std::move(base_workload), input, config_);
   }
   std::unique_ptr<System> build(const SystemInput& input) const override {
     return std::make_unique<Orders>(store_, config_, input);
   }
-  SampleRules sample_rules(bool faults) const override {
-    SampleRules rules = store_sampling_rules(faults);
+  SampleRules sample_rules(bool has_faults) const override {
+    SampleRules rules = store_sampling_rules(has_faults);
     rules.effects_last = config_.outbox_interval;
     if (config_.split.on) {
       rules.needs_all = "large customers are detected from their orders (/orders/split)";
@@ -632,7 +636,7 @@ class OrdersFactory final : public StoreFactory {
         config_.index_kind(OrdersBy::time) != OrderIndex::local) {
       rules.needs_all = "queries by time read the orders of the last minutes (/orders)";
     }
-    if (faults) rules.needs_all = "a fault may affect any order (/events, /faults)";
+    if (has_faults) rules.needs_all = "a fault may affect any order (/events, /faults)";
     return rules;
   }
   std::vector<std::string> objections(const ClusterConfig& cluster) const override {
@@ -687,7 +691,8 @@ const SystemKind orders{
   "workload": { "arrivals": { "rate": "3k/s" }, "keys": { "count": "1M" } }
 })",
     .has_settings = true,
-    .describe_metrics = [](MetricSink& sink) { describe_counts(OrderCounts{}, {}, {}, sink); },
+    .describe_metrics =
+        [](MetricSink& sink) { describe_order_metrics(OrderCounts{}, {}, {}, sink); },
     .tables = {.keys = "customer buyer account client user email",
                .about = "order cart invoice purchase checkout shop lineitem shipping",
                .compare = R"({ "/orders/partition_by": ["customer", "order", "time"] })"},

@@ -34,7 +34,7 @@ std::uint32_t OrdersConfig::synchronous_table_count() const {
   return n;
 }
 
-void OrdersConfig::describe(Fields& f) {
+void OrdersConfig::describe(Fields& settings) {
   static constexpr std::array<Option, 3> kIds{
       {{"random", "a random number"},
        {"time_ordered", "a timestamp, then a random number: new ids are adjacent in key order"},
@@ -47,25 +47,25 @@ void OrdersConfig::describe(Fields& f) {
       {{"one_by_one",
         "write the order, then each index; a crash in between leaves an index without it"},
        {"two_phase", "two-phase commit; a coordinator crash leaves the order in doubt"}}};
-  f.choice("partition_by", partition_by, kOrdersBy,
-           "Partition key (shard key) of the orders table.");
-  f.choice("order_ids", order_ids, kIds, "Format of order ids.");
-  f.field("shard_bits", shard_bits,
-          "Width of the shard number in a \"with_shard\" id: 2^shard_bits shards.", {1, 32});
-  f.choice("by_customer", by_customer, kIndex, "Secondary index for queries by customer.");
-  f.choice("by_order", by_order, kIndex, "Secondary index for lookups by order id.");
-  f.choice("by_time", by_time, kIndex, "Secondary index for queries by time.");
-  f.choice("commit", commit, kCommit,
-           "Commit protocol for writing an order and its synchronous global indexes.");
-  f.field("outbox_interval", outbox_interval,
-          "Polling interval of the outbox that feeds asynchronous indexes.",
-          {Duration{1'000'000}, Duration{3'600'000'000'000}});
-  f.field("time_bucket", time_bucket,
-          "Length of a time bucket, for a table or index partitioned by time.",
-          {Duration{1'000'000'000}, Duration::max()});
-  f.field("time_shards", time_shards, "Number of partition keys (salts) per time bucket.",
-          {1, kMaxSalts});
-  f.optional_object(
+  settings.choice("partition_by", partition_by, kOrdersBy,
+                  "Partition key (shard key) of the orders table.");
+  settings.choice("order_ids", order_ids, kIds, "Format of order ids.");
+  settings.field("shard_bits", shard_bits,
+                 "Width of the shard number in a \"with_shard\" id: 2^shard_bits shards.", {1, 32});
+  settings.choice("by_customer", by_customer, kIndex, "Secondary index for queries by customer.");
+  settings.choice("by_order", by_order, kIndex, "Secondary index for lookups by order id.");
+  settings.choice("by_time", by_time, kIndex, "Secondary index for queries by time.");
+  settings.choice("commit", commit, kCommit,
+                  "Commit protocol for writing an order and its synchronous global indexes.");
+  settings.field("outbox_interval", outbox_interval,
+                 "Polling interval of the outbox that feeds asynchronous indexes.",
+                 {Duration{1'000'000}, Duration{3'600'000'000'000}});
+  settings.field("time_bucket", time_bucket,
+                 "Length of a time bucket, for a table or index partitioned by time.",
+                 {Duration{1'000'000'000}, Duration::max()});
+  settings.field("time_shards", time_shards, "Number of partition keys (salts) per time bucket.",
+                 {1, kMaxSalts});
+  settings.optional_object(
       "split", split.on, "Split the new orders of large customers over several partition keys.",
       [this](Fields& s) {
         s.field("customers", split.customers, "Maximum number of customers to split.",
@@ -77,17 +77,20 @@ void OrdersConfig::describe(Fields& f) {
         s.field("window", split.window, "Length of the window in which orders are counted.",
                 {Duration{1'000'000}, Duration::max()});
       });
-  f.field("lines", lines,
-          "Line items per order, besides the header record. They travel in one message with the "
-          "header, but each has its own service time. 0: an order is one record.",
-          {0, 1000});
-  f.field("past_orders", past_orders, "Orders that each customer has when the run begins.",
-          {1, 1'000'000});
-  f.field("recent_orders", recent_orders,
-          "Requests for a single order choose among this many most recent orders.",
-          {1, 10'000'000});
-  f.field("range_orders", range_orders, "Orders that a `range` query reads.", {1, 1'000'000});
-  f.field("batch_orders", batch_orders, "Orders that a `batch` query reads.", {1, 10'000'000});
+  settings.field(
+      "lines", lines,
+      "Line items per order, besides the header record. They travel in one message with the "
+      "header, but each has its own service time. 0: an order is one record.",
+      {0, 1000});
+  settings.field("past_orders", past_orders, "Orders that each customer has when the run begins.",
+                 {1, 1'000'000});
+  settings.field("recent_orders", recent_orders,
+                 "Requests for a single order choose among this many most recent orders.",
+                 {1, 10'000'000});
+  settings.field("range_orders", range_orders, "Orders that a `range` query reads.",
+                 {1, 1'000'000});
+  settings.field("batch_orders", batch_orders, "Orders that a `batch` query reads.",
+                 {1, 10'000'000});
 }
 
 void OrdersConfig::report_unused_settings(Objections& problems) const {

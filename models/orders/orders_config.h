@@ -71,7 +71,7 @@ struct OrdersConfig {
   std::uint32_t partition_key_bits() const {
     return order_ids == OrderIds::with_shard ? shard_bits : 40;
   }
-  void describe(Fields& f);
+  void describe(Fields& settings);
   /// Reports contradictory settings and settings without effect.
   void check(Objections& problems) const;
   /// Candidate mitigations for hot customers and hot time buckets.

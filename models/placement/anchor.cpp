@@ -62,10 +62,11 @@ namespace {
 struct AnchorParameters : SpareBuckets {
   static constexpr std::string_view kName = "anchor";
 
-  void describe(Fields& f) {
-    f.field("capacity_factor", capacity_factor,
-            "Buckets per initial node, rounded up; a join beyond this capacity remaps all keys.",
-            {1, 1000});
+  void describe(Fields& settings) {
+    settings.field(
+        "capacity_factor", capacity_factor,
+        "Buckets per initial node, rounded up; a join beyond this capacity remaps all keys.",
+        {1, 1000});
   }
 };
 

@@ -29,7 +29,8 @@ class AnchorHash {
   std::uint32_t find(std::uint64_t hash) const {
     auto bucket = static_cast<std::uint32_t>(uniform_int_below(hash, capacity()));
     while (const std::uint32_t working = working_at_removal_[bucket]) {
-      auto next = static_cast<std::uint32_t>(uniform_int_below(redraw(hash, bucket), working));
+      auto next =
+          static_cast<std::uint32_t>(uniform_int_below(hash_for_step(hash, bucket), working));
       while (working_at_removal_[next] >= working) next = successor_[next];
       bucket = next;
     }

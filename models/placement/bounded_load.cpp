@@ -100,16 +100,19 @@ struct BoundedLoadParameters {
   std::uint32_t virtual_nodes{128};
   std::uint32_t partitions{65536};
 
-  void describe(Fields& f) {
-    f.field("epsilon", epsilon,
-            "Caps a node's partitions (primary replicas) at 1 + epsilon times its share. Request "
-            "load is not bounded.",
-            {0, 1e6});
-    f.field("virtual_nodes", virtual_nodes,
-            "Virtual nodes (vnodes, ring tokens) per node of weight 1; scales with node weight.",
-            {1, 65536});
-    f.field("partitions", partitions,
-            "Number of equal hash ranges; their count per node is what is bounded.", {1, 1u << 24});
+  void describe(Fields& settings) {
+    settings.field(
+        "epsilon", epsilon,
+        "Caps a node's partitions (primary replicas) at 1 + epsilon times its share. Request "
+        "load is not bounded.",
+        {0, 1e6});
+    settings.field(
+        "virtual_nodes", virtual_nodes,
+        "Virtual nodes (vnodes, ring tokens) per node of weight 1; scales with node weight.",
+        {1, 65536});
+    settings.field("partitions", partitions,
+                   "Number of equal hash ranges; their count per node is what is bounded.",
+                   {1, 1u << 24});
   }
 };
 
@@ -126,7 +129,7 @@ struct BoundedLoadParameters {
 class BoundedLoad final : public EqualPartitions {
  public:
   static PlacementSize size(const BoundedLoadParameters& params, const PlacementInput& input) {
-    return size_with(params.partitions, input);
+    return estimate_size(params.partitions, input);
   }
   BoundedLoad(const BoundedLoadParameters& p, const PlacementInput& input)
       : EqualPartitions(p.partitions) {

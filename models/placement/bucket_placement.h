@@ -61,11 +61,11 @@ class BucketPlacement final : public Placement {
       if (choice.offer(owner.member, owner.domain)) replicas.push_back(owner.node);
     };
     offer(owner_info_[bucket]);
-    complete_by_draws(static_cast<std::uint32_t>(nodes_.size()), choice,
-                      [&](std::uint32_t attempt) {
-                        offer(owner_info_[buckets_.find(rehash(key.hash, attempt))]);
-                      });
-    // Append the fallback members that complete_by_draws() chose if rehashing found too few.
+    draw_remaining_replicas(static_cast<std::uint32_t>(nodes_.size()), choice,
+                            [&](std::uint32_t attempt) {
+                              offer(owner_info_[buckets_.find(rehash(key.hash, attempt))]);
+                            });
+    // Append the fallback members that draw_remaining_replicas() chose if rehashing found too few.
     while (replicas.size() < choice.size()) replicas.push_back(nodes_[choice[replicas.size()]]);
     return located;
   }
@@ -109,11 +109,11 @@ class BucketPlacement final : public Placement {
     }
   }
 
-  static Buckets make_buckets(const Parameters& p, std::uint32_t working) {
-    if constexpr (requires { p.capacity(working); }) {
-      return Buckets{working, p.capacity(working)};
+  static Buckets make_buckets(const Parameters& params, std::uint32_t working_buckets) {
+    if constexpr (requires { params.capacity(working_buckets); }) {
+      return Buckets{working_buckets, params.capacity(working_buckets)};
     } else {
-      return Buckets{working};
+      return Buckets{working_buckets};
     }
   }
 

@@ -10,10 +10,10 @@
 
 namespace shardsim {
 
-/// Fills `chosen` with uniform draws from [0, n). If `distinct`, all are different, and n must be
-/// large enough for that. The draws depend on (stream, item) alone. Their order is random too, so
-/// breaking ties by first position is unbiased. Drawing fewer choices for the same item gives a
-/// prefix of the longer list.
+/// Fills `chosen` with uniform draws from [0, candidate_count). If `distinct`, all are different,
+/// and there must be enough candidates. The draws depend on (stream, item) alone. Their order is
+/// random too, so breaking ties by first position is unbiased. Drawing fewer choices for the same
+/// item gives a prefix of the longer list.
 inline void draw_choices(const RandomStream& stream, std::uint64_t item,
                          std::uint64_t candidate_count, bool distinct,
                          std::span<std::uint32_t> chosen) {

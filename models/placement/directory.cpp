@@ -16,11 +16,12 @@ namespace {
 struct DirectoryParameters {
   std::uint32_t partitions{4096};
 
-  void describe(Fields& f) {
-    f.field("partitions", partitions,
-            "Number of equal hash ranges, independent of cluster size; nodes beyond this count get "
-            "no primary replicas.",
-            {1, 1u << 24});
+  void describe(Fields& settings) {
+    settings.field(
+        "partitions", partitions,
+        "Number of equal hash ranges, independent of cluster size; nodes beyond this count get "
+        "no primary replicas.",
+        {1, 1u << 24});
   }
 };
 
@@ -35,7 +36,7 @@ struct DirectoryParameters {
 class Directory final : public EqualPartitions {
  public:
   static PlacementSize size(const DirectoryParameters& params, const PlacementInput& input) {
-    return size_with(params.partitions, input);
+    return estimate_size(params.partitions, input);
   }
   Directory(const DirectoryParameters& params, const PlacementInput& input)
       : EqualPartitions(params.partitions) {

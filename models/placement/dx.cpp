@@ -57,11 +57,12 @@ namespace {
 struct DxParameters : SpareBuckets {
   static constexpr std::string_view kName = "dx";
 
-  void describe(Fields& f) {
-    f.field("capacity_factor", capacity_factor,
-            "Buckets per initial node, with the total rounded up to a power of two; a join beyond "
-            "this capacity remaps all keys.",
-            {1, 1000});
+  void describe(Fields& settings) {
+    settings.field(
+        "capacity_factor", capacity_factor,
+        "Buckets per initial node, with the total rounded up to a power of two; a join beyond "
+        "this capacity remaps all keys.",
+        {1, 1000});
   }
 };
 

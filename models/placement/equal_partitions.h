@@ -36,7 +36,7 @@ class EqualPartitions : public Placement {
     return Bytes{static_cast<std::int64_t>(nodes_.capacity() * sizeof(NodeId))};
   }
 
-  static PlacementSize size_with(std::size_t partitions, const PlacementInput& input) {
+  static PlacementSize estimate_size(std::size_t partitions, const PlacementInput& input) {
     const std::size_t copies = std::min(input.replicas, input.membership.members.size());
     return {partitions, Bytes{static_cast<std::int64_t>(partitions * copies * sizeof(NodeId))}};
   }
@@ -47,17 +47,22 @@ class EqualPartitions : public Placement {
     return static_cast<std::uint64_t>((((Wide{partition} + 1) << 64) - 1) / partitions);
   }
 
+  // Compatibility aliases.
+  static PlacementSize size_with(std::size_t partitions, const PlacementInput& input) {
+    return estimate_size(partitions, input);
+  }
+
  protected:
   explicit EqualPartitions(std::size_t partitions) : partitions_(partitions) {}
-  /// Sets the replicas of all partitions: `choice_of(partition)` chooses them among the members by
-  /// `rule`. Call it once.
+  /// Sets the replicas of all partitions: `choose_replicas(partition)` chooses them among the
+  /// members by `rule`. Call it once.
   template <class ChoiceOf>
   void place(const std::vector<Member>& members, const SpreadRule& rule,
-             const ChoiceOf& choice_of) {
+             const ChoiceOf& choose_replicas) {
     copies_ = rule.copies();
     nodes_.reserve(partitions_ * copies_);
     for (std::uint32_t p = 0; p < partitions_; ++p) {
-      const SpreadRule::Choice choice = choice_of(p);
+      const SpreadRule::Choice choice = choose_replicas(p);
       for (std::size_t i = 0; i < copies_; ++i) nodes_.push_back(members[choice[i]].node);
     }
   }

@@ -31,19 +31,19 @@ class IntervalTable {
   IntervalTable(const std::vector<std::uint64_t>& lasts, std::span<const NodeId> nodes,
                 std::size_t copies);
 
-  /// The index of the row whose interval contains `value`.
-  std::size_t find(std::uint64_t value) const {
-    const std::uint32_t* entry = &first_[value >> shift_];
+  /// The index of the row whose interval contains `position`.
+  std::size_t find(std::uint64_t position) const {
+    const std::uint32_t* entry = &first_[position >> shift_];
     std::size_t row = entry[0];
     if (entry[1] - entry[0] > kLongestScan) [[unlikely]]
-      return binary_search_row(value, entry[0], entry[1]);
-    while (interval_end(row) < value) ++row;
+      return binary_search_row(position, entry[0], entry[1]);
+    while (interval_end(row) < position) ++row;
     return row;
   }
   /// Prefetches the memory that find() will read: first the index, then the rows.
-  void prefetch(std::uint64_t value, PrefetchStage when) const {
-    if (when == PrefetchStage::after_next) return prefetch_line(&first_[value >> shift_]);
-    const std::uint32_t* row = &words_[first_[value >> shift_] * stride_];
+  void prefetch(std::uint64_t position, PrefetchStage when) const {
+    if (when == PrefetchStage::after_next) return prefetch_line(&first_[position >> shift_]);
+    const std::uint32_t* row = &words_[first_[position >> shift_] * stride_];
     prefetch_line(row);
     prefetch_line(row + 2 * stride_);
   }

@@ -41,7 +41,7 @@ class Jump final : public NodePlacement {
         jump_hashes<3>({key.hash, rehash(key.hash, 1), rehash(key.hash, 2)}, n);
     SpreadRule::Choice choice{rule()};
     choice.take(drawn[0]);
-    complete_by_draws(n, choice, [&](std::uint32_t attempt) {
+    draw_remaining_replicas(n, choice, [&](std::uint32_t attempt) {
       choice.offer(attempt < drawn.size() ? drawn[attempt]
                                           : jump_hash(rehash(key.hash, attempt), n));
     });

@@ -52,13 +52,15 @@ struct KafkaParameters {
   std::uint32_t partitions{1024};
   KafkaPartitioner partitioner{KafkaPartitioner::murmur2};
 
-  void describe(Fields& f) {
+  void describe(Fields& settings) {
     static constexpr std::array<Option, 2> kPartitioners{
         {{"murmur2", "the Java producer's default, and librdkafka's murmur2_random"},
          {"crc32", "librdkafka's default, consistent_random"}}};
-    f.field("partitions", partitions,
-            "Number of partitions of the topic; nodes beyond this count lead none.", {1, 1u << 24});
-    f.choice("partitioner", partitioner, kPartitioners, "The producer's hash function for keys.");
+    settings.field("partitions", partitions,
+                   "Number of partitions of the topic; nodes beyond this count lead none.",
+                   {1, 1u << 24});
+    settings.choice("partitioner", partitioner, kPartitioners,
+                    "The producer's hash function for keys.");
   }
 };
 
@@ -76,7 +78,7 @@ std::uint64_t kafka_key_hash(std::string_view name) {
 class KafkaTopic final : public Placement {
  public:
   static PlacementSize size(const KafkaParameters& params, const PlacementInput& input) {
-    return EqualPartitions::size_with(params.partitions, input);
+    return EqualPartitions::estimate_size(params.partitions, input);
   }
   KafkaTopic(const KafkaParameters& params, const PlacementInput& input) : params_(params) {
     const std::vector<Member> members = ordered_members(input);

@@ -70,7 +70,7 @@ namespace shardsim::placement {
 namespace {
 
 struct KetamaParameters {
-  void describe(Fields& f);
+  void describe(Fields& settings);
 };
 void KetamaParameters::describe(Fields&) {}
 

@@ -67,10 +67,10 @@ namespace {
 struct MaglevParameters {
   std::uint32_t table_size{65537};
 
-  void describe(Fields& f) {
-    f.field("table_size", table_size,
-            "Lookup table size: a prime; 100 times the node count keeps shares within 1%.",
-            {2, 1u << 26});
+  void describe(Fields& settings) {
+    settings.field("table_size", table_size,
+                   "Lookup table size: a prime; 100 times the node count keeps shares within 1%.",
+                   {2, 1u << 26});
   }
 };
 
@@ -86,7 +86,7 @@ struct MaglevParameters {
 class Maglev final : public EqualPartitions {
  public:
   static PlacementSize size(const MaglevParameters& params, const PlacementInput& input) {
-    return size_with(params.table_size, input);
+    return estimate_size(params.table_size, input);
   }
   Maglev(const MaglevParameters& p, const PlacementInput& input)
       : Maglev(p, input, ordered_members(input)) {}

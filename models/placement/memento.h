@@ -32,7 +32,7 @@ class MementoHash {
     std::uint32_t bucket = jump_hash(hash, size_);
     if (removed_.empty()) return bucket;
     while (const std::uint32_t left = working_count_at_removal(bucket)) {
-      auto next = static_cast<std::uint32_t>(uniform_int_below(redraw(hash, bucket), left));
+      auto next = static_cast<std::uint32_t>(uniform_int_below(hash_for_step(hash, bucket), left));
       for (std::uint32_t l = working_count_at_removal(next); l >= left;
            l = working_count_at_removal(next))
         next = l;

@@ -31,7 +31,7 @@ class MovementTally {
     }
   }
 
-  Movement finish(bool exact) {
+  Movement build_movement_summary(bool exact) {
     std::ranges::sort(moves_, {}, [](const Moved& m) { return std::pair{m.from, m.to}; });
     Movement result;
     result.exact = exact;
@@ -83,12 +83,12 @@ using Pieces = std::vector<Placement::Piece>;
 /// `amount(first, last)` measures the keys in an interval.
 template <class Measure>
 void for_each_common_interval(const Pieces& before, const Pieces& after, const Measure& amount,
-                              const std::function<void(const MovedPart&)>& f) {
+                              const std::function<void(const MovedPart&)>& visit) {
   std::uint64_t first = 0;
   for (std::size_t b = 0, a = 0; b < before.size() && a < after.size();) {
     const std::uint64_t last = std::min(before[b].last, after[a].last);
     const Amount measured = amount(first, last);
-    if (measured > 0) f({before[b].located.replicas, after[a].located.replicas, measured});
+    if (measured > 0) visit({before[b].located.replicas, after[a].located.replicas, measured});
     if (before[b].last == last) ++b;
     if (after[a].last == last) ++a;
     first = last + 1;
@@ -121,7 +121,7 @@ std::vector<double> expected_replicas_per_node(const std::vector<Member>& member
 }  // namespace
 
 bool for_each_moved_part(const Placement& before, const Placement& after, std::span<const Key> keys,
-                         const std::function<void(const MovedPart&)>& f) {
+                         const std::function<void(const MovedPart&)>& visit) {
   Pieces pieces_before;
   Pieces pieces_after;
   if (before.keeps_order() == after.keeps_order()) {
@@ -131,12 +131,12 @@ bool for_each_moved_part(const Placement& before, const Placement& after, std::s
   if (!pieces_after.empty() && (!before.keeps_order() || keys.empty())) {
     for_each_common_interval(
         pieces_before, pieces_after,
-        [](std::uint64_t first, std::uint64_t last) { return Amount{last - first} + 1; }, f);
+        [](std::uint64_t first, std::uint64_t last) { return Amount{last - first} + 1; }, visit);
     return true;
   }
   SHARDSIM_CHECK(!keys.empty(), "placements without pieces are compared over keys");
   if (pieces_after.empty()) {
-    for (const Key& key : keys) f({before.locate(key).replicas, after.locate(key).replicas, 1});
+    for (const Key& key : keys) visit({before.locate(key).replicas, after.locate(key).replicas, 1});
     return false;
   }
   std::vector<std::uint64_t> positions;
@@ -150,7 +150,7 @@ bool for_each_moved_part(const Placement& before, const Placement& after, std::s
         const auto from = std::exchange(counted, std::upper_bound(counted, positions.end(), last));
         return static_cast<Amount>(counted - from);
       },
-      f);
+      visit);
   return false;
 }
 
@@ -158,7 +158,7 @@ Movement movement(const Placement& before, const Placement& after, std::span<con
   MovementTally tally;
   const bool exact =
       for_each_moved_part(before, after, keys, [&](const MovedPart& part) { tally.add(part); });
-  return tally.finish(exact);
+  return tally.build_movement_summary(exact);
 }
 
 double min_moved_fraction(const Membership& before, const Membership& after, std::size_t replicas) {

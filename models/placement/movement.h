@@ -69,7 +69,9 @@ constexpr Transition pair_replicas(const ReplicaSet& before, const ReplicaSet& a
 
 /// A key's position in the migration order. It is independent of the key's placement, so that a
 /// node gains and loses keys at an even rate during a migration.
-inline std::uint64_t move_order(const Key& key) { return mix64(key.hash, HashStream::move_order); }
+inline std::uint64_t migration_rank(const Key& key) {
+  return mix64(key.hash, HashStream::move_order);
+}
 
 /// A number of hashes or of keys. It is an integer, so that sums are exact.
 __extension__ using Amount = unsigned __int128;
@@ -80,11 +82,11 @@ struct MovedPart {
   ReplicaSet after{};
   Amount amount{};
 };
-/// Groups the keys by their replica sets before and after, and calls `f` for each. An amount is the
-/// width of an interval, or its number of `keys` if the placement keeps their order. Without
+/// Groups the keys by their replica sets before and after, and calls `visit` for each. An amount is
+/// the width of an interval, or its number of `keys` if the placement keeps their order. Without
 /// intervals, each key is a part. Returns whether the amounts are exact.
 bool for_each_moved_part(const Placement& before, const Placement& after, std::span<const Key> keys,
-                         const std::function<void(const MovedPart&)>& f);
+                         const std::function<void(const MovedPart&)>& visit);
 
 /// Replicas that go from one node to another between two placements.
 struct Flow {
@@ -132,5 +134,6 @@ double min_moved_fraction(const Membership& before, const Membership& after, std
 inline constexpr auto& least_fraction = min_moved_fraction;
 inline constexpr auto& each_part = for_each_moved_part;
 using SlotMove = ReplicaMove;
+inline std::uint64_t move_order(const Key& key) { return migration_rank(key); }
 
 }  // namespace shardsim

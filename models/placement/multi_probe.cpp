@@ -19,11 +19,12 @@ struct MultiProbeParameters {
   std::uint32_t probes{21};
   std::uint32_t points{1};
 
-  void describe(Fields& f) {
-    f.field("probes", probes, "Ring positions probed per key; the point nearest to any probe wins.",
-            {1, kMaxProbes});
-    f.field("points", points, "Ring points per node of weight 1; scales with node weight.",
-            {1, 4096});
+  void describe(Fields& settings) {
+    settings.field("probes", probes,
+                   "Ring positions probed per key; the point nearest to any probe wins.",
+                   {1, kMaxProbes});
+    settings.field("points", points, "Ring points per node of weight 1; scales with node weight.",
+                   {1, 4096});
   }
 };
 

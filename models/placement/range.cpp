@@ -15,11 +15,12 @@ namespace {
 struct RangeParameters {
   std::uint32_t partitions{4096};
 
-  void describe(Fields& f) {
-    f.field("partitions", partitions,
-            "Number of key ranges, independent of cluster size; nodes beyond this count get no "
-            "primary replicas.",
-            {1, 1u << 24});
+  void describe(Fields& settings) {
+    settings.field(
+        "partitions", partitions,
+        "Number of key ranges, independent of cluster size; nodes beyond this count get no "
+        "primary replicas.",
+        {1, 1u << 24});
   }
 };
 

@@ -50,8 +50,8 @@ struct EqualWeightCosts {
   const std::uint64_t* salts;
   static constexpr bool kCheap = true;
   // The rendezvous cost of member i (the lowest cost wins); always below kMaxCost.
-  Cost cost_of_member(std::size_t i) const {
-    return ~finalize_hash(hash_without_final_mix(key, salts[i])) >> 1;
+  Cost cost_of_member(std::size_t member_index) const {
+    return ~finalize_hash(hash_without_final_mix(key, salts[member_index])) >> 1;
   }
   static Bound hash_bound_for_cost(Cost limit) {
     constexpr std::uint64_t kUntouched = ~std::uint64_t{0} << 31;
@@ -63,11 +63,11 @@ struct EqualWeightCosts {
     cost = cost_of_member(member_index);
     return cost < limit;
   }
-  /// Whether none of the kMembersPerBatch members from `i` on has a cost below the limit. This
-  /// takes one branch for all of them.
-  bool is_batch_above_limit(std::size_t i, Bound bound) const {
+  /// Whether none of the kMembersPerBatch members from `first_member` on has a cost below the
+  /// limit. This takes one branch for all of them.
+  bool all_batch_costs_exceed_limit(std::size_t first_member, Bound bound) const {
     const auto is_above = [&](std::size_t j) -> unsigned {
-      return hash_without_final_mix(key, salts[i + j]) < bound ? 1 : 0;
+      return hash_without_final_mix(key, salts[first_member + j]) < bound ? 1 : 0;
     };
     return (is_above(0) & is_above(1) & is_above(2) & is_above(3)) != 0;
   }
@@ -90,15 +90,15 @@ struct WeightedCosts {
     cost = -portable_log(u) / weights[member_index];
     return cost < limit;
   }
-  static bool is_batch_above_limit(std::size_t, Bound) { return false; }
+  static bool all_batch_costs_exceed_limit(std::size_t, Bound) { return false; }
   static constexpr Cost kMaxCost = 1e300;
 };
 
 // With at least as many failure domains as replicas, one pass finds the lowest-cost domains and the
 // lowest-cost member of each.
 template <class Costs>
-void take_from_distinct_domains(const Costs& costs, std::size_t members,
-                                SpreadRule::Choice& choice) {
+void choose_from_distinct_domains(const Costs& costs, std::size_t members,
+                                  SpreadRule::Choice& choice) {
   struct Candidate {
     typename Costs::Cost cost;
     std::uint32_t member;
@@ -130,7 +130,7 @@ void take_from_distinct_domains(const Costs& costs, std::size_t members,
   for (std::size_t i = 0; i < found; ++i) choice.take(best[i].member);
 }
 
-// Gives the same replicas as take_from_distinct_domains() for an empty `choice` and at most
+// Gives the same replicas as choose_from_distinct_domains() for an empty `choice` and at most
 // kFewDomains failure domains. It keeps each domain's minimum without unpredictable branches.
 void take_from_few_domains(const EqualWeightCosts& costs, std::size_t members,
                            SpreadRule::Choice& choice) {
@@ -179,7 +179,7 @@ std::uint32_t lowest_cost_member(const Costs& costs, std::size_t members,
     bound = Costs::hash_bound_for_cost(limit);
   }
   for (; i + kMembersPerBatch <= members; i += kMembersPerBatch) {
-    if (costs.is_batch_above_limit(i, bound)) continue;
+    if (costs.all_batch_costs_exceed_limit(i, bound)) continue;
     for (std::uint32_t j = 0; j < kMembersPerBatch; ++j) consider(i + j);
   }
   for (; i < members; ++i) consider(i);
@@ -194,7 +194,7 @@ void add_lowest_cost_replicas(const Costs& costs, std::size_t members, SpreadRul
       if (choice.size() == 0 && choice.rule().domains() <= kFewDomains)
         return take_from_few_domains(costs, members, choice);
     }
-    return take_from_distinct_domains(costs, members, choice);
+    return choose_from_distinct_domains(costs, members, choice);
   }
   while (!choice.complete()) {
     if (choice.round_over()) {

@@ -80,26 +80,28 @@ struct RingParameters {
   std::uint32_t virtual_nodes{128};
   std::uint32_t partitions{4096};
 
-  void describe(Fields& f);
+  void describe(Fields& settings);
 };
-void RingParameters::describe(Fields& f) {
+void RingParameters::describe(Fields& settings) {
   static constexpr std::array<Option, 3> kTokens{
       {{"random", "random tokens per node; the arcs between tokens are the partitions"},
        {"random_equal_partitions",
         "random tokens per node; each equal partition goes to the next tokens clockwise"},
        {"equal_partitions", "one token per equal partition, distributed evenly over the nodes"}}};
-  f.choice("tokens", tokens, kTokens,
-           "How the ring is partitioned and assigned: Dynamo's strategies 1, 2 and 3.");
-  f.field("virtual_nodes", virtual_nodes,
-          "Virtual nodes (vnodes, ring tokens) per node of weight 1; scales with node weight.",
-          {1, 65536});
-  f.field("partitions", partitions, "Number of equal hash ranges, independent of cluster size.",
-          {1, 1u << 24});
+  settings.choice("tokens", tokens, kTokens,
+                  "How the ring is partitioned and assigned: Dynamo's strategies 1, 2 and 3.");
+  settings.field(
+      "virtual_nodes", virtual_nodes,
+      "Virtual nodes (vnodes, ring tokens) per node of weight 1; scales with node weight.",
+      {1, 65536});
+  settings.field("partitions", partitions,
+                 "Number of equal hash ranges, independent of cluster size.", {1, 1u << 24});
   if (tokens == Tokens::random) {
-    f.without_effect("partitions", "with random tokens the arcs are the partitions (./tokens)");
+    settings.without_effect("partitions",
+                            "with random tokens the arcs are the partitions (./tokens)");
   }
   if (tokens == Tokens::equal_partitions) {
-    f.without_effect("virtual_nodes", "equal partitions are assigned by weight (./tokens)");
+    settings.without_effect("virtual_nodes", "equal partitions are assigned by weight (./tokens)");
   }
 }
 
@@ -125,7 +127,7 @@ class Ring final : public RingPlacement {
 
 class RingFactory final : public PlacementFactory {
  public:
-  void describe(Fields& fields) override { fields.add(parameters_); }
+  void describe(Fields& settings) override { settings.add(parameters_); }
   std::unique_ptr<Placement> build(const PlacementInput& input) const override {
     const RingParameters& p = parameters_;
     switch (p.tokens) {
@@ -144,7 +146,7 @@ class RingFactory final : public PlacementFactory {
   }
   std::optional<PlacementSize> size(const PlacementInput& input) const override {
     if (parameters_.tokens == Tokens::random) return {};
-    return EqualPartitions::size_with(parameters_.partitions, input);
+    return EqualPartitions::estimate_size(parameters_.partitions, input);
   }
   static std::unique_ptr<PlacementFactory> make() { return std::make_unique<RingFactory>(); }
 

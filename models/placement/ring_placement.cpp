@@ -15,8 +15,8 @@ constexpr double kMaxRingTokens = 1u << 27;
 
 // The number of tokens depends on the node's own weight alone, so that a join leaves other nodes'
 // tokens unchanged.
-double token_count_for_weight(std::uint32_t virtual_nodes, const Member& m) {
-  return std::floor(virtual_nodes * m.weight + 0.5);
+double token_count_for_weight(std::uint32_t virtual_nodes, const Member& member) {
+  return std::floor(virtual_nodes * member.weight + 0.5);
 }
 
 }  // namespace

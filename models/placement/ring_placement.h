@@ -60,8 +60,8 @@ class RingPlacement : public Placement {
   Bytes memory() const override { return arcs_.memory(); }
 
  private:
-  PartitionId partition_of(std::size_t row) const {
-    return PartitionId{static_cast<std::uint32_t>(row == tokens_ ? 0 : row)};
+  PartitionId partition_of(std::size_t token_index) const {
+    return PartitionId{static_cast<std::uint32_t>(token_index == tokens_ ? 0 : token_index)};
   }
 
   IntervalTable arcs_;

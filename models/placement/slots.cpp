@@ -108,10 +108,10 @@ namespace {
 struct SlotsParameters {
   std::uint32_t slots{16384};
 
-  void describe(Fields& f) {
-    f.field("slots", slots,
-            "Number of hash slots, independent of cluster size; at least one per node.",
-            {1, 1u << 24});
+  void describe(Fields& settings) {
+    settings.field("slots", slots,
+                   "Number of hash slots, independent of cluster size; at least one per node.",
+                   {1, 1u << 24});
   }
 };
 
@@ -133,7 +133,7 @@ struct SlotsParameters {
 class Slots final : public EqualPartitions {
  public:
   static PlacementSize size(const SlotsParameters& params, const PlacementInput& input) {
-    return size_with(params.slots, input);
+    return estimate_size(params.slots, input);
   }
   Slots(const SlotsParameters& p, const PlacementInput& input)
       : Slots(p, input, ordered_members(input)) {}

@@ -93,19 +93,19 @@ class SpreadRule {
     std::size_t round_{};  // selection round, from 0; each allows one more replica per domain
   };
 
-  /// Chooses replicas by walking a preference order. `member(i)` is the i-th entry, for i below
-  /// `length`. Entries may repeat members, but must name each member at least once. The walk ends
-  /// at the entry of the last replica.
+  /// Chooses replicas by walking a preference order. `member_at(i)` is the i-th entry, for i below
+  /// `preference_count`. Entries may repeat members, but must name each member at least once. The
+  /// walk ends at the entry of the last replica.
   template <class MemberAt>
-  Choice choose(std::size_t length, const MemberAt& member) const {
+  Choice choose(std::size_t preference_count, const MemberAt& member_at) const {
     Choice choice{*this};
     for (std::size_t i = 0; !choice.complete();) {
       if (choice.round_over()) {
         choice.begin_round();
         i = 0;
       }
-      SHARDSIM_CHECK(i < length, "a preference order names every member");
-      choice.offer(member(i++));
+      SHARDSIM_CHECK(i < preference_count, "a preference order names every member");
+      choice.offer(member_at(i++));
     }
     return choice;
   }
@@ -126,7 +126,7 @@ inline std::uint64_t rehash(std::uint64_t hash, std::uint32_t attempt) {
 
 /// A random number for `hash` at `step`, made by murmur3's finalizer. It is independent of the hash
 /// itself and of rehash().
-inline std::uint64_t redraw(std::uint64_t hash, std::uint64_t step) {
+inline std::uint64_t hash_for_step(std::uint64_t hash, std::uint64_t step) {
   std::uint64_t z = hash ^ ((step + 1) * 0xd6e8feb86659fd93u);
   z = (z ^ (z >> 33)) * 0xff51afd7ed558ccdu;
   z = (z ^ (z >> 33)) * 0xc4ceb9fe1a85ec53u;
@@ -140,7 +140,8 @@ inline std::uint64_t redraw(std::uint64_t hash, std::uint64_t step) {
 /// After kMaxDraws draws in a round, the missing replicas go to the primary's successors.
 /// Otherwise, hitting a small failure domain in a large cluster would take O(nodes) draws.
 template <class Offer>
-void complete_by_draws(std::uint32_t members, SpreadRule::Choice& choice, const Offer& offer) {
+void draw_remaining_replicas(std::uint32_t members, SpreadRule::Choice& choice,
+                             const Offer& offer) {
   constexpr std::uint32_t kMaxDraws = 256;
   for (std::uint32_t attempt = 1; !choice.complete() && attempt <= kMaxDraws; ++attempt) {
     if (choice.round_over()) {
@@ -163,5 +164,12 @@ inline bool equal_weights(const std::vector<Member>& members) { return has_equal
 template <class Parameters, class Type>
 using CheckedFactoryOf = PlacementFactoryOf<Parameters, Type>;
 inline constexpr auto& objection_to_weights = validate_equal_weights;
+inline std::uint64_t redraw(std::uint64_t hash, std::uint64_t step) {
+  return hash_for_step(hash, step);
+}
+template <class Offer>
+void complete_by_draws(std::uint32_t members, SpreadRule::Choice& choice, const Offer& offer) {
+  draw_remaining_replicas(members, choice, offer);
+}
 
 }  // namespace shardsim

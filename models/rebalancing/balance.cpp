@@ -61,10 +61,10 @@ std::uint32_t Balance::domain_of(std::uint32_t node) const {
   return m.node.value;
 }
 
-Balance::Fit Balance::check_move_constraints(std::uint32_t partition, std::uint32_t from,
-                                             std::uint32_t to) const {
-  const NodeId leaves = input_->nodes[from].member.node;
-  const NodeId joins = input_->nodes[to].member.node;
+Balance::Fit Balance::check_move_constraints(std::uint32_t partition, std::uint32_t from_node,
+                                             std::uint32_t to_node) const {
+  const NodeId leaves = input_->nodes[from_node].member.node;
+  const NodeId joins = input_->nodes[to_node].member.node;
   const ReplicaSet& replicas = replicas_[partition];
   if (replicas.contains(joins)) return Fit::holds_copy;
   if (replicas.size() == 1) return Fit::fits;
@@ -73,31 +73,32 @@ Balance::Fit Balance::check_move_constraints(std::uint32_t partition, std::uint3
   for (const NodeId other : replicas) {
     if (other == leaves) continue;
     const std::uint32_t domain = domain_of(index_of(input_->nodes, other));
-    in_target_domain += domain == domain_of(to) ? 1 : 0;
-    in_source_domain += domain == domain_of(from) ? 1 : 0;
+    in_target_domain += domain == domain_of(to_node) ? 1 : 0;
+    in_source_domain += domain == domain_of(from_node) ? 1 : 0;
   }
   return in_target_domain > in_source_domain ? Fit::crowds_domain : Fit::fits;
 }
 
-bool Balance::would_lower_peak_load(double load, std::uint32_t from, std::uint32_t to,
+bool Balance::would_lower_peak_load(double load, std::uint32_t from_node, std::uint32_t to_node,
                                     double& peak) const {
-  peak = std::max((load_[from] - load) / input_->nodes[from].capacity,
-                  (load_[to] + load) / input_->nodes[to].capacity);
-  return load > 0 && peak < relative_load(from) * (1 - kMinMoveGain);
+  peak = std::max((load_[from_node] - load) / input_->nodes[from_node].capacity,
+                  (load_[to_node] + load) / input_->nodes[to_node].capacity);
+  return load > 0 && peak < relative_load(from_node) * (1 - kMinMoveGain);
 }
 
-std::optional<std::uint32_t> Balance::best_partition_to_move(std::uint32_t from, std::uint32_t to,
-                                                             bool skip_cooling) const {
+std::optional<std::uint32_t> Balance::best_partition_to_move(std::uint32_t from_node,
+                                                             std::uint32_t to_node,
+                                                             bool skip_recently_moved) const {
   std::optional<std::uint32_t> found;
   double min_peak = std::numeric_limits<double>::infinity();
   double min_load = 0;
-  for (const std::uint32_t p : holds_[from]) {
+  for (const std::uint32_t p : holds_[from_node]) {
     const PlannedPartition& partition = input_->partitions[p];
     double peak = 0;
-    if (skip_cooling && partition.cooling) continue;
-    if (!would_lower_peak_load(partition.load, from, to, peak)) continue;
+    if (skip_recently_moved && partition.cooling) continue;
+    if (!would_lower_peak_load(partition.load, from_node, to_node, peak)) continue;
     if (peak > min_peak || (peak == min_peak && partition.load >= min_load)) continue;
-    if (check_move_constraints(p, from, to) != Fit::fits) continue;
+    if (check_move_constraints(p, from_node, to_node) != Fit::fits) continue;
     found = p;
     min_peak = peak;
     min_load = partition.load;
@@ -105,36 +106,36 @@ std::optional<std::uint32_t> Balance::best_partition_to_move(std::uint32_t from,
   return found;
 }
 
-PlannedMove Balance::move(std::uint32_t partition, std::uint32_t from, std::uint32_t to) {
+PlannedMove Balance::move(std::uint32_t partition, std::uint32_t from_node, std::uint32_t to_node) {
   const double load = input_->partitions[partition].load;
-  const NodeId leaves = input_->nodes[from].member.node;
-  const NodeId joins = input_->nodes[to].member.node;
+  const NodeId leaves = input_->nodes[from_node].member.node;
+  const NodeId joins = input_->nodes[to_node].member.node;
   const double over = mean_ > 0 ? 1 / mean_ : 0;
   PlannedMove move{
       .partition = input_->partitions[partition].id, .from = leaves, .to = joins, .load = load};
   move.reason = fmt::format(
       "node {} had {:.3g} times the mean and node {} {:.3g}; partition {} is {:.3g} of it",
-      leaves.value, relative_load(from) * over, joins.value, relative_load(to) * over,
-      move.partition.value, load / input_->nodes[from].capacity * over);
+      leaves.value, relative_load(from_node) * over, joins.value, relative_load(to_node) * over,
+      move.partition.value, load / input_->nodes[from_node].capacity * over);
   replace_node(replicas_[partition], leaves, joins);
-  std::erase(holds_[from], partition);
-  holds_[to].insert(std::ranges::lower_bound(holds_[to], partition), partition);
-  order_.erase({relative_load(from), from});
-  order_.erase({relative_load(to), to});
-  load_[from] -= load;
-  load_[to] += load;
-  order_.insert({relative_load(from), from});
-  order_.insert({relative_load(to), to});
+  std::erase(holds_[from_node], partition);
+  holds_[to_node].insert(std::ranges::lower_bound(holds_[to_node], partition), partition);
+  order_.erase({relative_load(from_node), from_node});
+  order_.erase({relative_load(to_node), to_node});
+  load_[from_node] -= load;
+  load_[to_node] += load;
+  order_.insert({relative_load(from_node), from_node});
+  order_.insert({relative_load(to_node), to_node});
   return move;
 }
 
-std::string Balance::describe_rejected_targets(std::uint32_t from, std::uint32_t to,
-                                               bool skip_cooling) const {
+std::string Balance::describe_rejected_targets(std::uint32_t from_node, std::uint32_t to_node,
+                                               bool skip_recently_moved) const {
   std::string text;
   std::size_t reported = 0;
   std::size_t more = 0;
   for (const NodeLevel& target : order_) {
-    if (target.node == to) break;
+    if (target.node == to_node) break;
     if (reported == kMaxReportedRefusals) {
       ++more;
       continue;
@@ -143,14 +144,15 @@ std::string Balance::describe_rejected_targets(std::uint32_t from, std::uint32_t
     std::size_t holding = 0;
     std::size_t crowding = 0;
     std::size_t useless = 0;
-    for (const std::uint32_t p : holds_[from]) {
+    for (const std::uint32_t p : holds_[from_node]) {
       double peak = 0;
-      if (skip_cooling && input_->partitions[p].cooling) {
+      if (skip_recently_moved && input_->partitions[p].cooling) {
         ++cooling;
-      } else if (!would_lower_peak_load(input_->partitions[p].load, from, target.node, peak)) {
+      } else if (!would_lower_peak_load(input_->partitions[p].load, from_node, target.node, peak)) {
         ++useless;
       } else {
-        (check_move_constraints(p, from, target.node) == Fit::holds_copy ? holding : crowding) += 1;
+        (check_move_constraints(p, from_node, target.node) == Fit::holds_copy ? holding
+                                                                              : crowding) += 1;
       }
     }
     const auto part = [&](std::size_t n, const char* why) {
@@ -158,7 +160,7 @@ std::string Balance::describe_rejected_targets(std::uint32_t from, std::uint32_t
     };
     text += fmt::format(
         "{}node {}: of {} partitions{}{}{}{}", reported == 0 ? "" : "; ",
-        input_->nodes[target.node].member.node.value, holds_[from].size(),
+        input_->nodes[target.node].member.node.value, holds_[from_node].size(),
         part(holding, "have a copy there"), part(crowding, "would crowd its domain"),
         part(useless, "would not lessen the imbalance"), part(cooling, "have just moved"));
     ++reported;

@@ -41,40 +41,44 @@ class Balance {
   /// Whether a replica can move to a node (`fits`), or why not: the node already holds a replica
   /// (`holds_copy`), or the move would worsen the failure-domain spread (`crowds_domain`).
   enum class Fit : std::uint8_t { fits, holds_copy, crowds_domain };
-  Fit check_move_constraints(std::uint32_t partition, std::uint32_t from, std::uint32_t to) const;
+  Fit check_move_constraints(std::uint32_t partition, std::uint32_t from_node,
+                             std::uint32_t to_node) const;
 
-  /// The partition on `from` whose move to `to` minimizes the higher of the two nodes' levels. Ties
-  /// go to the lowest load, then the lowest index. Nullopt if no allowed move brings that level
-  /// below the current level of `from`.
-  std::optional<std::uint32_t> best_partition_to_move(std::uint32_t from, std::uint32_t to,
-                                                      bool skip_cooling) const;
+  /// The partition on `from_node` whose move to `to_node` minimizes the higher of the two nodes'
+  /// levels. Ties go to the lowest load, then the lowest index. Nullopt if no allowed move brings
+  /// that level below the current level of `from_node`.
+  std::optional<std::uint32_t> best_partition_to_move(std::uint32_t from_node,
+                                                      std::uint32_t to_node,
+                                                      bool skip_recently_moved) const;
 
   /// Moves the replica and returns the move with its reason.
-  PlannedMove move(std::uint32_t partition, std::uint32_t from, std::uint32_t to);
-  /// Describes the first targets that ranked ahead of `to`, and why each was rejected.
-  std::string describe_rejected_targets(std::uint32_t from, std::uint32_t to,
-                                        bool skip_cooling) const;
+  PlannedMove move(std::uint32_t partition, std::uint32_t from_node, std::uint32_t to_node);
+  /// Describes the first targets that ranked ahead of `to_node`, and why each was rejected.
+  std::string describe_rejected_targets(std::uint32_t from_node, std::uint32_t to_node,
+                                        bool skip_recently_moved) const;
 
   const PlannerInput& input() const { return *input_; }
 
   // Compatibility aliases.
-  std::string refusals(std::uint32_t from, std::uint32_t to, bool skip_cooling) const {
-    return describe_rejected_targets(from, to, skip_cooling);
+  std::string refusals(std::uint32_t from_node, std::uint32_t to_node,
+                       bool skip_recently_moved) const {
+    return describe_rejected_targets(from_node, to_node, skip_recently_moved);
   }
-  Fit fit(std::uint32_t partition, std::uint32_t from, std::uint32_t to) const {
-    return check_move_constraints(partition, from, to);
+  Fit fit(std::uint32_t partition, std::uint32_t from_node, std::uint32_t to_node) const {
+    return check_move_constraints(partition, from_node, to_node);
   }
   double level(std::uint32_t node) const { return relative_load(node); }
   double mean() const { return mean_relative_load(); }
   const std::set<NodeLevel>& order() const { return nodes_by_relative_load(); }
   using Place = NodeLevel;
-  auto best(std::uint32_t from, std::uint32_t to, bool skip_cooling) const {
-    return best_partition_to_move(from, to, skip_cooling);
+  auto best(std::uint32_t from_node, std::uint32_t to_node, bool skip_recently_moved) const {
+    return best_partition_to_move(from_node, to_node, skip_recently_moved);
   }
 
  private:
   std::uint32_t domain_of(std::uint32_t node) const;
-  bool would_lower_peak_load(double load, std::uint32_t from, std::uint32_t to, double& peak) const;
+  bool would_lower_peak_load(double load, std::uint32_t from_node, std::uint32_t to_node,
+                             double& peak) const;
 
   const PlannerInput* input_;
   std::vector<ReplicaSet> replicas_;  ///< the nodes that hold each partition

@@ -29,7 +29,7 @@ void MoveHistory::record_load_transfer(NodeId from, NodeId to, double amount) {
   load_transfers_of(to).taken += amount;
 }
 
-double MoveHistory::undone_load_fraction() const {
+double MoveHistory::undone_load_transfer_fraction() const {
   double variation = 0;
   double undone = 0;
   for (const Shifted& s : shifted_) {

@@ -30,10 +30,10 @@ class MoveHistory {
   /// its last value. The result is the sum of this over all nodes, divided by their total
   /// variation. It is 0 if each node only took or only gave load, or if nothing moved, and 1 if
   /// every node's load is back at its initial value.
-  double undone_load_fraction() const;
+  double undone_load_transfer_fraction() const;
 
   // Compatibility aliases.
-  double thrash() const { return undone_load_fraction(); }
+  double thrash() const { return undone_load_transfer_fraction(); }
   void shift(NodeId from, NodeId to, double amount) {
     return record_load_transfer(from, to, amount);
   }

@@ -42,7 +42,7 @@ class MoveValidator {
     if (fit == Balance::Fit::crowds_domain) {
       fail(fmt::format(
           "the {} of node {} has more other replicas of partition {} than that of node {}",
-          spread_name(input_.spread), target.value, id, source.value));
+          replica_spread_name(input_.spread), target.value, id, source.value));
     }
     PlannedMove planned = balance_.move(partition, from, to);
     if (const JsonValue* reason = move.find("reason"); reason != nullptr && reason->is_string()) {
@@ -88,8 +88,9 @@ std::string PluginPlanner::format_request(const PlannerInput& input) const {
       R"({{"protocol":{},"type":"plan","round":{},"time_s":{},"seed":{},"trigger":"{}","by":"{}",)"
       R"("spread":"{}","threshold":{},"max_moves":{},"nodes":[)",
       kPluginProtocol, round_, seconds(input.now - kStart), seed_,
-      input.membership_changed ? "membership" : "interval", balanced_by_, spread_name(input.spread),
-      input.threshold, input.most_moves == 0 ? "null" : std::to_string(input.most_moves));
+      input.membership_changed ? "membership" : "interval", balanced_by_,
+      replica_spread_name(input.spread), input.threshold,
+      input.most_moves == 0 ? "null" : std::to_string(input.most_moves));
   const auto out = std::back_inserter(text);
   const auto separator = [&text] { return text.back() == '[' ? "" : ","; };
   for (const PlannedNode& n : input.nodes) {
@@ -111,7 +112,7 @@ std::vector<PlannedMove> PluginPlanner::plan(const PlannerInput& input) {
   ++round_;
   try {
     if (connection_ == nullptr) connection_ = plugin_.connect();
-    const JsonValue list = request_list(*connection_, format_request(input), "moves");
+    const JsonValue list = request_json_list(*connection_, format_request(input), "moves");
     if (input.most_moves > 0 && list.elements.size() > input.most_moves) {
       throw PluginError(
           fmt::format("{} moves exceed max_moves, {} (/store/rebalance/moves_at_once)",

@@ -30,7 +30,7 @@ class Repair {
     }
   }
 
-  std::vector<PlannedMove> run() {
+  std::vector<PlannedMove> plan_moves() {
     for (PlannedPartition& p : partitions_) {
       replace_departed_replicas(p);
       while (p.replicas.size() < wanted_) {
@@ -55,7 +55,9 @@ class Repair {
 
   // A replica's weight is its load plus the average load, so that idle partitions do not all go to
   // the same node.
-  double replica_weight(const PlannedPartition& p) const { return p.load + average_; }
+  double replica_weight(const PlannedPartition& partition) const {
+    return partition.load + average_;
+  }
 
   void replace_departed_replicas(PlannedPartition& partition) {
     ReplicaSet kept;  // replicas that stay, or that have a new node already
@@ -157,7 +159,7 @@ class Repair {
 std::vector<PlannedMove> repair(std::vector<PlannedPartition>& partitions,
                                 std::span<const PlannedNode> nodes, std::size_t replicas,
                                 Spread spread) {
-  return Repair{partitions, nodes, replicas, spread}.run();
+  return Repair{partitions, nodes, replicas, spread}.plan_moves();
 }
 
 }  // namespace shardsim

@@ -14,9 +14,10 @@ constexpr std::size_t kMinSampledRequests = 20;
 // limit, the halves differ by half of their sum.
 constexpr double kMaxHalfShare = 0.75;
 
-KeyPositions positions_within(KeyPositions positions, std::uint64_t first, std::uint64_t last) {
-  const auto from = std::ranges::lower_bound(positions, first);
-  const auto to = std::ranges::upper_bound(from, positions.end(), last);
+KeyPositions positions_within(KeyPositions positions, std::uint64_t first_position,
+                              std::uint64_t last_position) {
+  const auto from = std::ranges::lower_bound(positions, first_position);
+  const auto to = std::ranges::upper_bound(from, positions.end(), last_position);
   return {from, to};
 }
 
@@ -26,9 +27,9 @@ struct Cut {
   double left_bytes_share{};
 };
 
-double key_fraction_up_to(KeyPositions positions, std::uint64_t last) {
+double key_fraction_up_to(KeyPositions positions, std::uint64_t last_position) {
   if (positions.empty()) return 0.5;
-  const auto upto = std::ranges::upper_bound(positions, last) - positions.begin();
+  const auto upto = std::ranges::upper_bound(positions, last_position) - positions.begin();
   return static_cast<double>(upto) / static_cast<double>(positions.size());
 }
 
@@ -64,7 +65,7 @@ class Resizing {
     for (const MeasuredPartition& p : partitions) taken_[p.piece.located.partition.index()] = true;
   }
 
-  ResizeResult run() {
+  ResizeResult split_and_merge() {
     std::uint64_t first = 0;
     // Whether the last partition was split or merged in this round, or there is none yet.
     bool just_resized = true;
@@ -166,7 +167,7 @@ class Resizing {
 ResizeResult resize_partitions(std::span<const MeasuredPartition> partitions, const SplitRule& rule,
                                std::span<const std::uint64_t> requested_positions,
                                std::span<const std::uint64_t> stored_positions) {
-  return Resizing{partitions, rule, requested_positions, stored_positions}.run();
+  return Resizing{partitions, rule, requested_positions, stored_positions}.split_and_merge();
 }
 
 }  // namespace shardsim

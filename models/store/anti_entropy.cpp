@@ -50,7 +50,7 @@ Process AntiEntropy::run_repair_rounds() {
   }
 }
 
-void AntiEntropy::estimate_key_overlaps() {
+void AntiEntropy::estimate_keys_per_node_pair() {
   overlaps_.clear();
   overlaps_epoch_ = shards_.epoch();
   const std::vector<Key> keys = shards_.key_sample(kOverlapSampleKeys);
@@ -65,7 +65,7 @@ void AntiEntropy::estimate_key_overlaps() {
 }
 
 void AntiEntropy::plan_repair_round() {
-  if (overlaps_epoch_ != shards_.epoch()) estimate_key_overlaps();
+  if (overlaps_epoch_ != shards_.epoch()) estimate_keys_per_node_pair();
   const Versions& versions = shards_.versions();
   shared_.clear();
   for (Versions::Index record = 0; record < versions.size(); ++record) {

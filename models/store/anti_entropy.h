@@ -56,7 +56,7 @@ class AntiEntropy final : public ReplicaWork {
   }
 
   Process run_repair_rounds();
-  void estimate_key_overlaps();
+  void estimate_keys_per_node_pair();
   void plan_repair_round();
   Process run_repair_exchange(Pair pair);
   Process build_merkle_tree(NodeId node, std::uint64_t rows, Join<char>::Branch completion);

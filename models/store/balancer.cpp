@@ -61,7 +61,7 @@ Balancer::Balancer(const TableView& table, std::uint64_t seed)
       rule_(split_rule_of(config_)),
       history_(config_.repeat_window) {
   if (const Plugin* plugin = config_.plugin())
-    plugin_ = std::make_unique<PluginPlanner>(*plugin, config_.by_name(), seed);
+    plugin_ = std::make_unique<PluginPlanner>(*plugin, config_.balance_metric_name(), seed);
 }
 
 void Balancer::sample_request(const Key& key, PartitionId partition, Duration cpu_time) {
@@ -98,7 +98,7 @@ std::optional<PlannedEpoch> Balancer::plan_rebalancing(bool no_migration_running
   apply_planned_moves(moves, resized.partitions);
   Membership members = table_.now.membership;
   ++members.epoch;
-  PlannedEpoch next = make_epoch(members, before, resized.partitions, moves);
+  PlannedEpoch next = build_planned_epoch(members, before, resized.partitions, moves);
   next.log.splits = resized.splits;
   next.log.merges = resized.merges;
   next.log.cause = moves.empty()                      ? "sizes of partitions"
@@ -125,14 +125,14 @@ PlannedEpoch Balancer::plan_membership_change(const Membership& next_membership)
   std::vector<PlannedMove> further = run_planner(partitions, next_membership, true);
   apply_planned_moves(further, after);
   for (PlannedMove& m : further) moves.push_back(std::move(m));
-  PlannedEpoch planned_for = make_epoch(next_membership, before, after, moves);
+  PlannedEpoch planned_for = build_planned_epoch(next_membership, before, after, moves);
   // A move caused by a membership change does not count as a repeated move.
   planned_for.log.repeated = 0;
   for (MoveReason& reason : planned_for.log.reasons) reason.repeated = false;
   return planned_for;
 }
 
-void Balancer::record_flows(const std::vector<MoveReason>& flows) {
+void Balancer::record_strategy_moves(const std::vector<MoveReason>& flows) {
   for (const MoveReason& flow : flows) {
     history_.record_load_transfer(flow.source, flow.destination, flow.fraction);
   }
@@ -259,8 +259,9 @@ std::vector<PlannedMove> Balancer::run_planner(const std::vector<PlannedPartitio
                      .plugin = plugin_.get()});
 }
 
-PlannedEpoch Balancer::make_epoch(const Membership& members, const Partitions& before,
-                                  const Partitions& after, const std::vector<PlannedMove>& moves) {
+PlannedEpoch Balancer::build_planned_epoch(const Membership& members, const Partitions& before,
+                                           const Partitions& after,
+                                           const std::vector<PlannedMove>& moves) {
   PlannedEpoch next;
   next.log.planner = kind_.name;
   log_moves(before, after, moves, next.log);

@@ -52,13 +52,14 @@ class Balancer {
   /// on leaving nodes.
   PlannedEpoch plan_membership_change(const Membership& next_membership);
   /// Adds moves planned by the placement strategy to the history behind undone_move_fraction().
-  void record_flows(const std::vector<MoveReason>& flows);
-  /// The fraction of replica moves that were later undone; see MoveHistory::thrash().
-  double undone_move_fraction() const { return history_.undone_load_fraction(); }
+  void record_strategy_moves(const std::vector<MoveReason>& flows);
+  /// The fraction of replica moves that were later undone; see
+  /// MoveHistory::undone_load_transfer_fraction().
+  double undone_move_fraction() const { return history_.undone_load_transfer_fraction(); }
 
   // Compatibility aliases.
   std::optional<PlannedEpoch> look(bool idle) { return plan_rebalancing(idle); }
-  void note(const std::vector<MoveReason>& flows) { record_flows(flows); }
+  void note(const std::vector<MoveReason>& flows) { record_strategy_moves(flows); }
   bool plans() const { return has_planner(); }
   bool samples() const { return needs_key_samples(); }
   void sample(const Key& key, PartitionId partition, Duration work) {
@@ -78,8 +79,8 @@ class Balancer {
   std::vector<PlannedNode> planner_nodes(const Membership& membership) const;
   std::vector<PlannedMove> run_planner(const std::vector<PlannedPartition>& partitions,
                                        const Membership& membership, bool membership_changed) const;
-  PlannedEpoch make_epoch(const Membership& members, const Partitions& before,
-                          const Partitions& after, const std::vector<PlannedMove>& moves);
+  PlannedEpoch build_planned_epoch(const Membership& members, const Partitions& before,
+                                   const Partitions& after, const std::vector<PlannedMove>& moves);
   void log_moves(const Partitions& before, const Partitions& after,
                  const std::vector<PlannedMove>& moves, RebalanceOperation& log);
 

@@ -18,7 +18,7 @@ struct ConsistencyCounters {
   std::uint64_t stale_reads{};
   Duration staleness{};  ///< time since the newer version was acknowledged, summed over stale reads
   std::uint64_t writes{};                ///< number of acknowledged writes
-  Visibility visibility{};               ///< fraction of reads that see a write, by the write's age
+  WriteVisibility visibility{};          ///< fraction of reads that see a write, by the write's age
   std::uint64_t session_reads{};         ///< reads of keys that the same session had read before
   std::uint64_t monotonic_violations{};  ///< session reads that returned an older version
 };

@@ -15,8 +15,8 @@ class CreatedPartitions::Map final : public Placement {
   explicit Map(std::span<const Piece> pieces) {
     for (const Piece& piece : pieces) add(piece.last, piece.located);
   }
-  void add(std::uint64_t last, const Located& located) {
-    rows_[last] = located;
+  void add(std::uint64_t last_position, const Located& located) {
+    rows_[last_position] = located;
     replicas_.resize(std::max(replicas_.size(), located.partition.index() + 1));
     replicas_[located.partition.index()] = located.replicas;
   }

@@ -40,18 +40,18 @@ class IndexMaintainer {
   virtual void on_index_writes_completed([[maybe_unused]] const Writes& writes) {}
 };
 
-/// The reply to a read that looked up `entries` in a global index, then fetched `records`.
-inline Reply reply_after_index_lookup(const Reply& entries, const Reply& records) {
-  Reply both = records.plus_latency_of(entries);
-  both.partitions_touched += entries.partitions_touched;
+/// The reply to a read that looked up entries in a global index, then fetched their records.
+inline Reply merge_index_and_record_replies(const Reply& index_reply, const Reply& records_reply) {
+  Reply both = records_reply.plus_latency_of(index_reply);
+  both.partitions_touched += index_reply.partitions_touched;
   return both;
 }
 
 /// The reply to an update that found a record, then wrote it. The record's own partition counts
 /// once.
-inline Reply reply_after_read_and_write(const Reply& found, const Reply& written) {
-  Reply both = written.plus_latency_of(found);
-  both.partitions_touched += found.partitions_touched - 1;
+inline Reply merge_read_and_write_replies(const Reply& read_reply, const Reply& write_reply) {
+  Reply both = write_reply.plus_latency_of(read_reply);
+  both.partitions_touched += read_reply.partitions_touched - 1;
   return both;
 }
 

@@ -8,20 +8,20 @@
 
 namespace shardsim {
 
-void describe_key_scheme(KeySchemeConfig& c, Fields& f) {
+void describe_key_scheme(KeySchemeConfig& config, Fields& settings) {
   static constexpr std::array<Option, 2> kSchemes{
       {{"whole", "each record is placed independently by its whole key"},
        {"composite", "records are placed by partition key and ordered by sort key"}}};
-  f.family("key_scheme", "scheme", c.scheme, kSchemes,
-           "Which part of a key determines its placement.",
-           [&c](std::size_t chosen) -> Fields::Describe {
-             if (chosen == 0) return [](Fields&) {};
-             return [&c](Fields& inner) {
-               inner.field("sort_keys", c.sort_keys,
-                           "Records per partition key; they are adjacent in key order.",
-                           {1, 1'000'000'000});
-             };
-           });
+  settings.family("key_scheme", "scheme", config.scheme, kSchemes,
+                  "Which part of a key determines its placement.",
+                  [&config](std::size_t chosen) -> Fields::Describe {
+                    if (chosen == 0) return [](Fields&) {};
+                    return [&config](Fields& inner) {
+                      inner.field("sort_keys", config.sort_keys,
+                                  "Records per partition key; they are adjacent in key order.",
+                                  {1, 1'000'000'000});
+                    };
+                  });
 }
 
 namespace {

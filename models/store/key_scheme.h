@@ -20,7 +20,7 @@ struct KeySchemeConfig {
   bool composite() const { return is_composite_key(); }
 };
 /// Declares the store's `key_scheme` setting.
-void describe_key_scheme(KeySchemeConfig& c, Fields& f);
+void describe_key_scheme(KeySchemeConfig& config, Fields& settings);
 
 /// Maps a record's key to the key that determines its placement. Whole keys are placed
 /// independently. A composite key is a partition key plus a sort key (DynamoDB's primary key,

@@ -61,9 +61,9 @@ class KeySample {
 
   /// How many keys the table has.
   double count() const { return keys_.count(); }
-  /// Calls f(key) for at most `max_keys` keys at evenly spaced indices.
+  /// Calls visit(key) for at most `max_keys` keys at evenly spaced indices.
   template <class F>
-  void for_each_key(std::size_t max_keys, F&& f) const {
+  void for_each_key(std::size_t max_keys, F&& visit) const {
     const double all = count();
     const auto n = static_cast<std::uint64_t>(std::min(all, static_cast<double>(max_keys)));
     const double step = all / static_cast<double>(n);
@@ -71,14 +71,14 @@ class KeySample {
     for (std::uint64_t i = 0; i < n; ++i) {
       const auto key = keys_.key(static_cast<std::uint64_t>(static_cast<double>(i) * step));
       if (!key) break;
-      f(*key);
+      visit(*key);
       any = true;
     }
     if (any) return;
     // For a trace, only a sample of key positions is known. Synthesize uniform hashes for it.
     const std::vector<std::uint64_t> positions = keys_.sorted_positions();
     for (std::size_t i = 0; i < positions.size(); ++i) {
-      f(Key{.hash = UINT64_MAX / positions.size() * i, .position = positions[i]});
+      visit(Key{.hash = UINT64_MAX / positions.size() * i, .position = positions[i]});
     }
   }
   /// The keys that for_each_key() visits; never empty. Falls back to evenly spaced keys if none are

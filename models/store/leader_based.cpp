@@ -31,7 +31,7 @@ Located LeaderBased::locate_replica_group(const Route& route) const {
 ReplicaGroup& LeaderBased::group_of(GroupRef& ref, const Key& key) {
   leadership_.refresh_groups_for_epoch();
   if (ref.generation != leadership_.generation())
-    ref = group_ref_of(shards_.placement().locate(key));
+    ref = replica_group_ref_at(shards_.placement().locate(key));
   return leadership_[ref.group];
 }
 
@@ -253,7 +253,7 @@ Task<Reply> LeaderBased::serve_batched(CoordinatedRequest coordinated, Route rou
   request.to = to;
   const Time sent = simulation_.now();
   SharedMessages::Slot slot =
-      messages_.reserve_slot(request, route.key, is_write ? costs_.put : costs_.get);
+      messages_.reserve_batch_slot(request, route.key, is_write ? costs_.put : costs_.get);
   if (const bool there = co_await slot.await_job(); !there)
     co_return quorum_failure_reply(Joined::abandoned);
   Reply reply = slot.reply();

@@ -46,7 +46,7 @@ class LeaderBased final : public Replication {
     std::uint32_t group{};
     std::uint32_t generation{};
   };
-  GroupRef group_ref_of(const Located& location) {
+  GroupRef replica_group_ref_at(const Located& location) {
     return {leadership_.find_or_add(location), leadership_.generation()};
   }
   /// Returns the key's current group, refreshing `ref` after an epoch change.

@@ -16,7 +16,7 @@ Version LeaderBased::append_and_replicate(ReplicaRequest request, const Key& key
                                           std::uint16_t try_number, const Located& location,
                                           CommitWait& wait) {
   const NodeId leader = request.from;
-  const GroupRef ref = group_ref_of(location);
+  const GroupRef ref = replica_group_ref_at(location);
   ReplicaGroup& g = leadership_[ref.group];
   Versions& versions = shards_.versions();
   request.record = versions.find_or_add(key);
@@ -146,7 +146,7 @@ Process LeaderBased::write_follower(ReplicaRequest request, Key key, Version ver
 Process LeaderBased::write_follower_batched(ReplicaRequest request, Key key, Version version,
                                             GroupRef ref) {
   const Time sent = simulation_.now();
-  SharedMessages::Slot slot = messages_.reserve_slot(request, key, costs_.put, true);
+  SharedMessages::Slot slot = messages_.reserve_batch_slot(request, key, costs_.put, true);
   bool stored = co_await slot.await_job();
   stored = stored && slot.reply().is_success();
   bool moves = false;

@@ -65,7 +65,7 @@ Task<Reply> Leaderless::get(CoordinatedRequest coordinated, Route route, Bytes s
   if (how != Joined::reached) co_return quorum_failure_reply(how);
   const Time answered = simulation_.now();
   if (repair.differs()) [[unlikely]] {
-    if (const bool repaired = co_await repair_.repair_stale(&repair); !repaired)
+    if (const bool repaired = co_await repair_.repair_stale_replicas(&repair); !repaired)
       co_return quorum_failure_reply(Joined::abandoned);
   }
   shards_.work_counters().read += size;
@@ -174,7 +174,7 @@ Process Leaderless::read_replica(ReplicaRequest request, Key key, Join<Reply>::B
 Process Leaderless::read_replica_batched(ReplicaRequest request, Key key,
                                          Join<Reply>::Branch quorum, ReadRepair::Handle repair) {
   const Time sent = simulation_.now();
-  SharedMessages::Slot slot = messages_.reserve_slot(request, key, costs_.get);
+  SharedMessages::Slot slot = messages_.reserve_batch_slot(request, key, costs_.get);
   if (const bool there = co_await slot.await_job(); !there) co_return;
   if (node_left_cluster_during_disk_read(request.to)) co_return;
   const bool served = slot.reply().is_success();
@@ -193,7 +193,7 @@ Process Leaderless::read_replica_and_record_latency(ReplicaRequest request, Key 
                                                     ReadRepair::Handle repair) {
   Join<Reply> answer{simulation_, 1};
   read_replica(request, key, answer.branch(), std::move(repair));
-  co_await observe_and_forward_reply(&views_, &request, &answer, &quorum);
+  co_await record_latency_and_forward_reply(&views_, &request, &answer, &quorum);
 }
 
 Task<Reply> Leaderless::put(CoordinatedRequest coordinated, Route route, Bytes size) {
@@ -291,8 +291,8 @@ Process Leaderless::write_replica(ReplicaRequest request, Version version, std::
 Process Leaderless::write_replica_batched(ReplicaRequest request, Version version,
                                           std::uint32_t epoch, Join<Reply>::Branch quorum) {
   const Time sent = simulation_.now();
-  SharedMessages::Slot slot =
-      messages_.reserve_slot(request, shards_.versions().key(request.record), costs_.put, true);
+  SharedMessages::Slot slot = messages_.reserve_batch_slot(
+      request, shards_.versions().key(request.record), costs_.put, true);
   if (const bool there = co_await slot.await_job(); !there)
     co_return schedule_hint_for_missed_write(request, version, sent);
   Reply reply = slot.reply();

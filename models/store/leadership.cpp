@@ -29,15 +29,15 @@ std::size_t Leadership::GroupHash::operator()(const GroupId& id) const {
   return h;
 }
 
-std::uint32_t Leadership::find(const Located& location) const {
+std::uint32_t Leadership::find(const Located& partition_location) const {
   if (groups_.empty()) return kNone;
-  const auto found = index_.find({location.partition, location.replicas});
+  const auto found = index_.find({partition_location.partition, partition_location.replicas});
   return found == index_.end() ? kNone : found->second;
 }
 
-std::uint32_t Leadership::find_or_add(const Located& location) {
-  if (const std::uint32_t found = find(location); found != kNone) return found;
-  add_group({location.partition, location.replicas});
+std::uint32_t Leadership::find_or_add(const Located& partition_location) {
+  if (const std::uint32_t found = find(partition_location); found != kNone) return found;
+  add_group({partition_location.partition, partition_location.replicas});
   return static_cast<std::uint32_t>(groups_.size() - 1);
 }
 
@@ -51,22 +51,22 @@ ReplicaGroup& Leadership::add_group(const GroupId& id) {
   return g;
 }
 
-void Leadership::update_cached_leader(const Located& location, NodeId node) {
-  const std::uint32_t group = find(location);
+void Leadership::update_cached_leader(const Located& partition_location, NodeId node) {
+  const std::uint32_t group = find(partition_location);
   if (group == kNone || !groups_[group]->members.contains(node)) return;
   groups_[group]->known = static_cast<std::uint8_t>(groups_[group]->index_of(node));
 }
 
-bool Leadership::find_leader(const Located& location, NodeId& node) const {
-  if (const std::uint32_t group = find(location); group != kNone) {
+bool Leadership::find_leader(const Located& partition_location, NodeId& node) const {
+  if (const std::uint32_t group = find(partition_location); group != kNone) {
     const ReplicaGroup& g = *groups_[group];
     node = g.members[g.leader];
     return has_active_leader(g);
   }
-  node = location.replicas[0];
+  node = partition_location.replicas[0];
   return cluster_[node].is_up() &&
          cluster_[node].incarnation() == incarnation_at_epoch_start(node) &&
-         !should_step_down(location.replicas, 0);
+         !should_step_down(partition_location.replicas, 0);
 }
 
 bool Leadership::are_connected(NodeId a, NodeId b) const {
@@ -158,7 +158,8 @@ Process Leadership::run_election(std::uint32_t group) {
   if (config_.leader.failover == Failover::failure_detection && generation == generation_) {
     const ReplicaGroup& g = *groups_[group];
     const Node& leader = cluster_[g.members[g.leader]];
-    const Time marked_down = cluster_.detector().suspicion_time(leader.id(), g.lost_at);
+    const Time marked_down =
+        cluster_.failure_detector().time_when_marked_down(leader.id(), g.lost_at);
     // A leader that restarts before it is marked down has lost its state, and says so.
     while (simulation().now() < marked_down && !has_active_leader(g) &&
            !(leader.is_up() && leader.incarnation() != g.life)) {
@@ -402,10 +403,11 @@ void Leadership::begin_epoch() {
   }
   for (const auto& g : groups_) first_term_ = std::max(first_term_, g->term + 1);
   index_.clear();
-  migrate_logs(std::exchange(groups_, {}));
+  move_logs_to_new_groups(std::exchange(groups_, {}));
 }
 
-void Leadership::migrate_logs(const std::vector<std::unique_ptr<ReplicaGroup>>& previous_groups) {
+void Leadership::move_logs_to_new_groups(
+    const std::vector<std::unique_ptr<ReplicaGroup>>& previous_groups) {
   // Committed entries carry over into each record's new group, since some replicas may still lack
   // them. Uncommitted entries are rolled back everywhere, and their requests are retried.
   Versions& versions = shards_.versions();

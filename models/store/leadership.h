@@ -90,14 +90,15 @@ class Leadership : public CountedByCluster {
 
   ReplicaGroup& operator[](std::uint32_t group) { return *groups_[group]; }
   const ReplicaGroup& operator[](std::uint32_t group) const { return *groups_[group]; }
-  /// The index of the replication group at `location`; kNone if its state has not been created yet.
-  std::uint32_t find(const Located& location) const;
-  std::uint32_t find_or_add(const Located& location);
+  /// The index of the replication group at `partition_location`; kNone if its state has not been
+  /// created yet.
+  std::uint32_t find(const Located& partition_location) const;
+  std::uint32_t find_or_add(const Located& partition_location);
 
-  /// Updates the clients' cached leader for the group of `location`.
-  void update_cached_leader(const Located& location, NodeId node);
+  /// Updates the clients' cached leader for the group of `partition_location`.
+  void update_cached_leader(const Located& partition_location, NodeId node);
   /// Finds the current leader; false if there is none.
-  bool find_leader(const Located& location, NodeId& node) const;
+  bool find_leader(const Located& partition_location, NodeId& node) const;
   bool has_active_leader(const ReplicaGroup& group) const {
     const Node& node = cluster_[group.members[group.leader]];
     return node.is_up() && node.incarnation() == group.life &&
@@ -148,7 +149,7 @@ class Leadership : public CountedByCluster {
   double leader_imbalance() const;
 
   // Compatibility aliases.
-  bool in_office(const ReplicaGroup& g) const { return has_active_leader(g); }
+  bool in_office(const ReplicaGroup& group) const { return has_active_leader(group); }
   bool hand_back(std::uint32_t group) { return restore_preferred_leader(group); }
   void refresh() { refresh_groups_for_epoch(); }
   void learn(const Located& where, NodeId node) { update_cached_leader(where, node); }
@@ -194,7 +195,7 @@ class Leadership : public CountedByCluster {
 
   ReplicaGroup& add_group(const GroupId& id);
   void begin_epoch();
-  void migrate_logs(const std::vector<std::unique_ptr<ReplicaGroup>>& previous_groups);
+  void move_logs_to_new_groups(const std::vector<std::unique_ptr<ReplicaGroup>>& previous_groups);
   void assign_initial_leader(ReplicaGroup& group);
   std::uint32_t incarnation_at_epoch_start(NodeId node) const {
     return node.index() < epoch_incarnations_.size() ? epoch_incarnations_[node.index()] : 0;

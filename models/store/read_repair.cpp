@@ -58,7 +58,7 @@ ReplicaSet ReadRepair::stale_replicas(const Read& read) const {
   return stale;
 }
 
-Task<bool> ReadRepair::repair_stale(const Handle* handle) {
+Task<bool> ReadRepair::repair_stale_replicas(const Handle* handle) {
   Read& read = *handle->read_;
   count_replica_version_mismatch(read);
   const ReplicaSet replicas = stale_replicas(read);

@@ -64,14 +64,14 @@ class ReadRepair final : public ReplicaWork {
 
   /// Writes the newest version to the stale replicas. Yields false if any of them fails to
   /// acknowledge.
-  Task<bool> repair_stale(const Handle* handle);
+  Task<bool> repair_stale_replicas(const Handle* handle);
 
   std::uint64_t mismatched_read_count() const { return reads_that_differed_; }
   std::uint64_t repair_count() const { return repairs_; }
 
   // Compatibility aliases.
   using Part = Handle;
-  Task<bool> mend(const Handle* handle) { return repair_stale(handle); }
+  Task<bool> mend(const Handle* handle) { return repair_stale_replicas(handle); }
   Handle watch(const ReplicaRequest& request, const Key& key) { return track_read(request, key); }
   std::uint64_t reads_that_differed() const { return mismatched_read_count(); }
   std::uint64_t repairs() const { return repair_count(); }

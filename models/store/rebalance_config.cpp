@@ -40,50 +40,57 @@ const PlannerChoices& planner_choices_of(const RebalanceConfig& config) {
   return config.choices != nullptr ? *config.choices : built_in;
 }
 
-void describe_split(SplitConfig& c, Fields& f) {
-  f.field("above_bytes", c.above_bytes, "Split a partition that is larger than this; 0: never.");
-  f.field("above_rate", c.above_rate,
-          "Split a partition above this request rate, at the median of its requests; 0: never.",
-          {Rate{0}, Rate{1e12}});
-  f.field("above_processor_time", c.above_processor_time,
-          "Split a partition that uses more CPU time per second than this, at the median of its "
-          "requests; 0: never. To split as CockroachDB does, set 500ms, and above_rate to 0.");
-  if (c.above_bytes.count == 0 && c.above_rate.per_second == 0 &&
-      c.above_processor_time == Duration{0}) {
-    f.objection("above_rate",
-                "above_bytes, above_rate and above_processor_time are all 0, so nothing is ever "
-                "split; set one of them");
+void describe_split(SplitConfig& config, Fields& settings) {
+  settings.field("above_bytes", config.above_bytes,
+                 "Split a partition that is larger than this; 0: never.");
+  settings.field(
+      "above_rate", config.above_rate,
+      "Split a partition above this request rate, at the median of its requests; 0: never.",
+      {Rate{0}, Rate{1e12}});
+  settings.field(
+      "above_processor_time", config.above_processor_time,
+      "Split a partition that uses more CPU time per second than this, at the median of its "
+      "requests; 0: never. To split as CockroachDB does, set 500ms, and above_rate to 0.");
+  if (config.above_bytes.count == 0 && config.above_rate.per_second == 0 &&
+      config.above_processor_time == Duration{0}) {
+    settings.objection(
+        "above_rate",
+        "above_bytes, above_rate and above_processor_time are all 0, so nothing is ever "
+        "split; set one of them");
   }
 }
 
-void describe_merge(MergeConfig& c, Fields& f) {
-  f.field("below_bytes", c.below_bytes,
-          "Merge adjacent partitions smaller than this, unless the result would soon be split; 0: "
-          "any size.");
-  f.field("below_rate", c.below_rate, "Merge only partitions below this request rate; 0: any rate.",
-          {Rate{0}, Rate{1e12}});
-  if (c.below_bytes.count == 0 && c.below_rate.per_second == 0) {
-    f.objection("below_rate",
-                "below_bytes and below_rate are both 0, so all partitions would be merged; set one "
-                "of them");
+void describe_merge(MergeConfig& config, Fields& settings) {
+  settings.field(
+      "below_bytes", config.below_bytes,
+      "Merge adjacent partitions smaller than this, unless the result would soon be split; 0: "
+      "any size.");
+  settings.field("below_rate", config.below_rate,
+                 "Merge only partitions below this request rate; 0: any rate.",
+                 {Rate{0}, Rate{1e12}});
+  if (config.below_bytes.count == 0 && config.below_rate.per_second == 0) {
+    settings.objection(
+        "below_rate",
+        "below_bytes and below_rate are both 0, so all partitions would be merged; set one "
+        "of them");
   }
 }
 
-void check_minimal_planner(const RebalanceConfig& c, Fields& f) {
+void check_minimal_planner(const RebalanceConfig& config, Fields& settings) {
   static constexpr const char* kWhy =
       "the planner \"minimal\" leaves rebalancing to the placement strategy (./planner)";
-  if (c.by != BalanceBy::membership) {
-    f.objection("by",
-                "the planner \"minimal\" (./planner) acts only on membership changes; use "
-                "\"greedy\" or \"threshold\" to balance storage or load");
+  if (config.by != BalanceBy::membership) {
+    settings.objection("by",
+                       "the planner \"minimal\" (./planner) acts only on membership changes; use "
+                       "\"greedy\" or \"threshold\" to balance storage or load");
   }
-  if (c.split.on || c.merge.on) {
-    f.objection(c.split.on ? "split" : "merge",
-                "the planner \"minimal\" (./planner) can't split or merge partitions; use "
-                "\"greedy\" or \"threshold\"");
+  if (config.split.on || config.merge.on) {
+    settings.objection(config.split.on ? "split" : "merge",
+                       "the planner \"minimal\" (./planner) can't split or merge partitions; use "
+                       "\"greedy\" or \"threshold\"");
   }
   for (const char* name : {"interval", "threshold", "cool_down", "repeat_window"}) {
-    f.without_effect(name, kWhy);
+    settings.without_effect(name, kWhy);
   }
 }
 
@@ -99,65 +106,73 @@ const PlannerKind& RebalanceConfig::planner_kind() const {
 
 const Plugin* RebalanceConfig::plugin() const { return planner_choices_of(*this).plugins[planner]; }
 
-std::string_view RebalanceConfig::by_name() const {
+std::string_view RebalanceConfig::balance_metric_name() const {
   return kBalanceByOptions[static_cast<std::size_t>(by)].name;
 }
 
-void RebalanceConfig::describe(Fields& f) {
-  f.field("throttle", throttle, "Max bytes per second that each node streams during rebalancing.",
-          {Bytes{1}, Bytes{INT64_MAX}});
-  f.field("chunk", chunk, "Chunk size: the unit in which data is streamed, applied and cut over.",
-          {Bytes{1024}, Bytes{std::int64_t{64} * 1024 * 1024}});
-  f.field("replace_after", replace_after,
-          "A node that is unresponsive for this long is declared dead, and its data is "
-          "re-replicated. Unset: never. CockroachDB waits 5min, HDFS 10.5min, Elasticsearch 1min.",
-          {Duration{1'000'000}, Duration::max()});
-  f.choice("planner", planner, planner_choices_of(*this).options,
-           "The algorithm that chooses which replicas move where.");
-  f.choice("by", by, kBalanceByOptions, "The quantity to balance across nodes.");
-  f.field("interval", interval, "How often the balancer checks partition loads and sizes.",
-          {Duration{1'000'000}, Duration::max()});
-  f.field("threshold", threshold,
-          "Tolerated imbalance: a node within mean * (1 +- threshold), relative to its capacity, "
-          "is not rebalanced.",
-          {0, 100, false});
-  f.field("moves_at_once", moves_at_once,
-          "Max nodes that stream data concurrently, and max replica moves planned per interval; 0: "
-          "no limit.");
-  f.field("cool_down", cool_down, "Minimum time before a partition that moved may move again.");
-  f.field("repeat_window", repeat_window,
-          "A replica that moves again within this time is reported as a repeated move.");
-  f.optional_object("split", split.on, "Thresholds for splitting partitions.",
-                    [this](Fields& inner) { describe_split(split, inner); });
-  f.optional_object("merge", merge.on, "Thresholds for merging adjacent partitions.",
-                    [this](Fields& inner) { describe_merge(merge, inner); });
+void RebalanceConfig::describe(Fields& settings) {
+  settings.field("throttle", throttle,
+                 "Max bytes per second that each node streams during rebalancing.",
+                 {Bytes{1}, Bytes{INT64_MAX}});
+  settings.field("chunk", chunk,
+                 "Chunk size: the unit in which data is streamed, applied and cut over.",
+                 {Bytes{1024}, Bytes{std::int64_t{64} * 1024 * 1024}});
+  settings.field(
+      "replace_after", replace_after,
+      "A node that is unresponsive for this long is declared dead, and its data is "
+      "re-replicated. Unset: never. CockroachDB waits 5min, HDFS 10.5min, Elasticsearch 1min.",
+      {Duration{1'000'000}, Duration::max()});
+  settings.choice("planner", planner, planner_choices_of(*this).options,
+                  "The algorithm that chooses which replicas move where.");
+  settings.choice("by", by, kBalanceByOptions, "The quantity to balance across nodes.");
+  settings.field("interval", interval, "How often the balancer checks partition loads and sizes.",
+                 {Duration{1'000'000}, Duration::max()});
+  settings.field(
+      "threshold", threshold,
+      "Tolerated imbalance: a node within mean * (1 +- threshold), relative to its capacity, "
+      "is not rebalanced.",
+      {0, 100, false});
+  settings.field(
+      "moves_at_once", moves_at_once,
+      "Max nodes that stream data concurrently, and max replica moves planned per interval; 0: "
+      "no limit.");
+  settings.field("cool_down", cool_down,
+                 "Minimum time before a partition that moved may move again.");
+  settings.field("repeat_window", repeat_window,
+                 "A replica that moves again within this time is reported as a repeated move.");
+  settings.optional_object("split", split.on, "Thresholds for splitting partitions.",
+                           [this](Fields& inner) { describe_split(split, inner); });
+  settings.optional_object("merge", merge.on, "Thresholds for merging adjacent partitions.",
+                           [this](Fields& inner) { describe_merge(merge, inner); });
   const PlannerKind& chosen = planner_kind();
   if (chosen.plan == nullptr) {
-    check_minimal_planner(*this, f);
+    check_minimal_planner(*this, settings);
     return;
   }
   if (!chosen.keeps_threshold) {
     for (const char* name : {"threshold", "cool_down"}) {
-      f.without_effect(
+      settings.without_effect(
           name,
           fmt::format("the planner \"{}\" (./planner) makes every move that improves the balance",
                       chosen.name));
     }
   }
   if (!is_periodic()) {
-    f.without_effect("interval", "rebalancing runs only on membership changes (./by)");
-    f.without_effect("cool_down", "rebalancing runs only on membership changes (./by)");
+    settings.without_effect("interval", "rebalancing runs only on membership changes (./by)");
+    settings.without_effect("cool_down", "rebalancing runs only on membership changes (./by)");
   }
 }
 
-void check_rebalance(const RebalanceConfig& c, const PlacementStrategy& strategy, Fields& f) {
-  const PlannerKind& planner = c.planner_kind();
+void check_rebalance(const RebalanceConfig& config, const PlacementStrategy& strategy,
+                     Fields& settings) {
+  const PlannerKind& planner = config.planner_kind();
   if (planner.plan == nullptr || keeps_partition_map(strategy)) return;
-  f.objection("rebalance/planner",
-              fmt::format("the planner \"{}\" needs a partition map, but \"{}\" "
-                          "(./placement/strategy) computes placement from the membership alone; "
-                          "use \"slots\", \"range\" or \"directory\", or the planner \"minimal\"",
-                          planner.name, strategy.name));
+  settings.objection(
+      "rebalance/planner",
+      fmt::format("the planner \"{}\" needs a partition map, but \"{}\" "
+                  "(./placement/strategy) computes placement from the membership alone; "
+                  "use \"slots\", \"range\" or \"directory\", or the planner \"minimal\"",
+                  planner.name, strategy.name));
 }
 
 }  // namespace shardsim

@@ -63,11 +63,11 @@ struct RebalanceConfig {
   /// Offers these plug-ins after the built-in planners. They must outlive this object.
   void set_plugins(std::span<const Plugin* const> plugins);
   const PlannerKind& planner_kind() const;
-  const Plugin* plugin() const;      ///< the chosen planner if it is a plug-in; otherwise null
-  std::string_view by_name() const;  ///< `by` as configs write it
+  const Plugin* plugin() const;  ///< the chosen planner if it is a plug-in; otherwise null
+  std::string_view balance_metric_name() const;  ///< `by` as configs write it
   /// Whether the balancer evaluates partition loads and sizes every `interval`.
   bool is_periodic() const { return by != BalanceBy::membership || split.on || merge.on; }
-  void describe(Fields& f);
+  void describe(Fields& settings);
 
   // Compatibility aliases.
   bool looks() const { return is_periodic(); }
@@ -75,6 +75,7 @@ struct RebalanceConfig {
 
 /// Reports an error in the `store` section if the planner is incompatible with the placement
 /// strategy.
-void check_rebalance(const RebalanceConfig& c, const PlacementStrategy& strategy, Fields& f);
+void check_rebalance(const RebalanceConfig& config, const PlacementStrategy& strategy,
+                     Fields& settings);
 
 }  // namespace shardsim

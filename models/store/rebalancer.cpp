@@ -69,7 +69,7 @@ class PartlyMoved final : public Placement {
 
   Located locate(const Key& key) const override {
     const Located after = after_->locate(key);
-    const std::uint64_t rank = move_order(key);
+    const std::uint64_t rank = migration_rank(key);
     return {after.partition,
             replicas_during_migration(
                 before_->locate(key).replicas, after.replicas, [&](NodeId from, NodeId to) {
@@ -106,32 +106,32 @@ const Rebalancer::Flow* Rebalancer::flow_of(NodeId source, NodeId destination) c
 }
 
 ReplicaSet Rebalancer::current_replicas(const Key& key, const ReplicaSet& old_replicas) const {
-  const std::uint64_t rank = move_order(key);
+  const std::uint64_t rank = migration_rank(key);
   return replicas_during_migration(
       old_replicas, next_.placement->locate(key).replicas, [&](NodeId from, NodeId to) {
         // A node pair with no sampled key has no flow; its few keys
         // are cut over at the epoch change.
         const Flow* flow = flow_of(from, to);
-        return flow != nullptr && is_move_rank_before(rank, flow->moved);
+        return flow != nullptr && is_migration_rank_before(rank, flow->moved);
       });
 }
 
-bool Rebalancer::must_forward(const Key& key, Versions::Index record, NodeId node,
-                              NodeId& new_owner) {
+bool Rebalancer::must_forward_write(const Key& key, Versions::Index record, NodeId node,
+                                    NodeId& new_owner) {
   const ReplicaSet before = table_.now.placement->locate(key).replicas;
   const ReplicaSet after = next_.placement->locate(key).replicas;
-  const std::uint64_t rank = move_order(key);
+  const std::uint64_t rank = migration_rank(key);
   bool found = false;
   for (const ReplicaMove& m : pair_replicas(before, after)) {
     if (m.from != node && !is_dead(m.from)) continue;
     Flow* flow = flow_of(m.from, m.to);
     if (m.from != node) {  // a dead source can't forward; ship the write with the chunk
-      if (flow != nullptr && !is_move_rank_before(rank, flow->moved))
+      if (flow != nullptr && !is_migration_rank_before(rank, flow->moved))
         flow->late.insert({rank, record});
       continue;
     }
     // Keys too rare to be sampled have no flow, so their writes go to both nodes from the start.
-    if (flow == nullptr || is_move_rank_before(rank, flow->read)) {
+    if (flow == nullptr || is_migration_rank_before(rank, flow->read)) {
       new_owner = m.to;
       found = true;
     } else {
@@ -149,9 +149,9 @@ void Rebalancer::begin_migration(PlannedEpoch planned) {
   RebalanceOperation& log = log_.emplace_back(std::move(planned.log));
   log.start = simulation().now();
   const std::vector<Key> keys = table_.keys.sampled_keys(kKeysCounted);
-  begin_migration_flows(log, keys);
-  collect_written_records();
-  assign_chunks(keys);
+  create_node_pair_flows(log, keys);
+  add_written_records_to_flows();
+  assign_chunks_to_senders(keys);
   log.flows = flows_.size();
 }
 
@@ -162,10 +162,10 @@ Task<Epoch> Rebalancer::run_migration() {
   co_await all.first();
   log_.back().end = simulation().now();
   log_.back().finished = true;
-  co_return finish_epoch();
+  co_return finish_migration();
 }
 
-Epoch Rebalancer::finish_epoch() {
+Epoch Rebalancer::finish_migration() {
   Epoch epoch = std::exchange(next_, {});
   const bool all = std::ranges::all_of(flows_, [](const Flow& f) { return f.moved == kEnd; });
   SHARDSIM_CHECK(all || interrupted_, "only an interrupted migration leaves keys unmoved");
@@ -193,7 +193,7 @@ std::size_t Rebalancer::max_concurrent_senders() const {
   return limit == 0 ? senders : std::min(senders, limit);
 }
 
-void Rebalancer::begin_migration_flows(RebalanceOperation& log, std::span<const Key> keys) {
+void Rebalancer::create_node_pair_flows(RebalanceOperation& log, std::span<const Key> keys) {
   const Movement m = movement(*table_.now.placement, *next_.placement, keys);
   flows_.clear();
   flow_index_.clear();
@@ -209,7 +209,7 @@ void Rebalancer::begin_migration_flows(RebalanceOperation& log, std::span<const 
     reasons.back().reason = why;
     flow_index_[node_pair_key(f.source, f.destination)] = flows_.size() - 1;
   }
-  if (is_planned_by_strategy()) {
+  if (placement_strategy_plans_moves()) {
     log.planner = config_.planner_kind().name;
     log.reasons = std::move(reasons);
   }
@@ -221,12 +221,12 @@ void Rebalancer::begin_migration_flows(RebalanceOperation& log, std::span<const 
       Bytes{static_cast<std::int64_t>(log.keys * static_cast<double>(table_.record_size.count))};
 }
 
-void Rebalancer::collect_written_records() {
+void Rebalancer::add_written_records_to_flows() {
   for (Versions::Index i = 0; i < versions_.size(); ++i) {
     const Key key = versions_.key(i);
     const ReplicaSet before = table_.now.placement->locate(key).replicas;
     versions_.keep_versions_only_on(i, {before.begin(), before.end()});
-    const std::uint64_t rank = move_order(key);
+    const std::uint64_t rank = migration_rank(key);
     for (const ReplicaMove& m : pair_replicas(before, next_.placement->locate(key).replicas)) {
       auto [at, fresh] = flow_index_.try_emplace(node_pair_key(m.from, m.to), flows_.size());
       if (fresh) {  // the key sample produced no flow for this node pair
@@ -245,7 +245,7 @@ void Rebalancer::collect_written_records() {
   }
 }
 
-void Rebalancer::assign_chunks(std::span<const Key> keys) {
+void Rebalancer::assign_chunks_to_senders(std::span<const Key> keys) {
   assignments_.clear();
   next_assignment_ = next_sender_ = 0;
   const std::vector<SenderShare> shares = choose_senders(
@@ -456,11 +456,11 @@ Version Rebalancer::source_version(const Flow& flow, Versions::Index record) con
 
 Rebalancer::Contents Rebalancer::read_chunk(Flow& flow, const Chunk& chunk) {
   // Snapshot the versions of the source and the sender. Later writes reach the destination through
-  // must_forward().
+  // must_forward_write().
   flow.read = std::max(flow.read, chunk.until);
   Contents sent;
   const auto take = [&](auto at, auto end) {
-    for (; at != end && is_move_rank_before(at->first, chunk.until); ++at) {
+    for (; at != end && is_migration_rank_before(at->first, chunk.until); ++at) {
       const Version source_has = source_version(flow, at->second);
       const Version sender_has = versions_.version_on_node(at->second, chunk.sender);
       sent.records.emplace_back(at->second, std::max(source_has, sender_has));
@@ -483,7 +483,7 @@ void Rebalancer::apply_chunk(Flow& flow, const Chunk& chunk,
   }
   const auto late = flow.late.lower_bound({chunk.from, 0});
   const auto later = std::find_if(late, flow.late.end(), [&](const OrderedRecord& p) {
-    return !is_move_rank_before(p.first, chunk.until);
+    return !is_migration_rank_before(p.first, chunk.until);
   });
   if (is_dead(flow.source)) {
     for (auto at = late; at != later; ++at) {

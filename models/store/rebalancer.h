@@ -24,8 +24,8 @@ namespace shardsim {
 /// Migrates a table's records from one placement epoch to the next while the table keeps serving.
 ///
 /// A migration is a set of flows: (source, destination, fraction of the keys). A flow streams its
-/// keys in chunks, in ascending rank, where a key's rank is its move_order(). The sender reads a
-/// chunk (a CPU job) and sends it through both network interfaces. The destination applies it in
+/// keys in chunks, in ascending rank, where a key's rank is its migration_rank(). The sender reads
+/// a chunk (a CPU job) and sends it through both network interfaces. The destination applies it in
 /// another job, after which requests for the chunk's keys go there (the cut-over). Ownership thus
 /// needs no per-key state: a key has moved when its rank is below its flow's progress.
 ///
@@ -67,7 +67,7 @@ class Rebalancer {
 
   /// Call after `node` has applied a write of `key` during a migration. Returns true if the write
   /// must be forwarded to `new_owner` before it is acknowledged.
-  bool must_forward(const Key& key, Versions::Index record, NodeId node, NodeId& new_owner);
+  bool must_forward_write(const Key& key, Versions::Index record, NodeId node, NodeId& new_owner);
 
   /// Computes the flows to the next epoch. Afterwards is_migrating() is true.
   void begin_migration(PlannedEpoch planned);
@@ -86,7 +86,7 @@ class Rebalancer {
 
   // Compatibility aliases.
   bool heir(const Key& key, Versions::Index record, NodeId node, NodeId& to) {
-    return must_forward(key, record, node, to);
+    return must_forward_write(key, record, node, to);
   }
   bool moving() const { return is_migrating(); }
   ReplicaSet holders(const Key& key, const ReplicaSet& before) const {
@@ -99,7 +99,7 @@ class Rebalancer {
   const std::vector<RebalanceOperation>& log() const { return migration_log(); }
 
  private:
-  /// A record's rank in move_order(), and its index.
+  /// A record's rank in migration_rank(), and its index.
   using OrderedRecord = std::pair<std::uint64_t, Versions::Index>;
   /// A record and its version in a chunk.
   using SentVersion = std::pair<Versions::Index, Version>;
@@ -140,7 +140,7 @@ class Rebalancer {
   };
   /// Sentinel end of the last chunk, past the rank of every key.
   static constexpr std::uint64_t kEnd = UINT64_MAX;
-  static bool is_move_rank_before(std::uint64_t move_rank, std::uint64_t end_rank) {
+  static bool is_migration_rank_before(std::uint64_t move_rank, std::uint64_t end_rank) {
     return move_rank < end_rank || end_rank == kEnd;
   }
   static std::uint64_t node_pair_key(NodeId source, NodeId destination) {
@@ -151,10 +151,10 @@ class Rebalancer {
     return const_cast<Flow*>(std::as_const(*this).flow_of(source, destination));
   }
 
-  bool is_planned_by_strategy() const { return config_.planner_kind().plan == nullptr; }
-  void begin_migration_flows(RebalanceOperation& log, std::span<const Key> keys);
-  void collect_written_records();
-  void assign_chunks(std::span<const Key> keys);
+  bool placement_strategy_plans_moves() const { return config_.planner_kind().plan == nullptr; }
+  void create_node_pair_flows(RebalanceOperation& log, std::span<const Key> keys);
+  void add_written_records_to_flows();
+  void assign_chunks_to_senders(std::span<const Key> keys);
   std::size_t max_concurrent_senders() const;
   bool is_dead(NodeId node) const { return node.index() < dead_.size() && dead_[node.index()]; }
   bool is_node_up(NodeId node) const { return table_.cluster[node].is_up() && !is_dead(node); }
@@ -170,7 +170,7 @@ class Rebalancer {
   /// The record's version at the flow's source or, if the source is dead, the newest version among
   /// the surviving replicas.
   Version source_version(const Flow& flow, Versions::Index record) const;
-  Epoch finish_epoch();
+  Epoch finish_migration();
   /// The throttle's minimum interval between two chunks of this flow at one sender.
   Duration chunk_send_interval(const Flow& flow) const;
   Process run_sender(Join<char>::Branch done);

@@ -40,7 +40,9 @@ constexpr std::array<ReplicaRank, kOptions.size()> kRanks{{
 }  // namespace
 
 std::span<const Option> ReplicaChoice::options() { return kOptions; }
-bool ReplicaChoice::needs_node_views(std::size_t strategy) { return kRanks[strategy].watches; }
+bool ReplicaChoice::needs_node_load_estimates(std::size_t strategy_index) {
+  return kRanks[strategy_index].watches;
+}
 
 template <class Score>
 std::size_t ReplicaChoice::pick_lowest_score(std::size_t candidate_count, RandomBits bits,
@@ -98,8 +100,8 @@ bool ReplicaChoice::choose_coordinator(const Attempt& attempt, const ReplicaSet&
   return true;
 }
 
-NodeId ReplicaChoice::choose_among(NodeId self, const ReplicaSet& candidates, RandomBits bits,
-                                   const NodeViews& views) const {
+NodeId ReplicaChoice::choose_preferred_replica(NodeId self, const ReplicaSet& candidates,
+                                               RandomBits bits, const NodeViews& views) const {
   return candidates[pick_lowest_score(candidates.size(), bits, [&](std::size_t i) {
     const Duration latency = cluster_.topology().latency(cluster_[self].setup().rack,
                                                          cluster_[candidates[i]].setup().rack);

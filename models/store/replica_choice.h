@@ -28,7 +28,7 @@ class ReplicaChoice {
  public:
   static std::span<const Option> options();
   /// Whether the selection strategy needs per-node latency and queue estimates (NodeViews).
-  static bool needs_node_views(std::size_t strategy);
+  static bool needs_node_load_estimates(std::size_t strategy_index);
 
   /// Creates a replica selector; its random stream `draws` must be of Purpose::route.
   ReplicaChoice(std::size_t strategy, const Cluster& cluster, const RandomStream& draws)
@@ -58,12 +58,12 @@ class ReplicaChoice {
                                std::size_t count, const NodeViews& views) const;
 
   /// The candidate that the node `self` prefers. `candidates` must not be empty.
-  NodeId choose_among(NodeId self, const ReplicaSet& candidates, RandomBits bits,
-                      const NodeViews& views) const;
+  NodeId choose_preferred_replica(NodeId self, const ReplicaSet& candidates, RandomBits bits,
+                                  const NodeViews& views) const;
 
   // Compatibility aliases.
   using Places = Indices;
-  static bool watches(std::size_t strategy) { return needs_node_views(strategy); }
+  static bool watches(std::size_t strategy) { return needs_node_load_estimates(strategy); }
   bool informed() const { return compares_replica_scores(); }
   bool coordinator(const Attempt& attempt, const ReplicaSet& replicas, NodeId& chosen) const {
     return choose_coordinator(attempt, replicas, chosen);

@@ -125,8 +125,8 @@ class ReplicaWork : public CountedByCluster {
   }
   /// Awaits the `answer` to a request that was just sent, records it in the coordinator's `views`
   /// for replica selection, and passes it on to `quorum`. Yields whether the replica served it.
-  Task<bool> observe_and_forward_reply(NodeViews* views, const ReplicaRequest* request,
-                                       Join<Reply>* answer, Join<Reply>::Branch* quorum);
+  Task<bool> record_latency_and_forward_reply(NodeViews* views, const ReplicaRequest* request,
+                                              Join<Reply>* answer, Join<Reply>::Branch* quorum);
   /// Merges a quorum's replies: the newest version, the latency breakdown of the first reply, and
   /// the wait for the last reply as straggler time. All requests must have been sent at the same
   /// time.
@@ -143,11 +143,11 @@ class ReplicaWork : public CountedByCluster {
   }
 
   /// Whether a write just applied on `node` must be forwarded to the record's `new_owner` during a
-  /// migration; see Rebalancer::must_forward().
+  /// migration; see Rebalancer::must_forward_write().
   bool find_new_owner(Versions::Index record, NodeId node, NodeId& new_owner) {
     return shards_.rebalancer().is_migrating() &&
-           shards_.rebalancer().must_forward(shards_.versions().key(record), record, node,
-                                             new_owner);
+           shards_.rebalancer().must_forward_write(shards_.versions().key(record), record, node,
+                                                   new_owner);
   }
   /// Forwards a write from request.to to `new_owner`. Yields true if it was acknowledged and
   /// request.to has not crashed meanwhile.
@@ -159,7 +159,7 @@ class ReplicaWork : public CountedByCluster {
   /// be up.
   template <class Observer>
   std::size_t count_believed_up(Observer observer, const ReplicaSet& replicas) const {
-    if (cluster_.all_reachable()) [[likely]]
+    if (cluster_.all_nodes_reachable()) [[likely]]
       return replicas.size();
     std::size_t up = 0;
     for (const NodeId node : replicas) up += cluster_.is_believed_up(observer, node) ? 1 : 0;
@@ -178,23 +178,23 @@ class ReplicaWork : public CountedByCluster {
     reply_random_bits = bits.b;
     return network_.send(request.from, request.to, size, bits.a, &request.context);
   }
-  /// Draws a replica's service time for a request: `service` for the first record, plus the
+  /// Draws a replica's service time for a request: `distribution` for the first record, plus the
   /// marginal cost of each further record in the message.
-  Duration draw_service_time(const Durations& service, const ReplicaRequest& request,
+  Duration draw_service_time(const Durations& distribution, const ReplicaRequest& request,
                              DrawFor purpose = DrawFor::operation) const {
-    return draw_total_service_time(request.records, service, request, purpose);
+    return draw_total_service_time(request.records, distribution, request, purpose);
   }
   /// Draws the service time of `operation_count` lookups, rows or KiB, each sampled independently.
-  Duration draw_total_service_time(std::uint64_t operation_count, const Durations& service,
+  Duration draw_total_service_time(std::uint64_t operation_count, const Durations& distribution,
                                    const ReplicaRequest& request,
                                    DrawFor purpose = DrawFor::operation) const {
     const std::uint64_t bits = service_time_random_bits(request, purpose);
     if (operation_count == 1) [[likely]]
-      return service.draw(bits);
-    const Durations& further = costs_.additional_record_time(service);
-    if (&further == &service || operation_count == 0)
-      return service.draw_sum(operation_count, bits);
-    return service.draw(bits) + further.draw_sum(operation_count - 1, mix64(bits, 1));
+      return distribution.draw(bits);
+    const Durations& further = costs_.time_per_additional_record(distribution);
+    if (&further == &distribution || operation_count == 0)
+      return distribution.draw_sum(operation_count, bits);
+    return distribution.draw(bits) + further.draw_sum(operation_count - 1, mix64(bits, 1));
   }
   std::uint64_t service_time_random_bits(const ReplicaRequest& request, DrawFor purpose) const {
     return service_.bits(random_draw_key_for(request.draws, purpose)).a;

@@ -54,9 +54,10 @@ Task<Reply> Replication::lock_for_transaction(RowLock* lock, CoordinatedRequest 
   co_return reply;
 }
 
-Task<bool> ReplicaWork::observe_and_forward_reply(NodeViews* views, const ReplicaRequest* request,
-                                                  Join<Reply>* answer,
-                                                  Join<Reply>::Branch* quorum) {
+Task<bool> ReplicaWork::record_latency_and_forward_reply(NodeViews* views,
+                                                         const ReplicaRequest* request,
+                                                         Join<Reply>* answer,
+                                                         Join<Reply>::Branch* quorum) {
   const Time sent = simulation_.now();
   views->record_request(request->from.index(), request->to);
   const Joined how = co_await answer->first();

@@ -13,9 +13,11 @@ namespace {
 // Bounds the cost of selecting replicas for one scatter-gather.
 constexpr std::size_t kMaxReplicaSetsPerNode = 16;
 
-/// The rows of share `index` if `rows` are divided into `shares` equal shares.
-std::uint32_t rows_in_equal_share(std::uint64_t rows, std::size_t index, std::size_t shares) {
-  return static_cast<std::uint32_t>(rows * (index + 1) / shares - rows * index / shares);
+/// The rows of share `share_index` if `rows` are divided into `share_count` equal shares.
+std::uint32_t rows_in_equal_share(std::uint64_t rows, std::size_t share_index,
+                                  std::size_t share_count) {
+  return static_cast<std::uint32_t>(rows * (share_index + 1) / share_count -
+                                    rows * share_index / share_count);
 }
 
 /// Adds `part` to the part for the same node and core, or appends it.
@@ -43,8 +45,8 @@ bool Shards::choose_scan_replica(const ScanOrigin& origin, const Located& partit
     chosen = origin.coordinator;
   } else {
     const std::uint64_t bits = mix64(origin.random_bits, partition.partition.value);
-    chosen = origin.choice->choose_among(origin.coordinator, live, {bits, mix64(bits, 1)},
-                                         *origin.views);
+    chosen = origin.choice->choose_preferred_replica(origin.coordinator, live,
+                                                     {bits, mix64(bits, 1)}, *origin.views);
   }
   return true;
 }
@@ -55,13 +57,13 @@ bool Shards::plan_scan_parts(const ScanOrigin& origin, const Key& first, const K
   if (key_scheme_.is_composite_key() &&
       key_scheme_.collection_index(last.position) - key_scheme_.collection_index(first.position) <
           now_.membership.members.size()) {
-    return plan_collection_scan(origin, first, last, rows, parts);
+    return plan_scan_per_partition_key(origin, first, last, rows, parts);
   }
   return plan_scatter_gather(origin, rows, parts);
 }
 
-bool Shards::plan_seeks(const ScanOrigin& origin, std::span<const Key> seek_keys,
-                        std::uint32_t rows, std::vector<ScanPart>& parts) const {
+bool Shards::plan_multi_seek_scan(const ScanOrigin& origin, std::span<const Key> seek_keys,
+                                  std::uint32_t rows, std::vector<ScanPart>& parts) const {
   const bool has_shard_per_core = cluster_.has_shard_per_core();
   Located first{};
   for (std::size_t i = 0; i < seek_keys.size(); ++i) {
@@ -103,8 +105,9 @@ bool Shards::plan_range_scan(const ScanOrigin& origin, const Key& first, const K
   return true;
 }
 
-bool Shards::plan_collection_scan(const ScanOrigin& origin, const Key& first, const Key& last,
-                                  std::uint32_t rows, std::vector<ScanPart>& parts) const {
+bool Shards::plan_scan_per_partition_key(const ScanOrigin& origin, const Key& first,
+                                         const Key& last, std::uint32_t rows,
+                                         std::vector<ScanPart>& parts) const {
   const double width = static_cast<double>(last.position - first.position) + 1;
   Key from = first;
   std::uint32_t given = 0;
@@ -182,7 +185,7 @@ const std::vector<ReplicaSet>& Shards::distinct_replica_sets() const {
 
 const Shards::FullScan& Shards::full_scan_plan(NodeId coordinator) const {
   down_.clear();
-  if (!cluster_.all_reachable()) {
+  if (!cluster_.all_nodes_reachable()) {
     for (const Member& m : now_.membership.members) {
       if (!cluster_.is_believed_up(coordinator, m.node)) down_.push_back(m.node);
     }

@@ -18,7 +18,7 @@ Scans::Scans(Shards& shards, std::uint64_t seed)
       choice_(shards.config().replication.replica_choice, cluster_, route_),
       choice_seed_(route_.bits(random_draw_key_for({}, DrawFor::best_replica)).b),
       uses_all_replicas_(shards.config().replication.any_replica_serves_reads()),
-      records_latencies_(uses_all_replicas_ && ReplicaChoice::needs_node_views(
+      records_latencies_(uses_all_replicas_ && ReplicaChoice::needs_node_load_estimates(
                                                    shards.config().replication.replica_choice)) {}
 
 Shards::ScanOrigin Scans::scan_origin(const CoordinatedRequest& coordinated) const {
@@ -51,7 +51,7 @@ Task<Reply> Scans::scan_at_keys(CoordinatedRequest coordinated, std::span<const 
                                 std::uint32_t rows, Bytes row_size) {
   parts_.clear();
   const std::size_t asked = seek_keys.size();
-  if (!shards_.plan_seeks(scan_origin(coordinated), seek_keys, rows, parts_)) {
+  if (!shards_.plan_multi_seek_scan(scan_origin(coordinated), seek_keys, rows, parts_)) {
     co_return Reply{.failure = Failure::unavailable};
   }
   const std::size_t parts = parts_.size();
@@ -158,7 +158,7 @@ Process Scans::scan_part_and_record_latency(ReplicaRequest request, Shards::Scan
                                             Join<Reply>::Branch all) {
   Join<Reply> answer{simulation_, 1};
   scan_part(request, part, max_result_rows, answer.branch());
-  co_await observe_and_forward_reply(&views_, &request, &answer, &all);
+  co_await record_latency_and_forward_reply(&views_, &request, &answer, &all);
 }
 
 }  // namespace shardsim

@@ -15,11 +15,13 @@ namespace {
 
 constexpr Bytes kHeader{100};
 
-bool is_write_access(Access a) { return a == Access::write || a == Access::read_and_write; }
+bool is_write_access(Access access) {
+  return access == Access::write || access == Access::read_and_write;
+}
 
-Priority priority_of(Access a) {
-  if (a == Access::scan) return Priority::scan;
-  return a == Access::read ? Priority::read : Priority::write;
+Priority priority_of(Access access) {
+  if (access == Access::scan) return Priority::scan;
+  return access == Access::read ? Priority::read : Priority::write;
 }
 
 Bytes rows_size(const Request& request) {
@@ -81,19 +83,19 @@ Table& Service::add_table(const Keys& keys, Bytes record_size, const KeyScheme& 
   if (capacity_ != nullptr && !tables_.empty()) {
     secondary_capacity_.push_back(std::make_unique<Capacity>(capacity_->config()));
   }
-  return *tables_.emplace_back(
-      std::make_unique<Table>(TableSetup{.cluster = cluster_,
-                                         .config = config_,
-                                         .keys = keys,
-                                         .record_size = record_size,
-                                         .seed = input_.seed,
-                                         .scheme = scheme,
-                                         .log = is_append_only,
-                                         .closed_loop = input_.workload.closed_loop_clients() > 0,
-                                         .let_go = [this](NodeId node) { release_node(node); },
-                                         .steady_log = is_append_only && input_.steady,
-                                         .like = tables_.empty() ? nullptr : &tables_[0]->shards(),
-                                         .number = static_cast<std::uint32_t>(tables_.size())}));
+  return *tables_.emplace_back(std::make_unique<Table>(
+      TableSetup{.cluster = cluster_,
+                 .config = config_,
+                 .keys = keys,
+                 .record_size = record_size,
+                 .seed = input_.seed,
+                 .scheme = scheme,
+                 .log = is_append_only,
+                 .closed_loop = input_.workload.closed_loop_clients() > 0,
+                 .let_go = [this](NodeId node) { release_departed_node(node); },
+                 .steady_log = is_append_only && input_.steady,
+                 .like = tables_.empty() ? nullptr : &tables_[0]->shards(),
+                 .number = static_cast<std::uint32_t>(tables_.size())}));
 }
 
 void Service::set_working_set(const Table& table, double accessed_fraction) {
@@ -216,21 +218,22 @@ void Service::record_coordination_time(const Route& route, const Attempt& attemp
   route.table->shards().work_counters().routed[reads ? 1 : 0] += service_time;
 }
 
-bool Service::try_admit_request(const Request& r, const Route& home) {
+bool Service::try_admit_request(const Request& request, const Route& home) {
   if (capacity_ == nullptr) return true;
   // Salted and multi-key requests are checked against provisioned capacity per key; see
   // read_or_write_key().
-  if (r.names > 1 || operations_[r.operation.index()].several) return true;
+  if (request.names > 1 || operations_[request.operation.index()].several) return true;
   const Time now = simulation().now();
-  const CapacityUnits cost =
-      capacity_units_of(access_of(r), r, rows_size(r), capacity_->config().consistent_reads);
-  if (tables_.size() == 1 && budgets_by_request_key()) return capacity_->admit(r.key, cost, now);
+  const CapacityUnits cost = capacity_units_of(access_of(request), request, rows_size(request),
+                                               capacity_->config().consistent_reads);
+  if (tables_.size() == 1 && charges_capacity_by_request_key())
+    return capacity_->admit(request.key, cost, now);
 
   const auto partition_key_of = [](const Table* table, const Key& key) {
     return table->shards().partition_key(key);
   };
   written_.clear();
-  if (cost.writes > 0) written_by(r, written_);
+  if (cost.writes > 0) written_by(request, written_);
   const auto units = [](const Write& w) {
     return CapacityUnits{.reads = 0, .writes = Capacity::write_units(w.size)};
   };
@@ -254,11 +257,12 @@ Capacity& Service::capacity_of(const Table* table) {
              : *secondary_capacity_[static_cast<std::size_t>(at - tables_.begin()) - 1];
 }
 
-bool Service::try_admit_request(const Request& r, const Key& key) {
+bool Service::try_admit_request(const Request& request, const Key& key) {
   if (capacity_ == nullptr) return true;
-  return capacity_->admit(
-      key, capacity_units_of(access_of(r), r, r.value_size, capacity_->config().consistent_reads),
-      simulation().now());
+  return capacity_->admit(key,
+                          capacity_units_of(access_of(request), request, request.value_size,
+                                            capacity_->config().consistent_reads),
+                          simulation().now());
 }
 
 // Multi-key requests.
@@ -448,7 +452,7 @@ void Service::change_membership(std::span<const NodeId> joined, std::span<const 
   for (const auto& table : tables_) table->change_membership(joined, leaving);
 }
 
-void Service::release_node(NodeId node) {
+void Service::release_departed_node(NodeId node) {
   if (released_by_.size() <= node.index()) released_by_.resize(node.index() + 1);
   if (++released_by_[node.index()] == tables_.size()) cluster_.mark_node_left(node);
 }
@@ -459,12 +463,12 @@ void Service::disk_lost(NodeId node) {
 
 // Accessors for clients and metrics.
 
-bool Service::only_reads(OperationId op) const {
-  return !is_write_access(operations_[op.index()].access);
+bool Service::only_reads(OperationId operation) const {
+  return !is_write_access(operations_[operation.index()].access);
 }
 
 bool Service::watches_nodes() const {
-  return ReplicaChoice::needs_node_views(config_.replication.replica_choice);
+  return ReplicaChoice::needs_node_load_estimates(config_.replication.replica_choice);
 }
 
 std::size_t Service::partitions() const {

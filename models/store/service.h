@@ -35,7 +35,7 @@ class Service : public System {
   void start() override;
   void prefetch(const Request& request, PrefetchStage cpu_cache_stage) override;
   NodeId serve(const Attempt& attempt, Join<Reply>::Branch client) override;
-  bool only_reads(OperationId op) const override;
+  bool only_reads(OperationId operation) const override;
   bool watches_nodes() const override;
   void change_membership(std::span<const NodeId> joined, std::span<const NodeId> leaving) override;
   void disk_lost(NodeId node) override;
@@ -60,7 +60,7 @@ class Service : public System {
 
   /// Whether Request::key selects the capacity budget in a system with one table. Otherwise the
   /// partition keys of home() and written_by() do.
-  virtual bool budgets_by_request_key() const { return true; }
+  virtual bool charges_capacity_by_request_key() const { return true; }
 
   /// Adds a table with the records `keys`, which must live as long as the system. Tables with the
   /// same placement strategy colocate equal partition keys. With `is_append_only`, records are
@@ -88,7 +88,9 @@ class Service : public System {
   /// to avoid.
   static Attempt make_background_attempt(const Attempt& attempt);
 
-  Access access_of(const Request& r) const { return operations_[r.operation.index()].access; }
+  Access access_of(const Request& request) const {
+    return operations_[request.operation.index()].access;
+  }
 
   Cluster& cluster_;
 
@@ -149,7 +151,7 @@ class Service : public System {
   Capacity& capacity_of(const Table* table);
   /// The working set in bytes, by node and in total, for the memory model.
   StorageShared::Data working_set() const;
-  void release_node(NodeId node);
+  void release_departed_node(NodeId node);
 
   const StoreConfig& config_;
   const SystemInput input_;

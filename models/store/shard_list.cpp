@@ -13,10 +13,10 @@
 
 namespace shardsim {
 
-ShardList read_shard_list(const std::string& path, const std::string& name) {
+ShardList read_shard_list(const std::string& path, const std::string& display_name) {
   using namespace shard_list_formats;
   // The JSON of Redis and Kafka is nested too deeply for a table.
-  LineReader lines{path, name, TextReader::Json::as_text};
+  LineReader lines{path, display_name, TextReader::Json::as_text};
   std::string first;
   ShardList (*parse_tool_output)(LineReader&, const std::string&) = nullptr;
   // Prompts, warnings and the output of other tools may precede the lines that identify these
@@ -28,14 +28,14 @@ ShardList read_shard_list(const std::string& path, const std::string& name) {
     if (is_redis_cluster_nodes_line(line.text())) parse_tool_output = &parse_redis_cluster_nodes;
   }
   lines.rewind();
-  if (parse_tool_output != nullptr) return parse_tool_output(lines, name);
+  if (parse_tool_output != nullptr) return parse_tool_output(lines, display_name);
   const bool is_json = JsonTable::looks_like_json(first);
   if (is_json ? first.find("\"slots\":") != first.npos
               : first.find("slots") != first.npos && first.find("node ") == first.npos) {
-    return parse_redis_cluster_shards(lines, name);
+    return parse_redis_cluster_shards(lines, display_name);
   }
-  LineReader table_lines{path, name};
-  return parse_table(table_lines, path, name);
+  LineReader table_lines{path, display_name};
+  return parse_tabular_shard_list(table_lines, path, display_name);
 }
 
 std::string_view ShardList::product_name() const {
@@ -79,7 +79,7 @@ std::string ShardList::summary() const {
       format_count_with_noun(nodes.size(), "node"), nodes.front(), nodes.size() - 1, nodes.back(),
       has_loads ? "" : "; no loads are listed, so load is proportional to size",
       has_assumed_leaders ? "; leaders that are not listed are spread evenly" : "",
-      topology.empty() ? "" : "; " + topology.summary());
+      topology.empty() ? "" : "; " + topology.domain_mapping_text());
 }
 
 std::vector<Placement::Piece> partitions_from_shard_list(const ShardList& list,

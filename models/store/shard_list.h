@@ -44,9 +44,9 @@ struct ShardList {
 /// Parses the output of Elasticsearch's `_cat/shards?v`, CockroachDB's `SHOW RANGES WITH DETAILS`,
 /// Redis's `CLUSTER SHARDS` or `CLUSTER NODES`, Kafka's `kafka-topics --describe`, Cassandra's
 /// `nodetool describering`, or any table with shard and node columns; see docs/shard_lists.md.
-/// `name` stands for the file at `path` in messages. Throws UsageError, or RunError if the file
-/// can't be read.
-ShardList read_shard_list(const std::string& path, const std::string& name);
+/// `display_name` identifies the file at `path` in messages. Throws UsageError, or RunError if the
+/// file can't be read.
+ShardList read_shard_list(const std::string& path, const std::string& display_name);
 
 /// Builds one partition per listed shard. Missing replicas are placed on the least loaded nodes.
 std::vector<Placement::Piece> partitions_from_shard_list(const ShardList& list,

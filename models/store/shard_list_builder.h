@@ -15,7 +15,7 @@ namespace shardsim {
 /// Collects the shards, replicas and node locations that a parser finds, and builds the ShardList.
 class ShardListBuilder {
  public:
-  /// `file_name` stands for the file in error messages.
+  /// `file_name` identifies the file in error messages.
   explicit ShardListBuilder(std::string file_name) : file_name_(std::move(file_name)) {}
 
   struct Shard {

@@ -58,12 +58,12 @@ std::string value_after_label(std::string_view text, std::string_view label,
 
 /// Parses a decimal integer of up to 40 digits, correctly rounded, which preserves order. `what`
 /// names it in the error.
-double parse_long_integer(std::string_view text, std::string_view what, const std::string& name,
-                          std::uint64_t line) {
+double parse_long_integer(std::string_view text, std::string_view what,
+                          const std::string& display_name, std::uint64_t line) {
   const std::string_view digits = text.substr(text.starts_with('-') ? 1 : 0);
   if (digits.empty() || digits.size() > 40 || digits.find_first_not_of("0123456789") != text.npos) {
-    throw UsageError(
-        fmt::format("{}:{}: {} \"{}\" is not an integer", name, line, what, field_excerpt(text)));
+    throw UsageError(fmt::format("{}:{}: {} \"{}\" is not an integer", display_name, line, what,
+                                 field_excerpt(text)));
   }
   return std::strtod(std::string{text}.c_str(), nullptr);
 }
@@ -93,7 +93,7 @@ class KafkaLogDirs {
     std::string broker;
     double size;
   };
-  void read_line(const TextLine& line, const std::string& name) {
+  void read_line(const TextLine& line, const std::string& display_name) {
     const Words words = split_at_any_of(line.text(), " \t,:[]{}");
     for (std::size_t i = 0; i + 1 < words.size(); ++i) {
       const std::string& value = words[i + 1];
@@ -102,7 +102,7 @@ class KafkaLogDirs {
       } else if (words[i] == "\"partition\"" && !broker_.empty() && value.size() > 2) {
         replicas_.push_back({value.substr(1, value.size() - 2), broker_, 0});
       } else if (words[i] == "\"size\"" && !replicas_.empty()) {
-        replicas_.back().size = parse_long_integer(value, "size", name, line.number);
+        replicas_.back().size = parse_long_integer(value, "size", display_name, line.number);
       }
     }
   }
@@ -125,9 +125,9 @@ Words split_at_any_of(std::string_view text, std::string_view separators) {
   return parts;
 }
 
-ShardList parse_redis_cluster_shards(LineReader& lines, const std::string& name) {
+ShardList parse_redis_cluster_shards(LineReader& lines, const std::string& display_name) {
   const Words words = tokenize_redis_reply(lines);
-  ShardListBuilder all{name};
+  ShardListBuilder all{display_name};
   for (auto at = std::ranges::find(words, "slots"); at != words.end();) {
     std::string slots;
     double size = 0;
@@ -163,7 +163,7 @@ bool is_redis_cluster_nodes_line(std::string_view line) {
          (words[7] == "connected" || words[7] == "disconnected");
 }
 
-ShardList parse_redis_cluster_nodes(LineReader& lines, const std::string& name) {
+ShardList parse_redis_cluster_nodes(LineReader& lines, const std::string& display_name) {
   std::map<std::string, ShardListBuilder::Shard> masters;
   for (TextLine line; lines.next(line);) {
     if (!is_redis_cluster_nodes_line(line.text())) continue;
@@ -182,7 +182,7 @@ ShardList parse_redis_cluster_nodes(LineReader& lines, const std::string& name) 
                                          words[i].substr(to == words[i].npos ? 0 : to + 1));
     }
   }
-  ShardListBuilder all{name};
+  ShardListBuilder all{display_name};
   for (const auto& [id, entry] : masters) {
     if (!entry.name.empty()) all.find_or_add_shard(entry.name) = entry;
   }
@@ -194,8 +194,8 @@ bool is_kafka_tools_line(std::string_view line) {
          line.starts_with("Querying brokers for log directories");
 }
 
-ShardList parse_kafka_tools(LineReader& lines, const std::string& name) {
-  ShardListBuilder all{name};
+ShardList parse_kafka_tools(LineReader& lines, const std::string& display_name) {
+  ShardListBuilder all{display_name};
   KafkaLogDirs log_dirs;
   std::set<std::string> described;
   for (TextLine line; lines.next(line);) {
@@ -203,7 +203,7 @@ ShardList parse_kafka_tools(LineReader& lines, const std::string& name) {
       throw UsageError(
           fmt::format("{}:{}: the line is longer than 1 MiB; pipe the output of "
                       "kafka-log-dirs through tr , '\\n'",
-                      name, line.number));
+                      display_name, line.number));
     }
     const std::string_view text = line.text();
     if (is_kafka_partition_line(text)) {
@@ -213,7 +213,7 @@ ShardList parse_kafka_tools(LineReader& lines, const std::string& name) {
       ShardListBuilder::Shard& shard = all.find_or_add_shard(partition);
       const std::string leader = value_after_label(text, "Leader:");
       for (const std::string& id : split_at_any_of(value_after_label(text, "Replicas:"), ",")) {
-        parse_long_integer(id, "broker id", name, line.number);
+        parse_long_integer(id, "broker id", display_name, line.number);
         shard.add_replica(kafka_broker_name(id), id == leader);
       }
       shard.has_leader = true;  // an offline partition ("none") returns to its preferred replica
@@ -222,7 +222,7 @@ ShardList parse_kafka_tools(LineReader& lines, const std::string& name) {
       if (rack == "null") continue;
       all.set_node_location(kafka_broker_name(id), {"", "", rack}, line.number);
     } else {
-      log_dirs.read_line(line, name);
+      log_dirs.read_line(line, display_name);
     }
   }
   for (const KafkaLogDirs::Replica& replica : log_dirs.replicas()) {
@@ -238,15 +238,15 @@ bool is_cassandra_ring_line(std::string_view line) {
   return line.find("TokenRange(start_token:") != line.npos;
 }
 
-ShardList parse_cassandra_ring(LineReader& lines, const std::string& name) {
-  ShardListBuilder all{name};
+ShardList parse_cassandra_ring(LineReader& lines, const std::string& display_name) {
+  ShardListBuilder all{display_name};
   for (TextLine line; lines.next(line);) {
     const std::string_view text = line.text();
     if (!is_cassandra_ring_line(text)) continue;
     const std::string start_token = value_after_label(text, "start_token:", ",");
-    const double start = parse_long_integer(start_token, "token", name, line.number);
+    const double start = parse_long_integer(start_token, "token", display_name, line.number);
     const std::string end_token = value_after_label(text, "end_token:", ",");
-    const double end = parse_long_integer(end_token, "token", name, line.number);
+    const double end = parse_long_integer(end_token, "token", display_name, line.number);
     // Murmur3Partitioner has signed 64-bit tokens, and RandomPartitioner has 0 to 2^127. Where a
     // range wraps around, `start` is the ring's highest token, which tells the two apart.
     const double ring_size = start >= 0x1p64 ? 0x1p127 : 0x1p64;

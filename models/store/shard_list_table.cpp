@@ -66,11 +66,12 @@ struct Listing {
   bool is_from_elasticsearch() const { return find_column_named({"prirep"}).has_value(); }
   /// Parses a column of sizes or loads, such as 1.2gb, "1,5 GiB" or 1.204.000. Only ratios matter,
   /// so a unit common to all rows may be any word.
-  std::vector<double> parse_numeric_column(std::size_t column, const std::string& name) const;
+  std::vector<double> parse_numeric_column(std::size_t column,
+                                           const std::string& display_name) const;
 };
 
 std::vector<double> Listing::parse_numeric_column(std::size_t column,
-                                                  const std::string& name) const {
+                                                  const std::string& display_name) const {
   const auto digits = [&](const Row& row) {
     std::string_view text = row.fields[column];
     constexpr std::string_view kMongoshInt64 = "Long('";
@@ -78,8 +79,8 @@ std::vector<double> Listing::parse_numeric_column(std::size_t column,
     return trimmed_field(text.substr(0, text.find_last_of("0123456789") + 1));
   };
   NumberColumn numbers{false};
-  for (const Row& row : rows) numbers.learn(digits(row));
-  numbers.end_learning();
+  for (const Row& row : rows) numbers.infer_format_from(digits(row));
+  numbers.finish_format_inference();
   std::vector<double> all;
   for (const Row& row : rows) {
     const std::string& text = row.fields[column];
@@ -89,13 +90,13 @@ std::vector<double> Listing::parse_numeric_column(std::size_t column,
     // Values with units may each use their own decimal and thousands separators.
     if (read == NumberColumn::Outcome::wrong) read = NumberColumn{false}.read(digits(row), number);
     if (read == NumberColumn::Outcome::undecided) {
-      throw UsageError(fmt::format("{}:{}: column \"{}\": \"{}\" is {}; write {}", name, row.line,
-                                   columns[column], field_excerpt(text),
-                                   numbers.both_readings(digits(row)), NumberColumn::kClear));
+      throw UsageError(fmt::format("{}:{}: column \"{}\": \"{}\" is {}; write {}", display_name,
+                                   row.line, columns[column], field_excerpt(text),
+                                   numbers.describe_ambiguity(digits(row)), NumberColumn::kClear));
     }
     if (read == NumberColumn::Outcome::wrong || number < 0) {
       throw UsageError(fmt::format("{}:{}: {} \"{}\" is not a size or number, such as 1.2gb or 350",
-                                   name, row.line, columns[column], field_excerpt(text)));
+                                   display_name, row.line, columns[column], field_excerpt(text)));
     }
     const Words unit =
         split_into_words(std::string_view{text}.substr(text.find_last_of("0123456789") + 1));
@@ -200,12 +201,12 @@ Listing read_space_aligned_table(LineReader& lines) {
   return table;
 }
 
-Listing read_delimited_table(const std::string& path, const std::string& name) {
-  TableReader reader{path, name, "list of shards", {}};
+Listing read_delimited_table(const std::string& path, const std::string& display_name) {
+  TableReader reader{path, display_name, "list of shards", {}};
   Listing table{.columns = reader.columns()};
   for (auto found = reader.next(); found != TableReader::Found::end; found = reader.next()) {
     if (found == TableReader::Found::bad_row) {
-      throw UsageError(fmt::format("{}:{}: {}", name, reader.line(), reader.problem()));
+      throw UsageError(fmt::format("{}:{}: {}", display_name, reader.line(), reader.problem()));
     }
     Words fields;
     for (const std::string_view field : reader.fields()) fields.emplace_back(trimmed_field(field));
@@ -215,7 +216,7 @@ Listing read_delimited_table(const std::string& path, const std::string& name) {
 }
 
 /// Whether `text` equals one of `names` after split_into_words() has normalized it.
-bool is_any_word_of(std::string_view text, Names names) {
+bool matches_any_name(std::string_view text, Names names) {
   const std::string words = fmt::format("{}", fmt::join(split_into_words(text), " "));
   return std::ranges::find(names, words) != names.end();
 }
@@ -242,12 +243,12 @@ NodeLocation parse_cockroach_locality(std::string_view locality) {
     if (equals == tier.npos) continue;
     const std::string key = tier.substr(0, equals);
     const std::string value = tier.substr(equals + 1);
-    if (is_any_word_of(key, {"region"})) location[0] = value;
-    if (is_any_word_of(key, {"zone", "az", "availability zone"}) ||
-        (is_any_word_of(key, {"datacenter", "dc"}) && location[1].empty())) {
+    if (matches_any_name(key, {"region"})) location[0] = value;
+    if (matches_any_name(key, {"zone", "az", "availability zone"}) ||
+        (matches_any_name(key, {"datacenter", "dc"}) && location[1].empty())) {
       location[1] = value;
     }
-    if (is_any_word_of(key, {"rack"})) location[2] = value;
+    if (matches_any_name(key, {"rack"})) location[2] = value;
   }
   return location;
 }
@@ -262,14 +263,14 @@ class LocationColumns {
         localities_(table.find_column_named({"replica localitie"})) {
     // HBase and TiKV call their shards regions.
     if (!levels_[0] &&
-        !is_any_word_of(table.columns[*table.shard_column()], {"region", "region id"})) {
+        !matches_any_name(table.columns[*table.shard_column()], {"region", "region id"})) {
       levels_[0] = table.find_column_named({"region"});
     }
   }
 
   /// Passes the locations of `nodes` to `builder`. A field has one name per node, or one for all.
   void record_locations(const Listing::Row& row, const Words& nodes, ShardListBuilder& builder,
-                        const std::string& name) const {
+                        const std::string& display_name) const {
     if (nodes.empty()) return;
     const auto values_per_node = [&](std::optional<std::size_t> column) {
       Words values = column ? split_list_field(row.fields[*column], "{}[];,") : Words{};
@@ -283,7 +284,7 @@ class LocationColumns {
       throw UsageError(fmt::format(
           "{}:{}: \"{}\" names {} failure domains; expected one per node "
           "of the row, which has {}",
-          name, row.line, field_excerpt(row.fields[*column]), values.size(), nodes.size()));
+          display_name, row.line, field_excerpt(row.fields[*column]), values.size(), nodes.size()));
     };
     const Words localities = values_per_node(localities_);
     const std::array names{values_per_node(levels_[0]), values_per_node(levels_[1]),
@@ -299,14 +300,14 @@ class LocationColumns {
   std::optional<std::size_t> localities_;
 };
 
-ShardList parse_shard_table(const Listing& table, const std::string& name) {
+ShardList parse_shard_table(const Listing& table, const std::string& display_name) {
   const auto shard = table.shard_column();
   const auto node = table.node_column();
   if (!shard || !node) {
-    throw UsageError(
-        fmt::format("{}: no column names {}; expected a header with shard and node, as "
-                    "_cat/shards?v prints it, but found {}",
-                    name, shard ? "the nodes" : "the shards", fmt::join(table.columns, ", ")));
+    throw UsageError(fmt::format(
+        "{}: no column names {}; expected a header with shard and node, as "
+        "_cat/shards?v prints it, but found {}",
+        display_name, shard ? "the nodes" : "the shards", fmt::join(table.columns, ", ")));
   }
   const auto index = table.find_column_named({"index", "topic"});
   const auto leader =
@@ -321,11 +322,11 @@ ShardList parse_shard_table(const Listing& table, const std::string& name) {
              table.find_column_with_word({"qps", "load", "rate", "request", "query", "querie"},
                                          {"time", "current", "size", "byte"}));
   const std::vector<double> none(table.rows.size());
-  const std::vector<double> sizes = size ? table.parse_numeric_column(*size, name) : none;
-  const std::vector<double> loads = load ? table.parse_numeric_column(*load, name) : none;
+  const std::vector<double> sizes = size ? table.parse_numeric_column(*size, display_name) : none;
+  const std::vector<double> loads = load ? table.parse_numeric_column(*load, display_name) : none;
   const LocationColumns locations{table};
   const bool is_from_elasticsearch = table.is_from_elasticsearch();
-  ShardListBuilder all{name};
+  ShardListBuilder all{display_name};
   for (std::size_t i = 0; i < table.rows.size(); ++i) {
     const Words& fields = table.rows[i].fields;
     if (fields[*shard].empty()) continue;
@@ -338,15 +339,15 @@ ShardList parse_shard_table(const Listing& table, const std::string& name) {
     const Words nodes = split_at_any_of(fields[*node].substr(0, fields[*node].find(" ->")),
                                         is_from_elasticsearch ? "" : "{}[]();, ");
     const bool is_primary_row =
-        (role && is_any_word_of(fields[*role], {"p", "primary", "master", "leader"})) ||
-        (leader && is_any_word_of(fields[*leader], {"true", "yes"}));
+        (role && matches_any_name(fields[*role], {"p", "primary", "master", "leader"})) ||
+        (leader && matches_any_name(fields[*leader], {"true", "yes"}));
     for (const std::string& one : nodes) {
       entry.add_replica(
           one, (is_primary_row && one == nodes.front()) || (leader && one == fields[*leader]));
     }
     // Several nodes in one row are in preference order; the order of rows means nothing.
     if (nodes.size() > 1) entry.has_leader = true;
-    locations.record_locations(table.rows[i], nodes, all, name);
+    locations.record_locations(table.rows[i], nodes, all, display_name);
   }
   return all.build(is_from_elasticsearch                       ? ListedBy::elasticsearch
                    : table.find_column_named({"lease holder"}) ? ListedBy::cockroachdb
@@ -355,11 +356,13 @@ ShardList parse_shard_table(const Listing& table, const std::string& name) {
 
 }  // namespace
 
-ShardList parse_table(LineReader& lines, const std::string& path, const std::string& name) {
+ShardList parse_tabular_shard_list(LineReader& lines, const std::string& path,
+                                   const std::string& display_name) {
   const TablePreview preview = preview_table(lines);
   const bool aligned = preview.separator == ' ' || preview.columns.size() < 2;
   return parse_shard_table(
-      aligned ? read_space_aligned_table(lines) : read_delimited_table(path, name), name);
+      aligned ? read_space_aligned_table(lines) : read_delimited_table(path, display_name),
+      display_name);
 }
 
 }  // namespace shardsim::shard_list_formats

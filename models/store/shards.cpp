@@ -20,11 +20,12 @@ namespace {
 // that no record migrates, no leader looks up versions by index, and anti-entropy is off. Read
 // repair is irrelevant since no read fetches a single event, and so are hints since no node is
 // marked down in a fault-free run.
-std::size_t prunable_log_replicas(const TableSetup& t) {
-  const ReplicationConfig& r = t.config.replication;
-  const bool forgets = t.steady_log && r.is_leaderless() && !r.repair.has_anti_entropy &&
-                       !t.config.rebalance.is_periodic() && r.replicas <= Versions::kMaxLogReplicas;
-  return forgets ? std::min<std::size_t>(r.replicas, t.cluster.size()) : 0;
+std::size_t replica_count_if_log_prunable(const TableSetup& setup) {
+  const ReplicationConfig& r = setup.config.replication;
+  const bool forgets = setup.steady_log && r.is_leaderless() && !r.repair.has_anti_entropy &&
+                       !setup.config.rebalance.is_periodic() &&
+                       r.replicas <= Versions::kMaxLogReplicas;
+  return forgets ? std::min<std::size_t>(r.replicas, setup.cluster.size()) : 0;
 }
 
 std::string membership_change_cause(std::size_t joined_count, std::size_t leaving_count,
@@ -48,7 +49,7 @@ Shards::Shards(const TableSetup& setup)
       keys_(setup.keys),
       key_scheme_(setup.scheme.reseeded(setup.seed)),
       created_(make_created_partitions()),
-      versions_(prunable_log_replicas(setup)),
+      versions_(replica_count_if_log_prunable(setup)),
       rebalancer_(table_view(), versions_, work_, setup.seed),
       balancer_(table_view(), setup.seed),
       replacements_(
@@ -258,7 +259,7 @@ double Shards::unavailable_key_fraction() const {
   return 0;
 }
 
-void Shards::release_node(NodeId node) const {
+void Shards::release_departed_node(NodeId node) const {
   if (setup_.let_go) {
     setup_.let_go(node);
   } else {
@@ -370,11 +371,11 @@ Process Shards::migrate_through_epochs(PlannedEpoch next) {
   for (;;) {
     rebalancer_.begin_migration(std::move(next));
     if (!balancer_.has_planner())
-      balancer_.record_flows(rebalancer_.migration_log().back().reasons);
+      balancer_.record_strategy_moves(rebalancer_.migration_log().back().reasons);
     Task<Epoch> move = rebalancer_.run_migration();
     Epoch reached = co_await move;
     if (!reached.goal) {
-      for (const NodeId node : std::exchange(leavers_, {})) release_node(node);
+      for (const NodeId node : std::exchange(leavers_, {})) release_departed_node(node);
       replacements_.record_completed_migration(reached.membership);
     }
     install_epoch(std::move(reached));

@@ -103,8 +103,8 @@ class Shards {
                        std::uint32_t rows, std::vector<ScanPart>& parts) const;
   /// Plans a scan with one seek and an equal share of the rows per key, merged into one part per
   /// node, or per core with shard per core.
-  bool plan_seeks(const ScanOrigin& origin, std::span<const Key> seek_keys, std::uint32_t rows,
-                  std::vector<ScanPart>& parts) const;
+  bool plan_multi_seek_scan(const ScanOrigin& origin, std::span<const Key> seek_keys,
+                            std::uint32_t rows, std::vector<ScanPart>& parts) const;
   bool plan_scan_parts(NodeId coordinator, const Key& first, const Key& last, std::uint32_t rows,
                        std::vector<ScanPart>& parts) const {
     return plan_scan_parts(ScanOrigin{coordinator}, first, last, rows, parts);
@@ -212,8 +212,8 @@ class Shards {
                            std::vector<ScanPart>& parts) const;
   /// The distinct replica sets of this epoch, or a sample of them if there are many per node.
   const std::vector<ReplicaSet>& distinct_replica_sets() const;
-  bool plan_collection_scan(const ScanOrigin& origin, const Key& first, const Key& last,
-                            std::uint32_t rows, std::vector<ScanPart>& parts) const;
+  bool plan_scan_per_partition_key(const ScanOrigin& origin, const Key& first, const Key& last,
+                                   std::uint32_t rows, std::vector<ScanPart>& parts) const;
   /// The plan of a full table scan: the nodes to contact, given one set of nodes marked down.
   struct FullScan {
     std::vector<NodeId> down;
@@ -234,7 +234,7 @@ class Shards {
   Process balancer_loop();
   void run_balancer();
   void install_epoch(Epoch next);
-  void release_node(NodeId node) const;
+  void release_departed_node(NodeId node) const;
   /// Re-replicates the data of these dead nodes, ahead of any other migration.
   void replace_dead_nodes(std::span<const NodeId> nodes);
   /// Re-adds a replaced node that has recovered; it receives its share of the records.

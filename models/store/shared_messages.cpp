@@ -32,8 +32,10 @@ SharedMessages::Message* SharedMessages::open_batch_for_core(const ReplicaReques
   return batch;
 }
 
-SharedMessages::Slot SharedMessages::reserve_slot(const ReplicaRequest& request, const Key& key,
-                                                  const Durations& service_times, bool replicates) {
+SharedMessages::Slot SharedMessages::reserve_batch_slot(const ReplicaRequest& request,
+                                                        const Key& key,
+                                                        const Durations& service_times,
+                                                        bool replicates) {
   const std::size_t node = request.to.index();
   if (node >= open_batches_.size()) open_batches_.resize(node + 1);
   Message*& message = open_batches_[node];

@@ -12,7 +12,7 @@ namespace shardsim {
 /// core with shard per core. Between
 /// begin_batch() and send_batches(), each record reserves a slot in the message to its node:
 ///
-///   SharedMessages::Slot slot = messages_.reserve_slot(request, key, costs_.get);
+///   SharedMessages::Slot slot = messages_.reserve_batch_slot(request, key, costs_.get);
 ///   if (const bool there = co_await slot.await_job(); !there) co_return;
 ///   …                        // what the node does with this record; it must not wait here
 ///   if (const bool heard = co_await slot.await_reply(size); !heard) co_return;
@@ -73,14 +73,14 @@ class SharedMessages final : public ReplicaWork {
   /// service time: costs_.get or costs_.put. With `replicates`, the job uses
   /// Node::serve_ignoring_queue_limit() and completes once the write is in the node's log.
   /// Otherwise the caller handles durability, as a leader does.
-  Slot reserve_slot(const ReplicaRequest& request, const Key& key, const Durations& service_times,
-                    bool replicates = false);
+  Slot reserve_batch_slot(const ReplicaRequest& request, const Key& key,
+                          const Durations& service_times, bool replicates = false);
 
   // Compatibility aliases.
   using Place = Slot;
   Slot place(const ReplicaRequest& request, const Key& key, const Durations& cost,
              bool replicates = false) {
-    return reserve_slot(request, key, cost, replicates);
+    return reserve_batch_slot(request, key, cost, replicates);
   }
   bool collecting() const { return is_batching(); }
   void collect() { begin_batch(); }

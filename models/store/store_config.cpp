@@ -12,135 +12,148 @@
 
 namespace shardsim {
 
-void describe_leader_election_settings(LeaderConfig& c, std::uint32_t replication_factor,
-                                       Fields& f) {
+void describe_leader_election_settings(LeaderConfig& config, std::uint32_t replication_factor,
+                                       Fields& settings) {
   static constexpr std::array<Option, 3> kReads{
       {{"leader", "lease reads on the leader: never stale, but one node takes all the load"},
        {"follower", "any replica within max_staleness; others forward to the leader"},
        {"read_index", "the leader, after a majority confirms its leadership, as in etcd"}}};
-  f.field("election_timeout_min", c.election_timeout_min,
-          "Lower bound of the randomized election timeout: how long a follower waits without "
-          "leader contact before it starts an election.",
-          {Duration{1'000'000}, Duration{3'600'000'000'000}});
-  f.field("election_timeout_max", c.election_timeout_max,
-          "Upper bound of the randomized election timeout.",
-          {Duration{1'000'000}, Duration{3'600'000'000'000}});
+  settings.field(
+      "election_timeout_min", config.election_timeout_min,
+      "Lower bound of the randomized election timeout: how long a follower waits without "
+      "leader contact before it starts an election.",
+      {Duration{1'000'000}, Duration{3'600'000'000'000}});
+  settings.field("election_timeout_max", config.election_timeout_max,
+                 "Upper bound of the randomized election timeout.",
+                 {Duration{1'000'000}, Duration{3'600'000'000'000}});
   static constexpr std::array<Option, 2> kFailovers{
       {{"election_timeout", "when the followers last heard from the leader, as in Raft"},
        {"failure_detection",
         "when the leader is marked down (/cluster/failure_detection), as in Redis and Kafka"}}};
-  c.has_own_failover |= f.sets("failover");
-  f.choice("failover", c.failover, kFailovers,
-           "When the election timeout starts. Default: \"failure_detection\" under primary_backup "
-           "if the config or its product sets a failure detection time.");
-  f.field(
-      "heartbeat", c.heartbeat,
+  config.has_own_failover |= settings.sets("failover");
+  settings.choice(
+      "failover", config.failover, kFailovers,
+      "When the election timeout starts. Default: \"failure_detection\" under primary_backup "
+      "if the config or its product sets a failure detection time.");
+  settings.field(
+      "heartbeat", config.heartbeat,
       "Heartbeat interval of an idle leader, and its retry interval for an unresponsive follower.",
       {Duration{1'000'000}, Duration{3'600'000'000'000}});
-  f.choice("reads", c.reads, kReads, "Which replicas serve reads.");
-  f.field("max_staleness", c.max_staleness, "Max staleness of a follower read.",
-          {Duration{1'000'000}, Duration{3'600'000'000'000}});
-  f.field("return_leaders_every", c.return_leaders_every,
-          "How often leadership returns to each group's preferred (first) replica, if that is up "
-          "and caught up. Unset: never, so a restarted node leads nothing. Kafka: 5min.",
-          {Duration{1'000'000}, Duration::max()});
-  if (c.election_timeout_max < c.election_timeout_min) {
-    f.objection("election_timeout_max",
-                fmt::format("{} ms is below election_timeout_min; at least {} ms",
-                            c.election_timeout_max.count() / 1'000'000,
-                            c.election_timeout_min.count() / 1'000'000));
+  settings.choice("reads", config.reads, kReads, "Which replicas serve reads.");
+  settings.field("max_staleness", config.max_staleness, "Max staleness of a follower read.",
+                 {Duration{1'000'000}, Duration{3'600'000'000'000}});
+  settings.field(
+      "return_leaders_every", config.return_leaders_every,
+      "How often leadership returns to each group's preferred (first) replica, if that is up "
+      "and caught up. Unset: never, so a restarted node leads nothing. Kafka: 5min.",
+      {Duration{1'000'000}, Duration::max()});
+  if (config.election_timeout_max < config.election_timeout_min) {
+    settings.objection("election_timeout_max",
+                       fmt::format("{} ms is below election_timeout_min; at least {} ms",
+                                   config.election_timeout_max.count() / 1'000'000,
+                                   config.election_timeout_min.count() / 1'000'000));
   }
-  if (c.heartbeat >= c.election_timeout_min) {
-    f.objection("heartbeat", fmt::format("followers would start elections between heartbeats {} ms "
-                                         "apart; use less than the election_timeout_min of {} ms",
-                                         c.heartbeat.count() / 1'000'000,
-                                         c.election_timeout_min.count() / 1'000'000));
+  if (config.heartbeat >= config.election_timeout_min) {
+    settings.objection("heartbeat",
+                       fmt::format("followers would start elections between heartbeats {} ms "
+                                   "apart; use less than the election_timeout_min of {} ms",
+                                   config.heartbeat.count() / 1'000'000,
+                                   config.election_timeout_min.count() / 1'000'000));
   }
   if (replication_factor == 1) {
-    f.without_effect("failover", "the replication factor is 1 (./replicas)");
-    f.without_effect("reads", "the replication factor is 1 (./replicas)");
-    f.without_effect("return_leaders_every", "the replication factor is 1 (./replicas)");
+    settings.without_effect("failover", "the replication factor is 1 (./replicas)");
+    settings.without_effect("reads", "the replication factor is 1 (./replicas)");
+    settings.without_effect("return_leaders_every", "the replication factor is 1 (./replicas)");
   }
-  if (c.reads != LeaderReads::follower || replication_factor == 1) {
-    f.without_effect("max_staleness", "only follower reads can be stale (./reads)");
-  } else if (c.max_staleness <= c.heartbeat) {
-    f.objection("max_staleness",
-                fmt::format("an idle leader sends a heartbeat only every {} ms (./heartbeat), so "
-                            "followers would forward nearly all reads; use more than that",
-                            c.heartbeat.count() / 1'000'000));
+  if (config.reads != LeaderReads::follower || replication_factor == 1) {
+    settings.without_effect("max_staleness", "only follower reads can be stale (./reads)");
+  } else if (config.max_staleness <= config.heartbeat) {
+    settings.objection(
+        "max_staleness",
+        fmt::format("an idle leader sends a heartbeat only every {} ms (./heartbeat), so "
+                    "followers would forward nearly all reads; use more than that",
+                    config.heartbeat.count() / 1'000'000));
   }
 }
 
-void describe_primary_backup_settings(LeaderConfig& c, std::uint32_t replication_factor,
-                                      Fields& f) {
+void describe_primary_backup_settings(LeaderConfig& config, std::uint32_t replication_factor,
+                                      Fields& settings) {
   static constexpr std::array<Option, 2> kCommits{
       {{"all", "synchronous: when all backups that are not marked down have stored it"},
        {"none", "asynchronous: when the primary has stored it; a failover can lose it"}}};
-  f.choice("commit", c.commit, kCommits, "When a write is acknowledged.");
-  f.field("min_sync_backups", c.min_sync_backups,
-          "With synchronous commits, writes block while fewer backups than this are up. 0: the "
-          "primary continues alone. PostgreSQL with a synchronous standby: 1.",
-          {0, static_cast<std::uint32_t>(kMaxReplicas) - 1});
-  if (c.commit == PrimaryCommit::none || replication_factor == 1) {
-    f.without_effect("min_sync_backups", "no commit waits for a backup (./commit, ./replicas)");
+  settings.choice("commit", config.commit, kCommits, "When a write is acknowledged.");
+  settings.field(
+      "min_sync_backups", config.min_sync_backups,
+      "With synchronous commits, writes block while fewer backups than this are up. 0: the "
+      "primary continues alone. PostgreSQL with a synchronous standby: 1.",
+      {0, static_cast<std::uint32_t>(kMaxReplicas) - 1});
+  if (config.commit == PrimaryCommit::none || replication_factor == 1) {
+    settings.without_effect("min_sync_backups",
+                            "no commit waits for a backup (./commit, ./replicas)");
   }
-  if (c.reads == LeaderReads::read_index) {
-    f.objection("reads",
-                "read_index needs a majority, which primary_backup lacks; use \"leader\", or the "
-                "scheme \"raft\"");
+  if (config.reads == LeaderReads::read_index) {
+    settings.objection(
+        "reads",
+        "read_index needs a majority, which primary_backup lacks; use \"leader\", or the "
+        "scheme \"raft\"");
   }
-  if (replication_factor == 1) f.without_effect("commit", "there is no backup (./replicas)");
+  if (replication_factor == 1) settings.without_effect("commit", "there is no backup (./replicas)");
 }
 
-void AntiEntropyConfig::describe(Fields& f) {
-  f.field("interval", interval,
-          "Time between the starts of repair rounds. In a round, each pair of nodes compares its "
-          "shared keys; the pairs are spread evenly over the interval.",
-          {Duration{1ms}, Duration::max()});
-  f.field("depth", depth,
-          "Merkle tree depth: a tree has 2^depth leaves, and all rows of a differing leaf are "
-          "streamed.",
-          {0, 24});
+void AntiEntropyConfig::describe(Fields& settings) {
+  settings.field(
+      "interval", interval,
+      "Time between the starts of repair rounds. In a round, each pair of nodes compares its "
+      "shared keys; the pairs are spread evenly over the interval.",
+      {Duration{1ms}, Duration::max()});
+  settings.field(
+      "depth", depth,
+      "Merkle tree depth: a tree has 2^depth leaves, and all rows of a differing leaf are "
+      "streamed.",
+      {0, 24});
 }
 
-void describe_repair_settings(RepairConfig& c, std::uint32_t replicas,
-                              std::uint32_t replicas_per_read, Fields& f) {
-  f.field("read_repair", c.read_repair,
-          "If the replies of a read quorum differ, the read blocks until the stale replicas are "
-          "repaired. Replicas that reply after the quorum are repaired in the background.");
-  f.field("hinted_handoff", c.hinted_handoff,
-          "Another node stores writes for a replica that is marked down, as hints, and delivers "
-          "them when the replica recovers.");
-  f.only_where(c.hinted_handoff, "hinted_handoff", [&c](Fields& hints) {
-    hints.field("sloppy_quorum", c.sloppy_quorum,
+void describe_repair_settings(RepairConfig& config, std::uint32_t replicas,
+                              std::uint32_t replicas_per_read, Fields& settings) {
+  settings.field(
+      "read_repair", config.read_repair,
+      "If the replies of a read quorum differ, the read blocks until the stale replicas are "
+      "repaired. Replicas that reply after the quorum are repaired in the background.");
+  settings.field(
+      "hinted_handoff", config.hinted_handoff,
+      "Another node stores writes for a replica that is marked down, as hints, and delivers "
+      "them when the replica recovers.");
+  settings.only_where(config.hinted_handoff, "hinted_handoff", [&config](Fields& hints) {
+    hints.field("sloppy_quorum", config.sloppy_quorum,
                 "Nodes that store hints count toward read and write quorums. R + W > N then no "
                 "longer guarantees fresh reads while replicas are down.");
-    hints.field("hint_window", c.hint_window,
+    hints.field("hint_window", config.hint_window,
                 "No new hints are stored for a replica that has been down for this long.",
                 {Duration{1ms}, Duration::max()});
-    if (c.sloppy_quorum) {
+    if (config.sloppy_quorum) {
       hints.without_effect("hint_window", "a sloppy quorum always stores hints (./sloppy_quorum)");
     }
-    hints.field("hint_throttle", c.hint_throttle,
+    hints.field("hint_throttle", config.hint_throttle,
                 "Max bytes per second of hints delivered to one replica, by all nodes together.",
                 {Bytes{1}, Bytes{INT64_MAX}});
-    hints.field("hint_interval", c.hint_interval,
+    hints.field("hint_interval", config.hint_interval,
                 "How often a node with hints checks whether their replicas have recovered.",
                 {Duration{1ms}, Duration::max()});
   });
-  f.optional_object(
-      "anti_entropy", c.has_anti_entropy,
+  settings.optional_object(
+      "anti_entropy", config.has_anti_entropy,
       "Periodic repair: replicas compare Merkle trees and stream the rows that differ.",
-      [&c](Fields& inner) { inner.add(c.anti_entropy); });
-  f.field("observe_sessions", c.observe_sessions,
-          "Count monotonic-read violations: reads that return an older version than their session "
-          "has already read. A session is one client in a closed loop, or all clients of a zone in "
-          "an open loop. Uses about 50 bytes of memory per written key that a session reads.");
+      [&config](Fields& inner) { inner.add(config.anti_entropy); });
+  settings.field(
+      "observe_sessions", config.observe_sessions,
+      "Count monotonic-read violations: reads that return an older version than their session "
+      "has already read. A session is one client in a closed loop, or all clients of a zone in "
+      "an open loop. Uses about 50 bytes of memory per written key that a session reads.");
   if (replicas == 1) {
-    f.without_effect("read_repair", "the replication factor is 1 (./replicas)");
-    f.without_effect("anti_entropy", "the replication factor is 1 (./replicas)");
+    settings.without_effect("read_repair", "the replication factor is 1 (./replicas)");
+    settings.without_effect("anti_entropy", "the replication factor is 1 (./replicas)");
   } else if (replicas_per_read == 1) {
-    f.without_effect(
+    settings.without_effect(
         "read_repair",
         "a read contacts one replica, so there is nothing to compare (./read_quorum, ./read_from)");
   }
@@ -148,35 +161,38 @@ void describe_repair_settings(RepairConfig& c, std::uint32_t replicas,
 
 namespace {
 
-void describe_quorums(ReplicationConfig& c, Fields& f) {
+void describe_quorums(ReplicationConfig& config, Fields& settings) {
   static constexpr std::array<Option, 2> kReadFrom{
       {{"all", "contact every replica and use the first read_quorum replies"},
        {"quorum",
         "contact only read_quorum replicas: the coordinator, then others by replica_choice"}}};
-  f.field("read_quorum", c.read_quorum, "Replicas that must answer a read (R).",
-          {1, static_cast<std::uint32_t>(kMaxReplicas)});
-  f.field("write_quorum", c.write_quorum, "Replicas that must acknowledge a write (W).",
-          {1, static_cast<std::uint32_t>(kMaxReplicas)});
-  f.choice("read_from", c.read_from, kReadFrom, "Which replicas a read contacts.");
-  f.choice("replica_choice", c.replica_choice, ReplicaChoice::options(),
-           "Replica selection: how a client picks its coordinator, and how the coordinator picks "
-           "replicas for scans and, if read_from is \"quorum\", for reads.");
-  describe_repair_settings(
-      c.repair, c.replicas,
-      c.read_from == ReadFrom::all ? c.replicas : std::min(c.read_quorum, c.replicas), f);
-  for (const auto& [name, quorum] :
-       {std::pair{"read_quorum", c.read_quorum}, std::pair{"write_quorum", c.write_quorum}}) {
-    if (quorum > c.replicas) {
-      f.objection(
+  settings.field("read_quorum", config.read_quorum, "Replicas that must answer a read (R).",
+                 {1, static_cast<std::uint32_t>(kMaxReplicas)});
+  settings.field("write_quorum", config.write_quorum, "Replicas that must acknowledge a write (W).",
+                 {1, static_cast<std::uint32_t>(kMaxReplicas)});
+  settings.choice("read_from", config.read_from, kReadFrom, "Which replicas a read contacts.");
+  settings.choice(
+      "replica_choice", config.replica_choice, ReplicaChoice::options(),
+      "Replica selection: how a client picks its coordinator, and how the coordinator picks "
+      "replicas for scans and, if read_from is \"quorum\", for reads.");
+  describe_repair_settings(config.repair, config.replicas,
+                           config.read_from == ReadFrom::all
+                               ? config.replicas
+                               : std::min(config.read_quorum, config.replicas),
+                           settings);
+  for (const auto& [name, quorum] : {std::pair{"read_quorum", config.read_quorum},
+                                     std::pair{"write_quorum", config.write_quorum}}) {
+    if (quorum > config.replicas) {
+      settings.objection(
           name, fmt::format("a {} of {} can't be met by {} replicas (./replicas); at most {}", name,
-                            quorum, c.replicas, c.replicas));
+                            quorum, config.replicas, config.replicas));
     }
   }
-  if (c.replicas == 1) {
-    f.without_effect("replica_choice", "the replication factor is 1 (./replicas)");
-    f.without_effect("read_from", "the replication factor is 1 (./replicas)");
-  } else if (c.read_quorum == c.replicas) {
-    f.without_effect("read_from", "read_quorum already requires all replicas");
+  if (config.replicas == 1) {
+    settings.without_effect("replica_choice", "the replication factor is 1 (./replicas)");
+    settings.without_effect("read_from", "the replication factor is 1 (./replicas)");
+  } else if (config.read_quorum == config.replicas) {
+    settings.without_effect("read_from", "read_quorum already requires all replicas");
   }
 }
 
@@ -199,32 +215,34 @@ Spread widest_feasible_replica_spread(const ClusterConfig& cluster,
   return Spread::node;
 }
 
-void describe_replica_spread_setting(ReplicationConfig& c, const ClusterConfig& cluster,
-                                     Fields& f) {
+void describe_replica_spread_setting(ReplicationConfig& config, const ClusterConfig& cluster,
+                                     Fields& settings) {
   static constexpr std::array<Option, 3> kSpread{
       {{"node", "replicas on distinct nodes"},
        {"rack", "in distinct racks, as far as there are enough"},
        {"zone", "in distinct zones, as far as there are enough"}}};
   // This runs more than once, e.g. to write the resolved config. Later passes must keep the user's
   // value.
-  const bool is_default = c.spread == c.usual_spread;
-  c.usual_spread = widest_feasible_replica_spread(cluster, c.replicas);
-  if (is_default) c.spread = c.usual_spread;
-  f.choice("spread", c.spread, kSpread,
-           "The failure domain across which a record's replicas are spread. With fewer domains "
-           "than replicas, their replica counts differ by at most one. Default: the widest kind "
-           "with enough domains for all replicas.");
-  if (c.replicas == 1) {
-    f.without_effect("spread", "the replication factor is 1 (./replicas)");
-  } else if (c.spread != Spread::node && failure_domain_count(cluster, c.spread) == 1) {
-    f.without_effect("spread", fmt::format("all nodes are in one {} (/cluster/topology)",
-                                           c.spread == Spread::zone ? "zone" : "rack"));
+  const bool is_default = config.spread == config.usual_spread;
+  config.usual_spread = widest_feasible_replica_spread(cluster, config.replicas);
+  if (is_default) config.spread = config.usual_spread;
+  settings.choice(
+      "spread", config.spread, kSpread,
+      "The failure domain across which a record's replicas are spread. With fewer domains "
+      "than replicas, their replica counts differ by at most one. Default: the widest kind "
+      "with enough domains for all replicas.");
+  if (config.replicas == 1) {
+    settings.without_effect("spread", "the replication factor is 1 (./replicas)");
+  } else if (config.spread != Spread::node && failure_domain_count(cluster, config.spread) == 1) {
+    settings.without_effect("spread", fmt::format("all nodes are in one {} (/cluster/topology)",
+                                                  config.spread == Spread::zone ? "zone" : "rack"));
   }
 }
 
 }  // namespace
 
-void describe_replication(ReplicationConfig& c, const ClusterConfig& cluster, Fields& f) {
+void describe_replication(ReplicationConfig& config, const ClusterConfig& cluster,
+                          Fields& settings) {
   static constexpr std::array<Option, 3> kSchemes{
       {{"leaderless", "any replica coordinates reads and writes, with quorums as in Dynamo"},
        {"raft", "an elected leader orders writes; a majority commits them"},
@@ -233,55 +251,60 @@ void describe_replication(ReplicationConfig& c, const ClusterConfig& cluster, Fi
   static constexpr std::array<Option, 2> kSets{
       {{"any", "any set that the placement strategy and the spread produce"},
        {"copysets", "only a few fixed sets per node"}}};
-  f.choice("scheme", c.scheme, kSchemes, "The replication protocol.");
-  f.field("replicas", c.replicas, "Replication factor (N): replicas of each record.",
-          {1, static_cast<std::uint32_t>(kMaxReplicas)});
-  f.only_where(c.is_leaderless(), "leaderless", [&](Fields& own) { describe_quorums(c, own); });
-  describe_replica_spread_setting(c, cluster, f);
-  f.choice("replica_sets", c.replica_sets, kSets,
-           "Which sets of nodes may hold the replicas of a record.");
-  f.field("scatter_width", c.scatter_width,
-          "Number of nodes with which each node shares data. Lower values make data loss in "
-          "correlated failures less likely; higher values rebuild a node faster.",
-          {2, 1'000'000});
-  if (c.replica_sets != ReplicaSets::copysets) {
-    f.without_effect("scatter_width", "only copysets limit it (./replica_sets)");
-  } else if (c.replicas > 1 && c.scatter_width < min_scatter_width(c.replicas)) {
-    f.objection("scatter_width",
-                fmt::format("{} nodes are too few for copysets of {} (./replicas); at least {}",
-                            c.scatter_width, c.replicas, min_scatter_width(c.replicas)));
+  settings.choice("scheme", config.scheme, kSchemes, "The replication protocol.");
+  settings.field("replicas", config.replicas, "Replication factor (N): replicas of each record.",
+                 {1, static_cast<std::uint32_t>(kMaxReplicas)});
+  settings.only_where(config.is_leaderless(), "leaderless",
+                      [&](Fields& own) { describe_quorums(config, own); });
+  describe_replica_spread_setting(config, cluster, settings);
+  settings.choice("replica_sets", config.replica_sets, kSets,
+                  "Which sets of nodes may hold the replicas of a record.");
+  settings.field("scatter_width", config.scatter_width,
+                 "Number of nodes with which each node shares data. Lower values make data loss in "
+                 "correlated failures less likely; higher values rebuild a node faster.",
+                 {2, 1'000'000});
+  if (config.replica_sets != ReplicaSets::copysets) {
+    settings.without_effect("scatter_width", "only copysets limit it (./replica_sets)");
+  } else if (config.replicas > 1 && config.scatter_width < min_scatter_width(config.replicas)) {
+    settings.objection(
+        "scatter_width",
+        fmt::format("{} nodes are too few for copysets of {} (./replicas); at least {}",
+                    config.scatter_width, config.replicas, min_scatter_width(config.replicas)));
   }
   const bool is_default_failover =
-      !c.leader.has_own_failover && c.leader.failover == c.leader.usual_failover;
-  const bool has_detector = cluster.has_own_detector_settings || c.leader.has_product_detector;
-  c.leader.usual_failover = c.scheme == ReplicationScheme::primary_backup && has_detector
-                                ? Failover::failure_detection
-                                : Failover::election_timeout;
-  if (is_default_failover) c.leader.failover = c.leader.usual_failover;
-  f.only_where(!c.is_leaderless(), "raft and primary_backup",
-               [&](Fields& own) { describe_leader_election_settings(c.leader, c.replicas, own); });
-  f.only_where(c.scheme == ReplicationScheme::primary_backup, "primary_backup",
-               [&](Fields& own) { describe_primary_backup_settings(c.leader, c.replicas, own); });
-  if (c.commits_on_majority() && c.replicas == 2) {
-    f.objection("replicas",
-                "a majority of 2 is 2, so raft stops as soon as either replica is down; use 1, or "
-                "3 or more");
+      !config.leader.has_own_failover && config.leader.failover == config.leader.usual_failover;
+  const bool has_detector = cluster.has_own_detector_settings || config.leader.has_product_detector;
+  config.leader.usual_failover = config.scheme == ReplicationScheme::primary_backup && has_detector
+                                     ? Failover::failure_detection
+                                     : Failover::election_timeout;
+  if (is_default_failover) config.leader.failover = config.leader.usual_failover;
+  settings.only_where(!config.is_leaderless(), "raft and primary_backup", [&](Fields& own) {
+    describe_leader_election_settings(config.leader, config.replicas, own);
+  });
+  settings.only_where(
+      config.scheme == ReplicationScheme::primary_backup, "primary_backup",
+      [&](Fields& own) { describe_primary_backup_settings(config.leader, config.replicas, own); });
+  if (config.commits_on_majority() && config.replicas == 2) {
+    settings.objection(
+        "replicas",
+        "a majority of 2 is 2, so raft stops as soon as either replica is down; use 1, or "
+        "3 or more");
   }
-  if (c.replicas == 1) {
-    f.without_effect("replica_sets", "the replication factor is 1 (./replicas)");
+  if (config.replicas == 1) {
+    settings.without_effect("replica_sets", "the replication factor is 1 (./replicas)");
   }
 }
 
 namespace {
 
-void apply_product_behavior(const ProductBehavior& product, ReplicationConfig& c) {
-  if (product.reads_only_from_quorum) c.read_from = ReadFrom::quorum;
+void apply_product_behavior(const ProductBehavior& product, ReplicationConfig& config) {
+  if (product.reads_only_from_quorum) config.read_from = ReadFrom::quorum;
   if (const std::optional<Range<Duration>>& timeout = product.election_timeout) {
-    c.leader.election_timeout_min = timeout->least;
-    c.leader.election_timeout_max = timeout->most;
+    config.leader.election_timeout_min = timeout->least;
+    config.leader.election_timeout_max = timeout->most;
   }
-  c.leader.has_product_detector |= product.failure_detection.has_value();
-  c.leader.min_sync_backups = product.min_sync_backups;
+  config.leader.has_product_detector |= product.failure_detection.has_value();
+  config.leader.min_sync_backups = product.min_sync_backups;
 }
 
 /// The behavior of the product that printed the shard list; null if it has no preset.
@@ -332,17 +355,19 @@ StoreConfig::StoreConfig(std::span<const PlacementStrategy* const> placements)
   placement_ = placements_[factory_strategy_]->make();
 }
 
-void StoreConfig::describe(Fields& f, const ClusterConfig& cluster) {
-  f.family("placement", "strategy", strategy_, options_, "How keys are assigned to nodes.",
-           [this](std::size_t chosen) -> Fields::Describe {
-             strategy_ = chosen;
-             // The placement factory holds the parsed parameters, so a second describe() call must
-             // keep it.
-             if (factory_strategy_ != chosen) placement_ = placements_[chosen]->make_factory();
-             factory_strategy_ = chosen;
-             return [factory = placement_.get()](Fields& inner) { factory->describe(inner); };
-           });
-  f.optional_object(
+void StoreConfig::describe(Fields& settings, const ClusterConfig& cluster) {
+  settings.family("placement", "strategy", strategy_, options_, "How keys are assigned to nodes.",
+                  [this](std::size_t chosen) -> Fields::Describe {
+                    strategy_ = chosen;
+                    // The placement factory holds the parsed parameters, so a second describe()
+                    // call must keep it.
+                    if (factory_strategy_ != chosen)
+                      placement_ = placements_[chosen]->make_factory();
+                    factory_strategy_ = chosen;
+                    return
+                        [factory = placement_.get()](Fields& inner) { factory->describe(inner); };
+                  });
+  settings.optional_object(
       "shards", shards.on, "Start from the shard layout of an existing cluster.",
       [this](Fields& inner) {
         inner.field("file", shards.file,
@@ -369,50 +394,52 @@ void StoreConfig::describe(Fields& f, const ClusterConfig& cluster) {
     named_product_ = cluster.node.product;
     if (named_product_ != nullptr) apply_product_behavior(*named_product_, replication);
   }
-  describe_key_scheme(key_scheme, f);
+  describe_key_scheme(key_scheme, settings);
   if (key_scheme.is_composite_key() && strategy().name == "range") {
-    f.without_effect("key_scheme",
-                     "range partitioning already colocates adjacent keys (./placement/strategy)");
+    settings.without_effect(
+        "key_scheme", "range partitioning already colocates adjacent keys (./placement/strategy)");
   }
-  f.object("replication", "Replication factor, protocol and consistency.", [&](Fields& inner) {
-    const ListedTopology* domains = listed_topology();
-    if (domains == nullptr) return describe_replication(replication, cluster, inner);
-    ClusterConfig listed_cluster = cluster;
-    listed_cluster.topology = domains->applied_to(cluster.topology);
-    describe_replication(replication, listed_cluster, inner);
-  });
+  settings.object(
+      "replication", "Replication factor, protocol and consistency.", [&](Fields& inner) {
+        const ListedTopology* domains = listed_topology();
+        if (domains == nullptr) return describe_replication(replication, cluster, inner);
+        ClusterConfig listed_cluster = cluster;
+        listed_cluster.topology = domains->topology_with_listed_domains(cluster.topology);
+        describe_replication(replication, listed_cluster, inner);
+      });
   const bool changes_detector = cluster.has_own_detector_settings &&
                                 (cluster.detector != DetectorKind::timeout ||
                                  cluster.failure_detection != ClusterConfig{}.failure_detection);
   failover_ignores_detector_ = changes_detector && replication.commits_on_majority() &&
                                replication.replicas > 1 && !replication.leader.has_own_failover;
-  f.field("scan_page", scan_page,
-          "Page size of a scan, in rows; a node serves other queued work between pages.",
-          {1, 1'000'000'000});
-  f.field("rebalance", rebalance, "When and how data is rebalanced between nodes.");
+  settings.field("scan_page", scan_page,
+                 "Page size of a scan, in rows; a node serves other queued work between pages.",
+                 {1, 1'000'000'000});
+  settings.field("rebalance", rebalance, "When and how data is rebalanced between nodes.");
   if (shards.on) {
-    f.without_effect("placement",
-                     "the shard list sets the placement (./shards), and only planners change it");
+    settings.without_effect(
+        "placement", "the shard list sets the placement (./shards), and only planners change it");
     if (key_scheme.is_composite_key()) {
-      f.objection("key_scheme", "a shard list (./shards) requires whole keys; use \"whole\"");
+      settings.objection("key_scheme",
+                         "a shard list (./shards) requires whole keys; use \"whole\"");
     }
     if (replication.uses_copysets()) {
-      f.objection("replication/replica_sets",
-                  "a shard list (./shards) can't be restricted to copysets; use \"any\"");
+      settings.objection("replication/replica_sets",
+                         "a shard list (./shards) can't be restricted to copysets; use \"any\"");
     }
   } else {
-    check_rebalance(rebalance, strategy(), f);
+    check_rebalance(rebalance, strategy(), settings);
   }
   if (replication.uses_copysets() && rebalance.planner_kind().plan != nullptr) {
-    f.objection(
+    settings.objection(
         "replication/replica_sets",
         "a planner (./rebalance/planner) ignores copysets; with \"copysets\" use \"minimal\"");
   }
   if (key_scheme.is_composite_key() && rebalance.planner_kind().plan != nullptr) {
-    f.objection("rebalance/planner",
-                "planners don't support composite keys (./key_scheme); use \"minimal\"");
+    settings.objection("rebalance/planner",
+                       "planners don't support composite keys (./key_scheme); use \"minimal\"");
   }
-  f.add(mitigations);
+  settings.add(mitigations);
 }
 
 std::unique_ptr<Placement> StoreConfig::build_placement(const PlacementInput& input) const {
@@ -430,7 +457,7 @@ PlacementSize StoreConfig::placement_size(const PlacementInput& input) const {
 namespace {
 
 /// The initial members, with only their weights set. Node classes take the highest node ids.
-Membership initial_weights(const ClusterConfig& cluster) {
+Membership initial_member_weights(const ClusterConfig& cluster) {
   Membership m;
   for (std::uint32_t i = 0; i < cluster.nodes; ++i) {
     m.members.push_back({.node = NodeId{i}, .weight = cluster.node.weight});
@@ -449,7 +476,7 @@ Membership initial_weights(const ClusterConfig& cluster) {
 std::vector<std::string> StoreConfig::validation_errors(const ClusterConfig& cluster) const {
   std::vector<std::string> problems;
   PlacementInput input;
-  input.membership = initial_weights(cluster);
+  input.membership = initial_member_weights(cluster);
   input.replicas = replication.replicas;
   if (const auto text = placement_->objection(input)) {
     problems.push_back("/store/placement: " + *text);

@@ -48,17 +48,18 @@ struct LeaderConfig {
 };
 
 /// Declares the settings shared by `raft` and `primary_backup`.
-void describe_leader_election_settings(LeaderConfig& c, std::uint32_t replication_factor,
-                                       Fields& f);
+void describe_leader_election_settings(LeaderConfig& config, std::uint32_t replication_factor,
+                                       Fields& settings);
 
 /// Declares the settings specific to `primary_backup`.
-void describe_primary_backup_settings(LeaderConfig& c, std::uint32_t replication_factor, Fields& f);
+void describe_primary_backup_settings(LeaderConfig& config, std::uint32_t replication_factor,
+                                      Fields& settings);
 
 /// Settings of anti-entropy repair with Merkle trees.
 struct AntiEntropyConfig {
   Duration interval{1h};
   std::uint32_t depth{15};
-  void describe(Fields& f);
+  void describe(Fields& settings);
 };
 
 /// Settings of read repair, hinted handoff, anti-entropy and session tracking. All are off by
@@ -77,8 +78,8 @@ struct RepairConfig {
 
 /// Declares the repair settings directly in the `replication` object. `replicas` and
 /// `replicas_per_read` determine which of them have an effect.
-void describe_repair_settings(RepairConfig& c, std::uint32_t replicas,
-                              std::uint32_t replicas_per_read, Fields& f);
+void describe_repair_settings(RepairConfig& config, std::uint32_t replicas,
+                              std::uint32_t replicas_per_read, Fields& settings);
 
 /// Which replicas a read contacts: all (the fastest R replies count), or only R of them.
 enum class ReadFrom : std::uint8_t { all, quorum };
@@ -119,13 +120,14 @@ struct ReplicationConfig {
   bool majority_commits() const { return commits_on_majority(); }
   bool leaderless() const { return is_leaderless(); }
 };
-void describe_replication(ReplicationConfig& c, const ClusterConfig& cluster, Fields& f);
+void describe_replication(ReplicationConfig& config, const ClusterConfig& cluster,
+                          Fields& settings);
 
 /// The `store` section: how a table is placed and replicated.
 class StoreConfig {
  public:
   explicit StoreConfig(std::span<const PlacementStrategy* const> placements);
-  void describe(Fields& f, const ClusterConfig& cluster);
+  void describe(Fields& settings, const ClusterConfig& cluster);
   /// Builds the strategy's placement for the members in `input`, restricted to copysets if
   /// configured.
   std::unique_ptr<Placement> build_placement(const PlacementInput& input) const;
@@ -187,15 +189,15 @@ class StoreConfig {
 };
 
 // Compatibility aliases.
-inline void describe_leaders(LeaderConfig& c, std::uint32_t copies, Fields& f) {
-  describe_leader_election_settings(c, copies, f);
+inline void describe_leaders(LeaderConfig& config, std::uint32_t copies, Fields& settings) {
+  describe_leader_election_settings(config, copies, settings);
 }
-inline void describe_primary(LeaderConfig& c, std::uint32_t copies, Fields& f) {
-  describe_primary_backup_settings(c, copies, f);
+inline void describe_primary(LeaderConfig& config, std::uint32_t copies, Fields& settings) {
+  describe_primary_backup_settings(config, copies, settings);
 }
-inline void describe_repair(RepairConfig& c, std::uint32_t replicas,
-                            std::uint32_t replicas_per_read, Fields& f) {
-  describe_repair_settings(c, replicas, replicas_per_read, f);
+inline void describe_repair(RepairConfig& config, std::uint32_t replicas,
+                            std::uint32_t replicas_per_read, Fields& settings) {
+  describe_repair_settings(config, replicas, replicas_per_read, settings);
 }
 
 }  // namespace shardsim

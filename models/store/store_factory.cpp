@@ -79,30 +79,32 @@ std::vector<Problem> StoreFactory::warnings(const Workload& workload, Duration d
   return all;
 }
 
-void StoreFactory::reject_per_key_settings(Fields& f, std::string_view system,
+void StoreFactory::reject_per_key_settings(Fields& settings, std::string_view system,
                                            std::string_view records, Allowed allowed) const {
-  f.without_effect("key_scheme", fmt::format("{} have their own partition key (/{}/partition_by)",
-                                             records, system));
+  settings.without_effect(
+      "key_scheme",
+      fmt::format("{} have their own partition key (/{}/partition_by)", records, system));
   if (!allowed.planners && store_.rebalance.planner_kind().plan != nullptr) {
-    f.objection(
+    settings.objection(
         "rebalance/planner",
         fmt::format("planners don't support the composite keys of {}; use \"minimal\"", records));
   }
   if (store_.shards.on) {
-    f.objection(
+    settings.objection(
         "shards",
         fmt::format("a shard list works only with \"system\": \"kv_store\", not with {}", records));
   }
   if (store_.mitigations.has_any_mitigation()) {
-    f.objection("mitigations", fmt::format("mitigations act on keys, not on {}; only \"system\": "
-                                           "\"kv_store\" and \"table\" support them",
-                                           records));
+    settings.objection("mitigations",
+                       fmt::format("mitigations act on keys, not on {}; only \"system\": "
+                                   "\"kv_store\" and \"table\" support them",
+                                   records));
   }
   if (store_.mitigations.limits_capacity() && !allowed.capacity) {
-    f.objection("capacity",
-                fmt::format("capacity limits act on keys, not on {}; only \"system\": "
-                            "\"kv_store\", \"table\", \"orders\" and \"video\" support them",
-                            records));
+    settings.objection("capacity",
+                       fmt::format("capacity limits act on keys, not on {}; only \"system\": "
+                                   "\"kv_store\", \"table\", \"orders\" and \"video\" support them",
+                                   records));
   }
 }
 
@@ -209,12 +211,12 @@ double estimate_migration_stream_count_on_join(const StoreConfig& store,
 
 /// The final partition count if every oversized partition is split in two at each balancer
 /// interval.
-double partitions_after_splits(double partitions, double bytes, const RebalanceConfig& c,
+double partitions_after_splits(double partitions, double bytes, const RebalanceConfig& config,
                                Duration duration) {
-  const auto above = static_cast<double>(c.split.above_bytes.count);
-  if (!c.split.on || above <= 0 || bytes <= above * partitions) return partitions;
+  const auto above = static_cast<double>(config.split.above_bytes.count);
+  if (!config.split.on || above <= 0 || bytes <= above * partitions) return partitions;
   const double needed = std::ceil(std::log2(bytes / partitions / above));
-  const double intervals = std::floor(seconds(duration) / seconds(c.interval));
+  const double intervals = std::floor(seconds(duration) / seconds(config.interval));
   return partitions * std::exp2(std::min(needed, intervals));
 }
 

@@ -30,7 +30,9 @@ class StoreFactory : public SystemFactory {
     return std::make_unique<Factory>(placements);
   }
 
-  void describe(Fields& f, const ClusterConfig& cluster) override { store_.describe(f, cluster); }
+  void describe(Fields& settings, const ClusterConfig& cluster) override {
+    store_.describe(settings, cluster);
+  }
   void set_base_folder(const std::string& folder) override { store_.shards.folder = folder; }
   void set_operations(std::span<const Operation> operations_of_system) override {
     system_operations_ = operations_of_system;
@@ -99,22 +101,23 @@ class StoreFactory : public SystemFactory {
     bool planners{};
     bool capacity{};
   };
-  void reject_per_key_settings(Fields& f, std::string_view system, std::string_view records,
+  void reject_per_key_settings(Fields& settings, std::string_view system, std::string_view records,
                                Allowed allowed) const;
 
   StoreConfig store_;
   std::span<const Operation> system_operations_;
 
   // Compatibility aliases.
-  void refuse_what_knows_keys(Fields& f, std::string_view system, std::string_view records,
+  void refuse_what_knows_keys(Fields& settings, std::string_view system, std::string_view records,
                               Allowed allowed) const {
-    reject_per_key_settings(f, system, records, allowed);
+    reject_per_key_settings(settings, system, records, allowed);
   }
   /// A template, so that `{}` still selects `Allowed`.
   template <std::convertible_to<bool> Flag = bool>
-  void refuse_what_knows_keys(Fields& f, std::string_view system, std::string_view records,
+  void refuse_what_knows_keys(Fields& settings, std::string_view system, std::string_view records,
                               Flag planners = false) const {
-    reject_per_key_settings(f, system, records, Allowed{.planners = static_cast<bool>(planners)});
+    reject_per_key_settings(settings, system, records,
+                            Allowed{.planners = static_cast<bool>(planners)});
   }
   SampleRules store_rules(bool faults) const { return store_sampling_rules(faults); }
   std::string store_needs_every_request(bool faults) const {

@@ -34,8 +34,8 @@ class Table : public CountedByCluster {
         coordinated.for_next_table_operation(records),
         route_and_count_request(coordinated, key,
                                 [&] {
-                                  return service_times().mean_batch_time(service_times().get,
-                                                                         records) +
+                                  return service_times().mean_batch_service_time(
+                                             service_times().get, records) +
                                          service_times().read_time_for_size(size);
                                 }),
         size);
@@ -46,8 +46,8 @@ class Table : public CountedByCluster {
         coordinated.for_next_table_operation(records),
         route_and_count_request(coordinated, key,
                                 [&] {
-                                  return service_times().mean_batch_time(service_times().put,
-                                                                         records) +
+                                  return service_times().mean_batch_service_time(
+                                             service_times().put, records) +
                                          service_times().write_time_for_size(size);
                                 }),
         size);

@@ -14,7 +14,7 @@ class TableCosts {
   OperationCost put(double = 1) const { return {}; }
   OperationCost multi_get(double) const { return {}; }
   OperationCost multi_put(double) const { return {}; }
-  OperationCost scan_partitions_of_keys(double, double) const { return {}; }
+  OperationCost scan_each(double, double) const { return {}; }
   OperationCost scan(double, double) const { return {}; }
   OperationCost both(const OperationCost&, const OperationCost&) const { return {}; }
   static OperationCost times(double, const OperationCost&) { return {}; }

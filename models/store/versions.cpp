@@ -14,16 +14,16 @@ constexpr std::uint32_t kInitialRingSlots = 4096;
 VersionLog::VersionLog(std::size_t copies)
     : copies_(copies), mask_(kInitialRingSlots - 1), newest_(kInitialRingSlots) {}
 
-VersionRecord* VersionLog::find(Index i) {
-  VersionRecord& newest = newest_[i & mask_];
-  if (record_index_of(newest.key) == i) return &newest;
-  const auto at = older_.find(i);
+VersionRecord* VersionLog::find(Index record_index) {
+  VersionRecord& newest = newest_[record_index & mask_];
+  if (record_index_of(newest.key) == record_index) return &newest;
+  const auto at = older_.find(record_index);
   return at == older_.end() ? nullptr : &at->second;
 }
 
-const VersionRecord& VersionLog::overflow_record(Index i) const {
+const VersionRecord& VersionLog::overflow_record(Index record_index) const {
   static const VersionRecord forgotten;
-  const auto at = older_.find(i);
+  const auto at = older_.find(record_index);
   return at == older_.end() ? forgotten : at->second;
 }
 
@@ -67,10 +67,10 @@ constexpr std::size_t kInitialIndexSlots = 1024;
 KeyIndex::KeyIndex() : mask_(kInitialIndexSlots - 1), slots_(kInitialIndexSlots) {}
 
 void KeyIndex::add(std::uint64_t hash, std::uint32_t record_index) {
-  while (!put({record_index, hash}, slots_)) grow();
+  while (!try_insert({record_index, hash}, slots_)) grow();
 }
 
-bool KeyIndex::put(const Slot& slot, LargeVector<Slot>& slots) {
+bool KeyIndex::try_insert(const Slot& slot, LargeVector<Slot>& slots) {
   for (std::size_t i = 0; i < kMaxProbes; ++i) {
     Slot& s = slots[(slot.hash() + i) & (slots.size() - 1)];
     if (!s.free()) continue;
@@ -85,7 +85,8 @@ void KeyIndex::grow() {
   for (bool all = false; !all;) {
     size *= 2;
     LargeVector<Slot> larger(size);
-    all = std::ranges::all_of(slots_, [&](const Slot& s) { return s.free() || put(s, larger); });
+    all = std::ranges::all_of(slots_,
+                              [&](const Slot& s) { return s.free() || try_insert(s, larger); });
     if (all) slots_ = std::move(larger);
   }
   mask_ = size - 1;
@@ -115,7 +116,7 @@ Versions::Versions(std::size_t log_copies) {
 Versions::Index Versions::find_or_add(const Key& key) {
   if (const Index found = find(key); found != kAbsent) return found;
   if (is_pruning_enabled()) {
-    if (log_->would_evict_incomplete(key)) flush();
+    if (log_->would_evict_under_replicated(key)) flush();
     return log_->add(key);
   }
   SHARDSIM_CHECK(records_.size() < kMaxWrittenKeys, "at most 2^31 keys are written in a run");
@@ -128,14 +129,14 @@ Versions::Index Versions::find_or_add(const Key& key) {
 }
 
 template <class F>
-void Versions::for_each_holder(VersionRecord& record, F&& f) const {
+void Versions::for_each_holder(VersionRecord& record, F&& visit) const {
   for (std::size_t i = 0; i < VersionRecord::kHolders && record.node[i] != kNoNode; ++i) {
     Version version = record.version(i);
-    f(record.node[i], version);
+    visit(record.node[i], version);
     record.set(i, version);
   }
   for (std::uint32_t i = record.more; i != kAbsent; i = overflow_[i].next) {
-    f(overflow_[i].node, overflow_[i].version);
+    visit(overflow_[i].node, overflow_[i].version);
   }
 }
 

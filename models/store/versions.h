@@ -36,9 +36,9 @@ struct alignas(64) VersionRecord {
     return Version{std::uint64_t{high[holder_slot]} << 32 | low[holder_slot]};
   }
   Version acknowledged() const { return version(kHolders); }
-  void set(std::size_t holder_slot, Version v) {
-    low[holder_slot] = static_cast<std::uint32_t>(v.value);
-    high[holder_slot] = static_cast<std::uint16_t>(v.value >> 32);
+  void set(std::size_t holder_slot, Version new_version) {
+    low[holder_slot] = static_cast<std::uint32_t>(new_version.value);
+    high[holder_slot] = static_cast<std::uint16_t>(new_version.value >> 32);
   }
 };
 static_assert(sizeof(VersionRecord) == 64);
@@ -62,18 +62,19 @@ class VersionLog {
     const VersionRecord& newest = newest_[i & mask_];
     return record_index_of(newest.key) == i ? newest : overflow_record(i);
   }
-  /// Mutable access to record `i`; null if it was pruned or never written.
-  VersionRecord* find(Index i);
-  void prefetch(Index i) const { prefetch_line(&newest_[i & mask_]); }
+  /// Mutable access to record `record_index`; null if it was pruned or never written.
+  VersionRecord* find(Index record_index);
+  void prefetch(Index record_index) const { prefetch_line(&newest_[record_index & mask_]); }
 
   /// Whether adding `key` would evict a record that is not fully replicated.
-  bool would_evict_incomplete(const Key& key) const {
+  bool would_evict_under_replicated(const Key& key) const {
     return is_under_replicated(newest_[record_index_of(key) & mask_]);
   }
   Index add(const Key& key);
   /// Prunes the record if it is in the overflow map and fully replicated.
-  void prune_if_fully_replicated(Index i, const VersionRecord& record) {
-    if (&record != &newest_[i & mask_] && !is_under_replicated(record)) older_.erase(i);
+  void prune_if_fully_replicated(Index record_index, const VersionRecord& record) {
+    if (&record != &newest_[record_index & mask_] && !is_under_replicated(record))
+      older_.erase(record_index);
   }
 
   /// One past the highest record index.
@@ -84,13 +85,13 @@ class VersionLog {
 
   // Compatibility aliases.
   static Index number(const Key& key) { return record_index_of(key); }
-  bool displaces(const Key& key) const { return would_evict_incomplete(key); }
-  void forget_if_complete(Index i, const VersionRecord& record) {
-    prune_if_fully_replicated(i, record);
+  bool displaces(const Key& key) const { return would_evict_under_replicated(key); }
+  void forget_if_complete(Index record_index, const VersionRecord& record) {
+    prune_if_fully_replicated(record_index, record);
   }
 
  private:
-  const VersionRecord& overflow_record(Index i) const;
+  const VersionRecord& overflow_record(Index record_index) const;
   bool is_under_replicated(const VersionRecord& record) const;
   void grow_ring();
 
@@ -141,7 +142,7 @@ class KeyIndex {
     std::uint64_t hash() const { return std::uint64_t{high} << 32 | low; }
   };
   /// Inserts an entry into the hash table. Returns false if no slot is free within kMaxProbes.
-  static bool put(const Slot& slot, LargeVector<Slot>& slots);
+  static bool try_insert(const Slot& slot, LargeVector<Slot>& slots);
   void grow();
 
   std::size_t mask_;
@@ -154,7 +155,7 @@ class KeyIndex {
 /// Each written key has one record with the versions on all its holders, since a request accesses
 /// them together: one cache miss for the index and one for the record. Record indices are stable.
 /// In a run without data loss or migration, a log's records may be pruned once fully replicated;
-/// see VersionLog, and prunable_log_replicas() in shards.cpp.
+/// see VersionLog, and replica_count_if_log_prunable() in shards.cpp.
 ///
 /// Updates are buffered to hide cache misses. After 32 updates, or before a read, their records are
 /// prefetched together and the updates applied.
@@ -271,12 +272,12 @@ class Versions {
   }
   void apply_pending_updates() const;
   void store_version(VersionRecord& record, NodeId node, Version version) const;
-  const VersionRecord& record(Index i) const {
-    return is_pruning_enabled() ? (*log_)[i] : records_[i];
+  const VersionRecord& record(Index record_index) const {
+    return is_pruning_enabled() ? (*log_)[record_index] : records_[record_index];
   }
-  /// Calls f(node, version) for each holder; f may change the version.
+  /// Calls visit(node, version) for each holder; it may change the version.
   template <class F>
-  void for_each_holder(VersionRecord& record, F&& f) const;
+  void for_each_holder(VersionRecord& record, F&& visit) const;
 
   /// Record storage of an append-only table with pruning. If set, index_ and records_ stay empty.
   mutable std::optional<VersionLog> log_;

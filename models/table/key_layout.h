@@ -28,44 +28,45 @@ class KeyLayout {
   /// The layout of a global index on `key`.
   KeyLayout(const RowModel& rows, const std::vector<std::string>& key);
   /// The layout of the table itself, whose largest values may be split or pinned.
-  static KeyLayout of_shard_key(const RowModel& rows, std::uint32_t replicas);
+  static KeyLayout for_shard_key(const RowModel& rows, std::uint32_t replicas);
   static KeyScheme scheme() { return KeyScheme::with_partition_key_count(std::uint64_t{1} << 63); }
 
   const std::vector<std::size_t>& columns() const { return columns_; }
   /// The index in Values of the time column; nullopt if the key has none.
-  std::optional<std::size_t> time_field() const { return time_field_; }
-  std::uint32_t pinned_values() const { return pinned_values_; }
+  std::optional<std::size_t> time_column_index() const { return time_field_; }
+  std::uint32_t pinned_value_count() const { return pinned_values_; }
   std::uint32_t nodes_per_pinned_value() const { return nodes_per_pinned_value_; }
 
-  Values values_of(const TableRow& row) const;
+  Values key_values_of(const TableRow& row) const;
   /// The number of partition keys over which the rows with these values are split.
   std::uint32_t salt_count(const Values& values) const {
     return values[0] < split_values_ ? split_into_ : 1;
   }
-  std::uint64_t position(const Values& values, std::uint32_t salt) const;
+  std::uint64_t key_position(const Values& values, std::uint32_t salt) const;
   /// The salt of a row with these values: a hash of its number.
   std::uint32_t salt_of(const TableRow& row, const Values& values) const {
     return static_cast<std::uint32_t>(
         uniform_int_below(mix64(row.number, HashStream::salt), salt_count(values)));
   }
   /// The position of the row's partition key.
-  std::uint64_t position_of(const TableRow& row) const;
+  std::uint64_t key_position_of(const TableRow& row) const;
   /// The positions of all unsalted keys whose first column has this value.
-  Interval positions_with_prefix(std::uint64_t first_value) const;
+  Interval key_range_with_prefix(std::uint64_t first_value) const;
 
   /// An upper bound on the number of partition keys when the run begins.
   double key_count() const;
   /// An upper bound on the number of partition keys that receive inserts at one time.
-  double open_key_count() const;
+  double insert_target_key_count() const;
   /// The expected share of the rows in the largest partition key.
   double largest_key_share() const;
   /// Whether every row has its own partition key, at a random position.
-  bool is_uniform() const;
+  bool has_random_key_per_row() const;
 
  private:
-  std::uint64_t field(std::size_t index, std::uint64_t value, std::uint64_t size) const;
-  std::uint64_t first_field(std::uint64_t value, std::uint32_t salt) const;
-  double count_keys(bool only_newest) const;
+  std::uint64_t encode_column_bits(std::size_t index, std::uint64_t value,
+                                   std::uint64_t size) const;
+  std::uint64_t encode_first_column(std::uint64_t value, std::uint32_t salt) const;
+  double count_partition_keys(bool only_newest) const;
 
   const RowModel* rows_;
   std::vector<std::size_t> columns_;

@@ -9,8 +9,8 @@ namespace shardsim {
 
 namespace {
 
-std::ptrdiff_t members_in_domain_of(const Member& member, const std::vector<Member>& members,
-                                    Spread spread) {
+std::ptrdiff_t count_members_in_same_domain(const Member& member,
+                                            const std::vector<Member>& members, Spread spread) {
   return std::ranges::count_if(members, [&](const Member& other) {
     if (spread == Spread::node) return false;
     return spread == Spread::zone ? other.zone == member.zone : other.rack == member.rack;
@@ -19,12 +19,12 @@ std::ptrdiff_t members_in_domain_of(const Member& member, const std::vector<Memb
 
 /// Removes and returns the shared node that best spreads both a value's `dedicated` nodes and the
 /// remaining shared nodes over the failure domains. The newest node wins a tie.
-Member take_shared_node(const std::vector<Member>& dedicated, Spread spread,
-                        std::vector<Member>& shared) {
+Member take_node_from_shared_pool(const std::vector<Member>& dedicated, Spread spread,
+                                  std::vector<Member>& shared) {
   const auto best =
       std::ranges::min_element(shared.rbegin(), shared.rend(), {}, [&](const Member& m) {
-        return std::pair{members_in_domain_of(m, dedicated, spread),
-                         -members_in_domain_of(m, shared, spread)};
+        return std::pair{count_members_in_same_domain(m, dedicated, spread),
+                         -count_members_in_same_domain(m, shared, spread)};
       });
   const Member taken = *best;
   shared.erase(std::next(best).base());
@@ -48,7 +48,7 @@ std::vector<NodeId> take_dedicated_nodes(std::size_t count, std::size_t nodes_pe
   std::vector<NodeId> nodes;
   for (std::size_t i = 0; i < count; ++i) {
     std::vector<Member>& dedicated = by_value[i / nodes_per_value];
-    if (!kept[i]) dedicated.push_back(take_shared_node(dedicated, spread, shared));
+    if (!kept[i]) dedicated.push_back(take_node_from_shared_pool(dedicated, spread, shared));
     nodes.push_back(kept[i].value_or(dedicated.back().node));
   }
   return nodes;
@@ -82,7 +82,7 @@ PinnedPlacement::PinnedPlacement(std::uint32_t values, std::uint32_t nodes_per_v
 
 Located PinnedPlacement::locate(const Key& key) const {
   if (key.position < kFirstPosition || dedicated_.empty()) {
-    return after_dedicated_partitions(shared_->locate(key));
+    return offset_past_dedicated_partitions(shared_->locate(key));
   }
   const std::size_t partition =
       std::min<std::size_t>((key.position - kFirstPosition) >> kHashBits, dedicated_.size() - 1);
@@ -94,7 +94,7 @@ ReplicaSet PinnedPlacement::replicas_of(PartitionId partition) const {
   if (partition.value >= dedicated) {
     return shared_->replicas_of(PartitionId{partition.value - dedicated});
   }
-  // A scatter-gather asks every node only if no partition names its replicas.
+  // A scatter-gather reaches every node only if no partition names its replicas.
   return shared_->replicas_of(PartitionId{0}).empty() ? ReplicaSet{}
                                                       : dedicated_[partition.index()];
 }
@@ -104,12 +104,12 @@ std::vector<Placement::Piece> PinnedPlacement::pieces() const {
   if (!keeps_order()) return {};  // a hash does not tell whether its key is pinned
   std::vector<Piece> all;
   for (const Piece& piece : shared_->pieces()) {
-    all.push_back(
-        {std::min(piece.last, kFirstPosition - 1), after_dedicated_partitions(piece.located)});
+    all.push_back({std::min(piece.last, kFirstPosition - 1),
+                   offset_past_dedicated_partitions(piece.located)});
     if (piece.last >= kFirstPosition - 1) break;
   }
   for (std::uint32_t i = 0; i < dedicated_.size(); ++i) {
-    all.push_back({position(i, UINT64_MAX), {PartitionId{i}, dedicated_[i]}});
+    all.push_back({dedicated_key_position(i, UINT64_MAX), {PartitionId{i}, dedicated_[i]}});
   }
   all.back().last = UINT64_MAX;
   return all;

@@ -47,18 +47,19 @@ std::uint64_t RowModel::time_bucket_at(Duration offset) const {
   return static_cast<std::uint64_t>((run_start + std::max(offset, -config_.history)) / bucket);
 }
 
-std::uint64_t RowModel::time_bucket_of_row(std::uint64_t number) const {
-  const auto next = std::ranges::upper_bound(bucket_starts_, number, {}, &BucketStart::row);
+std::uint64_t RowModel::time_bucket_of_row(std::uint64_t row_number) const {
+  const auto next = std::ranges::upper_bound(bucket_starts_, row_number, {}, &BucketStart::row);
   if (next != bucket_starts_.begin()) return (next - 1)->bucket;
-  const double age = 1 - (static_cast<double>(number) + 0.5) / static_cast<double>(config_.rows);
+  const double age =
+      1 - (static_cast<double>(row_number) + 0.5) / static_cast<double>(config_.rows);
   return time_bucket_at(
       Duration{static_cast<std::int64_t>(-age * static_cast<double>(config_.history.count()))});
 }
 
 std::uint64_t RowModel::value_count(std::size_t column) const {
   if (config_.columns[column].kind == ColumnKind::time) return time_bucket_at(Duration{0}) + 1;
-  return config_.columns[column].identifies_row() ? config_.rows
-                                                  : columns_[column].distribution.size();
+  return config_.columns[column].has_unique_values() ? config_.rows
+                                                     : columns_[column].distribution.size();
 }
 
 ColumnValue RowModel::value(const TableRow& row, std::size_t column) const {
@@ -66,12 +67,12 @@ ColumnValue RowModel::value(const TableRow& row, std::size_t column) const {
   const std::uint64_t number = matched ? row.match : row.number;
   const ColumnConfig& c = config_.columns[column];
   if (c.kind == ColumnKind::values) {
-    const ColumnValue drawn = draw_value(row, number, column);
+    const ColumnValue drawn = generate_column_value(row, number, column);
     const bool replayed =
         row.cells != nullptr && row.cells[column] != 0 && (matched || row.matched_columns == 0);
-    return replayed ? replayed_value(row.cells[column], columns_[column], drawn) : drawn;
+    return replayed ? value_of_replayed_cell(row.cells[column], columns_[column], drawn) : drawn;
   }
-  if (c.identifies_row()) return {.id = number, .share = 1 / static_cast<double>(config_.rows)};
+  if (c.has_unique_values()) return {.id = number, .share = 1 / static_cast<double>(config_.rows)};
   if (c.kind == ColumnKind::time) {
     return {.id = time_bucket_of_row(number),
             .share = std::min(1.0, seconds(config_.time_bucket) / seconds(config_.history))};
@@ -81,17 +82,17 @@ ColumnValue RowModel::value(const TableRow& row, std::size_t column) const {
           .share = 1 / static_cast<double>(c.distinct)};
 }
 
-ColumnValue RowModel::draw_value(const TableRow& row, std::uint64_t number,
-                                 std::size_t column) const {
+ColumnValue RowModel::generate_column_value(const TableRow& row, std::uint64_t row_number,
+                                            std::size_t column) const {
   const Column& c = columns_[column];
-  const double quantile = uniform_unit_interval(mix64(c.seed, number));
+  const double quantile = uniform_unit_interval(mix64(c.seed, row_number));
   if (c.parent == kNoColumn) return c.distribution.at_quantile(quantile);
   const ColumnValue parent = value(row, c.parent);
   return c.distribution.at_quantile(parent.begin + quantile * parent.share);
 }
 
-ColumnValue RowModel::replayed_value(std::uint64_t cell, const Column& column,
-                                     ColumnValue drawn) const {
+ColumnValue RowModel::value_of_replayed_cell(std::uint64_t cell, const Column& column,
+                                             ColumnValue drawn) const {
   const auto listed = std::ranges::lower_bound(column.listed_cells,
                                                std::pair<std::uint64_t, std::uint64_t>{cell, 0});
   if (listed != column.listed_cells.end() && listed->first == cell) {
@@ -107,7 +108,7 @@ ColumnSet RowModel::column_set(const std::vector<std::string>& names) const {
   return set;
 }
 
-ColumnSet RowModel::with_ancestors(ColumnSet columns) const {
+ColumnSet RowModel::with_ancestor_columns(ColumnSet columns) const {
   ColumnSet all = 0;
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     if (!has_column(columns, i)) continue;
@@ -116,16 +117,16 @@ ColumnSet RowModel::with_ancestors(ColumnSet columns) const {
   return all;
 }
 
-std::vector<RowModel::ShareFactor> RowModel::share_factors(ColumnSet columns) const {
+std::vector<RowModel::SelectivityFactor> RowModel::selectivity_factors(ColumnSet columns) const {
   // Columns with a common ancestor are independent only given that ancestor.
   ColumnSet seen = 0;
   ColumnSet included = columns;
   for (std::size_t i = 0; i < columns_.size(); ++i) {
-    const ColumnSet lineage = with_ancestors(columns & (ColumnSet{1} << i));
+    const ColumnSet lineage = with_ancestor_columns(columns & (ColumnSet{1} << i));
     included |= seen & lineage;
     seen |= lineage;
   }
-  std::vector<ShareFactor> factors;
+  std::vector<SelectivityFactor> factors;
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     if (!has_column(included, i)) continue;
     std::size_t given = columns_[i].parent;
@@ -135,9 +136,10 @@ std::vector<RowModel::ShareFactor> RowModel::share_factors(ColumnSet columns) co
   return factors;
 }
 
-double RowModel::matching_share(const TableRow& row, std::span<const ShareFactor> factors) const {
+double RowModel::match_selectivity(const TableRow& row,
+                                   std::span<const SelectivityFactor> factors) const {
   double share = 1;
-  for (const ShareFactor& factor : factors) {
+  for (const SelectivityFactor& factor : factors) {
     const ColumnValue own = value(row, factor.column);
     if (factor.given == kNoColumn) {
       share *= own.share;

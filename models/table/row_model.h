@@ -13,7 +13,7 @@
 
 namespace shardsim {
 
-/// A set of columns: bit i stands for column i.
+/// A set of columns: bit i is set for column i.
 using ColumnSet = std::uint32_t;
 
 /// A row of the table. Its column values are a function of its number, so rows take no memory.
@@ -36,7 +36,7 @@ struct TableRow {
 class RowModel {
  public:
   /// A factor of the share of the rows that match a row in several columns.
-  struct ShareFactor {
+  struct SelectivityFactor {
     std::size_t column{};
     std::size_t given{};  ///< the ancestor on which the share is conditional; kNoColumn if none
   };
@@ -59,7 +59,7 @@ class RowModel {
   /// The number of values that a column has when the run begins.
   std::uint64_t value_count(std::size_t column) const;
   /// A random number for the column, which differs between runs with different seeds.
-  std::uint64_t seed_of(std::size_t column) const { return columns_[column].seed; }
+  std::uint64_t column_seed(std::size_t column) const { return columns_[column].seed; }
   /// The shares of an ordinary column's values, or the popularity of a unique column's.
   const ValueDistribution& distribution(std::size_t column) const {
     return columns_[column].distribution;
@@ -67,10 +67,10 @@ class RowModel {
 
   ColumnSet column_set(const std::vector<std::string>& names) const;
   /// `columns` and every column that contains one of them.
-  ColumnSet with_ancestors(ColumnSet columns) const;
-  std::vector<ShareFactor> share_factors(ColumnSet columns) const;
+  ColumnSet with_ancestor_columns(ColumnSet columns) const;
+  std::vector<SelectivityFactor> selectivity_factors(ColumnSet columns) const;
   /// The expected share of all rows that match `row` in the columns of `factors`.
-  double matching_share(const TableRow& row, std::span<const ShareFactor> factors) const;
+  double match_selectivity(const TableRow& row, std::span<const SelectivityFactor> factors) const;
 
  private:
   struct Column {
@@ -86,9 +86,11 @@ class RowModel {
     std::uint64_t bucket{};
   };
 
-  ColumnValue draw_value(const TableRow& row, std::uint64_t number, std::size_t column) const;
-  ColumnValue replayed_value(std::uint64_t cell, const Column& column, ColumnValue drawn) const;
-  std::uint64_t time_bucket_of_row(std::uint64_t number) const;
+  ColumnValue generate_column_value(const TableRow& row, std::uint64_t row_number,
+                                    std::size_t column) const;
+  ColumnValue value_of_replayed_cell(std::uint64_t cell, const Column& column,
+                                     ColumnValue drawn) const;
+  std::uint64_t time_bucket_of_row(std::uint64_t row_number) const;
 
   const TableConfig& config_;
   std::vector<Column> columns_;

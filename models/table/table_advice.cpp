@@ -14,15 +14,16 @@ namespace shardsim {
 
 namespace {
 
-/// With k equal keys per node, random placement gives the busiest of n nodes about 1 + sqrt(2 ln(n)
-/// / k) times the mean (Raab and Steger, Balls into bins, RANDOM 1998): 1.7 for k = 10 and n = 12.
+/// With k equal keys per node, random placement gives the most loaded of n nodes about 1 + sqrt(2
+/// ln(n) / k) times the mean (Raab and Steger, Balls into bins, RANDOM 1998): 1.7 for k = 10 and n
+/// = 12.
 constexpr double kMinKeysPerNode = 10;
 
-std::string key_text(const std::vector<std::string>& key) {
+std::string join_key_columns(const std::vector<std::string>& key) {
   return fmt::format("{}", fmt::join(key, " + "));
 }
 
-std::string key_json(const std::vector<std::string>& key) {
+std::string key_columns_as_json(const std::vector<std::string>& key) {
   std::vector<std::string> quoted;
   for (const std::string& name : key)
     quoted.push_back(compact_json_text(JsonValue::of_string(name)));
@@ -30,25 +31,26 @@ std::string key_json(const std::vector<std::string>& key) {
 }
 
 /// The JSON pointer of the columns of a layout.
-std::string key_setting(const TablePlan& plan, std::size_t layout) {
-  if (layout == 0) return "/table/shard_key";
+std::string key_setting_path(const TablePlan& plan, std::size_t key_layout_index) {
+  if (key_layout_index == 0) return "/table/shard_key";
   return fmt::format("/table/indexes/{}/columns",
-                     &plan.index(layout) - plan.config().indexes.data());
+                     &plan.global_index_config(key_layout_index) - plan.config().indexes.data());
 }
 
-void add_key_warnings(const TablePlan& plan, std::size_t index, const TableDeployment& deployment,
-                      bool has_inserts, std::vector<Problem>& problems) {
+void add_partition_key_warnings(const TablePlan& plan, std::size_t index,
+                                const TableDeployment& deployment, bool has_inserts,
+                                std::vector<Problem>& problems) {
   const TableConfig& config = plan.config();
-  const KeyLayout& layout = plan.layouts()[index];
-  const std::string key = key_text(config.partition_keys()[index]);
+  const KeyLayout& layout = plan.key_layouts()[index];
+  const std::string key = join_key_columns(config.partition_keys()[index]);
   const auto warn = [&](std::string what, std::string instead) {
-    problems.push_back(
-        {Problem::Kind::warning, key_setting(plan, index), std::move(what), std::move(instead)});
+    problems.push_back({Problem::Kind::warning, key_setting_path(plan, index), std::move(what),
+                        std::move(instead)});
   };
   const double enough = kMinKeysPerNode * deployment.nodes;
-  const double open = layout.open_key_count();
+  const double open = layout.insert_target_key_count();
   if (has_inserts && deployment.range_placement &&
-      config.columns[layout.columns()[0]].only_grows()) {
+      config.columns[layout.columns()[0]].is_monotonic()) {
     warn(fmt::format("the key {} only grows, so range placement sends new values to the last "
                      "partition",
                      key),
@@ -64,7 +66,7 @@ void add_key_warnings(const TablePlan& plan, std::size_t index, const TableDeplo
   } else if (const double share = layout.largest_key_share();
              index == 0 && !config.pin.on && share * deployment.nodes > deployment.replicas) {
     problems.push_back(
-        {Problem::Kind::note, key_setting(plan, index),
+        {Problem::Kind::note, key_setting_path(plan, index),
          fmt::format("the largest value of {} has {} of the rows, so its nodes hold at least "
                      "{:.2g} times the mean",
                      key, readable_percent(share), share * deployment.nodes / deployment.replicas),
@@ -74,8 +76,8 @@ void add_key_warnings(const TablePlan& plan, std::size_t index, const TableDeplo
 
 /// The keys that cover a query: each of its columns, and all of them together with and without
 /// time.
-std::vector<std::vector<std::string>> keys_covering(const TableConfig& config,
-                                                    const QueryConfig& query) {
+std::vector<std::vector<std::string>> candidate_keys_for_query(const TableConfig& config,
+                                                               const QueryConfig& query) {
   std::vector<std::vector<std::string>> keys;
   if (query.insert || query.where.empty()) return keys;
   for (const std::string& name : query.where) keys.push_back({name});
@@ -89,9 +91,9 @@ std::vector<std::vector<std::string>> keys_covering(const TableConfig& config,
   return keys;
 }
 
-void add_large_value_candidates(const TablePlan& plan, const TableDeployment& deployment,
-                                std::vector<CandidateChange>& all) {
-  const std::size_t column = plan.layouts()[0].columns()[0];
+void add_hot_value_mitigations(const TablePlan& plan, const TableDeployment& deployment,
+                               std::vector<CandidateChange>& candidates) {
+  const std::size_t column = plan.key_layouts()[0].columns()[0];
   if (plan.config().columns[column].kind != ColumnKind::values) return;
   const ValueDistribution& values = plan.rows().distribution(column);
   // A value is large from half of a node's fair share.
@@ -100,11 +102,12 @@ void add_large_value_candidates(const TablePlan& plan, const TableDeployment& de
   if (large == 0) return;
   const std::string& name = plan.config().column_names[column];
   for (const int into : {4, 16}) {
-    all.push_back(
+    candidates.push_back(
         {fmt::format("split the largest {} of {} {} ways", large, name, into),
          {{"/table/split", fmt::format(R"({{ "values": {}, "into": {} }})", large, into)}}});
   }
-  all.push_back({fmt::format("pin the largest {}", name), {{"/table/pin", R"({ "values": 1 })"}}});
+  candidates.push_back(
+      {fmt::format("pin the largest {}", name), {{"/table/pin", R"({ "values": 1 })"}}});
 }
 
 }  // namespace
@@ -113,8 +116,8 @@ std::vector<Problem> shard_key_warnings(const TablePlan& plan, const TableDeploy
                                         bool has_inserts) {
   std::vector<Problem> problems;
   if (deployment.nodes <= deployment.replicas) return problems;  // every node has every row
-  for (std::size_t i = 0; i < plan.layouts().size(); ++i) {
-    add_key_warnings(plan, i, deployment, has_inserts, problems);
+  for (std::size_t i = 0; i < plan.key_layouts().size(); ++i) {
+    add_partition_key_warnings(plan, i, deployment, has_inserts, problems);
   }
   const TableConfig& config = plan.config();
   if (config.pin.on && config.pin.nodes > deployment.replicas && !config.split.on &&
@@ -138,18 +141,20 @@ std::vector<CandidateChange> shard_key_candidates(const TablePlan& plan,
     }
   };
   for (std::size_t op = 0; op < config.queries.size(); ++op) {
-    const std::vector<std::vector<std::string>> keys = keys_covering(config, config.queries[op]);
+    const std::vector<std::vector<std::string>> keys =
+        candidate_keys_for_query(config, config.queries[op]);
     for (const std::vector<std::string>& key : keys) {
       if (key == config.shard_key) continue;
-      add({"shard key " + key_text(key),
-           {{"/table/shard_key", key_json(key)}},
+      add({"shard key " + join_key_columns(key),
+           {{"/table/shard_key", key_columns_as_json(key)}},
            "nearly all data has to move once"});
     }
-    if (keys.empty() || plan.query(op).path == AccessPath::key) continue;
-    add({"global index on " + key_text(keys.back()),
-         {{"/table/indexes/-", fmt::format(R"({{ "columns": {} }})", key_json(keys.back()))}}});
+    if (keys.empty() || plan.query_plan(op).path == AccessPath::key) continue;
+    add({"global index on " + join_key_columns(keys.back()),
+         {{"/table/indexes/-",
+           fmt::format(R"({{ "columns": {} }})", key_columns_as_json(keys.back()))}}});
   }
-  add_large_value_candidates(plan, deployment, all);
+  add_hot_value_mitigations(plan, deployment, all);
   return all;
 }
 

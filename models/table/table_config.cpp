@@ -18,38 +18,38 @@ constexpr Range<Duration> kTableTimeSpans{std::chrono::milliseconds{1},
                                           std::chrono::hours{24 * 366 * 50}};
 
 /// The relative JSON pointer of a field of a named column or query.
-std::string named_setting(std::string_view section, const std::string& name,
-                          std::string_view field = {}) {
+std::string named_setting_path(std::string_view section, const std::string& name,
+                               std::string_view field = {}) {
   return fmt::format("{}/{}{}{}", section, escape_pointer_segment(name), field.empty() ? "" : "/",
                      field);
 }
 
 }  // namespace
 
-void ColumnConfig::describe(Fields& f, std::uint64_t rows) {
+void ColumnConfig::describe(Fields& settings, std::uint64_t rows) {
   static constexpr std::array<Option, 4> kKinds{
       {{"values", "`distinct` values that many rows share, such as a tenant or a status"},
        {"unique", "a random id, one per row"},
        {"growing",
         "ascending numbers, such as an auto-increment id; one per row unless `distinct` is set"},
        {"time", "when the row was inserted"}}};
-  f.choice("kind", kind, kKinds, "What the column holds.");
-  f.only_where(kind == ColumnKind::values || kind == ColumnKind::growing, "values",
-               [this](Fields& here) {
-                 here.field("distinct", distinct,
-                            "Number of distinct values. 0, for a growing column: one per row.",
-                            {0, kMaxTableRows});
-               });
-  f.only_where(!only_grows(), "values", [&](Fields& here) {
+  settings.choice("kind", kind, kKinds, "What the column holds.");
+  settings.only_where(
+      kind == ColumnKind::values || kind == ColumnKind::growing, "values", [this](Fields& here) {
+        here.field("distinct", distinct,
+                   "Number of distinct values. 0, for a growing column: one per row.",
+                   {0, kMaxTableRows});
+      });
+  settings.only_where(!is_monotonic(), "values", [&](Fields& here) {
     distribution.describe(here, kind == ColumnKind::values && distinct > 0 ? distinct : rows);
   });
-  f.only_where(kind == ColumnKind::values, "values", [this](Fields& here) {
+  settings.only_where(kind == ColumnKind::values, "values", [this](Fields& here) {
     here.field("within", within,
                "The column that contains this one: each value occurs with one value of that "
                "column, as a channel lies in one workspace. Empty: independent of the others.");
   });
   if (kind == ColumnKind::values && distinct == 0) {
-    f.objection("distinct", R"(give the number of distinct values, or "kind": "unique")");
+    settings.objection("distinct", R"(give the number of distinct values, or "kind": "unique")");
   }
 }
 
@@ -59,14 +59,15 @@ Access QueryConfig::access() const {
   return rows > 1 ? Access::scan : Access::read;
 }
 
-void QueryConfig::describe(Fields& f) {
-  f.field("insert", insert, "The query inserts a row.");
-  f.field("update", update, "The query finds one row, then writes it.");
-  f.field("where", where, "The columns that the query fixes to one value each.");
-  f.field("last", last, "The query's time range, which ends now.", kTableTimeSpans);
-  f.field("rows", rows, "Rows that a read returns, if that many match.", {1, 10'000'000});
-  f.field("recent", recent, "The query is about one of this many newest rows. 0: about any row.",
-          {0, kMaxTableRows});
+void QueryConfig::describe(Fields& settings) {
+  settings.field("insert", insert, "The query inserts a row.");
+  settings.field("update", update, "The query finds one row, then writes it.");
+  settings.field("where", where, "The columns that the query fixes to one value each.");
+  settings.field("last", last, "The query's time range, which ends now.", kTableTimeSpans);
+  settings.field("rows", rows, "Rows that a read returns, if that many match.", {1, 10'000'000});
+  settings.field("recent", recent,
+                 "The query is about one of this many newest rows. 0: about any row.",
+                 {0, kMaxTableRows});
 }
 
 void QueryConfig::check(Objections& problems) const {
@@ -82,17 +83,19 @@ void QueryConfig::check(Objections& problems) const {
   }
 }
 
-void TableIndexConfig::describe(Fields& f) {
+void TableIndexConfig::describe(Fields& settings) {
   static constexpr std::array<Option, 3> kKinds{
       {{"global", "partitioned by its columns, and written before the reply"},
        {"async", "partitioned by its columns, and written from an outbox after the reply"},
        {"local", "stored with each row; queries still scatter-gather"}}};
-  f.field("columns", columns, "The indexed columns.");
-  f.choice("kind", kind, kKinds, "Where the index is stored, and when it is written.");
-  f.field("covering", covering,
-          "A global index holds a copy of each row. Otherwise a query reads the index, then the "
-          "rows from the table.");
-  if (!is_global()) f.without_effect("covering", "a local index is next to its rows (./kind)");
+  settings.field("columns", columns, "The indexed columns.");
+  settings.choice("kind", kind, kKinds, "Where the index is stored, and when it is written.");
+  settings.field(
+      "covering", covering,
+      "A global index holds a copy of each row. Otherwise a query reads the index, then the "
+      "rows from the table.");
+  if (!is_global())
+    settings.without_effect("covering", "a local index is next to its rows (./kind)");
 }
 
 std::size_t TableConfig::column_index(std::string_view name) const {
@@ -116,11 +119,11 @@ bool TableConfig::has_index(TableIndexKind kind) const {
   return std::ranges::find(indexes, kind, &TableIndexConfig::kind) != indexes.end();
 }
 
-void TableConfig::describe(Fields& f) {
-  f.field("rows", rows, "Number of rows when the run begins.", {1, kMaxTableRows});
-  f.field("row_size", row_size, "Size of a row.", {Bytes{1}, Bytes{1'000'000'000}});
-  f.field("history", history, "Age of the oldest row when the run begins.", kTableTimeSpans);
-  f.named_objects(
+void TableConfig::describe(Fields& settings) {
+  settings.field("rows", rows, "Number of rows when the run begins.", {1, kMaxTableRows});
+  settings.field("row_size", row_size, "Size of a row.", {Bytes{1}, Bytes{1'000'000'000}});
+  settings.field("history", history, "Age of the oldest row when the run begins.", kTableTimeSpans);
+  settings.named_objects(
       "columns", column_names, "kind",
       "The columns that queries, keys and indexes refer to. The default is a unique \"id\".",
       [this](std::size_t n) { columns.assign(n, {}); },
@@ -128,7 +131,7 @@ void TableConfig::describe(Fields& f) {
         ColumnConfig blank;
         (i < columns.size() ? columns[i] : blank).describe(inner, rows);
       });
-  f.named_objects(
+  settings.named_objects(
       "queries", query_names, "",
       "The queries, which are the operations of /workload/mix. The default is \"get\" by id and "
       "\"insert\".",
@@ -137,32 +140,32 @@ void TableConfig::describe(Fields& f) {
         QueryConfig blank;
         inner.add(i < queries.size() ? queries[i] : blank);
       });
-  if (f.sets("columns") && !column_names.empty()) {
+  if (settings.sets("columns") && !column_names.empty()) {
     shard_key = {column_names.front()};
-    if (!f.sets("queries")) {
+    if (!settings.sets("queries")) {
       queries.front().where = shard_key;  // avoids a second error about the default query
-      f.objection(
+      settings.objection(
           "queries",
           R"(list the queries, such as { "add": { "insert": true }, "find": { "where": [COLUMN] } })");
     }
   }
-  f.field("shard_key", shard_key,
-          "The columns that determine a row's partition. The default is the first column.");
-  f.field("time_bucket", time_bucket,
-          "In a shard key or index, the time column is rounded to buckets of this length.",
-          kTableTimeSpans);
-  f.field("indexes", indexes, "Secondary indexes.");
-  f.field("outbox_interval", outbox_interval,
-          "Polling interval of the outbox that feeds asynchronous indexes.",
-          {Duration{1'000'000}, Duration{3'600'000'000'000}});
-  f.optional_object(
+  settings.field("shard_key", shard_key,
+                 "The columns that determine a row's partition. The default is the first column.");
+  settings.field("time_bucket", time_bucket,
+                 "In a shard key or index, the time column is rounded to buckets of this length.",
+                 kTableTimeSpans);
+  settings.field("indexes", indexes, "Secondary indexes.");
+  settings.field("outbox_interval", outbox_interval,
+                 "Polling interval of the outbox that feeds asynchronous indexes.",
+                 {Duration{1'000'000}, Duration{3'600'000'000'000}});
+  settings.optional_object(
       "split", split.on,
       "Salt the largest values of the shard key's first column, such as the largest tenants.",
       [this](Fields& s) {
         s.field("values", split.values, "Number of values to split.", {1, 1'000'000});
         s.field("into", split.into, "Partition keys (salts) per split value.", {2, kMaxSalts});
       });
-  f.optional_object(
+  settings.optional_object(
       "pin", pin.on,
       "Give the largest values of the shard key's first column nodes of their own, out of "
       "/cluster/nodes.",
@@ -174,20 +177,21 @@ void TableConfig::describe(Fields& f) {
 }
 
 void TableConfig::check(Objections& problems) const {
-  if (!check_counts(problems)) return;
+  if (!check_list_lengths(problems)) return;
   check_columns(problems);
   check_queries(problems);
-  bool keys_are_valid = check_key("shard_key", shard_key, problems);
+  bool keys_are_valid = check_key_columns("shard_key", shard_key, problems);
   for (std::size_t i = 0; i < indexes.size(); ++i) {
-    keys_are_valid &= check_key(fmt::format("indexes/{}/columns", i), indexes[i].columns, problems);
+    keys_are_valid &=
+        check_key_columns(fmt::format("indexes/{}/columns", i), indexes[i].columns, problems);
   }
   if (!keys_are_valid) return;
-  if (split.on) check_largest_values("split", split.values, problems);
-  if (pin.on) check_largest_values("pin", pin.values, problems);
+  if (split.on) check_split_or_pin_count("split", split.values, problems);
+  if (pin.on) check_split_or_pin_count("pin", pin.values, problems);
   report_unused_settings(problems);
 }
 
-bool TableConfig::check_counts(Objections& problems) const {
+bool TableConfig::check_list_lengths(Objections& problems) const {
   bool valid = true;
   const auto check_count = [&](const char* setting, std::size_t n, std::size_t min,
                                std::size_t max) {
@@ -226,8 +230,8 @@ bool TableConfig::check_column_list(const std::string& setting,
   return valid;
 }
 
-bool TableConfig::check_key(const std::string& setting, const std::vector<std::string>& key,
-                            Objections& problems) const {
+bool TableConfig::check_key_columns(const std::string& setting, const std::vector<std::string>& key,
+                                    Objections& problems) const {
   if (!key.empty() && key.size() <= kMaxKeyColumns)
     return check_column_list(setting, key, problems);
   problems.objection(setting,
@@ -240,23 +244,23 @@ void TableConfig::check_columns(Objections& problems) const {
   for (std::size_t i = 0; i < columns.size(); ++i) {
     const std::string& name = column_names[i];
     if (columns[i].distinct > rows) {
-      problems.objection(named_setting("columns", name, "distinct"),
+      problems.objection(named_setting_path("columns", name, "distinct"),
                          fmt::format("{} distinct values in {} rows (./rows); at most as many",
                                      columns[i].distinct, rows));
     }
-    if (!columns[i].within.empty()) check_parent(i, problems);
+    if (!columns[i].within.empty()) check_parent_column(i, problems);
     if (columns[i].kind != ColumnKind::time) continue;
     if (time_column != nullptr) {
       problems.objection(
-          named_setting("columns", name),
+          named_setting_path("columns", name),
           fmt::format(R"("{}" is the time column already; make this one "growing")", *time_column));
     }
     time_column = &name;
   }
 }
 
-void TableConfig::check_parent(std::size_t child, Objections& problems) const {
-  const std::string setting = named_setting("columns", column_names[child], "within");
+void TableConfig::check_parent_column(std::size_t child, Objections& problems) const {
+  const std::string setting = named_setting_path("columns", column_names[child], "within");
   const std::string& name = columns[child].within;
   if (!check_column_name(setting, name, problems)) return;
   const ColumnConfig& parent = column(name);
@@ -280,21 +284,21 @@ void TableConfig::check_parent(std::size_t child, Objections& problems) const {
 
 void TableConfig::check_queries(Objections& problems) const {
   for (std::size_t i = 0; i < queries.size(); ++i) {
-    const std::string where = named_setting("queries", query_names[i], "where");
+    const std::string where = named_setting_path("queries", query_names[i], "where");
     if (check_column_list(where, queries[i].where, problems) &&
         has_time_column_in(queries[i].where)) {
       problems.objection(where,
                          R"(a query can't fix the time column; give a range, as "last": "1h")");
     }
     if (queries[i].last && !has_time_column_in(column_names)) {
-      problems.objection(named_setting("queries", query_names[i], "last"),
+      problems.objection(named_setting_path("queries", query_names[i], "last"),
                          R"(a time range needs a time column (./columns), as "created": "time")");
     }
   }
 }
 
-void TableConfig::check_largest_values(std::string_view setting, std::uint32_t values,
-                                       Objections& problems) const {
+void TableConfig::check_split_or_pin_count(std::string_view setting, std::uint32_t values,
+                                           Objections& problems) const {
   const ColumnConfig& first = column(shard_key.front());
   if (first.kind != ColumnKind::values) {
     problems.objection(setting,

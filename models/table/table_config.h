@@ -25,12 +25,12 @@ struct ColumnConfig {
   std::string within{};  ///< name of the parent column; may be empty
 
   /// Whether no two rows have the same value.
-  bool identifies_row() const {
+  bool has_unique_values() const {
     return kind == ColumnKind::unique || (kind == ColumnKind::growing && distinct == 0);
   }
   /// Whether new rows have the highest values.
-  bool only_grows() const { return kind == ColumnKind::growing || kind == ColumnKind::time; }
-  void describe(Fields& f, std::uint64_t rows);
+  bool is_monotonic() const { return kind == ColumnKind::growing || kind == ColumnKind::time; }
+  void describe(Fields& settings, std::uint64_t rows);
 };
 
 struct QueryConfig {
@@ -42,7 +42,7 @@ struct QueryConfig {
   std::uint64_t recent{};
 
   Access access() const;
-  void describe(Fields& f);
+  void describe(Fields& settings);
   void check(Objections& problems) const;
 };
 
@@ -55,7 +55,7 @@ struct TableIndexConfig {
 
   /// Whether the index is a table of its own, partitioned by its columns.
   bool is_global() const { return kind != TableIndexKind::local; }
-  void describe(Fields& f);
+  void describe(Fields& settings);
 };
 
 /// The `table` section of a config.
@@ -101,23 +101,23 @@ struct TableConfig {
   bool has_time_column_in(const std::vector<std::string>& key) const;
   bool has_index(TableIndexKind kind) const;
 
-  void describe(Fields& f);
+  void describe(Fields& settings);
   /// Reports unknown columns, contradictory settings and settings without effect.
   void check(Objections& problems) const;
 
  private:
-  bool check_counts(Objections& problems) const;
+  bool check_list_lengths(Objections& problems) const;
   bool check_column_name(const std::string& setting, const std::string& name,
                          Objections& problems) const;
   bool check_column_list(const std::string& setting, const std::vector<std::string>& names,
                          Objections& problems) const;
-  bool check_key(const std::string& setting, const std::vector<std::string>& key,
-                 Objections& problems) const;
+  bool check_key_columns(const std::string& setting, const std::vector<std::string>& key,
+                         Objections& problems) const;
   void check_columns(Objections& problems) const;
-  void check_parent(std::size_t child, Objections& problems) const;
+  void check_parent_column(std::size_t child, Objections& problems) const;
   void check_queries(Objections& problems) const;
-  void check_largest_values(std::string_view setting, std::uint32_t values,
-                            Objections& problems) const;
+  void check_split_or_pin_count(std::string_view setting, std::uint32_t values,
+                                Objections& problems) const;
   void report_unused_settings(Objections& problems) const;
 };
 

@@ -5,7 +5,7 @@
 namespace shardsim {
 
 TablePlan::TablePlan(const TableConfig& config, std::uint32_t replicas, std::uint64_t seed)
-    : rows_(config, seed), layouts_{KeyLayout::of_shard_key(rows_, replicas)} {
+    : rows_(config, seed), layouts_{KeyLayout::for_shard_key(rows_, replicas)} {
   for (const TableIndexConfig& index : config.indexes) {
     if (!index.is_global()) continue;
     layouts_.emplace_back(rows_, index.columns);
@@ -17,10 +17,10 @@ TablePlan::TablePlan(const TableConfig& config, std::uint32_t replicas, std::uin
 QueryPlan TablePlan::plan_query(const QueryConfig& query) const {
   if (query.insert) return {.path = AccessPath::key};
   const ColumnSet fixed = rows_.column_set(query.where);
-  QueryPlan plan{.matched_columns = rows_.with_ancestors(fixed),
-                 .share_factors = rows_.share_factors(fixed)};
+  QueryPlan plan{.matched_columns = rows_.with_ancestor_columns(fixed),
+                 .selectivity_factors = rows_.selectivity_factors(fixed)};
   const auto id = std::ranges::find_if(query.where, [this](const std::string& name) {
-    return config().column(name).identifies_row();
+    return config().column(name).has_unique_values();
   });
   if (id != query.where.end()) plan.id_column = config().column_index(*id);
 

@@ -14,17 +14,17 @@ namespace shardsim {
 enum class AccessPath : std::uint8_t {
   key,      ///< the query covers the key of the table or of a global index
   prefix,   ///< it covers the shard key's first column, which narrows it under range placement
-  scatter,  ///< it asks every shard
+  scatter,  ///< scatter-gather over all shards
 };
 
 struct QueryPlan {
   AccessPath path{AccessPath::scatter};
-  std::size_t layout{};  ///< index into TablePlan::layouts()
+  std::size_t layout{};  ///< index into TablePlan::key_layouts()
   /// The columns in which all result rows are equal.
   ColumnSet matched_columns{};
   /// The first unique column that the query fixes; RowModel::kNoColumn if there is none.
   std::size_t id_column{RowModel::kNoColumn};
-  std::vector<RowModel::ShareFactor> share_factors{};
+  std::vector<RowModel::SelectivityFactor> selectivity_factors{};
 };
 
 /// The rows of a table, the key layouts of the table and its global indexes, and the access path of
@@ -40,10 +40,12 @@ class TablePlan {
   RowModel& rows() { return rows_; }
   const RowModel& rows() const { return rows_; }
   /// The layout of the table, then that of each global index.
-  const std::vector<KeyLayout>& layouts() const { return layouts_; }
+  const std::vector<KeyLayout>& key_layouts() const { return layouts_; }
   /// The settings of the global index with this layout, for layout >= 1.
-  const TableIndexConfig& index(std::size_t layout) const { return *indexes_[layout - 1]; }
-  const QueryPlan& query(std::size_t operation) const { return queries_[operation]; }
+  const TableIndexConfig& global_index_config(std::size_t key_layout_index) const {
+    return *indexes_[key_layout_index - 1];
+  }
+  const QueryPlan& query_plan(std::size_t operation) const { return queries_[operation]; }
 
  private:
   QueryPlan plan_query(const QueryConfig& query) const;

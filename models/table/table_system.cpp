@@ -33,22 +33,22 @@ struct TableMetrics {
   std::uint64_t index_backlog{};
 };
 
-void describe_table_metrics(const TableMetrics& m, const KaplanMeier& lag, MetricSink& sink) {
-  sink.number("partition_keys", m.partition_keys,
+void describe_table_metrics(const TableMetrics& metrics, const KaplanMeier& lag, MetricSink& sink) {
+  sink.number("partition_keys", metrics.partition_keys,
               "Upper bound on the number of shard key values, counting each salt and time bucket.");
   sink.called("the number of partition keys");
   sink.more_is_better();
-  sink.number("largest_partition_bytes", m.largest_share * m.bytes,
+  sink.number("largest_partition_bytes", metrics.largest_share * metrics.bytes,
               "Expected size of the rows with the most frequent shard key value, which no "
               "placement can divide; without replicas.");
   sink.called("the size of the largest partition", "largest partition");
-  sink.number("largest_partition_fraction", m.largest_share, "That partition's share of the rows.",
-              kFraction);
+  sink.number("largest_partition_fraction", metrics.largest_share,
+              "That partition's share of the rows.", kFraction);
   sink.called("the share of the rows in the largest partition");
-  sink.integer("index_backlog", m.index_backlog,
+  sink.integer("index_backlog", metrics.index_backlog,
                "Rows whose index writes are pending in the outbox at the end of the run.");
   sink.called("the index backlog");
-  sink.background(Background::backlog, "index backlog");
+  sink.mark_as_background_work(Background::backlog, "index backlog");
   describe_lag("index_lag_us", lag,
                "Time from a row's write until the outbox has written its index entries.", sink,
                "all indexes have a row", "p99 index lag");
@@ -68,10 +68,10 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
         config_(plan_.config()),
         has_mitigations_(store.mitigations.any()),
         local_indexes_(
-            static_cast<std::uint16_t>(config_.indexes.size() + 1 - plan_.layouts().size())),
+            static_cast<std::uint16_t>(config_.indexes.size() + 1 - plan_.key_layouts().size())),
         outbox_(*this, config_.outbox_interval) {
-    for (std::size_t i = 0; i < plan_.layouts().size(); ++i) {
-      const Bytes size = i == 0 ? size_with_local_entries() : index_record_size(i);
+    for (std::size_t i = 0; i < plan_.key_layouts().size(); ++i) {
+      const Bytes size = i == 0 ? row_size_with_local_indexes() : index_record_size(i);
       tables_.push_back(&add_table(workload_.initial_rows(i), size, KeyLayout::scheme()));
     }
     has_key_ranges_ = tables_[0]->shards().placement().keeps_order();
@@ -82,7 +82,7 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
     report.diverted = true;  // requests are placed by their partition key, not by their row
   }
   void describe_metrics(MetricSink& sink) const override {
-    const KeyLayout& layout = plan_.layouts()[0];
+    const KeyLayout& layout = plan_.key_layouts()[0];
     describe_table_metrics(
         {.partition_keys = layout.key_count(),
          .largest_share = layout.largest_key_share(),
@@ -92,12 +92,12 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
   }
 
  protected:
-  Route home(const Request& r) override {
-    const QueryPlan& plan = plan_of(r);
-    if (plan.path == AccessPath::key) return {tables_[plan.layout], lookup_key(r)};
+  Route home(const Request& request) override {
+    const QueryPlan& plan = plan_of(request);
+    if (plan.path == AccessPath::key) return {tables_[plan.layout], lookup_key(request)};
     // Any node may coordinate a scatter-gather. Key ranges differ in width, so under range
     // placement only the key of a random row gives each node an equal chance.
-    const std::uint64_t hash = hash_integer(r.id.value);
+    const std::uint64_t hash = hash_integer(request.id.value);
     if (!has_key_ranges_) return {tables_[0], {.hash = hash, .position = hash}};
     return {tables_[0], *workload_.key(uniform_int_below(hash, config_.rows))};
   }
@@ -108,7 +108,7 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
       case Access::read_and_write:
         return update_row(coordinated);
       case Access::read:
-        if (has_mitigations_ && !reads_record(coordinated.request())) {
+        if (has_mitigations_ && !needs_base_row_read(coordinated.request())) {
           return read_row_with_version(coordinated);
         }
         break;
@@ -117,58 +117,64 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
     }
     return read_rows(coordinated);
   }
-  bool budgets_by_request_key() const override { return false; }
-  void written_by(const Request& r, std::vector<Write>& writes) const override {
-    writes.push_back(row_write(r));
-    const DueIndexWrites<RowIndexWrites> due = index_writes(r);
+  bool charges_capacity_by_request_key() const override { return false; }
+  void written_by(const Request& request, std::vector<Write>& writes) const override {
+    writes.push_back(make_row_write(request));
+    const DueIndexWrites<RowIndexWrites> due = global_index_writes_for(request);
     for (const RowIndexWrites* entries : {&due.now, &due.later}) {
       std::ranges::copy(entries->all(), std::back_inserter(writes));
     }
   }
 
  private:
-  /// A query that would seek in more partition keys asks every shard instead.
+  /// A query that would seek in more partition keys becomes a scatter-gather instead.
   static constexpr std::size_t kMaxSeeks = 256;
 
-  const QueryPlan& plan_of(const Request& r) const { return plan_.query(r.operation.index()); }
-  const QueryConfig& query_of(const Request& r) const {
-    return config_.queries[r.operation.index()];
+  const QueryPlan& plan_of(const Request& request) const {
+    return plan_.query_plan(request.operation.index());
   }
-  Bytes size_with_local_entries() const {
+  const QueryConfig& query_of(const Request& request) const {
+    return config_.queries[request.operation.index()];
+  }
+  Bytes row_size_with_local_indexes() const {
     return config_.row_size + Bytes{TableConfig::kIndexEntry.count * local_indexes_};
   }
-  Bytes index_record_size(std::size_t layout) const {
-    return plan_.index(layout).covering ? config_.row_size : TableConfig::kIndexEntry;
+  Bytes index_record_size(std::size_t key_layout_index) const {
+    return plan_.global_index_config(key_layout_index).covering ? config_.row_size
+                                                                : TableConfig::kIndexEntry;
   }
   /// The record of the request's row in the table or index that its query uses.
-  Key lookup_key(const Request& r) const {
-    return plan_of(r).layout == 0 ? r.key
-                                  : TableWorkload::record_key(r.detail().hash, r.detail().position);
+  Key lookup_key(const Request& request) const {
+    return plan_of(request).layout == 0
+               ? request.key
+               : TableWorkload::record_key(request.system_payload().hash,
+                                           request.system_payload().position);
   }
 
   // Reads.
 
   /// Whether a router can compute the partition of the request's row. The salt of a split value
   /// follows from the row's id.
-  bool knows_partition(const Request& r) const {
-    const QueryPlan& plan = plan_of(r);
-    const KeyLayout& layout = plan_.layouts()[plan.layout];
-    if (plan.path != AccessPath::key || layout.time_field()) return false;
+  bool can_route_to_one_partition(const Request& request) const {
+    const QueryPlan& plan = plan_of(request);
+    const KeyLayout& layout = plan_.key_layouts()[plan.layout];
+    if (plan.path != AccessPath::key || layout.time_column_index()) return false;
     return !config_.split.on || plan.id_column != RowModel::kNoColumn ||
-           layout.salt_count(layout.values_of(workload_.row_of(r))) == 1;
+           layout.salt_count(layout.key_values_of(workload_.row_of(request))) == 1;
   }
   /// Whether a single-row read ends with a get of the row's record in the table.
-  bool reads_record(const Request& r) const {
-    const std::size_t layout = plan_of(r).layout;
-    return layout == 0 ? knows_partition(r) : !plan_.index(layout).covering;
+  bool needs_base_row_read(const Request& request) const {
+    const std::size_t layout = plan_of(request).layout;
+    return layout == 0 ? can_route_to_one_partition(request)
+                       : !plan_.global_index_config(layout).covering;
   }
 
   Task<Reply> read_rows(const CoordinatedRequest& coordinated) {
     const Request& r = coordinated.request();
     const QueryPlan& plan = plan_of(r);
-    if (plan.path == AccessPath::prefix) return scan_prefix(coordinated);
+    if (plan.path == AccessPath::prefix) return scan_shard_key_prefix(coordinated);
     if (plan.path == AccessPath::scatter) return scatter_gather_rows(coordinated);
-    if (plan.layout > 0 && !plan_.index(plan.layout).covering)
+    if (plan.layout > 0 && !plan_.global_index_config(plan.layout).covering)
       return read_through_index(coordinated);
     return read_by_key(coordinated, r.value_size);
   }
@@ -188,9 +194,10 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
   }
 
   /// The first and last time bucket of a query's time range.
-  Interval buckets_of(const Request& r) const {
-    const Duration now = r.intended_start - kStart;
-    return {plan_.rows().time_bucket_at(now - *query_of(r).last), plan_.rows().time_bucket_at(now)};
+  Interval time_bucket_range(const Request& request) const {
+    const Duration now = request.intended_start - kStart;
+    return {plan_.rows().time_bucket_at(now - *query_of(request).last),
+            plan_.rows().time_bucket_at(now)};
   }
 
   /// Reads from the table or index whose key the query covers, in each of its time buckets and
@@ -200,25 +207,25 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
     const QueryPlan& plan = plan_of(r);
     Table& table = *tables_[plan.layout];
     seek_keys_.clear();
-    if (knows_partition(r)) {
+    if (can_route_to_one_partition(r)) {
       if (access_of(r) != Access::scan) return table.get(coordinated, lookup_key(r), record_size);
       seek_keys_.push_back(lookup_key(r));
       return table.scan_partitions_of_keys(coordinated, seek_keys_, r.rows, record_size);
     }
-    const KeyLayout& layout = plan_.layouts()[plan.layout];
+    const KeyLayout& layout = plan_.key_layouts()[plan.layout];
     const TableRow row = workload_.row_of(r);
-    KeyLayout::Values values = layout.values_of(row);
-    const Interval buckets = layout.time_field() ? buckets_of(r) : Interval{};
+    KeyLayout::Values values = layout.key_values_of(row);
+    const Interval buckets = layout.time_column_index() ? time_bucket_range(r) : Interval{};
     const bool knows_salt = plan.id_column != RowModel::kNoColumn;
     const std::uint32_t salts = knows_salt ? 1 : layout.salt_count(values);
     if ((buckets.last - buckets.first + 1) * salts > kMaxSeeks) {
       return table.scan_all(coordinated, r.rows, record_size);
     }
     for (std::uint64_t bucket = buckets.first; bucket <= buckets.last; ++bucket) {
-      if (layout.time_field()) values[*layout.time_field()] = bucket;
+      if (layout.time_column_index()) values[*layout.time_column_index()] = bucket;
       for (std::uint32_t i = 0; i < salts; ++i) {
         const std::uint32_t salt = knows_salt ? layout.salt_of(row, values) : i;
-        seek_keys_.push_back(TableWorkload::record_key(0, layout.position(values, salt)));
+        seek_keys_.push_back(TableWorkload::record_key(0, layout.key_position(values, salt)));
       }
     }
     return scan_seek_keys(coordinated, &table, record_size);
@@ -241,7 +248,7 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
   Task<Reply> read_through_index(CoordinatedRequest coordinated) {
     const Reply entries = co_await read_by_key(coordinated, TableConfig::kIndexEntry);
     if (!entries.is_success()) co_return entries;
-    co_return reply_after_index_lookup(entries, co_await fetch_indexed_rows(coordinated));
+    co_return merge_index_and_record_replies(entries, co_await fetch_indexed_rows(coordinated));
   }
 
   /// Reads the rows that index entries point to.
@@ -250,7 +257,8 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
     if (access_of(r) != Access::scan) return tables_[0]->get(coordinated, r.key, config_.row_size);
     seek_keys_.clear();
     for (std::uint32_t i = 0; i < std::min<std::size_t>(r.rows, kMaxSeeks); ++i) {
-      const std::uint64_t position = plan_.layouts()[0].position_of(workload_.result_row(r, i));
+      const std::uint64_t position =
+          plan_.key_layouts()[0].key_position_of(workload_.result_row(r, i));
       seek_keys_.push_back(TableWorkload::record_key(0, position));
     }
     return scan_seek_keys(coordinated, tables_[0], config_.row_size);
@@ -258,54 +266,54 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
 
   /// Under range placement, reads the ranges that hold the query's values of the shard key's first
   /// column.
-  Task<Reply> scan_prefix(const CoordinatedRequest& coordinated) {
+  Task<Reply> scan_shard_key_prefix(const CoordinatedRequest& coordinated) {
     const Request& r = coordinated.request();
-    const KeyLayout& layout = plan_.layouts()[0];
-    const KeyLayout::Values values = layout.values_of(workload_.row_of(r));
+    const KeyLayout& layout = plan_.key_layouts()[0];
+    const KeyLayout::Values values = layout.key_values_of(workload_.row_of(r));
     if (!has_key_ranges_ || layout.salt_count(values) > 1) {
       return scatter_gather_rows(coordinated);
     }
     const Interval prefixes =
-        layout.time_field() == 0u ? buckets_of(r) : Interval{values[0], values[0]};
+        layout.time_column_index() == 0u ? time_bucket_range(r) : Interval{values[0], values[0]};
     return tables_[0]->scan(
-        coordinated, {.position = layout.positions_with_prefix(prefixes.first).first},
-        {.position = layout.positions_with_prefix(prefixes.last).last}, r.rows, config_.row_size);
+        coordinated, {.position = layout.key_range_with_prefix(prefixes.first).first},
+        {.position = layout.key_range_with_prefix(prefixes.last).last}, r.rows, config_.row_size);
   }
 
   // Writes. An update changes no indexed column, so it writes only the indexes that hold the row.
 
-  Write row_write(const Request& r) const {
-    if (!query_of(r).insert) return {tables_[0], r.key, r.written_size()};
-    return {tables_[0], r.key, size_with_local_entries(),
+  Write make_row_write(const Request& request) const {
+    if (!query_of(request).insert) return {tables_[0], request.key, request.written_size()};
+    return {tables_[0], request.key, row_size_with_local_indexes(),
             static_cast<std::uint16_t>(1 + local_indexes_)};
   }
-  DueIndexWrites<RowIndexWrites> index_writes(const Request& r) const {
+  DueIndexWrites<RowIndexWrites> global_index_writes_for(const Request& request) const {
     DueIndexWrites<RowIndexWrites> due;
-    const TableRow row = workload_.row_of(r);
+    const TableRow row = workload_.row_of(request);
     for (std::size_t i = 1; i < tables_.size(); ++i) {
-      const TableIndexConfig& index = plan_.index(i);
-      if (!query_of(r).insert && !index.covering) continue;
+      const TableIndexConfig& index = plan_.global_index_config(i);
+      if (!query_of(request).insert && !index.covering) continue;
       (index.kind == TableIndexKind::async ? due.later : due.now)
           .add(tables_[i],
-               TableWorkload::record_key(row.number, plan_.layouts()[i].position_of(row)),
-               index.covering ? r.written_size() : TableConfig::kIndexEntry);
+               TableWorkload::record_key(row.number, plan_.key_layouts()[i].key_position_of(row)),
+               index.covering ? request.written_size() : TableConfig::kIndexEntry);
     }
     return due;
   }
   Task<Reply> write_row(const CoordinatedRequest& coordinated) {
-    const Write write = row_write(coordinated.request());
+    const Write write = make_row_write(coordinated.request());
     if (tables_.size() == 1)
       return tables_[0]->put(coordinated, write.key, write.size, write.records);
     return outbox_.write_with_indexes<RowIndexWrites>(coordinated, write, this);
   }
-  DueIndexWrites<RowIndexWrites> index_writes_after(const Request& r, const Write&,
+  DueIndexWrites<RowIndexWrites> index_writes_after(const Request& request, const Write&,
                                                     const Reply&) override {
-    return index_writes(r);
+    return global_index_writes_for(request);
   }
   Task<Reply> update_row(CoordinatedRequest coordinated) {
     const Reply found = co_await read_rows(coordinated);
     if (!found.is_success()) co_return found;
-    co_return reply_after_read_and_write(found, co_await write_row(coordinated));
+    co_return merge_read_and_write_replies(found, co_await write_row(coordinated));
   }
 
   const TableWorkload& workload_;
@@ -314,7 +322,7 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
   bool has_mitigations_;
   bool has_key_ranges_{};
   std::uint16_t local_indexes_;
-  std::vector<Table*> tables_;  ///< in the order of TablePlan::layouts()
+  std::vector<Table*> tables_;  ///< in the order of TablePlan::key_layouts()
   Outbox outbox_;
   // Scratch buffers, reused so that requests do not allocate.
   std::vector<Key> seek_keys_;
@@ -325,17 +333,17 @@ class ShardedTableFactory final : public StoreFactory {
  public:
   explicit ShardedTableFactory(std::span<const PlacementStrategy* const> placements)
       : StoreFactory(placements) {
-    declare_operations();
+    declare_operation_per_query();
   }
 
   void set_cluster(const ClusterConfig& cluster) override { nodes_ = cluster.nodes; }
-  void describe_own(Fields& f) override {
-    f.add(config_);
-    if (f.sets("queries")) declare_operations();
+  void describe_own(Fields& system_settings) override {
+    system_settings.add(config_);
+    if (system_settings.sets("queries")) declare_operation_per_query();
   }
-  void describe(Fields& f, const ClusterConfig& cluster) override {
-    StoreFactory::describe(f, cluster);
-    check_store_settings(f);
+  void describe(Fields& settings, const ClusterConfig& cluster) override {
+    StoreFactory::describe(settings, cluster);
+    check_store_settings(settings);
   }
   void set_operations(std::span<const Operation>) override {}
   std::span<const Operation> configured_operations() const override { return operations_; }
@@ -346,9 +354,9 @@ class ShardedTableFactory final : public StoreFactory {
     workload.without_effect("scan_length", "each query has its own row count (/table/queries)");
   }
 
-  std::unique_ptr<Workload> workload(std::unique_ptr<Workload> drawn,
+  std::unique_ptr<Workload> workload(std::unique_ptr<Workload> base_workload,
                                      const WorkloadInput& input) const override {
-    return std::make_unique<TableWorkload>(std::move(drawn), input, config_,
+    return std::make_unique<TableWorkload>(std::move(base_workload), input, config_,
                                            store_.replication.replicas);
   }
   std::unique_ptr<System> build(const SystemInput& input) const override {
@@ -385,16 +393,16 @@ class ShardedTableFactory final : public StoreFactory {
                       std::back_inserter(all));
     return all;
   }
-  SampleRules sample_rules(bool faults) const override {
-    SampleRules rules = store_sampling_rules(faults);
+  SampleRules sample_rules(bool has_faults) const override {
+    SampleRules rules = store_sampling_rules(has_faults);
     const std::vector<std::vector<std::string>> keys = config_.partition_keys();
     if (keys.size() > 1) {
       rules.effects_last = std::max(rules.effects_last, config_.outbox_interval);
-      if (faults) rules.needs_all = "a fault may delay any index write (/events, /faults)";
+      if (has_faults) rules.needs_all = "a fault may delay any index write (/events, /faults)";
     }
     for (const std::vector<std::string>& key : keys) {
       const auto grows = [this](const std::string& name) {
-        return config_.column(name).only_grows();
+        return config_.column(name).is_monotonic();
       };
       if (std::ranges::any_of(key, grows)) {
         rules.needs_all = "a key grows with each insert (/table/shard_key, /table/indexes)";
@@ -416,7 +424,7 @@ class ShardedTableFactory final : public StoreFactory {
  protected:
   CapacityUse capacity_use(std::size_t operation, const Workload& workload) const override {
     CapacityUse use = StoreFactory::capacity_use(operation, workload);
-    use.read_table = plan_of(workload).query(operation).layout;
+    use.read_table = plan_of(workload).query_plan(operation).layout;
     use.by_workload_key = false;
     return use;
   }
@@ -435,7 +443,7 @@ class ShardedTableFactory final : public StoreFactory {
             .range_placement = store_.strategy().name == "range"};
   }
 
-  void declare_operations() {
+  void declare_operation_per_query() {
     operations_.clear();
     for (std::size_t i = 0; i < config_.queries.size(); ++i) {
       const QueryConfig& query = config_.queries[i];
@@ -448,14 +456,14 @@ class ShardedTableFactory final : public StoreFactory {
     system_operations_ = operations_;
   }
 
-  void check_store_settings(Fields& f) const {
-    f.without_effect("key_scheme", "the table has its own shard key (/table/shard_key)");
+  void check_store_settings(Fields& settings) const {
+    settings.without_effect("key_scheme", "the table has its own shard key (/table/shard_key)");
     if (store_.shards.on) {
-      f.objection("shards",
-                  R"(a shard list works only with "system": "kv_store", not with a table)");
+      settings.objection("shards",
+                         R"(a shard list works only with "system": "kv_store", not with a table)");
     }
     if (config_.pin.on && store_.rebalance.planner_kind().plan != nullptr) {
-      f.objection(
+      settings.objection(
           "rebalance/planner",
           R"(a planner would move rows to the dedicated nodes (/table/pin); use "minimal")");
     }
@@ -464,12 +472,13 @@ class ShardedTableFactory final : public StoreFactory {
         std::ranges::any_of(config_.indexes, &TableIndexConfig::is_global);
     if ((copies || store_.mitigations.has(mitigation::salting)) &&
         (has_global_index || config_.pin.on)) {
-      f.objection("mitigations",
-                  "salting and key_copies store a row under several keys, which global indexes "
-                  "(/table/indexes) and pinned values (/table/pin) don't follow; use /table/split");
+      settings.objection(
+          "mitigations",
+          "salting and key_copies store a row under several keys, which global indexes "
+          "(/table/indexes) and pinned values (/table/pin) don't follow; use /table/split");
     } else if (copies && std::ranges::none_of(config_.queries, &QueryConfig::insert)) {
-      f.objection("mitigations",
-                  "key_copies creates its copies with an insert; add one to /table/queries");
+      settings.objection("mitigations",
+                         "key_copies creates its copies with an insert; add one to /table/queries");
     }
   }
 

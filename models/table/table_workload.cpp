@@ -12,18 +12,19 @@
 
 namespace shardsim {
 
-std::optional<Key> InitialRows::key(std::uint64_t i) const {
-  return TableWorkload::record_key(i, plan_.layouts()[layout_].position_of({.number = i}));
+std::optional<Key> InitialRows::key(std::uint64_t key_index) const {
+  return TableWorkload::record_key(
+      key_index, plan_.key_layouts()[layout_].key_position_of({.number = key_index}));
 }
 
 std::vector<std::uint64_t> InitialRows::sorted_positions() const {
   constexpr std::uint64_t kSampledRows = 65'536;
-  const KeyLayout& layout = plan_.layouts()[layout_];
-  if (sorted_positions_.empty() && !layout.is_uniform()) {
+  const KeyLayout& layout = plan_.key_layouts()[layout_];
+  if (sorted_positions_.empty() && !layout.has_random_key_per_row()) {
     const std::uint64_t rows = plan_.config().rows;
     const std::uint64_t sampled = std::min(rows, kSampledRows);
     for (std::uint64_t i = 0; i < sampled; ++i) {
-      sorted_positions_.push_back(layout.position_of({.number = i * rows / sampled}));
+      sorted_positions_.push_back(layout.key_position_of({.number = i * rows / sampled}));
     }
     std::ranges::sort(sorted_positions_);
   }
@@ -32,16 +33,17 @@ std::vector<std::uint64_t> InitialRows::sorted_positions() const {
 
 double InitialRows::partition_keys() const {
   // The shares of the hash space say nothing about dedicated nodes.
-  return plan_.layouts()[layout_].is_uniform() && !plan_.config().pin.on ? count() : 0;
+  return plan_.key_layouts()[layout_].has_random_key_per_row() && !plan_.config().pin.on ? count()
+                                                                                         : 0;
 }
 
 // Indexes have no pinned keys, so they stay off the dedicated nodes.
 std::unique_ptr<Placement> InitialRows::build_placement(const PlacementInput& input,
                                                         const BuildPlacement& strategy) const {
-  const KeyLayout& table = plan_.layouts()[0];
-  if (table.pinned_values() == 0) return strategy(input);
-  return std::make_unique<PinnedPlacement>(table.pinned_values(), table.nodes_per_pinned_value(),
-                                           input, strategy);
+  const KeyLayout& table = plan_.key_layouts()[0];
+  if (table.pinned_value_count() == 0) return strategy(input);
+  return std::make_unique<PinnedPlacement>(table.pinned_value_count(),
+                                           table.nodes_per_pinned_value(), input, strategy);
 }
 
 TableWorkload::TableWorkload(std::unique_ptr<Workload> base, const WorkloadInput& input,
@@ -50,7 +52,7 @@ TableWorkload::TableWorkload(std::unique_ptr<Workload> base, const WorkloadInput
       plan_(config, replicas, input.seed),
       popularity_(row_popularity()),
       stream_(input.seed, Purpose::row) {
-  for (std::size_t i = 0; i < plan_.layouts().size(); ++i) initial_rows_.emplace_back(plan_, i);
+  for (std::size_t i = 0; i < plan_.key_layouts().size(); ++i) initial_rows_.emplace_back(plan_, i);
 }
 
 /// Rows are equally popular, except to the queries that fix a unique column with a distribution. Of
@@ -63,7 +65,7 @@ Popularity TableWorkload::row_popularity() const {
   for (std::size_t column = 0; column < config.columns.size(); ++column) {
     double requests = 0;
     for (std::size_t op = 0; op < shares.size(); ++op) {
-      if (plan_.query(op).id_column == column && config.queries[op].recent == 0) {
+      if (plan_.query_plan(op).id_column == column && config.queries[op].recent == 0) {
         requests += shares[op];
       }
     }
@@ -94,7 +96,7 @@ std::uint64_t TableWorkload::draw_row_number(const Request& request) {
   RowModel& rows = plan_.rows();
   if (query.insert) return rows.insert_row(request.intended_start);
   const std::uint64_t bits = stream_.bits({.request = request.id.value}).a;
-  const std::size_t id = plan_.query(request.operation.index()).id_column;
+  const std::size_t id = plan_.query_plan(request.operation.index()).id_column;
   if (id == RowModel::kNoColumn || query.recent > 0 ||
       plan_.config().columns[id].distribution.kind == ValueDistributionConfig::Kind::uniform) {
     return rows.row_count() - 1 - uniform_int_below(bits, candidate_row_count(query));
@@ -104,12 +106,12 @@ std::uint64_t TableWorkload::draw_row_number(const Request& request) {
   constexpr std::uint64_t kPrime = (std::uint64_t{1} << 61) - 1;
   __extension__ using Uint128 = unsigned __int128;
   const std::uint64_t rank = rows.distribution(id).at_quantile(uniform_unit_interval(bits)).id;
-  return static_cast<std::uint64_t>((Uint128{rank} * kPrime + rows.seed_of(id)) %
+  return static_cast<std::uint64_t>((Uint128{rank} * kPrime + rows.column_seed(id)) %
                                     plan_.config().rows);
 }
 
-const std::uint64_t* TableWorkload::keep_cells(RequestId request) {
-  const std::span<const std::uint64_t> cells = last_cells();
+const std::uint64_t* TableWorkload::store_replayed_cells(RequestId request) {
+  const std::span<const std::uint64_t> cells = last_row_cell_hashes();
   if (cells.empty()) return nullptr;
   const std::size_t at = request.value % kKeptRequests * cells.size();
   if (kept_cells_.size() <= at) kept_cells_.resize(at + cells.size());
@@ -119,41 +121,41 @@ const std::uint64_t* TableWorkload::keep_cells(RequestId request) {
 }
 
 TableRow TableWorkload::row_of(const Request& request) const {
-  TableRow row{.number = request.detail().hash};
+  TableRow row{.number = request.system_payload().hash};
   if (!kept_cells_.empty() && newest_request_ - request.id.value < kKeptRequests) {
     row.cells = &kept_cells_[request.id.value % kKeptRequests * plan_.config().columns.size()];
   }
   return row;
 }
 
-TableRow TableWorkload::result_row(const Request& request, std::uint32_t i) const {
+TableRow TableWorkload::result_row(const Request& request, std::uint32_t row_index) const {
   TableRow row = row_of(request);
-  if (i == 0) return row;
+  if (row_index == 0) return row;
   const std::size_t op = request.operation.index();
   row.match = row.number;
-  row.matched_columns = plan_.query(op).matched_columns;
+  row.matched_columns = plan_.query_plan(op).matched_columns;
   if (row.matched_columns == 0) row.cells = nullptr;
   row.number = plan_.rows().row_count() - 1 -
-               uniform_int_below(mix64(request.key.hash, HashStream::further_key, i),
+               uniform_int_below(mix64(request.key.hash, HashStream::further_key, row_index),
                                  candidate_row_count(plan_.config().queries[op]));
   return row;
 }
 
-std::uint64_t TableWorkload::id_cell(const std::uint64_t* cells) const {
+std::uint64_t TableWorkload::row_id_cell_hash(const std::uint64_t* cells) const {
   const std::vector<ColumnConfig>& columns = plan_.config().columns;
   for (std::size_t i = 0; cells != nullptr && i < columns.size(); ++i) {
-    if (cells[i] != 0 && columns[i].identifies_row()) return mix64(cells[i], i);
+    if (cells[i] != 0 && columns[i].has_unique_values()) return mix64(cells[i], i);
   }
   return 0;
 }
 
-std::uint64_t TableWorkload::choose_row(const Request& request, TableRow& row) {
-  const KeyLayout& layout = plan_.layouts()[0];
-  row.cells = keep_cells(request.id);
-  const Key id{.hash = id_cell(row.cells)};
+std::uint64_t TableWorkload::choose_target_row(const Request& request, TableRow& row) {
+  const KeyLayout& layout = plan_.key_layouts()[0];
+  row.cells = store_replayed_cells(request.id);
+  const Key id{.hash = row_id_cell_hash(row.cells)};
   if (id.hash == 0 || plan_.config().queries[request.operation.index()].insert) {
     row.number = draw_row_number(request);
-    const std::uint64_t position = layout.position_of(row);
+    const std::uint64_t position = layout.key_position_of(row);
     if (id.hash != 0) replayed_rows_.add(id) = {row.number, position};
     return position;
   }
@@ -162,35 +164,35 @@ std::uint64_t TableWorkload::choose_row(const Request& request, TableRow& row) {
     return inserted->position;
   }
   row.number = uniform_int_below(id.hash, plan_.config().rows);
-  return layout.position_of(row);
+  return layout.key_position_of(row);
 }
 
 void TableWorkload::shape(Request& request) {
   TableRow row;
-  const std::uint64_t position = choose_row(request, row);
-  const std::size_t layout = plan_.query(request.operation.index()).layout;
+  const std::uint64_t position = choose_target_row(request, row);
+  const std::size_t layout = plan_.query_plan(request.operation.index()).layout;
   request.key = record_key(row.number, position);
-  request.detail() = {
+  request.system_payload() = {
       .hash = row.number,
-      .position = layout == 0 ? position : plan_.layouts()[layout].position_of(row)};
+      .position = layout == 0 ? position : plan_.key_layouts()[layout].key_position_of(row)};
   request.value_size = plan_.config().row_size;
   request.rows = plan_.config().queries[request.operation.index()].rows;
-  if (request.rows > 1) shape_multi_row_read(request, row);
+  if (request.rows > 1) set_multi_row_read_size(request, row);
 }
 
 /// Identifies the result by the query's values, so that a repeated read finds it in a node's
 /// memory, and limits it to the expected number of matching rows.
-void TableWorkload::shape_multi_row_read(Request& request, const TableRow& row) const {
+void TableWorkload::set_multi_row_read_size(Request& request, const TableRow& row) const {
   const std::size_t op = request.operation.index();
-  const QueryPlan& plan = plan_.query(op);
+  const QueryPlan& plan = plan_.query_plan(op);
   request.key.hash = hash_integer(op);
-  for (const RowModel::ShareFactor& factor : plan.share_factors) {
+  for (const RowModel::SelectivityFactor& factor : plan.selectivity_factors) {
     request.key.hash = hash_integer(request.key.hash ^ plan_.rows().value(row, factor.column).id);
   }
   if (row.cells != nullptr) return;  // the shares of replayed values are unknown
   const TableConfig& config = plan_.config();
   const Duration range = std::min(config.queries[op].last.value_or(config.history), config.history);
-  const double matching = plan_.rows().matching_share(row, plan.share_factors) *
+  const double matching = plan_.rows().match_selectivity(row, plan.selectivity_factors) *
                           static_cast<double>(config.rows) * seconds(range) /
                           seconds(config.history);
   request.rows = static_cast<std::uint32_t>(std::clamp<double>(matching + 0.5, 1, request.rows));
@@ -198,13 +200,13 @@ void TableWorkload::shape_multi_row_read(Request& request, const TableRow& row) 
 
 std::string TableWorkload::name_of(const Key& key) const {
   constexpr std::uint64_t kNamedValues = 100;
-  const KeyLayout& layout = plan_.layouts()[0];
+  const KeyLayout& layout = plan_.key_layouts()[0];
   const std::size_t column = layout.columns()[0];
   const ColumnConfig& c = plan_.config().columns[column];
   std::string hash = fmt::format("key {:08x}", key.hash >> 32);
   const std::uint64_t values = c.kind == ColumnKind::values ? plan_.rows().value_count(column) : 0;
   for (std::uint64_t rank = 0; rank < std::min(values, kNamedValues); ++rank) {
-    const Interval positions = layout.positions_with_prefix(rank);
+    const Interval positions = layout.key_range_with_prefix(rank);
     if (key.position < positions.first || key.position > positions.last) continue;
     const auto& listed = c.distribution.hottest;
     const bool named = rank < listed.size() && !listed[rank].name.empty();

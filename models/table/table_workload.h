@@ -21,7 +21,7 @@ class InitialRows final : public Keys {
   InitialRows(const TablePlan& plan, std::size_t layout) : plan_(plan), layout_(layout) {}
 
   double count() const override { return static_cast<double>(plan_.config().rows); }
-  std::optional<Key> key(std::uint64_t i) const override;
+  std::optional<Key> key(std::uint64_t key_index) const override;
   std::vector<std::uint64_t> sorted_positions() const override;
   double partition_keys() const override;
   std::unique_ptr<Placement> build_placement(const PlacementInput& input,
@@ -52,17 +52,21 @@ class TableWorkload final : public DerivedWorkload {
   }
 
   const TablePlan& plan() const { return plan_; }
-  const InitialRows& initial_rows(std::size_t layout) const { return initial_rows_[layout]; }
+  const InitialRows& initial_rows(std::size_t key_layout_index) const {
+    return initial_rows_[key_layout_index];
+  }
   /// The row that a request is about. Its cells are valid until the next request is drawn.
   TableRow row_of(const Request& request) const;
   /// The i-th row of a read's result; row 0 is row_of().
-  TableRow result_row(const Request& request, std::uint32_t i) const;
+  TableRow result_row(const Request& request, std::uint32_t row_index) const;
 
   std::optional<std::uint64_t> last_rank() const override { return {}; }
   const Popularity& popularity() const override { return popularity_; }
   bool hottest_key_is_newest() const override { return false; }
   double key_count() const override { return initial_rows_[0].count(); }
-  std::optional<Key> key(std::uint64_t i) const override { return initial_rows_[0].key(i); }
+  std::optional<Key> key(std::uint64_t key_index) const override {
+    return initial_rows_[0].key(key_index);
+  }
   std::vector<std::uint64_t> sorted_positions() const override {
     return initial_rows_[0].sorted_positions();
   }
@@ -90,12 +94,12 @@ class TableWorkload final : public DerivedWorkload {
   std::uint64_t candidate_row_count(const QueryConfig& query) const;
   std::uint64_t draw_row_number(const Request& request);
   /// Stores the cells of the request's row, and returns them; null if the workload is generated.
-  const std::uint64_t* keep_cells(RequestId request);
+  const std::uint64_t* store_replayed_cells(RequestId request);
   /// The hash of the row's first filled cell that identifies a row; 0 if there is none.
-  std::uint64_t id_cell(const std::uint64_t* cells) const;
+  std::uint64_t row_id_cell_hash(const std::uint64_t* cells) const;
   /// Chooses the row of a request, and returns the position of its partition key.
-  std::uint64_t choose_row(const Request& request, TableRow& row);
-  void shape_multi_row_read(Request& request, const TableRow& row) const;
+  std::uint64_t choose_target_row(const Request& request, TableRow& row);
+  void set_multi_row_read_size(Request& request, const TableRow& row) const;
 
   TablePlan plan_;
   std::vector<InitialRows> initial_rows_;
@@ -103,7 +107,7 @@ class TableWorkload final : public DerivedWorkload {
   RandomStream stream_;
   std::vector<std::uint64_t> kept_cells_;  ///< ring buffer of kKeptRequests rows, by request id
   std::uint64_t newest_request_{};         ///< id of the last request in kept_cells_
-  KeyMap<ReplayedRow> replayed_rows_;      ///< by id_cell()
+  KeyMap<ReplayedRow> replayed_rows_;      ///< by row_id_cell_hash()
 };
 
 }  // namespace shardsim

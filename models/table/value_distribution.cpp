@@ -14,8 +14,8 @@ namespace {
 
 constexpr Range<double> kValueExponents{0, 10};
 
-void check_listed_values(const std::vector<ValueDistributionConfig::Listed>& hottest,
-                         std::uint64_t values, Objections& problems) {
+void check_hottest_values(const std::vector<ValueDistributionConfig::Listed>& hottest,
+                          std::uint64_t values, Objections& problems) {
   double sum = 0;
   for (std::size_t i = 0; i < hottest.size(); ++i) {
     sum += hottest[i].share;
@@ -37,14 +37,14 @@ void check_listed_values(const std::vector<ValueDistributionConfig::Listed>& hot
 
 }  // namespace
 
-void ValueDistributionConfig::Listed::describe(Fields& f) {
-  f.field("name", name, "The value, as in results and in the cells of a trace.");
-  f.field("share", share, "The value's share of the rows and requests.", {0, 1, true});
-  f.field("hash", hash,
-          "XXH64 of the value as 16 hexadecimal digits. It identifies the cells of a trace "
-          "without a `name`.");
+void ValueDistributionConfig::Listed::describe(Fields& settings) {
+  settings.field("name", name, "The value, as in results and in the cells of a trace.");
+  settings.field("share", share, "The value's share of the rows and requests.", {0, 1, true});
+  settings.field("hash", hash,
+                 "XXH64 of the value as 16 hexadecimal digits. It identifies the cells of a trace "
+                 "without a `name`.");
   if (!hash.empty() && cell_hash() == 0) {
-    f.objection("hash", fmt::format("\"{}\" is not 16 hexadecimal digits", hash));
+    settings.objection("hash", fmt::format("\"{}\" is not 16 hexadecimal digits", hash));
   }
 }
 
@@ -55,13 +55,13 @@ std::uint64_t ValueDistributionConfig::Listed::cell_hash() const {
   return hash.size() == 16 && std::from_chars(hash.data(), end, value, 16).ptr == end ? value : 0;
 }
 
-void ValueDistributionConfig::describe(Fields& f, std::uint64_t values) {
+void ValueDistributionConfig::describe(Fields& settings, std::uint64_t values) {
   static constexpr std::array<Option, 3> kKinds{
       {{"uniform", "all values have equal shares"},
        {"zipf", "the value of rank r has a share proportional to r^-exponent"},
        {"measured", "the largest values have measured shares, and the others follow Zipf"}}};
   auto index = static_cast<std::size_t>(kind);
-  f.keyed_family(
+  settings.keyed_family(
       "distribution", index, kKinds,
       "Each value's share of all rows and requests. For a unique column: of the requests that fix "
       "it.",
@@ -76,7 +76,7 @@ void ValueDistributionConfig::describe(Fields& f, std::uint64_t values) {
             inner.field("exponent", exponent,
                         "Zipf exponent of the unlisted values, which divide the remaining share.",
                         kValueExponents);
-            check_listed_values(hottest, values, inner);
+            check_hottest_values(hottest, values, inner);
           }
         };
       });

@@ -19,7 +19,7 @@ struct ValueDistributionConfig {
     double share{0.01};
     std::string name{};
     std::string hash{};
-    void describe(Fields& f);
+    void describe(Fields& settings);
     /// XXH64 of the cells of a trace that have this value; 0 if unknown.
     std::uint64_t cell_hash() const;
   };
@@ -29,7 +29,7 @@ struct ValueDistributionConfig {
   std::vector<Listed> hottest{};
 
   /// Declares the setting "distribution" of a column with `values` values.
-  void describe(Fields& f, std::uint64_t values);
+  void describe(Fields& settings, std::uint64_t values);
 };
 
 /// A value of a column. Values are ranked by share and divide [0, 1) into consecutive intervals.
@@ -50,12 +50,12 @@ class ValueDistribution {
   ColumnValue at_quantile(double quantile) const {
     const Group& g = *(std::ranges::upper_bound(groups_, quantile, {}, &Group::begin) - 1);
     const double offset = std::min((quantile - g.begin) / g.share_each, g.count - 1);
-    return value_in(g, static_cast<std::uint64_t>(offset));
+    return value_in_group(g, static_cast<std::uint64_t>(offset));
   }
   /// The value of this rank, which must be below size().
   ColumnValue at_rank(std::uint64_t rank) const {
     const Group& g = *(std::ranges::upper_bound(groups_, rank, {}, &Group::first_rank) - 1);
-    return value_in(g, rank - g.first_rank);
+    return value_in_group(g, rank - g.first_rank);
   }
   /// The number of values with a share above 0.
   std::uint64_t size() const { return size_; }
@@ -68,9 +68,9 @@ class ValueDistribution {
     double begin{};
     double share_each{};
   };
-  static ColumnValue value_in(const Group& g, std::uint64_t offset) {
-    return {g.first_rank + offset, g.begin + static_cast<double>(offset) * g.share_each,
-            g.share_each};
+  static ColumnValue value_in_group(const Group& group, std::uint64_t offset) {
+    return {group.first_rank + offset, group.begin + static_cast<double>(offset) * group.share_each,
+            group.share_each};
   }
   /// Appends the ranks from `first_rank` up to size() with Zipf shares that add up to `total`.
   void append_zipf_tail(std::uint64_t first_rank, double exponent, double total);

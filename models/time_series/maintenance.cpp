@@ -27,8 +27,8 @@ Duration PointMaintenance::rewrite_cpu_time(const ServiceConfig& service,
          service.write_time_for_size(size);
 }
 
-Bytes PointMaintenance::bytes_per_time_slice(const ServiceConfig& service,
-                                             const TimeSeriesConfig& config) {
+Bytes PointMaintenance::rewrite_bytes_per_time_slice(const ServiceConfig& service,
+                                                     const TimeSeriesConfig& config) {
   Bytes size{65'536};
   while (size > Bytes{1024} && rewrite_cpu_time(service, config, size) > kMaxMaintenanceSlice) {
     size = Bytes{size.count / 2};
@@ -46,7 +46,7 @@ void PointMaintenance::start_retention_purge(std::span<const NodeId> nodes) {
 }
 
 void PointMaintenance::schedule_block_merge(const Key& record, std::uint64_t block) {
-  if (has_unmerged_points(block)) return;
+  if (block_has_unmerged_points(block)) return;
   unmerged_.add({.hash = block});
   merge_block_after_delay(record, block);
 }
@@ -161,18 +161,18 @@ double PointMaintenance::stored_bytes(NodeId node) {
   return node.index() < stored_.size() ? stored_[node.index()] : 0;
 }
 
-void PointMaintenance::describe_metrics(const Counts& c, MetricSink& sink) {
-  sink.integer("blocks_merged", c.merges,
+void PointMaintenance::describe_metrics(const Counts& counts, MetricSink& sink) {
+  sink.integer("blocks_merged", counts.merges,
                "Sealed blocks rewritten on all replicas to merge late points.");
-  sink.integer("rewritten_bytes", static_cast<std::uint64_t>(c.rewritten.count),
+  sink.integer("rewritten_bytes", static_cast<std::uint64_t>(counts.rewritten.count),
                "Bytes rewritten to merge late points or purge expired ones.");
   sink.called("the data that is rewritten", "", "data rewritten");
-  sink.number("rewriting_s", seconds(c.work), "CPU time of rewrites, over all nodes.");
-  sink.number("purge_behind_s", seconds(c.behind),
+  sink.number("rewriting_s", seconds(counts.work), "CPU time of rewrites, over all nodes.");
+  sink.number("purge_behind_s", seconds(counts.behind),
               "Maximum lag of a node's retention purge behind its schedule.");
-  sink.background(Background::lag, "retention lag");
-  sink.integer("rolled_up_points", c.rolled_up, "Points rolled up, counted once per replica.");
-  sink.number("rolling_up_s", seconds(c.rolling_up), "CPU time of roll-ups, over all nodes.");
+  sink.mark_as_background_work(Background::lag, "retention lag");
+  sink.integer("rolled_up_points", counts.rolled_up, "Points rolled up, counted once per replica.");
+  sink.number("rolling_up_s", seconds(counts.rolling_up), "CPU time of roll-ups, over all nodes.");
 }
 
 }  // namespace shardsim

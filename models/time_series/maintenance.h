@@ -23,7 +23,8 @@ class PointMaintenance : public CountedByCluster {
       : points_(points),
         config_(config),
         block_(config.block_size(write)),
-        slice_bytes_(bytes_per_time_slice(points.shards().cluster().config().node.service, config)),
+        slice_bytes_(
+            rewrite_bytes_per_time_slice(points.shards().cluster().config().node.service, config)),
         service_(seed, Purpose::service) {
     points.shards().cluster().counters().add(counts_);
   }
@@ -47,10 +48,10 @@ class PointMaintenance : public CountedByCluster {
   /// one time slice.
   void queue_points_for_roll_up(const ReplicaSet& nodes, std::uint64_t points);
   /// Whether a block has late points that are not merged into it yet.
-  bool has_unmerged_points(std::uint64_t block) const {
+  bool block_has_unmerged_points(std::uint64_t block) const {
     return unmerged_.find({.hash = block}) != nullptr;
   }
-  bool has_any_unmerged_points() const { return unmerged_.size() > 0; }
+  bool has_unmerged_late_points() const { return unmerged_.size() > 0; }
 
   struct Counts {
     std::uint64_t merges{};     ///< sealed blocks rewritten to merge late data points
@@ -67,8 +68,8 @@ class PointMaintenance : public CountedByCluster {
   // Compatibility aliases.
   static constexpr auto& work = rewrite_cpu_time;
   static constexpr auto& rolling_up = roll_up_cpu_time;
-  bool beside(std::uint64_t block) const { return has_unmerged_points(block); }
-  bool any_beside() const { return has_any_unmerged_points(); }
+  bool beside(std::uint64_t block) const { return block_has_unmerged_points(block); }
+  bool any_beside() const { return has_unmerged_late_points(); }
   void start(std::span<const NodeId> nodes) { start_retention_purge(nodes); }
   void merge(const Key& record, std::uint64_t block) { schedule_block_merge(record, block); }
   void roll_up(const ReplicaSet& nodes, std::uint64_t points) {
@@ -78,7 +79,8 @@ class PointMaintenance : public CountedByCluster {
 
  private:
   /// The bytes that a node rewrites in one time slice.
-  static Bytes bytes_per_time_slice(const ServiceConfig& service, const TimeSeriesConfig& config);
+  static Bytes rewrite_bytes_per_time_slice(const ServiceConfig& service,
+                                            const TimeSeriesConfig& config);
   /// Data points that one roll-up job processes.
   static constexpr std::uint64_t kPointsPerSlice = 2500;
 

@@ -18,11 +18,11 @@ class PointLayout {
  public:
   explicit PointLayout(const TimeSeriesConfig& config) : config_(config) {}
 
-  /// The index of a device's window at time `at` from the start of the run. The run starts within
+  /// The index of a device's window at `time` from the start of the run. The run starts within
   /// window 0; earlier windows are negative.
-  std::int64_t window_index(const Key& device, Duration at) const {
+  std::int64_t window_index(const Key& device, Duration time) const {
     const std::int64_t length = config_.window.count();
-    const std::int64_t since = (at + window_offset(device)).count();
+    const std::int64_t since = (time + window_offset(device)).count();
     return since >= 0 ? since / length : -((length - 1 - since) / length);
   }
   /// When a device's window ends, counted from the start of the run.
@@ -145,9 +145,10 @@ class PointsAtStart final : public Keys {
     return layout_.is_partitioned_by_window_only() ? 0 : count();
   }
   /// The mean size of a record on disk.
-  static Bytes record_size(const TimeSeriesConfig& c, Bytes write) {
-    return c.stored_size_per_device(
-        write, c.is_partitioned_by_window() ? std::min(c.window, c.retention) : c.retention);
+  static Bytes record_size(const TimeSeriesConfig& config, Bytes write) {
+    return config.stored_size_per_device(write, config.is_partitioned_by_window()
+                                                    ? std::min(config.window, config.retention)
+                                                    : config.retention);
   }
 
   // Compatibility aliases.

@@ -32,20 +32,20 @@ class PointStream final : public DerivedWorkload {
 
   // Request sizes: the rows that each operation reads.
   void set_write_size(Request&) const {}
-  void set_last_point_query_size(Request& r) const { set_point_count_and_size(r, 1); }
-  void set_recent_query_size(Request& r) const {
-    set_point_count_and_size(r, config_.point_count(config_.recent, config_.interval));
+  void set_last_point_query_size(Request& request) const { set_point_count_and_size(request, 1); }
+  void set_recent_query_size(Request& request) const {
+    set_point_count_and_size(request, config_.point_count(config_.recent, config_.interval));
   }
-  void set_dashboard_query_size(Request& r) const {
-    set_point_count_and_size(r, double{1} * config_.dashboard_devices *
-                                    config_.point_count(config_.recent, config_.interval));
+  void set_dashboard_query_size(Request& request) const {
+    set_point_count_and_size(request, double{1} * config_.dashboard_devices *
+                                          config_.point_count(config_.recent, config_.interval));
   }
-  void set_history_query_size(Request& r) const {
-    set_point_count_and_size(r, points_per_device_in(config_.history));
+  void set_history_query_size(Request& request) const {
+    set_point_count_and_size(request, points_per_device_in(config_.history));
   }
-  void set_all_devices_query_size(Request& r) const {
-    set_point_count_and_size(r, key_count() * points_per_device_in(config_.across));
-    r.value_size = Bytes{0};  // nodes aggregate locally and return no rows
+  void set_all_devices_query_size(Request& request) const {
+    set_point_count_and_size(request, key_count() * points_per_device_in(config_.across));
+    request.value_size = Bytes{0};  // nodes aggregate locally and return no rows
   }
 
  protected:
@@ -147,33 +147,36 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
   }
 
   /// When a request is sent, counted from the start of the run.
-  static Duration send_time(const Request& r) { return r.intended_start - kStart; }
+  static Duration send_time(const Request& request) { return request.intended_start - kStart; }
   /// The timestamp of a write's points, or of the newest point that a read requests.
-  Duration measurement_time(const Request& r) const {
-    if (config_.late_share == 0 || access_of(r) != Access::write) return send_time(r);
-    const RandomBits bits = lateness_.bits({.request = r.id.value});
-    if (uniform_unit_interval(bits.a) >= config_.late_share) return send_time(r);
-    return send_time(r) - config_.late_by.draw(bits.b);
+  Duration measurement_time(const Request& request) const {
+    if (config_.late_share == 0 || access_of(request) != Access::write) return send_time(request);
+    const RandomBits bits = lateness_.bits({.request = request.id.value});
+    if (uniform_unit_interval(bits.a) >= config_.late_share) return send_time(request);
+    return send_time(request) - config_.late_by.draw(bits.b);
   }
   /// A random salt that selects one of the device's partition keys for a write.
-  static std::uint64_t random_write_salt(const Request& r) { return hash_integer(r.id.value); }
-  Key record_key_of(const Request& r) const {
-    return layout_.key(
-        r.key,
-        config_.is_partitioned_by_window() ? layout_.window_index(r.key, measurement_time(r)) : 0,
-        random_write_salt(r));
+  static std::uint64_t random_write_salt(const Request& request) {
+    return hash_integer(request.id.value);
+  }
+  Key record_key_of(const Request& request) const {
+    return layout_.key(request.key,
+                       config_.is_partitioned_by_window()
+                           ? layout_.window_index(request.key, measurement_time(request))
+                           : 0,
+                       random_write_salt(request));
   }
 
   /// Creates the partitions of the windows that have opened since the last request.
-  void create_partitions_for_new_windows(const Request& r) {
-    const std::int64_t now = layout_.window_index(r.key, send_time(r));
+  void create_partitions_for_new_windows(const Request& request) {
+    const std::int64_t now = layout_.window_index(request.key, send_time(request));
     while (points_at_start_.newest_window() < now) {
       points_.shards().create_partitions(points_at_start_.open_next_time_window());
     }
   }
 
-  bool should_reject_as_late(const Request& r) const {
-    return config_.refuse_late && measurement_time(r) != send_time(r);
+  bool should_reject_as_late(const Request& request) const {
+    return config_.refuse_late && measurement_time(request) != send_time(request);
   }
 
   Task<Reply> write_points(CoordinatedRequest coordinated) {
@@ -237,7 +240,7 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
     const Request& r = coordinated.request();
     scan_partition_keys_.clear();
     const bool by_window =
-        config_.is_partitioned_by_window() || maintenance_.has_any_unmerged_points();
+        config_.is_partitioned_by_window() || maintenance_.has_unmerged_late_points();
     for (std::uint32_t i = 0; i < devices; ++i) {
       const Key device = i == 0 ? r.key : Key{hash_integer(r.key.hash + i), 0};
       const std::int64_t last = layout_.window_index(device, send_time(r));
@@ -247,8 +250,8 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
         for (std::uint32_t s = 0; s < layout_.partition_keys_per_device(); ++s) {
           scan_partition_keys_.push_back(layout_.partition_key(device, w, s));
           const bool unmerged =
-              maintenance_.has_any_unmerged_points() &&
-              maintenance_.has_unmerged_points(block_id(layout_.key(device, w, s), w));
+              maintenance_.has_unmerged_late_points() &&
+              maintenance_.block_has_unmerged_points(block_id(layout_.key(device, w, s), w));
           if (unmerged)
             scan_partition_keys_.push_back(
                 scan_partition_keys_.back());  // extra lookup for the unmerged points
@@ -346,23 +349,23 @@ class TimeSeriesFactory final : public StoreFactory {
  public:
   using StoreFactory::StoreFactory;
 
-  void describe(Fields& f, const ClusterConfig& cluster) override {
-    StoreFactory::describe(f, cluster);
-    reject_per_key_settings(f, "time_series", "points", {.planners = true});
+  void describe(Fields& settings, const ClusterConfig& cluster) override {
+    StoreFactory::describe(settings, cluster);
+    reject_per_key_settings(settings, "time_series", "points", {.planners = true});
     if (config_.new_windows == NewWindows::hashed) return;
     static constexpr const char* kWhy =
         "new windows are placed on the emptiest nodes (/time_series/new_windows)";
     if (store_.rebalance.split.on || store_.rebalance.merge.on) {
-      f.objection(
+      settings.objection(
           store_.rebalance.split.on ? "rebalance/split" : "rebalance/merge",
           fmt::format("{}, with a fixed number of partitions (/time_series/salts); leave it out",
                       kWhy));
     }
     if (store_.replication.uses_copysets()) {
-      f.objection("replication/replica_sets", fmt::format("{}; \"any\"", kWhy));
+      settings.objection("replication/replica_sets", fmt::format("{}; \"any\"", kWhy));
     }
   }
-  void describe_own(Fields& f) override { f.add(config_); }
+  void describe_own(Fields& system_settings) override { system_settings.add(config_); }
   std::vector<CandidateChange> own_remedies(const ClusterConfig&) const override {
     return TimeSeriesConfig::candidate_mitigations();
   }

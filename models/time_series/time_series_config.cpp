@@ -78,110 +78,126 @@ constexpr Range<Duration> kTimeSeriesDurationRange{Duration{1'000'000},
 
 // The preset must come first, since it sets the defaults of the other settings. describe() runs
 // again when a resolved config is written; an unchanged preset is not reapplied then.
-void TimeSeriesConfig::describe(Fields& f) {
+void TimeSeriesConfig::describe(Fields& settings) {
   const std::size_t before = preset;
-  f.choice(
+  settings.choice(
       "preset", preset, time_series_preset_options(),
       "Defaults of a real time-series database; other settings in this section override them.");
   if (preset != before && preset != 0) time_series_presets()[preset - 1].apply(*this);
-  describe_partition_settings(f);
-  describe_query_settings(f);
-  describe_maintenance_settings(f);
+  describe_partition_settings(settings);
+  describe_query_settings(settings);
+  describe_maintenance_settings(settings);
 }
 
-void TimeSeriesConfig::describe_partition_settings(Fields& f) {
+void TimeSeriesConfig::describe_partition_settings(Fields& settings) {
   static constexpr std::array<Option, 3> kBy{{{"device", "by device (series)"},
                                               {"window", "by time window"},
                                               {"device_and_window", "by device and time window"}}};
-  f.choice("partition_by", partition_by, kBy, "Partition key of the points table.");
-  f.field("window", window, "Length of a time window.", kTimeSeriesDurationRange);
-  f.field("staggered", staggered,
-          "Give each device's windows their own offset, so that they do not all start at once.");
-  f.field("salts", salts,
-          "Number of salts per partition key. Salts spread a window's devices, or a device's "
-          "writes; reads of that device then fan out to all salts.",
-          {1, 1'000});
-  f.field("fixed_salts", fixed_salts,
-          "Put the salt before the time in the key, so that a salt keeps its partition in all "
-          "windows. Otherwise each window has its own partitions.");
+  settings.choice("partition_by", partition_by, kBy, "Partition key of the points table.");
+  settings.field("window", window, "Length of a time window.", kTimeSeriesDurationRange);
+  settings.field(
+      "staggered", staggered,
+      "Give each device's windows their own offset, so that they do not all start at once.");
+  settings.field(
+      "salts", salts,
+      "Number of salts per partition key. Salts spread a window's devices, or a device's "
+      "writes; reads of that device then fan out to all salts.",
+      {1, 1'000});
+  settings.field(
+      "fixed_salts", fixed_salts,
+      "Put the salt before the time in the key, so that a salt keeps its partition in all "
+      "windows. Otherwise each window has its own partitions.");
   static constexpr std::array<Option, 3> kNew{
       {{"hashed", "by the placement strategy"},
        {"fewest_partitions",
         "on the nodes with the fewest partitions, like the shards of a new index"},
        {"least_data", "on the nodes with the least data relative to their weight"}}};
-  f.choice("new_windows", new_windows, kNew,
-           "Where the partitions of a new window are created. Unless hashed, they stay there until "
-           "a planner moves them (/store/rebalance).");
-  f.field("first_write", first_write,
-          "Cost of a device's first write in a window, in ordinary writes: it creates a block and "
-          "an index entry.",
-          {1, 10'000});
+  settings.choice(
+      "new_windows", new_windows, kNew,
+      "Where the partitions of a new window are created. Unless hashed, they stay there until "
+      "a planner moves them (/store/rebalance).");
+  settings.field(
+      "first_write", first_write,
+      "Cost of a device's first write in a window, in ordinary writes: it creates a block and "
+      "an index entry.",
+      {1, 10'000});
 }
 
-void TimeSeriesConfig::describe_query_settings(Fields& f) {
-  f.field("interval", interval,
-          "Sampling interval of a device, which determines the rows in a query of raw points.",
-          kTimeSeriesDurationRange);
-  f.field("roll_ups", roll_ups,
-          "Roll-up resolutions computed at ingestion, from fine to coarse, as in [\"5m\", \"1h\"]. "
-          "Every replica computes its own. Empty: roll-ups are assumed to exist at no cost.");
-  parse_roll_ups(f);
-  f.field("resolution", resolution,
-          "Resolution that `history` and `across` queries need. They read the coarsest of "
-          "./roll_ups that is fine enough, or else raw points.",
-          kTimeSeriesDurationRange);
-  f.field("recent", recent, "Time span of `recent` and `dashboard` queries, ending now.",
-          kTimeSeriesDurationRange);
-  f.field("dashboard_devices", dashboard_devices, "Devices on a dashboard.", {1, 10'000});
-  f.field("history", history, "Time span of a `history` query, ending now; capped by ./retention.",
-          kTimeSeriesDurationRange);
-  f.field("across", across, "Time span of an `across` query, ending now; capped by ./retention.",
-          kTimeSeriesDurationRange);
+void TimeSeriesConfig::describe_query_settings(Fields& settings) {
+  settings.field(
+      "interval", interval,
+      "Sampling interval of a device, which determines the rows in a query of raw points.",
+      kTimeSeriesDurationRange);
+  settings.field(
+      "roll_ups", roll_ups,
+      "Roll-up resolutions computed at ingestion, from fine to coarse, as in [\"5m\", \"1h\"]. "
+      "Every replica computes its own. Empty: roll-ups are assumed to exist at no cost.");
+  parse_roll_ups(settings);
+  settings.field("resolution", resolution,
+                 "Resolution that `history` and `across` queries need. They read the coarsest of "
+                 "./roll_ups that is fine enough, or else raw points.",
+                 kTimeSeriesDurationRange);
+  settings.field("recent", recent, "Time span of `recent` and `dashboard` queries, ending now.",
+                 kTimeSeriesDurationRange);
+  settings.field("dashboard_devices", dashboard_devices, "Devices on a dashboard.", {1, 10'000});
+  settings.field("history", history,
+                 "Time span of a `history` query, ending now; capped by ./retention.",
+                 kTimeSeriesDurationRange);
+  settings.field("across", across,
+                 "Time span of an `across` query, ending now; capped by ./retention.",
+                 kTimeSeriesDurationRange);
 }
 
-void TimeSeriesConfig::describe_maintenance_settings(Fields& f) {
-  f.field(
+void TimeSeriesConfig::describe_maintenance_settings(Fields& settings) {
+  settings.field(
       "retention", retention,
       "Retention period, which determines the initial data size and the data moved by rebalancing.",
       kTimeSeriesDurationRange);
-  f.field("compression", compression,
-          "Compression ratio of stored points. Gorilla packs 16 bytes into 1.37.", {1, 1000});
-  f.field("blocks", blocks,
-          "Store a device's points in one block per window, dropped whole after ./retention. "
-          "Always true if points are partitioned by window.");
-  f.field("purge_every", purge_every,
-          "Without ./blocks, how often nodes rewrite all their data to drop points older than "
-          "./retention.",
-          {std::chrono::minutes{1}, std::chrono::hours{24 * 3650}});
-  f.field("late_share", late_share, "Fraction of writes that arrive late (out of order).", {0, 1});
-  f.field("late_by", late_by, "Delay of late writes, from measurement to sending.");
-  f.field("refuse_late", refuse_late,
-          "Reject late points: nodes look up the device's newest point and write nothing.");
-  f.field("wait_for_late", wait_for_late,
-          "How long after its window ends a block still accepts late points. It is then sealed, "
-          "and every replica must rewrite it to add more.",
-          {Duration{0}, std::chrono::hours{24 * 365}});
-  f.field("merge_after", merge_after,
-          "How long late points for a sealed block are buffered before they are merged into it in "
-          "one rewrite. Until then, reads look up both.",
-          {Duration{0}, std::chrono::hours{24 * 365}});
+  settings.field("compression", compression,
+                 "Compression ratio of stored points. Gorilla packs 16 bytes into 1.37.",
+                 {1, 1000});
+  settings.field(
+      "blocks", blocks,
+      "Store a device's points in one block per window, dropped whole after ./retention. "
+      "Always true if points are partitioned by window.");
+  settings.field(
+      "purge_every", purge_every,
+      "Without ./blocks, how often nodes rewrite all their data to drop points older than "
+      "./retention.",
+      {std::chrono::minutes{1}, std::chrono::hours{24 * 3650}});
+  settings.field("late_share", late_share, "Fraction of writes that arrive late (out of order).",
+                 {0, 1});
+  settings.field("late_by", late_by, "Delay of late writes, from measurement to sending.");
+  settings.field("refuse_late", refuse_late,
+                 "Reject late points: nodes look up the device's newest point and write nothing.");
+  settings.field(
+      "wait_for_late", wait_for_late,
+      "How long after its window ends a block still accepts late points. It is then sealed, "
+      "and every replica must rewrite it to add more.",
+      {Duration{0}, std::chrono::hours{24 * 365}});
+  settings.field(
+      "merge_after", merge_after,
+      "How long late points for a sealed block are buffered before they are merged into it in "
+      "one rewrite. Until then, reads look up both.",
+      {Duration{0}, std::chrono::hours{24 * 365}});
 }
 
-void TimeSeriesConfig::parse_roll_ups(Fields& f) {
+void TimeSeriesConfig::parse_roll_ups(Fields& settings) {
   rolled_up_to.clear();
   for (std::size_t i = 0; i < roll_ups.size(); ++i) {
     const std::string field = fmt::format("roll_ups/{}", i);
     const Parsed<Duration> every = parse_duration(JsonValue::of_string(roll_ups[i]));
     if (!every.value) {
-      f.objection(field, every.wrong.text());
+      settings.objection(field, every.wrong.text());
     } else if (*every.value <= interval) {
-      f.objection(
+      settings.objection(
           field,
           fmt::format(
               "not coarser than the raw data, which has a point every {}; more than ./interval",
               text_of(interval)));
     } else if (!rolled_up_to.empty() && *every.value <= rolled_up_to.back()) {
-      f.objection(field, "not coarser than the previous roll-up; list them from fine to coarse");
+      settings.objection(field,
+                         "not coarser than the previous roll-up; list them from fine to coarse");
     } else {
       rolled_up_to.push_back(*every.value);
     }

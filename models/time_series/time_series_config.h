@@ -95,7 +95,7 @@ struct TimeSeriesConfig {
     return static_cast<std::uint32_t>(
         std::clamp<std::int64_t>(time_span / sampling_interval, 1, 1'000'000'000));
   }
-  void describe(Fields& f);
+  void describe(Fields& settings);
   /// Reports contradictory settings and settings without effect.
   void check(Objections& problems) const;
   /// Warns about settings that make the simulated cost of stored data unrealistic; see
@@ -122,10 +122,10 @@ struct TimeSeriesConfig {
   static std::vector<CandidateChange> remedies() { return candidate_mitigations(); }
 
  private:
-  void describe_partition_settings(Fields& f);
-  void describe_query_settings(Fields& f);
-  void describe_maintenance_settings(Fields& f);
-  void parse_roll_ups(Fields& f);
+  void describe_partition_settings(Fields& settings);
+  void describe_query_settings(Fields& settings);
+  void describe_maintenance_settings(Fields& settings);
+  void parse_roll_ups(Fields& settings);
   void report_unused_settings(Objections& problems) const;
 };
 

@@ -49,7 +49,7 @@ Catalogue::Catalogue(const VideoConfig& config, VideoList videos)
                                                  : videos.video_counts_by_tag()),
       list_(std::move(videos)) {}
 
-VideoGroup Catalogue::creator_group_of(const Video& video) const {
+VideoGroup Catalogue::videos_of_same_creator(const Video& video) const {
   const std::uint32_t creator = video.rising ? creators_.size()
                                 : list_      ? list_->creator(list_->index_of(video.key))
                                              : creators_.draw(hash_integer(video.key.hash));
@@ -59,7 +59,7 @@ VideoGroup Catalogue::creator_group_of(const Video& video) const {
       .videos = video.rising ? config_.rising.videos : videos_ * creators_.probability_of(creator)};
 }
 
-VideoGroup Catalogue::tag_group(std::uint32_t tag) const {
+VideoGroup Catalogue::videos_with_tag(std::uint32_t tag) const {
   // Offset that keeps tag ids distinct from creator ids.
   constexpr std::uint64_t kFirstTagId = std::uint64_t{1} << 32;
   const double share = tags_.probability_of(tag);
@@ -68,9 +68,9 @@ VideoGroup Catalogue::tag_group(std::uint32_t tag) const {
           .videos = videos_ * std::min(share * mean_tags_, 1.0)};
 }
 
-VideoGroup Catalogue::creator_and_tag_group(const Video& video, std::uint32_t tag) const {
-  const VideoGroup creator = creator_group_of(video);
-  const VideoGroup tagged = tag_group(tag);
+VideoGroup Catalogue::creator_videos_with_tag(const Video& video, std::uint32_t tag) const {
+  const VideoGroup creator = videos_of_same_creator(video);
+  const VideoGroup tagged = videos_with_tag(tag);
   return {.id = hash_integer(creator.id ^ tagged.id),
           .videos = std::max(creator.videos * tagged.videos / videos_, 1.0)};
 }
@@ -131,13 +131,13 @@ std::uint32_t Listing::total_rows_read(const VideoConfig& config, double partiti
 
 Listing Catalogue::plan_creator_listing(const Request& request) const {
   return draw_page_number(
-      {.order = VideosBy::creator, .group = creator_group_of(Video::from_request(request))},
+      {.order = VideosBy::creator, .group = videos_of_same_creator(Video::from_request(request))},
       request);
 }
 
 Listing Catalogue::plan_tag_listing(const Request& request) const {
-  return draw_page_number({.order = VideosBy::tag, .group = tag_group(requested_tag(request))},
-                          request);
+  return draw_page_number(
+      {.order = VideosBy::tag, .group = videos_with_tag(requested_tag(request))}, request);
 }
 
 // Without a composite index, scan the creator's or the tag's global list, whichever is shorter.
@@ -145,17 +145,17 @@ Listing Catalogue::plan_tag_listing(const Request& request) const {
 Listing Catalogue::plan_creator_and_tag_listing(const Request& request) const {
   const Video video = Video::from_request(request);
   const std::uint32_t tag = requested_tag(request);
-  const VideoGroup both = creator_and_tag_group(video, tag);
-  if (config_.has_table_by(VideosBy::creator_and_tag)) {
+  const VideoGroup both = creator_videos_with_tag(video, tag);
+  if (config_.has_table_partitioned_by(VideosBy::creator_and_tag)) {
     return draw_page_number({.order = VideosBy::creator_and_tag, .group = both}, request);
   }
-  const bool in_creators = config_.has_table_by(VideosBy::creator);
-  const bool in_tags = config_.has_table_by(VideosBy::tag);
+  const bool in_creators = config_.has_table_partitioned_by(VideosBy::creator);
+  const bool in_tags = config_.has_table_partitioned_by(VideosBy::tag);
   if (!in_creators && !in_tags) {
     return draw_page_number({.order = VideosBy::tag, .group = {.videos = both.videos}}, request);
   }
-  const VideoGroup of_creator = creator_group_of(video);
-  const VideoGroup tagged = tag_group(tag);
+  const VideoGroup of_creator = videos_of_same_creator(video);
+  const VideoGroup tagged = videos_with_tag(tag);
   const bool tag_first = in_tags && (!in_creators || tagged.videos < of_creator.videos);
   const VideoGroup& group = tag_first ? tagged : of_creator;
   return draw_page_number({.order = tag_first ? VideosBy::tag : VideosBy::creator,

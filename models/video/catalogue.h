@@ -25,9 +25,9 @@ class WeightedNumbers {
   static WeightedNumbers zipf(std::uint32_t count, double exponent);
 
   std::uint32_t size() const { return static_cast<std::uint32_t>(cumulative_.size()); }
-  std::uint32_t draw(std::uint64_t bits) const {
-    std::uint32_t n = guide_[bits >> shift_];
-    while (cumulative_[n] < bits) ++n;
+  std::uint32_t draw(std::uint64_t random_bits) const {
+    std::uint32_t n = guide_[random_bits >> shift_];
+    while (cumulative_[n] < random_bits) ++n;
     return n;
   }
   double probability_of(std::uint32_t number) const {
@@ -50,12 +50,12 @@ struct Video {
   Key key{};
   bool rising{};  ///< whether it belongs to the creator who goes viral; see VideoConfig::Rising
 
-  static Video from_request(const Request& r) {
-    return {.key = r.key, .rising = r.detail().hash != 0};
+  static Video from_request(const Request& request) {
+    return {.key = request.key, .rising = request.system_payload().hash != 0};
   }
 
   // Compatibility aliases.
-  static Video of(const Request& r) { return from_request(r); }
+  static Video of(const Request& request) { return from_request(request); }
 };
 
 /// The videos of one creator or tag, which share a partition key (or several, if salted) in a table
@@ -65,7 +65,7 @@ struct VideoGroup {
   std::uint32_t places{1};  ///< number of partition keys (salts)
   double videos{};          ///< expected number of videos of this creator or tag
 
-  /// An arbitrary record key with the i-th partition key, for routing.
+  /// An arbitrary record key with the partition key of this salt, for routing.
   Key routing_key(std::uint32_t salt_index) const {
     return salted_key(salt_index, id + salt_index);
   }
@@ -122,10 +122,10 @@ class Catalogue {
   Catalogue(const VideoConfig& config, double videos);
   Catalogue(const VideoConfig& config, VideoList videos);
 
-  VideoGroup creator_group_of(const Video& video) const;
-  VideoGroup tag_group(std::uint32_t tag) const;
+  VideoGroup videos_of_same_creator(const Video& video) const;
+  VideoGroup videos_with_tag(std::uint32_t tag) const;
   /// The videos of this video's creator that have this tag, which is one of the video's own.
-  VideoGroup creator_and_tag_group(const Video& video, std::uint32_t tag) const;
+  VideoGroup creator_videos_with_tag(const Video& video, std::uint32_t tag) const;
   /// The tags of a video after its last edit, whose number is `last_edit_number`; 0: it was never
   /// edited. An edit replaces the last tag.
   Tags tags(const Key& video, std::uint64_t last_edit_number = 0) const;
@@ -149,11 +149,13 @@ class Catalogue {
   const VideoList* imported_videos() const { return list_ ? &*list_ : nullptr; }
 
   // Compatibility aliases.
-  Listing list_of_both(const Request& r) const { return plan_creator_and_tag_listing(r); }
-  VideoGroup by_creator(const Video& video) const { return creator_group_of(video); }
-  VideoGroup by_tag(std::uint32_t tag) const { return tag_group(tag); }
+  Listing list_of_both(const Request& request) const {
+    return plan_creator_and_tag_listing(request);
+  }
+  VideoGroup by_creator(const Video& video) const { return videos_of_same_creator(video); }
+  VideoGroup by_tag(std::uint32_t tag) const { return videos_with_tag(tag); }
   VideoGroup by_creator_and_tag(const Video& video, std::uint32_t tag) const {
-    return creator_and_tag_group(video, tag);
+    return creator_videos_with_tag(video, tag);
   }
   std::uint32_t tag(const Key& video, std::uint64_t which) const {
     return original_tag_of(video, which);
@@ -174,8 +176,8 @@ class Catalogue {
  private:
   void add_random_tag(Tags& video_tags, std::uint64_t random_bits) const;
   Tags first_original_tags(const Key& video, std::uint32_t tag_count) const;
-  std::uint32_t requested_tag(const Request& r) const {
-    return original_tag_of(r.key, hash_integer(r.id.value));
+  std::uint32_t requested_tag(const Request& request) const {
+    return original_tag_of(request.key, hash_integer(request.id.value));
   }
   Listing draw_page_number(Listing list, const Request& request) const;
 

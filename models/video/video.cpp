@@ -34,8 +34,8 @@ struct VideoCounts {
 
 /// Writes the metrics of the `video` system to `sink`. `in_outbox` is the outbox backlog, and `lag`
 /// the time until a change has reached all indexes.
-void describe_counts(const VideoCounts& counts, std::uint64_t in_outbox, const IndexFaults& faults,
-                     const KaplanMeier& lag, MetricSink& sink) {
+void describe_video_metrics(const VideoCounts& counts, std::uint64_t in_outbox,
+                            const IndexFaults& faults, const KaplanMeier& lag, MetricSink& sink) {
   sink.integer("views_counted", counts.views, "Views written to the counters.");
   sink.more_is_better();
   sink.integer("views_lost", counts.views_lost, "Buffered views lost in a crash.");
@@ -43,7 +43,7 @@ void describe_counts(const VideoCounts& counts, std::uint64_t in_outbox, const I
                "Top lists served from a node's cache (top_refresh).");
   sink.integer("index_backlog", in_outbox, "Changes pending in the outbox at the end of the run.");
   sink.called("the index backlog");
-  sink.background(Background::backlog, "index backlog");
+  sink.mark_as_background_work(Background::backlog, "index backlog");
   sink.integer("without_entry", faults.missing,
                "Videos not yet in every index at the end of the run.");
   sink.integer("left_over_entries", faults.left_over,
@@ -63,16 +63,16 @@ class VideosAtStart final : public Keys {
   double count() const override {
     return has_entry_per_tag() ? catalogue_.video_tag_pair_count() : videos_.key_count();
   }
-  std::optional<Key> key(std::uint64_t i) const override {
+  std::optional<Key> key(std::uint64_t key_index) const override {
     const auto [number, which] =
-        has_entry_per_tag() ? catalogue_.video_tag_pair(i) : std::pair{i, 0ul};
+        has_entry_per_tag() ? catalogue_.video_tag_pair(key_index) : std::pair{key_index, 0ul};
     const std::optional<Key> video = videos_.key(number);
     if (!video || by_ == VideosBy::video) return video;
     if (by_ == VideosBy::creator)
-      return catalogue_.creator_group_of({.key = *video}).record_key_of(*video);
+      return catalogue_.videos_of_same_creator({.key = *video}).record_key_of(*video);
     const std::uint32_t tag = catalogue_.original_tag_of(*video, which);
-    return (by_ == VideosBy::tag ? catalogue_.tag_group(tag)
-                                 : catalogue_.creator_and_tag_group({.key = *video}, tag))
+    return (by_ == VideosBy::tag ? catalogue_.videos_with_tag(tag)
+                                 : catalogue_.creator_videos_with_tag({.key = *video}, tag))
         .record_key_of(*video);
   }
   std::vector<std::uint64_t> sorted_positions() const override {
@@ -108,18 +108,20 @@ class Videos final : public ServiceByTable<Videos>, private IndexMaintainer<Entr
 
  private:
   // Request routing.
-  Route route_to_any_node(const Request& r);
-  Route route_to_video(const Request& r) { return {videos_, video_key(Video::from_request(r))}; }
-  Route route_by_id(const Request& r);
-  Route route_view(const Request& r);
-  Route route_to_counter(const Request& r) { return {counters_, r.key}; }
-  Route route_list(const Request& r, const Listing& list);
-  Route route_creator_list(const Request& r) {
-    return route_list(r, catalogue_.plan_creator_listing(r));
+  Route route_to_any_node(const Request& request);
+  Route route_to_video(const Request& request) {
+    return {videos_, video_key(Video::from_request(request))};
   }
-  Route route_tag_list(const Request& r);
-  Route route_creator_tag_list(const Request& r) {
-    return route_list(r, catalogue_.plan_creator_and_tag_listing(r));
+  Route route_by_id(const Request& request);
+  Route route_view_increment(const Request& request);
+  Route route_to_counter(const Request& request) { return {counters_, request.key}; }
+  Route route_to_listing_partition(const Request& request, const Listing& list);
+  Route route_creator_list(const Request& request) {
+    return route_to_listing_partition(request, catalogue_.plan_creator_listing(request));
+  }
+  Route route_tag_list(const Request& request);
+  Route route_creator_tag_list(const Request& request) {
+    return route_to_listing_partition(request, catalogue_.plan_creator_and_tag_listing(request));
   }
 
   /// The key of an item in a node's volatile memory. It includes the node's incarnation, so a crash
@@ -129,8 +131,8 @@ class Videos final : public ServiceByTable<Videos>, private IndexMaintainer<Entr
   Key video_key(const Video& video) const;
   static Key counter_key(const Key& video, std::uint64_t shard);
   /// Build the Write that increments a view counter, and the Write that stores a video record.
-  Write make_view_counter_write(const Request& r) const;
-  Write make_video_record_write(const Request& r) const;
+  Write make_view_counter_write(const Request& request) const;
+  Write make_video_record_write(const Request& request) const;
 
   Task<Reply> get_video(CoordinatedRequest coordinated);
   Task<Reply> list_videos_of_creator(CoordinatedRequest coordinated) {
@@ -163,13 +165,13 @@ class Videos final : public ServiceByTable<Videos>, private IndexMaintainer<Entr
   Task<Reply> write_record_and_indexes(CoordinatedRequest coordinated, Write record_write) {
     return outbox_.write_with_indexes<EntryWrites>(coordinated, record_write, this);
   }
-  VideoIndexes::Due index_writes_after(const Request& r, const Write& record,
+  VideoIndexes::Due index_writes_after(const Request& request, const Write& record,
                                        const Reply& written) override;
   void on_index_writes_completed(const EntryWrites& change) override {
     indexes_.mark_writes_completed(change);
   }
   /// The index writes that update top-list rankings after a view.
-  VideoIndexes::Due ranking_index_writes_for_view(const Request& r) const;
+  VideoIndexes::Due ranking_index_writes_for_view(const Request& request) const;
   Task<Reply> buffer_view(CoordinatedRequest coordinated);
   Process flush_buffered_views(Attempt attempt, NodeId node);
 
@@ -201,7 +203,7 @@ Videos::Videos(const StoreConfig& store, const VideoConfig& config, const System
   };
   videos_ = add(config.partition_by, input.workload.mean_value_size());
   for (const VideosBy by : VideoConfig::kOrders) {
-    if (!config.has_table_by(by)) continue;
+    if (!config.has_table_partitioned_by(by)) continue;
     indexes_.table_partitioned_by(by) =
         by == config.partition_by ? videos_ : add(by, VideoConfig::kEntry);
   }
@@ -215,8 +217,8 @@ void Videos::report(SystemReport& report) const {
 }
 
 void Videos::describe_metrics(MetricSink& sink) const {
-  describe_counts(counts_, outbox_.pending_record_count(), indexes_.count_inconsistencies(),
-                  outbox_.lag_including_pending(), sink);
+  describe_video_metrics(counts_, outbox_.pending_record_count(), indexes_.count_inconsistencies(),
+                         outbox_.lag_including_pending(), sink);
 }
 
 std::vector<HeldCopy> Videos::copies_of(const Request& request) const {
@@ -227,9 +229,10 @@ std::vector<HeldCopy> Videos::copies_of(const Request& request) const {
 
 Key Videos::video_key(const Video& video) const {
   if (config_.partition_by == VideosBy::video) return video.key;
-  const VideoGroup group = config_.partition_by == VideosBy::creator
-                               ? catalogue_.creator_group_of(video)
-                               : catalogue_.tag_group(catalogue_.original_tag_of(video.key, 0));
+  const VideoGroup group =
+      config_.partition_by == VideosBy::creator
+          ? catalogue_.videos_of_same_creator(video)
+          : catalogue_.videos_with_tag(catalogue_.original_tag_of(video.key, 0));
   return group.record_key_of(video.key);
 }
 
@@ -238,22 +241,22 @@ Key Videos::counter_key(const Key& video, std::uint64_t shard) {
   const std::uint64_t id = hash_integer(video.hash + shard);
   return {.hash = id, .position = id};
 }
-void Videos::written_by(const Request& r, std::vector<Write>& writes) const {
-  const auto performed = kOperations[r.operation.index()].perform;
+void Videos::written_by(const Request& request, std::vector<Write>& writes) const {
+  const auto performed = kOperations[request.operation.index()].perform;
   if (performed == &Videos::count_view) {
-    if (config_.view_batch == Duration{0}) writes.push_back(make_view_counter_write(r));
+    if (config_.view_batch == Duration{0}) writes.push_back(make_view_counter_write(request));
     return;
   }
-  writes.push_back(make_video_record_write(r));
-  indexes_.append_index_writes(r, performed == &Videos::edit_video, writes);
+  writes.push_back(make_video_record_write(request));
+  indexes_.append_index_writes(request, performed == &Videos::edit_video, writes);
 }
 
-Write Videos::make_view_counter_write(const Request& r) const {
-  const std::uint64_t shard = hash_integer(r.id.value) % config_.counter_shards;
-  return {counters_, counter_key(r.key, shard), VideoConfig::kCounter};
+Write Videos::make_view_counter_write(const Request& request) const {
+  const std::uint64_t shard = hash_integer(request.id.value) % config_.counter_shards;
+  return {counters_, counter_key(request.key, shard), VideoConfig::kCounter};
 }
-Write Videos::make_video_record_write(const Request& r) const {
-  return {videos_, video_key(Video::from_request(r)), r.value_size};
+Write Videos::make_video_record_write(const Request& request) const {
+  return {videos_, video_key(Video::from_request(request)), request.value_size};
 }
 
 Key Videos::node_local_key(NodeId node, std::uint64_t item_id) const {
@@ -262,38 +265,39 @@ Key Videos::node_local_key(NodeId node, std::uint64_t item_id) const {
   return {.hash = item_id ^ hash_integer(incarnation), .position = 0};
 }
 
-Route Videos::route_to_any_node(const Request& r) {
-  const std::uint64_t hash = hash_integer(r.id.value);
+Route Videos::route_to_any_node(const Request& request) {
+  const std::uint64_t hash = hash_integer(request.id.value);
   return {videos_, {.hash = hash, .position = hash}};
 }
 
-Route Videos::route_by_id(const Request& r) {
+Route Videos::route_by_id(const Request& request) {
   if (config_.partition_by != VideosBy::video) {
-    if (config_.by_video == VideoLookup::local) return route_to_any_node(r);
+    if (config_.by_video == VideoLookup::local) return route_to_any_node(request);
     if (config_.by_video == VideoLookup::lookup)
-      return {indexes_.table_partitioned_by(VideosBy::video), r.key};
+      return {indexes_.table_partitioned_by(VideosBy::video), request.key};
   }
-  return route_to_video(r);
+  return route_to_video(request);
 }
 
-Route Videos::route_view(const Request& r) {
-  if (config_.view_batch > Duration{0}) return route_to_any_node(r);
-  return {counters_, make_view_counter_write(r).key};
+Route Videos::route_view_increment(const Request& request) {
+  if (config_.view_batch > Duration{0}) return route_to_any_node(request);
+  return {counters_, make_view_counter_write(request).key};
 }
 
-Route Videos::route_list(const Request& r, const Listing& list) {
+Route Videos::route_to_listing_partition(const Request& request, const Listing& list) {
   Table* const index = indexes_.table_partitioned_by(list.order);
-  if (index == nullptr) return route_to_any_node(r);
-  const std::uint64_t hash = hash_integer(r.id.value);
+  if (index == nullptr) return route_to_any_node(request);
+  const std::uint64_t hash = hash_integer(request.id.value);
   return {index, list.group.routing_key(static_cast<std::uint32_t>(hash % list.group.places))};
 }
 
-Route Videos::route_tag_list(const Request& r) {
-  const Listing list = catalogue_.plan_tag_listing(r);
+Route Videos::route_tag_list(const Request& request) {
+  const Listing list = catalogue_.plan_tag_listing(request);
   // With top-list caching, route all requests for a tag to the same nodes.
   const bool cached =
       indexes_.table_partitioned_by(list.order) == nullptr && config_.top_refresh > Duration{0};
-  return cached ? Route{videos_, list.group.routing_key(0)} : route_list(r, list);
+  return cached ? Route{videos_, list.group.routing_key(0)}
+                : route_to_listing_partition(request, list);
 }
 
 // Reads.
@@ -315,7 +319,7 @@ Task<Reply> Videos::get_video_via_lookup_table(CoordinatedRequest coordinated) {
   if (!where.is_success()) co_return where;
   const Reply found =
       co_await videos_->get(coordinated, video_key(Video::from_request(r)), r.value_size);
-  co_return reply_after_index_lookup(where, found);
+  co_return merge_index_and_record_replies(where, found);
 }
 
 /// Reads one page of a list from every partition that holds part of it. The global top n are among
@@ -366,17 +370,18 @@ Task<Reply> Videos::edit_video(CoordinatedRequest coordinated) {
   if (!found.is_success()) co_return found;
   const Reply written = co_await write_record_and_indexes(
       coordinated, make_video_record_write(coordinated.request()));
-  co_return reply_after_read_and_write(found, written);
+  co_return merge_read_and_write_replies(found, written);
 }
 
-VideoIndexes::Due Videos::index_writes_after(const Request& r, const Write& record,
+VideoIndexes::Due Videos::index_writes_after(const Request& request, const Write& record,
                                              const Reply& written) {
   if (record.table == counters_) {
     ++counts_.views;
-    return ranking_index_writes_for_view(r);
+    return ranking_index_writes_for_view(request);
   }
-  const bool is_edit = kOperations[r.operation.index()].perform == &Videos::edit_video;
-  return indexes_.record_video_change(r, Version{written.version}, is_edit ? r.id.value + 1 : 0);
+  const bool is_edit = kOperations[request.operation.index()].perform == &Videos::edit_video;
+  return indexes_.record_video_change(request, Version{written.version},
+                                      is_edit ? request.id.value + 1 : 0);
 }
 
 Task<Reply> Videos::buffer_view(CoordinatedRequest coordinated) {
@@ -403,14 +408,15 @@ Process Videos::flush_buffered_views(Attempt attempt, NodeId node) {
   if (moved.n > 0) outbox_.deliver_in_background<EntryWrites>(attempt, node, moved, this);
 }
 
-VideoIndexes::Due Videos::ranking_index_writes_for_view(const Request& r) const {
+VideoIndexes::Due Videos::ranking_index_writes_for_view(const Request& request) const {
   if (!config_.rank_by_views) return {};
-  if (config_.has_table_by(VideosBy::tag)) return indexes_.ranking_writes_for_view(r);
+  if (config_.has_table_partitioned_by(VideosBy::tag))
+    return indexes_.ranking_writes_for_view(request);
   // Local tag indexes need the view count on the video's partition. If the counters are elsewhere,
   // the count is also written to the video record.
   VideoIndexes::Due due;
   if (!config_.counter_is_colocated()) {
-    due.now.add(videos_, video_key(Video::from_request(r)), VideoConfig::kEntry);
+    due.now.add(videos_, video_key(Video::from_request(request)), VideoConfig::kEntry);
   }
   return due;
 }
@@ -424,7 +430,7 @@ constexpr OperationOf<Videos, void (VideoStream::*)(Request&) const> Videos::kOp
      &VideoStream::set_video_record_size},
     {"edit", "read a video, replace one of its tags and write it", Access::read_and_write, 0.02,
      &Videos::route_by_id, &Videos::edit_video, &VideoStream::set_video_record_size},
-    {"view", "count a view of a video", Access::write, 0.03, &Videos::route_view,
+    {"view", "count a view of a video", Access::write, 0.03, &Videos::route_view_increment,
      &Videos::count_view, &VideoStream::set_counter_write_size},
     {"views", "read a video's view count", Access::scan, 0, &Videos::route_to_counter,
      &Videos::read_view_count, &VideoStream::set_counter_read_size},
@@ -442,11 +448,11 @@ class VideoFactory final : public StoreFactory {
  public:
   using StoreFactory::StoreFactory;
 
-  void describe(Fields& f, const ClusterConfig& cluster) override {
-    StoreFactory::describe(f, cluster);
-    reject_per_key_settings(f, "video", "videos", {.capacity = true});
+  void describe(Fields& settings, const ClusterConfig& cluster) override {
+    StoreFactory::describe(settings, cluster);
+    reject_per_key_settings(settings, "video", "videos", {.capacity = true});
   }
-  void describe_own(Fields& f) override { f.add(config_); }
+  void describe_own(Fields& system_settings) override { system_settings.add(config_); }
   void set_base_folder(const std::string& folder) override { folder_ = folder; }
   std::string content_hash() const override {
     return config_.catalogue.on ? hash_of_file(catalog_file_path(), config_.catalogue.file)
@@ -470,21 +476,22 @@ class VideoFactory final : public StoreFactory {
   std::vector<CandidateChange> own_remedies(const ClusterConfig&) const override {
     return VideoConfig::candidate_mitigations();
   }
-  std::unique_ptr<Workload> workload(std::unique_ptr<Workload> drawn,
+  std::unique_ptr<Workload> workload(std::unique_ptr<Workload> base_workload,
                                      const WorkloadInput& input) const override {
     std::optional<VideoList> list;
-    if (config_.catalogue.on) list = read_catalog_file(*drawn, input.hash_of_name);
+    if (config_.catalogue.on) list = read_catalog_file(*base_workload, input.hash_of_name);
     const auto ask = [](const VideoStream& stream, Request& request) {
       (stream.*Videos::kOperations[request.operation.index()].drawn)(request);
     };
-    return std::make_unique<VideoStream>(std::move(drawn), input, config_, std::move(list), ask);
+    return std::make_unique<VideoStream>(std::move(base_workload), input, config_, std::move(list),
+                                         ask);
   }
-  SampleRules sample_rules(bool faults) const override {
-    SampleRules rules = store_sampling_rules(faults);
+  SampleRules sample_rules(bool has_faults) const override {
+    SampleRules rules = store_sampling_rules(has_faults);
     rules.effects_last =
         std::max({config_.outbox_interval, config_.view_batch, config_.top_refresh});
     if (config_.rising.on) rules.needs_all = "a creator becomes popular (/video/rising)";
-    if (faults) rules.needs_all = "a fault may affect any video (/events, /faults)";
+    if (has_faults) rules.needs_all = "a fault may affect any video (/events, /faults)";
     return rules;
   }
   std::unique_ptr<System> build(const SystemInput& input) const override {
@@ -507,17 +514,19 @@ class VideoFactory final : public StoreFactory {
   std::string catalog_file_path() const {
     return resolve_data_file_path(folder_, config_.catalogue.file);
   }
-  VideoList read_catalog_file(const Workload& drawn, NameHash hash_of_name) const;
+  VideoList read_catalog_file(const Workload& base_workload, NameHash hash_of_name) const;
 
   VideoConfig config_;
   std::string folder_;
 };
 
-VideoList VideoFactory::read_catalog_file(const Workload& drawn, NameHash hash_of_name) const {
+VideoList VideoFactory::read_catalog_file(const Workload& base_workload,
+                                          NameHash hash_of_name) const {
   try {
     VideoList list{catalog_file_path(), config_.catalogue, hash_of_name};
-    const bool listed = share_of(drawn, video_store.operations, "tag") > 0;
-    if (list.video_tag_pair_count() == 0 && (listed || config_.has_table_by(VideosBy::tag))) {
+    const bool listed = share_of(base_workload, video_store.operations, "tag") > 0;
+    if (list.video_tag_pair_count() == 0 &&
+        (listed || config_.has_table_partitioned_by(VideosBy::tag))) {
       throw UsageError(fmt::format("{}: no video has a tag, but {}; fill the column \"{}\"",
                                    config_.catalogue.file,
                                    listed ? "clients list the videos of a tag (/workload/mix/tag)"
@@ -558,7 +567,8 @@ const SystemKind video_store{
                 "value_size": "3KiB" }
 })",
     .has_settings = true,
-    .describe_metrics = [](MetricSink& sink) { describe_counts(VideoCounts{}, 0, {}, {}, sink); },
+    .describe_metrics =
+        [](MetricSink& sink) { describe_video_metrics(VideoCounts{}, 0, {}, {}, sink); },
     .tables = {.keys = "video",
                .about = "creator view tag upload channel",
                .compare = R"({ "/video/partition_by": ["video", "creator", "tag"] })"},

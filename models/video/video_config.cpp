@@ -16,7 +16,7 @@ constexpr std::array<Option, 3> kVideosBy{
      {"tag", "by tag, with a full copy of the video under each of its tags"}}};
 }  // namespace
 
-bool VideoConfig::has_table_by(VideosBy by) const {
+bool VideoConfig::has_table_partitioned_by(VideosBy by) const {
   if (by == partition_by) return true;
   if (by == VideosBy::video) return by_video == VideoLookup::lookup;
   return index_kind(by) != VideoIndex::local;
@@ -26,27 +26,30 @@ VideoIndex VideoConfig::index_kind(VideosBy by) const {
   return by == VideosBy::creator ? by_creator : by == VideosBy::tag ? by_tag : by_creator_and_tag;
 }
 
-void VideoConfig::Listed::describe(Fields& f) {
-  f.field("file", file,
-          "CSV file with a header and one row per video, plain or compressed, relative to the "
-          "config's folder.");
-  f.field("video", video, "Name of the video id column.");
-  f.field("creator", creator, "Name of the creator column.");
-  f.field(
+void VideoConfig::Listed::describe(Fields& settings) {
+  settings.field(
+      "file", file,
+      "CSV file with a header and one row per video, plain or compressed, relative to the "
+      "config's folder.");
+  settings.field("video", video, "Name of the video id column.");
+  settings.field("creator", creator, "Name of the creator column.");
+  settings.field(
       "tags", tags,
       "Name of the tags column, with values like \"cats|music\". Only the first 16 tags are used.");
-  f.field("views", views,
-          "Name of the view count column. Videos are requested in proportion to their views.");
-  if (on && file.empty()) f.objection("file", "name the file that has the videos");
+  settings.field(
+      "views", views,
+      "Name of the view count column. Videos are requested in proportion to their views.");
+  if (on && file.empty()) settings.objection("file", "name the file that has the videos");
 }
 
-void VideoConfig::describe(Fields& f) {
-  describe_partition_settings(f);
-  describe_list_settings(f);
-  f.optional_object("catalogue", catalogue.on,
-                    "Your own video catalog, from a file. /workload/keys then has no effect.",
-                    [this](Fields& own) { own.add(catalogue); });
-  f.optional_object(
+void VideoConfig::describe(Fields& settings) {
+  describe_partition_settings(settings);
+  describe_list_settings(settings);
+  settings.optional_object(
+      "catalogue", catalogue.on,
+      "Your own video catalog, from a file. /workload/keys then has no effect.",
+      [this](Fields& own) { own.add(catalogue); });
+  settings.optional_object(
       "rising", rising.on, "A previously unknown creator who goes viral.", [this](Fields& r) {
         r.field("at", rising.at, "Start of the ramp-up.");
         r.field("over", rising.over, "Duration of the ramp-up to the full share.");
@@ -57,7 +60,7 @@ void VideoConfig::describe(Fields& f) {
       });
 }
 
-void VideoConfig::describe_partition_settings(Fields& f) {
+void VideoConfig::describe_partition_settings(Fields& settings) {
   static constexpr std::array<Option, 3> kLookup{
       {{"local", "scatter-gather over all partitions"},
        {"lookup", "a lookup table maps the id to its partition: two sequential reads"},
@@ -66,52 +69,59 @@ void VideoConfig::describe_partition_settings(Fields& f) {
       {{"local", "local index in each partition; queries scatter-gather"},
        {"global", "global secondary index, updated synchronously"},
        {"later", "global secondary index, updated asynchronously from an outbox"}}};
-  f.choice("partition_by", partition_by, kVideosBy,
-           "Partition key (shard key) of the video table.");
-  f.choice("by_video", by_video, kLookup, "How a video is found by its id.");
-  f.choice("by_creator", by_creator, kIndex, "Secondary index for queries by creator.");
-  f.choice("by_tag", by_tag, kIndex, "Secondary index for queries by tag.");
-  f.choice("by_creator_and_tag", by_creator_and_tag, kIndex,
-           "Composite index for queries by creator and tag. If it is local, queries use a global "
-           "index by creator or by tag if one exists; if both do, the one with the shorter list.");
-  f.field("outbox_interval", outbox_interval,
-          "Polling interval of the outbox that feeds asynchronous indexes.",
-          {Duration{1'000'000}, kHour});
-  f.field("creators", creators, "Number of creators.", {1, 10'000'000});
-  f.field("creator_exponent", creator_exponent,
-          "Zipf exponent of the number of videos per creator.", {0, 5});
-  f.field("tags", tags, "Number of distinct tags.", {2, 10'000'000});
-  f.field("tag_exponent", tag_exponent, "Zipf exponent of the number of videos per tag.", {0, 5});
-  f.field("tags_per_video", tags_per_video, "Tags per video. An edit replaces the last one.",
-          {2, kMaxTags});
-  f.field("creator_salts", creator_salts,
-          "Number of partition keys (salts) per creator; a list query reads all of them.",
-          {1, kMaxSalts});
-  f.field("tag_salts", tag_salts,
-          "Number of partition keys (salts) per hot tag, one with more than 1% of all tag uses.",
-          {1, kMaxSalts});
+  settings.choice("partition_by", partition_by, kVideosBy,
+                  "Partition key (shard key) of the video table.");
+  settings.choice("by_video", by_video, kLookup, "How a video is found by its id.");
+  settings.choice("by_creator", by_creator, kIndex, "Secondary index for queries by creator.");
+  settings.choice("by_tag", by_tag, kIndex, "Secondary index for queries by tag.");
+  settings.choice(
+      "by_creator_and_tag", by_creator_and_tag, kIndex,
+      "Composite index for queries by creator and tag. If it is local, queries use a global "
+      "index by creator or by tag if one exists; if both do, the one with the shorter list.");
+  settings.field("outbox_interval", outbox_interval,
+                 "Polling interval of the outbox that feeds asynchronous indexes.",
+                 {Duration{1'000'000}, kHour});
+  settings.field("creators", creators, "Number of creators.", {1, 10'000'000});
+  settings.field("creator_exponent", creator_exponent,
+                 "Zipf exponent of the number of videos per creator.", {0, 5});
+  settings.field("tags", tags, "Number of distinct tags.", {2, 10'000'000});
+  settings.field("tag_exponent", tag_exponent, "Zipf exponent of the number of videos per tag.",
+                 {0, 5});
+  settings.field("tags_per_video", tags_per_video, "Tags per video. An edit replaces the last one.",
+                 {2, kMaxTags});
+  settings.field("creator_salts", creator_salts,
+                 "Number of partition keys (salts) per creator; a list query reads all of them.",
+                 {1, kMaxSalts});
+  settings.field(
+      "tag_salts", tag_salts,
+      "Number of partition keys (salts) per hot tag, one with more than 1% of all tag uses.",
+      {1, kMaxSalts});
 }
 
-void VideoConfig::describe_list_settings(Fields& f) {
+void VideoConfig::describe_list_settings(Fields& settings) {
   static constexpr std::array<Option, 2> kPaging{
       {{"cursor", "keyset pagination: read only the requested page"},
        {"offset", "offset pagination: read all pages up to the requested one"}}};
-  f.field("page", page, "Videos per page of a creator's list or a tag's top list.", {1, 10'000});
-  f.field("next_page", next_page,
-          "Probability that the reader of a page also requests the next one.", {0, 0.99});
-  f.choice("paging", paging, kPaging, "Pagination method of lists.");
-  f.field("top_refresh", top_refresh, "TTL of each node's cache of top lists by tag; 0: no cache.",
-          {Duration{0}, kHour});
-  f.field("counter_shards", counter_shards,
-          "Shards of a video's view counter: a view increments one, and a read sums all.",
-          {1, kMaxSalts});
-  f.field("view_batch", view_batch,
-          "How long nodes buffer views before writing their sum; a crash loses the buffer. 0: "
-          "write every view.",
-          {Duration{0}, kHour});
-  f.field("rank_by_views", rank_by_views,
-          "Rank top lists by views: each counted view then costs one index write per tag of the "
-          "video.");
+  settings.field("page", page, "Videos per page of a creator's list or a tag's top list.",
+                 {1, 10'000});
+  settings.field("next_page", next_page,
+                 "Probability that the reader of a page also requests the next one.", {0, 0.99});
+  settings.choice("paging", paging, kPaging, "Pagination method of lists.");
+  settings.field("top_refresh", top_refresh,
+                 "TTL of each node's cache of top lists by tag; 0: no cache.",
+                 {Duration{0}, kHour});
+  settings.field("counter_shards", counter_shards,
+                 "Shards of a video's view counter: a view increments one, and a read sums all.",
+                 {1, kMaxSalts});
+  settings.field(
+      "view_batch", view_batch,
+      "How long nodes buffer views before writing their sum; a crash loses the buffer. 0: "
+      "write every view.",
+      {Duration{0}, kHour});
+  settings.field(
+      "rank_by_views", rank_by_views,
+      "Rank top lists by views: each counted view then costs one index write per tag of the "
+      "video.");
 }
 
 void VideoConfig::report_unused_settings(Objections& problems) const {
@@ -120,17 +130,17 @@ void VideoConfig::report_unused_settings(Objections& problems) const {
   problems.without_effect(
       kFields[chosen],
       fmt::format("videos are partitioned by {} already (./partition_by)", kVideosBy[chosen].name));
-  if (!has_table_by(VideosBy::creator)) {
+  if (!has_table_partitioned_by(VideosBy::creator)) {
     problems.without_effect("creator_salts",
                             "no table is partitioned by creator (./partition_by, ./by_creator)");
   }
-  if (!has_table_by(VideosBy::tag)) {
+  if (!has_table_partitioned_by(VideosBy::tag)) {
     problems.without_effect("tag_salts",
                             "no table is partitioned by tag (./partition_by, ./by_tag)");
   }
   if (next_page == 0)
     problems.without_effect("paging", "no request reads a second page (./next_page)");
-  if (rank_by_views && !has_table_by(VideosBy::tag) && counter_is_colocated()) {
+  if (rank_by_views && !has_table_partitioned_by(VideosBy::tag) && counter_is_colocated()) {
     problems.without_effect(
         "rank_by_views",
         "the view counter and the local tag index are on the video's own partition");

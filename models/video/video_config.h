@@ -68,7 +68,7 @@ struct VideoConfig {
     std::string tags{"tags"};
     std::string views{"views"};
 
-    void describe(Fields& f);
+    void describe(Fields& settings);
   } catalogue{};
   /// A previously unknown creator who goes viral.
   struct Rising {
@@ -92,9 +92,11 @@ struct VideoConfig {
   static constexpr double kHotTagShare = 0.01;
 
   /// Whether the primary table or a global index is partitioned by this property.
-  bool has_table_by(VideosBy by) const;
+  bool has_table_partitioned_by(VideosBy by) const;
   /// Whether an index table is partitioned by this property.
-  bool has_index_table(VideosBy by) const { return by != partition_by && has_table_by(by); }
+  bool has_index_table(VideosBy by) const {
+    return by != partition_by && has_table_partitioned_by(by);
+  }
   /// Whether the index on this property is updated asynchronously.
   bool is_index_asynchronous(VideosBy by) const {
     return by != partition_by && index_kind(by) == VideoIndex::later;
@@ -103,7 +105,7 @@ struct VideoConfig {
   bool counter_is_colocated() const {
     return partition_by == VideosBy::video && counter_shards == 1;
   }
-  void describe(Fields& f);
+  void describe(Fields& settings);
   /// Reports contradictory settings and settings without effect.
   void check(Objections& problems) const;
   /// Candidate mitigations for hot tags, creators and videos.
@@ -114,7 +116,7 @@ struct VideoConfig {
   static constexpr auto kMostParts = kMaxSalts;
   static constexpr auto kMostRead = kMaxRowsRead;
   static constexpr auto kMuchUsed = kHotTagShare;
-  bool in_order(VideosBy by) const { return has_table_by(by); }
+  bool in_order(VideosBy by) const { return has_table_partitioned_by(by); }
   bool counted_in_place() const { return counter_is_colocated(); }
   bool indexed(VideosBy by) const { return has_index_table(by); }
   bool later(VideosBy by) const { return is_index_asynchronous(by); }
@@ -123,8 +125,8 @@ struct VideoConfig {
  private:
   /// The kind of index on `by`, which must not be VideosBy::video.
   VideoIndex index_kind(VideosBy by) const;
-  void describe_partition_settings(Fields& f);
-  void describe_list_settings(Fields& f);
+  void describe_partition_settings(Fields& settings);
+  void describe_list_settings(Fields& settings);
   void report_unused_settings(Objections& problems) const;
 };
 

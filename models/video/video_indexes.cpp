@@ -23,7 +23,7 @@ VideoIndexes::Due VideoIndexes::record_video_change(const Request& request, Vers
   if (config_.has_index_table(VideosBy::creator)) {
     EntryWrites& writes = config_.is_index_asynchronous(VideosBy::creator) ? due.later : due.now;
     const Key entry =
-        catalogue_.creator_group_of(Video::from_request(request)).record_key_of(request.key);
+        catalogue_.videos_of_same_creator(Video::from_request(request)).record_key_of(request.key);
     writes.add(table_partitioned_by(VideosBy::creator), entry, VideoConfig::kEntry);
   }
   return due;
@@ -36,7 +36,7 @@ VideoIndexes::Due VideoIndexes::ranking_writes_for_view(const Request& request) 
   const Catalogue::Tags tags = catalogue_.tags(request.key, changed != nullptr ? changed->edit : 0);
   for (std::uint32_t i = 0; i < tags.n; ++i) {
     writes.add(table_partitioned_by(VideosBy::tag),
-               catalogue_.tag_group(tags[i]).record_key_of(request.key), VideoConfig::kEntry);
+               catalogue_.videos_with_tag(tags[i]).record_key_of(request.key), VideoConfig::kEntry);
   }
   return due;
 }
@@ -55,21 +55,23 @@ void VideoIndexes::append_index_writes(const Request& request, bool is_edit,
     } else if (!is_edit) {
       const Key key = by == VideosBy::video
                           ? request.key
-                          : catalogue_.creator_group_of(video).record_key_of(request.key);
+                          : catalogue_.videos_of_same_creator(video).record_key_of(request.key);
       index_writes.push_back({table_partitioned_by(by), key, VideoConfig::kEntry});
     }
   }
 }
 
 Key VideoIndexes::tag_entry_key(VideosBy by, const Video& video, std::uint32_t tag) const {
-  const VideoGroup group = by == VideosBy::tag ? catalogue_.tag_group(tag)
-                                               : catalogue_.creator_and_tag_group(video, tag);
+  const VideoGroup group = by == VideosBy::tag ? catalogue_.videos_with_tag(tag)
+                                               : catalogue_.creator_videos_with_tag(video, tag);
   return group.record_key_of(video.key);
 }
 
 void VideoIndexes::add_tag_index_writes(const Request& request, const Changed& old_state,
                                         const Changed& new_state, Due& due_writes) const {
-  if (std::ranges::none_of(kByTags, [&](VideosBy by) { return config_.has_table_by(by); })) return;
+  if (std::ranges::none_of(kByTags,
+                           [&](VideosBy by) { return config_.has_table_partitioned_by(by); }))
+    return;
   const Catalogue::Tags had = catalogue_.tags(request.key, old_state.edit);
   const Catalogue::Tags has = catalogue_.tags(request.key, new_state.edit);
   if (has.n == 0) return;
@@ -82,10 +84,11 @@ void VideoIndexes::add_tag_index_writes(const Request& request, const Changed& o
     return writes;
   };
   for (const VideosBy by : kByTags) {
-    if (replaced && config_.has_table_by(by)) ++add(by, had[last], VideoConfig::kEntry).deletions;
+    if (replaced && config_.has_table_partitioned_by(by))
+      ++add(by, had[last], VideoConfig::kEntry).deletions;
   }
   for (const VideosBy by : kByTags) {
-    if (!config_.has_table_by(by)) continue;
+    if (!config_.has_table_partitioned_by(by)) continue;
     // With partitioning by tag, each tag holds a full copy of the video, so an edit rewrites all
     // copies. An index entry changes only with its tag.
     const bool copies = config_.partition_by == by;
@@ -122,14 +125,14 @@ IndexFaults VideoIndexes::count_inconsistencies() const {
     };
     if (video.uploaded && config_.has_index_table(VideosBy::video)) check_entry(key, false);
     if (video.uploaded && config_.has_index_table(VideosBy::creator)) {
-      check_entry(catalogue_.creator_group_of({.key = key}).record_key_of(key), false);
+      check_entry(catalogue_.videos_of_same_creator({.key = key}).record_key_of(key), false);
     }
     const Catalogue::Tags had = catalogue_.tags(key);
     const Catalogue::Tags has = catalogue_.tags(key, video.edit);
     const std::uint32_t last = std::max(has.n, 1u) - 1;
     const bool replaced = !video.uploaded && has[last] != had[last];
     for (const VideosBy by : kByTags) {
-      if (!config_.has_table_by(by)) continue;
+      if (!config_.has_table_partitioned_by(by)) continue;
       const Video made{.key = key, .rising = video.rising};
       for (std::uint32_t i = first_indexed_tag_position(by); i < has.n; ++i) {
         check_entry(tag_entry_key(by, made, has[i]), !video.uploaded && has[i] == had[i]);

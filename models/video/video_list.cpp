@@ -23,10 +23,10 @@ constexpr std::size_t kRowsBeforeReserve = 65'536;
 
 /// Assigns ids to name hashes in order of first appearance, appends the ids to `numbers`, and
 /// counts each name's occurrences. Clears `hashes`.
-void assign_name_ids(std::vector<std::uint64_t>& hashes, NameNumbers& names,
+void assign_name_ids(std::vector<std::uint64_t>& hashes, NameIdTable& names,
                      std::vector<std::uint64_t>& occurrences, LargeVector<std::uint32_t>& numbers) {
   for (const std::uint64_t hash : hashes) names.prefetch_slot(hash);
-  for (const std::uint64_t hash : hashes) names.prefetch_hash(hash);
+  for (const std::uint64_t hash : hashes) names.prefetch_stored_hash(hash);
   const std::size_t first = numbers.size();
   for (const std::uint64_t hash : hashes) {
     const std::uint32_t number = names.add(hash);
@@ -141,8 +141,8 @@ VideoList::VideoList(const std::string& path, const VideoConfig::Listed& config,
                      NameHash hash_of_name) {
   Rows rows{path, config};
   const char separator = rows.detect_tag_separator();
-  NameNumbers creators;
-  NameNumbers tags;
+  NameIdTable creators;
+  NameIdTable tags;
   struct Read {
     std::uint64_t hash{};
     std::uint64_t line{};
@@ -155,7 +155,7 @@ VideoList::VideoList(const std::string& path, const VideoConfig::Listed& config,
     assign_name_ids(creator_hashes, creators, by_creator_, creator_numbers);
     assign_name_ids(tag_hashes, tags, by_tag_, tags_);
     for (const Read& r : read) numbers_.prefetch_slot(r.hash);
-    for (const Read& r : read) numbers_.prefetch_hash(r.hash);
+    for (const Read& r : read) numbers_.prefetch_stored_hash(r.hash);
     const std::size_t first = videos_.size() - read.size();
     for (std::size_t i = 0; i < read.size(); ++i) {
       videos_[first + i].creator = creator_numbers[i];
@@ -206,7 +206,7 @@ void VideoList::sort_by_views() {
     LargeVector<std::uint32_t> ranks(order.size());
     for (std::uint32_t i = 0; i < order.size(); ++i) ranks[order[i]] = i;
     numbers_.renumber(ranks);
-    numbers_.index();
+    numbers_.rebuild_hash_table();
   }
   names_.reorder(order);
   LargeVector<VideoRecord> videos;

@@ -71,7 +71,7 @@ class VideoList {
   std::string read_;
   std::vector<std::uint64_t> by_creator_;
   std::vector<std::uint64_t> by_tag_;
-  NameNumbers numbers_;
+  NameIdTable numbers_;
 };
 
 }  // namespace shardsim

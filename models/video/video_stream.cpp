@@ -75,7 +75,7 @@ void VideoStream::shape(Request& request) {
   const std::uint64_t hash = hash_integer(request.key.hash ^ hash_integer(request.id.value));
   last_was_rising_ = !uploads && uniform_unit_interval(hash) <
                                      viral_creator_share_at(request.intended_start - kStart);
-  request.detail() = {.hash = last_was_rising_ ? 1u : 0u, .position = 0};
+  request.system_payload() = {.hash = last_was_rising_ ? 1u : 0u, .position = 0};
   if (!last_was_rising_) return;
   const std::uint64_t video = hash_integer(hash_integer(hash) % config_.rising.videos);
   request.key = {.hash = video, .position = hash_integer(video)};
@@ -93,10 +93,10 @@ void VideoStream::draw_video_by_view_count(Request& request, bool is_upload) {
 }
 
 /// The viral creator's share of the requests at a time of the run.
-double VideoStream::viral_creator_share_at(Duration at) const {
+double VideoStream::viral_creator_share_at(Duration time) const {
   const VideoConfig::Rising& r = config_.rising;
-  if (!r.on || at < r.at) return 0;
-  return at - r.at >= r.over ? r.share : r.share * seconds(at - r.at) / seconds(r.over);
+  if (!r.on || time < r.at) return 0;
+  return time - r.at >= r.over ? r.share : r.share * seconds(time - r.at) / seconds(r.over);
 }
 
 }  // namespace shardsim

@@ -33,8 +33,8 @@ class VideoStream final : public DerivedWorkload {
     return views_ ? popularity_ : DerivedWorkload::popularity();
   }
   double key_count() const override;
-  std::optional<Key> key(std::uint64_t i) const override {
-    return views_ ? catalogue_.imported_videos()->key(i) : DerivedWorkload::key(i);
+  std::optional<Key> key(std::uint64_t key_index) const override {
+    return views_ ? catalogue_.imported_videos()->key(key_index) : DerivedWorkload::key(key_index);
   }
   std::vector<std::uint64_t> sorted_positions() const override {
     return views_ ? std::vector<std::uint64_t>{} : DerivedWorkload::sorted_positions();
@@ -48,31 +48,31 @@ class VideoStream final : public DerivedWorkload {
     return files;
   }
   // Request sizes: the number and size of the records that an operation reads or writes.
-  void set_video_record_size(Request& r) const { r.rows = 1; }
-  void set_counter_write_size(Request& r) const {
-    r.rows = 1;
-    r.value_size = VideoConfig::kCounter;
+  void set_video_record_size(Request& request) const { request.rows = 1; }
+  void set_counter_write_size(Request& request) const {
+    request.rows = 1;
+    request.value_size = VideoConfig::kCounter;
   }
-  void set_counter_read_size(Request& r) const {
-    r.rows = config_.counter_shards;
-    r.value_size = VideoConfig::kCounter;
+  void set_counter_read_size(Request& request) const {
+    request.rows = config_.counter_shards;
+    request.value_size = VideoConfig::kCounter;
   }
-  void set_list_page_size(Request& r) const {
-    r.rows = config_.page;
-    r.value_size = VideoConfig::kEntry;
+  void set_list_page_size(Request& request) const {
+    request.rows = config_.page;
+    request.value_size = VideoConfig::kEntry;
   }
 
   // Compatibility aliases.
-  void video(Request& r) const { set_video_record_size(r); }
-  void counter(Request& r) const { set_counter_write_size(r); }
-  void counters(Request& r) const { set_counter_read_size(r); }
-  void page(Request& r) const { set_list_page_size(r); }
+  void video(Request& request) const { set_video_record_size(request); }
+  void counter(Request& request) const { set_counter_write_size(request); }
+  void counters(Request& request) const { set_counter_read_size(request); }
+  void page(Request& request) const { set_list_page_size(request); }
 
  protected:
   void shape(Request& request) override;
 
  private:
-  double viral_creator_share_at(Duration at) const;
+  double viral_creator_share_at(Duration time) const;
   void draw_video_by_view_count(Request& request, bool is_upload);
 
   std::span<const Operation> operations_;

@@ -38,11 +38,11 @@ inline constexpr unsigned kDrawForBits = 16;
 /// DrawKey::attempt for background work, which belongs to no request and numbers its own draws.
 inline constexpr std::uint16_t kBackgroundDraws = UINT16_MAX;
 
-/// The key of one random draw: `draws` identifies an operation at one replica, and `purpose`
-/// selects one of its draws.
-constexpr DrawKey random_draw_key_for(DrawKey draws, DrawFor purpose) {
-  draws.entity |= static_cast<std::uint32_t>(purpose);
-  return draws;
+/// The key of one random draw: `operation_draw_key` identifies an operation at one replica, and
+/// `purpose` selects one of its draws.
+constexpr DrawKey random_draw_key_for(DrawKey operation_draw_key, DrawFor purpose) {
+  operation_draw_key.entity |= static_cast<std::uint32_t>(purpose);
+  return operation_draw_key;
 }
 
 /// Stands for "no node" where a NodeId is expected.
@@ -59,7 +59,7 @@ struct JobContext {
   static constexpr std::uint8_t kMaxTraced = 63;
 
   Time deadline{kNever};  ///< when the client times out the attempt
-  /// Slot of the attempt's pair of tied requests; see Ties.
+  /// Slot of the attempt's pair of tied requests; see TiedRequests.
   std::uint32_t tie{kNoTie};
   std::uint16_t tie_generation{};
   Priority priority{Priority::background};
@@ -180,12 +180,13 @@ struct Attempt {
   std::uint16_t next_table_operation_number() { return steps++; }
   /// The key for the random draws of a table operation at a replica; see random_draw_key_for(). No
   /// two operations share a draw, and an operation has the same draws under every placement
-  /// strategy. `replica` is the index in the preference list, or the part of a scan.
-  DrawKey random_draw_key(std::uint16_t step = 0, std::uint16_t replica = 0) const {
+  /// strategy. `replica_index` is the index in the preference list, or the part of a scan.
+  DrawKey random_draw_key(std::uint16_t operation_number = 0,
+                          std::uint16_t replica_index = 0) const {
     return {.request = request.id.value,
-            .entity = std::uint32_t{step} << kDrawForBits,
+            .entity = std::uint32_t{operation_number} << kDrawForBits,
             .attempt = id_in_request(),
-            .replica = replica};
+            .replica = replica_index};
   }
 
   // Compatibility aliases.
@@ -208,11 +209,12 @@ struct LatencyParts {
   Duration straggler{};
   Duration lock{};
 
-  /// The latency breakdown of a finished request. `last` is the attempt that `reply` answers.
-  static LatencyParts of(const Attempt& last, const Reply& reply) {
+  /// The latency breakdown of a finished request. `last_attempt` is the attempt that `reply`
+  /// answers.
+  static LatencyParts of(const Attempt& last_attempt, const Reply& reply) {
     LatencyParts all = reply.parts;
-    all.client_wait = last.first_sent - last.request.intended_start;
-    all.retry = last.sent - last.first_sent;
+    all.client_wait = last_attempt.first_sent - last_attempt.request.intended_start;
+    all.retry = last_attempt.sent - last_attempt.first_sent;
     return all;
   }
 };

@@ -50,7 +50,7 @@ void Autoscaler::make_scaling_decision() {
       std::clamp(near_target ? current : std::ceil(needed), static_cast<double>(config_.min_nodes),
                  static_cast<double>(config_.max_nodes));
   const auto provisioned = static_cast<std::uint32_t>(members_.size()) + booting_;
-  const std::uint32_t stabilized = stabilized_node_count(static_cast<std::uint32_t>(desired));
+  const std::uint32_t stabilized = apply_scale_down_cooldown(static_cast<std::uint32_t>(desired));
   if (desired > provisioned) {
     record_scaling_direction(1);
     boot_nodes(static_cast<std::uint32_t>(desired) - provisioned);
@@ -60,7 +60,7 @@ void Autoscaler::make_scaling_decision() {
   }
 }
 
-std::uint32_t Autoscaler::stabilized_node_count(std::uint32_t desired_node_count) {
+std::uint32_t Autoscaler::apply_scale_down_cooldown(std::uint32_t desired_node_count) {
   const Time now = simulation().now();
   std::erase_if(recommendations_,
                 [&](const Recommendation& w) { return w.at + config_.cool_down <= now; });
@@ -75,7 +75,7 @@ void Autoscaler::record_scaling_direction(int direction) {
 
 Process Autoscaler::boot_nodes(std::uint32_t node_count) {
   booting_ += node_count;
-  incidents_.announce_join_time(simulation().now() + config_.boot);
+  incidents_.expect_node_join_at(simulation().now() + config_.boot);
   co_await simulation().delay(config_.boot);
   booting_ -= node_count;
   for (const NodeId n : incidents_.add_nodes(node_count)) members_.push_back(n);

@@ -50,7 +50,7 @@ class Autoscaler {
   Process boot_nodes(std::uint32_t node_count);
   void make_scaling_decision();
   /// Records the desired node count and returns its maximum over the last `cool_down`.
-  std::uint32_t stabilized_node_count(std::uint32_t desired_node_count);
+  std::uint32_t apply_scale_down_cooldown(std::uint32_t desired_node_count);
   /// Records a scale-up (1) or scale-down (-1) decision and counts reversals.
   void record_scaling_direction(int direction);
   void remove_newest_nodes(std::uint32_t node_count);

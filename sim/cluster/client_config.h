@@ -40,7 +40,8 @@ struct HedgeConfig {
   std::optional<Duration> after{};  ///< hedge delay; if empty, `quantile` of recent latencies
   double quantile{0.95};
   double at_most_extra{0.05};  ///< hedge budget: hedges allowed per request
-  bool cancel{true};  ///< whether the node that starts first cancels the other attempt; see Ties
+  bool cancel{
+      true};  ///< whether the node that starts first cancels the other attempt; see TiedRequests
   void describe(Fields& f);
 };
 

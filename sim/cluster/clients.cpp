@@ -66,7 +66,8 @@ ClientCounters ClientCounters::since(const ClientCounters& earlier_snapshot) con
 }
 
 Clients::Clients(Simulation& simulation, System& system, Workload& workload,
-                 const ClientConfig& config, std::uint64_t seed, RequestLog& log, Ties* ties)
+                 const ClientConfig& config, std::uint64_t seed, RequestLog& log,
+                 TiedRequests* ties)
     : simulation_(simulation),
       system_(system),
       workload_(workload),
@@ -91,10 +92,10 @@ ClientCounters Clients::counters() const {
   return c;
 }
 
-void Clients::start(Time end) {
+void Clients::start(Time stop_sending_at) {
   const std::uint32_t clients = workload_.closed_loop_clients();
-  if (clients == 0) run_open_loop(end);
-  for (std::uint32_t c = 0; c < clients; ++c) run_closed_loop_client(c, end);
+  if (clients == 0) run_open_loop(stop_sending_at);
+  for (std::uint32_t c = 0; c < clients; ++c) run_closed_loop_client(c, stop_sending_at);
 }
 
 bool Clients::draw_and_prefetch_request(Request& request) {
@@ -104,12 +105,12 @@ bool Clients::draw_and_prefetch_request(Request& request) {
   return true;
 }
 
-Process Clients::run_open_loop(Time end) {
+Process Clients::run_open_loop(Time stop_sending_at) {
   // Draws one request ahead, so that the memory that a request reads can be prefetched in two
   // stages.
   Request after{};
   bool more = draw_and_prefetch_request(after);
-  while (more && after.intended_start < end) {
+  while (more && after.intended_start < stop_sending_at) {
     const Request request = after;
     system_.prefetch(request, PrefetchStage::next);
     more = draw_and_prefetch_request(after);
@@ -120,13 +121,13 @@ Process Clients::run_open_loop(Time end) {
   }
 }
 
-Process Clients::run_closed_loop_client(std::uint32_t client, Time end) {
+Process Clients::run_closed_loop_client(std::uint32_t client, Time stop_sending_at) {
   // A client's n-th request always has the same id, independent of other clients.
   for (std::uint64_t n = 0;; ++n) {
     Request request{};
     request.id = RequestId{(static_cast<std::uint64_t>(client) << 32) | n};
     const Duration think = workload_.think_time(request.id);
-    if (simulation_.now() + think >= end) co_return;
+    if (simulation_.now() + think >= stop_sending_at) co_return;
     co_await simulation_.delay(think);
     request.intended_start = simulation_.now();
     workload_.draw(request);
@@ -138,7 +139,7 @@ Process Clients::run_closed_loop_client(std::uint32_t client, Time end) {
 }
 
 // Client i is in zone i % zones. A closed-loop user always sends through the same client.
-std::uint32_t Clients::sending_client(const Request& request) const {
+std::uint32_t Clients::sending_client_index(const Request& request) const {
   const std::uint32_t zone = request.zone.value;
   if (!config_.count) return zone;
   const std::uint32_t zones = config_.zones;
@@ -148,9 +149,9 @@ std::uint32_t Clients::sending_client(const Request& request) const {
   return zone + zones * static_cast<std::uint32_t>(uniform_int_below(mix64(sender, 1), in_zone));
 }
 
-void Clients::start_request(const Request& request, Join<char>::Branch finished) {
+void Clients::start_request(const Request& request, Join<char>::Branch on_finished) {
   if (tracking_ == nullptr) [[likely]] {
-    send_with_retries({.request = request}, std::move(finished));
+    send_with_retries({.request = request}, std::move(on_finished));
     return;
   }
   const std::size_t zone = request.zone.index();
@@ -164,18 +165,18 @@ void Clients::start_request(const Request& request, Join<char>::Branch finished)
   }
   Attempt attempt{.request = request};
   attempt.views = &tracking_->views;
-  attempt.client = sending_client(request);
+  attempt.client = sending_client_index(request);
   if (tracking_->breakers) attempt.breakers = &*tracking_->breakers;
   if (tracking_->hedges && system_.only_reads(request.operation)) {
-    send_hedged(attempt, std::move(finished));
+    send_hedged(attempt, std::move(on_finished));
   } else {
-    send_with_retries(attempt, std::move(finished));
+    send_with_retries(attempt, std::move(on_finished));
   }
 }
 
 // Thousands of this coroutine's frames are live at once, and g++ keeps every local variable in the
 // frame, so use as few locals as possible.
-Process Clients::send_with_retries(Attempt attempt, Join<char>::Branch finished) {
+Process Clients::send_with_retries(Attempt attempt, Join<char>::Branch on_finished) {
   log_.offered(attempt.request);
   attempt.first_sent = simulation_.now();
   for (;; ++attempt.number) {
@@ -184,15 +185,15 @@ Process Clients::send_with_retries(Attempt attempt, Join<char>::Branch finished)
     const NodeId node = system_.serve(attempt, reply.branch());
     const bool is_probe = record_attempt_sent(attempt, node);
     co_await reply.first(timeouts_);
-    if (finish_attempt(attempt, node, is_probe, reply.answers())) break;
+    if (finish_request_unless_retrying(attempt, node, is_probe, reply.answers())) break;
     attempt.failed = node;
     co_await simulation_.delay(retry_backoff(attempt.request, attempt.number));
   }
-  finished.answer(0);
+  on_finished.answer(0);
 }
 
-bool Clients::finish_attempt(const Attempt& attempt, NodeId node, bool is_probe,
-                             std::span<const Reply> answers) {
+bool Clients::finish_request_unless_retrying(const Attempt& attempt, NodeId node, bool is_probe,
+                                             std::span<const Reply> answers) {
   const Reply outcome = answers.empty() ? Reply{.failure = Failure::timeout} : answers.front();
   record_attempt_result(attempt, node, is_probe, outcome);
   if (outcome.failure != Failure::none && may_retry(attempt, outcome.failure)) return false;
@@ -200,7 +201,7 @@ bool Clients::finish_attempt(const Attempt& attempt, NodeId node, bool is_probe,
   return true;
 }
 
-Process Clients::send_hedged(Attempt attempt, Join<char>::Branch finished) {
+Process Clients::send_hedged(Attempt attempt, Join<char>::Branch on_finished) {
   log_.offered(attempt.request);
   Hedges& hedges = *tracking_->hedges;
   hedges.deposit_credit_for_request(attempt.request.zone);
@@ -251,7 +252,7 @@ Process Clients::send_hedged(Attempt attempt, Join<char>::Branch finished) {
     }
     co_await simulation_.delay(retry_backoff(attempt.request, attempt.number));
   }
-  finished.answer(0);
+  on_finished.answer(0);
 }
 
 Process Clients::run_attempt_in_hedge_race(Attempt attempt, Hedges::Race race,
@@ -358,7 +359,7 @@ bool Clients::may_retry(const Attempt& failed_attempt, Failure failure) {
   return true;
 }
 
-Duration Clients::retry_backoff(const Request& request, std::uint16_t retry) const {
+Duration Clients::retry_backoff(const Request& request, std::uint16_t retry_number) const {
   const auto random_unit = [&](std::uint16_t n) {
     return uniform_unit_interval(
         backoff_random_.bits({.request = request.id.value, .attempt = n}).a);
@@ -366,20 +367,21 @@ Duration Clients::retry_backoff(const Request& request, std::uint16_t retry) con
   const auto base = static_cast<double>(config_.backoff.count());
   double wait = base;
   if (config_.jitter == Jitter::decorrelated) {
-    for (std::uint16_t i = 0; i <= retry; ++i) {
+    for (std::uint16_t i = 0; i <= retry_number; ++i) {
       wait = std::min(base + random_unit(i) * (3 * wait - base), 1e18);
     }
     return Duration{static_cast<std::int64_t>(wait + 0.5)};
   }
-  for (std::uint16_t i = 0; i < retry; ++i) wait = std::min(wait * config_.backoff_factor, 1e18);
+  for (std::uint16_t i = 0; i < retry_number; ++i)
+    wait = std::min(wait * config_.backoff_factor, 1e18);
   switch (config_.jitter) {
     case Jitter::none:
       break;
     case Jitter::full:
-      wait *= random_unit(retry);
+      wait *= random_unit(retry_number);
       break;
     default:
-      wait *= 0.5 + random_unit(retry) / 2;
+      wait *= 0.5 + random_unit(retry_number) / 2;
   }
   return Duration{static_cast<std::int64_t>(wait + 0.5)};
 }

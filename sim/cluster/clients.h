@@ -125,7 +125,9 @@ class Hedges {
   Race open_race();
   void close_race(Race race);
   bool is_race_over(Race race) const { return races_[race.slot].generation != race.generation; }
-  Runner& race_attempt(Race race, bool hedge) { return races_[race.slot].runners[hedge ? 1 : 0]; }
+  Runner& race_attempt(Race race, bool is_hedge) {
+    return races_[race.slot].runners[is_hedge ? 1 : 0];
+  }
   /// The failure reason of the race's most recently failed attempt.
   Failure& last_failure(Race race) { return races_[race.slot].failure; }
 
@@ -185,13 +187,13 @@ class Clients {
  public:
   /// `ties` lets a hedge and its first attempt cancel each other; null if that is disabled.
   Clients(Simulation& simulation, System& system, Workload& workload, const ClientConfig& config,
-          std::uint64_t seed, RequestLog& log, Ties* ties = nullptr);
+          std::uint64_t seed, RequestLog& log, TiedRequests* ties = nullptr);
   Clients(const Clients&) = delete;
   Clients& operator=(const Clients&) = delete;
 
   Simulation& simulation() { return simulation_; }
-  /// Starts the clients; they send no new request at or after `end`.
-  void start(Time end);
+  /// Starts the clients; they send no new request at or after `stop_sending_at`.
+  void start(Time stop_sending_at);
   ClientCounters counters() const;
   LoadCounters load_counters() { return view_struct_as_load_counters(counters_); }
   /// From now on, marks the attempts of the requests that `spans` traces, and reports their
@@ -216,18 +218,18 @@ class Clients {
     bool hedge{};
   };
 
-  Process run_open_loop(Time end);
+  Process run_open_loop(Time stop_sending_at);
   bool draw_and_prefetch_request(Request& request);
-  Process run_closed_loop_client(std::uint32_t client, Time end);
-  std::uint32_t sending_client(const Request& request) const;
-  void start_request(const Request& request, Join<char>::Branch finished);
+  Process run_closed_loop_client(std::uint32_t client, Time stop_sending_at);
+  std::uint32_t sending_client_index(const Request& request) const;
+  void start_request(const Request& request, Join<char>::Branch on_finished);
   /// Runs a request to completion, including retries; send_hedged() also sends hedges.
-  Process send_with_retries(Attempt attempt, Join<char>::Branch finished);
+  Process send_with_retries(Attempt attempt, Join<char>::Branch on_finished);
   /// Handles an attempt's reply or timeout. Returns true if the request is finished, false if it
   /// will be retried.
-  bool finish_attempt(const Attempt& attempt, NodeId node, bool is_probe,
-                      std::span<const Reply> answers);
-  Process send_hedged(Attempt attempt, Join<char>::Branch finished);
+  bool finish_request_unless_retrying(const Attempt& attempt, NodeId node, bool is_probe,
+                                      std::span<const Reply> answers);
+  Process send_hedged(Attempt attempt, Join<char>::Branch on_finished);
   /// Sends the first attempt or the hedge of a hedged request and waits for its reply.
   Process run_attempt_in_hedge_race(Attempt attempt, Hedges::Race race,
                                     Join<RaceWinner>::Branch winner);
@@ -240,7 +242,7 @@ class Clients {
                              const Reply& reply);
   void record_attempt_abandoned(const Attempt& attempt, NodeId node, bool is_probe);
   bool may_retry(const Attempt& failed_attempt, Failure failure);
-  Duration retry_backoff(const Request& request, std::uint16_t retry) const;
+  Duration retry_backoff(const Request& request, std::uint16_t retry_number) const;
 
   Simulation& simulation_;
   System& system_;
@@ -249,7 +251,7 @@ class Clients {
   RandomStream backoff_random_;
   TimeoutList& timeouts_;
   RequestLog& log_;
-  Ties* ties_;
+  TiedRequests* ties_;
   SpanLog* spans_{};
   std::unique_ptr<Tracking> tracking_;
   ClientCounters counters_{};

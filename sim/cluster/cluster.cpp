@@ -9,7 +9,7 @@
 
 namespace shardsim {
 
-Detector::Detector(const ClusterConfig& config)
+FailureDetector::FailureDetector(const ClusterConfig& config)
     : kind_(config.detector),
       heartbeat_(config.heartbeat),
       detection_delay_(config.failure_detection) {
@@ -22,13 +22,13 @@ Detector::Detector(const ClusterConfig& config)
   detection_delay_ = Duration{std::llround(config.phi * kLn10 * mean_gap)};
 }
 
-Time Detector::suspicion_time(NodeId node, Time unresponsive_since) const {
+Time FailureDetector::time_when_marked_down(NodeId node, Time unresponsive_since) const {
   return (kind_ == DetectorKind::timeout ? unresponsive_since
                                          : last_heartbeat(node, unresponsive_since)) +
          detection_delay_;
 }
 
-Time Detector::last_heartbeat(NodeId node, Time before) const {
+Time FailureDetector::last_heartbeat(NodeId node, Time before) const {
   // Each node has its own heartbeat phase: multiples of the golden ratio spread any number of nodes
   // evenly over the interval.
   const auto phase = static_cast<double>(node.value * 0x9e3779b9u) * 0x1p-32;
@@ -139,8 +139,8 @@ NodeId Cluster::add_node() {
   return id;
 }
 
-Ties& Cluster::enable_tied_requests(std::uint64_t seed) {
-  ties_ = std::make_unique<Ties>(simulation_, network_, seed);
+TiedRequests& Cluster::enable_tied_requests(std::uint64_t seed) {
+  ties_ = std::make_unique<TiedRequests>(simulation_, network_, seed);
   for (const auto& node : nodes_) node->use(*ties_);
   return *ties_;
 }
@@ -155,22 +155,22 @@ void Cluster::begin_fault(NodeId node, NodeFault fault_kind, FaultId cause,
                           double slowdown_factor) {
   const NodeCondition before = node_faults_.condition(node);
   node_faults_.begin(node, fault_kind, cause, slowdown_factor, simulation_.now());
-  apply_faults(node, before);
+  apply_fault_changes(node, before);
 }
 
 void Cluster::end_fault(NodeId node, FaultId cause) {
   const NodeCondition before = node_faults_.condition(node);
   node_faults_.end(node, cause, simulation_.now());
-  apply_faults(node, before);
+  apply_fault_changes(node, before);
 }
 
 void Cluster::restore(NodeId node) {
   const NodeCondition before = node_faults_.condition(node);
   node_faults_.end_all(node, simulation_.now());
-  apply_faults(node, before);
+  apply_fault_changes(node, before);
 }
 
-void Cluster::apply_faults(NodeId id, const NodeCondition& previous_condition) {
+void Cluster::apply_fault_changes(NodeId id, const NodeCondition& previous_condition) {
   const NodeCondition& now = node_faults_.condition(id);
   Node& node = *nodes_[id.index()];
   if (spans_ != nullptr)
@@ -206,7 +206,7 @@ void Cluster::record_liveness_change(NodeId id, bool is_unresponsive) {
   if (is_unresponsive) {
     ++silent_;
     silent_since_[i] = simulation_.now();
-    suspected_from_[i] = detector_.suspicion_time(id, simulation_.now());
+    suspected_from_[i] = detector_.time_when_marked_down(id, simulation_.now());
     return;
   }
   --silent_;
@@ -230,7 +230,7 @@ DetectionTally Cluster::failure_detection_tally() const {
 bool Cluster::receives_heartbeats(const NetworkEndpoint& observer, NodeId id) const {
   const Time since =
       network_.faults().blocked_since(NetworkEndpoint{*nodes_[id.index()]}, observer);
-  return since == kNever || simulation_.now() < detector_.suspicion_time(id, since);
+  return since == kNever || simulation_.now() < detector_.time_when_marked_down(id, since);
 }
 
 Member Cluster::placement_member(NodeId id) const {

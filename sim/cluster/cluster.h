@@ -32,15 +32,15 @@ namespace shardsim {
 /// With either detector, a node is marked up as soon as it responds again. A slow node still sends
 /// heartbeats, so it is never suspected. There are no false positives: at loss rate p, 18
 /// consecutive heartbeats would have to be lost, with probability p^18.
-class Detector {
+class FailureDetector {
  public:
-  explicit Detector(const ClusterConfig& config);
+  explicit FailureDetector(const ClusterConfig& config);
 
   /// When a node is marked down if it stays unresponsive from `unresponsive_since` on.
-  Time suspicion_time(NodeId node, Time unresponsive_since) const;
+  Time time_when_marked_down(NodeId node, Time unresponsive_since) const;
 
   // Compatibility aliases.
-  Time suspects(NodeId node, Time since) const { return suspicion_time(node, since); }
+  Time suspects(NodeId node, Time since) const { return time_when_marked_down(node, since); }
 
  private:
   Time last_heartbeat(NodeId node, Time before) const;
@@ -117,18 +117,18 @@ class Cluster {
   std::vector<Duration> measured_core_busy_times(NodeId node) const;
 
   /// Enables tied requests: the node that starts one attempt of a hedged pair cancels the other.
-  Ties& enable_tied_requests(std::uint64_t seed);
-  const Ties* tied_requests() const { return ties_.get(); }
+  TiedRequests& enable_tied_requests(std::uint64_t seed);
+  const TiedRequests* tied_requests() const { return ties_.get(); }
   /// Enables request tracing: nodes and the network record their spans in `spans`.
   void enable_tracing(SpanLog& spans);
 
   /// Whether no node is unresponsive and there is no network partition, so all are believed up.
-  bool all_reachable() const { return silent_ == 0 && !network_.has_partition(); }
+  bool all_nodes_reachable() const { return silent_ == 0 && !network_.has_partition(); }
 
   /// Whether the cluster believes a node to be up. False once the failure detector has noticed that
-  /// the node is crashed, paused or isolated; see Detector.
+  /// the node is crashed, paused or isolated; see FailureDetector.
   bool is_believed_up(NodeId id) const {
-    if (all_reachable()) [[likely]]
+    if (all_nodes_reachable()) [[likely]]
       return true;
     if (nodes_[id.index()]->is_up() && !network_.has_partition()) [[likely]]
       return true;
@@ -153,7 +153,7 @@ class Cluster {
     liveness_callbacks_.push_back(std::move(callback));
   }
 
-  const Detector& detector() const { return detector_; }
+  const FailureDetector& failure_detector() const { return detector_; }
   /// When the node last became unresponsive; the start of the run if it never did.
   Time down_since(NodeId node) const { return silent_since_[node.index()]; }
 
@@ -162,26 +162,26 @@ class Cluster {
   std::uint32_t core_count(NodeId id) const { return nodes_[id.index()]->setup().servers; }
 
   // Compatibility aliases.
-  bool all_heard() const { return all_reachable(); }
+  bool all_heard() const { return all_nodes_reachable(); }
   void watch_silence(std::function<void(NodeId)> f) { on_liveness_change(std::move(f)); }
   void leave(NodeId node) { mark_node_left(node); }
   DetectionTally detection() const { return failure_detection_tally(); }
   void use_storage(std::uint64_t seed) { enable_storage_model(seed); }
-  Ties& use_ties(std::uint64_t seed) { return enable_tied_requests(seed); }
+  TiedRequests& use_ties(std::uint64_t seed) { return enable_tied_requests(seed); }
   bool believed_up(NodeId id) const { return is_believed_up(id); }
   bool believed_up(NodeId by, NodeId id) const { return is_believed_up(by, id); }
   bool believed_up(ZoneId by, NodeId id) const { return is_believed_up(by, id); }
   Member member(NodeId id) const { return placement_member(id); }
   std::uint32_t servers(NodeId id) const { return core_count(id); }
   void trace(SpanLog& spans) { enable_tracing(spans); }
-  const Ties* ties() const { return tied_requests(); }
+  const TiedRequests* ties() const { return tied_requests(); }
 
  private:
   static constexpr std::uint32_t kNoFault = 0xffffffffu;
   Node::Setup node_setup(NodeId id, std::size_t class_position) const;
   void attach_storage(Node& node);
   /// Updates a node's state after its set of active faults has changed from `previous_condition`.
-  void apply_faults(NodeId node, const NodeCondition& previous_condition);
+  void apply_fault_changes(NodeId node, const NodeCondition& previous_condition);
   void record_liveness_change(NodeId node, bool is_unresponsive);
   bool receives_heartbeats(const NetworkEndpoint& observer, NodeId id) const;
   Simulation& simulation_;
@@ -191,7 +191,7 @@ class Cluster {
   Topology topology_;
   Nodes nodes_;
   NodeFaults node_faults_;
-  Detector detector_;
+  FailureDetector detector_;
   std::uint32_t silent_{};  ///< number of unresponsive nodes
   std::vector<Time> silent_since_;
   std::vector<Time> suspected_from_;  ///< by node: when it is marked down; kNever while responsive
@@ -199,11 +199,14 @@ class Cluster {
   std::vector<Time> left_at_;
   std::vector<std::function<void(NodeId)>> liveness_callbacks_;
   Network network_;
-  std::unique_ptr<Ties> ties_;
+  std::unique_ptr<TiedRequests> ties_;
   std::unique_ptr<StorageShared> storage_;
   SpanLog* spans_{};
   std::unique_ptr<RowLocks> row_locks_;
   std::vector<std::vector<Duration>> core_busy_at_warmup_;  ///< by node and core
 };
+
+// Compatibility aliases.
+using Detector = FailureDetector;
 
 }  // namespace shardsim

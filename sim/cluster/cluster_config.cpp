@@ -109,8 +109,8 @@ void NodeConfig::describe(Fields& f) {
   f.add(storage);
 }
 
-void NodeConfig::apply_database_preset(std::size_t database_number) {
-  database = database_number;
+void NodeConfig::apply_database_preset(std::size_t preset_index) {
+  database = preset_index;
   service = ServiceConfig{database_presets()[database].service};
   const StorageConfig usual;
   const LogCosts* const log = write_ahead_log_timings_of(database_presets()[database]);

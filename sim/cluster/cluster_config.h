@@ -33,26 +33,34 @@ struct ServiceConfig {
   ServiceConfig service_times_for_append_only_table() const;
   /// The service time of each additional record in a batch whose first record takes
   /// `first_record_time`, which must be a member of this struct.
-  const Durations& additional_record_time(const Durations& first_record_time) const {
+  const Durations& time_per_additional_record(const Durations& first_record_time) const {
     if (&first_record_time == &get) return multi_get;
     if (&first_record_time == &put) return multi_put;
     return &first_record_time == &scan ? multi_scan : first_record_time;
   }
   /// The mean service time of a batch of `record_count` records, excluding per-KiB costs.
-  Duration mean_batch_time(const Durations& first_record_time, double record_count) const {
+  Duration mean_batch_service_time(const Durations& first_record_time, double record_count) const {
     const double more =
         (record_count - 1) *
-        static_cast<double>(additional_record_time(first_record_time).mean().count());
+        static_cast<double>(time_per_additional_record(first_record_time).mean().count());
     return first_record_time.mean() + Duration{round_capped(more, Durations::kLongest.count())};
   }
-  Duration read_time_for_size(Bytes records) const { return time_for_size(read_kib, records); }
-  Duration write_time_for_size(Bytes record) const { return time_for_size(write_kib, record); }
+  Duration read_time_for_size(Bytes bytes_read) const {
+    return time_for_size(read_kib, bytes_read);
+  }
+  Duration write_time_for_size(Bytes bytes_written) const {
+    return time_for_size(write_kib, bytes_written);
+  }
   void describe(Fields& f);
 
   // Compatibility aliases.
   ServiceConfig of_log() const { return service_times_for_append_only_table(); }
-  const Durations& further(const Durations& first) const { return additional_record_time(first); }
-  Duration mean(const Durations& first, double n) const { return mean_batch_time(first, n); }
+  const Durations& further(const Durations& first) const {
+    return time_per_additional_record(first);
+  }
+  Duration mean(const Durations& first, double n) const {
+    return mean_batch_service_time(first, n);
+  }
   Duration reading(Bytes records) const { return read_time_for_size(records); }
   Duration writing(Bytes record) const { return write_time_for_size(record); }
 
@@ -80,7 +88,7 @@ struct NodeConfig {
   const ProductBehavior* product{};
   void describe(Fields& f);
   /// Selects an entry of database_presets() and applies its default service times.
-  void apply_database_preset(std::size_t database_number);
+  void apply_database_preset(std::size_t preset_index);
 
   // Compatibility aliases.
   void run(std::size_t database_number) { apply_database_preset(database_number); }
@@ -130,7 +138,7 @@ struct NetworkConfig {
   void describe(Fields& f);
 };
 
-/// The failure detector type; see Detector.
+/// The failure detector type; see FailureDetector.
 enum class DetectorKind : std::uint8_t { timeout, phi_accrual };
 
 /// Autoscaler settings; see autoscaler.h.

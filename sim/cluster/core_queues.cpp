@@ -18,8 +18,8 @@ void Node::CoreQueues::add_shards_for_new_cores() {
   busy_times_.resize(count);
 }
 
-void Node::CoreQueues::set_ties(const Ties* ties) {
-  for (Shard& shard : shards_) shard.queue.set_ties(ties);
+void Node::CoreQueues::set_tied_requests(const TiedRequests* ties) {
+  for (Shard& shard : shards_) shard.queue.set_tied_requests(ties);
 }
 
 std::uint16_t Node::CoreQueues::core_of(std::uint64_t partition_key_hash) const {
@@ -66,7 +66,7 @@ void Node::CoreQueues::start(Job& job) {
   busy_times_[job.core_] += job.service_;
 }
 
-void Node::CoreQueues::release(std::uint16_t core) {
+void Node::CoreQueues::start_next_job_on_core(std::uint16_t core) {
   if (Job* next = shards_[core].queue.dequeue_next_job(node_)) return start(*next);
   node_.accrue_busy_time();
   --node_.busy_;
@@ -75,17 +75,17 @@ void Node::CoreQueues::release(std::uint16_t core) {
 
 void Node::CoreQueues::complete(Job& job) {
   if (job.storing_ != 0) {
-    release(job.core_);
+    start_next_job_on_core(job.core_);
     node_.storage_->finish_job_io(&job);
     return;
   }
   if (job.context_ == nullptr) {
-    release(job.core_);
+    start_next_job_on_core(job.core_);
     return job.process.resume();
   }
   reserved_ = job.core_;
   job.process.resume();  // this may destroy the job
-  if (reserved_ != Job::kAnyCore) release(std::exchange(reserved_, Job::kAnyCore));
+  if (reserved_ != Job::kAnyCore) start_next_job_on_core(std::exchange(reserved_, Job::kAnyCore));
 }
 
 void Node::CoreQueues::start_jobs_on_idle_cores() {
@@ -93,12 +93,12 @@ void Node::CoreQueues::start_jobs_on_idle_cores() {
     while (shards_[core].running < cores_per_shard_ && shards_[core].queue.length() > 0) {
       ++node_.busy_;
       ++shards_[core].running;
-      release(static_cast<std::uint16_t>(core));
+      start_next_job_on_core(static_cast<std::uint16_t>(core));
     }
   }
 }
 
-void Node::CoreQueues::cancel_reservation() {
+void Node::CoreQueues::free_core_of_completing_job() {
   if (reserved_ == Job::kAnyCore) return;
   --shards_[std::exchange(reserved_, Job::kAnyCore)].running;
   --node_.busy_;

@@ -20,7 +20,7 @@ class Node::CoreQueues {
 
   /// Adds shards until every core of the node belongs to one. Keys are then rehashed.
   void add_shards_for_new_cores();
-  void set_ties(const Ties* ties);
+  void set_tied_requests(const TiedRequests* ties);
   std::uint16_t core_of(std::uint64_t partition_key_hash) const;
 
   /// Starts or queues a job; false if the job has failed.
@@ -29,7 +29,7 @@ class Node::CoreQueues {
   void complete(Job& job);
   void start_jobs_on_idle_cores();
   /// Frees the core of the job that is completing, since the node pauses.
-  void cancel_reservation();
+  void free_core_of_completing_job();
   void fail_all_jobs();
 
   /// Service time started on each core since the start of the run.
@@ -43,7 +43,7 @@ class Node::CoreQueues {
   std::uint16_t least_loaded_core();
   void start(Job& job);
   /// Gives a core to its next queued job, or leaves it idle.
-  void release(std::uint16_t core);
+  void start_next_job_on_core(std::uint16_t core);
 
   Node& node_;
   std::uint32_t cores_per_shard_;

@@ -38,7 +38,7 @@ class NodeGroup {
   void invert() { inverted_ = !inverted_; }
 
   bool has(NodeId node, RackId rack) const;
-  bool has(ZoneId client) const { return zones_[client.index()] != inverted_; }
+  bool has(ZoneId client_zone) const { return zones_[client_zone.index()] != inverted_; }
 
  private:
   std::uint32_t zones_in_region_;

@@ -33,8 +33,9 @@ constexpr std::array<Option, 5> kRandomFaults{{
 }};
 
 /// Replaces node names with node numbers. An all-digit name is already a number.
-void resolve_node_names(std::vector<std::string>& given, std::span<const std::string> node_names) {
-  for (std::string& one : given) {
+void resolve_node_names(std::vector<std::string>& names_or_numbers,
+                        std::span<const std::string> node_names) {
+  for (std::string& one : names_or_numbers) {
     const auto named = std::ranges::find(node_names, one);
     if (named == node_names.end() || is_node_number(one)) continue;
     one = std::to_string(named - node_names.begin());
@@ -43,20 +44,21 @@ void resolve_node_names(std::vector<std::string>& given, std::span<const std::st
 
 /// Describes a setting that lists nodes by number, or by name if `node_names` is not empty.
 void describe_node_list_setting(Fields& f, std::span<const std::string> node_names,
-                                std::string_view name, std::vector<std::uint32_t>& nodes,
-                                std::string_view meaning) {
-  if (node_names.empty()) return f.field(name, nodes, meaning);
+                                std::string_view setting_name, std::vector<std::uint32_t>& nodes,
+                                std::string_view help_text) {
+  if (node_names.empty()) return f.field(setting_name, nodes, help_text);
   std::vector<std::string> given;
-  f.field(name, given, meaning);
+  f.field(setting_name, given, help_text);
   resolve_node_names(given, node_names);
   nodes.assign(given.size(), 0);
   for (std::size_t i = 0; i < given.size(); ++i) {
     const std::string& one = given[i];
     const auto [end, error] = std::from_chars(one.data(), one.data() + one.size(), nodes[i]);
     if (error == std::errc{} && end == one.data() + one.size()) continue;
-    f.objection(name, fmt::format("the list of shards (/store/shards/file) has no node \"{}\"; a "
-                                  "number, or a name from \"{}\" to \"{}\"",
-                                  one, node_names.front(), node_names.back()));
+    f.objection(setting_name,
+                fmt::format("the list of shards (/store/shards/file) has no node \"{}\"; a "
+                            "number, or a name from \"{}\" to \"{}\"",
+                            one, node_names.front(), node_names.back()));
   }
 }
 
@@ -170,9 +172,9 @@ void FaultConfig::describe(Fields& f) {
 namespace {
 
 /// Validates events in time order, because the set of nodes changes as nodes join and leave.
-class FaultCheck {
+class FaultConfigValidator {
  public:
-  FaultCheck(const ClusterConfig& cluster, Duration duration)
+  FaultConfigValidator(const ClusterConfig& cluster, Duration duration)
       : topology_(cluster.topology),
         racks_(without_links(cluster.topology), cluster.network),
         duration_(duration),
@@ -264,9 +266,9 @@ class FaultCheck {
       servers_[n] = *e.size.servers;
     }
   }
-  void check_outage(const std::vector<std::string>& domains) {
+  void check_outage(const std::vector<std::string>& failure_domain_names) {
     NodeGroup before{topology_};
-    for (const std::string& name : domains) {
+    for (const std::string& name : failure_domain_names) {
       const std::optional<FailureDomain> domain = resolve_failure_domain("outage", name);
       if (!domain) continue;
       NodeGroup here{topology_};
@@ -297,7 +299,7 @@ class FaultCheck {
     return domain;
   }
   /// Resolves one side of a network partition to its nodes and clients. Reports duplicates and
-  /// overlap with the `other_side` side.
+  /// overlap with `other_side`.
   NodeGroup check_network_partition_side(const char* setting_name,
                                          const std::vector<std::string>& names,
                                          const NodeGroup* other_side) {
@@ -374,7 +376,7 @@ std::vector<Problem> check_faults(const ClusterConfig& cluster,
   std::vector<std::size_t> order(events.size());
   for (std::size_t i = 0; i < order.size(); ++i) order[i] = i;
   std::ranges::stable_sort(order, {}, [&](std::size_t i) { return events[i].at; });
-  FaultCheck check{cluster, duration};
+  FaultConfigValidator check{cluster, duration};
   for (const std::size_t i : order) check.check_event(i, events[i]);
   for (std::size_t i = 0; i < faults.size(); ++i) check.check_random_fault(i, faults[i]);
   return check.take_problems();

@@ -54,10 +54,10 @@ std::uint32_t domain_count_at_scope(FaultScope scope, const TopologyConfig& t) {
 std::pair<Duration, Duration> draw_time_to_failure_and_repair(const RandomStream& stream,
                                                               const FaultConfig& c,
                                                               std::uint16_t fault_index,
-                                                              std::uint32_t unit,
+                                                              std::uint32_t domain_index,
                                                               std::uint64_t occurrence) {
   const RandomBits bits =
-      stream.bits({.request = occurrence, .entity = unit, .attempt = fault_index});
+      stream.bits({.request = occurrence, .entity = domain_index, .attempt = fault_index});
   return {draw_exponential_time(*c.mtbf, bits.a), draw_exponential_time(*c.mttr, bits.b)};
 }
 
@@ -103,15 +103,15 @@ void Incidents::start() {
   std::vector<const EventConfig*> events;
   for (const EventConfig& e : setup_.events) events.push_back(&e);
   std::ranges::stable_sort(events, {}, [](const EventConfig* e) { return e->at; });
-  for (const EventConfig* e : events) run_event(e);
+  for (const EventConfig* e : events) run_scheduled_event(e);
   const auto faults = static_cast<std::uint16_t>(setup_.faults.size());
   for (std::uint16_t i = 0; i < faults; ++i) {
-    const std::uint32_t n = fault_unit_count(setup_.faults[i].of);
+    const std::uint32_t n = failure_domain_count(setup_.faults[i].of);
     for (std::uint32_t unit = 0; unit < n; ++unit) run_random_faults(i, unit);
   }
 }
 
-Process Incidents::run_event(const EventConfig* event) {
+Process Incidents::run_scheduled_event(const EventConfig* event) {
   const EventConfig& e = *event;
   co_await simulation().until(kStart + e.at);
   if (e.add_nodes) add_nodes(*e.add_nodes);
@@ -121,10 +121,10 @@ Process Incidents::run_event(const EventConfig* event) {
   const FaultId fault = next_fault_id();
   const std::vector<NodeId> affected = affected_nodes(e);
   inject_fault(affected, node_fault_kind(e), fault, e.factor.value_or(1), e.disk);
-  begin_event(e, fault);
+  begin_event_faults(e, fault);
   if (!e.lasting) co_return;
   co_await simulation().delay(*e.lasting);
-  end_event(e, fault, affected);
+  end_event_faults(e, fault, affected);
 }
 
 void Incidents::decommission_nodes(const std::vector<NodeId>& nodes) {
@@ -175,11 +175,11 @@ std::vector<NodeId> Incidents::affected_nodes(const EventConfig& e) const {
   return all;
 }
 
-void Incidents::begin_event(const EventConfig& e, FaultId fault) {
+void Incidents::begin_event_faults(const EventConfig& e, FaultId fault) {
   const Time now = simulation().now();
   tally_.outages += e.outage.size();
   if (e.has_partition) {
-    tally_.partitions.accrue_duration(now);
+    tally_.partitions.accrue_fault_duration(now);
     ++tally_.partitions.begun;
     ++tally_.partitions.open;
     const TopologyConfig& topology = cluster_.config().topology;
@@ -191,7 +191,7 @@ void Incidents::begin_event(const EventConfig& e, FaultId fault) {
     });
   }
   if (e.loss) {
-    tally_.losses.accrue_duration(now);
+    tally_.losses.accrue_fault_duration(now);
     ++tally_.losses.begun;
     ++tally_.losses.open;
     cluster_.network().change_faults(
@@ -199,16 +199,16 @@ void Incidents::begin_event(const EventConfig& e, FaultId fault) {
   }
 }
 
-void Incidents::end_event(const EventConfig& e, FaultId fault,
-                          const std::vector<NodeId>& affected) {
+void Incidents::end_event_faults(const EventConfig& e, FaultId fault,
+                                 const std::vector<NodeId>& affected) {
   const Time now = simulation().now();
   for (const NodeId n : affected) cluster_.end_fault(n, fault);
   if (e.has_partition) {
-    tally_.partitions.accrue_duration(now);
+    tally_.partitions.accrue_fault_duration(now);
     --tally_.partitions.open;
   }
   if (e.loss) {
-    tally_.losses.accrue_duration(now);
+    tally_.losses.accrue_fault_duration(now);
     --tally_.losses.open;
   }
   if (e.has_partition || e.loss) {
@@ -216,16 +216,16 @@ void Incidents::end_event(const EventConfig& e, FaultId fault,
   }
 }
 
-Process Incidents::run_random_faults(std::uint16_t fault_index, std::uint32_t fault_unit) {
+Process Incidents::run_random_faults(std::uint16_t fault_index, std::uint32_t domain_index) {
   const FaultConfig& c = setup_.faults[fault_index];
   const Time until = c.until ? kStart + *c.until : kNever;
   Time healthy_from = std::max(simulation().now(), kStart + c.from);
   for (std::uint64_t occurrence = 0;; ++occurrence) {
-    const auto [uptime, downtime] =
-        shardsim::draw_time_to_failure_and_repair(random_, c, fault_index, fault_unit, occurrence);
+    const auto [uptime, downtime] = shardsim::draw_time_to_failure_and_repair(
+        random_, c, fault_index, domain_index, occurrence);
     if (uptime >= until - healthy_from) co_return;
     co_await simulation().until(healthy_from + uptime);
-    const std::vector<NodeId> affected = nodes_in_fault_unit(c.of, fault_unit);
+    const std::vector<NodeId> affected = nodes_in_failure_domain(c.of, domain_index);
     const FaultId fault = next_fault_id();
     const bool keeps = c.what != RandomFault::crash_and_lose_disk;
     inject_fault(affected, node_fault_kind(c.what), fault, c.factor.value_or(1),
@@ -236,18 +236,19 @@ Process Incidents::run_random_faults(std::uint16_t fault_index, std::uint32_t fa
   }
 }
 
-std::uint32_t Incidents::fault_unit_count(FaultScope scope) const {
+std::uint32_t Incidents::failure_domain_count(FaultScope scope) const {
   if (scope != FaultScope::node) return domain_count_at_scope(scope, cluster_.config().topology);
   return static_cast<std::uint32_t>(cluster_.size());
 }
 
-std::vector<NodeId> Incidents::nodes_in_fault_unit(FaultScope scope, std::uint32_t unit) const {
-  if (scope == FaultScope::node) return {NodeId{unit}};
+std::vector<NodeId> Incidents::nodes_in_failure_domain(FaultScope scope,
+                                                       std::uint32_t domain_index) const {
+  if (scope == FaultScope::node) return {NodeId{domain_index}};
   NodeGroup domain{cluster_.config().topology};
   domain.add(FailureDomain{scope == FaultScope::rack   ? FailureDomain::Level::rack
                            : scope == FaultScope::zone ? FailureDomain::Level::zone
                                                        : FailureDomain::Level::region,
-                           unit});
+                           domain_index});
   std::vector<NodeId> all;
   for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
     if (domain.has(NodeId{i}, cluster_[NodeId{i}].setup().rack)) all.push_back(NodeId{i});
@@ -268,8 +269,8 @@ void Incidents::inject_fault(const std::vector<NodeId>& nodes, NodeFault fault_k
 
 IncidentTally Incidents::incident_statistics() const {
   IncidentTally all = tally_;
-  all.partitions.accrue_duration(cluster_.simulation().now());
-  all.losses.accrue_duration(cluster_.simulation().now());
+  all.partitions.accrue_fault_duration(cluster_.simulation().now());
+  all.losses.accrue_fault_duration(cluster_.simulation().now());
   return all;
 }
 

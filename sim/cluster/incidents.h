@@ -21,13 +21,13 @@ struct OpenTally {
   Duration lasted{};
   std::uint32_t open{};
   Time since{};
-  void accrue_duration(Time now) {
+  void accrue_fault_duration(Time now) {
     lasted += (now - since) * std::int64_t{open};
     since = now;
   }
 
   // Compatibility aliases.
-  void account(Time now) { accrue_duration(now); }
+  void account(Time now) { accrue_fault_duration(now); }
 };
 
 /// Counts of network partitions, message-loss periods, outages and lost disks in a run.
@@ -80,7 +80,7 @@ class Incidents {
   /// did.
   Time last_membership_change() const { return last_change_; }
   /// Announces that nodes which the autoscaler is booting will join at `at`.
-  void announce_join_time(Time at) { expected_.push_back(at); }
+  void expect_node_join_at(Time at) { expected_.push_back(at); }
   /// The next time after `now` at which booting nodes join; kNever if none are booting.
   Time next_join_time(Time now) const {
     const auto next = std::ranges::upper_bound(expected_, now);
@@ -94,19 +94,19 @@ class Incidents {
   void leave(const std::vector<NodeId>& nodes) { decommission_nodes(nodes); }
   Time last_change() const { return last_membership_change(); }
   Time next_change(Time now) const { return next_join_time(now); }
-  void expect_change(Time at) { announce_join_time(at); }
+  void expect_change(Time at) { expect_node_join_at(at); }
   IncidentTally tally() const { return incident_statistics(); }
 
  private:
-  Process run_event(const EventConfig* event);
-  void begin_event(const EventConfig& e, FaultId fault);
-  void end_event(const EventConfig& e, FaultId fault, const std::vector<NodeId>& affected);
+  Process run_scheduled_event(const EventConfig* event);
+  void begin_event_faults(const EventConfig& e, FaultId fault);
+  void end_event_faults(const EventConfig& e, FaultId fault, const std::vector<NodeId>& affected);
   void resize_nodes(const EventConfig& e);
   std::vector<NodeId> affected_nodes(const EventConfig& e) const;
 
-  Process run_random_faults(std::uint16_t fault_index, std::uint32_t fault_unit);
-  std::uint32_t fault_unit_count(FaultScope scope) const;
-  std::vector<NodeId> nodes_in_fault_unit(FaultScope scope, std::uint32_t unit) const;
+  Process run_random_faults(std::uint16_t fault_index, std::uint32_t domain_index);
+  std::uint32_t failure_domain_count(FaultScope scope) const;
+  std::vector<NodeId> nodes_in_failure_domain(FaultScope scope, std::uint32_t domain_index) const;
 
   void inject_fault(const std::vector<NodeId>& nodes, NodeFault fault_kind, FaultId fault,
                     double slowdown_factor, Disk disk);

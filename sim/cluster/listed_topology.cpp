@@ -28,7 +28,7 @@ std::string format_domain_path(std::span<const std::uint32_t> numbers) {
 
 /// Calls `visit(setting, name)` for each name in `events` that may denote a failure domain.
 template <class Events, class Visit>
-void for_each_event_domain(Events& events, const Visit& visit) {
+void for_each_domain_name_in_events(Events& events, const Visit& visit) {
   for (std::size_t i = 0; i < events.size(); ++i) {
     auto& event = events[i];
     for (const auto& [key, names] :
@@ -76,7 +76,7 @@ ListedTopology::ListedTopology(std::span<const NodeLocation> locations,
   }
 }
 
-TopologyConfig ListedTopology::applied_to(TopologyConfig configured) const {
+TopologyConfig ListedTopology::topology_with_listed_domains(TopologyConfig configured) const {
   if (empty()) return configured;
   for (std::size_t level = 0; level < levels_; ++level) {
     configured.*kDomainCountSettings[level] = counts_[level];
@@ -95,25 +95,27 @@ TopologyConfig ListedTopology::applied_to(TopologyConfig configured) const {
   return configured;
 }
 
-void ListedTopology::override_topology(TopologyConfig& topology, Fields& root) const {
-  TopologyConfig listed = applied_to(topology);
+void ListedTopology::override_topology(TopologyConfig& topology, Fields& root_fields) const {
+  TopologyConfig listed = topology_with_listed_domains(topology);
   for (std::size_t level = 0; level < levels_; ++level) {
     if (topology.*kDomainCountSettings[level] == counts_[level]) continue;
-    root.without_effect(
+    root_fields.without_effect(
         fmt::format("cluster/topology/{}s", kDomainLevelNames[level]),
         fmt::format("the shard list (/store/shards/file) sets it to {}", counts_[level]));
   }
   if (topology.node_racks != listed.node_racks) {
-    root.without_effect("cluster/topology/node_racks",
-                        "the shard list (/store/shards/file) names the nodes' failure domains");
+    root_fields.without_effect(
+        "cluster/topology/node_racks",
+        "the shard list (/store/shards/file) names the nodes' failure domains");
   }
   topology = std::move(listed);
 }
 
 void ListedTopology::resolve_domain_names(std::vector<EventConfig>& events,
-                                          const TopologyConfig& topology, Fields& root) const {
+                                          const TopologyConfig& topology,
+                                          Fields& root_fields) const {
   if (empty()) return;
-  for_each_event_domain(events, [&](const std::string& setting, std::string& name) {
+  for_each_domain_name_in_events(events, [&](const std::string& setting, std::string& name) {
     std::string error;
     if (is_node_number(name) || parse_failure_domain(name, topology, error)) return;
     auto found = std::ranges::find(domains_, name, &Domain::qualified_name);
@@ -125,10 +127,10 @@ void ListedTopology::resolve_domain_names(std::vector<EventConfig>& events,
       name = found->path;
       return;
     }
-    root.objection(
+    root_fields.objection(
         setting, fmt::format("the shard list (/store/shards/file) has {} \"{}\"; {}",
                              namesakes > 1 ? "several failure domains" : "no failure domain", name,
-                             summary()));
+                             domain_mapping_text()));
   });
 }
 
@@ -154,7 +156,7 @@ std::optional<Problem> ListedTopology::check_faults_use_listed_domains(
         .instead = fmt::format("add a {} column{}", kDomainLevelNames[level],
                                empty() ? ", or set /cluster/topology/node_racks" : "")};
   };
-  for_each_event_domain(events, [&](const std::string& setting, const std::string& name) {
+  for_each_domain_name_in_events(events, [&](const std::string& setting, const std::string& name) {
     std::string error;
     if (const auto domain = parse_failure_domain(name, topology, error)) {
       check_level(setting, domain->level);
@@ -170,7 +172,7 @@ std::optional<Problem> ListedTopology::check_faults_use_listed_domains(
   return warning;
 }
 
-std::string ListedTopology::summary() const {
+std::string ListedTopology::domain_mapping_text() const {
   constexpr std::size_t kMaxShown = 8;
   std::string text;
   for (std::size_t i = 0; i < std::min(domains_.size(), kMaxShown); ++i) {

@@ -32,21 +32,22 @@ class ListedTopology {
 
   bool empty() const { return levels_ == 0; }
   /// `configured` with the listed domain counts and node racks.
-  TopologyConfig applied_to(TopologyConfig configured) const;
-  /// Applies the list to `topology`, and warns about each setting that it overrides. `root` visits
-  /// the config's top level.
-  void override_topology(TopologyConfig& topology, Fields& root) const;
+  TopologyConfig topology_with_listed_domains(TopologyConfig configured) const;
+  /// Applies the list to `topology`, and warns about each setting that it overrides. `root_fields`
+  /// visits the config's top level.
+  void override_topology(TopologyConfig& topology, Fields& root_fields) const;
   /// Replaces listed domain names in `events` with paths such as "region0/zone1". Node numbers and
-  /// valid paths stay. Reports unknown and ambiguous names to `root`, the config's top level.
+  /// valid paths stay. Reports unknown and ambiguous names to `root_fields`, the config's top
+  /// level.
   void resolve_domain_names(std::vector<EventConfig>& events, const TopologyConfig& topology,
-                            Fields& root) const;
+                            Fields& root_fields) const;
   /// A warning if an event or fault affects a level of failure domains that is not listed, whose
   /// members are therefore arbitrary.
   std::optional<Problem> check_faults_use_listed_domains(
       const TopologyConfig& topology, const std::vector<EventConfig>& events,
       const std::vector<FaultConfig>& faults) const;
   /// Maps the first few failure domains to topology paths: "dc1/rack1 is region0/zone0, …".
-  std::string summary() const;
+  std::string domain_mapping_text() const;
 
  private:
   using DomainNumbers = std::array<std::uint32_t, 3>;  ///< region, zone in it, rack in that

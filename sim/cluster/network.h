@@ -99,7 +99,7 @@ class Network : public CountedByCluster {
       auto& m = static_cast<Message&>(self);
       if (!m.to_client_) {
         if (!m.node_->is_up()) [[unlikely]] {
-          if (m.node_->hold_if_paused(m)) return;
+          if (m.node_->hold_message_if_paused(m)) return;
           m.lost_ = true;
         } else {
           const Time passed = m.node_->occupy_inbound_interface(m.begun_, m.transmission_);
@@ -115,7 +115,7 @@ class Network : public CountedByCluster {
     static void resume(Action& self) {
       auto& m = static_cast<Message&>(self);
       if (!m.node_->is_up()) [[unlikely]] {
-        if (m.node_->hold_if_paused(m)) return;
+        if (m.node_->hold_message_if_paused(m)) return;
         m.lost_ = true;
       }
       m.process.resume();
@@ -151,29 +151,29 @@ class Network : public CountedByCluster {
                         topology_.latency(sender.setup().rack, receiver.setup().rack), random_bits,
                         fate);
   }
-  Message send(ZoneId client, NodeId to, Bytes size, std::uint64_t random_bits,
+  Message send(ZoneId client_zone, NodeId to, Bytes size, std::uint64_t random_bits,
                const JobContext* context = nullptr) {
     Node& receiver = *nodes_[to.index()];
-    count_message(client, receiver.setup().zone, size);
+    count_message(client_zone, receiver.setup().zone, size);
     const Fate fate =
         fast_path_ ? Fate{}
-                   : decide_loss_and_tracing(NetworkEndpoint{client}, NetworkEndpoint{receiver},
-                                             random_bits, context);
+                   : decide_loss_and_tracing(NetworkEndpoint{client_zone},
+                                             NetworkEndpoint{receiver}, random_bits, context);
     return make_message(receiver, false, transmission_time(size, bandwidth_), simulation_.now(),
-                        topology_.latency(client, receiver.setup().rack), random_bits, fate);
+                        topology_.latency(client_zone, receiver.setup().rack), random_bits, fate);
   }
-  Message send(NodeId from, ZoneId client, Bytes size, std::uint64_t random_bits,
+  Message send(NodeId from, ZoneId client_zone, Bytes size, std::uint64_t random_bits,
                const JobContext* context = nullptr) {
     Node& sender = *nodes_[from.index()];
     const Time sent = sender.occupy_outbound_interface(transmission_time(size, bandwidth_));
     sender.count_sent_message(size);
-    count_message(sender.setup().zone, client, size);
-    const Fate fate = fast_path_
-                          ? Fate{}
-                          : decide_loss_and_tracing(NetworkEndpoint{sender},
-                                                    NetworkEndpoint{client}, random_bits, context);
+    count_message(sender.setup().zone, client_zone, size);
+    const Fate fate =
+        fast_path_ ? Fate{}
+                   : decide_loss_and_tracing(NetworkEndpoint{sender}, NetworkEndpoint{client_zone},
+                                             random_bits, context);
     return make_message(sender, true, Duration{0}, sent,
-                        topology_.latency(client, sender.setup().rack), random_bits, fate);
+                        topology_.latency(client_zone, sender.setup().rack), random_bits, fate);
   }
 
   /// Reports the messages of traced requests to `spans` from now on.
@@ -202,9 +202,15 @@ class Network : public CountedByCluster {
   bool cut() const { return has_partition(); }
 
  private:
-  Message make_message(Node& node, bool to_client, Duration span, Time begun, Duration latency,
-                       std::uint64_t random_bits, Fate fate) {
-    return {node, to_client, span, begun + latency + jitter_.draw(random_bits), fate, false};
+  Message make_message(Node& node, bool to_client, Duration transmission_time,
+                       Time transmission_start, Duration latency, std::uint64_t random_bits,
+                       Fate fate) {
+    return {node,
+            to_client,
+            transmission_time,
+            transmission_start + latency + jitter_.draw(random_bits),
+            fate,
+            false};
   }
   Fate decide_loss_and_tracing(const NetworkEndpoint& from, const NetworkEndpoint& to,
                                std::uint64_t random_bits, const JobContext* context);

@@ -33,7 +33,7 @@ std::uint16_t Node::core_of(std::uint64_t partition_key_hash) const {
   return core_queues_ ? core_queues_->core_of(partition_key_hash) : Job::kAnyCore;
 }
 
-void Node::complete_job_on_own_core(Job& job) { core_queues_->complete(job); }
+void Node::complete_job_in_core_queue(Job& job) { core_queues_->complete(job); }
 
 void Node::use(std::unique_ptr<NodeStorage> storage) { storage_ = std::move(storage); }
 
@@ -52,15 +52,15 @@ void Node::wait_for_storage(Job& job) {
   storage_->finish_job_io(&job);
 }
 
-void Node::use(Ties& ties) {
+void Node::use(TiedRequests& ties) {
   ties_ = &ties;
   if (discipline_ == nullptr) set_queue_discipline({});
-  discipline_->set_ties(ties_);
-  if (core_queues_) core_queues_->set_ties(ties_);
+  discipline_->set_tied_requests(ties_);
+  if (core_queues_) core_queues_->set_tied_requests(ties_);
 }
 
-bool Node::admit_job_by_discipline(Job& job) {
-  if (discipline_->is_obsolete(job, simulation_->now())) {
+bool Node::admit_by_queue_discipline(Job& job) {
+  if (discipline_->is_canceled_or_expired(job, simulation_->now())) {
     ++counters_.dropped;
     job.fail(JobEnd::dropped);
     return false;
@@ -83,7 +83,7 @@ bool Node::enqueue_while_paused(Job& job) {
   return false;
 }
 
-void Node::start_next_job_by_discipline() {
+void Node::dequeue_by_queue_discipline() {
   if (Job* next = discipline_->dequeue_next_job(*this)) {
     start_job(*next);
     return;
@@ -140,7 +140,7 @@ void Node::pause() {
   if (!up_) return;
   accrue_busy_time();
   if (std::exchange(server_reserved_, false)) --busy_;
-  if (core_queues_) core_queues_->cancel_reservation();
+  if (core_queues_) core_queues_->free_core_of_completing_job();
   up_ = false;
   paused_ = true;
   pauses_.push_back({simulation_->now()});
@@ -171,10 +171,10 @@ void Node::start_jobs_on_idle_cores() {
   }
 }
 
-void Node::resize(std::optional<std::uint32_t> servers, std::optional<double> speed,
+void Node::resize(std::optional<std::uint32_t> cores, std::optional<double> speed,
                   std::optional<double> weight) {
   slowness_ *= setup_.speed;
-  setup_.servers = servers.value_or(setup_.servers);
+  setup_.servers = cores.value_or(setup_.servers);
   setup_.speed = speed.value_or(setup_.speed);
   setup_.weight = weight.value_or(setup_.weight);
   slowness_ /= setup_.speed;
@@ -200,7 +200,7 @@ Duration Node::remaining_work_past_deadline() const {
   return left;
 }
 
-bool Node::hold_if_paused(Action& message) {
+bool Node::hold_message_if_paused(Action& message) {
   if (paused_) held_messages_.push_back(&message);
   return paused_;
 }
@@ -210,7 +210,7 @@ void Node::deliver_held_messages() {
   held_messages_.clear();
 }
 
-bool Node::postpone_if_interrupted(Job& job) {
+bool Node::postpone_interrupted_completion(Job& job) {
   if (job.incarnation_ != incarnation_) {
     job.end_ = JobEnd::lost;
     return false;

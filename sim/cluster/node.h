@@ -46,7 +46,7 @@ struct Served {
 class NodeStorage;
 class RandomPauses;
 class SpanLog;
-class Ties;
+class TiedRequests;
 
 /// A machine, modeled as a multi-server queue: `servers` cores behind one FIFO queue, and a network
 /// interface in each direction.
@@ -90,7 +90,7 @@ class alignas(64) Node {
   /// Enables random stop-the-world pauses of all cores. A paused job keeps its core.
   void use(const RandomPauses& pauses);
   /// Enables tied requests: starting one attempt of a hedged pair cancels the other.
-  void use(Ties& ties);
+  void use(TiedRequests& ties);
   /// Reports the jobs of traced requests to `spans`.
   void enable_tracing(SpanLog& spans) { spans_ = &spans; }
   SpanLog* span_log() const { return spans_; }
@@ -102,7 +102,7 @@ class alignas(64) Node {
   bool is_up() const { return up_; }
   /// The number of crashes so far. A process compares it before and after a wait to detect a crash.
   std::uint32_t incarnation() const { return incarnation_; }
-  std::uint32_t busy_servers() const { return busy_; }
+  std::uint32_t busy_cores() const { return busy_; }
   std::uint32_t queue_length() const { return waiting_; }
 
   /// The node's counters up to now.
@@ -192,7 +192,7 @@ class alignas(64) Node {
     static void on_service_end(Action& self) {
       auto& job = static_cast<Job&>(self);
       if (job.interruptions_ != job.node_->interruptions_) [[unlikely]] {
-        if (job.node_->postpone_if_interrupted(job)) return;
+        if (job.node_->postpone_interrupted_completion(job)) return;
         if (!job.served()) return job.process.resume();
       }
       job.node_->complete_job(job);
@@ -216,15 +216,15 @@ class alignas(64) Node {
     std::uint16_t storing_{};       ///< number of disk reads, plus the kLogged flag
     std::uint16_t core_{kAnyCore};  ///< the job's core, on a shard-per-core node
   };
-  /// A job that occupies a core for `demand`. `context` must outlive the job; null for background
+  /// A job that occupies a core for `cpu_time`. `context` must outlive the job; null for background
   /// work, which has no deadline.
-  Job serve(Duration demand, const JobContext* context = nullptr) {
-    return {*this, demand, context, false};
+  Job serve(Duration cpu_time, const JobContext* context = nullptr) {
+    return {*this, cpu_time, context, false};
   }
   /// A job that may exceed the queue limit, such as a replicated write: an overloaded store rejects
   /// client requests, not writes that it has already accepted.
-  Job serve_ignoring_queue_limit(Duration demand, const JobContext* context = nullptr) {
-    return {*this, demand, context, true};
+  Job serve_ignoring_queue_limit(Duration cpu_time, const JobContext* context = nullptr) {
+    return {*this, cpu_time, context, true};
   }
 
   /// Stops the node at once; running and waiting jobs are lost.
@@ -236,9 +236,9 @@ class alignas(64) Node {
   void pause();
   void resume();
   /// If the node is paused, holds `message` until the pause ends and returns true.
-  bool hold_if_paused(Action& message);
-  /// Scales the node up; `servers` must not decrease. Empty arguments leave their value unchanged.
-  void resize(std::optional<std::uint32_t> servers, std::optional<double> speed,
+  bool hold_message_if_paused(Action& message);
+  /// Scales the node up; `cores` must not decrease. Empty arguments leave their value unchanged.
+  void resize(std::optional<std::uint32_t> cores, std::optional<double> speed,
               std::optional<double> weight);
   /// Makes services that start from now on take `factor` times as long.
   void slow_down(double factor) { slowness_ = factor / setup_.speed; }
@@ -262,7 +262,7 @@ class alignas(64) Node {
   }
   std::uint32_t life() const { return incarnation(); }
   void tell(SpanLog& spans) { enable_tracing(spans); }
-  bool keep(Action& message) { return hold_if_paused(message); }
+  bool keep(Action& message) { return hold_message_if_paused(message); }
   bool up() const { return is_up(); }
   void discipline(const QueueConfig& config) { set_queue_discipline(config); }
   double slowness() const { return slowdown_factor(); }
@@ -275,6 +275,7 @@ class alignas(64) Node {
     return serve_ignoring_queue_limit(demand, context);
   }
   SpanLog* spans() const { return span_log(); }
+  std::uint32_t busy_servers() const { return busy_cores(); }
 
  private:
   static Time reserve_network_interface(Time& busy_until, Time earliest_start,
@@ -303,7 +304,7 @@ class alignas(64) Node {
     if (discipline_ != nullptr) [[unlikely]] {
       job.incarnation_ = incarnation_;
       job.arrived_ = simulation_->now();
-      return admit_job_by_discipline(job);
+      return admit_by_queue_discipline(job);
     }
     if (try_take_core(job)) {
       job.incarnation_ = incarnation_;
@@ -371,7 +372,7 @@ class alignas(64) Node {
   void extend_by_random_pauses(Duration& service_time);
   void start_next_job() {
     if (discipline_ != nullptr) [[unlikely]]
-      return start_next_job_by_discipline();
+      return dequeue_by_queue_discipline();
     Job& next = *first_;
     first_ = next.next_;
     if (first_ == nullptr) last_ = nullptr;
@@ -379,13 +380,13 @@ class alignas(64) Node {
     start_job(next);
   }
   // Handles a job's completion event after a crash or pause; true if the completion is postponed.
-  bool postpone_if_interrupted(Job& job);
+  bool postpone_interrupted_completion(Job& job);
   void deliver_held_messages();
   void start_jobs_on_idle_cores();
   void complete_job(Job& job) {
     job.waiting_ = waiting_;
     if (job.core_ != Job::kAnyCore) [[unlikely]]
-      return complete_job_on_own_core(job);
+      return complete_job_in_core_queue(job);
     if (job.storing_ != 0) [[unlikely]]
       return wait_for_storage(job);
     if (job.context_ == nullptr) {
@@ -399,7 +400,7 @@ class alignas(64) Node {
       release_core();
     }
   }
-  void complete_job_on_own_core(Job& job);
+  void complete_job_in_core_queue(Job& job);
   // Releases the job's core and lets the job wait for the disk or the log.
   void wait_for_storage(Job& job);
   void release_core() {
@@ -419,8 +420,8 @@ class alignas(64) Node {
   class Discipline;
   class CoreQueues;
   bool enqueue_while_paused(Job& job);
-  bool admit_job_by_discipline(Job& job);
-  void start_next_job_by_discipline();
+  bool admit_by_queue_discipline(Job& job);
+  void dequeue_by_queue_discipline();
   void notify_tied_attempt_started(const JobContext& context);
   void trace_job(const Job& job) const;
 
@@ -462,7 +463,7 @@ class alignas(64) Node {
   /// Null for a plain FIFO queue. With shard per core it stays empty, and each core has a copy.
   std::unique_ptr<Discipline> discipline_;
   std::unique_ptr<CoreQueues> core_queues_;
-  Ties* ties_{};
+  TiedRequests* ties_{};
   std::unique_ptr<NodeStorage> storage_;
   std::unique_ptr<RandomPauses> random_pauses_;
 };

@@ -51,7 +51,7 @@ void ContentionConfig::describe(Fields& f) {
 }
 
 namespace {
-Durations fixed_storage_time(Duration d) {
+Durations constant_time_distribution(Duration d) {
   return Durations{Distribution::constant(static_cast<double>(d.count()))};
 }
 constexpr Range<Duration> kNodeIntervalRange{Duration{1'000}, Duration::max()};
@@ -73,7 +73,7 @@ void PausesConfig::describe(Fields& f) {
 }
 
 StorageConfig::StorageConfig()
-    : flush(fixed_storage_time(120us)), read(fixed_storage_time(100us)) {}
+    : flush(constant_time_distribution(120us)), read(constant_time_distribution(100us)) {}
 
 void StorageConfig::describe(Fields& f) {
   f.optional_object(

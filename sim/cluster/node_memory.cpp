@@ -21,7 +21,7 @@ double interpolation_fraction(double x, double from, double to) {
 
 }  // namespace
 
-UseAges::UseAges(const Popularity& popularity, double records) {
+AccessAgeDistribution::AccessAgeDistribution(const Popularity& popularity, double records) {
   std::vector<PopularityGroup> groups = popularity.groups;
   if (groups.empty()) groups = {{.share_each = 1 / records, .keys = records}};
   double rarest = 1;
@@ -45,7 +45,7 @@ UseAges::UseAges(const Popularity& popularity, double records) {
   points_.push_back({.uses = 2 * points_.back().uses, .younger = 1, .older = 0});
 }
 
-double UseAges::access_fraction_older_than(double age_in_accesses) const {
+double AccessAgeDistribution::access_fraction_older_than(double age_in_accesses) const {
   const auto to = std::ranges::lower_bound(points_, age_in_accesses, {}, &Point::uses);
   if (to == points_.begin()) return 1;
   if (to == points_.end()) return 0;
@@ -54,7 +54,7 @@ double UseAges::access_fraction_older_than(double age_in_accesses) const {
          interpolation_fraction(age_in_accesses, from.uses, to->uses) * (to->older - from.older);
 }
 
-double UseAges::access_age_exceeded_by_fraction(double tail_fraction) const {
+double AccessAgeDistribution::access_age_tail_quantile(double tail_fraction) const {
   const auto to = std::ranges::lower_bound(points_, tail_fraction, std::greater<>{}, &Point::older);
   if (to == points_.begin()) return 0;
   if (to == points_.end()) return points_.back().uses;
@@ -63,7 +63,7 @@ double UseAges::access_age_exceeded_by_fraction(double tail_fraction) const {
          interpolation_fraction(tail_fraction, from.older, to->older) * (to->uses - from.uses);
 }
 
-double UseAges::lru_miss_ratio(double cached_fraction) const {
+double AccessAgeDistribution::lru_miss_ratio(double cached_fraction) const {
   const auto to = std::ranges::lower_bound(points_, cached_fraction, {}, &Point::younger);
   if (cached_fraction >= 1 || to == points_.end()) return 0;
   if (to == points_.begin()) return 1;
@@ -76,18 +76,18 @@ void NodeMemory::set_data_size(double stored_bytes, double fraction_of_dataset) 
   bytes_ = stored_bytes;
   share_ = fraction_of_dataset;
   constexpr double kRounding = 1 + 1e-9;
-  if (has_all_ && bytes_ > capacity_ * kRounding) fill_to_steady_state();
+  if (has_all_ && bytes_ > capacity_ * kRounding) warm_cache_to_steady_state();
 }
 
 // Builds the steady-state cache: the table's ages become age buckets, youngest first, until it is
 // full.
-void NodeMemory::fill_to_steady_state() {
+void NodeMemory::warm_cache_to_steady_state() {
   has_all_ = false;
   tracked_since_ = now_;
   age_buckets_.clear();
   first_ = 0;
   used_ = 0;
-  const std::vector<UseAges::Point>& ages = ages_.age_distribution_points();
+  const std::vector<AccessAgeDistribution::Point>& ages = ages_.age_distribution_points();
   for (std::size_t i = 1; i < ages.size() && used_ < capacity_; ++i) {
     const double bytes = bytes_ * (ages[i].younger - ages[i - 1].younger);
     const double fits = std::min(bytes, capacity_ - used_);
@@ -111,9 +111,9 @@ void NodeMemory::clear() {
 double NodeMemory::last_access_time(std::uint64_t record) const {
   // The age is derived from the record's hash, so it is the same for every strategy and replica.
   const double quantile = uniform_unit_interval(mix64(record, HashStream::last_use));
-  if (!is_tracked(record)) {
+  if (!is_in_tracked_sample(record)) {
     const double again = uniform_unit_interval(mix64(record, static_cast<std::uint64_t>(now_)));
-    return now_ - share_ * ages_.access_age_exceeded_by_fraction(again);
+    return now_ - share_ * ages_.access_age_tail_quantile(again);
   }
   if (!last_uses_.empty()) {
     const std::size_t mask = last_uses_.size() - 1;
@@ -123,7 +123,7 @@ double NodeMemory::last_access_time(std::uint64_t record) const {
   }
   const double unseen = ages_.access_fraction_older_than((now_ - tracked_since_) / share_);
   return std::min(tracked_since_,
-                  now_ - share_ * ages_.access_age_exceeded_by_fraction(quantile * unseen));
+                  now_ - share_ * ages_.access_age_tail_quantile(quantile * unseen));
 }
 
 bool NodeMemory::access_record(std::uint64_t record, Bytes size) {
@@ -135,7 +135,7 @@ bool NodeMemory::access_record(std::uint64_t record, Bytes size) {
   if (hit) remove_bytes_from_lru_age_bucket(last, bytes);
   add_bytes_to_newest_lru_age_bucket(bytes);
   evict_to_capacity();
-  if (is_tracked(record)) hash_slot_for(record).when = now_;
+  if (is_in_tracked_sample(record)) hash_slot_for(record).when = now_;
   return hit;
 }
 
@@ -215,7 +215,7 @@ void NodeMemory::rehash() {
   const std::vector<LastUse> before = std::move(last_uses_);
   // The horizon may be negative, so free slots (when == 0) need their own test.
   const auto stays = [this](const LastUse& u) {
-    return u.when > 0 && u.when > horizon_ && is_tracked(u.record);
+    return u.when > 0 && u.when > horizon_ && is_in_tracked_sample(u.record);
   };
   auto left = static_cast<std::size_t>(std::ranges::count_if(before, stays));
   while (left > max_tracked_) {

@@ -13,10 +13,10 @@ namespace shardsim {
 ///
 /// A record that gets the share p of all uses was unused for the last u uses with the probability
 /// e^(-pu). This is the assumption of Che's approximation (Che, Tung and Wang, IEEE JSAC 2002).
-class UseAges {
+class AccessAgeDistribution {
  public:
   /// If `popularity` has no key groups, all `records` count as equally popular.
-  UseAges(const Popularity& popularity, double records);
+  AccessAgeDistribution(const Popularity& popularity, double records);
 
   struct Point {
     double uses{};     ///< age, in accesses
@@ -27,15 +27,15 @@ class UseAges {
   const std::vector<Point>& age_distribution_points() const { return points_; }
   /// The share of accesses whose record was last accessed more than `age_in_accesses` accesses ago.
   double access_fraction_older_than(double age_in_accesses) const;
-  /// The last-access age that the fraction `tail_fraction` of all accesses exceeds.
-  double access_age_exceeded_by_fraction(double tail_fraction) const;
+  /// The last-access age that `tail_fraction` of all accesses exceeds.
+  double access_age_tail_quantile(double tail_fraction) const;
   /// The LRU miss ratio if the fraction `cached_fraction` of all records fits in memory (Che's
   /// approximation).
   double lru_miss_ratio(double cached_fraction) const;
 
   // Compatibility aliases.
   double older(double uses) const { return access_fraction_older_than(uses); }
-  double age(double older) const { return access_age_exceeded_by_fraction(older); }
+  double age(double older) const { return access_age_tail_quantile(older); }
   double misses(double fits) const { return lru_miss_ratio(fits); }
   const std::vector<Point>& points() const { return age_distribution_points(); }
 
@@ -48,8 +48,8 @@ class UseAges {
 /// A record is cached if its last access is later than the horizon, which advances as other records
 /// are loaded, so no LRU list is needed. Cached bytes are grouped by last-access time into a few
 /// hundred age buckets, and the oldest are evicted. Last accesses within the run are tracked;
-/// earlier ones are drawn from UseAges. The cache therefore starts in steady state, and records not
-/// accessed in the run take no simulator memory.
+/// earlier ones are drawn from AccessAgeDistribution. The cache therefore starts in steady state,
+/// and records not accessed in the run take no simulator memory.
 ///
 /// If more than `max_tracked` cached records have been accessed, a subset chosen by hash is no
 /// longer tracked, and its last accesses are drawn as well.
@@ -57,7 +57,8 @@ class NodeMemory {
  public:
   static constexpr std::size_t kMaxTracked = std::size_t{1} << 20;
 
-  NodeMemory(const UseAges& ages, Bytes capacity, std::size_t max_tracked = kMaxTracked)
+  NodeMemory(const AccessAgeDistribution& ages, Bytes capacity,
+             std::size_t max_tracked = kMaxTracked)
       : ages_(ages), capacity_(static_cast<double>(capacity.count)), max_tracked_(max_tracked) {}
 
   /// Sets the bytes that the node stores and their share of all distinct records.
@@ -88,7 +89,7 @@ class NodeMemory {
     std::uint64_t record{};
     double when{};  ///< last access time; 0 marks an empty hash slot
   };
-  void fill_to_steady_state();
+  void warm_cache_to_steady_state();
   double last_access_time(std::uint64_t record) const;
   void remove_bytes_from_lru_age_bucket(double last_access, double record_bytes);
   void add_bytes_to_newest_lru_age_bucket(double record_bytes);
@@ -96,9 +97,9 @@ class NodeMemory {
   void merge_adjacent_lru_age_buckets();
   LastUse& hash_slot_for(std::uint64_t record);
   void rehash();
-  bool is_tracked(std::uint64_t record) const { return (record & untracked_mask_) == 0; }
+  bool is_in_tracked_sample(std::uint64_t record) const { return (record & untracked_mask_) == 0; }
 
-  const UseAges& ages_;
+  const AccessAgeDistribution& ages_;
   double capacity_;
   std::size_t max_tracked_;
   double bytes_{};   ///< total size of the node's records
@@ -114,5 +115,8 @@ class NodeMemory {
   std::size_t tracked_count_{};
   std::uint64_t untracked_mask_{};  ///< records whose hash has any of these bits are not tracked
 };
+
+// Compatibility aliases.
+using UseAges = AccessAgeDistribution;
 
 }  // namespace shardsim

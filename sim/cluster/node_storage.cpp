@@ -16,7 +16,7 @@ constexpr Duration kRetry = 100ms;
 constexpr std::int64_t kReadAhead = std::int64_t{128} * 1024;
 
 /// The number of disk reads for the byte range [start_offset, end_offset) of contiguous records.
-std::uint32_t disk_reads_for_range(Bytes end_offset, Bytes start_offset = {}) {
+std::uint32_t disk_reads_for_byte_range(Bytes end_offset, Bytes start_offset = {}) {
   const auto all = [](Bytes size) { return (size.count + kReadAhead - 1) / kReadAhead; };
   const std::int64_t min_reads = start_offset == Bytes{} ? 1 : 0;
   return static_cast<std::uint32_t>(std::clamp<std::int64_t>(all(end_offset) - all(start_offset),
@@ -28,7 +28,7 @@ std::uint32_t disk_reads_for_range(Bytes end_offset, Bytes start_offset = {}) {
 void StorageShared::set_dataset(const Popularity& popularity, double records,
                                 std::function<Data()> count_data) {
   if (!config.has_disk) return;
-  ages = std::make_unique<UseAges>(popularity, records);
+  ages = std::make_unique<AccessAgeDistribution>(popularity, records);
   count = std::move(count_data);
 }
 
@@ -74,7 +74,7 @@ Duration NodeStorage::scaled_by_slowdown(Duration d) const {
 
 // Declaring a job's storage needs.
 
-bool NodeStorage::touch_cache(std::uint64_t record, Bytes size) {
+bool NodeStorage::access_page_cache(std::uint64_t record, Bytes size) {
   if (!config_.has_disk || shared_.ages == nullptr) return true;
   if (shared_.outdated) shared_.recompute_stored_bytes_per_node();
   if (!memory_) memory_.emplace(*shared_.ages, config_.memory);
@@ -94,9 +94,9 @@ bool NodeStorage::touch_cache(std::uint64_t record, Bytes size) {
 std::uint32_t NodeStorage::look_up_and_count_disk_reads(std::uint64_t record, Bytes size,
                                                         Bytes bytes_already_read) {
   ++shared_.counters.reads;
-  if (touch_cache(record, size)) return 0;
+  if (access_page_cache(record, size)) return 0;
   ++shared_.counters.misses;
-  return disk_reads_for_range(bytes_already_read + size, bytes_already_read);
+  return disk_reads_for_byte_range(bytes_already_read + size, bytes_already_read);
 }
 
 void NodeStorage::read(Node::Job& job, std::uint64_t record, Bytes size) {
@@ -110,12 +110,12 @@ void NodeStorage::write(Node::Job& job, std::uint64_t record, Bytes size) {
 
 void NodeStorage::add_sequential_io(Node::Job& job, Bytes size, bool modifies_data) {
   if (config_.has_disk && memory_ && !memory_->is_fully_cached())
-    job.set_disk_reads(disk_reads_for_range(size));
+    job.set_disk_reads(disk_reads_for_byte_range(size));
   if (modifies_data) mark_dirty_for_snapshot();
 }
 
 void NodeStorage::record_served_write(std::uint64_t record, Bytes size) {
-  touch_cache(record, size);
+  access_page_cache(record, size);
   mark_dirty_for_snapshot();
   if (!config_.compacts) return;
   unmerged_ += size;

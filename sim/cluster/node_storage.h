@@ -25,7 +25,7 @@ struct StorageShared {
   StorageCounters counters{};
   std::vector<Duration> disk_busy{};  ///< by node: disk busy time, summed over queue slots
   /// Last-access ages of records; null until set_dataset().
-  std::unique_ptr<UseAges> ages{};
+  std::unique_ptr<AccessAgeDistribution> ages{};
   /// Bytes stored on each node, and total bytes of distinct records.
   struct Data {
     std::vector<double> by_node{};
@@ -113,7 +113,7 @@ class NodeStorage {
     bool await_suspend(std::coroutine_handle<> waiting) {
       process = waiting;
       run = [](Action& self) { self.process.resume(); };
-      return node.hold_if_paused(*this);
+      return node.hold_message_if_paused(*this);
     }
     void await_resume() const noexcept {}
   };
@@ -141,7 +141,7 @@ class NodeStorage {
   void mark_dirty_for_snapshot();
   Process take_snapshots();
   Duration scaled_by_slowdown(Duration d) const;
-  bool touch_cache(std::uint64_t record, Bytes size);
+  bool access_page_cache(std::uint64_t record, Bytes size);
 
   Simulation& simulation_;
   Node& node_;

@@ -34,15 +34,15 @@ class NodeViews {
     return rows_[observer][node.index()];
   }
   void record_request(std::size_t observer, NodeId node) {
-    ++mutable_view(observer, node).outstanding;
+    ++mutable_node_stats(observer, node).outstanding;
   }
   /// Records that the observer no longer waits for an answer.
   void record_abandoned_request(std::size_t observer, NodeId node) {
-    --mutable_view(observer, node).outstanding;
+    --mutable_node_stats(observer, node).outstanding;
   }
   void record_reply(std::size_t observer, NodeId node, Duration response_time,
                     Duration service_time, std::uint32_t queue_length) {
-    View& v = mutable_view(observer, node);
+    View& v = mutable_node_stats(observer, node);
     --v.outstanding;
     const bool first = v.response_ns == 0;
     update_moving_average(v.response_ns, static_cast<double>(response_time.count()), first);
@@ -67,7 +67,7 @@ class NodeViews {
   static void update_moving_average(double& mean, double value, bool is_first_value) {
     mean = is_first_value ? value : kNewest * value + (1 - kNewest) * mean;
   }
-  View& mutable_view(std::size_t observer, NodeId node) {
+  View& mutable_node_stats(std::size_t observer, NodeId node) {
     if (observer >= rows_.size()) [[unlikely]]
       rows_.resize(observer + 1);
     std::vector<View>& row = rows_[observer];

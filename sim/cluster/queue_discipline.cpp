@@ -9,7 +9,7 @@ std::size_t Node::Discipline::priority_class_of(const Job& job) const {
                                                           : job.context_->priority);
 }
 
-bool Node::Discipline::is_obsolete(const Job& job, Time now) const {
+bool Node::Discipline::is_canceled_or_expired(const Job& job, Time now) const {
   const JobContext* context = job.context_;
   if (context == nullptr) return false;
   if (config_.shedding == Shedding::deadline && now >= context->deadline) return true;
@@ -24,7 +24,7 @@ Node::Job* Node::Discipline::pop(JobList& list) {
 }
 
 // A queued job's process is resumed by an event, as after a service.
-void Node::Discipline::refuse(Node& node, Job& job, JobEnd outcome) {
+void Node::Discipline::reject_job(Node& node, Job& job, JobEnd outcome) {
   job.end_ = outcome;
   job.queued_ = node.simulation_->now() - job.arrived_;
   job.service_ = Duration{0};
@@ -39,7 +39,7 @@ bool Node::Discipline::try_enqueue(Node& node, Job& job) {
     std::size_t lowest = 0;
     while (lowest < own && queues_[lowest].first == nullptr) ++lowest;
     if (lowest == own) return false;
-    refuse(node, *pop(queues_[lowest]), JobEnd::rejected);
+    reject_job(node, *pop(queues_[lowest]), JobEnd::rejected);
     --length_;
     --node.waiting_;
   }
@@ -63,9 +63,9 @@ Node::Job* Node::Discipline::dequeue_next_job(Node& node) {
       Job* job = pop(list);
       --length_;
       --node.waiting_;
-      if (is_obsolete(*job, now)) {
+      if (is_canceled_or_expired(*job, now)) {
         ++node.counters_.dropped;
-        refuse(node, *job, JobEnd::dropped);
+        reject_job(node, *job, JobEnd::dropped);
         continue;
       }
       if (config_.shedding == Shedding::codel && !job->replicates_) {
@@ -74,7 +74,7 @@ Node::Job* Node::Discipline::dequeue_next_job(Node& node) {
         const bool standing = job->arrived_ - last_empty_ > config_.interval;
         if (now - job->arrived_ > (standing ? config_.target : config_.interval)) {
           ++node.counters_.shed;
-          refuse(node, *job, JobEnd::rejected);
+          reject_job(node, *job, JobEnd::rejected);
           continue;
         }
       }
@@ -87,7 +87,7 @@ Node::Job* Node::Discipline::dequeue_next_job(Node& node) {
 void Node::Discipline::fail_all_queued_jobs(Node& node) {
   length_ = 0;
   for (JobList& list : queues_) {
-    while (list.first != nullptr) refuse(node, *pop(list), JobEnd::lost);
+    while (list.first != nullptr) reject_job(node, *pop(list), JobEnd::lost);
   }
 }
 

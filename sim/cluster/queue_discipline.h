@@ -19,11 +19,11 @@ namespace shardsim {
 /// - With priorities, a full queue evicts the oldest job of the lowest class to admit a job of a
 /// higher class.
 ///
-/// - A job whose attempt was canceled (see Ties) is dropped at dequeue.
+/// - A job whose attempt was canceled (see TiedRequests) is dropped at dequeue.
 class Node::Discipline {
  public:
-  Discipline(const QueueConfig& config, const Ties* ties) : config_(config), ties_(ties) {}
-  void set_ties(const Ties* ties) { ties_ = ties; }
+  Discipline(const QueueConfig& config, const TiedRequests* ties) : config_(config), ties_(ties) {}
+  void set_tied_requests(const TiedRequests* ties) { ties_ = ties; }
 
   std::uint32_t length() const { return length_; }
   /// Adds a job to the queue; false if the queue refuses it.
@@ -31,7 +31,7 @@ class Node::Discipline {
   /// Removes and returns the next job to serve; null if none is left.
   Job* dequeue_next_job(Node& node);
   /// Whether the job's attempt was canceled or, with deadline shedding, has expired.
-  bool is_obsolete(const Job& job, Time now) const;
+  bool is_canceled_or_expired(const Job& job, Time now) const;
   /// Ends all waiting jobs as lost.
   void fail_all_queued_jobs(Node& node);
 
@@ -39,7 +39,7 @@ class Node::Discipline {
   bool put(Node& node, Job& job) { return try_enqueue(node, job); }
   Job* take(Node& node) { return dequeue_next_job(node); }
   void lose_all(Node& node) { fail_all_queued_jobs(node); }
-  void use(const Ties* ties) { set_ties(ties); }
+  void use(const TiedRequests* ties) { set_tied_requests(ties); }
 
  private:
   struct JobList {
@@ -48,10 +48,10 @@ class Node::Discipline {
   };
   std::size_t priority_class_of(const Job& job) const;
   static Job* pop(JobList& list);
-  static void refuse(Node& node, Job& job, JobEnd outcome);
+  static void reject_job(Node& node, Job& job, JobEnd outcome);
 
   QueueConfig config_;
-  const Ties* ties_;
+  const TiedRequests* ties_;
   Time last_empty_{};
   std::uint32_t length_{};
   std::array<JobList, kPriorities> queues_{};

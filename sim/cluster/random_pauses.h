@@ -23,12 +23,12 @@ class RandomPauses {
         length_(std::move(length)),
         next_(draw_pause(0, kStart)) {}
 
-  /// The completion time of `work` that starts at `now` and is suspended during pauses. `now` must
-  /// not decrease between calls.
-  Time completion_time(Time now, Duration work) {
-    while (next_.to <= now) next_ = pause_after(next_);
-    Time end = now + work;
-    for (Pause p = next_; p.from < end && end - now < Durations::kLongest; p = pause_after(p)) {
+  /// The completion time of `cpu_time` that starts at `now` and is suspended during pauses. `now`
+  /// must not decrease between calls.
+  Time completion_time(Time now, Duration cpu_time) {
+    while (next_.to <= now) next_ = draw_next_pause(next_);
+    Time end = now + cpu_time;
+    for (Pause p = next_; p.from < end && end - now < Durations::kLongest; p = draw_next_pause(p)) {
       end += p.to - std::max(now, p.from);
     }
     return end;
@@ -50,7 +50,9 @@ class RandomPauses {
         previous_pause_end + Duration{round_capped(gap_ns, Durations::kLongest.count())};
     return {pause_index, from, from + length_.draw(bits.b)};
   }
-  Pause pause_after(const Pause& p) const { return draw_pause(p.number + 1, p.to); }
+  Pause draw_next_pause(const Pause& previous) const {
+    return draw_pause(previous.number + 1, previous.to);
+  }
 
   RandomStream random_;
   NodeId node_;

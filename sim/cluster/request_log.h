@@ -26,13 +26,13 @@ class RequestLog {
   virtual ~RequestLog() = default;
   /// Records a new request from the workload, once however many attempts it takes.
   virtual void offered(const Request& request) = 0;
-  /// Records a finished request. `last` is the attempt that `reply` answers, or the final failed
-  /// one.
-  virtual void finished(const Attempt& last, const Reply& reply, Time end) {
-    const Request& r = last.request;
-    finished(
-        r, {r.operation, reply.failure, r.intended_start, end, end - last.sent,
-            LatencyParts::of(last, reply), reply.partitions_touched, last.attempts, reply.version});
+  /// Records a finished request. `last_attempt` is the attempt that `reply` answers, or the final
+  /// failed one.
+  virtual void finished(const Attempt& last_attempt, const Reply& reply, Time end) {
+    const Request& r = last_attempt.request;
+    finished(r, {r.operation, reply.failure, r.intended_start, end, end - last_attempt.sent,
+                 LatencyParts::of(last_attempt, reply), reply.partitions_touched,
+                 last_attempt.attempts, reply.version});
   }
   /// Compatibility overload for released programs. A log overrides one of the two.
   virtual void finished(const Request&, const Completion&) {}

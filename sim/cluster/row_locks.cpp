@@ -8,37 +8,37 @@
 
 namespace shardsim {
 
-void LockHoldTimes::add(std::uint64_t row, Duration held) {
+void LockHoldTimes::add(std::uint64_t row, Duration hold_time) {
   const std::size_t first = row % (kSlots / kWays) * kWays;
   std::size_t weakest = first;
   for (std::size_t i = first; i < first + kWays; ++i) {
     if (slots_[i].row == row) {
-      slots_[i].credit += held;
+      slots_[i].credit += hold_time;
       ++slots_[i].holds;
-      totals_[i] += held;
+      totals_[i] += hold_time;
       return;
     }
     if (slots_[i].credit < slots_[weakest].credit) weakest = i;
   }
-  slots_[weakest].credit -= held;
+  slots_[weakest].credit -= hold_time;
   if (slots_[weakest].credit >= 0ns) return;
-  slots_[weakest] = {row, held, 1};
-  totals_[weakest] = held;
+  slots_[weakest] = {row, hold_time, 1};
+  totals_[weakest] = hold_time;
 }
 
-void LockHoldTimes::add_mean_hold(std::uint64_t row) {
+void LockHoldTimes::add_hold_of_mean_length(std::uint64_t row) {
   const std::size_t first = row % (kSlots / kWays) * kWays;
   for (std::size_t i = first; i < first + kWays; ++i) {
     if (slots_[i].row == row && slots_[i].holds > 0) return add(row, totals_[i] / slots_[i].holds);
   }
 }
 
-LockHoldTimes LockHoldTimes::since(const LockHoldTimes& earlier) const {
+LockHoldTimes LockHoldTimes::since(const LockHoldTimes& earlier_snapshot) const {
   LockHoldTimes difference = *this;
   for (std::size_t i = 0; i < kSlots; ++i) {
-    const bool has_stayed =
-        slots_[i].row == earlier.slots_[i].row && totals_[i] >= earlier.totals_[i];
-    if (has_stayed) difference.totals_[i] -= earlier.totals_[i];
+    const bool has_stayed = slots_[i].row == earlier_snapshot.slots_[i].row &&
+                            totals_[i] >= earlier_snapshot.totals_[i];
+    if (has_stayed) difference.totals_[i] -= earlier_snapshot.totals_[i];
   }
   return difference;
 }
@@ -59,7 +59,7 @@ RowLocks::RowLocks(Cluster& cluster, bool is_exclusive)
 
 // The simulation destroys the remaining coroutine frames later, so detach their locks.
 RowLocks::~RowLocks() {
-  for (RowLock* holder : holders()) {
+  for (RowLock* holder : current_lock_holders()) {
     for (RowLock* lock = holder; lock != nullptr; lock = lock->next_waiter_) lock->locks_ = nullptr;
   }
 }
@@ -74,7 +74,7 @@ RowLock*& RowLocks::find_holder_slot_in_hash_chain(std::uint64_t row, NodeId loc
 
 RowLocks::Acquisition RowLocks::acquire(RowLock& lock, const Request& request) {
   SHARDSIM_CHECK(lock.locks_ == nullptr, "a write holds at most one row lock");
-  if (held_ >= buckets_.size()) double_buckets();
+  if (held_ >= buckets_.size()) grow_hash_table();
   lock.row_ = request.row;
   lock.lock_node_ = request.lock_node;
   lock.writer_node_ = request.writer_node;
@@ -98,7 +98,7 @@ RowLocks::Acquisition RowLocks::acquire(RowLock& lock, const Request& request) {
     return {lock, lock.extra_hold_ > 0ns};
   }
   if (!is_exclusive_) {
-    released_.add_mean_hold(lock.row_);
+    released_.add_hold_of_mean_length(lock.row_);
     lock.extra_hold_ = 0ns;
     return {lock, false};
   }
@@ -183,7 +183,7 @@ void RowLocks::remove_waiters_on(NodeId node, RowLock& holder) {
 }
 
 void RowLocks::handle_crash(NodeId node) {
-  for (RowLock* holder : holders()) {
+  for (RowLock* holder : current_lock_holders()) {
     remove_waiters_on(node, *holder);
     if (holder->writer_node_ != node) continue;
     holder->failure_ = Failure::timeout;  // seen by a holder that has not resumed yet
@@ -192,7 +192,7 @@ void RowLocks::handle_crash(NodeId node) {
 }
 
 bool RowLocks::has_writer_on(NodeId node) const {
-  for (const RowLock* holder : holders()) {
+  for (const RowLock* holder : current_lock_holders()) {
     for (const RowLock* lock = holder; lock != nullptr; lock = lock->next_waiter_) {
       if (lock->writer_node_ == node) return true;
     }
@@ -202,13 +202,13 @@ bool RowLocks::has_writer_on(NodeId node) const {
 
 LockHoldTimes RowLocks::hold_times() const {
   LockHoldTimes all = released_;
-  for (const RowLock* holder : holders()) {
+  for (const RowLock* holder : current_lock_holders()) {
     all.add(holder->row_, simulation_.now() - holder->granted_);
   }
   return all;
 }
 
-std::vector<RowLock*> RowLocks::holders() const {
+std::vector<RowLock*> RowLocks::current_lock_holders() const {
   std::vector<RowLock*> all;
   for (RowLock* holder : buckets_) {
     for (; holder != nullptr; holder = holder->next_in_bucket_) all.push_back(holder);
@@ -216,8 +216,8 @@ std::vector<RowLock*> RowLocks::holders() const {
   return all;
 }
 
-void RowLocks::double_buckets() {
-  const std::vector<RowLock*> all = holders();
+void RowLocks::grow_hash_table() {
+  const std::vector<RowLock*> all = current_lock_holders();
   buckets_.assign(2 * buckets_.size(), nullptr);
   for (RowLock* holder : all) {
     holder->next_in_bucket_ = nullptr;

@@ -21,11 +21,11 @@ class RowLocks;
 /// Misra-Gries algorithm. A hot row thus stays, and its total is exact from its admission.
 class LockHoldTimes {
  public:
-  void add(std::uint64_t row, Duration held);
+  void add(std::uint64_t row, Duration hold_time);
   /// Adds one more hold of the row's mean length so far. Ignores a row that is not in the table.
-  void add_mean_hold(std::uint64_t row);
-  /// The hold times added since `earlier`, a copy of this object.
-  LockHoldTimes since(const LockHoldTimes& earlier) const;
+  void add_hold_of_mean_length(std::uint64_t row);
+  /// The hold times added since `earlier_snapshot`, a copy of this object.
+  LockHoldTimes since(const LockHoldTimes& earlier_snapshot) const;
   Duration hottest_row_hold_time() const;
   LoadCounters load_counters() { return std::as_writable_bytes(std::span{totals_}); }
 
@@ -143,8 +143,8 @@ class RowLocks {
   void release(RowLock& holder);
   void fail_waiter(RowLock& waiter);
   void remove_waiters_on(NodeId node, RowLock& holder);
-  std::vector<RowLock*> holders() const;
-  void double_buckets();
+  std::vector<RowLock*> current_lock_holders() const;
+  void grow_hash_table();
 
   Cluster& cluster_;
   Simulation& simulation_;

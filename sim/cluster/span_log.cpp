@@ -18,7 +18,7 @@ std::uint8_t SpanLog::trace_number_of(RequestId request) const {
   return found == requests_.end() ? 0 : static_cast<std::uint8_t>(found - requests_.begin() + 1);
 }
 
-std::uint32_t SpanLog::last_span_ended_at(const RequestSpans& trace, NodeId node, Time until) {
+std::uint32_t SpanLog::last_span_ended_on_node(const RequestSpans& trace, NodeId node, Time until) {
   for (const std::uint32_t i : std::views::reverse(trace.ended)) {
     if (trace.spans[i].at == node && trace.spans[i].end <= until) return i;
   }
@@ -29,7 +29,7 @@ std::uint32_t SpanLog::record_message_sent(const JobContext& context, NodeId fro
                                            Time now) {
   RequestSpans& trace = traces_[context.traced - 1u];
   trace.spans.push_back({.kind = Span::Kind::message,
-                         .cause = last_span_ended_at(trace, from, now),
+                         .cause = last_span_ended_on_node(trace, from, now),
                          .from = from,
                          .at = to,
                          .begin = now});
@@ -37,8 +37,8 @@ std::uint32_t SpanLog::record_message_sent(const JobContext& context, NodeId fro
   return static_cast<std::uint32_t>(messages_.size());
 }
 
-void SpanLog::record_message_arrival(std::uint32_t message, Time now) {
-  const Sent& sent = messages_[message - 1];
+void SpanLog::record_message_arrival(std::uint32_t message_span_index, Time now) {
+  const Sent& sent = messages_[message_span_index - 1];
   RequestSpans& trace = traces_[sent.traced - 1u];
   trace.spans[sent.span].end = now;
   trace.ended.push_back(sent.span);
@@ -49,7 +49,7 @@ void SpanLog::record_job_end(const JobContext& context, NodeId node, Time begin,
   RequestSpans& trace = traces_[context.traced - 1u];
   trace.spans.push_back({.kind = Span::Kind::job,
                          .how = job.end(),
-                         .cause = last_span_ended_at(trace, node, begin),
+                         .cause = last_span_ended_on_node(trace, node, begin),
                          .at = node,
                          .begin = begin,
                          .served = job.served() ? begin + job.queue_time() : now,

@@ -44,7 +44,7 @@ class SpanLog {
                             Time now);
   /// Records that a message is sent; returns its number for record_message_arrival().
   std::uint32_t record_message_sent(const JobContext& context, NodeId from, NodeId to, Time now);
-  void record_message_arrival(std::uint32_t message, Time now);
+  void record_message_arrival(std::uint32_t message_span_index, Time now);
   /// Records the completion of a job that arrived at the node at `begin`.
   void record_job_end(const JobContext& context, NodeId node, Time begin, const Node::Job& job,
                       Time now);
@@ -73,7 +73,7 @@ class SpanLog {
     std::vector<std::uint32_t> ended;  ///< indices of the ended spans, in order of their end
     std::vector<FailedAttempt> failures;
   };
-  static std::uint32_t last_span_ended_at(const RequestSpans& trace, NodeId node, Time until);
+  static std::uint32_t last_span_ended_on_node(const RequestSpans& trace, NodeId node, Time until);
 
   struct Sent {
     std::uint8_t traced{};  ///< the request's trace number, as in JobContext

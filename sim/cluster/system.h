@@ -30,10 +30,10 @@ class System {
   /// Compatibility alias of prefetch().
   virtual void expect([[maybe_unused]] const Request& request,
                       [[maybe_unused]] PrefetchStage stage) {}
-  /// Starts to serve an attempt at its send time. The system answers or refuses through `client`,
-  /// or never replies; its work continues after a client timeout. Returns the node that the attempt
-  /// was sent to, or kNoNode.
-  virtual NodeId serve(const Attempt& attempt, Join<Reply>::Branch client) = 0;
+  /// Starts to serve an attempt at its send time. The system answers or refuses through
+  /// `reply_to_client`, or never replies; its work continues after a client timeout. Returns the
+  /// node that the attempt was sent to, or kNoNode.
+  virtual NodeId serve(const Attempt& attempt, Join<Reply>::Branch reply_to_client) = 0;
   /// Whether an operation is read-only, so that clients may hedge it.
   virtual bool only_reads([[maybe_unused]] OperationId operation) const { return false; }
   /// Whether serve() uses the clients' per-node load statistics (Attempt::views).
@@ -61,7 +61,7 @@ class System {
   /// For pilot runs, by log consumer: the CPU time needed for all events appended so far, read or
   /// not. Unlike SystemReport::busiest_consumer, it keeps growing with the load of a saturated
   /// consumer. Empty without a log, or while the partitioning has yet to adapt to the load.
-  virtual std::vector<Duration> consumer_demand() const { return {}; }
+  virtual std::vector<Duration> log_consumer_cpu_demand() const { return {}; }
   /// Fills in the statistics that are common to all replicated systems.
   virtual void report(SystemReport& report) const = 0;
   /// Describes metrics that only this system has, with their values; see

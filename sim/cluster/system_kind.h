@@ -114,7 +114,9 @@ class SystemFactory {
     static_cast<void>(plugins);
   }
   /// Describes the settings of the section that has the system's name, where there is one.
-  virtual void describe_own(Fields& fields) { static_cast<void>(fields); }
+  virtual void describe_own(Fields& system_section_fields) {
+    static_cast<void>(system_section_fields);
+  }
   /// The operations that the system's section defines, which replace SystemKind::operations; empty
   /// if it defines none. Valid after describe_own().
   virtual std::span<const Operation> configured_operations() const { return {}; }

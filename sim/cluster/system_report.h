@@ -19,7 +19,7 @@ namespace shardsim {
 /// bucketed by the time since the last acknowledged write of their key, and each bucket counts the
 /// reads that saw that write or a newer one. There are four buckets per doubling from 1,024 ns to
 /// 4.9 hours; the first and last also take shorter and longer times. O(1), integer-only; 2 KiB.
-class Visibility {
+class WriteVisibility {
  public:
   struct Bucket {
     Duration first{};
@@ -33,7 +33,7 @@ class Visibility {
     ++c.reads;
     c.saw += saw_write ? 1 : 0;
   }
-  void add(const Visibility& other) {
+  void add(const WriteVisibility& other) {
     for (std::size_t i = 0; i < kBuckets; ++i) {
       counts_[i].reads += other.counts_[i].reads;
       counts_[i].saw += other.counts_[i].saw;
@@ -157,7 +157,7 @@ struct SystemReport {
   Duration staleness{};  ///< how long a newer value had been acknowledged, summed over stale reads
   std::uint64_t acknowledged_writes{};
   std::uint64_t acknowledged_writes_lost{};
-  Visibility visibility{};
+  WriteVisibility visibility{};
   std::uint64_t session_reads{};         ///< reads of keys that their session had read before
   std::uint64_t monotonic_violations{};  ///< session reads that gave an older version than before
   RepairReport repair{};
@@ -195,5 +195,8 @@ struct SystemReport {
   /// Whether System::report() must fill in storage_bytes; set by the caller.
   bool wants_storage{true};
 };
+
+// Compatibility aliases.
+using Visibility = WriteVisibility;
 
 }  // namespace shardsim

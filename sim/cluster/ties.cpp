@@ -4,8 +4,8 @@
 
 namespace shardsim {
 
-void Ties::create_tied_attempt_pair(std::uint64_t request, std::uint16_t attempt,
-                                    JobContext& context) {
+void TiedRequests::create_tied_attempt_pair(std::uint64_t request, std::uint16_t attempt,
+                                            JobContext& context) {
   if (free_.empty()) {
     free_.push_back(static_cast<std::uint32_t>(ties_.size()));
     ties_.emplace_back();
@@ -19,34 +19,34 @@ void Ties::create_tied_attempt_pair(std::uint64_t request, std::uint16_t attempt
   context.tie_generation = t.generation;
 }
 
-void Ties::record_attempt_sent(const JobContext& context, NodeId node) {
+void TiedRequests::record_attempt_sent(const JobContext& context, NodeId node) {
   Tie& t = ties_[context.tie];
-  t.sides[attempt_index(context)].node = node;
-  t.sides[attempt_index(context)].sent = node != kNoNode;
+  t.sides[index_in_tied_pair(context)].node = node;
+  t.sides[index_in_tied_pair(context)].sent = node != kNoNode;
   ++t.open;
 }
 
-void Ties::record_attempt_end(const JobContext& context) {
+void TiedRequests::record_attempt_end(const JobContext& context) {
   Tie& t = ties_[context.tie];
   if (--t.open != 0) return;
   ++t.generation;
   free_.push_back(context.tie);
 }
 
-void Ties::record_service_start(const JobContext& context, NodeId node) {
+void TiedRequests::record_service_start(const JobContext& context, NodeId node) {
   Tie& t = ties_[context.tie];
   if (t.generation != context.tie_generation) return;
-  Side& mine = t.sides[attempt_index(context)];
+  Side& mine = t.sides[index_in_tied_pair(context)];
   if (mine.begun) return;  // another replica has begun to serve the same attempt before
   mine.begun = true;
-  const Side& other = t.sides[1 - attempt_index(context)];
+  const Side& other = t.sides[1 - index_in_tied_pair(context)];
   if (!other.sent || other.begun || other.called_off) return;
   JobContext twin = context;
   twin.second = !context.second;
   send_cancellation(twin, node, other.node);
 }
 
-Process Ties::send_cancellation(JobContext context, NodeId from, NodeId to) {
+Process TiedRequests::send_cancellation(JobContext context, NodeId from, NodeId to) {
   constexpr Bytes kMessage{100};
   const Tie& t = ties_[context.tie];
   const DrawKey draws{.request = t.request, .attempt = t.attempt, .replica = context.second};
@@ -54,9 +54,9 @@ Process Ties::send_cancellation(JobContext context, NodeId from, NodeId to) {
   Network::Message hop = network_.send(from, to, kMessage, bits.a);
   if (const bool arrived = co_await hop; !arrived) co_return;
   Tie& now = ties_[context.tie];
-  if (now.generation != context.tie_generation || now.sides[attempt_index(context)].begun)
+  if (now.generation != context.tie_generation || now.sides[index_in_tied_pair(context)].begun)
     co_return;
-  now.sides[attempt_index(context)].called_off = true;
+  now.sides[index_in_tied_pair(context)].called_off = true;
   ++cancelled_;
 }
 

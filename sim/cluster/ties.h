@@ -17,14 +17,14 @@ namespace shardsim {
 ///
 /// A tie ends when both attempts have been answered or have timed out. Jobs still queued then are
 /// dropped too. Does not allocate in steady state.
-class Ties {
+class TiedRequests {
  public:
-  Ties(Simulation& simulation, Network& network, std::uint64_t seed)
+  TiedRequests(Simulation& simulation, Network& network, std::uint64_t seed)
       : simulation_(simulation), network_(network), random_(seed, Purpose::network) {
     ties_.reserve(kInitialCapacity);
   }
-  Ties(const Ties&) = delete;
-  Ties& operator=(const Ties&) = delete;
+  TiedRequests(const TiedRequests&) = delete;
+  TiedRequests& operator=(const TiedRequests&) = delete;
   Simulation& simulation() { return simulation_; }
 
   /// Creates a pair of tied attempts and stores its handle in the first attempt's context.
@@ -38,7 +38,8 @@ class Ties {
   void record_service_start(const JobContext& context, NodeId node);
   bool is_canceled(const JobContext& context) const {
     const Tie& t = ties_[context.tie];
-    return t.generation != context.tie_generation || t.sides[attempt_index(context)].called_off;
+    return t.generation != context.tie_generation ||
+           t.sides[index_in_tied_pair(context)].called_off;
   }
   /// How many attempts were canceled before their work began.
   std::uint64_t canceled_attempts() const { return cancelled_; }
@@ -68,7 +69,9 @@ class Ties {
     std::uint32_t open{};  ///< how many of the two attempts were sent and have not ended
     std::array<Side, 2> sides{};
   };
-  static std::size_t attempt_index(const JobContext& t) { return t.second ? 1 : 0; }
+  static std::size_t index_in_tied_pair(const JobContext& context) {
+    return context.second ? 1 : 0;
+  }
   Process send_cancellation(JobContext context, NodeId from, NodeId to);
 
   Simulation& simulation_;
@@ -78,5 +81,8 @@ class Ties {
   std::vector<std::uint32_t> free_;
   std::uint64_t cancelled_{};
 };
+
+// Compatibility aliases.
+using Ties = TiedRequests;
 
 }  // namespace shardsim

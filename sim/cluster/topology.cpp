@@ -18,10 +18,11 @@ using Graph =
                           boost::property<boost::edge_weight_t, std::int64_t>>;
 
 FailureDomain parse_link_endpoint(const std::string& name, const TopologyConfig& t,
-                                  std::size_t link, const char* end) {
+                                  std::size_t link_index, const char* endpoint_key) {
   std::string error;
   const std::optional<FailureDomain> domain = parse_failure_domain(name, t, error);
-  if (!domain) throw UsageError(fmt::format("/cluster/topology/links/{}/{}", link, end), error);
+  if (!domain)
+    throw UsageError(fmt::format("/cluster/topology/links/{}/{}", link_index, endpoint_key), error);
   return *domain;
 }
 

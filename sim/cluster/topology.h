@@ -40,8 +40,8 @@ class Topology {
   }
   /// Latency of a message between a zone's clients and a rack's nodes. Clients count as a separate
   /// rack of their zone.
-  Duration latency(ZoneId client, RackId node) const {
-    return latency_between(clients_[client.index()], racks_[node.index()]);
+  Duration latency(ZoneId client_zone, RackId node_rack) const {
+    return latency_between(clients_[client_zone.index()], racks_[node_rack.index()]);
   }
 
  private:

@@ -68,7 +68,7 @@ struct Request {
   RequestId id{};         ///< identifies the request and its random draws
   Time intended_start{};  ///< when the client wants to send it; latency counts from here
   Key key{};              ///< the key that is asked for; for a scan, the first one
-  Key last_key{};         ///< last key of a scan; for other requests see detail()
+  Key last_key{};         ///< last key of a scan; for other requests see system_payload()
   std::uint64_t popularity_rank{
       UINT64_MAX};        ///< rank of the key, 0 for the most popular; UINT64_MAX: unknown
   Bytes value_size{};     ///< size of the value read or written, or of each row of a scan
@@ -81,8 +81,8 @@ struct Request {
 
   /// System-specific data of a request that is not a key-range scan, such as an order's id and
   /// time. The workload and the system agree on its meaning. Shares storage with last_key.
-  Key& detail() { return last_key; }
-  const Key& detail() const { return last_key; }
+  Key& system_payload() { return last_key; }
+  const Key& system_payload() const { return last_key; }
 
   /// The bytes that the request writes: the whole value, or the updated fraction of it.
   Bytes written_size() const {
@@ -91,6 +91,10 @@ struct Request {
     const double bytes = static_cast<double>(value_size.count) * double{update_share};
     return Bytes{static_cast<std::int64_t>(bytes + 0.5)};
   }
+
+  // Compatibility aliases.
+  Key& detail() { return system_payload(); }
+  const Key& detail() const { return system_payload(); }
 };
 
 /// One replica of a record on a node.
@@ -107,9 +111,10 @@ using NameHash = std::uint64_t (*)(std::string_view name);
 /// XXH64 with seed 0, for every strategy that has no hash function of its own.
 std::uint64_t xxhash_of_name(std::string_view name);
 
-/// For products that hash names to `prefix_bits` bits. The result has that hash, `prefix`, in its
-/// upper bits and the name's XXH64 below, so that keys with equal prefixes stay distinct.
-std::uint64_t hash_with_prefix(std::uint64_t prefix, int prefix_bits, std::string_view key_name);
+/// For products that hash names to `short_hash_bits` bits. The result has that hash, `short_hash`,
+/// in its upper bits and the name's XXH64 below, so that keys with equal prefixes stay distinct.
+std::uint64_t hash_with_prefix(std::uint64_t short_hash, int short_hash_bits,
+                               std::string_view key_name);
 
 // Compatibility aliases.
 inline constexpr auto kMostReplicas = kMaxReplicas;

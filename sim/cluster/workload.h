@@ -109,7 +109,7 @@ class Workload {
   /// For traces: XXH64 (xxhash_of_name) of each cell of the last request's row, in the order of
   /// WorkloadInput::columns; 0 for an empty cell or a column that the file lacks. Valid until the
   /// next request. Empty for generated workloads.
-  virtual std::span<const std::uint64_t> last_cells() const { return {}; }
+  virtual std::span<const std::uint64_t> last_row_cell_hashes() const { return {}; }
 
   /// The expected popularity of the keys; without groups where it is not known before the run.
   virtual const Popularity& popularity() const = 0;
@@ -190,7 +190,9 @@ class DerivedWorkload : public Workload {
   std::uint32_t closed_loop_clients() const override { return base_->closed_loop_clients(); }
   Duration think_time(RequestId r) const override { return base_->think_time(r); }
   std::optional<std::uint64_t> last_rank() const override { return base_->last_rank(); }
-  std::span<const std::uint64_t> last_cells() const override { return base_->last_cells(); }
+  std::span<const std::uint64_t> last_row_cell_hashes() const override {
+    return base_->last_row_cell_hashes();
+  }
   const Popularity& popularity() const override { return base_->popularity(); }
   bool hottest_key_is_newest() const override { return base_->hottest_key_is_newest(); }
   double key_count() const override { return base_->key_count(); }
@@ -215,7 +217,7 @@ class DerivedWorkload : public Workload {
 
  protected:
   /// Turns a request for an entity into a request for the system's records.
-  virtual void shape(Request& request) = 0;
+  virtual void shape(Request& entity_request) = 0;
 
  private:
   std::unique_ptr<Workload> base_;
@@ -231,8 +233,8 @@ class WorkloadFactory {
   virtual void describe(Fields& fields, std::span<const Operation> operations) = 0;
   /// Whether there may be requests of this operation, as far as that is known without reading a
   /// trace.
-  virtual bool may_have(std::string_view operation) const {
-    static_cast<void>(operation);
+  virtual bool may_have(std::string_view operation_name) const {
+    static_cast<void>(operation_name);
     return true;
   }
   /// Sets the folder that relative paths of traces start from: that of the config file. Without it,

@@ -70,13 +70,16 @@ Parsed<Distribution> parse_mixture(
 /// Parses a distribution parameter that has a unit: a duration or a size.
 using QuantityParser = Parsed<double> (*)(const JsonValue&);
 
-/// Parses the parameter `name` of the distribution `kind`, which must be positive.
-Parsed<double> parse_positive_parameter(const JsonValue& v, std::string_view kind,
-                                        std::string_view name, QuantityParser parse_quantity) {
+/// Parses the parameter `parameter_name` of the distribution `distribution_name`, which must be
+/// positive.
+Parsed<double> parse_positive_parameter(const JsonValue& v, std::string_view distribution_name,
+                                        std::string_view parameter_name,
+                                        QuantityParser parse_quantity) {
   Parsed<double> p = parse_quantity(v);
   if (p.value && *p.value <= 0) {
-    return {.wrong = {.what = fmt::format("the {} of the {} must be above 0, not {}", name, kind,
-                                          compact_json_text(v))}};
+    return {
+        .wrong = {.what = fmt::format("the {} of the {} must be above 0, not {}", parameter_name,
+                                      distribution_name, compact_json_text(v))}};
   }
   return p;
 }
@@ -173,8 +176,8 @@ Parsed<Distribution> parse_distribution(const JsonValue& v, QuantityParser parse
 }
 
 template <class Text>
-JsonValue json_of(const Distribution& d, const Text& text) {
-  const auto value = [&](double x) { return text(x); };
+JsonValue json_of(const Distribution& d, const Text& format_value) {
+  const auto value = [&](double x) { return format_value(x); };
   const auto with = [](std::string_view name, JsonValue inner) {
     JsonValue v = JsonValue::of_object();
     v.members.emplace_back(std::string(name), std::move(inner));
@@ -213,7 +216,7 @@ JsonValue json_of(const Distribution& d, const Text& text) {
       for (const MixturePart& part : d.parts()) {
         JsonValue one = JsonValue::of_object();
         one.members.emplace_back("share", JsonValue::of_number(text_of_real(part.share)));
-        one.members.emplace_back("of", json_of(part.of, text));
+        one.members.emplace_back("of", json_of(part.of, format_value));
         list.elements.push_back(std::move(one));
       }
       return with("mixture", std::move(list));

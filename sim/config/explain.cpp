@@ -18,23 +18,23 @@ std::string format_option_names(const OutlineNode& n) {
   return all;
 }
 
-void add_field_rows(const std::vector<OutlineNode>& nodes, const std::string& prefix,
-                    std::vector<FieldRow>& rows) {
+void flatten_settings_tree(const std::vector<OutlineNode>& nodes, const std::string& prefix,
+                           std::vector<FieldRow>& rows) {
   for (const OutlineNode& n : nodes) {
     const std::string at = prefix + "/" + n.name;
     FieldRow row{at, n.type, n.value ? compact_json_text(*n.value) : "", n.range, n.meaning};
     switch (n.kind) {
       case Kind::object:
         rows.push_back(row);
-        add_field_rows(n.children, at, rows);
+        flatten_settings_tree(n.children, at, rows);
         break;
       case Kind::list:
         rows.push_back(row);
-        add_field_rows(n.children, at + "/#", rows);
+        flatten_settings_tree(n.children, at + "/#", rows);
         break;
       case Kind::named:
         rows.push_back(row);
-        add_field_rows(n.children, at + "/<name>", rows);
+        flatten_settings_tree(n.children, at + "/<name>", rows);
         break;
       case Kind::choice:
       case Kind::shares:
@@ -46,13 +46,13 @@ void add_field_rows(const std::vector<OutlineNode>& nodes, const std::string& pr
         rows.push_back({at, "object", "", "", n.meaning});
         rows.push_back({at + "/" + n.tag, "one of " + format_option_names(n),
                         "\"" + n.options[n.chosen].first + "\"", "", n.meaning, n.options});
-        for (const auto& member : n.members) add_field_rows(member, at, rows);
+        for (const auto& member : n.members) flatten_settings_tree(member, at, rows);
         break;
       case Kind::families:
         rows.push_back({at, "list", "", "", n.meaning});
         rows.push_back(
             {at + "/#/" + n.tag, "one of " + format_option_names(n), "", "", n.meaning, n.options});
-        for (const auto& member : n.members) add_field_rows(member, at + "/#", rows);
+        for (const auto& member : n.members) flatten_settings_tree(member, at + "/#", rows);
         break;
       case Kind::keyed:
         row.type = "one of " + format_option_names(n);
@@ -62,13 +62,13 @@ void add_field_rows(const std::vector<OutlineNode>& nodes, const std::string& pr
         for (std::size_t i = 0; i < n.members.size(); ++i) {
           const std::string member = at + "/" + n.options[i].first;
           rows.push_back({member, "object", "", "", n.options[i].second});
-          add_field_rows(n.members[i], member, rows);
+          flatten_settings_tree(n.members[i], member, rows);
         }
         break;
       case Kind::json:
         row.default_value = n.form.default_value;
         rows.push_back(row);
-        add_field_rows(n.children, n.type.starts_with("list") ? at + "/#" : at, rows);
+        flatten_settings_tree(n.children, n.type.starts_with("list") ? at + "/#" : at, rows);
         break;
       default:
         rows.push_back(row);
@@ -77,37 +77,37 @@ void add_field_rows(const std::vector<OutlineNode>& nodes, const std::string& pr
   }
 }
 
-JsonValue resolved_object_of(const std::vector<OutlineNode>& nodes);
+JsonValue setting_nodes_to_json(const std::vector<OutlineNode>& nodes);
 
-JsonValue resolved_value_of(const OutlineNode& n) {
+JsonValue setting_node_to_json(const OutlineNode& n) {
   switch (n.kind) {
     case Kind::object:
-      return resolved_object_of(n.children);
+      return setting_nodes_to_json(n.children);
     case Kind::list:
     case Kind::families: {
       JsonValue all;
       all.kind = JsonValue::Kind::array;
-      for (const auto& element : n.members) all.elements.push_back(resolved_object_of(element));
+      for (const auto& element : n.members) all.elements.push_back(setting_nodes_to_json(element));
       return all;
     }
     case Kind::named: {
       JsonValue v = JsonValue::of_object();
       for (std::size_t i = 0; i < n.members.size(); ++i) {
-        v.members.emplace_back(n.options[i].first, resolved_object_of(n.members[i]));
+        v.members.emplace_back(n.options[i].first, setting_nodes_to_json(n.members[i]));
       }
       return v;
     }
     case Kind::family: {
       JsonValue v = JsonValue::of_object();
       v.members.emplace_back(n.tag, JsonValue::of_string(n.options[n.chosen].first));
-      for (auto& member : resolved_object_of(n.members[n.chosen]).members) {
+      for (auto& member : setting_nodes_to_json(n.members[n.chosen]).members) {
         v.members.push_back(std::move(member));
       }
       return v;
     }
     case Kind::keyed: {
       JsonValue v = JsonValue::of_object();
-      v.members.emplace_back(n.options[n.chosen].first, resolved_object_of(n.members[n.chosen]));
+      v.members.emplace_back(n.options[n.chosen].first, setting_nodes_to_json(n.members[n.chosen]));
       return v;
     }
     default:
@@ -115,13 +115,13 @@ JsonValue resolved_value_of(const OutlineNode& n) {
   }
 }
 
-JsonValue resolved_object_of(const std::vector<OutlineNode>& nodes) {
+JsonValue setting_nodes_to_json(const std::vector<OutlineNode>& nodes) {
   JsonValue v = JsonValue::of_object();
   for (const OutlineNode& n : nodes) {
     const bool present = n.value.has_value() || n.kind == Kind::object || n.kind == Kind::list ||
                          n.kind == Kind::families || n.kind == Kind::family ||
                          n.kind == Kind::keyed || n.kind == Kind::named;
-    if (present) v.members.emplace_back(n.name, resolved_value_of(n));
+    if (present) v.members.emplace_back(n.name, setting_node_to_json(n));
   }
   return v;
 }
@@ -130,7 +130,7 @@ JsonValue resolved_object_of(const std::vector<OutlineNode>& nodes) {
 
 std::vector<FieldRow> list_all_settings(const Fields::Describe& describe) {
   std::vector<FieldRow> rows;
-  add_field_rows(build_settings_tree(describe).children, "", rows);
+  flatten_settings_tree(build_settings_tree(describe).children, "", rows);
   return rows;
 }
 
@@ -158,7 +158,7 @@ bool pointer_matches(std::string_view setting_pointer, std::string_view pointer)
 }
 
 JsonValue resolved_config_json(const Fields::Describe& describe) {
-  return resolved_object_of(outline_of_selected_alternatives(describe).children);
+  return setting_nodes_to_json(build_selected_settings_tree(describe).children);
 }
 
 }  // namespace shardsim

@@ -66,17 +66,17 @@ class Objections {
  public:
   virtual ~Objections() = default;
 
-  /// Reports an error: `field` conflicts with another setting, e.g. a read_quorum of 4 with 3
-  /// replicas. `field` may be a relative path, "object/field".
-  virtual void objection(std::string_view field, const std::string& error_message) {
-    static_cast<void>(field);
+  /// Reports an error: `field_name` conflicts with another setting, e.g. a read_quorum of 4 with 3
+  /// replicas. `field_name` may be a relative path, "object/field".
+  virtual void objection(std::string_view field_name, const std::string& error_message) {
+    static_cast<void>(field_name);
     static_cast<void>(error_message);
   }
 
-  /// Reports that `field` has no effect in this config, and why. If the config sets the field,
+  /// Reports that `field_name` has no effect in this config, and why. If the config sets the field,
   /// every run prints a warning and `check --strict` fails.
-  virtual void without_effect(std::string_view field, const std::string& reason) {
-    static_cast<void>(field);
+  virtual void without_effect(std::string_view field_name, const std::string& reason) {
+    static_cast<void>(field_name);
     static_cast<void>(reason);
   }
 };

@@ -25,35 +25,37 @@ constexpr T max_config_value() {
   if constexpr (std::is_arithmetic_v<T>) return std::numeric_limits<T>::max();
 }
 
-/// The allowed range as text for an out-of-range error: "1ns to 1d". `text` formats a limit.
+/// The allowed range as text for an out-of-range error: "1ns to 1d". `format_limit` formats a
+/// limit.
 template <class T, class Text>
-std::string allowed_range_text(const Range<T>& range, bool too_large, const Text& text) {
-  const std::string min_text = text(range.least);
+std::string allowed_range_text(const Range<T>& range, bool too_large, const Text& format_limit) {
+  const std::string min_text = format_limit(range.least);
   if (range.most < max_config_value<T>()) {
-    return range.above ? fmt::format("above {} and at most {}", min_text, text(range.most))
-                       : fmt::format("{} to {}", min_text, text(range.most));
+    return range.above ? fmt::format("above {} and at most {}", min_text, format_limit(range.most))
+                       : fmt::format("{} to {}", min_text, format_limit(range.most));
   }
-  if (too_large) return fmt::format("at most {}", text(range.most));
+  if (too_large) return fmt::format("at most {}", format_limit(range.most));
   return fmt::format("{} {}", range.above ? "above" : "at least", min_text);
 }
 
 /// Returns `parsed`, which was read from `j`, or an error if the value is outside of `range`.
 template <class T, class Text>
 Parsed<T> reject_if_out_of_range(const JsonValue& j, Parsed<T> parsed, const Range<T>& range,
-                                 const Text& text) {
+                                 const Text& format_limit) {
   if (!parsed.value) return parsed;
   const T& v = *parsed.value;
   const bool too_large = range.most < v;
   const bool too_small = v < range.least || (range.above && !(range.least < v));
   if (!too_large && !too_small) return parsed;
   return {.wrong = {.what = fmt::format("{} is out of range", compact_json_text(j)),
-                    .instead = allowed_range_text(range, too_large, text)}};
+                    .instead = allowed_range_text(range, too_large, format_limit)}};
 }
 
-/// Parses `j` as an unsigned integer within `range`, or returns an error. `others` is appended to
-/// the error and lists the accepted keywords: ", \"all\"".
+/// Parses `j` as an unsigned integer within `range`, or returns an error. `accepted_keywords` is
+/// appended to the error and lists the accepted keywords: ", \"all\"".
 template <std::unsigned_integral T>
-Parsed<T> parse_uint_in_range(const JsonValue& j, Range<T> range, std::string_view others = {}) {
+Parsed<T> parse_uint_in_range(const JsonValue& j, Range<T> range,
+                              std::string_view accepted_keywords = {}) {
   if (range.above) range = {range.least + 1, range.most};
   Parsed<std::uint64_t> p = parse_count(j);
   if (p.value && *p.value >= range.least && *p.value <= range.most) {
@@ -65,7 +67,7 @@ Parsed<T> parse_uint_in_range(const JsonValue& j, Range<T> range, std::string_vi
     const bool too_large = parse_real(j).value.value_or(0) >= static_cast<double>(range.most);
     p.wrong.instead =
         allowed_range_text(range, too_large, [](T x) { return fmt::format("{}", x); });
-    p.wrong.instead += others;
+    p.wrong.instead += accepted_keywords;
   }
   return {.wrong = std::move(p.wrong)};
 }

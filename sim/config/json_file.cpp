@@ -35,7 +35,7 @@ struct Token {
   std::size_t end{};
 };
 
-/// The first token at or after offset `offset`, skipping whitespace and comments. An unterminated
+/// The first token at or after `offset`, skipping whitespace and comments. An unterminated
 /// string ends at the end of its line.
 Token token_after(std::string_view text, std::size_t offset) {
   for (; offset < text.size(); ++offset) {

@@ -123,7 +123,7 @@ std::size_t max_suggestion_distance(std::string_view word) {
 
 /// The edit distance between `word` and `name`, capped at max_suggestion_distance() if the word is
 /// a component of the name, as "quorum" is of "read_quorum".
-std::size_t distance_to_name(std::string_view word, std::string_view name) {
+std::size_t edit_distance_to_name(std::string_view word, std::string_view name) {
   const std::string normalized = normalized_name(name);
   const std::size_t d = edit_distance(word, normalized);
   if (d <= max_suggestion_distance(word) || word.empty()) return d;
@@ -143,16 +143,17 @@ std::vector<std::string_view> path_segments(std::string_view pointer) {
   return steps;
 }
 
-/// Counts the parent segments in `steps` that are missing from `path` or out of order.
-std::size_t count_unmatched_segments(const std::vector<std::string_view>& steps,
-                                     const std::vector<std::string_view>& path) {
+/// Counts the parent segments in `unknown_segments` that are missing from `candidate_segments` or
+/// out of order.
+std::size_t count_unmatched_segments(const std::vector<std::string_view>& unknown_segments,
+                                     const std::vector<std::string_view>& candidate_segments) {
   std::size_t count = 0;
-  auto from = path.begin();
-  for (std::size_t i = 0; i + 1 < steps.size(); ++i) {
-    const auto found = std::find_if(from, path.end(), [&](std::string_view step) {
-      return step == steps[i] || step.starts_with('<');
+  auto from = candidate_segments.begin();
+  for (std::size_t i = 0; i + 1 < unknown_segments.size(); ++i) {
+    const auto found = std::find_if(from, candidate_segments.end(), [&](std::string_view step) {
+      return step == unknown_segments[i] || step.starts_with('<');
     });
-    if (found == path.end()) {
+    if (found == candidate_segments.end()) {
       ++count;
     } else {
       from = found + 1;
@@ -174,7 +175,7 @@ std::optional<std::string_view> most_similar_name(std::string_view word,
   std::optional<std::string_view> best;
   std::size_t min_cost = max_suggestion_distance(word) + 1;
   for (const std::string_view c : candidates) {
-    const std::size_t d = distance_to_name(written, c);
+    const std::size_t d = edit_distance_to_name(written, c);
     if (d < min_cost && d < std::max(word.size(), c.size())) {
       min_cost = d;
       best = c;
@@ -197,7 +198,7 @@ std::optional<std::string_view> nearest_path(std::string_view unknown_path,
     // Suggest a setting inside a list only if the user's path has a list index too.
     const bool in_list = std::ranges::count(path, "#") > std::ranges::count(steps, "#");
     if (path.empty() || in_list) continue;
-    const std::size_t d = path.back() == canonical ? 0 : distance_to_name(last, path.back());
+    const std::size_t d = path.back() == canonical ? 0 : edit_distance_to_name(last, path.back());
     const std::size_t missing = count_unmatched_segments(steps, path);
     // A setting under a different parent must match within one edit.
     if (d > 1 && (missing > 0 || path.size() != steps.size())) continue;

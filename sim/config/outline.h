@@ -32,13 +32,13 @@ struct OutlineNode {
     object,
     list,    ///< a list of objects; `children` are the fields of an element
     family,  ///< a tagged union, see Fields::family(); `members` has each one's fields
-    /// A list of tagged unions. In outline_of_selected_alternatives(), `members` has the fields of
+    /// A list of tagged unions. In build_selected_settings_tree(), `members` has the fields of
     /// each list element, starting with the tag.
     families,
     keyed,  ///< a tagged union whose tag is the only key: { "zipf": … }
     json,   ///< raw JSON described by `form`; `children` are its nested fields
     /// Objects under user-chosen names, see Fields::named_objects(). `children` are the fields of
-    /// one object, and `tag` is its short form. In outline_of_selected_alternatives(), `options`
+    /// one object, and `tag` is its short form. In build_selected_settings_tree(), `options`
     /// has the names and `members` the fields of each.
     named,
   };
@@ -71,14 +71,14 @@ std::vector<std::string> top_level_field_names(const Fields::Describe& describe)
 
 /// The tree of settings with only the currently selected alternatives. Does not modify the
 /// described structs.
-OutlineNode outline_of_selected_alternatives(const Fields::Describe& describe);
+OutlineNode build_selected_settings_tree(const Fields::Describe& describe);
 
 // Compatibility aliases.
 inline std::vector<std::string> top_names(const Fields::Describe& describe) {
   return top_level_field_names(describe);
 }
 inline OutlineNode outline_as_chosen(const Fields::Describe& describe) {
-  return outline_of_selected_alternatives(describe);
+  return build_selected_settings_tree(describe);
 }
 inline OutlineNode outline(const Fields::Describe& describe) {
   return build_settings_tree(describe);

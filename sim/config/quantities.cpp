@@ -221,7 +221,7 @@ std::string format_integer_with_unit(std::int64_t count, const Units& units) {
   return (negative ? "-" : "") + best.text();
 }
 
-/// Formats the value `base_unit_value` in each unit and adds the texts to `best` as candidates,
+/// Formats `base_unit_value` in each unit and adds the texts to `best` as candidates,
 /// skipping candidates that do not round-trip through `parse`.
 template <class Parse>
 void add_candidate_text_for_each_unit(double base_unit_value, const Units& units,
@@ -486,22 +486,22 @@ std::string text_of(Bandwidth b) {
 
 std::string text_of_real(double x) { return fmt::format("{}", x); }
 
-bool allows_bare_number(std::string_view quantity) {
-  return quantity != "duration" && quantity != "bandwidth";
+bool allows_unitless_number(std::string_view quantity_type) {
+  return quantity_type != "duration" && quantity_type != "bandwidth";
 }
 
-std::string quantity_schema_regex(std::string_view quantity) {
+std::string quantity_schema_regex(std::string_view quantity_type) {
   constexpr std::string_view kNumber = "([0-9]+\\.?[0-9]*|\\.[0-9]+)([eE][+-]?[0-9]+)? *";
-  if (quantity == "rate") {
+  if (quantity_type == "rate") {
     return fmt::format("^{}({})?({})?$", kNumber, unit_names_regex(kCounts.all),
                        unit_names_regex(kRateDenominators));
   }
-  const Units& units = quantity == "duration"    ? kTimes
-                       : quantity == "size"      ? kSizes
-                       : quantity == "bandwidth" ? kBits
-                                                 : kCounts;
+  const Units& units = quantity_type == "duration"    ? kTimes
+                       : quantity_type == "size"      ? kSizes
+                       : quantity_type == "bandwidth" ? kBits
+                                                      : kCounts;
   const std::string text = fmt::format("{}({})", kNumber, unit_names_regex(units.all));
-  if (allows_bare_number(quantity)) return fmt::format("^-?{}?$", text);
+  if (allows_unitless_number(quantity_type)) return fmt::format("^-?{}?$", text);
   return fmt::format("^({}|[0.]+)$", text);
 }
 

@@ -120,13 +120,13 @@ JsonValue json_of(const RateSteps& r);
 
 /// The JSON Schema `pattern` for the string form of a "duration", "size", "rate", "bandwidth" or
 /// "number".
-std::string quantity_schema_regex(std::string_view quantity);
+std::string quantity_schema_regex(std::string_view quantity_type);
 /// Whether a quantity may be written as a number without a unit. Zero always may.
-bool allows_bare_number(std::string_view quantity);
+bool allows_unitless_number(std::string_view quantity_type);
 
 // Compatibility aliases.
 inline constexpr auto& unit_meant = suggested_unit;
-inline constexpr auto& may_be_plain = allows_bare_number;
+inline constexpr auto& may_be_plain = allows_unitless_number;
 inline constexpr auto& kPer = kRateDenominators;
 inline std::optional<std::string> divided(std::uint64_t count, std::uint64_t factor) {
   return exact_quotient_text(count, factor);

@@ -15,7 +15,7 @@ namespace {
 /// File extensions that distinguish a file name from a rate.
 constexpr std::array<std::string_view, 5> kTableExtensions{".csv", ".tsv", ".txt", ".zst", ".gz"};
 
-bool is_table_file_name(const JsonValue& v) {
+bool has_table_file_extension(const JsonValue& v) {
   std::string name = v.is_string() ? v.text : "";
   std::ranges::transform(name, name.begin(), [](unsigned char c) { return std::tolower(c); });
   return std::ranges::any_of(kTableExtensions,
@@ -25,7 +25,7 @@ bool is_table_file_name(const JsonValue& v) {
 }  // namespace
 
 Parsed<RateSteps> parse_rate_steps(const JsonValue& v) {
-  if (is_table_file_name(v)) return {.value = RateSteps{.file = v.text}};
+  if (has_table_file_extension(v)) return {.value = RateSteps{.file = v.text}};
   if (!v.is_array()) return {.value = RateSteps{}};
   RateSteps all;
   for (const JsonValue& step : v.elements) {

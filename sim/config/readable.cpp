@@ -27,13 +27,13 @@ std::string format_three_significant_digits(double value) {
 }
 
 template <std::size_t N>
-std::string format_with_scaled_unit(double value, double step,
+std::string format_with_scaled_unit(double value, double unit_factor,
                                     const std::array<const char*, N>& units) {
   if (!std::isfinite(value))
     return format_three_significant_digits(value);  // infinite and unknown values get no unit
   std::size_t unit = 0;
-  while (unit + 1 < N && std::abs(value) >= step * 0.9995) {
-    value /= step;
+  while (unit + 1 < N && std::abs(value) >= unit_factor * 0.9995) {
+    value /= unit_factor;
     ++unit;
   }
   return format_three_significant_digits(value) + units[unit];
@@ -62,8 +62,9 @@ std::string readable_percent(double ratio) {
 }
 std::string readable_ratio(double ratio) { return format_three_significant_digits(ratio); }
 
-std::string format_with_thousands_separators(double value, double step) {
-  std::string text = fmt::format("{:.0f}", std::round(value / step) * step);
+std::string format_with_thousands_separators(double value, double round_to_multiple_of) {
+  std::string text =
+      fmt::format("{:.0f}", std::round(value / round_to_multiple_of) * round_to_multiple_of);
   const std::size_t first = text.starts_with('-') ? 1 : 0;
   for (std::size_t i = text.size(); i > first + 3;) text.insert(i -= 3, 1, ',');
   return text;

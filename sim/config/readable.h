@@ -7,8 +7,8 @@ namespace shardsim {
 // These format numbers with three significant digits for display. NaN becomes "-" and infinity
 // "inf", both without a unit.
 
-/// Formats with thousands separators ("37,400"), rounded to a multiple of `step`.
-std::string format_with_thousands_separators(double value, double step);
+/// Formats with thousands separators ("37,400"), rounded to a multiple of `round_to_multiple_of`.
+std::string format_with_thousands_separators(double value, double round_to_multiple_of);
 
 std::string readable_us(double microseconds);  ///< "840us", "1.24ms", "3.10s"; infinite: "never"
 std::string readable_count(double count);      ///< "950", "12.4k", "1.20M", "1.00G"

@@ -52,9 +52,9 @@ struct ConfigReadContext {
   const SettingHints* hints{};  ///< may be null
 };
 
-class Reader final : public Fields {
+class JsonSettingsReader final : public Fields {
  public:
-  Reader(const JsonValue& object, std::string pointer, const ConfigReadContext& context)
+  JsonSettingsReader(const JsonValue& object, std::string pointer, const ConfigReadContext& context)
       : object_(object), pointer_(std::move(pointer)), context_(context), report_(context.report) {}
 
   /// A setting that belongs to the unselected alternative `member`.
@@ -99,7 +99,7 @@ class Reader final : public Fields {
                                  quoted ? "; remove the quotes" : ""));
       }
     }
-    record_value(setting_name, j, value ? "true" : "false");
+    record_resolved_setting(setting_name, j, value ? "true" : "false");
   }
   void field(std::string_view setting_name, std::uint32_t& value, std::string_view,
              Range<std::uint32_t> range) override {
@@ -124,7 +124,7 @@ class Reader final : public Fields {
                      fmt::format("{} is not a quoted string", compact_json_text(*j)));
       }
     }
-    record_value(setting_name, j, compact_json_text(JsonValue::of_string(value)));
+    record_resolved_setting(setting_name, j, compact_json_text(JsonValue::of_string(value)));
   }
   void field(std::string_view setting_name, Duration& value, std::string_view,
              Range<Duration> range) override {
@@ -161,7 +161,8 @@ class Reader final : public Fields {
     if (j == nullptr || !(j->is_array() || steps.has_schedule())) {
       field(setting_name, value, help_text, {Rate{0}, Rate{1e12}, true});
     } else {
-      record_value(setting_name, lookup_field(setting_name), compact_json_text(json_of(steps)));
+      record_resolved_setting(setting_name, lookup_field(setting_name),
+                              compact_json_text(json_of(steps)));
     }
   }
   void count_or_all(std::string_view setting_name, std::uint64_t& value, std::string_view,
@@ -173,28 +174,28 @@ class Reader final : public Fields {
       store_value_or_report_error(setting_name, *j, value,
                                   parse_uint_in_range(*j, range, ", \"auto\" or \"all\""));
     }
-    record_value(setting_name, j,
-                 value == kAll    ? "\"all\""
-                 : value == kAuto ? "\"auto\""
-                                  : fmt::format("{}", value));
+    record_resolved_setting(setting_name, j,
+                            value == kAll    ? "\"all\""
+                            : value == kAuto ? "\"auto\""
+                                             : fmt::format("{}", value));
   }
   void choice(std::string_view setting_name, std::size_t& selected_index,
               std::span<const Option> options, std::string_view) override {
     const JsonValue* j = lookup_field(setting_name);
     if (j != nullptr) read_choice(setting_name, *j, selected_index, options);
-    record_value(
+    record_resolved_setting(
         setting_name, j,
         compact_json_text(JsonValue::of_string(std::string(options[selected_index].name))));
   }
   void object(std::string_view setting_name, std::string_view, const Describe& describe) override {
     const JsonValue* j = lookup_object(setting_name);
-    read_nested(setting_name, j, describe);
+    read_nested_object(setting_name, j, describe);
   }
   void optional_object(std::string_view setting_name, bool& present, std::string_view,
                        const Describe& describe) override {
     const JsonValue* j = lookup_object(setting_name);
     present = j != nullptr;
-    if (present) read_nested(setting_name, j, describe);
+    if (present) read_nested_object(setting_name, j, describe);
   }
   void list(std::string_view setting_name, std::size_t size, std::string_view,
             const std::function<void(std::size_t)>& resize,
@@ -205,15 +206,15 @@ class Reader final : public Fields {
       j = nullptr;
     }
     if (j == nullptr) {
-      if (size == 0) record_value(setting_name, j, "[]");
+      if (size == 0) record_resolved_setting(setting_name, j, "[]");
       for (std::size_t i = 0; i < size; ++i) {
-        read_nested(fmt::format("{}/{}", setting_name, i), nullptr,
-                    [&](Fields& f) { describe(i, f); });
+        read_nested_object(fmt::format("{}/{}", setting_name, i), nullptr,
+                           [&](Fields& f) { describe(i, f); });
       }
       return;
     }
     resize(j->elements.size());
-    if (j->elements.empty()) record_value(setting_name, j, "[]");
+    if (j->elements.empty()) record_resolved_setting(setting_name, j, "[]");
     for (std::size_t i = 0; i < j->elements.size(); ++i) {
       const JsonValue& element = j->elements[i];
       const std::string at = fmt::format("{}/{}", setting_name, i);
@@ -222,7 +223,7 @@ class Reader final : public Fields {
                      fmt::format("{} is not an object {{ … }}", json_type_name(element)));
         continue;
       }
-      read_nested(at, &element, [&](Fields& f) { describe(i, f); });
+      read_nested_object(at, &element, [&](Fields& f) { describe(i, f); });
     }
   }
   void named_objects(std::string_view setting_name, std::vector<std::string>& names,
@@ -251,7 +252,7 @@ class Reader final : public Fields {
                      fmt::format("{} is not an object {{ … }}", compact_json_text(*element)));
         continue;
       }
-      read_nested(at, element, [&](Fields& f) { describe(i, f); });
+      read_nested_object(at, element, [&](Fields& f) { describe(i, f); });
     }
     // Sibling settings refer to these objects, so their errors would only repeat the cause.
     has_field_error_ = has_field_error_ || report_.errors.size() > errors;
@@ -272,7 +273,7 @@ class Reader final : public Fields {
         if (!n.value) report_error(fmt::format("{}/{}", setting_name, i), element, n.wrong);
       }
     }
-    record_value(setting_name, j, fmt::format("[{}]", fmt::join(value, ", ")));
+    record_resolved_setting(setting_name, j, fmt::format("[{}]", fmt::join(value, ", ")));
   }
   void field(std::string_view setting_name, std::vector<std::string>& value,
              std::string_view) override {
@@ -300,7 +301,7 @@ class Reader final : public Fields {
       all +=
           fmt::format("{}{}", all.empty() ? "" : ", ", compact_json_text(JsonValue::of_string(x)));
     }
-    record_value(setting_name, j, fmt::format("[{}]", all));
+    record_resolved_setting(setting_name, j, fmt::format("[{}]", all));
   }
   void field(std::string_view setting_name, std::optional<std::uint32_t>& value, std::string_view,
              Range<std::uint32_t> range) override {
@@ -350,7 +351,7 @@ class Reader final : public Fields {
       text += fmt::format("{}{}: {}", text.empty() ? "{ " : ", ",
                           compact_json_text(JsonValue::of_string(key)), text_of_real(share));
     }
-    record_value(setting_name, j, text.empty() ? "{}" : text + " }");
+    record_resolved_setting(setting_name, j, text.empty() ? "{}" : text + " }");
   }
   void family(std::string_view setting_name, std::string_view tag_key, std::size_t& selected_index,
               std::span<const Option> alternatives, std::string_view,
@@ -369,7 +370,7 @@ class Reader final : public Fields {
       j = nullptr;
     }
     if (j != nullptr) selected_indices.assign(j->elements.size(), 0);
-    if (selected_indices.empty()) record_value(setting_name, j, "[]");
+    if (selected_indices.empty()) record_resolved_setting(setting_name, j, "[]");
     for (std::size_t i = 0; i < selected_indices.size(); ++i) {
       const JsonValue* element = j == nullptr ? nullptr : &j->elements[i];
       const std::string at = fmt::format("{}/{}", setting_name, i);
@@ -443,9 +444,9 @@ class Reader final : public Fields {
       }
     }
     if (j != nullptr && inner_object.line == object_.line) inner_object.line = j->line;
-    Reader inner{inner_object, fmt::format("{}/{}", at, alternatives[selected_index].name),
-                 context_};
-    record_value(
+    JsonSettingsReader inner{inner_object,
+                             fmt::format("{}/{}", at, alternatives[selected_index].name), context_};
+    record_resolved_setting(
         setting_name, j,
         compact_json_text(JsonValue::of_string(std::string(alternatives[selected_index].name))));
     describe(inner);
@@ -464,20 +465,20 @@ class Reader final : public Fields {
       inactive_.push_back({std::move(name), alternative});
   }
 
-  void objection(std::string_view name, const std::string& error_message) override {
+  void objection(std::string_view field_name, const std::string& error_message) override {
     // An invalid field keeps its default. The user did not choose that value, so suppress
     // cross-field errors.
     if (has_field_error_) return;
-    const JsonValue* j = find_at_relative_path(name);
-    append_problem(report_.errors, name, j == nullptr ? object_ : *j,
-                   {.what = expand_relative_pointers(error_message)});
+    const JsonValue* j = find_at_relative_path(field_name);
+    append_problem(report_.errors, field_name, j == nullptr ? object_ : *j,
+                   {.what = expand_relative_setting_paths(error_message)});
   }
-  void without_effect(std::string_view name, const std::string& reason) override {
-    const JsonValue* j = find_at_relative_path(name);
+  void without_effect(std::string_view field_name, const std::string& reason) override {
+    const JsonValue* j = find_at_relative_path(field_name);
     if (j == nullptr) return;
-    append_problem(report_.without_effect, name, *j,
+    append_problem(report_.without_effect, field_name, *j,
                    {.kind = Problem::Kind::warning,
-                    .what = "it changes nothing here: " + expand_relative_pointers(reason)});
+                    .what = "it changes nothing here: " + expand_relative_setting_paths(reason)});
   }
 
  private:
@@ -490,15 +491,15 @@ class Reader final : public Fields {
   }
   /// Expands relative references to sibling settings in a message, such as "(./replicas)", to full
   /// JSON pointers.
-  std::string expand_relative_pointers(std::string text) const {
+  std::string expand_relative_setting_paths(std::string message) const {
     for (const std::string_view before : {"(", " "}) {
       const std::string shortened = fmt::format("{}./", before);
-      for (std::size_t at = text.find(shortened); at != std::string::npos;
-           at = text.find(shortened, at)) {
-        text.replace(at, shortened.size(), fmt::format("{}{}/", before, pointer_));
+      for (std::size_t at = message.find(shortened); at != std::string::npos;
+           at = message.find(shortened, at)) {
+        message.replace(at, shortened.size(), fmt::format("{}{}/", before, pointer_));
       }
     }
-    return text;
+    return message;
   }
   bool is_declared_field(std::string_view name) const {
     return std::ranges::find(described_, name) != described_.end();
@@ -513,7 +514,7 @@ class Reader final : public Fields {
       text = did_you_mean(name, names);
     }
     if (text.empty() && context_.hints != nullptr) {
-      text = context_.hints->hint_for_key(json_pointer_of_field(name));
+      text = context_.hints->hint_for_unknown_key(json_pointer_of_field(name));
     }
     if (text.empty() && !described_.empty() && described_.size() <= 12) {
       text = fmt::format("; there are {}", fmt::join(described_, ", "));
@@ -529,37 +530,39 @@ class Reader final : public Fields {
     if (!is_declared_field(name)) described_.emplace_back(name);
     return object_.find(name);
   }
-  /// Appends an error or warning for the field `name`, located at the value `at`.
-  void append_problem(std::vector<Problem>& list, std::string_view name, const JsonValue& at,
-                      Problem p) {
+  /// Appends an error or warning for the field `name`, located at the value `source_value`.
+  void append_problem(std::vector<Problem>& list, std::string_view name,
+                      const JsonValue& source_value, Problem p) {
     p.setting = json_pointer_of_field(name);
-    p.place = source_location_of(at);
+    p.place = source_location_of(source_value);
     list.push_back(std::move(p));
   }
-  void report_error(std::string_view name, const JsonValue& at, Problem p) {
-    append_problem(report_.errors, name, at, std::move(p));
+  void report_error(std::string_view name, const JsonValue& source_value, Problem p) {
+    append_problem(report_.errors, name, source_value, std::move(p));
     has_field_error_ = true;
   }
-  void report_error(std::string_view name, const JsonValue& at, std::string what) {
-    report_error(name, at, Problem{.what = std::move(what)});
+  void report_error(std::string_view name, const JsonValue& source_value, std::string what) {
+    report_error(name, source_value, Problem{.what = std::move(what)});
   }
-  void record_value(std::string_view name, const JsonValue* at, std::string value) {
-    report_.values.push_back({fmt::format("{}/{}", pointer_, name), std::move(value),
-                              at == nullptr ? "default" : source_location_of(*at)});
+  void record_resolved_setting(std::string_view name, const JsonValue* source_value,
+                               std::string value) {
+    report_.values.push_back(
+        {fmt::format("{}/{}", pointer_, name), std::move(value),
+         source_value == nullptr ? "default" : source_location_of(*source_value)});
   }
   const JsonValue* lookup_object(std::string_view name) {
     const JsonValue* j = lookup_field(name);
     if (j == nullptr || j->is_object()) return j;
     report_error(name, *j,
                  fmt::format("{} is not an object {{ … }}{}", compact_json_text(*j),
-                             scalar_value_hint(name, *j)));
+                             scalar_instead_of_object_hint(name, *j)));
     return nullptr;
   }
   /// A "did you mean" hint for a scalar given where an object is expected; may be empty.
-  std::string scalar_value_hint(std::string_view name, const JsonValue& value) const {
+  std::string scalar_instead_of_object_hint(std::string_view name, const JsonValue& value) const {
     return context_.hints == nullptr
                ? std::string{}
-               : context_.hints->hint_for_value(json_pointer_of_field(name), value);
+               : context_.hints->hint_for_unexpected_scalar(json_pointer_of_field(name), value);
   }
   /// A placeholder for a missing object. It has the parent's source location, so that errors have a
   /// line number.
@@ -569,13 +572,14 @@ class Reader final : public Fields {
     none.origin = object_.origin;
     return none;
   }
-  void read_nested(std::string_view name, const JsonValue* j, const Describe& describe) {
+  void read_nested_object(std::string_view name, const JsonValue* j, const Describe& describe) {
     const JsonValue none = placeholder_for_missing_object();
-    Reader inner{j == nullptr ? none : *j, fmt::format("{}/{}", pointer_, name), context_};
+    JsonSettingsReader inner{j == nullptr ? none : *j, fmt::format("{}/{}", pointer_, name),
+                             context_};
     describe(inner);
     inner.report_unknown_keys();
   }
-  bool read_choice(std::string_view name, const JsonValue& j, std::size_t& index,
+  bool read_choice(std::string_view name, const JsonValue& j, std::size_t& selected_index,
                    std::span<const Option> options) {
     if (!j.is_string()) {
       report_error(
@@ -588,54 +592,59 @@ class Reader final : public Fields {
       report_error(name, j, unknown_option_message(j.text, options, json_pointer_of_field(name)));
       return false;
     }
-    index = static_cast<std::size_t>(found - options.begin());
+    selected_index = static_cast<std::size_t>(found - options.begin());
     return true;
   }
 
-  void read_selected_alternative(std::string_view name, const JsonValue* j, std::string_view tag,
-                                 std::size_t& index, std::span<const Option> members,
+  void read_selected_alternative(std::string_view name, const JsonValue* j,
+                                 std::string_view tag_key, std::size_t& selected_index,
+                                 std::span<const Option> alternatives,
                                  const std::function<Describe(std::size_t)>& select) {
     JsonValue short_form;
     // In "arrivals": "5k/s" the string is a quantity, not the name of an alternative.
     const auto is_name = [&](const std::string& text) {
       const bool quantity = !text.empty() && text[0] >= '0' && text[0] <= '9';
-      return !quantity || std::ranges::find(members, text, &Option::name) != members.end();
+      return !quantity ||
+             std::ranges::find(alternatives, text, &Option::name) != alternatives.end();
     };
     if (j != nullptr && j->is_string() && is_name(j->text)) {  // the short form "placement": "ring"
       short_form = JsonValue::of_object();
       short_form.line = j->line;
       short_form.origin = j->origin;
-      short_form.members.emplace_back(std::string(tag), *j);
+      short_form.members.emplace_back(std::string(tag_key), *j);
       j = &short_form;
     }
     if (j != nullptr && !j->is_object()) {
       report_error(name, *j,
                    fmt::format("{} is not an object {{ \"{}\": …, … }}{}", compact_json_text(*j),
-                               tag, scalar_value_hint(name, *j)));
+                               tag_key, scalar_instead_of_object_hint(name, *j)));
       j = nullptr;
     }
     bool choice_is_valid = true;
-    if (j != nullptr && j->find(tag) != nullptr) {
-      choice_is_valid = read_choice(fmt::format("{}/{}", name, tag), *j->find(tag), index, members);
+    if (j != nullptr && j->find(tag_key) != nullptr) {
+      choice_is_valid = read_choice(fmt::format("{}/{}", name, tag_key), *j->find(tag_key),
+                                    selected_index, alternatives);
     }
     // Collect the settings of the unselected alternatives, which give warnings instead of errors.
     std::vector<InactiveSetting> inactive;
     if (j != nullptr && j->members.size() > 1) {
-      const std::size_t chosen = index;
-      for (std::size_t i = 0; i < members.size(); ++i) {
+      const std::size_t chosen = selected_index;
+      for (std::size_t i = 0; i < alternatives.size(); ++i) {
         if (i == chosen) continue;
         for (std::string& other : top_level_field_names(select(i))) {
-          inactive.push_back({std::move(other), members[i].name});
+          inactive.push_back({std::move(other), alternatives[i].name});
         }
       }
-      index = chosen;
+      selected_index = chosen;
     }
-    const Describe describe = select(index);
+    const Describe describe = select(selected_index);
     const JsonValue none = placeholder_for_missing_object();
-    Reader inner{j == nullptr ? none : *j, fmt::format("{}/{}", pointer_, name), context_};
-    inner.described_.emplace_back(tag);
-    inner.record_value(tag, j == nullptr ? nullptr : j->find(tag),
-                       compact_json_text(JsonValue::of_string(std::string(members[index].name))));
+    JsonSettingsReader inner{j == nullptr ? none : *j, fmt::format("{}/{}", pointer_, name),
+                             context_};
+    inner.described_.emplace_back(tag_key);
+    inner.record_resolved_setting(
+        tag_key, j == nullptr ? nullptr : j->find(tag_key),
+        compact_json_text(JsonValue::of_string(std::string(alternatives[selected_index].name))));
     describe(inner);
     inner.report_unknown_keys(inactive, choice_is_valid);
   }
@@ -657,30 +666,30 @@ class Reader final : public Fields {
     if (j != nullptr)
       store_value_or_report_error(name, *j, value,
                                   reject_if_out_of_range(*j, parse(*j), range, text));
-    record_value(name, j,
-                 quoted ? compact_json_text(JsonValue::of_string(text(value))) : text(value));
+    record_resolved_setting(
+        name, j, quoted ? compact_json_text(JsonValue::of_string(text(value))) : text(value));
   }
   template <class T>
   void read_integer(std::string_view name, T& value, const Range<T>& range) {
     const JsonValue* j = lookup_field(name);
     if (j != nullptr) store_value_or_report_error(name, *j, value, parse_uint_in_range(*j, range));
-    record_value(name, j, fmt::format("{}", value));
+    record_resolved_setting(name, j, fmt::format("{}", value));
   }
   template <class T>
   void read_distribution(std::string_view name, T& value, Parsed<T> (*parse)(const JsonValue&)) {
     const JsonValue* j = lookup_field(name);
     if (j != nullptr) store_value_or_report_error(name, *j, value, parse(*j));
-    record_value(name, j, compact_json_text(json_of(value)));
+    record_resolved_setting(name, j, compact_json_text(json_of(value)));
   }
   template <class T, class Read>
-  void read_optional(std::string_view name, std::optional<T>& v, const Read& read_it) {
+  void read_optional(std::string_view name, std::optional<T>& v, const Read& read_value) {
     if (object_.find(name) == nullptr) {
       lookup_field(name);
       return;
     }
     T value{};
     const std::size_t errors = report_.errors.size();
-    read_it(value);
+    read_value(value);
     if (report_.errors.size() == errors) v = value;
   }
 
@@ -699,7 +708,7 @@ ReadReport read_fields(const JsonValue& root, const std::string& file,
                        const Fields::Describe& describe, const SettingHints* hints) {
   ReadReport report;
   const ConfigReadContext context{file, report, hints};
-  Reader reader{root, "", context};
+  JsonSettingsReader reader{root, "", context};
   describe(reader);
   reader.report_unknown_keys();
   report.errors = unique_problems(std::move(report.errors));

@@ -67,8 +67,8 @@ void find_settings_with_old_names(const JsonValue& value, const std::string& val
 
 }  // namespace
 
-std::string replace_deprecated_name(std::string pointer, std::span<const Renamed> names) {
-  for (const Renamed& name : names) {
+std::string replace_deprecated_name(std::string pointer, std::span<const Renamed> renames) {
+  for (const Renamed& name : renames) {
     if (std::optional<std::string> now = apply_rename(pointer, name)) return *std::move(now);
   }
   return pointer;

@@ -18,7 +18,7 @@ struct Renamed {
 };
 
 /// Maps a pointer with a deprecated name to its current name; returns other pointers unchanged.
-std::string replace_deprecated_name(std::string pointer, std::span<const Renamed> names);
+std::string replace_deprecated_name(std::string pointer, std::span<const Renamed> renames);
 
 /// The settings renamed since a release; to_json_pointer() and configs accept both names. An
 /// embedding program adds its own renames before calling run_command().

@@ -15,7 +15,7 @@ using Json = nlohmann::ordered_json;
 using Kind = OutlineNode::Kind;
 
 Json to_nlohmann_json(const JsonValue& v) { return Json::parse(compact_json_text(v)); }
-Json schema_of(const OutlineNode& n);
+Json schema_of_setting(const OutlineNode& n);
 
 Json any_of_schema(Json alternatives) { return Json{{"anyOf", std::move(alternatives)}}; }
 
@@ -29,20 +29,20 @@ Json closed_object_schema(Json properties) {
 
 Json object_schema(const std::vector<OutlineNode>& nodes) {
   Json properties = Json::object();
-  for (const OutlineNode& n : nodes) properties[n.name] = schema_of(n);
+  for (const OutlineNode& n : nodes) properties[n.name] = schema_of_setting(n);
   return closed_object_schema(std::move(properties));
 }
 
-void set_range(Json& s, const OutlineNode& n) {
-  if (n.least) s[n.above ? "exclusiveMinimum" : "minimum"] = *n.least;
-  if (n.most) s["maximum"] = *n.most;
+void add_min_max_to_schema(Json& schema, const OutlineNode& n) {
+  if (n.least) schema[n.above ? "exclusiveMinimum" : "minimum"] = *n.least;
+  if (n.most) schema["maximum"] = *n.most;
 }
 
 /// The schema of a number, which may also be text with a suffix, such as "10k".
 Json number_field_schema(const OutlineNode& n, std::string_view type) {
   Json s = Json::object();
   s["type"] = Json::array({type, "string"});
-  set_range(s, n);
+  add_min_max_to_schema(s, n);
   s["pattern"] = quantity_schema_regex("number");
   return s;
 }
@@ -54,9 +54,9 @@ Json quantity_schema(const OutlineNode& n) {
   text["type"] = "string";
   text["pattern"] = quantity_schema_regex(n.unit);
   Json bare = Json::object();
-  if (allows_bare_number(n.unit)) {
+  if (allows_unitless_number(n.unit)) {
     bare["type"] = n.unit == "size" ? "integer" : "number";
-    set_range(bare, n);
+    add_min_max_to_schema(bare, n);
   } else {
     bare["const"] = 0;
   }
@@ -152,7 +152,7 @@ Json tagged_union_schema(const OutlineNode& n) {
   properties[n.tag] = std::move(tag);
   for (const auto& member : n.members) {
     for (const OutlineNode& field : member) {
-      Json s = schema_of(field);
+      Json s = schema_of_setting(field);
       if (!properties.contains(field.name)) {
         properties[field.name] = std::move(s);
         continue;
@@ -171,12 +171,13 @@ Json tagged_union_schema(const OutlineNode& n) {
 
 /// The schema of Fields::keyed_family(), where the alternative's name is the object's only key. If
 /// the alternative has one setting, that value may replace the inner object.
-Json keyed_union_schema(const OutlineNode& n) {
+Json single_key_union_schema(const OutlineNode& n) {
   Json all = Json::array();
   for (std::size_t i = 0; i < n.options.size(); ++i) {
     Json member = object_schema(n.members[i]);
     if (n.members[i].size() == 1) {
-      member = any_of_schema(Json::array({std::move(member), schema_of(n.members[i].front())}));
+      member =
+          any_of_schema(Json::array({std::move(member), schema_of_setting(n.members[i].front())}));
     }
     Json properties = Json::object();
     properties[n.options[i].first] = std::move(member);
@@ -195,7 +196,7 @@ Json named_objects_schema(const OutlineNode& n) {
   Json one = object_schema(n.children);
   const auto short_form = std::ranges::find(n.children, n.tag, &OutlineNode::name);
   if (short_form != n.children.end()) {
-    one = any_of_schema(Json::array({std::move(one), schema_of(*short_form)}));
+    one = any_of_schema(Json::array({std::move(one), schema_of_setting(*short_form)}));
   }
   return Json{{"type", "object"}, {"additionalProperties", std::move(one)}};
 }
@@ -204,11 +205,12 @@ Json custom_json_schema(const OutlineNode& n) {
   Json s = Json::parse(n.form.schema);
   if (n.children.empty()) return s;
   Json& object = s[Json::json_pointer(std::string{n.form.fields_at})];
-  for (const OutlineNode& field : n.children) object["properties"][field.name] = schema_of(field);
+  for (const OutlineNode& field : n.children)
+    object["properties"][field.name] = schema_of_setting(field);
   return s;
 }
 
-Json type_schema(const OutlineNode& n) {
+Json schema_of_value_type(const OutlineNode& n) {
   switch (n.kind) {
     case Kind::boolean:
       return Json{{"type", "boolean"}};
@@ -245,7 +247,7 @@ Json type_schema(const OutlineNode& n) {
     case Kind::families:
       return Json{{"type", "array"}, {"items", tagged_union_schema(n)}};
     case Kind::keyed:
-      return keyed_union_schema(n);
+      return single_key_union_schema(n);
     case Kind::json:
       return custom_json_schema(n);
     case Kind::named:
@@ -254,8 +256,8 @@ Json type_schema(const OutlineNode& n) {
   return true;
 }
 
-Json schema_of(const OutlineNode& n) {
-  Json s = type_schema(n);
+Json schema_of_setting(const OutlineNode& n) {
+  Json s = schema_of_value_type(n);
   if (!n.meaning.empty()) s["description"] = n.meaning;
   if (n.value) s["default"] = to_nlohmann_json(*n.value);
   return s;
@@ -263,7 +265,7 @@ Json schema_of(const OutlineNode& n) {
 
 /// If a section lets a config name its own objects, such as queries, the shares in every section
 /// may have these names as keys.
-void allow_own_names_in_shares(const std::vector<OutlineNode>& sections, Json& properties) {
+void allow_custom_names_as_weight_keys(const std::vector<OutlineNode>& sections, Json& properties) {
   const auto has_named_objects = [](const OutlineNode& section) {
     return std::ranges::count(section.children, Kind::named, &OutlineNode::kind) > 0;
   };
@@ -287,7 +289,7 @@ std::string config_schema(std::string_view title, std::string_view id,
   s["title"] = title;
   const OutlineNode root = build_settings_tree(describe);
   Json body = object_schema(root.children);
-  allow_own_names_in_shares(root.children, body["properties"]);
+  allow_custom_names_as_weight_keys(root.children, body["properties"]);
   body["properties"]["$schema"] = Json{{"type", "string"}};
   s.update(body);
   return json_text(s, 2);

@@ -12,7 +12,7 @@ namespace shardsim {
 namespace {
 
 /// Replaces each list index in a pointer with "#", as in FieldRow::pointer.
-std::string with_index_wildcards(std::string_view pointer) {
+std::string replace_indexes_with_wildcards(std::string_view pointer) {
   std::string all;
   while (!pointer.empty()) {
     const std::string_view step = pointer.substr(0, pointer.find('/', 1));
@@ -57,20 +57,20 @@ SettingHints::SettingHints(std::vector<FieldRow> rows) : rows_(std::move(rows)) 
   for (const FieldRow& r : rows_) pointers_.push_back(r.pointer);
 }
 
-std::string SettingHints::hint_for_key(std::string_view pointer) const {
+std::string SettingHints::hint_for_unknown_key(std::string_view pointer) const {
   // An alternative may be at the wrong nesting level: { "ring": … } instead of { "strategy": "ring"
   // }, or { "zipf": … } without the enclosing "distribution".
-  const std::string here = with_index_wildcards(pointer);
+  const std::string here = replace_indexes_with_wildcards(pointer);
   const std::size_t slash = here.rfind('/');
   const JsonValue word = JsonValue::of_string(here.substr(slash + 1));
   const std::vector<std::string_view> tags = settings_accepting(here.substr(0, slash), word);
   if (!tags.empty()) {
     const std::string member =
         fmt::format("{}/{}{}", here.substr(0, slash), tags.front(), here.substr(slash));
-    if (find_row(member) != nullptr) return fmt::format("; did you mean \"{}\"?", member);
+    if (find_setting_row(member) != nullptr) return fmt::format("; did you mean \"{}\"?", member);
     return fmt::format("; did you mean {{ \"{}\": {} }}?", tags.front(), compact_json_text(word));
   }
-  return did_you_mean_path(with_index_wildcards(pointer), pointers_);
+  return did_you_mean_path(replace_indexes_with_wildcards(pointer), pointers_);
 }
 
 std::vector<std::string_view> SettingHints::settings_accepting(std::string_view pointer,
@@ -85,8 +85,9 @@ std::vector<std::string_view> SettingHints::settings_accepting(std::string_view 
   return names;
 }
 
-std::string SettingHints::hint_for_value(std::string_view pointer, const JsonValue& value) const {
-  const std::string here = with_index_wildcards(pointer);
+std::string SettingHints::hint_for_unexpected_scalar(std::string_view pointer,
+                                                     const JsonValue& value) const {
+  const std::string here = replace_indexes_with_wildcards(pointer);
   if (here.ends_with("/#")) return {};
   if (value.is_bool() && value.boolean) return "; did you mean {}?";
   const std::size_t slash = here.rfind('/');
@@ -111,12 +112,12 @@ std::string SettingHints::hint_for_value(std::string_view pointer, const JsonVal
   return fmt::format("; did you mean {{ \"{}\": {} }}?", below.front(), compact_json_text(value));
 }
 
-const FieldRow* SettingHints::find_row(std::string_view pointer) const {
+const FieldRow* SettingHints::find_setting_row(std::string_view pointer) const {
   const auto found = std::ranges::find(rows_, pointer, &FieldRow::pointer);
   return found == rows_.end() ? nullptr : &*found;
 }
 
-void SettingHints::expand_short_forms(JsonValue& config, std::string_view pointer) const {
+void SettingHints::expand_shorthand_settings(JsonValue& config, std::string_view pointer) const {
   for (std::size_t end = pointer.find('/', 1); end != std::string_view::npos;
        end = pointer.find('/', end + 1)) {
     const std::string_view above = pointer.substr(0, end);
@@ -126,11 +127,11 @@ void SettingHints::expand_short_forms(JsonValue& config, std::string_view pointe
     const bool plain = at->is_string() || at->is_number();
     const bool other_alone = at->members.size() == 1 && at->members.front().first != next;
     if (!plain && !other_alone) continue;
-    const std::string here = with_index_wildcards(above);
+    const std::string here = replace_indexes_with_wildcards(above);
     const std::size_t slash = here.rfind('/');
-    if (is_choice_with_alternative(find_row(here), next) ||
-        (plain &&
-         is_choice_with_alternative(find_row(here.substr(0, slash)), here.substr(slash + 1)))) {
+    if (is_choice_with_alternative(find_setting_row(here), next) ||
+        (plain && is_choice_with_alternative(find_setting_row(here.substr(0, slash)),
+                                             here.substr(slash + 1)))) {
       *at = empty_object_with_origin_of(*at);  // a new alternative replaces the selected one
     } else if (const auto tags = settings_accepting(here, *at); at->is_string() && !tags.empty()) {
       JsonValue word = *at;

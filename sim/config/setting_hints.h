@@ -14,28 +14,28 @@ class SettingHints {
   explicit SettingHints(std::vector<FieldRow> rows);
 
   /// The hint for an unknown key: `; did you mean "/cluster/nodes"?` for "/nodes". May be empty.
-  std::string hint_for_key(std::string_view pointer) const;
+  std::string hint_for_unknown_key(std::string_view pointer) const;
 
   /// The hint for a scalar where an object is expected: `; did you mean { "count": 1000 }?`, or a
   /// similarly named sibling that accepts the value. May be empty.
-  std::string hint_for_value(std::string_view pointer, const JsonValue& value) const;
+  std::string hint_for_unexpected_scalar(std::string_view pointer, const JsonValue& value) const;
 
   /// Expands the short forms among the ancestors of `pointer` into objects, so that a value can be
   /// set there. "ring" becomes { "strategy": "ring" }. "uniform" becomes an empty object, to which
   /// "zipf" can be added.
-  void expand_short_forms(JsonValue& config, std::string_view pointer) const;
+  void expand_shorthand_settings(JsonValue& config, std::string_view pointer) const;
 
   // Compatibility aliases.
-  std::string to(std::string_view pointer) const { return hint_for_key(pointer); }
+  std::string to(std::string_view pointer) const { return hint_for_unknown_key(pointer); }
   std::string for_value(std::string_view pointer, const JsonValue& value) const {
-    return hint_for_value(pointer, value);
+    return hint_for_unexpected_scalar(pointer, value);
   }
   void write_out(JsonValue& config, std::string_view pointer) const {
-    expand_short_forms(config, pointer);
+    expand_shorthand_settings(config, pointer);
   }
 
  private:
-  const FieldRow* find_row(std::string_view pointer) const;
+  const FieldRow* find_setting_row(std::string_view pointer) const;
   /// The names of the settings directly below `pointer` that accept the value.
   std::vector<std::string_view> settings_accepting(std::string_view pointer,
                                                    const JsonValue& value) const;

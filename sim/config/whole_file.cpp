@@ -29,10 +29,10 @@ namespace {
 
 /// Whether the path still leads to the open file. Another process may have removed or replaced it
 /// since it was opened.
-bool path_refers_to_open_file(const std::filesystem::path& path, int file) {
+bool path_refers_to_open_file(const std::filesystem::path& path, int file_descriptor) {
   struct stat opened {};
   struct stat info {};
-  return ::fstat(file, &opened) == 0 && ::lstat(path.c_str(), &info) == 0 &&
+  return ::fstat(file_descriptor, &opened) == 0 && ::lstat(path.c_str(), &info) == 0 &&
          opened.st_dev == info.st_dev && opened.st_ino == info.st_ino;
 }
 
@@ -53,7 +53,7 @@ struct InputFileSet {
   std::mutex mutex{};
   std::set<std::pair<dev_t, ino_t>> files{};
 };
-InputFileSet& input_file_set() {
+InputFileSet& protected_input_files() {
   static InputFileSet read;
   return read;
 }
@@ -61,7 +61,7 @@ InputFileSet& input_file_set() {
 void throw_if_input_file(const std::filesystem::path& path) {
   struct stat info {};
   if (::stat(path.c_str(), &info) != 0) return;
-  InputFileSet& read = input_file_set();
+  InputFileSet& read = protected_input_files();
   const std::lock_guard lock{read.mutex};
   if (!read.files.contains({info.st_dev, info.st_ino})) return;
   throw UsageError(fmt::format(
@@ -201,13 +201,14 @@ LockedFile::~LockedFile() {
   if (file_ >= 0) ::close(file_);
 }
 
-RunError make_write_error(const std::filesystem::path& path, int error) {
-  return RunError{fmt::format("{}: can't be written: {}", path.string(), std::strerror(error))};
+RunError make_write_error(const std::filesystem::path& path, int errno_value) {
+  return RunError{
+      fmt::format("{}: can't be written: {}", path.string(), std::strerror(errno_value))};
 }
 
-void write_all(int file, std::string_view text, const std::filesystem::path& path) {
+void write_all(int file_descriptor, std::string_view text, const std::filesystem::path& path) {
   while (!text.empty()) {
-    const ssize_t n = ::write(file, text.data(), text.size());
+    const ssize_t n = ::write(file_descriptor, text.data(), text.size());
     if (n < 0 && errno == EINTR) continue;
     if (n < 0) throw_write_error(path, errno);
     text.remove_prefix(static_cast<std::size_t>(n));
@@ -215,7 +216,7 @@ void write_all(int file, std::string_view text, const std::filesystem::path& pat
 }
 
 void protect_input_file(const struct stat& file) {
-  InputFileSet& read = input_file_set();
+  InputFileSet& read = protected_input_files();
   const std::lock_guard lock{read.mutex};
   read.files.emplace(file.st_dev, file.st_ino);
 }
@@ -226,7 +227,7 @@ void protect_input_file(const std::filesystem::path& file) {
 }
 
 void clear_protected_input_files() {
-  InputFileSet& read = input_file_set();
+  InputFileSet& read = protected_input_files();
   const std::lock_guard lock{read.mutex};
   read.files.clear();
 }

@@ -57,10 +57,10 @@ void clear_protected_input_files();
 /// killed writers, but keeps those of live writers, even in another container or on another host.
 void check_writable(const std::filesystem::path& file);
 
-/// The error for a failed write, with the text of the errno `error`.
-RunError make_write_error(const std::filesystem::path& path, int error);
+/// The error for a failed write, with the text of the errno `errno_value`.
+RunError make_write_error(const std::filesystem::path& path, int errno_value);
 /// Writes the whole text to an open file. Throws make_write_error(path).
-void write_all(int file, std::string_view text, const std::filesystem::path& path);
+void write_all(int file_descriptor, std::string_view text, const std::filesystem::path& path);
 
 /// Reads an entire file. Throws UsageError with the reason if it is unreadable.
 std::string read_entire_file(const std::filesystem::path& path);

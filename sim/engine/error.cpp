@@ -12,7 +12,7 @@ std::string join_problem_lines(const std::vector<Problem>& problems) {
   return all;
 }
 
-std::vector<Problem> problems_without_setting(const std::vector<std::string>& messages) {
+std::vector<Problem> problems_from_messages(const std::vector<std::string>& messages) {
   std::vector<Problem> problems;
   for (const std::string& m : messages) problems.push_back({.what = m});
   return problems;
@@ -32,11 +32,12 @@ std::string Problem::text() const {
   return all;
 }
 
-Problem parse_validation_error(std::string_view objection) {
-  const std::size_t end = objection.find(": ");
-  if (!objection.starts_with('/') || end == objection.npos) return {.what = std::string{objection}};
-  return {.setting = std::string{objection.substr(0, end)},
-          .what = std::string{objection.substr(end + 2)}};
+Problem parse_validation_error(std::string_view error_text) {
+  const std::size_t end = error_text.find(": ");
+  if (!error_text.starts_with('/') || end == error_text.npos)
+    return {.what = std::string{error_text}};
+  return {.setting = std::string{error_text.substr(0, end)},
+          .what = std::string{error_text.substr(end + 2)}};
 }
 
 std::vector<std::string> problem_messages(const std::vector<Problem>& problems) {
@@ -61,6 +62,6 @@ UsageError::UsageError(std::string setting, std::string what, std::string instea
           .setting = std::move(setting), .what = std::move(what), .instead = std::move(instead)}) {}
 
 UsageError::UsageError(const std::vector<std::string>& messages)
-    : UsageError(problems_without_setting(messages)) {}
+    : UsageError(problems_from_messages(messages)) {}
 
 }  // namespace shardsim

@@ -55,7 +55,7 @@ struct Problem {
 
 /// Parses a validation error of a system or study, which their interfaces return as a string of the
 /// form "/store/…: problem". No other code parses these strings.
-Problem parse_validation_error(std::string_view objection);
+Problem parse_validation_error(std::string_view error_text);
 
 std::vector<std::string> problem_messages(const std::vector<Problem>& problems);
 

@@ -18,7 +18,7 @@ FramePool::Block* FramePool::block_in_slab(const Slab& slab, std::size_t i) {
   return reinterpret_cast<Block*>(slab.memory + i * slab.block_bytes);
 }
 
-std::byte* FramePool::carve_slab(std::size_t bytes) {
+std::byte* FramePool::allocate_slab_from_chunk(std::size_t bytes) {
   if (left_ < bytes) {
     left_ = std::max(bytes, kChunk);
     chunks_.push_back({static_cast<std::byte*>(allocate_large(left_)), left_});
@@ -48,7 +48,7 @@ void* FramePool::allocate_frame_slow_path(std::size_t size_in_granules) {
 
 void FramePool::add_slab(std::size_t size_class, std::size_t block_bytes) {
   const std::size_t blocks = std::max<std::size_t>(1, kSlab / block_bytes);
-  slabs_.push_back({carve_slab(block_bytes * blocks), block_bytes, blocks});
+  slabs_.push_back({allocate_slab_from_chunk(block_bytes * blocks), block_bytes, blocks});
   const Slab& slab = slabs_.back();
   // Links the blocks in reverse, so that they are handed out in the order of their addresses.
   for (std::size_t i = blocks; i-- > 0;) {

@@ -64,7 +64,7 @@ class Join {
   ~Join() {
     state_->owned = 0;
     state_->process = {};
-    release(state_);
+    free_if_unreferenced(state_);
   }
 
   /// The handle through which one branch reports. Call answer() or refuse() at most once.
@@ -147,12 +147,12 @@ class Join {
 
  private:
   // Whether the outcome is known before the wait begins; if so, records it.
-  static bool try_decide_without_waiting(State* s, bool timed) {
+  static bool try_decide_without_waiting(State* s, bool has_timeout) {
     if (s->answered >= s->need) {
       s->end(Joined::reached);
     } else if (s->not_refused < s->need) {
       s->end(Joined::refused);
-    } else if (s->branches == 0 && !timed) {
+    } else if (s->branches == 0 && !has_timeout) {
       s->end(Joined::abandoned);
     } else {
       return false;
@@ -176,9 +176,9 @@ class Join {
       wake_waiter(s, Joined::abandoned);
     }
     --s->branches;
-    release(s);
+    free_if_unreferenced(s);
   }
-  static void release(State* s) {
+  static void free_if_unreferenced(State* s) {
     if (s->owned != 0 || s->branches != 0) return;
     s->~State();
     FramePool::release(s);

@@ -36,7 +36,7 @@ void free_large(void* memory, std::size_t bytes) noexcept {
   }
 }
 
-void retain_freed_memory() {
+void disable_malloc_trimming() {
 #ifdef M_TOP_PAD
   constexpr int kMiB = 1024 * 1024;
   mallopt(M_TRIM_THRESHOLD, std::numeric_limits<int>::max());

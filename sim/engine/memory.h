@@ -16,7 +16,7 @@ void free_large(void* memory, std::size_t bytes) noexcept;
 /// Lets malloc retain up to 2 GiB of freed memory. The operating system zeroes every page that it
 /// hands out, a cost that each run would otherwise pay again. Allocations of 32 MiB or more are
 /// still returned to the system.
-void retain_freed_memory();
+void disable_malloc_trimming();
 
 template <class T>
 struct LargeMemory {
@@ -67,7 +67,7 @@ inline void prefetch_coroutine_frame(const void* frame) {
 }
 
 // Compatibility aliases.
-inline void reuse_memory() { retain_freed_memory(); }
+inline void reuse_memory() { disable_malloc_trimming(); }
 template <class Table>
 void prefetch_end(const Table& table) {
   prefetch_next_append_slot(table);

@@ -14,7 +14,7 @@ namespace shardsim {
 namespace {
 
 /// hardware_concurrency() ignores the CPU affinity that taskset and Slurm set.
-std::size_t allowed_cores() {
+std::size_t cores_in_cpu_affinity_mask() {
 #ifdef CPU_COUNT
   if (cpu_set_t allowed; sched_getaffinity(0, sizeof allowed, &allowed) == 0) {
     return static_cast<std::size_t>(CPU_COUNT(&allowed));
@@ -26,7 +26,7 @@ std::size_t allowed_cores() {
 }  // namespace
 
 std::size_t effective_thread_count(std::size_t requested) {
-  const std::size_t cores = allowed_cores();
+  const std::size_t cores = cores_in_cpu_affinity_mask();
   return requested == 0 ? cores : std::min(requested, 4 * cores);
 }
 

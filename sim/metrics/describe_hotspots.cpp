@@ -103,7 +103,7 @@ void describe_imbalance_and_baselines(double max_over_mean, double lower_bound,
   sink.called("the " + labels.phrase + " imbalance of a random hash");
 }
 
-void describe_hotspot(const Hotspot& h, MetricSink& sink) {
+void describe_load_imbalance(const Hotspot& h, MetricSink& sink) {
   const Imbalance i = imbalance(h.loads, h.weights);
   describe_imbalance_and_baselines(i.max_over_mean, h.lower_bound, h.chance, h.labels, sink);
   sink.number("mean", i.mean, h.load_meaning);
@@ -200,7 +200,7 @@ void describe_serving_node_utilization(const MetricsInput& input, const NodeLoad
 }
 
 /// The highest utilization of any log consumer; NaN if the system has no log.
-double max_consumer_utilization(const MetricsInput& input) {
+double max_log_consumer_utilization(const MetricsInput& input) {
   const std::optional<Duration> work = input.system.busiest_consumer;
   return work ? seconds(*work) / seconds(input.recorder->measurement_duration()) : kUnknown;
 }
@@ -316,9 +316,9 @@ ReplicaConstraints replica_constraints_of(const MetricsInput& input) {
 
 /// Builds the baseline input for one kind of load. `unplaced_load` is the load that is independent
 /// of key placement, and `leader_only_load` is the load that only first replicas serve.
-BaselineInput baseline_input_of(ReplicaConstraints rules, const NodeLoads& nodes,
-                                const std::vector<double>& loads, double unplaced_load,
-                                double leader_only_load, double failed) {
+BaselineInput imbalance_baseline_input(ReplicaConstraints rules, const NodeLoads& nodes,
+                                       const std::vector<double>& loads, double unplaced_load,
+                                       double leader_only_load, double failed) {
   const double all = std::accumulate(loads.begin(), loads.end(), 0.0);
   const double placed = std::max(0.0, all - unplaced_load);
   if (placed > 0) rules.first_alone = std::min(1.0, leader_only_load / placed);
@@ -405,11 +405,11 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
                .name_of = location_of};
   set_imbalance_baselines(
       busy, placed_load,
-      baseline_input_of(rules, nodes, nodes.busy_s, seconds(input.system.unplaced_work),
-                        seconds(input.system.leaders_work), failed),
+      imbalance_baseline_input(rules, nodes, nodes.busy_s, seconds(input.system.unplaced_work),
+                               seconds(input.system.leaders_work), failed),
       nodes.weights, input);
   sink.object("node", "CPU utilization of nodes while they were cluster members.", [&] {
-    describe_hotspot(busy, sink);
+    describe_load_imbalance(busy, sink);
     sink.number(
         "over_capacity_s", busy.over_capacity_s,
         "Node-seconds at 95% CPU utilization or more, counted in whole timeline intervals.");
@@ -418,7 +418,7 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
 
   describe_serving_node_utilization(input, nodes, sink);
 
-  const double consumer = max_consumer_utilization(input);
+  const double consumer = max_log_consumer_utilization(input);
   sink.number("interface_max", nodes.max_interface_utilization,
               "Utilization of the most loaded network interface, in its busier direction.",
               kFraction);
@@ -463,12 +463,12 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
                    .name_of = location_of};
   set_imbalance_baselines(
       requests, placed_load,
-      baseline_input_of(rules, nodes, nodes.requests,
-                        static_cast<double>(input.system.unplaced_requests),
-                        static_cast<double>(input.system.leaders_requests), failed),
+      imbalance_baseline_input(rules, nodes, nodes.requests,
+                               static_cast<double>(input.system.unplaced_requests),
+                               static_cast<double>(input.system.leaders_requests), failed),
       {}, input);
   sink.object("node_requests", "Requests served per node, divided by node weight.",
-              [&] { describe_hotspot(requests, sink); });
+              [&] { describe_load_imbalance(requests, sink); });
 
   Hotspot partitions{.labels = {.title = "partition", .phrase = "partition load"},
                      .load_meaning = "Requests in the measurement window.",
@@ -484,7 +484,7 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
                           {.placed = asked > completed ? completed / asked : 1, .failed = failed},
                           {}, input);
   sink.object("partition", "Requests served per partition; shows hot partitions.",
-              [&] { describe_hotspot(partitions, sink); });
+              [&] { describe_load_imbalance(partitions, sink); });
 
   sink.object("key", "Requests per key, from a heavy-hitter sketch; shows hot keys.",
               [&] { describe_hot_key_metrics(input, popularity, sink); });
@@ -502,7 +502,7 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
   set_imbalance_baselines(storage, uniform_key_popularity(input.key_count), {.rules = rules}, {},
                           input);
   sink.object("storage", "Bytes stored per node at the end of the run, divided by node weight.",
-              [&] { describe_hotspot(storage, sink); });
+              [&] { describe_load_imbalance(storage, sink); });
 }
 
 }  // namespace shardsim

@@ -53,7 +53,7 @@ void describe_replication(const MetricsInput& input, const OperationRecord& all,
               [&] { describe_leaders(s, sink); });
 }
 
-void describe_replacement(const ReplacementReport& r, MetricSink& sink) {
+void describe_node_replacement(const ReplacementReport& r, MetricSink& sink) {
   sink.integer("nodes", r.nodes, "Nodes that were down long enough to be replaced.");
   sink.integer("returned", r.returned, "Replaced nodes that came back and rejoined without data.");
   sink.number("at_risk_s", seconds(r.at_risk),
@@ -164,7 +164,9 @@ void describe_metrics(const MetricsInput& input, MetricSink& sink) {
   sink.object_if(
       input.system.replacement.has_value(), "replacement",
       "Node replacement in the whole run; present only if /store/rebalance/replace_after is set.",
-      [&] { describe_replacement(input.system.replacement.value_or(ReplacementReport{}), sink); });
+      [&] {
+        describe_node_replacement(input.system.replacement.value_or(ReplacementReport{}), sink);
+      });
   sink.object("replication", "Consistency, durability and availability.",
               [&] { describe_replication(input, all, sink); });
   sink.object("faults", "Faults in the whole run.", [&] { describe_faults(input, sink); });

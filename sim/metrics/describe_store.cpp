@@ -12,13 +12,14 @@ namespace {
 /// Isotonic regression by the pool-adjacent-violators algorithm. The probability that a read sees a
 /// write should increase with the time since the write, so adjacent buckets that violate this are
 /// merged.
-std::vector<Visibility::Bucket> isotonic_fit(const std::vector<Visibility::Bucket>& buckets) {
-  std::vector<Visibility::Bucket> pools;
-  for (const Visibility::Bucket& b : buckets) {
+std::vector<WriteVisibility::Bucket> isotonic_fit(
+    const std::vector<WriteVisibility::Bucket>& buckets) {
+  std::vector<WriteVisibility::Bucket> pools;
+  for (const WriteVisibility::Bucket& b : buckets) {
     pools.push_back(b);
     while (pools.size() > 1) {
-      const Visibility::Bucket& last = pools.back();
-      Visibility::Bucket& before = pools[pools.size() - 2];
+      const WriteVisibility::Bucket& last = pools.back();
+      WriteVisibility::Bucket& before = pools[pools.size() - 2];
       // Compare saw / reads of both buckets, cross-multiplied to avoid division by zero.
       if (static_cast<double>(before.saw) * static_cast<double>(last.reads) <
           static_cast<double>(last.saw) * static_cast<double>(before.reads)) {
@@ -33,18 +34,18 @@ std::vector<Visibility::Bucket> isotonic_fit(const std::vector<Visibility::Bucke
   return pools;
 }
 
-double write_visibility_probability_at(const std::vector<Visibility::Bucket>& age_buckets,
+double write_visibility_probability_at(const std::vector<WriteVisibility::Bucket>& age_buckets,
                                        Duration time_since_write) {
   double seen = kUnknown;
-  for (const Visibility::Bucket& p : age_buckets) {
+  for (const WriteVisibility::Bucket& p : age_buckets) {
     if (p.first <= time_since_write) seen = ratio(p.saw, p.reads);
   }
   return seen;
 }
 
-double time_to_write_visibility_us(const std::vector<Visibility::Bucket>& age_buckets,
+double time_to_write_visibility_us(const std::vector<WriteVisibility::Bucket>& age_buckets,
                                    double probability) {
-  for (const Visibility::Bucket& p : age_buckets) {
+  for (const WriteVisibility::Bucket& p : age_buckets) {
     if (ratio(p.saw, p.reads) >= probability) return microseconds(p.first);
   }
   return kUnknown;
@@ -128,8 +129,8 @@ std::vector<MoveReason> largest_migration_flows(std::vector<MoveReason> reasons)
 }  // namespace
 
 void describe_consistency(const SystemReport& s, MetricSink& sink) {
-  const std::vector<Visibility::Bucket> counts = s.visibility.buckets();
-  const std::vector<Visibility::Bucket> pools = isotonic_fit(counts);
+  const std::vector<WriteVisibility::Bucket> counts = s.visibility.buckets();
+  const std::vector<WriteVisibility::Bucket> pools = isotonic_fit(counts);
   sink.object(
       "t_visibility",
       "t-visibility: the probability that a read returns the latest acknowledged write, by the "
@@ -153,7 +154,7 @@ void describe_consistency(const SystemReport& s, MetricSink& sink) {
             "Time after a write from which 99.9% of reads return it; null if never reached.");
       });
   std::vector<std::vector<double>> rows;
-  for (const Visibility::Bucket& b : counts) {
+  for (const WriteVisibility::Bucket& b : counts) {
     rows.push_back({microseconds(b.first), microseconds(b.end), static_cast<double>(b.reads),
                     static_cast<double>(b.saw)});
   }

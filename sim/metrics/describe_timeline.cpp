@@ -64,7 +64,7 @@ void describe_timeline(const Recorder& recorder, MetricSink& sink) {
   for (std::size_t row = 0; row < t.rows(); ++row) {
     start_s.push_back(seconds(t.interval()) * static_cast<double>(row));
     largest.push_back(t.max_node_utilization(row).value_or(kUnknown));
-    mean.push_back(t.mean_utilisation(row).value_or(kUnknown));
+    mean.push_back(t.mean_node_utilization(row).value_or(kUnknown));
   }
   sink.numbers("start_s", start_s, "Start time of each interval.");
   describe_timeline_columns(t, 0, t.operation_count(), sink);

@@ -85,26 +85,26 @@ std::uint32_t HeavyHitters::add(const Key& key) {
   return counter;
 }
 
-void HeavyHitters::increment(Index counter) {
-  const Index from = counters_[counter].bucket;
+void HeavyHitters::increment(Index counter_index) {
+  const Index from = counters_[counter_index].bucket;
   const std::uint64_t count = buckets_[from].count + 1;
   Index to = buckets_[from].next;
   if (to == kNone || buckets_[to].count != count) {
     // If the counter is alone in its bucket, increment the bucket in place.
     const Index first = buckets_[from].first;
-    if (first == counter && counters_[first].next == kNone) {
+    if (first == counter_index && counters_[first].next == kNone) {
       buckets_[from].count = count;
       return;
     }
     to = insert_bucket(count, from);
   }
-  unlink_from_bucket(counter);
-  link_to_bucket(counter, to);
+  unlink_from_bucket(counter_index);
+  link_to_bucket(counter_index, to);
   free_bucket_if_empty(from);
 }
 
-void HeavyHitters::unlink_from_bucket(Index counter) {
-  const Counter& c = counters_[counter];
+void HeavyHitters::unlink_from_bucket(Index counter_index) {
+  const Counter& c = counters_[counter_index];
   if (c.previous == kNone) {
     buckets_[c.bucket].first = c.next;
   } else {
@@ -113,13 +113,13 @@ void HeavyHitters::unlink_from_bucket(Index counter) {
   if (c.next != kNone) counters_[c.next].previous = c.previous;
 }
 
-void HeavyHitters::link_to_bucket(Index counter, Index bucket) {
-  Counter& c = counters_[counter];
+void HeavyHitters::link_to_bucket(Index counter_index, Index bucket) {
+  Counter& c = counters_[counter_index];
   c.bucket = bucket;
   c.previous = kNone;
   c.next = buckets_[bucket].first;
-  if (c.next != kNone) counters_[c.next].previous = counter;
-  buckets_[bucket].first = counter;
+  if (c.next != kNone) counters_[c.next].previous = counter_index;
+  buckets_[bucket].first = counter_index;
 }
 
 HeavyHitters::Index HeavyHitters::insert_bucket(std::uint64_t count, Index after) {

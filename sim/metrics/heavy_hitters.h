@@ -60,9 +60,9 @@ class HeavyHitters {
   /// The index of the key's hash table slot, or of the empty slot for inserting the key.
   std::size_t find_slot(std::uint64_t hash) const;
   void erase_slot(std::uint64_t hash);
-  void increment(Index counter);
-  void unlink_from_bucket(Index counter);
-  void link_to_bucket(Index counter, Index bucket);
+  void increment(Index counter_index);
+  void unlink_from_bucket(Index counter_index);
+  void link_to_bucket(Index counter_index, Index bucket);
   Index insert_bucket(std::uint64_t count, Index after);
   void free_bucket_if_empty(Index bucket);
 

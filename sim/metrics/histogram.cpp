@@ -57,9 +57,10 @@ std::uint64_t percentile_rank(double quantile, std::uint64_t value_count) {
   return static_cast<std::uint64_t>(std::max(1.0, std::ceil(exact - exact * 1e-14)));
 }
 
-std::optional<Duration> Histogram::percentile(double quantile, std::uint64_t failed) const {
-  if (count_ + failed == 0) return std::nullopt;
-  const std::uint64_t rank = percentile_rank(quantile, count_ + failed);
+std::optional<Duration> Histogram::percentile(double quantile,
+                                              std::uint64_t failed_requests) const {
+  if (count_ + failed_requests == 0) return std::nullopt;
+  const std::uint64_t rank = percentile_rank(quantile, count_ + failed_requests);
   if (rank > count_) return kForever;
   if (rank == count_) return max_;
   std::uint64_t seen = 0;

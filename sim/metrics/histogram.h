@@ -65,13 +65,13 @@ class Histogram {
  public:
   Histogram() : counts_(latency_buckets::kCount) {}
 
-  void add(Duration d) { add(d, latency_buckets::bucket_of(d)); }
+  void add(Duration latency) { add(latency, latency_buckets::bucket_of(latency)); }
   /// Adds a latency whose bucket the caller has computed already.
-  void add(Duration d, std::size_t bucket) {
-    ++counts_[bucket];
+  void add(Duration latency, std::size_t latency_bucket) {
+    ++counts_[latency_bucket];
     ++count_;
-    sum_ns_ += static_cast<Wide>(d.count());
-    if (d > max_) max_ = d;
+    sum_ns_ += static_cast<Wide>(latency.count());
+    if (latency > max_) max_ = latency;
   }
   void merge(const Histogram& other);
   /// Merges `other` with its counts scaled by `weight`; the total count is rounded to the nearest
@@ -85,10 +85,10 @@ class Histogram {
   /// The sum of all latencies modulo 2^64, with which the recorder checks Little's law.
   std::uint64_t sum_ns() const { return static_cast<std::uint64_t>(sum_ns_); }
 
-  /// The `quantile` quantile by nearest rank. `failed` additional requests count as infinitely
+  /// The nearest-rank quantile. `failed_requests` additional requests count as infinitely
   /// slow, and the result is kForever if the rank falls among them. Returns nullopt if there are no
   /// requests.
-  std::optional<Duration> percentile(double quantile, std::uint64_t failed = 0) const;
+  std::optional<Duration> percentile(double quantile, std::uint64_t failed_requests = 0) const;
   /// The number of latencies <= `d`, including the whole bucket of `d`.
   std::uint64_t count_at_most(Duration d) const;
 
@@ -120,18 +120,18 @@ class PartsByLatency {
 
   PartsByLatency() : buckets_(latency_buckets::kCount / kMerged) {}
 
-  /// Adds the latency components of one request; `bucket` is latency_buckets::bucket_of() its total
-  /// latency.
-  void add(const LatencyParts& p, std::size_t bucket) {
-    Sums& s = buckets_[bucket / kMerged];
+  /// Adds the latency components of one request; `latency_bucket` is latency_buckets::bucket_of()
+  /// its total latency.
+  void add(const LatencyParts& latency_parts, std::size_t latency_bucket) {
+    Sums& s = buckets_[latency_bucket / kMerged];
     ++s.count;
-    s.ns[0] += p.client_wait.count();
-    s.ns[1] += p.network.count();
-    s.ns[2] += p.queue.count();
-    s.ns[3] += p.service.count();
-    s.ns[4] += p.retry.count();
-    s.ns[5] += p.straggler.count();
-    s.ns[6] += p.lock.count();
+    s.ns[0] += latency_parts.client_wait.count();
+    s.ns[1] += latency_parts.network.count();
+    s.ns[2] += latency_parts.queue.count();
+    s.ns[3] += latency_parts.service.count();
+    s.ns[4] += latency_parts.retry.count();
+    s.ns[5] += latency_parts.straggler.count();
+    s.ns[6] += latency_parts.lock.count();
   }
   void merge(const PartsByLatency& other);
   /// Merges `other` scaled by `weight`, as Histogram::merge() does.
@@ -141,7 +141,7 @@ class PartsByLatency {
   /// The means of the latency components in nanoseconds, in the order of LatencyParts; all 0 if
   /// there are no requests.
   using Means = std::array<double, kParts>;
-  /// The mean breakdown of the requests above the `latency_quantile` latency quantile. The bucket
+  /// The mean breakdown of the requests slower than the quantile `latency_quantile`. The bucket
   /// that contains the quantile is counted pro rata. mean_parts_above(0) is exact.
   Means mean_parts_above(double latency_quantile) const;
 

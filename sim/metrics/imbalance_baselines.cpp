@@ -8,11 +8,12 @@
 
 namespace shardsim {
 
-ReplicasPerDomain replicas_per_domain(std::span<const std::size_t> nodes, std::size_t replicas) {
+ReplicasPerDomain replicas_per_domain(std::span<const std::size_t> nodes_per_domain,
+                                      std::size_t replicas) {
   ReplicasPerDomain c{.more = replicas};
   for (;;) {
     const auto left = static_cast<std::size_t>(
-        std::ranges::count_if(nodes, [&](std::size_t n) { return n > c.whole; }));
+        std::ranges::count_if(nodes_per_domain, [&](std::size_t n) { return n > c.whole; }));
     if (c.more <= left || left == 0) return c;
     c.more -= left;
     ++c.whole;
@@ -40,17 +41,18 @@ class CumulativeKeyLoad {
   }
   double key_count() const { return keys_; }
   double total_load() const { return total_; }
-  double load_of_hottest(double hot_key_count) const {
+  double load_of_hottest_keys(double hot_key_count) const {
     const auto next = std::ranges::upper_bound(first_, hot_key_count);
     const auto g = static_cast<std::size_t>(next - first_.begin()) - 1;
     return before_[g] + (hot_key_count - first_[g]) * each_[g];
   }
   /// The total load of the `cold_key_count` least popular among the `hot_key_count` hottest keys.
-  double load_of_coldest(double cold_key_count, double hot_key_count) const {
-    return load_of_hottest(hot_key_count) - load_of_hottest(hot_key_count - cold_key_count);
+  double load_of_coldest_hot_keys(double cold_key_count, double hot_key_count) const {
+    return load_of_hottest_keys(hot_key_count) -
+           load_of_hottest_keys(hot_key_count - cold_key_count);
   }
   /// The cumulative key count at the end of each group that has more than one key.
-  std::vector<double> popularity_group_ends() const {
+  std::vector<double> popularity_group_end_ranks() const {
     std::vector<double> e;
     for (std::size_t g = 0; g < first_.size(); ++g) {
       const double end = g + 1 < first_.size() ? first_[g + 1] : keys_;
@@ -81,7 +83,8 @@ struct DomainClass {
 
 // Rounds weights up to at most `max_distinct` distinct values, for speed. Heavier nodes only lower
 // the bound, so it remains valid.
-std::vector<double> weights_rounded_up(std::span<const double> weights, std::size_t max_distinct) {
+std::vector<double> quantize_weights_upward(std::span<const double> weights,
+                                            std::size_t max_distinct) {
   std::vector<double> rounded(weights.begin(), weights.end());
   std::vector<double> distinct = rounded;
   std::ranges::sort(distinct, std::greater{});
@@ -109,9 +112,9 @@ std::vector<DomainClass> one_domain_per_node(std::span<const double> weights) {
   return domains;
 }
 
-std::vector<DomainClass> domain_classes_of(std::span<const double> weights,
-                                           std::span<const std::uint32_t> domain_of,
-                                           std::size_t replicas) {
+std::vector<DomainClass> group_equivalent_failure_domains(std::span<const double> weights,
+                                                          std::span<const std::uint32_t> domain_of,
+                                                          std::size_t replicas) {
   if (domain_of.empty()) return one_domain_per_node(weights);
   std::map<std::uint32_t, std::vector<double>> by_domain;
   for (std::size_t i = 0; i < weights.size(); ++i) by_domain[domain_of[i]].push_back(weights[i]);
@@ -164,7 +167,7 @@ struct ReplicaLoadShares {
 // it holds displaces some of them. So the best case puts as many replicas as possible on nodes that
 // have room for them as first replicas.
 bool fractional_placement_fits(const std::vector<DomainClass>& domains, double replicas,
-                               double total, const ReplicaLoadShares& shares,
+                               double total_load, const ReplicaLoadShares& shares,
                                double load_per_weight) {
   constexpr double kRounding = 1e-12;
   double held = 0;
@@ -174,7 +177,7 @@ bool fractional_placement_fits(const std::vector<DomainClass>& domains, double r
     double room = 0;
     double room_as_first = 0;
     for (const DomainClass::Nodes& n : p.nodes) {
-      const double max_load = load_per_weight * n.weight / total;
+      const double max_load = load_per_weight * n.weight / total_load;
       room += n.count * (max_load < shares.each ? max_load / shares.each : 1);
       room_as_first += n.count * std::min(1.0, max_load / (shares.each + shares.first));
     }
@@ -215,7 +218,7 @@ class PigeonholeBound {
          j = std::max(j + 1, std::floor(j * 1.05))) {
       try_keys(std::floor(j * nodes / replicas_) + 1);
     }
-    for (const double end : loads_.popularity_group_ends()) try_keys(end);
+    for (const double end : loads_.popularity_group_end_ranks()) try_keys(end);
     return max_bound;
   }
 
@@ -227,7 +230,7 @@ class PigeonholeBound {
     for (const DomainClass& p : domains_) {
       double room = 0;
       for (const DomainClass::Nodes& n : p.nodes) {
-        room += n.count * max_keys_on_node(hot_key_count, load_per_weight * n.weight);
+        room += n.count * max_hot_keys_within_load(hot_key_count, load_per_weight * n.weight);
         if (room >= p.max_replicas * hot_key_count) break;
       }
       if (room < p.min_replicas * hot_key_count) return false;
@@ -237,12 +240,12 @@ class PigeonholeBound {
   }
   // The maximum number of the `hot_key_count` hottest keys that fit within `max_load`, reached by
   // taking the least popular ones.
-  double max_keys_on_node(double hot_key_count, double max_load) const {
+  double max_hot_keys_within_load(double hot_key_count, double max_load) const {
     double low = 0;
     double high = hot_key_count;
     while (low < high) {
       const double j = std::floor((low + high + 1) / 2);
-      if (loads_.load_of_coldest(j, hot_key_count) <= max_load) {
+      if (loads_.load_of_coldest_hot_keys(j, hot_key_count) <= max_load) {
         low = j;
       } else {
         high = j - 1;
@@ -272,8 +275,9 @@ double imbalance_lower_bound(const Popularity& popularity, std::span<const doubl
   const std::size_t replica_count = std::min(rules.copies, weights.size());
   if (loads.key_count() == 0 || replica_count == 0) return 1;
 
-  const std::vector<double> rounded = weights_rounded_up(weights, 64);
-  const std::vector<DomainClass> domains = domain_classes_of(rounded, domain_of, replica_count);
+  const std::vector<double> rounded = quantize_weights_upward(weights, 64);
+  const std::vector<DomainClass> domains =
+      group_equivalent_failure_domains(rounded, domain_of, replica_count);
   const auto replicas = static_cast<double>(replica_count);
   const ReplicaLoadShares shares{.each = 1 - rules.first_alone,
                                  .first = replicas * rules.first_alone};

@@ -34,9 +34,10 @@ struct ReplicasPerDomain {
   std::size_t more{};
 };
 
-/// Spreads `copies` replicas over failure domains whose node counts are `nodes`. Requires at least
-/// as many nodes as replicas.
-ReplicasPerDomain replicas_per_domain(std::span<const std::size_t> nodes, std::size_t copies);
+/// Spreads `replicas` replicas over failure domains whose node counts are `nodes_per_domain`.
+/// Requires at least as many nodes as replicas.
+ReplicasPerDomain replicas_per_domain(std::span<const std::size_t> nodes_per_domain,
+                                      std::size_t replicas);
 
 /// A lower bound on the load imbalance (max/mean of load per unit of weight) of any placement that
 /// satisfies `rules`. The number of replicas that a request reads is irrelevant, since it scales

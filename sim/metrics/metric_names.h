@@ -29,7 +29,7 @@ struct MetricName {
   bool more_is_better{};      ///< see MetricSink::more_is_better()
   bool in_percent{};          ///< see MetricSink::in_percent()
   std::string heading{};      ///< see MetricSink::called(); may be empty
-  Background background{};    ///< see MetricSink::background()
+  Background background{};    ///< see MetricSink::mark_as_background_work()
   /// The unit, and the range if there is one: "us", "ratio, 0 to 1".
   std::string unit_and_range() const;
 };

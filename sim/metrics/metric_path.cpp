@@ -33,14 +33,14 @@ bool is_all_digits(std::string_view text) {
   return !text.empty() && std::ranges::all_of(text, [](char c) { return c >= '0' && c <= '9'; });
 }
 
-void collect_numbers(const Json& value, const std::string& json_pointer, Numbers& numbers) {
+void collect_numeric_metrics(const Json& value, const std::string& json_pointer, Numbers& numbers) {
   constexpr std::size_t kLongList = 20;
   if (value.is_object()) {
     for (const auto& [name, inner] : value.items())
-      collect_numbers(inner, json_pointer + "/" + escape_pointer_segment(name), numbers);
+      collect_numeric_metrics(inner, json_pointer + "/" + escape_pointer_segment(name), numbers);
   } else if (value.is_array() && value.size() <= kLongList) {
     for (std::size_t i = 0; i < value.size(); ++i) {
-      collect_numbers(value[i], fmt::format("{}/{}", json_pointer, i), numbers);
+      collect_numeric_metrics(value[i], fmt::format("{}/{}", json_pointer, i), numbers);
     }
   } else if (const std::optional<double> number = number_of_json(value)) {
     numbers.emplace(json_pointer, *number);
@@ -180,7 +180,7 @@ Numbers parse_numeric_metrics(std::string_view metrics,
 
 Numbers numeric_metrics_by_pointer(const Json& all, std::span<const std::string> extra_pointers) {
   Numbers numbers;
-  collect_numbers(all, "/metrics", numbers);
+  collect_numeric_metrics(all, "/metrics", numbers);
   for (const std::string& pointer : extra_pointers) {
     if (pointer == kFailedShare && numbers.contains("/metrics/requests/offered")) {
       // Older results lack never_fraction; fall back to failed / offered.
@@ -209,9 +209,10 @@ Numbers numeric_metrics_by_pointer(const Json& all, std::span<const std::string>
   return numbers;
 }
 
-std::optional<Difference> first_difference(std::string_view before, std::string_view after) {
-  return find_json_difference(Json::parse(before, nullptr, false),
-                              Json::parse(after, nullptr, false), "/metrics");
+std::optional<Difference> first_difference(std::string_view old_metrics_json,
+                                           std::string_view new_metrics_json) {
+  return find_json_difference(Json::parse(old_metrics_json, nullptr, false),
+                              Json::parse(new_metrics_json, nullptr, false), "/metrics");
 }
 
 }  // namespace shardsim

@@ -49,7 +49,8 @@ struct Difference {
   std::string before;  ///< the value as JSON, truncated if long; "nothing" if absent
   std::string after;
 };
-std::optional<Difference> first_difference(std::string_view before, std::string_view after);
+std::optional<Difference> first_difference(std::string_view old_metrics_json,
+                                           std::string_view new_metrics_json);
 
 // Compatibility aliases.
 inline constexpr auto& metric_named_by = metric_matches_pattern;

@@ -85,7 +85,7 @@ class MetricSink {
   virtual void in_percent() {}
   /// Declares the last emitted metric as a measure of background work. Summaries show it under
   /// `label`, which also becomes its heading.
-  virtual void background(Background kind, std::string_view label) {
+  virtual void mark_as_background_work(Background kind, std::string_view label) {
     static_cast<void>(kind);
     static_cast<void>(label);
   }

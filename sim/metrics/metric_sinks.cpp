@@ -190,15 +190,15 @@ std::string NamesSink::default_title(std::string_view name) const {
   return title;
 }
 
-void NamesSink::add(std::string_view name, std::string_view default_unit, std::string_view meaning,
-                    Range<double> range) {
+void NamesSink::add_metric_name(std::string_view name, std::string_view default_unit,
+                                std::string_view description, Range<double> range) {
   std::string title = default_title(name);
   path_.emplace_back(name);
   std::string pointer;
   for (const std::string& part : path_) pointer += "/" + part;
   names_.push_back({std::move(pointer), std::string(infer_metric_unit(path_, default_unit)),
-                    std::string(meaning), range, "", labels_.empty() ? "" : labels_.back().phrase,
-                    "", std::move(title)});
+                    std::string(description), range, "",
+                    labels_.empty() ? "" : labels_.back().phrase, "", std::move(title)});
   path_.pop_back();
 }
 
@@ -212,7 +212,7 @@ void RowSink::close() {
   path_.pop_back();
 }
 
-void RowSink::add(std::string_view name, std::string cell) {
+void RowSink::add_cell(std::string_view name, std::string cell) {
   if (in_lists_ > 0) return;
   std::string column;
   for (const std::string& part : path_) column += part + "_";
@@ -221,16 +221,16 @@ void RowSink::add(std::string_view name, std::string cell) {
 }
 
 void RowSink::integer(std::string_view metric_name, std::uint64_t value, std::string_view) {
-  add(metric_name, fmt::format("{}", value));
+  add_cell(metric_name, fmt::format("{}", value));
 }
 void RowSink::number(std::string_view metric_name, double value, std::string_view, Range<double>) {
-  add(metric_name, std::isnan(value) ? std::string() : number_text(value));
+  add_cell(metric_name, std::isnan(value) ? std::string() : number_text(value));
 }
 void RowSink::text(std::string_view metric_name, std::string_view value, std::string_view) {
-  add(metric_name, std::string(value));
+  add_cell(metric_name, std::string(value));
 }
 void RowSink::flag(std::string_view metric_name, bool value, std::string_view) {
-  add(metric_name, value ? "true" : "false");
+  add_cell(metric_name, value ? "true" : "false");
 }
 
 }  // namespace shardsim

@@ -51,37 +51,37 @@ class NamesSink final : public MetricSink {
   std::vector<MetricName> take() { return std::move(names_); }
 
   void integer(std::string_view metric_name, std::uint64_t, std::string_view description) override {
-    add(metric_name, "count", description);
+    add_metric_name(metric_name, "count", description);
   }
   void number(std::string_view metric_name, double, std::string_view description,
               Range<double> range) override {
     // sampled or estimated counts, which may be fractional
     const bool keys = metric_name == "keys" || metric_name == "keys_moved";
-    add(metric_name, keys ? "count" : "ratio", description, range);
+    add_metric_name(metric_name, keys ? "count" : "ratio", description, range);
   }
   void text(std::string_view metric_name, std::string_view, std::string_view description) override {
-    add(metric_name, "text", description);
+    add_metric_name(metric_name, "text", description);
   }
   void flag(std::string_view metric_name, bool, std::string_view description) override {
-    add(metric_name, "flag", description);
+    add_metric_name(metric_name, "flag", description);
   }
   void numbers(std::string_view metric_name, const std::vector<double>&,
                std::string_view description, Range<double> range) override {
-    add(metric_name, "ratio", description, range);
+    add_metric_name(metric_name, "ratio", description, range);
   }
   void integers(std::string_view metric_name, const std::vector<std::uint64_t>&,
                 std::string_view description) override {
-    add(metric_name, "count", description);
+    add_metric_name(metric_name, "count", description);
   }
   void rows(std::string_view metric_name, const std::vector<std::vector<double>>&,
             std::string_view description) override {
-    add(metric_name, "count", description);
+    add_metric_name(metric_name, "count", description);
   }
   void called(std::string_view prose_label, std::string_view column_title,
               std::string_view screen_heading) override;
   void more_is_better() override { names_.back().more_is_better = true; }
   void in_percent() override { names_.back().in_percent = true; }
-  void background(Background kind, std::string_view label) override {
+  void mark_as_background_work(Background kind, std::string_view label) override {
     names_.back().background = kind;
     names_.back().heading = label;
   }
@@ -91,8 +91,8 @@ class NamesSink final : public MetricSink {
   void open(Shape shape, std::string_view name, std::string_view meaning) override;
   void close() override;
   bool one_sample() const override { return true; }
-  void add(std::string_view name, std::string_view default_unit, std::string_view meaning,
-           Range<double> range = {});
+  void add_metric_name(std::string_view name, std::string_view default_unit,
+                       std::string_view description, Range<double> range = {});
   std::string default_title(std::string_view name) const;
   /// The title prefix and label suffix for the metrics of an open object; see members_called().
   struct Labels {
@@ -124,7 +124,7 @@ class RowSink final : public MetricSink {
  private:
   void open(Shape shape, std::string_view name, std::string_view meaning) override;
   void close() override;
-  void add(std::string_view name, std::string cell);
+  void add_cell(std::string_view name, std::string cell);
   std::vector<std::string> path_;
   /// Nesting depth inside lists and maps, whose contents are omitted from the row.
   std::size_t in_lists_{};

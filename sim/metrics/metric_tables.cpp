@@ -22,14 +22,16 @@ void append_csv_row_text(std::string& text, const std::vector<std::string>& cell
 
 // Appends a row with the values that `describe` emits.
 template <class Describe>
-void add_row(CsvTable& table, const Describe& describe) {
+void add_row_of_metrics(CsvTable& table, const Describe& describe) {
   RowSink sink;
   describe(sink);
   table.columns = std::move(sink.columns);
   table.rows.push_back(std::move(sink.cells));
 }
 
-OperationId operation_id_at(std::size_t i) { return OperationId{static_cast<std::uint8_t>(i)}; }
+OperationId operation_id_from_index(std::size_t i) {
+  return OperationId{static_cast<std::uint8_t>(i)};
+}
 
 void move_column_to_end(CsvTable& table, std::string_view name) {
   const auto index = std::ranges::find(table.columns, name) - table.columns.begin();
@@ -44,9 +46,9 @@ void move_column_to_end(CsvTable& table, std::string_view name) {
 CsvTable operations_csv(const Recorder& r) {
   CsvTable table{.name = "operations"};
   for (std::size_t i = 0; i < r.operation_count(); ++i) {
-    add_row(table, [&](MetricSink& sink) {
+    add_row_of_metrics(table, [&](MetricSink& sink) {
       sink.text("operation", r.setup().operations[i], "");
-      describe_operation(r.operation(operation_id_at(i)), r, sink);
+      describe_operation(r.operation(operation_id_from_index(i)), r, sink);
     });
   }
   // Released columns keep their positions.
@@ -64,7 +66,7 @@ CsvTable nodes_csv(const MetricsInput& input) {
     const NodeCounters c = r.counters(id);
     const double capacity = r.available_core_seconds(id);
     const double busy = seconds(Duration{c.busy_ns});
-    add_row(table, [&](MetricSink& sink) {
+    add_row_of_metrics(table, [&](MetricSink& sink) {
       sink.integer("node", i, "");
       sink.text("place", i < input.node_places.size() ? input.node_places[i] : "", "");
       sink.integer("servers", node.servers, "");
@@ -94,19 +96,19 @@ CsvTable timeline_csv(const Recorder& r) {
   const auto share = [](std::optional<double> u) { return u ? number_text(*u) : std::string(); };
   for (std::size_t row = 0; row < t.rows(); ++row) {
     for (std::size_t o = 0; o < t.operation_count(); ++o) {
-      const Timeline::Cell& c = t.at(row, operation_id_at(o));
-      add_row(table, [&](MetricSink& sink) {
+      const Timeline::Cell& c = t.at(row, operation_id_from_index(o));
+      add_row_of_metrics(table, [&](MetricSink& sink) {
         sink.number("start_s", seconds(t.interval()) * static_cast<double>(row), "");
         sink.text("operation", r.setup().operations[o], "");
         sink.integer("offered", c.offered, "");
         sink.integer("completed", c.completed, "");
         sink.integer("failed", c.failed, "");
-        sink.number("p50_us", microseconds(t.percentile(row, row + 1, operation_id_at(o), 0.5)),
-                    "");
-        sink.number("p99_us", microseconds(t.percentile(row, row + 1, operation_id_at(o), 0.99)),
-                    "");
+        sink.number("p50_us",
+                    microseconds(t.percentile(row, row + 1, operation_id_from_index(o), 0.5)), "");
+        sink.number("p99_us",
+                    microseconds(t.percentile(row, row + 1, operation_id_from_index(o), 0.99)), "");
         sink.text("max_utilisation", share(t.max_node_utilization(row)), "");
-        sink.text("mean_utilisation", share(t.mean_utilisation(row)), "");
+        sink.text("mean_utilisation", share(t.mean_node_utilization(row)), "");
       });
     }
   }
@@ -116,7 +118,7 @@ CsvTable timeline_csv(const Recorder& r) {
 CsvTable histogram_csv(const Recorder& r) {
   CsvTable table{.name = "histogram"};
   const auto add = [&](const std::string& name, const Histogram::Bucket& b) {
-    add_row(table, [&](MetricSink& sink) {
+    add_row_of_metrics(table, [&](MetricSink& sink) {
       sink.text("operation", name, "");
       sink.number("lower_us", microseconds(b.first), "");
       sink.number("upper_us", microseconds(b.last), "");
@@ -126,7 +128,7 @@ CsvTable histogram_csv(const Recorder& r) {
   add("", {});  // Dummy row, so that the header exists even if no request completed.
   table.rows.clear();
   for (std::size_t o = 0; o < r.operation_count(); ++o) {
-    for (const Histogram::Bucket& b : r.operation(operation_id_at(o)).latency.buckets()) {
+    for (const Histogram::Bucket& b : r.operation(operation_id_from_index(o)).latency.buckets()) {
       add(r.setup().operations[o], b);
     }
   }
@@ -136,7 +138,7 @@ CsvTable histogram_csv(const Recorder& r) {
 CsvTable rebalances_csv(const MetricsInput& input) {
   CsvTable table{.name = "rebalances"};
   const auto add = [&](const RebalanceOperation& o) {
-    add_row(table, [&](MetricSink& sink) {
+    add_row_of_metrics(table, [&](MetricSink& sink) {
       sink.text("cause", o.cause, "");
       sink.number("start_s", seconds(o.start - kStart), "");
       sink.number("duration_s", o.finished ? seconds(o.end - o.start) : kInfinite, "");

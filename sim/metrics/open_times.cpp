@@ -150,18 +150,20 @@ double KaplanMeier::mean_ns() const {
                    : ended_->mean_ns();
 }
 
-void describe_lag(std::string_view name, const KaplanMeier& lag, std::string_view meaning,
-                  MetricSink& sink, std::string_view until, std::string_view background) {
+void describe_lag(std::string_view metric_name, const KaplanMeier& lag,
+                  std::string_view description, MetricSink& sink, std::string_view completion_label,
+                  std::string_view background_label) {
   const auto called = [&](const char* which) {
-    if (!until.empty()) sink.called(fmt::format("the {} time until {}", which, until));
+    if (!completion_label.empty())
+      sink.called(fmt::format("the {} time until {}", which, completion_label));
   };
-  sink.object(name, meaning, [&] {
-    sink.members_called(name.substr(0, name.rfind("_us")));
+  sink.object(metric_name, description, [&] {
+    sink.members_called(metric_name.substr(0, metric_name.rfind("_us")));
     sink.number("p50", microseconds(lag.percentile(0.5)), "Median lag.", kLatency);
     called("p50");
     sink.number("p99", microseconds(lag.percentile(0.99)), "p99 lag.", kLatency);
     called("p99");
-    if (!background.empty()) sink.background(Background::lag, background);
+    if (!background_label.empty()) sink.mark_as_background_work(Background::lag, background_label);
     sink.number("max", microseconds(lag.max_duration()), "Maximum lag.", kLatency);
     called("longest");
     sink.number("never_fraction", lag.never_completed_fraction(),
@@ -170,9 +172,11 @@ void describe_lag(std::string_view name, const KaplanMeier& lag, std::string_vie
   });
 }
 
-void describe_lag(std::string_view name, const Histogram& lag, std::string_view meaning,
-                  MetricSink& sink, std::string_view until, std::string_view background) {
-  describe_lag(name, KaplanMeier{lag, {}}, meaning, sink, until, background);
+void describe_lag(std::string_view metric_name, const Histogram& lag, std::string_view description,
+                  MetricSink& sink, std::string_view completion_label,
+                  std::string_view background_label) {
+  describe_lag(metric_name, KaplanMeier{lag, {}}, description, sink, completion_label,
+               background_label);
 }
 
 }  // namespace shardsim

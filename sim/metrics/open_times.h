@@ -19,9 +19,9 @@ class InFlightStarts {
  public:
   InFlightStarts() : counts_(kSpans) {}
 
-  void begin(Time start) { ++bin_count_at(start); }
-  /// Marks one unit of work as finished. `start` must be the value passed to begin().
-  void end(Time start) { --bin_count_at(start); }
+  void begin(Time work_start_time) { ++count_in_start_time_bin(work_start_time); }
+  /// Marks one unit of work as finished. `work_start_time` must be the value passed to begin().
+  void end(Time work_start_time) { --count_in_start_time_bin(work_start_time); }
   void merge(const InFlightStarts& other);
 
   struct Age {
@@ -39,7 +39,7 @@ class InFlightStarts {
   static constexpr std::size_t kSpans = 2048;
   static constexpr int kFirstBits = 16;
 
-  std::uint32_t& bin_count_at(Time start) {
+  std::uint32_t& count_in_start_time_bin(Time start) {
     const std::uint64_t ns =
         start < kStart ? 0 : static_cast<std::uint64_t>((start - kStart).count());
     while (ns >> span_bits_ >= kSpans) [[unlikely]]
@@ -99,13 +99,13 @@ class KaplanMeier {
 /// the start times of in-flight work.
 class Lag {
  public:
-  void begin(Time start) { open_.begin(start); }
-  /// Records that the work completed at `now`, and returns its duration. `start` must be the value
-  /// passed to begin().
-  Duration end(Time start, Time now) {
-    open_.end(start);
-    ended_.add(now - start);
-    return now - start;
+  void begin(Time work_start_time) { open_.begin(work_start_time); }
+  /// Records that the work completed at `now`, and returns its duration. `work_start_time` must be
+  /// the value passed to begin().
+  Duration end(Time work_start_time, Time now) {
+    open_.end(work_start_time);
+    ended_.add(now - work_start_time);
+    return now - work_start_time;
   }
   /// Discards the completed durations at the end of the warm-up.
   void begin_measurement() { ended_ = {}; }
@@ -123,16 +123,18 @@ class Lag {
   InFlightStarts open_;
 };
 
-/// Emits the lag of background work as an object with p50, p99, max and never_fraction; `name` must
-/// end in "_us". The values are unknown if there was no such work. A percentile is infinite if too
-/// much work was unfinished at the end of the run. `until` completes the label "the p99 time until
-/// …", e.g. "all indexes have a change".
-/// With a `background` label, summaries show the p99; see MetricSink::background().
-void describe_lag(std::string_view name, const KaplanMeier& lag, std::string_view meaning,
-                  MetricSink& sink, std::string_view until = {}, std::string_view background = {});
+/// Emits the lag of background work as an object with p50, p99, max and never_fraction;
+/// `metric_name` must end in "_us". The values are unknown if there was no such work. A percentile
+/// is infinite if too much work was unfinished at the end of the run. `completion_label` completes
+/// the label "the p99 time until …", e.g. "all indexes have a change". With a `background_label`
+/// label, summaries show the p99; see MetricSink::mark_as_background_work().
+void describe_lag(std::string_view metric_name, const KaplanMeier& lag,
+                  std::string_view description, MetricSink& sink,
+                  std::string_view completion_label = {}, std::string_view background_label = {});
 /// Emits the lag metrics of background work that has all completed, so that nothing is censored.
-void describe_lag(std::string_view name, const Histogram& lag, std::string_view meaning,
-                  MetricSink& sink, std::string_view until = {}, std::string_view background = {});
+void describe_lag(std::string_view metric_name, const Histogram& lag, std::string_view description,
+                  MetricSink& sink, std::string_view completion_label = {},
+                  std::string_view background_label = {});
 
 // Compatibility aliases.
 using OpenTimes = InFlightStarts;

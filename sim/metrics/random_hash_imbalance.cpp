@@ -16,9 +16,10 @@ namespace {
 /// Simulates an ideal hash: a key's replicas are drawn in sequence, by weight, from the nodes that
 /// the constraints still allow. Nodes are indexed as in `weights`; a node of weight 0 gets no
 /// replica.
-class IdealHash {
+class RandomHashPlacer {
  public:
-  IdealHash(std::span<const double> weights, const ReplicaConstraints& rules, std::uint64_t seed)
+  RandomHashPlacer(std::span<const double> weights, const ReplicaConstraints& rules,
+                   std::uint64_t seed)
       : seed_(RandomStream(seed, Purpose::chance).bits({}).a),
         weights_(weights.begin(), weights.end()),
         domain_of_(rules.places) {
@@ -181,7 +182,7 @@ struct ReducedKeyLoads {
 // Reduces the load to at most `max_keys` keys: the hottest ones, plus equal-sized surrogates for
 // the tail, some with negative load. The surrogates match the tail's variance and skewness; the
 // remainder of its sum is spread evenly.
-ReducedKeyLoads reduce_key_loads(const Popularity& popularity, double max_keys) {
+ReducedKeyLoads approximate_with_fewer_keys(const Popularity& popularity, double max_keys) {
   std::vector<PopularityGroup> groups = popularity.groups;
   std::ranges::stable_sort(groups, std::greater{}, &PopularityGroup::share_each);
   double all = 0;
@@ -218,7 +219,7 @@ RandomHashImbalance simulate_random_hashes(const Popularity& popularity,
                                            std::span<const double> capacities) {
   std::vector<double> usable(weights.begin(), weights.end());
   for (std::size_t i = 0; i < usable.size(); ++i) usable[i] *= capacities[i] > 0 ? 1 : 0;
-  IdealHash hash{usable, rules, seed};
+  RandomHashPlacer hash{usable, rules, seed};
   double total = 0;
   for (const PopularityGroup& g : popularity.groups) total += g.share_each * std::round(g.keys);
   if (hash.replication_factor() == 0 || !(total > 0)) return {.mean = 1, .hashes = 0};
@@ -227,7 +228,7 @@ RandomHashImbalance simulate_random_hashes(const Popularity& popularity,
   // remaining load on a node is then approximately normal.
   const auto n = static_cast<double>(weights.size());
   const auto copies = static_cast<double>(hash.replication_factor());
-  const ReducedKeyLoads parts = reduce_key_loads(popularity, 1000 + 64 * n / copies);
+  const ReducedKeyLoads parts = approximate_with_fewer_keys(popularity, 1000 + 64 * n / copies);
   // Choose the number of simulated hash functions for a budget of about 10 ms and 16 MB, or more
   // for very large clusters. The maximum over many nodes varies little, so these need fewer.
   const auto keys = static_cast<double>(parts.keys.size());

@@ -20,12 +20,12 @@ Heatmap::Heatmap(std::size_t rows, std::size_t max_columns, Duration width,
   }
 }
 
-std::size_t Heatmap::row_of(std::uint64_t position) const {
+std::size_t Heatmap::row_for_key_position(std::uint64_t position) const {
   return static_cast<std::size_t>(std::ranges::upper_bound(row_starts_, position) -
                                   row_starts_.begin());
 }
 
-void Heatmap::select_column_at(Time t) {
+void Heatmap::select_column_for_time(Time t) {
   SHARDSIM_CHECK(t >= kStart, "event times are not before the start of the run");
   auto column = static_cast<std::size_t>((t - kStart) / width_);
   while (column >= max_columns_) {
@@ -38,10 +38,10 @@ void Heatmap::select_column_at(Time t) {
   used_ = std::max(used_, column + 1);
 }
 
-void Heatmap::extrapolate(const SimulatedPartOf& simulated_part_of) {
+void Heatmap::extrapolate(const SimulatedPartOf& simulated_share_between) {
   for (std::size_t c = 0; c < used_; ++c) {
     const Time from = kStart + width_ * static_cast<std::int64_t>(c);
-    const double by = simulated_part_of(from, from + width_).times;
+    const double by = simulated_share_between(from, from + width_).times;
     for (std::uint32_t& n : std::span{cells_}.subspan(c * rows_, rows_)) {
       n = static_cast<std::uint32_t>(std::min(static_cast<double>(n) * by + 0.5, 4e9));
     }
@@ -127,9 +127,9 @@ void Recorder::offered(OperationId operation, const Key& key, Time intended_star
   update_in_flight_integral(intended_start, 1);
 }
 
-void Recorder::finished(const Attempt& last, const Reply& reply, Time end) {
-  const OperationId operation = last.request.operation;
-  const Time intended_start = last.request.intended_start;
+void Recorder::finished(const Attempt& last_attempt, const Reply& reply, Time end) {
+  const OperationId operation = last_attempt.request.operation;
+  const Time intended_start = last_attempt.request.intended_start;
   const Duration latency = end - intended_start;
   const std::size_t bucket = latency_buckets::bucket_of(latency);
   if (reply.is_success()) {
@@ -140,12 +140,12 @@ void Recorder::finished(const Attempt& last, const Reply& reply, Time end) {
   if (!is_in_measurement_window(intended_start)) return;
   OperationRecord& r = operations_[operation.index()];
   ++r.ended[static_cast<std::size_t>(reply.failure)];
-  r.attempts += last.attempts;
+  r.attempts += last_attempt.attempts;
   r.open.end(intended_start);
   if (reply.is_success()) {
     r.latency.add(latency, bucket);
-    r.service_time.add(end - last.sent);
-    r.parts.add(LatencyParts::of(last, reply), bucket);
+    r.service_time.add(end - last_attempt.sent);
+    r.parts.add(LatencyParts::of(last_attempt, reply), bucket);
     r.partitions_touched += reply.partitions_touched;
   } else {
     r.failed_ns += unsigned_ns(latency);
@@ -197,8 +197,8 @@ void Recorder::finish(Time end, std::span<const NodeCounters> nodes) {
   check_invariants();
   for (std::size_t i = 0; i < operations_.size(); ++i) {
     for (const InFlightStarts::Age& age : operations_[i].open.in_flight_ages(end)) {
-      timeline_.add_in_flight(OperationId{static_cast<std::uint8_t>(i)}, end - age.at_least,
-                              age.at_least, age.count);
+      timeline_.record_unfinished_requests(OperationId{static_cast<std::uint8_t>(i)},
+                                           end - age.at_least, age.at_least, age.count);
     }
   }
 }
@@ -221,12 +221,13 @@ Recorder::Sample Recorder::end_sample_and_take_counts(Time now) {
   return sample;
 }
 
-void Recorder::install_extrapolated_totals(Sample all, const SimulatedPartOf& simulated_part_of) {
-  operations_ = std::move(all.operations);
-  area_ns_ = static_cast<Wide>(all.in_system_ns);
+void Recorder::install_extrapolated_totals(Sample weighted_totals,
+                                           const SimulatedPartOf& simulated_share_between) {
+  operations_ = std::move(weighted_totals.operations);
+  area_ns_ = static_cast<Wide>(weighted_totals.in_system_ns);
   area_until_ = end_;
-  timeline_.extrapolate(simulated_part_of);
-  heatmap_.extrapolate(simulated_part_of);
+  timeline_.extrapolate(simulated_share_between);
+  heatmap_.extrapolate(simulated_share_between);
 }
 
 void Recorder::check_invariants() const {

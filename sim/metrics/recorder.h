@@ -33,11 +33,11 @@ class Heatmap {
 
   void add(const Key& key, Time t) {
     if (t < first_ || t >= end_) [[unlikely]]
-      select_column_at(t);
+      select_column_for_time(t);
     __extension__ using Wide = unsigned __int128;
     const auto row = row_starts_.empty()
                          ? static_cast<std::size_t>((static_cast<Wide>(key.position) * rows_) >> 64)
-                         : row_of(key.position);
+                         : row_for_key_position(key.position);
     ++cells_[column_ * rows_ + row];
   }
 
@@ -46,11 +46,11 @@ class Heatmap {
   std::size_t columns() const { return used_; }
   Duration column_duration() const { return width_; }  ///< the time that a column spans
   /// The request counts of one time interval, indexed by key range.
-  std::span<const std::uint32_t> column(std::size_t c) const {
-    return std::span{cells_}.subspan(c * rows_, rows_);
+  std::span<const std::uint32_t> column(std::size_t column_index) const {
+    return std::span{cells_}.subspan(column_index * rows_, rows_);
   }
   /// Scales each column's counts up to the full interval, in a sampled run.
-  void extrapolate(const SimulatedPartOf& simulated_part_of);
+  void extrapolate(const SimulatedPartOf& simulated_share_between);
   /// Merges columns in pairs, so that each spans twice the time.
   void merge_column_pairs();
 
@@ -60,8 +60,8 @@ class Heatmap {
   Duration width() const { return column_duration(); }
 
  private:
-  void select_column_at(Time t);
-  std::size_t row_of(std::uint64_t position) const;
+  void select_column_for_time(Time t);
+  std::size_t row_for_key_position(std::uint64_t position) const;
   /// The key positions at which rows 1, 2, … start; empty if rows are equal slices.
   std::vector<std::uint64_t> row_starts_;
   std::size_t rows_;
@@ -156,7 +156,7 @@ class Recorder final : public RequestLog {
     }
   }
   void offered(OperationId operation, const Key& key, Time intended_start);
-  void finished(const Attempt& last, const Reply& reply, Time end) override;
+  void finished(const Attempt& last_attempt, const Reply& reply, Time end) override;
   /// Counts that a partition served a request. New partitions may appear at any time.
   void count_partition_request(PartitionId partition) {
     if (partition.index() >= partitions_.size()) [[unlikely]] {
@@ -174,7 +174,7 @@ class Recorder final : public RequestLog {
     ranks_.top_percent += rank < ranks_.percent ? 1 : 0;
   }
 
-  /// The next time at which to poll the node counters with poll_node_counters(): the end of an
+  /// When to call poll_node_counters() next: the end of an
   /// interval of the timeline, or of the warm-up.
   Time next_tick(Time now) const;
   /// Polls the counters of all nodes, indexed by NodeId. The measurement window's counters start at
@@ -183,8 +183,8 @@ class Recorder final : public RequestLog {
   /// Starts a sample in a sampled run. Until the next sample, only requests with an intended start
   /// in [from, to) count. All requests of earlier samples must have ended.
   void begin_sample(Time from, Time to);
-  /// In a sampled run, extends the time span of the current sample to the later time `to`.
-  void prolong_sample(Time to) { to_ = to; }
+  /// In a sampled run, extends the time span of the current sample to the later time `new_end`.
+  void prolong_sample(Time new_end) { to_ = new_end; }
   /// The number of unfinished requests in the current sample.
   std::uint64_t in_flight() const { return in_system_; }
   struct Sample {
@@ -193,9 +193,10 @@ class Recorder final : public RequestLog {
   };
   /// Ends a sample, checks the same invariants as finish(), and returns the sample's counts.
   Sample end_sample_and_take_counts(Time now);
-  /// After finish() in a sampled run: installs `all`, the weighted sum of all samples, and
-  /// extrapolates the timeline and the heat map.
-  void install_extrapolated_totals(Sample all, const SimulatedPartOf& simulated_part_of);
+  /// After finish() in a sampled run: installs `weighted_totals`, the weighted sum of all samples,
+  /// and extrapolates the timeline and the heat map.
+  void install_extrapolated_totals(Sample weighted_totals,
+                                   const SimulatedPartOf& simulated_share_between);
 
   /// Ends the run with a last tick at `end`. Aborts unless offered = completed + failed + in
   /// flight, and unless Little's law holds exactly: the integral of the number of requests in the

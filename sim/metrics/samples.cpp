@@ -63,7 +63,7 @@ void Samples::add(Recorder::Sample sample, double weight, double busy_ns,
 }
 
 template <class Value>
-std::optional<double> Samples::standard_error(const Value& value_of) const {
+std::optional<double> Samples::standard_error(const Value& value_of_sample) const {
   double squares = 0;
   std::size_t differences = 0;
   std::optional<double> before;
@@ -71,7 +71,7 @@ std::optional<double> Samples::standard_error(const Value& value_of) const {
     // A fully simulated span has no sampling error.
     if (one.weight <= 1 || !one.snapshots.empty()) continue;
     const double finite_population_correction = std::sqrt(1 - 1 / one.weight);
-    const double value = finite_population_correction * one.weight * value_of(one);
+    const double value = finite_population_correction * one.weight * value_of_sample(one);
     if (before) {
       squares += (value - *before) * (value - *before);
       ++differences;

@@ -42,7 +42,7 @@ class Samples {
 
   std::size_t count() const { return samples_.size(); }
   /// The unweighted number of requests in all samples.
-  std::uint64_t requests() const { return requests_; }
+  std::uint64_t unweighted_request_count() const { return requests_; }
   const Recorder::Sample& weighted_total() const { return all_; }
 
   /// A range of operation types (get, put …): the OperationId indices [first, last).
@@ -74,6 +74,7 @@ class Samples {
     return failure_count_relative_error(of);
   }
   const Recorder::Sample& all() const { return weighted_total(); }
+  std::uint64_t requests() const { return unweighted_request_count(); }
 
  private:
   struct WeightedSample {
@@ -87,7 +88,7 @@ class Samples {
   }
   /// The standard error of a sum over samples of weight * value_of(sample).
   template <class Value>
-  std::optional<double> standard_error(const Value& value_of) const;
+  std::optional<double> standard_error(const Value& value_of_sample) const;
   /// The variance of the sum of value_of(operations) over the fully simulated spans, for this run
   /// and a full run combined.
   template <class Value>

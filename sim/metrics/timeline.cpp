@@ -23,7 +23,7 @@ Time Timeline::next_interval_boundary(Time now) const {
   return kStart + ((now - kStart) / interval_ + 1) * interval_;
 }
 
-std::size_t Timeline::select_row_at(Time t) {
+std::size_t Timeline::select_row_for_time(Time t) {
   SHARDSIM_CHECK(t >= kStart, "event times are not before the start of the run");
   auto row = static_cast<std::size_t>((t - kStart) / interval_);
   while (row >= max_rows_) {
@@ -67,13 +67,13 @@ void Timeline::merge_row_pairs() {
 void Timeline::record_utilization(Time from, Time to, double max_utilization,
                                   double mean_utilization) {
   if (to <= from) return;
-  RowUtilization& u = utilizations_[row_of(from)];
+  RowUtilization& u = utilizations_[row_for_time(from)];
   u.largest = std::max(u.largest, max_utilization);
   u.mean_times_ns += mean_utilization * static_cast<double>((to - from).count());
   u.ns += (to - from).count();
 }
 
-void Timeline::extrapolate(const SimulatedPartOf& simulated_part_of) {
+void Timeline::extrapolate(const SimulatedPartOf& simulated_share_between) {
   std::vector<double> offered(operations_);
   double all = 0;
   for (std::size_t i = 0; i < used_ * operations_; ++i) {
@@ -83,7 +83,7 @@ void Timeline::extrapolate(const SimulatedPartOf& simulated_part_of) {
   if (all == 0) return;
   for (std::size_t row = 0; row < used_; ++row) {
     const Time from = kStart + interval_ * static_cast<std::int64_t>(row);
-    const SimulatedPart part = simulated_part_of(from, from + interval_);
+    const SimulatedPart part = simulated_share_between(from, from + interval_);
     for (std::size_t o = 0; o < operations_; ++o) {
       Cell& c = cells_[row * operations_ + o];
       const std::uint64_t more_in_flight = c.offered - c.completed - c.failed;
@@ -102,7 +102,7 @@ std::optional<double> Timeline::max_node_utilization(std::size_t row) const {
   return utilizations_[row].largest;
 }
 
-std::optional<double> Timeline::mean_utilisation(std::size_t row) const {
+std::optional<double> Timeline::mean_node_utilization(std::size_t row) const {
   const RowUtilization& u = utilizations_[row];
   if (u.ns == 0) return std::nullopt;
   return u.mean_times_ns / static_cast<double>(u.ns);

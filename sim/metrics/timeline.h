@@ -33,18 +33,21 @@ class Timeline {
   Timeline(std::size_t operations, Duration interval, std::size_t max_rows = 400);
 
   void record_offered(OperationId operation, Time intended_start) {
-    ++cell(row_of(intended_start), operation).offered;
+    ++cell(row_for_time(intended_start), operation).offered;
   }
-  /// Counts a completed request. `bucket` is latency_buckets::bucket_of() its latency.
-  void record_completed(OperationId operation, Time end, std::size_t bucket) {
-    const std::size_t i = row_of(end) * operations_ + operation.index();
+  /// Counts a completed request. `latency_bucket` is latency_buckets::bucket_of() its latency.
+  void record_completed(OperationId operation, Time end, std::size_t latency_bucket) {
+    const std::size_t i = row_for_time(end) * operations_ + operation.index();
     ++cells_[i].completed;
-    ++latencies_[i * kBuckets + bucket / kMerged];
+    ++latencies_[i * kBuckets + latency_bucket / kMerged];
   }
-  void record_failed(OperationId operation, Time end) { ++cell(row_of(end), operation).failed; }
+  void record_failed(OperationId operation, Time end) {
+    ++cell(row_for_time(end), operation).failed;
+  }
   /// Records requests that started at `start` and are still in flight at the end of the run, `age`
   /// later.
-  void add_in_flight(OperationId operation, Time start, Duration age, std::uint64_t requests) {
+  void record_unfinished_requests(OperationId operation, Time start, Duration age,
+                                  std::uint64_t requests) {
     open_.push_back({start, operation, latency_buckets::bucket_of(age) / kMerged, requests});
   }
   /// Records the maximum and mean CPU utilization across nodes for [from, to), which must lie
@@ -53,7 +56,7 @@ class Timeline {
 
   /// Scales the counts of a sampled run up to the full run. A row that was skipped entirely gets
   /// the expected request count and no latencies. In-flight counts are preserved.
-  void extrapolate(const SimulatedPartOf& simulated_part_of);
+  void extrapolate(const SimulatedPartOf& simulated_share_between);
 
   Duration interval() const { return interval_; }
   /// The number of timeline rows (intervals), up to the last one with data.
@@ -83,12 +86,12 @@ class Timeline {
   /// The maximum CPU utilization of any node in this row; nullopt if none was recorded.
   std::optional<double> max_node_utilization(std::size_t row) const;
   /// The time-weighted mean CPU utilization of all nodes in this row.
-  std::optional<double> mean_utilisation(std::size_t row) const;
+  std::optional<double> mean_node_utilization(std::size_t row) const;
 
   // Compatibility aliases.
   void complete(const SimulatedPartOf& simulated_part_of) { extrapolate(simulated_part_of); }
   void still_open(OperationId operation, Time start, Duration age, std::uint64_t requests) {
-    add_in_flight(operation, start, age, requests);
+    record_unfinished_requests(operation, start, age, requests);
   }
   void utilisation(Time from, Time to, double largest, double mean) {
     record_utilization(from, to, largest, mean);
@@ -105,6 +108,9 @@ class Timeline {
   }
   void failed(OperationId operation, Time end) { record_failed(operation, end); }
   std::size_t operations() const { return operation_count(); }
+  std::optional<double> mean_utilisation(std::size_t row) const {
+    return mean_node_utilization(row);
+  }
 
  private:
   static constexpr std::size_t kMerged = 8;
@@ -115,12 +121,12 @@ class Timeline {
     std::int64_t ns{};
   };
 
-  std::size_t row_of(Time t) {
+  std::size_t row_for_time(Time t) {
     if (t >= row_first_ && t < row_end_) [[likely]]
       return row_;
-    return select_row_at(t);
+    return select_row_for_time(t);
   }
-  std::size_t select_row_at(Time t);
+  std::size_t select_row_for_time(Time t);
   void merge_row_pairs();
   Cell& cell(std::size_t row, OperationId operation) {
     return cells_[row * operations_ + operation.index()];

@@ -39,13 +39,13 @@ constexpr std::array<std::pair<std::string_view, double>, 11> kByteUnits{{{"kb",
                                                                           {"gib", 0x1p30},
                                                                           {"byte", 1}}};
 
-std::string concatenated(std::span<const std::string> words) {
+std::string join_without_spaces(std::span<const std::string> words) {
   return fmt::format("{}", fmt::join(words, ""));
 }
 
 /// The words of a name, in which KiB and kB are one word each despite their capitals.
-NameWords words_with_whole_units(std::string_view column) {
-  NameWords words = split_into_words(column);
+NameWords split_name_keeping_units(std::string_view column_name) {
+  NameWords words = split_into_words(column_name);
   if (words.size() < 2 || words.back() != "b") return words;
   const std::string unit = words[words.size() - 2] + "b";
   if (std::ranges::any_of(kByteUnits, [&](const auto& u) { return u.first == unit; })) {
@@ -65,29 +65,30 @@ bool is_unit_word(const std::string& word) {
 
 /// Calls `matches` with the words of each entry of a list; returns the position of the first match.
 template <class Matches>
-std::optional<std::size_t> find_list_entry(std::string_view list, const Matches& matches) {
-  for (std::size_t position = 0; !list.empty(); ++position) {
-    const std::size_t end = std::min(list.find(' '), list.size());
-    if (end > 0 && matches(split_into_words(list.substr(0, end)))) return position;
-    list.remove_prefix(std::min(end + 1, list.size()));
+std::optional<std::size_t> find_list_entry(std::string_view space_separated_names,
+                                           const Matches& matches) {
+  for (std::size_t position = 0; !space_separated_names.empty(); ++position) {
+    const std::size_t end = std::min(space_separated_names.find(' '), space_separated_names.size());
+    if (end > 0 && matches(split_into_words(space_separated_names.substr(0, end)))) return position;
+    space_separated_names.remove_prefix(std::min(end + 1, space_separated_names.size()));
   }
   return {};
 }
 
 }  // namespace
 
-NameRank rank_column_name(std::string_view column, const ColumnRole& role) {
-  const NameWords words = words_with_whole_units(column);
+NameRank rank_name_for_role(std::string_view column_name, const ColumnRole& role) {
+  const NameWords words = split_name_keeping_units(column_name);
   std::span<const std::string> stem{words};
   while (stem.size() > 1 && is_unit_word(stem.back())) stem = stem.first(stem.size() - 1);
-  const std::string whole = concatenated(words);
-  const std::string without_unit = concatenated(stem);
+  const std::string whole = join_without_spaces(words);
+  const std::string without_unit = join_without_spaces(stem);
   std::size_t suffix = kNoSuffix;
   // Whether `is_name` accepts the entry with one of the suffixes that the role allows.
   const auto with_any_suffix = [&](const NameWords& entry, const auto& is_name) {
     for (std::size_t i = 0; i < kIdSuffixes.size(); ++i) {
       if (i != kNoSuffix && !role.identifier) continue;
-      if (!is_name(concatenated(entry).append(kIdSuffixes[i]))) continue;
+      if (!is_name(join_without_spaces(entry).append(kIdSuffixes[i]))) continue;
       suffix = i;
       return true;
     }
@@ -100,7 +101,7 @@ NameRank rank_column_name(std::string_view column, const ColumnRole& role) {
   const auto is_head = [&](const NameWords& entry) {
     return role.identifier && with_any_suffix(entry, [&](const std::string& name) {
              for (std::size_t i = 1; i < words.size(); ++i) {
-               if (concatenated(std::span{words}.subspan(i)) == name) return true;
+               if (join_without_spaces(std::span{words}.subspan(i)) == name) return true;
              }
              return false;
            });
@@ -115,24 +116,25 @@ NameRank rank_column_name(std::string_view column, const ColumnRole& role) {
   return {};
 }
 
-bool has_id_suffix(std::string_view column) {
-  const NameWords words = split_into_words(column);
+bool has_id_suffix(std::string_view column_name) {
+  const NameWords words = split_into_words(column_name);
   const std::span strong = std::span{kIdSuffixes}.first(kNoSuffix);
   return !words.empty() && std::ranges::find(strong, words.back()) != strong.end();
 }
 
 double bytes_per_unit_in_name(std::string_view column) {
-  const NameWords words = words_with_whole_units(column);
+  const NameWords words = split_name_keeping_units(column);
   for (const auto& [unit, bytes] : kByteUnits) {
     if (std::ranges::find(words, unit) != words.end()) return bytes;
   }
   return 0;
 }
 
-void throw_column_tie(const std::string& file, const std::string& first, const std::string& second,
-                      const ColumnRole& role) {
+void throw_ambiguous_column_role(const std::string& file, const std::string& first_column,
+                                 const std::string& second_column, const ColumnRole& role) {
   throw UsageError(fmt::format(
-      "{}: \"{}\" and \"{}\" could both be the {} column; {}", file, first, second, role.label,
+      "{}: \"{}\" and \"{}\" could both be the {} column; {}", file, first_column, second_column,
+      role.label,
       role.option.empty() ? "rename or remove one" : fmt::format("choose with {}", role.option)));
 }
 
@@ -141,12 +143,12 @@ ColumnRoles::ColumnRoles(std::string file, const std::vector<std::string>& names
   for (const std::string& name : names) uses_.push_back({.name = name});
 }
 
-std::optional<std::size_t> ColumnRoles::assign_by_name(const ColumnRole& role,
-                                                       const Objection& objection,
-                                                       const TieBreaker& breaks_tie) {
+std::optional<std::size_t> ColumnRoles::assign_role_by_header(const ColumnRole& role,
+                                                              const Objection& objection,
+                                                              const TieBreaker& breaks_tie) {
   std::vector<std::pair<NameRank, std::size_t>> claims;
   for (std::size_t i = 0; i < uses_.size(); ++i) {
-    const NameRank rank = is_free(i) ? rank_column_name(uses_[i].name, role) : NameRank{};
+    const NameRank rank = is_unassigned(i) ? rank_name_for_role(uses_[i].name, role) : NameRank{};
     if (!rank) continue;
     const std::string reason = objection ? objection(i) : "";
     if (reason.empty()) {
@@ -163,17 +165,17 @@ std::optional<std::size_t> ColumnRoles::assign_by_name(const ColumnRole& role,
       return claim.first == claims[0].first && breaks_tie && breaks_tie(claim.second);
     });
     if (preferred == claims.end()) {
-      throw_column_tie(file_, uses_[winner].name, uses_[claims[1].second].name, role);
+      throw_ambiguous_column_role(file_, uses_[winner].name, uses_[claims[1].second].name, role);
     }
     winner = preferred->second;
   }
   assign(winner, role.label);
-  for (const auto& claim : claims) note_rival(claim.second, role);
+  for (const auto& claim : claims) note_rejected_candidate(claim.second, role);
   return winner;
 }
 
-std::optional<std::size_t> ColumnRoles::assign_named(const ColumnRole& role,
-                                                     const std::string& name) {
+std::optional<std::size_t> ColumnRoles::assign_role_to_named_column(const ColumnRole& role,
+                                                                    const std::string& name) {
   if (name.empty()) return {};
   std::vector<std::string> names;
   for (const ColumnUse& use : uses_) names.push_back(use.name);
@@ -193,7 +195,7 @@ void ColumnRoles::assign(std::size_t column, std::string_view role, std::string 
   uses_[column].note = std::move(note);
 }
 
-void ColumnRoles::note_rival(std::size_t column, const ColumnRole& role) {
+void ColumnRoles::note_rejected_candidate(std::size_t column, const ColumnRole& role) {
   ColumnUse& use = uses_[column];
   if (!use.role.empty() || !use.note.empty()) return;
   const bool plain = std::ranges::all_of(

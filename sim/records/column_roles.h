@@ -35,17 +35,19 @@ struct NameRank {
   explicit operator bool() const { return match != Match::none; }
   auto operator<=>(const NameRank&) const = default;
 };
-NameRank rank_column_name(std::string_view column, const ColumnRole& role);
+NameRank rank_name_for_role(std::string_view column_name, const ColumnRole& role);
 
 /// Whether a name ends in a word such as id, code or number.
-bool has_id_suffix(std::string_view column);
+bool has_id_suffix(std::string_view column_name);
 
 /// The bytes per unit that a name such as size_kb states; 0 if it states none.
 double bytes_per_unit_in_name(std::string_view column);
 
 /// Throws the UsageError for two columns whose names claim a role equally well.
-[[noreturn]] void throw_column_tie(const std::string& file, const std::string& first,
-                                   const std::string& second, const ColumnRole& role);
+[[noreturn]] void throw_ambiguous_column_role(const std::string& file,
+                                              const std::string& first_column,
+                                              const std::string& second_column,
+                                              const ColumnRole& role);
 
 /// What a reader does with a column.
 struct ColumnUse {
@@ -65,17 +67,19 @@ class ColumnRoles {
   ColumnRoles(std::string file, const std::vector<std::string>& names);
 
   /// Gives the role to the column with the best name among those without an objection, and notes
-  /// the rivals. Returns nullopt if no name claims the role. Throws UsageError on a tie.
-  std::optional<std::size_t> assign_by_name(const ColumnRole& role, const Objection& objection = {},
-                                            const TieBreaker& breaks_tie = {});
+  /// the other candidates. Returns nullopt if no name claims the role. Throws UsageError on a tie.
+  std::optional<std::size_t> assign_role_by_header(const ColumnRole& role,
+                                                   const Objection& objection = {},
+                                                   const TieBreaker& breaks_tie = {});
   /// Gives the role to the column that the user named. Returns nullopt for an empty name and for
   /// "none". Throws UsageError if there is no such column.
-  std::optional<std::size_t> assign_named(const ColumnRole& role, const std::string& name);
+  std::optional<std::size_t> assign_role_to_named_column(const ColumnRole& role,
+                                                         const std::string& name);
   void assign(std::size_t column, std::string_view role, std::string note = {});
   /// Notes that a column lost the role to another one, unless it has a role or a note.
-  void note_rival(std::size_t column, const ColumnRole& role);
+  void note_rejected_candidate(std::size_t column, const ColumnRole& role);
 
-  bool is_free(std::size_t column) const { return uses_[column].role.empty(); }
+  bool is_unassigned(std::size_t column) const { return uses_[column].role.empty(); }
   const std::vector<ColumnUse>& uses() const { return uses_; }
 
  private:

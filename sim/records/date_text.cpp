@@ -65,10 +65,10 @@ class DateReader {
       // Ignore a trailing long zone name, or Go's monotonic clock reading (m=+0.01).
       if (at_ > 0 && (c == '(' || c == '[' || text_.substr(at_).starts_with("m="))) break;
       const bool known =
-          is_digit(c)    ? take_number()
-          : is_letter(c) ? take_word()
+          is_digit(c)    ? consume_number()
+          : is_letter(c) ? consume_word()
           : (c == '+' || c == '-') && after_time_
-              ? take_utc_offset()
+              ? consume_utc_offset()
               : std::string_view{" ,-/.:_"}.find(c) != std::string_view::npos && at_++ > 0;
       if (!known) return {};
     }
@@ -88,7 +88,7 @@ class DateReader {
     return true;
   }
   /// Consumes up to `max_digits` digits.
-  Number take_digits(std::size_t max_digits) {
+  Number consume_digits(std::size_t max_digits) {
     Number n;
     for (; n.digits < max_digits && is_digit(peek_char()); ++n.digits, ++at_) {
       n.value = 10 * n.value + static_cast<unsigned>(peek_char() - '0');
@@ -98,19 +98,19 @@ class DateReader {
   /// Whether year, month and day have all been parsed.
   bool has_date() const { return count_ + (month_ > 0 ? 1 : 0) == 3; }
 
-  bool take_number() {
+  bool consume_number() {
     const char before = at_ > 0 ? text_[at_ - 1] : '\0';
     std::size_t size = 1;
     while (at_ + size < text_.size() && is_digit(text_[at_ + size])) ++size;
     const char after = at_ + size < text_.size() ? text_[at_ + size] : '\0';
     if (count_ == 0 && month_ == 0 && (size == 8 || size == 12 || size == 14)) {
-      numbers_ = {take_digits(4), take_digits(2), take_digits(2)};
+      numbers_ = {consume_digits(4), consume_digits(2), consume_digits(2)};
       count_ = 3;
-      return size == 8 || take_time_of_day(size - 8);
+      return size == 8 || consume_time_of_day(size - 8);
     }
     const bool within_date = !has_date() && count_ > 0 && before == ':';  // 2024:03:01
     if (!has_time_ && !within_date && (has_date() || (size <= 2 && after == ':'))) {
-      return take_time_of_day(size);
+      return consume_time_of_day(size);
     }
     if (has_date() || size > 4) return false;
     if (month_ == 0 && count_ > 0 && before != (count_ == 1 ? first_separator_ : separator_)) {
@@ -118,29 +118,29 @@ class DateReader {
     }
     if (count_ == 0) first_separator_ = after;
     if (count_ == 1) separator_ = before;
-    numbers_[count_++] = take_digits(size);
+    numbers_[count_++] = consume_digits(size);
     after_time_ = false;
     return true;
   }
 
   /// Consumes a time: 10:00, 10.00.00,5, 1000, 100000 or an hour alone. Its first number has
   /// `leading_digit_count` digits.
-  bool take_time_of_day(std::size_t leading_digit_count) {
+  bool consume_time_of_day(std::size_t leading_digit_count) {
     if (leading_digit_count != 1 && leading_digit_count != 2 && leading_digit_count != 4 &&
         leading_digit_count != 6) {
       return false;
     }
-    hour_ = take_digits(std::min<std::size_t>(leading_digit_count, 2)).value;
+    hour_ = consume_digits(std::min<std::size_t>(leading_digit_count, 2)).value;
     if (leading_digit_count > 2) {
-      minute_ = take_digits(2).value;
-      if (leading_digit_count == 6) second_ = take_digits(2).value;
+      minute_ = consume_digits(2).value;
+      if (leading_digit_count == 6) second_ = consume_digits(2).value;
     } else if (const char between = peek_char(); between == ':' || between == '.') {
       ++at_;
-      const Number minute = take_digits(2);
+      const Number minute = consume_digits(2);
       if (minute.digits != 2) return false;
       minute_ = minute.value;
       if (take(between)) {
-        const Number second = take_digits(2);
+        const Number second = consume_digits(2);
         if (second.digits != 2) return false;
         second_ = second.value;
       }
@@ -155,7 +155,7 @@ class DateReader {
     return has_time_ = after_time_ = !is_digit(peek_char());
   }
 
-  bool take_word() {
+  bool consume_word() {
     const std::size_t begin = at_;
     while (is_letter(peek_char())) ++at_;
     const std::string_view word = text_.substr(begin, at_ - begin);
@@ -178,9 +178,9 @@ class DateReader {
   }
 
   /// Consumes a UTC offset: +1, +01:00 or -0500.
-  bool take_utc_offset() {
+  bool consume_utc_offset() {
     const bool west = text_[at_++] == '-';
-    Number hours = take_digits(4);
+    Number hours = consume_digits(4);
     unsigned minutes = 0;
     if (hours.digits == 4) {
       minutes = hours.value % 100;
@@ -188,7 +188,7 @@ class DateReader {
     } else if (hours.digits == 0 || hours.digits == 3) {
       return false;
     } else if (take(':')) {
-      minutes = take_digits(2).value;
+      minutes = consume_digits(2).value;
     }
     utc_offset_s_ = (hours.value * std::int64_t{60} + minutes) * (west ? -60 : 60);
     has_offset_ = true;

@@ -40,7 +40,7 @@ class Decompressor : public ByteSource {
       const bool at_end = input_.empty();
       if (at_end && !within_frame_) break;
       const std::size_t before = out.size();
-      within_frame_ = decode(input_, out);
+      within_frame_ = decompress_chunk(input_, out);
       if (at_end && within_frame_ && out.size() == before) fail("the compressed data is truncated");
     }
     return room - out.size();
@@ -54,7 +54,7 @@ class Decompressor : public ByteSource {
 
  protected:
   /// Advances `in` and `out`. Returns whether a frame or member is still incomplete.
-  virtual bool decode(std::span<char>& in, std::span<char>& out) = 0;
+  virtual bool decompress_chunk(std::span<char>& in, std::span<char>& out) = 0;
   virtual void reset() = 0;
 
   bool is_within_frame() const { return within_frame_; }
@@ -85,7 +85,7 @@ class GzipDecompressor final : public Decompressor {
   ~GzipDecompressor() override { inflateEnd(&stream_); }
 
  private:
-  bool decode(std::span<char>& in, std::span<char>& out) override {
+  bool decompress_chunk(std::span<char>& in, std::span<char>& out) override {
     if (!is_within_frame()) {
       while (!in.empty() && in.front() == '\0') in = in.subspan(1);  // padding, as tar adds it
       if (in.empty()) return false;
@@ -130,7 +130,7 @@ class ZstdDecompressor final : public Decompressor {
   }
 
  private:
-  bool decode(std::span<char>& in, std::span<char>& out) override {
+  bool decompress_chunk(std::span<char>& in, std::span<char>& out) override {
     ZSTD_inBuffer from{in.data(), in.size(), 0};
     ZSTD_outBuffer to{out.data(), out.size(), 0};
     const std::size_t status = ZSTD_decompressStream(context_.get(), &to, &from);

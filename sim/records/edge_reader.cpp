@@ -13,23 +13,26 @@ namespace shardsim {
 
 namespace {
 
-constexpr ColumnRole edge_role(std::string_view label, std::string_view names) {
+constexpr ColumnRole user_column_role(std::string_view label, std::string_view names) {
   return {.label = label, .names = names, .parts = names, .identifier = true};
 }
-constexpr ColumnRole kFollowerRole = edge_role("follower", "follower followed_by subscriber fan");
+constexpr ColumnRole kFollowerRole =
+    user_column_role("follower", "follower followed_by subscriber fan");
 constexpr ColumnRole kFollowedRole =
-    edge_role("followed", "followed followee following follow friend leader idol");
+    user_column_role("followed", "followed followee following follow friend leader idol");
 // Source and target give no follow direction, because posts flow from followee to follower.
-constexpr ColumnRole kSourceRole = edge_role("source", "source src from from_node origin");
-constexpr ColumnRole kTargetRole = edge_role("target", "target dst dest destination to to_node");
-constexpr ColumnRole kEdgeUserRole = edge_role(
+constexpr ColumnRole kSourceRole = user_column_role("source", "source src from from_node origin");
+constexpr ColumnRole kTargetRole =
+    user_column_role("target", "target dst dest destination to to_node");
+constexpr ColumnRole kEdgeUserRole = user_column_role(
     "user", "user user1 user2 account member person node node1 node2 id1 id2 graph network edge");
 
 /// Whether a column counts users instead of naming them: follower_count, or numbers under a plural
 /// such as followers.
-bool is_count_of_users(const ColumnPreview& column) {
-  const bool plural = rank_column_name(column.name, {.names = "follower subscriber fan friend"}) &&
-                      (column.name.ends_with('s') || column.name.ends_with('S'));
+bool is_user_count_column(const ColumnPreview& column) {
+  const bool plural =
+      rank_name_for_role(column.name, {.names = "follower subscriber fan friend"}) &&
+      (column.name.ends_with('s') || column.name.ends_with('S'));
   return column.has_numbers() &&
          (plural || column.has_any_word_in_name("count cnt total num n of"));
 }
@@ -46,10 +49,10 @@ std::optional<EdgeColumns> find_edge_columns(const TablePreview& preview) {
   const std::vector<ColumnPreview>& columns = preview.columns;
   ColumnRoles roles{"", preview.column_names()};
   const auto find = [&](const ColumnRole& role) {
-    return roles.assign_by_name(
+    return roles.assign_role_by_header(
         role,
         [&](std::size_t i) {
-          return is_count_of_users(columns[i]) || columns[i].has_dates() ? "no users" : "";
+          return is_user_count_column(columns[i]) || columns[i].has_dates() ? "no users" : "";
         },
         [](std::size_t) { return true; });  // user_a and user_b: the first
   };
@@ -86,7 +89,7 @@ EdgeReader::EdgeReader(const std::string& path, const std::string& name, bool fo
   detect_user_columns(followed_first);
 }
 
-void EdgeReader::detect_user_columns(bool followed_first) {
+void EdgeReader::detect_user_columns(bool followee_comes_first) {
   std::optional<EdgeColumns> users = preview_.names ? find_edge_columns(preview_) : std::nullopt;
   const bool header = users || preview_.header;
   const std::vector<ColumnPreview>& columns = preview_.columns;
@@ -100,7 +103,7 @@ void EdgeReader::detect_user_columns(bool followed_first) {
                     lines_.name(), preview_.line, columns.size(),
                     header ? preview_.column_names_text() : "of which the first is a row number"));
   }
-  const auto count = std::ranges::find_if(columns, is_count_of_users);
+  const auto count = std::ranges::find_if(columns, is_user_count_column);
   if (!users && header && count != columns.end()) {
     throw UsageError(fmt::format(
         "{}:{}: the column \"{}\" has counts, but a graph needs two users per row; name them "
@@ -108,7 +111,7 @@ void EdgeReader::detect_user_columns(bool followed_first) {
         lines_.name(), preview_.line, count->name));
   }
   if (!users) users = EdgeColumns{0, 1};
-  if (users->followed_first.value_or(followed_first)) std::swap(users->first, users->second);
+  if (users->followed_first.value_or(followee_comes_first)) std::swap(users->first, users->second);
   follower_ = users->first;
   followed_ = users->second;
   TextLine first;

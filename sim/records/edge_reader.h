@@ -45,7 +45,7 @@ class EdgeReader {
   std::size_t line_size() const { return last_line_bytes(); }
 
  private:
-  void detect_user_columns(bool followed_first);
+  void detect_user_columns(bool followee_comes_first);
   [[noreturn]] void throw_bad_edge() const;
 
   LineReader lines_;

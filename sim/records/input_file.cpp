@@ -227,7 +227,7 @@ InputFile::InputFile(const std::string& path, std::string name) : name_(std::mov
   }
 }
 
-double InputFile::share_read() const {
+double InputFile::fraction_read() const {
   const auto bytes = static_cast<double>(static_cast<const FileSource*>(file_)->bytes_read());
   return std::min(1.0, bytes / static_cast<double>(std::max<std::uint64_t>(size_, 1)));
 }

@@ -55,7 +55,7 @@ class InputFile {
   /// The uncompressed size; 0 if that is unknown.
   std::uint64_t uncompressed_size() const { return compressed_ ? 0 : size_; }
   /// The share of the file's bytes that have been read, from 0 to 1.
-  double share_read() const;
+  double fraction_read() const;
 
   // Compatibility aliases.
   std::uint64_t plain_size() const { return uncompressed_size(); }

@@ -43,7 +43,7 @@ class JsonFlattener {
     do {
       name_.resize(prefix);
       std::string_view member;
-      if (peek() != '"' || !take_string(member)) return false;
+      if (peek() != '"' || !parse_string(member)) return false;
       name_ += member;
       if (!take(':')) return false;
       if (peek() == '{') {
@@ -52,9 +52,9 @@ class JsonFlattener {
         continue;
       }
       std::string_view value;
-      if (!(peek() == '"'   ? take_string(value)
-            : peek() == '[' ? take_array(value)
-                            : take_word(value)))
+      if (!(peek() == '"'   ? parse_string(value)
+            : peek() == '[' ? parse_array_as_text(value)
+                            : parse_number_or_keyword(value)))
         return false;
       visit_(name_, value);
     } while (take(','));
@@ -72,7 +72,7 @@ class JsonFlattener {
     ++at_;
     return true;
   }
-  bool take_string(std::string_view& value) {
+  bool parse_string(std::string_view& value) {
     const std::size_t opening = at_;
     const std::size_t closing = closing_json_quote(text_, opening);
     if (closing == text_.npos) return false;
@@ -87,7 +87,7 @@ class JsonFlattener {
     return true;
   }
   /// Takes an array as its text without white space.
-  bool take_array(std::string_view& value) {
+  bool parse_array_as_text(std::string_view& value) {
     scratch_.clear();
     for (int depth = 0; peek() != '\0';) {
       const char c = text_[at_];
@@ -101,7 +101,7 @@ class JsonFlattener {
     }
     return false;
   }
-  bool take_word(std::string_view& value) {
+  bool parse_number_or_keyword(std::string_view& value) {
     const std::size_t begin = at_;
     const auto ends_word = [](char c) { return c == ',' || c == '}' || is_json_space(c); };
     while (at_ < text_.size() && !ends_word(text_[at_])) ++at_;
@@ -156,7 +156,7 @@ std::unique_ptr<JsonTable> JsonTable::try_create(std::string_view input_prefix,
   if (!looks_like_json(input_prefix)) return {};
   std::unique_ptr<JsonTable> table{new JsonTable{input_prefix, name, std::move(remaining_input)}};
   table->refill_buffer();
-  table->enter_wrapped_array();
+  table->enter_longest_nested_array();
   table->discover_columns();
   table->append_row(table->columns_);
   return table;
@@ -179,7 +179,7 @@ void JsonTable::refill_buffer() {
 
 /// If the input is one object, moves into its longest array of objects. An array that outlasts the
 /// buffer is the longest.
-void JsonTable::enter_wrapped_array() {
+void JsonTable::enter_longest_nested_array() {
   const std::string_view text = text_;
   struct Array {
     std::size_t begin{};  ///< offset after the bracket; 0 for none
@@ -232,7 +232,7 @@ void JsonTable::discover_columns() {
   bool any_object = false;
   while (at_ < kJsonDiscoveryBytes || first_line == 0) {
     const std::size_t known = columns_.size();
-    const Found found = next_object(true);
+    const Found found = parse_next_object(true);
     if (found == Found::end) break;
     if (found == Found::malformed) columns_.resize(known);
     any_object = any_object || found == Found::object;
@@ -252,12 +252,12 @@ void JsonTable::advance_to(std::size_t offset) {
   at_ = offset;
 }
 
-JsonTable::Found JsonTable::next_object(bool discovering) {
+JsonTable::Found JsonTable::parse_next_object(bool add_new_columns) {
   do {
-    if (!discovering) refill_buffer();
+    if (!add_new_columns) refill_buffer();
     const char* const between_objects = wrapper_.empty() ? " \t\r\n,[]" : " \t\r\n,";
     advance_to(std::min(text_.find_first_not_of(between_objects, at_), text_.size()));
-  } while (!discovering && !input_ended_ && text_.size() - at_ <= kMaxJsonObjectBytes);
+  } while (!add_new_columns && !input_ended_ && text_.size() - at_ <= kMaxJsonObjectBytes);
   if (at_ == text_.size() || text_[at_] == ']') return Found::end;
   object_line_ = line_;
   fields_.resize(columns_.size());
@@ -267,7 +267,7 @@ JsonTable::Found JsonTable::next_object(bool discovering) {
     if (column >= columns_.size() || columns_[column] != name) {
       column = static_cast<std::size_t>(std::ranges::find(columns_, name) - columns_.begin());
     }
-    if (column == columns_.size() && discovering) {
+    if (column == columns_.size() && add_new_columns) {
       if (column == kMaxJsonColumns) {
         throw UsageError(fmt::format(
             "{}:{}: the JSON has more than {} different members; expected one object per row",
@@ -329,7 +329,7 @@ std::size_t JsonTable::read(char* to, std::size_t room) {
     table_.clear();
     sent_ = 0;
     while (table_.size() < room) {
-      const Found found = next_object(false);
+      const Found found = parse_next_object(false);
       if (found == Found::end) break;
       for (; output_line_ < object_line_; ++output_line_) table_ += '\n';
       if (found == Found::object) {
@@ -346,7 +346,7 @@ std::size_t JsonTable::read(char* to, std::size_t room) {
   return size;
 }
 
-std::string JsonTable::describe() const {
+std::string JsonTable::describe_format() const {
   return "JSON" + (wrapper_.empty() ? "" : ", the array " + wrapper_) +
          (late_member_.empty() ? "" : " (" + late_member_ + ")");
 }

@@ -38,7 +38,7 @@ class JsonTable {
   /// malformed object that shares its line with others, since the next one can't be found.
   std::size_t read(char* to, std::size_t room);
   /// "JSON", with the wrapping member and the first member that came too late to be a column.
-  std::string describe() const;
+  std::string describe_format() const;
 
   // Compatibility aliases.
   static bool may_be(std::string_view begin) { return looks_like_json(begin); }
@@ -54,13 +54,13 @@ class JsonTable {
       : text_(begin), name_(std::move(name)), more_(std::move(more)) {}
   /// Ensures that the buffer holds the longest possible object, or the rest of the input.
   void refill_buffer();
-  void enter_wrapped_array();
+  void enter_longest_nested_array();
   void discover_columns();
   /// Moves `at_` forward and counts the lines that it passes.
   void advance_to(std::size_t offset);
-  /// Parses the next object into fields_. With `discovering`, unknown members become columns, and
-  /// the buffer is not refilled.
-  Found next_object(bool discovering);
+  /// Parses the next object into fields_. With `add_new_columns`, unknown members become columns,
+  /// and the buffer is not refilled.
+  Found parse_next_object(bool add_new_columns);
   void skip_malformed_object();
   void append_row(const std::vector<std::string>& fields);
 

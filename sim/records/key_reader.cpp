@@ -62,7 +62,7 @@ bool has_single_column_header(const TablePreview& preview) {
     return std::ranges::none_of(text, [](char c) { return c != '_' && c != ' ' && c < 'A'; });
   };
   const ColumnPreview& keys = preview.columns[0];
-  const NameRank rank = rank_column_name(keys.name, kHeader);
+  const NameRank rank = rank_name_for_role(keys.name, kHeader);
   return preview.header ||
          (preview.names && rank && is_word(keys.name) && preview.rows > 1 &&
           (rank.match == NameRank::Match::whole || std::ranges::none_of(keys.values, is_word)));
@@ -70,11 +70,13 @@ bool has_single_column_header(const TablePreview& preview) {
 
 }  // namespace
 
-bool is_total_row(std::span<const std::string_view> fields, double weight, double weight_before) {
+bool is_total_row(std::span<const std::string_view> fields, double weight,
+                  double weight_of_earlier_rows) {
   constexpr std::array<std::string_view, 8> kLabels{"Total",       "TOTAL", "total", "Totals",
                                                     "Grand Total", "Sum",   "SUM",   "sum"};
   // The margin allows for rounded weights.
-  return weight >= 0.99 * weight_before && std::ranges::any_of(fields, [&](std::string_view field) {
+  return weight >= 0.99 * weight_of_earlier_rows &&
+         std::ranges::any_of(fields, [&](std::string_view field) {
            return std::ranges::count(kLabels, trimmed_field(field)) > 0;
          });
 }
@@ -87,16 +89,18 @@ KeyReader::KeyReader(const std::string& path, const std::string& name, const std
   if (access_log_) {
     lines_.rewind();
     ColumnRoles roles{name, {workloads::kWebLogColumns.begin(), workloads::kWebLogColumns.end()}};
-    key_index_ = roles.assign_named(kListKeyRole, column.empty() ? "host" : column).value_or(0);
-    roles.note_rival(static_cast<std::size_t>(std::ranges::find(workloads::kWebLogColumns, "path") -
-                                              workloads::kWebLogColumns.begin()),
-                     kListKeyRole);
+    key_index_ = roles.assign_role_to_named_column(kListKeyRole, column.empty() ? "host" : column)
+                     .value_or(0);
+    roles.note_rejected_candidate(
+        static_cast<std::size_t>(std::ranges::find(workloads::kWebLogColumns, "path") -
+                                 workloads::kWebLogColumns.begin()),
+        kListKeyRole);
     uses_ = roles.uses();
     return;
   }
   const TablePreview preview = preview_table(lines_);
   const bool key_named = preview.names && std::ranges::any_of(preview.columns, [](const auto& c) {
-                           return bool{rank_column_name(c.name, kListKeyRole)};
+                           return bool{rank_name_for_role(c.name, kListKeyRole)};
                          });
   // Keys may contain spaces, so only a certain header makes a space the separator.
   const bool table =
@@ -120,21 +124,21 @@ void KeyReader::open_table(const std::string& path, const TablePreview& preview,
   const std::vector<ColumnPreview>& columns = preview.columns;
   const auto is_amount = [&](std::size_t i) {
     return columns[i].has_numbers() && !has_id_suffix(columns[i].name) &&
-           !rank_column_name(columns[i].name, {.parts = "time timestamp ts date ttl"});
+           !rank_name_for_role(columns[i].name, {.parts = "time timestamp ts date ttl"});
   };
   ColumnRoles roles{lines_.name(), preview.column_names()};
-  std::optional<std::size_t> key = roles.assign_named(kListKeyRole, column);
+  std::optional<std::size_t> key = roles.assign_role_to_named_column(kListKeyRole, column);
   std::optional<std::size_t> weight =
-      roles.assign_named({.label = "weight", .option = "--weight"}, weight_column);
+      roles.assign_role_to_named_column({.label = "weight", .option = "--weight"}, weight_column);
   if (weight_column.empty()) {
-    weight = roles.assign_by_name(kKeyWeightRole, [&](std::size_t i) {
+    weight = roles.assign_role_by_header(kKeyWeightRole, [&](std::size_t i) {
       return is_amount(i) ? "" : "its cells are not counts";
     });
   }
-  if (!key) key = roles.assign_by_name(kListKeyRole);
+  if (!key) key = roles.assign_role_by_header(kListKeyRole);
   std::vector<std::size_t> free;
   for (std::size_t i = 0; i < columns.size(); ++i) {
-    if (roles.is_free(i) && !columns[i].name.empty()) free.push_back(i);
+    if (roles.is_unassigned(i) && !columns[i].name.empty()) free.push_back(i);
   }
   // Of two columns, a number beside a key is its weight, whatever its name.
   if (!weight && column.empty() && weight_column.empty() && free.size() == (key ? 1 : 2) &&
@@ -156,8 +160,8 @@ void KeyReader::open_table(const std::string& path, const TablePreview& preview,
   key_index_ = table_->file_column_of(0);
   if (!weight) return;
   weight_index_ = table_->file_column_of(1);
-  for (const std::string& cell : columns[*weight].values) weights_.learn(cell);
-  weights_.end_learning();
+  for (const std::string& cell : columns[*weight].values) weights_.infer_format_from(cell);
+  weights_.finish_format_inference();
 }
 
 /// If no other row explains a number such as 6.000, the decimal mark is a comma beside semicolons,
@@ -168,7 +172,8 @@ std::optional<double> KeyReader::parse_weight(std::string_view text) const {
   NumberColumn::Outcome outcome = weights_.read(text, weight);
   if (outcome == NumberColumn::Outcome::undecided) {
     NumberColumn by_convention = weights_;
-    by_convention.learn((table_ ? table_->separator() : separator_) == ';' ? "0,5" : "0.5");
+    by_convention.infer_format_from((table_ ? table_->separator() : separator_) == ';' ? "0,5"
+                                                                                       : "0.5");
     outcome = by_convention.read(text, weight);
   }
   if (outcome == NumberColumn::Outcome::number && weight >= 0) return weight;
@@ -229,7 +234,7 @@ void KeyReader::detect_weight_format() {
       std::string_view key;
       std::string_view weight;
       if (!split_key_and_weight(line, key, weight) || !parse_weight(weight)) continue;
-      weights_.learn(without_quotes(trimmed_field(weight)));
+      weights_.infer_format_from(without_quotes(trimmed_field(weight)));
       // Two numbers, such as 52.5,13.4, are coordinates rather than a weight and a key.
       if (weight_first_ && separator_ != ' ' && parse_key_weight(key)) continue;
       ++weighed;
@@ -239,14 +244,14 @@ void KeyReader::detect_weight_format() {
     }
     numbered_ = seen > 0 && numbered == seen;
     if (numbered_) break;
-    weights_.end_learning();
+    weights_.finish_format_inference();
     // Accept this line format if 90% of the lines have a weight; next() rejects the others.
     if (distinct && weighed > 0 && weighed * 10 >= seen * 9) return;
   }
   separator_ = '\0';
 }
 
-bool KeyReader::next_row(std::string_view& key, double& weight) {
+bool KeyReader::next_key_from_table(std::string_view& key, double& weight) {
   for (;; ++keyless_rows_) {
     const TableReader::Found found = table_->next();
     if (found == TableReader::Found::end) return false;
@@ -267,7 +272,7 @@ bool KeyReader::next_row(std::string_view& key, double& weight) {
   }
 }
 
-bool KeyReader::next_logged_key(std::string_view& key) {
+bool KeyReader::next_key_from_web_log(std::string_view& key) {
   std::array<std::string_view, workloads::kWebLogColumns.size()> fields{};
   for (; next_line(); ++keyless_rows_) {
     if (!workloads::split_web_log_line(line_.text(), fields)) continue;
@@ -279,8 +284,8 @@ bool KeyReader::next_logged_key(std::string_view& key) {
 
 bool KeyReader::next(std::string_view& key, double& weight) {
   weight = 1;
-  if (access_log_) return next_logged_key(key);
-  while (table_ ? next_row(key, weight) : next_listed_key(key, weight)) {
+  if (access_log_) return next_key_from_web_log(key);
+  while (table_ ? next_key_from_table(key, weight) : next_key_from_plain_list(key, weight)) {
     const bool total = (weight_index_ || separator_ != '\0') && total_line_ == 0 &&
                        is_total_row({&key, 1}, weight, weight_sum_);
     if (!total) {
@@ -292,7 +297,7 @@ bool KeyReader::next(std::string_view& key, double& weight) {
   return false;
 }
 
-bool KeyReader::next_listed_key(std::string_view& key, double& weight) {
+bool KeyReader::next_key_from_plain_list(std::string_view& key, double& weight) {
   if (!next_line()) return false;
   key = trimmed_field(line_.text());
   if (numbered_) key = strip_redis_cli_prefix(key);

@@ -18,7 +18,8 @@ namespace shardsim {
 
 /// Whether a row is a total, above or below the others: it has a label such as Total, and at least
 /// the weight of the rows before it.
-bool is_total_row(std::span<const std::string_view> fields, double weight, double weight_before);
+bool is_total_row(std::span<const std::string_view> fields, double weight,
+                  double weight_of_earlier_rows);
 
 /// Reads keys from a table column, from an access log, or from a list with one key per line.
 /// Surrounding whitespace and quotes are stripped, as are redis-cli's line numbers. A number before
@@ -46,9 +47,9 @@ class KeyReader {
 
  private:
   bool next_line();
-  bool next_row(std::string_view& key, double& weight);
-  bool next_listed_key(std::string_view& key, double& weight);
-  bool next_logged_key(std::string_view& key);
+  bool next_key_from_table(std::string_view& key, double& weight);
+  bool next_key_from_plain_list(std::string_view& key, double& weight);
+  bool next_key_from_web_log(std::string_view& key);
   void open_table(const std::string& path, const TablePreview& preview, const std::string& column,
                   const std::string& weight_column);
   std::optional<double> parse_weight(std::string_view text) const;

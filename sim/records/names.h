@@ -17,7 +17,7 @@ namespace shardsim {
 
 /// Assigns dense ids from 0 to name hashes, in insertion order (open addressing, linear probing).
 /// Uses 15 bytes per name at 10^7 names; a KeyMap, which is tuned for speed alone, would use 50.
-class NameNumbers {
+class NameIdTable {
  public:
   std::uint64_t hash(std::uint32_t number) const { return hashes_[number]; }
   std::uint32_t size() const { return static_cast<std::uint32_t>(hashes_.size()); }
@@ -29,14 +29,14 @@ class NameNumbers {
     std::size_t at = find_slot_index(hash);
     if (slots_[at] != kNone) return id_in_slot(slots_[at]);
     if (4 * (hashes_.size() + 1) > 3 * slots_.size()) {
-      index();
+      rebuild_hash_table();
       at = find_slot_index(hash);
     }
     hashes_.push_back(hash);
     slots_[at] = encode_slot(hash, size() - 1);
     return size() - 1;
   }
-  /// Adds a name that is known to be new. find() sees it only after the next index().
+  /// Adds a name that is known to be new. find() sees it only after the next rebuild_hash_table().
   std::uint32_t append(std::uint64_t hash) {
     hashes_.push_back(hash);
     return size() - 1;
@@ -44,17 +44,17 @@ class NameNumbers {
   /// Preallocates for `names` names, which is faster than growing.
   void reserve(std::size_t names) {
     hashes_.reserve(names);
-    index(names);
+    rebuild_hash_table(names);
   }
-  void index() { index(hashes_.size()); }
+  void rebuild_hash_table() { rebuild_hash_table(hashes_.size()); }
   /// Cache misses dominate, so insert in batches: call prefetch_slot() for every name of a batch,
-  /// then prefetch_hash() for each, then add() for each.
+  /// then prefetch_stored_hash() for each, then add() for each.
   void prefetch_slot(std::uint64_t hash) const { prefetch_line(&slots_[hash & slot_mask()]); }
-  void prefetch_hash(std::uint64_t hash) const {
+  void prefetch_stored_hash(std::uint64_t hash) const {
     const std::uint32_t slot = slots_[hash & slot_mask()];
     if (slot_matches_hash_tag(slot, hash)) prefetch_line(&hashes_[id_in_slot(slot)]);
   }
-  /// Changes each id n to to[n]. find() works again after the next index().
+  /// Changes each id n to new_numbers[n]. find() works again after the next rebuild_hash_table().
   void renumber(std::span<const std::uint32_t> new_numbers) {
     // Permute the hashes 32 bits at a time, because a second full array may not fit in memory.
     LargeVector<std::uint32_t> halves(size());
@@ -71,11 +71,12 @@ class NameNumbers {
 
   // Compatibility aliases.
   void fetch(std::uint64_t hash) const { prefetch_slot(hash); }
-  void fetch_more(std::uint64_t hash) const { prefetch_hash(hash); }
+  void fetch_more(std::uint64_t hash) const { prefetch_stored_hash(hash); }
+  void index() { rebuild_hash_table(); }
 
  private:
   /// Rebuilds the hash table with capacity for at least `names` names.
-  void index(std::size_t names) {
+  void rebuild_hash_table(std::size_t names) {
     std::size_t slots = slots_.size();
     while (4 * (std::max(names, hashes_.size()) + 1) > 3 * slots) slots *= 2;
     slots_.assign(slots, kNone);
@@ -170,5 +171,6 @@ inline std::vector<std::string> split_into_words(std::string_view name) {
 
 // Compatibility aliases.
 inline std::vector<std::string> words_in(std::string_view name) { return split_into_words(name); }
+using NameNumbers = NameIdTable;
 
 }  // namespace shardsim

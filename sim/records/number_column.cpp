@@ -110,7 +110,7 @@ NumberColumn::Outcome NumberColumn::read(std::string_view text, std::int64_t& nu
   return Outcome::number;
 }
 
-std::string NumberColumn::both_readings(std::string_view text) {
+std::string NumberColumn::describe_ambiguity(std::string_view text) {
   const NumberColumn any{false};
   std::array<char, 48> buffer{};
   text = strip_thousands_spaces(text, buffer);
@@ -118,7 +118,7 @@ std::string NumberColumn::both_readings(std::string_view text) {
                      any.parse_with_separator(text, '.').value_or(0));
 }
 
-void NumberColumn::learn(std::string_view text) {
+void NumberColumn::infer_format_from(std::string_view text) {
   if (text.empty() || group_ != '\0') return;
   if (std::ranges::all_of(text, digit)) {
     (text.size() > 3 ? large_ : small_) = true;

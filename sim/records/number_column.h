@@ -9,7 +9,7 @@ namespace shardsim {
 
 /// Parses a numeric column in any common locale: 1200, 1200.0, "1,200", 1.200 and 1 200. All rows
 /// must use the same thousands separator and decimal mark. A value such as 1.000 is ambiguous, and
-/// is resolved from the column's other values (learn()).
+/// is resolved from the column's other values (infer_format_from()).
 class NumberColumn {
  public:
   /// If `counts` is set, values with a nonzero fraction are rejected.
@@ -22,14 +22,19 @@ class NumberColumn {
   Outcome read(std::string_view text, std::int64_t& number) const;
 
   /// Infers the column's thousands separator from one of its fields.
-  void learn(std::string_view text);
+  void infer_format_from(std::string_view text);
   /// Decides whether "1.000" is 1 or 1000 if no row has shown it. It is 1000 if the column has
   /// plain integers below 1000 and no larger one without a separator.
-  void end_learning() { groups_ = small_ && !large_; }
+  void finish_format_inference() { groups_ = small_ && !large_; }
   /// Both interpretations of an ambiguous value, for error messages: "1 or 1000".
-  static std::string both_readings(std::string_view text);
+  static std::string describe_ambiguity(std::string_view text);
   /// The unambiguous notation that error messages recommend.
   static constexpr const char* kClear = "numbers without thousands separators";
+
+  // Compatibility aliases.
+  static std::string both_readings(std::string_view text) { return describe_ambiguity(text); }
+  void learn(std::string_view text) { infer_format_from(text); }
+  void end_learning() { finish_format_inference(); }
 
  private:
   std::optional<double> parse_with_separator(std::string_view text, char thousands_separator) const;

@@ -54,11 +54,12 @@ bool list_has_word(std::string_view list, const std::string& word) {
   return list.find(" " + word + " ") != list.npos;
 }
 
-OperationEffect effect_of_first_verb(const std::vector<std::string>& words, bool also_nouns) {
+OperationEffect effect_of_first_verb(const std::vector<std::string>& words,
+                                     bool accept_noun_like_verbs) {
   for (const std::string& word : words) {
     if (list_has_word(kRedisWrites, word)) return OperationEffect::update;
     for (const VerbList& verbs : kVerbLists) {
-      if ((also_nouns || !verbs.also_nouns) && list_has_word(verbs.words, word))
+      if ((accept_noun_like_verbs || !verbs.also_nouns) && list_has_word(verbs.words, word))
         return verbs.effect;
     }
   }
@@ -67,7 +68,7 @@ OperationEffect effect_of_first_verb(const std::vector<std::string>& words, bool
 
 }  // namespace
 
-OperationEffect operation_effect(std::string_view name) {
+OperationEffect classify_operation_by_name(std::string_view name) {
   std::string first{name.substr(0, name.find_first_of(" |"))};
   const bool http_post = first == "POST";
   std::ranges::transform(first, first.begin(), [](unsigned char c) { return std::tolower(c); });
@@ -81,8 +82,8 @@ OperationEffect operation_effect(std::string_view name) {
   return effect != OperationEffect::unknown ? effect : effect_of_first_verb(words, true);
 }
 
-std::string_view key_value_operation(std::string_view name) {
-  const OperationEffect effect = operation_effect(name);
+std::string_view map_to_get_or_put(std::string_view name) {
+  const OperationEffect effect = classify_operation_by_name(name);
   return effect == OperationEffect::unknown ? "" : effect == OperationEffect::read ? "get" : "put";
 }
 

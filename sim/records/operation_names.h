@@ -11,9 +11,9 @@ enum class OperationEffect : std::uint8_t { unknown, read, insert, update };
 /// The effect that an operation's name states. The name is a Redis command, or begins with an HTTP
 /// method or SQL verb, or contains a verb such as get, create or cancel; the first verb counts.
 /// Words that are also nouns, such as post, count only if the name has no other verb.
-OperationEffect operation_effect(std::string_view name);
+OperationEffect classify_operation_by_name(std::string_view name);
 
 /// The operation of a key-value store with the same effect: "get", "put", or empty if unknown.
-std::string_view key_value_operation(std::string_view name);
+std::string_view map_to_get_or_put(std::string_view name);
 
 }  // namespace shardsim

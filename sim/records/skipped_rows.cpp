@@ -25,7 +25,7 @@ std::uint64_t SkippedRows::count() const {
   return rows;
 }
 
-std::vector<std::string> SkippedRows::describe() const {
+std::vector<std::string> SkippedRows::describe_by_cause() const {
   std::vector<std::string> texts;
   for (const Cause& c : causes_) {
     texts.push_back(fmt::format("{}, {}: line{} {}{}{}", format_count_with_noun(c.rows, "row"),

@@ -14,7 +14,7 @@ class SkippedRows {
   void add(std::string_view cause, std::uint64_t line, std::string_view example = {});
   std::uint64_t count() const;
   /// One text per cause: "2 rows, failed request: lines 7, 12". Lists the first ten lines.
-  std::vector<std::string> describe() const;
+  std::vector<std::string> describe_by_cause() const;
 
  private:
   struct Cause {

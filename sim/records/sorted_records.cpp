@@ -44,8 +44,8 @@ std::span<SortedRecords::IndexEntry> SortedRecords::index_entries() const {
   return {reinterpret_cast<IndexEntry*>(index_.data()), index_.size() / sizeof(IndexEntry)};
 }
 
-void SortedRecords::add(std::int64_t number, std::string_view bytes) {
-  const IndexEntry entry{number, bytes_.size(), bytes.size()};
+void SortedRecords::add(std::int64_t sort_key, std::string_view bytes) {
+  const IndexEntry entry{sort_key, bytes_.size(), bytes.size()};
   index_.add({reinterpret_cast<const char*>(&entry), sizeof entry});
   bytes_.add(bytes);
 }

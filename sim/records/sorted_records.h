@@ -17,7 +17,7 @@ class SortedRecords {
   /// Records with equal keys keep their insertion order, or the opposite order if `reversed`.
   explicit SortedRecords(bool reversed) : reversed_(reversed) {}
 
-  void add(std::int64_t number, std::string_view bytes);
+  void add(std::int64_t sort_key, std::string_view bytes);
   /// Sorts the records. Call it after the last add() and before creating a Reader.
   void finish();
 

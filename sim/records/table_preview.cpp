@@ -130,16 +130,16 @@ void ColumnPreview::add(std::string_view field) {
   last = number;
 }
 
-bool ColumnPreview::has_any_word_in_name(std::string_view some) const {
-  const std::string all = fmt::format(" {} ", some);
+bool ColumnPreview::has_any_word_in_name(std::string_view name_words) const {
+  const std::string all = fmt::format(" {} ", name_words);
   return std::ranges::any_of(split_into_words(name), [&](const std::string& word) {
     return all.find(" " + word + " ") != all.npos;
   });
 }
 
-std::size_t TablePreview::find_column_named_any_of(std::string_view some) const {
+std::size_t TablePreview::find_column_named_any_of(std::string_view name_words) const {
   const auto found = std::ranges::find_if(
-      columns, [&](const ColumnPreview& c) { return c.has_any_word_in_name(some); });
+      columns, [&](const ColumnPreview& c) { return c.has_any_word_in_name(name_words); });
   return static_cast<std::size_t>(found - columns.begin());
 }
 

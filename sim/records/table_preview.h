@@ -32,12 +32,14 @@ struct ColumnPreview {
 
   /// Adds a field. Missing values, such as NULL, count as empty.
   void add(std::string_view field);
-  /// Whether these are at least two thirds of the filled cells. The type of a column is that of
-  /// most of its cells, so that odd cells don't disqualify it.
-  bool mostly(std::size_t cells) const { return filled > 0 && 3 * cells >= 2 * filled; }
-  bool has_numbers() const { return mostly(number_cells); }
-  bool has_dates() const { return mostly(date_cells); }
-  bool has_clock_times() const { return mostly(clock_cells); }
+  /// Whether `cell_count` is at least two thirds of the filled cells. The type of a column is that
+  /// of most of its cells, so that odd cells don't disqualify it.
+  bool is_two_thirds_majority(std::size_t cell_count) const {
+    return filled > 0 && 3 * cell_count >= 2 * filled;
+  }
+  bool has_numbers() const { return is_two_thirds_majority(number_cells); }
+  bool has_dates() const { return is_two_thirds_majority(date_cells); }
+  bool has_clock_times() const { return is_two_thirds_majority(clock_cells); }
   /// Whether the numbers or dates ascend or descend, with at most 5% exceptions.
   bool is_sorted() const { return 20 * std::min(ascents, descents) < ascents + descents; }
   bool has_text() const {
@@ -45,8 +47,8 @@ struct ColumnPreview {
   }
   /// Whether more than 10% of the fields repeat an earlier value, in a column that is not constant.
   bool has_repeated_values() const { return values.size() > 1 && values.size() * 10 < filled * 9; }
-  /// Whether the column name contains one of the space-separated `words`.
-  bool has_any_word_in_name(std::string_view words) const;
+  /// Whether the column name contains one of the space-separated `name_words`.
+  bool has_any_word_in_name(std::string_view name_words) const;
 
   // Compatibility aliases.
   bool comes_again() const { return has_repeated_values(); }
@@ -66,8 +68,9 @@ struct TablePreview {
   bool header{};
   std::vector<ColumnPreview> columns{};
 
-  /// Index of the first column whose name contains one of `words`; `columns.size()` if none does.
-  std::size_t find_column_named_any_of(std::string_view words) const;
+  /// Index of the first column whose name contains one of `name_words`; `columns.size()` if none
+  /// does.
+  std::size_t find_column_named_any_of(std::string_view name_words) const;
   std::vector<std::string> column_names() const;
   /// The names of the columns for a message: "time, customer".
   std::string column_names_text() const;

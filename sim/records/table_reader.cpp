@@ -183,19 +183,19 @@ bool TableReader::has_wrong_field_count() {
                              [](std::string_view f) { return !trimmed_field(f).empty(); });
 }
 
-void TableReader::throw_ambiguous_value(std::size_t index, const std::string& readings,
-                                        const char* clear) const {
+void TableReader::throw_ambiguous_value(std::size_t column_index, const std::string& readings,
+                                        const char* unambiguous_form) const {
   throw UsageError(fmt::format(
       "{}:{}: column \"{}\": \"{}\" is {}, and no other row resolves the ambiguity; write {}",
-      name_, line(), columns_[index], field_excerpt(trimmed_field(fields()[index])), readings,
-      clear));
+      name_, line(), columns_[column_index], field_excerpt(trimmed_field(fields()[column_index])),
+      readings, unambiguous_form));
 }
 
-bool TableReader::scan_column(std::size_t index,
-                              const std::function<bool(std::string_view)>& learn) const {
+bool TableReader::scan_column(std::size_t column_index,
+                              const std::function<bool(std::string_view)>& on_field) const {
   TableReader all{path_, name_, thing_, wanted_};
   for (Found found = all.next(); found != Found::end; found = all.next()) {
-    if (found == Found::row && !learn(trimmed_field(all.fields()[index]))) return true;
+    if (found == Found::row && !on_field(trimmed_field(all.fields()[column_index]))) return true;
   }
   return false;
 }

@@ -50,22 +50,25 @@ class TableReader {
   /// Parses a field of the current row with its column's parser, a TimeColumn or a NumberColumn. An
   /// ambiguous value is resolved by scanning the column. Throws UsageError if no row resolves it.
   template <class Column, class Value>
-  typename Column::Outcome read_field(Column& column, std::size_t index, Value& value) const {
-    const std::string_view text = trimmed_field(fields()[index]);
-    const auto outcome = column.read(text, value);
+  typename Column::Outcome read_field(Column& parser, std::size_t column_index,
+                                      Value& value) const {
+    const std::string_view text = trimmed_field(fields()[column_index]);
+    const auto outcome = parser.read(text, value);
     if (outcome != Column::Outcome::undecided) return outcome;
-    const auto undecided = [&] { return column.read(text, value) == Column::Outcome::undecided; };
-    const bool resolved = scan_column(index, [&](std::string_view field) {
-      column.learn(field);
+    const auto undecided = [&] { return parser.read(text, value) == Column::Outcome::undecided; };
+    const bool resolved = scan_column(column_index, [&](std::string_view field) {
+      parser.infer_format_from(field);
       return undecided();
     });
-    if (!resolved) column.end_learning();
-    if (undecided()) throw_ambiguous_value(index, column.both_readings(text), Column::kClear);
-    return column.read(text, value);
+    if (!resolved) parser.finish_format_inference();
+    if (undecided())
+      throw_ambiguous_value(column_index, parser.describe_ambiguity(text), Column::kClear);
+    return parser.read(text, value);
   }
-  /// Calls `learn` with each field of a column until it returns false. Returns whether the scan
+  /// Calls `on_field` with each field of a column until it returns false. Returns whether the scan
   /// stopped early.
-  bool scan_column(std::size_t index, const std::function<bool(std::string_view)>& learn) const;
+  bool scan_column(std::size_t column_index,
+                   const std::function<bool(std::string_view)>& on_field) const;
 
   char separator() const { return separator_; }
   const TextReader& text() const { return lines_->text(); }
@@ -87,8 +90,8 @@ class TableReader {
   bool find_header_with_separator(char separator, bool skip_first);
   /// Sets column_indexes_ from columns_. Returns the first missing wanted column, or null.
   const std::string* locate_requested_columns();
-  [[noreturn]] void throw_ambiguous_value(std::size_t index, const std::string& readings,
-                                          const char* clear) const;
+  [[noreturn]] void throw_ambiguous_value(std::size_t column_index, const std::string& readings,
+                                          const char* unambiguous_form) const;
   bool has_wrong_field_count();
   void note_skipped_line();
 

@@ -242,7 +242,7 @@ std::size_t TextReader::decode_wide_to_utf8(char* to, std::size_t room) {
 }
 
 std::string TextReader::encoding() const {
-  if (json_) return json_->describe();
+  if (json_) return json_->describe_format();
   if (*wide_ != '\0') return {wide_, std::strlen(wide_) - 2};
   return saw_invalid_utf8_ ? "not UTF-8, assumed to be Windows-1252" : "";
 }

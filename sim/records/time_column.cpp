@@ -26,7 +26,7 @@ bool is_digit_string(std::string_view text) {
 }
 
 /// Parses YYYYMMDD, YYYYMMDDhhmm or YYYYMMDDhhmmss into Unix nanoseconds; nullopt otherwise.
-std::optional<std::int64_t> parse_compact_date(std::string_view text) {
+std::optional<std::int64_t> parse_yyyymmdd_date(std::string_view text) {
   const bool size = text.size() == 8 || text.size() == 12 || text.size() == 14;
   if (!size || (!text.starts_with("19") && !text.starts_with("20")) || !is_digit_string(text))
     return {};
@@ -34,20 +34,20 @@ std::optional<std::int64_t> parse_compact_date(std::string_view text) {
   return date ? ns_since_1970(*date, false) : std::nullopt;
 }
 
-/// Parses digits with optional decimals, in units of `unit` ns. The result is exact, rounded down
-/// to nanoseconds.
-std::optional<std::int64_t> parse_decimal_time(std::string_view text, std::int64_t unit) {
+/// Parses digits with optional decimals, in units of `ns_per_unit` ns. The result is exact, rounded
+/// down to nanoseconds.
+std::optional<std::int64_t> parse_decimal_time(std::string_view text, std::int64_t ns_per_unit) {
   std::uint64_t whole = 0;
   const char* const end = text.data() + text.size();
   auto [rest, error] = std::from_chars(text.data(), end, whole);
   if (error != std::errc{}) return {};
   constexpr auto kMaxNs = static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max());
-  if (whole > kMaxNs / static_cast<std::uint64_t>(unit) - 1) return {};
-  std::int64_t ns = static_cast<std::int64_t>(whole) * unit;
+  if (whole > kMaxNs / static_cast<std::uint64_t>(ns_per_unit) - 1) return {};
+  std::int64_t ns = static_cast<std::int64_t>(whole) * ns_per_unit;
   if (rest != end && (*rest == '.' || *rest == ',')) {
     for (++rest; rest != end && *rest >= '0' && *rest <= '9'; ++rest) {
-      unit /= 10;
-      ns += (*rest - '0') * unit;
+      ns_per_unit /= 10;
+      ns += (*rest - '0') * ns_per_unit;
     }
   }
   return rest == end ? std::optional{ns} : std::nullopt;
@@ -55,7 +55,7 @@ std::optional<std::int64_t> parse_decimal_time(std::string_view text, std::int64
 
 /// Whether a comma is ambiguous, as in 1,200: a thousands separator (1200) or a decimal comma
 /// (1.2).
-bool can_be_thousands_grouped(std::string_view text) {
+bool has_ambiguous_comma(std::string_view text) {
   const std::size_t comma = text.find(',');
   return comma != text.npos && comma > 0 && comma <= 3 && text.size() == comma + 4 &&
          text[0] != '0' && is_digit_string(text.substr(0, comma)) &&
@@ -64,19 +64,19 @@ bool can_be_thousands_grouped(std::string_view text) {
 
 /// Parses scientific notation, which pandas writes for very small and large numbers: 5e-05,
 /// 1.7092872e+09.
-std::optional<std::int64_t> parse_scientific_time(std::string_view text, std::int64_t unit) {
+std::optional<std::int64_t> parse_scientific_time(std::string_view text, std::int64_t ns_per_unit) {
   if (text.find_first_of("eE") == text.npos) return {};
   double value = 0;
   const char* const end = text.data() + text.size();
   const auto [rest, error] = parse_double(text.data(), end, value);
-  const double ns = value * static_cast<double>(unit);
+  const double ns = value * static_cast<double>(ns_per_unit);
   if (error != std::errc{} || rest != end || !(ns >= 0) || ns > 9e18) return {};
   return static_cast<std::int64_t>(ns + 0.5);
 }
 
 /// Parses a spreadsheet's date, the days since 30 December 1899, such as 45352.4166666667. Its last
 /// digits are rounded, so this rounds to milliseconds.
-std::optional<std::int64_t> parse_serial_date(std::string_view text) {
+std::optional<std::int64_t> parse_spreadsheet_date(std::string_view text) {
   double days = 0;
   std::array<char, 32> point{};
   if (text.size() > point.size()) return {};
@@ -91,27 +91,27 @@ std::optional<std::int64_t> parse_serial_date(std::string_view text) {
 }
 
 /// Whether a number is in the range of spreadsheet serial dates for the years 2000 to 2099.
-bool is_in_serial_date_range(std::string_view text) {
+bool is_in_spreadsheet_date_range(std::string_view text) {
   return std::min(text.find_first_of(".,"), text.size()) == 5 && text >= "36526" && text < "73050";
 }
 
 /// Whether a number looks like a serial date with a time of day: it has at least five decimals and
 /// is a whole second within their precision.
-bool is_serial_date_time(std::string_view text) {
-  if (text.size() < 11 || !is_in_serial_date_range(text)) return false;
-  const std::optional<std::int64_t> ns = parse_serial_date(text);
+bool is_spreadsheet_date_time(std::string_view text) {
+  if (text.size() < 11 || !is_in_spreadsheet_date_range(text)) return false;
+  const std::optional<std::int64_t> ns = parse_spreadsheet_date(text);
   const auto exact = static_cast<std::int64_t>(
       43'200e9 * std::pow(10, 6 - static_cast<double>(text.size())) + 1e6);
   const std::int64_t beyond = ns.value_or(0) % 1'000'000'000;
   return ns && std::min(beyond, 1'000'000'000 - beyond) <= exact;
 }
 
-std::string format_utc(std::int64_t ns, const char* form = "%-d %b %Y") {
+std::string format_utc(std::int64_t ns, const char* strftime_format = "%-d %b %Y") {
   const auto seconds = static_cast<std::time_t>(ns / 1'000'000'000);
   std::tm parts{};
   ::gmtime_r(&seconds, &parts);
   std::array<char, 32> text{};
-  return {text.data(), std::strftime(text.data(), text.size(), form, &parts)};
+  return {text.data(), std::strftime(text.data(), text.size(), strftime_format, &parts)};
 }
 
 }  // namespace
@@ -154,7 +154,7 @@ std::optional<std::int64_t> TimeColumn::parse_numeric_timestamp(std::string_view
   // No file counts 100 million minutes, hours or days; such a number is Unix time.
   const TimeUnit own_unit = unit_ > TimeUnit::ns && digits >= 9 ? TimeUnit::s : unit_;
   if (own_unit == TimeUnit::days || days_ == Digits::date) {
-    const std::optional<std::int64_t> ns = parse_serial_date(text);
+    const std::optional<std::int64_t> ns = parse_spreadsheet_date(text);
     since_1970_ = since_1970_ || (ns && digits == 5 && text >= "25569");
     return ns;
   }
@@ -219,7 +219,7 @@ TimeColumn::Outcome TimeColumn::read(std::string_view text, std::int64_t& ns) {
     return found(iso);
   }
   if (unit_ == TimeUnit::s || unit_ > TimeUnit::ns) {
-    const std::optional<std::int64_t> date = parse_compact_date(text);
+    const std::optional<std::int64_t> date = parse_yyyymmdd_date(text);
     // 12 or 14 digits are a date: as Unix milliseconds they would lie before 2002 or after 2500.
     if (date && (text.size() > 8 || eight_digits_ != Digits::number)) {
       if (text.size() == 8 && eight_digits_ == Digits::unknown) return Outcome::undecided;
@@ -228,11 +228,11 @@ TimeColumn::Outcome TimeColumn::read(std::string_view text, std::int64_t& ns) {
     }
   }
   // Other rows decide even for 46308.375, which by itself could well be seconds.
-  if (unit_ == TimeUnit::s && days_ == Digits::unknown && is_in_serial_date_range(text) &&
-      parse_serial_date(text)) {
+  if (unit_ == TimeUnit::s && days_ == Digits::unknown && is_in_spreadsheet_date_range(text) &&
+      parse_spreadsheet_date(text)) {
     return Outcome::undecided;
   }
-  if (!decimal_commas_ && can_be_thousands_grouped(text)) return Outcome::undecided;
+  if (!decimal_commas_ && has_ambiguous_comma(text)) return Outcome::undecided;
   if (const std::optional<std::int64_t> number = parse_numeric_timestamp(text))
     return found(number);
   const std::optional<DateText> date = parse_date(text);
@@ -247,16 +247,16 @@ TimeColumn::Outcome TimeColumn::read(std::string_view text, std::int64_t& ns) {
   return found(ns_since_1970(*date, order_ == Order::day_first));
 }
 
-void TimeColumn::learn(std::string_view text) {
+void TimeColumn::infer_format_from(std::string_view text) {
   if (text.empty()) return;
   if (parse_decimal_time(text, 1)) {
-    if (!parse_compact_date(text) && eight_digits_ == Digits::unknown)
+    if (!parse_yyyymmdd_date(text) && eight_digits_ == Digits::unknown)
       eight_digits_ = Digits::number;
-    serial_times_ = serial_times_ || is_serial_date_time(text);
+    serial_times_ = serial_times_ || is_spreadsheet_date_time(text);
     const bool maybe =
-        is_serial_date_time(text) || (text.size() < 11 && is_in_serial_date_range(text));
+        is_spreadsheet_date_time(text) || (text.size() < 11 && is_in_spreadsheet_date_range(text));
     if (days_ == Digits::unknown && !maybe) days_ = Digits::number;
-    decimal_commas_ |= text.find(',') != text.npos && !can_be_thousands_grouped(text);
+    decimal_commas_ |= text.find(',') != text.npos && !has_ambiguous_comma(text);
     return;
   }
   if (order_ != Order::unknown) return;
@@ -267,12 +267,12 @@ void TimeColumn::learn(std::string_view text) {
   if (day_first != month_first) order_ = day_first ? Order::day_first : Order::month_first;
 }
 
-void TimeColumn::end_learning() {
+void TimeColumn::finish_format_inference() {
   if (eight_digits_ == Digits::unknown) eight_digits_ = Digits::date;
   if (days_ == Digits::unknown) days_ = serial_times_ ? Digits::date : Digits::number;
 }
 
-std::string TimeColumn::both_readings(std::string_view text) {
+std::string TimeColumn::describe_ambiguity(std::string_view text) {
   const std::optional<DateText> date = parse_date(text);
   if (!date) {
     const std::size_t comma = text.find(',');

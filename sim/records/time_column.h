@@ -26,7 +26,7 @@ std::optional<std::int64_t> parse_time_of_day_ns(std::string_view text);
 ///
 /// Some values are ambiguous: 03/04/2024 (day or month first), 20240304 and 45352.41667 (date or
 /// number), and 1,234 (decimal comma or thousands separator). They are resolved from the column's
-/// other rows (learn()).
+/// other rows (infer_format_from()).
 class TimeColumn {
  public:
   explicit TimeColumn(TimeUnit unit) : unit_(unit) {}
@@ -34,22 +34,26 @@ class TimeColumn {
   enum class Outcome : std::uint8_t { time, wrong, undecided };
   Outcome read(std::string_view text, std::int64_t& ns);
 
-  /// Infers the column's format from one of its fields. After the last field, end_learning()
-  /// applies the default: numbers that are valid dates in every row are dates.
-  void learn(std::string_view text);
-  void end_learning();
+  /// Infers the column's format from one of its fields. After the last field,
+  /// finish_format_inference() applies the default: numbers that are valid dates in every row are
+  /// dates.
+  void infer_format_from(std::string_view text);
+  void finish_format_inference();
 
   TimeUnit unit() const { return unit_; }
   /// Whether timestamps are absolute (dates or Unix time) rather than relative to the first
   /// request.
   bool has_absolute_times() const { return since_1970_; }
   /// Both interpretations of an ambiguous value, for error messages: "3 Apr 2024 or 4 Mar 2024".
-  static std::string both_readings(std::string_view text);
+  static std::string describe_ambiguity(std::string_view text);
   /// The unambiguous notation that error messages recommend.
   static constexpr const char* kClear = "dates as 2024-04-03, and numbers as 1234.5";
 
   // Compatibility aliases.
   bool since_1970() const { return has_absolute_times(); }
+  static std::string both_readings(std::string_view text) { return describe_ambiguity(text); }
+  void learn(std::string_view text) { infer_format_from(text); }
+  void end_learning() { finish_format_inference(); }
 
  private:
   enum class Order : std::uint8_t { unknown, day_first, month_first };

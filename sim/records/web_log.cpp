@@ -11,9 +11,9 @@ namespace shardsim::workloads {
 
 namespace {
 
-/// Moves the part of `text` before `delimiter` to `taken`, and removes both and `delimiter` from
-/// `text`. Returns false if `delimiter` is missing.
-bool take_until(std::string_view& text, std::string_view delimiter, std::string_view& taken) {
+/// Moves the part of `text` before `delimiter` to `taken`, and removes that part and `delimiter`
+/// from `text`. Returns false if `delimiter` is missing.
+bool consume_until(std::string_view& text, std::string_view delimiter, std::string_view& taken) {
   const std::size_t at = text.find(delimiter);
   if (at == text.npos) return false;
   taken = text.substr(0, at);
@@ -23,7 +23,7 @@ bool take_until(std::string_view& text, std::string_view delimiter, std::string_
 
 std::string_view first_word(std::string_view text) { return text.substr(0, text.find(' ')); }
 
-std::string_view take_word(std::string_view& text) {
+std::string_view consume_word(std::string_view& text) {
   const std::string_view word = first_word(text);
   text.remove_prefix(std::min(word.size() + 1, text.size()));
   return word;
@@ -48,19 +48,20 @@ bool has_port(std::string_view word) {
 
 /// Extracts the client from the text before the timestamp, and leaves the identity and the user in
 /// `text`. Returns an empty string if the client is ambiguous.
-std::string_view take_client_address(std::string_view& text) {
-  const std::string_view first = take_word(text);
+std::string_view consume_client_address(std::string_view& text) {
+  const std::string_view first = consume_word(text);
   if (first.ends_with(',')) {
-    while (take_word(text).ends_with(',')) {
+    while (consume_word(text).ends_with(',')) {
     }
-    if (is_network_address(first_word(text))) take_word(text);  // the last proxy, repeated
+    if (is_network_address(first_word(text))) consume_word(text);  // the last proxy, repeated
     return first.substr(0, first.size() - 1);
   }
   const std::string_view second = first_word(text);
   const bool virtual_host = has_port(first);
   if (second == "-") return virtual_host ? "" : first;
   const bool address = is_network_address(second);
-  if (virtual_host || address) return address && is_network_address(first) ? "" : take_word(text);
+  if (virtual_host || address)
+    return address && is_network_address(first) ? "" : consume_word(text);
   // Four words are ambiguous: a virtual host and a client, or a user name that contains a space.
   const bool more = std::ranges::count(text, ' ') > 1;
   return more && !is_network_address(first) ? "" : first;
@@ -71,9 +72,9 @@ std::string_view take_client_address(std::string_view& text) {
 bool split_web_log_line(std::string_view line, std::span<std::string_view> fields) {
   std::string_view front;
   std::string_view time;
-  if (!take_until(line, " [", front) || !take_until(line, "] \"", time)) return false;
-  const std::string_view host = take_client_address(front);
-  const std::string_view identity = take_word(front);
+  if (!consume_until(line, " [", front) || !consume_until(line, "] \"", time)) return false;
+  const std::string_view host = consume_client_address(front);
+  const std::string_view identity = consume_word(front);
   const std::string_view user = front;
   if (host.empty() || identity.empty() || user.empty()) return false;
   std::size_t end = line.find('"');
@@ -89,11 +90,11 @@ bool split_web_log_line(std::string_view line, std::span<std::string_view> field
   std::string_view method;
   std::string_view status;
   line.remove_prefix(end + 1);
-  if (!take_until(request, " ", method)) method = "-";
+  if (!consume_until(request, " ", method)) method = "-";
   const std::string_view path = request.substr(0, request.find_first_of(" ?"));
   if (!line.starts_with(' ')) return false;
   line.remove_prefix(1);
-  if (!take_until(line, " ", status)) return false;
+  if (!consume_until(line, " ", status)) return false;
   const std::string_view size = first_word(line);
   std::ranges::copy(
       std::array<std::string_view, kWebLogColumns.size()>{host, user, time, method, path, status,

@@ -178,12 +178,14 @@ double mean_rate_between(const std::vector<RatePeriod>& rates, Time from, Time t
   return covered_s > 0 ? requests / covered_s : 0;
 }
 
-/// When the slowdown of `node` by `slow` ends: by its duration, a later event, or the run's end.
-Time end_of_slowdown(const Scenario& scenario, const EventConfig& slow, std::uint32_t node) {
-  Duration end =
-      slow.lasting ? std::min(scenario.duration, slow.at + *slow.lasting) : scenario.duration;
+/// When the slowdown of `node` by `slow_event` ends: by its duration, a later event, or the run's
+/// end.
+Time end_of_slowdown(const Scenario& scenario, const EventConfig& slow_event, std::uint32_t node) {
+  Duration end = slow_event.lasting
+                     ? std::min(scenario.duration, slow_event.at + *slow_event.lasting)
+                     : scenario.duration;
   for (const EventConfig& later : scenario.events) {
-    if (later.at >= slow.at && std::ranges::count(later.restore, node) > 0) {
+    if (later.at >= slow_event.at && std::ranges::count(later.restore, node) > 0) {
       end = std::min(end, later.at);
     }
   }
@@ -191,7 +193,7 @@ Time end_of_slowdown(const Scenario& scenario, const EventConfig& slow, std::uin
 }
 
 /// The mechanism by which requests can avoid a slow node; null if there is none.
-const char* slow_node_bypass_name(const LoadCheckInput& input) {
+const char* slow_node_mitigation_name(const LoadCheckInput& input) {
   if (input.e.system_factory().replicas() < 2 || input.e.cluster.nodes < 2) return nullptr;
   if (input.pilot.load_aware_routing) return "load-aware replica choice";
   if (!input.e.clients.hedge.on) return nullptr;
@@ -227,7 +229,7 @@ void check_slow_nodes(const LoadCheckInput& input, const std::vector<RatePeriod>
     const std::string what = fmt::format(
         "node {} is at {} utilization and would need {} when {:g} times slower", most_loaded,
         format_load_percent(utilization), format_load_percent(utilization * factor), factor);
-    if (const char* bypass = slow_node_bypass_name(input)) {
+    if (const char* bypass = slow_node_mitigation_name(input)) {
       problems.push_back({Problem::Kind::note, setting,
                           fmt::format("{}, but requests may avoid it by {}", what, bypass)});
       continue;
@@ -275,8 +277,8 @@ std::vector<Problem> load_warnings(const Scenario& scenario, const Workload& wor
   return found;
 }
 
-std::optional<Problem> hot_key_note(const Scenario& scenario, const Workload& workload,
-                                    const Pilot& pilot) {
+std::optional<Problem> hot_key_imbalance_note(const Scenario& scenario, const Workload& workload,
+                                              const Pilot& pilot) {
   const LoadCheckInput p{scenario, workload, pilot};
   const double share = p.hottest_key_share();
   const double replicas = p.hottest_key_replicas();

@@ -20,7 +20,7 @@ std::vector<Problem> load_warnings(const Scenario& scenario, const Workload& wor
 
 /// A note if placement alone can't balance the load: with more than (replicas / key share) nodes,
 /// one replica of the hottest key already exceeds the mean load per node.
-std::optional<Problem> hot_key_note(const Scenario& scenario, const Workload& workload,
-                                    const Pilot& pilot);
+std::optional<Problem> hot_key_imbalance_note(const Scenario& scenario, const Workload& workload,
+                                              const Pilot& pilot);
 
 }  // namespace shardsim

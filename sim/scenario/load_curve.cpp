@@ -29,7 +29,7 @@ struct CoreCapacity {
 
 /// The core capacity at the start and after each event. An autoscaler is assumed to have started
 /// its maximum number of nodes.
-std::vector<CoreCapacity> core_capacity_steps(const Scenario& scenario) {
+std::vector<CoreCapacity> core_capacity_over_time(const Scenario& scenario) {
   const double default_cores = scenario.cluster.node.servers;
   std::vector<double> nodes(scenario.cluster.nodes, default_cores);
   std::size_t next = nodes.size();
@@ -104,7 +104,7 @@ std::vector<RatePeriod> LoadCurve::rate_periods() const {
   return all;
 }
 
-Problem overload_budget_error(const Overload& o, const OverloadedCluster& c) {
+Problem overload_exceeds_budget_error(const Overload& o, const OverloadedCluster& c) {
   const double capacity = kSuggestedUtilization * c.carried_per_s;
   const std::string peak =
       o.peak > o.from ? fmt::format(", and the rate peaks at {}/s after {}",
@@ -125,7 +125,7 @@ PredictedOverload predict_overload(const Scenario& scenario, const Workload& wor
                                    double initial_max_throughput) {
   PredictedOverload all;
   const LoadCurve curve{workload, scenario.duration};
-  const std::vector<CoreCapacity> changes = core_capacity_steps(scenario);
+  const std::vector<CoreCapacity> changes = core_capacity_over_time(scenario);
   for (std::size_t i = 0; i < changes.size(); ++i) {
     const Time end = i + 1 < changes.size() ? changes[i + 1].from : kStart + scenario.duration;
     const double capacity = initial_max_throughput * changes[i].servers / changes[0].servers;
@@ -154,7 +154,7 @@ std::vector<RatePeriod> offered_rates(const Workload& workload, Duration run_dur
 
 SaturatingPeak worst_saturating_peak(const Scenario& scenario, const std::vector<RatePeriod>& rates,
                                      double max_throughput) {
-  const std::vector<CoreCapacity> changes = core_capacity_steps(scenario);
+  const std::vector<CoreCapacity> changes = core_capacity_over_time(scenario);
   std::size_t change = 0;
   SaturatingPeak worst;
   SaturatingPeak current;

@@ -47,7 +47,7 @@ class LoadCurve {
   std::vector<double> rates_;
 };
 
-/// The capacity and simulation cost that overload_budget_error() reports.
+/// The capacity and simulation cost that overload_exceeds_budget_error() reports.
 struct OverloadedCluster {
   /// Max throughput: the request rate that saturates the most loaded node.
   double carried_per_s{};
@@ -57,7 +57,7 @@ struct OverloadedCluster {
 
 /// The error for an overload that exceeds the event budget: when it starts, why it cannot be
 /// sampled, and which request rate would avoid it.
-Problem overload_budget_error(const Overload& overload, const OverloadedCluster& cluster);
+Problem overload_exceeds_budget_error(const Overload& overload, const OverloadedCluster& cluster);
 
 /// Totals over all predicted overloads of a run. A sampled run simulates overloads in full.
 struct PredictedOverload {
@@ -93,7 +93,7 @@ SaturatingPeak worst_saturating_peak(const Scenario& scenario, const std::vector
 using ForeseenOverload = PredictedOverload;
 inline constexpr auto& foreseen_overload = predict_overload;
 inline Problem overload_problem(const Overload& overload, const OverloadedCluster& cluster) {
-  return overload_budget_error(overload, cluster);
+  return overload_exceeds_budget_error(overload, cluster);
 }
 
 }  // namespace shardsim

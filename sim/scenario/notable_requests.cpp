@@ -6,13 +6,13 @@
 
 namespace shardsim {
 
-void NotableRequests::finished(const Attempt& last, const Reply& reply, Time end) {
-  const Request& request = last.request;
+void NotableRequests::finished(const Attempt& last_attempt, const Reply& reply, Time end) {
+  const Request& request = last_attempt.request;
   if (request.intended_start < from_) return;
   const EndedRequest one{.request = request,
                          .failure = reply.failure,
-                         .attempts = last.attempts,
-                         .parts = LatencyParts::of(last, reply),
+                         .attempts = last_attempt.attempts,
+                         .parts = LatencyParts::of(last_attempt, reply),
                          .end = end};
   const bool slow =
       reply.is_success() && limits_.slowest > 0 &&

@@ -38,7 +38,7 @@ class NotableRequests final : public RunObserver {
       : limits_(limits), from_(from), random_(seed, Purpose::sampling) {}
 
   void offered(const Request&) override {}
-  void finished(const Attempt& last, const Reply& reply, Time end) override;
+  void finished(const Attempt& last_attempt, const Reply& reply, Time end) override;
   void ended(RunParts run, const std::string& metrics) override;
 
   /// The slowest requests, the slowest first.

@@ -96,7 +96,7 @@ double OverloadPredictor::expected_requests_between(Time from, Time to) const {
   return to > from ? workload_.expected_until(to) - workload_.expected_until(from) : 0;
 }
 
-Duration OverloadPredictor::lead_in_duration_at(Time t) const {
+Duration OverloadPredictor::queue_warmup_duration_at(Time t) const {
   // Queues reach steady state after about 1 / (1 - sqrt(load))^2 service times (the relaxation time
   // of an M/M/1 queue; Cohen, The single server queue, 1982, II.2.1).
   const double load = std::min(kSaturated, curve_.rate_at(t) / work_.max_throughput());

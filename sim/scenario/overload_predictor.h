@@ -16,7 +16,7 @@ class NodeWork {
  public:
   /// Per node: its busy time in a sample divided by its number of cores, in nanoseconds.
   using Busy = std::vector<double>;
-  /// Adds a sample in which `requests` requests caused the busy times `busy_ns`.
+  /// Adds a sample whose `requests` caused the busy times `busy_ns`.
   void add(const Busy& busy_ns, double requests);
   /// Discards all samples. Call it after nodes have joined, left or been resized.
   void reset() { *this = {}; }
@@ -61,7 +61,7 @@ class OverloadPredictor {
   /// without an autoscaler.
   double add_sample(const NodeWork::Busy& busy_ns, double requests);
   /// Discards the per-node work estimates.
-  void reset_work() { work_.reset(); }
+  void reset_work_estimates() { work_.reset(); }
   /// Discards the work estimates and the predicted overload, after a membership or placement
   /// change.
   void reset();
@@ -73,8 +73,8 @@ class OverloadPredictor {
   const std::optional<Overload>& next_overload() const { return next_; }
   bool is_next_overload_a_peak() const { return next_ && is_peak_; }
   /// Whether the lead-in of the predicted overload or peak has started.
-  bool has_lead_in_started(Time now) const {
-    return next_ && now >= next_->from - lead_in_duration_at(next_->from);
+  bool has_overload_warmup_started(Time now) const {
+    return next_ && now >= next_->from - queue_warmup_duration_at(next_->from);
   }
   /// Charges the requests of a finished peak to the event budget for peaks.
   void charge_peak_to_event_budget(double requests) { in_peaks_ += requests; }
@@ -86,21 +86,21 @@ class OverloadPredictor {
   double expected_requests_between(Time from, Time to) const;
   /// Length of the lead-in of a sample at time `t`: how long clients must send requests beforehand
   /// for queues to reach steady state.
-  Duration lead_in_duration_at(Time t) const;
+  Duration queue_warmup_duration_at(Time t) const;
 
   // Compatibility aliases.
   static constexpr auto kFull = kSaturated;
   void begin_anew() { reset(); }
   double learn(const NodeWork::Busy& busy, double requests) { return add_sample(busy, requests); }
-  void forget() { reset_work(); }
+  void forget() { reset_work_estimates(); }
   void had_peak(double requests) { charge_peak_to_event_budget(requests); }
   bool lasts(double max_utilization) const { return is_overload_ongoing(max_utilization); }
   void find_next(Time now, double events_per_request, double events_left) {
     predict_next_overload(now, events_per_request, events_left);
   }
   bool next_is_peak() const { return is_next_overload_a_peak(); }
-  bool next_begins(Time now) const { return has_lead_in_started(now); }
-  Duration lead_at(Time t) const { return lead_in_duration_at(t); }
+  bool next_begins(Time now) const { return has_overload_warmup_started(now); }
+  Duration lead_at(Time t) const { return queue_warmup_duration_at(t); }
   double requests_in(Time from, Time to) const { return expected_requests_between(from, to); }
   const std::optional<Overload>& next() const { return next_overload(); }
   const NodeWork& work() const { return work_per_request(); }

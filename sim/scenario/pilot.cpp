@@ -68,11 +68,11 @@ class PilotRequestLog final : public RequestLog {
     ++sent;
     if (static_cast<double>(simulation.executed_event_count()) > max_events) simulation.stop();
   }
-  void finished(const Attempt& last, const Reply& reply, Time end) override {
-    const std::size_t operation = last.request.operation.value;
+  void finished(const Attempt& last_attempt, const Reply& reply, Time end) override {
+    const std::size_t operation = last_attempt.request.operation.value;
     ++ended[operation];
     late[operation] += reply.failure == Failure::timeout ? 1 : 0;
-    took_s[operation] += seconds(end - last.request.intended_start);
+    took_s[operation] += seconds(end - last_attempt.request.intended_start);
   }
   Simulation& simulation;
   double max_events{HUGE_VAL};  ///< the first request beyond this event count stops the pilot
@@ -121,8 +121,8 @@ class PilotRun {
         clients_(simulation_, *system_, workload, pilot_client_config(scenario.clients, timeout),
                  scenario.seed, log_) {}
 
-  /// Runs the pilot; stops early if the full run clearly needs fewer than `many_events` events.
-  Pilot run(double many_events) {
+  /// Runs the pilot; stops early if the full run clearly needs fewer than `event_threshold` events.
+  Pilot run(double event_threshold) {
     const Time end = kStart + scenario_.duration;
     const SampleRules rules = scenario_.system_factory().sample_rules(false);
     const Duration min_duration =
@@ -152,7 +152,8 @@ class PilotRun {
       const double all_requests = std::max(workload_.expected_until(end),
                                            now.requests * seconds(end - kStart) / seconds(length));
       const double all_events = all_requests * now.events / now.requests;
-      if (now.requests > kMinPilotRequests && kPilotSafetyFactor * all_events < many_events) break;
+      if (now.requests > kMinPilotRequests && kPilotSafetyFactor * all_events < event_threshold)
+        break;
       if (snapshots.size() < 4 || length < min_duration || now.requests < min_requests) continue;
       const double latest =
           measure_between_snapshots(snapshots[snapshots.size() - 2], now).max_utilization();
@@ -196,7 +197,7 @@ class PilotRun {
 
   NodeWork::Busy log_consumer_demand_ns() const {
     NodeWork::Busy all;
-    for (const Duration d : system_->consumer_demand())
+    for (const Duration d : system_->log_consumer_cpu_demand())
       all.push_back(static_cast<double>(d.count()));
     return all;
   }
@@ -295,7 +296,7 @@ Pilot run_pilot(const Scenario& scenario, Workload& workload, double event_thres
   return real.max_utilization() < kPilotSaturation ? real : pilot;
 }
 
-std::vector<double> unloaded_latencies(const Scenario& scenario) {
+std::vector<double> unloaded_mean_latencies_s(const Scenario& scenario) {
   const std::unique_ptr<Workload> workload = build_scenario_workload(scenario);
   PilotRun run{scenario, *workload, false, kUnloadedPilotTimeout};
   run.run(0);

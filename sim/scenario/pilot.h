@@ -63,9 +63,9 @@ Pilot run_pilot(const Scenario& scenario, Workload& workload, double event_thres
 
 /// Mean latency of each operation without queueing or client timeouts, in seconds; 0 for an
 /// operation without finished requests.
-std::vector<double> unloaded_latencies(const Scenario& scenario);
+std::vector<double> unloaded_mean_latencies_s(const Scenario& scenario);
 
 // Compatibility aliases.
-inline constexpr auto& times_without_waiting = unloaded_latencies;
+inline constexpr auto& times_without_waiting = unloaded_mean_latencies_s;
 
 }  // namespace shardsim

@@ -82,7 +82,7 @@ void check_client_timeout(const PlausibilityInput& input, std::vector<Problem>& 
   }
 }
 
-void check_percentile_samples(const PlausibilityInput& input, std::vector<Problem>& problems) {
+void check_percentile_sample_size(const PlausibilityInput& input, std::vector<Problem>& problems) {
   const double rate = input.workload.mean_rate().per_second;
   if (!(rate > 0)) return;
   const std::vector<double> shares = input.workload.operation_shares();
@@ -132,7 +132,7 @@ Problem long_overload_note(const PlausibilityInput& input) {
   return {Problem::Kind::long_run, "/workload/arrivals/rate", text};
 }
 
-void check_sampling(const PlausibilityInput& input, std::vector<Problem>& problems) {
+void add_notes_on_sampling(const PlausibilityInput& input, std::vector<Problem>& problems) {
   const FullRunCost& whole = input.run.whole;
   if (!input.run.why_whole.empty()) {
     problems.push_back(
@@ -157,7 +157,7 @@ void check_sampling(const PlausibilityInput& input, std::vector<Problem>& proble
 }
 
 void check_hot_key_imbalance(const PlausibilityInput& input, std::vector<Problem>& problems) {
-  if (auto skew = hot_key_note(input.e, input.workload, input.pilot))
+  if (auto skew = hot_key_imbalance_note(input.e, input.workload, input.pilot))
     problems.push_back(std::move(*skew));
 }
 
@@ -181,7 +181,7 @@ void check_run_cost(const PlausibilityInput& input, std::vector<Problem>& proble
   }
 }
 
-void check_inserted_key_position(const PlausibilityInput& input, std::vector<Problem>& problems) {
+void check_monotonic_insert_keys(const PlausibilityInput& input, std::vector<Problem>& problems) {
   if (!input.workload.new_keys_last()) return;
   problems.push_back(make_plausibility_note(
       std::string{kNewKeysSetting},
@@ -237,10 +237,10 @@ void check_client_count(const PlausibilityInput& input, std::vector<Problem>& pr
 }
 
 constexpr std::array kChecks{
-    add_input_file_notes, check_replication_factor,    check_length_of_trace,
-    check_offered_load,   check_client_timeout,        check_percentile_samples,
-    check_sampling,       check_hot_key_imbalance,     add_system_warnings,
-    check_run_cost,       check_inserted_key_position, check_warmup,
+    add_input_file_notes,  check_replication_factor,    check_length_of_trace,
+    check_offered_load,    check_client_timeout,        check_percentile_sample_size,
+    add_notes_on_sampling, check_hot_key_imbalance,     add_system_warnings,
+    check_run_cost,        check_monotonic_insert_keys, check_warmup,
     check_client_count};
 
 }  // namespace
@@ -251,7 +251,7 @@ std::vector<std::string> describe_operations_exceeding_timeout(const Scenario& s
   std::vector<double> times_s;
   for (std::size_t op = 0; op < pilot.too_late.size(); ++op) {
     if (pilot.too_late[op] <= Pilot::kMaxTimeoutShare) continue;
-    if (times_s.empty()) times_s = unloaded_latencies(scenario);
+    if (times_s.empty()) times_s = unloaded_mean_latencies_s(scenario);
     const double takes_us = 1e6 * times_s[op];
     const double timeout_us = microseconds(scenario.clients.timeout);
     all.push_back(fmt::format("{} takes {} even without queueing, and clients time out after {}",

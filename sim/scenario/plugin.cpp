@@ -22,8 +22,8 @@ std::string reply_excerpt(std::string_view reply) {
 
 }  // namespace
 
-JsonValue request_list(PluginConnection& plugin, std::string_view request,
-                       std::string_view list_name) {
+JsonValue request_json_list(PluginConnection& plugin, std::string_view request,
+                            std::string_view list_name) {
   const std::string line = plugin.exchange(request);
   JsonValue reply;
   try {
@@ -51,7 +51,7 @@ std::optional<std::uint32_t> parse_plugin_id(const JsonValue* value) {
   return error == std::errc{} && end == last ? std::optional{id} : std::nullopt;
 }
 
-std::string_view spread_name(Spread spread) {
+std::string_view replica_spread_name(Spread spread) {
   constexpr std::array<std::string_view, 3> kSpreadNames{"node", "rack", "zone"};
   return kSpreadNames[static_cast<std::size_t>(spread)];
 }

@@ -32,7 +32,7 @@ class PluginConnection {
   virtual ~PluginConnection() = default;
   /// Sends one line and returns the reply line, both without the newline. Throws PluginError with
   /// the cause; the connection is then unusable.
-  virtual std::string exchange(std::string_view request) = 0;
+  virtual std::string exchange(std::string_view request_line) = 0;
 };
 
 struct Plugin {
@@ -43,13 +43,13 @@ struct Plugin {
 
 /// Sends a request and returns the reply's member `list_name`. Throws PluginError if the reply is
 /// no JSON object with that list, or if it reports an error.
-JsonValue request_list(PluginConnection& plugin, std::string_view request,
-                       std::string_view list_name);
+JsonValue request_json_list(PluginConnection& plugin, std::string_view request,
+                            std::string_view list_name);
 
 /// The node or partition ID in a reply; nullopt if `value` is null or no such integer.
 std::optional<std::uint32_t> parse_plugin_id(const JsonValue* value);
 
 /// The name of a spread in requests: "node", "rack" or "zone".
-std::string_view spread_name(Spread spread);
+std::string_view replica_spread_name(Spread spread);
 
 }  // namespace shardsim

@@ -36,9 +36,9 @@ class ListedPlacement final : public Placement {
     }
     return all;
   }
-  Bytes memory() const override { return memory_of(replicas_.size()); }
+  Bytes memory() const override { return replica_table_memory(replicas_.size()); }
 
-  static Bytes memory_of(std::size_t partitions) {
+  static Bytes replica_table_memory(std::size_t partitions) {
     return Bytes{static_cast<std::int64_t>(partitions * sizeof(ReplicaSet))};
   }
 
@@ -55,10 +55,10 @@ class PluginPlacementFactory final : public PlacementFactory {
             "Number of equal hash ranges that the plug-in assigns to nodes.", {1, 1u << 18});
   }
   std::unique_ptr<Placement> build(const PlacementInput& input) const override {
-    return std::make_unique<ListedPlacement>(strategy_.place(input, partitions_));
+    return std::make_unique<ListedPlacement>(strategy_.request_replica_sets(input, partitions_));
   }
   std::optional<PlacementSize> size(const PlacementInput&) const override {
-    return PlacementSize{partitions_, ListedPlacement::memory_of(partitions_)};
+    return PlacementSize{partitions_, ListedPlacement::replica_table_memory(partitions_)};
   }
 
  private:
@@ -66,12 +66,12 @@ class PluginPlacementFactory final : public PlacementFactory {
   std::uint32_t partitions_{1024};
 };
 
-std::string format_place_request(const PlacementInput& input, std::uint32_t partitions,
-                                 std::size_t replicas) {
+std::string format_placement_request(const PlacementInput& input, std::uint32_t partitions,
+                                     std::size_t replicas) {
   std::string text = fmt::format(
       R"({{"protocol":{},"type":"place","epoch":{},"seed":{},"partitions":{},"replicas":{},"spread":"{}","nodes":[)",
       kPluginProtocol, input.membership.epoch, input.seed, partitions, replicas,
-      spread_name(input.spread));
+      replica_spread_name(input.spread));
   const auto out = std::back_inserter(text);
   for (const Member& m : input.membership.members) {
     fmt::format_to(out, R"({{"id":{},"weight":{},"rack":{},"zone":{}}},)", m.node.value, m.weight,
@@ -115,7 +115,7 @@ ReplicaSet parse_replica_list(const JsonValue& list, std::size_t partition, std:
   return nodes;
 }
 
-std::unique_ptr<PlacementFactory> reject_make_without_plugin() {
+std::unique_ptr<PlacementFactory> throw_plugins_unsupported() {
   throw UsageError("this system does not support placement plug-ins");
 }
 
@@ -128,18 +128,18 @@ PluginPlacementStrategy::PluginPlacementStrategy(Plugin plugin)
              .summary = "a plug-in (--placement)",
              .theory = "",
              .source = "",
-             .make = &reject_make_without_plugin,
+             .make = &throw_plugins_unsupported,
              .make_for_plugin = &make_factory_} {}
 
-std::vector<ReplicaSet> PluginPlacementStrategy::place(const PlacementInput& input,
-                                                       std::uint32_t partitions) {
+std::vector<ReplicaSet> PluginPlacementStrategy::request_replica_sets(const PlacementInput& input,
+                                                                      std::uint32_t partitions) {
   const std::vector<Member>& members = input.membership.members;
   const std::size_t replicas = std::min(input.replicas, members.size());
-  const std::string request = format_place_request(input, partitions, replicas);
+  const std::string request = format_placement_request(input, partitions, replicas);
   const std::lock_guard lock{mutex_};
   try {
     if (connection_ == nullptr) connection_ = plugin_.connect();
-    const JsonValue lists = request_list(*connection_, request, "replicas");
+    const JsonValue lists = request_json_list(*connection_, request, "replicas");
     if (lists.elements.size() != partitions) {
       throw PluginError(fmt::format("\"replicas\" has {} entries for {} partitions",
                                     lists.elements.size(), partitions));

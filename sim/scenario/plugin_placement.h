@@ -21,7 +21,8 @@ class PluginPlacementStrategy {
 
   /// Requests the replicas of each partition for a membership. Throws PluginError, which names the
   /// epoch and the cause.
-  std::vector<ReplicaSet> place(const PlacementInput& input, std::uint32_t partitions);
+  std::vector<ReplicaSet> request_replica_sets(const PlacementInput& input,
+                                               std::uint32_t partitions);
 
  private:
   Plugin plugin_;

@@ -14,9 +14,9 @@ namespace shardsim {
 
 namespace {
 
-class Tracer final : public RunObserver {
+class RequestTracer final : public RunObserver {
  public:
-  Tracer(std::vector<TracedRequest>& requests, std::vector<RequestId> ids, Duration run)
+  RequestTracer(std::vector<TracedRequest>& requests, std::vector<RequestId> ids, Duration run)
       : requests_(requests), log_(std::move(ids)), run_(run) {}
 
   Simulation& simulation() { return cluster_->simulation(); }
@@ -28,7 +28,7 @@ class Tracer final : public RunObserver {
     run.cluster.enable_tracing(log_);
     run.clients.enable_tracing(log_);
     sample_all_queues();
-    for (std::size_t i = 0; i < requests_.size(); ++i) sample_request_queues(i);
+    for (std::size_t i = 0; i < requests_.size(); ++i) sample_queues_during_request(i);
   }
   void ended(RunParts run, const std::string&) override {
     for (std::size_t i = 0; i < requests_.size(); ++i) {
@@ -62,15 +62,16 @@ class Tracer final : public RunObserver {
     }
   }
 
-  // Samples the queues of the nodes that serve request `i`, 100 times during the request.
-  Process sample_request_queues(std::size_t i) {
+  // Samples the queues of the nodes that serve request `request_index`, 100 times during the
+  // request.
+  Process sample_queues_during_request(std::size_t request_index) {
     constexpr std::int64_t kSamplesPerRequest = 100;
-    const EndedRequest& request = requests_[i].of;
+    const EndedRequest& request = requests_[request_index].of;
     const Time begin = request.request.intended_start;
     for (std::int64_t sample = 0; sample <= kSamplesPerRequest; ++sample) {
       const Time at = begin + request.latency() * sample / kSamplesPerRequest;
       if (at > simulation().now()) co_await simulation().until(at);
-      for (const Span& s : log_.spans_of(i)) {
+      for (const Span& s : log_.spans_of(request_index)) {
         if (s.at != kNoNode) sample_queue(s.at, simulation().now());
       }
     }
@@ -155,7 +156,7 @@ RequestTrace trace_requests(const Scenario& scenario, const NotableRequests& req
   add(requests_to_record.slowest().first(std::min(requests_to_record.slowest().size(), room)),
       true);
   add(requests_to_record.random_sample(), false);
-  Tracer tracer{trace.requests, ids, scenario.duration};
+  RequestTracer tracer{trace.requests, ids, scenario.duration};
   run_scenario(scenario, {.progress = progress, .observer = &tracer});
   trace.places = std::move(tracer.places);
   trace.faults = collect_traced_faults(tracer.faults, scenario.events, kStart + scenario.duration);

@@ -38,9 +38,9 @@ class TeeRequestLog final : public RequestLog {
     metrics_.offered(request);
     observer_->offered(request);
   }
-  void finished(const Attempt& last, const Reply& reply, Time end) override {
-    metrics_.finished(last, reply, end);
-    observer_->finished(last, reply, end);
+  void finished(const Attempt& last_attempt, const Reply& reply, Time end) override {
+    metrics_.finished(last_attempt, reply, end);
+    observer_->finished(last_attempt, reply, end);
   }
 
  private:
@@ -50,10 +50,10 @@ class TeeRequestLog final : public RequestLog {
 
 /// One simulation pass over a scenario; owns all its components. Member order matters: later
 /// members depend on earlier ones.
-class Run {
+class ScenarioRun {
  public:
-  Run(const Scenario& scenario, const RunOptions& options, std::unique_ptr<Workload> workload,
-      const SamplePlan& plan)
+  ScenarioRun(const Scenario& scenario, const RunOptions& options,
+              std::unique_ptr<Workload> workload, const SamplePlan& plan)
       : scenario_(scenario),
         options_(options),
         plan_(plan),
@@ -108,12 +108,12 @@ class Run {
     for (std::int64_t i = 1; i <= slices; ++i) {
       simulation_.run_until(kStart + scenario_.duration / slices * i);
       if (options_.progress) {
-        options_.progress(
-            {.simulated = simulation_.now() - kStart,
-             .duration = scenario_.duration,
-             .requests = sampler_ ? sampler_->samples().requests() : offered_request_count(),
-             .cluster = &cluster_,
-             .events = simulation_.executed_event_count()});
+        options_.progress({.simulated = simulation_.now() - kStart,
+                           .duration = scenario_.duration,
+                           .requests = sampler_ ? sampler_->samples().unweighted_request_count()
+                                                : offered_request_count(),
+                           .cluster = &cluster_,
+                           .events = simulation_.executed_event_count()});
       }
     }
     simulation_.run_until(end_);
@@ -130,7 +130,8 @@ class Run {
     }
     write_metrics_to(result);
     result.events = simulation_.executed_event_count();
-    result.requests = sampler_ ? sampler_->samples().requests() : offered_request_count();
+    result.requests =
+        sampler_ ? sampler_->samples().unweighted_request_count() : offered_request_count();
     result.wall_s = std::chrono::duration<double>(std::chrono::steady_clock::now() - begun).count();
     if (options_.observer != nullptr) options_.observer->ended(parts(), result.metrics);
     return result;
@@ -432,7 +433,7 @@ RunResult run_scenario(const Scenario& scenario, const RunOptions& options) {
       };
     }
     for (;;) {
-      Run run{scenario, pass_options, std::move(workload), plan};
+      ScenarioRun run{scenario, pass_options, std::move(workload), plan};
       RunResult result = run.execute();
       const auto pass_events = static_cast<double>(result.events);
       events += pass_events;

@@ -63,10 +63,12 @@ struct RunOptions {
 };
 
 /// Whether a run computes this metric (a JSON pointer) only if RunOptions::chance is set.
-inline bool needs_random_baseline(std::string_view metric) { return metric.ends_with("/chance"); }
+inline bool is_random_baseline_metric(std::string_view metric) {
+  return metric.ends_with("/chance");
+}
 
 /// Whether a run computes this metric only if RunOptions::stored is set.
-inline bool needs_stored_data_sizes(std::string_view metric) {
+inline bool is_storage_imbalance_metric(std::string_view metric) {
   return metric.starts_with("/metrics/hotspot/storage");
 }
 
@@ -105,7 +107,7 @@ std::uint64_t replication_seed(std::uint64_t seed, std::uint32_t replication);
 RunResult run_scenario(const Scenario& scenario, const RunOptions& options = {});
 
 // Compatibility aliases.
-inline constexpr auto& needs_chance = needs_random_baseline;
+inline constexpr auto& needs_chance = is_random_baseline_metric;
 inline constexpr auto kForeseen = kSkewPredictions;
 inline constexpr auto& foreseen_skews = predicted_load_imbalances;
 inline std::unique_ptr<Workload> workload_of(const Scenario& scenario) {
@@ -114,6 +116,6 @@ inline std::unique_ptr<Workload> workload_of(const Scenario& scenario) {
 inline std::vector<double> predicted_skews(Scenario& scenario, std::uint32_t replications) {
   return predicted_load_imbalances(scenario, replications);
 }
-inline bool needs_stored(std::string_view metric) { return needs_stored_data_sizes(metric); }
+inline bool needs_stored(std::string_view metric) { return is_storage_imbalance_metric(metric); }
 
 }  // namespace shardsim

@@ -72,7 +72,7 @@ double write_request_fraction(const Scenario& scenario, const Workload& workload
 }
 
 /// The request rate in excess of the nodes' combined capacity for one resource.
-double excess_request_rate(const Pilot& pilot, const NodeWork& work) {
+double request_rate_above_capacity(const Pilot& pilot, const NodeWork& work) {
   return work.mean_busy_ns_per_request() > 0
              ? std::max(0.0, pilot.rate - 1e9 / work.mean_busy_ns_per_request())
              : 0;
@@ -90,7 +90,7 @@ double attempts_per_unserved_request(const Scenario& scenario) {
 }  // namespace
 
 FullRunCost full_run_cost(const Scenario& scenario, const Pilot& pilot) {
-  const double unserved = excess_request_rate(pilot, pilot.servers);
+  const double unserved = request_rate_above_capacity(pilot, pilot.servers);
   const double each =
       (pilot.rate - unserved) * pilot.events_of_request +
       unserved * attempts_per_unserved_request(scenario) * kEventsPerUnservedAttempt;
@@ -137,7 +137,7 @@ RunEstimate estimate_run_cost(const Scenario& scenario, Workload& workload) {
   const double simulated = simulated_event_share(workload, r.whole, plan, r.overload.requests);
   r.events *= simulated;
   r.requests *= simulated;
-  const double unsent = excess_request_rate(t, t.interfaces);
+  const double unsent = request_rate_above_capacity(t, t.interfaces);
   // A third of a request's events are these messages; the rest are the jobs and the replies.
   const double messages =
       unsent * run_s * attempts_per_unserved_request(scenario) * t.events_of_request / 3;
@@ -155,7 +155,7 @@ RunEstimate estimate_run_cost(const Scenario& scenario, Workload& workload) {
       std::min(run_s, seconds(scenario.clients.timeout) * (scenario.clients.retries + 1.0));
   // Node queues are bounded; the queues of network interfaces are not.
   const double waiting =
-      std::min(excess_request_rate(t, t.servers) * max_wait_s,
+      std::min(request_rate_above_capacity(t, t.servers) * max_wait_s,
                double{1} * scenario.cluster.nodes * scenario.cluster.node.queue) +
       unsent * max_wait_s;
   r.memory.push_back(
@@ -176,13 +176,13 @@ RunEstimate estimate_run_cost(const Scenario& scenario, Workload& workload) {
   return r;
 }
 
-double run_overhead_s(Scenario e, const RunOptions& options) {
-  e.events.clear();
-  e.faults.clear();
-  e.warmup = Duration{0};
-  e.duration = std::chrono::milliseconds{1};
+double run_overhead_s(Scenario scenario, const RunOptions& options) {
+  scenario.events.clear();
+  scenario.faults.clear();
+  scenario.warmup = Duration{0};
+  scenario.duration = std::chrono::milliseconds{1};
   const double begun = cpu_seconds();
-  run_scenario(e, options);
+  run_scenario(scenario, options);
   return cpu_seconds() - begun;
 }
 

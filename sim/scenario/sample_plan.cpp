@@ -90,7 +90,8 @@ Duration event_end_time(const EventConfig& event, const std::vector<EventConfig>
 
 /// The sorted, disjoint time spans that cover all cluster events and faults, with lead-in and
 /// recovery.
-std::vector<TimeSpan> incident_spans(const Scenario& scenario, Duration lead, Duration length) {
+std::vector<TimeSpan> fault_and_event_time_spans(const Scenario& scenario, Duration lead_in,
+                                                 Duration sample_length) {
   std::vector<TimeSpan> all;
   for (const EventConfig& event : scenario.events) {
     all.push_back({kStart + event.at, kStart + event_end_time(event, scenario.events)});
@@ -104,10 +105,10 @@ std::vector<TimeSpan> incident_spans(const Scenario& scenario, Duration lead, Du
   const Duration tail = fault_recovery_time(scenario);
   std::vector<TimeSpan> merged;
   for (const TimeSpan& s : all) {
-    const Time from = std::max(kStart, s.from - lead);
+    const Time from = std::max(kStart, s.from - lead_in);
     const Time to = s.to >= end - tail ? end : s.to + tail;
     // Merge spans that leave no room for a sample between them.
-    if (!merged.empty() && from < merged.back().to + 4 * (lead + length)) {
+    if (!merged.empty() && from < merged.back().to + 4 * (lead_in + sample_length)) {
       merged.back().to = std::max(merged.back().to, to);
     } else {
       merged.push_back({from, to});
@@ -176,20 +177,22 @@ class SampleDensity {
 };
 
 /// Spreads samples over a time span without cluster events or faults.
-void spread_samples_over_span(TimeSpan in, std::size_t samples, const SampleDensity& density,
-                              SamplePlan& plan) {
+void spread_samples_over_span(TimeSpan time_span, std::size_t sample_count,
+                              const SampleDensity& density, SamplePlan& plan) {
   const Duration min_spacing = (plan.lead + plan.length) * 3 / 2;
-  const auto room = static_cast<std::size_t>((in.to - in.from) / min_spacing);
+  const auto room = static_cast<std::size_t>((time_span.to - time_span.from) / min_spacing);
   const auto n = static_cast<std::int64_t>(
-      std::clamp<std::size_t>(samples, 1, std::max<std::size_t>(room, 1)));
-  const double first = density.cumulative_density_at(in.from);
-  const double all = density.cumulative_density_at(in.to) - first;
-  Time from = in.from;
+      std::clamp<std::size_t>(sample_count, 1, std::max<std::size_t>(room, 1)));
+  const double first = density.cumulative_density_at(time_span.from);
+  const double all = density.cumulative_density_at(time_span.to) - first;
+  Time from = time_span.from;
   for (std::int64_t i = 1; i <= n; ++i) {
     const double share = static_cast<double>(i) / static_cast<double>(n);
-    const Time wanted = i == n ? in.to : density.time_at_cumulative_density(first + share * all);
+    const Time wanted =
+        i == n ? time_span.to : density.time_at_cumulative_density(first + share * all);
     const Time to =
-        i == n ? in.to : std::clamp(wanted, from + min_spacing, in.to - (n - i) * min_spacing);
+        i == n ? time_span.to
+               : std::clamp(wanted, from + min_spacing, time_span.to - (n - i) * min_spacing);
     // The first sample starts immediately, because the balancer and autoscaler observe the load
     // from the start.
     const Time begins = from == kStart ? from + plan.lead : from + ((to - from) - plan.length) / 2;
@@ -212,7 +215,7 @@ void reject_overload_beyond_budget(const Scenario& scenario, const Workload& wor
   const LoadCurve curve{workload, scenario.duration};
   const std::optional<Overload> first = curve.next_period_above_rate(cluster.carried_per_s, kStart);
   const bool lasts = first && first->requests * cluster.events_of_request > cluster.most_events;
-  if (lasts) throw UsageError(overload_budget_error(*first, cluster));
+  if (lasts) throw UsageError(overload_exceeds_budget_error(*first, cluster));
 }
 
 }  // namespace
@@ -255,7 +258,7 @@ double simulated_event_share(const Workload& workload, const FullRunCost& full_c
 }
 
 SamplePlan plan_samples(const Scenario& scenario, const Workload& workload,
-                        const FullRunCost& full_cost, std::size_t samples) {
+                        const FullRunCost& full_cost, std::size_t sample_count) {
   SamplePlan plan;
   if (full_cost.events <= scenario.max_events()) return plan;
   const auto refuse = [&](const std::string& why) {
@@ -277,7 +280,7 @@ SamplePlan plan_samples(const Scenario& scenario, const Workload& workload,
   plan.service = longest_mean_service_time(scenario);
   plan.may_fail = scenario.detail != Fields::kAuto;
   const double each = full_cost.events / full_cost.requests;
-  const std::vector<TimeSpan> events = incident_spans(scenario, plan.lead, plan.length);
+  const std::vector<TimeSpan> events = fault_and_event_time_spans(scenario, plan.lead, plan.length);
   const double incident_events = expected_requests_in(workload, events) * each;
   // The default event budget is raised to cover the samples for faults.
   plan.most_events =
@@ -309,13 +312,13 @@ SamplePlan plan_samples(const Scenario& scenario, const Workload& workload,
                     readable_us(seconds(plan.length) * 1e6)),
         fmt::format("at least {}, or \"all\"", readable_count(min_events * 1.1)));
   }
-  samples = std::min(samples, static_cast<std::size_t>(max_samples));
-  if (static_cast<double>(samples) * events_per_sample + incident_events >
+  sample_count = std::min(sample_count, static_cast<std::size_t>(max_samples));
+  if (static_cast<double>(sample_count) * events_per_sample + incident_events >
       kMaxSampledShare * full_cost.events) {
-    samples = static_cast<std::size_t>(
+    sample_count = static_cast<std::size_t>(
         std::max(kMaxSampledShare * full_cost.events - incident_events, 0.0) / events_per_sample);
   }
-  if (samples < kMinPlannedSamples / 2) {
+  if (sample_count < kMinPlannedSamples / 2) {
     plan.why_whole = "samples and their lead-ins would cost nearly as much as the full run";
     return plan;
   }
@@ -332,9 +335,9 @@ SamplePlan plan_samples(const Scenario& scenario, const Workload& workload,
       if (part.to - part.from < plan.lead + plan.length) continue;
       const double share =
           density.cumulative_density_at(part.to) - density.cumulative_density_at(part.from);
-      spread_samples_over_span(part,
-                               static_cast<std::size_t>(share * static_cast<double>(samples) + 0.5),
-                               density, plan);
+      spread_samples_over_span(
+          part, static_cast<std::size_t>(share * static_cast<double>(sample_count) + 0.5), density,
+          plan);
     }
   };
   Time from = kStart;

@@ -65,11 +65,11 @@ inline constexpr std::size_t kMinPlannedSamples = 20;
 /// The number of samples in the first pass of a sampled run.
 inline constexpr std::size_t kFirstPassSamples = 100;
 
-/// Plans about `samples` samples, or fewer if the event budget (/detail) requires it. Samples are
-/// denser where the load changes. Cluster events and faults are covered by samples from start to
-/// recovery. Throws UsageError if an explicit budget is too small or cannot be met.
+/// Plans about `sample_count` samples, or fewer if the event budget (/detail) requires it. Samples
+/// are denser where the load changes. Cluster events and faults are covered by samples from start
+/// to recovery. Throws UsageError if an explicit budget is too small or cannot be met.
 SamplePlan plan_samples(const Scenario& scenario, const Workload& workload,
-                        const FullRunCost& full_cost, std::size_t samples);
+                        const FullRunCost& full_cost, std::size_t sample_count);
 
 /// The number of samples for the next pass, after a pass whose largest relative error was
 /// `max_relative_error`. Returns 0 if the error is small enough, or if another pass could not have

@@ -47,7 +47,7 @@ Sampler::Sampler(const SamplePlan& plan, const Parts& parts)
 
 void Sampler::start() {
   double all = 0;
-  for (const auto& some : {shared_load_counters(), node_load_counters()}) {
+  for (const auto& some : {cluster_wide_load_counters(), node_load_counters()}) {
     for (const LoadCounters& c : some) all += static_cast<double>(c.size()) / sizeof(double);
   }
   const double steps = std::ceil(all * seconds(end_ - kStart) / kMaxCounterUpdates);
@@ -67,7 +67,7 @@ Process Sampler::run_sample_schedule() {
   for (const PlannedSample& planned : plan_.samples) {
     // Skip a planned sample that an extended earlier sample has already covered.
     while (planned.to > simulation().now()) {
-      const Duration lead = predictor_.lead_in_duration_at(planned.from);
+      const Duration lead = predictor_.queue_warmup_duration_at(planned.from);
       const Time begin = std::max(kStart, planned.from - lead);
       const bool reached = co_await skip_time_until(begin);
       PlannedSample next = planned;
@@ -79,7 +79,7 @@ Process Sampler::run_sample_schedule() {
         next.from = ahead ? predictor_.next_overload()->from : now;
         next.to = next.from + plan_.length;
         next.stands_until = kNever;
-        needed = ahead ? 0ns : predictor_.lead_in_duration_at(now);
+        needed = ahead ? 0ns : predictor_.queue_warmup_duration_at(now);
       }
       const bool goes_on = co_await simulate_sample(next, needed);
       if (!goes_on) co_return;
@@ -101,7 +101,7 @@ Task<bool> Sampler::skip_time_until(Time begin) {
     if (parts_.recorder.in_flight() == 0) {
       close_sample_after_requests_drain();
       detect_cluster_changes();
-      sample_.overloaded = predictor_.has_lead_in_started(now);
+      sample_.overloaded = predictor_.has_overload_warmup_started(now);
       if (!sample_.overloaded && now >= begin) co_return true;
       if (sample_.overloaded ||
           now >= std::min(next_after_change_, sample_start_before_next_node_join())) {
@@ -120,8 +120,8 @@ Task<bool> Sampler::skip_time_until(Time begin) {
   }
 }
 
-Task<bool> Sampler::simulate_sample(PlannedSample planned, Duration lead) {
-  const Time from = std::max(planned.from, simulation().now() + lead);
+Task<bool> Sampler::simulate_sample(PlannedSample planned, Duration lead_in) {
+  const Time from = std::max(planned.from, simulation().now() + lead_in);
   if (last_) {
     const Sample& last = last_->sample;
     // An overload sample represents only itself. If either of two adjacent samples is unplanned,
@@ -161,7 +161,7 @@ Task<bool> Sampler::simulate_sample(PlannedSample planned, Duration lead) {
     co_await simulation().until(to);
   }
   if (sample_.overloaded) snapshot_operation_counters();
-  load_.end_sample(shared_load_counters());
+  load_.end_sample(cluster_wide_load_counters());
   node_load_.end_sample(node_load_counters());
   sample_.busy_ns = total_node_busy_ns() - sample_.busy_before_ns;
   update_overload_predictions();
@@ -178,7 +178,7 @@ void Sampler::snapshot_operation_counters() {
 }
 
 void Sampler::snapshot_counters_for_extrapolation() {
-  load_.begin_sample(shared_load_counters());
+  load_.begin_sample(cluster_wide_load_counters());
   node_load_.begin_sample(node_load_counters());
   busy_at_reference_ = busy_ns_per_resource();
 }
@@ -200,7 +200,7 @@ void Sampler::send_requests_until(Time end) {
 bool Sampler::can_end_sample() {
   if (parts_.system.recovering()) return false;
   // An overload that starts before the next sample could start is merged into this sample.
-  if (!sample_.overloaded && predictor_.has_lead_in_started(simulation().now())) {
+  if (!sample_.overloaded && predictor_.has_overload_warmup_started(simulation().now())) {
     sample_.overloaded = true;
     return false;
   }
@@ -232,11 +232,12 @@ bool Sampler::is_overload_ongoing() const {
   return max_utilization_since(reference_.from, busy_at_reference_) > OverloadPredictor::kSaturated;
 }
 
-double Sampler::max_utilization_since(Time from, const NodeWork::Busy& before) const {
+double Sampler::max_utilization_since(Time from, const NodeWork::Busy& busy_ns_at_start) const {
   const NodeWork::Busy busy = busy_ns_per_resource();
-  if (busy.size() != before.size()) return 1;
+  if (busy.size() != busy_ns_at_start.size()) return 1;
   double max_busy = 0;
-  for (std::size_t i = 0; i < busy.size(); ++i) max_busy = std::max(max_busy, busy[i] - before[i]);
+  for (std::size_t i = 0; i < busy.size(); ++i)
+    max_busy = std::max(max_busy, busy[i] - busy_ns_at_start[i]);
   return max_busy / static_cast<double>((parts_.simulation.now() - from).count());
 }
 
@@ -246,7 +247,7 @@ Time Sampler::sample_start_before_next_node_join() const {
   const Time now = parts_.simulation.now();
   const Time join = parts_.incidents.next_join_time(now);
   if (join == kNever) return kNever;
-  const Time begin = join - plan_.length - predictor_.lead_in_duration_at(join);
+  const Time begin = join - plan_.length - predictor_.queue_warmup_duration_at(join);
   // Less than half a sample fits before the join, for example because its sample was already taken.
   const bool too_late = now > begin + plan_.length / 2;
   return too_late ? kNever : std::max(begin, now);
@@ -279,7 +280,7 @@ void Sampler::update_overload_predictions() {
     span = sample_.span;
     busy_at_reference_ = sample_.busy_at_begin;
   } else if (sample_.overloaded && !was_peak) {
-    predictor_.reset_work();
+    predictor_.reset_work_estimates();
   }
   const double requests = predictor_.expected_requests_between(span.from, span.to);
   NodeWork::Busy busy = busy_ns_per_resource();
@@ -329,10 +330,10 @@ void Sampler::check_overload_fits_budget() const {
   const double to_come = known.requests * each -
                          predictor_.expected_requests_between(known.from, sample_.span.to) * each;
   if (to_come < remaining_event_budget()) return;
-  throw RunError(
-      overload_budget_error(known, {.carried_per_s = predictor_.work_per_request().max_throughput(),
-                                    .events_of_request = each,
-                                    .most_events = remaining_event_budget()}));
+  throw RunError(overload_exceeds_budget_error(
+      known, {.carried_per_s = predictor_.work_per_request().max_throughput(),
+              .events_of_request = each,
+              .most_events = remaining_event_budget()}));
 }
 
 void Sampler::throw_budget_exhausted() const {
@@ -348,7 +349,7 @@ void Sampler::throw_budget_exhausted() const {
 
 // Extrapolation and weighting of samples.
 
-std::vector<LoadCounters> Sampler::shared_load_counters() {
+std::vector<LoadCounters> Sampler::cluster_wide_load_counters() {
   std::vector<LoadCounters> all = parts_.cluster.counters().load_dependent_counters();
   std::ranges::copy(parts_.system.load_counters(), std::back_inserter(all));
   all.push_back(parts_.clients.load_counters());
@@ -366,7 +367,7 @@ std::vector<LoadCounters> Sampler::node_load_counters() {
 }
 
 void Sampler::extrapolate_counters() {
-  load_.extrapolate(shared_load_counters(), skipped_to_sampled_request_ratio());
+  load_.extrapolate(cluster_wide_load_counters(), skipped_to_sampled_request_ratio());
   node_load_.extrapolate(node_load_counters(),
                          skipped_to_sampled_request_ratio() * work_correction_);
 }
@@ -408,7 +409,7 @@ double Sampler::skipped_to_sampled_request_ratio() const {
 
 void Sampler::begin_measurement() {
   // The counters were just reset, so a sample in progress needs new baselines.
-  load_.reset_baseline(shared_load_counters(), skipped_to_sampled_request_ratio());
+  load_.reset_baseline(cluster_wide_load_counters(), skipped_to_sampled_request_ratio());
   node_load_.reset_baseline(node_load_counters(),
                             skipped_to_sampled_request_ratio() * work_correction_);
   snapshot_counters_for_extrapolation();
@@ -427,12 +428,12 @@ void Sampler::close_sample_after_requests_drain() {
                          std::exchange(sample_, {})};
 }
 
-void Sampler::weight_last_sample(Time planned) {
+void Sampler::weight_last_sample(Time represented_until) {
   SHARDSIM_CHECK(last_.has_value(), "a finished sample awaits its weight");
   FinishedSample last = std::move(*last_);
   last_.reset();
   const TimeSpan span = last.sample.span;
-  const Time until = std::max(planned, span.to);
+  const Time until = std::max(represented_until, span.to);
   const Time from = std::max(measured_from_, represented_until_);
   SHARDSIM_CHECK(until >= represented_until_, "samples represent consecutive periods");
   represented_until_ = until;

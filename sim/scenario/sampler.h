@@ -103,7 +103,7 @@ class Sampler {
   /// Skips time until `begin`. Returns false if an unplanned sample is due earlier.
   Task<bool> skip_time_until(Time begin);
   /// Simulates a lead-in and then the sample. Returns false if the run ends first.
-  Task<bool> simulate_sample(PlannedSample planned, Duration lead);
+  Task<bool> simulate_sample(PlannedSample planned, Duration lead_in);
   void send_requests_until(Time end);
   /// Snapshots all load counters at the start of the reference window.
   void snapshot_counters_for_extrapolation();
@@ -114,8 +114,8 @@ class Sampler {
   bool can_end_sample();
   /// Whether the overload continues, judged by the recent utilization of the most loaded node.
   bool is_overload_ongoing() const;
-  /// Utilization of the most loaded node since `from`, when the busy times were `before`.
-  double max_utilization_since(Time from, const NodeWork::Busy& before) const;
+  /// Utilization of the most loaded node since `from`, when the busy times were `busy_ns_at_start`.
+  double max_utilization_since(Time from, const NodeWork::Busy& busy_ns_at_start) const;
 
   // Unplanned samples.
   /// Start time for a sample that ends just as the currently booting nodes join; kNever if none is
@@ -137,7 +137,7 @@ class Sampler {
   [[noreturn]] void throw_budget_exhausted() const;
 
   // Extrapolation and weighting of samples.
-  std::vector<LoadCounters> shared_load_counters();
+  std::vector<LoadCounters> cluster_wide_load_counters();
   std::vector<LoadCounters> node_load_counters();
   void extrapolate_counters();
   /// The busy time of everything that can saturate. Per live member, that is its busy time per
@@ -148,8 +148,8 @@ class Sampler {
   /// Expected requests since the end of the reference window, divided by those within it.
   double skipped_to_sampled_request_ratio() const;
   void close_sample_after_requests_drain();
-  /// Records the last sample, weighted to represent the time up to `until`.
-  void weight_last_sample(Time until);
+  /// Records the last sample, weighted to represent the time up to `represented_until`.
+  void weight_last_sample(Time represented_until);
   SimulatedPart simulated_request_share_between(Time from, Time to) const;
 
   const SamplePlan& plan_;

@@ -36,7 +36,7 @@ std::string Sampler::sampling_errors_json() const {
   add("hotspot/node/mean", samples_.busy_time_relative_error());
   return json_text(nlohmann::ordered_json{{"samples", samples_.count()},
                                           {"simulated_s", seconds(simulated)},
-                                          {"requests", samples_.requests()},
+                                          {"requests", samples_.unweighted_request_count()},
                                           {"error", errors}});
 }
 

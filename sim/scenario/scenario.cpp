@@ -134,7 +134,8 @@ void Scenario::describe_system(Fields& f) {
              store_->report_unused_workload_settings(inner);
            });
   const ListedTopology* const listed = store_->listed_topology();
-  const TopologyConfig topology = listed ? listed->applied_to(cluster.topology) : cluster.topology;
+  const TopologyConfig topology =
+      listed ? listed->topology_with_listed_domains(cluster.topology) : cluster.topology;
   clients.zones = topology.regions * topology.zones;
   f.field("clients", clients, "Client behavior: timeouts, retries and hedging.");
   f.field("metrics", metrics, "How metrics are recorded.");
@@ -165,7 +166,7 @@ void add_validation_messages_as_errors(const std::vector<std::string>& objection
 }
 
 /// Adds an error for each configured fault that the system does not model.
-void add_unmodeled_faults(const Scenario& scenario, std::vector<Problem>& errors) {
+void add_unmodeled_fault_errors(const Scenario& scenario, std::vector<Problem>& errors) {
   const std::string why{scenario.system_factory().unmodelled().cuts};
   if (why.empty()) return;
   const auto refuse = [&](bool present, std::string_view list, std::size_t i,
@@ -182,7 +183,7 @@ void add_unmodeled_faults(const Scenario& scenario, std::vector<Problem>& errors
 }
 
 /// Adds an error for each event that leaves fewer nodes than the replication factor.
-void add_removals_below_replication_factor(const Scenario& scenario, std::vector<Problem>& errors) {
+void add_too_few_nodes_errors(const Scenario& scenario, std::vector<Problem>& errors) {
   std::vector<std::size_t> order(scenario.events.size());
   for (std::size_t i = 0; i < order.size(); ++i) order[i] = i;
   std::ranges::stable_sort(order, {}, [&](std::size_t i) { return scenario.events[i].at; });
@@ -203,7 +204,7 @@ void add_removals_below_replication_factor(const Scenario& scenario, std::vector
 }
 
 /// Adds an error for each setting that conflicts with autoscaling.
-void add_autoscaling_conflicts(const Scenario& scenario, std::vector<Problem>& errors) {
+void add_autoscaling_conflict_errors(const Scenario& scenario, std::vector<Problem>& errors) {
   const AutoscalingConfig& a = scenario.cluster.autoscaling;
   if (!a.on) return;
   if (scenario.cluster.nodes < a.min_nodes || scenario.cluster.nodes > a.max_nodes) {
@@ -244,10 +245,10 @@ std::vector<Problem> Scenario::validation_errors() const {
     add_validation_messages_as_errors(store_->objections(grown), errors);
     for (Problem& p : errors) p.what += " (once the nodes that /events adds have joined)";
   }
-  add_autoscaling_conflicts(*this, errors);
+  add_autoscaling_conflict_errors(*this, errors);
   for (Problem& p : check_faults(cluster, events, faults, duration)) errors.push_back(std::move(p));
-  add_removals_below_replication_factor(*this, errors);
-  add_unmodeled_faults(*this, errors);
+  add_too_few_nodes_errors(*this, errors);
+  add_unmodeled_fault_errors(*this, errors);
   return errors;
 }
 

@@ -140,7 +140,7 @@ BENCHMARK_CAPTURE(jobs, batched_writes, kBatchedWrites)->Unit(benchmark::kSecond
 }  // namespace shardsim
 
 int main(int argc, char** argv) {
-  shardsim::retain_freed_memory();  // as the shardsim binary does
+  shardsim::disable_malloc_trimming();  // as the shardsim binary does
   benchmark::Initialize(&argc, argv);
   benchmark::RunSpecifiedBenchmarks();
 }

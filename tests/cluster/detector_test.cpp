@@ -23,14 +23,14 @@ TEST(PhiAccrual, SuspectsEighteenMeanIntervalsAfterTheLastHeartbeat) {
   const double threshold = 8 * std::log(10.0);
   ASSERT_NEAR(threshold, 18.42, 0.005);
   for (const double loss : {0.0, 0.5}) {
-    const Detector detector{phi_accrual_config(1s, 8, loss)};
+    const FailureDetector detector{phi_accrual_config(1s, 8, loss)};
     const double detection_delay = threshold / (1 - loss);
     double sum = 0;
     int n = 0;
     for (std::uint32_t node = 0; node < 50; ++node) {
       for (int ms = 0; ms < 1000; ms += 10) {
         const Time since = kStart + 100s + Duration{1'000'000} * ms;
-        const double taken = seconds(detector.suspicion_time(NodeId{node}, since) - since);
+        const double taken = seconds(detector.time_when_marked_down(NodeId{node}, since) - since);
         EXPECT_LE(taken, detection_delay + 1e-9);
         EXPECT_GE(taken, detection_delay - 1 - 1e-9) << "the last beat came within one interval";
         sum += taken;
@@ -43,18 +43,18 @@ TEST(PhiAccrual, SuspectsEighteenMeanIntervalsAfterTheLastHeartbeat) {
 }
 
 TEST(PhiAccrual, FailuresInOneHeartbeatIntervalAreDetectedAtSameTime) {
-  const Detector detector{phi_accrual_config(1s)};
-  const Time found = detector.suspicion_time(NodeId{0}, kStart + 10s);
-  EXPECT_EQ(detector.suspicion_time(NodeId{0}, kStart + 10s + 999ms), found)
+  const FailureDetector detector{phi_accrual_config(1s)};
+  const Time found = detector.time_when_marked_down(NodeId{0}, kStart + 10s);
+  EXPECT_EQ(detector.time_when_marked_down(NodeId{0}, kStart + 10s + 999ms), found)
       << "node 0 beats on seconds";
-  EXPECT_EQ(detector.suspicion_time(NodeId{0}, kStart + 11s), found + 1s);
+  EXPECT_EQ(detector.time_when_marked_down(NodeId{0}, kStart + 11s), found + 1s);
 }
 
 TEST(TimeOut, SuspectsNodeAfterConfiguredTimeout) {
   ClusterConfig c = phi_accrual_config(1s);
   c.detector = DetectorKind::timeout;
   c.failure_detection = 3s;
-  EXPECT_EQ(Detector{c}.suspicion_time(NodeId{4}, kStart + 7s), kStart + 10s);
+  EXPECT_EQ(FailureDetector{c}.time_when_marked_down(NodeId{4}, kStart + 7s), kStart + 10s);
 }
 
 struct DetectorCluster {

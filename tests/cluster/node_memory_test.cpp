@@ -48,7 +48,7 @@ RC_GTEST_PROP(NodeMemory, MatchesExactLruCacheAfterCrash, ()) {
   const auto fits = *rc::gen::inRange<std::uint64_t>(1, records);
   const auto uses =
       *rc::gen::container<std::vector<std::uint64_t>>(rc::gen::inRange<std::uint64_t>(0, records));
-  const UseAges ages{{}, static_cast<double>(records)};
+  const AccessAgeDistribution ages{{}, static_cast<double>(records)};
   NodeMemory memory{ages, Bytes{100 * static_cast<std::int64_t>(fits)}};
   memory.set_data_size(100 * static_cast<double>(records), 1);
   memory.clear();
@@ -108,7 +108,7 @@ TEST(NodeMemory, MissRatioMatchesCheApproximationWithoutWarmup) {
   constexpr std::uint64_t kMemories = 25;
   constexpr int kUses = 4'000;
   const Skewed skewed;
-  const UseAges ages{skewed.popularity, Skewed::kRecords};
+  const AccessAgeDistribution ages{skewed.popularity, Skewed::kRecords};
   for (const std::size_t fits : {200U, 2'000U, 12'000U}) {
     const double expected = skewed.misses(static_cast<double>(fits));
     EXPECT_NEAR(ages.lru_miss_ratio(static_cast<double>(fits) / Skewed::kRecords), expected, 0.003);
@@ -135,7 +135,7 @@ TEST(NodeMemory, MissRatioMatchesCheApproximationWithoutWarmup) {
 }
 
 TEST(NodeMemory, CacheAlwaysHitsWhenAllDataFitsUntilCleared) {
-  const UseAges ages{{}, 1000};
+  const AccessAgeDistribution ages{{}, 1000};
   NodeMemory memory{ages, Bytes{1000}};
   memory.set_data_size(1000, 1);
   for (std::uint64_t i = 0; i < 1000; ++i)
@@ -147,7 +147,7 @@ TEST(NodeMemory, CacheAlwaysHitsWhenAllDataFitsUntilCleared) {
 
 TEST(NodeMemory, LongScanEvictsHotRecords) {
   const Skewed skewed;
-  const UseAges ages{skewed.popularity, Skewed::kRecords};
+  const AccessAgeDistribution ages{skewed.popularity, Skewed::kRecords};
   NodeMemory memory{ages, Bytes{1000 * 2'000}};
   memory.set_data_size(1000.0 * Skewed::kRecords, 1);
   memory.access_record(record_hash(0), Bytes{1000});  // the first access may hit or miss

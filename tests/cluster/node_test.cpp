@@ -60,7 +60,7 @@ RC_GTEST_PROP(Node, CompletionTimesMatchFcfsRecurrence, ()) {
     RC_ASSERT(done[i].served.queued == Duration{begin - jobs[i].first});
   }
   RC_ASSERT(node.counters().busy_ns == busy);
-  RC_ASSERT(node.busy_servers() == 0u);
+  RC_ASSERT(node.busy_cores() == 0u);
 }
 
 TEST(Node, RejectsJobsWhenQueueIsFull) {
@@ -197,7 +197,7 @@ TEST(Node, FollowUpJobOfRequestKeepsItsCore) {
     EXPECT_EQ(done.second.when, Time{request ? 15ns : 25ns}) << "background work yields the core";
     EXPECT_EQ(other.when, Time{request ? 25ns : 20ns});
     EXPECT_EQ(node.counters().busy_ns, 25);
-    EXPECT_EQ(node.busy_servers(), 0u);
+    EXPECT_EQ(node.busy_cores(), 0u);
   }
 }
 
@@ -222,7 +222,7 @@ TEST(Node, ReservedCoreIsReleasedByCrashOrPause) {
       EXPECT_EQ(other.when, Time{60ns});
       EXPECT_EQ(done.second.when, Time{65ns});
     }
-    EXPECT_EQ(node.busy_servers(), 0u);
+    EXPECT_EQ(node.busy_cores(), 0u);
     EXPECT_EQ(node.counters().busy_ns, pause ? 25 : 10);
   }
 }

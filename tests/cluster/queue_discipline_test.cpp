@@ -37,7 +37,7 @@ std::vector<Planned> run_jobs(std::vector<Planned> tasks, const QueueConfig& con
   if (!config.is_plain_fifo()) node.set_queue_discipline(config);
   for (Planned& t : tasks) job(s, node, t);
   s.run();
-  EXPECT_EQ(node.busy_servers(), 0u);
+  EXPECT_EQ(node.busy_cores(), 0u);
   EXPECT_EQ(node.queue_length(), 0u);
   if (counters != nullptr) *counters = node.counters();
   return tasks;
@@ -163,7 +163,7 @@ struct Tied {
     return c;
   }();
   Cluster cluster{s, config};
-  Ties& ties = cluster.enable_tied_requests(1);
+  TiedRequests& ties = cluster.enable_tied_requests(1);
   Planned twins[2];
   Planned before[2];
 

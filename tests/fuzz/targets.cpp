@@ -97,16 +97,17 @@ void parse_value(std::string_view input) {
   std::int64_t ns = 0;
   for (const TimeUnit unit : {TimeUnit::s, TimeUnit::ns, TimeUnit::days}) {
     TimeColumn times{unit};
-    if (times.read(input, ns) == TimeColumn::Outcome::undecided) TimeColumn::both_readings(input);
-    times.learn(input);
-    times.end_learning();
+    if (times.read(input, ns) == TimeColumn::Outcome::undecided)
+      TimeColumn::describe_ambiguity(input);
+    times.infer_format_from(input);
+    times.finish_format_inference();
     if (times.read(input, ns) == TimeColumn::Outcome::time) format_utc_time(ns);
   }
   double number = 0;
   for (const bool counts : {true, false}) {
     NumberColumn numbers{counts};
     if (numbers.read(input, number) == NumberColumn::Outcome::undecided) {
-      numbers.both_readings(input);
+      numbers.describe_ambiguity(input);
     }
   }
   workloads::parse_web_log_time_ns(input);

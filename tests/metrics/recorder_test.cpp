@@ -145,7 +145,7 @@ TEST(Recorder, NodeCountersExcludeWarmUp) {
   EXPECT_DOUBLE_EQ(recorder.cpu_saturated_s(NodeId{0}), 1);
   EXPECT_DOUBLE_EQ(recorder.cpu_saturated_s(NodeId{1}), 1) << "the warm-up does not count";
   EXPECT_DOUBLE_EQ(*recorder.timeline().max_node_utilization(1), 0.96);
-  EXPECT_DOUBLE_EQ(*recorder.timeline().mean_utilisation(1), 1.46 / 3);
+  EXPECT_DOUBLE_EQ(*recorder.timeline().mean_node_utilization(1), 1.46 / 3);
 }
 
 TEST(Recorder, NodeCapacityCountsFromJoinTime) {

@@ -40,7 +40,7 @@ TEST(SampleSums, CountsAreScaledBySampleWeight) {
   EXPECT_EQ(sum.offered, 41U);
   EXPECT_EQ(sum.latency.count(), sum.completed());
   EXPECT_EQ(sum.parts.count(), sum.completed());
-  EXPECT_EQ(all.requests(), 5U);
+  EXPECT_EQ(all.unweighted_request_count(), 5U);
   EXPECT_DOUBLE_EQ(all.weighted_total().in_system_ns, 110);
 }
 

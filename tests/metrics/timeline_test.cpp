@@ -80,8 +80,8 @@ TEST(Timeline, MergingTimeIntervalsPreservesMaxAndMeanUtilization) {
                        0.1);  // needs a third row, so the interval doubles
   EXPECT_EQ(t.interval(), Duration{2s});
   EXPECT_EQ(t.max_node_utilization(0), 0.9);
-  EXPECT_NEAR(*t.mean_utilisation(0), 0.3, 1e-12);
-  EXPECT_NEAR(*t.mean_utilisation(1), 0.1, 1e-12);
+  EXPECT_NEAR(*t.mean_node_utilization(0), 0.3, 1e-12);
+  EXPECT_NEAR(*t.mean_node_utilization(1), 0.1, 1e-12);
 }
 
 TEST(Timeline, CountsStuckRequestsAsInfiniteLatency) {
@@ -89,9 +89,9 @@ TEST(Timeline, CountsStuckRequestsAsInfiniteLatency) {
   Timeline t(1, 1s, 4);
   for (int i = 0; i < 98; ++i)
     t.record_completed(get, Time{500ms}, latency_buckets::bucket_of(10ms));
-  t.add_in_flight(get, Time{600ms}, 5ms, 1000);  // recently started
+  t.record_unfinished_requests(get, Time{600ms}, 5ms, 1000);  // recently started
   EXPECT_LT(t.percentile(0, 1, get, 0.99), 11ms);
-  t.add_in_flight(get, Time{600ms}, 1400ms, 2);
+  t.record_unfinished_requests(get, Time{600ms}, 1400ms, 2);
   EXPECT_EQ(t.percentile(0, 1, get, 0.99), kForever);
   EXPECT_LT(t.percentile(0, 1, get, 0.98), 11ms);
   EXPECT_EQ(t.percentile(1, 2, get, 0.99), std::nullopt);

@@ -324,7 +324,7 @@ TEST(MementoHash, MatchesMapBasedReferenceImplementation) {
     std::uint32_t bucket = jump_hash(hash, size);
     while (left.contains(bucket)) {
       const std::uint32_t limit = left[bucket];
-      auto next = static_cast<std::uint32_t>(uniform_int_below(redraw(hash, bucket), limit));
+      auto next = static_cast<std::uint32_t>(uniform_int_below(hash_for_step(hash, bucket), limit));
       while (left.contains(next) && left[next] >= limit) next = left[next];
       bucket = next;
     }

@@ -207,8 +207,9 @@ TEST(PlacementProtocol, IllegalRepliesNameTheEpochAndTheCause) {
       {R"([[0,"1"],[0,1]])", "partition 0: a node ID must be a non-negative integer"}};
   for (const auto& [lists, cause] : cases) {
     PluginPlacementStrategy strategy{plugin_replying(R"({"replicas":)" + lists + "}")};
-    EXPECT_EQ(plugin_error_of([&] { strategy.place(three_nodes_with_two_replicas(), 2); }),
-              "placement \"mine\", epoch 0 with 3 nodes: " + cause);
+    EXPECT_EQ(
+        plugin_error_of([&] { strategy.request_replica_sets(three_nodes_with_two_replicas(), 2); }),
+        "placement \"mine\", epoch 0 with 3 nodes: " + cause);
   }
 }
 

@@ -42,21 +42,21 @@ TEST(MoveHistory, ForgetsMovesOlderThanTheWindow) {
 
 TEST(MoveHistory, UndoneLoadFractionIsOneForBackAndForthMovesAndZeroForOneWayMoves) {
   MoveHistory trend{60s};
-  EXPECT_EQ(trend.undone_load_fraction(), 0);
+  EXPECT_EQ(trend.undone_load_transfer_fraction(), 0);
   for (int i = 0; i < 10; ++i) trend.record_load_transfer(kA, kB, 0.1);
-  EXPECT_EQ(trend.undone_load_fraction(), 0);
+  EXPECT_EQ(trend.undone_load_transfer_fraction(), 0);
   MoveHistory oscillation{60s};
   for (int i = 0; i < 10; ++i) {
     oscillation.record_load_transfer(kA, kB, 0.25);
     oscillation.record_load_transfer(kB, kA, 0.25);
   }
-  EXPECT_EQ(oscillation.undone_load_fraction(), 1);
+  EXPECT_EQ(oscillation.undone_load_transfer_fraction(), 1);
   // 4 units move one way and 1 back. Over both nodes, total variation is 10 and net change 6, so 4
   // of 10 were undone.
   MoveHistory both{60s};
   both.record_load_transfer(kA, kB, 4);
   both.record_load_transfer(kB, kA, 1);
-  EXPECT_DOUBLE_EQ(both.undone_load_fraction(), 0.4);
+  EXPECT_DOUBLE_EQ(both.undone_load_transfer_fraction(), 0.4);
 }
 
 }  // namespace

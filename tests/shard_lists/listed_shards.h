@@ -42,7 +42,9 @@ class ListedShards : public testing::Test {
     for (const ShardList::Shard& shard : list.shards) leaders.push_back(list.nodes[shard.nodes[0]]);
     return leaders;
   }
-  static Names racks_of(const ShardList& list) { return list.topology.applied_to({}).node_racks; }
+  static Names racks_of(const ShardList& list) {
+    return list.topology.topology_with_listed_domains({}).node_racks;
+  }
 
   std::string folder_;
 };

@@ -122,7 +122,7 @@ TEST_F(ShardListManual, GenericTableGivesLeadersLoadsAndZones) {
   EXPECT_EQ(list.product_name(), "");
   ASSERT_EQ(leaders_of(list), (Names{"db1", "db2"}));
   EXPECT_EQ(list.shards[0].load, 1000);
-  EXPECT_EQ(list.topology.summary(), "eu-1a is region0/zone0, eu-1b is region0/zone1");
+  EXPECT_EQ(list.topology.domain_mapping_text(), "eu-1a is region0/zone0, eu-1b is region0/zone1");
 }
 
 }  // namespace

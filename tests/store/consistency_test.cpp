@@ -97,16 +97,16 @@ TEST(ConsistencyObserver, ConcurrentReadsDoNotViolateMonotonicity) {
 
 TEST(Visibility, HistogramBucketsAreContiguousAndGrowByAtMost25Percent) {
   for (std::size_t b = 0; b < 136; ++b) {
-    const Duration first = Visibility::bucket_start(b);
-    const Duration end = Visibility::bucket_start(b + 1);
+    const Duration first = WriteVisibility::bucket_start(b);
+    const Duration end = WriteVisibility::bucket_start(b + 1);
     ASSERT_LT(first, end);
-    EXPECT_EQ(Visibility::bucket_of(first), b);
-    EXPECT_EQ(Visibility::bucket_of(end - Duration{1}), b);
+    EXPECT_EQ(WriteVisibility::bucket_of(first), b);
+    EXPECT_EQ(WriteVisibility::bucket_of(end - Duration{1}), b);
     if (b == 0) continue;
     EXPECT_LE(end.count(), first.count() + first.count() / 4 + 1);
   }
-  EXPECT_EQ(Visibility::bucket_of(Duration{-1}), 0u);
-  EXPECT_EQ(Visibility::bucket_of(Duration::max()), 136u);
+  EXPECT_EQ(WriteVisibility::bucket_of(Duration{-1}), 0u);
+  EXPECT_EQ(WriteVisibility::bucket_of(Duration::max()), 136u);
 }
 
 RunResult run_of(const std::string& text) {

@@ -44,7 +44,7 @@ class Reader {
     Attempt attempt;
     attempt.request.id = RequestId{(std::uint64_t{1} << 62) | number};
     attempt.request.key = asked.key;
-    attempt.request.detail() = asked.detail();
+    attempt.request.system_payload() = asked.system_payload();
     attempt.request.value_size = Bytes{1};
     attempt.request.operation = get_;
     TimeoutList& timeout = run_.simulation.timeout_list_for(10s);
@@ -77,7 +77,7 @@ class Reader {
 }  // namespace
 
 std::size_t Audit::history_index_of(const Request& request) {
-  const Key key = guarantees_.orders ? request.detail() : request.key;
+  const Key key = guarantees_.orders ? request.system_payload() : request.key;
   const auto [at, inserted] = history_index_.try_emplace(key.hash, histories_.size());
   if (inserted) {
     histories_.emplace_back().key = key;
@@ -148,7 +148,7 @@ void Audit::offered(const Request& request) {
 std::string Audit::describe_request(const Request& request, Time end) const {
   return fmt::format("{} {} of key {:016x}, which ended {} ns after the start, ",
                      guarantees_.operations[request.operation.index()].name, request.id.value,
-                     guarantees_.orders ? request.detail().hash : request.key.hash,
+                     guarantees_.orders ? request.system_payload().hash : request.key.hash,
                      (end - kStart).count());
 }
 

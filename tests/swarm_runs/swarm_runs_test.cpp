@@ -73,7 +73,7 @@ class FaultyStore final : public System {
   void describe_metrics(MetricSink& sink) const override { store_->describe_metrics(sink); }
   std::vector<HeldCopy> copies_of(const Request& request) const override {
     std::vector<HeldCopy> copies = store_->copies_of(request);
-    if (fault == Fault::missing_index_entries && request.detail().hash % 64 == 0) {
+    if (fault == Fault::missing_index_entries && request.system_payload().hash % 64 == 0) {
       for (HeldCopy& c : copies) c.version = c.table == 1 ? 0 : c.version;
     }
     if (fault == Fault::missing_copy) copies.pop_back();

@@ -162,7 +162,7 @@ TEST(Pilot, PilotRunDetectsServiceTimeAboveClientTimeout) {
       "mix": {"get": 1}}, "clients": {"timeout": "1s"}})");
   EXPECT_EQ(run_pilot(e, *build_scenario_workload(e)).too_late,
             (std::vector<double>{1, 0, 0, 0, 0, 0, 0}));
-  EXPECT_NEAR(unloaded_latencies(e).front(), 2, 0.02);
+  EXPECT_NEAR(unloaded_mean_latencies_s(e).front(), 2, 0.02);
 }
 
 }  // namespace

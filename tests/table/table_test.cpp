@@ -274,7 +274,7 @@ class LoggedCells final : public DerivedWorkload {
     }
   }
   std::vector<double> operation_shares() const override { return shares_; }
-  std::span<const std::uint64_t> last_cells() const override { return cells_; }
+  std::span<const std::uint64_t> last_row_cell_hashes() const override { return cells_; }
 
  protected:
   void shape(Request& request) override {

@@ -36,18 +36,18 @@ TEST(Listing, CreatorAndTagQueryScansTheSmallerIndex) {
   for (std::uint64_t i = 0; i < 50; ++i) {
     const Request request = request_with_id(i);
     const std::uint32_t tag = catalogue.original_tag_of(request.key, hash_integer(i));
-    const VideoGroup creator = catalogue.creator_group_of(Video::from_request(request));
+    const VideoGroup creator = catalogue.videos_of_same_creator(Video::from_request(request));
     int both = 0;
     for (std::uint64_t v = 0; v < kVideos; ++v) {
       const Key video = request_with_id(v).key;
-      both += catalogue.creator_group_of({.key = video}).id == creator.id &&
+      both += catalogue.videos_of_same_creator({.key = video}).id == creator.id &&
                       catalogue.tags(video).has(tag)
                   ? 1
                   : 0;
     }
     const Listing list = catalogue.plan_creator_and_tag_listing(request);
     orders.insert(list.order);
-    EXPECT_EQ(list.group.videos, std::min(creator.videos, catalogue.tag_group(tag).videos));
+    EXPECT_EQ(list.group.videos, std::min(creator.videos, catalogue.videos_with_tag(tag).videos));
     // With 50 comparisons, a tolerance of 5.6 standard errors gives a false failure rate of 1e-6.
     EXPECT_NEAR(list.group.videos * list.shown, both, 5.6 * std::sqrt(both));
     // A page has 30 videos, and only the share `shown` of the scanned rows matches.

@@ -35,7 +35,7 @@ bool has_header_row(const ProfileRequest& request, const TablePreview& preview) 
   const auto is_value = [](const ColumnPreview& c) { return c.values.contains(c.name); };
   const auto is_known = [](const ColumnPreview& c) {
     return bool{
-        rank_column_name(c.name, {.names = "time timestamp date op operation command key"})};
+        rank_name_for_role(c.name, {.names = "time timestamp date op operation command key"})};
   };
   return std::ranges::any_of(preview.columns, is_known) || !request.time.empty() ||
          !request.key.empty() || EdgeReader::has_user_columns(preview, false) ||
@@ -107,12 +107,13 @@ void set_web_log_layout(const ProfileRequest& request, FileLayout& layout) {
                                                   .value_size = "size",
                                                   .client = "method"};
   ColumnRoles roles{request.file, layout.columns};
-  roles.assign_named({.label = "time"}, columns.time);
-  roles.assign_named({.label = "size"}, columns.value_size);
-  roles.assign_named({.label = "operation"}, columns.client);
-  roles.assign_named({.label = "key", .option = "--key"}, columns.key);
+  roles.assign_role_to_named_column({.label = "time"}, columns.time);
+  roles.assign_role_to_named_column({.label = "size"}, columns.value_size);
+  roles.assign_role_to_named_column({.label = "operation"}, columns.client);
+  roles.assign_role_to_named_column({.label = "key", .option = "--key"}, columns.key);
   if (default_key)
-    roles.note_rival(find_column_index(layout.columns, "path", ""), {.option = "--key"});
+    roles.note_rejected_candidate(find_column_index(layout.columns, "path", ""),
+                                  {.option = "--key"});
   layout.uses = roles.uses();
 }
 
@@ -260,7 +261,7 @@ void count_log_rows(const ProfileRequest& request, const FileLayout& layout, Fil
   TraceRow row;
   for (auto found = reader.next(row); found != TraceReader::Found::end; found = reader.next(row)) {
     if (found == TraceReader::Found::bad_row) {
-      const std::string_view column = reader.problem_column();
+      const std::string_view column = reader.column_of_last_error();
       count_skipped_row(facts, column.empty() ? "malformed" : fmt::format("bad \"{}\"", column),
                         reader.line(), reader.problem());
       continue;
@@ -278,7 +279,7 @@ void count_log_rows(const ProfileRequest& request, const FileLayout& layout, Fil
       count_skipped_row(facts, cause, reader.line(), "");
       continue;
     }
-    if (++facts.rows % 16'384 == 0 && request.progress) request.progress(reader.share_read());
+    if (++facts.rows % 16'384 == 0 && request.progress) request.progress(reader.fraction_read());
     facts.requests += row.weight;
     if (!columns.time.empty())
       counts.rate.add(row.time_ns, static_cast<std::uint64_t>(std::ceil(row.weight)));
@@ -296,7 +297,7 @@ void count_log_rows(const ProfileRequest& request, const FileLayout& layout, Fil
       if (row.value_size) counts.sizes.add(row.value_size->count);
     }
   }
-  facts.merged_rows = reader.merged_rows();
+  facts.merged_rows = reader.merged_line_item_count();
   if (facts.merged_rows > 0) facts.order_id = columns.order_id;
   counts.dates = reader.has_dates();
   facts.layout = reader.describe_layout();
@@ -432,7 +433,7 @@ FileProfile profile_data_file(const ProfileRequest& request) {
     count_list_rows(request, layout.kind, counts, facts);
   }
   if (facts.rows == 0 || (!counts.table && counts.keys.rows() == 0)) {
-    const std::vector<std::string> skipped = facts.skipped.describe();
+    const std::vector<std::string> skipped = facts.skipped.describe_by_cause();
     throw UsageError(fmt::format("{}: no row has a request{}{}", request.file,
                                  skipped.empty() ? "" : "; skipped ", fmt::join(skipped, "; ")));
   }

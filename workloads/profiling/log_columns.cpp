@@ -85,7 +85,7 @@ const ColumnPreview* find_id_column(const TablePreview& preview, std::string_vie
   const ColumnPreview* best = nullptr;
   NameRank best_rank{.match = NameRank::Match::part};
   for (const ColumnPreview& c : preview.columns) {
-    const NameRank rank = rank_column_name(c.name, role);
+    const NameRank rank = rank_name_for_role(c.name, role);
     if (c.filled == 0 || !(rank < best_rank)) continue;
     best = &c;
     best_rank = rank;
@@ -108,17 +108,18 @@ std::string why_unsuitable_as_shard_key(const ColumnPreview& column) {
   };
   const auto prose = static_cast<std::size_t>(std::ranges::count_if(column.values, is_prose));
   const bool named =
-      bool{rank_column_name(column.name, {.names = "text body comment note description"})};
+      bool{rank_name_for_role(column.name, {.names = "text body comment note description"})};
   return named || 2 * prose > column.values.size() ? "free text or a list" : "";
 }
 
 LogColumns::LogColumns(const ProfileRequest& request, const TablePreview& preview)
     : request_(request), preview_(preview), roles_(request.file, preview.column_names()) {
   // The user's choices come first, so that no other role takes their columns.
-  columns_.key = column_name(roles_.assign_named({.label = "key", .option = "--key"}, request.key));
-  roles_.assign_named(kSizeRole, request.size);
-  roles_.assign_named(kLogWeightRole, request.weight);
-  roles_.assign_named(kOperationRole, request.operation);
+  columns_.key = column_name(
+      roles_.assign_role_to_named_column({.label = "key", .option = "--key"}, request.key));
+  roles_.assign_role_to_named_column(kSizeRole, request.size);
+  roles_.assign_role_to_named_column(kLogWeightRole, request.weight);
+  roles_.assign_role_to_named_column(kOperationRole, request.operation);
   assign_time();
   assign_operation();
 }
@@ -129,7 +130,8 @@ std::string LogColumns::column_name(std::optional<std::size_t> column) const {
 
 std::optional<std::size_t> LogColumns::assign_column_to_role(
     const ColumnRole& role, const std::string& given, const ColumnRoles::Objection& objection) {
-  return given.empty() ? roles_.assign_by_name(role, objection) : roles_.assign_named(role, given);
+  return given.empty() ? roles_.assign_role_by_header(role, objection)
+                       : roles_.assign_role_to_named_column(role, given);
 }
 
 void LogColumns::assign_time() {
@@ -146,15 +148,15 @@ void LogColumns::assign_time() {
   };
   const auto is_numeric_time = [&](std::size_t i, bool whole_name_suffices) {
     const ColumnPreview& c = columns[i];
-    const NameRank rank = rank_column_name(c.name, kNumericTimeRole);
+    const NameRank rank = rank_name_for_role(c.name, kNumericTimeRole);
     return c.has_numbers() && rank && !has_id_suffix(c.name) &&
            (has_unix_times(c) ||
             (rank.match == NameRank::Match::whole && (whole_name_suffices || c.is_sorted())) ||
             (whole_name_suffices && c.is_sorted()));
   };
-  std::optional<std::size_t> time = roles_.assign_named(kTimeRole, request_.time);
+  std::optional<std::size_t> time = roles_.assign_role_to_named_column(kTimeRole, request_.time);
   if (request_.time.empty()) {
-    time = roles_.assign_by_name(
+    time = roles_.assign_role_by_header(
         kTimeRole,
         [&](std::size_t i) {
           return columns[i].has_dates() || is_numeric_time(i, false) ? ""
@@ -163,10 +165,10 @@ void LogColumns::assign_time() {
         },
         orders_the_file);
     for (std::size_t i = 0; i < columns.size() && !time; ++i) {
-      if (roles_.is_free(i) && columns[i].has_dates()) roles_.assign(time.emplace(i), "time");
+      if (roles_.is_unassigned(i) && columns[i].has_dates()) roles_.assign(time.emplace(i), "time");
     }
     if (!time) {
-      time = roles_.assign_by_name(
+      time = roles_.assign_role_by_header(
           kNumericTimeRole,
           [&](std::size_t i) { return is_numeric_time(i, true) ? "" : "no times"; },
           orders_the_file);
@@ -176,7 +178,7 @@ void LogColumns::assign_time() {
   columns_.time = column_name(time);
   assign_time_of_day(*time);
   for (std::size_t i = 0; i < columns.size(); ++i) {
-    if (columns[i].has_dates()) roles_.note_rival(i, kTimeRole);
+    if (columns[i].has_dates()) roles_.note_rejected_candidate(i, kTimeRole);
   }
 }
 
@@ -186,18 +188,19 @@ void LogColumns::assign_time_of_day(std::size_t date) {
     const std::size_t colon = text.find(':');
     return colon != text.npos && (colon < 2 || !text.substr(colon - 2).starts_with("00:00"));
   };
-  std::optional<std::size_t> clock = roles_.assign_named(kTimeOfDayRole, request_.time_of_day);
+  std::optional<std::size_t> clock =
+      roles_.assign_role_to_named_column(kTimeOfDayRole, request_.time_of_day);
   if (request_.time_of_day.empty() && std::ranges::none_of(columns[date].values, has_hours) &&
       !has_unix_times(columns[date])) {
     if (date + 1 < columns.size() && columns[date + 1].has_clock_times()) {
       roles_.assign(clock.emplace(date + 1), kTimeOfDayRole.label);
     } else {
-      clock = roles_.assign_by_name(kTimeOfDayRole, [&](std::size_t i) {
+      clock = roles_.assign_role_by_header(kTimeOfDayRole, [&](std::size_t i) {
         return columns[i].has_clock_times() ? "" : "no times";
       });
     }
     for (std::size_t i = 0; i < columns.size(); ++i) {
-      if (columns[i].has_clock_times()) roles_.note_rival(i, kTimeOfDayRole);
+      if (columns[i].has_clock_times()) roles_.note_rejected_candidate(i, kTimeOfDayRole);
     }
   }
   columns_.time_of_day = column_name(clock);
@@ -215,17 +218,17 @@ void LogColumns::assign_operation() {
       });
   // Under any other name, a column is recognized by its verbs.
   const auto is_verb = [](const std::string& text) {
-    return operation_effect(text) != OperationEffect::unknown;
+    return classify_operation_by_name(text) != OperationEffect::unknown;
   };
   for (std::size_t i = 0; i < columns.size() && request_.operation.empty(); ++i) {
     const ColumnPreview& c = columns[i];
-    if (!roles_.is_free(i) || c.values.size() < 2 || c.values.size() > kMaxCategoryValues ||
+    if (!roles_.is_unassigned(i) || c.values.size() < 2 || c.values.size() > kMaxCategoryValues ||
         c.has_any_word_in_name("key status state path page url") ||
         !std::ranges::all_of(c.values, is_verb)) {
       continue;
     }
     if (!operation) roles_.assign(operation.emplace(i), kOperationRole.label);
-    roles_.note_rival(i, kOperationRole);
+    roles_.note_rejected_candidate(i, kOperationRole);
   }
   columns_.client = column_name(operation);
 }
@@ -242,7 +245,7 @@ void LogColumns::choose_system(FileLayout& layout) const {
   for (std::size_t i = 0; i < preview_.columns.size(); ++i) {
     const ColumnPreview& c = preview_.columns[i];
     std::ranges::copy(split_into_words(c.name), std::back_inserter(words));
-    const bool candidate = (roles_.is_free(i) || c.name == columns_.key) &&
+    const bool candidate = (roles_.is_unassigned(i) || c.name == columns_.key) &&
                            c.has_repeated_values() && why_unsuitable_as_shard_key(c).empty() &&
                            !c.has_any_word_in_name(kItemWords);
     // Whole numbers without an id's name may be readings.
@@ -268,11 +271,11 @@ void LogColumns::choose_system(FileLayout& layout) const {
     const auto is_specific = [](const std::string& s) { return s != "event" && s != "value"; };
     const bool specific = std::ranges::any_of(subjects, is_specific);
     const bool namesake = keys.size() == 1 && key != nullptr &&
-                          rank_column_name(key->name, {.names = system.keys, .identifier = true});
+                          rank_name_for_role(key->name, {.names = system.keys, .identifier = true});
     // Only a table has queries by different columns, or under the file's own names. Events and HTTP
     // methods are not queries.
     const auto is_own = [&](const std::string& name) {
-      return bool{rank_column_name(name, {.names = system.operations})};
+      return bool{rank_name_for_role(name, {.names = system.operations})};
     };
     const bool query_log =
         operations != preview_.columns.end() &&
@@ -316,9 +319,9 @@ void LogColumns::assign_key(const std::string& system) {
     const ColumnRole role{
         .label = "key", .option = "--key", .names = names, .parts = names, .identifier = true};
     if (key) break;
-    key = roles_.assign_by_name(role, [&](std::size_t i) {
+    key = roles_.assign_role_by_header(role, [&](std::size_t i) {
       // key_size is a measure, but a column named key has keys, whatever they look like.
-      const bool part = rank_column_name(columns[i].name, role).match == NameRank::Match::part;
+      const bool part = rank_name_for_role(columns[i].name, role).match == NameRank::Match::part;
       const bool unsuitable = part || columns[i].filled == 0 || columns[i].has_dates();
       return unsuitable ? why_unsuitable_as_shard_key(columns[i]) : "";
     });
@@ -330,9 +333,10 @@ void LogColumns::assign_key(const std::string& system) {
       const ColumnPreview& c = columns[i];
       const bool identifiers =
           c.has_text() || (repeated && c.has_numbers() && has_id_suffix(c.name));
-      if (!roles_.is_free(i) || !identifiers || (repeated && !c.has_repeated_values())) continue;
+      if (!roles_.is_unassigned(i) || !identifiers || (repeated && !c.has_repeated_values()))
+        continue;
       if (!key) roles_.assign(key.emplace(i), "key");
-      roles_.note_rival(i, {.label = "key", .option = "--key"});
+      roles_.note_rejected_candidate(i, {.label = "key", .option = "--key"});
     }
   }
   if (!key) {
@@ -351,10 +355,10 @@ void LogColumns::assign_order_id() {
   ColumnRole role = kOrderIdRole;
   // Shopify's export calls the order id "Name".
   if (preview_.find_column_named_any_of("lineitem") < columns.size()) role.names = "order name";
-  columns_.order_id = column_name(roles_.assign_by_name(
+  columns_.order_id = column_name(roles_.assign_role_by_header(
       role,
       [&](std::size_t i) {
-        const NameRank::Match match = rank_column_name(columns[i].name, role).match;
+        const NameRank::Match match = rank_name_for_role(columns[i].name, role).match;
         const bool id = match == NameRank::Match::whole ||
                         (match == NameRank::Match::head && has_id_suffix(columns[i].name));
         return id && columns[i].values.size() > 1 ? "" : "no ids";
@@ -367,7 +371,8 @@ void LogColumns::assign_system_and_remaining_roles(FileLayout& layout) {
   if (layout.system.empty() && !request_.systems.empty()) choose_system(layout);
   const bool table = layout.system == kTableSystem;
   if (!table) assign_key(layout.system);
-  columns_.order_id = column_name(roles_.assign_named(kOrderIdRole, request_.order_id));
+  columns_.order_id =
+      column_name(roles_.assign_role_to_named_column(kOrderIdRole, request_.order_id));
   if (!table && request_.order_id.empty()) assign_order_id();
   const auto needs_numbers = [&](std::size_t i) {
     return columns[i].has_numbers() ? "" : "no numbers";
@@ -375,7 +380,7 @@ void LogColumns::assign_system_and_remaining_roles(FileLayout& layout) {
   columns_.value_size = column_name(assign_column_to_role(kSizeRole, request_.size, needs_numbers));
   columns_.weight = column_name(
       assign_column_to_role(kLogWeightRole, request_.weight, [&](std::size_t i) -> std::string {
-        const std::size_t entry = rank_column_name(columns[i].name, kLogWeightRole).entry;
+        const std::size_t entry = rank_name_for_role(columns[i].name, kLogWeightRole).entry;
         // Elsewhere a count is a quantity or a reading. Rates at given times don't add up to
         // requests.
         const bool requests =
@@ -384,10 +389,11 @@ void LogColumns::assign_system_and_remaining_roles(FileLayout& layout) {
         return requests ? needs_numbers(i) : "--weight selects it";
       }));
   if (table && has_operation())
-    layout.returned_rows = column_name(roles_.assign_by_name(kReturnedRowsRole, needs_numbers));
+    layout.returned_rows =
+        column_name(roles_.assign_role_by_header(kReturnedRowsRole, needs_numbers));
   for (std::size_t i = 0; i < columns.size(); ++i) {
     if (columns[i].has_numbers() && columns[i].has_any_word_in_name("size"))
-      roles_.note_rival(i, kSizeRole);
+      roles_.note_rejected_candidate(i, kSizeRole);
   }
   layout.trace.has_columns = true;
   layout.trace.columns = columns_;

@@ -67,8 +67,9 @@ class TableDesigner {
   void derive_queries(const std::vector<std::pair<std::string, double>>& operations) {
     std::size_t max_filled = 0;
     for (const auto& [name, requests] : operations) {
-      QueryFacts query{
-          .name = name, .share = requests / facts_.requests, .effect = operation_effect(name)};
+      QueryFacts query{.name = name,
+                       .share = requests / facts_.requests,
+                       .effect = classify_operation_by_name(name)};
       for (const std::size_t i : modeled_) {
         const double filled =
             profiler_.requests_with_nonempty_cell(facts_.queries.size(), i) / requests;

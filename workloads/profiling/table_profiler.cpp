@@ -88,7 +88,7 @@ void TableProfiler::finish() {
   // A light row also stands for the rows like it that were not sampled.
   for (Row& row : sample_) row.weight = std::max(row.weight, 1 / threshold_);
   for (std::size_t column = 0; column < columns_; ++column) {
-    NameNumbers numbers;
+    NameIdTable numbers;
     std::vector<std::uint32_t>& ids = value_ids_.emplace_back();
     for (const Row& row : sample_) {
       ids.push_back(row.hashes[column] == 0 ? kEmpty : numbers.add(row.hashes[column]));

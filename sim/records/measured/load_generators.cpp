@@ -16,7 +16,7 @@ namespace {
 
 /// Adds concurrent requests to a span. Its mean latency is exact; its percentiles are the weighted
 /// means of the parts', which is exact only for parts with the same distribution.
-void add_concurrent_span(MeasuredSpan& whole, const MeasuredSpan& part) {
+void merge_concurrent_measurement(MeasuredSpan& whole, const MeasuredSpan& part) {
   const double share = part.requests() / (whole.requests() + part.requests());
   using L = MeasuredLatency;
   for (const auto statistic : {&L::mean, &L::p50, &L::p90, &L::p95, &L::p99, &L::p999}) {
@@ -30,7 +30,7 @@ void add_concurrent_span(MeasuredSpan& whole, const MeasuredSpan& part) {
   if (whole.operation != part.operation) whole.operation.clear();
 }
 
-bool is_locust_total(const MeasuredTable& table) {
+bool is_locust_total_row(const MeasuredTable& table) {
   return table.cell("Name") == "Aggregated" || table.cell("Name") == "Total";
 }
 
@@ -41,14 +41,14 @@ std::vector<MeasuredSpan> read_locust_stats(MeasuredTable& table, const Measured
   std::vector<MeasuredSpan> runs;
   bool in_run = false;
   while (table.next()) {
-    const MeasuredSpan row = table.row_as_span(options.writes);
+    const MeasuredSpan row = table.row_as_time_interval(options.writes);
     if (!(row.requests() > 0)) continue;
     if (!in_run) {
       runs.push_back(row);
-    } else if (!is_locust_total(table)) {
-      add_concurrent_span(runs.back(), row);
+    } else if (!is_locust_total_row(table)) {
+      merge_concurrent_measurement(runs.back(), row);
     }
-    in_run = !is_locust_total(table);
+    in_run = !is_locust_total_row(table);
     if (in_run) continue;
     runs.back().latency = row.latency;
     runs.back().seconds = row.seconds;
@@ -68,8 +68,8 @@ std::vector<MeasuredSpan> read_locust_history(MeasuredTable& table, const Measur
   MeasuredSpan before;
   std::string users;
   while (table.next()) {
-    if (!is_locust_total(table)) continue;
-    const MeasuredSpan now = table.row_as_span(options.writes);
+    if (!is_locust_total_row(table)) continue;
+    const MeasuredSpan now = table.row_as_time_interval(options.writes);
     const double requests = now.requests() - before.requests();
     const bool same_load = table.cell("User Count") == users && requests >= 0;
     if (same_load && now.start_s - before.start_s < kWindowSeconds) continue;
@@ -93,7 +93,7 @@ bool is_ycsb_operation(const std::string& operation) {
          operation == "[SCAN]" || operation == "[DELETE]";
 }
 
-std::vector<MeasuredSpan> read_ycsb(LineReader& lines) {
+std::vector<MeasuredSpan> read_ycsb_reports(LineReader& lines) {
   std::vector<MeasuredSpan> spans;
   double seconds = kNotMeasured;
   for (TextLine line; lines.next(line);) {
@@ -133,7 +133,7 @@ std::vector<MeasuredSpan> merge_ycsb_operations(const std::vector<MeasuredSpan>&
     const bool ycsb = is_ycsb_operation(span.operation) && std::isnan(span.processor_s);
     if (ycsb && !in_run.empty() && !in_run.contains(span.operation) &&
         span.seconds == runs.back().seconds) {
-      add_concurrent_span(runs.back(), span);
+      merge_concurrent_measurement(runs.back(), span);
     } else {
       runs.push_back(span);
       in_run.clear();

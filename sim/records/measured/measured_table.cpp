@@ -42,7 +42,7 @@ double seconds_per_unit(const Names& words) {
 }
 
 /// The words of a column's name, with "99%", "99th" and "99 percentile" normalized to "p99".
-Names words_of_column(std::string name) {
+Names split_column_name_into_words(std::string name) {
   const std::size_t point = name.find("99.9");
   if (point != name.npos) name.erase(point + 2, 1);
   for (std::size_t at = name.find('%'); at != name.npos; at = name.find('%', at)) {
@@ -88,7 +88,7 @@ std::string_view measured_role_label(Role role) {
   return kMeasuredRoleLabels[static_cast<std::size_t>(role)];
 }
 
-std::string_view option_of(Role role) {
+std::string_view cli_option_for_role(Role role) {
   return role == Role::time        ? "--time"
          : role == Role::latency   ? "--latency"
          : role == Role::size      ? "--size"
@@ -108,7 +108,7 @@ struct KnownProgram {
   std::vector<ProgramColumn> columns;    ///< all others are not used
 };
 
-const std::vector<KnownProgram>& known_programs() {
+const std::vector<KnownProgram>& known_export_formats() {
   const auto with_percentiles = [](std::vector<ProgramColumn> columns) {
     columns.insert(columns.end(), {{"Name", Role::filter},
                                    {"90%", Role::p90, 1e-3},
@@ -173,12 +173,12 @@ const std::vector<KnownProgram>& known_programs() {
 }  // namespace
 
 MeasuredTable::Column MeasuredTable::classify_column(const std::string& name) {
-  const Names words = words_of_column(name);
+  const Names words = split_column_name_into_words(name);
   Column column{.seconds = seconds_per_unit(words)};
   const auto is = [&](Role role, std::string_view names = "") {
     column.role = role;
-    column.rank = rank_column_name(fmt::format("{}", fmt::join(words, "_")),
-                                   {.names = names, .parts = names});
+    column.rank = rank_name_for_role(fmt::format("{}", fmt::join(words, "_")),
+                                     {.names = names, .parts = names});
     return column;
   };
   // A request count has no other word in its name, unlike requests_failed or request_id.
@@ -243,14 +243,14 @@ MeasuredTable::MeasuredTable(const std::string& file, const MeasuredFiles& optio
     : reader_(file, file, "table of measurements", {}), file_(file) {
   const Names& names = reader_.columns();
   for (const std::string& name : names) columns_.push_back(classify_column(name));
-  detect_program();
+  detect_exporting_program();
   choose_cpu_columns();
   infer_formats_from_first_rows();
-  resolve_rival_columns();
+  resolve_column_role_conflicts();
   const auto reassign = [&](Role role, Role wanted) {
     if (has(role) && !has(wanted)) columns_[column_index_of(role)].role = wanted;
   };
-  if (!has_spans()) {
+  if (!rows_are_time_intervals()) {
     if (!has(Role::processor)) reassign(Role::length, Role::latency);  // a request's own duration
   } else if (has(Role::latency) && columns_[column_index_of(Role::latency)].seconds > 0) {
     reassign(Role::latency, Role::mean);
@@ -271,8 +271,8 @@ MeasuredTable::MeasuredTable(const std::string& file, const MeasuredFiles& optio
     }
     const std::size_t named = find_column_index(names, column, file_);
     if (named == names.size()) {
-      throw UsageError(
-          fmt::format("{}: there is no column \"{}\"; it has {}", file_, column, this->names()));
+      throw UsageError(fmt::format("{}: there is no column \"{}\"; it has {}", file_, column,
+                                   column_names_text()));
     }
     columns_[named].role = role;
     ties_.erase(role);
@@ -280,13 +280,13 @@ MeasuredTable::MeasuredTable(const std::string& file, const MeasuredFiles& optio
   if (has(Role::time)) times_ = TimeColumn{time_unit_from_column_name(name(Role::time))};
 }
 
-void MeasuredTable::detect_program() {
+void MeasuredTable::detect_exporting_program() {
   const Names& names = reader_.columns();
   const auto in_header = [&](std::string_view name) { return std::ranges::count(names, name) > 0; };
-  const auto program = std::ranges::find_if(known_programs(), [&](const KnownProgram& p) {
+  const auto program = std::ranges::find_if(known_export_formats(), [&](const KnownProgram& p) {
     return std::ranges::all_of(p.header, in_header);
   });
-  if (program == known_programs().end()) return;
+  if (program == known_export_formats().end()) return;
   program_ = program->id;
   for (std::size_t i = 0; i < names.size(); ++i) {
     const auto known = std::ranges::find(program->columns, names[i], &ProgramColumn::name);
@@ -303,7 +303,7 @@ void MeasuredTable::detect_program() {
 }
 
 /// Leaves each role to the column with the best name. CPU times are summed instead.
-void MeasuredTable::resolve_rival_columns() {
+void MeasuredTable::resolve_column_role_conflicts() {
   const auto is_time = [](const Column& c) { return c.role == Role::time; };
   for (Column& c : columns_) {
     if (is_time(c) && parse_time_of_day_ns(c.word) &&
@@ -353,7 +353,7 @@ void MeasuredTable::infer_formats_from_first_rows() {
       const bool number = end > 0 && text.find_first_not_of("0123456789.,eE+- '") >= end;
       column.has_numbers |= number;
       column.has_decimals |= number && text.substr(0, end).find_first_of(".,") != text.npos;
-      if (number) numbers_.learn(text.substr(0, end));
+      if (number) numbers_.infer_format_from(text.substr(0, end));
       if (!number && !text.empty() && column.word.empty()) column.word = text;
       if (!number || end == text.size() || column.role != Role::processor) continue;
       // The cells state the unit of a column named cpu.
@@ -362,8 +362,8 @@ void MeasuredTable::infer_formats_from_first_rows() {
         column.seconds = seconds_per_unit(split_into_words(text.substr(end)));
     }
   }
-  numbers_.learn(reader_.separator() == ',' ? "0.5" : "");
-  numbers_.end_learning();
+  numbers_.infer_format_from(reader_.separator() == ',' ? "0.5" : "");
+  numbers_.finish_format_inference();
   reader_.rewind();
   // Other load generators write whole milliseconds or fractional seconds, without a unit.
   double usual = 0;
@@ -378,7 +378,7 @@ void MeasuredTable::infer_formats_from_first_rows() {
   }
 }
 
-bool MeasuredTable::has_spans() const {
+bool MeasuredTable::rows_are_time_intervals() const {
   return has(Role::requests) || has(Role::rate) || has(Role::throughput) || has(Role::p50) ||
          has(Role::p99);
 }
@@ -394,12 +394,14 @@ bool MeasuredTable::is_measurement() const {
     return true;
   }
   const bool processor = has(Role::processor) || has(Role::processor_share);
-  if (has_spans() && processor && !has(Role::time)) return true;
+  if (rows_are_time_intervals() && processor && !has(Role::time)) return true;
   // A log of requests with the users who sent them is a workload.
-  const bool users = !has_spans() && std::ranges::any_of(reader_.columns(), [](const auto& name) {
-    return bool{rank_column_name(name, {.names = "user", .identifier = true})};
-  });
-  const bool measured = has(Role::latency) || has(Role::p50) || (has_spans() && processor);
+  const bool users =
+      !rows_are_time_intervals() && std::ranges::any_of(reader_.columns(), [](const auto& name) {
+        return bool{rank_name_for_role(name, {.names = "user", .identifier = true})};
+      });
+  const bool measured =
+      has(Role::latency) || has(Role::p50) || (rows_are_time_intervals() && processor);
   return measured && !users && std::ranges::all_of(columns_, [](const Column& c) {
            return c.role != Role::none || (c.has_decimals && c.word.empty());
          });
@@ -423,27 +425,29 @@ bool MeasuredTable::next() {
   return true;
 }
 
-void MeasuredTable::describe(MeasurementNotes& notes) const {
+void MeasuredTable::add_parsing_notes(MeasurementNotes& notes) const {
   ColumnRoles roles{file_, reader_.columns()};
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     const Column& c = columns_[i];
     roles.assign(i, measured_role_label(c.role));
     if (c.rival_for == Role::none) continue;
-    roles.note_rival(i,
-                     {.label = measured_role_label(c.rival_for), .option = option_of(c.rival_for)});
+    roles.note_rejected_candidate(
+        i, {.label = measured_role_label(c.rival_for), .option = cli_option_for_role(c.rival_for)});
   }
-  const auto program = std::ranges::find(known_programs(), program_, &KnownProgram::id);
-  if (program != known_programs().end()) notes.add("Format", std::string{program->name});
+  const auto program = std::ranges::find(known_export_formats(), program_, &KnownProgram::id);
+  if (program != known_export_formats().end()) notes.add("Format", std::string{program->name});
   notes.add("Columns", describe_column_uses(roles.uses()));
-  for (const std::string& rows : skipped_.describe()) notes.add("Skipped", file_ + ": " + rows);
+  for (const std::string& rows : skipped_.describe_by_cause())
+    notes.add("Skipped", file_ + ": " + rows);
   if (const std::string unit = assumed_unit(); !unit.empty()) notes.add("Assumed", unit);
 }
 
 void MeasuredTable::check_columns() const {
   for (const auto& [role, rival] : ties_) {
     if (!has(role)) continue;
-    throw_column_tie(file_, name(role), reader_.columns()[rival],
-                     {.label = measured_role_label(role), .option = option_of(role)});
+    throw_ambiguous_column_role(
+        file_, name(role), reader_.columns()[rival],
+        {.label = measured_role_label(role), .option = cli_option_for_role(role)});
   }
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     const Column& c = columns_[i];
@@ -483,15 +487,15 @@ MeasuredTable::Field MeasuredTable::parse_field(std::size_t column) const {
   if (read == Outcome::undecided) {
     throw UsageError(fmt::format("{}:{}: column \"{}\": \"{}\" is {}; write {}", file_,
                                  reader_.line(), reader_.columns()[column], field_excerpt(text),
-                                 numbers_.both_readings(text.substr(0, end)),
+                                 numbers_.describe_ambiguity(text.substr(0, end)),
                                  NumberColumn::kClear));
   }
   return {read == Outcome::number ? std::optional{number} : std::nullopt, seconds};
 }
 
-double MeasuredTable::number(Role role, double otherwise) const {
+double MeasuredTable::number(Role role, double value_if_missing) const {
   const std::size_t at = column_index_of(role);
-  return at < columns_.size() ? parse_field(at).number.value_or(kNotMeasured) : otherwise;
+  return at < columns_.size() ? parse_field(at).number.value_or(kNotMeasured) : value_if_missing;
 }
 
 std::string_view MeasuredTable::text(Role role) const {
@@ -499,16 +503,16 @@ std::string_view MeasuredTable::text(Role role) const {
   return at < columns_.size() ? trimmed_field(reader_.fields()[at]) : std::string_view{};
 }
 
-std::string_view MeasuredTable::cell(std::string_view column) const {
+std::string_view MeasuredTable::cell(std::string_view column_name) const {
   const Names& names = reader_.columns();
-  const auto at = static_cast<std::size_t>(std::ranges::find(names, column) - names.begin());
+  const auto at = static_cast<std::size_t>(std::ranges::find(names, column_name) - names.begin());
   return at < names.size() ? trimmed_field(reader_.fields()[at]) : std::string_view{};
 }
 
-MeasuredSpan MeasuredTable::row_as_span(bool writes) {
+MeasuredSpan MeasuredTable::row_as_time_interval(bool unknown_is_write) {
   MeasuredSpan span{.operation = std::string{text(Role::operation)},
                     .start_s = timestamp_s(),
-                    .seconds = time(Role::length, 1)};
+                    .seconds = duration_s(Role::length, 1)};
   const double throughput = number(Role::throughput);
   const double rate = number(Role::rate, throughput);
   if (std::isnan(span.seconds)) {
@@ -518,8 +522,9 @@ MeasuredSpan MeasuredTable::row_as_span(bool writes) {
   const double requests = number(Role::requests, rate * span.seconds);
   if (has(Role::rate)) span.done_per_s = throughput;
   span.processor_s =
-      has(Role::processor) ? processor_s() : number(Role::processor_share) * span.seconds;
-  MeasuredWork work{.requests = requests, .records = number(Role::records, requests), .kib = kib()};
+      has(Role::processor) ? cpu_time_s() : number(Role::processor_share) * span.seconds;
+  MeasuredWork work{
+      .requests = requests, .records = number(Role::records, requests), .kib = size_kib()};
   if (std::isnan(work.records)) work.records = requests;
   // A record count below the request count is per request.
   if (work.records < requests) work.records *= requests;
@@ -533,13 +538,13 @@ MeasuredSpan MeasuredTable::row_as_span(bool writes) {
       work.kib *= requests;
     }
   }
-  (is_write_operation(span.operation, writes) ? span.writes : span.reads) = work;
-  span.latency = {.mean = time(Role::mean) * 1e6,
-                  .p50 = time(Role::p50) * 1e6,
-                  .p90 = time(Role::p90) * 1e6,
-                  .p99 = time(Role::p99) * 1e6,
-                  .p999 = time(Role::p999) * 1e6,
-                  .p95 = time(Role::p95) * 1e6};
+  (is_write_operation(span.operation, unknown_is_write) ? span.writes : span.reads) = work;
+  span.latency = {.mean = duration_s(Role::mean) * 1e6,
+                  .p50 = duration_s(Role::p50) * 1e6,
+                  .p90 = duration_s(Role::p90) * 1e6,
+                  .p99 = duration_s(Role::p99) * 1e6,
+                  .p999 = duration_s(Role::p999) * 1e6,
+                  .p95 = duration_s(Role::p95) * 1e6};
   return span;
 }
 
@@ -555,12 +560,12 @@ double MeasuredTable::duration_in_column_s(std::size_t column, double default_un
                   name, name, name, name));
 }
 
-double MeasuredTable::time(Role role, double default_unit_s) const {
+double MeasuredTable::duration_s(Role role, double default_unit_s) const {
   const std::size_t at = column_index_of(role);
   return at < columns_.size() ? duration_in_column_s(at, default_unit_s) : kNotMeasured;
 }
 
-double MeasuredTable::processor_s() const {
+double MeasuredTable::cpu_time_s() const {
   double all = has(Role::processor) ? 0 : kNotMeasured;
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     if (columns_[i].role == Role::processor) all += duration_in_column_s(i, 1);
@@ -579,7 +584,7 @@ double MeasuredTable::timestamp_s() {
   return clock ? static_cast<double>(ns + *clock) * 1e-9 : kNotMeasured;
 }
 
-double MeasuredTable::kib() const {
+double MeasuredTable::size_kib() const {
   const double size = number(Role::size, 0);
   if (std::isnan(size) || size == 0) return 0;
   return size * std::max(1.0, bytes_per_unit_in_name(name(Role::size))) / 1024;
@@ -590,13 +595,13 @@ std::string MeasuredTable::assumed_unit() const {
   for (const Role role : {Role::latency, Role::mean, Role::p50}) {
     if (!has(role)) continue;
     const Column& c = columns_[column_index_of(role)];
-    if (c.seconds == 0 || seconds_per_unit(words_of_column(name(role))) > 0) continue;
+    if (c.seconds == 0 || seconds_per_unit(split_column_name_into_words(name(role))) > 0) continue;
     return fmt::format("\"{}\" is in {}", name(role), c.seconds == 1 ? "seconds" : "milliseconds");
   }
   return "";
 }
 
-std::string MeasuredTable::names() const {
+std::string MeasuredTable::column_names_text() const {
   return fmt::format("{}", fmt::join(reader_.columns(), ", "));
 }
 

@@ -62,10 +62,10 @@ class MeasuredTable {
 
   /// Whether the table is a dump of PostgreSQL's pg_stat_statements.
   bool is_pg_stat_statements() const { return program_ == MeasuredBy::pg_stat_statements; }
-  MeasuredBy program() const { return program_; }
+  MeasuredBy exporting_program() const { return program_; }
   const std::string& file() const { return file_; }
   /// Whether each row is a time interval rather than a request.
-  bool has_spans() const;
+  bool rows_are_time_intervals() const;
   /// Whether the table has latencies or CPU time, and is not a trace of keys.
   bool is_measurement() const;
 
@@ -74,7 +74,7 @@ class MeasuredTable {
   /// Counts the current row as skipped.
   void skip_row(std::string_view cause) { skipped_.add(cause, reader_.line()); }
   /// Adds the role of each column, the skipped rows and the assumed unit.
-  void describe(MeasurementNotes& notes) const;
+  void add_parsing_notes(MeasurementNotes& notes) const;
   /// Throws UsageError if a latency or CPU column has only text or an ambiguous unit, or if two
   /// columns tie for a role.
   void check_columns() const;
@@ -83,31 +83,39 @@ class MeasuredTable {
 
   bool has(Role role) const { return column_index_of(role) < columns_.size(); }
   /// The row's value in the first column with this role.
-  double number(Role role, double otherwise = kNotMeasured) const;
+  double number(Role role, double value_if_missing = kNotMeasured) const;
   std::string_view text(Role role) const;
   /// The row's field in the column of exactly this name; empty if there is none.
-  std::string_view cell(std::string_view column) const;
-  /// The row as a time interval. `writes` is the type of unknown operations.
-  MeasuredSpan row_as_span(bool writes);
+  std::string_view cell(std::string_view column_name) const;
+  /// The row as a time interval. `unknown_is_write` classifies unknown operations.
+  MeasuredSpan row_as_time_interval(bool unknown_is_write);
   /// The row's duration in seconds. The unit comes from the field ("0.4 ms") or the column name
   /// (`latency_ms`), and otherwise is `default_unit_s` seconds. Throws UsageError if that is 0.
-  double time(Role role, double default_unit_s = 0) const;
+  double duration_s(Role role, double default_unit_s = 0) const;
   /// The row's CPU time in seconds; user and system columns are summed.
-  double processor_s() const;
+  double cpu_time_s() const;
   /// The row's timestamp in seconds; NaN if it has none.
   double timestamp_s();
-  bool since_1970() const { return times_.has_absolute_times(); }
-  double kib() const;
+  bool has_unix_timestamps() const { return times_.has_absolute_times(); }
+  double size_kib() const;
   /// The name of the first column with this role.
   const std::string& name(Role role) const { return reader_.columns()[column_index_of(role)]; }
   /// All column names, for messages.
-  std::string names() const;
+  std::string column_names_text() const;
   /// Describes the assumed latency unit; empty if the column's name states it.
   std::string assumed_unit() const;
 
   // Compatibility aliases.
   bool statements() const { return is_pg_stat_statements(); }
   double moment() { return timestamp_s(); }
+  bool has_spans() const { return rows_are_time_intervals(); }
+  double time(Role role, double default_unit_s = 0) const {
+    return duration_s(role, default_unit_s);
+  }
+  double processor_s() const { return cpu_time_s(); }
+  double kib() const { return size_kib(); }
+  bool since_1970() const { return has_unix_timestamps(); }
+  std::string names() const { return column_names_text(); }
 
  private:
   struct Column {
@@ -126,8 +134,8 @@ class MeasuredTable {
   };
 
   static Column classify_column(const std::string& name);
-  void detect_program();
-  void resolve_rival_columns();
+  void detect_exporting_program();
+  void resolve_column_role_conflicts();
   void choose_cpu_columns();
   void infer_formats_from_first_rows();
   Field parse_field(std::size_t column) const;

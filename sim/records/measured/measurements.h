@@ -71,7 +71,7 @@ struct MeasurementNotes {
   std::vector<std::pair<std::string, std::string>> values{};
   std::vector<std::string> warnings{};
 
-  /// These add a line unless it is there already.
+  /// add() and warn() ignore duplicates.
   void add(const std::string& label, const std::string& text);
   void warn(const std::string& text);
 };

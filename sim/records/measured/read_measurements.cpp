@@ -117,39 +117,40 @@ class MeasurementReader {
       case MeasurementFormat::table: {
         MeasuredTable table{file, options_};
         read_table(table, file);
-        return table.describe(notes_);
+        return table.add_parsing_notes(notes_);
       }
       case MeasurementFormat::ycsb:
         notes_.add("Format", "YCSB");
-        return add(read_ycsb(lines));
+        return add_spans(read_ycsb_reports(lines));
       case MeasurementFormat::pgbench:
         return read_pgbench(lines);
       case MeasurementFormat::web_log:
         return read_web_log(lines);
       case MeasurementFormat::redis_info:
-        return add(spans_between_snapshots(read_redis_info(lines, notes_), file));
+        return add_spans(spans_between_snapshots(read_redis_info(lines, notes_), file));
       case MeasurementFormat::node_exporter:
-        return add(spans_between_snapshots(read_node_exporter(lines), file));
+        return add_spans(spans_between_snapshots(read_node_exporter(lines), file));
     }
   }
-  Spans finish();
+  Spans combine_measurements();
 
  private:
-  void add(Spans spans) { std::ranges::move(spans, std::back_inserter(spans_)); }
+  void add_spans(Spans spans) { std::ranges::move(spans, std::back_inserter(spans_)); }
   /// The log to append a file's requests to. Files with Unix timestamps, such as per-thread logs,
   /// share one log; other files each start at 0.
-  RequestsLog& log(bool since_1970) {
-    if (logs_.empty() || !since_1970 || !since_1970_) logs_.emplace_back();
-    since_1970_ = since_1970;
+  RequestsLog& request_log_for_next_file(bool has_unix_timestamps) {
+    if (logs_.empty() || !has_unix_timestamps || !since_1970_) logs_.emplace_back();
+    since_1970_ = has_unix_timestamps;
     return logs_.back();
   }
-  void note_skipped(const SkippedRows& skipped, const std::string& file) {
-    for (const std::string& rows : skipped.describe()) notes_.add("Skipped", file + ": " + rows);
+  void note_skipped_rows(const SkippedRows& skipped, const std::string& file) {
+    for (const std::string& rows : skipped.describe_by_cause())
+      notes_.add("Skipped", file + ": " + rows);
   }
   void read_pgbench(LineReader& lines);
   void read_web_log(LineReader& lines);
   void read_table(MeasuredTable& table, const std::string& file);
-  void read_requests(MeasuredTable& table);
+  void read_per_request_rows(MeasuredTable& table);
   Spans read_cpu_time(MeasuredTable& table, const std::string& file) const;
   void utilization_to_cpu_time(Spans& spans, const MeasuredTable& table,
                                const std::string& file) const;
@@ -162,8 +163,8 @@ class MeasurementReader {
 };
 
 void MeasurementReader::read_pgbench(LineReader& lines) {
-  RequestsLog& log = this->log(true);
-  const std::uint32_t operation = log.operation("");
+  RequestsLog& log = request_log_for_next_file(true);
+  const std::uint32_t operation = log.find_or_add_operation("");
   SkippedRows skipped;
   for (TextLine line; lines.next(line);) {
     std::optional<LoggedRequest> request = parse_pgbench_line(line.text());
@@ -175,11 +176,11 @@ void MeasurementReader::read_pgbench(LineReader& lines) {
     request->operation = operation;
     log.requests.push_back(*request);
   }
-  note_skipped(skipped, lines.name());
+  note_skipped_rows(skipped, lines.name());
 }
 
 void MeasurementReader::read_web_log(LineReader& lines) {
-  RequestsLog& log = this->log(true);
+  RequestsLog& log = request_log_for_next_file(true);
   const std::size_t first = log.requests.size();
   float min_latency = INFINITY;
   SkippedRows skipped;
@@ -191,10 +192,10 @@ void MeasurementReader::read_web_log(LineReader& lines) {
     }
     if (found->whole) min_latency = std::min(min_latency, found->request.latency_us);
     found->request.writes = is_write_operation(found->method, options_.writes);
-    found->request.operation = log.operation(found->method);
+    found->request.operation = log.find_or_add_operation(found->method);
     log.requests.push_back(found->request);
   }
-  note_skipped(skipped, lines.name());
+  note_skipped_rows(skipped, lines.name());
   if (log.requests.size() == first) {
     throw UsageError(
         fmt::format("{}: the log's lines don't end in a duration; add $request_time to nginx's "
@@ -237,8 +238,8 @@ Spans MeasurementReader::read_cpu_time(MeasuredTable& table, const std::string& 
   Spans spans;
   while (table.next()) {
     const double at = table.timestamp_s();
-    const double processor = times ? table.processor_s() : table.number(Role::processor_share);
-    const double seconds = table.time(Role::length, 1);
+    const double processor = times ? table.cpu_time_s() : table.number(Role::processor_share);
+    const double seconds = table.duration_s(Role::length, 1);
     if (std::isnan(at)) {
       table.skip_row("no time");
       continue;
@@ -262,14 +263,14 @@ Spans MeasurementReader::read_cpu_time(MeasuredTable& table, const std::string& 
   return spans_between_snapshots(all, file);
 }
 
-void MeasurementReader::read_requests(MeasuredTable& table) {
+void MeasurementReader::read_per_request_rows(MeasuredTable& table) {
   RequestsLog read;
   std::vector<bool> writes;  // by operation
   while (table.next()) {
     const std::string_view operation = table.text(Role::operation);
     const double time = table.timestamp_s();
-    const double latency_us = table.time(Role::latency) * 1e6;
-    const bool jmeter = table.program() == MeasuredBy::jmeter;
+    const double latency_us = table.duration_s(Role::latency) * 1e6;
+    const bool jmeter = table.exporting_program() == MeasuredBy::jmeter;
     const char* const cause =
         std::isnan(time) || std::isnan(latency_us) ? "no time or latency"
         : jmeter && table.cell("responseMessage").starts_with("Number of samples in transaction")
@@ -280,19 +281,20 @@ void MeasurementReader::read_requests(MeasuredTable& table) {
       table.skip_row(cause);
       continue;
     }
-    const std::uint32_t index = read.operation(operation);
+    const std::uint32_t index = read.find_or_add_operation(operation);
     if (index == writes.size()) writes.push_back(is_write_operation(operation, options_.writes));
     read.requests.push_back(
         {.time_s = time,
          .latency_us = static_cast<float>(latency_us),
          .records = static_cast<float>(std::max(table.number(Role::records, 1), 1.0)),
-         .kib = static_cast<float>(table.kib()),
+         .kib = static_cast<float>(table.size_kib()),
          .writes = writes[index],
          .operation = index});
   }
-  RequestsLog& log = this->log(table.since_1970());
+  RequestsLog& log = request_log_for_next_file(table.has_unix_timestamps());
   std::vector<std::uint32_t> indices;
-  for (const std::string& name : read.operations) indices.push_back(log.operation(name));
+  for (const std::string& name : read.operations)
+    indices.push_back(log.find_or_add_operation(name));
   for (LoggedRequest& r : read.requests) {
     r.operation = indices[r.operation];
     log.requests.push_back(r);
@@ -300,10 +302,10 @@ void MeasurementReader::read_requests(MeasuredTable& table) {
 }
 
 void MeasurementReader::read_table(MeasuredTable& table, const std::string& file) {
-  if (table.program() == MeasuredBy::locust_stats)
-    return add(read_locust_stats(table, options_, notes_));
-  if (table.program() == MeasuredBy::locust_history)
-    return add(read_locust_history(table, options_));
+  if (table.exporting_program() == MeasuredBy::locust_stats)
+    return add_spans(read_locust_stats(table, options_, notes_));
+  if (table.exporting_program() == MeasuredBy::locust_history)
+    return add_spans(read_locust_history(table, options_));
   if (table.is_pg_stat_statements()) {
     Spans spans = spans_between_snapshots(read_pg_stat_statements(table, file), file);
     for (MeasuredSpan& s : spans) s.of_statements = true;
@@ -311,7 +313,7 @@ void MeasurementReader::read_table(MeasuredTable& table, const std::string& file
         "pg_stat_statements reports execution time, which excludes parsing, planning and "
         "networking, and includes disk and lock waits. The server's CPU time would be more "
         "accurate.");
-    return add(std::move(spans));
+    return add_spans(std::move(spans));
   }
   table.check_columns();
   const bool processor = table.has(Role::processor) || table.has(Role::processor_share);
@@ -322,13 +324,13 @@ void MeasurementReader::read_table(MeasuredTable& table, const std::string& file
         fmt::format("{}: the file has neither latencies nor CPU time; it has {}. Measure latencies "
                     "(pgbench -l, or a column such as latency_ms), or the server's CPU time and "
                     "request count (columns such as cpu_s and requests)",
-                    file, table.names()));
+                    file, table.column_names_text()));
   }
-  if (table.has_spans() && options_.latency.empty()) {
+  if (table.rows_are_time_intervals() && options_.latency.empty()) {
     Spans spans;
     Spans totals;
     while (table.next()) {
-      MeasuredSpan span = table.row_as_span(options_.writes);
+      MeasuredSpan span = table.row_as_time_interval(options_.writes);
       const bool counted = span.seconds > 0 && (span.requests() > 0 || options_.apart);
       if (!counted) table.skip_row("no requests");
       if (table.is_total() && !spans.empty()) table.skip_row("a total of other rows");
@@ -336,23 +338,23 @@ void MeasurementReader::read_table(MeasuredTable& table, const std::string& file
     }
     if (spans.empty()) spans = std::move(totals);
     utilization_to_cpu_time(spans, table, file);
-    return add(std::move(spans));
+    return add_spans(std::move(spans));
   }
   if (!table.has(Role::latency)) {
     Spans spans = read_cpu_time(table, file);
     utilization_to_cpu_time(spans, table, file);
-    return add(std::move(spans));
+    return add_spans(std::move(spans));
   }
   if (!table.has(Role::time)) {
     throw UsageError(
         fmt::format("{}: without timestamps, the load behind these latencies is unknown; the file "
                     "has {}. Name the timestamp column with --time",
-                    file, table.names()));
+                    file, table.column_names_text()));
   }
-  read_requests(table);
+  read_per_request_rows(table);
 }
 
-Spans MeasurementReader::finish() {
+Spans MeasurementReader::combine_measurements() {
   const std::string files = fmt::format("{}", fmt::join(options_.files, ", "));
   const auto without_requests = [](const MeasuredSpan& s) { return !(s.requests() > 0); };
   const bool logged =
@@ -373,10 +375,10 @@ Spans MeasurementReader::finish() {
   }
   if (!options_.apart) spans_ = merge_ycsb_operations(spans_);
   if (logged && spans_.empty()) {
-    for (RequestsLog& log : logs_) add(split_into_spans(std::move(log), options_.apart));
+    for (RequestsLog& log : logs_) add_spans(split_into_spans(std::move(log), options_.apart));
     return std::move(spans_);
   }
-  for (RequestsLog& log : logs_) add_log_to_spans(spans_, std::move(log));
+  for (RequestsLog& log : logs_) fill_spans_from_log(spans_, std::move(log));
   const bool processor =
       std::ranges::any_of(spans_, [](const MeasuredSpan& s) { return !std::isnan(s.processor_s); });
   if (logged || !options_.apart) std::erase_if(spans_, without_requests);
@@ -416,7 +418,7 @@ void MeasurementNotes::warn(const std::string& text) {
 std::vector<MeasuredSpan> read_measurements(const MeasuredFiles& options, MeasurementNotes& notes) {
   MeasurementReader all{options, notes};
   for (const std::string& file : options.files) all.read(file);
-  return all.finish();
+  return all.combine_measurements();
 }
 
 std::vector<MeasuredSpan> read_measurements(const MeasuredFiles& options, std::string* how_read) {

@@ -84,7 +84,7 @@ void sort_by_time(RequestsLog& log) { std::ranges::sort(log.requests, {}, &Logge
 
 }  // namespace
 
-std::uint32_t RequestsLog::operation(std::string_view name) {
+std::uint32_t RequestsLog::find_or_add_operation(std::string_view name) {
   const auto found = std::ranges::find(operations, name);
   const auto index = static_cast<std::uint32_t>(found - operations.begin());
   if (found == operations.end()) operations.emplace_back(name);
@@ -134,7 +134,7 @@ std::vector<MeasuredSpan> split_into_spans(RequestsLog log, bool per_operation) 
   return spans;
 }
 
-void add_log_to_spans(std::vector<MeasuredSpan>& spans, RequestsLog log) {
+void fill_spans_from_log(std::vector<MeasuredSpan>& spans, RequestsLog log) {
   sort_by_time(log);
   for (MeasuredSpan& span : spans) {
     const auto first_at = [&](double time) {
@@ -178,7 +178,7 @@ bool has_evenly_spaced_requests(const RequestsLog& log) {
 }
 
 bool is_write_operation(std::string_view operation, bool default_answer) {
-  const OperationEffect effect = operation_effect(operation);
+  const OperationEffect effect = classify_operation_by_name(operation);
   return effect == OperationEffect::unknown ? default_answer : effect != OperationEffect::read;
 }
 

@@ -23,7 +23,10 @@ struct RequestsLog {
   std::vector<std::string> operations{};
 
   /// The index of an operation, which is added if it is new.
-  std::uint32_t operation(std::string_view name);
+  std::uint32_t find_or_add_operation(std::string_view name);
+
+  // Compatibility aliases.
+  std::uint32_t operation(std::string_view name) { return find_or_add_operation(name); }
 };
 
 /// Splits a log into spans of equal length, each with enough requests for a p99. With
@@ -31,18 +34,19 @@ struct RequestsLog {
 std::vector<MeasuredSpan> split_into_spans(RequestsLog log, bool per_operation);
 
 /// Fills in the request counts and latencies that spans lack from the log's requests in their time.
-void add_log_to_spans(std::vector<MeasuredSpan>& spans, RequestsLog log);
+void fill_spans_from_log(std::vector<MeasuredSpan>& spans, RequestsLog log);
 
 /// Whether the request counts of adjacent time windows vary far less than those of random arrivals.
 /// The false-positive rate is below 0.1%.
 bool has_evenly_spaced_requests(const RequestsLog& log);
 
-/// Whether an operation writes (see operation_effect()); `default_answer` if that is unknown.
+/// Whether an operation writes (see classify_operation_by_name()); `default_answer` if that is
+/// unknown.
 bool is_write_operation(std::string_view operation, bool default_answer);
 
 // Compatibility aliases.
 inline constexpr auto& spans_of = split_into_spans;
-inline constexpr auto& count_in = add_log_to_spans;
+inline constexpr auto& count_in = fill_spans_from_log;
 inline constexpr auto& writes_by_name = is_write_operation;
 
 }  // namespace shardsim

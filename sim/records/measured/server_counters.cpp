@@ -17,7 +17,7 @@ namespace {
 
 /// Whether a Redis command or SQL statement accesses data, unlike transaction control and
 /// monitoring.
-bool is_data_request(std::string_view operation) {
+bool accesses_stored_data(std::string_view operation) {
   static constexpr std::string_view kRedisCommands{
       " info ping config client cluster hello auth command select dbsize latency slowlog psync "
       "replconf echo time memory monitor multi exec watch unwatch script function acl "};
@@ -41,13 +41,13 @@ bool is_redis_script(std::string_view command) {
 
 /// Adds the calls and time of scripts to the snapshots, whose other commands may have run within
 /// them. INFO does not say which did, but the time of a script includes that of its commands.
-void add_redis_scripts(std::vector<CounterSnapshot>& all, const std::vector<MeasuredWork>& scripts,
-                       MeasurementNotes& notes) {
-  if (all.empty() || !(scripts.back().requests > scripts.front().requests)) return;
+void add_redis_script_usage(std::vector<CounterSnapshot>& snapshots,
+                            const std::vector<MeasuredWork>& scripts, MeasurementNotes& notes) {
+  if (snapshots.empty() || !(scripts.back().requests > scripts.front().requests)) return;
   const auto commands_s = [](const CounterSnapshot& s) { return s.reads.busy_s + s.writes.busy_s; };
-  const bool all_nested = commands_s(all.back()) - commands_s(all.front()) <=
+  const bool all_nested = commands_s(snapshots.back()) - commands_s(snapshots.front()) <=
                           scripts.back().busy_s - scripts.front().busy_s;
-  const bool writes = all.back().writes.requests > all.front().writes.requests;
+  const bool writes = snapshots.back().writes.requests > snapshots.front().writes.requests;
   if (all_nested) {
     notes.add("Assumed", "all commands ran within scripts, so each script is one request");
   } else {
@@ -55,12 +55,12 @@ void add_redis_scripts(std::vector<CounterSnapshot>& all, const std::vector<Meas
         "Redis counts the commands within scripts again, and INFO does not tell them from direct "
         "ones, so the load is overestimated. Measure scripts and direct commands separately.");
   }
-  for (std::size_t i = 0; i < all.size(); ++i) {
+  for (std::size_t i = 0; i < snapshots.size(); ++i) {
     if (all_nested) {
-      all[i].reads = {.kib = all[i].reads.kib};
-      all[i].writes = {.kib = all[i].writes.kib};
+      snapshots[i].reads = {.kib = snapshots[i].reads.kib};
+      snapshots[i].writes = {.kib = snapshots[i].writes.kib};
     }
-    MeasuredWork& work = writes && all_nested ? all[i].writes : all[i].reads;
+    MeasuredWork& work = writes && all_nested ? snapshots[i].writes : snapshots[i].reads;
     work.requests += scripts[i].requests;
     work.records += scripts[i].requests;
     work.busy_s += scripts[i].busy_s;
@@ -133,7 +133,7 @@ std::vector<CounterSnapshot> read_redis_info(LineReader& lines, MeasurementNotes
     const std::size_t usec = value.find("usec=");
     if (!name.starts_with(kCommand) || !value.starts_with("calls=") || usec == value.npos) continue;
     const std::string_view command = name.substr(kCommand.size());
-    if (!is_data_request(command)) continue;
+    if (!accesses_stored_data(command)) continue;
     MeasuredWork& work = is_redis_script(command)             ? scripts.back()
                          : is_write_operation(command, false) ? now.writes
                                                               : now.reads;
@@ -143,7 +143,7 @@ std::vector<CounterSnapshot> read_redis_info(LineReader& lines, MeasurementNotes
     // A multi-key read counts one lookup per key.
     now.reads.records = std::max(now.reads.requests, looked_up);
   }
-  add_redis_scripts(all, scripts, notes);
+  add_redis_script_usage(all, scripts, notes);
   return all;
 }
 
@@ -178,15 +178,16 @@ std::vector<CounterSnapshot> read_pg_stat_statements(MeasuredTable& table,
   while (table.next()) {
     const double time = table.timestamp_s();
     const double calls = table.number(MeasuredRole::requests);
-    const double busy_s = table.processor_s();
+    const double busy_s = table.cpu_time_s();
     const std::string_view statement = table.text(MeasuredRole::operation);
     const std::string_view top_level = table.cell("toplevel");
     const bool nested =
         top_level.starts_with('f') || top_level.starts_with('F') || top_level == "0";
     const char* const cause = std::isnan(time + calls + busy_s) ? "no time or counter"
                               : nested                          ? "nested in another statement"
-                              : !is_data_request(statement) ? "transaction control or monitoring"
-                                                            : nullptr;
+                              : !accesses_stored_data(statement)
+                                  ? "transaction control or monitoring"
+                                  : nullptr;
     if (cause != nullptr) {
       table.skip_row(cause);
       continue;

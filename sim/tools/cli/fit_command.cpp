@@ -160,7 +160,8 @@ int fit_config_to_file(const Session& session, const FitArguments& arguments) {
   print_document(session, file_facts_document(facts, choices.file, t.utf8), arguments.verbosity());
   if (arguments.quiet) {
     if (facts.merged_rows > 0) print_message(t, "note: merged " + merged_rows_text(facts));
-    for (const auto& rows : facts.skipped.describe()) print_message(t, "note: skipped " + rows);
+    for (const auto& rows : facts.skipped.describe_by_cause())
+      print_message(t, "note: skipped " + rows);
   } else {
     t.out << "\n" << std::flush;
   }

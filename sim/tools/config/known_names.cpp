@@ -63,7 +63,7 @@ std::vector<std::string> KnownSettings::top_names() const {
 void KnownSettings::set(JsonValue& config, const std::string& pointer,
                         const JsonValue& value) const {
   split_read_write_consistency(config, pointer);
-  hints_.expand_short_forms(config, pointer);
+  hints_.expand_shorthand_settings(config, pointer);
   insert_default_mix(config, pointer);
   set_value(config, pointer, value);
 }

@@ -24,7 +24,9 @@ class KnownSettings {
   /// The names directly below the root of a config, such as "cluster".
   std::vector<std::string> top_names() const;
   /// "; did you mean …?" for a pointer that names no setting; empty if no setting is similar.
-  std::string hint(const std::string& pointer) const { return hints_.hint_for_key(pointer); }
+  std::string hint(const std::string& pointer) const {
+    return hints_.hint_for_unknown_key(pointer);
+  }
   const SettingHints& hints() const { return hints_; }
 
   /// Sets a value in a config. A short form on the path, such as "ring", first becomes an object,

@@ -210,7 +210,7 @@ Document file_facts_document(const FileProfile& facts, const std::string& file, 
   doc.title(file).value("Contents", head);
   if (facts.profiles.empty()) doc.value("Columns", describe_column_uses(facts.uses));
   if (facts.merged_rows > 0) doc.value("Merged", merged_rows_text(facts));
-  for (const std::string& rows : facts.skipped.describe()) doc.value("Skipped", rows);
+  for (const std::string& rows : facts.skipped.describe_by_cause()) doc.value("Skipped", rows);
   if (facts.times) add_arrival_statistics(doc, *facts.times, utf8);
   if (facts.profiles.empty()) add_key_statistics(doc, facts);
   if (facts.sizes) {

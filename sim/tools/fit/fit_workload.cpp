@@ -62,7 +62,7 @@ std::string equivalent_operation(std::string name, const SystemKind& system) {
   const auto has = [&](std::string_view operation) {
     return std::ranges::count(system.operations, operation, &Operation::name) > 0;
   };
-  const std::string equivalent{has("get") && has("put") ? key_value_operation(name) : ""};
+  const std::string equivalent{has("get") && has("put") ? map_to_get_or_put(name) : ""};
   std::ranges::transform(name, name.begin(), [](unsigned char c) { return std::tolower(c); });
   return has(name) ? name : equivalent;
 }

@@ -266,8 +266,8 @@ std::size_t Runner::runs_left(double part) const {
 RunRecord simulate(const Scenario& scenario, const RunOptions& options,
                    const std::vector<std::string>& extra_metrics) {
   RunOptions with_metrics = options;
-  with_metrics.chance = std::ranges::any_of(extra_metrics, needs_random_baseline);
-  with_metrics.stored = std::ranges::any_of(extra_metrics, needs_stored_data_sizes);
+  with_metrics.chance = std::ranges::any_of(extra_metrics, is_random_baseline_metric);
+  with_metrics.stored = std::ranges::any_of(extra_metrics, is_storage_imbalance_metric);
   const RunResult result = run_scenario(scenario, with_metrics);
   return {.seed = scenario.seed,
           .status = RunStatus::ok,

@@ -449,7 +449,7 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
   // The first run of the unchanged config keeps all its metrics, for the diagnosis.
   std::optional<RunMetrics> metrics;
   const auto run_first = [&](RunOptions run) {
-    run.chance = std::ranges::any_of(names, needs_random_baseline);
+    run.chance = std::ranges::any_of(names, is_random_baseline_metric);
     const RunResult result = run_scenario(length.shorten(config.scenario(0)), run);
     RunRecord record{.status = RunStatus::ok,
                      .metrics = MetricValues{metrics.emplace(result.metrics), names},

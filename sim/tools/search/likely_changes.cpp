@@ -114,7 +114,7 @@ class LikelyChanges {
 
   /// Proposes a client timeout of twice the unloaded latency of the slowest operation.
   void propose_longer_timeout() {
-    const double wanted_s = std::ceil(2 * std::ranges::max(unloaded_latencies(scenario_)));
+    const double wanted_s = std::ceil(2 * std::ranges::max(unloaded_mean_latencies_s(scenario_)));
     if (wanted_s <= seconds(scenario_.clients.timeout)) return;
     add_candidate("longer client timeout", "/clients/timeout", fmt::format("\"{}s\"", wanted_s));
   }
