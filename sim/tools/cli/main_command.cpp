@@ -21,7 +21,6 @@
 #include "sim/tools/cli/interrupt.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/find_configs.h"
-#include "sim/tools/output/terminal.h"
 #include "sim/tools/plugins/plugin_set.h"
 #include "sim/tools/runs/metric_values.h"
 

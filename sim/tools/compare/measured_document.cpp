@@ -9,6 +9,7 @@
 
 #include "sim/config/readable.h"
 #include "sim/tools/compare/compare_measured.h"
+#include "sim/tools/config/selection.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/report/report_data.h"
 #include "sim/tools/runs/metric_values.h"
@@ -160,8 +161,7 @@ Document measured_document(const MeasuredComparison& comparison, const std::stri
   double max_error = -1;
   for (const MeasuredPoint& p : comparison.points) {
     const std::string entry = fmt::format("{} ({})", measured_point_name(p), p.unmatched);
-    if (!p.unmatched.empty() && std::ranges::count(unmatched, entry) == 0)
-      unmatched.push_back(entry);
+    if (!p.unmatched.empty()) append_unique(unmatched, entry);
     for (const MeasuredStatistic& s : p.statistics) {
       const double error = std::abs(s.predicted / s.median - 1);
       if (!(error > max_error)) continue;
@@ -173,7 +173,7 @@ Document measured_document(const MeasuredComparison& comparison, const std::stri
   }
   doc.gap();
   if (!comparison.unmeasured.empty()) {
-    doc.text(fmt::format("Simulated but not measured: {}", fmt::join(comparison.unmeasured, ", ")));
+    doc.text("Simulated but not measured: " + join_with_commas(comparison.unmeasured));
   }
   if (!unmatched.empty()) {
     doc.text(fmt::format("Measured but not simulated: {}", fmt::join(unmatched, "; ")));

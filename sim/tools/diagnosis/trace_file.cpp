@@ -3,17 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <nlohmann/json.hpp>
-#include <span>
-#include <string>
 
-#include "sim/cluster/system_kind.h"
 #include "sim/config/json_text.h"
 #include "sim/config/readable.h"
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
-#include "sim/scenario/request_trace.h"
 #include "sim/tools/output/progress.h"
 
 namespace shardsim {
@@ -135,16 +130,12 @@ class TraceWriter {
     return why == Failure::throttled ? "throttled" : "unknown";
   }
   static Json trace_event_args(const TracedRequest& request) {
-    const LatencyParts& p = request.of.parts;
-    return {{"latency_us", microseconds(request.of.latency())},
-            {"attempts", request.of.attempts},
-            {"client_us", microseconds(p.client_wait)},
-            {"network_us", microseconds(p.network)},
-            {"queue_us", microseconds(p.queue)},
-            {"service_us", microseconds(p.service)},
-            {"retries_us", microseconds(p.retry)},
-            {"straggler_us", microseconds(p.straggler)},
-            {"lock_us", microseconds(p.lock)}};
+    Json args{{"latency_us", microseconds(request.of.latency())},
+              {"attempts", request.of.attempts}};
+    for (const auto& [name, part] : kLatencyColumns) {
+      args[fmt::format("{}_us", name)] = microseconds(request.of.parts.*part);
+    }
+    return args;
   }
 
   /// Appends the flow id of a message, which connects the two ends of its arrow. A message has an

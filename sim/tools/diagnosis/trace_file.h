@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <span>
 #include <string>
 
@@ -25,6 +26,16 @@ NotableRequests requests_to_trace(const Scenario& scenario, std::size_t slowest 
 /// that names the file.
 std::string write_trace(const Session& session, const ConfigFile& config,
                         const NotableRequests& requests, const std::string& file, bool quiet);
+
+/// The components of a request's latency, by their names in traces and in the output of `why`.
+inline constexpr std::array<std::pair<const char*, Duration LatencyParts::*>, 7> kLatencyColumns{
+    {{"client", &LatencyParts::client_wait},
+     {"network", &LatencyParts::network},
+     {"queue", &LatencyParts::queue},
+     {"service", &LatencyParts::service},
+     {"retries", &LatencyParts::retry},
+     {"straggler", &LatencyParts::straggler},
+     {"lock", &LatencyParts::lock}}};
 
 /// The display label of a latency segment: "queue of node 3", "network to the client".
 std::string segment_label(const LatencySegment& segment);

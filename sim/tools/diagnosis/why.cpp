@@ -20,15 +20,6 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-constexpr std::array<std::pair<const char*, Duration LatencyParts::*>, 7> kLatencyColumns{
-    {{"client", &LatencyParts::client_wait},
-     {"network", &LatencyParts::network},
-     {"queue", &LatencyParts::queue},
-     {"service", &LatencyParts::service},
-     {"retries", &LatencyParts::retry},
-     {"straggler", &LatencyParts::straggler},
-     {"lock", &LatencyParts::lock}}};
-
 double request_start_s(const EndedRequest& r) { return seconds(r.request.intended_start - kStart); }
 
 /// The critical path of a request, for format_waterfall_chart() and for reports.

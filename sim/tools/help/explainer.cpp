@@ -14,7 +14,6 @@
 
 #include "sim/metrics/metric_path.h"
 #include "sim/metrics/renamed_metrics.h"
-#include "sim/scenario/scenario.h"
 #include "sim/tools/help/glossary.h"
 #include "sim/tools/help/settings.h"
 #include "sim/tools/output/metric_labels.h"
@@ -294,8 +293,7 @@ bool Explainer::add_setting_explanation(const std::string& name, Explanations& f
   const std::string pointer = to_json_pointer(name);
   for (const FieldRow& r : rows_) {
     if (r.pointer != pointer) continue;
-    std::vector<FieldRow> members =
-        setting_rows_under_path(rows_, pointer + "/#");  // of a list's elements
+    auto members = setting_rows_under_path(rows_, pointer + "/#");  // of a list's elements
     if (members.empty()) members = setting_rows_under_path(rows_, pointer + "/<name>");
     if (members.empty()) members = setting_rows_under_path(rows_, pointer);
     if (members.empty()) members.push_back(r);

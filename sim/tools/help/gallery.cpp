@@ -64,10 +64,6 @@ std::string append_sweep_point_labels(const Expectation& expectation, std::strin
   return text;
 }
 
-std::string without_prefix(const std::string& text, std::string_view prefix) {
-  return text.substr(text.starts_with(prefix) ? prefix.size() : 0);
-}
-
 /// The measured value of the expectation with this index; empty if the reference result lacks it.
 std::string reference_result_value_text(const nlohmann::ordered_json& reference,
                                         std::size_t expectation) {

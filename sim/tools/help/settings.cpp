@@ -85,13 +85,6 @@ std::vector<std::string> top_level_names(const Registries& registries) {
   return names;
 }
 
-std::string dotted_setting_name(std::string_view pointer) {
-  if (pointer.starts_with('/')) pointer.remove_prefix(1);
-  std::string name{pointer};
-  std::ranges::replace(name, '/', '.');
-  return name;
-}
-
 Document resolved_settings_document(const ConfigFile& config) {
   const ReadScenario read =
       read_scenario(config.points.front().config, config.file, config.folder, *config.registries);
@@ -164,8 +157,7 @@ Document list_document(const std::vector<ListEntry>& entries, const Terminal& te
   }
   DataTable table;
   for (const ListEntry& e : entries) {
-    std::vector<TableCell>& row =
-        table.rows.emplace_back(std::vector<TableCell>{e.name, e.summary});
+    auto& row = table.rows.emplace_back(std::vector<TableCell>{e.name, e.summary});
     if (!e.kind.empty()) row.insert(row.begin() + 1, e.kind);
     table.columns.resize(std::max(table.columns.size(), row.size()));
   }

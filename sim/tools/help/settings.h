@@ -9,6 +9,7 @@
 #include "sim/scenario/registries.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/output/document.h"
+#include "sim/tools/output/metric_labels.h"
 
 // The names that a config can use, for `list`, `schema`, `explain`, `check` and shell completion.
 
@@ -22,9 +23,6 @@ std::vector<std::string> setting_names(const Registries& registries);
 
 /// The names of all strategies, systems, studies and workload parts, and setting_names().
 std::vector<std::string> top_level_names(const Registries& registries);
-
-/// Turns the JSON pointer "/cluster/node/queue" into "cluster.node.queue".
-std::string dotted_setting_name(std::string_view pointer);
 
 /// The value of every setting at the config's first point, and its origin.
 Document resolved_settings_document(const ConfigFile& config);

@@ -8,8 +8,6 @@
 #include <functional>
 #include <nlohmann/json.hpp>
 #include <span>
-#include <string_view>
-#include <vector>
 
 #include "sim/config/readable.h"
 #include "sim/metrics/histogram.h"

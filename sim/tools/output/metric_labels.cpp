@@ -87,9 +87,7 @@ std::string metric_title(std::string_view pointer, LabelTarget target) {
 
 /// A condition in a column title, without the prefix "all ": "unavailable > 0".
 std::string format_run_condition(const ShownMetric& shown, LabelTarget target = LabelTarget::csv) {
-  constexpr std::string_view kAll = "all ";
-  std::string title = metric_title(shown.metric, target);
-  if (title.starts_with(kAll)) title.erase(0, kAll.size());
+  const std::string title = without_prefix(metric_title(shown.metric, target), "all ");
   return fmt::format("{} {} {}", title, shown.sign, readable_bound(shown.metric, shown.bound));
 }
 
@@ -107,12 +105,20 @@ std::string dotted_path_suffix(const std::string& pointer, std::size_t n) {
   for (std::size_t i = 0; i < n && begin != std::string::npos && begin > 0; ++i) {
     begin = pointer.rfind('/', begin - 1);
   }
-  std::string name = pointer.substr(begin == std::string::npos ? 0 : begin + 1);
-  std::ranges::replace(name, '/', '.');
-  return name;
+  return dotted_setting_name(pointer.substr(begin == std::string::npos ? 0 : begin));
 }
 
 }  // namespace
+
+std::string without_prefix(std::string_view text, std::string_view prefix) {
+  return std::string{text.substr(text.starts_with(prefix) ? prefix.size() : 0)};
+}
+
+std::string dotted_setting_name(std::string_view pointer) {
+  std::string name = without_prefix(pointer, "/");
+  std::ranges::replace(name, '/', '.');
+  return name;
+}
 
 std::string dotted_name(std::string_view pointer) {
   if (const ShownMetric shown = parse_shown_metric(pointer); shown.metric != pointer) {
@@ -120,22 +126,14 @@ std::string dotted_name(std::string_view pointer) {
                ? "worst " + dotted_name(shown.metric)
                : fmt::format("{} {} {}", dotted_name(shown.metric), shown.sign, shown.bound);
   }
-  if (pointer.starts_with("/metrics/")) pointer.remove_prefix(9);
-  if (pointer.starts_with('/')) pointer.remove_prefix(1);
-  std::string label{pointer};
-  std::ranges::replace(label, '/', '.');
-  return unescape_pointer_segment(label);
+  return unescape_pointer_segment(dotted_setting_name(without_prefix(pointer, "/metrics/")));
 }
 
 std::string metric_prose_name(std::string_view pointer) {
   if (pointer == kFailedShare) return "the share of requests that failed";
   const ShownMetric shown = parse_shown_metric(pointer);
   if (shown.is_condition()) return "the share of runs with " + format_run_condition(shown);
-  if (shown.worst) {
-    constexpr std::string_view kThe = "the ";
-    const std::string label = metric_prose_name(shown.metric);
-    return "the worst " + label.substr(label.starts_with(kThe) ? kThe.size() : 0);
-  }
+  if (shown.worst) return "the worst " + without_prefix(metric_prose_name(shown.metric), "the ");
   const std::optional<MetricName> m = declared_metric(pointer);
   if (!m || (m->phrase.empty() && m->phrase_end.empty())) return dotted_name(pointer);
   // Without a phrase, "/strategies/<index>/keys/best" has its name within the entry: "keys.best".

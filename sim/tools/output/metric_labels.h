@@ -13,6 +13,11 @@ namespace shardsim {
 /// The short label of a metric or a ShownMetric: "max throughput", "get p99".
 std::string metric_label(const std::string& pointer);
 
+std::string without_prefix(std::string_view text, std::string_view prefix);
+
+/// Turns the JSON pointer "/cluster/node/queue" into "cluster.node.queue".
+std::string dotted_setting_name(std::string_view pointer);
+
 /// Turns a metric's JSON pointer into its dotted name: "ops.get.latency_us.p99" for
 /// "/metrics/ops/get/latency_us/p99".
 std::string dotted_name(std::string_view pointer);

@@ -15,12 +15,7 @@
 namespace shardsim {
 
 ProgressBar::ProgressBar(const Terminal& terminal, bool quiet)
-    : terminal_(terminal),
-      on_((terminal.err_is_terminal || terminal.json_messages) && !quiet),
-      start_(Clock::now()),
-      last_(start_) {}
-
-ProgressBar::~ProgressBar() { clear(); }
+    : terminal_(terminal), on_((terminal.err_is_terminal || terminal.json_messages) && !quiet) {}
 
 std::string ProgressBar::line(double share, double requests, double seconds,
                               const std::string& note, std::size_t width, bool utf8) {

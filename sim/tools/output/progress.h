@@ -20,7 +20,7 @@ namespace shardsim {
 class ProgressBar {
  public:
   ProgressBar(const Terminal& terminal, bool quiet);
-  ~ProgressBar();
+  ~ProgressBar() { clear(); }
   ProgressBar(const ProgressBar&) = delete;
   ProgressBar& operator=(const ProgressBar&) = delete;
 
@@ -44,8 +44,8 @@ class ProgressBar {
   const Terminal& terminal_;
   bool on_;
   bool drawn_{false};
-  Clock::time_point start_;
-  Clock::time_point last_;
+  Clock::time_point start_{Clock::now()};
+  Clock::time_point last_{start_};
   std::mutex mutex_;
 };
 

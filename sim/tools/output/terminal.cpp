@@ -226,6 +226,4 @@ std::streamsize VisibleText::Buffer::xsputn(const char* text, std::streamsize si
   return to_ ? size : 0;
 }
 
-int VisibleText::Buffer::sync() { return to_.flush() ? 0 : -1; }
-
 }  // namespace shardsim

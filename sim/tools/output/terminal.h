@@ -84,7 +84,7 @@ class VisibleText final : public std::ostream {
    protected:
     int_type overflow(int_type c) override;
     std::streamsize xsputn(const char* text, std::streamsize size) override;
-    int sync() override;
+    int sync() override { return to_.flush() ? 0 : -1; }
 
    private:
     void put(char c);

@@ -17,21 +17,7 @@ namespace {
 constexpr const char* kPlannerSetting = "/store/rebalance/planner";
 constexpr const char* kStrategySetting = "/store/placement/strategy";
 
-}  // namespace
-
-std::string_view plugin_option(PluginKind kind) {
-  return kind == PluginKind::planner ? "--planner" : "--placement";
-}
-
-std::vector<std::string> strategy_names(PluginKind kind, const Registries& registries) {
-  std::vector<std::string> names;
-  for (const FieldRow& row : list_all_settings(Scenario::all_settings(registries))) {
-    if (row.pointer != (kind == PluginKind::planner ? kPlannerSetting : kStrategySetting)) continue;
-    for (const auto& [name, meaning] : row.options) names.push_back(name);
-  }
-  return names;
-}
-
+/// The planners and placement strategies that the config of one run names.
 std::vector<StrategyChoice> strategy_choices(const JsonValue& config) {
   std::vector<StrategyChoice> choices;
   const auto add = [&](PluginKind kind, const std::string& setting) {
@@ -49,6 +35,21 @@ std::vector<StrategyChoice> strategy_choices(const JsonValue& config) {
     add_placement(fmt::format("/lab/strategies/{}", i));
   }
   return choices;
+}
+
+}  // namespace
+
+std::string_view plugin_option(PluginKind kind) {
+  return kind == PluginKind::planner ? "--planner" : "--placement";
+}
+
+std::vector<std::string> strategy_names(PluginKind kind, const Registries& registries) {
+  std::vector<std::string> names;
+  for (const FieldRow& row : list_all_settings(Scenario::all_settings(registries))) {
+    if (row.pointer != (kind == PluginKind::planner ? kPlannerSetting : kStrategySetting)) continue;
+    for (const auto& [name, meaning] : row.options) names.push_back(name);
+  }
+  return names;
 }
 
 std::vector<StrategyChoice> registered_plugins(const Registries& registries) {

@@ -27,9 +27,6 @@ struct StrategyChoice {
   std::string setting{};  ///< a JSON pointer
 };
 
-/// The planners and placement strategies that the config of one run names.
-std::vector<StrategyChoice> strategy_choices(const JsonValue& config);
-
 /// The registered plug-ins, each with the setting that would choose it.
 std::vector<StrategyChoice> registered_plugins(const Registries& registries);
 

@@ -56,7 +56,8 @@ struct SectionRuns {
     summary["compared"] = compared_json(runs, compared_metrics(expected, runs), kDefaultAlpha);
   }
 
-  /// Adds the ranking that `run` would print, and returns its summary as sentences.
+  /// Adds the ranking that `run` would print, and the metrics that it cites to `compared`. Returns
+  /// its summary as sentences; none, and no ranking, if `compared` has other points.
   std::string rank_and_summarize_designs(RankingCriteria criteria) {
     criteria.closed_loop = std::ranges::all_of(configs, [](const Json& config) {
       return config.value("/workload/arrivals/process"_json_pointer, "") == "closed_loop";
@@ -67,7 +68,18 @@ struct SectionRuns {
       criteria.cores[runs[i].point] = configs[i].value("/cluster/nodes"_json_pointer, 1.0) *
                                       configs[i].value("/cluster/node/servers"_json_pointer, 1.0);
     }
-    return as_sentences(add_ranking(summary, runs, criteria));
+    const Ranking ranking = rank_designs(runs, criteria);
+    const RankingSummary text = summarize_ranking(ranking);
+    const Json cited = compared_json(runs, text.metrics, ranking.alpha);
+    Json& compared = summary.at("compared");
+    const auto same_point = [](auto& a, auto& b) { return a.at("values") == b.at("values"); };
+    if (!std::equal(cited.begin(), cited.end(), compared.cbegin(), compared.cend(), same_point))
+      return {};
+    for (std::size_t i = 0; i < cited.size() && !text.metrics.empty(); ++i) {
+      compared[i]["metrics"].update(cited[i].at("metrics"));
+    }
+    summary["ranking"] = ranking_json(ranking, text.lines);
+    return as_sentences(text.lines);
   }
 };
 

@@ -334,8 +334,7 @@ std::string metric_pointer_for_first_strategy(const std::string& metric) {
 
 std::string describe_study_metric(const std::string& metric) {
   const std::string first = metric_pointer_for_first_strategy(metric);
-  return first == metric ? std::string{}
-                         : prose_name_without_list_index(first).substr(std::strlen("the "));
+  return first == metric ? "" : prose_name_without_list_index(first).substr(std::strlen("the "));
 }
 
 }  // namespace shardsim

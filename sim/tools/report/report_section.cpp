@@ -9,11 +9,10 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/config/json_text.h"
+#include "sim/config/json_value.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/report/report_run.h"
-#include "sim/tools/stats/ranking.h"
 #include "sim/tools/stats/slo.h"
-#include "sim/tools/sweep/sweep_files.h"
 
 namespace shardsim {
 
@@ -142,24 +141,6 @@ Json capacity_comparison_entry(const Json& design, const std::string& metric) {
 
 }  // namespace
 
-std::vector<std::string> add_ranking(Json& summary, std::span<const RunRecord> runs,
-                                     const RankingCriteria& criteria) {
-  const Ranking ranking = rank_designs(runs, criteria);
-  RankingSummary text = summarize_ranking(ranking);
-  const Json cited = compared_json(runs, text.metrics, ranking.alpha);
-  Json& compared = summary.at("compared");
-  const auto same_point = [](const Json& a, const Json& b) {
-    return a.at("values") == b.at("values");
-  };
-  if (!std::equal(cited.begin(), cited.end(), compared.cbegin(), compared.cend(), same_point))
-    return {};
-  for (std::size_t i = 0; i < cited.size() && !text.metrics.empty(); ++i) {
-    compared[i]["metrics"].update(cited[i].at("metrics"));
-  }
-  summary["ranking"] = ranking_json(ranking, text.lines);
-  return std::move(text.lines);
-}
-
 Json report_section(const Json& summary, std::span<const RunRecord> runs,
                     const std::vector<Json>& charts, std::span<const Expectation> slo) {
   Json section = Json::object();
@@ -211,12 +192,8 @@ Json capacity_section(const Json& capacity) {
 
 std::vector<std::string> unique_file_stems(const std::vector<std::string>& paths) {
   std::vector<std::string> names;
-  for (const std::string& path : paths) {
-    std::string name = std::filesystem::path{path}.stem().string();
-    if (std::ranges::find(names, name) != names.end()) return paths;
-    names.push_back(std::move(name));
-  }
-  return names;
+  for (const std::string& path : paths) append_unique(names, std::filesystem::path{path}.stem());
+  return names.size() == paths.size() ? names : paths;
 }
 
 }  // namespace shardsim

@@ -12,12 +12,6 @@
 
 namespace shardsim {
 
-/// Ranks the runs and stores the ranking in `summary`, whose `compared` gets the metrics that the
-/// ranking cites. Returns the summary lines; none, and no ranking, if `compared` has other points.
-std::vector<std::string> add_ranking(nlohmann::ordered_json& summary,
-                                     std::span<const RunRecord> runs,
-                                     const RankingCriteria& criteria);
-
 /// The section as the page reads it. `charts` has the chart data of each run; only that of a
 /// point's first run is used.
 nlohmann::ordered_json report_section(const nlohmann::ordered_json& summary,

@@ -25,8 +25,7 @@ constexpr std::uint32_t kMinReplications = 3;
 constexpr std::uint32_t kMaxReplications = 32;
 
 bool is_max_throughput_requested(const ConfigFile& config) {
-  const std::vector<std::string> named = config.requested_metrics();
-  return std::ranges::find(named, kMaxThroughput) != named.end();
+  return std::ranges::count(config.requested_metrics(), kMaxThroughput) > 0;
 }
 
 void measure_max_throughput(const ConfigFile& config, std::size_t run, std::uint32_t seeds,
@@ -53,6 +52,18 @@ void measure_max_throughput(const ConfigFile& config, std::size_t run, std::uint
   } catch (const RunError&) {  // a probe ran out of memory; the run's own result stands
   }
   if (!values.empty()) record.metrics.set(kMaxThroughput, values.front());
+}
+
+/// The metrics that a sweep keeps of each run, besides main_metrics().
+std::vector<std::string> metrics_to_keep_in_memory(const ConfigFile& config) {
+  std::vector<std::string> kept = config.requested_metrics();
+  std::ranges::copy(config.expected_metrics, std::back_inserter(kept));
+  std::ranges::copy(ranking_metrics(), std::back_inserter(kept));
+  for (const MetricName& m : background_metrics()) kept.push_back(m.pointer);
+  kept.insert(kept.end(), {"/metrics/requests/offered", "/metrics/hotspot/interface_max",
+                           kMaxConsumerUtilization, kMaxCoreUtilization, kMaxLockUtilization,
+                           "/metrics/storage/disk_utilisation"});
+  return kept;
 }
 
 ResultStore make_result_store(const ConfigFile& config, const SweepOptions& options,

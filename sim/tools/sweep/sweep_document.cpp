@@ -13,10 +13,6 @@ namespace shardsim {
 
 namespace {
 
-bool contains(const std::vector<std::string>& list, const std::string& name) {
-  return std::ranges::find(list, name) != list.end();
-}
-
 std::vector<TableCell> metric_cells(const Ranking& ranking, const std::string& metric) {
   std::vector<Series> series;
   for (const PointRuns& p : ranking.points) series.push_back(p.series(metric));
@@ -38,7 +34,7 @@ DataTable points_table(const RankedSweep& ranked, const std::vector<std::string>
   const ConfigFile& config = ranked.config;
   std::vector<std::string> settings = config.swept_settings();
   // A point's name replaces its settings, which are in the CSV files.
-  if (contains(settings, std::string{kPointName})) settings = {std::string{kPointName}};
+  if (std::ranges::count(settings, kPointName) > 0) settings = {std::string{kPointName}};
   DataTable table{.all_rows_in = "points.csv",
                   .key_columns = std::max<std::size_t>(settings.size(), 1)};
   for (const std::string& title : setting_titles(settings)) table.columns.push_back({title});
@@ -70,7 +66,8 @@ std::vector<std::string> released_csv_metrics(const RankedSweep& ranked) {
   const std::vector<std::string> answered = config.answer.metrics();
   const std::string first = answered.empty() ? kP99 : answered.front();
   const auto has_it = [&](const PointRuns& p) { return !p.series(first).values.empty(); };
-  if (!contains(metrics, first) && std::ranges::any_of(ranked.ranking.points, has_it)) {
+  if (std::ranges::count(metrics, first) == 0 &&
+      std::ranges::any_of(ranked.ranking.points, has_it)) {
     metrics.insert(metrics.begin(), first);
   }
   return metrics;
@@ -177,7 +174,7 @@ std::vector<std::string> RankedSweep::metrics() const {
   for (const std::string& metric : summary.metrics) {
     constexpr const char* kOfAllNodes = "/metrics/hotspot/node/max_over_mean";
     const auto same = [&](const PointRuns& p) { return p.mean(metric) == p.mean(kOfAllNodes); };
-    const bool repeated = metric == kImbalance && contains(all, kOfAllNodes) &&
+    const bool repeated = metric == kImbalance && std::ranges::count(all, kOfAllNodes) > 0 &&
                           std::ranges::all_of(ranking.points, same);
     if (!repeated) append_unique(all, metric);
   }

@@ -9,7 +9,6 @@
 #include <optional>
 #include <set>
 #include <utility>
-#include <vector>
 
 #include "sim/config/json_text.h"
 #include "sim/config/quantities.h"
@@ -104,17 +103,6 @@ ConfigFile rebuild_sweep_config_from_results(const StoredResults& stored,
 }
 
 }  // namespace
-
-std::vector<std::string> metrics_to_keep_in_memory(const ConfigFile& config) {
-  std::vector<std::string> kept = config.requested_metrics();
-  std::ranges::copy(config.expected_metrics, std::back_inserter(kept));
-  std::ranges::copy(ranking_metrics(), std::back_inserter(kept));
-  for (const MetricName& m : background_metrics()) kept.push_back(m.pointer);
-  kept.insert(kept.end(), {"/metrics/requests/offered", "/metrics/hotspot/interface_max",
-                           kMaxConsumerUtilization, kMaxCoreUtilization, kMaxLockUtilization,
-                           "/metrics/storage/disk_utilisation"});
-  return kept;
-}
 
 std::vector<std::string> compared_metrics(std::span<const std::string> expected,
                                           std::span<const RunRecord> runs, std::size_t limit) {

@@ -17,9 +17,6 @@ namespace shardsim {
 
 struct RankedSweep;
 
-/// The metrics that a sweep keeps of each run, besides main_metrics().
-std::vector<std::string> metrics_to_keep_in_memory(const ConfigFile& config);
-
 /// Up to `limit` metrics to compare points by: max throughput, then the `expected` metrics, the p99
 /// of each operation and the imbalance.
 std::vector<std::string> compared_metrics(std::span<const std::string> expected,
