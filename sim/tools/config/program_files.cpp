@@ -9,10 +9,10 @@
 
 #if __has_include(<mach-o/dyld.h>)
 #include <mach-o/dyld.h>
+#endif
 
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
-#endif
 
 namespace shardsim {
 
