@@ -62,10 +62,9 @@ class ExpectReader {
   }
 
   std::string read_table_column(const JsonValue& value, const std::string& at) {
-    constexpr std::string_view kWorst = "worst ";
     std::string_view written = trimmed(value.text);
-    ShownMetric shown{.metric = {}, .worst = written.starts_with(kWorst)};
-    if (shown.worst) written = trimmed(written.substr(kWorst.size()));
+    ShownMetric shown{.metric = {}, .worst = written.starts_with(ShownMetric::kWorst)};
+    if (shown.worst) written = trimmed(written.substr(ShownMetric::kWorst.size()));
     const std::optional<MetricBound> condition = split_metric_bound(written);
     if (shown.worst && condition) {
       add_error(
@@ -216,9 +215,8 @@ class ExpectReader {
       reject("needs a bound: at_most, at_least, equals, at_most_times or at_least_times");
     if (ratio && !given.than) reject(R"(a ratio bound needs "than", the points to compare with)");
     if (!ratio && given.than) {
-      reject(
-          "\"than\" needs a ratio bound: at_most_times or at_least_times (1 for no more or no "
-          "less)");
+      reject(R"("than" needs a ratio bound: at_most_times or at_least_times )"
+             "(1 for no more or no less)");
     }
     if (absolute && ratio) reject("has both an absolute and a ratio bound; use two entries");
     if (e.at_most && e.at_least && *e.at_most < *e.at_least)

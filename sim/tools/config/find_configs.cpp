@@ -174,8 +174,7 @@ std::string resolve_config_path(const std::string& name_or_path, const Terminal*
   if (!file.empty()) {
     unpack_data_files_for_rerun(file_text_or_empty(file));
     if (!plain || notes == nullptr) return file;
-    const std::vector<std::string> others =
-        matching_scenario_paths(name_or_path, built_in_scenarios());
+    const auto others = matching_scenario_paths(name_or_path, built_in_scenarios());
     if (!others.empty()) {
       print_message(*notes, fmt::format("note: {} is the file {} here; the built-in scenario is {}",
                                         name_or_path, file, others.front()));

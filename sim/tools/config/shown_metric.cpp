@@ -13,12 +13,6 @@
 
 namespace shardsim {
 
-namespace {
-
-constexpr std::string_view kWorst = "worst ";
-
-}  // namespace
-
 bool ShownMetric::is_satisfied_by(double value) const {
   if (sign == "<") return value < bound;
   if (sign == "<=") return value <= bound;
@@ -33,7 +27,8 @@ std::string ShownMetric::name() const {
 }
 
 ShownMetric parse_shown_metric(std::string_view name) {
-  if (name.starts_with(kWorst)) return {std::string{name.substr(kWorst.size())}, true};
+  if (name.starts_with(ShownMetric::kWorst))
+    return {std::string{name.substr(ShownMetric::kWorst.size())}, true};
   // A condition ends in " SIGN BOUND". The pointer itself may have signs and spaces in it, as in
   // "/ops/<operation>/offered", but its last segment has neither.
   const std::size_t bound = name.rfind(' ');
@@ -60,8 +55,8 @@ std::string resolve_metric_pointer(std::string_view metric_name) {
 }
 
 std::string expand_column_spec(std::string_view column_spec) {
-  const bool worst = column_spec.starts_with(kWorst);
-  if (worst) column_spec.remove_prefix(kWorst.size());
+  const bool worst = column_spec.starts_with(ShownMetric::kWorst);
+  if (worst) column_spec.remove_prefix(ShownMetric::kWorst.size());
   const std::optional<MetricBound> condition = split_metric_bound(column_spec);
   ShownMetric shown{
       .metric = resolve_metric_pointer(trimmed(condition ? condition->metric : column_spec)),

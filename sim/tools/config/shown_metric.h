@@ -13,6 +13,7 @@ namespace shardsim {
 ///
 /// All functions that take the name of a metric for a table or a sentence take such a name too.
 struct ShownMetric {
+  static constexpr std::string_view kWorst = "worst ";
   std::string metric;  ///< the metric's JSON pointer
   bool worst{};
   std::string sign{};  ///< a condition's operator: "<", "<=", ">", ">=" or "="; else empty

@@ -81,8 +81,7 @@ std::vector<ConfigWarning> config_warnings(const ConfigFile& config,
                                            std::vector<RunEstimate>& runs) {
   const std::size_t points = config.points.size() / config.replications;
   const bool all = points <= kMaxCheckedPoints || config.first->study() != nullptr;
-  const std::vector<bool> chosen =
-      all ? std::vector<bool>(points, true) : choose_points_to_check(points);
+  const auto chosen = all ? std::vector<bool>(points, true) : choose_points_to_check(points);
   DistinctWarnings warnings;
   std::vector<Problem> errors;
   bool plugin_failed = false;  // another pilot run might wait for its timeout again

@@ -16,6 +16,8 @@
 
 namespace shardsim {
 
+using Spans = std::vector<MeasuredSpan>;
+
 // Choosing the measurements (span_selection.cpp). Functions that take `file` throw UsageError,
 // saying what to measure, if the measurements are unsuitable.
 
@@ -28,7 +30,7 @@ double span_utilization(const MeasuredSpan& measurement, std::uint32_t cores);
 double median_value(std::vector<double> values);
 /// The median of `value(span)`, ignoring NaN.
 template <class Value>
-double span_median(const std::vector<MeasuredSpan>& spans, const Value& value) {
+double span_median(const Spans& spans, const Value& value) {
   std::vector<double> all;
   for (const MeasuredSpan& s : spans) {
     if (const double v = std::invoke(value, s); !std::isnan(v)) all.push_back(v);
@@ -36,21 +38,19 @@ double span_median(const std::vector<MeasuredSpan>& spans, const Value& value) {
   return median_value(std::move(all));
 }
 
-double max_span_rate(const std::vector<MeasuredSpan>& spans);
+double max_span_rate(const Spans& spans);
 /// The measurement intervals whose request rate is within 15% of the highest.
-std::vector<MeasuredSpan> highest_load_spans(std::vector<MeasuredSpan> spans);
+Spans highest_load_spans(Spans spans);
 
 /// The spans in which the server is neither nearly idle nor nearly saturated. Disk-bound operations
 /// never load the CPU much, so their highest loads count too.
-std::vector<MeasuredSpan> spans_at_typical_load(const std::vector<MeasuredSpan>& spans,
-                                                std::uint32_t cores, const std::string& file);
+Spans spans_at_typical_load(const Spans& spans, std::uint32_t cores, const std::string& file);
 
 /// The measurements for calibration without CPU time: mean latencies at several steady loads.
-std::vector<MeasuredSpan> spans_with_latencies(std::vector<MeasuredSpan> spans,
-                                               const std::string& file);
+Spans spans_with_latencies(Spans spans, const std::string& file);
 
 /// Removes and returns the highest load level of each operation that has at least two others.
-std::vector<std::vector<MeasuredSpan>> hold_out_highest_loads(std::vector<MeasuredSpan>& spans);
+std::vector<Spans> hold_out_highest_loads(Spans& spans);
 
 // Mean service times, by regression on CPU time (mean_costs.cpp).
 
@@ -73,8 +73,7 @@ std::vector<std::size_t> independent_columns(std::span<const std::vector<double>
 /// Requests cost more at low loads. This is modeled as the cost of waking a core if that comes to
 /// between 5% and 100% of a request's cost. Otherwise, or if it halves the residual, it is modeled
 /// as constant background CPU use.
-void calibrate_mean_costs(const std::vector<MeasuredSpan>& spans, std::uint32_t cores,
-                          CalibratedCosts& costs);
+void calibrate_mean_costs(const Spans& spans, std::uint32_t cores, CalibratedCosts& costs);
 
 /// Erlang C: the probability that a request finds all cores busy, for Poisson arrivals that keep
 /// `load` cores busy on average.

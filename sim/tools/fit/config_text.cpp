@@ -46,12 +46,11 @@ std::string format_value_distribution(const FileProfile::Column& column,
 
 std::string format_table_column(const FileProfile::Column& column, const FileProfile& facts,
                                 const FitChoices& choices) {
-  const char* const kind = column.grows ? "growing" : "unique";
   if (column.unique && !column.grows && column.top.share >= 0.01 && !column.hottest.empty()) {
-    return fmt::format("{{ \"kind\": \"{}\", \"distribution\": {} }}", kind,
+    return fmt::format("{{ \"kind\": \"unique\", \"distribution\": {} }}",
                        format_value_distribution(column, choices));
   }
-  if (column.unique) return json_quoted(kind);
+  if (column.unique) return json_quoted(column.grows ? "growing" : "unique");
   if (column.grows) {  // the table has as many rows per value as the log
     return fmt::format(
         "{{ \"kind\": \"growing\", \"distinct\": {:.0f} }}",

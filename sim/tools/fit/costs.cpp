@@ -1,7 +1,5 @@
 #include "sim/tools/fit/costs.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <functional>
 #include <utility>
@@ -16,8 +14,6 @@ namespace {
 
 constexpr double kMaxSteadyLoad = 0.7;  ///< above it, latencies vary too much between runs
 constexpr double kOverloaded = 0.98;    ///< from here on, queues grow without bound
-
-using Spans = std::vector<MeasuredSpan>;
 
 bool has_quantiles(const MeasuredSpan& span) {
   return !std::isnan(span.latency.p50) && !std::isnan(span.latency.p99);
@@ -266,8 +262,9 @@ Spans steady_load_spans(const Spans& spans, const CalibratedCosts& costs, std::u
   return calm.empty() ? spans : calm;
 }
 
-CalibratedCosts calibrate_from_latency(Spans spans, std::uint32_t cores,
+CalibratedCosts calibrate_from_latency(const Spans& measured, std::uint32_t cores,
                                        const Registries& registries) {
+  Spans spans = measured;
   CalibratedCosts costs{.by_latency = true};
   costs.log = extract_write_ahead_log_wait(spans, costs);
   CalibratedWork& work = costs.reads;
@@ -320,22 +317,18 @@ CalibratedCosts calibrate_costs(const Spans& all, std::uint32_t cores, const std
   std::erase_if(spans, [](const MeasuredSpan& s) { return std::isnan(s.processor_s); });
   const bool by_latency = spans.empty();
   spans = by_latency ? spans_with_latencies(all, file) : spans_at_typical_load(spans, cores, file);
-  const auto calibrate = [&](const Spans& from) {
-    return by_latency ? calibrate_from_latency(from, cores, registries)
-                      : calibrate_from_cpu_time(from, cores, registries);
-  };
+  const auto calibrate = by_latency ? calibrate_from_latency : calibrate_from_cpu_time;
   Spans lower = spans;
   const std::vector<Spans> highest = hold_out_highest_loads(lower);
-  CalibratedCosts costs = calibrate(spans);
+  CalibratedCosts costs = calibrate(spans, cores, registries);
   costs.all = all.size();
   if (by_latency && costs.most_busy < kMinCalibrationLoad) {
-    throw UsageError(
-        fmt::format("{}: latency hardly rises with load, so service time can't be separated from "
-                    "network time; measure up to a higher load, or add the server's CPU time",
-                    file));
+    throw UsageError(file +
+                     ": latency hardly rises with load, so service time can't be separated from "
+                     "network time; measure up to a higher load, or add the server's CPU time");
   }
   if (highest.empty()) return costs;
-  const CalibratedCosts without = calibrate(lower);
+  const CalibratedCosts without = calibrate(lower, cores, registries);
   for (const Spans& s : highest)
     costs.held_out.push_back(check_holdout(s, without, cores, registries));
   return costs;

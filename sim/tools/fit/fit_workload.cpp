@@ -153,9 +153,9 @@ std::string data_path_relative_to_config(const FitChoices& choices) {
 std::string format_trace_setting(const FileProfile& facts, const SystemKind& system,
                                  const FitChoices& choices, double rate) {
   std::string columns;
-  const bool has_operations =
-      facts.kind != FileKind::cache_trace && can_replay_operations(facts, system);
-  if (facts.kind != FileKind::cache_trace) {
+  const bool has_columns = facts.kind != FileKind::cache_trace;
+  const bool has_operations = has_columns && can_replay_operations(facts, system);
+  if (has_columns) {
     const bool table = !facts.shard_keys.empty();
     columns =
         fmt::format(",\n      \"columns\": {{ \"time\": {}, \"key\": {}", json_quoted(facts.time),
@@ -269,9 +269,8 @@ FittedConfig fitted_config(const FileProfile& facts, const SystemKind& system,
   double utilization_per_op = 0;  // at 1 op/s
   // A table's keys differ widely in cost, and the most expensive one must not overload the nodes.
   for (std::size_t i = 0; i < (system.name == kTableSystem ? config.points.size() : 1); ++i) {
-    utilization_per_op =
-        std::max(utilization_per_op,
-                 estimate_run_cost(*config.known_scenario(i)).mean_utilisation / kProbeRate);
+    const RunEstimate run = estimate_run_cost(*config.known_scenario(i));
+    utilization_per_op = std::max(utilization_per_op, run.mean_utilisation / kProbeRate);
   }
   const double target_rate = round_significant(kTargetUtilization / utilization_per_op, 2);
   const std::string change = fmt::format(
@@ -329,8 +328,7 @@ Document write_fitted_config(const FileProfile& facts, const SystemKind* system,
   const auto found = std::ranges::find(registries.systems, facts.system, &SystemKind::name);
   if (system == nullptr && found == registries.systems.end()) {
     std::string message =
-        ": the column names don't identify a system, so no config was written; "
-        "choose one of";
+        ": the column names don't identify a system, so no config was written; choose one of";
     for (const SystemKind* s : registries.systems)
       message += fmt::format("\n  --system {:<12} {}", s->name, s->summary);
     throw UsageError(choices.file + message);
@@ -375,8 +373,7 @@ Document write_fitted_config(const FileProfile& facts, const SystemKind* system,
              facts.hottest[0].share * choices.nodes > 1) {
     doc.gap().warning(fmt::format(
         "one key has {} of the requests, more than a node's share, so no placement balances the "
-        "load. "
-        "`advise` tries caching and salting; --system table compares splitting and pinning.",
+        "load. `advise` tries caching and salting; --system table compares splitting and pinning.",
         format_percent(facts.hottest[0].share)));
   }
   return doc.gap()

@@ -186,9 +186,8 @@ CalibratedLog fit_write_ahead_log_to_wait(double writes_per_s, double waited_us,
     const double us = (flush_us + high) / 2;
     (us * mean_write_wait_in_flushes(writes_per_s, us) < waited_us ? flush_us : high) = us;
   }
-  return {.flush = {.us = flush_us,
-                    .within_us = half_width_us / mean_write_wait_in_flushes(writes_per_s, flush_us),
-                    .known = true}};
+  const double flushes = mean_write_wait_in_flushes(writes_per_s, flush_us);
+  return {.flush = {.us = flush_us, .within_us = half_width_us / flushes, .known = true}};
 }
 
 MeasuredLatency with_pauses(const MeasuredLatency& pause_free_latency, double utilization,

@@ -54,8 +54,6 @@ double residual_sum_of_squares(DesignMatrix x, std::span<const double> y,
   return squares;
 }
 
-using Spans = std::vector<MeasuredSpan>;
-
 MeasuredWork sum_request_totals(const MeasuredWork& a, const MeasuredWork& b) {
   return {a.requests + b.requests, a.records + b.records, a.kib + b.kib, a.busy_s + b.busy_s};
 }

@@ -16,8 +16,6 @@ constexpr double kMaxCalibrationLoad = 0.9;   ///< above it, batching makes requ
 constexpr double kMaxPredictableLoad = 0.85;  ///< above it, latencies are unpredictable
 constexpr double kSameLoad = 0.85;            ///< rates within this factor are one load level
 
-using Spans = std::vector<MeasuredSpan>;
-
 std::string format_whole_percent(double fraction) { return fmt::format("{:.0f}%", 100 * fraction); }
 
 constexpr const char* kMeasuringAdvice =

@@ -37,11 +37,10 @@ std::set<std::string> result_files_in_index(std::string_view csv) {
 }
 
 std::string read_result_file_header(const std::filesystem::path& file) {
-  constexpr std::size_t kHead = 16'384;
+  constexpr std::streamsize kHead = 16'384;
   std::string head(kHead, '\0');
   std::ifstream text{file, std::ios::binary};
-  text.read(head.data(), static_cast<std::streamsize>(head.size()));
-  head.resize(static_cast<std::size_t>(text.gcount()));
+  head.resize(static_cast<std::size_t>(text.read(head.data(), kHead).gcount()));
   return head;
 }
 

@@ -123,9 +123,8 @@ class RunWriter {
                     format_percent(m_[kMeanUtilization]),
                     all_serve ? "" : " of " + format_counted_noun(serving, "serving node"),
                     format_percent(m_[kMaxUtilization]), m_["/metrics/hotspot/node/hottest/0/id"]));
-    if (const double core = m_[kMaxCoreUtilization]; core > 0) {
-      doc_.value("Busiest core", format_percent(core) + " utilization");
-    }
+    const double core = m_[kMaxCoreUtilization];
+    if (core > 0) doc_.value("Busiest core", format_percent(core) + " utilization");
     if (const double lock = m_[kMaxLockUtilization]; lock > 0) {
       doc_.value("Row locks",
                  fmt::format("hottest at {} utilization; mean hold {}, mean wait {}",
@@ -150,12 +149,11 @@ class RunWriter {
                  top_share >= 0.01 ? Verbosity::normal : Verbosity::verbose);
     }
     doc_.value("Hottest nodes", format_hottest_items("node", 5), Verbosity::verbose);
-    const double limit =
-        result_.carried_per_s.empty() ? m_[kMaxThroughput] : result_.carried_per_s[0];
     if (!result_.carried_per_s.empty()) {
+      const double limit = result_.carried_per_s[0];
       doc_.value("Max throughput",
                  std::isfinite(limit) ? format_rate(limit) : "none: requests fail at any rate");
-    } else if (std::isfinite(limit)) {
+    } else if (const double limit = m_[kMaxThroughput]; std::isfinite(limit)) {
       doc_.value("Max throughput", format_rate(limit) + ", extrapolated from utilization");
     } else if (!options_.capacity.empty()) {
       doc_.value("Max throughput", "needs a search: " + options_.capacity);
@@ -246,9 +244,8 @@ class RunWriter {
       const double value = m_.find(metric.pointer).value_or(0);
       if (value > 0) items.push_back(metric.heading + " " + format_value(metric.pointer, value));
     }
-    if (const double consumer = m_[kMaxConsumerUtilization]; consumer > 0) {
-      items.push_back("max consumer utilization " + format_percent(consumer));
-    }
+    const double consumer = m_[kMaxConsumerUtilization];
+    if (consumer > 0) items.push_back("max consumer utilization " + format_percent(consumer));
     doc_.value("Background", join_with_commas(items), Verbosity::quiet);
   }
 

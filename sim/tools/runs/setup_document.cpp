@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
-#include <nlohmann/json.hpp>
 
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
@@ -151,9 +150,8 @@ class SetupWriter {
       return format_setting("/store/shards/file", "shards from {}");
     const std::string strategy = setting_as_text("/store/placement/strategy");
     const std::string vnodes = format_setting_as_count("/store/placement/virtual_nodes", "vnode");
-    return strategy.empty() ? ""
-           : vnodes.empty() ? strategy + " placement"
-                            : strategy + " with " + vnodes;
+    if (strategy.empty()) return {};
+    return strategy + (vnodes.empty() ? " placement" : " with " + vnodes);
   }
 
   std::string key_count_text() const {

@@ -223,9 +223,9 @@ DataTable lookup_cost_table(const PlacementResults& results, const Result& resul
       strategy_table(results, "cost", "/", {{"memory", "memory_bytes", &readable_bytes}});
   if (!result.measured.empty()) table.columns.push_back({"lookup on this machine", Align::right});
   for (std::size_t i = 0; i < table.rows.size(); ++i) {
+    const std::string metric = fmt::format("/strategies/{}/lookup_ns", i);
     for (const auto& [name, ns] : result.measured) {
-      if (name != fmt::format("/strategies/{}/lookup_ns", i)) continue;
-      table.rows[i].emplace_back(fmt::format("{:.0f}ns", ns));
+      if (name == metric) table.rows[i].emplace_back(fmt::format("{:.0f}ns", ns));
     }
   }
   return table;
@@ -274,10 +274,8 @@ std::string node_share_charts(const PlacementResults& results, const Terminal& t
   for (const auto& s : results.strategies) {
     lines += format_heading(terminal, s.label);
     lines += fmt::format("  {:<{}}{:<{}}load\n", "", kLabel, "keys", width + kValueWidth + 2);
-    const std::vector<LoadBar> keys =
-        node_load_bars(results.metrics.number_list(s.path + "/keys/shares"));
-    const std::vector<LoadBar> load =
-        node_load_bars(results.metrics.number_list(s.path + "/load/shares"));
+    const auto keys = node_load_bars(results.metrics.number_list(s.path + "/keys/shares"));
+    const auto load = node_load_bars(results.metrics.number_list(s.path + "/load/shares"));
     for (std::size_t i = 0; i < keys.size() && i < load.size(); ++i) {
       lines += fmt::format("  {:<{}}{} {}\n", keys[i].label, kLabel, cell(keys[i].load, Ink::green),
                            cell(load[i].load, Ink::yellow));
@@ -413,9 +411,7 @@ Document study_summary(const Result& result) {
     return strategy_values_text(p, &format_as_multiple, value_at_path(group + "/max_over_mean"));
   };
   // Baselines and ideals are the same for all strategies.
-  const auto shared = [&](const std::string& metric) {
-    return p.metrics[p.strategies[0].path + metric];
-  };
+  const auto shared = [&](const std::string& m) { return p.metrics[p.strategies[0].path + m]; };
   line("Imbalance", fmt::format("{}; random hash {}, lower bound {}", imbalances("/load"),
                                 format_as_multiple(shared("/load/chance")),
                                 format_as_multiple(shared("/load/best"))));
@@ -423,9 +419,7 @@ Document study_summary(const Result& result) {
   line("Cause", describe_imbalance_cause(imbalance(std::ranges::max(p.strategies, {}, imbalance)),
                                          shared("/load/best"), shared("/load/chance")));
   if (p.has_salted_keys()) {
-    const auto read_load = [&](const auto& strategy) {
-      return p.max_load_of_salted_reads(strategy);
-    };
+    const auto read_load = [&](const auto& s) { return p.max_load_of_salted_reads(s); };
     line("Salted writes", "imbalance " + imbalances("/salted_load"));
     line("Salted reads", fmt::format("read amplification {}; max load over the unsalted mean {}{}",
                                      format_as_multiple(p.metrics["/metrics/reads_per_read"]),

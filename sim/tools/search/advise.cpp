@@ -331,9 +331,7 @@ class Advisor {
     for (const auto& [set, runs] : trials_.runs) {
       if (set.empty() || set.size() == kMaxCombined) continue;
       for (std::size_t i = 0; i < changes_.all().size(); ++i) {
-        const auto conflicts = [&](auto other) {
-          return changes_.are_mutually_exclusive(i, other);
-        };
+        const auto conflicts = [&](auto j) { return changes_.are_mutually_exclusive(i, j); };
         if (!trials_.runs.contains({i}) || std::ranges::any_of(set, conflicts)) continue;
         const double effect = first_run_log_slo_usage({i}) - first_run_log_slo_usage({});
         ChangeSet next = set;

@@ -35,9 +35,8 @@ std::string trial_name(const RemedyTrial& trial) {
 /// Formats one SLO metric of a trial: "get p99 12.1 ± 0.3ms".
 std::string format_slo_metric(const Advice& advice, const RemedyTrial& trial, std::size_t part) {
   const std::string& metric = advice.objective[part].metric;
-  return metric_label(metric) + " " +
-         (std::isnan(trial.parts[part].value) ? "unknown"
-                                              : format_table_estimate(metric, trial.parts[part]));
+  if (std::isnan(trial.parts[part].value)) return metric_label(metric) + " unknown";
+  return metric_label(metric) + " " + format_table_estimate(metric, trial.parts[part]);
 }
 
 /// With an SLO, the metric that is closest to its bound. Otherwise the goal's metric, errors and
@@ -108,9 +107,8 @@ DataTable trials_table(const Advice& advice, const TrialList& trials, bool csv) 
     add({"change"}, trial_name);
     for (std::size_t i = 0; i < advice.objective.size(); ++i) {
       const std::string& metric = advice.objective[i].metric;
-      add({metric_label(metric), Align::right}, [&](auto& t) {
-        return NumberCell{metric, t.parts[i], "", false};
-      });
+      const auto cell = [&](auto& t) { return NumberCell{metric, t.parts[i], "", false}; };
+      add({metric_label(metric), Align::right}, cell);
     }
     if (advice.goal != AdviceGoal::slo) {
       add({"p99", Align::right}, [](auto& t) { return NumberCell{kP99, t.p99_us, "", false}; });

@@ -357,10 +357,9 @@ class CapacitySearch {
       }
       const double rate = sum / std::min(kSeeds, options_.seeds);
       const double more = all.empty() ? 0 : rate / all.front().rate_per_s - 1;
-      all.push_back(
-          {nodes, rate,
-           nodes > current_nodes && more > (nodes - current_nodes) / (3.0 * current_nodes)});
-      if (all.back().helps) break;
+      const bool helps = more > (nodes - current_nodes) / (3.0 * current_nodes);
+      all.push_back({nodes, rate, helps});
+      if (helps) break;
     }
     return all.size() > 2 ? all : std::vector<OtherSize>{};
   }

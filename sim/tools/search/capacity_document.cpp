@@ -39,9 +39,8 @@ class CapacityWriter {
     doc_.gap();
     for (const SustainedLoad& c : found_.points) {
       if (c.error.empty()) continue;
-      doc_.summary(fmt::format("No result{}: {}",
-                               has_multiple_designs() ? " for " + design_name(c.values) : "",
-                               c.error));
+      const std::string design = has_multiple_designs() ? " for " + design_name(c.values) : "";
+      doc_.summary("No result" + design + ": " + c.error);
     }
     if (any_limit) options_.rate ? write_min_cluster_size() : write_max_throughput();
     return std::move(doc_);
@@ -164,11 +163,10 @@ class CapacityWriter {
     doc_.value("Headroom", format_headroom(best), Verbosity::quiet);
     doc_.value("Even load", describe_even_load(best), Verbosity::quiet);
     if (const auto& down = found_.one_down) {
+      const std::string nodes =
+          fmt::format("{} ({} more)", format_counted_noun(down->nodes, "node"), down->more);
       doc_.value("One node down",
-                 down->more == 0
-                     ? "the same load needs no more nodes"
-                     : fmt::format("the same load needs {} ({} more)",
-                                   format_counted_noun(down->nodes, "node"), down->more));
+                 "the same load needs " + (down->more == 0 ? "no more nodes" : nodes));
     }
     doc_.value("Other sizes", describe_larger_cluster_sizes())
         .value("Sensitivity", describe_service_time_sensitivity(best));

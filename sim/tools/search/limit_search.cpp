@@ -32,9 +32,8 @@ void choose_next_cluster_size(LimitSearch& search) {
     if (search.next > search.most_nodes)
       search.next = search.breaks->load < search.most_nodes ? search.most_nodes : 0;
   } else if (!search.breaks) {
-    search.next = search.holds->load <= minimum
-                      ? 0
-                      : std::max(minimum, search.holds->load - std::exp2(search.between++));
+    const double nodes = search.holds->load;
+    search.next = nodes <= minimum ? 0 : std::max(minimum, nodes - std::exp2(search.between++));
   } else {
     const double gap = search.holds->load - search.breaks->load;
     const bool narrow = gap <= std::max(1.0, (kFinalBracket - 1) * search.breaks->load);
@@ -138,14 +137,13 @@ Scenario LimitSearches::make_run_scenario(const LimitSearch& search, double rate
     // Two measured seconds cover once-a-second background work. In the warmup second, systems
     // detect hot keys and dead nodes. At low rates the length is capped by the config's own, or by
     // 10 s.
-    const double longest = std::max(search.dial->arrival_duration_s(rate), 10.0);
+    const double arrivals_s = search.dial->arrival_duration_s(rate);
     double whole = std::min(requests / rate, std::max(3.0, requests / 3 / rate));
     double warmup = std::min(1.0, whole / 3);
-    whole = std::min(whole, warmup + longest);
-    if (const double trace_s = search.dial->arrival_duration_s(rate);
-        search.dial->is_trace_replay() && whole > trace_s) {
-      warmup = down.nodes.empty() && down.zone.empty() ? 0 : trace_s / 4;
-      whole = trace_s;
+    whole = std::min(whole, warmup + std::max(arrivals_s, 10.0));
+    if (search.dial->is_trace_replay() && whole > arrivals_s) {
+      warmup = down.nodes.empty() && down.zone.empty() ? 0 : arrivals_s / 4;
+      whole = arrivals_s;
     }
     e.warmup = Duration{std::llround(warmup * 1e9)};
     e.duration = Duration{std::llround(whole * 1e9)};

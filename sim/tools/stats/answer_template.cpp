@@ -19,23 +19,19 @@ namespace {
 struct AnswerPlaceholder {
   std::string_view text;  ///< the placeholder with its braces
   /// The index of the expectation whose measured value is shown; nullopt to show `metric`.
-  std::optional<std::size_t> expectation;
-  std::string metric;
-  std::vector<std::string> with;
+  std::optional<std::size_t> expectation{};
+  std::string metric{};
+  std::vector<std::string> with{};
 };
 
 AnswerPlaceholder parse_placeholder(std::string_view text) {
-  AnswerPlaceholder placeholder{.text = text, .expectation = {}, .metric = {}, .with = {}};
   std::string_view inner = trimmed(text.substr(1, text.size() - 2));
   std::size_t number = 0;
   const auto [end, error] = std::from_chars(inner.data(), inner.data() + inner.size(), number);
-  if (error == std::errc{} && end == inner.data() + inner.size()) {
-    placeholder.expectation = number;
-    return placeholder;
-  }
+  if (error == std::errc{} && end == inner.data() + inner.size()) return {text, number};
   constexpr std::string_view kWith = " with ";
   const std::size_t with = inner.find(kWith);
-  placeholder.metric = expand_column_spec(trimmed(inner.substr(0, with)));
+  AnswerPlaceholder placeholder{text, {}, expand_column_spec(trimmed(inner.substr(0, with)))};
   if (with == std::string_view::npos) return placeholder;
   inner.remove_prefix(with + kWith.size());
   while (!inner.empty()) {

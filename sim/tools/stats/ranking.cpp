@@ -230,8 +230,8 @@ class Ranker {
     g.contest = compare_by_metric(candidates, r_.metric);
     if (g.contest.result == Contest::Result::tie && r_.metric != kP99 &&
         all_have_metric(g.contest.leaders, kP99)) {
-      if (Contest c = compare_by_metric(g.contest.leaders, kP99);
-          c.result == Contest::Result::winner) {
+      Contest c = compare_by_metric(g.contest.leaders, kP99);
+      if (c.result == Contest::Result::winner) {
         const auto winner = std::ranges::find(g.order, c.leaders[0]);
         std::rotate(g.order.begin(), winner, winner + 1);
         g.tie_break = std::move(c);
@@ -242,9 +242,8 @@ class Ranker {
   }
 
   void find_trade_offs(RankedGroup& group, const Designs& candidates) const {
-    const Designs& leaders = group.deciding_comparison().leaders.empty()
-                                 ? candidates
-                                 : group.deciding_comparison().leaders;
+    const Designs& best = group.deciding_comparison().leaders;
+    const Designs& leaders = best.empty() ? candidates : best;
     const std::size_t seeds = r_.points[leaders[0]].runs.size();
     const bool saturation = all_have_metric(candidates, kMaxThroughput);
     for (const std::string& metric : ranking_metrics()) {
@@ -339,9 +338,8 @@ bool Ranking::settled() const {
         return false;
     }
   }
-  return std::ranges::all_of(groups, [&](const RankedGroup& g) {
-    return metric.empty() || conditions_only || g.contest.settled;
-  });
+  return metric.empty() || conditions_only ||
+         std::ranges::all_of(groups, &Contest::settled, &RankedGroup::contest);
 }
 
 Ranking rank_designs(std::span<const RunRecord> runs, const RankingCriteria& criteria,

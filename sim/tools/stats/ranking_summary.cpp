@@ -29,17 +29,16 @@ class RankingWriter {
   RankingSummary write() && {
     if (r_.points.empty()) return {};
     if (!r_.metric.empty()) append_unique(out_.metrics, r_.metric);
-    for (const RankedGroup& g :
-         std::span{r_.groups}.first(std::min(r_.groups.size(), kMaxListedGroups))) {
+    const std::size_t listed = std::min(r_.groups.size(), kMaxListedGroups);
+    for (const RankedGroup& g : std::span{r_.groups}.first(listed)) {
       conditions_ = g.conditions;
       group_name_ = conditions_.empty() ? "" : common_name_prefix(g);
       write_group(g);
     }
     conditions_.clear();
     group_name_.clear();
-    if (r_.groups.size() > kMaxListedGroups) {
-      add_line(fmt::format("{} more groups are ranked in points.csv",
-                           r_.groups.size() - kMaxListedGroups));
+    if (listed < r_.groups.size()) {
+      add_line(fmt::format("{} more groups are ranked in points.csv", r_.groups.size() - listed));
     }
     for (const SmallestCluster& s : r_.smallest) write_smallest_cluster(s);
     return std::move(out_);
@@ -135,9 +134,8 @@ class RankingWriter {
       add_line("More errors, so ranked last: " + format_designs_with_values(d, kErrorRate));
     }
     if (const Designs d = designs_with_flag(group, DesignFlag::no_value); !d.empty()) {
-      add_line(fmt::format(
-          "No {}, so ranked last: {}", label_,
-          format_design_list(d, [&](std::size_t design) { return design_label(design); })));
+      const auto label = [&](std::size_t design) { return design_label(design); };
+      add_line(fmt::format("No {}, so ranked last: {}", label_, format_design_list(d, label)));
     }
     Designs failing = designs_with_flag(group, DesignFlag::none);
     std::erase_if(failing,
@@ -219,11 +217,11 @@ class RankingWriter {
     if (known.empty()) return;
     const auto [low, high] = std::ranges::minmax_element(known, {}, mean);
     const std::string lowest = format_metric_mean(*low, r_.metric);
-    add_line(lowest == format_metric_mean(*high, r_.metric)
-                 ? fmt::format("Same {} at all points: {}", label_, lowest)
-                 : fmt::format("Range of {}: {} ({}) to {} ({})", label_, lowest,
-                               design_label(*low), format_metric_mean(*high, r_.metric),
-                               design_label(*high)));
+    const std::string highest = format_metric_mean(*high, r_.metric);
+    if (lowest == highest)
+      return add_line(fmt::format("Same {} at all points: {}", label_, lowest));
+    add_line(fmt::format("Range of {}: {} ({}) to {} ({})", label_, lowest, design_label(*low),
+                         highest, design_label(*high)));
   }
 
   void write_only_design() {
@@ -306,11 +304,11 @@ nlohmann::ordered_json ranking_json(const Ranking& ranking, const std::vector<st
   constexpr std::array kResults{"none", "winner", "tie", "inconclusive"};
   OrderedJson groups = OrderedJson::array();
   for (const RankedGroup& g : ranking.groups) {
-    groups.push_back(
-        {{"order", g.order},
-         {"result", kResults[static_cast<std::size_t>(g.deciding_comparison().result)]},
-         {"decided_by", g.deciding_comparison().metric},
-         {"leaders", g.deciding_comparison().leaders}});
+    const Contest& c = g.deciding_comparison();
+    groups.push_back({{"order", g.order},
+                      {"result", kResults[static_cast<std::size_t>(c.result)]},
+                      {"decided_by", c.metric},
+                      {"leaders", c.leaders}});
   }
   OrderedJson flags = OrderedJson::array();
   for (const DesignFlag flag : ranking.flags) flags.push_back(flag_text(flag));

@@ -340,9 +340,8 @@ std::vector<std::string> significance_letters(std::span<const Series> points, do
   std::vector<std::string> letters(points.size());
   constexpr std::size_t kMaxLetters = 26;
   if (points.size() < 2 || points.size() > kMaxLetters) return letters;
-  for (const Series& s : points) {
-    if (s.values.size() < 2) return letters;
-  }
+  if (std::ranges::any_of(points, [](const Series& s) { return s.values.size() < 2; }))
+    return letters;
   const auto bit = [](std::size_t point) { return std::uint32_t{1} << point; };
   LetterSets sets{bit(points.size()) - 1};
   for (const PairTest& pair : holm_tests(points, alpha)) {

@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <nlohmann/json.hpp>
 
@@ -31,18 +30,12 @@ bool is_baseline_of(const Expectation& e, const Selection& point, const Selectio
 std::string describe_infinite_value_cause(std::string_view metric,
                                           const std::vector<const RunRecord*>& runs) {
   // Each statistic, and the share of the requests beyond it.
-  constexpr std::array<std::pair<std::string_view, double>, 9> kTails{{{"p50", 0.5},
-                                                                       {"p90", 0.1},
-                                                                       {"p95", 0.05},
-                                                                       {"p9999", 0.0001},
-                                                                       {"p999", 0.001},
-                                                                       {"p99", 0.01},
-                                                                       {"mean", 0},
-                                                                       {"max", 0},
-                                                                       {"longest", 0}}};
+  constexpr std::pair<std::string_view, double> kTails[] = {
+      {"p50", 0.5},  {"p90", 0.1}, {"p95", 0.05}, {"p9999", 0.0001}, {"p999", 0.001},
+      {"p99", 0.01}, {"mean", 0},  {"max", 0},    {"longest", 0}};
   const auto tail = std::ranges::find_if(
       kTails, [&](const auto& t) { return metric.find(t.first) != metric.npos; });
-  if (tail == kTails.end()) return {};
+  if (tail == std::end(kTails)) return {};
   const double share = tail->second;
   const std::string how_many = share == 0     ? "some"
                                : share == 0.5 ? "more than half"
