@@ -65,7 +65,7 @@ file(GLOB_RECURSE headers CONFIGURE_DEPENDS sim/*.h models/*.h workloads/*.h)
 # in two thirds of the time. Their objects become part of the single library that users link.
 set(setup_sources ${sources})
 set(tool_sources ${sources})
-list(FILTER setup_sources INCLUDE REGEX "^sim/(config|scenario)/")
+list(FILTER setup_sources INCLUDE REGEX "^sim/(config|plugins|scenario)/")
 list(FILTER tool_sources INCLUDE REGEX "^sim/(tools|compat)/")
 list(REMOVE_ITEM sources ${setup_sources} ${tool_sources})
 add_library(shardsim_setup OBJECT ${setup_sources})

@@ -8,7 +8,7 @@
 #include <optional>
 
 #include "models/rebalancing/balance.h"
-#include "sim/scenario/plugin.h"
+#include "sim/plugins/plugin.h"
 
 namespace shardsim {
 

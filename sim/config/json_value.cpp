@@ -175,6 +175,10 @@ std::string to_json_pointer(std::string_view path) {
   return replace_deprecated_name(std::move(pointer), renamed_settings());
 }
 
+bool is_within(std::string_view inner, std::string_view outer) {
+  return inner.starts_with(outer) && (inner.size() == outer.size() || inner[outer.size()] == '/');
+}
+
 const JsonValue* value_at(const JsonValue& root, std::string_view pointer) {
   const JsonValue* at = &root;
   while (at != nullptr && !pointer.empty()) {

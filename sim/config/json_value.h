@@ -58,6 +58,8 @@ void set_value(JsonValue& root, std::string_view path, JsonValue value);
 
 /// The value at a JSON pointer, or nullptr.
 const JsonValue* value_at(const JsonValue& root, std::string_view pointer);
+/// Whether the pointer `inner` names the same value as `outer`, or a value inside it.
+bool is_within(std::string_view inner, std::string_view outer);
 
 /// The origin of a value for messages: "file:line", or the option that gave it.
 std::string value_origin_text(const JsonValue& value, const std::string& file);

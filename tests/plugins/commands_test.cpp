@@ -12,7 +12,7 @@
 #include <thread>
 
 #include "sim/config/whole_file.h"
-#include "sim/tools/plugins/plugin_set.h"
+#include "sim/plugins/plugin_set.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

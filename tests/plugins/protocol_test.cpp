@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "models/rebalancing/plugin_planner.h"
-#include "sim/scenario/plugin_placement.h"
+#include "sim/plugins/plugin_placement.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
 #include "tests/support/built_in.h"

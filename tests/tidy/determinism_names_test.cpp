@@ -24,8 +24,7 @@ constexpr std::array<std::string_view, 7> kForbidden = {
 bool may_measure_time(std::string_view path) {
   return path.starts_with("sim/tools/cli/") || path.starts_with("sim/scenario/run") ||
          path.starts_with("sim/tools/output/progress.") ||
-         path == "sim/tools/sweep/shared_sweep.cpp" ||
-         path == "sim/tools/plugins/plugin_process.cpp";
+         path == "sim/tools/sweep/shared_sweep.cpp" || path == "sim/plugins/plugin_process.cpp";
 }
 
 bool part_of_name(char c) { return c == '_' || std::isalnum(static_cast<unsigned char>(c)) != 0; }

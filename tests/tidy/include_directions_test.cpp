@@ -31,9 +31,10 @@ const std::vector<Rule> kRules = {
     {"sim/metrics/", {"sim/engine/", "sim/config/", "sim/records/", "sim/cluster/"}},
     {"sim/scenario/",
      {"sim/engine/", "sim/config/", "sim/records/", "sim/cluster/", "sim/metrics/"}},
+    {"sim/plugins/", {"sim/engine/", "sim/config/", "sim/cluster/", "sim/scenario/"}},
     // Tools may depend on scenarios, results, and the descriptions that systems provide.
     {"sim/tools/",
-     {"sim/engine/", "sim/config/", "sim/records/", "sim/metrics/", "sim/scenario/",
+     {"sim/engine/", "sim/config/", "sim/records/", "sim/metrics/", "sim/scenario/", "sim/plugins/",
       "sim/cluster/cluster_config.h", "sim/cluster/system_kind.h", "sim/tools/"}},
     {"models/placement/", {"sim/"}},
     {"models/mitigations/", {"sim/"}},
@@ -80,8 +81,8 @@ struct Barrier {
 };
 
 const std::vector<Barrier> kBarriers = {
-    {{"sim/engine/", "sim/config/", "sim/records/", "sim/cluster/", "sim/metrics/",
-      "sim/scenario/"},
+    {{"sim/engine/", "sim/config/", "sim/records/", "sim/cluster/", "sim/metrics/", "sim/scenario/",
+      "sim/plugins/"},
      {"models/", "workloads/", "sim/tools/", "sim/compat/"}},
     {{"models/", "workloads/"}, {"sim/tools/", "sim/compat/"}},
     {{"workloads/"}, {"models/"}},

@@ -4,11 +4,11 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/config/json_text.h"
+#include "sim/plugins/plugin_names.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/config_check.h"
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/help/settings.h"
-#include "sim/tools/plugins/plugin_names.h"
 
 namespace shardsim {
 

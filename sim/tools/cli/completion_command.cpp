@@ -8,10 +8,10 @@
 #include <set>
 
 #include "sim/config/nearest.h"
+#include "sim/plugins/plugin_names.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/help/settings.h"
-#include "sim/tools/plugins/plugin_names.h"
 
 namespace shardsim {
 

@@ -11,7 +11,7 @@
 #include <thread>
 
 #include "sim/config/whole_file.h"
-#include "sim/tools/plugins/plugin_process.h"
+#include "sim/plugins/plugin_process.h"
 #include "sim/tools/sweep/shared_sweep.h"
 
 namespace shardsim {

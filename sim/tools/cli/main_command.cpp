@@ -15,13 +15,13 @@
 #include "sim/config/nearest.h"
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
+#include "sim/plugins/plugin_set.h"
 #include "sim/scenario/machine.h"
 #include "sim/scenario/version.h"
 #include "sim/tools/cli/commit.h"
 #include "sim/tools/cli/interrupt.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/find_configs.h"
-#include "sim/tools/plugins/plugin_set.h"
 #include "sim/tools/runs/metric_values.h"
 
 namespace shardsim {

@@ -7,9 +7,9 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/config/json_text.h"
+#include "sim/plugins/plugin_names.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/find_configs.h"
-#include "sim/tools/plugins/plugin_names.h"
 
 namespace shardsim {
 

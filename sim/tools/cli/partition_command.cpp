@@ -8,10 +8,10 @@
 #include <ostream>
 
 #include "sim/engine/error.h"
+#include "sim/plugins/plugin_names.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/output/progress.h"
-#include "sim/tools/plugins/plugin_names.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/runner.h"
 

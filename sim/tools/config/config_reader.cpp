@@ -11,11 +11,11 @@
 #include "sim/config/nearest.h"
 #include "sim/config/renamed.h"
 #include "sim/engine/error.h"
+#include "sim/plugins/plugin_names.h"
 #include "sim/tools/config/known_names.h"
 #include "sim/tools/config/shorthands.h"
 #include "sim/tools/config/shown_metric.h"
 #include "sim/tools/config/top_settings.h"
-#include "sim/tools/plugins/plugin_names.h"
 
 namespace shardsim {
 

@@ -194,10 +194,6 @@ Selection to_selection(const SweepValues& values) {
   return selection;
 }
 
-bool is_within(std::string_view inner, std::string_view outer) {
-  return inner.starts_with(outer) && (inner.size() == outer.size() || inner[outer.size()] == '/');
-}
-
 double sweep_size(const JsonValue& sweep) {
   double size = 1;
   const auto multiply_by = [&size](const JsonValue& list) {

@@ -21,8 +21,6 @@ Selection to_selection(const SweepValues& values);
 /// The number of combinations of a sweep, computed without building them.
 double sweep_size(const JsonValue& sweep);
 
-/// Whether the pointer `inner` names the same value as `outer`, or a value inside it.
-bool is_within(std::string_view inner, std::string_view outer);
 /// Whether one of these settings is, or contains, the other.
 inline bool settings_overlap(std::string_view a, std::string_view b) {
   return is_within(a, b) || is_within(b, a);

@@ -9,9 +9,9 @@
 
 #include "sim/config/json_text.h"
 #include "sim/engine/error.h"
-#include "sim/scenario/plugin.h"
+#include "sim/plugins/plugin.h"
+#include "sim/plugins/plugin_names.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/plugins/plugin_names.h"
 
 namespace shardsim {
 

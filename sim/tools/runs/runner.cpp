@@ -6,9 +6,9 @@
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/engine/threads.h"
+#include "sim/plugins/plugin_names.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/plugins/plugin_names.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/stored_results.h"
 

@@ -9,7 +9,7 @@
 #include "sim/config/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/engine/threads.h"
-#include "sim/scenario/plugin.h"
+#include "sim/plugins/plugin.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/config/shown_metric.h"
 #include "sim/tools/runs/result_folder.h"

@@ -1,4 +1,4 @@
-#include "sim/scenario/plugin_placement.h"
+#include "sim/plugins/plugin_placement.h"
 
 #include <fmt/format.h>
 

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/scenario/plugin.h"
-#include "sim/scenario/plugin_placement.h"
+#include "sim/plugins/plugin.h"
+#include "sim/plugins/plugin_placement.h"
 #include "sim/scenario/registries.h"
 
 namespace shardsim {

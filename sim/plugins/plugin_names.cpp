@@ -1,4 +1,4 @@
-#include "sim/tools/plugins/plugin_names.h"
+#include "sim/plugins/plugin_names.h"
 
 #include <fmt/format.h>
 
@@ -6,9 +6,8 @@
 
 #include "sim/config/explain.h"
 #include "sim/config/nearest.h"
-#include "sim/scenario/plugin.h"
+#include "sim/plugins/plugin.h"
 #include "sim/scenario/scenario.h"
-#include "sim/tools/config/sweep_points.h"
 
 namespace shardsim {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sim/cluster/placement.h"
-#include "sim/scenario/plugin.h"
+#include "sim/plugins/plugin.h"
 
 namespace shardsim {
 

@@ -1,4 +1,4 @@
-#include "sim/scenario/plugin.h"
+#include "sim/plugins/plugin.h"
 
 #include <fmt/format.h>
 

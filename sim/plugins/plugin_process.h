@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/scenario/plugin.h"
+#include "sim/plugins/plugin.h"
 
 namespace shardsim {
 

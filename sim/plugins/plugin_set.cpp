@@ -1,4 +1,4 @@
-#include "sim/tools/plugins/plugin_set.h"
+#include "sim/plugins/plugin_set.h"
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -10,8 +10,8 @@
 #include <sstream>
 #include <utility>
 
-#include "sim/tools/plugins/plugin_names.h"
-#include "sim/tools/plugins/plugin_process.h"
+#include "sim/plugins/plugin_names.h"
+#include "sim/plugins/plugin_process.h"
 
 namespace shardsim {
 

@@ -1,4 +1,4 @@
-#include "sim/tools/plugins/plugin_process.h"
+#include "sim/plugins/plugin_process.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
