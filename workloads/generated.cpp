@@ -64,11 +64,12 @@ GeneratedWorkload::GeneratedWorkload(const GeneratedConfig& config, const Worklo
   if (config.keys.distribution == KeyDistribution::measured) {
     const std::vector<HotKeyConfig>& hottest = config.keys.hottest;
     for (std::size_t i = 0; i < hottest.size() && i < config.keys.count; ++i) {
-      if (!hottest[i].name.empty()) names_.emplace(space_.key_number_for_index(i), hottest[i].name);
+      if (!hottest[i].name.empty())
+        names_.emplace(space_.key_number_of_popularity_rank(i), hottest[i].name);
     }
   }
   if (const double inserts = mix_.share(insert_op_); inserts > 0) {
-    const auto new_keys = static_cast<double>(space_.capacity() - config.keys.count);
+    const auto new_keys = static_cast<double>(space_.max_key_count() - config.keys.count);
     for (PopularityGroup& g : popularity_.groups) g.share_each *= 1 - inserts;
     popularity_.groups.push_back({inserts / new_keys, new_keys});
     std::ranges::stable_sort(popularity_.groups, std::greater<>{}, &PopularityGroup::share_each);
@@ -131,10 +132,11 @@ void GeneratedWorkload::skip_to(Time t) {
     const auto whole = static_cast<std::uint64_t>(std::max(skipped_inserts_, 0.0));
     skipped_inserts_ -= static_cast<double>(whole);
     newest_ += whole;
-    // As in next_insert_index(): wrap around to the first inserted key when the key space is full.
+    // As in next_inserted_key_index(): wrap around to the first inserted key when the key space is
+    // full.
     const std::uint64_t old = config_.keys.count;
-    if (newest_ >= space_.capacity()) {
-      newest_ = old + (newest_ - old) % (space_.capacity() - old);
+    if (newest_ >= space_.max_key_count()) {
+      newest_ = old + (newest_ - old) % (space_.max_key_count() - old);
       wrapped_ = true;
     }
   }
@@ -149,8 +151,8 @@ Duration GeneratedWorkload::think_time(RequestId request) const {
   return config_.arrivals.think_time.draw(think_stream_.bits({.request = request.value}).a);
 }
 
-std::uint64_t GeneratedWorkload::next_insert_index() {
-  if (++newest_ == space_.capacity()) {
+std::uint64_t GeneratedWorkload::next_inserted_key_index() {
+  if (++newest_ == space_.max_key_count()) {
     newest_ = config_.keys.count;
     wrapped_ = true;
   }
@@ -162,13 +164,14 @@ void GeneratedWorkload::draw(Request& request) {
   request.operation = mix_.draw(operation_stream_.bits(draw_key).a);
   inserted_ = request.operation == insert_op_;
   if (inserted_) {
-    drawn_ = {next_insert_index(), 0};
+    drawn_ = {next_inserted_key_index(), 0};
   } else {
     drawn_ = keys_->draw(request.id, newest_);
     if (changes_.has_flash_crowd_or_drift()) [[unlikely]]
-      drawn_.index = changes_.key_at(drawn_.index, request.id, request.intended_start);
+      drawn_.index =
+          changes_.apply_flash_crowds_and_drift(drawn_.index, request.id, request.intended_start);
   }
-  const std::uint64_t number = space_.key_number_for_index(drawn_.index);
+  const std::uint64_t number = space_.key_number_of_popularity_rank(drawn_.index);
   request.key = space_.key(number);
   request.system_payload() = request.key;
   request.rows = keys_per_request_[request.operation.index()];
@@ -176,7 +179,7 @@ void GeneratedWorkload::draw(Request& request) {
   if (request.rows > 1) request.system_payload() = {.hash = newest_, .position = newest_};
   if (request.operation == scan_op_) {
     const std::uint32_t length = config_.scan_length.draw(scan_stream_.bits(draw_key).a);
-    const std::uint64_t last = std::min(number + length - 1, space_.capacity() - 1);
+    const std::uint64_t last = std::min(number + length - 1, space_.max_key_count() - 1);
     request.last_key = space_.key(last);
     request.rows = static_cast<std::uint32_t>(last - number + 1);
   }
@@ -198,8 +201,8 @@ Key GeneratedWorkload::further_key(const Request& request,
                                (std::uint64_t{key_index_in_request} << kRequestIdBits)};
   std::uint64_t index = keys_->draw(synthetic_id, request.system_payload().hash).index;
   if (changes_.has_flash_crowd_or_drift())
-    index = changes_.key_at(index, synthetic_id, request.intended_start);
-  return space_.key(space_.key_number_for_index(index));
+    index = changes_.apply_flash_crowds_and_drift(index, synthetic_id, request.intended_start);
+  return space_.key(space_.key_number_of_popularity_rank(index));
 }
 
 std::optional<std::uint64_t> GeneratedWorkload::last_rank() const {
@@ -210,7 +213,7 @@ std::optional<std::uint64_t> GeneratedWorkload::last_rank() const {
 bool GeneratedWorkload::new_keys_last() const {
   const bool last =
       config_.keys.new_keys == NewKeys::last || config_.keys.locality == Locality::adjacent;
-  return last && space_.capacity() > config_.keys.count;
+  return last && space_.max_key_count() > config_.keys.count;
 }
 
 std::vector<std::uint64_t> GeneratedWorkload::sorted_positions() const {

@@ -54,10 +54,10 @@ class GeneratedWorkload final : public Workload {
   bool hottest_key_is_newest() const override;
   double key_count() const override { return static_cast<double>(config_.keys.count); }
   double records() const override {
-    return static_cast<double>(wrapped_ ? space_.capacity() : newest_ + 1);
+    return static_cast<double>(wrapped_ ? space_.max_key_count() : newest_ + 1);
   }
   std::optional<Key> key(std::uint64_t key_index) const override {
-    return space_.key(space_.key_number_for_index(key_index));
+    return space_.key(space_.key_number_of_popularity_rank(key_index));
   }
   std::vector<std::uint64_t> sorted_positions() const override;
   bool new_keys_last() const override;
@@ -77,7 +77,7 @@ class GeneratedWorkload final : public Workload {
   }
 
  private:
-  std::uint64_t next_insert_index();
+  std::uint64_t next_inserted_key_index();
   GeneratedConfig config_;
   Mix mix_;
   std::optional<OperationId> insert_op_;

@@ -35,7 +35,7 @@ std::uint64_t YcsbZipfian::fnv1a_hash(std::uint64_t value) {
   return (hash >> 63) != 0 ? ~hash + 1 : hash;
 }
 
-std::uint64_t YcsbZipfian::item(std::uint64_t random_bits) const {
+std::uint64_t YcsbZipfian::draw_zipfian_rank(std::uint64_t random_bits) const {
   const double u = uniform_unit_interval(random_bits);
   const double uz = u * kZeta;
   if (uz < 1) return 0;
@@ -43,18 +43,18 @@ std::uint64_t YcsbZipfian::item(std::uint64_t random_bits) const {
   return static_cast<std::uint64_t>(kItems * portable_power(eta_ * u - eta_ + 1, alpha_));
 }
 
-double YcsbZipfian::probability_below_item(double item) const {
-  if (item <= 0) return 0;
-  if (item <= 1) return item / kZeta;
-  if (item >= kItems) return 1;
-  if (item < 2) return 1 / kZeta;
-  return 1 - (1 - portable_power(item / kItems, 1 - kTheta)) / eta_;
+double YcsbZipfian::zipfian_rank_cdf(double zipfian_rank) const {
+  if (zipfian_rank <= 0) return 0;
+  if (zipfian_rank <= 1) return zipfian_rank / kZeta;
+  if (zipfian_rank >= kItems) return 1;
+  if (zipfian_rank < 2) return 1 / kZeta;
+  return 1 - (1 - portable_power(zipfian_rank / kItems, 1 - kTheta)) / eta_;
 }
 
 void YcsbZipfian::rank_most_popular_keys() {
   for (std::uint64_t i = 0; i < static_cast<std::uint64_t>(head_items_); ++i) {
     const auto at = static_cast<double>(i);
-    head_.push_back({key(i), probability_below_item(at + 1) - probability_below_item(at), 0});
+    head_.push_back({scramble_rank_to_key(i), zipfian_rank_cdf(at + 1) - zipfian_rank_cdf(at), 0});
   }
   std::ranges::stable_sort(head_, {}, &Head::key);
   // Several items may have the same key: add their shares.
@@ -78,7 +78,8 @@ void YcsbZipfian::rank_most_popular_keys() {
                                                   << (bloom_filter_bit(h.key) % 64);
   }
   for (std::uint64_t i = 0; i < static_cast<std::uint64_t>(head_items_); ++i) {
-    item_rank_.push_back(static_cast<std::uint32_t>(find_popular_key(key(i))->rank));
+    item_rank_.push_back(
+        static_cast<std::uint32_t>(find_popular_key(scramble_rank_to_key(i))->rank));
   }
 }
 
@@ -101,15 +102,15 @@ Popularity YcsbZipfian::popularity() const {
   // Approximation: the first items after the head map one-to-one to the remaining keys, and the
   // rest are uniform over all keys.
   const double alone = head_items_ + std::max(0.0, keys - ranked);
-  const double spread = (1 - probability_below_item(alone)) / keys;
+  const double spread = (1 - zipfian_rank_cdf(alone)) / keys;
   std::vector<double> shares(head_.size());
   for (const Head& h : head_) shares[h.rank] = h.share;
   for (std::size_t i = 1; i < shares.size(); ++i) shares[i] += shares[i - 1];
   const auto below_rank = [&](double rank) {
     if (rank <= 0) return 0.0;
     if (rank <= ranked) return shares[static_cast<std::size_t>(rank) - 1];
-    return shares.back() + probability_below_item(head_items_ + rank - ranked) -
-           probability_below_item(head_items_);
+    return shares.back() + zipfian_rank_cdf(head_items_ + rank - ranked) -
+           zipfian_rank_cdf(head_items_);
   };
   return group_keys_by_rank(keys, [&](double from, double to) {
     return below_rank(to) - below_rank(from) + spread * (to - from);
@@ -125,8 +126,10 @@ class SingleDrawDistribution : public KeyDraw {
       : count_(count), stream_(seed, Purpose::key) {}
 
  protected:
-  RandomBits bits(RequestId request) const { return stream_.bits({.request = request.value}); }
-  double count() const { return static_cast<double>(count_); }
+  RandomBits random_bits_for_request(RequestId request) const {
+    return stream_.bits({.request = request.value});
+  }
+  double key_count() const { return static_cast<double>(count_); }
   std::uint64_t count_;
   RandomStream stream_;
 };
@@ -135,10 +138,10 @@ class UniformKeys final : public SingleDrawDistribution {
  public:
   using SingleDrawDistribution::SingleDrawDistribution;
   DrawnKey draw(RequestId request, std::uint64_t) const override {
-    const std::uint64_t i = uniform_int_below(bits(request).a, count_);
+    const std::uint64_t i = uniform_int_below(random_bits_for_request(request).a, count_);
     return {i, i};
   }
-  Popularity popularity() const override { return {{{1 / count(), count()}}, count()}; }
+  Popularity popularity() const override { return {{{1 / key_count(), key_count()}}, key_count()}; }
 };
 
 class ZipfKeys : public KeyDraw {
@@ -174,7 +177,7 @@ class LatestKeys final : public ZipfKeys {
 class HotspotKeys final : public SingleDrawDistribution {
  public:
   HotspotKeys(const KeysConfig& c, std::uint64_t seed) : SingleDrawDistribution(c.count, seed) {
-    const double keys = std::floor(c.hot_keys * count() + 0.5);
+    const double keys = std::floor(c.hot_keys * key_count() + 0.5);
     hot_ = std::clamp<std::uint64_t>(static_cast<std::uint64_t>(keys), 1, count_);
     hot_requests_ = hot_ == count_ ? 1 : c.hot_requests;
     // The draw compares integers; UINT64_MAX stands for probability 1.
@@ -182,7 +185,7 @@ class HotspotKeys final : public SingleDrawDistribution {
         hot_requests_ >= 1 ? UINT64_MAX : static_cast<std::uint64_t>(hot_requests_ * 0x1p64);
   }
   DrawnKey draw(RequestId request, std::uint64_t) const override {
-    const RandomBits b = bits(request);
+    const RandomBits b = random_bits_for_request(request);
     const bool hot = threshold_ == UINT64_MAX || b.a < threshold_;
     const std::uint64_t i =
         hot ? uniform_int_below(b.b, hot_) : hot_ + uniform_int_below(b.b, count_ - hot_);
@@ -190,8 +193,9 @@ class HotspotKeys final : public SingleDrawDistribution {
   }
   Popularity popularity() const override {
     const auto hot = static_cast<double>(hot_);
-    Popularity p{{{hot_requests_ / hot, hot}}, count()};
-    if (hot_ < count_) p.groups.push_back({(1 - hot_requests_) / (count() - hot), count() - hot});
+    Popularity p{{{hot_requests_ / hot, hot}}, key_count()};
+    if (hot_ < count_)
+      p.groups.push_back({(1 - hot_requests_) / (key_count() - hot), key_count() - hot});
     return p;
   }
 
@@ -209,16 +213,17 @@ class LognormalKeys final : public SingleDrawDistribution {
   LognormalKeys(const KeysConfig& c, std::uint64_t seed)
       : SingleDrawDistribution(c.count, seed), sigma_(c.sigma) {}
   DrawnKey draw(RequestId request, std::uint64_t) const override {
-    const double q = normal_cdf(standard_normal(bits(request).a) - sigma_);
-    const auto rank = std::min(static_cast<std::uint64_t>(q * count()), count_ - 1);
+    const double q = normal_cdf(standard_normal(random_bits_for_request(request).a) - sigma_);
+    const auto rank = std::min(static_cast<std::uint64_t>(q * key_count()), count_ - 1);
     return {rank, rank};
   }
   Popularity popularity() const override {
     const auto top = [this](double ranks) {
       if (ranks <= 0) return 0.0;
-      return ranks >= count() ? 1.0 : normal_cdf(sigma_ + normal_quantile(ranks / count()));
+      return ranks >= key_count() ? 1.0 : normal_cdf(sigma_ + normal_quantile(ranks / key_count()));
     };
-    return group_keys_by_rank(count(), [&](double from, double to) { return top(to) - top(from); });
+    return group_keys_by_rank(key_count(),
+                              [&](double from, double to) { return top(to) - top(from); });
   }
 
  private:
@@ -234,8 +239,8 @@ class YcsbScrambledKeys final : public SingleDrawDistribution {
   YcsbScrambledKeys(std::uint64_t count, std::uint64_t seed)
       : SingleDrawDistribution(count, seed), zipfian_(count) {}
   DrawnKey draw(RequestId request, std::uint64_t) const override {
-    const std::uint64_t item = zipfian_.item(bits(request).a);
-    return {zipfian_.key(item), item};
+    const std::uint64_t item = zipfian_.draw_zipfian_rank(random_bits_for_request(request).a);
+    return {zipfian_.scramble_rank_to_key(item), item};
   }
   std::uint64_t rank(const DrawnKey& d) const override { return zipfian_.rank(d.order, d.index); }
   Popularity popularity() const override { return zipfian_.popularity(); }
@@ -249,16 +254,16 @@ class YcsbScrambledKeys final : public SingleDrawDistribution {
 class MeasuredKeys final : public SingleDrawDistribution {
  public:
   MeasuredKeys(const KeysConfig& c, std::uint64_t seed) : SingleDrawDistribution(c.count, seed) {
-    const double listed = std::min(static_cast<double>(c.hottest.size()), count());
+    const double listed = std::min(static_cast<double>(c.hottest.size()), key_count());
     std::vector<double> top{0};
     for (const HotKeyConfig& key : c.hottest) top.push_back(top.back() + key.share);
     const double of_listed = top[static_cast<std::size_t>(listed)];
     // If there is no tail, or no share left for it, the listed keys are normalized to sum to 1.
-    const bool others = listed < count() && of_listed < 1;
+    const bool others = listed < key_count() && of_listed < 1;
     const double total = others ? 1 : of_listed;
     const double others_total =
-        others ? generalized_harmonic_sum(listed, count(), c.tail_exponent) : 1;
-    popularity_ = group_keys_by_rank(count(), [&](double from, double to) {
+        others ? generalized_harmonic_sum(listed, key_count(), c.tail_exponent) : 1;
+    popularity_ = group_keys_by_rank(key_count(), [&](double from, double to) {
       const double own = top[static_cast<std::size_t>(std::min(to, listed))] -
                          top[static_cast<std::size_t>(std::min(from, listed))];
       if (!others || to <= listed) return own / total;
@@ -277,7 +282,7 @@ class MeasuredKeys final : public SingleDrawDistribution {
     std::ranges::stable_sort(popularity_.groups, std::greater<>{}, &PopularityGroup::share_each);
   }
   DrawnKey draw(RequestId request, std::uint64_t) const override {
-    const RandomBits b = bits(request);
+    const RandomBits b = random_bits_for_request(request);
     const auto found = std::upper_bound(end_.begin(), end_.end() - 1, b.a) - end_.begin();
     const auto group = static_cast<std::size_t>(found);
     const std::uint64_t i =

@@ -28,10 +28,10 @@ class YcsbZipfian {
   explicit YcsbZipfian(std::uint64_t keys);
 
   /// Maps 64 random bits to an item; item 0 is the most popular.
-  std::uint64_t item(std::uint64_t random_bits) const;
-  std::uint64_t key(std::uint64_t item) const { return fnv1a_hash(item) % keys_; }
-  /// The probability that a drawn item is below `item`.
-  double probability_below_item(double item) const;
+  std::uint64_t draw_zipfian_rank(std::uint64_t random_bits) const;
+  std::uint64_t scramble_rank_to_key(std::uint64_t item) const { return fnv1a_hash(item) % keys_; }
+  /// The probability that a drawn item is below `zipfian_rank`.
+  double zipfian_rank_cdf(double zipfian_rank) const;
 
   /// The popularity rank of `key`, given the `item` that was drawn for it. Exact for the keys of
   /// the 65,536 most popular items; otherwise approximated by the item number.
@@ -44,8 +44,10 @@ class YcsbZipfian {
   static std::uint64_t fnv1a_hash(std::uint64_t value);
 
   // Compatibility aliases.
-  double below_item(double item) const { return probability_below_item(item); }
+  double below_item(double item) const { return zipfian_rank_cdf(item); }
   static std::uint64_t fnv(std::uint64_t value) { return fnv1a_hash(value); }
+  std::uint64_t item(std::uint64_t random_bits) const { return draw_zipfian_rank(random_bits); }
+  std::uint64_t key(std::uint64_t item) const { return scramble_rank_to_key(item); }
 
  private:
   struct Head {

@@ -41,7 +41,8 @@ double KeySketch::distinct_key_count() const {
   return (static_cast<double>(kKept) - 1) / (static_cast<double>(max_hash_) * 0x1p-64);
 }
 
-std::uint64_t KeySketch::key_order_position(std::string_view key_name, std::size_t prefix_length) {
+std::uint64_t KeySketch::key_name_as_sortable_integer(std::string_view key_name,
+                                                      std::size_t prefix_length) {
   std::uint64_t position = 0;
   for (std::size_t i = 0; i < 8; ++i) {
     const std::size_t at = prefix_length + i;
@@ -51,11 +52,11 @@ std::uint64_t KeySketch::key_order_position(std::string_view key_name, std::size
   return position;
 }
 
-std::vector<std::uint64_t> KeySketch::sorted_positions() const {
+std::vector<std::uint64_t> KeySketch::sorted_key_space_positions() const {
   trim_sample_to_smallest_hashes();
   std::vector<std::uint64_t> positions;
   for (const Entry& e : entries_) {
-    positions.push_back(key_order_position({e.text.data(), e.text.size()}, prefix_));
+    positions.push_back(key_name_as_sortable_integer({e.text.data(), e.text.size()}, prefix_));
   }
   std::ranges::sort(positions);
   const auto duplicates = std::ranges::unique(positions);

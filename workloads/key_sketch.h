@@ -21,20 +21,22 @@ class KeySketch {
   double distinct_key_count() const;
   /// The length of the prefix common to all keys, at most kText - 8.
   std::size_t common_prefix_length() const { return prefix_; }
-  /// The distinct positions (see key_order_position()) of the keys in the sample, in ascending
-  /// order.
-  std::vector<std::uint64_t> sorted_positions() const;
+  /// The distinct positions (see key_name_as_sortable_integer()) of the keys in the sample, in
+  /// ascending order.
+  std::vector<std::uint64_t> sorted_key_space_positions() const;
 
   /// An order-preserving integer for a key: the eight bytes after the first `prefix_length`,
   /// big-endian, padded with zeros.
-  static std::uint64_t key_order_position(std::string_view key_name, std::size_t prefix_length);
+  static std::uint64_t key_name_as_sortable_integer(std::string_view key_name,
+                                                    std::size_t prefix_length);
 
   // Compatibility aliases.
   double distinct() const { return distinct_key_count(); }
   static std::uint64_t position_of(std::string_view text, std::size_t prefix) {
-    return key_order_position(text, prefix);
+    return key_name_as_sortable_integer(text, prefix);
   }
   std::size_t common_prefix() const { return common_prefix_length(); }
+  std::vector<std::uint64_t> sorted_positions() const { return sorted_key_space_positions(); }
 
  private:
   struct Entry {

@@ -40,7 +40,7 @@ KeySpace::KeySpace(std::uint64_t capacity, Locality locality, std::uint64_t seed
   fraction_ = capacity == 1 ? 0 : static_cast<std::uint64_t>(((all % capacity) << 64) / capacity);
 }
 
-std::uint64_t KeySpace::key_order_position(std::uint64_t key_number) const {
+std::uint64_t KeySpace::position_in_key_space(std::uint64_t key_number) const {
   // Round up, so that the key with number p/n * capacity falls into the p-th of n equal ranges
   // rather than just below its start.
   return key_number * step_ + multiply_high_64(key_number, fraction_) + (key_number > 0 ? 1 : 0);
@@ -50,7 +50,7 @@ Key KeySpace::key(std::uint64_t key_number) const {
   std::array<unsigned char, 8> bytes{};
   for (std::size_t i = 0; i < 8; ++i) bytes[i] = static_cast<unsigned char>(key_number >> (8 * i));
   return {.hash = XXH64(bytes.data(), bytes.size(), hash_seed_),
-          .position = key_order_position(key_number)};
+          .position = position_in_key_space(key_number)};
 }
 
 std::optional<std::uint64_t> KeySpace::number_of(const Key& k) const {

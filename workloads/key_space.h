@@ -82,23 +82,23 @@ class KeySpace {
       : KeySpace(capacity, locality, seed, capacity) {}
   KeySpace(std::uint64_t capacity, Locality locality, std::uint64_t seed, std::uint64_t permuted);
 
-  std::uint64_t capacity() const { return capacity_; }
+  std::uint64_t max_key_count() const { return capacity_; }
   /// Returns the number of the key at `key_index` in order of popularity or insertion. Numbers
   /// follow key order.
-  std::uint64_t key_number_for_index(std::uint64_t key_index) const {
+  std::uint64_t key_number_of_popularity_rank(std::uint64_t key_index) const {
     return key_index < permuted_ ? order_(key_index) : key_index;
   }
-  /// Returns the key with this number, which must be below capacity().
+  /// Returns the key with this number, which must be below max_key_count().
   Key key(std::uint64_t key_number) const;
   /// Returns the number of a key, or nullopt for a key of another key space.
   std::optional<std::uint64_t> number_of(const Key& key) const;
 
   // Compatibility aliases.
-  std::uint64_t room() const { return capacity(); }
-  std::uint64_t number(std::uint64_t i) const { return key_number_for_index(i); }
+  std::uint64_t room() const { return max_key_count(); }
+  std::uint64_t number(std::uint64_t i) const { return key_number_of_popularity_rank(i); }
 
  private:
-  std::uint64_t key_order_position(std::uint64_t key_number) const;
+  std::uint64_t position_in_key_space(std::uint64_t key_number) const;
   std::uint64_t capacity_;
   std::uint64_t permuted_;  ///< number of keys that `order_` permutes
   Permutation order_;

@@ -27,12 +27,13 @@ KeyChanges::KeyChanges(std::vector<FlashConfig> flashes, double drift, std::uint
   if (drift > 1e-8) period_ = Duration{static_cast<std::int64_t>(60e9 / drift + 0.5)};
 }
 
-std::uint64_t KeyChanges::flash_key(std::size_t flash_index) const {
-  const RandomBits bits = flash_stream_.bits({.request = flash_index, .entity = 1});
+std::uint64_t KeyChanges::flash_key(std::size_t flash_crowd_index) const {
+  const RandomBits bits = flash_stream_.bits({.request = flash_crowd_index, .entity = 1});
   return uniform_int_below(bits.a, keys_);
 }
 
-std::uint64_t KeyChanges::key_at(std::uint64_t drawn_key, RequestId request, Time when) const {
+std::uint64_t KeyChanges::apply_flash_crowds_and_drift(std::uint64_t drawn_key, RequestId request,
+                                                       Time when) const {
   for (std::size_t i = 0; i < flashes_.size(); ++i) {
     const FlashConfig& flash = flashes_[i];
     if (when - kStart < flash.at || when - kStart - flash.at >= flash.lasting) continue;

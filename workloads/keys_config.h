@@ -30,12 +30,16 @@ class KeyChanges {
   bool has_flash_crowd_or_drift() const { return !flashes_.empty() || period_ > Duration{0}; }
   /// Returns the index of the key that a request accesses at `when`, given that the distribution
   /// drew `drawn_key`.
-  std::uint64_t key_at(std::uint64_t drawn_key, RequestId request, Time when) const;
+  std::uint64_t apply_flash_crowds_and_drift(std::uint64_t drawn_key, RequestId request,
+                                             Time when) const;
   /// Returns the key that a flash crowd makes hot.
-  std::uint64_t flash_key(std::size_t flash_index) const;
+  std::uint64_t flash_key(std::size_t flash_crowd_index) const;
 
   // Compatibility aliases.
   bool any() const { return has_flash_crowd_or_drift(); }
+  std::uint64_t key_at(std::uint64_t drawn_key, RequestId request, Time when) const {
+    return apply_flash_crowds_and_drift(drawn_key, request, when);
+  }
 
  private:
   std::uint64_t key_after_drift(std::uint64_t drawn_key, Time when) const;

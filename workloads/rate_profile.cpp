@@ -45,7 +45,7 @@ std::int64_t RateProfile::timestamp_resolution_ns() const {
   return kWidths.back();
 }
 
-std::int64_t RateProfile::interval_length_ns() const {
+std::int64_t RateProfile::rate_averaging_interval_ns() const {
   const std::int64_t span = last_ns_ - first_ns_;
   // Use at least five intervals, but none narrower than a histogram window.
   std::int64_t part = window_width_ns();
@@ -67,7 +67,7 @@ std::vector<double> RateProfile::rows_per_interval(std::int64_t length_ns) const
 }
 
 std::vector<RateProfile::Span> RateProfile::time_intervals() const {
-  const std::int64_t length = interval_length_ns();
+  const std::int64_t length = rate_averaging_interval_ns();
   const std::int64_t end = last_ns_ + timestamp_resolution_ns();
   std::vector<Span> all;
   std::int64_t at = first_ns_ / length * length;
@@ -88,7 +88,7 @@ std::vector<RateProfile::Span> RateProfile::time_intervals() const {
 
 RateProfile::Span RateProfile::busiest_interval() const {
   const std::vector<Span> all = time_intervals();
-  const std::int64_t whole = interval_length_ns();
+  const std::int64_t whole = rate_averaging_interval_ns();
   const auto rate = [&](const Span& s) {
     const bool truncated = s.length_ns < whole && all.size() > 2;
     return truncated ? 0 : s.rows / static_cast<double>(s.length_ns);
@@ -130,7 +130,7 @@ std::vector<RateStep> RateProfile::rate_steps() const {
                     Rate{rows / (static_cast<double>(length_ns) * 1e-9)}};
   };
   std::vector<RateStep> steps;
-  if (last_ns_ - first_ns_ >= 3 * kDay && interval_length_ns() == kHour) {
+  if (last_ns_ - first_ns_ >= 3 * kDay && rate_averaging_interval_ns() == kHour) {
     std::map<std::int64_t, double> day_rows;
     std::array<double, 24> hour_rows{};
     std::array<double, 24> length{};
@@ -157,7 +157,7 @@ std::vector<RateStep> RateProfile::rate_steps() const {
   }
   // Merge intervals whose rate difference is explained by Poisson noise and burstiness.
   double index = 1;
-  for (const Dispersion& d : dispersions()) index = std::max(index, d.index);
+  for (const Dispersion& d : dispersion_index_by_window_width()) index = std::max(index, d.index);
   Span now = all.front();
   for (std::size_t i = 1; i < all.size(); ++i) {
     const Span& next = all[i];
@@ -175,9 +175,9 @@ std::vector<RateStep> RateProfile::rate_steps() const {
   return steps;
 }
 
-std::vector<RateProfile::Dispersion> RateProfile::dispersions() const {
+std::vector<RateProfile::Dispersion> RateProfile::dispersion_index_by_window_width() const {
   std::vector<Dispersion> all;
-  const std::int64_t part = interval_length_ns();
+  const std::int64_t part = rate_averaging_interval_ns();
   const double rate = static_cast<double>(rows_) / static_cast<double>(last_ns_ - first_ns_ + 1);
   for (const std::int64_t window : kWidths) {
     // Windows near or below the timestamp resolution carry no information.

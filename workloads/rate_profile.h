@@ -16,7 +16,7 @@ namespace shardsim::workloads {
 class RateProfile {
  public:
   void add(std::int64_t time_ns, std::uint64_t rows = 1) {
-    count_timestamp_divisibility(time_ns, rows);
+    tally_timestamp_granularity(time_ns, rows);
     const std::int64_t window = time_ns / window_width_ns();
     if (window != last_window_ || rows_ == 0) select_histogram_window(window);
     *last_count_ += rows;
@@ -61,7 +61,7 @@ class RateProfile {
   };
   /// The index of dispersion per window width, from half a row per window up to a tenth of an
   /// interval.
-  std::vector<Dispersion> dispersions() const;
+  std::vector<Dispersion> dispersion_index_by_window_width() const;
 
   static constexpr std::array<std::int64_t, 11> kWidths{
       100'000,           1'000'000,          10'000'000,           100'000'000,
@@ -79,17 +79,18 @@ class RateProfile {
   double rows_in(std::int64_t from_ns, std::int64_t length_ns) const {
     return rows_in_interval(from_ns, length_ns);
   }
+  std::vector<Dispersion> dispersions() const { return dispersion_index_by_window_width(); }
 
  private:
   static constexpr std::size_t kMaxWindows = 150'000;
   std::int64_t window_width_ns() const { return kWidths[width_index_]; }
   void select_histogram_window(std::int64_t window);
-  void count_timestamp_divisibility(std::int64_t time_ns, std::uint64_t rows) {
+  void tally_timestamp_granularity(std::int64_t time_ns, std::uint64_t rows) {
     std::size_t i = 0;
     while (i < kWidths.size() && time_ns % kWidths[i] == 0) ++i;
     divisible_counts_[i] += rows;
   }
-  std::int64_t interval_length_ns() const;
+  std::int64_t rate_averaging_interval_ns() const;
   std::vector<double> rows_per_interval(std::int64_t length_ns) const;
 
   std::map<std::int64_t, std::uint64_t> windows_;

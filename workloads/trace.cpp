@@ -15,9 +15,9 @@ TimestampSpreader::TimestampSpreader(const TraceReader& rows, std::int64_t resol
                                      std::uint64_t seed)
     : lookahead_(rows), resolution_ns_(resolution_ns), stream_(seed, Purpose::arrival) {}
 
-std::int64_t TimestampSpreader::next_offset_ns(RequestId request) {
+std::int64_t TimestampSpreader::draw_sub_resolution_offset_ns(RequestId request) {
   if (rows_left_ == 0) {
-    rows_left_ = count_rows_at_next_time();
+    rows_left_ = count_rows_sharing_next_timestamp();
     interval_left_ = 1;
   }
   // After the earliest of n uniform arrivals, the remaining fraction of the interval is distributed
@@ -33,7 +33,7 @@ void TimestampSpreader::rewind() {
   rows_left_ = 0;
 }
 
-std::uint64_t TimestampSpreader::count_rows_at_next_time() {
+std::uint64_t TimestampSpreader::count_rows_sharing_next_timestamp() {
   // The previous call has already read the first row with this timestamp.
   std::uint64_t rows = time_ns_ < 0 ? 0 : 1;
   TraceRow row;
@@ -113,7 +113,8 @@ void TraceReplay::resolve_speed_and_start() {
 }
 
 std::int64_t TraceReplay::replayed_duration_ns() const {
-  const Duration part = is_repeating_segment() ? std::min(run_, config_.trace.repeat_after) : run_;
+  const Duration part =
+      repeats_segment_of_trace() ? std::min(run_, config_.trace.repeat_after) : run_;
   const double taken = static_cast<double>(part.count()) * config_.trace.speed;
   return static_cast<std::int64_t>(std::min(taken, 4e18));
 }
@@ -121,7 +122,7 @@ std::int64_t TraceReplay::replayed_duration_ns() const {
 std::string TraceReplay::describe_replayed_segment() const {
   const std::int64_t end = std::min(from_ns_ + replayed_duration_ns(), summary_.last_ns);
   const bool all = from_ns_ <= summary_.first_ns && end >= summary_.last_ns;
-  if (all || (config_.trace.loop && !is_repeating_segment())) return "";
+  if (all || (config_.trace.loop && !repeats_segment_of_trace())) return "";
   const char* const which = config_.trace.from == TraceFrom::busiest ? "busiest time" : "start";
   return fmt::format("; the run replays its {}, {}", which,
                      reader_.has_dates()
@@ -206,7 +207,7 @@ bool TraceReplay::next_row(TraceRow& row) {
         if (loops_ == 0) ++bad_rows_;
         break;
       case TraceReader::Found::end:
-        if (!config_.trace.loop || is_repeating_segment()) return false;
+        if (!config_.trace.loop || repeats_segment_of_trace()) return false;
         ++loops_;
         reader_.rewind();
         break;
@@ -215,7 +216,7 @@ bool TraceReplay::next_row(TraceRow& row) {
 }
 
 bool TraceReplay::next(Request& request) {
-  if (is_repeating_segment()) return next_in_repeated_segment(request);
+  if (repeats_segment_of_trace()) return next_in_repeated_segment(request);
   TraceRow row;
   std::int64_t jitter_ns = 0;
   do {
@@ -272,8 +273,9 @@ void TraceReplay::fill_request_from_row(const TraceRow& row, Request& request) {
   const DrawKey draw_key{.request = request.id.value};
   last_hash_ = hash_of_name_(row.key);
   last_cells_ = row.cells;
-  request.key = {.hash = last_hash_,
-                 .position = KeySketch::key_order_position(row.key, summary_.common_prefix)};
+  request.key = {
+      .hash = last_hash_,
+      .position = KeySketch::key_name_as_sortable_integer(row.key, summary_.common_prefix)};
   request.system_payload() = request.key;
   if (!row.page.empty()) {
     // The page key must differ from the row's key, even if both have the same text.
@@ -326,7 +328,7 @@ Bytes TraceReplay::mean_value_size() const {
 }
 
 std::optional<Duration> TraceReplay::length() const {
-  if (config_.trace.loop || is_repeating_segment()) return {};
+  if (config_.trace.loop || repeats_segment_of_trace()) return {};
   const std::int64_t left_ns =
       loop_period_ns() - (from_ns_ - round_down_to_timestamp_resolution(summary_.first_ns));
   const double left = std::min(static_cast<double>(left_ns) / config_.trace.speed, 9e18);
@@ -336,7 +338,7 @@ std::optional<Duration> TraceReplay::length() const {
 }
 
 Rate TraceReplay::mean_rate() const {
-  if (is_repeating_segment()) {
+  if (repeats_segment_of_trace()) {
     const Duration part = std::min(run_, config_.trace.repeat_after);
     return Rate{summary_.rate.rows_in_interval(from_ns_, replayed_duration_ns()) / seconds(part)};
   }

@@ -31,16 +31,16 @@ class TimestampSpreader {
   /// Returns the request's offset from its round_down_to_interval() time: 0 to `resolution_ns`.
   /// Call it for every valid row, in order, from the start of the trace. Wraps around at the end of
   /// the trace.
-  std::int64_t next_offset_ns(RequestId request);
+  std::int64_t draw_sub_resolution_offset_ns(RequestId request);
   /// Starts again with the first row.
   void rewind();
 
   // Compatibility aliases.
   std::int64_t rounded(std::int64_t time_ns) const { return round_down_to_interval(time_ns); }
-  std::int64_t next(RequestId request) { return next_offset_ns(request); }
+  std::int64_t next(RequestId request) { return draw_sub_resolution_offset_ns(request); }
 
  private:
-  std::uint64_t count_rows_at_next_time();
+  std::uint64_t count_rows_sharing_next_timestamp();
 
   TraceReader lookahead_;
   std::int64_t resolution_ns_;
@@ -107,7 +107,7 @@ class TraceReplay final : public Workload {
   std::int64_t replayed_duration_ns() const;
   std::string describe_replayed_segment() const;
   bool next_row(TraceRow& row);
-  bool is_repeating_segment() const { return config_.trace.repeat_after > Duration{0}; }
+  bool repeats_segment_of_trace() const { return config_.trace.repeat_after > Duration{0}; }
   /// Produces the next request when the config repeats a segment of the trace.
   bool next_in_repeated_segment(Request& request);
   void schedule_request_from_row(const TraceRow& row, double recorded_ns, Request& request);

@@ -143,7 +143,7 @@ TraceSummary summarize_trace(TraceReader& reader, const TraceConfig& config,
   s.resolution_ns = s.last_ns > 0 ? resolution.resolution_ns() : unit_ns(config.time_unit);
   s.keys = sketch.distinct_key_count();
   s.common_prefix = sketch.common_prefix_length();
-  s.sorted_positions = sketch.sorted_positions();
+  s.sorted_positions = sketch.sorted_key_space_positions();
   for (std::uint32_t i = 0; i < words.size(); ++i) s.words[numbers.hash(i)] = std::move(words[i]);
   if (all_keys_tracked) rank_keys_by_popularity(s);
   return s;

@@ -36,7 +36,7 @@ struct TraceSummary {
   std::int64_t resolution_ns{};
   RateProfile rate{};  ///< histogram of the rows over time
   double keys{};
-  /// Length of the prefix that all keys share; see KeySketch::key_order_position().
+  /// Length of the prefix that all keys share; see KeySketch::key_name_as_sortable_integer().
   std::size_t common_prefix{};
   std::vector<std::uint64_t> sorted_positions{};
   std::vector<std::uint64_t> operations{};          ///< number of rows, by operation

@@ -44,8 +44,8 @@ Zipf::Zipf(std::uint64_t n, double s)
   squeeze_ = 2 - inverse_density_integral(density_integral(2.5) - unnormalized_density(2));
 }
 
-double Zipf::share(std::uint64_t rank) const {
-  return unnormalized_density(static_cast<double>(rank) + 1) / total_;
+double Zipf::share(std::uint64_t popularity_rank) const {
+  return unnormalized_density(static_cast<double>(popularity_rank) + 1) / total_;
 }
 
 }  // namespace shardsim::workloads

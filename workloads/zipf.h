@@ -39,7 +39,7 @@ class Zipf {
     }
   }
   /// The exact probability of one rank, and the total probability of the first `ranks` ranks.
-  double share(std::uint64_t rank) const;
+  double share(std::uint64_t popularity_rank) const;
   double top_ranks_probability(double ranks) const {
     return generalized_harmonic_sum(0, std::min(ranks, n_), s_) / total_;
   }

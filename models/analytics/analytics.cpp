@@ -157,14 +157,14 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   }
 
   void prefetch(const Request& request, PrefetchStage when) override {
-    if (is_event(request)) {
+    if (is_event_write(request)) {
       if (when == PrefetchStage::after_next) client_slo_.prefetch(request.key);
     } else {
       Service::prefetch(request, when);
     }
   }
   NodeId serve(const Attempt& attempt, Join<Reply>::Branch client) override {
-    if (is_event(attempt.request)) {
+    if (is_event_write(attempt.request)) {
       if (attempt.number == 0) {
         client_slo_.count_sent_event(attempt.request.key);
       } else {
@@ -211,8 +211,8 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     constexpr Duration kDeliveryGrace = 10 * PartitionConsumer::kPoll;
     std::vector<Time> unseen;
     for (const PartitionConsumer& c : consumers_) {
-      c.collect_unpublished_panes(now - consumer_context_.allowed_lateness() - kDeliveryGrace,
-                                  unseen);
+      c.collect_unpublished_window_panes(
+          now - consumer_context_.allowed_lateness() - kDeliveryGrace, unseen);
     }
     std::ranges::sort(unseen, std::greater{});
     for (const Time first : unseen) counts.unseen.push_back({now - first, 1});
@@ -227,7 +227,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   }
 
  private:
-  bool is_event(const Request& request) const { return access_of(request) == Access::write; }
+  bool is_event_write(const Request& request) const { return access_of(request) == Access::write; }
 
   // Request routing.
 
@@ -283,7 +283,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
 
   void performed(const CoordinatedRequest& coordinated, const Reply& written) override {
     const Request& r = coordinated.request();
-    if (!is_event(r) || !written.is_success()) return;
+    if (!is_event_write(r) || !written.is_success()) return;
     // Deduplicate: after a lost reply the client resends an event that the log already has.
     if (SentEvents::Sent& sent = sent_[r.id]; !sent.stored) {
       const PageEvent event = source_.page_event_of(r);
@@ -454,7 +454,7 @@ class AnalyticsFactory final : public StoreFactory {
   }
 
   SampleRules sample_rules(bool has_faults) const override {
-    SampleRules rules = store_sampling_rules(has_faults);
+    SampleRules rules = store_time_sampling_rules(has_faults);
     rules.effects_last = config_.cache;
     if (config_.counting != Counting::each_event) {
       const Duration late = config_.late_share > 0 ? 2 * config_.late_by : Duration{0};

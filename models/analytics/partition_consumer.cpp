@@ -133,18 +133,18 @@ void PartitionConsumer::aggregate_next_event() {
   if (!sums_.is_replaying())
     shared_.counts.lag.end(event.stored, shared_.cluster.simulation().now());
   shared_.users.add_event(partition_, event.id);
-  const std::uint64_t first_new = sums_.next_sum_number();
+  const std::uint64_t first_new = sums_.next_window_sum_number();
   sums_.aggregate_next_event(shared_.allowed_lateness());
-  for (std::uint64_t sum = first_new; sum < sums_.next_sum_number(); ++sum)
+  for (std::uint64_t sum = first_new; sum < sums_.next_window_sum_number(); ++sum)
     schedule_window_sum_write(sum);
 }
 
 void PartitionConsumer::update_memory_use() {
   const std::uint64_t sums = sums_.in_memory_sum_count();
-  const Bytes now{sums == 0
-                      ? 0
-                      : static_cast<std::int64_t>(sums) *
-                            shared_.aggregate_size(sums_.in_memory_event_count() / sums).count};
+  const Bytes now{
+      sums == 0 ? 0
+                : static_cast<std::int64_t>(sums) *
+                      shared_.window_aggregate_size(sums_.in_memory_event_count() / sums).count};
   shared_.held += now - held_;
   held_ = now;
   shared_.counts.held = std::max(shared_.counts.held, shared_.held);
@@ -182,7 +182,7 @@ Process PartitionConsumer::write_sum(std::uint64_t window_sum_number) {
   const WindowSum& sum = sums_.window_sum(window_sum_number);
   const PartialSum added = sums_.partial_sum(window_sum_number);
   const std::uint64_t record = hash_integer(sum.client + hash_integer(partition_));
-  const Bytes size = shared_.aggregate_size(added.events);
+  const Bytes size = shared_.window_aggregate_size(added.events);
   Attempt attempt{};
   attempt.request.id = RequestId{(sum.name ^ record) + moves};
   attempt.request.zone = shared_.cluster[node_].setup().zone;
@@ -191,7 +191,7 @@ Process PartitionConsumer::write_sum(std::uint64_t window_sum_number) {
   shared_.counts.written += size;
   record_published_window(sums_.window_sum(window_sum_number), added.fresh);
   if (is_owner_alive() && moves_ == moves) {
-    sums_.mark_sum_written(window_sum_number);
+    sums_.mark_window_sum_written(window_sum_number);
     update_memory_use();
   } else {
     schedule_window_sum_write(window_sum_number);

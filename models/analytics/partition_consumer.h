@@ -79,15 +79,15 @@ struct ConsumerContext {
   }
   /// A consumer's mean service time per event, with full poll batches.
   Duration service_time_per_event() const;
-  /// The size of one aggregate over `events` events: its count plus its distinct-user set.
-  Bytes aggregate_size(std::uint64_t events) const {
-    return AnalyticsConfig::kCount + DistinctUsers::user_set_size(config, events);
+  /// The size of one aggregate over `event_count` events: its count plus its distinct-user set.
+  Bytes window_aggregate_size(std::uint64_t event_count) const {
+    return AnalyticsConfig::kCount + DistinctUsers::user_set_size(config, event_count);
   }
 
   // Compatibility aliases.
   Duration work_of_an_event() const { return service_time_per_event(); }
   Duration wait_for_late() const { return allowed_lateness(); }
-  Bytes sum_size(std::uint64_t events) const { return aggregate_size(events); }
+  Bytes sum_size(std::uint64_t events) const { return window_aggregate_size(events); }
 };
 
 /// Consumes one log partition: aggregates its events and writes each closed window's sum to a
@@ -124,15 +124,16 @@ class alignas(64) PartitionConsumer {
   /// The CPU time that all events appended so far need on the consumer's current node.
   Duration cpu_demand() const;
   /// Lists the panes that ended but are not on a dashboard; see
-  /// PartitionSums::collect_unpublished_panes().
-  void collect_unpublished_panes(Time ended_before, std::vector<Time>& first_event_times) const {
-    sums_.collect_unpublished_panes(ended_before, first_event_times);
+  /// PartitionSums::collect_unpublished_window_panes().
+  void collect_unpublished_window_panes(Time ended_before,
+                                        std::vector<Time>& first_event_times) const {
+    sums_.collect_unpublished_window_panes(ended_before, first_event_times);
   }
 
   // Compatibility aliases.
   static constexpr auto kMostAtOnce = kMaxPollRecords;
   void unseen(Time ended, std::vector<Time>& times) const {
-    collect_unpublished_panes(ended, times);
+    collect_unpublished_window_panes(ended, times);
   }
   std::uint64_t first_needed() const { return oldest_needed_offset(); }
   Duration demand() const { return cpu_demand(); }

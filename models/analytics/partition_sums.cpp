@@ -90,8 +90,8 @@ std::uint64_t PartitionSums::discard_sums_and_rewind_log() {
   return replayed;
 }
 
-void PartitionSums::collect_unpublished_panes(Time ended_before,
-                                              std::vector<Time>& first_event_times) const {
+void PartitionSums::collect_unpublished_window_panes(Time ended_before,
+                                                     std::vector<Time>& first_event_times) const {
   const bool combined = config_->counting == Counting::combined;
   std::unordered_set<std::uint64_t> known;  // sum ids
   for (std::uint64_t at = first_; at != kNone;) {
@@ -108,7 +108,7 @@ void PartitionSums::collect_unpublished_panes(Time ended_before,
   }
 }
 
-void PartitionSums::mark_sum_written(std::uint64_t window_sum_number) {
+void PartitionSums::mark_window_sum_written(std::uint64_t window_sum_number) {
   const PartialSum& added = partial_sum(window_sum_number);
   if (added.events > 0) --held_sums_;
   held_events_ -= added.events;

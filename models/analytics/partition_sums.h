@@ -141,7 +141,8 @@ class PartitionSums {
   /// Appends to `first_event_times` the first event time of each pane that ended before
   /// `ended_before` and is on no dashboard yet, whether or not its events have been read. Ignores
   /// late events. Linear in the number of retained events.
-  void collect_unpublished_panes(Time ended_before, std::vector<Time>& first_event_times) const;
+  void collect_unpublished_window_panes(Time ended_before,
+                                        std::vector<Time>& first_event_times) const;
 
   /// How many sums the consumer has in its memory, and how many events are in them.
   std::uint64_t in_memory_sum_count() const { return held_sums_; }
@@ -152,7 +153,7 @@ class PartitionSums {
 
   /// The number of the next new sum. Sums are numbered in the order of their first events, and are
   /// kept until they are written.
-  std::uint64_t next_sum_number() const { return sums_.end(); }
+  std::uint64_t next_window_sum_number() const { return sums_.end(); }
   WindowSum& window_sum(std::uint64_t window_sum_number) { return sums_[window_sum_number]; }
   PartialSum& partial_sum(std::uint64_t window_sum_number) {
     PartialSum* added = partial_sums_->find(partial_sum_key(sums_[window_sum_number].name));
@@ -167,13 +168,13 @@ class PartitionSums {
     partial_sums_->prefetch(partial_sum_key(sums_[window_sum_number].name));
   }
   /// Marks a sum as acknowledged by the dashboard and releases its state.
-  void mark_sum_written(std::uint64_t window_sum_number);
+  void mark_window_sum_written(std::uint64_t window_sum_number);
 
   // Compatibility aliases.
   std::uint64_t lose() { return discard_sums_and_rewind_log(); }
-  std::uint64_t begun() const { return next_sum_number(); }
+  std::uint64_t begun() const { return next_window_sum_number(); }
   void unseen(Time ended, std::vector<Time>& times) const {
-    collect_unpublished_panes(ended, times);
+    collect_unpublished_window_panes(ended, times);
   }
   std::uint64_t needed() const { return oldest_needed_offset(); }
   std::uint64_t unread() const { return unread_event_count(); }
@@ -183,7 +184,7 @@ class PartitionSums {
   std::uint64_t held_sums() const { return in_memory_sum_count(); }
   std::uint64_t held_events() const { return in_memory_event_count(); }
   void advance(Time watermark) { advance_watermark(watermark); }
-  void written(std::uint64_t number) { mark_sum_written(number); }
+  void written(std::uint64_t number) { mark_window_sum_written(number); }
   WindowSum& sum(std::uint64_t window_sum_number) { return window_sum(window_sum_number); }
 
  private:

@@ -133,7 +133,7 @@ FanOutRule::FanOutRule(const FeedConfig& config, const SocialGraph& graph, const
 std::uint64_t FanOutRule::user_number_limit_for_push_delivery(std::uint64_t author) const {
   if (groups_.empty()) return author < pulled_authors_ ? 0 : active_;
   const double min_reads = activity_group_of(author).min_reads;
-  return std::min(active_, count_users_in_matching_groups(
+  return std::min(active_, count_users_in_activity_groups(
                                [&](const Group& g) { return g.reads >= min_reads; }));
 }
 
@@ -141,11 +141,11 @@ std::uint64_t FanOutRule::first_author_pushing_to_reader(std::uint64_t reader) c
   if (reader >= active_) return users_;
   if (groups_.empty()) return pulled_authors_;
   const double reads = activity_group_of(reader).reads;
-  return count_users_in_matching_groups([&](const Group& g) { return g.min_reads > reads; });
+  return count_users_in_activity_groups([&](const Group& g) { return g.min_reads > reads; });
 }
 
 template <class Before>
-std::uint64_t FanOutRule::count_users_in_matching_groups(const Before& group_predicate) const {
+std::uint64_t FanOutRule::count_users_in_activity_groups(const Before& group_predicate) const {
   const auto first = std::ranges::partition_point(groups_, group_predicate);
   return first == groups_.begin() ? 0 : std::min((first - 1)->end, users_);
 }

@@ -50,13 +50,13 @@ class TweetLayout final : public Keys {
   std::uint64_t recent_tweet_id(std::uint64_t author, std::uint64_t recency_index) const {
     return hash_integer(users_.key_of_user(author).hash + recency_index % config_.page);
   }
-  /// partition_key() returns the id of a tweet's partition key. any_key_in() returns a record key
-  /// with that partition key, for routing.
+  /// partition_key() returns the id of a tweet's partition key. routing_key_for_partition_key()
+  /// returns a record key with that partition key, for routing.
   std::uint64_t partition_key(std::uint64_t author, std::uint64_t tweet, Time posted) const {
     return partition_key(author, tweet, (posted - kStart) / config_.time_bucket);
   }
-  Key any_key_in(std::uint64_t partition_key_id) const {
-    return collections_.key_in_collection(partition_key_id, partition_key_id);
+  Key routing_key_for_partition_key(std::uint64_t partition_key_id) const {
+    return collections_.record_key_under_partition_key(partition_key_id, partition_key_id);
   }
   KeyScheme scheme() const { return collections_.scheme(); }
 
@@ -70,7 +70,7 @@ class TweetLayout final : public Keys {
     std::vector<std::uint64_t> positions;
     if (config_.partition_by != TweetsBy::time) return positions;
     for (std::int64_t bucket = 1 - kBuckets; bucket <= 0; ++bucket) {
-      positions.push_back(any_key_in(partition_key(0, 0, bucket)).position);
+      positions.push_back(routing_key_for_partition_key(partition_key(0, 0, bucket)).position);
     }
     return positions;
   }
@@ -83,7 +83,7 @@ class TweetLayout final : public Keys {
   std::uint64_t common(std::uint64_t author, std::uint64_t tweet, Time posted) const {
     return partition_key(author, tweet, posted);
   }
-  Key in_place(std::uint64_t id) const { return any_key_in(id); }
+  Key in_place(std::uint64_t id) const { return routing_key_for_partition_key(id); }
   std::uint64_t recent(std::uint64_t author, std::uint64_t i) const {
     return recent_tweet_id(author, i);
   }
@@ -96,15 +96,16 @@ class TweetLayout final : public Keys {
   static constexpr std::int64_t kBuckets = 1000;
 
   Key tweet_key(std::uint64_t author, std::uint64_t tweet, std::int64_t time_bucket) const {
-    return collections_.key_in_collection(partition_key(author, tweet, time_bucket), tweet);
+    return collections_.record_key_under_partition_key(partition_key(author, tweet, time_bucket),
+                                                       tweet);
   }
   std::uint64_t partition_key(std::uint64_t author, std::uint64_t tweet,
                               std::int64_t time_bucket) const {
     if (config_.partition_by == TweetsBy::user)
-      return collections_.collection_of_partition_key(users_.key_of_user(author).hash);
+      return collections_.partition_key_index_of_value(users_.key_of_user(author).hash);
     if (config_.partition_by == TweetsBy::tweet)
-      return collections_.collection_of_partition_key(tweet);
-    return collections_.time_ordered_collection_at_run_start() +
+      return collections_.partition_key_index_of_value(tweet);
+    return collections_.time_prefixed_partition_key_at_start() +
            static_cast<std::uint64_t>(time_bucket);
   }
 
@@ -210,7 +211,7 @@ class FanOutRule {
     double min_reads{};
   };
   template <class Before>
-  std::uint64_t count_users_in_matching_groups(const Before& group_predicate) const;
+  std::uint64_t count_users_in_activity_groups(const Before& group_predicate) const;
   const Group& activity_group_of(std::uint64_t user) const;
 
   std::uint64_t users_;

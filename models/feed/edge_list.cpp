@@ -219,9 +219,9 @@ class UserNames {
     if (value >= kSmall || (text[0] == '0' && text.size() > 1)) return {hash_of_name(text)};
     return {value, true};
   }
-  /// Cache misses dominate, so process names in batches: prefetch_slot() for each, then
-  /// prefetch_entry() for each, then add() for each.
-  void prefetch_slot(Name user_name) {
+  /// Cache misses dominate, so process names in batches: prefetch_name_table_slot() for each, then
+  /// prefetch_stored_name_hash() for each, then add() for each.
+  void prefetch_name_table_slot(Name user_name) {
     if (!user_name.small) {
       numbers_.prefetch_slot(user_name.value);
       return;
@@ -229,7 +229,7 @@ class UserNames {
     if (user_name.value >= small_.size()) small_.resize(user_name.value + 1, kNone);
     __builtin_prefetch(&small_[user_name.value]);
   }
-  void prefetch_entry(Name user_name) const {
+  void prefetch_stored_name_hash(Name user_name) const {
     if (!user_name.small) numbers_.prefetch_stored_hash(user_name.value);
   }
   std::uint32_t add(Name user_name) {
@@ -285,12 +285,12 @@ class NumberedEdges {
  private:
   void append_edges_by_user_id(std::span<const std::pair<UserNames::Name, UserNames::Name>> chunk) {
     for (const auto& [follower, followed] : chunk) {
-      names_.prefetch_slot(follower);
-      names_.prefetch_slot(followed);
+      names_.prefetch_name_table_slot(follower);
+      names_.prefetch_name_table_slot(followed);
     }
     for (const auto& [follower, followed] : chunk) {
-      names_.prefetch_entry(follower);
-      names_.prefetch_entry(followed);
+      names_.prefetch_stored_name_hash(follower);
+      names_.prefetch_stored_name_hash(followed);
     }
     for (const auto& [follower, followed] : chunk) {
       const std::uint32_t from = names_.add(follower);

@@ -75,8 +75,8 @@ class Feed final : public ServiceByTable<Feed> {
   Route route_user_page(const Request& request) {
     if (cache_.is_enabled() || config_.partition_by != TweetsBy::user)
       return route_to_any_node(request);
-    return {&tweets_, layout_.any_key_in(layout_.partition_key(random_followee(request), 0,
-                                                               request.intended_start))};
+    return {&tweets_, layout_.routing_key_for_partition_key(layout_.partition_key(
+                          random_followee(request), 0, request.intended_start))};
   }
   Route route_tweet(const Request& request) {
     return cache_.is_enabled() ? route_to_any_node(request)
@@ -341,7 +341,8 @@ class Feed final : public ServiceByTable<Feed> {
     fetch_keys_.clear();
     for (std::size_t i = 0; i < fetch_partition_keys_.size(); ++i) {
       distinct_keys += i == 0 || fetch_partition_keys_[i] != fetch_partition_keys_[i - 1] ? 1 : 0;
-      fetch_keys_.push_back(layout_.any_key_in(fetch_partition_keys_[i]));  // one lookup per tweet
+      fetch_keys_.push_back(
+          layout_.routing_key_for_partition_key(fetch_partition_keys_[i]));  // one lookup per tweet
     }
     Reply found = co_await tweets_.scan_partitions_of_keys(coordinated, fetch_keys_, rows_, size);
     found.partitions_touched = distinct_keys;
@@ -432,7 +433,7 @@ class FeedFactory final : public StoreFactory {
     return std::make_unique<Feed>(store_, config_, input);
   }
   SampleRules sample_rules(bool has_faults) const override {
-    SampleRules rules = store_sampling_rules(has_faults);
+    SampleRules rules = store_time_sampling_rules(has_faults);
     // Typical duration of a fan-out, unless the author has millions of followers.
     const Duration delivery = config_.fan_out == FanOut::read ? 0ms : 200ms;
     rules.effects_last = std::max(config_.cache, delivery);

@@ -52,7 +52,8 @@ class PowerLaw final : public SocialGraph {
   }
   std::uint64_t followers_among(std::uint64_t user, std::uint64_t first_n_users) const override {
     const std::uint64_t first = mul_mod(followers_of_first(user) % users_, inverse_step_);
-    return count_positions_below(followers(user), first, std::min(first_n_users, users_));
+    return count_modular_sequence_terms_below(followers(user), first,
+                                              std::min(first_n_users, users_));
   }
   std::uint64_t followed(std::uint64_t follower_id) const override {
     const std::uint64_t position = mul_mod(follower_id, step_);
@@ -97,8 +98,9 @@ class PowerLaw final : public SocialGraph {
   }
   /// Counts how many of `position_count` positions on the circle are below `limit`. The positions
   /// start at `first_position` and advance by `inverse_step_`.
-  std::uint64_t count_positions_below(std::uint64_t position_count, std::uint64_t first_position,
-                                      std::uint64_t limit) const {
+  std::uint64_t count_modular_sequence_terms_below(std::uint64_t position_count,
+                                                   std::uint64_t first_position,
+                                                   std::uint64_t limit) const {
     // floor_sum() counts wraparounds. Shifting all positions down by `limit` removes one wraparound
     // from exactly those below `limit`, so the difference is their count.
     return static_cast<std::uint64_t>(floor_sum(position_count, first_position + users_) -

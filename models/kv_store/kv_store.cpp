@@ -102,7 +102,7 @@ class ListedKeys final : public DerivedWorkload {
       const std::uint64_t min_end = (s == 0 ? 0 : ends_.back()) + 1;
       ends_.push_back(std::clamp(static_cast<std::uint64_t>(share * static_cast<double>(keys_)),
                                  min_end, keys_ - (last_hashes_.size() - 1 - s)));
-      const auto [first, end] = key_range_of(s);
+      const auto [first, end] = key_number_range_of_shard(s);
       const auto keys = static_cast<double>(end - first);
       popularity_.groups.push_back({list_->shards[s].load / sum / keys, keys});
       popularity_.key_count += keys;
@@ -117,7 +117,7 @@ class ListedKeys final : public DerivedWorkload {
     // pattern.
     const auto at = std::ranges::upper_bound(ends_, key_index) - ends_.begin();
     const std::size_t shard = std::min(static_cast<std::size_t>(at), ends_.size() - 1);
-    const auto [first, end] = key_range_of(shard);
+    const auto [first, end] = key_number_range_of_shard(shard);
     const std::uint64_t from = shard == 0 ? 0 : last_hashes_[shard - 1] + 1;
     const std::uint64_t step =
         std::max<std::uint64_t>(1, (last_hashes_[shard] - from) / (end - first));
@@ -135,7 +135,7 @@ class ListedKeys final : public DerivedWorkload {
     const RandomBits bits = shard_.bits({.request = request.id.value});
     const auto at = std::ranges::upper_bound(loads_, uniform_unit_interval(bits.a) * loads_.back());
     const auto shard = std::min(static_cast<std::size_t>(at - loads_.begin()), loads_.size() - 1);
-    const auto [first, end] = key_range_of(shard);
+    const auto [first, end] = key_number_range_of_shard(shard);
     const std::uint64_t number = first + uniform_int_below(bits.b, end - first);
     request.key = *key(number);
     request.last_key = *key(std::min(number + request.rows - 1, keys_ - 1));
@@ -147,7 +147,7 @@ class ListedKeys final : public DerivedWorkload {
                                     last_hashes_.begin());
   }
   /// The half-open range of a shard's key numbers.
-  std::pair<std::uint64_t, std::uint64_t> key_range_of(std::size_t shard) const {
+  std::pair<std::uint64_t, std::uint64_t> key_number_range_of_shard(std::size_t shard) const {
     return {shard == 0 ? 0 : ends_[shard - 1], ends_[shard]};
   }
 
@@ -185,7 +185,7 @@ class KvStoreFactory final : public StoreFactory {
                                         std::move(read));
   }
   SampleRules sample_rules(bool has_faults) const override {
-    return store_sampling_rules(has_faults);
+    return store_time_sampling_rules(has_faults);
   }
   double foreseen_skew(const ClusterConfig& cluster, const Workload& workload,
                        std::uint64_t seed) const override {

@@ -85,7 +85,7 @@ class KeyBlock {
       : task_(&task), keys_(kKeysPerBlock), shares_(kKeysPerBlock) {
     if (task.strategies.size() > 1) baseline_replicas_.resize(kKeysPerBlock);
   }
-  void process(std::uint64_t block, std::vector<StrategyTally>& tallies) {
+  void tally_key_block(std::uint64_t block, std::vector<StrategyTally>& tallies) {
     first_ = block * kKeysPerBlock;
     const std::size_t size = std::min(kKeysPerBlock, task_->keys.count() - first_);
     task_->keys.fill(first_, std::span{keys_}.first(size), std::span{shares_}.first(size));
@@ -152,7 +152,7 @@ class OrderedSums {
   /// Processes blocks until none is left. Calls `after_each` with the number of blocks that are
   /// done.
   template <class AfterEach>
-  void process(KeyBlock& keys, const AfterEach& after_each) {
+  void tally_remaining_key_blocks(KeyBlock& keys, const AfterEach& after_each) {
     for (;;) {
       std::unique_lock lock{mutex_};
       const std::uint64_t block = next_++;
@@ -160,7 +160,7 @@ class OrderedSums {
       if (stopped_ || block >= blocks_) return;
       lock.unlock();
       PendingBlock& place = slots_[block % slots_.size()];
-      keys.process(block, place.tallies);
+      keys.tally_key_block(block, place.tallies);
       lock.lock();
       place.ready = true;
       merge_ready_blocks();
@@ -242,7 +242,7 @@ std::vector<StrategyTally> tally_keys(const LabKeys& keys,
   OrderedSums sums{task, blocks, threads};
   run_on_threads(threads, [&](std::size_t w) {
     try {
-      sums.process(workers[w], [&](std::uint64_t done) {
+      sums.tally_remaining_key_blocks(workers[w], [&](std::uint64_t done) {
         if (w == 0 && options.progress) {
           options.progress(static_cast<double>(done) / static_cast<double>(blocks));
         }

@@ -33,16 +33,16 @@ class GeneratedKeys final : public LabKeys {
       return workloads::generalized_harmonic_sum(from, to, exponent) / total;
     });
   }
-  std::uint64_t count() const override { return space_.capacity(); }
+  std::uint64_t count() const override { return space_.max_key_count(); }
   void fill(std::uint64_t first_rank, std::span<Key> keys,
             std::span<double> load_shares) const override {
     for (std::size_t i = 0; i < keys.size(); ++i) {
-      keys[i] = space_.key(space_.key_number_for_index(first_rank + i));
+      keys[i] = space_.key(space_.key_number_of_popularity_rank(first_rank + i));
       load_shares[i] = zipf_.share(first_rank + i);
     }
   }
   std::string name(std::uint64_t rank) const override {
-    return fmt::format("key {}", space_.key_number_for_index(rank));
+    return fmt::format("key {}", space_.key_number_of_popularity_rank(rank));
   }
   const Popularity& popularity() const override { return popularity_; }
 
@@ -74,9 +74,9 @@ class FileKeys final : public LabKeys {
             std::span<double> load_shares) const override {
     for (std::size_t i = 0; i < keys.size(); ++i) {
       const std::uint64_t rank = first_rank + i;
-      keys[i] = {
-          .hash = numbers_.hash(static_cast<std::uint32_t>(rank)),
-          .position = workloads::KeySketch::key_order_position(names_[rank], prefix_.size())};
+      keys[i] = {.hash = numbers_.hash(static_cast<std::uint32_t>(rank)),
+                 .position = workloads::KeySketch::key_name_as_sortable_integer(names_[rank],
+                                                                                prefix_.size())};
       load_shares[i] = load_share_of_rank(rank);
     }
   }
@@ -91,7 +91,8 @@ class FileKeys final : public LabKeys {
     const std::size_t step = (count() + kSample - 1) / kSample;
     std::vector<std::uint64_t> sample;
     for (std::size_t i = 0; i < count(); i += step) {
-      sample.push_back(workloads::KeySketch::key_order_position(names_[i], prefix_.size()));
+      sample.push_back(
+          workloads::KeySketch::key_name_as_sortable_integer(names_[i], prefix_.size()));
     }
     std::ranges::sort(sample);
     return sample;
@@ -137,7 +138,7 @@ class FileKeys final : public LabKeys {
         at += line.size;
       }
       bytes_ += text.size() + n;
-      if (lines_ == kSample) reserve_for_file(reader.size());
+      if (lines_ == kSample) reserve_for_file(reader.uncompressed_file_bytes());
     }
   }
   /// Reserves memory for the whole file if nearly every line so far has a new key.

@@ -52,7 +52,7 @@ struct LoadSplitsAnswer {
 using KeyRange = std::pair<std::uint64_t, std::uint64_t>;
 
 /// Shuffles the keys. Element i of the result is the sum of the rates of the first i keys.
-std::vector<double> cumulative_rates(const LoadSplits& params, std::uint64_t seed) {
+std::vector<double> cumulative_key_request_rates(const LoadSplits& params, std::uint64_t seed) {
   const workloads::Zipf zipf{params.keys, params.zipf};
   const RandomStream stream{seed, Purpose::key};
   std::vector<double> rates(params.keys);
@@ -84,7 +84,7 @@ std::uint64_t load_median_key(const std::vector<double>& cumulative_key_rates,
 }
 
 LoadSplitsAnswer compute_study_result(const LoadSplits& params, const StudyInput& input) {
-  const std::vector<double> sums = cumulative_rates(params, input.seed);
+  const std::vector<double> sums = cumulative_key_request_rates(params, input.seed);
   const auto rate_of = [&](const KeyRange& r) { return sums[r.second] - sums[r.first]; };
   std::vector<KeyRange> ranges{{0, params.keys}};
   LoadSplitsAnswer a{.rounds = {{0, 1, params.rate.per_second}}};

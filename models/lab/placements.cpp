@@ -393,7 +393,7 @@ class Placements final : public Study {
     return input;
   }
   std::uint64_t count_hot_keys(const LabKeys& keys) const;
-  SharedSetup build_shared_setup(const LabKeys& keys, std::uint64_t seed) const;
+  SharedSetup build_setup_shared_by_strategies(const LabKeys& keys, std::uint64_t seed) const;
   Epochs build_epoch_placements(const PlacementFactory& factory, const SharedSetup& setup,
                                 std::uint64_t seed, const LabKeys& keys) const;
   std::vector<StrategyTally> tally_all_strategies(const LabKeys& keys,
@@ -464,7 +464,8 @@ std::vector<StrategyTally> Placements::tally_all_strategies(const LabKeys& keys,
 }
 
 /// Builds the memberships, hot keys and imbalance baselines that all strategies share.
-SharedSetup Placements::build_shared_setup(const LabKeys& keys, std::uint64_t seed) const {
+SharedSetup Placements::build_setup_shared_by_strategies(const LabKeys& keys,
+                                                         std::uint64_t seed) const {
   const PlacementsParameters& p = parameters_;
   SharedSetup s{.start = members_at_start(p),
                 .grown = study::members_after_join(p),
@@ -502,7 +503,7 @@ PlacementsAnswer Placements::compare_strategies(const StudyInput& input) const {
   const PlacementsParameters& p = parameters_;
   const std::shared_ptr<const LabKeys> keys =
       p.key_file.empty() ? generated_keys(p.keys, p.zipf, input.seed) : file_keys();
-  const SharedSetup setup = build_shared_setup(*keys, input.seed);
+  const SharedSetup setup = build_setup_shared_by_strategies(*keys, input.seed);
   std::vector<Epochs> epochs;
   for (const StrategyInstance& instance : factories_) {
     epochs.push_back(build_epoch_placements(*instance.factory, setup, input.seed, *keys));
@@ -527,7 +528,7 @@ PlacementsAnswer Placements::compare_strategies(const StudyInput& input) const {
   return a;
 }
 
-std::unique_ptr<Study> make(std::span<const PlacementStrategy* const> strategies) {
+std::unique_ptr<Study> make_placements_study(std::span<const PlacementStrategy* const> strategies) {
   return std::make_unique<Placements>(strategies);
 }
 
@@ -542,6 +543,6 @@ constinit const StudyKind placements{
         "times the mean load. Salting splits a hot key, at the cost of reads that fan out to all "
         "salts.",
     .source = "Karger et al., STOC 1997; Lamping and Veach, 2014",
-    .make = &make};
+    .make = &make_placements_study};
 
 }  // namespace shardsim::study

@@ -35,7 +35,7 @@ Evenness compute_imbalance_stats(std::span<const double> shares, std::span<const
 
 namespace {
 
-void emit_share_percentiles(const Evenness& stats, MetricSink& sink) {
+void emit_node_share_percentiles(const Evenness& stats, MetricSink& sink) {
   sink.number("range_over_mean", stats.range, "(max - min) / mean of the node shares.");
   sink.called("the range of the shares relative to the mean", "", "max-min/mean");
   sink.number("p0_5_over_mean", stats.low,
@@ -58,8 +58,8 @@ struct DistributionPhrases {
 
 constexpr std::size_t kMaxListedNodes = 1000;  ///< largest cluster with per-node shares
 
-void emit_share_distribution_metrics(const ShareDistribution& distribution, const char* what,
-                                     const DistributionPhrases& phrases, MetricSink& sink) {
+void emit_node_share_metrics(const ShareDistribution& distribution, const char* what,
+                             const DistributionPhrases& phrases, MetricSink& sink) {
   const auto [smallest, largest] = std::ranges::minmax_element(distribution.loads);
   const bool any = !distribution.loads.empty();
   sink.number("max_over_mean", distribution.balance.imbalance.max_over_mean,
@@ -72,7 +72,7 @@ void emit_share_distribution_metrics(const ShareDistribution& distribution, cons
   sink.number("cv", distribution.balance.imbalance.cv,
               "Coefficient of variation of the node shares.");
   sink.called(phrases.cv);
-  emit_share_percentiles(distribution.balance, sink);
+  emit_node_share_percentiles(distribution.balance, sink);
   sink.number("max", any ? *largest : kUnknown, "The largest share of a node.");
   sink.number("min", any ? *smallest : kUnknown, "The smallest share of a node.");
   sink.more_is_better();
@@ -227,23 +227,22 @@ void emit_placement_metrics(const PlacementsAnswer& answer, MetricSink& sink) {
     sink.text("strategy", s.name, "The placement strategy.");
     sink.text("settings", s.settings, "The strategy's non-default settings.");
     sink.object("keys", "Distribution of key replicas over the nodes.", [&] {
-      emit_share_distribution_metrics(
-          s.keys, "Share of all replicas by node; 1,000 quantiles in larger clusters.",
-          {.max_over_mean = "the key imbalance (max/mean)",
-           .cv = "the keys' coefficient of variation"},
-          sink);
+      emit_node_share_metrics(s.keys,
+                              "Share of all replicas by node; 1,000 quantiles in larger clusters.",
+                              {.max_over_mean = "the key imbalance (max/mean)",
+                               .cv = "the keys' coefficient of variation"},
+                              sink);
     });
     sink.object("load", "Expected distribution of load over the nodes, without sampling.", [&] {
-      emit_share_distribution_metrics(s.load,
-                                      "Load share by node; 1,000 quantiles in larger clusters.",
-                                      {.max_over_mean = "the load imbalance (max/mean)",
-                                       .cv = "the load's coefficient of variation"},
-                                      sink);
+      emit_node_share_metrics(s.load, "Load share by node; 1,000 quantiles in larger clusters.",
+                              {.max_over_mean = "the load imbalance (max/mean)",
+                               .cv = "the load's coefficient of variation"},
+                              sink);
       emit_hot_key_shares(s.load, sink);
     });
     sink.object("salted_load", "Distribution of writes after salting; each write goes to one salt.",
                 [&] {
-                  emit_share_distribution_metrics(
+                  emit_node_share_metrics(
                       s.salted, "Load share by node; 1,000 quantiles in larger clusters.",
                       {.max_over_mean = "the load imbalance (max/mean) after salting"}, sink);
                   emit_hot_key_shares(s.salted, sink);
@@ -257,7 +256,7 @@ void emit_placement_metrics(const PlacementsAnswer& answer, MetricSink& sink) {
       sink.number("cv", known ? e.imbalance.cv : kUnknown,
                   "Coefficient of variation of the node shares.");
       sink.called("the shares' coefficient of variation");
-      emit_share_percentiles(e, sink);
+      emit_node_share_percentiles(e, sink);
       sink.number("efficiency", known ? 1 / e.imbalance.max_over_mean : kUnknown,
                   "Load-balancing efficiency (mean/max), as in the Dynamo paper.", kFraction);
       sink.called("the load-balancing efficiency (mean/max)");

@@ -119,7 +119,7 @@ class Stream {
     seen_[key] |= static_cast<std::uint8_t>(worker == drawn[0] ? 1 : 2);
   }
 
-  const HeadChoices& hot_key_choices() const { return head_; }
+  const HeadChoices& hot_key_worker_choices() const { return head_; }
   double hottest_key_share() const { return zipf_.share(0); }
   std::vector<double> worker_loads() const { return {loads_.begin(), loads_.end()}; }
   /// The number of (key, worker) pairs that hold state.
@@ -177,7 +177,7 @@ StreamAnswer compute_study_result(const StreamPartitioning& params, const StudyI
           .max_over_mean = spread.max_over_mean,
           .cv = spread.cv,
           .hottest = stream.hottest_key_share(),
-          .head = stream.hot_key_choices(),
+          .head = stream.hot_key_worker_choices(),
           .states = stream.key_worker_pair_count(),
           .keys_seen = stream.distinct_key_count()};
 }

@@ -120,9 +120,9 @@ class Capacity {
     consume_units(partition_budget_of(key), cost);
   }
   static double read_units(Bytes size, bool consistent = true) {
-    return size_in_units(size, 4096) * (consistent ? 1 : 0.5);
+    return size_in_capacity_units(size, 4096) * (consistent ? 1 : 0.5);
   }
-  static double write_units(Bytes size) { return size_in_units(size, 1024); }
+  static double write_units(Bytes size) { return size_in_capacity_units(size, 1024); }
 
   /// Adds a capacity-shifting rule, which runs after those added earlier. The rule must outlive the
   /// last request.
@@ -136,8 +136,9 @@ class Capacity {
   void take(const Key& key, const CapacityUnits& cost) { consume_units(key, cost); }
 
  private:
-  static double size_in_units(Bytes size, std::int64_t unit) {
-    return static_cast<double>(std::max<std::int64_t>(1, (size.count + unit - 1) / unit));
+  static double size_in_capacity_units(Bytes size, std::int64_t bytes_per_unit) {
+    return static_cast<double>(
+        std::max<std::int64_t>(1, (size.count + bytes_per_unit - 1) / bytes_per_unit));
   }
   Budget& partition_budget_of(const Key& key);
   void consume_units(Budget& budget, const CapacityUnits& cost);

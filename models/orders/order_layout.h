@@ -50,7 +50,8 @@ class OrderLayout {
 
   OrdersBy partitioned_by() const { return by_; }
   KeyScheme scheme() const {
-    return by_ == OrdersBy::order ? KeyScheme::partition_by_whole_key() : collections().scheme();
+    return by_ == OrdersBy::order ? KeyScheme::partition_by_whole_key()
+                                  : partition_key_space().scheme();
   }
   /// The key of an order's entry. `salt` is the order's salt, if its customer or time bucket is
   /// spread over several partition keys.
@@ -60,20 +61,21 @@ class OrderLayout {
       return {.hash = order.id, .position = by_time ? order.time : hash_integer(order.id)};
     }
     if (by_ == OrdersBy::customer) {
-      return collections().key(hash_integer(order.customer.hash) + salt, order.id);
+      return partition_key_space().key(hash_integer(order.customer.hash) + salt, order.id);
     }
     // The salt precedes the time in the key.
     const auto bucket = static_cast<std::uint64_t>(config_->time_bucket.count());
     const std::uint64_t since = order.time / bucket - (Order::kOpening - Order::kPast) / bucket;
-    return collections().key_in_collection(
-        collections().first_collection_of_salt(salt, config_->time_shards) + since, order.id);
+    return partition_key_space().record_key_under_partition_key(
+        partition_key_space().first_partition_key_of_salt(salt, config_->time_shards) + since,
+        order.id);
   }
 
   // Compatibility aliases.
   OrdersBy by() const { return partitioned_by(); }
 
  private:
-  Collections collections() const { return Collections{config_->partition_key_bits()}; }
+  Collections partition_key_space() const { return Collections{config_->partition_key_bits()}; }
 
   const OrdersConfig* config_;
   OrdersBy by_;

@@ -627,7 +627,7 @@ class OrdersFactory final : public StoreFactory {
     return std::make_unique<Orders>(store_, config_, input);
   }
   SampleRules sample_rules(bool has_faults) const override {
-    SampleRules rules = store_sampling_rules(has_faults);
+    SampleRules rules = store_time_sampling_rules(has_faults);
     rules.effects_last = config_.outbox_interval;
     if (config_.split.on) {
       rules.needs_all = "large customers are detected from their orders (/orders/split)";

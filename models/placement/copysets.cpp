@@ -35,7 +35,7 @@ class CopysetPermutation {
     std::vector<std::uint32_t> shuffled(members_.size());
     std::iota(shuffled.begin(), shuffled.end(), 0u);
     std::ranges::sort(shuffled, {}, [&](std::uint32_t m) {
-      return std::pair{random_draw_for_member(m), m};
+      return std::pair{member_shuffle_random_bits(m), m};
     });
     std::vector<std::vector<std::uint32_t>> left(rule_.domains());
     for (const std::uint32_t m : shuffled) left[rule_.domain_of(m)].push_back(m);
@@ -44,7 +44,7 @@ class CopysetPermutation {
     std::priority_queue<std::tuple<std::size_t, std::uint64_t, std::uint32_t>> domains;
     const auto offer = [&](std::uint32_t d) {
       if (!left[d].empty())
-        domains.emplace(left[d].size(), random_draw_for_member(left[d].back()), d);
+        domains.emplace(left[d].size(), member_shuffle_random_bits(left[d].back()), d);
     };
     for (std::uint32_t d = 0; d < left.size(); ++d) offer(d);
     std::vector<std::uint32_t> permutation;
@@ -68,7 +68,7 @@ class CopysetPermutation {
   /// own failure domain.
   void insert_joining_member(std::uint32_t member, std::vector<std::uint32_t>& permutation) const {
     const std::size_t n = permutation.size();
-    const std::size_t start = uniform_int_below(random_draw_for_member(member), n);
+    const std::size_t start = uniform_int_below(member_shuffle_random_bits(member), n);
     std::size_t best = start;
     std::size_t min_same_domain = SIZE_MAX;
     for (std::size_t i = 0; i < n && min_same_domain > 0; ++i) {
@@ -91,7 +91,7 @@ class CopysetPermutation {
   // Placement strategies draw from the same random stream with small item numbers, so permutation
   // draws set the top bit to stay independent.
   static constexpr std::uint64_t kPermutationDrawBit = std::uint64_t{1} << 63;
-  std::uint64_t random_draw_for_member(std::uint32_t member) const {
+  std::uint64_t member_shuffle_random_bits(std::uint32_t member) const {
     return stream_
         .bits({.request = kPermutationDrawBit | permutation_index_,
                .entity = members_[member].node.value})

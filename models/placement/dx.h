@@ -48,8 +48,8 @@ class DxHash {
   }
   // Maps a generator state to a bucket by its top bits_ bits. There are two shifts, since a shift
   // by 64 bits would be undefined.
-  std::uint32_t bucket_of(std::uint64_t state) const {
-    return static_cast<std::uint32_t>(state >> 1 >> (63 - bits_));
+  std::uint32_t bucket_of(std::uint64_t generator_state) const {
+    return static_cast<std::uint32_t>(generator_state >> 1 >> (63 - bits_));
   }
   std::uint32_t next_working_bucket(std::uint32_t bucket) const;
 

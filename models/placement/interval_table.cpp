@@ -34,17 +34,17 @@ IntervalTable::IntervalTable(const std::vector<std::uint64_t>& lasts, std::span<
   first_.push_back(static_cast<std::uint32_t>(rows_ - 1));
 }
 
-std::size_t IntervalTable::binary_search_row(std::uint64_t value, std::size_t first,
+std::size_t IntervalTable::binary_search_row(std::uint64_t key_position, std::size_t first_row,
                                              std::size_t last_row) const {
-  while (first < last_row) {
-    const std::size_t middle = first + (last_row - first) / 2;
-    if (interval_end(middle) < value) {
-      first = middle + 1;
+  while (first_row < last_row) {
+    const std::size_t middle = first_row + (last_row - first_row) / 2;
+    if (interval_end(middle) < key_position) {
+      first_row = middle + 1;
     } else {
       last_row = middle;
     }
   }
-  return first;
+  return first_row;
 }
 
 }  // namespace shardsim

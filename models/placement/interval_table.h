@@ -70,7 +70,8 @@ class IntervalTable {
 
  private:
   static constexpr std::uint32_t kLongestScan = 16;
-  std::size_t binary_search_row(std::uint64_t value, std::size_t first, std::size_t last_row) const;
+  std::size_t binary_search_row(std::uint64_t key_position, std::size_t first_row,
+                                std::size_t last_row) const;
 
   LargeVector<std::uint32_t> words_;  ///< the rows: the last value (two words), then the nodes
   /// Indexed by the top bits of a value: the first row that can hold it.

@@ -31,10 +31,10 @@ class MementoHash {
   std::uint32_t find(std::uint64_t hash) const {
     std::uint32_t bucket = jump_hash(hash, size_);
     if (removed_.empty()) return bucket;
-    while (const std::uint32_t left = working_count_at_removal(bucket)) {
+    while (const std::uint32_t left = working_bucket_count_at_removal(bucket)) {
       auto next = static_cast<std::uint32_t>(uniform_int_below(hash_for_step(hash, bucket), left));
-      for (std::uint32_t l = working_count_at_removal(next); l >= left;
-           l = working_count_at_removal(next))
+      for (std::uint32_t l = working_bucket_count_at_removal(next); l >= left;
+           l = working_bucket_count_at_removal(next))
         next = l;
       bucket = next;
     }
@@ -62,7 +62,7 @@ class MementoHash {
     std::uint32_t left{};
   };
   // Number of working buckets after `bucket` was removed; 0 if it is working.
-  std::uint32_t working_count_at_removal(std::uint32_t bucket) const {
+  std::uint32_t working_bucket_count_at_removal(std::uint32_t bucket) const {
     std::size_t at = home_slot(bucket);
     while (table_[at].left != 0 && table_[at].bucket != bucket) at = (at + 1) & (table_.size() - 1);
     return table_[at].left;

@@ -82,8 +82,8 @@ using Pieces = std::vector<Placement::Piece>;
 
 /// `amount(first, last)` measures the keys in an interval.
 template <class Measure>
-void for_each_common_interval(const Pieces& before, const Pieces& after, const Measure& amount,
-                              const std::function<void(const MovedPart&)>& visit) {
+void for_each_common_key_range(const Pieces& before, const Pieces& after, const Measure& amount,
+                               const std::function<void(const MovedPart&)>& visit) {
   std::uint64_t first = 0;
   for (std::size_t b = 0, a = 0; b < before.size() && a < after.size();) {
     const std::uint64_t last = std::min(before[b].last, after[a].last);
@@ -120,8 +120,9 @@ std::vector<double> expected_replicas_per_node(const std::vector<Member>& member
 
 }  // namespace
 
-bool for_each_moved_part(const Placement& before, const Placement& after, std::span<const Key> keys,
-                         const std::function<void(const MovedPart&)>& visit) {
+bool for_each_moved_key_range(const Placement& before, const Placement& after,
+                              std::span<const Key> keys,
+                              const std::function<void(const MovedPart&)>& visit) {
   Pieces pieces_before;
   Pieces pieces_after;
   if (before.keeps_order() == after.keeps_order()) {
@@ -129,7 +130,7 @@ bool for_each_moved_part(const Placement& before, const Placement& after, std::s
     if (!pieces_before.empty()) pieces_after = after.pieces();
   }
   if (!pieces_after.empty() && (!before.keeps_order() || keys.empty())) {
-    for_each_common_interval(
+    for_each_common_key_range(
         pieces_before, pieces_after,
         [](std::uint64_t first, std::uint64_t last) { return Amount{last - first} + 1; }, visit);
     return true;
@@ -144,7 +145,7 @@ bool for_each_moved_part(const Placement& before, const Placement& after, std::s
   for (const Key& key : keys) positions.push_back(key.position);
   std::ranges::sort(positions);
   auto counted = positions.begin();
-  for_each_common_interval(
+  for_each_common_key_range(
       pieces_before, pieces_after,
       [&](std::uint64_t, std::uint64_t last) {
         const auto from = std::exchange(counted, std::upper_bound(counted, positions.end(), last));
@@ -156,8 +157,8 @@ bool for_each_moved_part(const Placement& before, const Placement& after, std::s
 
 Movement movement(const Placement& before, const Placement& after, std::span<const Key> keys) {
   MovementTally tally;
-  const bool exact =
-      for_each_moved_part(before, after, keys, [&](const MovedPart& part) { tally.add(part); });
+  const bool exact = for_each_moved_key_range(before, after, keys,
+                                              [&](const MovedPart& part) { tally.add(part); });
   return tally.build_movement_summary(exact);
 }
 

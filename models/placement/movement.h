@@ -69,7 +69,7 @@ constexpr Transition pair_replicas(const ReplicaSet& before, const ReplicaSet& a
 
 /// A key's position in the migration order. It is independent of the key's placement, so that a
 /// node gains and loses keys at an even rate during a migration.
-inline std::uint64_t migration_rank(const Key& key) {
+inline std::uint64_t migration_order_of_key(const Key& key) {
   return mix64(key.hash, HashStream::move_order);
 }
 
@@ -85,8 +85,9 @@ struct MovedPart {
 /// Groups the keys by their replica sets before and after, and calls `visit` for each. An amount is
 /// the width of an interval, or its number of `keys` if the placement keeps their order. Without
 /// intervals, each key is a part. Returns whether the amounts are exact.
-bool for_each_moved_part(const Placement& before, const Placement& after, std::span<const Key> keys,
-                         const std::function<void(const MovedPart&)>& visit);
+bool for_each_moved_key_range(const Placement& before, const Placement& after,
+                              std::span<const Key> keys,
+                              const std::function<void(const MovedPart&)>& visit);
 
 /// Replicas that go from one node to another between two placements.
 struct Flow {
@@ -132,8 +133,8 @@ double min_moved_fraction(const Membership& before, const Membership& after, std
 
 // Compatibility aliases.
 inline constexpr auto& least_fraction = min_moved_fraction;
-inline constexpr auto& each_part = for_each_moved_part;
+inline constexpr auto& each_part = for_each_moved_key_range;
 using SlotMove = ReplicaMove;
-inline std::uint64_t move_order(const Key& key) { return migration_rank(key); }
+inline std::uint64_t move_order(const Key& key) { return migration_order_of_key(key); }
 
 }  // namespace shardsim

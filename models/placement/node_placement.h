@@ -30,10 +30,10 @@ class NodePlacement : public Placement {
 
   const SpreadRule& rule() const { return rule_; }
   NodeId node(std::uint32_t member) const { return nodes_[member]; }
-  /// The location of an unreplicated key that `member` owns.
-  Located located(std::uint32_t member) const {
-    Located located{.partition = PartitionId{member}, .replicas = {}};
-    located.replicas.push_back(nodes_[member]);
+  /// The location of an unreplicated key that `owner_member` owns.
+  Located located(std::uint32_t owner_member) const {
+    Located located{.partition = PartitionId{owner_member}, .replicas = {}};
+    located.replicas.push_back(nodes_[owner_member]);
     return located;
   }
   Located located(const SpreadRule::Choice& choice) const {

@@ -50,17 +50,17 @@ struct EqualWeightCosts {
   const std::uint64_t* salts;
   static constexpr bool kCheap = true;
   // The rendezvous cost of member i (the lowest cost wins); always below kMaxCost.
-  Cost cost_of_member(std::size_t member_index) const {
+  Cost rendezvous_cost_of_member(std::size_t member_index) const {
     return ~finalize_hash(hash_without_final_mix(key, salts[member_index])) >> 1;
   }
-  static Bound hash_bound_for_cost(Cost limit) {
+  static Bound hash_threshold_for_cost_limit(Cost limit) {
     constexpr std::uint64_t kUntouched = ~std::uint64_t{0} << 31;
     return limit >= std::uint64_t{1} << 63 ? 0 : (0 - 2 * limit) & kUntouched;
   }
   bool is_member_cost_below_limit(std::size_t member_index, Cost limit, Bound bound,
                                   Cost& cost) const {
     if (hash_without_final_mix(key, salts[member_index]) < bound) return false;
-    cost = cost_of_member(member_index);
+    cost = rendezvous_cost_of_member(member_index);
     return cost < limit;
   }
   /// Whether none of the kMembersPerBatch members from `first_member` on has a cost below the
@@ -81,7 +81,7 @@ struct WeightedCosts {
   const std::uint64_t* salts;
   const double* weights;
   static constexpr bool kCheap = false;
-  static Bound hash_bound_for_cost(Cost) { return {}; }
+  static Bound hash_threshold_for_cost_limit(Cost) { return {}; }
   bool is_member_cost_below_limit(std::size_t member_index, Cost limit, Bound, Cost& cost) const {
     const double u =
         uniform_unit_interval(finalize_hash(hash_without_final_mix(key, salts[member_index])));
@@ -97,8 +97,8 @@ struct WeightedCosts {
 // With at least as many failure domains as replicas, one pass finds the lowest-cost domains and the
 // lowest-cost member of each.
 template <class Costs>
-void choose_from_distinct_domains(const Costs& costs, std::size_t members,
-                                  SpreadRule::Choice& choice) {
+void choose_replicas_from_distinct_domains(const Costs& costs, std::size_t members,
+                                           SpreadRule::Choice& choice) {
   struct Candidate {
     typename Costs::Cost cost;
     std::uint32_t member;
@@ -108,7 +108,7 @@ void choose_from_distinct_domains(const Costs& costs, std::size_t members,
   std::array<Candidate, kMaxReplicas> best;  // best candidates, by ascending cost
   std::size_t found = 0;
   typename Costs::Cost limit = Costs::kMaxCost;
-  auto bound = Costs::hash_bound_for_cost(limit);
+  auto bound = Costs::hash_threshold_for_cost_limit(limit);
   for (std::uint32_t i = 0; i < members; ++i) {
     typename Costs::Cost cost;
     if (!costs.is_member_cost_below_limit(i, limit, bound, cost) || !choice.may_take(i)) continue;
@@ -125,21 +125,21 @@ void choose_from_distinct_domains(const Costs& costs, std::size_t members,
     best[at] = {cost, i};
     if (found < need) continue;
     limit = best[need - 1].cost;
-    bound = Costs::hash_bound_for_cost(limit);
+    bound = Costs::hash_threshold_for_cost_limit(limit);
   }
   for (std::size_t i = 0; i < found; ++i) choice.take(best[i].member);
 }
 
-// Gives the same replicas as choose_from_distinct_domains() for an empty `choice` and at most
-// kFewDomains failure domains. It keeps each domain's minimum without unpredictable branches.
-void take_from_few_domains(const EqualWeightCosts& costs, std::size_t members,
-                           SpreadRule::Choice& choice) {
+// Gives the same replicas as choose_replicas_from_distinct_domains() for an empty `choice` and at
+// most kFewDomains failure domains. It keeps each domain's minimum without unpredictable branches.
+void choose_replicas_from_few_domains(const EqualWeightCosts& costs, std::size_t members,
+                                      SpreadRule::Choice& choice) {
   const SpreadRule& rule = choice.rule();
   std::array<std::pair<EqualWeightCosts::Cost, std::uint32_t>, kFewDomains> best;
   best.fill({EqualWeightCosts::kMaxCost, 0});
   for (std::uint32_t i = 0; i < members; ++i) {
     auto& [min_cost, member] = best[rule.domain_of(i)];
-    const EqualWeightCosts::Cost cost = costs.cost_of_member(i);
+    const EqualWeightCosts::Cost cost = costs.rendezvous_cost_of_member(i);
     member += (i - member) * static_cast<std::uint32_t>(cost < min_cost);
     min_cost = std::min(min_cost, cost);
   }
@@ -154,13 +154,13 @@ template <class Costs, class IsEligible>
 std::uint32_t lowest_cost_member(const Costs& costs, std::size_t members,
                                  const IsEligible& is_eligible) {
   typename Costs::Cost limit = Costs::kMaxCost;
-  auto bound = Costs::hash_bound_for_cost(limit);
+  auto bound = Costs::hash_threshold_for_cost_limit(limit);
   std::uint32_t best = UINT32_MAX;
   const auto consider = [&](std::uint32_t i) {
     typename Costs::Cost cost;
     if (!costs.is_member_cost_below_limit(i, limit, bound, cost) || !is_eligible(i)) return;
     limit = cost;
-    bound = Costs::hash_bound_for_cost(limit);
+    bound = Costs::hash_threshold_for_cost_limit(limit);
     best = i;
   };
   std::uint32_t i = 0;
@@ -170,13 +170,13 @@ std::uint32_t lowest_cost_member(const Costs& costs, std::size_t members,
     std::array<typename Costs::Cost, kBranchlessPrefix> cost;
     const auto n = static_cast<std::uint32_t>(std::min(members, kBranchlessPrefix));
     for (; i < n; ++i) {
-      cost[i] = is_eligible(i) ? costs.cost_of_member(i) : Costs::kMaxCost;
+      cost[i] = is_eligible(i) ? costs.rendezvous_cost_of_member(i) : Costs::kMaxCost;
       limit = std::min(limit, cost[i]);
     }
     if (limit != Costs::kMaxCost) {
       for (best = 0; cost[best] != limit;) ++best;
     }
-    bound = Costs::hash_bound_for_cost(limit);
+    bound = Costs::hash_threshold_for_cost_limit(limit);
   }
   for (; i + kMembersPerBatch <= members; i += kMembersPerBatch) {
     if (costs.all_batch_costs_exceed_limit(i, bound)) continue;
@@ -192,9 +192,9 @@ void add_lowest_cost_replicas(const Costs& costs, std::size_t members, SpreadRul
   if (choice.rule().domains() >= choice.rule().copies()) {
     if constexpr (Costs::kCheap) {
       if (choice.size() == 0 && choice.rule().domains() <= kFewDomains)
-        return take_from_few_domains(costs, members, choice);
+        return choose_replicas_from_few_domains(costs, members, choice);
     }
-    return choose_from_distinct_domains(costs, members, choice);
+    return choose_replicas_from_distinct_domains(costs, members, choice);
   }
   while (!choice.complete()) {
     if (choice.round_over()) {

@@ -14,10 +14,10 @@ constexpr std::size_t kMinSampledRequests = 20;
 // limit, the halves differ by half of their sum.
 constexpr double kMaxHalfShare = 0.75;
 
-KeyPositions positions_within(KeyPositions positions, std::uint64_t first_position,
-                              std::uint64_t last_position) {
-  const auto from = std::ranges::lower_bound(positions, first_position);
-  const auto to = std::ranges::upper_bound(from, positions.end(), last_position);
+KeyPositions key_positions_in_range(KeyPositions key_positions, std::uint64_t first_position,
+                                    std::uint64_t last_position) {
+  const auto from = std::ranges::lower_bound(key_positions, first_position);
+  const auto to = std::ranges::upper_bound(from, key_positions.end(), last_position);
   return {from, to};
 }
 
@@ -27,22 +27,24 @@ struct Cut {
   double left_bytes_share{};
 };
 
-double key_fraction_up_to(KeyPositions positions, std::uint64_t last_position) {
-  if (positions.empty()) return 0.5;
-  const auto upto = std::ranges::upper_bound(positions, last_position) - positions.begin();
-  return static_cast<double>(upto) / static_cast<double>(positions.size());
+double key_fraction_up_to(KeyPositions key_positions, std::uint64_t last_position) {
+  if (key_positions.empty()) return 0.5;
+  const auto upto = std::ranges::upper_bound(key_positions, last_position) - key_positions.begin();
+  return static_cast<double>(upto) / static_cast<double>(key_positions.size());
 }
 
 // The split position: the left half is [first, position), and neither half is empty.
-std::optional<std::uint64_t> median_split_point(KeyPositions positions, std::uint64_t first,
-                                                std::uint64_t last) {
-  if (first == last) return {};
-  if (positions.empty()) return first + (last - first) / 2 + 1;
-  const std::uint64_t position = positions[positions.size() / 2];
-  if (position > first) return position;
+std::optional<std::uint64_t> median_split_key_position(KeyPositions key_positions,
+                                                       std::uint64_t first_key_position,
+                                                       std::uint64_t last_key_position) {
+  if (first_key_position == last_key_position) return {};
+  if (key_positions.empty())
+    return first_key_position + (last_key_position - first_key_position) / 2 + 1;
+  const std::uint64_t position = key_positions[key_positions.size() / 2];
+  if (position > first_key_position) return position;
   // Half of all requests may be for the first position; then split at the next one.
-  const auto next = std::ranges::upper_bound(positions, position);
-  return next == positions.end() ? position + 1 : *next;
+  const auto next = std::ranges::upper_bound(key_positions, position);
+  return next == key_positions.end() ? position + 1 : *next;
 }
 
 std::optional<Cut> make_split_at(std::optional<std::uint64_t> position,
@@ -74,7 +76,7 @@ class Resizing {
         split(p, *cut);
         just_resized = true;
       } else if (!just_resized && can_merge(result_.partitions.back(), p)) {
-        merge(p);
+        merge_into_previous_partition(p);
         just_resized = true;
       } else {
         result_.partitions.push_back(p);
@@ -86,23 +88,28 @@ class Resizing {
   }
 
  private:
-  std::optional<Cut> choose_split_point(const MeasuredPartition& partition, std::uint64_t first) {
+  std::optional<Cut> choose_split_point(const MeasuredPartition& partition,
+                                        std::uint64_t first_key_position) {
     const bool hot = (rule_.above_rate > 0 && partition.rate > rule_.above_rate) ||
                      (rule_.above_work > 0 && partition.work > rule_.above_work);
     const bool large = rule_.above_bytes > 0 && partition.bytes > rule_.above_bytes;
     if (!hot && !large) return {};
-    const KeyPositions requested = positions_within(requested_, first, partition.piece.last);
-    const KeyPositions stored = positions_within(stored_, first, partition.piece.last);
+    const KeyPositions requested =
+        key_positions_in_range(requested_, first_key_position, partition.piece.last);
+    const KeyPositions stored =
+        key_positions_in_range(stored_, first_key_position, partition.piece.last);
     if (hot && requested.size() >= kMinSampledRequests) {
-      const auto cut = make_split_at(median_split_point(requested, first, partition.piece.last),
-                                     requested, stored);
+      const auto cut = make_split_at(
+          median_split_key_position(requested, first_key_position, partition.piece.last), requested,
+          stored);
       if (cut && std::max(cut->left_rate_share, 1 - cut->left_rate_share) <= kMaxHalfShare)
         return cut;
     }
     if (hot) ++result_.unsplittable;
     if (!large) return {};
     const auto cut =
-        make_split_at(median_split_point(stored, first, partition.piece.last), requested, stored);
+        make_split_at(median_split_key_position(stored, first_key_position, partition.piece.last),
+                      requested, stored);
     const bool two_parts = cut && cut->left_bytes_share > 0 && cut->left_bytes_share < 1;
     return two_parts ? cut : std::nullopt;
   }
@@ -133,7 +140,7 @@ class Resizing {
            below(a.work + b.work, rule_.above_work / 2);
   }
 
-  void merge(const MeasuredPartition& partition) {
+  void merge_into_previous_partition(const MeasuredPartition& partition) {
     MeasuredPartition& left = result_.partitions.back();
     if (partition.bytes > left.bytes)
       left.piece.located.replicas = partition.piece.located.replicas;

@@ -92,7 +92,8 @@ std::optional<PlannedEpoch> Balancer::plan_rebalancing(bool no_migration_running
   }
   std::vector<PlannedMove> moves;
   if (config_.by != BalanceBy::membership) {
-    moves = run_planner(planner_partitions(resized.partitions), table_.now.membership, false);
+    moves = run_planner(build_partition_list_for_planner(resized.partitions), table_.now.membership,
+                        false);
   }
   if (moves.empty() && resized.splits + resized.merges == 0) return {};
   apply_planned_moves(moves, resized.partitions);
@@ -110,8 +111,8 @@ std::optional<PlannedEpoch> Balancer::plan_rebalancing(bool no_migration_running
 PlannedEpoch Balancer::plan_membership_change(const Membership& next_membership) {
   if (rates_.empty()) update_request_rates();
   const Partitions before = measure_partitions();
-  std::vector<PlannedPartition> partitions = planner_partitions(before);
-  const std::vector<PlannedNode> nodes = planner_nodes(next_membership);
+  std::vector<PlannedPartition> partitions = build_partition_list_for_planner(before);
+  const std::vector<PlannedNode> nodes = build_node_list_for_planner(next_membership);
   const ReplicationConfig& replication = table_.config.replication;
   std::vector<PlannedMove> moves =
       repair(partitions, nodes, replication.replicas, replication.spread);
@@ -132,7 +133,7 @@ PlannedEpoch Balancer::plan_membership_change(const Membership& next_membership)
   return planned_for;
 }
 
-void Balancer::record_strategy_moves(const std::vector<MoveReason>& flows) {
+void Balancer::record_placement_strategy_moves(const std::vector<MoveReason>& flows) {
   for (const MoveReason& flow : flows) {
     history_.record_load_transfer(flow.source, flow.destination, flow.fraction);
   }
@@ -220,7 +221,8 @@ double Balancer::load_of(const MeasuredPartition& partition) const {
   return table_.created != nullptr && partition.bytes == 0 ? 0 : 1;
 }
 
-std::vector<PlannedPartition> Balancer::planner_partitions(const Partitions& partitions) const {
+std::vector<PlannedPartition> Balancer::build_partition_list_for_planner(
+    const Partitions& partitions) const {
   const Time now = current_time();
   std::vector<PlannedPartition> planned;
   planned.reserve(partitions.size());
@@ -233,7 +235,7 @@ std::vector<PlannedPartition> Balancer::planner_partitions(const Partitions& par
   return planned;
 }
 
-std::vector<PlannedNode> Balancer::planner_nodes(const Membership& membership) const {
+std::vector<PlannedNode> Balancer::build_node_list_for_planner(const Membership& membership) const {
   std::vector<PlannedNode> nodes;
   nodes.reserve(membership.members.size());
   for (const Member& m : membership.members) {
@@ -248,7 +250,7 @@ std::vector<PlannedMove> Balancer::run_planner(const std::vector<PlannedPartitio
                                                const Membership& membership,
                                                bool membership_changed) const {
   if (!has_planner()) return {};
-  const std::vector<PlannedNode> nodes = planner_nodes(membership);
+  const std::vector<PlannedNode> nodes = build_node_list_for_planner(membership);
   return kind_.plan({.partitions = partitions,
                      .nodes = nodes,
                      .spread = table_.config.replication.spread,
@@ -269,7 +271,7 @@ PlannedEpoch Balancer::build_planned_epoch(const Membership& members, const Part
   pieces.reserve(after.size());
   for (const MeasuredPartition& p : after) pieces.push_back(p.piece);
   next.epoch.membership = members;
-  next.epoch.placement = table_.scheme.wrap_placement(
+  next.epoch.placement = table_.scheme.adapt_placement_to_record_keys(
       table_.created != nullptr
           ? table_.created->build_placement(pieces, members)
           : std::make_shared<PartitionMap>(pieces, table_.now.placement->keeps_order()));

@@ -52,14 +52,14 @@ class Balancer {
   /// on leaving nodes.
   PlannedEpoch plan_membership_change(const Membership& next_membership);
   /// Adds moves planned by the placement strategy to the history behind undone_move_fraction().
-  void record_strategy_moves(const std::vector<MoveReason>& flows);
+  void record_placement_strategy_moves(const std::vector<MoveReason>& flows);
   /// The fraction of replica moves that were later undone; see
   /// MoveHistory::undone_load_transfer_fraction().
   double undone_move_fraction() const { return history_.undone_load_transfer_fraction(); }
 
   // Compatibility aliases.
   std::optional<PlannedEpoch> look(bool idle) { return plan_rebalancing(idle); }
-  void note(const std::vector<MoveReason>& flows) { record_strategy_moves(flows); }
+  void note(const std::vector<MoveReason>& flows) { record_placement_strategy_moves(flows); }
   bool plans() const { return has_planner(); }
   bool samples() const { return needs_key_samples(); }
   void sample(const Key& key, PartitionId partition, Duration work) {
@@ -75,8 +75,9 @@ class Balancer {
   Partitions measure_partitions() const;
   void measure_bytes(Partitions& partitions) const;
   double load_of(const MeasuredPartition& partition) const;
-  std::vector<PlannedPartition> planner_partitions(const Partitions& partitions) const;
-  std::vector<PlannedNode> planner_nodes(const Membership& membership) const;
+  std::vector<PlannedPartition> build_partition_list_for_planner(
+      const Partitions& partitions) const;
+  std::vector<PlannedNode> build_node_list_for_planner(const Membership& membership) const;
   std::vector<PlannedMove> run_planner(const std::vector<PlannedPartition>& partitions,
                                        const Membership& membership, bool membership_changed) const;
   PlannedEpoch build_planned_epoch(const Membership& members, const Partitions& before,

@@ -26,50 +26,53 @@ class Collections {
   /// The key of record number `record` in the collection identified by `partition_key_value` (such
   /// as a customer id). Collections are hashed to pseudo-random positions in key order.
   constexpr Key key(std::uint64_t partition_key_value, std::uint64_t record) const {
-    return key_in_collection(collection_of_partition_key(partition_key_value), record);
+    return record_key_under_partition_key(partition_key_index_of_value(partition_key_value),
+                                          record);
   }
 
-  // The functions below number collections in key order; key_in_collection() takes such a number
-  // modulo 2^bits.
-  constexpr Key key_in_collection(std::uint64_t collection, std::uint64_t record) const {
-    return {.hash = record, .position = (collection << (64 - bits_)) | (record >> bits_)};
+  // The functions below number collections in key order; record_key_under_partition_key() takes
+  // such a number modulo 2^bits.
+  constexpr Key record_key_under_partition_key(std::uint64_t partition_key_index,
+                                               std::uint64_t record) const {
+    return {.hash = record, .position = (partition_key_index << (64 - bits_)) | (record >> bits_)};
   }
-  constexpr std::uint64_t collection_of_partition_key(std::uint64_t partition_key_value) const {
+  constexpr std::uint64_t partition_key_index_of_value(std::uint64_t partition_key_value) const {
     return hash_integer(partition_key_value) >> (64 - bits_);
   }
   /// The first collection (partition key) with this salt prefix. The salts divide the key space
   /// equally.
-  constexpr std::uint64_t first_collection_of_salt(std::uint64_t salt,
-                                                   std::uint64_t salt_count) const {
+  constexpr std::uint64_t first_partition_key_of_salt(std::uint64_t salt,
+                                                      std::uint64_t salt_count) const {
     return ((salt << bits_) + salt_count - 1) / salt_count;
   }
   /// The collection whose key is a salt prefix followed by the hash of `partition_key_value`.
-  constexpr std::uint64_t salted_collection(std::uint64_t partition_key_value, std::uint64_t salt,
-                                            std::uint64_t salt_count) const {
-    return first_collection_of_salt(salt, salt_count) +
-           collection_of_partition_key(partition_key_value) / salt_count;
+  constexpr std::uint64_t salted_partition_key_index(std::uint64_t partition_key_value,
+                                                     std::uint64_t salt,
+                                                     std::uint64_t salt_count) const {
+    return first_partition_key_of_salt(salt, salt_count) +
+           partition_key_index_of_value(partition_key_value) / salt_count;
   }
   /// The collection (partition key) of records timestamped at the run's start, for time-prefixed
   /// keys.
-  constexpr std::uint64_t time_ordered_collection_at_run_start() const {
+  constexpr std::uint64_t time_prefixed_partition_key_at_start() const {
     return std::uint64_t{1} << (bits_ - 1);
   }
 
   // Compatibility aliases.
-  constexpr Key in(std::uint64_t collection, std::uint64_t record) const {
-    return key_in_collection(collection, record);
+  constexpr Key in(std::uint64_t partition_key_index, std::uint64_t record) const {
+    return record_key_under_partition_key(partition_key_index, record);
   }
   constexpr std::uint64_t anywhere(std::uint64_t common) const {
-    return collection_of_partition_key(common);
+    return partition_key_index_of_value(common);
   }
   constexpr std::uint64_t first_of_salt(std::uint64_t salt, std::uint64_t salts) const {
-    return first_collection_of_salt(salt, salts);
+    return first_partition_key_of_salt(salt, salts);
   }
   constexpr std::uint64_t salted(std::uint64_t common, std::uint64_t salt,
                                  std::uint64_t salts) const {
-    return salted_collection(common, salt, salts);
+    return salted_partition_key_index(common, salt, salts);
   }
-  constexpr std::uint64_t opening() const { return time_ordered_collection_at_run_start(); }
+  constexpr std::uint64_t opening() const { return time_prefixed_partition_key_at_start(); }
 
  private:
   std::uint32_t bits_;

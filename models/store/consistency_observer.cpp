@@ -4,23 +4,22 @@
 
 namespace shardsim {
 
-std::uint64_t ConsistencyObserver::session_record_key(const Request& request,
-                                                      Versions::Index record) const {
+std::uint64_t ConsistencyObserver::session_and_record_map_key(const Request& request,
+                                                              Versions::Index record) const {
   // In a closed loop, the upper 32 bits of a request id identify the client.
   const std::uint64_t session =
       sessions_ == Sessions::of_clients ? request.id.value >> 32 : request.zone.value;
   return (session << 32) | record;
 }
 
-ConsistencyObserver::Expected ConsistencyObserver::expected_versions(const Request& request,
-                                                                     Versions::Index record,
-                                                                     Time now) const {
+ConsistencyObserver::Expected ConsistencyObserver::min_versions_for_fresh_read(
+    const Request& request, Versions::Index record, Time now) const {
   Expected expected{.began = now};
   if (record == Versions::kAbsent) return expected;
   expected.acknowledged = versions_.newest_acknowledged_version(record);
   expected.last_acknowledgment_time = versions_.last_acknowledgment_time(record);
   if (sessions_ != Sessions::none) [[unlikely]] {
-    const auto at = read_.find(session_record_key(request, record));
+    const auto at = read_.find(session_and_record_map_key(request, record));
     if (at != read_.end()) expected.read_before = at->second;
   }
   return expected;
@@ -48,7 +47,7 @@ Duration ConsistencyObserver::record_read_staleness(const Request& request, cons
   }
   if (returned_version == Version{}) return staleness;
   // The read found a version, so the key has been written and has a record.
-  Version& newest = read_[session_record_key(request, versions_.find(key))];
+  Version& newest = read_[session_and_record_map_key(request, versions_.find(key))];
   newest = std::max(newest, returned_version);
   return staleness;
 }

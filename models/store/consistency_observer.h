@@ -44,7 +44,8 @@ class ConsistencyObserver : public CountedByCluster {
   };
   /// The minimum versions that a read starting `now` must return. `record` is the index of its key;
   /// kAbsent if the key was never written.
-  Expected expected_versions(const Request& request, Versions::Index record, Time now) const;
+  Expected min_versions_for_fresh_read(const Request& request, Versions::Index record,
+                                       Time now) const;
   /// Checks the version that a read returned. Returns its staleness: the time since a
   /// newer version was acknowledged, or 0 if the read is not stale.
   Duration record_read_staleness(const Request& request, const Key& key, const Expected& expected,
@@ -56,7 +57,7 @@ class ConsistencyObserver : public CountedByCluster {
 
   // Compatibility aliases.
   Expected read_begins(const Request& request, Versions::Index record, Time now) const {
-    return expected_versions(request, record, now);
+    return min_versions_for_fresh_read(request, record, now);
   }
   Duration read_answers(const Request& request, const Key& key, const Expected& expected,
                         Version found, Time now) {
@@ -67,7 +68,7 @@ class ConsistencyObserver : public CountedByCluster {
   }
 
  private:
-  std::uint64_t session_record_key(const Request& request, Versions::Index record) const;
+  std::uint64_t session_and_record_map_key(const Request& request, Versions::Index record) const;
 
   Versions& versions_;
   Sessions sessions_;

@@ -65,23 +65,25 @@ KeyScheme::KeyScheme(const KeySchemeConfig& config, double key_count) {
   collections_ = static_cast<std::uint64_t>(std::clamp(collections, 1.0, 1e18));
 }
 
-std::uint64_t KeyScheme::last_key_position_in_collection(std::uint64_t collection) const {
-  if (collection + 1 >= collections_) return UINT64_MAX;
+std::uint64_t KeyScheme::last_position_under_partition_key(
+    std::uint64_t partition_key_index) const {
+  if (partition_key_index + 1 >= collections_) return UINT64_MAX;
   __extension__ using Wide = unsigned __int128;
   const Wide whole = static_cast<Wide>(1) << 64;
-  // The next collection begins at the first position for which collection_index() gives its number.
-  const Wide next = (whole * (collection + 1) + collections_ - 1) / collections_;
+  // The next collection begins at the first position for which partition_key_index_at() gives its
+  // number.
+  const Wide next = (whole * (partition_key_index + 1) + collections_ - 1) / collections_;
   return static_cast<std::uint64_t>(next - 1);
 }
 
 Key KeyScheme::partition_key(const Key& key) const {
   // Hash the collection index, so that adjacent collections are placed independently.
-  const std::uint64_t scattered = mix64(seed_, collection_index(key.position) + 1);
+  const std::uint64_t scattered = mix64(seed_, partition_key_index_at(key.position) + 1);
   return {.hash = (key.position & prefix_mask_) | (scattered & ~prefix_mask_),
           .position = key.position};
 }
 
-std::shared_ptr<const Placement> KeyScheme::wrap_placement(
+std::shared_ptr<const Placement> KeyScheme::adapt_placement_to_record_keys(
     std::shared_ptr<const Placement> placement) const {
   if (!is_composite_key()) return placement;
   return std::make_shared<CompositePlacement>(*this, std::move(placement));

@@ -51,36 +51,39 @@ class KeyScheme {
   }
 
   bool is_composite_key() const { return collections_ != 0; }
-  /// The index, in key order, of the collection that contains `position`. A collection is all
+  /// The index, in key order, of the collection that contains `key_position`. A collection is all
   /// records with one partition key.
-  std::uint64_t collection_index(std::uint64_t position) const {
+  std::uint64_t partition_key_index_at(std::uint64_t key_position) const {
     __extension__ using Wide = unsigned __int128;
-    return static_cast<std::uint64_t>((static_cast<Wide>(position) * collections_) >> 64);
+    return static_cast<std::uint64_t>((static_cast<Wide>(key_position) * collections_) >> 64);
   }
   /// The last key-order position of a collection (the records with one partition key).
-  std::uint64_t last_key_position_in_collection(std::uint64_t collection) const;
+  std::uint64_t last_position_under_partition_key(std::uint64_t partition_key_index) const;
   /// The partition key, which determines the record's placement.
   Key partition_key(const Key& key) const;
 
   /// Wraps a placement of partition keys so that it accepts record keys. Returns it unchanged for
   /// whole keys.
-  std::shared_ptr<const Placement> wrap_placement(std::shared_ptr<const Placement> placement) const;
-  /// The inverse of wrap_placement().
+  std::shared_ptr<const Placement> adapt_placement_to_record_keys(
+      std::shared_ptr<const Placement> placement) const;
+  /// The inverse of adapt_placement_to_record_keys().
   std::shared_ptr<const Placement> unwrap_placement(
       const std::shared_ptr<const Placement>& placement) const;
 
   // Compatibility aliases.
   KeyScheme drawn_anew(std::uint64_t seed) const { return reseeded(seed); }
   std::shared_ptr<const Placement> whole(const std::shared_ptr<const Placement>& p) const {
-    return wrap_placement(p);
+    return adapt_placement_to_record_keys(p);
   }
   std::shared_ptr<const Placement> of_partition_keys(
       const std::shared_ptr<const Placement>& p) const {
     return unwrap_placement(p);
   }
-  std::uint64_t collection(std::uint64_t position) const { return collection_index(position); }
-  std::uint64_t last_of(std::uint64_t collection) const {
-    return last_key_position_in_collection(collection);
+  std::uint64_t collection(std::uint64_t position) const {
+    return partition_key_index_at(position);
+  }
+  std::uint64_t last_of(std::uint64_t partition_key_index) const {
+    return last_position_under_partition_key(partition_key_index);
   }
   static KeyScheme in_collections(std::uint64_t n) { return with_partition_key_count(n); }
   static KeyScheme in_parts(std::uint64_t n, int bits) { return with_hash_prefix(n, bits); }

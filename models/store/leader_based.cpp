@@ -28,15 +28,15 @@ Located LeaderBased::locate_replica_group(const Route& route) const {
   return shards_.placement().locate(route.key);
 }
 
-ReplicaGroup& LeaderBased::group_of(GroupRef& ref, const Key& key) {
-  leadership_.refresh_groups_for_epoch();
-  if (ref.generation != leadership_.generation())
+ReplicaGroup& LeaderBased::current_replica_group_of(GroupRef& ref, const Key& key) {
+  leadership_.refresh_replica_groups_for_epoch();
+  if (ref.generation != leadership_.placement_epoch_count())
     ref = replica_group_ref_at(shards_.placement().locate(key));
   return leadership_[ref.group];
 }
 
 NodeId LeaderBased::row_lock_node(const Key& key) {
-  leadership_.refresh_groups_for_epoch();
+  leadership_.refresh_replica_groups_for_epoch();
   NodeId leader{kNoNode};
   leadership_.find_leader(shards_.placement().locate(key), leader);
   return leader;  // during an election, the last leader
@@ -52,7 +52,7 @@ std::uint16_t LeaderBased::random_draw_index(std::uint16_t try_number, const Rep
 
 bool LeaderBased::choose(const Attempt& attempt, const Route& route, NodeId& coordinator) const {
   const Located where = locate_replica_group(route);
-  const std::uint32_t group = leadership_.find(where);
+  const std::uint32_t group = leadership_.find_replica_group(where);
   const std::size_t first =
       attempt.number + (attempt.context.second ? std::size_t{1} : std::size_t{0}) +
       (group == Leadership::kNone ? std::size_t{0} : std::size_t{leadership_[group].known});
@@ -113,12 +113,12 @@ Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route r
   Reply reply{.failure = Failure::unavailable};
   NodeId here = coordinated.coordinator;
   for (; try_number < kMaxLeaderTries; ++try_number) {
-    leadership_.refresh_groups_for_epoch();
+    leadership_.refresh_replica_groups_for_epoch();
     Time since = simulation_.now();
     Located where = locate_replica_group(route);
     NodeId leader;
     if (!leadership_.find_leader(where, leader)) {
-      const std::uint32_t group = leadership_.find_or_add(where);
+      const std::uint32_t group = leadership_.find_or_add_replica_group(where);
       const std::uint32_t incarnation = cluster_[here].incarnation();
       if (const bool has_leader = co_await leadership_.await_election(group); !has_leader) break;
       if (cluster_[here].incarnation() != incarnation)
@@ -144,7 +144,7 @@ Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route r
     }
     if (!is_write && config_.leader.reads == LeaderReads::read_index) {
       const Time confirmed =
-          leadership_.leadership_confirmation_time(leadership_.find_or_add(where));
+          leadership_.leadership_confirmation_time(leadership_.find_or_add_replica_group(where));
       if (confirmed == kNever) break;
       const std::uint32_t incarnation = cluster_[here].incarnation();
       co_await simulation_.until(confirmed);
@@ -184,7 +184,7 @@ Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route r
       shards_.work_counters().led += job.service_time();
       ++shards_.work_counters().led_reads;
     }
-    leadership_.refresh_groups_for_epoch();
+    leadership_.refresh_replica_groups_for_epoch();
     where = locate_replica_group(route);
     if (!leadership_.find_leader(where, leader) || leader != here) continue;
     if (!is_write) {
@@ -227,7 +227,7 @@ Task<Reply> LeaderBased::serve_at_leader(CoordinatedRequest coordinated, Route r
 
 Task<Reply> LeaderBased::serve_batched(CoordinatedRequest coordinated, Route route, Bytes size,
                                        bool is_write) {
-  leadership_.refresh_groups_for_epoch();
+  leadership_.refresh_replica_groups_for_epoch();
   const NodeId from = coordinated.coordinator;
   Located where = locate_replica_group(route);
   const bool follows = !is_write && config_.leader.reads == LeaderReads::follower &&
@@ -257,7 +257,7 @@ Task<Reply> LeaderBased::serve_batched(CoordinatedRequest coordinated, Route rou
   if (const bool there = co_await slot.await_job(); !there)
     co_return quorum_failure_reply(Joined::abandoned);
   Reply reply = slot.reply();
-  leadership_.refresh_groups_for_epoch();
+  leadership_.refresh_replica_groups_for_epoch();
   where = locate_replica_group(route);
   NodeId leader{kNoNode};
   const bool serves =
@@ -312,15 +312,15 @@ Task<Reply> LeaderBased::serve_batched(CoordinatedRequest coordinated, Route rou
 
 bool LeaderBased::has_quorum(NodeId node_id, const ReplicaSet& members, bool is_write) const {
   if (!config_.commits_on_majority()) return true;
-  const std::size_t there =
-      is_write ? count_believed_up(node_id, members) : leadership_.members_within_lease(members);
+  const std::size_t there = is_write ? count_believed_up(node_id, members)
+                                     : leadership_.count_members_within_leader_lease(members);
   return there >= Leadership::majority_size(members.size());
 }
 
 LeaderBased::Expected LeaderBased::expected_read_versions(const CoordinatedRequest& coordinated,
                                                           const Key& key) const {
-  return observer_.expected_versions(coordinated.request(), shards_.versions().find(key),
-                                     simulation_.now());
+  return observer_.min_versions_for_fresh_read(coordinated.request(), shards_.versions().find(key),
+                                               simulation_.now());
 }
 
 void LeaderBased::record_read_bytes_and_staleness(const CoordinatedRequest& coordinated,
@@ -343,7 +343,7 @@ Version LeaderBased::readable_version(const Located& location, const Key& key, N
   const Versions::Index record = shards_.versions().find(key);
   if (record == Versions::kAbsent) return {};
   const Version held = shards_.versions().version_on_node(record, node);
-  const std::uint32_t group = leadership_.find(location);
+  const std::uint32_t group = leadership_.find_replica_group(location);
   if (group == Leadership::kNone) return held;
   const ReplicaGroup& g = leadership_[group];
   // Followers may commit an entry before the leader has flushed it. The leader can still serve it
@@ -357,7 +357,7 @@ Version LeaderBased::readable_version(const Located& location, const Key& key, N
 // Follower reads.
 
 Task<Reply> LeaderBased::read_at_follower(CoordinatedRequest coordinated, Route route, Bytes size) {
-  leadership_.refresh_groups_for_epoch();
+  leadership_.refresh_replica_groups_for_epoch();
   const NodeId here = coordinated.coordinator;
   Reply reply;
   if (const Located group = locate_replica_group(route); is_within_max_staleness(group, here)) {
@@ -379,7 +379,7 @@ Task<Reply> LeaderBased::read_at_follower(CoordinatedRequest coordinated, Route 
       co_return reply;
     }
     reply.parts.service = job.service_time();
-    leadership_.refresh_groups_for_epoch();
+    leadership_.refresh_replica_groups_for_epoch();
     const Located where = locate_replica_group(route);
     if (is_within_max_staleness(where, here)) {
       shards_.work_counters().fetched += size;
@@ -400,7 +400,7 @@ Time LeaderBased::last_leader_contact(const Located& location, NodeId node) cons
   NodeId leader;
   const bool in_office = leadership_.find_leader(location, leader);
   if (in_office && leader == node) return now;
-  const std::uint32_t group = leadership_.find(location);
+  const std::uint32_t group = leadership_.find_replica_group(location);
   Time written{};
   if (group != Leadership::kNone) {
     const ReplicaGroup& g = leadership_[group];
@@ -425,7 +425,8 @@ Time LeaderBased::last_leader_contact(const Located& location, NodeId node) cons
 bool LeaderBased::is_within_max_staleness(const Located& location, NodeId node) const {
   if (!location.replicas.contains(node)) return false;
   Time until = last_leader_contact(location, node);
-  if (const std::uint32_t group = leadership_.find(location); group != Leadership::kNone) {
+  if (const std::uint32_t group = leadership_.find_replica_group(location);
+      group != Leadership::kNone) {
     const ReplicaGroup& g = leadership_[group];
     until = g.log.replica_up_to_date_as_of(g.log.stored_end_index(g.index_of(node)), until);
   }
@@ -439,17 +440,17 @@ void LeaderBased::disk_lost(NodeId node) {
     mark_replica_lagging(group, node);
 }
 
-void LeaderBased::resume_replication_after_election(std::uint32_t group) {
-  ReplicaGroup& g = leadership_[group];
+void LeaderBased::resume_replication_after_election(std::uint32_t replica_group) {
+  ReplicaGroup& g = leadership_[replica_group];
   for (std::size_t m = 0; m < g.members.size(); ++m) {
     const bool current = g.log.stored_end_index(m) == g.log.end() &&
                          g.log.acknowledged_end_index(m) == g.log.end() &&
                          cluster_[g.members[m]].is_up();
-    if (m != g.leader && !current) mark_replica_lagging(group, g.members[m]);
+    if (m != g.leader && !current) mark_replica_lagging(replica_group, g.members[m]);
   }
   if (g.leader != 0 && config_.leader.return_leaders_every && !restoring_leaders_)
     restore_preferred_leaders();
-  commit_ready_entries({group, leadership_.generation()});
+  commit_ready_entries({replica_group, leadership_.placement_epoch_count()});
 }
 
 // Metrics.

@@ -41,16 +41,16 @@ class LeaderBased final : public Replication {
   const Leadership& leadership() const { return leadership_; }
 
  private:
-  /// The index of a replication group, valid within one Leadership::generation().
+  /// The index of a replication group, valid within one Leadership::placement_epoch_count().
   struct GroupRef {
     std::uint32_t group{};
     std::uint32_t generation{};
   };
   GroupRef replica_group_ref_at(const Located& location) {
-    return {leadership_.find_or_add(location), leadership_.generation()};
+    return {leadership_.find_or_add_replica_group(location), leadership_.placement_epoch_count()};
   }
   /// Returns the key's current group, refreshing `ref` after an epoch change.
-  ReplicaGroup& group_of(GroupRef& ref, const Key& key);
+  ReplicaGroup& current_replica_group_of(GroupRef& ref, const Key& key);
   Located locate_replica_group(const Route& route) const;
   NodeId row_lock_node(const Key& key) override;
 
@@ -104,10 +104,10 @@ class LeaderBased final : public Replication {
   void record_follower_ack(GroupRef ref, NodeId leader, NodeId member, std::uint64_t log_end_index);
 
   // Catch-up of lagging members.
-  void resume_replication_after_election(std::uint32_t group);
+  void resume_replication_after_election(std::uint32_t replica_group);
   void drop_stale_replica_groups();
   /// Marks `node` as missing entries of the group, and schedules catch-up for when it is up.
-  void mark_replica_lagging(std::uint32_t group, NodeId node);
+  void mark_replica_lagging(std::uint32_t replica_group, NodeId node);
   Process catch_up_loop(NodeId node);
   Task<bool> catch_up_member(GroupRef ref, NodeId node);
   /// Periodically transfers leadership back to each group's first member, until all groups are

@@ -12,8 +12,8 @@ constexpr Duration kMaxCatchUpBackoff{1'000'000'000};
 }  // namespace
 
 void LeaderBased::drop_stale_replica_groups() {
-  if (lagging_generation_ == leadership_.generation()) return;
-  lagging_generation_ = leadership_.generation();
+  if (lagging_generation_ == leadership_.placement_epoch_count()) return;
+  lagging_generation_ = leadership_.placement_epoch_count();
   for (auto& groups : lagging_groups_) groups.clear();
 }
 
@@ -37,7 +37,7 @@ Process LeaderBased::catch_up_loop(NodeId node) {
   std::vector<std::uint32_t> groups;
   while (!lagging_groups_[node.index()].empty()) {
     co_await simulation_.delay(pause);
-    leadership_.refresh_groups_for_epoch();
+    leadership_.refresh_replica_groups_for_epoch();
     drop_stale_replica_groups();
     if (!cluster_[node].is_up()) {
       if (cluster_.is_believed_up(node)) continue;
@@ -46,7 +46,7 @@ Process LeaderBased::catch_up_loop(NodeId node) {
       continue;
     }
     pause = config_.leader.heartbeat;
-    const std::uint32_t generation = leadership_.generation();
+    const std::uint32_t generation = leadership_.placement_epoch_count();
     groups.clear();
     groups.swap(lagging_groups_[node.index()]);
     for (const std::uint32_t group : groups) {
@@ -55,9 +55,9 @@ Process LeaderBased::catch_up_loop(NodeId node) {
     }
     for (const std::uint32_t group : groups) {
       const bool done = co_await catch_up_member({group, generation}, node);
-      leadership_.refresh_groups_for_epoch();
+      leadership_.refresh_replica_groups_for_epoch();
       drop_stale_replica_groups();
-      if (generation != leadership_.generation()) break;
+      if (generation != leadership_.placement_epoch_count()) break;
       if (!done) mark_replica_lagging(group, node);
     }
   }
@@ -94,18 +94,18 @@ Task<bool> LeaderBased::catch_up_member(GroupRef ref, NodeId node) {
         co_await transfer_catch_up_data(leader, node, missing.empty() ? Bytes{0} : size);
     if (!there) co_return false;
     for (const Version version : missing) {
-      leadership_.refresh_groups_for_epoch();
-      if (ref.generation != leadership_.generation()) co_return false;
+      leadership_.refresh_replica_groups_for_epoch();
+      if (ref.generation != leadership_.placement_epoch_count()) co_return false;
       const bool taken = co_await apply_missing_log_entry(ref, node, version);
       if (!taken) co_return false;
     }
     const RandomBits bits = transfer_random_.bits({.request = ++transfers_});
     const bool told = co_await network_.send(node, leader, kHeader, bits.a);
-    leadership_.refresh_groups_for_epoch();
-    if (!told || ref.generation != leadership_.generation()) co_return false;
+    leadership_.refresh_replica_groups_for_epoch();
+    if (!told || ref.generation != leadership_.placement_epoch_count()) co_return false;
     ReplicaGroup& now = leadership_[ref.group];
     record_follower_ack(ref, leader, node, now.log.stored_end_index(now.index_of(node)));
-    if (ref.generation != leadership_.generation()) co_return false;
+    if (ref.generation != leadership_.placement_epoch_count()) co_return false;
   }
 }
 
@@ -146,8 +146,8 @@ Task<bool> LeaderBased::apply_missing_log_entry(GroupRef ref, NodeId node, Versi
                                  .size = size,
                                  .record = record};
     const bool passed = co_await forward_write(request, new_owner, version);
-    leadership_.refresh_groups_for_epoch();
-    if (!passed || ref.generation != leadership_.generation()) co_return false;
+    leadership_.refresh_replica_groups_for_epoch();
+    if (!passed || ref.generation != leadership_.placement_epoch_count()) co_return false;
   }
   mark_log_entry_stored(ref, node, version);
   co_return true;
@@ -157,12 +157,13 @@ Process LeaderBased::restore_preferred_leaders() {
   restoring_leaders_ = true;
   for (Duration pause = *config_.leader.return_leaders_every;;) {
     co_await simulation_.delay(pause);
-    leadership_.refresh_groups_for_epoch();
-    const std::uint32_t generation = leadership_.generation();
+    leadership_.refresh_replica_groups_for_epoch();
+    const std::uint32_t generation = leadership_.placement_epoch_count();
     const bool moving = shards_.rebalancer().is_migrating();
     bool away = false;
     bool soon = false;  // a preferred leader is up and only lacks the newest entries
-    for (std::uint32_t g = 0; generation == leadership_.generation() && g < leadership_.size();
+    for (std::uint32_t g = 0;
+         generation == leadership_.placement_epoch_count() && g < leadership_.replica_group_count();
          ++g) {
       const ReplicaGroup& group = leadership_[g];
       // Skip crashed leaders: the next request triggers an election, which may restart this loop.
@@ -172,7 +173,7 @@ Process LeaderBased::restore_preferred_leaders() {
       away = true;
       soon = soon || (!moving && cluster_[leadership_[g].members[0]].is_up());
     }
-    if (!away && generation == leadership_.generation()) break;
+    if (!away && generation == leadership_.placement_epoch_count()) break;
     pause = soon ? config_.leader.heartbeat : *config_.leader.return_leaders_every;
   }
   restoring_leaders_ = false;
@@ -181,9 +182,9 @@ Process LeaderBased::restore_preferred_leaders() {
 void LeaderBased::remove_from_in_sync_sets(NodeId node) {
   if (config_.commits_on_majority() || config_.leader.commit == PrimaryCommit::none) return;
   const std::vector<std::uint32_t> groups = lagging_groups_[node.index()];
-  const std::uint32_t generation = leadership_.generation();
+  const std::uint32_t generation = leadership_.placement_epoch_count();
   for (const std::uint32_t group : groups) {
-    if (generation != leadership_.generation()) return;
+    if (generation != leadership_.placement_epoch_count()) return;
     ReplicaGroup& g = leadership_[group];
     if (!leadership_.has_active_leader(g)) continue;
     const auto out = static_cast<std::uint8_t>(g.out | 1u << g.index_of(node));

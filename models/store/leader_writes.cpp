@@ -67,7 +67,7 @@ Version LeaderBased::append_and_replicate(ReplicaRequest request, const Key& key
 Process LeaderBased::flush_leader_log(ReplicaRequest request, Key key, Version version,
                                       GroupRef ref) {
   const bool flushed = co_await cluster_[request.from].storage()->wait_until_durable();
-  group_of(ref, key);
+  current_replica_group_of(ref, key);
   if (!flushed) {
     mark_replica_lagging(ref.group, request.from);
     co_return;
@@ -83,7 +83,7 @@ Process LeaderBased::forward_log_entry(ReplicaRequest request, Key key, Version 
   for (;;) {
     bool passed = false;
     if (cluster_[request.to].is_up()) passed = co_await forward_write(request, new_owner, version);
-    group_of(ref, key);
+    current_replica_group_of(ref, key);
     if (leadership_[ref.group].log.find(version) == leadership_[ref.group].log.end()) co_return;
     if (passed) break;
     request.draws = next_background_draw_key();
@@ -91,11 +91,11 @@ Process LeaderBased::forward_log_entry(ReplicaRequest request, Key key, Version 
     if (!shards_.rebalancer().is_migrating()) {
       // The new epoch's groups recompute which nodes have the entry. If it is uncommitted, the
       // request is retried.
-      leadership_.refresh_groups_for_epoch();
+      leadership_.refresh_replica_groups_for_epoch();
       co_return;
     }
   }
-  ReplicaGroup& g = group_of(ref, key);
+  ReplicaGroup& g = current_replica_group_of(ref, key);
   const std::size_t member_index = g.index_of(request.to);
   if (member_index == g.members.size()) co_return;
   LogEntry& entry = g.log[g.log.find(version)];
@@ -110,7 +110,7 @@ Process LeaderBased::write_follower(ReplicaRequest request, Key key, Version ver
   Network::Message hop =
       network_.send(request.from, request.to, kHeader + request.size, bits.a, &request.context);
   if (const bool arrived = co_await hop; !arrived) {
-    group_of(ref, key);
+    current_replica_group_of(ref, key);
     mark_replica_lagging(ref.group, request.to);
     co_return;
   }
@@ -127,7 +127,7 @@ Process LeaderBased::write_follower(ReplicaRequest request, Key key, Version ver
   if (stored && find_new_owner(request.record, request.to, new_owner)) {
     stored = co_await forward_write(request, new_owner, version);
   }
-  group_of(ref, key);
+  current_replica_group_of(ref, key);
   if (!stored) {
     mark_replica_lagging(ref.group, request.to);
     co_return;
@@ -136,7 +136,7 @@ Process LeaderBased::write_follower(ReplicaRequest request, Key key, Version ver
   if (upto == 0) co_return;
   hop = network_.send(request.to, request.from, kHeader, bits.b, &request.context);
   if (const bool arrived = co_await hop; !arrived) {
-    group_of(ref, key);
+    current_replica_group_of(ref, key);
     mark_replica_lagging(ref.group, request.to);
     co_return;
   }
@@ -156,7 +156,7 @@ Process LeaderBased::write_follower_batched(ReplicaRequest request, Key key, Ver
     moves = find_new_owner(request.record, request.to, new_owner);
     if (moves) stored = co_await forward_write(request, new_owner, version);
   }
-  group_of(ref, key);
+  current_replica_group_of(ref, key);
   const std::uint64_t upto = stored ? mark_log_entry_stored(ref, request.to, version) : 0;
   if (stored) {
     if (upto == 0) co_return;
@@ -171,14 +171,14 @@ Process LeaderBased::write_follower_batched(ReplicaRequest request, Key key, Ver
   if (stored) {
     record_follower_ack(ref, request.from, request.to, upto);
   } else {
-    group_of(ref, key);
+    current_replica_group_of(ref, key);
     mark_replica_lagging(ref.group, request.to);
   }
 }
 
 bool LeaderBased::apply_log_entry_on_follower(const ReplicaRequest& request, const Key& key,
                                               Version version, GroupRef& ref, Time sent_at) {
-  ReplicaGroup& g = group_of(ref, key);
+  ReplicaGroup& g = current_replica_group_of(ref, key);
   const std::size_t member_index = g.index_of(request.to);
   if (member_index == g.members.size() || g.log.find(version) == g.log.end()) return false;
   g.heard[member_index] = std::max(g.heard[member_index], sent_at);
@@ -198,7 +198,7 @@ std::uint64_t LeaderBased::mark_log_entry_stored(GroupRef ref, NodeId node, Vers
 
 void LeaderBased::record_follower_ack(GroupRef ref, NodeId leader, NodeId member,
                                       std::uint64_t log_end_index) {
-  if (ref.generation != leadership_.generation()) return;
+  if (ref.generation != leadership_.placement_epoch_count()) return;
   ReplicaGroup& g = leadership_[ref.group];
   if (!leadership_.has_active_leader(g)) {
     // The leader crashed meanwhile and lost its pending requests. The next leader commits or
@@ -214,7 +214,7 @@ void LeaderBased::record_follower_ack(GroupRef ref, NodeId leader, NodeId member
 
 void LeaderBased::ack_leader_log_entries(GroupRef ref) {
   ReplicaGroup& g = leadership_[ref.group];
-  g.log.acknowledge(g.leader, g.log.first_index_not_forwarded_by(g.leader));
+  g.log.acknowledge(g.leader, g.log.first_unforwarded_log_index(g.leader));
   commit_ready_entries(ref);
 }
 
@@ -235,7 +235,7 @@ bool LeaderBased::can_commit_next_log_entry(const ReplicaGroup& group) const {
 
 void LeaderBased::commit_ready_entries(GroupRef ref) {
   // A write resumed by its commit may begin a new placement epoch, which invalidates `ref`.
-  while (ref.generation == leadership_.generation() &&
+  while (ref.generation == leadership_.placement_epoch_count() &&
          can_commit_next_log_entry(leadership_[ref.group])) {
     CommitWait* wait = leadership_[ref.group].log.commit_next(simulation_.now());
     if (wait != nullptr) wait->resume_with_outcome(true);

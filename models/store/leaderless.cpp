@@ -56,7 +56,7 @@ Task<Reply> Leaderless::get(CoordinatedRequest coordinated, Route route, Bytes s
   }
   const Versions::Index record = shards_.versions().find(route.key);
   const auto expected =
-      observer_.expected_versions(coordinated.request(), record, simulation_.now());
+      observer_.min_versions_for_fresh_read(coordinated.request(), record, simulation_.now());
 
   Join<Reply> quorum{simulation_, need};
   const ReadRepair::Handle repair =

@@ -29,19 +29,20 @@ std::size_t Leadership::GroupHash::operator()(const GroupId& id) const {
   return h;
 }
 
-std::uint32_t Leadership::find(const Located& partition_location) const {
+std::uint32_t Leadership::find_replica_group(const Located& partition_location) const {
   if (groups_.empty()) return kNone;
   const auto found = index_.find({partition_location.partition, partition_location.replicas});
   return found == index_.end() ? kNone : found->second;
 }
 
-std::uint32_t Leadership::find_or_add(const Located& partition_location) {
-  if (const std::uint32_t found = find(partition_location); found != kNone) return found;
-  add_group({partition_location.partition, partition_location.replicas});
+std::uint32_t Leadership::find_or_add_replica_group(const Located& partition_location) {
+  if (const std::uint32_t found = find_replica_group(partition_location); found != kNone)
+    return found;
+  add_replica_group({partition_location.partition, partition_location.replicas});
   return static_cast<std::uint32_t>(groups_.size() - 1);
 }
 
-ReplicaGroup& Leadership::add_group(const GroupId& id) {
+ReplicaGroup& Leadership::add_replica_group(const GroupId& id) {
   index_.emplace(id, static_cast<std::uint32_t>(groups_.size()));
   ReplicaGroup& g = *groups_.emplace_back(std::make_unique<ReplicaGroup>());
   g.partition = id.partition;
@@ -52,13 +53,13 @@ ReplicaGroup& Leadership::add_group(const GroupId& id) {
 }
 
 void Leadership::update_cached_leader(const Located& partition_location, NodeId node) {
-  const std::uint32_t group = find(partition_location);
+  const std::uint32_t group = find_replica_group(partition_location);
   if (group == kNone || !groups_[group]->members.contains(node)) return;
   groups_[group]->known = static_cast<std::uint8_t>(groups_[group]->index_of(node));
 }
 
 bool Leadership::find_leader(const Located& partition_location, NodeId& node) const {
-  if (const std::uint32_t group = find(partition_location); group != kNone) {
+  if (const std::uint32_t group = find_replica_group(partition_location); group != kNone) {
     const ReplicaGroup& g = *groups_[group];
     node = g.members[g.leader];
     return has_active_leader(g);
@@ -97,7 +98,7 @@ Time Leadership::quorum_lost_at(const ReplicaSet& members, std::size_t leader) c
   return others > may_miss ? silent[may_miss] : kNever;
 }
 
-std::size_t Leadership::members_within_lease(const ReplicaSet& members) const {
+std::size_t Leadership::count_members_within_leader_lease(const ReplicaSet& members) const {
   const Time now = cluster_.simulation().now();
   std::size_t n = 0;
   for (const NodeId node : members) {
@@ -107,8 +108,8 @@ std::size_t Leadership::members_within_lease(const ReplicaSet& members) const {
   return n;
 }
 
-Time Leadership::leadership_confirmation_time(std::uint32_t group) {
-  ReplicaGroup& g = *groups_[group];
+Time Leadership::leadership_confirmation_time(std::uint32_t replica_group) {
+  ReplicaGroup& g = *groups_[replica_group];
   const Time now = cluster_.simulation().now();
   if (now < g.round_begins) return g.round_ends;
   const NodeId self = g.members[g.leader];
@@ -131,8 +132,8 @@ Time Leadership::leadership_confirmation_time(std::uint32_t group) {
 
 // Elections.
 
-bool Leadership::begin_election(std::uint32_t group) {
-  ReplicaGroup& g = *groups_[group];
+bool Leadership::begin_election(std::uint32_t replica_group) {
+  ReplicaGroup& g = *groups_[replica_group];
   if (g.electing) return true;
   const Node& leader = cluster_[g.members[g.leader]];
   const bool cut_off = leader.is_up() && leader.incarnation() == g.life;
@@ -146,17 +147,18 @@ bool Leadership::begin_election(std::uint32_t group) {
     return false;
   }
   g.electing = true;
-  run_election(group);
+  run_election(replica_group);
   return true;
 }
 
-Process Leadership::run_election(std::uint32_t group) {
+Process Leadership::run_election(std::uint32_t replica_group) {
   const std::uint32_t generation = generation_;
-  ElectionState election = initial_election_state(*groups_[group], groups_[group]->lost_at);
+  ElectionState election =
+      initial_election_state(*groups_[replica_group], groups_[replica_group]->lost_at);
   // Yield once, so that the caller is on the wait list before the election can finish.
   co_await simulation().delay(Duration{0});
   if (config_.leader.failover == Failover::failure_detection && generation == generation_) {
-    const ReplicaGroup& g = *groups_[group];
+    const ReplicaGroup& g = *groups_[replica_group];
     const Node& leader = cluster_[g.members[g.leader]];
     const Time marked_down =
         cluster_.failure_detector().time_when_marked_down(leader.id(), g.lost_at);
@@ -171,7 +173,7 @@ Process Leadership::run_election(std::uint32_t group) {
   }
   for (;;) {
     if (generation != generation_) co_return;
-    ReplicaGroup& g = *groups_[group];
+    ReplicaGroup& g = *groups_[replica_group];
     if (has_active_leader(g)) break;  // the leader was only unreachable; no election needed
     if (!can_elect_leader(g)) {
       g.hopeless_at = simulation().now();
@@ -194,14 +196,14 @@ Process Leadership::run_election(std::uint32_t group) {
       co_await simulation().until(won_at);
       if (generation != generation_) co_return;
     }
-    const Node& winner = cluster_[groups_[group]->members[candidate]];
+    const Node& winner = cluster_[groups_[replica_group]->members[candidate]];
     if (!winner.is_up() || winner.incarnation() != incarnation) continue;
-    become_leader(group, candidate, election.term[candidate], won_at);
+    become_leader(replica_group, candidate, election.term[candidate], won_at);
     co_return;
   }
-  groups_[group]->electing = false;
-  if (has_active_leader(*groups_[group])) groups_[group]->lost_at = kNever;
-  resume_waiters(group);
+  groups_[replica_group]->electing = false;
+  if (has_active_leader(*groups_[replica_group])) groups_[replica_group]->lost_at = kNever;
+  resume_waiters(replica_group);
 }
 
 Leadership::ElectionState Leadership::initial_election_state(const ReplicaGroup& group,
@@ -304,9 +306,9 @@ Duration Leadership::election_timeout(const ReplicaGroup& group, std::size_t mem
                            bits.a, static_cast<std::uint64_t>(width.count()) + 1))};
 }
 
-void Leadership::become_leader(std::uint32_t group, std::size_t member, std::uint32_t term,
+void Leadership::become_leader(std::uint32_t replica_group, std::size_t member, std::uint32_t term,
                                Time elected_at) {
-  ReplicaGroup& g = *groups_[group];
+  ReplicaGroup& g = *groups_[replica_group];
   truncate_log_to(g, member);
   ++counters_.elections;
   add_leaderless_time(g.lost_at, elected_at, counters_);
@@ -323,19 +325,19 @@ void Leadership::become_leader(std::uint32_t group, std::size_t member, std::uin
     if (are_connected(g.members[member], g.members[m]))
       g.log.acknowledge(m, g.log.stored_end_index(m));
   }
-  on_new_leader_(group);
-  resume_waiters(group);
+  on_new_leader_(replica_group);
+  resume_waiters(replica_group);
 }
 
-bool Leadership::restore_preferred_leader(std::uint32_t group) {
-  const ReplicaGroup& g = *groups_[group];
+bool Leadership::restore_preferred_leader(std::uint32_t replica_group) {
+  const ReplicaGroup& g = *groups_[replica_group];
   if (g.leader == 0) return true;
   const bool complete = ((g.empty | g.out) & 1u) == 0 && g.log.stored_end_index(0) == g.log.end();
   if (g.electing || !complete || !has_active_leader(g) ||
       !are_connected(g.members[g.leader], g.members[0])) {
     return false;
   }
-  become_leader(group, 0, g.term + 1, simulation().now());
+  become_leader(replica_group, 0, g.term + 1, simulation().now());
   return true;
 }
 
@@ -350,8 +352,8 @@ void Leadership::truncate_log_to(ReplicaGroup& group, std::size_t member) {
   for (CommitWait* waiting : dropped) waiting->resume_with_outcome(false);
 }
 
-void Leadership::resume_waiters(std::uint32_t group) {
-  for (const std::coroutine_handle<> process : std::exchange(groups_[group]->waiting, {})) {
+void Leadership::resume_waiters(std::uint32_t replica_group) {
+  for (const std::coroutine_handle<> process : std::exchange(groups_[replica_group]->waiting, {})) {
     process.resume();
   }
 }
@@ -359,14 +361,14 @@ void Leadership::resume_waiters(std::uint32_t group) {
 // Disk loss.
 
 std::vector<std::uint32_t> Leadership::handle_disk_loss(NodeId node) {
-  refresh_groups_for_epoch();
+  refresh_replica_groups_for_epoch();
   const Versions& versions = shards_.versions();
   // The trimmed log entries to restore, by replication group; every group with writes is a key.
   std::map<std::uint32_t, std::vector<LogEntry>> forgotten;
   for (Versions::Index record = 0; record < versions.size(); ++record) {
     const Located where = shards_.placement().locate(versions.key(record));
     if (!where.replicas.contains(node)) continue;
-    const std::uint32_t group = find_or_add(where);
+    const std::uint32_t group = find_or_add_replica_group(where);
     std::vector<LogEntry>& entries = forgotten[group];
     Version version{};
     for (const NodeId other : where.replicas) {
@@ -403,10 +405,10 @@ void Leadership::begin_epoch() {
   }
   for (const auto& g : groups_) first_term_ = std::max(first_term_, g->term + 1);
   index_.clear();
-  move_logs_to_new_groups(std::exchange(groups_, {}));
+  move_logs_to_new_replica_groups(std::exchange(groups_, {}));
 }
 
-void Leadership::move_logs_to_new_groups(
+void Leadership::move_logs_to_new_replica_groups(
     const std::vector<std::unique_ptr<ReplicaGroup>>& previous_groups) {
   // Committed entries carry over into each record's new group, since some replicas may still lack
   // them. Uncommitted entries are rolled back everywhere, and their requests are retried.
@@ -430,7 +432,7 @@ void Leadership::move_logs_to_new_groups(
   std::ranges::sort(kept, {}, &LogEntry::version);
   for (LogEntry& entry : kept) {
     const Located where = shards_.placement().locate(versions.key(entry.record));
-    ReplicaGroup& g = *groups_[find_or_add(where)];
+    ReplicaGroup& g = *groups_[find_or_add_replica_group(where)];
     entry.held = entry.owed = 0;
     g.log.append(entry);
     for (std::size_t m = 0; m < g.members.size(); ++m) {

@@ -81,9 +81,9 @@ class Leadership : public CountedByCluster {
   static constexpr std::uint32_t kNone = 0xffffffffu;
   /// A counter that increments with each placement epoch. Group indices are valid within one
   /// generation.
-  std::uint32_t generation() const { return generation_; }
+  std::uint32_t placement_epoch_count() const { return generation_; }
   /// Rebuilds the replication groups if the table has a new placement epoch.
-  void refresh_groups_for_epoch() {
+  void refresh_replica_groups_for_epoch() {
     if (epoch_ != shards_.epoch()) [[unlikely]]
       begin_epoch();
   }
@@ -92,8 +92,8 @@ class Leadership : public CountedByCluster {
   const ReplicaGroup& operator[](std::uint32_t group) const { return *groups_[group]; }
   /// The index of the replication group at `partition_location`; kNone if its state has not been
   /// created yet.
-  std::uint32_t find(const Located& partition_location) const;
-  std::uint32_t find_or_add(const Located& partition_location);
+  std::uint32_t find_replica_group(const Located& partition_location) const;
+  std::uint32_t find_or_add_replica_group(const Located& partition_location);
 
   /// Updates the clients' cached leader for the group of `partition_location`.
   void update_cached_leader(const Located& partition_location, NodeId node);
@@ -106,12 +106,12 @@ class Leadership : public CountedByCluster {
   }
   /// The number of members that are up, or went down recently enough to still count toward the
   /// leader's lease.
-  std::size_t members_within_lease(const ReplicaSet& members) const;
+  std::size_t count_members_within_leader_lease(const ReplicaSet& members) const;
 
   /// ReadIndex: the time at which a majority will have acknowledged the leader's next heartbeat
   /// round; kNever if no majority is reachable. As in etcd, one round is in flight at a time, and
   /// reads that arrive meanwhile share the next one (Ongaro's thesis, section 6.4).
-  Time leadership_confirmation_time(std::uint32_t group);
+  Time leadership_confirmation_time(std::uint32_t replica_group);
 
   /// Awaits the group's election, starting it if needed: `const bool has_leader = co_await
   /// leadership.await_election(group);`. Yields false immediately if no member could win.
@@ -125,16 +125,16 @@ class Leadership : public CountedByCluster {
     }
     bool await_resume() const noexcept { return possible; }
   };
-  Elected await_election(std::uint32_t group) { return {*this, group}; }
+  Elected await_election(std::uint32_t replica_group) { return {*this, replica_group}; }
   /// Starts an election in a group without a leader; false if no member could win.
-  bool begin_election(std::uint32_t group);
+  bool begin_election(std::uint32_t replica_group);
 
   /// The number of replication groups whose state has been created.
-  std::uint32_t size() const { return static_cast<std::uint32_t>(groups_.size()); }
+  std::uint32_t replica_group_count() const { return static_cast<std::uint32_t>(groups_.size()); }
   /// Transfers leadership to the group's first member, if it is up and has the whole log (Ongaro's
   /// thesis, section 3.10). The transfer takes no simulated time. Returns whether the first member
   /// now leads.
-  bool restore_preferred_leader(std::uint32_t group);
+  bool restore_preferred_leader(std::uint32_t replica_group);
 
   /// Handles the loss of a node's disk. In every group with writes, the node loses all entries and
   /// cannot vote until it has caught up or a new epoch begins. Returns the affected groups.
@@ -142,7 +142,7 @@ class Leadership : public CountedByCluster {
   std::vector<std::uint32_t> handle_disk_loss(NodeId node);
 
   /// The number of members that must have an entry, or vote for a candidate.
-  static std::size_t majority_size(std::size_t members) { return members / 2 + 1; }
+  static std::size_t majority_size(std::size_t member_count) { return member_count / 2 + 1; }
 
   ElectionCounters counters() const;
   /// Leader imbalance (max/mean of keys led per node), estimated from a key sample.
@@ -150,18 +150,26 @@ class Leadership : public CountedByCluster {
 
   // Compatibility aliases.
   bool in_office(const ReplicaGroup& group) const { return has_active_leader(group); }
-  bool hand_back(std::uint32_t group) { return restore_preferred_leader(group); }
-  void refresh() { refresh_groups_for_epoch(); }
+  bool hand_back(std::uint32_t replica_group) { return restore_preferred_leader(replica_group); }
+  void refresh() { refresh_replica_groups_for_epoch(); }
   void learn(const Located& where, NodeId node) { update_cached_leader(where, node); }
   bool leader(const Located& where, NodeId& node) const { return find_leader(where, node); }
   std::size_t within_lease(const ReplicaSet& members) const {
-    return members_within_lease(members);
+    return count_members_within_leader_lease(members);
   }
-  Time confirm(std::uint32_t group) { return leadership_confirmation_time(group); }
-  Elected elected(std::uint32_t group) { return await_election(group); }
+  Time confirm(std::uint32_t replica_group) { return leadership_confirmation_time(replica_group); }
+  Elected elected(std::uint32_t replica_group) { return await_election(replica_group); }
   static std::size_t majority(std::size_t members) { return majority_size(members); }
   double balance() const { return leader_imbalance(); }
   std::vector<std::uint32_t> lose_disk(NodeId node) { return handle_disk_loss(node); }
+  std::uint32_t find(const Located& partition_location) const {
+    return find_replica_group(partition_location);
+  }
+  std::uint32_t find_or_add(const Located& partition_location) {
+    return find_or_add_replica_group(partition_location);
+  }
+  std::uint32_t size() const { return replica_group_count(); }
+  std::uint32_t generation() const { return placement_epoch_count(); }
 
  private:
   struct GroupId {
@@ -193,15 +201,16 @@ class Leadership : public CountedByCluster {
            cluster_.simulation().now() >= alone + config_.leader.election_timeout_min;
   }
 
-  ReplicaGroup& add_group(const GroupId& id);
+  ReplicaGroup& add_replica_group(const GroupId& id);
   void begin_epoch();
-  void move_logs_to_new_groups(const std::vector<std::unique_ptr<ReplicaGroup>>& previous_groups);
+  void move_logs_to_new_replica_groups(
+      const std::vector<std::unique_ptr<ReplicaGroup>>& previous_groups);
   void assign_initial_leader(ReplicaGroup& group);
   std::uint32_t incarnation_at_epoch_start(NodeId node) const {
     return node.index() < epoch_incarnations_.size() ? epoch_incarnations_[node.index()] : 0;
   }
 
-  Process run_election(std::uint32_t group);
+  Process run_election(std::uint32_t replica_group);
   ElectionState initial_election_state(const ReplicaGroup& group, Time timers_start) const;
   /// Runs one candidate's vote round. Returns whether it won; `won_at` is when the deciding vote
   /// arrives.
@@ -211,9 +220,10 @@ class Leadership : public CountedByCluster {
   bool can_elect_leader(const ReplicaGroup& group) const;
   Duration election_timeout(const ReplicaGroup& group, std::size_t member,
                             std::uint32_t term) const;
-  void become_leader(std::uint32_t group, std::size_t member, std::uint32_t term, Time elected_at);
+  void become_leader(std::uint32_t replica_group, std::size_t member, std::uint32_t term,
+                     Time elected_at);
   void truncate_log_to(ReplicaGroup& group, std::size_t member);
-  void resume_waiters(std::uint32_t group);
+  void resume_waiters(std::uint32_t replica_group);
   void add_leaderless_time(Time from, Time to, ElectionCounters& counters) const;
 
   Shards& shards_;

@@ -35,12 +35,12 @@ constexpr std::array<Option, 3> kBalanceByOptions{
      {"storage", "stored bytes; also checked every interval"},
      {"load", "request rates; also checked every interval"}}};
 
-const PlannerChoices& planner_choices_of(const RebalanceConfig& config) {
+const PlannerChoices& available_planners_of(const RebalanceConfig& config) {
   static const PlannerChoices built_in{std::span<const Plugin* const>{}};
   return config.choices != nullptr ? *config.choices : built_in;
 }
 
-void describe_split(SplitConfig& config, Fields& settings) {
+void describe_partition_split_settings(SplitConfig& config, Fields& settings) {
   settings.field("above_bytes", config.above_bytes,
                  "Split a partition that is larger than this; 0: never.");
   settings.field(
@@ -60,7 +60,7 @@ void describe_split(SplitConfig& config, Fields& settings) {
   }
 }
 
-void describe_merge(MergeConfig& config, Fields& settings) {
+void describe_partition_merge_settings(MergeConfig& config, Fields& settings) {
   settings.field(
       "below_bytes", config.below_bytes,
       "Merge adjacent partitions smaller than this, unless the result would soon be split; 0: "
@@ -76,7 +76,7 @@ void describe_merge(MergeConfig& config, Fields& settings) {
   }
 }
 
-void check_minimal_planner(const RebalanceConfig& config, Fields& settings) {
+void check_settings_for_minimal_planner(const RebalanceConfig& config, Fields& settings) {
   static constexpr const char* kWhy =
       "the planner \"minimal\" leaves rebalancing to the placement strategy (./planner)";
   if (config.by != BalanceBy::membership) {
@@ -101,10 +101,12 @@ void RebalanceConfig::set_plugins(std::span<const Plugin* const> plugins) {
 }
 
 const PlannerKind& RebalanceConfig::planner_kind() const {
-  return planner_choices_of(*this).kinds[planner];
+  return available_planners_of(*this).kinds[planner];
 }
 
-const Plugin* RebalanceConfig::plugin() const { return planner_choices_of(*this).plugins[planner]; }
+const Plugin* RebalanceConfig::plugin() const {
+  return available_planners_of(*this).plugins[planner];
+}
 
 std::string_view RebalanceConfig::balance_metric_name() const {
   return kBalanceByOptions[static_cast<std::size_t>(by)].name;
@@ -122,7 +124,7 @@ void RebalanceConfig::describe(Fields& settings) {
       "A node that is unresponsive for this long is declared dead, and its data is "
       "re-replicated. Unset: never. CockroachDB waits 5min, HDFS 10.5min, Elasticsearch 1min.",
       {Duration{1'000'000}, Duration::max()});
-  settings.choice("planner", planner, planner_choices_of(*this).options,
+  settings.choice("planner", planner, available_planners_of(*this).options,
                   "The algorithm that chooses which replicas move where.");
   settings.choice("by", by, kBalanceByOptions, "The quantity to balance across nodes.");
   settings.field("interval", interval, "How often the balancer checks partition loads and sizes.",
@@ -140,13 +142,15 @@ void RebalanceConfig::describe(Fields& settings) {
                  "Minimum time before a partition that moved may move again.");
   settings.field("repeat_window", repeat_window,
                  "A replica that moves again within this time is reported as a repeated move.");
-  settings.optional_object("split", split.on, "Thresholds for splitting partitions.",
-                           [this](Fields& inner) { describe_split(split, inner); });
-  settings.optional_object("merge", merge.on, "Thresholds for merging adjacent partitions.",
-                           [this](Fields& inner) { describe_merge(merge, inner); });
+  settings.optional_object(
+      "split", split.on, "Thresholds for splitting partitions.",
+      [this](Fields& inner) { describe_partition_split_settings(split, inner); });
+  settings.optional_object(
+      "merge", merge.on, "Thresholds for merging adjacent partitions.",
+      [this](Fields& inner) { describe_partition_merge_settings(merge, inner); });
   const PlannerKind& chosen = planner_kind();
   if (chosen.plan == nullptr) {
-    check_minimal_planner(*this, settings);
+    check_settings_for_minimal_planner(*this, settings);
     return;
   }
   if (!chosen.keeps_threshold) {

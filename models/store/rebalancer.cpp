@@ -69,7 +69,7 @@ class PartlyMoved final : public Placement {
 
   Located locate(const Key& key) const override {
     const Located after = after_->locate(key);
-    const std::uint64_t rank = migration_rank(key);
+    const std::uint64_t rank = migration_order_of_key(key);
     return {after.partition,
             replicas_during_migration(
                 before_->locate(key).replicas, after.replicas, [&](NodeId from, NodeId to) {
@@ -100,19 +100,20 @@ Rebalancer::Rebalancer(const TableView& table, Versions& versions, TableWork& wo
       work_(work),
       random_(seed, Purpose::rebalance) {}
 
-const Rebalancer::Flow* Rebalancer::flow_of(NodeId source, NodeId destination) const {
+const Rebalancer::Flow* Rebalancer::migration_flow_between(NodeId source,
+                                                           NodeId destination) const {
   const auto found = flow_index_.find(node_pair_key(source, destination));
   return found == flow_index_.end() ? nullptr : &flows_[found->second];
 }
 
 ReplicaSet Rebalancer::current_replicas(const Key& key, const ReplicaSet& old_replicas) const {
-  const std::uint64_t rank = migration_rank(key);
+  const std::uint64_t rank = migration_order_of_key(key);
   return replicas_during_migration(
       old_replicas, next_.placement->locate(key).replicas, [&](NodeId from, NodeId to) {
         // A node pair with no sampled key has no flow; its few keys
         // are cut over at the epoch change.
-        const Flow* flow = flow_of(from, to);
-        return flow != nullptr && is_migration_rank_before(rank, flow->moved);
+        const Flow* flow = migration_flow_between(from, to);
+        return flow != nullptr && precedes_in_migration_order(rank, flow->moved);
       });
 }
 
@@ -120,18 +121,18 @@ bool Rebalancer::must_forward_write(const Key& key, Versions::Index record, Node
                                     NodeId& new_owner) {
   const ReplicaSet before = table_.now.placement->locate(key).replicas;
   const ReplicaSet after = next_.placement->locate(key).replicas;
-  const std::uint64_t rank = migration_rank(key);
+  const std::uint64_t rank = migration_order_of_key(key);
   bool found = false;
   for (const ReplicaMove& m : pair_replicas(before, after)) {
     if (m.from != node && !is_dead(m.from)) continue;
-    Flow* flow = flow_of(m.from, m.to);
+    Flow* flow = migration_flow_between(m.from, m.to);
     if (m.from != node) {  // a dead source can't forward; ship the write with the chunk
-      if (flow != nullptr && !is_migration_rank_before(rank, flow->moved))
+      if (flow != nullptr && !precedes_in_migration_order(rank, flow->moved))
         flow->late.insert({rank, record});
       continue;
     }
     // Keys too rare to be sampled have no flow, so their writes go to both nodes from the start.
-    if (flow == nullptr || is_migration_rank_before(rank, flow->read)) {
+    if (flow == nullptr || precedes_in_migration_order(rank, flow->read)) {
       new_owner = m.to;
       found = true;
     } else {
@@ -150,7 +151,7 @@ void Rebalancer::begin_migration(PlannedEpoch planned) {
   log.start = simulation().now();
   const std::vector<Key> keys = table_.keys.sampled_keys(kKeysCounted);
   create_node_pair_flows(log, keys);
-  add_written_records_to_flows();
+  add_written_records_to_migration();
   assign_chunks_to_senders(keys);
   log.flows = flows_.size();
 }
@@ -221,12 +222,12 @@ void Rebalancer::create_node_pair_flows(RebalanceOperation& log, std::span<const
       Bytes{static_cast<std::int64_t>(log.keys * static_cast<double>(table_.record_size.count))};
 }
 
-void Rebalancer::add_written_records_to_flows() {
+void Rebalancer::add_written_records_to_migration() {
   for (Versions::Index i = 0; i < versions_.size(); ++i) {
     const Key key = versions_.key(i);
     const ReplicaSet before = table_.now.placement->locate(key).replicas;
     versions_.keep_versions_only_on(i, {before.begin(), before.end()});
-    const std::uint64_t rank = migration_rank(key);
+    const std::uint64_t rank = migration_order_of_key(key);
     for (const ReplicaMove& m : pair_replicas(before, next_.placement->locate(key).replicas)) {
       auto [at, fresh] = flow_index_.try_emplace(node_pair_key(m.from, m.to), flows_.size());
       if (fresh) {  // the key sample produced no flow for this node pair
@@ -337,7 +338,7 @@ Task<char> Rebalancer::send_assigned_chunks(Assignment* assigned, Permits* in_fl
   Flow& flow = flows_[assigned->flow];
   const std::uint64_t step = UINT64_MAX / flow.chunks;
   for (; assigned->chunks > 0 && !interrupted_; --assigned->chunks) {
-    assigned->sender = current_sender(flow, assigned->sender, assigned->holders);
+    assigned->sender = choose_migration_chunk_sender(flow, assigned->sender, assigned->holders);
     if (!can_send(flow, assigned->sender)) break;
     co_await in_flight->take();
     const NodeId sender =
@@ -362,7 +363,7 @@ Process Rebalancer::send_chunk(std::size_t flow, Chunk chunk, Permits* in_flight
     if (applied || interrupted_) break;
     ++log_.back().retries;
     co_await simulation().delay(kChunkRetryDelay);
-    chunk.sender = current_sender(flows_[flow], chunk.sender, chunk.holders);
+    chunk.sender = choose_migration_chunk_sender(flows_[flow], chunk.sender, chunk.holders);
     if (!is_node_up(chunk.sender) && !is_dead(flows_[flow].source))
       chunk.sender = flows_[flow].source;
   }
@@ -386,7 +387,7 @@ Task<bool> Rebalancer::try_send_chunk(std::size_t flow_index, Chunk chunk) {
   const std::uint64_t kib = size_in_kib(flow.chunk);
 
   if (const bool read =
-          co_await run_chunk_job(chunk.sender, each.draw_sum(kib, bits.b), flow.chunk);
+          co_await run_migration_chunk_job(chunk.sender, each.draw_sum(kib, bits.b), flow.chunk);
       !read)
     co_return false;
   if (!is_node_up(flow.source) && !is_dead(flow.source)) co_return false;
@@ -400,7 +401,8 @@ Task<bool> Rebalancer::try_send_chunk(std::size_t flow_index, Chunk chunk) {
         co_await send_newer_versions(flow_index, source, sent.newer_at_source, number);
     if (!there) co_return false;
   }
-  if (const bool taken = co_await run_chunk_job(to, each.draw_sum(kib, at_target.b), flow.chunk);
+  if (const bool taken =
+          co_await run_migration_chunk_job(to, each.draw_sum(kib, at_target.b), flow.chunk);
       !taken)
     co_return false;
   if (cluster[to].incarnation() != incarnation) co_return false;
@@ -415,7 +417,7 @@ Task<bool> Rebalancer::send_newer_versions(std::size_t flow_index, NodeId source
   const Durations& each = table_.cluster.config().node.service.stream;
   if (records > 0) {
     const bool read =
-        co_await run_chunk_job(source, each.draw_sum(size_in_kib(size), bits.b), size);
+        co_await run_migration_chunk_job(source, each.draw_sum(size_in_kib(size), bits.b), size);
     if (!read) co_return false;
   }
   if (!is_node_up(source)) co_return false;
@@ -424,7 +426,7 @@ Task<bool> Rebalancer::send_newer_versions(std::size_t flow_index, NodeId source
   co_return there;
 }
 
-Task<bool> Rebalancer::run_chunk_job(NodeId node, Duration cpu_time, Bytes size) {
+Task<bool> Rebalancer::run_migration_chunk_job(NodeId node, Duration cpu_time, Bytes size) {
   Node& worker = table_.cluster[node];
   Permits& slots =
       chunk_slots_.try_emplace(node, simulation(), worker.setup().servers).first->second;
@@ -437,15 +439,16 @@ Task<bool> Rebalancer::run_chunk_job(NodeId node, Duration cpu_time, Bytes size)
   co_return served;
 }
 
-NodeId Rebalancer::current_sender(const Flow& flow, NodeId sender,
-                                  const ReplicaSet& holders) const {
+NodeId Rebalancer::choose_migration_chunk_sender(const Flow& flow, NodeId sender,
+                                                 const ReplicaSet& holders) const {
   if (!is_dead(flow.source) || is_node_up(sender)) return sender;
   const NodeId* other =
       std::ranges::find_if(holders, [&](NodeId node) { return is_node_up(node); });
   return other == holders.end() ? sender : *other;
 }
 
-Version Rebalancer::source_version(const Flow& flow, Versions::Index record) const {
+Version Rebalancer::record_version_at_migration_source(const Flow& flow,
+                                                       Versions::Index record) const {
   if (!is_dead(flow.source)) return versions_.version_on_node(record, flow.source);
   Version newest{};
   for (const NodeId node : table_.now.placement->locate(versions_.key(record)).replicas) {
@@ -460,8 +463,8 @@ Rebalancer::Contents Rebalancer::read_chunk(Flow& flow, const Chunk& chunk) {
   flow.read = std::max(flow.read, chunk.until);
   Contents sent;
   const auto take = [&](auto at, auto end) {
-    for (; at != end && is_migration_rank_before(at->first, chunk.until); ++at) {
-      const Version source_has = source_version(flow, at->second);
+    for (; at != end && precedes_in_migration_order(at->first, chunk.until); ++at) {
+      const Version source_has = record_version_at_migration_source(flow, at->second);
       const Version sender_has = versions_.version_on_node(at->second, chunk.sender);
       sent.records.emplace_back(at->second, std::max(source_has, sender_has));
       sent.newer_at_source += source_has > sender_has ? 1 : 0;
@@ -478,16 +481,19 @@ void Rebalancer::apply_chunk(Flow& flow, const Chunk& chunk,
                  "a chunk is applied once");
   for (const auto& [record, version] : sent_versions) {
     // If a new leader has rolled the write back meanwhile, use the source's current version.
-    const Version now = versions_.is_rolled_back(version) ? source_version(flow, record) : version;
+    const Version now = versions_.is_rolled_back(version)
+                            ? record_version_at_migration_source(flow, record)
+                            : version;
     versions_.apply(record, flow.destination, now);
   }
   const auto late = flow.late.lower_bound({chunk.from, 0});
   const auto later = std::find_if(late, flow.late.end(), [&](const OrderedRecord& p) {
-    return !is_migration_rank_before(p.first, chunk.until);
+    return !precedes_in_migration_order(p.first, chunk.until);
   });
   if (is_dead(flow.source)) {
     for (auto at = late; at != later; ++at) {
-      versions_.apply(at->second, flow.destination, source_version(flow, at->second));
+      versions_.apply(at->second, flow.destination,
+                      record_version_at_migration_source(flow, at->second));
     }
   }
   flow.late.erase(late, later);

@@ -24,10 +24,11 @@ namespace shardsim {
 /// Migrates a table's records from one placement epoch to the next while the table keeps serving.
 ///
 /// A migration is a set of flows: (source, destination, fraction of the keys). A flow streams its
-/// keys in chunks, in ascending rank, where a key's rank is its migration_rank(). The sender reads
-/// a chunk (a CPU job) and sends it through both network interfaces. The destination applies it in
-/// another job, after which requests for the chunk's keys go there (the cut-over). Ownership thus
-/// needs no per-key state: a key has moved when its rank is below its flow's progress.
+/// keys in chunks, in ascending rank, where a key's rank is its migration_order_of_key(). The
+/// sender reads a chunk (a CPU job) and sends it through both network interfaces. The destination
+/// applies it in another job, after which requests for the chunk's keys go there (the cut-over).
+/// Ownership thus needs no per-key state: a key has moved when its rank is below its flow's
+/// progress.
 ///
 /// The source is the node that loses its replica, but any replica may be the sender; see
 /// choose_senders(). Writes that only the source has must also reach the destination, or a quorum
@@ -99,7 +100,7 @@ class Rebalancer {
   const std::vector<RebalanceOperation>& log() const { return migration_log(); }
 
  private:
-  /// A record's rank in migration_rank(), and its index.
+  /// A record's rank in migration_order_of_key(), and its index.
   using OrderedRecord = std::pair<std::uint64_t, Versions::Index>;
   /// A record and its version in a chunk.
   using SentVersion = std::pair<Versions::Index, Version>;
@@ -140,20 +141,20 @@ class Rebalancer {
   };
   /// Sentinel end of the last chunk, past the rank of every key.
   static constexpr std::uint64_t kEnd = UINT64_MAX;
-  static bool is_migration_rank_before(std::uint64_t move_rank, std::uint64_t end_rank) {
+  static bool precedes_in_migration_order(std::uint64_t move_rank, std::uint64_t end_rank) {
     return move_rank < end_rank || end_rank == kEnd;
   }
   static std::uint64_t node_pair_key(NodeId source, NodeId destination) {
     return (static_cast<std::uint64_t>(source.value) << 32) | destination.value;
   }
-  const Flow* flow_of(NodeId source, NodeId destination) const;
-  Flow* flow_of(NodeId source, NodeId destination) {
-    return const_cast<Flow*>(std::as_const(*this).flow_of(source, destination));
+  const Flow* migration_flow_between(NodeId source, NodeId destination) const;
+  Flow* migration_flow_between(NodeId source, NodeId destination) {
+    return const_cast<Flow*>(std::as_const(*this).migration_flow_between(source, destination));
   }
 
   bool placement_strategy_plans_moves() const { return config_.planner_kind().plan == nullptr; }
   void create_node_pair_flows(RebalanceOperation& log, std::span<const Key> keys);
-  void add_written_records_to_flows();
+  void add_written_records_to_migration();
   void assign_chunks_to_senders(std::span<const Key> keys);
   std::size_t max_concurrent_senders() const;
   bool is_dead(NodeId node) const { return node.index() < dead_.size() && dead_[node.index()]; }
@@ -166,10 +167,11 @@ class Rebalancer {
   }
   /// Replaces a down sender with any live replica if the source is dead. Otherwise returns
   /// `sender`, and the caller falls back to the source.
-  NodeId current_sender(const Flow& flow, NodeId sender, const ReplicaSet& holders) const;
+  NodeId choose_migration_chunk_sender(const Flow& flow, NodeId sender,
+                                       const ReplicaSet& holders) const;
   /// The record's version at the flow's source or, if the source is dead, the newest version among
   /// the surviving replicas.
-  Version source_version(const Flow& flow, Versions::Index record) const;
+  Version record_version_at_migration_source(const Flow& flow, Versions::Index record) const;
   Epoch finish_migration();
   /// The throttle's minimum interval between two chunks of this flow at one sender.
   Duration chunk_send_interval(const Flow& flow) const;
@@ -186,7 +188,7 @@ class Rebalancer {
   Contents read_chunk(Flow& flow, const Chunk& chunk);
   void apply_chunk(Flow& flow, const Chunk& chunk, const std::vector<SentVersion>& sent_versions);
   /// Runs the job that reads or applies a chunk on `node`; false if the job was not served.
-  Task<bool> run_chunk_job(NodeId node, Duration cpu_time, Bytes size);
+  Task<bool> run_migration_chunk_job(NodeId node, Duration cpu_time, Bytes size);
 
   const TableView table_;
   const RebalanceConfig& config_;

@@ -26,7 +26,7 @@ void ReplicaLog::mark_stored(std::uint64_t log_index, std::size_t member) {
   while (stored < end() && ((*this)[stored].held & bit) != 0) ++stored;
 }
 
-std::uint64_t ReplicaLog::first_index_not_forwarded_by(std::size_t member) const {
+std::uint64_t ReplicaLog::first_unforwarded_log_index(std::size_t member) const {
   std::uint64_t i = std::max(acknowledged_[member], base_);
   while (i < stored_[member] && ((*this)[i].owed >> member & 1u) == 0) ++i;
   return i;

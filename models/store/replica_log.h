@@ -83,7 +83,7 @@ class ReplicaLog {
   void mark_stored(std::uint64_t log_index, std::size_t member);
   /// The index of the first entry that `member` has not yet stored, or not yet forwarded to its
   /// migration's destination.
-  std::uint64_t first_index_not_forwarded_by(std::size_t member) const;
+  std::uint64_t first_unforwarded_log_index(std::size_t member) const;
   /// Records at the leader that `member` has acknowledged all entries before `log_end_index`.
   void acknowledge(std::size_t member, std::uint64_t log_end_index) {
     acknowledged_[member] = std::max(acknowledged_[member], log_end_index);
@@ -115,7 +115,7 @@ class ReplicaLog {
   Time replica_up_to_date_as_of(std::uint64_t log_end_index, Time last_leader_contact) const;
 
   // Compatibility aliases.
-  std::uint64_t handed_on(std::size_t member) const { return first_index_not_forwarded_by(member); }
+  std::uint64_t handed_on(std::size_t member) const { return first_unforwarded_log_index(member); }
   std::uint64_t stored(std::size_t member) const { return stored_end_index(member); }
   std::uint64_t acknowledged(std::size_t member) const { return acknowledged_end_index(member); }
   std::uint64_t committed() const { return committed_end_index(); }

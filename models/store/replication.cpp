@@ -9,7 +9,7 @@
 namespace shardsim {
 
 namespace {
-ConsistencyObserver::Sessions session_tracking_of(const Shards& shards) {
+ConsistencyObserver::Sessions session_tracking_mode_of(const Shards& shards) {
   using Sessions = ConsistencyObserver::Sessions;
   if (!shards.config().replication.repair.observe_sessions) return Sessions::none;
   return shards.has_closed_loop_clients() ? Sessions::of_clients : Sessions::of_zones;
@@ -18,7 +18,7 @@ ConsistencyObserver::Sessions session_tracking_of(const Shards& shards) {
 
 Replication::Replication(Shards& shards, std::uint64_t seed)
     : ReplicaWork(shards, seed),
-      observer_(shards.versions(), session_tracking_of(shards)),
+      observer_(shards.versions(), session_tracking_mode_of(shards)),
       messages_(shards, seed) {
   cluster_.counters().add(observer_.counters());
 }

@@ -21,7 +21,8 @@ std::uint32_t rows_in_equal_share(std::uint64_t rows, std::size_t share_index,
 }
 
 /// Adds `part` to the part for the same node and core, or appends it.
-void merge_scan_part(const Shards::ScanPart& part, std::vector<Shards::ScanPart>& parts) {
+void merge_scan_subrequest_by_node(const Shards::ScanPart& part,
+                                   std::vector<Shards::ScanPart>& parts) {
   const auto same = std::ranges::find_if(parts, [&](const Shards::ScanPart& other) {
     return other.node == part.node && other.core == part.core;
   });
@@ -51,13 +52,16 @@ bool Shards::choose_scan_replica(const ScanOrigin& origin, const Located& partit
   return true;
 }
 
-bool Shards::plan_scan_parts(const ScanOrigin& origin, const Key& first, const Key& last,
-                             std::uint32_t rows, std::vector<ScanPart>& parts) const {
-  if (now_.placement->keeps_order()) return plan_range_scan(origin, first, last, rows, parts);
+bool Shards::plan_scan_subrequests(const ScanOrigin& origin, const Key& first_key,
+                                   const Key& last_key, std::uint32_t rows,
+                                   std::vector<ScanPart>& parts) const {
+  if (now_.placement->keeps_order())
+    return plan_range_scan(origin, first_key, last_key, rows, parts);
   if (key_scheme_.is_composite_key() &&
-      key_scheme_.collection_index(last.position) - key_scheme_.collection_index(first.position) <
+      key_scheme_.partition_key_index_at(last_key.position) -
+              key_scheme_.partition_key_index_at(first_key.position) <
           now_.membership.members.size()) {
-    return plan_scan_per_partition_key(origin, first, last, rows, parts);
+    return plan_scan_per_partition_key(origin, first_key, last_key, rows, parts);
   }
   return plan_scatter_gather(origin, rows, parts);
 }
@@ -74,59 +78,59 @@ bool Shards::plan_multi_seek_scan(const ScanOrigin& origin, std::span<const Key>
     ScanPart part{.rows = rows_in_equal_share(rows, i, seek_keys.size())};
     if (!choose_scan_replica(origin, partition, is_first, part.node)) return false;
     if (has_shard_per_core) part.core = core_of(part.node, seek_keys[i]);
-    merge_scan_part(part, parts);
+    merge_scan_subrequest_by_node(part, parts);
   }
   return true;
 }
 
-bool Shards::plan_range_scan(const ScanOrigin& origin, const Key& first, const Key& last,
+bool Shards::plan_range_scan(const ScanOrigin& origin, const Key& first_key, const Key& last_key,
                              std::uint32_t rows, std::vector<ScanPart>& parts) const {
   const auto at = [&](std::uint64_t position) {
     return std::ranges::lower_bound(ranges_, position, {}, &Placement::Piece::last);
   };
-  const auto from = at(first.position);
-  const auto to = at(last.position);
+  const auto from = at(first_key.position);
+  const auto to = at(last_key.position);
   const std::size_t count = static_cast<std::size_t>(to - from) + 1;
-  const double width = static_cast<double>(last.position - first.position) + 1;
+  const double width = static_cast<double>(last_key.position - first_key.position) + 1;
   std::uint32_t given = 0;
   for (std::size_t i = 0; i < count; ++i) {
     const auto& piece = *(from + static_cast<std::ptrdiff_t>(i));
     const double covered =
-        static_cast<double>(std::min(piece.last, last.position) - first.position) + 1;
+        static_cast<double>(std::min(piece.last, last_key.position) - first_key.position) + 1;
     const auto until = i + 1 == count
                            ? rows
                            : std::max(given, static_cast<std::uint32_t>(rows * (covered / width)));
     ScanPart part{.rows = until - given};
     if (!choose_scan_replica(origin, piece.located, i == 0, part.node)) return false;
-    if (count == 1 && cluster_.has_shard_per_core()) part.core = core_of(part.node, first);
+    if (count == 1 && cluster_.has_shard_per_core()) part.core = core_of(part.node, first_key);
     parts.push_back(part);
     given = until;
   }
   return true;
 }
 
-bool Shards::plan_scan_per_partition_key(const ScanOrigin& origin, const Key& first,
-                                         const Key& last, std::uint32_t rows,
+bool Shards::plan_scan_per_partition_key(const ScanOrigin& origin, const Key& first_key,
+                                         const Key& last_key, std::uint32_t rows,
                                          std::vector<ScanPart>& parts) const {
-  const double width = static_cast<double>(last.position - first.position) + 1;
-  Key from = first;
+  const double width = static_cast<double>(last_key.position - first_key.position) + 1;
+  Key from = first_key;
   std::uint32_t given = 0;
   for (;;) {
-    const std::uint64_t end = std::min(
-        last.position,
-        key_scheme_.last_key_position_in_collection(key_scheme_.collection_index(from.position)));
-    const double covered = static_cast<double>(end - first.position) + 1;
+    const std::uint64_t end =
+        std::min(last_key.position, key_scheme_.last_position_under_partition_key(
+                                        key_scheme_.partition_key_index_at(from.position)));
+    const double covered = static_cast<double>(end - first_key.position) + 1;
     const std::uint32_t until =
-        end == last.position
+        end == last_key.position
             ? rows
             : std::max(given, static_cast<std::uint32_t>(rows * (covered / width)));
     ScanPart part{.rows = until - given};
-    if (!choose_scan_replica(origin, now_.placement->locate(from), from == first, part.node))
+    if (!choose_scan_replica(origin, now_.placement->locate(from), from == first_key, part.node))
       return false;
     if (cluster_.has_shard_per_core()) part.core = core_of(part.node, from);
     parts.push_back(part);
     given = until;
-    if (end == last.position) return true;
+    if (end == last_key.position) return true;
     from.position = end + 1;
   }
 }
@@ -149,7 +153,7 @@ bool Shards::plan_scatter_gather(const ScanOrigin& origin, std::uint32_t rows,
   for (std::uint32_t i = 0; i < sets.size(); ++i) {
     ScanPart part{.rows = rows_in_equal_share(rows, i, sets.size())};
     if (!choose_scan_replica(origin, {PartitionId{i}, sets[i]}, false, part.node)) return false;
-    merge_scan_part(part, parts);
+    merge_scan_subrequest_by_node(part, parts);
   }
   // As in the equal plan, a node reads its many small ranges with one seek.
   if (sets.size() > members) {
@@ -194,7 +198,7 @@ const Shards::FullScan& Shards::full_scan_plan(NodeId coordinator) const {
   if (known != full_scans_.end()) return *known;
   constexpr std::size_t kMaxCachedScans = 16;
   if (full_scans_.size() == kMaxCachedScans) full_scans_.erase(full_scans_.begin());
-  full_scans_.push_back({down_, scan_targets_excluding(down_)});
+  full_scans_.push_back({down_, full_scan_nodes_excluding(down_)});
   return full_scans_.back();
 }
 

@@ -35,14 +35,14 @@ Shards::ScanOrigin Scans::scan_origin(const CoordinatedRequest& coordinated) con
 Task<Reply> Scans::scan_range(CoordinatedRequest coordinated, Key first, Key last,
                               std::uint32_t rows, Bytes row_size, std::uint32_t max_result_rows) {
   parts_.clear();
-  if (!shards_.plan_scan_parts(scan_origin(coordinated), first, last, rows, parts_)) {
+  if (!shards_.plan_scan_subrequests(scan_origin(coordinated), first, last, rows, parts_)) {
     co_return Reply{.failure = Failure::unavailable};
   }
   // Count now: another scan may reuse parts_ during the wait.
   std::uint32_t seeks = 0;
   for (const Shards::ScanPart& part : parts_) seeks += part.places;
   Join<Reply> answers{simulation_, parts_.size()};
-  send_scan_parts(coordinated, row_size, max_result_rows, answers);
+  send_scan_subrequests(coordinated, row_size, max_result_rows, answers);
   const Joined how = co_await answers.first();
   co_return merge_scan_replies(rows_size(row_size, rows), seeks, how, answers);
 }
@@ -56,14 +56,14 @@ Task<Reply> Scans::scan_at_keys(CoordinatedRequest coordinated, std::span<const 
   }
   const std::size_t parts = parts_.size();
   Join<Reply> answers{simulation_, parts};
-  send_scan_parts(coordinated, row_size, UINT32_MAX, answers);
+  send_scan_subrequests(coordinated, row_size, UINT32_MAX, answers);
   const Joined how = co_await answers.first();
   co_return merge_scan_replies(rows_size(row_size, rows), static_cast<std::uint32_t>(asked), how,
                                answers);
 }
 
-void Scans::send_scan_parts(const CoordinatedRequest& coordinated, Bytes row_size,
-                            std::uint32_t max_result_rows, Join<Reply>& answers) {
+void Scans::send_scan_subrequests(const CoordinatedRequest& coordinated, Bytes row_size,
+                                  std::uint32_t max_result_rows, Join<Reply>& answers) {
   // The request's key identifies the scanned rows in a replica's memory, so a repeated scan hits
   // the cache.
   ReplicaRequest request = request_to_replica(
@@ -72,9 +72,9 @@ void Scans::send_scan_parts(const CoordinatedRequest& coordinated, Bytes row_siz
   for (const Shards::ScanPart& part : parts_) {
     request.to = part.node;
     if (records_latencies_) [[unlikely]] {
-      scan_part_and_record_latency(request, part, max_result_rows, answers.branch());
+      run_timed_scan_subrequest(request, part, max_result_rows, answers.branch());
     } else {
-      scan_part(request, part, max_result_rows, answers.branch());
+      run_scan_subrequest(request, part, max_result_rows, answers.branch());
     }
     ++request.draws.replica;
   }
@@ -113,8 +113,8 @@ void Scans::add_page_io(Node::Job& job, const ReplicaRequest& request, const Sha
   job.accesses(std::min(accesses, Node::Job::kMaxAccesses));
 }
 
-Process Scans::scan_part(ReplicaRequest request, Shards::ScanPart part,
-                         std::uint32_t max_result_rows, Join<Reply>::Branch all) {
+Process Scans::run_scan_subrequest(ReplicaRequest request, Shards::ScanPart part,
+                                   std::uint32_t max_result_rows, Join<Reply>::Branch all) {
   const RandomBits bits = network_random_bits(request);
   const Time sent = simulation_.now();
   Network::Message hop = network_.send(request.from, request.to, kHeader, bits.a, &request.context);
@@ -153,11 +153,10 @@ Process Scans::scan_part(ReplicaRequest request, Shards::ScanPart part,
   answer_coordinator(reply, sent, all);
 }
 
-Process Scans::scan_part_and_record_latency(ReplicaRequest request, Shards::ScanPart part,
-                                            std::uint32_t max_result_rows,
-                                            Join<Reply>::Branch all) {
+Process Scans::run_timed_scan_subrequest(ReplicaRequest request, Shards::ScanPart part,
+                                         std::uint32_t max_result_rows, Join<Reply>::Branch all) {
   Join<Reply> answer{simulation_, 1};
-  scan_part(request, part, max_result_rows, answer.branch());
+  run_scan_subrequest(request, part, max_result_rows, answer.branch());
   co_await record_latency_and_forward_reply(&views_, &request, &answer, &all);
 }
 

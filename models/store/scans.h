@@ -38,19 +38,20 @@ class Scans final : public ReplicaWork {
 
  private:
   Shards::ScanOrigin scan_origin(const CoordinatedRequest& coordinated) const;
-  void send_scan_parts(const CoordinatedRequest& coordinated, Bytes row_size,
-                       std::uint32_t max_result_rows, Join<Reply>& answers);
+  void send_scan_subrequests(const CoordinatedRequest& coordinated, Bytes row_size,
+                             std::uint32_t max_result_rows, Join<Reply>& answers);
   Reply merge_scan_replies(Bytes result_size, std::uint32_t part_count, Joined join_outcome,
                            const Join<Reply>& answers);
   /// Adds the memory and disk I/O for rows [first_row, first_row + page_row_count) of a scan part,
   /// with one lookup per seek position that the page covers.
   void add_page_io(Node::Job& job, const ReplicaRequest& request, const Shards::ScanPart& part,
                    std::uint32_t first_row, std::uint32_t page_row_count);
-  Process scan_part(ReplicaRequest request, Shards::ScanPart part, std::uint32_t max_result_rows,
-                    Join<Reply>::Branch all);
-  /// scan_part() that also records the replica's response time, for adaptive replica selection.
-  Process scan_part_and_record_latency(ReplicaRequest request, Shards::ScanPart part,
-                                       std::uint32_t max_result_rows, Join<Reply>::Branch all);
+  Process run_scan_subrequest(ReplicaRequest request, Shards::ScanPart part,
+                              std::uint32_t max_result_rows, Join<Reply>::Branch all);
+  /// run_scan_subrequest() that also records the replica's response time, for adaptive replica
+  /// selection.
+  Process run_timed_scan_subrequest(ReplicaRequest request, Shards::ScanPart part,
+                                    std::uint32_t max_result_rows, Join<Reply>::Branch all);
 
   RandomStream route_;
   ReplicaChoice choice_;

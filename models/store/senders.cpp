@@ -37,9 +37,9 @@ bool reassign_to_least_loaded_sender(SenderPart& part, std::vector<double>& send
 
 /// Reassigns a key range whose source node is dead to the replica with the least to send,
 /// preferring live ones.
-void replace_sender(SenderPart& part, std::vector<double>& send_volume_by_node,
-                    const std::function<bool(NodeId)>& is_up,
-                    const std::function<bool(NodeId)>& is_declared_dead) {
+void replace_dead_migration_sender(SenderPart& part, std::vector<double>& send_volume_by_node,
+                                   const std::function<bool(NodeId)>& is_up,
+                                   const std::function<bool(NodeId)>& is_declared_dead) {
   const NodeId source = part.sender;
   for (const NodeId node : part.holders) {
     if (is_declared_dead(node)) continue;
@@ -60,7 +60,7 @@ std::vector<SenderShare> choose_senders(const Placement& before, const Placement
                                         const std::function<bool(NodeId)>& is_declared_dead) {
   std::vector<SenderPart> parts;
   std::vector<double> to_send;
-  for_each_moved_part(before, after, keys, [&](const MovedPart& p) {
+  for_each_moved_key_range(before, after, keys, [&](const MovedPart& p) {
     for (const ReplicaMove& m : pair_replicas(p.before, p.after)) {
       parts.push_back({m.from, m.to, m.from, static_cast<double>(p.amount), p.before});
       for (const NodeId node : p.before) {
@@ -70,7 +70,8 @@ std::vector<SenderShare> choose_senders(const Placement& before, const Placement
     }
   });
   for (SenderPart& part : parts) {
-    if (is_declared_dead(part.sender)) replace_sender(part, to_send, is_up, is_declared_dead);
+    if (is_declared_dead(part.sender))
+      replace_dead_migration_sender(part, to_send, is_up, is_declared_dead);
   }
   // Each reassignment narrows the gap between two senders' data volumes, so a few rounds suffice.
   constexpr int kMaxRounds = 16;

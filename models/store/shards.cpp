@@ -90,10 +90,10 @@ std::shared_ptr<const Placement> Shards::build_placement(const PlacementInput& i
   const bool decided =
       config_.replication.uses_copysets() || config_.rebalance.planner_kind().plan != nullptr;
   if (even == 0 || decided) {
-    return key_scheme_.wrap_placement(setup_.keys.build_placement(
+    return key_scheme_.adapt_placement_to_record_keys(setup_.keys.build_placement(
         input, [this](const PlacementInput& in) { return config_.build_placement(in); }));
   }
-  return key_scheme_.wrap_placement(std::make_shared<EvenPartitions>(even, input));
+  return key_scheme_.adapt_placement_to_record_keys(std::make_shared<EvenPartitions>(even, input));
 }
 
 std::unique_ptr<CreatedPartitions> Shards::make_created_partitions() const {
@@ -107,7 +107,7 @@ std::shared_ptr<const Placement> Shards::initial_placement(const PlacementInput&
   if (created_ != nullptr) {
     std::shared_ptr<const Placement> first = created_->build_placement({}, input.membership);
     create_partitions(setup_.keys.creation()->at_start);
-    return key_scheme_.wrap_placement(std::move(first));
+    return key_scheme_.adapt_placement_to_record_keys(std::move(first));
   }
   if (const std::shared_ptr<const ShardList> list = config_.initial_shard_list()) {
     return std::make_shared<PartitionMap>(
@@ -122,7 +122,8 @@ std::shared_ptr<const Placement> Shards::initial_placement(const PlacementInput&
       like->setup_.keys.even_partitions() != setup_.keys.even_partitions()) {
     return build_placement(input);
   }
-  return key_scheme_.wrap_placement(like->key_scheme_.unwrap_placement(like->now_.placement));
+  return key_scheme_.adapt_placement_to_record_keys(
+      like->key_scheme_.unwrap_placement(like->now_.placement));
 }
 
 void Shards::create_partitions(std::span<const Key> records) {
@@ -142,7 +143,7 @@ void Shards::install_epoch(Epoch next) {
   if (now_.placement->keeps_order()) ranges_ = now_.planned_placement()->pieces();
 }
 
-std::vector<NodeId> Shards::scan_targets_excluding(const std::vector<NodeId>& down_nodes) const {
+std::vector<NodeId> Shards::full_scan_nodes_excluding(const std::vector<NodeId>& down_nodes) const {
   const auto up = [&](NodeId node) { return !std::ranges::binary_search(down_nodes, node); };
   std::vector<char> needed(cluster_.size());
   bool any = false;
@@ -156,7 +157,8 @@ std::vector<NodeId> Shards::scan_targets_excluding(const std::vector<NodeId>& do
   }
   // If the placement has no per-partition replica sets, every node holds some keys; check
   // availability by sampling.
-  if (!any && down_nodes.size() >= config_.replication.replicas && unavailable_fraction(up) > 0)
+  if (!any && down_nodes.size() >= config_.replication.replicas &&
+      estimate_unavailable_key_fraction(up) > 0)
     return {};
   std::vector<NodeId> asked;
   for (const Member& m : now_.membership.members) {
@@ -240,7 +242,7 @@ std::uint64_t Shards::lost_write_count(std::span<const Version> hinted_versions)
 }
 
 template <class Up>
-double Shards::unavailable_fraction(const Up& is_up) const {
+double Shards::estimate_unavailable_key_fraction(const Up& is_up) const {
   constexpr std::size_t kMaxSampledKeys = 1u << 16;
   std::size_t asked = 0;
   std::size_t without = 0;
@@ -254,7 +256,7 @@ double Shards::unavailable_fraction(const Up& is_up) const {
 double Shards::unavailable_key_fraction() const {
   const auto up = [this](NodeId node) { return cluster_[node].is_up(); };
   for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
-    if (!up(NodeId{i})) return unavailable_fraction(up);
+    if (!up(NodeId{i})) return estimate_unavailable_key_fraction(up);
   }
   return 0;
 }
@@ -371,7 +373,7 @@ Process Shards::migrate_through_epochs(PlannedEpoch next) {
   for (;;) {
     rebalancer_.begin_migration(std::move(next));
     if (!balancer_.has_planner())
-      balancer_.record_strategy_moves(rebalancer_.migration_log().back().reasons);
+      balancer_.record_placement_strategy_moves(rebalancer_.migration_log().back().reasons);
     Task<Epoch> move = rebalancer_.run_migration();
     Epoch reached = co_await move;
     if (!reached.goal) {

@@ -81,8 +81,8 @@ class Shards {
     return mix64(key.hash ^ mix64(key.position, 1), HashStream::row_lock, setup_.number);
   }
 
-  /// plan_scan_parts() plans a scan of [first, last]: for each key range involved, it appends to
-  /// `parts` one replica that the coordinator has not marked down, with its share of the rows.
+  /// plan_scan_subrequests() plans a scan of [first, last]: for each key range involved, it appends
+  /// to `parts` one replica that the coordinator has not marked down, with its share of the rows.
   /// Under hash placement, the scan is a scatter-gather with one merged part per node, except that
   /// a scan of a few collections of composite keys contacts only their partitions. Returns false if
   /// all replicas of some keys are marked down.
@@ -99,15 +99,15 @@ class Shards {
     const NodeViews* views{};
     std::uint64_t random_bits{};
   };
-  bool plan_scan_parts(const ScanOrigin& origin, const Key& first, const Key& last,
-                       std::uint32_t rows, std::vector<ScanPart>& parts) const;
+  bool plan_scan_subrequests(const ScanOrigin& origin, const Key& first_key, const Key& last_key,
+                             std::uint32_t rows, std::vector<ScanPart>& parts) const;
   /// Plans a scan with one seek and an equal share of the rows per key, merged into one part per
   /// node, or per core with shard per core.
   bool plan_multi_seek_scan(const ScanOrigin& origin, std::span<const Key> seek_keys,
                             std::uint32_t rows, std::vector<ScanPart>& parts) const;
-  bool plan_scan_parts(NodeId coordinator, const Key& first, const Key& last, std::uint32_t rows,
-                       std::vector<ScanPart>& parts) const {
-    return plan_scan_parts(ScanOrigin{coordinator}, first, last, rows, parts);
+  bool plan_scan_subrequests(NodeId coordinator, const Key& first_key, const Key& last_key,
+                             std::uint32_t rows, std::vector<ScanPart>& parts) const {
+    return plan_scan_subrequests(ScanOrigin{coordinator}, first_key, last_key, rows, parts);
   }
 
   const StoreConfig& config() const { return config_; }
@@ -174,7 +174,7 @@ class Shards {
   }
   bool scan_parts(NodeId self, const Key& first, const Key& last, std::uint32_t rows,
                   std::vector<ScanPart>& parts) const {
-    return plan_scan_parts(self, first, last, rows, parts);
+    return plan_scan_subrequests(self, first, last, rows, parts);
   }
   std::uint64_t writes_lost(std::span<const Version> kept_for_others = {}) const {
     return lost_write_count(kept_for_others);
@@ -206,24 +206,25 @@ class Shards {
   /// reads the scan's first partition itself if it can, since the client has already selected it.
   bool choose_scan_replica(const ScanOrigin& origin, const Located& partition, bool is_first,
                            NodeId& chosen) const;
-  bool plan_range_scan(const ScanOrigin& origin, const Key& first, const Key& last,
+  bool plan_range_scan(const ScanOrigin& origin, const Key& first_key, const Key& last_key,
                        std::uint32_t rows, std::vector<ScanPart>& parts) const;
   bool plan_scatter_gather(const ScanOrigin& origin, std::uint32_t rows,
                            std::vector<ScanPart>& parts) const;
   /// The distinct replica sets of this epoch, or a sample of them if there are many per node.
   const std::vector<ReplicaSet>& distinct_replica_sets() const;
-  bool plan_scan_per_partition_key(const ScanOrigin& origin, const Key& first, const Key& last,
-                                   std::uint32_t rows, std::vector<ScanPart>& parts) const;
+  bool plan_scan_per_partition_key(const ScanOrigin& origin, const Key& first_key,
+                                   const Key& last_key, std::uint32_t rows,
+                                   std::vector<ScanPart>& parts) const;
   /// The plan of a full table scan: the nodes to contact, given one set of nodes marked down.
   struct FullScan {
     std::vector<NodeId> down;
     std::vector<NodeId> asked;  ///< nodes to scan; empty if some keys have no live replica
   };
   const FullScan& full_scan_plan(NodeId coordinator) const;
-  std::vector<NodeId> scan_targets_excluding(const std::vector<NodeId>& down_nodes) const;
+  std::vector<NodeId> full_scan_nodes_excluding(const std::vector<NodeId>& down_nodes) const;
   /// The fraction of keys with no replica for which `is_up(node)` holds; sampled for large tables.
   template <class Up>
-  double unavailable_fraction(const Up& is_up) const;
+  double estimate_unavailable_key_fraction(const Up& is_up) const;
   std::unique_ptr<CreatedPartitions> make_created_partitions() const;
   std::shared_ptr<const Placement> initial_placement(const PlacementInput& input);
   TableView table_view() const;

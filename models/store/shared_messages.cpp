@@ -84,7 +84,7 @@ void SharedMessages::resume_waiters(Message& message) {
   }
 }
 
-void SharedMessages::add_storage_demand(const Message& message, Node::Job& job) {
+void SharedMessages::add_batch_storage_io(const Message& message, Node::Job& job) {
   NodeStorage& storage = *cluster_[message.request.to].storage();
   std::uint32_t accesses = 0;
   for (const Slot* p = message.first; p != nullptr; p = p->next_) {
@@ -115,7 +115,7 @@ Process SharedMessages::transmit_batch(Message** created) {
                                      : node.serve(demand, &request.context);
   job.pin_to_core(message.core);
   if (stores_) [[unlikely]]
-    add_storage_demand(message, job);
+    add_batch_storage_io(message, job);
   co_await job;
   message.arrived = !job.sends_no_reply();
   message.reply = reply_of(job);

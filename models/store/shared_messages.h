@@ -118,7 +118,7 @@ class SharedMessages final : public ReplicaWork {
   Process transmit_batch(Message** created);
   static void resume_waiters(Message& message);
   /// Adds the batch's log, memory and disk I/O to the job.
-  void add_storage_demand(const Message& message, Node::Job& job);
+  void add_batch_storage_io(const Message& message, Node::Job& job);
 
   bool collecting_{};
   Message* unsent_{};

@@ -308,7 +308,7 @@ void apply_product_behavior(const ProductBehavior& product, ReplicationConfig& c
 }
 
 /// The behavior of the product that printed the shard list; null if it has no preset.
-const ProductBehavior* product_behavior_of(const ShardList& list) {
+const ProductBehavior* database_preset_behavior_of(const ShardList& list) {
   const auto preset = std::ranges::find(database_presets(), list.product_name(), &Database::name);
   return preset == database_presets().end() ? nullptr : &preset->behavior;
 }
@@ -384,7 +384,7 @@ void StoreConfig::describe(Fields& settings, const ClusterConfig& cluster) {
     defaults_path_ = shards.path();  // later passes must keep the user's values
     try {
       replication = product_replication_defaults(*initial_shard_list());
-      listed_product_ = product_behavior_of(*initial_shard_list());
+      listed_product_ = database_preset_behavior_of(*initial_shard_list());
       if (listed_product_ != nullptr) apply_product_behavior(*listed_product_, replication);
     } catch (const std::runtime_error&) {
       // validation_errors() reports the file's error

@@ -154,7 +154,7 @@ constexpr double kBytesPerPartition = 50;
 constexpr double kBytesPerPlannedPartition = 500;
 
 /// A node's weight. The configured node classes take the highest node ids.
-double weight_of(std::uint32_t node, const ClusterConfig& cluster) {
+double configured_node_weight(std::uint32_t node, const ClusterConfig& cluster) {
   std::uint32_t first = cluster.nodes;
   for (auto c = cluster.classes.rbegin(); c != cluster.classes.rend(); ++c) {
     first -= std::min(first, c->count);
@@ -178,7 +178,7 @@ PlacementInput scaled_placement_input(std::uint32_t nodes, const StoreConfig& st
     const auto like = static_cast<std::uint32_t>(std::uint64_t{i} * cluster.nodes / nodes);
     const std::uint32_t rack = zone * cluster.topology.racks + i / zones % cluster.topology.racks;
     input.membership.members.push_back({.node = NodeId{i},
-                                        .weight = weight_of(like, cluster),
+                                        .weight = configured_node_weight(like, cluster),
                                         .rack = RackId{rack},
                                         .zone = ZoneId{zone}});
   }
@@ -307,8 +307,9 @@ double estimate_store_imbalance(const StoreConfig& store, const ClusterConfig& c
   if (popularity.groups.empty() || !workload.key(0)) return NAN;
   const PlacementInput input =
       scaled_placement_input(cluster.nodes, store, cluster, workload, seed);
-  const auto placement = KeyScheme{store.key_scheme, workload.key_count()}.wrap_placement(
-      store.build_placement(input));
+  const auto placement =
+      KeyScheme{store.key_scheme, workload.key_count()}.adapt_placement_to_record_keys(
+          store.build_placement(input));
   std::vector<double> loads(cluster.nodes);
   // The hottest keys determine the most loaded node; assume that the rest spread evenly.
   constexpr std::uint64_t kHottestKeys = 1000;

@@ -88,7 +88,7 @@ class StoreFactory : public SystemFactory {
   /// partition key is the workload's key.
   virtual CapacityUse capacity_use(std::size_t operation, const Workload& workload) const;
   /// The store's constraints on time sampling; a system adds its own.
-  SampleRules store_sampling_rules(bool has_faults) const {
+  SampleRules store_time_sampling_rules(bool has_faults) const {
     return {describe_why_sampling_is_unsafe(has_faults), StoreFactory::effects_last()};
   }
   /// Why every request must be simulated; empty if time sampling is allowed.
@@ -119,7 +119,7 @@ class StoreFactory : public SystemFactory {
     reject_per_key_settings(settings, system, records,
                             Allowed{.planners = static_cast<bool>(planners)});
   }
-  SampleRules store_rules(bool faults) const { return store_sampling_rules(faults); }
+  SampleRules store_rules(bool faults) const { return store_time_sampling_rules(faults); }
   std::string store_needs_every_request(bool faults) const {
     return describe_why_sampling_is_unsafe(faults);
   }

@@ -21,7 +21,7 @@ VersionRecord* VersionLog::find(Index record_index) {
   return at == older_.end() ? nullptr : &at->second;
 }
 
-const VersionRecord& VersionLog::overflow_record(Index record_index) const {
+const VersionRecord& VersionLog::record_evicted_from_ring(Index record_index) const {
   static const VersionRecord forgotten;
   const auto at = older_.find(record_index);
   return at == older_.end() ? forgotten : at->second;
@@ -129,7 +129,7 @@ Versions::Index Versions::find_or_add(const Key& key) {
 }
 
 template <class F>
-void Versions::for_each_holder(VersionRecord& record, F&& visit) const {
+void Versions::for_each_node_version(VersionRecord& record, F&& visit) const {
   for (std::size_t i = 0; i < VersionRecord::kHolders && record.node[i] != kNoNode; ++i) {
     Version version = record.version(i);
     visit(record.node[i], version);
@@ -197,7 +197,7 @@ void Versions::roll_back_write(Index index, Version version, Version previous) {
   SHARDSIM_CHECK(previous < version, "a rollback restores an earlier version");
   flush();
   withdrawn_.insert(version);
-  for_each_holder(records_[index], [&](NodeId, Version& held) {
+  for_each_node_version(records_[index], [&](NodeId, Version& held) {
     if (held == version) held = previous;
   });
 }
@@ -208,7 +208,7 @@ void Versions::keep_versions_only_on(Index index, std::span<const NodeId> retain
   VersionRecord& record = records_[index];
   std::vector<Holder> kept;
   bool all = true;
-  for_each_holder(record, [&](NodeId node, Version version) {
+  for_each_node_version(record, [&](NodeId node, Version version) {
     if (std::ranges::find(retained_nodes, node) != retained_nodes.end()) {
       kept.push_back({.version = version, .node = node});
     } else {
@@ -227,7 +227,7 @@ void Versions::drop_versions_on_node(NodeId node) {
   for (Index i = 0; i < records_.size(); ++i) {
     others.clear();
     bool holds = false;
-    for_each_holder(records_[i], [&](NodeId holder, Version) {
+    for_each_node_version(records_[i], [&](NodeId holder, Version) {
       if (holder == node) {
         holds = true;
       } else {

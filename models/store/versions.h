@@ -60,7 +60,7 @@ class VersionLog {
   /// The version record with index `i`; an empty record if it was pruned or never written.
   const VersionRecord& operator[](Index i) const {
     const VersionRecord& newest = newest_[i & mask_];
-    return record_index_of(newest.key) == i ? newest : overflow_record(i);
+    return record_index_of(newest.key) == i ? newest : record_evicted_from_ring(i);
   }
   /// Mutable access to record `record_index`; null if it was pruned or never written.
   VersionRecord* find(Index record_index);
@@ -91,7 +91,7 @@ class VersionLog {
   }
 
  private:
-  const VersionRecord& overflow_record(Index record_index) const;
+  const VersionRecord& record_evicted_from_ring(Index record_index) const;
   bool is_under_replicated(const VersionRecord& record) const;
   void grow_ring();
 
@@ -277,7 +277,7 @@ class Versions {
   }
   /// Calls visit(node, version) for each holder; it may change the version.
   template <class F>
-  void for_each_holder(VersionRecord& record, F&& visit) const;
+  void for_each_node_version(VersionRecord& record, F&& visit) const;
 
   /// Record storage of an append-only table with pruning. If set, index_ and records_ stay empty.
   mutable std::optional<VersionLog> log_;

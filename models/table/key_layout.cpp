@@ -47,16 +47,17 @@ KeyLayout::Values KeyLayout::key_values_of(const TableRow& row) const {
   return values;
 }
 
-/// Maps a value of the key's column `index` to [0, size). The initial values of a column that only
-/// grows fill the lower half.
-std::uint64_t KeyLayout::encode_column_bits(std::size_t index, std::uint64_t value,
-                                            std::uint64_t size) const {
-  if (ordered_values_[index] == 0) {
-    return uniform_int_below(mix64(value, rows_->column_seed(columns_[index])), size);
+/// Maps a value of the key's column `key_column_index` to [0, output_range). The initial values of
+/// a column that only grows fill the lower half.
+std::uint64_t KeyLayout::encode_column_bits(std::size_t key_column_index, std::uint64_t value,
+                                            std::uint64_t output_range) const {
+  if (ordered_values_[key_column_index] == 0) {
+    return uniform_int_below(mix64(value, rows_->column_seed(columns_[key_column_index])),
+                             output_range);
   }
   __extension__ using Uint128 = unsigned __int128;
-  return static_cast<std::uint64_t>(
-      std::min<Uint128>(Uint128{value} * (size / 2) / ordered_values_[index], size - 1));
+  return static_cast<std::uint64_t>(std::min<Uint128>(
+      Uint128{value} * (output_range / 2) / ordered_values_[key_column_index], output_range - 1));
 }
 
 std::uint64_t KeyLayout::encode_first_column(std::uint64_t value, std::uint32_t salt) const {
@@ -66,14 +67,14 @@ std::uint64_t KeyLayout::encode_first_column(std::uint64_t value, std::uint32_t 
   return encode_column_bits(0, salted, (last >> kFirstFieldShift) + 1) << kFirstFieldShift;
 }
 
-std::uint64_t KeyLayout::key_position(const Values& values, std::uint32_t salt) const {
+std::uint64_t KeyLayout::partition_key_position(const Values& values, std::uint32_t salt) const {
   std::uint64_t hash = 0;
   for (std::size_t i = 0; i < columns_.size(); ++i) hash = hash_integer(hash ^ values[i]);
   if (values[0] < pinned_values_) {
     // Consecutive salts go to consecutive nodes.
     const std::uint64_t node = ((hash >> 32) + salt) % nodes_per_pinned_value_;
-    return PinnedPlacement::dedicated_key_position(values[0] * nodes_per_pinned_value_ + node,
-                                                   hash_integer(hash + salt));
+    return PinnedPlacement::key_position_in_dedicated_partition(
+        values[0] * nodes_per_pinned_value_ + node, hash_integer(hash + salt));
   }
   const std::uint64_t second =
       columns_.size() > 1 ? encode_column_bits(1, values[1], std::uint64_t{1} << kSecondFieldBits)
@@ -82,19 +83,19 @@ std::uint64_t KeyLayout::key_position(const Values& values, std::uint32_t salt) 
          (hash >> (64 - kKeyHashBits));
 }
 
-std::uint64_t KeyLayout::key_position_of(const TableRow& row) const {
+std::uint64_t KeyLayout::partition_key_position_of(const TableRow& row) const {
   const Values values = key_values_of(row);
-  return key_position(values, salt_of(row, values));
+  return partition_key_position(values, salt_of(row, values));
 }
 
-Interval KeyLayout::key_range_with_prefix(std::uint64_t first_value) const {
-  if (first_value < pinned_values_) {
-    const std::uint64_t first = first_value * nodes_per_pinned_value_;
-    return {
-        PinnedPlacement::dedicated_key_position(first, 0),
-        PinnedPlacement::dedicated_key_position(first + nodes_per_pinned_value_ - 1, UINT64_MAX)};
+Interval KeyLayout::key_range_with_prefix(std::uint64_t first_column_value) const {
+  if (first_column_value < pinned_values_) {
+    const std::uint64_t first = first_column_value * nodes_per_pinned_value_;
+    return {PinnedPlacement::key_position_in_dedicated_partition(first, 0),
+            PinnedPlacement::key_position_in_dedicated_partition(
+                first + nodes_per_pinned_value_ - 1, UINT64_MAX)};
   }
-  const std::uint64_t first = encode_first_column(first_value, 0);
+  const std::uint64_t first = encode_first_column(first_column_value, 0);
   return {first, first | ((std::uint64_t{1} << kFirstFieldShift) - 1)};
 }
 
@@ -118,9 +119,9 @@ double KeyLayout::count_partition_keys(bool only_newest) const {
 }
 
 double KeyLayout::key_count() const { return count_partition_keys(false); }
-double KeyLayout::insert_target_key_count() const { return count_partition_keys(true); }
+double KeyLayout::partition_keys_receiving_inserts() const { return count_partition_keys(true); }
 
-double KeyLayout::largest_key_share() const {
+double KeyLayout::largest_partition_row_fraction() const {
   ColumnSet key = 0;
   for (const std::size_t column : columns_) key |= ColumnSet{1} << column;
   const std::vector<RowModel::SelectivityFactor> factors = rows_->selectivity_factors(key);

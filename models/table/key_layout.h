@@ -34,7 +34,7 @@ class KeyLayout {
   const std::vector<std::size_t>& columns() const { return columns_; }
   /// The index in Values of the time column; nullopt if the key has none.
   std::optional<std::size_t> time_column_index() const { return time_field_; }
-  std::uint32_t pinned_value_count() const { return pinned_values_; }
+  std::uint32_t pinned_shard_key_value_count() const { return pinned_values_; }
   std::uint32_t nodes_per_pinned_value() const { return nodes_per_pinned_value_; }
 
   Values key_values_of(const TableRow& row) const;
@@ -42,29 +42,29 @@ class KeyLayout {
   std::uint32_t salt_count(const Values& values) const {
     return values[0] < split_values_ ? split_into_ : 1;
   }
-  std::uint64_t key_position(const Values& values, std::uint32_t salt) const;
+  std::uint64_t partition_key_position(const Values& values, std::uint32_t salt) const;
   /// The salt of a row with these values: a hash of its number.
   std::uint32_t salt_of(const TableRow& row, const Values& values) const {
     return static_cast<std::uint32_t>(
         uniform_int_below(mix64(row.number, HashStream::salt), salt_count(values)));
   }
   /// The position of the row's partition key.
-  std::uint64_t key_position_of(const TableRow& row) const;
+  std::uint64_t partition_key_position_of(const TableRow& row) const;
   /// The positions of all unsalted keys whose first column has this value.
-  Interval key_range_with_prefix(std::uint64_t first_value) const;
+  Interval key_range_with_prefix(std::uint64_t first_column_value) const;
 
   /// An upper bound on the number of partition keys when the run begins.
   double key_count() const;
   /// An upper bound on the number of partition keys that receive inserts at one time.
-  double insert_target_key_count() const;
+  double partition_keys_receiving_inserts() const;
   /// The expected share of the rows in the largest partition key.
-  double largest_key_share() const;
+  double largest_partition_row_fraction() const;
   /// Whether every row has its own partition key, at a random position.
   bool has_random_key_per_row() const;
 
  private:
-  std::uint64_t encode_column_bits(std::size_t index, std::uint64_t value,
-                                   std::uint64_t size) const;
+  std::uint64_t encode_column_bits(std::size_t key_column_index, std::uint64_t value,
+                                   std::uint64_t output_range) const;
   std::uint64_t encode_first_column(std::uint64_t value, std::uint32_t salt) const;
   double count_partition_keys(bool only_newest) const;
 

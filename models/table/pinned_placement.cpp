@@ -109,7 +109,8 @@ std::vector<Placement::Piece> PinnedPlacement::pieces() const {
     if (piece.last >= kFirstPosition - 1) break;
   }
   for (std::uint32_t i = 0; i < dedicated_.size(); ++i) {
-    all.push_back({dedicated_key_position(i, UINT64_MAX), {PartitionId{i}, dedicated_[i]}});
+    all.push_back(
+        {key_position_in_dedicated_partition(i, UINT64_MAX), {PartitionId{i}, dedicated_[i]}});
   }
   all.back().last = UINT64_MAX;
   return all;

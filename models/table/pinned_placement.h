@@ -23,8 +23,8 @@ class PinnedPlacement final : public Placement {
   static constexpr std::uint64_t kFirstPosition = std::uint64_t{0xff} << 56;
   /// The position of a key with this hash in a dedicated partition, of which there are at most
   /// 4,096.
-  static constexpr std::uint64_t dedicated_key_position(std::uint64_t partition,
-                                                        std::uint64_t hash) {
+  static constexpr std::uint64_t key_position_in_dedicated_partition(std::uint64_t partition,
+                                                                     std::uint64_t hash) {
     return kFirstPosition | (partition << kHashBits) | (hash >> (64 - kHashBits));
   }
 

@@ -70,7 +70,8 @@ ColumnValue RowModel::value(const TableRow& row, std::size_t column) const {
     const ColumnValue drawn = generate_column_value(row, number, column);
     const bool replayed =
         row.cells != nullptr && row.cells[column] != 0 && (matched || row.matched_columns == 0);
-    return replayed ? value_of_replayed_cell(row.cells[column], columns_[column], drawn) : drawn;
+    return replayed ? column_value_of_trace_cell(row.cells[column], columns_[column], drawn)
+                    : drawn;
   }
   if (c.has_unique_values()) return {.id = number, .share = 1 / static_cast<double>(config_.rows)};
   if (c.kind == ColumnKind::time) {
@@ -91,8 +92,8 @@ ColumnValue RowModel::generate_column_value(const TableRow& row, std::uint64_t r
   return c.distribution.at_quantile(parent.begin + quantile * parent.share);
 }
 
-ColumnValue RowModel::value_of_replayed_cell(std::uint64_t cell, const Column& column,
-                                             ColumnValue drawn) const {
+ColumnValue RowModel::column_value_of_trace_cell(std::uint64_t cell, const Column& column,
+                                                 ColumnValue drawn) const {
   const auto listed = std::ranges::lower_bound(column.listed_cells,
                                                std::pair<std::uint64_t, std::uint64_t>{cell, 0});
   if (listed != column.listed_cells.end() && listed->first == cell) {

@@ -88,8 +88,8 @@ class RowModel {
 
   ColumnValue generate_column_value(const TableRow& row, std::uint64_t row_number,
                                     std::size_t column) const;
-  ColumnValue value_of_replayed_cell(std::uint64_t cell, const Column& column,
-                                     ColumnValue drawn) const;
+  ColumnValue column_value_of_trace_cell(std::uint64_t cell, const Column& column,
+                                         ColumnValue drawn) const;
   std::uint64_t time_bucket_of_row(std::uint64_t row_number) const;
 
   const TableConfig& config_;

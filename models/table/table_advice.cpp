@@ -48,7 +48,7 @@ void add_partition_key_warnings(const TablePlan& plan, std::size_t index,
                         std::move(instead)});
   };
   const double enough = kMinKeysPerNode * deployment.nodes;
-  const double open = layout.insert_target_key_count();
+  const double open = layout.partition_keys_receiving_inserts();
   if (has_inserts && deployment.range_placement &&
       config.columns[layout.columns()[0]].is_monotonic()) {
     warn(fmt::format("the key {} only grows, so range placement sends new values to the last "
@@ -63,7 +63,7 @@ void add_partition_key_warnings(const TablePlan& plan, std::size_t index,
     warn(fmt::format("the key {} has too few values to balance {} nodes: {:.0f}", key,
                      deployment.nodes, layout.key_count()),
          fmt::format("at least {:.0f}; add a column with many values", enough));
-  } else if (const double share = layout.largest_key_share();
+  } else if (const double share = layout.largest_partition_row_fraction();
              index == 0 && !config.pin.on && share * deployment.nodes > deployment.replicas) {
     problems.push_back(
         {Problem::Kind::note, key_setting_path(plan, index),

@@ -177,7 +177,7 @@ void TableConfig::describe(Fields& settings) {
 }
 
 void TableConfig::check(Objections& problems) const {
-  if (!check_list_lengths(problems)) return;
+  if (!check_setting_list_lengths(problems)) return;
   check_columns(problems);
   check_queries(problems);
   bool keys_are_valid = check_key_columns("shard_key", shard_key, problems);
@@ -186,12 +186,12 @@ void TableConfig::check(Objections& problems) const {
         check_key_columns(fmt::format("indexes/{}/columns", i), indexes[i].columns, problems);
   }
   if (!keys_are_valid) return;
-  if (split.on) check_split_or_pin_count("split", split.values, problems);
-  if (pin.on) check_split_or_pin_count("pin", pin.values, problems);
+  if (split.on) check_hot_value_count_setting("split", split.values, problems);
+  if (pin.on) check_hot_value_count_setting("pin", pin.values, problems);
   report_unused_settings(problems);
 }
 
-bool TableConfig::check_list_lengths(Objections& problems) const {
+bool TableConfig::check_setting_list_lengths(Objections& problems) const {
   bool valid = true;
   const auto check_count = [&](const char* setting, std::size_t n, std::size_t min,
                                std::size_t max) {
@@ -297,8 +297,8 @@ void TableConfig::check_queries(Objections& problems) const {
   }
 }
 
-void TableConfig::check_split_or_pin_count(std::string_view setting, std::uint32_t values,
-                                           Objections& problems) const {
+void TableConfig::check_hot_value_count_setting(std::string_view setting, std::uint32_t values,
+                                                Objections& problems) const {
   const ColumnConfig& first = column(shard_key.front());
   if (first.kind != ColumnKind::values) {
     problems.objection(setting,

@@ -106,7 +106,7 @@ struct TableConfig {
   void check(Objections& problems) const;
 
  private:
-  bool check_list_lengths(Objections& problems) const;
+  bool check_setting_list_lengths(Objections& problems) const;
   bool check_column_name(const std::string& setting, const std::string& name,
                          Objections& problems) const;
   bool check_column_list(const std::string& setting, const std::vector<std::string>& names,
@@ -116,8 +116,8 @@ struct TableConfig {
   void check_columns(Objections& problems) const;
   void check_parent_column(std::size_t child, Objections& problems) const;
   void check_queries(Objections& problems) const;
-  void check_split_or_pin_count(std::string_view setting, std::uint32_t values,
-                                Objections& problems) const;
+  void check_hot_value_count_setting(std::string_view setting, std::uint32_t values,
+                                     Objections& problems) const;
   void report_unused_settings(Objections& problems) const;
 };
 

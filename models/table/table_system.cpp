@@ -85,7 +85,7 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
     const KeyLayout& layout = plan_.key_layouts()[0];
     describe_table_metrics(
         {.partition_keys = layout.key_count(),
-         .largest_share = layout.largest_key_share(),
+         .largest_share = layout.largest_partition_row_fraction(),
          .bytes = static_cast<double>(config_.rows) * static_cast<double>(config_.row_size.count),
          .index_backlog = outbox_.pending_record_count()},
         outbox_.lag_including_pending(), sink);
@@ -225,15 +225,17 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
       if (layout.time_column_index()) values[*layout.time_column_index()] = bucket;
       for (std::uint32_t i = 0; i < salts; ++i) {
         const std::uint32_t salt = knows_salt ? layout.salt_of(row, values) : i;
-        seek_keys_.push_back(TableWorkload::record_key(0, layout.key_position(values, salt)));
+        seek_keys_.push_back(
+            TableWorkload::record_key(0, layout.partition_key_position(values, salt)));
       }
     }
-    return scan_seek_keys(coordinated, &table, record_size);
+    return scan_rows_at_seek_keys(coordinated, &table, record_size);
   }
 
   /// Reads the request's rows at seek_keys_. As in a scatter-gather, the partitions on one node
   /// count as one.
-  Task<Reply> scan_seek_keys(CoordinatedRequest coordinated, Table* table, Bytes record_size) {
+  Task<Reply> scan_rows_at_seek_keys(CoordinatedRequest coordinated, Table* table,
+                                     Bytes record_size) {
     nodes_.clear();
     for (const Key& key : seek_keys_) nodes_.push_back(table->shards().route(key).replicas[0]);
     std::ranges::sort(nodes_);
@@ -258,10 +260,10 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
     seek_keys_.clear();
     for (std::uint32_t i = 0; i < std::min<std::size_t>(r.rows, kMaxSeeks); ++i) {
       const std::uint64_t position =
-          plan_.key_layouts()[0].key_position_of(workload_.result_row(r, i));
+          plan_.key_layouts()[0].partition_key_position_of(workload_.result_row(r, i));
       seek_keys_.push_back(TableWorkload::record_key(0, position));
     }
-    return scan_seek_keys(coordinated, tables_[0], config_.row_size);
+    return scan_rows_at_seek_keys(coordinated, tables_[0], config_.row_size);
   }
 
   /// Under range placement, reads the ranges that hold the query's values of the shard key's first
@@ -295,7 +297,8 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
       if (!query_of(request).insert && !index.covering) continue;
       (index.kind == TableIndexKind::async ? due.later : due.now)
           .add(tables_[i],
-               TableWorkload::record_key(row.number, plan_.key_layouts()[i].key_position_of(row)),
+               TableWorkload::record_key(row.number,
+                                         plan_.key_layouts()[i].partition_key_position_of(row)),
                index.covering ? request.written_size() : TableConfig::kIndexEntry);
     }
     return due;
@@ -394,7 +397,7 @@ class ShardedTableFactory final : public StoreFactory {
     return all;
   }
   SampleRules sample_rules(bool has_faults) const override {
-    SampleRules rules = store_sampling_rules(has_faults);
+    SampleRules rules = store_time_sampling_rules(has_faults);
     const std::vector<std::vector<std::string>> keys = config_.partition_keys();
     if (keys.size() > 1) {
       rules.effects_last = std::max(rules.effects_last, config_.outbox_interval);
@@ -437,8 +440,8 @@ class ShardedTableFactory final : public StoreFactory {
   static const TablePlan& plan_of(const Workload& workload) {
     return dynamic_cast<const TableWorkload&>(workload).plan();
   }
-  TableDeployment deployment(std::uint32_t nodes) const {
-    return {.nodes = nodes,
+  TableDeployment deployment(std::uint32_t node_count) const {
+    return {.nodes = node_count,
             .replicas = store_.replication.replicas,
             .range_placement = store_.strategy().name == "range"};
   }

@@ -14,7 +14,7 @@ namespace shardsim {
 
 std::optional<Key> InitialRows::key(std::uint64_t key_index) const {
   return TableWorkload::record_key(
-      key_index, plan_.key_layouts()[layout_].key_position_of({.number = key_index}));
+      key_index, plan_.key_layouts()[layout_].partition_key_position_of({.number = key_index}));
 }
 
 std::vector<std::uint64_t> InitialRows::sorted_positions() const {
@@ -24,7 +24,7 @@ std::vector<std::uint64_t> InitialRows::sorted_positions() const {
     const std::uint64_t rows = plan_.config().rows;
     const std::uint64_t sampled = std::min(rows, kSampledRows);
     for (std::uint64_t i = 0; i < sampled; ++i) {
-      sorted_positions_.push_back(layout.key_position_of({.number = i * rows / sampled}));
+      sorted_positions_.push_back(layout.partition_key_position_of({.number = i * rows / sampled}));
     }
     std::ranges::sort(sorted_positions_);
   }
@@ -41,8 +41,8 @@ double InitialRows::partition_keys() const {
 std::unique_ptr<Placement> InitialRows::build_placement(const PlacementInput& input,
                                                         const BuildPlacement& strategy) const {
   const KeyLayout& table = plan_.key_layouts()[0];
-  if (table.pinned_value_count() == 0) return strategy(input);
-  return std::make_unique<PinnedPlacement>(table.pinned_value_count(),
+  if (table.pinned_shard_key_value_count() == 0) return strategy(input);
+  return std::make_unique<PinnedPlacement>(table.pinned_shard_key_value_count(),
                                            table.nodes_per_pinned_value(), input, strategy);
 }
 
@@ -81,7 +81,7 @@ Popularity TableWorkload::row_popularity() const {
   return result;
 }
 
-std::uint64_t TableWorkload::candidate_row_count(const QueryConfig& query) const {
+std::uint64_t TableWorkload::rows_eligible_for_query(const QueryConfig& query) const {
   const TableConfig& config = plan_.config();
   const std::uint64_t all = plan_.rows().row_count();
   if (query.recent > 0) return std::min(query.recent, all);
@@ -99,7 +99,7 @@ std::uint64_t TableWorkload::draw_row_number(const Request& request) {
   const std::size_t id = plan_.query_plan(request.operation.index()).id_column;
   if (id == RowModel::kNoColumn || query.recent > 0 ||
       plan_.config().columns[id].distribution.kind == ValueDistributionConfig::Kind::uniform) {
-    return rows.row_count() - 1 - uniform_int_below(bits, candidate_row_count(query));
+    return rows.row_count() - 1 - uniform_int_below(bits, rows_eligible_for_query(query));
   }
   // A multiplier that is a prime above the row count scatters the ranks over the initial rows
   // without collisions.
@@ -110,7 +110,7 @@ std::uint64_t TableWorkload::draw_row_number(const Request& request) {
                                     plan_.config().rows);
 }
 
-const std::uint64_t* TableWorkload::store_replayed_cells(RequestId request) {
+const std::uint64_t* TableWorkload::store_trace_row_cell_hashes(RequestId request) {
   const std::span<const std::uint64_t> cells = last_row_cell_hashes();
   if (cells.empty()) return nullptr;
   const std::size_t at = request.value % kKeptRequests * cells.size();
@@ -137,7 +137,7 @@ TableRow TableWorkload::result_row(const Request& request, std::uint32_t row_ind
   if (row.matched_columns == 0) row.cells = nullptr;
   row.number = plan_.rows().row_count() - 1 -
                uniform_int_below(mix64(request.key.hash, HashStream::further_key, row_index),
-                                 candidate_row_count(plan_.config().queries[op]));
+                                 rows_eligible_for_query(plan_.config().queries[op]));
   return row;
 }
 
@@ -151,11 +151,11 @@ std::uint64_t TableWorkload::row_id_cell_hash(const std::uint64_t* cells) const 
 
 std::uint64_t TableWorkload::choose_target_row(const Request& request, TableRow& row) {
   const KeyLayout& layout = plan_.key_layouts()[0];
-  row.cells = store_replayed_cells(request.id);
+  row.cells = store_trace_row_cell_hashes(request.id);
   const Key id{.hash = row_id_cell_hash(row.cells)};
   if (id.hash == 0 || plan_.config().queries[request.operation.index()].insert) {
     row.number = draw_row_number(request);
-    const std::uint64_t position = layout.key_position_of(row);
+    const std::uint64_t position = layout.partition_key_position_of(row);
     if (id.hash != 0) replayed_rows_.add(id) = {row.number, position};
     return position;
   }
@@ -164,7 +164,7 @@ std::uint64_t TableWorkload::choose_target_row(const Request& request, TableRow&
     return inserted->position;
   }
   row.number = uniform_int_below(id.hash, plan_.config().rows);
-  return layout.key_position_of(row);
+  return layout.partition_key_position_of(row);
 }
 
 void TableWorkload::shape(Request& request) {
@@ -174,7 +174,8 @@ void TableWorkload::shape(Request& request) {
   request.key = record_key(row.number, position);
   request.system_payload() = {
       .hash = row.number,
-      .position = layout == 0 ? position : plan_.key_layouts()[layout].key_position_of(row)};
+      .position =
+          layout == 0 ? position : plan_.key_layouts()[layout].partition_key_position_of(row)};
   request.value_size = plan_.config().row_size;
   request.rows = plan_.config().queries[request.operation.index()].rows;
   if (request.rows > 1) set_multi_row_read_size(request, row);

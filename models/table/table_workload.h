@@ -45,10 +45,10 @@ class TableWorkload final : public DerivedWorkload {
   TableWorkload(std::unique_ptr<Workload> base, const WorkloadInput& input,
                 const TableConfig& config, std::uint32_t replicas);
 
-  /// The key of the record of a row whose partition key is at `position`. A replayed row can
-  /// reappear with other cells, and is then another record.
-  static Key record_key(std::uint64_t row_number, std::uint64_t position) {
-    return {.hash = mix64(position, row_number), .position = position};
+  /// The key of the record of a row whose partition key is at `partition_key_position`. A replayed
+  /// row can reappear with other cells, and is then another record.
+  static Key record_key(std::uint64_t row_number, std::uint64_t partition_key_position) {
+    return {.hash = mix64(partition_key_position, row_number), .position = partition_key_position};
   }
 
   const TablePlan& plan() const { return plan_; }
@@ -91,10 +91,10 @@ class TableWorkload final : public DerivedWorkload {
 
   Popularity row_popularity() const;
   /// The number of newest rows among which a query chooses.
-  std::uint64_t candidate_row_count(const QueryConfig& query) const;
+  std::uint64_t rows_eligible_for_query(const QueryConfig& query) const;
   std::uint64_t draw_row_number(const Request& request);
   /// Stores the cells of the request's row, and returns them; null if the workload is generated.
-  const std::uint64_t* store_replayed_cells(RequestId request);
+  const std::uint64_t* store_trace_row_cell_hashes(RequestId request);
   /// The hash of the row's first filled cell that identifies a row; 0 if there is none.
   std::uint64_t row_id_cell_hash(const std::uint64_t* cells) const;
   /// Chooses the row of a request, and returns the position of its partition key.

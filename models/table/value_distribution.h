@@ -50,12 +50,12 @@ class ValueDistribution {
   ColumnValue at_quantile(double quantile) const {
     const Group& g = *(std::ranges::upper_bound(groups_, quantile, {}, &Group::begin) - 1);
     const double offset = std::min((quantile - g.begin) / g.share_each, g.count - 1);
-    return value_in_group(g, static_cast<std::uint64_t>(offset));
+    return value_in_popularity_group(g, static_cast<std::uint64_t>(offset));
   }
   /// The value of this rank, which must be below size().
   ColumnValue at_rank(std::uint64_t rank) const {
     const Group& g = *(std::ranges::upper_bound(groups_, rank, {}, &Group::first_rank) - 1);
-    return value_in_group(g, rank - g.first_rank);
+    return value_in_popularity_group(g, rank - g.first_rank);
   }
   /// The number of values with a share above 0.
   std::uint64_t size() const { return size_; }
@@ -68,7 +68,7 @@ class ValueDistribution {
     double begin{};
     double share_each{};
   };
-  static ColumnValue value_in_group(const Group& group, std::uint64_t offset) {
+  static ColumnValue value_in_popularity_group(const Group& group, std::uint64_t offset) {
     return {group.first_rank + offset, group.begin + static_cast<double>(offset) * group.share_each,
             group.share_each};
   }

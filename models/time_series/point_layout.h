@@ -22,12 +22,12 @@ class PointLayout {
   /// window 0; earlier windows are negative.
   std::int64_t window_index(const Key& device, Duration time) const {
     const std::int64_t length = config_.window.count();
-    const std::int64_t since = (time + window_offset(device)).count();
+    const std::int64_t since = (time + window_elapsed_at_run_start(device)).count();
     return since >= 0 ? since / length : -((length - 1 - since) / length);
   }
   /// When a device's window ends, counted from the start of the run.
   Duration window_end_time(const Key& device, std::int64_t window) const {
-    return (window + 1) * config_.window - window_offset(device);
+    return (window + 1) * config_.window - window_elapsed_at_run_start(device);
   }
   /// The partition key id of a device's points. With partitioning by window, the device's hash
   /// selects the salt. Otherwise each write brings its own salt, which precedes the device and the
@@ -38,7 +38,7 @@ class PointLayout {
           window, static_cast<std::uint32_t>(hash_integer(device.hash) % config_.salts));
     }
     const std::uint64_t first =
-        collections_.salted_collection(device.hash, salt % config_.salts, config_.salts);
+        collections_.salted_partition_key_index(device.hash, salt % config_.salts, config_.salts);
     return first + (config_.is_partitioned_by_window() ? static_cast<std::uint64_t>(window) : 0);
   }
   /// The key of the record that holds a device's points for one window (or all time) and salt.
@@ -47,17 +47,18 @@ class PointLayout {
     const std::uint64_t block = config_.is_salt_the_leading_key_part()
                                     ? number + static_cast<std::uint64_t>(window) * config_.salts
                                     : number;
-    return collections_.key_in_collection(number, hash_integer(device.hash ^ hash_integer(block)));
+    return collections_.record_key_under_partition_key(
+        number, hash_integer(device.hash ^ hash_integer(block)));
   }
   /// An arbitrary record key with this partition key, for routing.
   Key routing_key(std::uint64_t partition_key_id) const {
-    return collections_.key_in_collection(partition_key_id, partition_key_id);
+    return collections_.record_key_under_partition_key(partition_key_id, partition_key_id);
   }
   /// The partition key id of a window and salt, with partitioning by window.
   std::uint64_t window_partition_key(std::int64_t window, std::uint32_t salt) const {
     if (config_.is_salt_the_leading_key_part())
-      return collections_.first_collection_of_salt(salt, config_.salts);
-    return collections_.time_ordered_collection_at_run_start() +
+      return collections_.first_partition_key_of_salt(salt, config_.salts);
+    return collections_.time_prefixed_partition_key_at_start() +
            static_cast<std::uint64_t>(window) * config_.salts + salt;
   }
   bool is_partitioned_by_window_only() const { return config_.partition_by == PointsBy::window; }
@@ -84,7 +85,7 @@ class PointLayout {
 
  private:
   /// The time that has elapsed in a device's current time window when the run starts.
-  Duration window_offset(const Key& device) const {
+  Duration window_elapsed_at_run_start(const Key& device) const {
     const auto length = static_cast<std::uint64_t>(config_.window.count());
     return Duration{static_cast<std::int64_t>(config_.staggered ? hash_integer(device.hash) % length
                                                                 : length / 2)};

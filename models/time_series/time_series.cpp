@@ -32,19 +32,22 @@ class PointStream final : public DerivedWorkload {
 
   // Request sizes: the rows that each operation reads.
   void set_write_size(Request&) const {}
-  void set_last_point_query_size(Request& request) const { set_point_count_and_size(request, 1); }
+  void set_last_point_query_size(Request& request) const {
+    set_data_point_count_and_size(request, 1);
+  }
   void set_recent_query_size(Request& request) const {
-    set_point_count_and_size(request, config_.point_count(config_.recent, config_.interval));
+    set_data_point_count_and_size(request, config_.point_count(config_.recent, config_.interval));
   }
   void set_dashboard_query_size(Request& request) const {
-    set_point_count_and_size(request, double{1} * config_.dashboard_devices *
-                                          config_.point_count(config_.recent, config_.interval));
+    set_data_point_count_and_size(request,
+                                  double{1} * config_.dashboard_devices *
+                                      config_.point_count(config_.recent, config_.interval));
   }
   void set_history_query_size(Request& request) const {
-    set_point_count_and_size(request, points_per_device_in(config_.history));
+    set_data_point_count_and_size(request, points_per_device_in(config_.history));
   }
   void set_all_devices_query_size(Request& request) const {
-    set_point_count_and_size(request, key_count() * points_per_device_in(config_.across));
+    set_data_point_count_and_size(request, key_count() * points_per_device_in(config_.across));
     request.value_size = Bytes{0};  // nodes aggregate locally and return no rows
   }
 
@@ -56,7 +59,7 @@ class PointStream final : public DerivedWorkload {
   std::uint32_t points_per_device_in(Duration time_span) const {
     return config_.point_count(config_.clamp_to_retention(time_span), config_.query_resolution());
   }
-  static void set_point_count_and_size(Request& request, double points) {
+  static void set_data_point_count_and_size(Request& request, double points) {
     request.rows = static_cast<std::uint32_t>(std::min(points, 4e9));
     request.value_size = TimeSeriesConfig::kPoint;
   }
@@ -142,7 +145,7 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
   }
 
   /// The id of the block that holds a record's points of one window.
-  static std::uint64_t block_id(const Key& partition_key, std::int64_t window) {
+  static std::uint64_t storage_block_id(const Key& partition_key, std::int64_t window) {
     return hash_integer(partition_key.hash + hash_integer(static_cast<std::uint64_t>(window)));
   }
 
@@ -214,7 +217,7 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
     if (config_.has_sealed_blocks() &&
         send_time(r) >= layout_.window_end_time(r.key, window) + config_.wait_for_late) {
       counts_.too_late += points;
-      maintenance_.schedule_block_merge(record_key, block_id(record_key, window));
+      maintenance_.schedule_block_merge(record_key, storage_block_id(record_key, window));
     }
   }
 
@@ -249,9 +252,9 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
       for (std::int64_t w = first; w <= last; ++w) {
         for (std::uint32_t s = 0; s < layout_.partition_keys_per_device(); ++s) {
           scan_partition_keys_.push_back(layout_.partition_key(device, w, s));
-          const bool unmerged =
-              maintenance_.has_unmerged_late_points() &&
-              maintenance_.block_has_unmerged_points(block_id(layout_.key(device, w, s), w));
+          const bool unmerged = maintenance_.has_unmerged_late_points() &&
+                                maintenance_.block_has_unmerged_points(
+                                    storage_block_id(layout_.key(device, w, s), w));
           if (unmerged)
             scan_partition_keys_.push_back(
                 scan_partition_keys_.back());  // extra lookup for the unmerged points
@@ -378,7 +381,7 @@ class TimeSeriesFactory final : public StoreFactory {
   }
 
   SampleRules sample_rules(bool has_faults) const override {
-    SampleRules rules = store_sampling_rules(has_faults);
+    SampleRules rules = store_time_sampling_rules(has_faults);
     if (!config_.has_sealed_blocks()) {
       rules.needs_all = "expired points are purged continuously (/time_series/blocks)";
     }

@@ -76,22 +76,22 @@ VideoGroup Catalogue::creator_videos_with_tag(const Video& video, std::uint32_t 
 }
 
 Catalogue::Tags Catalogue::tags(const Key& video, std::uint64_t last_edit_number) const {
-  Tags tags = first_original_tags(video, VideoConfig::kMaxTags);
+  Tags tags = first_tags_at_upload(video, VideoConfig::kMaxTags);
   if (last_edit_number == 0 || tags.n == 0) return tags;
   --tags.n;
   add_random_tag(tags, hash_integer(video.hash + tags.n + 1) ^ last_edit_number);
   return tags;
 }
 
-std::uint32_t Catalogue::original_tag_of(const Key& video, std::uint64_t random_bits) const {
+std::uint32_t Catalogue::pick_tag_from_upload(const Key& video, std::uint64_t random_bits) const {
   const std::size_t n = list_ ? list_->tags(list_->index_of(video)).size() : config_.tags_per_video;
   if (n == 0) return tags_.draw(hash_integer(video.hash));
   const auto index = static_cast<std::uint32_t>(random_bits % n);
-  return first_original_tags(video, index + 1)[index];
+  return first_tags_at_upload(video, index + 1)[index];
 }
 
 /// The first `tag_count` original tags of a video, or all if it has fewer.
-Catalogue::Tags Catalogue::first_original_tags(const Key& video, std::uint32_t tag_count) const {
+Catalogue::Tags Catalogue::first_tags_at_upload(const Key& video, std::uint32_t tag_count) const {
   Tags tags;
   if (list_) {
     const auto all = list_->tags(list_->index_of(video));

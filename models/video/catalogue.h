@@ -73,8 +73,8 @@ struct VideoGroup {
     return salted_key(video.hash % places, hash_integer(video.hash ^ id));
   }
   Key salted_key(std::uint64_t salt, std::uint64_t record) const {
-    return Collections{}.key_in_collection(Collections{}.salted_collection(id, salt, places),
-                                           record);
+    return Collections{}.record_key_under_partition_key(
+        Collections{}.salted_partition_key_index(id, salt, places), record);
   }
 
   // Compatibility aliases.
@@ -130,7 +130,7 @@ class Catalogue {
   /// edited. An edit replaces the last tag.
   Tags tags(const Key& video, std::uint64_t last_edit_number = 0) const;
   /// One of a video's original tags, or a random tag if the video has none.
-  std::uint32_t original_tag_of(const Key& video, std::uint64_t random_bits) const;
+  std::uint32_t pick_tag_from_upload(const Key& video, std::uint64_t random_bits) const;
 
   // Query plans for listing videos by the creator of the request's video, by one of that video's
   // tags, or by both.
@@ -158,7 +158,7 @@ class Catalogue {
     return creator_videos_with_tag(video, tag);
   }
   std::uint32_t tag(const Key& video, std::uint64_t which) const {
-    return original_tag_of(video, which);
+    return pick_tag_from_upload(video, which);
   }
   Listing list_of_creator(const Request& request) const { return plan_creator_listing(request); }
   Listing list_of_tag(const Request& request) const { return plan_tag_listing(request); }
@@ -175,9 +175,9 @@ class Catalogue {
 
  private:
   void add_random_tag(Tags& video_tags, std::uint64_t random_bits) const;
-  Tags first_original_tags(const Key& video, std::uint32_t tag_count) const;
+  Tags first_tags_at_upload(const Key& video, std::uint32_t tag_count) const;
   std::uint32_t requested_tag(const Request& request) const {
-    return original_tag_of(request.key, hash_integer(request.id.value));
+    return pick_tag_from_upload(request.key, hash_integer(request.id.value));
   }
   Listing draw_page_number(Listing list, const Request& request) const;
 

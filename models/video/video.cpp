@@ -61,16 +61,16 @@ class VideosAtStart final : public Keys {
       : videos_(videos), catalogue_(catalogue), by_(by) {}
 
   double count() const override {
-    return has_entry_per_tag() ? catalogue_.video_tag_pair_count() : videos_.key_count();
+    return has_index_entry_per_tag() ? catalogue_.video_tag_pair_count() : videos_.key_count();
   }
   std::optional<Key> key(std::uint64_t key_index) const override {
-    const auto [number, which] =
-        has_entry_per_tag() ? catalogue_.video_tag_pair(key_index) : std::pair{key_index, 0ul};
+    const auto [number, which] = has_index_entry_per_tag() ? catalogue_.video_tag_pair(key_index)
+                                                           : std::pair{key_index, 0ul};
     const std::optional<Key> video = videos_.key(number);
     if (!video || by_ == VideosBy::video) return video;
     if (by_ == VideosBy::creator)
       return catalogue_.videos_of_same_creator({.key = *video}).record_key_of(*video);
-    const std::uint32_t tag = catalogue_.original_tag_of(*video, which);
+    const std::uint32_t tag = catalogue_.pick_tag_from_upload(*video, which);
     return (by_ == VideosBy::tag ? catalogue_.videos_with_tag(tag)
                                  : catalogue_.creator_videos_with_tag({.key = *video}, tag))
         .record_key_of(*video);
@@ -81,7 +81,7 @@ class VideosAtStart final : public Keys {
   }
 
  private:
-  bool has_entry_per_tag() const {
+  bool has_index_entry_per_tag() const {
     return by_ == VideosBy::tag || by_ == VideosBy::creator_and_tag;
   }
 
@@ -126,7 +126,7 @@ class Videos final : public ServiceByTable<Videos>, private IndexMaintainer<Entr
 
   /// The key of an item in a node's volatile memory. It includes the node's incarnation, so a crash
   /// invalidates all of the node's items.
-  Key node_local_key(NodeId node, std::uint64_t item_id) const;
+  Key node_memory_item_key(NodeId node, std::uint64_t item_id) const;
 
   Key video_key(const Video& video) const;
   static Key counter_key(const Key& video, std::uint64_t shard);
@@ -232,7 +232,7 @@ Key Videos::video_key(const Video& video) const {
   const VideoGroup group =
       config_.partition_by == VideosBy::creator
           ? catalogue_.videos_of_same_creator(video)
-          : catalogue_.videos_with_tag(catalogue_.original_tag_of(video.key, 0));
+          : catalogue_.videos_with_tag(catalogue_.pick_tag_from_upload(video.key, 0));
   return group.record_key_of(video.key);
 }
 
@@ -259,7 +259,7 @@ Write Videos::make_video_record_write(const Request& request) const {
   return {videos_, video_key(Video::from_request(request)), request.value_size};
 }
 
-Key Videos::node_local_key(NodeId node, std::uint64_t item_id) const {
+Key Videos::node_memory_item_key(NodeId node, std::uint64_t item_id) const {
   const std::uint64_t incarnation =
       (std::uint64_t{cluster_[node].incarnation()} << 32) | node.value;
   return {.hash = item_id ^ hash_integer(incarnation), .position = 0};
@@ -340,7 +340,8 @@ Task<Reply> Videos::read_list_page(CoordinatedRequest coordinated, const Listing
 }
 
 Task<Reply> Videos::read_top_list_through_cache(CoordinatedRequest coordinated, Listing listing) {
-  const Key list_key = node_local_key(coordinated.coordinator, listing.group.id + listing.page - 1);
+  const Key list_key =
+      node_memory_item_key(coordinated.coordinator, listing.group.id + listing.page - 1);
   if (Time* expiry = top_list_expiry_.find(list_key)) {
     if (simulation().now() < *expiry) {
       ++counts_.cached;
@@ -386,18 +387,19 @@ VideoIndexes::Due Videos::index_writes_after(const Request& request, const Write
 
 Task<Reply> Videos::buffer_view(CoordinatedRequest coordinated) {
   std::uint64_t& batch =
-      batches_.add(node_local_key(coordinated.coordinator, coordinated.request().key.hash));
+      batches_.add(node_memory_item_key(coordinated.coordinator, coordinated.request().key.hash));
   if (++batch == 1) flush_buffered_views(*coordinated.attempt, coordinated.coordinator);
   co_return Reply{};
 }
 
 Process Videos::flush_buffered_views(Attempt attempt, NodeId node) {
   attempt = make_background_attempt(attempt);
-  const Key batch = node_local_key(node, attempt.request.key.hash);
+  const Key batch = node_memory_item_key(node, attempt.request.key.hash);
   co_await simulation().until(simulation().now() + config_.view_batch);
   const std::uint64_t views = *batches_.find(batch);
   batches_.erase(batch);
-  if (node_local_key(node, attempt.request.key.hash) != batch) {  // the node has crashed meanwhile
+  if (node_memory_item_key(node, attempt.request.key.hash) !=
+      batch) {  // the node has crashed meanwhile
     counts_.views_lost += views;
     co_return;
   }
@@ -487,7 +489,7 @@ class VideoFactory final : public StoreFactory {
                                          ask);
   }
   SampleRules sample_rules(bool has_faults) const override {
-    SampleRules rules = store_sampling_rules(has_faults);
+    SampleRules rules = store_time_sampling_rules(has_faults);
     rules.effects_last =
         std::max({config_.outbox_interval, config_.view_batch, config_.top_refresh});
     if (config_.rising.on) rules.needs_all = "a creator becomes popular (/video/rising)";

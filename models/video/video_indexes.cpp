@@ -49,8 +49,8 @@ void VideoIndexes::append_index_writes(const Request& request, bool is_edit,
     if (table_partitioned_by(by) == nullptr || by == config_.partition_by) continue;
     if (std::ranges::find(kByTags, by) != kByTags.end()) {
       for (std::uint32_t i = is_edit && tags.n > 0 ? tags.n - 1 : 0; i < tags.n; ++i) {
-        index_writes.push_back(
-            {table_partitioned_by(by), tag_entry_key(by, video, tags[i]), VideoConfig::kEntry});
+        index_writes.push_back({table_partitioned_by(by), tag_index_entry_key(by, video, tags[i]),
+                                VideoConfig::kEntry});
       }
     } else if (!is_edit) {
       const Key key = by == VideosBy::video
@@ -61,7 +61,7 @@ void VideoIndexes::append_index_writes(const Request& request, bool is_edit,
   }
 }
 
-Key VideoIndexes::tag_entry_key(VideosBy by, const Video& video, std::uint32_t tag) const {
+Key VideoIndexes::tag_index_entry_key(VideosBy by, const Video& video, std::uint32_t tag) const {
   const VideoGroup group = by == VideosBy::tag ? catalogue_.videos_with_tag(tag)
                                                : catalogue_.creator_videos_with_tag(video, tag);
   return group.record_key_of(video.key);
@@ -79,7 +79,7 @@ void VideoIndexes::add_tag_index_writes(const Request& request, const Changed& o
   const bool replaced = had[last] != has[last];
   const auto add = [&](VideosBy by, std::uint32_t tag, Bytes size) -> EntryWrites& {
     EntryWrites& writes = config_.is_index_asynchronous(by) ? due_writes.later : due_writes.now;
-    writes.add(table_partitioned_by(by), tag_entry_key(by, Video::from_request(request), tag),
+    writes.add(table_partitioned_by(by), tag_index_entry_key(by, Video::from_request(request), tag),
                size);
     return writes;
   };
@@ -93,7 +93,7 @@ void VideoIndexes::add_tag_index_writes(const Request& request, const Changed& o
     // copies. An index entry changes only with its tag.
     const bool copies = config_.partition_by == by;
     const bool all = copies || (new_state.uploaded && !old_state.uploaded);
-    const std::uint32_t from = all ? first_indexed_tag_position(by) : replaced ? last : last + 1;
+    const std::uint32_t from = all ? first_tag_with_index_entry(by) : replaced ? last : last + 1;
     for (std::uint32_t i = from; i <= last; ++i) {
       add(by, has[i], copies ? request.value_size : VideoConfig::kEntry);
     }
@@ -134,11 +134,11 @@ IndexFaults VideoIndexes::count_inconsistencies() const {
     for (const VideosBy by : kByTags) {
       if (!config_.has_table_partitioned_by(by)) continue;
       const Video made{.key = key, .rising = video.rising};
-      for (std::uint32_t i = first_indexed_tag_position(by); i < has.n; ++i) {
-        check_entry(tag_entry_key(by, made, has[i]), !video.uploaded && has[i] == had[i]);
+      for (std::uint32_t i = first_tag_with_index_entry(by); i < has.n; ++i) {
+        check_entry(tag_index_entry_key(by, made, has[i]), !video.uploaded && has[i] == had[i]);
       }
       // An entry from before the run exists until it is deleted.
-      if (replaced && entries_.find(tag_entry_key(by, made, had[last])) == nullptr)
+      if (replaced && entries_.find(tag_index_entry_key(by, made, had[last])) == nullptr)
         ++faults.left_over;
     }
     faults.missing += missing ? 1 : 0;

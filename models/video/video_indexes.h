@@ -85,10 +85,10 @@ class VideoIndexes {
 
   /// The index of the first tag that has a separate entry. With partitioning by tag, the copy under
   /// tag 0 is the primary record.
-  std::uint32_t first_indexed_tag_position(VideosBy by) const {
+  std::uint32_t first_tag_with_index_entry(VideosBy by) const {
     return by == config_.partition_by ? 1 : 0;
   }
-  Key tag_entry_key(VideosBy by, const Video& video, std::uint32_t tag) const;
+  Key tag_index_entry_key(VideosBy by, const Video& video, std::uint32_t tag) const;
   void add_tag_index_writes(const Request& request, const Changed& old_state,
                             const Changed& new_state, Due& due_writes) const;
 

@@ -171,7 +171,7 @@ struct Attempt {
   }
 
   /// An id that is unique among the request's retries, hedges and parts.
-  std::uint16_t id_in_request() const {
+  std::uint16_t attempt_id_within_request() const {
     static_assert(kMaxParts <= 1u << 7);
     return static_cast<std::uint16_t>((context.second ? 1u << 15 : 0u) | (unsigned{part} << 8) |
                                       number);
@@ -185,14 +185,14 @@ struct Attempt {
                           std::uint16_t replica_index = 0) const {
     return {.request = request.id.value,
             .entity = std::uint32_t{operation_number} << kDrawForBits,
-            .attempt = id_in_request(),
+            .attempt = attempt_id_within_request(),
             .replica = replica_index};
   }
 
   // Compatibility aliases.
   static constexpr std::uint32_t kMostParts = kMaxParts;
   bool picky() const { return has_node_restrictions(); }
-  std::uint16_t name() const { return id_in_request(); }
+  std::uint16_t name() const { return attempt_id_within_request(); }
   DrawKey draws(std::uint16_t step = 0, std::uint16_t replica = 0) const {
     return random_draw_key(step, replica);
   }

@@ -36,7 +36,7 @@ AttemptBudget& Hedges::hedge_budget(ZoneId zone) {
   return budgets_[zone.index()];
 }
 
-Hedges::Race Hedges::open_race() {
+Hedges::Race Hedges::begin_hedged_request() {
   if (free_.empty()) {
     free_.push_back(static_cast<std::uint32_t>(races_.size()));
     races_.emplace_back();
@@ -50,7 +50,7 @@ Hedges::Race Hedges::open_race() {
   return {slot, races_[slot].generation};
 }
 
-void Hedges::close_race(Race race) {
+void Hedges::end_hedged_request(Race race) {
   ++races_[race.slot].generation;
   free_.push_back(race.slot);
 }
@@ -211,7 +211,7 @@ Process Clients::send_hedged(Attempt attempt, Join<char>::Branch on_finished) {
     if (ties_ != nullptr) {
       ties_->create_tied_attempt_pair(attempt.request.id.value, attempt.number, attempt.context);
     }
-    const Hedges::Race race = hedges.open_race();
+    const Hedges::Race race = hedges.begin_hedged_request();
     Join<RaceWinner> first{simulation_, 1};
     run_attempt_in_hedge_race(attempt, race, first.branch());
     const std::optional<Duration> hedge_delay = hedges.hedge_delay();
@@ -226,7 +226,7 @@ Process Clients::send_hedged(Attempt attempt, Join<char>::Branch on_finished) {
       if (how == Joined::timed_out) {
         if (hedges.try_withdraw_hedge(attempt.request.zone)) {
           run_hedge(attempt, race, first.branch());
-          if (hedges.race_attempt(race, true).asked != kNoNode) {
+          if (hedges.primary_or_hedge_attempt(race, true).asked != kNoNode) {
             ++attempt.attempts;
             ++counters_.hedges;
           }
@@ -242,9 +242,9 @@ Process Clients::send_hedged(Attempt attempt, Join<char>::Branch on_finished) {
     if (how == Joined::reached) won = first.answers()[0];
     if (won.hedge) ++counters_.hedges_won;
     hedges.record_latency(simulation_.now() - attempt.sent);
-    attempt.failed = hedges.race_attempt(race, false).asked;
-    attempt.avoid = hedges.race_attempt(race, true).asked;
-    close_hedge_race(attempt, race);
+    attempt.failed = hedges.primary_or_hedge_attempt(race, false).asked;
+    attempt.avoid = hedges.primary_or_hedge_attempt(race, true).asked;
+    finish_hedged_attempts(attempt, race);
     attempt.sent = won.sent;
     if (how == Joined::reached || !may_retry(attempt, won.reply.failure)) {
       log_.finished(attempt, won.reply, simulation_.now());
@@ -262,20 +262,20 @@ Process Clients::run_attempt_in_hedge_race(Attempt attempt, Hedges::Race race,
   const NodeId node = system_.serve(attempt, reply.branch());
   const bool is_probe = record_attempt_sent(attempt, node);
   if (ties_ != nullptr) ties_->record_attempt_sent(attempt.context, node);
-  tracking_->hedges->race_attempt(race, hedge) = {
+  tracking_->hedges->primary_or_hedge_attempt(race, hedge) = {
       .asked = node, .running = true, .trying = is_probe};
   const Joined how = co_await reply.first(timeouts_);
   const Reply outcome =
       how == Joined::reached ? reply.answers()[0] : Reply{.failure = Failure::timeout};
   if (ties_ != nullptr) ties_->record_attempt_end(attempt.context);
-  if (tracking_->hedges->is_race_over(race)) {
-    // For tied attempts, close_hedge_race() has already reported this attempt when the other one
-    // won.
+  if (tracking_->hedges->has_hedged_request_ended(race)) {
+    // For tied attempts, finish_hedged_attempts() has already reported this attempt when the other
+    // one won.
     if (ties_ == nullptr) record_attempt_result(attempt, node, is_probe, outcome);
     co_return;
   }
   record_attempt_result(attempt, node, is_probe, outcome);
-  tracking_->hedges->race_attempt(race, hedge).running = false;
+  tracking_->hedges->primary_or_hedge_attempt(race, hedge).running = false;
   if (outcome.failure == Failure::none) {
     winner.answer({.reply = outcome, .sent = attempt.sent, .hedge = hedge});
   } else {
@@ -285,19 +285,19 @@ Process Clients::run_attempt_in_hedge_race(Attempt attempt, Hedges::Race race,
 }
 
 void Clients::run_hedge(Attempt attempt, Hedges::Race race, Join<RaceWinner>::Branch winner) {
-  attempt.avoid = tracking_->hedges->race_attempt(race, false).asked;
+  attempt.avoid = tracking_->hedges->primary_or_hedge_attempt(race, false).asked;
   attempt.context.second = true;
   set_send_time_and_deadline(attempt);
   run_attempt_in_hedge_race(attempt, race, std::move(winner));
 }
 
-void Clients::close_hedge_race(const Attempt& attempt, Hedges::Race race) {
+void Clients::finish_hedged_attempts(const Attempt& attempt, Hedges::Race race) {
   Hedges& hedges = *tracking_->hedges;
   for (const bool hedge : {false, true}) {
-    const Hedges::Runner& r = hedges.race_attempt(race, hedge);
+    const Hedges::Runner& r = hedges.primary_or_hedge_attempt(race, hedge);
     if (ties_ != nullptr && r.running) record_attempt_abandoned(attempt, r.asked, r.trying);
   }
-  hedges.close_race(race);
+  hedges.end_hedged_request(race);
 }
 
 void Clients::set_send_time_and_deadline(Attempt& attempt) const {
@@ -305,7 +305,8 @@ void Clients::set_send_time_and_deadline(Attempt& attempt) const {
   ++attempt.attempts;
   attempt.context.deadline = attempt.sent + config_.timeout;
   if (spans_ != nullptr) [[unlikely]]
-    attempt.context.traced = spans_->trace_number_of(attempt.request.id) & JobContext::kMaxTraced;
+    attempt.context.traced =
+        spans_->traced_request_number(attempt.request.id) & JobContext::kMaxTraced;
 }
 
 bool Clients::record_attempt_sent(const Attempt& attempt, NodeId node) {

@@ -122,10 +122,12 @@ class Hedges {
     bool running{};
     bool trying{};  ///< whether the attempt is the probe of a circuit breaker
   };
-  Race open_race();
-  void close_race(Race race);
-  bool is_race_over(Race race) const { return races_[race.slot].generation != race.generation; }
-  Runner& race_attempt(Race race, bool is_hedge) {
+  Race begin_hedged_request();
+  void end_hedged_request(Race race);
+  bool has_hedged_request_ended(Race race) const {
+    return races_[race.slot].generation != race.generation;
+  }
+  Runner& primary_or_hedge_attempt(Race race, bool is_hedge) {
     return races_[race.slot].runners[is_hedge ? 1 : 0];
   }
   /// The failure reason of the race's most recently failed attempt.
@@ -137,10 +139,10 @@ class Hedges {
   std::optional<Duration> after() const { return hedge_delay(); }
   void request(ZoneId zone) { deposit_credit_for_request(zone); }
   bool may_send(ZoneId zone) { return try_withdraw_hedge(zone); }
-  Race open() { return open_race(); }
-  void close(Race race) { close_race(race); }
-  bool over(Race race) const { return is_race_over(race); }
-  Runner& runner(Race race, bool hedge) { return race_attempt(race, hedge); }
+  Race open() { return begin_hedged_request(); }
+  void close(Race race) { end_hedged_request(race); }
+  bool over(Race race) const { return has_hedged_request_ended(race); }
+  Runner& runner(Race race, bool hedge) { return primary_or_hedge_attempt(race, hedge); }
   Failure& failure(Race race) { return last_failure(race); }
 
  private:
@@ -234,7 +236,7 @@ class Clients {
   Process run_attempt_in_hedge_race(Attempt attempt, Hedges::Race race,
                                     Join<RaceWinner>::Branch winner);
   void run_hedge(Attempt attempt, Hedges::Race race, Join<RaceWinner>::Branch winner);
-  void close_hedge_race(const Attempt& attempt, Hedges::Race race);
+  void finish_hedged_attempts(const Attempt& attempt, Hedges::Race race);
 
   void set_send_time_and_deadline(Attempt& attempt) const;
   bool record_attempt_sent(const Attempt& attempt, NodeId node);

@@ -87,7 +87,7 @@ void Cluster::attach_storage(Node& node) {
   node.use(std::make_unique<NodeStorage>(simulation_, node, *storage_));
 }
 
-Node::Setup Cluster::node_setup(NodeId id, std::size_t class_position) const {
+Node::Setup Cluster::node_setup(NodeId id, std::size_t position_in_node_classes) const {
   const RackId rack = topology_.rack_of(id);
   Node::Setup s{.servers = config_.node.servers,
                 .queue = config_.node.queue,
@@ -96,13 +96,13 @@ Node::Setup Cluster::node_setup(NodeId id, std::size_t class_position) const {
                 .weight = config_.node.weight,
                 .speed = 1,
                 .wake = config_.node.wake};
-  if (class_position >= config_.nodes)
+  if (position_in_node_classes >= config_.nodes)
     return s;  // nodes added during the run belong to no node class
   std::size_t in_classes = 0;
   for (const NodeClassConfig& c : config_.classes) in_classes += c.count;
   std::size_t first = config_.nodes - in_classes;
   for (const NodeClassConfig& c : config_.classes) {
-    if (class_position >= first && class_position < first + c.count) {
+    if (position_in_node_classes >= first && position_in_node_classes < first + c.count) {
       s.servers = c.servers.value_or(s.servers);
       s.queue = c.queue.value_or(s.queue);
       s.weight = c.weight.value_or(s.weight);

@@ -178,7 +178,7 @@ class Cluster {
 
  private:
   static constexpr std::uint32_t kNoFault = 0xffffffffu;
-  Node::Setup node_setup(NodeId id, std::size_t class_position) const;
+  Node::Setup node_setup(NodeId id, std::size_t position_in_node_classes) const;
   void attach_storage(Node& node);
   /// Updates a node's state after its set of active faults has changed from `previous_condition`.
   void apply_fault_changes(NodeId node, const NodeCondition& previous_condition);

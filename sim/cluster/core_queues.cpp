@@ -45,7 +45,7 @@ bool Node::CoreQueues::admit(Job& job) {
   Shard& shard = shards_[job.core_];
   if (node_.up_ && job.core_ == reserved_ && job.context_ != nullptr) {
     reserved_ = Job::kAnyCore;
-    start(job);
+    start_job_on_its_core(job);
     return true;
   }
   if (node_.up_ && shard.running < cores_per_shard_) {
@@ -53,7 +53,7 @@ bool Node::CoreQueues::admit(Job& job) {
     ++node_.busy_;
     ++shard.running;
     job.service_ += node_.setup_.wake;
-    start(job);
+    start_job_on_its_core(job);
     return true;
   }
   if (shard.queue.try_enqueue(node_, job)) return true;
@@ -61,13 +61,13 @@ bool Node::CoreQueues::admit(Job& job) {
   return false;
 }
 
-void Node::CoreQueues::start(Job& job) {
+void Node::CoreQueues::start_job_on_its_core(Job& job) {
   node_.start_job(job);
   busy_times_[job.core_] += job.service_;
 }
 
 void Node::CoreQueues::start_next_job_on_core(std::uint16_t core) {
-  if (Job* next = shards_[core].queue.dequeue_next_job(node_)) return start(*next);
+  if (Job* next = shards_[core].queue.dequeue_next_job(node_)) return start_job_on_its_core(*next);
   node_.accrue_busy_time();
   --node_.busy_;
   --shards_[core].running;

@@ -41,7 +41,7 @@ class Node::CoreQueues {
     std::uint32_t running{};
   };
   std::uint16_t least_loaded_core();
-  void start(Job& job);
+  void start_job_on_its_core(Job& job);
   /// Gives a core to its next queued job, or leaves it idle.
   void start_next_job_on_core(std::uint16_t core);
 

@@ -189,8 +189,8 @@ class FaultConfigValidator {
     }
   }
 
-  void check_event(std::size_t i, const EventConfig& e) {
-    at_ = fmt::format("/events/{}", i);
+  void check_event(std::size_t event_index, const EventConfig& e) {
+    at_ = fmt::format("/events/{}", event_index);
     if (e.at >= duration_) report_error("at", "the run has ended by then; before /duration");
     check_nodes("crash", e.crash);
     check_nodes("pause", e.pause);
@@ -214,8 +214,8 @@ class FaultConfigValidator {
       report_error("remove", "this removes the last node; at least one must stay");
     }
   }
-  void check_random_fault(std::size_t i, const FaultConfig& c) {
-    at_ = fmt::format("/faults/{}", i);
+  void check_random_fault(std::size_t fault_index, const FaultConfig& c) {
+    at_ = fmt::format("/faults/{}", fault_index);
     if (c.from >= duration_) report_error("from", "the run has ended by then; before /duration");
     // Limit on expected failures per node or failure domain; simulating more would take hours.
     constexpr double kMaxFailuresPerUnit = 1e5;
@@ -312,9 +312,9 @@ class FaultConfigValidator {
         check_node(setting_name, n);
         if (problems_.size() > errors) continue;
         one.add(NodeId{n});
-        if (groups_overlap(one, all))
+        if (node_groups_overlap(one, all))
           report_error(setting_name, fmt::format("node {} is listed twice; list it once", n));
-        if (other_side != nullptr && groups_overlap(one, *other_side)) {
+        if (other_side != nullptr && node_groups_overlap(one, *other_side)) {
           report_error(setting_name,
                        fmt::format("node {} is on the other side too; put it on one side only", n));
         }
@@ -324,11 +324,11 @@ class FaultConfigValidator {
       const std::optional<FailureDomain> domain = resolve_failure_domain(setting_name, name);
       if (!domain) continue;
       one.add(*domain);
-      if (groups_overlap(one, all)) {
+      if (node_groups_overlap(one, all)) {
         report_error(setting_name,
                      fmt::format("\"{}\" overlaps with an earlier entry; list it once", name));
       }
-      if (other_side != nullptr && groups_overlap(one, *other_side)) {
+      if (other_side != nullptr && node_groups_overlap(one, *other_side)) {
         report_error(
             setting_name,
             fmt::format("\"{}\" overlaps with the other side; the sides must be disjoint", name));
@@ -337,7 +337,7 @@ class FaultConfigValidator {
     }
     return all;
   }
-  bool groups_overlap(const NodeGroup& a, const NodeGroup& b) const {
+  bool node_groups_overlap(const NodeGroup& a, const NodeGroup& b) const {
     for (std::uint32_t z = 0; z < racks_.zones(); ++z) {
       if (a.has(ZoneId{z}) && b.has(ZoneId{z})) return true;
     }

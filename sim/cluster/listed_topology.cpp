@@ -18,10 +18,11 @@ constexpr std::array kDomainCountSettings{&TopologyConfig::regions, &TopologyCon
                                           &TopologyConfig::racks};
 
 /// Formats the numbers of a region, zone and rack, or a prefix of them, as "region0/zone1".
-std::string format_domain_path(std::span<const std::uint32_t> numbers) {
+std::string format_failure_domain_path(std::span<const std::uint32_t> region_zone_rack) {
   std::string path;
-  for (std::size_t level = 0; level < numbers.size(); ++level) {
-    path += fmt::format("{}{}{}", level == 0 ? "" : "/", kDomainLevelNames[level], numbers[level]);
+  for (std::size_t level = 0; level < region_zone_rack.size(); ++level) {
+    path += fmt::format("{}{}{}", level == 0 ? "" : "/", kDomainLevelNames[level],
+                        region_zone_rack[level]);
   }
   return path;
 }
@@ -57,7 +58,7 @@ ListedTopology::ListedTopology(std::span<const NodeLocation> locations,
     for (std::size_t level = 0; level < location.size(); ++level) {
       const std::string& name = location[level];
       if (name.empty()) continue;
-      auto& siblings = children[format_domain_path(std::span{numbers}.first(level))];
+      auto& siblings = children[format_failure_domain_path(std::span{numbers}.first(level))];
       const auto [at, is_new] =
           siblings.try_emplace(name, static_cast<std::uint32_t>(siblings.size()));
       numbers[level] = at->second;
@@ -71,7 +72,7 @@ ListedTopology::ListedTopology(std::span<const NodeLocation> locations,
       }
       counts_[level] = std::max(counts_[level], at->second + 1);
       domains_.push_back(
-          {name, qualified_name, format_domain_path(std::span{numbers}.first(level + 1))});
+          {name, qualified_name, format_failure_domain_path(std::span{numbers}.first(level + 1))});
     }
   }
 }
@@ -90,7 +91,7 @@ TopologyConfig ListedTopology::topology_with_listed_domains(TopologyConfig confi
       numbers[level] = turn % count;
       turn /= count;
     }
-    configured.node_racks.push_back(format_domain_path(numbers));
+    configured.node_racks.push_back(format_failure_domain_path(numbers));
   }
   return configured;
 }

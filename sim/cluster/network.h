@@ -191,8 +191,8 @@ class Network : public CountedByCluster {
   /// Changes the faults of the network. A message is subject to the faults at the time when it is
   /// sent.
   template <class Change>
-  void change_faults(const Change& change) {
-    change(faults_);
+  void change_faults(const Change& edit_network_faults) {
+    edit_network_faults(faults_);
     fast_path_ = !faults_.can_lose_messages() && spans_ == nullptr;
     cut_ = faults_.has_partition();
   }

@@ -65,11 +65,11 @@ NodeStorage::NodeStorage(Simulation& simulation, Node& node, StorageShared& shar
   next_snapshot_ = simulation_.now() + Duration{static_cast<std::int64_t>(first)};
 }
 
-Duration NodeStorage::scaled_by_slowdown(Duration d) const {
+Duration NodeStorage::scaled_by_slowdown(Duration nominal_duration) const {
   const double factor = node_.slowdown_factor();
-  if (factor == 1) return d;
-  return Duration{
-      round_capped(static_cast<double>(d.count()) * factor, Durations::kLongest.count())};
+  if (factor == 1) return nominal_duration;
+  return Duration{round_capped(static_cast<double>(nominal_duration.count()) * factor,
+                               Durations::kLongest.count())};
 }
 
 // Declaring a job's storage needs.

@@ -140,7 +140,7 @@ class NodeStorage {
   /// Marks the node's data as modified, which schedules a snapshot.
   void mark_dirty_for_snapshot();
   Process take_snapshots();
-  Duration scaled_by_slowdown(Duration d) const;
+  Duration scaled_by_slowdown(Duration nominal_duration) const;
   bool access_page_cache(std::uint64_t record, Bytes size);
 
   Simulation& simulation_;

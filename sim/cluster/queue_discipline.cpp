@@ -16,7 +16,7 @@ bool Node::Discipline::is_canceled_or_expired(const Job& job, Time now) const {
   return ties_ != nullptr && context->tie != JobContext::kNoTie && ties_->is_canceled(*context);
 }
 
-Node::Job* Node::Discipline::pop(JobList& list) {
+Node::Job* Node::Discipline::pop_first_job(JobList& list) {
   Job* job = list.first;
   list.first = job->next_;
   if (list.first == nullptr) list.last = nullptr;
@@ -39,7 +39,7 @@ bool Node::Discipline::try_enqueue(Node& node, Job& job) {
     std::size_t lowest = 0;
     while (lowest < own && queues_[lowest].first == nullptr) ++lowest;
     if (lowest == own) return false;
-    reject_job(node, *pop(queues_[lowest]), JobEnd::rejected);
+    reject_job(node, *pop_first_job(queues_[lowest]), JobEnd::rejected);
     --length_;
     --node.waiting_;
   }
@@ -60,7 +60,7 @@ Node::Job* Node::Discipline::dequeue_next_job(Node& node) {
   for (std::size_t i = kPriorities; length_ > 0; --i) {
     JobList& list = queues_[i - 1];
     while (list.first != nullptr) {
-      Job* job = pop(list);
+      Job* job = pop_first_job(list);
       --length_;
       --node.waiting_;
       if (is_canceled_or_expired(*job, now)) {
@@ -87,7 +87,7 @@ Node::Job* Node::Discipline::dequeue_next_job(Node& node) {
 void Node::Discipline::fail_all_queued_jobs(Node& node) {
   length_ = 0;
   for (JobList& list : queues_) {
-    while (list.first != nullptr) reject_job(node, *pop(list), JobEnd::lost);
+    while (list.first != nullptr) reject_job(node, *pop_first_job(list), JobEnd::lost);
   }
 }
 

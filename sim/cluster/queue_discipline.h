@@ -47,7 +47,7 @@ class Node::Discipline {
     Job* last{};
   };
   std::size_t priority_class_of(const Job& job) const;
-  static Job* pop(JobList& list);
+  static Job* pop_first_job(JobList& list);
   static void reject_job(Node& node, Job& job, JobEnd outcome);
 
   QueueConfig config_;

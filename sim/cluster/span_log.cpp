@@ -13,7 +13,7 @@ SpanLog::SpanLog(std::vector<RequestId> requests)
                  "JobContext::traced can number all traced requests");
 }
 
-std::uint8_t SpanLog::trace_number_of(RequestId request) const {
+std::uint8_t SpanLog::traced_request_number(RequestId request) const {
   const auto found = std::ranges::find(requests_, request);
   return found == requests_.end() ? 0 : static_cast<std::uint8_t>(found - requests_.begin() + 1);
 }

@@ -24,7 +24,7 @@ class SpanLog {
   explicit SpanLog(std::vector<RequestId> requests);
 
   /// The request's trace number, starting at 1; 0 if the request is not traced.
-  std::uint8_t trace_number_of(RequestId request) const;
+  std::uint8_t traced_request_number(RequestId request) const;
   /// The spans of the traced request with this 0-based index: messages in send order, jobs in
   /// completion order.
   std::span<const Span> spans_of(std::size_t traced_request_index) const {
@@ -51,7 +51,7 @@ class SpanLog {
 
   // Compatibility aliases.
   static constexpr std::size_t kMostRequests = kMaxRequests;
-  std::uint8_t number_of(RequestId request) const { return trace_number_of(request); }
+  std::uint8_t number_of(RequestId request) const { return traced_request_number(request); }
   std::span<const Span> of(std::size_t index) const { return spans_of(index); }
   void retried(const JobContext& context, Failure why, Time now) {
     record_retry(context, why, now);

@@ -49,16 +49,16 @@ class WriteVisibility {
     return all;
   }
 
-  static constexpr std::size_t bucket_of(Duration age) {
-    const auto v = static_cast<std::uint64_t>(std::max<std::int64_t>(age.count(), 0));
+  static constexpr std::size_t bucket_of(Duration time_since_write) {
+    const auto v = static_cast<std::uint64_t>(std::max<std::int64_t>(time_since_write.count(), 0));
     if (v < 1024) return 0;
     const auto width = static_cast<std::size_t>(std::bit_width(v));
     return std::min(kBuckets - 1, 1 + (width - kMinBitWidth) * 4 + ((v >> (width - 3)) & 3));
   }
-  static constexpr Duration bucket_start(std::size_t bucket) {
-    if (bucket == 0) return Duration{0};
-    const std::size_t width = kMinBitWidth + (bucket - 1) / 4;
-    return Duration{static_cast<std::int64_t>((4 + (bucket - 1) % 4) << (width - 3))};
+  static constexpr Duration bucket_start(std::size_t write_age_bucket) {
+    if (write_age_bucket == 0) return Duration{0};
+    const std::size_t width = kMinBitWidth + (write_age_bucket - 1) / 4;
+    return Duration{static_cast<std::int64_t>((4 + (write_age_bucket - 1) % 4) << (width - 3))};
   }
 
   // Compatibility aliases.

@@ -8,7 +8,7 @@ namespace shardsim {
 
 using ReadyConfig = BuiltInScenario;
 inline constexpr auto& ready_configs = built_in_scenarios;
-inline constexpr auto& unpacked = unpack_scenario;
+inline constexpr auto& unpacked = unpack_scenario_to_cache_folder;
 inline std::string config_meant(const std::string& written, const Terminal* notes = nullptr) {
   return resolve_config_path(written, notes);
 }

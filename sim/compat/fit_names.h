@@ -25,7 +25,7 @@ inline constexpr auto& jackknife_within = jackknife_half_width;
 inline constexpr auto& learn_spread = calibrate_service_time_cv;
 inline constexpr auto& learn_log = calibrate_write_ahead_log;
 inline constexpr auto& log_by_wait = fit_write_ahead_log_to_wait;
-inline constexpr auto& assumed_mix = describe_assumed_mix;
+inline constexpr auto& assumed_mix = describe_assumed_operation_mix;
 inline const SystemKind* system_meant(const FileProfile& profile, const std::string& /*file*/,
                                       const Registries& registries) {
   const auto found = std::ranges::find(registries.systems, profile.system, &SystemKind::name);

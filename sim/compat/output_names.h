@@ -14,7 +14,7 @@ inline constexpr auto& readable_figure = format_csv_estimate;
 inline constexpr auto& waterfall = format_waterfall_chart;
 // These are functions, since a user's local variable of the same name would shadow a reference.
 inline std::string bar(double share, std::size_t width, bool utf8) {
-  return format_bar(share, width, utf8);
+  return format_horizontal_bar(share, width, utf8);
 }
 inline std::string heading(const Terminal& terminal, std::string_view text) {
   return format_heading(terminal, text);

@@ -11,8 +11,8 @@ namespace shardsim {
 inline constexpr auto& report_file_of = format_search_report_file;
 inline constexpr auto& check_laboratory = require_laboratory_wasm_module;
 inline constexpr auto& shown_of_run = run_chart_data;
-inline constexpr auto& load_of_only_strategy = single_strategy_load;
-inline constexpr auto& drawn_of_only_strategy = single_strategy_charts;
+inline constexpr auto& load_of_only_strategy = node_load_chart_if_single_strategy;
+inline constexpr auto& drawn_of_only_strategy = placement_charts_if_single_strategy;
 inline constexpr auto& study_phrase = describe_study_metric;
 inline constexpr auto& metric_of_first_strategy = metric_pointer_for_first_strategy;
 

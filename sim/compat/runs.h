@@ -20,7 +20,7 @@ inline constexpr const char* kCarried = kMaxThroughput;
 inline constexpr const char* kOverallLatency = kP99;
 inline constexpr const char* kFailedRequests = kErrorRate;
 
-inline constexpr auto& with_point = format_sweep_point_clause;
+inline constexpr auto& with_point = prefix_label_with_preposition;
 inline constexpr auto& know_metrics = register_metric_declarations;
 inline constexpr double kUsualFalseAlarm = kDefaultAlpha;
 inline constexpr auto& looks_until = interim_look_sample_sizes;
@@ -35,8 +35,8 @@ struct LoadDial : LoadProbe {
   bool steady() const { return is_stationary(); }
   double full() const { return saturation_rate_per_s(); }
   const TopologyConfig& places() const { return topology(); }
-  std::vector<double> foreseen() const { return predicted_inverse_imbalance(); }
-  double request_takes_s() const { return request_cpu_s(); }
+  std::vector<double> foreseen() const { return predicted_inverse_imbalance_per_seed(); }
+  double request_takes_s() const { return simulator_cpu_s_per_request(); }
 };
 
 inline std::vector<Doubt> doubts_of(const ConfigFile& c) { return to_doubts(config_warnings(c)); }
@@ -152,7 +152,7 @@ inline SweepOutcome run_until_decided(ConfigFile& config, const SweepOptions& op
 }
 inline std::vector<PointOutcome> run_part(const ConfigFile& config, const SweepPart& part,
                                           const SweepOptions& options) {
-  return compat::outcomes(execute_sweep_part(config, part, options));
+  return compat::outcomes(execute_sweep_shard(config, part, options));
 }
 inline void run_part_of_rank(const ConfigFile& config, const SweepOptions& options) {
   SharedSweep{config, options}.run({});
@@ -214,7 +214,7 @@ inline double limit_used(const Expectation& part, const Numbers& numbers) {
   return slo_value_to_bound_ratio(part, MetricValues{numbers});
 }
 inline double measured(const Expectation& part, const Numbers& numbers) {
-  return slo_value(part, MetricValues{numbers});
+  return measured_slo_metric_value(part, MetricValues{numbers});
 }
 inline BusiestPart busiest_part(const Numbers& run) { return busiest_part(MetricValues{run}); }
 inline double find_carried(const LoadProbe& probe, const Numbers& run) {
@@ -311,7 +311,7 @@ class Figures : public Runner {
     }
     return all;
   }
-  std::size_t left(double part = 1) const { return runs_left(part); }
+  std::size_t left(double part = 1) const { return runs_left_in_budget(part); }
 
  private:
   std::map<const RunRecord*, Found> found_;

@@ -14,7 +14,7 @@ namespace shardsim {
 
 inline constexpr auto& shown_name = expand_column_spec;
 inline constexpr auto& phrase = metric_prose_name;
-inline constexpr auto& phrase_of_any_entry = prose_name_without_list_index;
+inline constexpr auto& phrase_of_any_entry = metric_name_without_array_index;
 inline constexpr auto& result_model = result_model_version;
 inline constexpr auto& folder_scenario = scenario_name_in_folder;
 struct ShownFigure : ShownMetric {
@@ -22,7 +22,7 @@ struct ShownFigure : ShownMetric {
 };
 inline ShownFigure shown_figure(std::string_view name) { return {parse_shown_metric(name)}; }
 inline constexpr auto& letters_of = significance_letters;
-inline constexpr auto& largest_chance = p_value_threshold;
+inline constexpr auto& largest_chance = benjamini_hochberg_p_value_threshold;
 inline double chance_of(const Series& a, const Series& b, double times = 1) {
   return p_value(a, b, times);
 }

@@ -185,17 +185,17 @@ std::int64_t signed_from_magnitude(std::uint64_t magnitude, bool negative) {
 
 /// A heuristic cost for choosing a unit: the text length, plus a penalty for more than four digits
 /// before the decimal point.
-std::size_t readability_cost(std::string_view number, std::string_view unit) {
+std::size_t quantity_text_readability_cost(std::string_view number, std::string_view unit) {
   const std::size_t whole = std::min(number.find_first_of(".e"), number.size());
   return number.size() + unit.size() + (whole > 4 ? 2 * (whole - 4) : 0);
 }
 
 /// Chooses among texts of one value in different units: keeps the candidate with the lowest
-/// readability_cost(); the last one wins ties.
+/// quantity_text_readability_cost(); the last one wins ties.
 class MostReadableText {
  public:
   void add_candidate(const std::string& number, std::string_view unit, std::size_t penalty = 0) {
-    const std::size_t b = readability_cost(number, unit) + penalty;
+    const std::size_t b = quantity_text_readability_cost(number, unit) + penalty;
     if (b > min_cost_) return;
     min_cost_ = b;
     text_ = number + std::string(unit);

@@ -188,12 +188,12 @@ class JsonSettingsReader final : public Fields {
         compact_json_text(JsonValue::of_string(std::string(options[selected_index].name))));
   }
   void object(std::string_view setting_name, std::string_view, const Describe& describe) override {
-    const JsonValue* j = lookup_object(setting_name);
+    const JsonValue* j = lookup_object_field(setting_name);
     read_nested_object(setting_name, j, describe);
   }
   void optional_object(std::string_view setting_name, bool& present, std::string_view,
                        const Describe& describe) override {
-    const JsonValue* j = lookup_object(setting_name);
+    const JsonValue* j = lookup_object_field(setting_name);
     present = j != nullptr;
     if (present) read_nested_object(setting_name, j, describe);
   }
@@ -231,7 +231,7 @@ class JsonSettingsReader final : public Fields {
                      const std::function<void(std::size_t)>& reset,
                      const std::function<void(std::size_t, Fields&)>& describe) override {
     const std::size_t errors = report_.errors.size();
-    const JsonValue* j = lookup_object(setting_name);
+    const JsonValue* j = lookup_object_field(setting_name);
     if (j != nullptr) {
       names.clear();
       for (const auto& member : j->members) names.push_back(member.first);
@@ -321,7 +321,7 @@ class JsonSettingsReader final : public Fields {
   void shares(std::string_view setting_name,
               std::map<std::string, double, std::less<>>& weight_by_name,
               std::span<const Option> allowed_names, std::string_view) override {
-    const JsonValue* j = lookup_object(setting_name);
+    const JsonValue* j = lookup_object_field(setting_name);
     if (j != nullptr) {
       const std::size_t errors = report_.errors.size();
       std::map<std::string, double, std::less<>> given;
@@ -550,7 +550,7 @@ class JsonSettingsReader final : public Fields {
         {fmt::format("{}/{}", pointer_, name), std::move(value),
          source_value == nullptr ? "default" : source_location_of(*source_value)});
   }
-  const JsonValue* lookup_object(std::string_view name) {
+  const JsonValue* lookup_object_field(std::string_view name) {
     const JsonValue* j = lookup_field(name);
     if (j == nullptr || j->is_object()) return j;
     report_error(name, *j,

@@ -22,14 +22,15 @@ std::string_view take_pointer_segment(std::string_view& pointer) {
 
 bool is_wildcard_segment(std::string_view segment) { return segment.starts_with('<'); }
 
-/// Applies one rename to `pointer`. Returns nullopt unless `pointer` is `name.before` or a
-/// descendant.
-std::optional<std::string> apply_rename(std::string_view pointer, const Renamed& name) {
+/// Applies one rename to `setting_pointer`. Returns nullopt unless `setting_pointer` is
+/// `old_and_new_path.before` or a descendant.
+std::optional<std::string> apply_rename(std::string_view setting_pointer,
+                                        const Renamed& old_and_new_path) {
   std::vector<std::string_view> captured;
-  for (std::string_view before = name.before; !before.empty();) {
-    if (pointer.empty()) return {};
+  for (std::string_view before = old_and_new_path.before; !before.empty();) {
+    if (setting_pointer.empty()) return {};
     const std::string_view wanted = take_pointer_segment(before);
-    const std::string_view step = take_pointer_segment(pointer);
+    const std::string_view step = take_pointer_segment(setting_pointer);
     if (is_wildcard_segment(wanted)) {
       captured.push_back(step);
     } else if (wanted != step) {
@@ -38,12 +39,12 @@ std::optional<std::string> apply_rename(std::string_view pointer, const Renamed&
   }
   std::string result;
   std::size_t next = 0;
-  for (std::string_view now = name.now; !now.empty();) {
+  for (std::string_view now = old_and_new_path.now; !now.empty();) {
     const std::string_view step = take_pointer_segment(now);
     result += '/';
     result += is_wildcard_segment(step) ? captured.at(next++) : step;
   }
-  return result.append(pointer);
+  return result.append(setting_pointer);
 }
 
 /// Collects the settings in `value` that are set under an alias. `value_pointer` is the JSON

@@ -24,19 +24,19 @@ std::string replace_indexes_with_wildcards(std::string_view pointer) {
   return all;
 }
 
-bool has_option(const FieldRow& row, std::string_view name) {
+bool setting_has_option(const FieldRow& row, std::string_view name) {
   return std::ranges::any_of(row.options, [&](const auto& o) { return o.first == name; });
 }
 
 /// Whether the setting at `row` is a choice, such as { "zipf": … }, that has the alternative
 /// `name`.
 bool is_choice_with_alternative(const FieldRow* row, std::string_view name) {
-  return row != nullptr && row->type.starts_with("one of") && has_option(*row, name);
+  return row != nullptr && row->type.starts_with("one of") && setting_has_option(*row, name);
 }
 
 /// Whether the setting accepts the value, such as 1000 or "200k" for a whole number.
 bool setting_accepts(const FieldRow& row, const JsonValue& value) {
-  if (value.is_string() && has_option(row, value.text)) return true;
+  if (value.is_string() && setting_has_option(row, value.text)) return true;
   if (row.type == "whole number") return parse_count(value).value.has_value();
   if (row.type == "number") return parse_real(value).value.has_value();
   if (row.type.starts_with("rate")) return parse_rate(value).value.has_value();
@@ -44,7 +44,7 @@ bool setting_accepts(const FieldRow& row, const JsonValue& value) {
   return row.type.starts_with("duration") && parse_duration(value).value.has_value();
 }
 
-JsonValue empty_object_with_origin_of(const JsonValue& value) {
+JsonValue empty_object_at_source_location(const JsonValue& value) {
   JsonValue object = JsonValue::of_object();
   object.line = value.line;
   object.origin = value.origin;
@@ -63,7 +63,8 @@ std::string SettingHints::hint_for_unknown_key(std::string_view pointer) const {
   const std::string here = replace_indexes_with_wildcards(pointer);
   const std::size_t slash = here.rfind('/');
   const JsonValue word = JsonValue::of_string(here.substr(slash + 1));
-  const std::vector<std::string_view> tags = settings_accepting(here.substr(0, slash), word);
+  const std::vector<std::string_view> tags =
+      child_settings_accepting_value(here.substr(0, slash), word);
   if (!tags.empty()) {
     const std::string member =
         fmt::format("{}/{}{}", here.substr(0, slash), tags.front(), here.substr(slash));
@@ -73,8 +74,8 @@ std::string SettingHints::hint_for_unknown_key(std::string_view pointer) const {
   return did_you_mean_path(replace_indexes_with_wildcards(pointer), pointers_);
 }
 
-std::vector<std::string_view> SettingHints::settings_accepting(std::string_view pointer,
-                                                               const JsonValue& value) const {
+std::vector<std::string_view> SettingHints::child_settings_accepting_value(
+    std::string_view pointer, const JsonValue& value) const {
   std::vector<std::string_view> names;
   for (const FieldRow& r : rows_) {
     const std::string_view at = r.pointer;
@@ -92,9 +93,10 @@ std::string SettingHints::hint_for_unexpected_scalar(std::string_view pointer,
   if (value.is_bool() && value.boolean) return "; did you mean {}?";
   const std::size_t slash = here.rfind('/');
   const std::string name = here.substr(slash + 1);
-  std::vector<std::string_view> siblings = settings_accepting(here.substr(0, slash), value);
+  std::vector<std::string_view> siblings =
+      child_settings_accepting_value(here.substr(0, slash), value);
   std::erase(siblings, name);
-  std::vector<std::string_view> below = settings_accepting(here, value);
+  std::vector<std::string_view> below = child_settings_accepting_value(here, value);
   for (const FieldRow& r : rows_) {
     const bool in_it = r.pointer.size() > here.size() && r.pointer.starts_with(here + "/");
     const std::string_view inner = in_it ? std::string_view{r.pointer}.substr(here.size() + 1) : "";
@@ -132,10 +134,11 @@ void SettingHints::expand_shorthand_settings(JsonValue& config, std::string_view
     if (is_choice_with_alternative(find_setting_row(here), next) ||
         (plain && is_choice_with_alternative(find_setting_row(here.substr(0, slash)),
                                              here.substr(slash + 1)))) {
-      *at = empty_object_with_origin_of(*at);  // a new alternative replaces the selected one
-    } else if (const auto tags = settings_accepting(here, *at); at->is_string() && !tags.empty()) {
+      *at = empty_object_at_source_location(*at);  // a new alternative replaces the selected one
+    } else if (const auto tags = child_settings_accepting_value(here, *at);
+               at->is_string() && !tags.empty()) {
       JsonValue word = *at;
-      *at = empty_object_with_origin_of(*at);
+      *at = empty_object_at_source_location(*at);
       at->members.emplace_back(tags.front(), std::move(word));
     }
   }

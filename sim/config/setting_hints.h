@@ -37,8 +37,8 @@ class SettingHints {
  private:
   const FieldRow* find_setting_row(std::string_view pointer) const;
   /// The names of the settings directly below `pointer` that accept the value.
-  std::vector<std::string_view> settings_accepting(std::string_view pointer,
-                                                   const JsonValue& value) const;
+  std::vector<std::string_view> child_settings_accepting_value(std::string_view pointer,
+                                                               const JsonValue& value) const;
 
   std::vector<FieldRow> rows_;
   std::vector<std::string> pointers_;

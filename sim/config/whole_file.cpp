@@ -100,7 +100,7 @@ std::string host_name() {
 
 /// Whether the writer of an unlocked temporary file may still run. Locks are local to one host on
 /// some shared file systems (NFS with nolock, Lustre with localflock), so a free lock is no proof.
-bool writer_may_be_alive(const std::filesystem::path& temp) {
+bool temp_file_writer_may_run(const std::filesystem::path& temp) {
   std::error_code unknown;
   const auto written = std::filesystem::last_write_time(temp, unknown);
   if (std::filesystem::file_time_type::clock::now() - std::chrono::hours{1} > written) return false;
@@ -170,7 +170,7 @@ void remove_stale_temp_files(const std::filesystem::path& folder) {
   for (std::filesystem::directory_iterator at{folder.empty() ? "." : folder, error}, end;
        !error && at != end; at.increment(error)) {
     if (!at->path().filename().native().starts_with(kTempFilePrefix)) continue;
-    if (writer_may_be_alive(at->path())) continue;
+    if (temp_file_writer_may_run(at->path())) continue;
     const LockedFile temp{at->path(), O_WRONLY};
     if (temp.locked()) ::unlink(temp.path().c_str());
   }

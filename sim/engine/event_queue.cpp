@@ -52,7 +52,7 @@ void EventQueue::refill_due_list() {
   erase_fired_events();
   if (slots_drained_ >= next_retune_ || events_drained_ >= kCrowded * next_retune_)
     retune_slot_width_and_count();
-  while (due_.size() < kAhead && near_.events != 0) drain_next_slot();
+  while (due_.size() < kAhead && near_.events != 0) drain_next_calendar_slot();
   if (due_.empty() && unsorted_event_count() != 0) {
     advance_to_slot(far_.events != 0 ? (far_.next_used(calendar_block_of(now_)) << block_bits_) - 1
                                      : calendar_slot_of(overflow_.top()));
@@ -64,7 +64,7 @@ void EventQueue::refill_due_list() {
   prefetch_lines(&chunks_[prefetch_chunk_], 2);
 }
 
-void EventQueue::drain_next_slot() {
+void EventQueue::drain_next_calendar_slot() {
   ++slots_drained_;
   const std::uint64_t slot = near_.next_used(now_);
   const std::size_t before = due_.size();

@@ -56,7 +56,7 @@ class EventQueue {
   /// Removes the earliest event. Call earliest_events() before.
   void pop_earliest() {
     ++next_due_;
-    if (prefetch_chunk_ != kNone) prefetch_next_chunk();
+    if (prefetch_chunk_ != kNone) prefetch_next_event_chunk();
   }
 
   void push(const Event& e) {
@@ -104,8 +104,8 @@ class EventQueue {
     std::vector<std::uint64_t> used;  ///< bitmap of non-empty buckets
     std::size_t events{};
   };
-  void insert_into_bucket(Ring& ring, std::uint64_t i, const Event& e) {
-    const std::size_t at = ring.at(i);
+  void insert_into_bucket(Ring& ring, std::uint64_t calendar_index, const Event& e) {
+    const std::size_t at = ring.at(calendar_index);
     std::uint32_t last = ring.last[at];
     if (last == kNone || (last & kCount) == Chunk::kEvents) {
       if (free_ == kNone) [[unlikely]] {
@@ -130,11 +130,11 @@ class EventQueue {
   void erase_fired_events();
   /// Moves calendar slots into the sorted list due_ until it has kAhead events or no slot is left.
   void refill_due_list();
-  void drain_next_slot();
+  void drain_next_calendar_slot();
   /// Removes the events of a calendar bucket (slot or block) and appends them to `drained_events`.
   void drain_bucket(Ring& ring, std::size_t bucket_index, std::vector<Event>& drained_events);
   /// Prefetches the next event chunk of the calendar slot that will be drained next.
-  void prefetch_next_chunk() {
+  void prefetch_next_event_chunk() {
     prefetch_chunk_ = chunks_[prefetch_chunk_].next;
     if (prefetch_chunk_ != kNone) prefetch_lines(&chunks_[prefetch_chunk_], 2);
   }

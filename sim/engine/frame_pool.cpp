@@ -14,8 +14,8 @@ FramePool::~FramePool() {
   for (const Chunk& c : chunks_) free_large(c.memory, c.bytes);
 }
 
-FramePool::Block* FramePool::block_in_slab(const Slab& slab, std::size_t i) {
-  return reinterpret_cast<Block*>(slab.memory + i * slab.block_bytes);
+FramePool::Block* FramePool::block_in_slab(const Slab& slab, std::size_t block_index) {
+  return reinterpret_cast<Block*>(slab.memory + block_index * slab.block_bytes);
 }
 
 std::byte* FramePool::allocate_slab_from_chunk(std::size_t bytes) {

@@ -95,7 +95,7 @@ class FramePool {
   void* allocate_frame_slow_path(std::size_t size_in_granules);
   void add_slab(std::size_t size_class, std::size_t block_bytes);
   std::byte* allocate_slab_from_chunk(std::size_t bytes);
-  static Block* block_in_slab(const Slab& slab, std::size_t i);
+  static Block* block_in_slab(const Slab& slab, std::size_t block_index);
 
   std::array<Block*, kClasses + kLarge> free_{};
   std::vector<Slab> slabs_;

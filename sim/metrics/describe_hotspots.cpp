@@ -68,9 +68,8 @@ void describe_load_distribution(const Hotspot& hotspot, MetricSink& sink) {
   sink.numbers("loads", x, hotspot.load_meaning);
 }
 
-void describe_most_loaded_entries(const std::vector<HottestEntry>& hottest,
-                                  const char* load_meaning, bool in_percent,
-                                  const HotspotLabels& labels, MetricSink& sink) {
+void describe_top_ten_by_load(const std::vector<HottestEntry>& hottest, const char* load_meaning,
+                              bool in_percent, const HotspotLabels& labels, MetricSink& sink) {
   sink.list("hottest", hottest, "The ten most loaded nodes, partitions or keys.",
             [&](const HottestEntry& p) {
               sink.integer("id", p.id, "The node id, partition id or key hash.");
@@ -124,7 +123,7 @@ void describe_load_imbalance(const Hotspot& h, MetricSink& sink) {
   for (const Imbalance::Hot& hot : i.hottest) {
     hottest.push_back({hot.index, h.name_of ? h.name_of(hot.index) : "", hot.x, hot.share});
   }
-  describe_most_loaded_entries(hottest, h.load_meaning, h.in_percent, h.labels, sink);
+  describe_top_ten_by_load(hottest, h.load_meaning, h.in_percent, h.labels, sink);
   describe_load_distribution(h, sink);
 }
 
@@ -289,8 +288,8 @@ void describe_hot_key_metrics(const MetricsInput& input, const Popularity& popul
   sink.number("count_error", error,
               "Maximum absolute error of the key shares, as guaranteed by the Space-Saving sketch.",
               kFraction);
-  describe_most_loaded_entries(entries, "Estimated requests for the key in the measurement window.",
-                               false, labels, sink);
+  describe_top_ten_by_load(entries, "Estimated requests for the key in the measurement window.",
+                           false, labels, sink);
 }
 
 /// Input for the two imbalance baselines: the metrics `best` (lower bound) and `chance` (random

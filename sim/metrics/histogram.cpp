@@ -69,8 +69,8 @@ std::optional<Duration> Histogram::percentile(double quantile,
   return std::min(latency_buckets::mid_latency_of(b), max_);
 }
 
-std::uint64_t Histogram::count_at_most(Duration d) const {
-  const std::size_t end = latency_buckets::bucket_of(d);
+std::uint64_t Histogram::count_at_most(Duration latency) const {
+  const std::size_t end = latency_buckets::bucket_of(latency);
   std::uint64_t n = 0;
   for (std::size_t b = 0; b <= end; ++b) n += counts_[b];
   return n;

@@ -21,8 +21,8 @@ inline constexpr int kOctaveBits = 7;
 inline constexpr int kMaxBits = 44;
 inline constexpr std::size_t kCount = kBucketsPerOctave * static_cast<std::size_t>(kMaxBits - 6);
 
-constexpr std::size_t bucket_of(Duration d) {
-  std::uint64_t v = d.count() < 0 ? 0 : static_cast<std::uint64_t>(d.count());
+constexpr std::size_t bucket_of(Duration latency) {
+  std::uint64_t v = latency.count() < 0 ? 0 : static_cast<std::uint64_t>(latency.count());
   if (v >> kMaxBits != 0) [[unlikely]]
     v = (std::uint64_t{1} << kMaxBits) - 1;
   const int width = static_cast<int>(std::bit_width(v | 255)) - (kOctaveBits + 1);
@@ -89,8 +89,8 @@ class Histogram {
   /// slow, and the result is kForever if the rank falls among them. Returns nullopt if there are no
   /// requests.
   std::optional<Duration> percentile(double quantile, std::uint64_t failed_requests = 0) const;
-  /// The number of latencies <= `d`, including the whole bucket of `d`.
-  std::uint64_t count_at_most(Duration d) const;
+  /// The number of latencies <= `latency`, including the whole bucket of `latency`.
+  std::uint64_t count_at_most(Duration latency) const;
 
   struct Bucket {
     Duration first{};

@@ -52,7 +52,7 @@ class CumulativeKeyLoad {
            load_of_hottest_keys(hot_key_count - cold_key_count);
   }
   /// The cumulative key count at the end of each group that has more than one key.
-  std::vector<double> popularity_group_end_ranks() const {
+  std::vector<double> last_ranks_of_popularity_ties() const {
     std::vector<double> e;
     for (std::size_t g = 0; g < first_.size(); ++g) {
       const double end = g + 1 < first_.size() ? first_[g + 1] : keys_;
@@ -99,7 +99,7 @@ std::vector<double> quantize_weights_upward(std::span<const double> weights,
 }
 
 // Treats each node as its own failure domain, for configs that only require distinct nodes.
-std::vector<DomainClass> one_domain_per_node(std::span<const double> weights) {
+std::vector<DomainClass> one_failure_domain_per_node(std::span<const double> weights) {
   std::vector<double> sorted(weights.begin(), weights.end());
   std::ranges::sort(sorted, std::greater{});
   std::vector<DomainClass> domains;
@@ -115,7 +115,7 @@ std::vector<DomainClass> one_domain_per_node(std::span<const double> weights) {
 std::vector<DomainClass> group_equivalent_failure_domains(std::span<const double> weights,
                                                           std::span<const std::uint32_t> domain_of,
                                                           std::size_t replicas) {
-  if (domain_of.empty()) return one_domain_per_node(weights);
+  if (domain_of.empty()) return one_failure_domain_per_node(weights);
   std::map<std::uint32_t, std::vector<double>> by_domain;
   for (std::size_t i = 0; i < weights.size(); ++i) by_domain[domain_of[i]].push_back(weights[i]);
   std::vector<std::size_t> sizes;
@@ -201,7 +201,7 @@ class PigeonholeBound {
       : loads_(loads), domains_(domains), replicas_(replicas) {}
 
   /// The largest pigeonhole bound over many hot-key counts m; `known_bound` if none is larger.
-  double max_pigeonhole_bound(double known_bound) const {
+  double pigeonhole_bound_on_node_load(double known_bound) const {
     double max_bound = known_bound;
     const auto try_keys = [&](double m) {
       if (m > loads_.key_count()) return;
@@ -218,7 +218,7 @@ class PigeonholeBound {
          j = std::max(j + 1, std::floor(j * 1.05))) {
       try_keys(std::floor(j * nodes / replicas_) + 1);
     }
-    for (const double end : loads_.popularity_group_end_ranks()) try_keys(end);
+    for (const double end : loads_.last_ranks_of_popularity_ties()) try_keys(end);
     return max_bound;
   }
 
@@ -287,13 +287,14 @@ double imbalance_lower_bound(const Popularity& popularity, std::span<const doubl
   });
   if (shares.each > 0) {
     const PigeonholeBound all(loads, domains, replicas);
-    level = std::max(level, shares.each * all.max_pigeonhole_bound(level / shares.each));
+    level = std::max(level, shares.each * all.pigeonhole_bound_on_node_load(level / shares.each));
   }
   if (shares.first > 0) {
-    const std::vector<DomainClass> any = one_domain_per_node(rounded);
+    const std::vector<DomainClass> any = one_failure_domain_per_node(rounded);
     const double of_first = shares.each + shares.first;
     level = std::max(
-        level, of_first * PigeonholeBound(loads, any, 1).max_pigeonhole_bound(level / of_first));
+        level,
+        of_first * PigeonholeBound(loads, any, 1).pigeonhole_bound_on_node_load(level / of_first));
   }
   return level / mean;
 }

@@ -53,7 +53,9 @@ class RandomHashPlacer {
   }
   std::size_t replication_factor() const { return replicas_; }
   /// The expected fraction of first replicas on a node.
-  double first_replica_share(std::size_t node) const { return weights_[node] / total_; }
+  double expected_primary_fraction_on_node(std::size_t node) const {
+    return weights_[node] / total_;
+  }
 
   /// Places `key_count` keys and stores the nodes of their replicas in `nodes`, first replica
   /// first.
@@ -61,7 +63,7 @@ class RandomHashPlacer {
     nodes.resize(key_count * replicas_);
     if (is_uniform_) return place_keys_uniformly(nodes);
     for (auto out = nodes.begin(); out != nodes.end();)
-      out = std::ranges::copy(place_key(), out).out;
+      out = std::ranges::copy(draw_replica_nodes_for_key(), out).out;
   }
 
   /// The expected number of replicas per key on each node, estimated from the replica counts after
@@ -71,7 +73,8 @@ class RandomHashPlacer {
     std::vector<double> mean(weights_.size());
     if (!sets_.empty()) {
       for (std::size_t i = 0; i < weights_.size(); ++i) {
-        const double each = first_replica_share(i) / static_cast<double>(sets_[i].size());
+        const double each =
+            expected_primary_fraction_on_node(i) / static_cast<double>(sets_[i].size());
         for (const ReplicaSet* set : sets_[i]) {
           for (const NodeId node : *set) mean[node.index()] += each;
         }
@@ -113,7 +116,7 @@ class RandomHashPlacer {
   }
 
   /// Places the next key and returns its replica nodes, first replica first.
-  std::span<const std::uint32_t> place_key() {
+  std::span<const std::uint32_t> draw_replica_nodes_for_key() {
     if (!sets_.empty()) {
       const std::vector<const ReplicaSet*>& sets = sets_[draw_node_by_weight()];
       size_ = 0;
@@ -264,8 +267,8 @@ RandomHashImbalance simulate_random_hashes(const Popularity& popularity,
     double largest = 0;
     for (std::size_t i = 0; i < load.size(); ++i) {
       if (!(usable[i] > 0)) continue;
-      const double even =
-          parts.even * (each * mean_replicas[i] + first * hash.first_replica_share(i));
+      const double even = parts.even * (each * mean_replicas[i] +
+                                        first * hash.expected_primary_fraction_on_node(i));
       largest = std::max(largest, (load[i] + even) / capacities[i]);
     }
     const double ratio = largest * capacity / (copies * total);

@@ -20,7 +20,7 @@ Heatmap::Heatmap(std::size_t rows, std::size_t max_columns, Duration width,
   }
 }
 
-std::size_t Heatmap::row_for_key_position(std::uint64_t position) const {
+std::size_t Heatmap::row_for_key_space_position(std::uint64_t position) const {
   return static_cast<std::size_t>(std::ranges::upper_bound(row_starts_, position) -
                                   row_starts_.begin());
 }

@@ -37,7 +37,7 @@ class Heatmap {
     __extension__ using Wide = unsigned __int128;
     const auto row = row_starts_.empty()
                          ? static_cast<std::size_t>((static_cast<Wide>(key.position) * rows_) >> 64)
-                         : row_for_key_position(key.position);
+                         : row_for_key_space_position(key.position);
     ++cells_[column_ * rows_ + row];
   }
 
@@ -61,7 +61,7 @@ class Heatmap {
 
  private:
   void select_column_for_time(Time t);
-  std::size_t row_for_key_position(std::uint64_t position) const;
+  std::size_t row_for_key_space_position(std::uint64_t position) const;
   /// The key positions at which rows 1, 2, … start; empty if rows are equal slices.
   std::vector<std::uint64_t> row_starts_;
   std::size_t rows_;

@@ -37,7 +37,7 @@ const Json& metric_at(const Json& metrics, const std::string& pointer) {
   return *at;
 }
 
-double seconds_at(const Json& metrics, const std::string& pointer) {
+double metric_seconds_at_pointer(const Json& metrics, const std::string& pointer) {
   const Json& value = metric_at(metrics, pointer);
   if (!value.is_number()) throw UsageError("/metrics" + pointer, "must be a number");
   return value.get<double>();
@@ -53,10 +53,10 @@ const Json& timeline_column_at(const Json& metrics, const std::string& pointer, 
 
 /// The intervals that lie wholly after the warm-up and before clients stopped sending.
 TimelineRowRange timeline_rows_in_measurement_window(const Json& metrics) {
-  const double interval = seconds_at(metrics, "/timeline/interval_s");
+  const double interval = metric_seconds_at_pointer(metrics, "/timeline/interval_s");
   if (!(interval > 0)) throw UsageError("/metrics/timeline/interval_s", "must be above 0");
-  const double from = seconds_at(metrics, "/window/start_s");
-  const double to = from + seconds_at(metrics, "/window/sending_s");
+  const double from = metric_seconds_at_pointer(metrics, "/window/start_s");
+  const double to = from + metric_seconds_at_pointer(metrics, "/window/sending_s");
   const auto rows = static_cast<double>(timeline_column_at(metrics, "/timeline/start_s", 0).size());
   const auto row = [rows](double x) { return static_cast<std::size_t>(std::clamp(x, 0.0, rows)); };
   constexpr double kRounding = 1e-6;

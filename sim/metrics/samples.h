@@ -33,7 +33,8 @@ class Samples {
   /// The cumulative counts of every operation at some time within a sample.
   using Snapshot = std::vector<Counts>;
 
-  explicit Samples(std::size_t operations) : all_{.operations = empty_records(operations)} {}
+  explicit Samples(std::size_t operations)
+      : all_{.operations = empty_operation_records(operations)} {}
 
   /// Adds a sample in which each request represents `weight` requests of the full run. `busy_ns` is
   /// the nodes' busy time in the sample. `snapshots` must be evenly spaced.
@@ -43,14 +44,14 @@ class Samples {
   std::size_t count() const { return samples_.size(); }
   /// The unweighted number of requests in all samples.
   std::uint64_t unweighted_request_count() const { return requests_; }
-  const Recorder::Sample& weighted_total() const { return all_; }
+  const Recorder::Sample& weighted_sum_of_samples() const { return all_; }
 
   /// A range of operation types (get, put …): the OperationId indices [first, last).
   struct Operations {
     std::size_t first{};
     std::size_t last{};
   };
-  Operations all_operations_range() const { return {0, all_.operations.size()}; }
+  Operations all_operation_indexes() const { return {0, all_.operations.size()}; }
   /// Which sources of variance a sampling error includes. Overloads and short peaks are simulated
   /// in full, but their latencies still depend on the random draws; `of_all` includes that
   /// variance. `of_time_left_out` covers only the skipped time, so it shows whether more samples
@@ -68,12 +69,12 @@ class Samples {
   // Compatibility aliases.
   using Look = Snapshot;
   using Chance = ErrorScope;
-  Operations every() const { return all_operations_range(); }
+  Operations every() const { return all_operation_indexes(); }
   std::optional<double> busy_error() const { return busy_time_relative_error(); }
   std::optional<double> failures_error(Operations of) const {
     return failure_count_relative_error(of);
   }
-  const Recorder::Sample& all() const { return weighted_total(); }
+  const Recorder::Sample& all() const { return weighted_sum_of_samples(); }
   std::uint64_t requests() const { return unweighted_request_count(); }
 
  private:
@@ -83,7 +84,7 @@ class Samples {
     Snapshot operations;
     std::vector<Snapshot> snapshots;
   };
-  static std::vector<OperationRecord> empty_records(std::size_t operations) {
+  static std::vector<OperationRecord> empty_operation_records(std::size_t operations) {
     return std::vector<OperationRecord>(operations);
   }
   /// The standard error of a sum over samples of weight * value_of(sample).

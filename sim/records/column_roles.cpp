@@ -65,8 +65,8 @@ bool is_unit_word(const std::string& word) {
 
 /// Calls `matches` with the words of each entry of a list; returns the position of the first match.
 template <class Matches>
-std::optional<std::size_t> find_list_entry(std::string_view space_separated_names,
-                                           const Matches& matches) {
+std::optional<std::size_t> index_of_first_matching_name(std::string_view space_separated_names,
+                                                        const Matches& matches) {
   for (std::size_t position = 0; !space_separated_names.empty(); ++position) {
     const std::size_t end = std::min(space_separated_names.find(' '), space_separated_names.size());
     if (end > 0 && matches(split_into_words(space_separated_names.substr(0, end)))) return position;
@@ -110,9 +110,12 @@ NameRank rank_name_for_role(std::string_view column_name, const ColumnRole& role
     return !std::ranges::search(words, entry).empty();
   };
   using Match = NameRank::Match;
-  if (const auto at = find_list_entry(role.names, is_whole)) return {Match::whole, *at, suffix};
-  if (const auto at = find_list_entry(role.parts, is_head)) return {Match::head, *at, suffix};
-  if (const auto at = find_list_entry(role.parts, is_part)) return {Match::part, *at, suffix};
+  if (const auto at = index_of_first_matching_name(role.names, is_whole))
+    return {Match::whole, *at, suffix};
+  if (const auto at = index_of_first_matching_name(role.parts, is_head))
+    return {Match::head, *at, suffix};
+  if (const auto at = index_of_first_matching_name(role.parts, is_part))
+    return {Match::part, *at, suffix};
   return {};
 }
 
@@ -122,8 +125,8 @@ bool has_id_suffix(std::string_view column_name) {
   return !words.empty() && std::ranges::find(strong, words.back()) != strong.end();
 }
 
-double bytes_per_unit_in_name(std::string_view column) {
-  const NameWords words = split_name_keeping_units(column);
+double bytes_per_unit_in_name(std::string_view column_name) {
+  const NameWords words = split_name_keeping_units(column_name);
   for (const auto& [unit, bytes] : kByteUnits) {
     if (std::ranges::find(words, unit) != words.end()) return bytes;
   }
@@ -190,9 +193,9 @@ std::optional<std::size_t> ColumnRoles::assign_role_to_named_column(const Column
                                did_you_mean(name, names)));
 }
 
-void ColumnRoles::assign(std::size_t column, std::string_view role, std::string note) {
-  uses_[column].role = role;
-  uses_[column].note = std::move(note);
+void ColumnRoles::assign(std::size_t column_index, std::string_view role, std::string note) {
+  uses_[column_index].role = role;
+  uses_[column_index].note = std::move(note);
 }
 
 void ColumnRoles::note_rejected_candidate(std::size_t column, const ColumnRole& role) {

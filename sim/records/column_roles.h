@@ -41,7 +41,7 @@ NameRank rank_name_for_role(std::string_view column_name, const ColumnRole& role
 bool has_id_suffix(std::string_view column_name);
 
 /// The bytes per unit that a name such as size_kb states; 0 if it states none.
-double bytes_per_unit_in_name(std::string_view column);
+double bytes_per_unit_in_name(std::string_view column_name);
 
 /// Throws the UsageError for two columns whose names claim a role equally well.
 [[noreturn]] void throw_ambiguous_column_role(const std::string& file,
@@ -75,12 +75,12 @@ class ColumnRoles {
   /// "none". Throws UsageError if there is no such column.
   std::optional<std::size_t> assign_role_to_named_column(const ColumnRole& role,
                                                          const std::string& name);
-  void assign(std::size_t column, std::string_view role, std::string note = {});
+  void assign(std::size_t column_index, std::string_view role, std::string note = {});
   /// Notes that a column lost the role to another one, unless it has a role or a note.
   void note_rejected_candidate(std::size_t column, const ColumnRole& role);
 
   bool is_unassigned(std::size_t column) const { return uses_[column].role.empty(); }
-  const std::vector<ColumnUse>& uses() const { return uses_; }
+  const std::vector<ColumnUse>& role_of_each_column() const { return uses_; }
 
  private:
   std::string file_;

@@ -95,7 +95,7 @@ KeyReader::KeyReader(const std::string& path, const std::string& name, const std
         static_cast<std::size_t>(std::ranges::find(workloads::kWebLogColumns, "path") -
                                  workloads::kWebLogColumns.begin()),
         kListKeyRole);
-    uses_ = roles.uses();
+    uses_ = roles.role_of_each_column();
     return;
   }
   const TablePreview preview = preview_table(lines_);
@@ -120,14 +120,14 @@ KeyReader::KeyReader(const std::string& path, const std::string& name, const std
 }
 
 void KeyReader::open_table(const std::string& path, const TablePreview& preview,
-                           const std::string& column, const std::string& weight_column) {
+                           const std::string& key_column, const std::string& weight_column) {
   const std::vector<ColumnPreview>& columns = preview.columns;
   const auto is_amount = [&](std::size_t i) {
     return columns[i].has_numbers() && !has_id_suffix(columns[i].name) &&
            !rank_name_for_role(columns[i].name, {.parts = "time timestamp ts date ttl"});
   };
   ColumnRoles roles{lines_.name(), preview.column_names()};
-  std::optional<std::size_t> key = roles.assign_role_to_named_column(kListKeyRole, column);
+  std::optional<std::size_t> key = roles.assign_role_to_named_column(kListKeyRole, key_column);
   std::optional<std::size_t> weight =
       roles.assign_role_to_named_column({.label = "weight", .option = "--weight"}, weight_column);
   if (weight_column.empty()) {
@@ -141,7 +141,7 @@ void KeyReader::open_table(const std::string& path, const TablePreview& preview,
     if (roles.is_unassigned(i) && !columns[i].name.empty()) free.push_back(i);
   }
   // Of two columns, a number beside a key is its weight, whatever its name.
-  if (!weight && column.empty() && weight_column.empty() && free.size() == (key ? 1 : 2) &&
+  if (!weight && key_column.empty() && weight_column.empty() && free.size() == (key ? 1 : 2) &&
       std::ranges::count_if(free, is_amount) > 0) {
     weight = is_amount(free.back()) ? free.back() : free.front();
     roles.assign(*weight, "weight");
@@ -153,7 +153,7 @@ void KeyReader::open_table(const std::string& path, const TablePreview& preview,
         lines_.name(), preview.column_names_text()));
   }
   if (!key) roles.assign(key.emplace(free[0]), "key");
-  uses_ = roles.uses();
+  uses_ = roles.role_of_each_column();
   std::vector<std::string> wanted{columns[*key].name};
   if (weight) wanted.push_back(columns[*weight].name);
   table_ = std::make_unique<TableReader>(path, lines_.name(), "list of keys", wanted);

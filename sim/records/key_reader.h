@@ -37,21 +37,24 @@ class KeyReader {
   /// can't be read.
   bool next(std::string_view& key, double& weight);
   /// The uncompressed file size in bytes; 0 if unknown.
-  std::uint64_t size() const { return lines_.text().bytes().uncompressed_size(); }
+  std::uint64_t uncompressed_file_bytes() const {
+    return lines_.text().bytes().uncompressed_size();
+  }
   /// The detected encoding, the role of each column and the rows skipped so far, for display; empty
   /// for a plain list.
   std::string describe_detected_format() const;
 
   // Compatibility aliases.
   std::string how_read() const { return describe_detected_format(); }
+  std::uint64_t size() const { return uncompressed_file_bytes(); }
 
  private:
   bool next_line();
   bool next_key_from_table(std::string_view& key, double& weight);
   bool next_key_from_plain_list(std::string_view& key, double& weight);
   bool next_key_from_web_log(std::string_view& key);
-  void open_table(const std::string& path, const TablePreview& preview, const std::string& column,
-                  const std::string& weight_column);
+  void open_table(const std::string& path, const TablePreview& preview,
+                  const std::string& key_column, const std::string& weight_column);
   std::optional<double> parse_weight(std::string_view text) const;
   void detect_weight_format();
   /// Splits a line into a key and its weight.

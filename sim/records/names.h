@@ -19,26 +19,26 @@ namespace shardsim {
 /// Uses 15 bytes per name at 10^7 names; a KeyMap, which is tuned for speed alone, would use 50.
 class NameIdTable {
  public:
-  std::uint64_t hash(std::uint32_t number) const { return hashes_[number]; }
+  std::uint64_t hash(std::uint32_t name_id) const { return hashes_[name_id]; }
   std::uint32_t size() const { return static_cast<std::uint32_t>(hashes_.size()); }
-  std::optional<std::uint32_t> find(std::uint64_t hash) const {
-    const std::uint32_t slot = slots_[find_slot_index(hash)];
+  std::optional<std::uint32_t> find(std::uint64_t name_hash) const {
+    const std::uint32_t slot = slots_[find_slot_index(name_hash)];
     return slot == kNone ? std::nullopt : std::optional{id_in_slot(slot)};
   }
-  std::uint32_t add(std::uint64_t hash) {
-    std::size_t at = find_slot_index(hash);
+  std::uint32_t add(std::uint64_t name_hash) {
+    std::size_t at = find_slot_index(name_hash);
     if (slots_[at] != kNone) return id_in_slot(slots_[at]);
     if (4 * (hashes_.size() + 1) > 3 * slots_.size()) {
       rebuild_hash_table();
-      at = find_slot_index(hash);
+      at = find_slot_index(name_hash);
     }
-    hashes_.push_back(hash);
-    slots_[at] = encode_slot(hash, size() - 1);
+    hashes_.push_back(name_hash);
+    slots_[at] = pack_hash_tag_and_id(name_hash, size() - 1);
     return size() - 1;
   }
   /// Adds a name that is known to be new. find() sees it only after the next rebuild_hash_table().
-  std::uint32_t append(std::uint64_t hash) {
-    hashes_.push_back(hash);
+  std::uint32_t append(std::uint64_t name_hash) {
+    hashes_.push_back(name_hash);
     return size() - 1;
   }
   /// Preallocates for `names` names, which is faster than growing.
@@ -83,7 +83,7 @@ class NameIdTable {
     constexpr std::uint32_t kAhead = 16;
     for (std::uint32_t i = 0; i < size(); ++i) {
       if (i + kAhead < size()) prefetch_slot(hashes_[i + kAhead]);
-      slots_[find_slot_index(hashes_[i])] = encode_slot(hashes_[i], i);
+      slots_[find_slot_index(hashes_[i])] = pack_hash_tag_and_id(hashes_[i], i);
     }
   }
   // A slot's low bits hold the name's id, which is below three quarters of the mask. The high bits
@@ -92,7 +92,7 @@ class NameIdTable {
   static constexpr std::uint32_t kNone = UINT32_MAX;
   std::uint32_t slot_mask() const { return static_cast<std::uint32_t>(slots_.size() - 1); }
   std::uint32_t id_in_slot(std::uint32_t slot) const { return slot & slot_mask(); }
-  std::uint32_t encode_slot(std::uint64_t hash, std::uint32_t number) const {
+  std::uint32_t pack_hash_tag_and_id(std::uint64_t hash, std::uint32_t number) const {
     return (static_cast<std::uint32_t>(hash >> 32) & ~slot_mask()) | number;
   }
   bool slot_matches_hash_tag(std::uint32_t slot, std::uint64_t hash) const {

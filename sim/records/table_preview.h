@@ -34,12 +34,12 @@ struct ColumnPreview {
   void add(std::string_view field);
   /// Whether `cell_count` is at least two thirds of the filled cells. The type of a column is that
   /// of most of its cells, so that odd cells don't disqualify it.
-  bool is_two_thirds_majority(std::size_t cell_count) const {
+  bool covers_two_thirds_of_cells(std::size_t cell_count) const {
     return filled > 0 && 3 * cell_count >= 2 * filled;
   }
-  bool has_numbers() const { return is_two_thirds_majority(number_cells); }
-  bool has_dates() const { return is_two_thirds_majority(date_cells); }
-  bool has_clock_times() const { return is_two_thirds_majority(clock_cells); }
+  bool has_numbers() const { return covers_two_thirds_of_cells(number_cells); }
+  bool has_dates() const { return covers_two_thirds_of_cells(date_cells); }
+  bool has_clock_times() const { return covers_two_thirds_of_cells(clock_cells); }
   /// Whether the numbers or dates ascend or descend, with at most 5% exceptions.
   bool is_sorted() const { return 20 * std::min(ascents, descents) < ascents + descents; }
   bool has_text() const {

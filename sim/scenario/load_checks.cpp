@@ -37,7 +37,7 @@ struct LoadCheckInput {
     const auto& groups = workload.popularity().groups;
     return groups.empty() ? 0 : groups.front().share_each;
   }
-  double hottest_key_replicas() const {
+  double replica_count_of_hottest_key() const {
     return std::min<double>(e.system_factory().copies_of_key(hottest_key_share()), e.cluster.nodes);
   }
 };
@@ -100,7 +100,7 @@ void check_node_utilization(const LoadCheckInput& input, std::vector<Problem>& p
         "a lower request rate, or more /cluster/nodes"));
   } else if (peak >= 1) {
     const bool due_to_hot_key = input.hottest_key_share() * input.e.cluster.nodes >
-                                kImbalanceThreshold * input.hottest_key_replicas();
+                                kImbalanceThreshold * input.replica_count_of_hottest_key();
     const std::string why = due_to_hot_key
                                 ? fmt::format(" (the hottest key has {:.3g}% of the requests)",
                                               100 * input.hottest_key_share())
@@ -281,7 +281,7 @@ std::optional<Problem> hot_key_imbalance_note(const Scenario& scenario, const Wo
                                               const Pilot& pilot) {
   const LoadCheckInput p{scenario, workload, pilot};
   const double share = p.hottest_key_share();
-  const double replicas = p.hottest_key_replicas();
+  const double replicas = p.replica_count_of_hottest_key();
   const double imbalance = pilot.servers.load_imbalance();
   if (scenario.cluster.nodes * share <= replicas || imbalance < kImbalanceThreshold) return {};
   return Problem{

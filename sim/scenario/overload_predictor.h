@@ -71,13 +71,13 @@ class OverloadPredictor {
   void predict_next_overload(Time now, double events_per_request, double events_left);
   /// The upcoming or ongoing overload or peak, if any.
   const std::optional<Overload>& next_overload() const { return next_; }
-  bool is_next_overload_a_peak() const { return next_ && is_peak_; }
+  bool next_overload_is_rate_peak() const { return next_ && is_peak_; }
   /// Whether the lead-in of the predicted overload or peak has started.
   bool has_overload_warmup_started(Time now) const {
     return next_ && now >= next_->from - queue_warmup_duration_at(next_->from);
   }
   /// Charges the requests of a finished peak to the event budget for peaks.
-  void charge_peak_to_event_budget(double requests) { in_peaks_ += requests; }
+  void count_requests_of_rate_peak(double requests) { in_peaks_ += requests; }
   /// Whether the measured utilization of the most loaded node confirms the predicted overload or
   /// peak. Before the predicted end, only a clearly lower utilization refutes the prediction.
   bool is_overload_ongoing(double max_utilization) const;
@@ -93,12 +93,12 @@ class OverloadPredictor {
   void begin_anew() { reset(); }
   double learn(const NodeWork::Busy& busy, double requests) { return add_sample(busy, requests); }
   void forget() { reset_work_estimates(); }
-  void had_peak(double requests) { charge_peak_to_event_budget(requests); }
+  void had_peak(double requests) { count_requests_of_rate_peak(requests); }
   bool lasts(double max_utilization) const { return is_overload_ongoing(max_utilization); }
   void find_next(Time now, double events_per_request, double events_left) {
     predict_next_overload(now, events_per_request, events_left);
   }
-  bool next_is_peak() const { return is_next_overload_a_peak(); }
+  bool next_is_peak() const { return next_overload_is_rate_peak(); }
   bool next_begins(Time now) const { return has_overload_warmup_started(now); }
   Duration lead_at(Time t) const { return queue_warmup_duration_at(t); }
   double requests_in(Time from, Time to) const { return expected_requests_between(from, to); }

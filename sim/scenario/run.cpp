@@ -93,7 +93,7 @@ class ScenarioRun {
     const auto begun = std::chrono::steady_clock::now();
     for (std::uint32_t i = 0; i < cluster_.size(); ++i) register_node_with_recorder(NodeId{i});
     system_->start();
-    if (options_.observer != nullptr) options_.observer->begun(parts());
+    if (options_.observer != nullptr) options_.observer->begun(components_for_observer());
     incidents_.start();
     autoscaler_.start();
     if (sampler_) {
@@ -133,7 +133,8 @@ class ScenarioRun {
     result.requests =
         sampler_ ? sampler_->samples().unweighted_request_count() : offered_request_count();
     result.wall_s = std::chrono::duration<double>(std::chrono::steady_clock::now() - begun).count();
-    if (options_.observer != nullptr) options_.observer->ended(parts(), result.metrics);
+    if (options_.observer != nullptr)
+      options_.observer->ended(components_for_observer(), result.metrics);
     return result;
   }
 
@@ -141,7 +142,9 @@ class ScenarioRun {
   double max_sampling_error() const { return sampler_ ? sampler_->max_relative_error() : 0; }
 
  private:
-  RunParts parts() { return {simulation_, cluster_, *system_, clients_, *workload_}; }
+  RunParts components_for_observer() {
+    return {simulation_, cluster_, *system_, clients_, *workload_};
+  }
   static bool uses_tied_requests(const HedgeConfig& hedge) { return hedge.on && hedge.cancel; }
 
   RecorderSetup recorder_setup() const {
@@ -382,7 +385,7 @@ bool may_exceed_event_budget(const Scenario& scenario, const Workload& workload)
     return scenario.detail != Fields::kAuto && scenario.detail != Fields::kAll;
   }
   return workload.expected_until(kStart + scenario.duration) * kMaxEventsPerRequest >
-         scenario.max_events();
+         scenario.simulation_event_budget();
 }
 
 }  // namespace
@@ -414,7 +417,8 @@ RunResult run_scenario(const Scenario& scenario, const RunOptions& options) {
   try {
     FullRunCost whole;
     if (may_exceed_event_budget(scenario, *workload)) {
-      whole = full_run_cost(scenario, run_pilot(scenario, *workload, scenario.max_events()));
+      whole = full_run_cost(scenario,
+                            run_pilot(scenario, *workload, scenario.simulation_event_budget()));
       workload = build_scenario_workload(scenario);
     }
     SamplePlan plan = plan_samples(scenario, *workload, whole, kFirstPassSamples);
@@ -444,7 +448,7 @@ RunResult run_scenario(const Scenario& scenario, const RunOptions& options) {
       const double left = std::max(0.0, plan.most_events - events);
       const std::size_t more =
           options.observer == nullptr
-              ? next_pass_sample_count(plan, run.max_sampling_error(), left / pass_events)
+              ? sample_count_for_rerun(plan, run.max_sampling_error(), left / pass_events)
               : 0;
       if (more == 0) return result;
       workload = build_scenario_workload(scenario);

@@ -134,7 +134,8 @@ RunEstimate estimate_run_cost(const Scenario& scenario, Workload& workload) {
   SamplePlan plan = plan_samples(scenario, workload, r.whole, kFirstPassSamples);
   r.why_whole = std::move(plan.why_whole);
   if (!plan.samples.empty()) r.overload = predict_overload(scenario, workload, t.max_throughput());
-  const double simulated = simulated_event_share(workload, r.whole, plan, r.overload.requests);
+  const double simulated =
+      simulated_fraction_of_full_run(workload, r.whole, plan, r.overload.requests);
   r.events *= simulated;
   r.requests *= simulated;
   const double unsent = request_rate_above_capacity(t, t.interfaces);

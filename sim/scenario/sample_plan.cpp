@@ -168,8 +168,8 @@ class SampleDensity {
 
  private:
   static constexpr std::size_t kBins = 4096;
-  Time bin_end(std::size_t i) const {
-    const double share = static_cast<double>(i) / static_cast<double>(kBins);
+  Time bin_end(std::size_t bin_index) const {
+    const double share = static_cast<double>(bin_index) / static_cast<double>(kBins);
     return kStart + Duration{static_cast<std::int64_t>(share * static_cast<double>(run_.count()))};
   }
   Duration run_;
@@ -211,7 +211,7 @@ void reject_overload_beyond_budget(const Scenario& scenario, const Workload& wor
   if (nodes_differ) return;
   const OverloadedCluster cluster{.carried_per_s = full_cost.carried_per_s,
                                   .events_of_request = full_cost.events / full_cost.requests,
-                                  .most_events = scenario.max_events()};
+                                  .most_events = scenario.simulation_event_budget()};
   const LoadCurve curve{workload, scenario.duration};
   const std::optional<Overload> first = curve.next_period_above_rate(cluster.carried_per_s, kStart);
   const bool lasts = first && first->requests * cluster.events_of_request > cluster.most_events;
@@ -246,8 +246,8 @@ double estimated_events_in_samples(const Workload& workload, const FullRunCost& 
   return full_cost.requests > 0 ? requests / full_cost.requests * full_cost.events : 0;
 }
 
-double simulated_event_share(const Workload& workload, const FullRunCost& full_cost,
-                             const SamplePlan& plan, double overload_requests) {
+double simulated_fraction_of_full_run(const Workload& workload, const FullRunCost& full_cost,
+                                      const SamplePlan& plan, double overload_requests) {
   if (plan.samples.empty()) return 1;
   const double once = estimated_events_in_samples(workload, full_cost, plan) +
                       overload_requests / full_cost.requests * full_cost.events;
@@ -260,7 +260,7 @@ double simulated_event_share(const Workload& workload, const FullRunCost& full_c
 SamplePlan plan_samples(const Scenario& scenario, const Workload& workload,
                         const FullRunCost& full_cost, std::size_t sample_count) {
   SamplePlan plan;
-  if (full_cost.events <= scenario.max_events()) return plan;
+  if (full_cost.events <= scenario.simulation_event_budget()) return plan;
   const auto refuse = [&](const std::string& why) {
     if (scenario.detail != Fields::kAuto) {
       throw UsageError("/detail",
@@ -284,7 +284,7 @@ SamplePlan plan_samples(const Scenario& scenario, const Workload& workload,
   const double incident_events = expected_requests_in(workload, events) * each;
   // The default event budget is raised to cover the samples for faults.
   plan.most_events =
-      std::max(scenario.max_events(),
+      std::max(scenario.simulation_event_budget(),
                plan.may_fail ? 0 : std::ceil(incident_events / kMaxIncidentBudgetShare));
   if (incident_events > kMaxIncidentBudgetShare * plan.most_events) {
     refuse(fmt::format("events and faults alone take {}", readable_count(incident_events)));
@@ -360,7 +360,7 @@ SamplePlan plan_samples(const Scenario& scenario, const Workload& workload,
   return plan;
 }
 
-std::size_t next_pass_sample_count(const SamplePlan& plan, double max_relative_error,
+std::size_t sample_count_for_rerun(const SamplePlan& plan, double max_relative_error,
                                    double budget_in_passes) {
   if (plan.samples.empty() || max_relative_error <= kTargetSamplingError) return 0;
   // The error shrinks with the square root of the number of samples. 20% extra is a safety margin.

@@ -57,8 +57,8 @@ double estimated_events_in_samples(const Workload& workload, const FullRunCost& 
                                    const SamplePlan& plan);
 /// Estimates the share of a full run's events that this plan simulates. `overload_requests` is the
 /// number of requests in overloads, which are simulated in full.
-double simulated_event_share(const Workload& workload, const FullRunCost& full_cost,
-                             const SamplePlan& plan, double overload_requests);
+double simulated_fraction_of_full_run(const Workload& workload, const FullRunCost& full_cost,
+                                      const SamplePlan& plan, double overload_requests);
 
 /// Minimum number of samples in a sampled run; fewer give no reliable error estimate.
 inline constexpr std::size_t kMinPlannedSamples = 20;
@@ -75,16 +75,16 @@ SamplePlan plan_samples(const Scenario& scenario, const Workload& workload,
 /// `max_relative_error`. Returns 0 if the error is small enough, or if another pass could not have
 /// many more samples. `budget_in_passes` is the remaining event budget as a multiple of this pass's
 /// events.
-std::size_t next_pass_sample_count(const SamplePlan& plan, double max_relative_error,
+std::size_t sample_count_for_rerun(const SamplePlan& plan, double max_relative_error,
                                    double budget_in_passes);
 
 // Compatibility aliases.
 using WholeRun = FullRunCost;
-inline constexpr auto& part_in_detail = simulated_event_share;
+inline constexpr auto& part_in_detail = simulated_fraction_of_full_run;
 inline constexpr auto kFewestSamples = kMinPlannedSamples;
 inline constexpr auto kUsualSamples = kFirstPassSamples;
 inline std::size_t samples_needed(const SamplePlan& plan, double error, double affordable) {
-  return next_pass_sample_count(plan, error, affordable);
+  return sample_count_for_rerun(plan, error, affordable);
 }
 inline double events_in_samples(const Workload& workload, const FullRunCost& full_cost,
                                 const SamplePlan& plan) {

@@ -269,9 +269,9 @@ void Sampler::update_overload_predictions() {
   const std::optional<Overload> overload =
       sample_.overloaded ? predictor_.next_overload() : std::nullopt;
   sample_.whole = overload && now >= overload->to;
-  const bool was_peak = sample_.whole && predictor_.is_next_overload_a_peak();
+  const bool was_peak = sample_.whole && predictor_.next_overload_is_rate_peak();
   if (was_peak)
-    predictor_.charge_peak_to_event_budget(
+    predictor_.count_requests_of_rate_peak(
         predictor_.expected_requests_between(sample_.span.from, now));
   detect_cluster_changes();
   TimeSpan span = reference_;
@@ -457,7 +457,7 @@ void Sampler::end_last_sample() {
 
 void Sampler::report_weighted_totals() {
   parts_.recorder.install_extrapolated_totals(
-      samples_.weighted_total(),
+      samples_.weighted_sum_of_samples(),
       [this](Time from, Time to) { return simulated_request_share_between(from, to); });
 }
 
@@ -471,12 +471,12 @@ SimulatedPart Sampler::simulated_request_share_between(Time from, Time to) const
 }
 
 double Sampler::max_relative_error() const {
-  std::vector<Samples::Operations> asked{samples_.all_operations_range()};
+  std::vector<Samples::Operations> asked{samples_.all_operation_indexes()};
   double offered = 0;
-  for (const OperationRecord& r : samples_.weighted_total().operations)
+  for (const OperationRecord& r : samples_.weighted_sum_of_samples().operations)
     offered += static_cast<double>(r.offered);
-  for (std::size_t i = 0; i < samples_.weighted_total().operations.size(); ++i) {
-    const auto own = static_cast<double>(samples_.weighted_total().operations[i].offered);
+  for (std::size_t i = 0; i < samples_.weighted_sum_of_samples().operations.size(); ++i) {
+    const auto own = static_cast<double>(samples_.weighted_sum_of_samples().operations[i].offered);
     if (own > kMinOperationShareForError * offered) asked.push_back({i, i + 1});
   }
   double worst = 0;

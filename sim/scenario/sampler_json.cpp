@@ -28,9 +28,9 @@ std::string Sampler::sampling_errors_json() const {
     }
     add(whose + "/failed/total", samples_.failure_count_relative_error(of));
   };
-  add_all("requests", samples_.all_operations_range());
-  for (std::size_t i = 0; i < samples_.weighted_total().operations.size(); ++i) {
-    if (samples_.weighted_total().operations[i].offered == 0) continue;
+  add_all("requests", samples_.all_operation_indexes());
+  for (std::size_t i = 0; i < samples_.weighted_sum_of_samples().operations.size(); ++i) {
+    if (samples_.weighted_sum_of_samples().operations[i].offered == 0) continue;
     add_all("ops/" + escape_pointer_segment(parts_.recorder.setup().operations[i]), {i, i + 1});
   }
   add("hotspot/node/mean", samples_.busy_time_relative_error());

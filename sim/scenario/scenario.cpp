@@ -227,7 +227,7 @@ void add_autoscaling_conflict_errors(const Scenario& scenario, std::vector<Probl
 
 }  // namespace
 
-double Scenario::max_events() const {
+double Scenario::simulation_event_budget() const {
   if (detail == Fields::kAll) return std::numeric_limits<double>::infinity();
   return detail == Fields::kAuto ? kDefaultMaxEvents : static_cast<double>(detail);
 }

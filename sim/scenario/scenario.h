@@ -59,7 +59,7 @@ class Scenario {
   std::uint64_t detail{Fields::kAuto};
   static constexpr double kDefaultMaxEvents = 1e9;
   /// The event budget as a number; infinite for Fields::kAll.
-  double max_events() const;
+  double simulation_event_budget() const;
   ClusterConfig cluster{};
   ClientConfig clients{};
   MetricsConfig metrics{};
@@ -102,7 +102,7 @@ class Scenario {
 
   // Compatibility aliases.
   static constexpr auto kUsualDetail = kDefaultMaxEvents;
-  double most_events() const { return max_events(); }
+  double most_events() const { return simulation_event_budget(); }
   bool steady() const { return has_static_cluster(); }
   bool stationary() const { return has_static_cluster_and_placement(); }
   std::vector<Problem> problems() const { return validation_errors(); }

@@ -306,8 +306,8 @@ TEST(Answer, SummaryTemplateWithUnknownPlaceholderIsRejected) {
 TEST(Spoken, LabelsKeepTheUnderscoresOfColumnNames) {
   EXPECT_EQ(selection_text({{"/table/shard_key", R"(["message_id", "user"])"}}),
             "shard_key message_id + user");
-  EXPECT_EQ(value_label("/table/shard_key", R"(["message_id"])"), "message_id");
-  EXPECT_EQ(value_label("/store/mitigations", R"(["split_for_heat"])"), "split for heat");
+  EXPECT_EQ(setting_value_label("/table/shard_key", R"(["message_id"])"), "message_id");
+  EXPECT_EQ(setting_value_label("/store/mitigations", R"(["split_for_heat"])"), "split for heat");
 }
 
 TEST(Spoken, ValueTextOmitsJsonSyntax) {

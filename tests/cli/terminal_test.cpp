@@ -65,8 +65,8 @@ TEST(Document, RendersBlocksByVerbosityAndFormat) {
       .value("CPU", "58%")
       .value("Imbalance", "1.35x", Verbosity::quiet)
       .text("details", Verbosity::verbose)
-      .gap()
-      .gap()
+      .blank_line()
+      .blank_line()
       .table({.columns = {{"a"}, {"b"}}, .rows = {{"1", "2"}}})
       .summary("done");
   std::ostringstream out;
@@ -80,11 +80,11 @@ TEST(Document, RendersBlocksByVerbosityAndFormat) {
 }
 
 TEST(Terminal, DrawsBarsInEighthsOrInAscii) {
-  EXPECT_EQ(format_bar(0, 4, true), "");
-  EXPECT_EQ(format_bar(1, 4, true), "████");
-  EXPECT_EQ(format_bar(0.53125, 4, true), "██▏");
-  EXPECT_EQ(format_bar(2, 2, true), "██");
-  EXPECT_EQ(format_bar(0.5, 4, false), "##");
+  EXPECT_EQ(format_horizontal_bar(0, 4, true), "");
+  EXPECT_EQ(format_horizontal_bar(1, 4, true), "████");
+  EXPECT_EQ(format_horizontal_bar(0.53125, 4, true), "██▏");
+  EXPECT_EQ(format_horizontal_bar(2, 2, true), "██");
+  EXPECT_EQ(format_horizontal_bar(0.5, 4, false), "##");
 }
 
 TEST(Terminal, WrapsAtSpaces) {

@@ -217,7 +217,8 @@ TEST(Clients, HedgeGoesToAnotherNodeAndFirstReplyWins) {
   EXPECT_EQ(r.counters.hedges_won, 1u);
   ASSERT_EQ(r.attempts.size(), 2u);
   EXPECT_EQ(r.attempts[1].node, NodeId{1});
-  EXPECT_NE(r.attempts[1].attempt.id_in_request(), r.attempts[0].attempt.id_in_request());
+  EXPECT_NE(r.attempts[1].attempt.attempt_id_within_request(),
+            r.attempts[0].attempt.attempt_id_within_request());
 }
 
 TEST(Clients, HedgedRequestIsRetriedOnlyAfterBothAttemptsFail) {

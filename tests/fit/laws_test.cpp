@@ -100,7 +100,7 @@ RateProfile bursts(double on_s, double off_s, double on_rate, double off_rate, d
 
 TEST(Dispersion, IndexOfDispersionIsOneForPoissonArrivals) {
   const RateProfile profile = bursts(1, 1, 1000, 1000, 600);
-  const auto all = profile.dispersions();
+  const auto all = profile.dispersion_index_by_window_width();
   ASSERT_FALSE(all.empty());
   for (const auto& d : all) EXPECT_NEAR(d.index, 1, 6 * d.uncertainty) << d.window_ns;
   Bursts found;
@@ -111,7 +111,7 @@ TEST(Dispersion, FitRecoversOnOffBurstParameters) {
   // 20 ms at 4,000/s, then 60 ms at 1,000/s: 1,750/s on average.
   const RateProfile profile = bursts(0.02, 0.06, 4000, 1000, 600);
   Bursts found;
-  ASSERT_TRUE(fit_bursts(profile.dispersions(), Rate{1750}, found));
+  ASSERT_TRUE(fit_bursts(profile.dispersion_index_by_window_width(), Rate{1750}, found));
   // The fitted arrival rate has the variance and correlation time of the true rate.
   const double on = static_cast<double>(found.on.count()) * 1e-9;
   const double off = static_cast<double>(found.off.count()) * 1e-9;

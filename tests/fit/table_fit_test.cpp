@@ -163,16 +163,17 @@ TEST(TableProfiler, EstimatesFromSketchesAgreeWithTheTruth) {
   }
   profiler.finish();
   SCOPED_TRACE(fmt::format("seed {}", kSeed));
-  EXPECT_NEAR(profiler.profile(0).distinct / kRows, 1, 0.033);
-  EXPECT_NEAR(profiler.profile(1).distinct / static_cast<double>(std::ranges::count(seen, true)), 1,
-              0.033);
-  EXPECT_NEAR(profiler.profile(1).top.share, 0.2, 0.005);
-  EXPECT_EQ(profiler.profile(2).distinct, 50);
-  EXPECT_EQ(profiler.profile(3).empty_share, 0.25);
-  EXPECT_TRUE(profiler.is_unique(0, 0) && profiler.increases_over_time(0, 0));
-  EXPECT_FALSE(profiler.is_unique(1, 0) || profiler.increases_over_time(1, 0));
-  EXPECT_TRUE(profiler.determines_parent_value(1, 2));
-  EXPECT_FALSE(profiler.determines_parent_value(1, 3));
+  EXPECT_NEAR(profiler.column_value_statistics(0).distinct / kRows, 1, 0.033);
+  EXPECT_NEAR(profiler.column_value_statistics(1).distinct /
+                  static_cast<double>(std::ranges::count(seen, true)),
+              1, 0.033);
+  EXPECT_NEAR(profiler.column_value_statistics(1).top.share, 0.2, 0.005);
+  EXPECT_EQ(profiler.column_value_statistics(2).distinct, 50);
+  EXPECT_EQ(profiler.column_value_statistics(3).empty_share, 0.25);
+  EXPECT_TRUE(profiler.has_unique_values(0, 0) && profiler.increases_over_time(0, 0));
+  EXPECT_FALSE(profiler.has_unique_values(1, 0) || profiler.increases_over_time(1, 0));
+  EXPECT_TRUE(profiler.has_functional_dependency(1, 2));
+  EXPECT_FALSE(profiler.has_functional_dependency(1, 3));
 }
 
 }  // namespace

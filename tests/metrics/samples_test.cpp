@@ -34,14 +34,14 @@ TEST(SampleSums, CountsAreScaledBySampleWeight) {
   Samples all{1};
   all.add(sample_of({1ms, 2ms, 3ms}, 1), 10, 100);
   all.add(sample_of({5ms}), 1, 100);
-  const OperationRecord& sum = all.weighted_total().operations[0];
+  const OperationRecord& sum = all.weighted_sum_of_samples().operations[0];
   EXPECT_EQ(sum.completed(), 31U);
   EXPECT_EQ(sum.failed(), 10U);
   EXPECT_EQ(sum.offered, 41U);
   EXPECT_EQ(sum.latency.count(), sum.completed());
   EXPECT_EQ(sum.parts.count(), sum.completed());
   EXPECT_EQ(all.unweighted_request_count(), 5U);
-  EXPECT_DOUBLE_EQ(all.weighted_total().in_system_ns, 110);
+  EXPECT_DOUBLE_EQ(all.weighted_sum_of_samples().in_system_ns, 110);
 }
 
 TEST(SampleSums, ScalingRoundsTheTotalRatherThanEachHistogramBucket) {
@@ -49,7 +49,7 @@ TEST(SampleSums, ScalingRoundsTheTotalRatherThanEachHistogramBucket) {
   std::vector<Duration> apart;
   for (int i = 1; i <= 1000; ++i) apart.push_back(i * 1ms);
   all.add(sample_of(apart), 1.4, 1);
-  EXPECT_EQ(all.weighted_total().operations[0].completed(), 1400U);
+  EXPECT_EQ(all.weighted_sum_of_samples().operations[0].completed(), 1400U);
 }
 
 // 200 trials of 40 samples with 500 exponential latencies each. The 95% confidence interval covers
@@ -71,8 +71,8 @@ TEST(SampleErrors, ConfidenceIntervalCoversTruePercentile) {
       all.add(sample_of(latencies), 100, 1);
     }
     const double found =
-        seconds(*all.weighted_total().operations[0].latency.percentile(0.95)) * 1e3;
-    const std::optional<double> error = all.percentile_error(all.all_operations_range(), 0.95);
+        seconds(*all.weighted_sum_of_samples().operations[0].latency.percentile(0.95)) * 1e3;
+    const std::optional<double> error = all.percentile_error(all.all_operation_indexes(), 0.95);
     ASSERT_TRUE(error);
     covered += std::abs(truth / found - 1) <= *error ? 1 : 0;
   }
@@ -101,14 +101,14 @@ TEST(SampleErrors, ConfidenceIntervalOfUnsampledRunCoversPercentileOfIndependent
       span.add(sample_of(latencies), 1, 1, std::move(snapshots));
     }
     const auto found = [](const Samples& s) {
-      return seconds(*s.weighted_total().operations[0].latency.percentile(0.95));
+      return seconds(*s.weighted_sum_of_samples().operations[0].latency.percentile(0.95));
     };
     const std::optional<double> error =
-        spans[0].percentile_error(spans[0].all_operations_range(), 0.95);
+        spans[0].percentile_error(spans[0].all_operation_indexes(), 0.95);
     ASSERT_TRUE(error);
     covered += std::abs(found(spans[1]) / found(spans[0]) - 1) <= *error ? 1 : 0;
     // No time was skipped, so the error due to time sampling is near zero.
-    EXPECT_LT(*spans[0].percentile_error(spans[0].all_operations_range(), 0.95,
+    EXPECT_LT(*spans[0].percentile_error(spans[0].all_operation_indexes(), 0.95,
                                          Samples::ErrorScope::of_time_left_out),
               0.01);
   }
@@ -125,17 +125,17 @@ TEST(SampleErrors, ConfidenceIntervalsAreNoSmallerThanOrderStatisticsAllow) {
     for (int i = 1; i <= 10; ++i) latencies.push_back(i * 10ms);
     all.add(sample_of(latencies), 1000, 1);
   }
-  EXPECT_TRUE(std::isinf(all.percentile_error(all.all_operations_range(), 0.99).value()));
-  EXPECT_NEAR(all.percentile_error(all.all_operations_range(), 0.9).value(), 10.0 / 90, 0.02);
+  EXPECT_TRUE(std::isinf(all.percentile_error(all.all_operation_indexes(), 0.99).value()));
+  EXPECT_NEAR(all.percentile_error(all.all_operation_indexes(), 0.9).value(), 10.0 / 90, 0.02);
 }
 
 TEST(SampleErrors, SamplingErrorIsZeroIfFullySimulatedAndUnknownForOneSample) {
   Samples whole{1};
   whole.add(sample_of({1ms, 2ms, 3ms}, 1), 1, 5);
-  EXPECT_EQ(whole.failure_count_relative_error(whole.all_operations_range()), 0.0);
+  EXPECT_EQ(whole.failure_count_relative_error(whole.all_operation_indexes()), 0.0);
   Samples one{1};
   one.add(sample_of({1ms, 2ms, 3ms}, 1), 7, 5);
-  EXPECT_EQ(one.failure_count_relative_error(one.all_operations_range()), std::nullopt);
+  EXPECT_EQ(one.failure_count_relative_error(one.all_operation_indexes()), std::nullopt);
 }
 
 TEST(SkippedLoad, ExtrapolationOverUnsimulatedTimeNeverDecreasesCounters) {

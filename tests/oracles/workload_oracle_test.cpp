@@ -195,11 +195,11 @@ TEST(Ycsb, HashMatchesYcsbFnv) {
 
 TEST(Ycsb, HottestItemSharesMatchZetaConstant) {
   const YcsbZipfian y{1'000'000};
-  EXPECT_NEAR(y.probability_below_item(1), 0.0378, 5e-5);
-  EXPECT_NEAR(y.probability_below_item(2), 0.057, 5e-4);
-  EXPECT_NEAR(y.probability_below_item(2), (1 + std::pow(0.5, 0.99)) / 26.46902820178302, 1e-12);
-  EXPECT_NEAR(y.probability_below_item(2 + 1e-9), y.probability_below_item(2), 1e-9);
-  EXPECT_EQ(y.probability_below_item(1e10 + 1), 1);
+  EXPECT_NEAR(y.zipfian_rank_cdf(1), 0.0378, 5e-5);
+  EXPECT_NEAR(y.zipfian_rank_cdf(2), 0.057, 5e-4);
+  EXPECT_NEAR(y.zipfian_rank_cdf(2), (1 + std::pow(0.5, 0.99)) / 26.46902820178302, 1e-12);
+  EXPECT_NEAR(y.zipfian_rank_cdf(2 + 1e-9), y.zipfian_rank_cdf(2), 1e-9);
+  EXPECT_EQ(y.zipfian_rank_cdf(1e10 + 1), 1);
 }
 
 TEST(Ycsb, TheThousandHottestOfAMillionKeysGet30PercentOfTheRequests) {
@@ -221,14 +221,14 @@ TEST(Ycsb, DrawnItemsFollowGraysZipfianApproximation) {
   std::vector<Cell> cells;
   double before = 0;
   for (double end = 1; end < 1e10; end = end < 50 ? end + 1 : std::floor(end * 1.5)) {
-    cells.push_back({static_cast<std::uint64_t>(end), y.probability_below_item(end) - before});
-    before = y.probability_below_item(end);
+    cells.push_back({static_cast<std::uint64_t>(end), y.zipfian_rank_cdf(end) - before});
+    before = y.zipfian_rank_cdf(end);
   }
   cells.push_back({UINT64_MAX, 1 - before});
   const RandomStream stream{42, Purpose::key};
   std::vector<double> drawn(cells.size());
   for (std::uint64_t i = 0; i < kDraws; ++i) {
-    const std::uint64_t item = y.item(stream.bits({.request = i}).a);
+    const std::uint64_t item = y.draw_zipfian_rank(stream.bits({.request = i}).a);
     const auto cell = std::ranges::upper_bound(cells, item, {}, &Cell::end);
     ++drawn[static_cast<std::size_t>(cell - cells.begin())];
   }

@@ -180,7 +180,7 @@ std::vector<double> secondary_move_positions(const Placement& before, const Plac
     const Transition moves = pair_replicas(from, to);
     const bool further = std::ranges::any_of(
         moves, [&](const ReplicaMove& m) { return m.from != from[0] && m.to != to[0]; });
-    if (further) positions.push_back(uniform_unit_interval(migration_rank(key)));
+    if (further) positions.push_back(uniform_unit_interval(migration_order_of_key(key)));
   }
   std::ranges::sort(positions);
   return positions;

@@ -34,7 +34,7 @@ TEST(ConsistencyObserver, ReadIsStaleIfOlderThanWriteAcknowledgedBeforeItsStart)
   ConsistencyObserver observer{versions, Sessions::none};
   const Versions::Index record = versions.find_or_add(request_for(1).key);
   observer.record_acknowledged_write(record, Version{5}, at(10ms));
-  const auto expected = observer.expected_versions(request_for(1), record, at(12ms));
+  const auto expected = observer.min_versions_for_fresh_read(request_for(1), record, at(12ms));
   // The read need not return a write that is acknowledged after the read began.
   observer.record_acknowledged_write(record, Version{6}, at(13ms));
   observer.record_read_staleness(request_for(1), request_for(1).key, expected, Version{5},
@@ -56,7 +56,8 @@ TEST(ConsistencyObserver, ReadIsStaleIfOlderThanWriteAcknowledgedBeforeItsStart)
 TEST(ConsistencyObserver, ReadOfUnwrittenKeyIsLeftOutOfTheWriteVisibilityHistogram) {
   Versions versions;
   ConsistencyObserver observer{versions, Sessions::none};
-  const auto expected = observer.expected_versions(request_for(1), Versions::kAbsent, at(1ms));
+  const auto expected =
+      observer.min_versions_for_fresh_read(request_for(1), Versions::kAbsent, at(1ms));
   observer.record_read_staleness(request_for(1), request_for(1).key, expected, Version{}, at(2ms));
   EXPECT_EQ(observer.counters().reads, 1u);
   EXPECT_TRUE(observer.counters().visibility.buckets().empty());
@@ -69,7 +70,7 @@ TEST(ConsistencyObserver, CountsMonotonicReadViolationsPerSession) {
     const Versions::Index record = versions.find_or_add(request_for(1).key);
     const auto read = [&](std::uint64_t client, std::uint32_t zone, std::uint64_t version) {
       const Request r = request_for(1, (client << 32) | version, zone);
-      const auto expected = observer.expected_versions(r, record, at(1ms));
+      const auto expected = observer.min_versions_for_fresh_read(r, record, at(1ms));
       observer.record_read_staleness(r, r.key, expected, Version{version}, at(2ms));
     };
     read(1, 0, 2);
@@ -88,8 +89,8 @@ TEST(ConsistencyObserver, ConcurrentReadsDoNotViolateMonotonicity) {
   Versions versions;
   ConsistencyObserver observer{versions, Sessions::of_zones};
   const Versions::Index record = versions.find_or_add(request_for(1).key);
-  const auto first = observer.expected_versions(request_for(1), record, at(1ms));
-  const auto second = observer.expected_versions(request_for(1), record, at(1ms));
+  const auto first = observer.min_versions_for_fresh_read(request_for(1), record, at(1ms));
+  const auto second = observer.min_versions_for_fresh_read(request_for(1), record, at(1ms));
   observer.record_read_staleness(request_for(1), request_for(1).key, first, Version{2}, at(2ms));
   observer.record_read_staleness(request_for(1), request_for(1).key, second, Version{1}, at(3ms));
   EXPECT_EQ(observer.counters().monotonic_violations, 0u);

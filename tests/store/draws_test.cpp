@@ -26,7 +26,7 @@ std::vector<std::uint16_t> all_attempt_names() {
         attempt.number = static_cast<std::uint8_t>(n);
         attempt.part = static_cast<std::uint8_t>(salt);
         attempt.context.second = hedge;
-        names.push_back(attempt.id_in_request());
+        names.push_back(attempt.attempt_id_within_request());
       }
     }
   }

@@ -30,9 +30,9 @@ TEST(KeyScheme, CollectionsCoverKeySpaceWithoutGaps) {
     const KeyScheme scheme{{.scheme = 1, .sort_keys = 10}, keys};
     std::uint64_t position = 0;
     for (std::uint64_t c = 0; c < 100; ++c) {
-      ASSERT_EQ(scheme.collection_index(position), c);
-      const std::uint64_t last = scheme.last_key_position_in_collection(c);
-      ASSERT_EQ(scheme.collection_index(last), c);
+      ASSERT_EQ(scheme.partition_key_index_at(position), c);
+      const std::uint64_t last = scheme.last_position_under_partition_key(c);
+      ASSERT_EQ(scheme.partition_key_index_at(last), c);
       if (last == UINT64_MAX) break;
       position = last + 1;
     }
@@ -41,10 +41,10 @@ TEST(KeyScheme, CollectionsCoverKeySpaceWithoutGaps) {
 
 TEST(KeyScheme, CompositeKeysColocateEachCollectionAndScatterDifferentOnes) {
   const KeyScheme scheme{{.scheme = 1, .sort_keys = 10}, 1000};
-  const auto placement = scheme.wrap_placement(ring_of(20));
+  const auto placement = scheme.adapt_placement_to_record_keys(ring_of(20));
   std::vector<bool> used(20, false);
   for (std::uint64_t c = 0; c < 100; ++c) {
-    const std::uint64_t last = scheme.last_key_position_in_collection(c);
+    const std::uint64_t last = scheme.last_position_under_partition_key(c);
     const Located one = placement->locate({.hash = 1, .position = last});
     const Located other = placement->locate({.hash = 2, .position = last - 1000});
     EXPECT_EQ(one.replicas, other.replicas);
@@ -60,11 +60,11 @@ TEST(KeyScheme, CompositeKeysColocateEachCollectionAndScatterDifferentOnes) {
 // standard errors are 0.03.
 TEST(KeyScheme, CollectionPlacementDependsOnSeed) {
   const KeyScheme scheme{{.scheme = 1, .sort_keys = 10}, 20'000};
-  const auto one = scheme.reseeded(1).wrap_placement(ring_of(20));
-  const auto other = scheme.reseeded(2).wrap_placement(ring_of(20));
+  const auto one = scheme.reseeded(1).adapt_placement_to_record_keys(ring_of(20));
+  const auto other = scheme.reseeded(2).adapt_placement_to_record_keys(ring_of(20));
   int same = 0;
   for (std::uint64_t c = 0; c < 2000; ++c) {
-    const Key key{.hash = c, .position = scheme.last_key_position_in_collection(c)};
+    const Key key{.hash = c, .position = scheme.last_position_under_partition_key(c)};
     same += one->locate(key).replicas == other->locate(key).replicas ? 1 : 0;
   }
   EXPECT_NEAR(same / 2000.0, 0.05, 0.03);

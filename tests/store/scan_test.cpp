@@ -89,7 +89,7 @@ TEST(Scans, CoverEveryKeyOrFailIfAKeyHasNoLiveReplica) {
 
     std::vector<Shards::ScanPart> parts;
     const bool whole =
-        table->shards().plan_scan_parts(up[0], {0, 0}, {UINT64_MAX, UINT64_MAX}, 1000, parts);
+        table->shards().plan_scan_subrequests(up[0], {0, 0}, {UINT64_MAX, UINT64_MAX}, 1000, parts);
     bool lost = false;
     for (std::uint64_t i = 0; i < 2000; ++i) {
       const ReplicaSet replicas = table.route(*workload.key(i)).replicas;

@@ -37,9 +37,10 @@ class ConsumedPartition {
   void event(const LoggedEvent& e) { sums_.append(e); }
   void read(std::uint64_t events) {
     for (events = std::min(events, sums_.unread_event_count()); events > 0; --events) {
-      const std::uint64_t begun = sums_.next_sum_number();
+      const std::uint64_t begun = sums_.next_window_sum_number();
       sums_.aggregate_next_event(wait_);
-      for (std::uint64_t sum = begun; sum < sums_.next_sum_number(); ++sum) open_.insert(sum);
+      for (std::uint64_t sum = begun; sum < sums_.next_window_sum_number(); ++sum)
+        open_.insert(sum);
     }
   }
   /// Writes the sums of closed windows. One in four acknowledgments is lost.
@@ -61,7 +62,7 @@ class ConsumedPartition {
         ++rewrites_;
       }
       if (draws.below(4) == 0) continue;
-      sums_.mark_sum_written(number);
+      sums_.mark_window_sum_written(number);
       open_.erase(number);
     }
   }
@@ -152,7 +153,7 @@ TEST(PartitionSums, FreshnessLagIsMeasuredFromFirstEventOfTheWindowsNewestPane) 
     sums.append({.client = 1, .time = time, .stored = time});
     sums.aggregate_next_event(0ms);
   }
-  ASSERT_EQ(sums.next_sum_number(), 4u);  // the second event is in two windows of the first
+  ASSERT_EQ(sums.next_window_sum_number(), 4u);  // the second event is in two windows of the first
   EXPECT_EQ(sums.window_sum(0).first, kStart + 100ms);
   EXPECT_EQ(sums.window_sum(1).first, kStart + 110ms);
   EXPECT_EQ(sums.partial_sum(1).events, 2u);
@@ -171,17 +172,17 @@ TEST(PartitionSums, LogReplayStartsAtFirstEventWhoseSumWasNotWritten) {
   event(1, kStart + 100ms);
   event(2, kStart + 100ms);
   event(2, kStart + 100ms);
-  ASSERT_EQ(sums.next_sum_number(), 2u);
-  sums.mark_sum_written(0);
+  ASSERT_EQ(sums.next_window_sum_number(), 2u);
+  sums.mark_window_sum_written(0);
   EXPECT_EQ(sums.discard_sums_and_rewind_log(), 2u);
   EXPECT_TRUE(sums.is_replaying());
   EXPECT_EQ(sums.partial_sum(1).events, 0u);
   sums.aggregate_next_event(0ms);
   sums.aggregate_next_event(0ms);
-  EXPECT_EQ(sums.next_sum_number(), 2u);
+  EXPECT_EQ(sums.next_window_sum_number(), 2u);
   EXPECT_FALSE(sums.is_replaying());
   EXPECT_EQ(sums.partial_sum(1).events, 2u);
-  sums.mark_sum_written(1);
+  sums.mark_window_sum_written(1);
   EXPECT_EQ(sums.discard_sums_and_rewind_log(), 0u);
 }
 
@@ -195,7 +196,7 @@ TEST(PartitionSums, WindowSumsAreIndependentAcrossPartitions) {
     sums.append({.client = 1, .time = kStart, .stored = kStart});
     sums.aggregate_next_event(0ms);
   }
-  partitions[0].mark_sum_written(0);
+  partitions[0].mark_window_sum_written(0);
   EXPECT_EQ(partitions[1].discard_sums_and_rewind_log(), 1u);
   partitions[1].aggregate_next_event(0ms);
   EXPECT_EQ(partitions[1].partial_sum(0).events, 1u);

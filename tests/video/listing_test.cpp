@@ -35,7 +35,7 @@ TEST(Listing, CreatorAndTagQueryScansTheSmallerIndex) {
   std::set<VideosBy> orders;
   for (std::uint64_t i = 0; i < 50; ++i) {
     const Request request = request_with_id(i);
-    const std::uint32_t tag = catalogue.original_tag_of(request.key, hash_integer(i));
+    const std::uint32_t tag = catalogue.pick_tag_from_upload(request.key, hash_integer(i));
     const VideoGroup creator = catalogue.videos_of_same_creator(Video::from_request(request));
     int both = 0;
     for (std::uint64_t v = 0; v < kVideos; ++v) {

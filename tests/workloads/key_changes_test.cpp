@@ -57,7 +57,8 @@ TEST(Drift, PopularityDriftChangesTheConfiguredShareOfRanksEachMinute) {
   for (const int minutes : {0, 1, 10, 50, 100, 150}) {
     int changed = 0;
     for (std::uint64_t key = 0; key < kKeys; ++key) {
-      const std::uint64_t now = changes.key_at(key, RequestId{0}, kStart + 60s * minutes);
+      const std::uint64_t now =
+          changes.apply_flash_crowds_and_drift(key, RequestId{0}, kStart + 60s * minutes);
       EXPECT_LT(now, kKeys);
       changed += now == key ? 0 : 1;
     }
@@ -72,10 +73,11 @@ TEST(Drift, PopularityRankKeepsItsKeyBetweenDriftSteps) {
   const KeyChanges changes{{}, 1, 1'000'000, 7};  // every rank once a minute
   for (std::uint64_t key = 0; key < 100; ++key) {
     int changed = 0;
-    std::uint64_t last = changes.key_at(key, RequestId{0}, kStart);
+    std::uint64_t last = changes.apply_flash_crowds_and_drift(key, RequestId{0}, kStart);
     EXPECT_EQ(last, key);
     for (int second = 1; second <= 180; ++second) {
-      const std::uint64_t now = changes.key_at(key, RequestId{0}, kStart + 1s * second);
+      const std::uint64_t now =
+          changes.apply_flash_crowds_and_drift(key, RequestId{0}, kStart + 1s * second);
       changed += now == last ? 0 : 1;
       last = now;
     }

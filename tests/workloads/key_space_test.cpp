@@ -29,7 +29,7 @@ RC_GTEST_PROP(KeySpace, KeyNumberRoundTripsThroughKey, ()) {
   const auto room = *rc::gen::inRange<std::uint64_t>(1, 10'000'000'001);
   const KeySpace space{room, Locality::scattered, *rc::gen::arbitrary<std::uint64_t>()};
   const std::uint64_t number =
-      space.key_number_for_index(*rc::gen::arbitrary<std::uint64_t>() % room);
+      space.key_number_of_popularity_rank(*rc::gen::arbitrary<std::uint64_t>() % room);
   const Key key = space.key(number);
   RC_ASSERT(space.number_of(key) == number);
   const Key unknown_key{.hash = key.hash + 1, .position = key.position};
@@ -50,8 +50,8 @@ TEST(KeySpace, AdjacentKeysKeepTheirOrderAndScatteredOnesDoNot) {
   const KeySpace scattered{1000, Locality::scattered, 1};
   int in_place = 0;
   for (std::uint64_t i = 0; i < 1000; ++i) {
-    EXPECT_EQ(adjacent.key_number_for_index(i), i);
-    in_place += scattered.key_number_for_index(i) == i ? 1 : 0;
+    EXPECT_EQ(adjacent.key_number_of_popularity_rank(i), i);
+    in_place += scattered.key_number_of_popularity_rank(i) == i ? 1 : 0;
   }
   EXPECT_LT(in_place, 10);  // Poisson(1): ten or more have probability 1.1e-7
 }

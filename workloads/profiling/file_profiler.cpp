@@ -44,8 +44,8 @@ bool has_header_row(const ProfileRequest& request, const TablePreview& preview) 
 }
 
 /// Classifies a table that has a header, and gives the columns of a log their roles.
-void classify_table_file(const ProfileRequest& request, const TablePreview& preview,
-                         FileLayout& layout) {
+void classify_file_with_header(const ProfileRequest& request, const TablePreview& preview,
+                               FileLayout& layout) {
   const auto has = [&](std::string_view name) {
     return find_column_index(layout.columns, name, request.file) < layout.columns.size();
   };
@@ -55,20 +55,22 @@ void classify_table_file(const ProfileRequest& request, const TablePreview& prev
     return;
   }
   LogColumns columns{request, preview};
-  const bool narrow = !columns.has_time() && preview.columns.size() <= 2;
-  const bool edge_list = !columns.has_time() && preview.columns.size() <= 3;
-  const bool tenants = columns.has_tenants() && request.system.empty() && !request.systems.empty();
-  if (!log && !columns.has_operation() && EdgeReader::has_user_columns(preview, !edge_list)) {
+  const bool narrow = !columns.has_timestamp_column() && preview.columns.size() <= 2;
+  const bool edge_list = !columns.has_timestamp_column() && preview.columns.size() <= 3;
+  const bool tenants =
+      columns.has_tenant_column() && request.system.empty() && !request.systems.empty();
+  if (!log && !columns.has_operation_column() &&
+      EdgeReader::has_user_columns(preview, !edge_list)) {
     layout.kind = FileKind::followers;
-  } else if (!log && !columns.has_operation() && narrow && !tenants) {
+  } else if (!log && !columns.has_operation_column() && narrow && !tenants) {
     layout.kind = FileKind::keys;
   } else {
-    columns.assign_system_and_remaining_roles(layout);
+    columns.choose_system_and_column_roles(layout);
   }
 }
 
 /// Classifies a list without a header. Throws UsageError if its kind is ambiguous.
-FileKind classify_list_file(const ProfileRequest& request, const TablePreview& preview) {
+FileKind classify_headerless_file(const ProfileRequest& request, const TablePreview& preview) {
   const std::vector<ColumnPreview>& columns = preview.columns;
   const auto is_name = [](const ColumnPreview& c) { return !c.numbers && !c.dates; };
   if (columns.size() == 1) {
@@ -114,7 +116,7 @@ void set_web_log_layout(const ProfileRequest& request, FileLayout& layout) {
   if (default_key)
     roles.note_rejected_candidate(find_column_index(layout.columns, "path", ""),
                                   {.option = "--key"});
-  layout.uses = roles.uses();
+  layout.uses = roles.role_of_each_column();
 }
 
 void detect_table_or_list_layout(const ProfileRequest& request, const TablePreview& preview,
@@ -126,13 +128,13 @@ void detect_table_or_list_layout(const ProfileRequest& request, const TablePrevi
     layout.kind = FileKind::cache_trace;
     layout.trace.columns.time = "timestamp";
   } else if (!has_header_row(request, preview)) {
-    layout.kind = classify_list_file(request, preview);
+    layout.kind = classify_headerless_file(request, preview);
   } else if (preview.rows == 0) {
     throw UsageError(fmt::format("{}: there is a header, {}, but no row below it", request.file,
                                  preview.column_names_text()));
   } else {
     layout.columns = preview.column_names();
-    classify_table_file(request, preview, layout);
+    classify_file_with_header(request, preview, layout);
   }
 }
 
@@ -212,7 +214,7 @@ constexpr std::size_t kMaxListedKeys = 300;
 
 /// The factor that turns key weights into request counts. Counting takes time per request, so
 /// fractional weights, or a total above 4 million, are scaled to a total of 1 million.
-double weight_to_count_factor(double requests, bool whole) {
+double requests_per_unit_row_weight(double requests, bool whole) {
   return whole && requests <= 4e6 ? 1 : 1e6 / requests;
 }
 
@@ -226,7 +228,7 @@ void count_skipped_row(FileProfile& facts, std::string_view cause, std::uint64_t
 constexpr std::array<Operation, 2> kCacheOperations{
     {{{"get", ""}, Access::read}, {{"put", ""}, Access::write}}};
 
-double weight_to_count_factor_of_log(TraceReader& reader) {
+double requests_per_unit_weight_in_log(TraceReader& reader) {
   double requests = 0;
   bool whole = true;
   TraceRow row;
@@ -236,11 +238,11 @@ double weight_to_count_factor_of_log(TraceReader& reader) {
     whole = whole && row.weight == std::floor(row.weight);
   }
   reader.rewind();
-  return weight_to_count_factor(requests, whole);
+  return requests_per_unit_row_weight(requests, whole);
 }
 
-void count_log_rows(const ProfileRequest& request, const FileLayout& layout, FileCounts& counts,
-                    FileProfile& facts) {
+void count_request_log_rows(const ProfileRequest& request, const FileLayout& layout,
+                            FileCounts& counts, FileProfile& facts) {
   const bool cache = layout.kind == FileKind::cache_trace;
   TraceConfig trace = layout.trace;
   const TraceColumns& columns = trace.columns;
@@ -252,7 +254,7 @@ void count_log_rows(const ProfileRequest& request, const FileLayout& layout, Fil
       trace, trace.file,
       cache ? std::span<const Operation>{kCacheOperations} : std::span<const Operation>{}};
   const bool weighted = !columns.weight.empty();
-  const double scale = weighted ? weight_to_count_factor_of_log(reader) : 1;
+  const double scale = weighted ? requests_per_unit_weight_in_log(reader) : 1;
   // Without an operation column, a row is a new record, unless it is a count of requests.
   const std::string_view only_operation = !counts.table || !columns.client.empty() ? ""
                                           : weighted                               ? "read"
@@ -303,8 +305,8 @@ void count_log_rows(const ProfileRequest& request, const FileLayout& layout, Fil
   facts.layout = reader.describe_layout();
 }
 
-void count_list_rows(const ProfileRequest& request, FileKind kind, FileCounts& counts,
-                     FileProfile& facts) {
+void count_rows_of_list_file(const ProfileRequest& request, FileKind kind, FileCounts& counts,
+                             FileProfile& facts) {
   const std::string& file = request.file;
   if (kind == FileKind::keys) {
     double weight = 0;
@@ -314,7 +316,7 @@ void count_list_rows(const ProfileRequest& request, FileKind kind, FileCounts& c
       facts.requests += weight;
       whole = whole && weight == std::floor(weight);
     }
-    const double scale = weight_to_count_factor(facts.requests, whole);
+    const double scale = requests_per_unit_row_weight(facts.requests, whole);
     KeyReader keys{file, file, "", request.weight};
     for (std::string_view key; facts.requests > 0 && keys.next(key, weight);) {
       for (auto n = std::llround(weight * scale); n > 0; --n) counts.keys.add(key);
@@ -347,7 +349,7 @@ void count_list_rows(const ProfileRequest& request, FileKind kind, FileCounts& c
       const std::size_t column = find_column_index(videos.columns(), role, file);
       if (column < videos.columns().size()) roles.assign(column, role);
     }
-    facts.uses = roles.uses();
+    facts.uses = roles.role_of_each_column();
   }
   facts.rows = counts.keys.rows();
   facts.requests = static_cast<double>(facts.rows);
@@ -378,7 +380,7 @@ FileProfile::Times arrival_statistics(const FileCounts& counts, bool weighted) {
                        .parts = rate.time_intervals(),
                        .busiest = rate.busiest(),
                        .steps = rate.rate_steps()};
-  const std::vector<RateProfile::Dispersion> all = rate.dispersions();
+  const std::vector<RateProfile::Dispersion> all = rate.dispersion_index_by_window_width();
   if (all.empty() || weighted) return t;
   // Report the most informative window: the one with the most significant burstiness or, if there
   // is none, the one with the smallest standard error.
@@ -428,9 +430,9 @@ FileProfile profile_data_file(const ProfileRequest& request) {
                     .weight = columns.weight};
   FileCounts counts;
   if (layout.kind <= FileKind::cache_trace) {
-    count_log_rows(request, layout, counts, facts);
+    count_request_log_rows(request, layout, counts, facts);
   } else {
-    count_list_rows(request, layout.kind, counts, facts);
+    count_rows_of_list_file(request, layout.kind, counts, facts);
   }
   if (facts.rows == 0 || (!counts.table && counts.keys.rows() == 0)) {
     const std::vector<std::string> skipped = facts.skipped.describe_by_cause();

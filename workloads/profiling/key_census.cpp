@@ -71,13 +71,13 @@ class ZipfCountModel {
     const auto ranks = [&](double keys) {
       return log_factorial(skipped_ranks_ + std::max(keys, plain)) - first;
     };
-    const std::vector<double> few = keys_by_min_count();
+    const std::vector<double> few = expected_keys_per_frequency_threshold();
     for (const double keys : few) sum += ranks(keys);
     double c = kMaxExactCount + 0.5;
-    double last = ranks(keys_with_min_count(c));
+    double last = ranks(expected_keys_with_min_frequency(c));
     while (last > 0) {
       const double next_c = c * 1.03;
-      const double next = ranks(keys_with_min_count(next_c));
+      const double next = ranks(expected_keys_with_min_frequency(next_c));
       sum += (next_c - c) * (last + next) / 2;
       c = next_c;
       last = next;
@@ -104,7 +104,7 @@ class ZipfCountModel {
     double keys{};
   };
   /// The expected number of keys that occur at least c times, for c = 1 to kMaxExactCount.
-  std::vector<double> keys_by_min_count() const {
+  std::vector<double> expected_keys_per_frequency_threshold() const {
     std::vector<double> all(kMaxExactCount);
     for (const Group& g : groups_) {
       double exactly = std::exp(-g.mean);
@@ -118,7 +118,7 @@ class ZipfCountModel {
     }
     return all;
   }
-  double keys_with_min_count(double min_count) const {
+  double expected_keys_with_min_frequency(double min_count) const {
     double keys = 0;
     for (const Group& g : groups_) {
       if (g.mean > min_count + 8 * std::sqrt(min_count) + 8) {
@@ -272,23 +272,23 @@ void KeyCensus::add(std::string_view key) {
   if (++used_ > entries_.size() / 2) grow_table_or_subsample();
 }
 
-double KeyCensus::sample_weight() const {
+double KeyCensus::inverse_key_sampling_rate() const {
   return max_hash_ == UINT64_MAX ? 1 : 0x1p64 / static_cast<double>(max_hash_);
 }
 
 double KeyCensus::distinct_key_count() const {
-  return static_cast<double>(used_) * sample_weight();
+  return static_cast<double>(used_) * inverse_key_sampling_rate();
 }
 
-std::uint64_t KeyCensus::exact_count(std::uint64_t hash) const {
-  if (hash > max_hash_) return 0;
-  return const_cast<KeyCensus*>(this)->hash_table_slot(hash).count;
+std::uint64_t KeyCensus::exact_count(std::uint64_t key_hash) const {
+  if (key_hash > max_hash_) return 0;
+  return const_cast<KeyCensus*>(this)->hash_table_slot(key_hash).count;
 }
 
 KeyCurve KeyCensus::frequency_histogram() const {
   std::map<double, double, std::greater<>> keys;  // number of keys, by occurrence count
   // When sampling, heavy hitters come from the sketch with weight 1 and are not scaled up.
-  const double weight = sample_weight();
+  const double weight = inverse_key_sampling_rate();
   double hot = 0;
   if (weight > 1) {
     hot = 4 * static_cast<double>(rows()) / static_cast<double>(kSketchCounters);

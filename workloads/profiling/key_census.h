@@ -91,8 +91,8 @@ class KeyCensus {
   static constexpr std::uint64_t kMinHotCount = 25;
   Entry& hash_table_slot(std::uint64_t hash);
   void grow_table_or_subsample();
-  double sample_weight() const;
-  std::uint64_t exact_count(std::uint64_t hash) const;
+  double inverse_key_sampling_rate() const;
+  std::uint64_t exact_count(std::uint64_t key_hash) const;
 
   std::vector<Entry> entries_;  ///< a hash table with linear probing; its size is a power of two
   std::size_t used_{};

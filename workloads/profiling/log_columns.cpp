@@ -120,8 +120,8 @@ LogColumns::LogColumns(const ProfileRequest& request, const TablePreview& previe
   roles_.assign_role_to_named_column(kSizeRole, request.size);
   roles_.assign_role_to_named_column(kLogWeightRole, request.weight);
   roles_.assign_role_to_named_column(kOperationRole, request.operation);
-  assign_time();
-  assign_operation();
+  choose_timestamp_column();
+  choose_operation_column();
 }
 
 std::string LogColumns::column_name(std::optional<std::size_t> column) const {
@@ -134,7 +134,7 @@ std::optional<std::size_t> LogColumns::assign_column_to_role(
                        : roles_.assign_role_to_named_column(role, given);
 }
 
-void LogColumns::assign_time() {
+void LogColumns::choose_timestamp_column() {
   const std::vector<ColumnPreview>& columns = preview_.columns;
   const auto fullest_dates = [&](std::size_t i) {
     return std::ranges::none_of(columns, [&](const ColumnPreview& c) {
@@ -176,13 +176,13 @@ void LogColumns::assign_time() {
   }
   if (!time) return;
   columns_.time = column_name(time);
-  assign_time_of_day(*time);
+  choose_time_of_day_column(*time);
   for (std::size_t i = 0; i < columns.size(); ++i) {
     if (columns[i].has_dates()) roles_.note_rejected_candidate(i, kTimeRole);
   }
 }
 
-void LogColumns::assign_time_of_day(std::size_t date) {
+void LogColumns::choose_time_of_day_column(std::size_t date_column) {
   const std::vector<ColumnPreview>& columns = preview_.columns;
   const auto has_hours = [](std::string_view text) {
     const std::size_t colon = text.find(':');
@@ -190,10 +190,11 @@ void LogColumns::assign_time_of_day(std::size_t date) {
   };
   std::optional<std::size_t> clock =
       roles_.assign_role_to_named_column(kTimeOfDayRole, request_.time_of_day);
-  if (request_.time_of_day.empty() && std::ranges::none_of(columns[date].values, has_hours) &&
-      !has_unix_times(columns[date])) {
-    if (date + 1 < columns.size() && columns[date + 1].has_clock_times()) {
-      roles_.assign(clock.emplace(date + 1), kTimeOfDayRole.label);
+  if (request_.time_of_day.empty() &&
+      std::ranges::none_of(columns[date_column].values, has_hours) &&
+      !has_unix_times(columns[date_column])) {
+    if (date_column + 1 < columns.size() && columns[date_column + 1].has_clock_times()) {
+      roles_.assign(clock.emplace(date_column + 1), kTimeOfDayRole.label);
     } else {
       clock = roles_.assign_role_by_header(kTimeOfDayRole, [&](std::size_t i) {
         return columns[i].has_clock_times() ? "" : "no times";
@@ -206,7 +207,7 @@ void LogColumns::assign_time_of_day(std::size_t date) {
   columns_.time_of_day = column_name(clock);
 }
 
-void LogColumns::assign_operation() {
+void LogColumns::choose_operation_column() {
   const std::vector<ColumnPreview>& columns = preview_.columns;
   std::optional<std::size_t> operation =
       assign_column_to_role(kOperationRole, request_.operation, [&](std::size_t i) {
@@ -233,11 +234,11 @@ void LogColumns::assign_operation() {
   columns_.client = column_name(operation);
 }
 
-bool LogColumns::has_tenants() const {
+bool LogColumns::has_tenant_column() const {
   return find_id_column(preview_, "tenant workspace organization org company") != nullptr;
 }
 
-void LogColumns::choose_system(FileLayout& layout) const {
+void LogColumns::choose_system_model_for_log(FileLayout& layout) const {
   // The columns that could be shard keys of a table, other than products, which orders have anyway.
   std::vector<const ColumnPreview*> entities;
   std::vector<std::string> words =
@@ -249,13 +250,14 @@ void LogColumns::choose_system(FileLayout& layout) const {
                            c.has_repeated_values() && why_unsuitable_as_shard_key(c).empty() &&
                            !c.has_any_word_in_name(kItemWords);
     // Whole numbers without an id's name may be readings.
-    const bool entity = has_operation() || (c.values.size() > kMaxCategoryValues &&
-                                            (c.has_text() || has_id_suffix(c.name)));
+    const bool entity = has_operation_column() || (c.values.size() > kMaxCategoryValues &&
+                                                   (c.has_text() || has_id_suffix(c.name)));
     if (candidate && entity) entities.push_back(&c);
   }
   const auto operations =
-      has_operation() ? std::ranges::find(preview_.columns, columns_.client, &ColumnPreview::name)
-                      : preview_.columns.end();
+      has_operation_column()
+          ? std::ranges::find(preview_.columns, columns_.client, &ColumnPreview::name)
+          : preview_.columns.end();
   std::size_t best_score = 0;
   layout.system = kTableSystem;
   layout.system_reason = "no other system has these columns and operations";
@@ -304,10 +306,10 @@ void LogColumns::choose_system(FileLayout& layout) const {
   }
 }
 
-void LogColumns::assign_key(const std::string& system) {
+void LogColumns::choose_request_key_column(const std::string& system_name) {
   if (!columns_.key.empty()) return;
   const std::vector<ColumnPreview>& columns = preview_.columns;
-  const auto own = std::ranges::find(request_.systems, system, &SystemNames::name);
+  const auto own = std::ranges::find(request_.systems, system_name, &SystemNames::name);
   std::vector<std::string> own_words = request_.key_words;
   std::erase_if(own_words, [&](const std::string& word) {
     return own != request_.systems.end() &&
@@ -349,7 +351,7 @@ void LogColumns::assign_key(const std::string& system) {
 }
 
 /// Rows are line items only if the table has a column of items.
-void LogColumns::assign_order_id() {
+void LogColumns::choose_order_id_column() {
   const std::vector<ColumnPreview>& columns = preview_.columns;
   if (preview_.find_column_named_any_of(kItemWords) == columns.size()) return;
   ColumnRole role = kOrderIdRole;
@@ -366,14 +368,14 @@ void LogColumns::assign_order_id() {
       [](std::size_t) { return true; }));
 }
 
-void LogColumns::assign_system_and_remaining_roles(FileLayout& layout) {
+void LogColumns::choose_system_and_column_roles(FileLayout& layout) {
   const std::vector<ColumnPreview>& columns = preview_.columns;
-  if (layout.system.empty() && !request_.systems.empty()) choose_system(layout);
+  if (layout.system.empty() && !request_.systems.empty()) choose_system_model_for_log(layout);
   const bool table = layout.system == kTableSystem;
-  if (!table) assign_key(layout.system);
+  if (!table) choose_request_key_column(layout.system);
   columns_.order_id =
       column_name(roles_.assign_role_to_named_column(kOrderIdRole, request_.order_id));
-  if (!table && request_.order_id.empty()) assign_order_id();
+  if (!table && request_.order_id.empty()) choose_order_id_column();
   const auto needs_numbers = [&](std::size_t i) {
     return columns[i].has_numbers() ? "" : "no numbers";
   };
@@ -383,12 +385,12 @@ void LogColumns::assign_system_and_remaining_roles(FileLayout& layout) {
         const std::size_t entry = rank_name_for_role(columns[i].name, kLogWeightRole).entry;
         // Elsewhere a count is a quantity or a reading. Rates at given times don't add up to
         // requests.
-        const bool requests =
-            entry < kFirstGenericWeightName || ((table || layout.system == "kv_store") &&
-                                                (entry < kFirstRateWeightName || !has_time()));
+        const bool requests = entry < kFirstGenericWeightName ||
+                              ((table || layout.system == "kv_store") &&
+                               (entry < kFirstRateWeightName || !has_timestamp_column()));
         return requests ? needs_numbers(i) : "--weight selects it";
       }));
-  if (table && has_operation())
+  if (table && has_operation_column())
     layout.returned_rows =
         column_name(roles_.assign_role_by_header(kReturnedRowsRole, needs_numbers));
   for (std::size_t i = 0; i < columns.size(); ++i) {
@@ -397,7 +399,7 @@ void LogColumns::assign_system_and_remaining_roles(FileLayout& layout) {
   }
   layout.trace.has_columns = true;
   layout.trace.columns = columns_;
-  layout.uses = roles_.uses();
+  layout.uses = roles_.role_of_each_column();
 }
 
 }  // namespace shardsim::workloads

@@ -17,21 +17,21 @@ class LogColumns {
   /// Finds the time and the operation, which all systems share.
   LogColumns(const ProfileRequest& request, const TablePreview& preview);
 
-  bool has_time() const { return !columns_.time.empty(); }
-  bool has_operation() const { return !columns_.client.empty(); }
+  bool has_timestamp_column() const { return !columns_.time.empty(); }
+  bool has_operation_column() const { return !columns_.client.empty(); }
   /// Whether a column names tenants, whose isolation only the table system compares.
-  bool has_tenants() const;
+  bool has_tenant_column() const;
   /// Chooses the system and the remaining roles. Throws UsageError if the system needs a key and no
   /// column has one.
-  void assign_system_and_remaining_roles(FileLayout& layout);
+  void choose_system_and_column_roles(FileLayout& layout);
 
  private:
-  void assign_time();
-  void assign_time_of_day(std::size_t date);
-  void assign_operation();
-  void assign_key(const std::string& system);
-  void assign_order_id();
-  void choose_system(FileLayout& layout) const;
+  void choose_timestamp_column();
+  void choose_time_of_day_column(std::size_t date_column);
+  void choose_operation_column();
+  void choose_request_key_column(const std::string& system_name);
+  void choose_order_id_column();
+  void choose_system_model_for_log(FileLayout& layout) const;
   /// The column that `given` names or, if it is empty, the one with the best name.
   std::optional<std::size_t> assign_column_to_role(const ColumnRole& role, const std::string& given,
                                                    const ColumnRoles::Objection& objection);

@@ -8,8 +8,8 @@
 
 namespace shardsim::workloads {
 
-void SizeProfile::add(std::int64_t size) {
-  const auto n = static_cast<std::uint64_t>(std::max<std::int64_t>(size, 1));
+void SizeProfile::add(std::int64_t record_size_bytes) {
+  const auto n = static_cast<std::uint64_t>(std::max<std::int64_t>(record_size_bytes, 1));
   const auto octave = static_cast<std::size_t>(std::bit_width(n) - 1);
   const std::size_t eighth = octave < 3 ? (n << (3 - octave)) & 7 : (n >> (octave - 3)) & 7;
   Bucket& c = buckets_[octave * 8 + eighth];

@@ -10,7 +10,7 @@ namespace shardsim::workloads {
 /// A histogram of a file's value sizes, in constant memory.
 class SizeProfile {
  public:
-  void add(std::int64_t size);
+  void add(std::int64_t record_size_bytes);
   std::uint64_t rows() const { return rows_; }
   double mean() const { return rows_ == 0 ? 0 : bytes_ / static_cast<double>(rows_); }
   /// The q-quantile of the sizes, overestimated by at most an eighth.

@@ -34,11 +34,11 @@ class TableDesigner {
   void profile_columns() {
     for (std::size_t i = 0; i < layout_.uses.size(); ++i) {
       ColumnUse& use = facts_.uses[i];
-      ColumnFacts& column = columns_.emplace_back(profiler_.profile(i));
+      ColumnFacts& column = columns_.emplace_back(profiler_.column_value_statistics(i));
       column.name = use.name;
       const bool chosen = use.role == "key";
       if (!use.role.empty() && !chosen && use.name != layout_.trace.columns.order_id) continue;
-      ColumnPreview cells = profiler_.preview(i);
+      ColumnPreview cells = profiler_.sample_column_cells(i);
       cells.name = use.name;
       const std::string objection =
           use.name.empty()                                                 ? "no name"
@@ -51,7 +51,7 @@ class TableDesigner {
       if (use.note.empty()) use.note = objection;
     }
     std::ranges::stable_sort(modeled_, std::greater<>{}, [&](std::size_t i) {
-      return std::pair{is_chosen(i), columns_[i].distinct};
+      return std::pair{is_designated_key_column(i), columns_[i].distinct};
     });
     for (; modeled_.size() > kMaxTableColumns; modeled_.pop_back()) {
       facts_.uses[modeled_.back()] = {.name = columns_[modeled_.back()].name,
@@ -64,7 +64,8 @@ class TableDesigner {
                                  request_.file, describe_column_uses(facts_.uses)));
   }
 
-  void derive_queries(const std::vector<std::pair<std::string, double>>& operations) {
+  void derive_queries_from_operations(
+      const std::vector<std::pair<std::string, double>>& operations) {
     std::size_t max_filled = 0;
     for (const auto& [name, requests] : operations) {
       QueryFacts query{.name = name,
@@ -94,7 +95,7 @@ class TableDesigner {
   }
 
   /// Ids are judged by the rows that create them, since other operations repeat them.
-  void classify_columns() {
+  void infer_column_uniqueness_and_dependencies() {
     for (const std::size_t i : modeled_) {
       std::size_t source = TableProfiler::kAllOperations;
       double max_requests = 30;  // fewer inserts may lack repeats by chance
@@ -107,7 +108,7 @@ class TableDesigner {
       }
       // A row with a count is the total of a value, so it says nothing about repeats.
       if (!layout_.trace.columns.weight.empty()) continue;
-      columns_[i].unique = profiler_.is_unique(i, source);
+      columns_[i].unique = profiler_.has_unique_values(i, source);
       columns_[i].grows =
           (facts_.times || columns_[i].unique) && profiler_.increases_over_time(i, source);
     }
@@ -116,14 +117,14 @@ class TableDesigner {
     std::ranges::stable_sort(ordinary, {}, [&](std::size_t i) { return columns_[i].distinct; });
     for (std::size_t child = 0; child < ordinary.size(); ++child) {
       for (std::size_t parent = child; parent-- > 0;) {  // the finest parent first
-        if (!profiler_.determines_parent_value(ordinary[child], ordinary[parent])) continue;
+        if (!profiler_.has_functional_dependency(ordinary[child], ordinary[parent])) continue;
         columns_[ordinary[child]].within = columns_[ordinary[parent]].name;
         break;
       }
     }
   }
 
-  void estimate_returned_rows() {
+  void estimate_rows_returned_per_query() {
     const auto counts = std::ranges::find(columns_, layout_.returned_rows, &ColumnFacts::name);
     for (std::size_t q = 0; q < facts_.queries.size(); ++q) {
       QueryFacts& query = facts_.queries[q];
@@ -154,7 +155,7 @@ class TableDesigner {
     for (const std::size_t i : modeled_) {
       const ColumnFacts& a = columns_[i];
       if (duplicates_other_column(i)) continue;
-      if (a.distinct >= nodes || is_chosen(i)) singles.push_back({i});
+      if (a.distinct >= nodes || is_designated_key_column(i)) singles.push_back({i});
       for (const std::size_t j : modeled_) {
         const ColumnFacts& b = columns_[j];
         const bool finer = std::pair{b.distinct, j} > std::pair{a.distinct, i};
@@ -172,7 +173,7 @@ class TableDesigner {
       // Among equals, the levels of a hierarchy, such as tenant and user, are the usual keys.
       const bool in_hierarchy = !first.within.empty() ||
                                 std::ranges::count(columns_, first.name, &ColumnFacts::within) > 0;
-      return std::tuple{is_chosen(key[0]),
+      return std::tuple{is_designated_key_column(key[0]),
                         single_shard_request_share(key),
                         first.distinct >= 10 * nodes,
                         in_hierarchy,
@@ -196,7 +197,9 @@ class TableDesigner {
   }
 
  private:
-  bool is_chosen(std::size_t column) const { return layout_.uses[column].role == "key"; }
+  bool is_designated_key_column(std::size_t column) const {
+    return layout_.uses[column].role == "key";
+  }
   bool filters_on_column(const QueryFacts& query, std::size_t column) const {
     return std::ranges::count(query.where, columns_[column].name) > 0;
   }
@@ -212,7 +215,7 @@ class TableDesigner {
   }
   /// Whether a column is another one under a second name, as user_email is for user_id.
   bool duplicates_other_column(std::size_t column) const {
-    return !is_chosen(column) && std::ranges::any_of(modeled_, [&](std::size_t i) {
+    return !is_designated_key_column(column) && std::ranges::any_of(modeled_, [&](std::size_t i) {
       return columns_[i].name == columns_[column].within &&
              columns_[i].distinct == columns_[column].distinct &&
              single_shard_request_share({i, column}) == single_shard_request_share({column});
@@ -235,9 +238,9 @@ void infer_table_schema(const ProfileRequest& request, const FileLayout& layout,
                         FileProfile& facts) {
   TableDesigner designer{request, layout, profiler, facts};
   designer.profile_columns();
-  designer.derive_queries(operations);
-  designer.classify_columns();
-  designer.estimate_returned_rows();
+  designer.derive_queries_from_operations(operations);
+  designer.infer_column_uniqueness_and_dependencies();
+  designer.estimate_rows_returned_per_query();
   designer.choose_shard_keys();
   std::ranges::stable_sort(facts.queries, std::greater<>{}, &QueryFacts::share);
 }

@@ -125,7 +125,7 @@ double TableProfiler::requests_with_nonempty_cell(std::size_t operation, std::si
   return at < filled_.size() ? filled_[at] : 0;
 }
 
-FileProfile::Column TableProfiler::profile(std::size_t column) const {
+FileProfile::Column TableProfiler::column_value_statistics(std::size_t column) const {
   struct Value {
     double requests{};
     std::size_t rows{};
@@ -179,7 +179,7 @@ FileProfile::Column TableProfiler::profile(std::size_t column) const {
   return facts;
 }
 
-ColumnPreview TableProfiler::preview(std::size_t column) const {
+ColumnPreview TableProfiler::sample_column_cells(std::size_t column) const {
   constexpr std::size_t kCells = 500;
   const std::vector<std::size_t> rows = rows_with_nonempty_cell(column, kAllOperations);
   ColumnPreview cells;
@@ -203,7 +203,7 @@ double TableProfiler::mean(std::size_t operation, std::size_t column) const {
   return requests > 0 ? sum / requests : NAN;
 }
 
-bool TableProfiler::is_unique(std::size_t column, std::size_t operation) const {
+bool TableProfiler::has_unique_values(std::size_t column, std::size_t operation) const {
   const std::vector<std::size_t> rows = rows_with_nonempty_cell(column, operation);
   std::vector<bool> seen(sample_.size());
   double repeats = 0;
@@ -234,9 +234,10 @@ bool TableProfiler::increases_over_time(std::size_t column, std::size_t operatio
                              });
 }
 
-bool TableProfiler::determines_parent_value(std::size_t child, std::size_t parent) const {
-  const std::vector<std::uint32_t>& children = value_ids_[child];
-  const std::vector<std::uint32_t>& parents = value_ids_[parent];
+bool TableProfiler::has_functional_dependency(std::size_t determining_column,
+                                              std::size_t dependent_column) const {
+  const std::vector<std::uint32_t>& children = value_ids_[determining_column];
+  const std::vector<std::uint32_t>& parents = value_ids_[dependent_column];
   // A majority vote (Boyer and Moore) finds each child's usual parent.
   struct Vote {
     std::uint32_t parent{kEmpty};

@@ -29,9 +29,9 @@ class TableProfiler {
   void finish();
 
   /// The distinct values, empty cells and value distribution of a column.
-  FileProfile::Column profile(std::size_t column) const;
+  FileProfile::Column column_value_statistics(std::size_t column) const;
   /// Evenly spaced cells of a column, which show its type.
-  ColumnPreview preview(std::size_t column) const;
+  ColumnPreview sample_column_cells(std::size_t column) const;
   /// The requests of an operation that fill a column.
   double requests_with_nonempty_cell(std::size_t operation, std::size_t column) const;
   /// The mean of a numeric column over the rows of an operation; NaN if they have no number.
@@ -40,12 +40,13 @@ class TableProfiler {
   /// As an operation, stands for all rows.
   static constexpr std::size_t kAllOperations = SIZE_MAX;
   /// Whether no value of a column repeats in the rows of an operation, except for 2% of retries.
-  bool is_unique(std::size_t column, std::size_t operation) const;
+  bool has_unique_values(std::size_t column, std::size_t operation) const;
   /// Whether later rows of an operation have larger values. Digits compare as numbers.
   bool increases_over_time(std::size_t column, std::size_t operation) const;
-  /// Whether each value of `child` occurs with one value of `parent`, in 98% of the rows and far
-  /// more often than by chance.
-  bool determines_parent_value(std::size_t child, std::size_t parent) const;
+  /// Whether each value of `determining_column` occurs with one value of `dependent_column`, in 98%
+  /// of the rows and far more often than by chance.
+  bool has_functional_dependency(std::size_t determining_column,
+                                 std::size_t dependent_column) const;
 
  private:
   struct Row {

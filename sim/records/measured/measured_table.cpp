@@ -383,7 +383,7 @@ bool MeasuredTable::rows_are_time_intervals() const {
          has(Role::p99);
 }
 
-bool MeasuredTable::is_measurement() const {
+bool MeasuredTable::has_latency_or_cpu_columns() const {
   // A key trace never has a p99, or a mean latency beside a load column.
   const auto has_time = [&](Role role) {
     return has(role) && columns_[column_index_of(role)].seconds > 0;
@@ -436,10 +436,11 @@ void MeasuredTable::add_parsing_notes(MeasurementNotes& notes) const {
   }
   const auto program = std::ranges::find(known_export_formats(), program_, &KnownProgram::id);
   if (program != known_export_formats().end()) notes.add("Format", std::string{program->name});
-  notes.add("Columns", describe_column_uses(roles.uses()));
+  notes.add("Columns", describe_column_uses(roles.role_of_each_column()));
   for (const std::string& rows : skipped_.describe_by_cause())
     notes.add("Skipped", file_ + ": " + rows);
-  if (const std::string unit = assumed_unit(); !unit.empty()) notes.add("Assumed", unit);
+  if (const std::string unit = assumed_latency_unit_note(); !unit.empty())
+    notes.add("Assumed", unit);
 }
 
 void MeasuredTable::check_columns() const {
@@ -465,7 +466,7 @@ void MeasuredTable::check_columns() const {
   }
 }
 
-bool MeasuredTable::is_total() const {
+bool MeasuredTable::is_summary_row() const {
   return std::ranges::any_of(reader_.fields(), [](std::string_view field) {
     const std::string_view text = trimmed_field(field);
     return text == "Aggregated" || text == "Total" || text == "TOTAL";
@@ -590,7 +591,7 @@ double MeasuredTable::size_kib() const {
   return size * std::max(1.0, bytes_per_unit_in_name(name(Role::size))) / 1024;
 }
 
-std::string MeasuredTable::assumed_unit() const {
+std::string MeasuredTable::assumed_latency_unit_note() const {
   if (program_ != MeasuredBy::unknown) return "";
   for (const Role role : {Role::latency, Role::mean, Role::p50}) {
     if (!has(role)) continue;

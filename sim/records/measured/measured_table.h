@@ -67,7 +67,7 @@ class MeasuredTable {
   /// Whether each row is a time interval rather than a request.
   bool rows_are_time_intervals() const;
   /// Whether the table has latencies or CPU time, and is not a trace of keys.
-  bool is_measurement() const;
+  bool has_latency_or_cpu_columns() const;
 
   /// Reads the next row. Throws UsageError for a negative measurement.
   bool next();
@@ -79,7 +79,7 @@ class MeasuredTable {
   /// columns tie for a role.
   void check_columns() const;
   /// Whether the row is a load generator's total of other rows.
-  bool is_total() const;
+  bool is_summary_row() const;
 
   bool has(Role role) const { return column_index_of(role) < columns_.size(); }
   /// The row's value in the first column with this role.
@@ -103,7 +103,7 @@ class MeasuredTable {
   /// All column names, for messages.
   std::string column_names_text() const;
   /// Describes the assumed latency unit; empty if the column's name states it.
-  std::string assumed_unit() const;
+  std::string assumed_latency_unit_note() const;
 
   // Compatibility aliases.
   bool statements() const { return is_pg_stat_statements(); }
@@ -116,6 +116,9 @@ class MeasuredTable {
   double kib() const { return size_kib(); }
   bool since_1970() const { return has_unix_timestamps(); }
   std::string names() const { return column_names_text(); }
+  bool is_total() const { return is_summary_row(); }
+  bool is_measurement() const { return has_latency_or_cpu_columns(); }
+  std::string assumed_unit() const { return assumed_latency_unit_note(); }
 
  private:
   struct Column {

@@ -121,21 +121,24 @@ class MeasurementReader {
       }
       case MeasurementFormat::ycsb:
         notes_.add("Format", "YCSB");
-        return add_spans(read_ycsb_reports(lines));
+        return append_measured_intervals(read_ycsb_reports(lines));
       case MeasurementFormat::pgbench:
         return read_pgbench(lines);
       case MeasurementFormat::web_log:
         return read_web_log(lines);
       case MeasurementFormat::redis_info:
-        return add_spans(spans_between_snapshots(read_redis_info(lines, notes_), file));
+        return append_measured_intervals(
+            spans_between_snapshots(read_redis_info(lines, notes_), file));
       case MeasurementFormat::node_exporter:
-        return add_spans(spans_between_snapshots(read_node_exporter(lines), file));
+        return append_measured_intervals(spans_between_snapshots(read_node_exporter(lines), file));
     }
   }
   Spans combine_measurements();
 
  private:
-  void add_spans(Spans spans) { std::ranges::move(spans, std::back_inserter(spans_)); }
+  void append_measured_intervals(Spans spans) {
+    std::ranges::move(spans, std::back_inserter(spans_));
+  }
   /// The log to append a file's requests to. Files with Unix timestamps, such as per-thread logs,
   /// share one log; other files each start at 0.
   RequestsLog& request_log_for_next_file(bool has_unix_timestamps) {
@@ -303,9 +306,9 @@ void MeasurementReader::read_per_request_rows(MeasuredTable& table) {
 
 void MeasurementReader::read_table(MeasuredTable& table, const std::string& file) {
   if (table.exporting_program() == MeasuredBy::locust_stats)
-    return add_spans(read_locust_stats(table, options_, notes_));
+    return append_measured_intervals(read_locust_stats(table, options_, notes_));
   if (table.exporting_program() == MeasuredBy::locust_history)
-    return add_spans(read_locust_history(table, options_));
+    return append_measured_intervals(read_locust_history(table, options_));
   if (table.is_pg_stat_statements()) {
     Spans spans = spans_between_snapshots(read_pg_stat_statements(table, file), file);
     for (MeasuredSpan& s : spans) s.of_statements = true;
@@ -313,7 +316,7 @@ void MeasurementReader::read_table(MeasuredTable& table, const std::string& file
         "pg_stat_statements reports execution time, which excludes parsing, planning and "
         "networking, and includes disk and lock waits. The server's CPU time would be more "
         "accurate.");
-    return add_spans(std::move(spans));
+    return append_measured_intervals(std::move(spans));
   }
   table.check_columns();
   const bool processor = table.has(Role::processor) || table.has(Role::processor_share);
@@ -333,17 +336,17 @@ void MeasurementReader::read_table(MeasuredTable& table, const std::string& file
       MeasuredSpan span = table.row_as_time_interval(options_.writes);
       const bool counted = span.seconds > 0 && (span.requests() > 0 || options_.apart);
       if (!counted) table.skip_row("no requests");
-      if (table.is_total() && !spans.empty()) table.skip_row("a total of other rows");
-      if (span.seconds > 0) (table.is_total() ? totals : spans).push_back(std::move(span));
+      if (table.is_summary_row() && !spans.empty()) table.skip_row("a total of other rows");
+      if (span.seconds > 0) (table.is_summary_row() ? totals : spans).push_back(std::move(span));
     }
     if (spans.empty()) spans = std::move(totals);
     utilization_to_cpu_time(spans, table, file);
-    return add_spans(std::move(spans));
+    return append_measured_intervals(std::move(spans));
   }
   if (!table.has(Role::latency)) {
     Spans spans = read_cpu_time(table, file);
     utilization_to_cpu_time(spans, table, file);
-    return add_spans(std::move(spans));
+    return append_measured_intervals(std::move(spans));
   }
   if (!table.has(Role::time)) {
     throw UsageError(
@@ -375,10 +378,11 @@ Spans MeasurementReader::combine_measurements() {
   }
   if (!options_.apart) spans_ = merge_ycsb_operations(spans_);
   if (logged && spans_.empty()) {
-    for (RequestsLog& log : logs_) add_spans(split_into_spans(std::move(log), options_.apart));
+    for (RequestsLog& log : logs_)
+      append_measured_intervals(split_log_into_time_intervals(std::move(log), options_.apart));
     return std::move(spans_);
   }
-  for (RequestsLog& log : logs_) fill_spans_from_log(spans_, std::move(log));
+  for (RequestsLog& log : logs_) add_logged_requests_to_intervals(spans_, std::move(log));
   const bool processor =
       std::ranges::any_of(spans_, [](const MeasuredSpan& s) { return !std::isnan(s.processor_s); });
   if (logged || !options_.apart) std::erase_if(spans_, without_requests);
@@ -401,7 +405,7 @@ bool is_measurement(const std::string& file) {
     return false;  // it also has keys, so by default it is fitted as a workload
   if (form != MeasurementFormat::table) return true;
   try {
-    return MeasuredTable{file, {}}.is_measurement();
+    return MeasuredTable{file, {}}.has_latency_or_cpu_columns();
   } catch (const std::runtime_error&) {
     return false;  // the next reader of the file reports the error
   }

@@ -91,7 +91,7 @@ std::uint32_t RequestsLog::find_or_add_operation(std::string_view name) {
   return index;
 }
 
-std::vector<MeasuredSpan> split_into_spans(RequestsLog log, bool per_operation) {
+std::vector<MeasuredSpan> split_log_into_time_intervals(RequestsLog log, bool per_operation) {
   std::vector<MeasuredSpan> spans;
   if (log.requests.empty()) return spans;
   if (per_operation && log.operations.size() > 1) {
@@ -102,7 +102,8 @@ std::vector<MeasuredSpan> split_into_spans(RequestsLog log, bool per_operation) 
         r.operation = 0;
         one.requests.push_back(r);
       }
-      const std::vector<MeasuredSpan> own_spans = split_into_spans(std::move(one), false);
+      const std::vector<MeasuredSpan> own_spans =
+          split_log_into_time_intervals(std::move(one), false);
       spans.insert(spans.end(), own_spans.begin(), own_spans.end());
     }
     return spans;
@@ -134,7 +135,7 @@ std::vector<MeasuredSpan> split_into_spans(RequestsLog log, bool per_operation) 
   return spans;
 }
 
-void fill_spans_from_log(std::vector<MeasuredSpan>& spans, RequestsLog log) {
+void add_logged_requests_to_intervals(std::vector<MeasuredSpan>& spans, RequestsLog log) {
   sort_by_time(log);
   for (MeasuredSpan& span : spans) {
     const auto first_at = [&](double time) {

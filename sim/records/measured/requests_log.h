@@ -31,10 +31,10 @@ struct RequestsLog {
 
 /// Splits a log into spans of equal length, each with enough requests for a p99. With
 /// `per_operation`, each operation gets its own spans.
-std::vector<MeasuredSpan> split_into_spans(RequestsLog log, bool per_operation);
+std::vector<MeasuredSpan> split_log_into_time_intervals(RequestsLog log, bool per_operation);
 
 /// Fills in the request counts and latencies that spans lack from the log's requests in their time.
-void fill_spans_from_log(std::vector<MeasuredSpan>& spans, RequestsLog log);
+void add_logged_requests_to_intervals(std::vector<MeasuredSpan>& spans, RequestsLog log);
 
 /// Whether the request counts of adjacent time windows vary far less than those of random arrivals.
 /// The false-positive rate is below 0.1%.
@@ -45,8 +45,8 @@ bool has_evenly_spaced_requests(const RequestsLog& log);
 bool is_write_operation(std::string_view operation, bool default_answer);
 
 // Compatibility aliases.
-inline constexpr auto& spans_of = split_into_spans;
-inline constexpr auto& count_in = fill_spans_from_log;
+inline constexpr auto& spans_of = split_log_into_time_intervals;
+inline constexpr auto& count_in = add_logged_requests_to_intervals;
 inline constexpr auto& writes_by_name = is_write_operation;
 
 }  // namespace shardsim

@@ -68,7 +68,8 @@ int check_configs(const Session& session, const CheckArguments& arguments) {
     if (arguments.json) continue;
     for (const ConfigWarning& f : check.findings) {
       if (arguments.quiet && severity_name(f) == "note") continue;
-      print_message(session.terminal, fmt::format("{}: {}", severity_name(f), finding_text(f)));
+      print_message(session.terminal,
+                    fmt::format("{}: {}", severity_name(f), format_warning_with_sweep_point(f)));
     }
     if (valid) print_document(session, check_document(check), arguments.verbosity());
   }

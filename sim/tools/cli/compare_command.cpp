@@ -49,17 +49,18 @@ struct CompareArguments : OutputFlags {
 };
 
 /// The path of the result for an argument. A config runs first, and its result's name begins with
-/// the argument's `position`.
-std::string run_if_config_and_get_result_path(const Session& session, const std::string& given,
-                                              std::size_t position) {
+/// `argument_index`.
+std::string run_if_config_and_get_result_path(const Session& session,
+                                              const std::string& config_or_result,
+                                              std::size_t argument_index) {
   std::error_code unknown;
-  if (std::filesystem::is_directory(given, unknown)) return given;
-  std::string file = resolve_config_path(given, &session.terminal);
+  if (std::filesystem::is_directory(config_or_result, unknown)) return config_or_result;
+  std::string file = resolve_config_path(config_or_result, &session.terminal);
   if (is_result(read_entire_file(file))) return file;
   const bool single = load_config(file, {}, session.registries).points.size() == 1;
   RunArguments a;
   a.config = file;
-  a.out = fmt::format("results/compared/{}_{}{}", position,
+  a.out = fmt::format("results/compared/{}_{}{}", argument_index,
                       std::filesystem::path{file}.stem().string(), single ? ".json" : "");
   a.alone = true;
   a.add_plugins = false;

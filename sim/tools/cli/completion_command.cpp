@@ -71,7 +71,7 @@ complete -o {paths} -F _shardsim shardsim
 complete -o {paths} -F _shardsim ./shardsim
 )sh";
 
-std::string argument_completion_kind(const CLI::App& command) {
+std::string positional_argument_completion_source(const CLI::App& command) {
   for (const CLI::Option* o : command.get_options()) {
     if (!o->get_positional()) continue;
     const std::string name = o->get_name(true);
@@ -117,7 +117,7 @@ std::string completion_script(const std::string& shell, const CLI::App& program,
     }
     commands += command->get_name() + " ";
     cases += fmt::format("    {}) options='{}'; arguments={} ;;\n", command->get_name(),
-                         fmt::join(options, " "), argument_completion_kind(*command));
+                         fmt::join(options, " "), positional_argument_completion_source(*command));
   }
   const auto join = [](const auto& words, const char* separator = " ") {
     const std::set<std::string> sorted{words.begin(), words.end()};
@@ -132,7 +132,7 @@ std::string completion_script(const std::string& shell, const CLI::App& program,
       fmt::arg("keys", join(setting_names(registries))),
       fmt::arg("strategies", join(strategy_names(PluginKind::placement, registries))),
       fmt::arg("configs", join(shell_safe_scenario_names())),
-      fmt::arg("explained", join(top_level_names(registries))));
+      fmt::arg("explained", join(component_and_setting_names(registries))));
   if (!zsh) return title + body;
   // With #compdef, zsh autoloads the script at the first completion, which the last line answers.
   return "#compdef shardsim\n" + title + "autoload -U +X bashcompinit && bashcompinit\n" + body +

@@ -72,16 +72,16 @@ struct FitArguments : OutputFlags {
 };
 
 /// The default name of the fitted config: "orders.json" for "data/orders.csv.gz".
-std::string default_config_path(const std::string& file) {
-  std::filesystem::path name = std::filesystem::path{file}.filename();
+std::string default_output_config_path(const std::string& data_file) {
+  std::filesystem::path name = std::filesystem::path{data_file}.filename();
   if (name.extension() == ".gz" || name.extension() == ".zst") name = name.stem();
-  return (file == "-" || name.stem().empty() ? "file" : name.stem().string()) + ".json";
+  return (data_file == "-" || name.stem().empty() ? "file" : name.stem().string()) + ".json";
 }
 
 /// The path of the config to write. Throws UsageError if it must not be replaced.
-std::string checked_config_path(const FitArguments& arguments) {
+std::string checked_output_config_path(const FitArguments& arguments) {
   std::string config =
-      arguments.out.empty() ? default_config_path(arguments.files[0]) : arguments.out;
+      arguments.out.empty() ? default_output_config_path(arguments.files[0]) : arguments.out;
   for (const std::string& file : arguments.files) protect_input_file(std::filesystem::path{file});
   check_writable(config);
   if (!arguments.overwrite && std::filesystem::exists(config)) {
@@ -101,11 +101,11 @@ bool should_calibrate_costs(const FitArguments& arguments) {
          !arguments.workload.replay && is_measurement(arguments.files[0]);
 }
 
-int fit_measurements(const Session& session, const FitArguments& arguments) {
+int calibrate_config_from_measurements(const Session& session, const FitArguments& arguments) {
   if (arguments.measured.cores == 0) throw UsageError("--cores: must be above 0");
   // Assigned one by one: g++ 12 mishandles exceptions within a braced initializer.
   CostChoices choices{.cores = arguments.measured.cores, .quiet = arguments.quiet};
-  choices.config = checked_config_path(arguments);
+  choices.config = checked_output_config_path(arguments);
   choices.rate = parse_positive_option(arguments.rate, "--rate", &parse_rate);
   choices.measured = arguments.measured;
   choices.measured.files = arguments.files;
@@ -127,8 +127,9 @@ int fit_measurements(const Session& session, const FitArguments& arguments) {
   return kGood;
 }
 
-int fit_config_to_file(const Session& session, const FitArguments& arguments) {
-  if (should_calibrate_costs(arguments)) return fit_measurements(session, arguments);
+int run_fit_command(const Session& session, const FitArguments& arguments) {
+  if (should_calibrate_costs(arguments))
+    return calibrate_config_from_measurements(session, arguments);
   const Registries& registries = session.registries;
   if (registries.look_at_file == nullptr) throw UsageError("fit: this program can't read files");
   const SystemKind* system = system_by_name(arguments.columns.system, registries);
@@ -141,10 +142,10 @@ int fit_config_to_file(const Session& session, const FitArguments& arguments) {
     throw UsageError(
         "--rate: --replay and --whole already determine the rate; leave out one of the three");
   }
-  choices.config = checked_config_path(arguments);
+  choices.config = checked_output_config_path(arguments);
   ProfileRequest request = arguments.columns;
   request.file = choices.file;
-  request.key_words = key_column_words(system, registries);
+  request.key_words = candidate_key_column_names(system, registries);
   request.nodes = choices.nodes;
   for (const SystemKind* s : registries.systems) {
     SystemNames& names = request.systems.emplace_back(SystemNames{
@@ -159,7 +160,8 @@ int fit_config_to_file(const Session& session, const FitArguments& arguments) {
   const Terminal& t = session.terminal;
   print_document(session, file_facts_document(facts, choices.file, t.utf8), arguments.verbosity());
   if (arguments.quiet) {
-    if (facts.merged_rows > 0) print_message(t, "note: merged " + merged_rows_text(facts));
+    if (facts.merged_rows > 0)
+      print_message(t, "note: merged " + describe_merged_order_line_items(facts));
     for (const auto& rows : facts.skipped.describe_by_cause())
       print_message(t, "note: skipped " + rows);
   } else {
@@ -181,6 +183,6 @@ constinit const Command commands::fit{
   shardsim fit access.log --nodes 12 --rate 20k/s
   shardsim fit events.csv --system analytics --key tenant -o tenants.json
   shardsim fit measured.csv --cores 4            calibrate request costs)",
-    .add_options = &add_options<FitArguments, fit_config_to_file>};
+    .add_options = &add_options<FitArguments, run_fit_command>};
 
 }  // namespace shardsim

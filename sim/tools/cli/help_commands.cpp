@@ -29,19 +29,20 @@ struct ListArguments : OutputFlags {
   }
 };
 
-int print_list(const Session& session, const ListArguments& arguments) {
+int run_list_command(const Session& session, const ListArguments& arguments) {
   if (arguments.what == "gallery") {
     const std::vector<GalleryRow> rows = gallery_rows(session.registries);
     arguments.print_document_or_json(session, gallery_document(rows), gallery_json(rows), 2);
     return kGood;
   }
-  const std::vector<ListEntry> entries = list_entries(arguments.what, session.registries);
+  const std::vector<ListEntry> entries =
+      entries_for_list_command(arguments.what, session.registries);
   if (entries.empty() && !arguments.json) {
     const char* hint = arguments.what == "configs" ? " here; SHARDSIM_CONFIGS names a folder" : "";
     print_message(session.terminal, "there are no " + arguments.what + hint);
   }
-  arguments.print_document_or_json(session, list_document(entries, session.terminal),
-                                   list_json(entries), 2);
+  arguments.print_document_or_json(session, list_command_document(entries, session.terminal),
+                                   list_command_json(entries), 2);
   return kGood;
 }
 
@@ -55,7 +56,7 @@ struct ExplainArguments : OutputFlags {
   }
 };
 
-int explain_name(const Session& session, const ExplainArguments& arguments) {
+int run_explain_command(const Session& session, const ExplainArguments& arguments) {
   const std::string query = fmt::format("{}", fmt::join(arguments.words, " "));
   const Explainer explainer{session.registries};
   const std::vector<Explanation> found = explainer.explain(query);
@@ -95,7 +96,7 @@ constinit const Command commands::list{
     .name = "list",
     .summary = "List systems, placement strategies, workloads, scenarios or metrics",
     .examples = "",
-    .add_options = &add_options<ListArguments, print_list>};
+    .add_options = &add_options<ListArguments, run_list_command>};
 
 constinit const Command commands::explain{
     .name = "explain",
@@ -106,7 +107,7 @@ constinit const Command commands::explain{
   shardsim explain ops.get.latency_us.p99    a metric
   shardsim explain hot partition             settings, metrics and scenarios for a term
   shardsim explain dynamodb                  the same for a product)",
-    .add_options = &add_options<ExplainArguments, explain_name>};
+    .add_options = &add_options<ExplainArguments, run_explain_command>};
 
 constinit const Command commands::schema{
     .name = "schema",

@@ -66,8 +66,8 @@ GracefulInterrupt::GracefulInterrupt() {
 
 GracefulInterrupt::~GracefulInterrupt() { graceful_interrupt = false; }
 
-bool GracefulInterrupt::requested() const { return first_signal != 0; }
+bool GracefulInterrupt::was_signal_received() const { return first_signal != 0; }
 
-int GracefulInterrupt::status() const { return requested() ? 128 + first_signal : 0; }
+int GracefulInterrupt::status() const { return was_signal_received() ? 128 + first_signal : 0; }
 
 }  // namespace shardsim

@@ -19,12 +19,12 @@ class GracefulInterrupt {
   GracefulInterrupt& operator=(const GracefulInterrupt&) = delete;
 
   /// Whether a signal has arrived. Thread-safe.
-  bool requested() const;
+  bool was_signal_received() const;
   /// The exit status for the signal, 130 or 143; 0 if there was none.
   int status() const;
 
   // Compatibility aliases.
-  bool asked() const { return requested(); }
+  bool asked() const { return was_signal_received(); }
 };
 
 // Compatibility aliases.

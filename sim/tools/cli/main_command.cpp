@@ -107,8 +107,8 @@ std::string version_and_commit_text() {
   return commit().empty() ? version : fmt::format("{} (commit {})", version, commit());
 }
 
-void add_plugin_options(CLI::App& command, PluginOptions& plugins, bool planners) {
-  if (planners) {
+void add_plugin_options(CLI::App& command, PluginOptions& plugins, bool include_planner_option) {
+  if (include_planner_option) {
     add_value_option(command, "--planner", plugins.planners, "NAME=COMMAND",
                      "Add a program as a rebalancing planner; repeatable");
   }

@@ -17,9 +17,9 @@ void add_config_argument(CLI::App& command, std::string& config, const char* hel
   add_required_argument(command, "config", config, help);
 }
 
-void add_overrides(CLI::App& command, std::vector<std::string>& set,
+void add_overrides(CLI::App& command, std::vector<std::string>& setting_overrides,
                    std::optional<std::string>& seed) {
-  add_value_option(command, "--set", set, "KEY=VALUE",
+  add_value_option(command, "--set", setting_overrides, "KEY=VALUE",
                    "Override a setting: a.b=value or /a/b=value; repeatable");
   add_value_option(command, "--seed", seed, "N", "Override the config's seed");
 }
@@ -36,12 +36,14 @@ void add_objective_option(CLI::App& command, std::vector<std::string>& objective
                   default_slo));
 }
 
-void add_budget_option(CLI::App& command, std::optional<double>& budget, const char* help) {
-  add_value_option(command, "--budget", budget, "N", help)->check([](const std::string& n) {
-    const bool number = n.find_first_not_of("0123456789.e+") == std::string::npos &&
-                        n.find_first_of("123456789") != std::string::npos;
-    return number ? "" : "\"" + n + "\" is not a number of requests; at least 1";
-  });
+void add_budget_option(CLI::App& command, std::optional<double>& max_simulated_requests,
+                       const char* help) {
+  add_value_option(command, "--budget", max_simulated_requests, "N", help)
+      ->check([](const std::string& n) {
+        const bool number = n.find_first_not_of("0123456789.e+") == std::string::npos &&
+                            n.find_first_of("123456789") != std::string::npos;
+        return number ? "" : "\"" + n + "\" is not a number of requests; at least 1";
+      });
 }
 
 void add_report_option(CLI::App& command, std::string& file) {
@@ -81,7 +83,7 @@ void OutputFlags::print_document_or_json(const Session& session, const Document&
                                 : document.render(session.terminal, verbosity()));
 }
 
-ConfigFile ConfigArguments::load_config_naming_all_plugins(const Session& session) const {
+ConfigFile ConfigArguments::load_config_requiring_plugin_use(const Session& session) const {
   ConfigFile loaded = load_config(resolve_config_path(config, &session.terminal),
                                   {.set = set, .seed = seed}, session.registries);
   for (const StrategyChoice& plugin : registered_plugins(session.registries)) {

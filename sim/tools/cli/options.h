@@ -44,7 +44,7 @@ std::optional<T> parse_positive_option(const std::string& text, const char* opti
 void add_config_argument(CLI::App& command, std::string& config, const char* help);
 
 /// Adds --set and --seed, which change settings of the config.
-void add_overrides(CLI::App& command, std::vector<std::string>& set,
+void add_overrides(CLI::App& command, std::vector<std::string>& setting_overrides,
                    std::optional<std::string>& seed);
 
 /// Adds --jobs, the number of threads.
@@ -55,7 +55,8 @@ void add_objective_option(CLI::App& command, std::vector<std::string>& objective
                           const char* default_slo);
 
 /// Adds --budget, the number of requests that may be simulated.
-void add_budget_option(CLI::App& command, std::optional<double>& budget, const char* help);
+void add_budget_option(CLI::App& command, std::optional<double>& max_simulated_requests,
+                       const char* help);
 
 /// Adds --out, for a file that `report` can chart.
 void add_report_option(CLI::App& command, std::string& file);
@@ -89,7 +90,7 @@ struct ConfigArguments : OutputFlags {
 
   /// Loads the config as it is, and so adds no plug-in to its sweep. Throws UsageError if the
   /// config does not name a plug-in of the command line.
-  ConfigFile load_config_naming_all_plugins(const Session& session) const;
+  ConfigFile load_config_requiring_plugin_use(const Session& session) const;
 };
 
 /// The arguments that the search commands share.

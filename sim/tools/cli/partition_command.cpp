@@ -26,9 +26,9 @@ JsonValue parse_string_option(const std::string& text, const char* option) {
   return {.kind = JsonValue::Kind::string, .text = text, .origin = option};
 }
 
-JsonValue make_option_object(const char* option,
-                             std::vector<std::pair<std::string, JsonValue>> members) {
-  return {.kind = JsonValue::Kind::object, .members = std::move(members), .origin = option};
+JsonValue json_object_from_option(const char* option_name,
+                                  std::vector<std::pair<std::string, JsonValue>> members) {
+  return {.kind = JsonValue::Kind::object, .members = std::move(members), .origin = option_name};
 }
 
 /// Parses a number, or else keeps the text.
@@ -41,7 +41,7 @@ JsonValue parse_scalar_option(const std::string& text, const char* option) {
   return parse_string_option(text, option);
 }
 
-std::vector<std::string> split_option(const std::string& list, char separator = ',') {
+std::vector<std::string> split_option_list(const std::string& list, char separator = ',') {
   std::vector<std::string> parts;
   boost::split(parts, list, [&](char c) { return c == separator; });
   return parts;
@@ -51,33 +51,33 @@ std::vector<std::string> split_option(const std::string& list, char separator = 
 template <JsonValue (*ParseItem)(const std::string&, const char*)>
 JsonValue parse_list_option(const std::string& text, const char* option) {
   JsonValue list{.kind = JsonValue::Kind::array, .origin = option};
-  for (const std::string& item : split_option(text))
+  for (const std::string& item : split_option_list(text))
     list.elements.push_back(ParseItem(item, option));
   return list;
 }
 
 /// Parses an item of --weights into a weight group of one node.
-JsonValue parse_weight_item(const std::string& text, const char* option) {
-  return make_option_object(option, {{"weight", parse_scalar_option(text, option)}});
+JsonValue parse_node_weight(const std::string& text, const char* option) {
+  return json_object_from_option(option, {{"weight", parse_scalar_option(text, option)}});
 }
 
 /// Parses an item of --reweight, such as "7=0.5".
-JsonValue parse_reweight_item(const std::string& text, const char* option) {
+JsonValue parse_node_weight_change(const std::string& text, const char* option) {
   const std::size_t equals = text.find('=');
   if (equals == std::string::npos) {
     throw UsageError(fmt::format("{}: \"{}\" is not NODE=WEIGHT, such as 0=2", option, text));
   }
-  return make_option_object(option,
-                            {{"node", parse_scalar_option(text.substr(0, equals), option)},
-                             {"weight", parse_scalar_option(text.substr(equals + 1), option)}});
+  return json_object_from_option(
+      option, {{"node", parse_scalar_option(text.substr(0, equals), option)},
+               {"weight", parse_scalar_option(text.substr(equals + 1), option)}});
 }
 
 /// Parses an item of --strategies, such as "ring:virtual_nodes=256:tokens=random".
-JsonValue parse_strategy_item(const std::string& text, const char* option) {
-  const std::vector<std::string> parts = split_option(text, ':');
+JsonValue parse_placement_strategy_spec(const std::string& text, const char* option) {
+  const std::vector<std::string> parts = split_option_list(text, ':');
   if (parts.size() == 1) return parse_string_option(text, option);
   JsonValue strategy =
-      make_option_object(option, {{"strategy", parse_string_option(parts[0], option)}});
+      json_object_from_option(option, {{"strategy", parse_string_option(parts[0], option)}});
   for (std::size_t i = 1; i < parts.size(); ++i) {
     const std::size_t equals = parts[i].find('=');
     const std::string setting = parts[i].substr(0, equals);
@@ -113,7 +113,7 @@ constexpr std::array<SettingOption, 18> kPartitionOptions{{
      &parse_scalar_option},
     {"--nodes", "nodes", "N", "Nodes at the start [10]", &parse_scalar_option},
     {"--weights", "weights", "LIST", "Weights of the first nodes: 1,1,4 [all 1]",
-     &parse_list_option<parse_weight_item>},
+     &parse_list_option<parse_node_weight>},
     {"--replicas", "replicas", "N", "Replication factor [1]", &parse_scalar_option},
     {"--spread", "spread", "WORD", "Failure domain of replicas: node, rack or zone [node]",
      &parse_scalar_option},
@@ -121,7 +121,7 @@ constexpr std::array<SettingOption, 18> kPartitionOptions{{
     {"--racks", "racks", "N", "Racks per zone [4]", &parse_scalar_option},
     {"--strategies", "strategies", "LIST",
      "Strategies with optional settings, or all: ring:virtual_nodes=256,jump [modulo,ring,jump]",
-     &parse_list_option<parse_strategy_item>},
+     &parse_list_option<parse_placement_strategy_spec>},
     {"--add", "add", "N", "Nodes to add [1]", &parse_scalar_option},
     {"--remove", "remove", "N", "Nodes to remove [1]", &parse_scalar_option},
     {"--remove-order", "remove_order", "WORD",
@@ -129,7 +129,7 @@ constexpr std::array<SettingOption, 18> kPartitionOptions{{
     {"--remove-nodes", "remove_nodes", "LIST", "IDs of the nodes to remove: 3,7",
      &parse_list_option<parse_scalar_option>},
     {"--reweight", "reweight", "LIST", "Weight changes: 0=2,7=0.5 [none]",
-     &parse_list_option<parse_reweight_item>},
+     &parse_list_option<parse_node_weight_change>},
     {"--salt", "salt", "N", "Salts per hot key, 1 for none [1]", &parse_scalar_option},
     {"--salted-keys", "salted_keys", "N",
      "Number of hottest keys to salt [those above 1/(5 nodes) of the load]", &parse_scalar_option},
@@ -160,28 +160,28 @@ struct PartitionArguments : OutputFlags {
 };
 
 /// The list of --strategies, or the default, followed by the plug-ins that it does not name.
-std::optional<std::string> strategies_with_plugins(const Registries& registries,
-                                                   std::optional<std::string> list) {
+std::optional<std::string> strategy_list_including_plugins(const Registries& registries,
+                                                           std::optional<std::string> list) {
   if (list == "all")
     return fmt::format("{}", fmt::join(strategy_names(PluginKind::placement, registries), ","));
   for (const StrategyChoice& plugin : registered_plugins(registries)) {
     if (!list) list = "modulo,ring,jump";
     const auto names_it = [&](const std::string& item) {
-      return split_option(item, ':')[0] == plugin.name;
+      return split_option_list(item, ':')[0] == plugin.name;
     };
-    if (std::ranges::none_of(split_option(*list), names_it)) *list += "," + plugin.name;
+    if (std::ranges::none_of(split_option_list(*list), names_it)) *list += "," + plugin.name;
   }
   return list;
 }
 
-ConfigOverrides partition_overrides(const Registries& registries,
-                                    const PartitionArguments& arguments) {
+ConfigOverrides config_overrides_from_arguments(const Registries& registries,
+                                                const PartitionArguments& arguments) {
   ConfigOverrides o{.set = {}, .seed = arguments.seed};
   for (std::size_t i = 0; i < kPartitionOptions.size(); ++i) {
     const SettingOption& option = kPartitionOptions[i];
     std::optional<std::string> text = arguments.settings[i];
     if (std::string_view{option.setting} == "strategies")
-      text = strategies_with_plugins(registries, text);
+      text = strategy_list_including_plugins(registries, text);
     if (text)
       o.values.emplace_back(fmt::format("/lab/{}", option.setting),
                             option.parse(*text, option.name));
@@ -189,10 +189,10 @@ ConfigOverrides partition_overrides(const Registries& registries,
   return o;
 }
 
-int compare_placements(const Session& session, const PartitionArguments& arguments) {
-  const ConfigFile config =
-      config_from_text(kPartitionConfig, "partition",
-                       partition_overrides(session.registries, arguments), session.registries);
+int compare_placement_strategies(const Session& session, const PartitionArguments& arguments) {
+  const ConfigFile config = config_from_text(
+      kPartitionConfig, "partition", config_overrides_from_arguments(session.registries, arguments),
+      session.registries);
   for (const Problem& p : config.without_effect) {
     print_problem(session.terminal, Problem::Kind::warning, p);
   }
@@ -225,7 +225,7 @@ constinit const Command commands::partition{
   shardsim partition --strategies ring:virtual_nodes=16,ring:virtual_nodes=256 --nodes 30
   shardsim partition --strategies ring,rendezvous --weights 1,1,4 --nodes 12 --reweight 0=2
   cut -f1 requests.tsv | shardsim partition --key-file -)",
-    .add_options = &add_options<PartitionArguments, compare_placements>,
+    .add_options = &add_options<PartitionArguments, compare_placement_strategies>,
     .plugins = Command::Plugins::placements};
 
 }  // namespace shardsim

@@ -79,7 +79,7 @@ class ConfigRun {
 
   /// `stored_sweep` is the folder of the sweep that is being rerun; empty if there is none.
   int run(const std::string& stored_sweep) {
-    if (!arguments_.shard.empty()) return run_shard(parse_shard_option(arguments_.shard));
+    if (!arguments_.shard.empty()) return run_sweep_shard(parse_shard_option(arguments_.shard));
     std::vector<RunEstimate> estimates;
     warnings_ = config_warnings(config_, estimates);
     bool noted = false;
@@ -95,7 +95,7 @@ class ConfigRun {
     if (!status || stored_sweep.empty() || changed || arguments_.json)
       return status.value_or(kGood);
     const Comparison c = compare_sweep_folders(config_, stored_sweep, arguments_.out);
-    stream_for_text() << wrap_text(c.text, terminal_.width) << "\n";
+    human_readable_output_stream() << wrap_text(c.text, terminal_.width) << "\n";
     return *status == kGood && !c.same ? kRunFailed : *status;
   }
 
@@ -116,7 +116,9 @@ class ConfigRun {
     SingleRunStore store{.file = keep ? file : "", .csv = arguments_.csv};
     if (!arguments_.trace_out.empty()) store.observer = &notable;
     if (arguments_.live) {
-      store.progress = [&](const RunProgress& p) { progress.print(live.take_due_lines(p)); };
+      store.progress = [&](const RunProgress& p) {
+        progress.print(live.format_node_load_if_due(p));
+      };
     }
     const std::vector<Expectation> slo = config_.ranking_criteria().objective;
     std::vector<RunRecord> runs;
@@ -127,7 +129,7 @@ class ConfigRun {
                       .status = RunStatus::ok,
                       .metrics = MetricValues{finished.metrics, config_.requested_metrics()},
                       .batches = finished.batches()});
-      complete_max_throughput(config_, 0, runs[0]);
+      measure_max_throughput_if_requested(config_, 0, runs[0]);
       finished.carried_per_s = runs[0].max_throughputs;
       finished.doubts = to_doubts(warnings_);
       finished.expect = check_expectations(config_.expectations, runs);
@@ -151,15 +153,15 @@ class ConfigRun {
       terminal_.out << result_text(result);
     } else {
       RunDocumentOptions shown{.utf8 = terminal_.utf8};
-      if (!config_.points[0].closed_loop) shown.capacity = capacity_command_text();
+      if (!config_.points[0].closed_loop) shown.capacity = equivalent_capacity_command_line();
       if (scenario.study() == nullptr) shown.bottleneck = bottleneck_of(result.metrics, scenario);
-      Document doc = setup_document(config_, runs[0].metrics);
+      Document doc = scenario_setup_summary(config_, runs[0].metrics);
       doc.append(run_document(result, shown)).append(warnings_and_files_document(warnings_, files));
       print_document(session_, doc.append(run_summary(result, slo)).summary(authored), verbosity_);
     }
     if (config_.earlier_metrics) {
       const Comparison c = compare_with_stored_result(config_, result.metrics);
-      stream_for_text() << c.text << "\n";
+      human_readable_output_stream() << c.text << "\n";
       if (!c.same) return kRunFailed;
     }
     if (unwritten) throw *unwritten;
@@ -205,7 +207,9 @@ class ConfigRun {
       if (arguments_.budget) options.budget = *arguments_.budget;
       if (arguments_.live) {
         options.fresh = true;
-        options.first_run = [&](const RunProgress& p) { progress.print(live.take_due_lines(p)); };
+        options.first_run = [&](const RunProgress& p) {
+          progress.print(live.format_node_load_if_due(p));
+        };
       }
       sweep = config_.replications_given || arguments_.once
                   ? execute_sweep(config_, options)
@@ -214,7 +218,7 @@ class ConfigRun {
     NotableRequests notable = requests_to_trace(*config_.first);
     if (!arguments_.trace_out.empty()) run_scenario(*config_.first, {.observer = &notable});
     const std::string traced = write_requested_trace(notable);
-    int status = print_errors(folder, sweep.runs);
+    int status = print_run_errors(folder, sweep.runs);
     if (!sweep.error.empty()) {
       print_message(terminal_, "error: " + sweep.error);
       status = kRunFailed;
@@ -230,20 +234,21 @@ class ConfigRun {
       terminal_.out << summary_json(ranked, warnings_);
     } else {
       const Document files = Document{}.verbatim(where).verbatim(traced);
-      print_document(session_, sweep_document(ranked, warnings_, files, capacity_command_text()),
+      print_document(session_,
+                     sweep_document(ranked, warnings_, files, equivalent_capacity_command_line()),
                      verbosity_);
     }
     return status == kGood ? exit_status_for_verdicts(sweep.verdicts) : status;
   }
 
   /// Runs one part of a sweep, for --shard.
-  int run_shard(const SweepPart& part) {
+  int run_sweep_shard(const SweepPart& part) {
     const std::filesystem::path folder = checked_sweep_output_folder();
     ProgressBar progress{terminal_, arguments_.quiet};
     const std::vector<RunRecord> outcomes =
-        execute_sweep_part(config_, part, make_sweep_options(folder, progress));
+        execute_sweep_shard(config_, part, make_sweep_options(folder, progress));
     progress.clear();
-    const int status = print_errors(folder, outcomes);
+    const int status = print_run_errors(folder, outcomes);
     if (arguments_.quiet || arguments_.json) return status;  // only the whole sweep has a summary
     print_document(
         session_,
@@ -291,7 +296,8 @@ class ConfigRun {
   }
 
   /// Prints the errors of all runs and returns the exit status for them.
-  int print_errors(const std::filesystem::path& folder, const std::vector<RunRecord>& outcomes) {
+  int print_run_errors(const std::filesystem::path& folder,
+                       const std::vector<RunRecord>& outcomes) {
     int status = kGood;
     for (const RunRecord& o : outcomes) {
       if (o.replaced) {
@@ -333,7 +339,7 @@ class ConfigRun {
       requests += point.requests;
     }
     for (std::size_t i = 0; i < config_.points.size(); i += config_.replications) {
-      takes_s += max_throughput_search_s(config_, i);
+      takes_s += estimate_throughput_search_cpu_s(config_, i);
     }
     const std::uint32_t runs =
         config_.replications_given || arguments_.once
@@ -352,7 +358,7 @@ class ConfigRun {
   }
 
   /// The `capacity` command for the same config and settings, quoted for a shell.
-  std::string capacity_command_text() {
+  std::string equivalent_capacity_command_line() {
     std::string command = "shardsim capacity " + quote_for_shell(arguments_.config);
     for (const std::string& set : config_.set) {
       const std::string setting = to_json_pointer(set.substr(0, set.find('=')));
@@ -370,7 +376,7 @@ class ConfigRun {
   }
 
   /// stdout, unless that is for programs.
-  std::ostream& stream_for_text() const {
+  std::ostream& human_readable_output_stream() const {
     return arguments_.json || terminal_.tables != TableFormat::text ? terminal_.err : terminal_.out;
   }
 

@@ -48,7 +48,7 @@ struct CapacityArguments : SearchArguments {
   }
 };
 
-Spare parse_spare_option(const std::string& option) {
+Spare parse_spare_nodes_option(const std::string& option) {
   if (option.empty()) return {};
   if (option == "zone") return {.zone = true};
   const Parsed<std::uint64_t> nodes = parse_count(option_value(option, "--spare"));
@@ -69,7 +69,7 @@ int find_capacity(const Session& session, const CapacityArguments& arguments) {
   CapacityOptions options{.rate = parse_positive_option(arguments.rate, "--rate", &parse_rate),
                           .seeds = arguments.seeds,
                           .jobs = arguments.jobs,
-                          .spare = parse_spare_option(arguments.spare),
+                          .spare = parse_spare_nodes_option(arguments.spare),
                           .explain = !arguments.quiet || arguments.json};
   options.objective = chosen_objective(arguments.objective, config);
   if (!arguments.out.empty()) {
@@ -119,7 +119,7 @@ struct BreakevenArguments : SearchArguments {
 };
 
 /// Parses --over, such as "cluster.nodes=5..100".
-BreakevenOptions parse_over_option(const std::string& option_text) {
+BreakevenOptions parse_setting_range_option(const std::string& option_text) {
   const std::string malformed = fmt::format(
       "--over: \"{}\" must be a setting and a range, such as workload.mix.scan=0.01..0.5 or "
       "clients.timeout=5ms..1s",
@@ -140,7 +140,7 @@ BreakevenOptions parse_over_option(const std::string& option_text) {
 }
 
 int find_breakeven(const Session& session, const BreakevenArguments& arguments) {
-  BreakevenOptions options = parse_over_option(arguments.over[0]);
+  BreakevenOptions options = parse_setting_range_option(arguments.over[0]);
   options.seeds = arguments.seeds;
   options.jobs = arguments.jobs;
   const std::string path = resolve_config_path(arguments.config);
@@ -148,7 +148,7 @@ int find_breakeven(const Session& session, const BreakevenArguments& arguments) 
     set.insert(set.begin(), arguments.set.begin(), arguments.set.end());
     return load_config(path, {.set = std::move(set), .seed = arguments.seed}, session.registries);
   };
-  ConfigFile config = arguments.load_config_naming_all_plugins(session);
+  ConfigFile config = arguments.load_config_requiring_plugin_use(session);
   if (config.first->study() != nullptr) {
     throw UsageError(
         fmt::format("{}: breakeven needs a simulated system, not a lab study", config.file));
@@ -161,7 +161,7 @@ int find_breakeven(const Session& session, const BreakevenArguments& arguments) 
   ProgressBar progress{session.terminal, arguments.quiet};
   options.progress = [&](double share) { progress.show(share, 0); };
   std::optional<BreakevenOptions> second;
-  if (arguments.over.size() > 1) second = parse_over_option(arguments.over[1]);
+  if (arguments.over.size() > 1) second = parse_setting_range_option(arguments.over[1]);
   const BreakevenMap map = breakeven_map(load, options, second);
   progress.clear();
   if (!arguments.out.empty())
@@ -197,7 +197,7 @@ struct AdviseArguments : SearchArguments {
 
 int advise_on_config(const Session& session, const AdviseArguments& arguments) {
   const Terminal& t = session.terminal;
-  const ConfigFile config = arguments.load_config_naming_all_plugins(session);
+  const ConfigFile config = arguments.load_config_requiring_plugin_use(session);
   AdviseOptions options{.objective = chosen_objective(arguments.objective, config),
                         .seeds = arguments.seeds,
                         .jobs = arguments.jobs,
@@ -218,7 +218,7 @@ int advise_on_config(const Session& session, const AdviseArguments& arguments) {
     progress.clear();
     log_stream << log.add(so_far, trial, best).render(screen, level) << std::flush;
   };
-  options.stop = [&signal] { return signal.requested(); };
+  options.stop = [&signal] { return signal.was_signal_received(); };
   const Advice advice = advise_on(config, options);
   progress.clear();
   if (advice.trials.empty()) {

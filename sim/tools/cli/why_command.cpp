@@ -35,15 +35,15 @@ struct WhyArguments : ConfigArguments {
 
 int explain_slowest_requests(const Session& session, const WhyArguments& arguments) {
   const Terminal& t = session.terminal;
-  const ConfigFile config = arguments.load_config_naming_all_plugins(session);
+  const ConfigFile config = arguments.load_config_requiring_plugin_use(session);
   if (!arguments.trace_out.empty()) validate_trace_output(config, arguments.trace_out);
   if (!arguments.out.empty()) check_writable(arguments.out);
   const bool on_screen = !arguments.quiet && !arguments.json && t.tables == TableFormat::text;
   ProgressBar progress{t, arguments.quiet};
-  const std::vector<PointDiagnosis> points =
-      diagnose_points(config, {.requests = arguments.requests,
-                               .trace_slowest = on_screen || !arguments.out.empty(),
-                               .progress = [&](double share) { progress.show(share, 0); }});
+  const std::vector<PointDiagnosis> points = run_and_diagnose_sweep_points(
+      config, {.requests = arguments.requests,
+               .trace_slowest = on_screen || !arguments.out.empty(),
+               .progress = [&](double share) { progress.show(share, 0); }});
   progress.clear();
   std::string trace_line;
   if (!arguments.trace_out.empty()) {

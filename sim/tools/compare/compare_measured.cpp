@@ -23,11 +23,11 @@ constexpr double kConstantLoadRatio = 1.3;  ///< a load whose max/min is lower c
 
 /// Adds a statistic if any of the repeated measurements has it. `read` takes it from a span.
 template <class Read>
-void add_measured_statistic(MeasuredPoint& point, const char* name,
-                            std::span<const MeasuredSpan> repeated, const Read& read,
-                            double predicted) {
+void add_measured_vs_predicted_statistic(MeasuredPoint& point, const char* name,
+                                         std::span<const MeasuredSpan> repeated_measurements,
+                                         const Read& read, double predicted) {
   std::vector<double> all;
-  for (const MeasuredSpan& s : repeated) {
+  for (const MeasuredSpan& s : repeated_measurements) {
     if (const double v = read(s); !std::isnan(v)) all.push_back(v);
   }
   if (all.empty()) return;
@@ -40,14 +40,16 @@ void add_measured_statistic(MeasuredPoint& point, const char* name,
 
 /// Adds the latency statistics. `predict` maps a name such as "p99" to the simulated value.
 template <class Predict>
-void add_latency_statistics(MeasuredPoint& point, std::span<const MeasuredSpan> repeated,
+void add_latency_statistics(MeasuredPoint& point,
+                            std::span<const MeasuredSpan> repeated_measurements,
                             const Predict& predict) {
   using L = MeasuredLatency;
   for (const auto& statistic :
        {std::pair{"mean", &L::mean}, std::pair{"p50", &L::p50}, std::pair{"p90", &L::p90},
         std::pair{"p95", &L::p95}, std::pair{"p99", &L::p99}, std::pair{"p999", &L::p999}}) {
     const auto read = [&](const MeasuredSpan& s) { return s.latency.*statistic.second; };
-    add_measured_statistic(point, statistic.first, repeated, read, predict(statistic.first));
+    add_measured_vs_predicted_statistic(point, statistic.first, repeated_measurements, read,
+                                        predict(statistic.first));
   }
 }
 
@@ -73,7 +75,7 @@ class MeasurementMatcher {
     const bool constant = rates && max.rate() < kConstantLoadRatio * min.rate();
     if (times && runs_.size() == 1 && !constant && has_varying_simulated_load()) {
       const double first_s = std::ranges::min(spans, {}, &MeasuredSpan::start_s).start_s;
-      for (const MeasuredSpan& s : spans) compare_with_timeline(s, s.start_s - first_s);
+      for (const MeasuredSpan& s : spans) compare_with_simulated_timeline(s, s.start_s - first_s);
     } else {
       match_measurements_by_load(spans, rates);
     }
@@ -94,7 +96,7 @@ class MeasurementMatcher {
  private:
   /// The JSON pointer of the simulated operation with the same name, or else of get or put; of
   /// multi_get or multi_put if the measured requests had several records.
-  std::optional<std::string> simulated_operation_pointer(const MeasuredSpan& span) const {
+  std::optional<std::string> matching_operation_json_pointer(const MeasuredSpan& span) const {
     if (span.operation.empty()) return kAllRequests;
     const std::string single = writes_by_name(span.operation, false) ? "put" : "get";
     const bool multi = span.reads.records + span.writes.records > 1.5 * span.requests();
@@ -105,32 +107,34 @@ class MeasurementMatcher {
     return std::nullopt;
   }
 
-  MeasuredPoint& add_measured_point(const MeasuredSpan& span) {
-    MeasuredPoint& point =
-        out_.points.emplace_back(MeasuredPoint{span.operation, simulated_operation_pointer(span)});
+  MeasuredPoint& add_comparison_row_for_measurement(const MeasuredSpan& span) {
+    MeasuredPoint& point = out_.points.emplace_back(
+        MeasuredPoint{span.operation, matching_operation_json_pointer(span)});
     if (!point.metrics) point.unmatched = "the result has no such operation";
     return point;
   }
 
   /// Groups measurements of one operation whose rates are within 10%.
-  void match_measurements_by_load(std::vector<MeasuredSpan> spans, bool rates) {
+  void match_measurements_by_load(std::vector<MeasuredSpan> spans, bool has_rates) {
     if (std::ranges::any_of(spans, &MeasuredSpan::steady)) {
       std::erase_if(spans, [](const MeasuredSpan& s) { return !s.steady; });
     }
     std::ranges::stable_sort(spans, [&](const MeasuredSpan& a, const MeasuredSpan& b) {
-      return a.operation != b.operation ? a.operation < b.operation : rates && a.rate() < b.rate();
+      return a.operation != b.operation ? a.operation < b.operation
+                                        : has_rates && a.rate() < b.rate();
     });
     for (auto first = spans.begin(); first != spans.end();) {
       const auto end = std::find_if(first + 1, spans.end(), [&](const MeasuredSpan& s) {
-        return s.operation != first->operation || (rates && s.rate() >= 1.1 * first->rate());
+        return s.operation != first->operation || (has_rates && s.rate() >= 1.1 * first->rate());
       });
-      compare_at_closest_load({first, end}, rates ? first[(end - first) / 2].rate() : kNotMeasured);
+      compare_at_closest_load({first, end},
+                              has_rates ? first[(end - first) / 2].rate() : kNotMeasured);
       first = end;
     }
   }
 
-  void compare_at_closest_load(std::span<const MeasuredSpan> repeated, double rate) {
-    MeasuredPoint& point = add_measured_point(repeated[0]);
+  void compare_at_closest_load(std::span<const MeasuredSpan> repeated_measurements, double rate) {
+    MeasuredPoint& point = add_comparison_row_for_measurement(repeated_measurements[0]);
     point.rate = rate;
     const MetricValues* closest = runs_.data();
     if (point.metrics) {
@@ -151,15 +155,16 @@ class MeasurementMatcher {
     const auto predict = [&](const std::string& metric) {
       return point.unmatched.empty() ? (*closest)[*point.metrics + metric] : kNotMeasured;
     };
-    add_latency_statistics(point, repeated,
+    add_latency_statistics(point, repeated_measurements,
                            [&](const std::string& name) { return predict("/latency_us/" + name); });
     const auto throughput = [](const MeasuredSpan& s) { return s.done_per_s; };
-    add_measured_statistic(point, "throughput", repeated, throughput, predict("/throughput_per_s"));
+    add_measured_vs_predicted_statistic(point, "throughput", repeated_measurements, throughput,
+                                        predict("/throughput_per_s"));
   }
 
   /// Compares a measurement with the interval of the timeline that contains `time_s`.
-  void compare_with_timeline(const MeasuredSpan& span, double time_s) {
-    MeasuredPoint& point = add_measured_point(span);
+  void compare_with_simulated_timeline(const MeasuredSpan& span, double time_s) {
+    MeasuredPoint& point = add_comparison_row_for_measurement(span);
     point.time_s = time_s;
     const double interval_s = runs_[0]["/metrics/timeline/interval_s"];
     const auto row = static_cast<std::size_t>(time_s / interval_s);
@@ -179,8 +184,8 @@ class MeasurementMatcher {
     const auto throughput = [](const MeasuredSpan& s) {
       return std::isnan(s.done_per_s) ? s.rate() : s.done_per_s;
     };
-    add_measured_statistic(point, "throughput", {&span, 1}, throughput,
-                           predict("completed") / interval_s);
+    add_measured_vs_predicted_statistic(point, "throughput", {&span, 1}, throughput,
+                                        predict("completed") / interval_s);
   }
 
   bool has_varying_simulated_load() const {
@@ -191,7 +196,7 @@ class MeasurementMatcher {
   }
 
   void add_to_latency_curves(const MeasuredSpan& measurement) {
-    const std::optional<std::string> op = simulated_operation_pointer(measurement);
+    const std::optional<std::string> op = matching_operation_json_pointer(measurement);
     if (!op || !measurement.steady || !(measurement.rate() > 0)) return;
     const std::string name = measurement.operation.empty() ? "all" : measurement.operation;
     auto curves = std::ranges::find(out_.curves, name, &LatencyCurves::operation);

@@ -38,13 +38,14 @@ constexpr std::array kChangedDefaults{
 
 /// Whether an entry of config_differences() is only a default that changed between the releases
 /// that wrote the two results.
-bool is_changed_default(const std::string& difference, const Json& first, const Json& second) {
-  const int from = first.value("model", kUnnamedModelVersion);
-  const int to = second.value("model", kUnnamedModelVersion);
+bool is_due_to_changed_default(const std::string& config_difference, const Json& first_result,
+                               const Json& second_result) {
+  const int from = first_result.value("model", kUnnamedModelVersion);
+  const int to = second_result.value("model", kUnnamedModelVersion);
   return std::ranges::any_of(kChangedDefaults, [&](const ChangedDefault& d) {
     const auto value = [&](int model) { return model < d.model ? d.before : d.now; };
-    return first.at("config").value("system", "") == d.system &&
-           difference == fmt::format("{}: {}, then {}", d.setting, value(from), value(to));
+    return first_result.at("config").value("system", "") == d.system &&
+           config_difference == fmt::format("{}: {}, then {}", d.setting, value(from), value(to));
   });
 }
 
@@ -89,7 +90,7 @@ std::vector<std::string> changed_settings(const StoredResults& a, const StoredRe
                     fmt::format("shardsim version: {}, then {}", version(first), version(second)));
   }
   for (std::string& s : settings) {
-    if (is_changed_default(s, first, second)) {
+    if (is_due_to_changed_default(s, first, second)) {
       s += kChangedDefaultMark;
     } else if (!force && (s.starts_with("/workload") || s.starts_with("/duration") ||
                           s.starts_with("/warmup"))) {
@@ -101,7 +102,7 @@ std::vector<std::string> changed_settings(const StoredResults& a, const StoredRe
   return settings;
 }
 
-bool is_strategy_metric(const std::string& metric) {
+bool is_placement_strategy_metric(const std::string& metric) {
   return metric.starts_with("/metrics/strategies/") &&
          (metric.ends_with("/max_over_mean") || metric.ends_with("/keys_moved_fraction"));
 }
@@ -110,7 +111,7 @@ bool is_strategy_metric(const std::string& metric) {
 bool is_compared_by_default(const std::string& metric) {
   return metric.ends_with("/latency_us/p99") || metric.ends_with("/latency_us/p50") ||
          metric.ends_with("/failed/total") || metric == "/metrics/hotspot/node/max_over_mean" ||
-         metric == kDataMoved || is_strategy_metric(metric);
+         metric == kDataMoved || is_placement_strategy_metric(metric);
 }
 
 /// Two single runs without batch means give a difference no confidence interval.
@@ -126,42 +127,44 @@ class BaselineComparer {
       : limits_(limits) {
     for (const std::string& path : paths) results_.push_back(load_results(path));
     for (const ChangeLimit& limit : limits) limited_.push_back(limit.metric);
-    if (limits_need_all_metrics()) load_all_metrics();
+    if (regression_thresholds_need_all_metrics()) load_all_metrics();
     keep_common_seeds();
     for (const StoredResults& result : results_) points_.push_back(group_by_point(result.runs));
   }
 
   const std::vector<StoredResults>& results() const { return results_; }
 
-  ComparedResult compare(std::size_t result, std::vector<std::string> settings) const {
-    ComparedResult c{results_[0].path, results_[result].path, std::move(settings)};
-    c.runs = describe_seed_pairing(result);
+  ComparedResult compare_with_baseline(std::size_t result_index,
+                                       std::vector<std::string> settings) const {
+    ComparedResult c{results_[0].path, results_[result_index].path, std::move(settings)};
+    c.runs = describe_seed_pairing(result_index);
     for (const PointRuns& p : points_[0]) {
       for (const auto& [metric, value] : p.runs.front()->metrics.numbers()) {
         const bool limited = std::ranges::find(limited_, metric) != limited_.end();
         if (!limited && !is_compared_by_default(metric)) continue;
-        std::optional<Change> change = metric_change(result, p.values, metric);
+        std::optional<Change> change = metric_change(result_index, p.values, metric);
         if (!change || (change->before.value == 0 && change->after.value == 0 && !limited))
           continue;
         c.changes.push_back(std::move(*change));
       }
     }
-    test_significance(result, c.changes);
-    for (const ChangeLimit& limit : limits_) check_limit(limit, result, c);
+    test_significance(result_index, c.changes);
+    for (const ChangeLimit& limit : limits_) check_regression_threshold(limit, result_index, c);
     return c;
   }
 
  private:
-  Series series(std::size_t result, const Selection& point, const std::string& metric) const {
-    const auto found = std::ranges::find(points_[result], point, &PointRuns::values);
-    return found == points_[result].end() ? Series{} : found->series(metric);
+  Series metric_values_across_seeds(std::size_t result_index, const Selection& point,
+                                    const std::string& metric) const {
+    const auto found = std::ranges::find(points_[result_index], point, &PointRuns::values);
+    return found == points_[result_index].end() ? Series{} : found->series(metric);
   }
 
   /// A metric's change from the baseline; nullopt if a result lacks the sweep point or metric.
-  std::optional<Change> metric_change(std::size_t result, const Selection& point,
+  std::optional<Change> metric_change(std::size_t result_index, const Selection& point,
                                       const std::string& metric) const {
-    const Series x = series(0, point, metric);
-    const Series y = series(result, point, metric);
+    const Series x = metric_values_across_seeds(0, point, metric);
+    const Series y = metric_values_across_seeds(result_index, point, metric);
     if (x.values.empty() || y.values.empty()) return std::nullopt;
     Change c{point, metric, mean_of(x, kDefaultAlpha), mean_of(y, kDefaultAlpha)};
     if (std::isnan(c.before.value) && std::isnan(c.after.value)) return std::nullopt;
@@ -170,43 +173,46 @@ class BaselineComparer {
     const bool unequal = c.before.value != c.after.value;
     c.chance = unequal && lacks_confidence_interval(x, y) ? 0 : p_value(y, x);
     c.luck = unequal && x.values.size() == 1 &&
-             (metric.starts_with("/metrics/hotspot/") || is_strategy_metric(metric));
+             (metric.starts_with("/metrics/hotspot/") || is_placement_strategy_metric(metric));
     return c;
   }
 
   /// Marks the significant changes, with a correction for multiple comparisons.
-  void test_significance(std::size_t result, std::vector<Change>& changes) const {
+  void test_significance(std::size_t result_index, std::vector<Change>& changes) const {
     std::vector<double> p_values;
     for (const Change& c : changes) p_values.push_back(c.chance);
-    const double threshold = p_value_threshold(std::move(p_values), kDefaultAlpha);
+    const double threshold =
+        benjamini_hochberg_p_value_threshold(std::move(p_values), kDefaultAlpha);
     for (Change& c : changes) {
       std::vector<Series> all;
-      for (std::size_t i = 0; i < points_.size(); ++i) all.push_back(series(i, c.point, c.metric));
+      for (std::size_t i = 0; i < points_.size(); ++i)
+        all.push_back(metric_values_across_seeds(i, c.point, c.metric));
       const std::vector<std::string> letters = significance_letters(all, threshold);
       c.letter_before = letters[0];
-      c.letter_after = letters[result];
+      c.letter_after = letters[result_index];
       c.differs = c.letter_before.empty()
                       ? c.chance <= threshold
                       : c.letter_after.find_first_of(c.letter_before) == std::string::npos;
       c.luck = c.luck && c.differs;
-      if (c.differs) c.times = ratio_interval(all[result], all[0], kDefaultAlpha);
+      if (c.differs) c.times = ratio_interval(all[result_index], all[0], kDefaultAlpha);
     }
   }
 
   /// The change that a limit applies to. A percentile that is infinite on both sides cannot change,
   /// so the error rate replaces it, or the number of failures in results of earlier versions.
-  Change change_subject_to_limit(std::size_t result, const Change& c) const {
+  Change error_change_if_latency_infinite(std::size_t result_index, const Change& c) const {
     if (c.before.value != INFINITY || c.after.value != INFINITY) return c;
     const std::string latency = c.metric.substr(0, c.metric.rfind('/'));
     const std::string operation = latency.substr(0, latency.rfind('/'));
     for (const std::string& errors : {latency + "/never_fraction", operation + "/failed/total"}) {
-      if (const auto change = metric_change(result, c.point, errors)) return *change;
+      if (const auto change = metric_change(result_index, c.point, errors)) return *change;
     }
     return c;
   }
 
   /// Appends a LimitCheck for each point that exceeds the limit or is inconclusive.
-  void check_limit(const ChangeLimit& limit, std::size_t result, ComparedResult& compared) const {
+  void check_regression_threshold(const ChangeLimit& limit, std::size_t result_index,
+                                  ComparedResult& compared) const {
     const auto points = std::ranges::count(compared.changes, limit.metric, &Change::metric);
     if (points == 0) {
       std::vector<std::string> known;
@@ -218,10 +224,10 @@ class BaselineComparer {
     const double alpha = kDefaultAlpha / static_cast<double>(points);  // Bonferroni correction
     for (Change& listed : compared.changes) {
       if (listed.metric != limit.metric) continue;
-      Change c = change_subject_to_limit(result, listed);
+      Change c = error_change_if_latency_infinite(result_index, listed);
       if (c.before.value == c.after.value && c.chance == 1) continue;
-      const Series x = series(0, c.point, c.metric);
-      const Series y = series(result, c.point, c.metric);
+      const Series x = metric_values_across_seeds(0, c.point, c.metric);
+      const Series y = metric_values_across_seeds(result_index, c.point, c.metric);
       const double bound = limit.times * c.before.value;
       const bool exceeded = limit.above ? c.after.value > bound : c.after.value < bound;
       const bool decided =
@@ -235,12 +241,12 @@ class BaselineComparer {
   }
 
   /// Explains how runs were paired; empty if the result has as many seeds as the baseline.
-  std::string describe_seed_pairing(std::size_t result) const {
+  std::string describe_seed_pairing(std::size_t result_index) const {
     const std::size_t a = seeds_[0];
-    const std::size_t b = seeds_[result];
+    const std::size_t b = seeds_[result_index];
     if (a == b) return {};
     const std::string counts =
-        fmt::format("{} in {}, {} in {}; ", a, results_[0].path, b, results_[result].path);
+        fmt::format("{} in {}, {} in {}; ", a, results_[0].path, b, results_[result_index].path);
     if (a == 1 || b == 1) {
       return counts + fmt::format("one seed cannot show significance, try --set replications={}",
                                   std::max(a, b));
@@ -252,7 +258,7 @@ class BaselineComparer {
 
   /// Whether a limit needs a metric that summary.json lacks, or the error rate that replaces an
   /// infinite latency.
-  bool limits_need_all_metrics() const {
+  bool regression_thresholds_need_all_metrics() const {
     for (const StoredResults& result : results_) {
       for (const RunRecord& run : result.runs) {
         for (const std::string& metric : limited_) {
@@ -334,7 +340,8 @@ std::vector<ComparedResult> compare_with_first(const std::vector<std::string>& p
   }
   std::vector<ComparedResult> all;
   for (std::size_t i = 1; i < results.size(); ++i) {
-    all.push_back(comparer.compare(i, changed_settings(results[0], results[i], force, registries)));
+    all.push_back(comparer.compare_with_baseline(
+        i, changed_settings(results[0], results[i], force, registries)));
   }
   return all;
 }

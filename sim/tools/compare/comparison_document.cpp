@@ -49,11 +49,11 @@ std::string format_change_line(const Change& change) {
       relative == "-" ? "" : ", " + relative);
 }
 
-TableCell baseline_cell(const Change& change) {
+TableCell baseline_value_cell(const Change& change) {
   return NumberCell{change.metric, change.before, change.letter_before, false};
 }
 
-TableCell result_cell(const Change& change) {
+TableCell compared_value_cell(const Change& change) {
   return NumberCell{change.metric, change.after, change.letter_after, false};
 }
 
@@ -61,8 +61,9 @@ TableCell result_cell(const Change& change) {
 using ChangeCells = std::function<std::vector<TableCell>(const Change&, bool csv)>;
 
 /// A row per change. CSV has one table; other formats have one per point, headed by its name.
-Document change_tables(const std::vector<Change>& changes, const std::vector<std::string>& titles,
-                       const ChangeCells& cells, bool exported) {
+Document metric_change_tables(const std::vector<Change>& changes,
+                              const std::vector<std::string>& titles, const ChangeCells& cells,
+                              bool exported) {
   std::vector<std::string> metrics;
   for (const Change& c : changes) append_unique(metrics, c.metric);
   const std::vector<std::string> labels = column_headings(metrics);
@@ -84,7 +85,7 @@ Document change_tables(const std::vector<Change>& changes, const std::vector<std
       csv.rows.push_back({csv_labels[m], selection_text(point)});
       std::ranges::move(cells(*c, true), std::back_inserter(csv.rows.back()));
     }
-    doc.gap().table(std::move(table), exported ? TableIn::all_but_csv : TableIn::terminal);
+    doc.blank_line().table(std::move(table), exported ? TableIn::all_but_csv : TableIn::terminal);
   }
   if (exported && !changes.empty()) doc.table(std::move(csv), TableIn::csv);
   return doc;
@@ -94,16 +95,16 @@ Document side_by_side_tables(std::span<const ComparedResult> all) {
   std::vector<std::string> paths{all[0].before};
   for (const ComparedResult& c : all) paths.push_back(c.after);
   const auto cells = [&](const Change& first, bool) {
-    std::vector<TableCell> row{baseline_cell(first)};
+    std::vector<TableCell> row{baseline_value_cell(first)};
     for (const ComparedResult& c : all) {
       const auto same = std::ranges::find_if(c.changes, [&](const Change& other) {
         return other.metric == first.metric && other.point == first.point;
       });
-      row.push_back(same == c.changes.end() ? TableCell{"-"} : result_cell(*same));
+      row.push_back(same == c.changes.end() ? TableCell{"-"} : compared_value_cell(*same));
     }
     return row;
   };
-  return change_tables(all[0].changes, unique_file_stems(paths), cells, true);
+  return metric_change_tables(all[0].changes, unique_file_stems(paths), cells, true);
 }
 
 std::string comparison_summary_text(const ComparedResult& compared) {
@@ -128,7 +129,7 @@ std::string comparison_summary_text(const ComparedResult& compared) {
 }
 
 /// One result against the baseline. Among several results, only its significant changes are listed.
-Document result_document(const ComparedResult& compared, bool is_only_result) {
+Document result_vs_baseline_document(const ComparedResult& compared, bool is_only_result) {
   constexpr std::size_t kMaxSettings = 12;
   Document doc;
   doc.heading(fmt::format("{} against baseline {}", compared.after, compared.before),
@@ -144,11 +145,13 @@ Document result_document(const ComparedResult& compared, bool is_only_result) {
   std::vector<Change> changes = compared.changes;
   if (!is_only_result) std::erase_if(changes, [](const Change& c) { return !c.differs; });
   const auto cells = [](const Change& c, bool csv) {
-    return std::vector<TableCell>{baseline_cell(c), result_cell(c), change_cell_text(c, csv)};
+    return std::vector<TableCell>{baseline_value_cell(c), compared_value_cell(c),
+                                  change_cell_text(c, csv)};
   };
-  doc.append(change_tables(changes, {"before", "after", "change"}, cells, is_only_result));
+  doc.append(metric_change_tables(changes, {"before", "after", "change"}, cells, is_only_result));
   if (!changes.empty()) doc.note("± and ranges are 95% confidence intervals");
-  doc.note("Values that share a letter do not differ significantly.", Verbosity::verbose).gap();
+  doc.note("Values that share a letter do not differ significantly.", Verbosity::verbose)
+      .blank_line();
   for (const LimitCheck& limit : compared.limits) {
     doc.summary(fmt::format("{}: {}: {}{}", limit.needs_runs ? "Inconclusive" : "Failed",
                             limit.text, format_change_line(limit.change),
@@ -184,7 +187,7 @@ Json compared_result_json(const ComparedResult& compared) {
 
 Document comparison_document(std::span<const ComparedResult> all) {
   Document doc = all.size() == 1 ? Document{} : side_by_side_tables(all);
-  for (const ComparedResult& c : all) doc.append(result_document(c, all.size() == 1));
+  for (const ComparedResult& c : all) doc.append(result_vs_baseline_document(c, all.size() == 1));
   return doc;
 }
 

@@ -88,7 +88,7 @@ std::string measured_operation_name(const MeasuredPoint& p) {
 }
 
 /// A measurement's label: "get at 9.00k ops/s", "get from 12s"
-std::string measured_point_name(const MeasuredPoint& p) {
+std::string measurement_label(const MeasuredPoint& p) {
   if (!std::isnan(p.time_s))
     return measured_operation_name(p) + " from " + readable_seconds(p.time_s);
   return measured_operation_name(p) + (std::isnan(p.rate) ? "" : " at " + format_rate(p.rate));
@@ -160,7 +160,7 @@ Document measured_document(const MeasuredComparison& comparison, const std::stri
   std::string summary = "No measurement matches a simulated load";
   double max_error = -1;
   for (const MeasuredPoint& p : comparison.points) {
-    const std::string entry = fmt::format("{} ({})", measured_point_name(p), p.unmatched);
+    const std::string entry = fmt::format("{} ({})", measurement_label(p), p.unmatched);
     if (!p.unmatched.empty()) append_unique(unmatched, entry);
     for (const MeasuredStatistic& s : p.statistics) {
       const double error = std::abs(s.predicted / s.median - 1);
@@ -168,10 +168,10 @@ Document measured_document(const MeasuredComparison& comparison, const std::stri
       max_error = error;
       summary = fmt::format("Largest prediction error: {} in {} of {}",
                             std::isinf(error) ? "unbounded" : prediction_error_text(s), s.name,
-                            measured_point_name(p));
+                            measurement_label(p));
     }
   }
-  doc.gap();
+  doc.blank_line();
   if (!comparison.unmeasured.empty()) {
     doc.text("Simulated but not measured: " + join_with_commas(comparison.unmeasured));
   }

@@ -18,8 +18,8 @@ namespace shardsim {
 
 namespace {
 
-void estimate_config_cost(const ConfigFile& config, const std::vector<RunEstimate>& points,
-                          ConfigCheck& check) {
+void estimate_run_time_and_memory(const ConfigFile& config, const std::vector<RunEstimate>& points,
+                                  ConfigCheck& check) {
   // In a sweep of short runs, computing the metrics at the end of each run takes most of the time.
   const bool short_runs =
       config.runs() > 1 && points.front().reference_s < 1 && points.front().pilot.build_s < 0.1;
@@ -28,7 +28,7 @@ void estimate_config_cost(const ConfigFile& config, const std::vector<RunEstimat
   std::vector<double> seconds;
   std::vector<double> bytes;
   for (const RunEstimate& point : points) {
-    const double search_s = max_throughput_search_s(config, seconds.size());
+    const double search_s = estimate_throughput_search_cpu_s(config, seconds.size());
     seconds.insert(seconds.end(), config.replications, point.takes_s + overhead_s + search_s);
     bytes.insert(bytes.end(), config.replications, point.memory_bytes);
     cost.events += config.replications * point.events;
@@ -42,7 +42,7 @@ void estimate_config_cost(const ConfigFile& config, const std::vector<RunEstimat
 }
 
 /// Adds the events that a pilot run does not simulate.
-void add_unchecked_events(const Scenario& scenario, std::vector<std::string>& events) {
+void list_events_skipped_by_check(const Scenario& scenario, std::vector<std::string>& events) {
   for (const EventConfig& e : scenario.events) {
     if (!e.crash.empty() || !e.outage.empty()) append_unique(events, "crashes");
     if (!e.pause.empty()) append_unique(events, "pauses");
@@ -56,13 +56,13 @@ void add_unchecked_events(const Scenario& scenario, std::vector<std::string>& ev
   if (scenario.system_factory().has_planner()) append_unique(events, "planners");
 }
 
-std::vector<std::string> describe_unchecked_config_parts(const ConfigFile& config) {
+std::vector<std::string> describe_what_check_skips(const ConfigFile& config) {
   std::vector<std::string> events;
   std::set<const SystemKind*> systems;
   for (std::size_t run = 0; run < config.runs(); run += config.replications) {
     const std::shared_ptr<const Scenario> scenario = config.known_scenario(run);
     if (scenario->study() != nullptr) continue;
-    add_unchecked_events(*scenario, events);
+    list_events_skipped_by_check(*scenario, events);
     systems.insert(&scenario->system());
   }
   std::vector<std::string> parts;
@@ -88,7 +88,7 @@ std::string format_range_or_value(const std::string& low, const std::string& hig
   return low == high ? low : low + " to " + high;
 }
 
-std::string config_cost_text(const ConfigCheck& check) {
+std::string format_estimated_time_and_memory(const ConfigCheck& check) {
   if (!check.cost) return "no estimate of a study's time and memory";
   const ConfigCost& cost = *check.cost;
   return fmt::format("about {}{} and {}",
@@ -110,7 +110,7 @@ void check_config(const ConfigFile& config, ConfigCheck& check) {
   for (const Problem& p : config.without_effect) check.findings.push_back({p});
   std::vector<RunEstimate> points;
   std::ranges::move(config_warnings(config, points), std::back_inserter(check.findings));
-  check.not_checked = describe_unchecked_config_parts(config);
+  check.not_checked = describe_what_check_skips(config);
   if (!config.replications_given) {
     double requests = 0;
     for (const RunEstimate& point : points) requests += point.requests;
@@ -118,7 +118,7 @@ void check_config(const ConfigFile& config, ConfigCheck& check) {
     check.min_passes = interim_look_sample_sizes(check.max_passes).front();
   }
   if (config.first->study() != nullptr) return check.cost.reset();
-  estimate_config_cost(config, points, check);
+  estimate_run_time_and_memory(config, points, check);
 }
 
 std::string_view severity_name(const Problem& problem) {
@@ -126,7 +126,7 @@ std::string_view severity_name(const Problem& problem) {
   return problem.kind == Problem::Kind::warning ? "warning" : "note";
 }
 
-std::string finding_text(const ConfigWarning& finding) {
+std::string format_warning_with_sweep_point(const ConfigWarning& finding) {
   const std::string point = full_selection_text(finding.point);
   return point.empty() ? finding.text() : fmt::format("{} ({})", finding.text(), point);
 }
@@ -141,7 +141,7 @@ Document check_document(const ConfigCheck& check) {
       format_counted_noun(static_cast<double>(check.count(Problem::Kind::note)), "note"),
       format_range_or_value(std::to_string(check.runs * check.min_passes),
                             std::to_string(max_runs)),
-      max_runs == 1 ? "run" : "runs", config_cost_text(check)));
+      max_runs == 1 ? "run" : "runs", format_estimated_time_and_memory(check)));
   if (check.not_checked.empty()) return doc;
   return doc.verbatim(
       fmt::format("Not checked: {} (run the config)", fmt::join(check.not_checked, "; ")));
@@ -150,7 +150,7 @@ Document check_document(const ConfigCheck& check) {
 nlohmann::ordered_json check_json(const ConfigCheck& check) {
   nlohmann::ordered_json findings = nlohmann::ordered_json::array();
   for (const ConfigWarning& f : check.findings) {
-    findings.push_back({{"kind", severity_name(f)}, {"text", finding_text(f)}});
+    findings.push_back({{"kind", severity_name(f)}, {"text", format_warning_with_sweep_point(f)}});
   }
   nlohmann::ordered_json estimate;
   if (check.cost) {

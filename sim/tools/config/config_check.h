@@ -40,7 +40,7 @@ void check_config(const ConfigFile& config, ConfigCheck& check);
 /// The severity of a problem as text: "error", "warning" or "note".
 std::string_view severity_name(const Problem& problem);
 /// The text of a finding, with the point of the sweep at which it was found.
-std::string finding_text(const ConfigWarning& finding);
+std::string format_warning_with_sweep_point(const ConfigWarning& finding);
 
 /// The counts and estimates, and what was not checked.
 Document check_document(const ConfigCheck& check);

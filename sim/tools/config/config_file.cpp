@@ -25,7 +25,7 @@ namespace {
 
 /// Throws UsageError if the text is YAML, TOML or a data file, judged by its first line that is not
 /// a comment. Other text is left to the JSON parser's messages.
-void reject_other_formats(std::string_view text, const std::string& path) {
+void reject_non_json_formats(std::string_view text, const std::string& path) {
   std::string_view line;
   for (std::string_view rest = text; !rest.empty() && (line.empty() || line[0] == '#');) {
     const std::size_t end = std::min(rest.find_first_of("\r\n"), rest.size());
@@ -64,10 +64,10 @@ void reject_other_formats(std::string_view text, const std::string& path) {
 
 }  // namespace
 
-Point replicated(const Point& first, std::uint32_t replication) {
-  Point p = first;
+Point replicated(const Point& first_replication, std::uint32_t replication) {
+  Point p = first_replication;
   p.replication = replication;
-  p.seed = replication_seed(first.seed, replication);
+  p.seed = replication_seed(first_replication.seed, replication);
   if (replication > 0) {
     set_value(p.config, "/seed", option_value(fmt::format("{}", p.seed), "replication"));
   }
@@ -90,8 +90,8 @@ Scenario ConfigFile::scenario(std::size_t point) const {
   return std::move(read.scenario);
 }
 
-std::shared_ptr<const Scenario> ConfigFile::known_scenario(std::size_t point) const {
-  return point == 0 ? first : std::make_shared<Scenario>(scenario(point));
+std::shared_ptr<const Scenario> ConfigFile::known_scenario(std::size_t sweep_point_index) const {
+  return sweep_point_index == 0 ? first : std::make_shared<Scenario>(scenario(sweep_point_index));
 }
 
 bool is_plain_file_name_character(char c) {
@@ -99,9 +99,9 @@ bool is_plain_file_name_character(char c) {
          c == '.';
 }
 
-std::string file_name(const std::string& name) {
+std::string file_name(const std::string& config_name) {
   constexpr std::size_t kMaxLength = 200;  // a file system's limit is 255
-  std::string safe = name.substr(0, kMaxLength);
+  std::string safe = config_name.substr(0, kMaxLength);
   for (char& c : safe) {
     if (!is_plain_file_name_character(c)) c = '_';
   }
@@ -126,13 +126,13 @@ Problem with_source_location(Problem problem, const JsonValue& config, const std
   return problem;
 }
 
-ConfigFile ConfigFile::repeated(std::uint32_t times) const {
+ConfigFile ConfigFile::repeated(std::uint32_t seed_count) const {
   SHARDSIM_CHECK(replications == 1, "the config has no replications yet");
   ConfigFile more = *this;
-  more.replications = times;
+  more.replications = seed_count;
   more.points.clear();
   for (const Point& p : points) {
-    for (std::uint32_t r = 0; r < times; ++r) more.points.push_back(replicated(p, r));
+    for (std::uint32_t r = 0; r < seed_count; ++r) more.points.push_back(replicated(p, r));
   }
   return more;
 }
@@ -177,7 +177,7 @@ std::vector<std::string> ConfigFile::swept_settings() const {
   return settings;
 }
 
-std::vector<std::string> ConfigFile::varying_settings() const {
+std::vector<std::string> ConfigFile::settings_varying_across_sweep() const {
   std::vector<std::string> settings = swept_settings();
   for (const std::string target : kShorthandTargets) {
     const auto differs = [&](const Point& p) {
@@ -192,7 +192,7 @@ std::optional<JsonValue> setting_value(const Point& point, const std::string& se
   const JsonValue* value = value_at(point.config, setting);
   // Shorthands are expanded in the point's config, also inside a swept object.
   const std::string* swept = selected_value(point.values, setting);
-  if (swept != nullptr && (value == nullptr || mentions_shorthand(*swept))) {
+  if (swept != nullptr && (value == nullptr || contains_shorthand_setting(*swept))) {
     return parse_json(*swept, setting);
   }
   return value == nullptr ? std::nullopt : std::optional{*value};
@@ -203,14 +203,16 @@ std::string setting_text(const Point& point, const std::string& setting) {
   return value ? value_text(compact_json_text(*value)) : "";
 }
 
-std::string ConfigFile::folder_from(const std::filesystem::path& other) const {
+std::string ConfigFile::folder_from(const std::filesystem::path& base_of_relative_path) const {
   const auto canonical_path = [](const std::filesystem::path& p) {
     std::error_code error;
     const std::filesystem::path there = std::filesystem::absolute(p.empty() ? "." : p, error);
     const std::filesystem::path canonical = std::filesystem::weakly_canonical(there, error);
     return error ? there.lexically_normal() : canonical;
   };
-  return canonical_path(folder).lexically_relative(canonical_path(other)).generic_string();
+  return canonical_path(folder)
+      .lexically_relative(canonical_path(base_of_relative_path))
+      .generic_string();
 }
 
 ConfigFile config_from_text(const std::string& text, const std::string& file,
@@ -255,7 +257,7 @@ ConfigFile load_config(const std::string& path, const ConfigOverrides& overrides
                        const Registries& registries) {
   const std::string text = convert_to_utf8(read_entire_file(path));
   protect_input_file(std::filesystem::path{path});
-  reject_other_formats(text, path);
+  reject_non_json_formats(text, path);
   constexpr std::size_t kMaxBytes = std::size_t{8} << 20;
   if (text.size() > kMaxBytes && !is_result(text)) {
     throw UsageError(

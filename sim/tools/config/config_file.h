@@ -29,7 +29,7 @@ struct Point {
 };
 
 /// A copy of a sweep point with the seed of its n-th replication.
-Point replicated(const Point& first, std::uint32_t replication);
+Point replicated(const Point& first_replication, std::uint32_t replication);
 
 /// The value of a setting or swept shorthand at a sweep point; nullopt if it is unset.
 std::optional<JsonValue> setting_value(const Point& point, const std::string& setting);
@@ -83,7 +83,7 @@ struct ConfigFile {
   /// Reads the scenario of a sweep point. Thread-safe.
   Scenario scenario(std::size_t point) const;
   /// The scenario of a point, for inspection only. It reuses `first`, so it is not thread-safe.
-  std::shared_ptr<const Scenario> known_scenario(std::size_t point) const;
+  std::shared_ptr<const Scenario> known_scenario(std::size_t sweep_point_index) const;
   std::size_t runs() const { return points.size(); }
   /// The metrics that `answer`, `expect`, `show`, `objective` and `rank_by` name.
   std::vector<std::string> requested_metrics() const;
@@ -91,16 +91,16 @@ struct ConfigFile {
   /// do.
   bool is_seed_count_set_by_ranking() const;
   RankingCriteria ranking_criteria() const;
-  /// The same config with every point repeated `times` times, under different seeds. The config
-  /// must have a single replication so far.
-  ConfigFile repeated(std::uint32_t times) const;
+  /// The same config with every point repeated `seed_count` times, under different seeds. The
+  /// config must have a single replication so far.
+  ConfigFile repeated(std::uint32_t seed_count) const;
   /// The settings that the sweep sets at any point, in order of first appearance.
   std::vector<std::string> swept_settings() const;
   /// swept_settings(), and the settings that differ between points because of a shorthand.
-  std::vector<std::string> varying_settings() const;
-  /// The relative path from `other` to `folder`. Results store it, so that they can be rerun after
-  /// both folders have moved together.
-  std::string folder_from(const std::filesystem::path& other) const;
+  std::vector<std::string> settings_varying_across_sweep() const;
+  /// The relative path from `base_of_relative_path` to `folder`. Results store it, so that they can
+  /// be rerun after both folders have moved together.
+  std::string folder_from(const std::filesystem::path& base_of_relative_path) const;
 
   // Compatibility aliases.
   Scenario experiment(std::size_t point) const { return scenario(point); }
@@ -135,7 +135,7 @@ ReadScenario read_scenario(const JsonValue& config, const std::string& file,
 /// Whether a character is an ASCII letter, a digit, '-' or '.'.
 bool is_plain_file_name_character(char c);
 /// Sanitizes a config's name for use as a file name.
-std::string file_name(const std::string& name);
+std::string file_name(const std::string& config_name);
 
 /// Names a config that has no `name` after its file.
 void set_default_config_name(const std::string& file, JsonValue& config);

@@ -33,7 +33,7 @@ class ConfigReader {
 
   void read(JsonValue root) {
     for (const auto& [pointer, value] : overrides_) set_setting(root, pointer, value);
-    const JsonValue top_object = extract_top_settings(root);
+    const JsonValue top_object = extract_top_level_settings(root);
     const auto top = settings_in<TopSettings>(top_object);
     if (top.source != nullptr) config_.source = read_string_setting(*top.source, "/source");
     if (top.objective != nullptr) read_slo(*top.objective);
@@ -50,11 +50,11 @@ class ConfigReader {
       config_.show = read_metrics(*top.show, "/show", config_.file, registries_, errors_.list);
     if (top.rank_by != nullptr) read_rank_by(*top.rank_by);
     for (SweepValues& values : combinations) drop_unknown_settings(values);
-    SweepValues alternatives = alternative_values(top.sweep);
+    SweepValues alternatives = alternative_setting_values_of_sweep(top.sweep);
     drop_unknown_settings(alternatives);
     const bool names_are_valid = errors_.list.size() == earlier_errors;
     const bool plugins_added =
-        options_.add_plugins && add_unnamed_plugins(root, combinations, alternatives);
+        options_.add_plugins && add_unused_plugins_to_sweep(root, combinations, alternatives);
     // The config's `answer` may be false if the command line changes what is simulated.
     const bool same_simulation = std::ranges::all_of(overrides_, [](const auto& v) {
       return v.first == "/seed" || v.first == "/replications" || v.first == "/rank_by";
@@ -64,10 +64,11 @@ class ConfigReader {
     }
     names_metrics_ = top.expect || top.answer || top.show || top.rank_by;
     find_overridden_sweep_settings(combinations);
-    add_base_values_of_also_settings(root, alternatives, combinations);
+    label_points_with_unswept_values(root, alternatives, combinations);
     for (const SweepValues& values : combinations) add_sweep_point(root, values);
     for (const auto& [setting, value] : alternatives) {
-      for (const SweepValues& values : combinations_with_alternative(combinations, setting, value))
+      for (const SweepValues& values :
+           sweep_points_with_setting_replaced(combinations, setting, value))
         add_sweep_point(root, values, {{setting, value}});
     }
     warn_of_idle_planner_plugins();
@@ -75,10 +76,10 @@ class ConfigReader {
     warn_of_unused_settings();
     if (!names_are_valid) return;
     for (const auto& e : config_.expectations) validate_metric_name(e.metric, e.where + "/metric");
-    if (!pins_.empty()) drop_expectations_of_removed_points(combinations);
+    if (!pins_.empty()) drop_expectations_of_removed_sweep_points(combinations);
     for (const std::string& text : unmatched_selections(config_.expectations, selections_))
       errors_.list.push_back({.what = text});
-    if (top.sweep != nullptr) read_baseline(settings_in<SweepSettings>(*top.sweep).baseline);
+    if (top.sweep != nullptr) read_baseline_design(settings_in<SweepSettings>(*top.sweep).baseline);
     if (top.show != nullptr) validate_shown_metrics(*top.show);
     if (top.show == nullptr && top.sweep != nullptr) show_default_metrics_of_system();
     if (top.rank_by != nullptr) validate_ranking_metric(*top.rank_by);
@@ -110,7 +111,7 @@ class ConfigReader {
 
   /// Leaves only the settings of a run in `root`, and returns those of TopSettings. The error for
   /// an unknown key suggests the most similar one.
-  JsonValue extract_top_settings(JsonValue& root) {
+  JsonValue extract_top_level_settings(JsonValue& root) {
     const std::vector<std::string> top_names = names_of_fields<TopSettings>();
     std::vector<std::string> names = top_names;
     std::ranges::copy(known_.top_names(), std::back_inserter(names));
@@ -166,10 +167,12 @@ class ConfigReader {
     if (config_.rank_by == kFailedShare) config_.rank_by = kErrorRate;
   }
 
-  void read_baseline(const JsonValue* value) {
+  void read_baseline_design(const JsonValue* value) {
     if (value == nullptr) return;
     config_.baseline = to_selection(value->members);
-    const auto selected = [&](const Selection& s) { return selects_point(config_.baseline, s); };
+    const auto selected = [&](const Selection& s) {
+      return selection_matches_sweep_point(config_.baseline, s);
+    };
     const auto count = std::ranges::count_if(selections_, selected);
     if (count > 0 && count < std::ssize(selections_)) return;
     config_.baseline.clear();
@@ -220,7 +223,9 @@ class ConfigReader {
     for (const auto& override_value : overrides_) {
       const std::string& pointer = override_value.first;
       const auto overlaps = [&](const auto& v) { return settings_overlap(v.first, pointer); };
-      const auto linked = [&](const auto& v) { return linked_by_shorthand(v.first, pointer); };
+      const auto linked = [&](const auto& v) {
+        return is_either_shorthand_for_other(v.first, pointer);
+      };
       for (const SweepValues& values : combinations) {
         const auto swept = std::ranges::find_if(values, overlaps);
         if (swept == values.end() && std::ranges::none_of(values, linked)) continue;
@@ -236,8 +241,9 @@ class ConfigReader {
 
   /// Adds the plug-ins that nothing names to `alternatives`, and returns whether there were any.
   /// ConfigFile::set records them, so that a rerun of the sweep asks for them.
-  bool add_unnamed_plugins(const JsonValue& root, const std::vector<SweepValues>& combinations,
-                           SweepValues& alternatives) {
+  bool add_unused_plugins_to_sweep(const JsonValue& root,
+                                   const std::vector<SweepValues>& combinations,
+                                   SweepValues& alternatives) {
     std::set<std::string> extended;
     for (const StrategyChoice& plugin : registered_plugins(registries_)) {
       const auto names_it = [&](const SweepValues& values) {
@@ -274,7 +280,7 @@ class ConfigReader {
 
   /// Labels the combinations that do not sweep the setting of an alternative with the config's own
   /// value of it, or with the default.
-  void add_base_values_of_also_settings(const JsonValue& root, const SweepValues& alternatives,
+  void label_points_with_unswept_values(const JsonValue& root, const SweepValues& alternatives,
                                         std::vector<SweepValues>& combinations) const {
     if (alternatives.empty()) return;
     const std::vector<ResolvedValue> resolved =
@@ -394,7 +400,7 @@ class ConfigReader {
   }
 
   /// Drops, with a warning, the expectations about points that the command line has removed.
-  void drop_expectations_of_removed_points(const std::vector<SweepValues>& combinations) {
+  void drop_expectations_of_removed_sweep_points(const std::vector<SweepValues>& combinations) {
     std::vector<Selection> written;
     for (const SweepValues& values : combinations) written.push_back(to_selection(values));
     std::erase_if(config_.expectations, [&](const Expectation& e) {

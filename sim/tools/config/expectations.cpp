@@ -20,7 +20,7 @@ namespace shardsim {
 namespace {
 
 /// `value` with this text instead, as a number if the text is one.
-JsonValue with_replaced_text(JsonValue value, std::string_view text) {
+JsonValue json_value_with_text(JsonValue value, std::string_view text) {
   value.text = text;
   char* end = nullptr;
   std::strtod(value.text.c_str(), &end);
@@ -38,44 +38,46 @@ class ExpectReader {
     }
   }
 
-  Expectation read_expectation(const JsonValue& entry, const std::string& at) {
+  Expectation read_expectation(const JsonValue& entry, const std::string& json_pointer) {
     Expectation e;
-    e.where = fmt::format("{}: {}", value_origin_text(entry, errors_.file), at);
+    e.where = fmt::format("{}: {}", value_origin_text(entry, errors_.file), json_pointer);
     if (entry.is_object()) {
-      read_object_form(e, entry, at);
+      read_expectation_object(e, entry, json_pointer);
     } else if (!entry.is_string()) {
       add_error(
-          entry, at,
+          entry, json_pointer,
           R"(must be an object with a "metric" and a bound, or text like "ops.get.p99 < 20ms")");
     } else if (const std::optional<MetricBound> parts = split_metric_bound(entry.text)) {
-      e.metric = read_metric_pointer(entry, at, parts->metric);
-      const JsonValue bound = with_replaced_text(entry, parts->bound);
+      e.metric = read_metric_pointer(entry, json_pointer, parts->metric);
+      const JsonValue bound = json_value_with_text(entry, parts->bound);
       e.assumed = describe_assumed_unit(bound, e.metric);
       (parts->sign == '<'   ? e.at_most
        : parts->sign == '>' ? e.at_least
-                            : e.equals) = read_bound(bound, at, e.metric);
+                            : e.equals) = read_bound_in_metric_unit(bound, json_pointer, e.metric);
     } else {
-      add_error(entry, at,
+      add_error(entry, json_pointer,
                 R"(must be a metric, <, > or =, and a bound, such as "ops.get.p99 < 20ms")");
     }
     return e;
   }
 
-  std::string read_table_column(const JsonValue& value, const std::string& at) {
+  std::string read_result_column_spec(const JsonValue& value, const std::string& json_pointer) {
     std::string_view written = trimmed(value.text);
     ShownMetric shown{.metric = {}, .worst = written.starts_with(ShownMetric::kWorst)};
     if (shown.worst) written = trimmed(written.substr(ShownMetric::kWorst.size()));
     const std::optional<MetricBound> condition = split_metric_bound(written);
     if (shown.worst && condition) {
       add_error(
-          value, at,
+          value, json_pointer,
           "can show either the worst run or the share of runs that meet a condition, not both");
       return {};
     }
-    shown.metric = read_metric_pointer(value, at, condition ? condition->metric : written);
+    shown.metric =
+        read_metric_pointer(value, json_pointer, condition ? condition->metric : written);
     if (condition) {
-      shown.bound =
-          read_bound(with_replaced_text(value, condition->bound), at, shown.metric).value_or(0);
+      shown.bound = read_bound_in_metric_unit(json_value_with_text(value, condition->bound),
+                                              json_pointer, shown.metric)
+                        .value_or(0);
       shown.sign = std::string{condition->sign} + (condition->or_equal ? "=" : "");
     }
     return shown.name();
@@ -89,18 +91,19 @@ class ExpectReader {
   }
 
   /// Resolves `name`, which is the text of `value` or a part of it.
-  std::string read_metric_pointer(const JsonValue& value, const std::string& at,
+  std::string read_metric_pointer(const JsonValue& value, const std::string& json_pointer,
                                   std::string_view name) {
     if (!value.is_string()) {
-      add_error(value, at, "must be text, a metric's name");
+      add_error(value, json_pointer, "must be text, a metric's name");
       return {};
     }
     if (name == kFailedShare) return kFailedShare;
     std::string pointer = resolve_metric_pointer(name);
     const std::optional<std::string> unit = metric_unit(pointer);
-    if (unit == "text" || unit == "flag") add_error(value, at, pointer + " is not a number");
+    if (unit == "text" || unit == "flag")
+      add_error(value, json_pointer, pointer + " is not a number");
     if (!unit)
-      add_error(value, at,
+      add_error(value, json_pointer,
                 fmt::format("there is no metric {}; see shardsim list metrics{}", pointer,
                             suggest_similar_metric(pointer)));
     return pointer;
@@ -134,24 +137,26 @@ class ExpectReader {
     return fmt::format("{0} was taken as {0} {1}", value.text, unit == "us" ? "µs" : *unit);
   }
 
-  std::optional<double> read_fraction(const JsonValue& value, const std::string& at) {
+  std::optional<double> read_fraction(const JsonValue& value, const std::string& json_pointer) {
     const bool percent = value.text.ends_with('%');
     const JsonValue number =
-        with_replaced_text(value, value.text.substr(0, value.text.size() - (percent ? 1 : 0)));
+        json_value_with_text(value, value.text.substr(0, value.text.size() - (percent ? 1 : 0)));
     if (number.is_number()) return number.number() / (percent ? 100 : 1);
-    return add_error(value, at, fmt::format("\"{}\" is not a share such as 0.1%", value.text));
+    return add_error(value, json_pointer,
+                     fmt::format("\"{}\" is not a share such as 0.1%", value.text));
   }
 
-  std::optional<double> read_number(const JsonValue& value, const std::string& at) {
-    if (!value.is_number()) return add_error(value, at, "must be a number");
+  std::optional<double> read_number(const JsonValue& value, const std::string& json_pointer) {
+    if (!value.is_number()) return add_error(value, json_pointer, "must be a number");
     return value.number();
   }
 
   /// Reads a bound and converts it to the metric's unit. A bare number is in that unit already; a
   /// text has a unit of its own.
-  std::optional<double> read_bound(const JsonValue& value, const std::string& at,
-                                   const std::string& metric) {
-    if (metric == kFailedShare) return read_fraction(value, at);
+  std::optional<double> read_bound_in_metric_unit(const JsonValue& value,
+                                                  const std::string& json_pointer,
+                                                  const std::string& metric) {
+    if (metric == kFailedShare) return read_fraction(value, json_pointer);
     if (value.is_number()) return value.number();
     const std::optional<std::string> unit = metric_unit(metric);
     if (!unit) return {};  // read_metric_pointer() has reported that there is no such metric
@@ -163,31 +168,33 @@ class ExpectReader {
       const Parsed<Rate> rate = parse_rate(value);
       read = {rate.value ? std::optional{rate.value->per_second} : std::nullopt, rate.wrong};
     } else if (unit != "bytes" && value.text.ends_with('%')) {
-      return read_fraction(value, at);
+      return read_fraction(value, json_pointer);
     } else {
       read = unit == "bytes" ? parse_byte_count(value) : parse_real(value);
     }
     if (read.value) return read.value;
-    return add_error(value, at,
+    return add_error(value, json_pointer,
                      fmt::format("{}; the metric's unit is {}", read.wrong.text(), *unit));
   }
 
-  std::optional<Published> read_published_value(const JsonValue& value, const std::string& at) {
+  std::optional<Published> read_cited_reference_value(const JsonValue& value,
+                                                      const std::string& json_pointer) {
     const JsonValue* number = value.find("value");
     const JsonValue* in = value.find("in");
     if (number && in && value.members.size() == 2 && number->is_number() && in->is_string())
       return Published{.value = number->number(), .in = in->text};
-    return add_error(value, at,
+    return add_error(value, json_pointer,
                      R"(must be { "value": a number, "in": the table, figure or formula })");
   }
 
-  void read_object_form(Expectation& e, const JsonValue& entry, const std::string& at) {
+  void read_expectation_object(Expectation& e, const JsonValue& entry,
+                               const std::string& json_pointer) {
     const auto given = settings_in<ExpectSettings>(entry);
     // The unit of the bounds is that of the metric, so the metric is read first.
     if (given.metric)
-      e.metric = read_metric_pointer(*given.metric, at + "/metric", given.metric->text);
+      e.metric = read_metric_pointer(*given.metric, json_pointer + "/metric", given.metric->text);
     for (const auto& [name, value] : entry.members) {
-      const std::string key = fmt::format("{}/{}", at, name);
+      const std::string key = fmt::format("{}/{}", json_pointer, name);
       if (name == "of" || name == "than") {
         (name == "of" ? e.of : e.than) = to_selection(value.members);
         if (!value.members.empty()) continue;
@@ -198,16 +205,18 @@ class ExpectReader {
         e.assumed = describe_assumed_unit(value, e.metric);
         (name == "at_most"    ? e.at_most
          : name == "at_least" ? e.at_least
-                              : e.equals) = read_bound(value, key, e.metric);
+                              : e.equals) = read_bound_in_metric_unit(value, key, e.metric);
       } else if (name == "at_most_times" || name == "at_least_times") {
         (name == "at_most_times" ? e.at_most_times : e.at_least_times) = read_number(value, key);
       } else if (name == "published") {
-        e.published = read_published_value(value, key);
+        e.published = read_cited_reference_value(value, key);
       } else if (name != "metric") {
         add_error(value, key, unknown_key_message<ExpectSettings>(name));
       }
     }
-    const auto reject = [&](std::string message) { add_error(entry, at, std::move(message)); };
+    const auto reject = [&](std::string message) {
+      add_error(entry, json_pointer, std::move(message));
+    };
     const bool absolute = given.at_most || given.at_least || given.equals;
     const bool ratio = given.at_most_times || given.at_least_times;
     if (!given.metric) reject(R"(needs a "metric")");
@@ -231,24 +240,25 @@ class ExpectReader {
 
 }  // namespace
 
-std::vector<std::string> read_metrics(const JsonValue& list, const std::string& at,
+std::vector<std::string> read_metrics(const JsonValue& list, const std::string& json_pointer,
                                       const std::string& file, const Registries& registries,
                                       std::vector<Problem>& errors) {
   ExpectReader reader{{file, errors}, registries};
   std::vector<std::string> columns;
   if (list.elements.empty())
-    ConfigErrors{file, errors}.add(list, at,
+    ConfigErrors{file, errors}.add(list, json_pointer,
                                    R"(must be a list of metrics, such as ["ops.get.p99"])");
   for (std::size_t i = 0; i < list.elements.size(); ++i) {
-    columns.push_back(reader.read_table_column(list.elements[i], fmt::format("{}/{}", at, i)));
+    columns.push_back(
+        reader.read_result_column_spec(list.elements[i], fmt::format("{}/{}", json_pointer, i)));
   }
   return columns;
 }
 
-std::string read_shown_metric(const JsonValue& value, const std::string& at,
+std::string read_shown_metric(const JsonValue& value, const std::string& json_pointer,
                               const std::string& file, const Registries& registries,
                               std::vector<Problem>& errors) {
-  return ExpectReader{{file, errors}, registries}.read_table_column(value, at);
+  return ExpectReader{{file, errors}, registries}.read_result_column_spec(value, json_pointer);
 }
 
 std::vector<Expectation> read_objective(const std::vector<std::string>& texts,

@@ -46,13 +46,13 @@ std::vector<Expectation> read_expectations(const JsonValue& list, const std::str
                                            std::vector<Problem>& errors);
 
 /// Reads a list of table columns, such as a config's `show`, as names of ShownMetric. Errors are
-/// appended to `errors`, under the list's pointer `at`.
-std::vector<std::string> read_metrics(const JsonValue& list, const std::string& at,
+/// appended to `errors`, under the list's `json_pointer`.
+std::vector<std::string> read_metrics(const JsonValue& list, const std::string& json_pointer,
                                       const std::string& file, const Registries& registries,
                                       std::vector<Problem>& errors);
 
 /// Reads one table column specification, as read_metrics() does for a list.
-std::string read_shown_metric(const JsonValue& value, const std::string& at,
+std::string read_shown_metric(const JsonValue& value, const std::string& json_pointer,
                               const std::string& file, const Registries& registries,
                               std::vector<Problem>& errors);
 

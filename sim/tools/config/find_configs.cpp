@@ -25,7 +25,7 @@ namespace {
 constexpr std::string_view kUnpackedFolder = "shardsim/embedded";
 
 /// Writes the files to the first writable cache folder, and returns that folder.
-fs::path write_to_cache(const std::vector<EmbeddedFile>& files) {
+fs::path write_files_to_cache_folder(const std::vector<EmbeddedFile>& files) {
   std::vector<fs::path> folders;
   for (const auto& [variable, below] : {std::pair{"XDG_CACHE_HOME", ""}, {"HOME", ".cache"}}) {
     const char* value = std::getenv(variable);
@@ -55,10 +55,10 @@ const EmbeddedFile* find_embedded_file(std::string_view path) {
 }
 
 /// Adds the data files that `value`, a part of the config `files[0]`, names.
-void add_named_data_files(const JsonValue& value, std::vector<EmbeddedFile>& files) {
-  for (const JsonValue& element : value.elements) add_named_data_files(element, files);
+void collect_referenced_data_files(const JsonValue& value, std::vector<EmbeddedFile>& files) {
+  for (const JsonValue& element : value.elements) collect_referenced_data_files(element, files);
   for (const auto& [name, member] : value.members) {
-    add_named_data_files(member, files);
+    collect_referenced_data_files(member, files);
     if (name != "file" || !member.is_string()) continue;
     const fs::path path = (fs::path{files[0].path}.parent_path() / member.text).lexically_normal();
     const EmbeddedFile* file = find_embedded_file(path.generic_string());
@@ -117,19 +117,19 @@ std::string existing_config_file(const std::string& name_or_path) {
 
 }  // namespace
 
-fs::path unpack_scenario(const EmbeddedFile& config) {
+fs::path unpack_scenario_to_cache_folder(const EmbeddedFile& config) {
   std::vector<EmbeddedFile> files{config};
-  add_named_data_files(parse_json(config.text, std::string{config.path}), files);
-  return write_to_cache(files) / config.path;
+  collect_referenced_data_files(parse_json(config.text, std::string{config.path}), files);
+  return write_files_to_cache_folder(files) / config.path;
 }
 
-void unpack_data_files_for_rerun(std::string_view text) {
-  if (text.find(kUnpackedFolder) == std::string_view::npos) return;
+void unpack_data_files_for_rerun(std::string_view result_json_text) {
+  if (result_json_text.find(kUnpackedFolder) == std::string_view::npos) return;
   std::vector<EmbeddedFile> data;
   for (const EmbeddedFile& f : embedded_files()) {
     if (!f.path.starts_with("configs/")) data.push_back(f);
   }
-  write_to_cache(data);
+  write_files_to_cache_folder(data);
 }
 
 fs::path configs_folder() {
@@ -186,7 +186,7 @@ std::string resolve_config_path(const std::string& name_or_path, const Terminal*
   if (matches.size() == 1) {
     const EmbeddedFile* embedded =
         fs::exists(matches[0], ignored) ? nullptr : find_embedded_file(matches[0]);
-    return embedded == nullptr ? matches[0] : unpack_scenario(*embedded).string();
+    return embedded == nullptr ? matches[0] : unpack_scenario_to_cache_folder(*embedded).string();
   }
   if (matches.size() > 1) {
     throw UsageError(fmt::format("{}: the name is ambiguous; use one of these paths: {}",

@@ -14,10 +14,11 @@ struct Terminal;
 /// Writes an embedded config and its data files to a cache folder, and returns the config's path,
 /// so that it is read and rerun like any file. The folder is `shardsim` in $XDG_CACHE_HOME,
 /// ~/.cache or the temporary folder. Throws UsageError if a data file was too large to embed.
-std::filesystem::path unpack_scenario(const EmbeddedFile& config);
+std::filesystem::path unpack_scenario_to_cache_folder(const EmbeddedFile& config);
 
-/// If `text` is the result of an embedded config, restores the data files that a rerun needs.
-void unpack_data_files_for_rerun(std::string_view text);
+/// If `result_json_text` is the result of an embedded config, restores the data files that a rerun
+/// needs.
+void unpack_data_files_for_rerun(std::string_view result_json_text);
 
 /// The folder of the built-in scenarios: $SHARDSIM_CONFIGS, or else `configs/` in the working
 /// directory, or else the installed folder. Empty if none exists; the embedded configs remain.

@@ -16,7 +16,7 @@ namespace {
 
 std::vector<FieldRow> single_run_settings(const Registries& registries) {
   std::vector<FieldRow> rows = list_all_settings(Scenario::all_settings(registries));
-  std::ranges::move(shorthand_rows(), std::back_inserter(rows));
+  std::ranges::move(shorthand_setting_descriptions(), std::back_inserter(rows));
   return rows;
 }
 
@@ -64,15 +64,16 @@ void KnownSettings::set(JsonValue& config, const std::string& pointer,
                         const JsonValue& value) const {
   split_read_write_consistency(config, pointer);
   hints_.expand_shorthand_settings(config, pointer);
-  insert_default_mix(config, pointer);
+  insert_default_operation_mix(config, pointer);
   set_value(config, pointer, value);
 }
 
 /// Writes the system's default mix into a config that has none, so that setting the share of one
 /// operation keeps the shares of the others.
-void KnownSettings::insert_default_mix(JsonValue& config, std::string_view pointer) const {
+void KnownSettings::insert_default_operation_mix(JsonValue& config,
+                                                 std::string_view setting_pointer) const {
   constexpr std::string_view kMix = "/workload/mix";
-  if (!is_within(pointer, kMix) || pointer == kMix) return;
+  if (!is_within(setting_pointer, kMix) || setting_pointer == kMix) return;
   for (const char* other : {"/workload/mix", "/workload/preset", "/workload/profile"}) {
     if (value_at(config, other) != nullptr) return;
   }

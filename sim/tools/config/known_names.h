@@ -24,8 +24,8 @@ class KnownSettings {
   /// The names directly below the root of a config, such as "cluster".
   std::vector<std::string> top_names() const;
   /// "; did you mean …?" for a pointer that names no setting; empty if no setting is similar.
-  std::string hint(const std::string& pointer) const {
-    return hints_.hint_for_unknown_key(pointer);
+  std::string hint(const std::string& unknown_setting_pointer) const {
+    return hints_.hint_for_unknown_key(unknown_setting_pointer);
   }
   const SettingHints& hints() const { return hints_; }
 
@@ -37,7 +37,7 @@ class KnownSettings {
   const SettingHints& signposts() const { return hints_; }
 
  private:
-  void insert_default_mix(JsonValue& config, std::string_view pointer) const;
+  void insert_default_operation_mix(JsonValue& config, std::string_view setting_pointer) const;
 
   const Registries& registries_;
   std::vector<FieldRow> settings_;

@@ -33,24 +33,24 @@ std::string json_value_text(const JsonValue& value) {
 
 }  // namespace
 
-const std::string* selected_value(const Selection& selection, std::string_view pointer) {
-  const auto found = std::ranges::find(selection, pointer, &Selection::value_type::first);
+const std::string* selected_value(const Selection& selection, std::string_view setting_pointer) {
+  const auto found = std::ranges::find(selection, setting_pointer, &Selection::value_type::first);
   return found == selection.end() ? nullptr : &found->second;
 }
 
-bool same_value(std::string_view a, std::string_view b) {
-  if (a == b) return true;
+bool same_value(std::string_view json_a, std::string_view json_b) {
+  if (json_a == json_b) return true;
   const auto number = [](std::string_view text) {
     double value = 0;
     const auto [end, error] = parse_double(text.data(), text.data() + text.size(), value);
     return error == std::errc{} && end == text.data() + text.size() ? value : NAN;
   };
-  return number(a) == number(b);
+  return number(json_a) == number(json_b);
 }
 
-bool selects_point(const Selection& selection, const Selection& values) {
+bool selection_matches_sweep_point(const Selection& selection, const Selection& point_values) {
   return std::ranges::all_of(selection, [&](const auto& wanted) {
-    const std::string* value = selected_value(values, wanted.first);
+    const std::string* value = selected_value(point_values, wanted.first);
     return value != nullptr && same_value(*value, wanted.second);
   });
 }
@@ -74,7 +74,7 @@ std::string value_text(std::string_view json) {
   return composed ? json_value_text(parse_json(json, "value")) : std::string{json};
 }
 
-std::string value_label(std::string_view setting, std::string_view json) {
+std::string setting_value_label(std::string_view setting, std::string_view json) {
   if (!json.starts_with('[') || setting.ends_with("/mitigations")) return value_text(json);
   std::string names;
   for (const JsonValue& item : parse_json(json, "value").elements) {
@@ -91,19 +91,20 @@ std::string selection_text(const Selection& selection) {
     if (!text.empty()) text += ", ";
     const bool word = value.size() > 1 && value[0] == '"' && !(value[1] >= '0' && value[1] <= '9');
     if (!word) text += setting_name(pointer) + " ";
-    text += value_label(pointer, value);
+    text += setting_value_label(pointer, value);
   }
   return text;
 }
 
-std::string format_sweep_point_clause(const std::string& text) {
-  return text.starts_with("at ") ? text : "with " + text;
+std::string prefix_label_with_preposition(const std::string& sweep_point_label) {
+  return sweep_point_label.starts_with("at ") ? sweep_point_label : "with " + sweep_point_label;
 }
 
 std::string full_selection_text(const Selection& selection) {
   std::string text;
   for (const auto& [pointer, value] : selection) {
-    text += (text.empty() ? "" : ", ") + setting_name(pointer) + " " + value_label(pointer, value);
+    text += (text.empty() ? "" : ", ") + setting_name(pointer) + " " +
+            setting_value_label(pointer, value);
   }
   return text;
 }

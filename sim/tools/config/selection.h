@@ -18,14 +18,14 @@ using Selection = std::vector<std::pair<std::string, std::string>>;
 inline constexpr std::string_view kPointName = "/name";
 
 /// The selection's value for a setting; null where the selection does not name the setting.
-const std::string* selected_value(const Selection& selection, std::string_view pointer);
+const std::string* selected_value(const Selection& selection, std::string_view setting_pointer);
 
 /// Whether both texts are the same JSON value. Numbers are compared by value, everything else
 /// literally.
-bool same_value(std::string_view a, std::string_view b);
+bool same_value(std::string_view json_a, std::string_view json_b);
 
-/// Whether a point with these `values` has all values of `selection`.
-bool selects_point(const Selection& selection, const Selection& values);
+/// Whether a point with these `point_values` has all values of `selection`.
+bool selection_matches_sweep_point(const Selection& selection, const Selection& point_values);
 
 /// The selection as a JSON object of settings and values.
 nlohmann::ordered_json selection_json(const Selection& selection);
@@ -43,13 +43,13 @@ std::string join_with_commas(const std::vector<std::string>& items);
 /// for { "kind": "front_cache", "entries": 1000 }, `none` for an empty list.
 std::string value_text(std::string_view json);
 /// Like value_text(), but a list of the user's own names, such as columns, keeps its underscores.
-std::string value_label(std::string_view setting, std::string_view json);
+std::string setting_value_label(std::string_view setting, std::string_view json);
 
 /// Writes a selection in short, as in "ring, nodes 20, after 5ms". A quantity follows the name of
 /// its setting; a word stands alone. A point with a name is called by it.
 std::string selection_text(const Selection& selection);
 /// Prefixes a sweep point's label with a preposition: "with 3 replicas", or "at 3h".
-std::string format_sweep_point_clause(const std::string& text);
+std::string prefix_label_with_preposition(const std::string& sweep_point_label);
 
 /// Writes a selection with the name of every setting, as in "strategy ring, nodes 20".
 std::string full_selection_text(const Selection& selection);

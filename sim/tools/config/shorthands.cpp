@@ -124,18 +124,20 @@ class ShorthandExpander {
     return std::ranges::any_of(swept_, covers) ? Source::sweep : Source::file;
   }
 
-  /// Sets `target` for the shorthand at `at`, unless a source of higher precedence has set it.
-  void set_expanded_setting(const std::string& at, const JsonValue& shorthand,
-                            std::string_view target, JsonValue value) {
-    if (const JsonValue* given = value_at(point_, target)) {
-      const Source other = setting_precedence(target, *given);
-      const Source own = setting_precedence(at, shorthand);
+  /// Sets `target_setting` for the shorthand at `shorthand_pointer`, unless a source of higher
+  /// precedence has set it.
+  void set_expanded_setting(const std::string& shorthand_pointer, const JsonValue& shorthand,
+                            std::string_view target_setting, JsonValue value) {
+    if (const JsonValue* given = value_at(point_, target_setting)) {
+      const Source other = setting_precedence(target_setting, *given);
+      const Source own = setting_precedence(shorthand_pointer, shorthand);
       if (other == own)
-        errors_.add(shorthand, at, fmt::format("conflicts with {}", target), "keep only one");
+        errors_.add(shorthand, shorthand_pointer, fmt::format("conflicts with {}", target_setting),
+                    "keep only one");
       if (other >= own) return;
     }
     try {
-      set_value(point_, target, with_source_location_of(std::move(value), shorthand));
+      set_value(point_, target_setting, with_source_location_of(std::move(value), shorthand));
     } catch (const UsageError&) {  // a section is not an object, which the reader reports
     }
   }
@@ -170,7 +172,7 @@ class ShorthandExpander {
 
 }  // namespace
 
-std::vector<FieldRow> shorthand_rows() {
+std::vector<FieldRow> shorthand_setting_descriptions() {
   return {{kConsistencySetting,
            "one of ONE, QUORUM, ALL, or { \"reads\": …, \"writes\": … }",
            "",
@@ -185,16 +187,16 @@ std::vector<FieldRow> shorthand_rows() {
            "(mean value size x replication factor). Only for kv_store without a trace."}};
 }
 
-bool linked_by_shorthand(std::string_view a, std::string_view b) {
+bool is_either_shorthand_for_other(std::string_view setting_a, std::string_view setting_b) {
   const auto sets = [](std::string_view shorthand, std::string_view target) {
     return is_within(shorthand, kConsistencySetting)
                ? target == kReadQuorumSetting || target == kWriteQuorumSetting
                : shorthand == kDataSizeSetting && is_within(kKeyCountSetting, target);
   };
-  return sets(a, b) || sets(b, a);
+  return sets(setting_a, setting_b) || sets(setting_b, setting_a);
 }
 
-bool mentions_shorthand(std::string_view json) {
+bool contains_shorthand_setting(std::string_view json) {
   return json.find("\"consistency\":") != json.npos || json.find("\"data_size\":") != json.npos;
 }
 
@@ -217,21 +219,21 @@ void expand_shorthands(JsonValue& point, const SweepValues& swept, const ConfigF
   if (data_size) expander.expand_data_size(*data_size);
 }
 
-void apply_input_file_defaults(JsonValue& point, Scenario& scenario, const ConfigFile& config,
-                               TraceLengths& known_lengths) {
+void apply_input_file_defaults(JsonValue& point_config, Scenario& scenario,
+                               const ConfigFile& config, TraceLengths& known_lengths) {
   if (scenario.study() != nullptr) return;
-  JsonValue changed = point;
+  JsonValue changed = point_config;
   try {
-    if (value_at(point, "/workload/trace") == nullptr) {
-      if (value_at(point, kKeyCountSetting) != nullptr) return;
+    if (value_at(point_config, "/workload/trace") == nullptr) {
+      if (value_at(point_config, kKeyCountSetting) != nullptr) return;
       const std::optional<std::uint64_t> keys = scenario.system_factory().keys_in_files();
       if (!keys) return;
       set_value(changed, kKeyCountSetting, JsonValue::of_number(fmt::format("{}", *keys)));
     } else {
       // The run ends soon after a short trace, because idle time would lower the mean utilization.
-      if (point.find("duration") != nullptr) return;
+      if (point_config.find("duration") != nullptr) return;
       const auto [length, is_new] =
-          known_lengths.try_emplace(compact_json_text(*point.find("workload")));
+          known_lengths.try_emplace(compact_json_text(*point_config.find("workload")));
       if (is_new) length->second = build_scenario_workload(scenario)->length();
       if (!length->second) return;
       constexpr Duration kDrainTime = std::chrono::milliseconds{100};
@@ -242,7 +244,7 @@ void apply_input_file_defaults(JsonValue& point, Scenario& scenario, const Confi
     // The usual default stays if the point would become invalid, as with events beyond the trace.
     ReadScenario read = read_scenario(changed, config.file, config.folder, *config.registries);
     if (!read.report.errors.empty() || !read.scenario.problems().empty()) return;
-    point = std::move(changed);
+    point_config = std::move(changed);
     scenario = std::move(read.scenario);
   } catch (const UsageError&) {  // an unreadable file
   }

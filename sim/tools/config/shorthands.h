@@ -24,13 +24,13 @@ inline constexpr std::array kShorthandTargets{
     "/store/replication/read_from", "/workload/keys/count"};
 
 /// The descriptions of the shorthands, for `explain`, hints and the JSON Schema.
-std::vector<FieldRow> shorthand_rows();
+std::vector<FieldRow> shorthand_setting_descriptions();
 
 /// Whether one of the two pointers is a shorthand that sets the other.
-bool linked_by_shorthand(std::string_view a, std::string_view b);
+bool is_either_shorthand_for_other(std::string_view setting_a, std::string_view setting_b);
 
 /// Whether a JSON text has a shorthand as a key, at any depth.
-bool mentions_shorthand(std::string_view json);
+bool contains_shorthand_setting(std::string_view json);
 
 /// If `pointer` is the read or the write level of a `consistency` that is a single word, turns that
 /// word into an object, so that the other level keeps its value.
@@ -48,7 +48,7 @@ using TraceLengths = std::map<std::string, std::optional<Duration>>;
 /// Adds the defaults that follow from a point's input files to its config and scenario: the key
 /// count from the system's data files, and the duration from the trace. Unreadable files are left
 /// to config_warnings() and the run.
-void apply_input_file_defaults(JsonValue& point, Scenario& scenario, const ConfigFile& config,
-                               TraceLengths& known_lengths);
+void apply_input_file_defaults(JsonValue& point_config, Scenario& scenario,
+                               const ConfigFile& config, TraceLengths& known_lengths);
 
 }  // namespace shardsim

@@ -26,17 +26,21 @@ std::string ShownMetric::name() const {
   return worst ? std::string{kWorst} + metric : metric;
 }
 
-ShownMetric parse_shown_metric(std::string_view name) {
-  if (name.starts_with(ShownMetric::kWorst))
-    return {std::string{name.substr(ShownMetric::kWorst.size())}, true};
+ShownMetric parse_shown_metric(std::string_view column_spec) {
+  if (column_spec.starts_with(ShownMetric::kWorst))
+    return {std::string{column_spec.substr(ShownMetric::kWorst.size())}, true};
   // A condition ends in " SIGN BOUND". The pointer itself may have signs and spaces in it, as in
   // "/ops/<operation>/offered", but its last segment has neither.
-  const std::size_t bound = name.rfind(' ');
-  const std::size_t end = bound == name.npos || bound == 0 ? name.npos : name.rfind(' ', bound - 1);
-  if (end == name.npos || name.find('/', end) != name.npos) return {.metric = std::string{name}};
-  ShownMetric shown{.metric = std::string{name.substr(0, end)},
-                    .sign = std::string{name.substr(end + 1, bound - end - 1)}};
-  parse_double(name.data() + bound + 1, name.data() + name.size(), shown.bound);
+  const std::size_t bound = column_spec.rfind(' ');
+  const std::size_t end = bound == column_spec.npos || bound == 0
+                              ? column_spec.npos
+                              : column_spec.rfind(' ', bound - 1);
+  if (end == column_spec.npos || column_spec.find('/', end) != column_spec.npos)
+    return {.metric = std::string{column_spec}};
+  ShownMetric shown{.metric = std::string{column_spec.substr(0, end)},
+                    .sign = std::string{column_spec.substr(end + 1, bound - end - 1)}};
+  parse_double(column_spec.data() + bound + 1, column_spec.data() + column_spec.size(),
+               shown.bound);
   return shown;
 }
 
@@ -70,10 +74,12 @@ std::string expand_column_spec(std::string_view column_spec) {
   return shown.name();
 }
 
-std::string shown_metric(std::string_view name) { return parse_shown_metric(name).metric; }
+std::string shown_metric(std::string_view column_spec) {
+  return parse_shown_metric(column_spec).metric;
+}
 
-bool needs_many_runs(std::string_view name) {
-  const ShownMetric shown = parse_shown_metric(name);
+bool needs_many_runs(std::string_view column_spec) {
+  const ShownMetric shown = parse_shown_metric(column_spec);
   return shown.worst || shown.is_condition();
 }
 

@@ -25,7 +25,7 @@ struct ShownMetric {
   std::string name() const;
 };
 
-ShownMetric parse_shown_metric(std::string_view name);
+ShownMetric parse_shown_metric(std::string_view column_spec);
 
 /// The JSON pointer of a metric that a user names: by its path, or a headline metric by its label,
 /// such as "max_throughput", "errors" or "get p99".
@@ -35,9 +35,9 @@ std::string resolve_metric_pointer(std::string_view metric_name);
 std::string expand_column_spec(std::string_view column_spec);
 
 /// The JSON pointer of the metric that a column is about.
-std::string shown_metric(std::string_view name);
+std::string shown_metric(std::string_view column_spec);
 
 /// Whether the column is a share of the runs or their worst value, which need many seeds.
-bool needs_many_runs(std::string_view name);
+bool needs_many_runs(std::string_view column_spec);
 
 }  // namespace shardsim

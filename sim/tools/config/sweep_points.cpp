@@ -22,7 +22,7 @@ std::string deduplication_key(const SweepValues& values) {
   return fmt::format("{}", fmt::join(parts, "\n"));
 }
 
-std::string size_with_noun(const auto& list, const char* noun) {
+std::string format_element_count(const auto& list, const char* noun) {
   return format_counted_noun(static_cast<double>(list.size()), noun);
 }
 
@@ -47,7 +47,7 @@ class SweepReader {
           if (name == "also") validate_value_list(list.first, list.second, at);
         }
       } else if (name == "list") {
-        apply_cartesian_product(points, expand_list_block(block, at));
+        apply_cartesian_product(points, read_explicit_sweep_point_list(block, at));
       } else if (name != "names" && name != "baseline") {
         reject_unknown_key(name, block, at);
       }
@@ -82,7 +82,7 @@ class SweepReader {
     if (names.elements.size() != points.size()) {
       return errors_.add(names, "/sweep/names",
                          fmt::format("has {} names for {}; each needs one", names.elements.size(),
-                                     size_with_noun(points, "point")));
+                                     format_element_count(points, "point")));
     }
     std::set<std::string> seen;
     for (std::size_t i = 0; i < points.size(); ++i) {
@@ -154,8 +154,8 @@ class SweepReader {
       if (list.elements.size() != points.size()) {
         errors_.add(list, at,
                     fmt::format("{} has {} and {} has {}; zipped lists must have the same length",
-                                pointer, size_with_noun(list.elements, "value"), lists[0].first,
-                                size_with_noun(points, "value")));
+                                pointer, format_element_count(list.elements, "value"),
+                                lists[0].first, format_element_count(points, "value")));
         continue;
       }
       for (std::size_t i = 0; i < points.size(); ++i)
@@ -163,7 +163,8 @@ class SweepReader {
     }
     return points;
   }
-  std::vector<SweepValues> expand_list_block(const JsonValue& block, const std::string& at) {
+  std::vector<SweepValues> read_explicit_sweep_point_list(const JsonValue& block,
+                                                          const std::string& at) {
     if (block.elements.empty())
       errors_.add(block, at, R"(must be a list of points, such as [{"/cluster/nodes": 10}])");
     std::vector<SweepValues> points;
@@ -205,10 +206,10 @@ double sweep_size(const JsonValue& sweep) {
     if (name != "grid") continue;
     for (const auto& [pointer, values] : block.members) multiply_by(values);
   }
-  return size * static_cast<double>(1 + alternative_values(&sweep).size());
+  return size * static_cast<double>(1 + alternative_setting_values_of_sweep(&sweep).size());
 }
 
-SweepValues alternative_values(const JsonValue* sweep) {
+SweepValues alternative_setting_values_of_sweep(const JsonValue* sweep) {
   SweepValues all;
   const JsonValue* also = sweep == nullptr ? nullptr : sweep->find("also");
   if (also == nullptr) return all;
@@ -219,9 +220,9 @@ SweepValues alternative_values(const JsonValue* sweep) {
   return all;
 }
 
-std::vector<SweepValues> combinations_with_alternative(const std::vector<SweepValues>& combinations,
-                                                       const std::string& setting,
-                                                       const JsonValue& value) {
+std::vector<SweepValues> sweep_points_with_setting_replaced(
+    const std::vector<SweepValues>& combinations, const std::string& setting,
+    const JsonValue& value) {
   const std::string replaced =
       setting.ends_with("/strategy") ? setting.substr(0, setting.rfind('/')) : setting;
   std::set<std::string> seen;
@@ -256,20 +257,20 @@ std::vector<SweepValues> sweep_points(const JsonValue* sweep, const std::string&
   return SweepReader{{file, errors}}.read(*sweep);
 }
 
-void set_origin(JsonValue& value, const std::string& origin) {
-  value.origin = origin;
+void set_origin(JsonValue& value, const std::string& origin_for_error_messages) {
+  value.origin = origin_for_error_messages;
   value.line = 0;
-  for (JsonValue& v : value.elements) set_origin(v, origin);
-  for (auto& [name, v] : value.members) set_origin(v, origin);
+  for (JsonValue& v : value.elements) set_origin(v, origin_for_error_messages);
+  for (auto& [name, v] : value.members) set_origin(v, origin_for_error_messages);
 }
 
-JsonValue option_value(const std::string& text, const std::string& option) {
-  JsonValue value = JsonValue::of_string(text);
+JsonValue option_value(const std::string& argument_text, const std::string& option_name) {
+  JsonValue value = JsonValue::of_string(argument_text);
   try {
-    value = parse_json(text, option);
+    value = parse_json(argument_text, option_name);
   } catch (const UsageError&) {  // text that is not JSON is taken as a word
   }
-  set_origin(value, option);
+  set_origin(value, option_name);
   return value;
 }
 

@@ -32,14 +32,14 @@ std::vector<SweepValues> sweep_points(const JsonValue* sweep, const std::string&
                                       std::vector<Problem>& errors);
 
 /// The settings and values of a sweep's `also`, one entry per value. `sweep` may be null.
-SweepValues alternative_values(const JsonValue* sweep);
+SweepValues alternative_setting_values_of_sweep(const JsonValue* sweep);
 
 /// Repeats each combination with `value` in place of its own value of `setting`, and returns
 /// the new combinations without duplicates. Another placement strategy also replaces the swept
 /// parameters of the old one, except `partitions`. A point's name gets the new value.
-std::vector<SweepValues> combinations_with_alternative(const std::vector<SweepValues>& combinations,
-                                                       const std::string& setting,
-                                                       const JsonValue& value);
+std::vector<SweepValues> sweep_points_with_setting_replaced(
+    const std::vector<SweepValues>& combinations, const std::string& setting,
+    const JsonValue& value);
 
 /// The settings that options of the command line change in a config.
 struct ConfigOverrides {
@@ -64,10 +64,10 @@ struct ConfigOverrides {
 SweepValues override_values(const ConfigOverrides& overrides, std::vector<Problem>& errors);
 
 /// Reads the value of an option: as JSON if it is valid JSON ("3", "true", "[1]"), and otherwise as
-/// a word. Messages about the value name `option` as its origin.
-JsonValue option_value(const std::string& text, const std::string& option);
+/// a word. Messages about the value name `option_name` as its origin.
+JsonValue option_value(const std::string& argument_text, const std::string& option_name);
 
 /// Sets the origin that messages name for a value and everything inside it.
-void set_origin(JsonValue& value, const std::string& origin);
+void set_origin(JsonValue& value, const std::string& origin_for_error_messages);
 
 }  // namespace shardsim

@@ -46,7 +46,7 @@ constexpr JsonForm kPublished{.type = "object", .schema = R"({"type": "object",
 
 /// Declares the fields of a default-constructed struct, for `explain` and the schema.
 template <DescribesFields Struct>
-void declare_default_fields(Fields& f) {
+void declare_fields_with_default_values(Fields& f) {
   Struct blank;
   f.add(blank);
 }
@@ -97,7 +97,7 @@ void TopSettings::describe(Fields& f) {
   f.json("sweep", sweep, kSweep,
          "The points to run: all combinations of \"grid\", \"zip\" and \"list\". \"names\" labels "
          "them.",
-         declare_default_fields<SweepSettings>);
+         declare_fields_with_default_values<SweepSettings>);
   f.json("replications", replications, kReplications, "Runs of each point, with different seeds.");
   f.json("source", source, kTextOrNothing,
          "The paper or document whose published results `expect` reproduces.");
@@ -123,7 +123,7 @@ void TopSettings::describe(Fields& f) {
          "Assertions on the results, such as \"ops.get.p99 < 20ms\". An object has a \"metric\" "
          "and a bound (at_most, at_least, equals), or a bound on the ratio (at_most_times, "
          "at_least_times) between the points \"of\" and \"than\". A failure gives exit status 3.",
-         declare_default_fields<ExpectSettings>);
+         declare_fields_with_default_values<ExpectSettings>);
 }
 
 }  // namespace shardsim

@@ -22,17 +22,18 @@ constexpr std::size_t kMaxCheckedPoints = 100;
 
 /// Selects the first point, the last, and others at a golden-ratio stride. A round stride could hit
 /// the same value of a grid's last setting every time.
-std::vector<bool> choose_points_to_check(std::size_t points) {
-  std::vector<bool> chosen(points);
+std::vector<bool> sample_sweep_points_to_check(std::size_t point_count) {
+  std::vector<bool> chosen(point_count);
   chosen.back() = true;
-  auto step = static_cast<std::size_t>(0.618034 * static_cast<double>(points - 1));
-  while (std::gcd(step, points - 1) != 1) ++step;
-  for (std::size_t i = 0; i + 1 < kMaxCheckedPoints; ++i) chosen[i * step % (points - 1)] = true;
+  auto step = static_cast<std::size_t>(0.618034 * static_cast<double>(point_count - 1));
+  while (std::gcd(step, point_count - 1) != 1) ++step;
+  for (std::size_t i = 0; i + 1 < kMaxCheckedPoints; ++i)
+    chosen[i * step % (point_count - 1)] = true;
   return chosen;
 }
 
 /// Attributes an error from building a point's workload to a setting and its source location.
-Problem locate_error(Problem p, const Point& point, const ConfigFile& config) {
+Problem with_setting_and_source_location(Problem p, const Point& point, const ConfigFile& config) {
   if (p.setting.empty()) {
     // Older systems throw "/setting: problem" as plain text. A file path looks the same, but does
     // not start with a section of the config.
@@ -81,7 +82,7 @@ std::vector<ConfigWarning> config_warnings(const ConfigFile& config,
                                            std::vector<RunEstimate>& runs) {
   const std::size_t points = config.points.size() / config.replications;
   const bool all = points <= kMaxCheckedPoints || config.first->study() != nullptr;
-  const auto chosen = all ? std::vector<bool>(points, true) : choose_points_to_check(points);
+  const auto chosen = all ? std::vector<bool>(points, true) : sample_sweep_points_to_check(points);
   DistinctWarnings warnings;
   std::vector<Problem> errors;
   bool plugin_failed = false;  // another pilot run might wait for its timeout again
@@ -98,14 +99,15 @@ std::vector<ConfigWarning> config_warnings(const ConfigFile& config,
         if (!accepted) warnings.add(p, point, config.file);
       }
     } catch (const UsageError& e) {
-      for (const Problem& p : e.problems()) errors.push_back(locate_error(p, point, config));
+      for (const Problem& p : e.problems())
+        errors.push_back(with_setting_and_source_location(p, point, config));
     } catch (const PluginError& e) {
       if (!config.swept) throw;
       // The config is valid, so the other points still run. `check` reports this error.
       warnings.list.push_back({e.problem(), point.values});
       plugin_failed = true;
     } catch (const RunError& e) {
-      errors.push_back(locate_error(e.problem(), point, config));
+      errors.push_back(with_setting_and_source_location(e.problem(), point, config));
     }
   }
   if (!errors.empty()) throw UsageError(errors);

@@ -87,9 +87,9 @@ class Diagnoser {
                                             {"straggler", "waiting for the slowest reply"},
                                             {"client_wait", "waiting at the client"},
                                             {"lock", "waiting for or holding row locks"}}};
-    for (const MetricWords& part : parts) tail_us_ += tail_component_us(part.name);
-    largest_ =
-        std::ranges::max(parts, {}, [this](auto& part) { return tail_component_us(part.name); });
+    for (const MetricWords& part : parts) tail_us_ += tail_latency_component_us(part.name);
+    largest_ = std::ranges::max(
+        parts, {}, [this](auto& part) { return tail_latency_component_us(part.name); });
   }
 
   Diagnosis diagnose() const {
@@ -128,13 +128,13 @@ class Diagnoser {
     return m_["/metrics/requests/failed/" + cause] / offered_;
   }
   bool has_high_error_rate() const { return failed_ > kManyFailures; }
-  double tail_component_us(const std::string& component) const {
+  double tail_latency_component_us(const std::string& component) const {
     const double us = m_["/metrics/requests/latency_parts_us/slowest_1_percent/" + component];
     return std::isfinite(us) ? us : 0;
   }
   /// The share of the load that the hottest "node", "partition" or "key" has.
-  double max_load_share(const std::string& item_kind) const {
-    return m_["/metrics/hotspot/" + item_kind + "/hottest/0/share"];
+  double load_share_of_hottest(const std::string& node_partition_or_key) const {
+    return m_["/metrics/hotspot/" + node_partition_or_key + "/hottest/0/share"];
   }
   bool is_disk_saturated() const {
     return m_["/metrics/storage/disk_utilisation"] > kNearlySaturated;
@@ -163,7 +163,7 @@ class Diagnoser {
         (has_high_error_rate() && is_disk_saturated());
     const bool unavailable = error_rate_of_cause("unavailable") > failed_ / 2;
     Finding found =
-        queues && !unavailable ? diagnose_queueing() : diagnose_largest_tail_component();
+        queues && !unavailable ? diagnose_queueing() : diagnose_largest_tail_latency_component();
     const std::string fault = has_high_error_rate() ? describe_fault_with_most_failures() : "";
     if (fault.empty()) {
       if ((part == "retry" || has_high_error_rate()) && found.what != Bottleneck::retries &&
@@ -210,7 +210,8 @@ class Diagnoser {
     if (tail_us_ <= 0) return {};
     return fmt::format("The slowest 1% of {}requests average {}, of which {} is {}.",
                        has_high_error_rate() ? "completed " : "", format_duration(tail_us_ / 1e6),
-                       format_percent(tail_component_us(largest_.name) / tail_us_), largest_.words);
+                       format_percent(tail_latency_component_us(largest_.name) / tail_us_),
+                       largest_.words);
   }
 
   /// The event during which most failures occurred, provided that the failure rate was then more
@@ -254,23 +255,25 @@ class Diagnoser {
     }
     return {Bottleneck::throttled,
             fmt::format("provisioned capacity of a hot partition ({} of requests)",
-                        format_percent(max_load_share("partition"))),
+                        format_percent(load_share_of_hottest("partition"))),
             "Other partitions have spare units: use a finer partition key, or salting."};
   }
 
   Finding diagnose_consumer_lag() const {
-    return {Bottleneck::consumer,
-            fmt::format("log consumer at {} utilization (hottest partition: {} of requests)",
-                        format_percent(consumer_), format_percent(max_load_share("partition"))),
-            "Consumer lag grows without bound. Each partition has one consumer, so spread the "
-            "events with salting, a finer partition key or more partitions."};
+    return {
+        Bottleneck::consumer,
+        fmt::format("log consumer at {} utilization (hottest partition: {} of requests)",
+                    format_percent(consumer_), format_percent(load_share_of_hottest("partition"))),
+        "Consumer lag grows without bound. Each partition has one consumer, so spread the "
+        "events with salting, a finer partition key or more partitions."};
   }
 
   /// Diagnoses a disk or write-ahead log bottleneck; nullopt if jobs wait mostly for a core.
   std::optional<Finding> diagnose_storage_wait() const {
     const double disk_us = m_["/metrics/storage/disk_wait_mean_us"];
     const double misses = m_["/metrics/storage/miss_fraction"];
-    if (is_disk_saturated() || (misses > 0.001 && disk_us > tail_component_us("queue") / 2)) {
+    if (is_disk_saturated() ||
+        (misses > 0.001 && disk_us > tail_latency_component_us("queue") / 2)) {
       return Finding{Bottleneck::disk,
                      fmt::format("disk: {} of reads miss memory and wait {} on average",
                                  format_percent(misses), format_duration(disk_us / 1e6)),
@@ -335,35 +338,35 @@ class Diagnoser {
     }
     // The replicas of a key or partition share its load. It is the cause if one replica makes up a
     // large part of the most loaded node's work.
-    const double hot_share =
-        0.4 * max_load_share("node") * static_cast<double>(scenario_.system_factory().replicas());
+    const double hot_share = 0.4 * load_share_of_hottest("node") *
+                             static_cast<double>(scenario_.system_factory().replicas());
     const std::string key =
         fmt::format("{} ({} of requests)", m_.text("/metrics/hotspot/key/hottest/0/name"),
-                    format_percent(max_load_share("key")));
-    if (max_load_share("key") > hot_share) {
+                    format_percent(load_share_of_hottest("key")));
+    if (load_share_of_hottest("key") > hot_share) {
       return on_top_node(Bottleneck::hot_key, "hot key " + key,
                          "More nodes do not help; hot-key replicas, salting or a cache do.");
     }
     const std::string no_hot_key = "No single key is the cause; the hottest is " + key + ".";
     constexpr double kHotPartitionImbalance = 10;
-    if (max_load_share("partition") > hot_share &&
+    if (load_share_of_hottest("partition") > hot_share &&
         m_["/metrics/hotspot/partition/max_over_mean"] > kHotPartitionImbalance) {
       return on_top_node(Bottleneck::hot_partition,
                          fmt::format("hot partition ({} of requests)",
-                                     format_percent(max_load_share("partition"))),
+                                     format_percent(load_share_of_hottest("partition"))),
                          no_hot_key + " Use a finer partition key, or salting.");
     }
     return on_top_node(Bottleneck::uneven, "uneven placement", no_hot_key);
   }
 
   /// Diagnoses a run without significant queueing by the largest component of its tail latency.
-  Finding diagnose_largest_tail_component() const {
+  Finding diagnose_largest_tail_latency_component() const {
     const std::string& part = largest_.name;
     if (part == "service") return {Bottleneck::work, "service time; no queueing"};
     const char* const retries = "retries after timeouts: nodes were down or messages were lost";
     if (part == "queue") return {Bottleneck::retries, retries};
-    const std::string share =
-        fmt::format(" ({} of tail latency)", format_percent(tail_component_us(part) / tail_us_));
+    const std::string share = fmt::format(
+        " ({} of tail latency)", format_percent(tail_latency_component_us(part) / tail_us_));
     if (part == "lock") return {Bottleneck::row_lock, "row locks" + share};
     if (part == "retry") return {Bottleneck::retries, retries + share};
     if (part == "client_wait") return {Bottleneck::clients, "waiting at the client" + share};
@@ -379,7 +382,7 @@ class Diagnoser {
     const Duration longest_hop = c.topology.regions > 1 ? c.network.cross_region
                                  : c.topology.zones > 1 ? c.network.cross_zone
                                                         : c.network.same_zone;
-    if (tail_component_us(part) <= 8 * microseconds(longest_hop)) {
+    if (tail_latency_component_us(part) <= 8 * microseconds(longest_hop)) {
       return {Bottleneck::distance, "network round trips" + share};
     }
     return {Bottleneck::interface, "network bandwidth or jitter" + share,

@@ -63,8 +63,8 @@ class TraceWriter {
     write_process_name(kSampledProcess, "randomly sampled requests");
     write_faults();
     for (std::size_t i = 0; i < trace_.requests.size(); ++i) {
-      write_request(i);
-      add_node_slices(i);
+      write_request_track(i);
+      add_request_to_node_tracks(i);
     }
     for (std::uint32_t n = 0; n < nodes_.size(); ++n) write_node_tracks(n);
     for (const QueueLength& q : trace_.queues) {
@@ -151,8 +151,8 @@ class TraceWriter {
 
   /// Writes the track of a request: its latency segments, with the client's events nested in them.
   /// Replies that arrived after the request ended follow at the end.
-  void write_request(std::size_t i) {
-    const TracedRequest& r = trace_.requests[i];
+  void write_request_track(std::size_t request_index) {
+    const TracedRequest& r = trace_.requests[request_index];
     const std::string outcome =
         r.of.failure == Failure::none ? readable_us(microseconds(r.of.latency())) : "failed";
     const Track track = new_track(r.slowest ? kSlowestProcess : kSampledProcess,
@@ -165,7 +165,7 @@ class TraceWriter {
       whole.parts.push_back({.name = segment_label(s), .begin = s.begin, .end = s.end});
     }
     std::vector<Slice> late;
-    for (Slice& instant : client_event_slices(i)) {
+    for (Slice& instant : client_event_trace_slices(request_index)) {
       const auto within = std::ranges::find_if(whole.parts, [&](const Slice& s) {
         return s.begin <= instant.begin && instant.begin < s.end;
       });
@@ -176,21 +176,21 @@ class TraceWriter {
     for (const Slice& instant : late) write(track, instant);
   }
 
-  std::vector<Slice> client_event_slices(std::size_t i) const {
-    const std::vector<Span>& spans = trace_.requests[i].spans;
+  std::vector<Slice> client_event_trace_slices(std::size_t request_index) const {
+    const std::vector<Span>& spans = trace_.requests[request_index].spans;
     std::vector<Slice> instants;
-    for (const FailedAttempt& f : trace_.requests[i].failures) {
+    for (const FailedAttempt& f : trace_.requests[request_index].failures) {
       instants.push_back({.name = "retry: " + describe_failure(f.why), .begin = f.at, .end = f.at});
     }
     for (std::size_t m = 0; m < spans.size(); ++m) {
       const Span& s = spans[m];
       if (s.sent_by_client()) {
         Slice sent{.name = "sent to " + endpoint_name(s.at), .begin = s.begin, .end = s.begin};
-        add_flow_arrow(sent.arrows_out, i, m);
+        add_flow_arrow(sent.arrows_out, request_index, m);
         instants.push_back(std::move(sent));
       } else if (s.kind == Span::Kind::message && s.at == kNoNode && s.end != kNever) {
         Slice reply{.name = "reply from " + endpoint_name(s.from), .begin = s.end, .end = s.end};
-        add_flow_arrow(reply.arrows_in, i, m);
+        add_flow_arrow(reply.arrows_in, request_index, m);
         instants.push_back(std::move(reply));
       }
     }
@@ -200,8 +200,8 @@ class TraceWriter {
 
   /// Adds a slice to a node for each message of the request that it received, with the job that the
   /// message started.
-  void add_node_slices(std::size_t i) {
-    const TracedRequest& r = trace_.requests[i];
+  void add_request_to_node_tracks(std::size_t request_index) {
+    const TracedRequest& r = trace_.requests[request_index];
     // Indexed by trace span: the message spans that it caused.
     std::vector<std::vector<std::uint32_t>> sent(r.spans.size());
     // Indexed by message span: the job span that the message started.
@@ -211,7 +211,7 @@ class TraceWriter {
       const Span& s = r.spans[k];
       if (s.cause == Span::kNone || s.sent_by_client()) continue;
       if (s.kind == Span::Kind::message) {
-        add_flow_arrow(sent[s.cause], i, k);
+        add_flow_arrow(sent[s.cause], request_index, k);
       } else if (r.spans[s.cause].kind == Span::Kind::message && job[s.cause] == Span::kNone &&
                  r.spans[s.cause].end == s.begin) {
         job[s.cause] = k;
@@ -225,18 +225,20 @@ class TraceWriter {
       if (s.kind == Span::Kind::message) {
         Slice transit{
             .name = "network from " + endpoint_name(s.from), .begin = s.begin, .end = s.end};
-        add_flow_arrow(transit.arrows_in, i, k);
+        add_flow_arrow(transit.arrows_in, request_index, k);
         transit.arrows_out = std::move(sent[k]);
         visit.parts.push_back(std::move(transit));
-        if (job[k] != Span::kNone) add_job_slices(visit, r.spans[job[k]], std::move(sent[job[k]]));
+        if (job[k] != Span::kNone)
+          add_queue_and_service_slices(visit, r.spans[job[k]], std::move(sent[job[k]]));
       } else {
-        add_job_slices(visit, s, std::move(sent[k]));
+        add_queue_and_service_slices(visit, s, std::move(sent[k]));
       }
       nodes_[s.at.index()].push_back(std::move(visit));
     }
   }
 
-  static void add_job_slices(Slice& visit, const Span& job, std::vector<std::uint32_t> arrows) {
+  static void add_queue_and_service_slices(Slice& visit, const Span& job,
+                                           std::vector<std::uint32_t> arrows) {
     constexpr std::array<const char*, 4> kEnds{"service", "refused", "lost", "dropped"};
     const char* const how = kEnds[static_cast<std::size_t>(job.how)];
     if (job.served > job.begin) {

@@ -104,7 +104,8 @@ Json culprit_json(const Culprit& culprit) {
 
 }  // namespace
 
-std::vector<PointDiagnosis> diagnose_points(const ConfigFile& config, const WhyOptions& options) {
+std::vector<PointDiagnosis> run_and_diagnose_sweep_points(const ConfigFile& config,
+                                                          const WhyOptions& options) {
   if (config.first->study() != nullptr) {
     throw UsageError(config.file + ": a study has no requests to diagnose; why needs a \"system\"");
   }
@@ -151,19 +152,20 @@ std::vector<PointDiagnosis> diagnose_points(const ConfigFile& config, const WhyO
 
 Document why_document(const ConfigFile& config, std::span<const PointDiagnosis> points,
                       const std::string& trace_line) {
-  Document doc = setup_document(config, points.front().metrics);
+  Document doc = scenario_setup_summary(config, points.front().metrics);
   doc.table(slowest_requests_table(points), TableIn::exports);
   for (const PointDiagnosis& p : points) {
-    doc.gap().title(p.values.empty() ? "" : "With " + selection_text(p.values), Verbosity::quiet);
+    doc.blank_line().title(p.values.empty() ? "" : "With " + selection_text(p.values),
+                           Verbosity::quiet);
     if (!p.requests.slowest().empty())
       doc.table(slowest_requests_table({&p, 1}), TableIn::terminal);
     if (p.slowest) {
-      doc.gap().note("Critical path of the slowest request");
+      doc.blank_line().note("Critical path of the slowest request");
       doc.chart([steps = critical_path_json(*p.slowest)](auto& t) {
         return format_waterfall_chart(steps, t);
       });
     }
-    doc.gap().verbatim(trace_line).gap();
+    doc.blank_line().verbatim(trace_line).blank_line();
     doc.value("Bottleneck", p.diagnosis.cause, Verbosity::quiet);
     doc.value("Diagnosis", p.diagnosis.details, Verbosity::quiet);
     if (p.culprit) doc.append(culprit_document(*p.culprit, p.diagnosis.what));

@@ -31,7 +31,8 @@ struct WhyOptions {
 };
 
 /// Runs and diagnoses each sweep point under its first seed. Throws UsageError for a lab study.
-std::vector<PointDiagnosis> diagnose_points(const ConfigFile& config, const WhyOptions& options);
+std::vector<PointDiagnosis> run_and_diagnose_sweep_points(const ConfigFile& config,
+                                                          const WhyOptions& options);
 
 /// For each point: its slowest requests, its bottleneck and the setting to change. `trace_line`
 /// names the trace file; it may be empty.

@@ -86,7 +86,7 @@ std::string describe_query_assumptions(const FileProfile::Query& query) {
 
 /// Request counts, such as those of tenants, name no row. Their requests are assumed to read one
 /// row by this further column. Empty for other files.
-std::string assumed_id_column(const FileProfile& facts) {
+std::string synthetic_row_id_column_name(const FileProfile& facts) {
   if (!facts.operation.empty() || facts.weight.empty()) return "";
   std::string name = "row_id";
   while (std::ranges::count(facts.columns, name) > 0) name += '_';
@@ -138,7 +138,7 @@ std::string format_table_section(const FileProfile& facts, const FitChoices& cho
                         format_table_column(column, facts, choices));
   }
   if (!facts.time.empty()) columns.push_back(json_quoted(facts.time) + ": \"time\"");
-  const std::string id = assumed_id_column(facts);
+  const std::string id = synthetic_row_id_column_name(facts);
   if (!id.empty()) columns.push_back(json_quoted(id) + ": \"unique\"  // assumed");
   std::string queries;
   for (FileProfile::Query query : facts.queries) {
@@ -200,7 +200,7 @@ std::string format_shard_key_sweep(const FileProfile& facts, std::uint32_t nodes
               : "");
 }
 
-std::vector<std::string> table_assumptions(const FileProfile& facts) {
+std::vector<std::string> describe_table_schema_assumptions(const FileProfile& facts) {
   std::vector<std::string> all{
       fmt::format("the table has {} rows of {}, with only the values that occur in the file",
                   readable_count(assumed_table_rows(facts)),

@@ -28,6 +28,6 @@ std::string format_query_mix(const FileProfile& facts);
 /// it has a large tenant, the ways to isolate that. Empty if there is nothing to compare.
 std::string format_shard_key_sweep(const FileProfile& facts, std::uint32_t nodes);
 /// What the section's comments say, for the terminal.
-std::vector<std::string> table_assumptions(const FileProfile& facts);
+std::vector<std::string> describe_table_schema_assumptions(const FileProfile& facts);
 
 }  // namespace shardsim

@@ -36,7 +36,7 @@ MeasuredLoad merge_into_load_level(const Spans& spans, const CalibratedCosts& co
 }
 
 /// The three highest load levels in descending order; each one costs several simulations.
-std::vector<MeasuredLoad> top_load_levels(Spans spans, const CalibratedCosts& costs) {
+std::vector<MeasuredLoad> highest_measured_load_levels(Spans spans, const CalibratedCosts& costs) {
   std::vector<MeasuredLoad> loads;
   while (!spans.empty() && loads.size() < 3) {
     const Spans top = highest_load_spans(spans);
@@ -102,8 +102,8 @@ void calibrate_latency_distribution(const Spans& spans, std::uint32_t cores,
   // Pauses affect reads and writes alike. Reads show them better, since they wait for no disk.
   const auto calibrate = [&](const Spans& from, CalibratedWork& work) {
     if (from.empty()) return;
-    calibrate_service_time_cv(top_load_levels(from, costs), cores, registries, !costs.reads.has_cv,
-                              costs, work);
+    calibrate_service_time_cv(highest_measured_load_levels(from, costs), cores, registries,
+                              !costs.reads.has_cv, costs, work);
   };
   // The calibrated cv is that of whole requests. Per-record and per-KiB costs are constant, so the
   // per-request cost gets all of the variance.
@@ -116,7 +116,8 @@ void calibrate_latency_distribution(const Spans& spans, std::uint32_t cores,
   calibrate(reads, costs.reads);
   calibrate(writes, costs.writes);
   if (has_write_ahead_log_delay(reads, writes, costs)) {
-    calibrate_write_ahead_log(top_load_levels(writes, costs), cores, registries, costs);
+    calibrate_write_ahead_log(highest_measured_load_levels(writes, costs), cores, registries,
+                              costs);
   }
   scale_cv_to_request(reads, costs.reads);
   scale_cv_to_request(writes, costs.writes);
@@ -193,7 +194,7 @@ void set_keys_per_request(const Spans& spans, const CalibratedCosts& costs, Meas
 
 /// Sets the mix, the rate and the record size. Operations may have been measured separately, each
 /// at its own loads, so the rate of the mix is derived from CPU time.
-void summarize_workload(const Spans& spans, CalibratedCosts& costs) {
+void derive_operation_mix_and_rate(const Spans& spans, CalibratedCosts& costs) {
   MeasuredMix& mix = costs.mix;
   double requests = 0;
   double records = 0;
@@ -232,7 +233,7 @@ HoldoutCheck check_holdout(Spans spans, CalibratedCosts costs, std::uint32_t cor
   const bool reads = costs.log.flush.known && !std::isnan(spans[0].read_latency.p50);
   for (MeasuredSpan& s : spans) s.latency = reads ? s.read_latency : s.latency;
   costs.mix = {};
-  summarize_workload(spans, costs);
+  derive_operation_mix_and_rate(spans, costs);
   const MeasuredLoad target = merge_into_load_level(spans, costs);
   const bool known = !std::isnan(target.p50_us) && (costs.reads.has_cv || costs.writes.has_cv);
   const CalibratedPauses pauses = std::exchange(costs.pauses, {});
@@ -276,14 +277,15 @@ CalibratedCosts calibrate_from_latency(const Spans& measured, std::uint32_t core
     Spans calm = steady_load_spans(spans, costs, cores);
     std::erase_if(calm, std::not_fn(has_quantiles));
     if (calm.empty()) break;
-    calibrate_service_time_cv(top_load_levels(calm, costs), cores, registries, true, costs, work);
+    calibrate_service_time_cv(highest_measured_load_levels(calm, costs), cores, registries, true,
+                              costs, work);
   }
   std::vector<double> others;
   for (const Spans& rest : jackknife_subsamples(spans))
     others.push_back(fit_service_time_to_latency_us(rest, cores, work.cv));
   if (others.size() > 3) work.request.within_us = jackknife_half_width(others);
   costs.writes = work;
-  summarize_workload(spans, costs);
+  derive_operation_mix_and_rate(spans, costs);
   costs.reads.request.known = costs.mix.get + costs.mix.multi_get > 0;
   costs.writes.request.known = costs.mix.put + costs.mix.multi_put > 0;
   costs.most_busy = costs.rate * work.request.us * 1e-6 / cores;
@@ -295,7 +297,7 @@ CalibratedCosts calibrate_from_cpu_time(const Spans& spans, std::uint32_t cores,
   CalibratedCosts costs{.least_busy = 1};
   calibrate_mean_costs(spans, cores, costs);
   calibrate_latency_distribution(steady_load_spans(spans, costs, cores), cores, registries, costs);
-  summarize_workload(spans, costs);
+  derive_operation_mix_and_rate(spans, costs);
   for (const MeasuredSpan& s : spans) {
     costs.least_busy = std::min(costs.least_busy, span_utilization(s, cores));
     costs.most_busy = std::max(costs.most_busy, span_utilization(s, cores));

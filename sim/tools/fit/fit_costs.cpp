@@ -202,8 +202,9 @@ std::string describe_calibration_inputs(const CalibratedCosts& costs, std::uint3
 
 }  // namespace
 
-std::string cost_text(double us) {
-  return us < 1 ? fmt::format("{:.0f}ns", us * 1000) : readable_us(us);
+std::string cost_text(double service_time_us) {
+  return service_time_us < 1 ? fmt::format("{:.0f}ns", service_time_us * 1000)
+                             : readable_us(service_time_us);
 }
 
 std::string half_width_text(double half_width_us) {
@@ -211,7 +212,7 @@ std::string half_width_text(double half_width_us) {
 }
 
 std::string cost_config(const CalibratedCosts& calibrated, std::uint32_t cores, double rate,
-                        const std::string& name, const std::string& files) {
+                        const std::string& config_name, const std::string& measurement_files) {
   const CalibratedCosts costs = with_capped_keys_per_request(calibrated);
   const bool reads = costs.mix.get + costs.mix.multi_get > 0 && costs.reads.has_cv;
   double records = 1;
@@ -248,9 +249,9 @@ std::string cost_config(const CalibratedCosts& calibrated, std::uint32_t cores, 
   }}
 }}
 )",
-      json_quoted(name), run_s, warmup_ms, cores,
-      format_wakeup_and_pause_settings(costs) + format_write_ahead_log_settings(costs.log), files,
-      format_service_time_settings(costs),
+      json_quoted(config_name), run_s, warmup_ms, cores,
+      format_wakeup_and_pause_settings(costs) + format_write_ahead_log_settings(costs.log),
+      measurement_files, format_service_time_settings(costs),
       format_network_section(reads ? costs.reads : costs.writes), workload);
 }
 
@@ -295,15 +296,17 @@ Document write_calibrated_config(const CostChoices& choices, const Registries& r
   Document doc;
   doc.title(files);
   for (const auto& [label, value] : notes.values) doc.value(label, value);
-  doc.gap().text("Calibrated from " + describe_calibration_inputs(costs, choices.cores) + ".");
-  doc.gap().table(calibrated_costs_table(costs)).gap();
-  for (const std::string& warning : notes.warnings) doc.warning(warning, Verbosity::quiet).gap();
+  doc.blank_line().text("Calibrated from " + describe_calibration_inputs(costs, choices.cores) +
+                        ".");
+  doc.blank_line().table(calibrated_costs_table(costs)).blank_line();
+  for (const std::string& warning : notes.warnings)
+    doc.warning(warning, Verbosity::quiet).blank_line();
   doc.text(costs.held_out.empty()
                ? "Holdout check: needs measurements at one more load"
                : "Holdout check: the highest load as measured (error of its prediction "
                  "from the lower loads)");
   if (!costs.held_out.empty()) doc.table(holdout_table(costs));
-  doc.gap();
+  doc.blank_line();
   if (!choices.quiet && !choices.rate && !costs.by_latency) {
     const MetricValues run = simulate(*config.first, {}).metrics;
     doc.text(fmt::format("CPU utilization at {}: {} simulated, {} measured",

@@ -13,14 +13,14 @@
 namespace shardsim {
 
 /// A time with three significant digits, or in whole nanoseconds; valid in configs.
-std::string cost_text(double us);
+std::string cost_text(double service_time_us);
 /// The half-width of a service time's confidence interval, or "unknown".
 std::string half_width_text(double half_width_us);
 
-/// The config of one node with these costs, under the measured mix at `rate` ops/s. `files` names
-/// the measurements in a comment.
+/// The config of one node with these costs, under the measured mix at `rate` ops/s.
+/// `measurement_files` names the measurements in a comment.
 std::string cost_config(const CalibratedCosts& costs, std::uint32_t cores, double rate,
-                        const std::string& name, const std::string& files);
+                        const std::string& config_name, const std::string& measurement_files);
 
 struct SimulatedCosts {
   MeasuredLatency latency{};

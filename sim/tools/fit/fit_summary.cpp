@@ -186,7 +186,7 @@ std::string format_operation_shares(const FileProfile& facts) {
 
 }  // namespace
 
-std::string merged_rows_text(const FileProfile& facts) {
+std::string describe_merged_order_line_items(const FileProfile& facts) {
   return fmt::format(
       "{} line items into {}: consecutive rows with the same \"{}\" and key (--order-id none keeps "
       "every row)",
@@ -209,7 +209,7 @@ Document file_facts_document(const FileProfile& facts, const std::string& file, 
   Document doc;
   doc.title(file).value("Contents", head);
   if (facts.profiles.empty()) doc.value("Columns", describe_column_uses(facts.uses));
-  if (facts.merged_rows > 0) doc.value("Merged", merged_rows_text(facts));
+  if (facts.merged_rows > 0) doc.value("Merged", describe_merged_order_line_items(facts));
   for (const std::string& rows : facts.skipped.describe_by_cause()) doc.value("Skipped", rows);
   if (facts.times) add_arrival_statistics(doc, *facts.times, utf8);
   if (facts.profiles.empty()) add_key_statistics(doc, facts);
@@ -221,7 +221,11 @@ Document file_facts_document(const FileProfile& facts, const std::string& file, 
   if (facts.profiles.empty()) return doc.value("Operations", format_operation_shares(facts));
   std::vector<std::string> keys;
   for (const auto& key : facts.shard_keys) keys.push_back(fmt::format("{}", fmt::join(key, " + ")));
-  doc.gap().table(column_profile_table(facts)).gap().table(query_table(facts)).gap();
+  doc.blank_line()
+      .table(column_profile_table(facts))
+      .blank_line()
+      .table(query_table(facts))
+      .blank_line();
   std::vector<std::string> notes;
   for (const ColumnUse& use : facts.uses) {
     if (!use.note.empty()) notes.push_back(fmt::format("{} ({})", use.name, use.note));

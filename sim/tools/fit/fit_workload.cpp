@@ -58,13 +58,14 @@ std::string format_key_settings(const FileProfile& facts, bool include_key_names
 
 /// The system's operation for one of the file: that of the same name, or else get or put for a
 /// system that has both. Empty if there is none.
-std::string equivalent_operation(std::string name, const SystemKind& system) {
+std::string equivalent_operation(std::string logged_operation, const SystemKind& system) {
   const auto has = [&](std::string_view operation) {
     return std::ranges::count(system.operations, operation, &Operation::name) > 0;
   };
-  const std::string equivalent{has("get") && has("put") ? map_to_get_or_put(name) : ""};
-  std::ranges::transform(name, name.begin(), [](unsigned char c) { return std::tolower(c); });
-  return has(name) ? name : equivalent;
+  const std::string equivalent{has("get") && has("put") ? map_to_get_or_put(logged_operation) : ""};
+  std::ranges::transform(logged_operation, logged_operation.begin(),
+                         [](unsigned char c) { return std::tolower(c); });
+  return has(logged_operation) ? logged_operation : equivalent;
 }
 
 /// The file's operation counts as JSON members; empty unless the system has an equivalent for over
@@ -223,7 +224,7 @@ std::string fitted_config_text(const FileProfile& facts, const SystemKind& syste
 
 }  // namespace
 
-std::string describe_assumed_mix(const FileProfile& facts, const SystemKind& system) {
+std::string describe_assumed_operation_mix(const FileProfile& facts, const SystemKind& system) {
   if (system.name == kTableSystem) return "";
   std::vector<std::string> mapped;
   std::vector<std::string> unknown;
@@ -308,7 +309,8 @@ const SystemKind* system_by_name(const std::string& name, const Registries& regi
                                fmt::join(names, ", "), did_you_mean(name, names)));
 }
 
-std::vector<std::string> key_column_words(const SystemKind* chosen, const Registries& registries) {
+std::vector<std::string> candidate_key_column_names(const SystemKind* chosen,
+                                                    const Registries& registries) {
   std::vector<std::vector<std::string>> all;
   std::vector<std::string> best_first;
   for (const SystemKind* system : registries.systems) {
@@ -355,28 +357,29 @@ Document write_fitted_config(const FileProfile& facts, const SystemKind* system,
   const ConfigFile config = config_from_text(fitted.text, choices.config, {}, registries);
   write_atomically(choices.config, fitted.text);
   const std::string path = quote_for_shell(choices.config);
-  Document doc = setup_document(config, {});
+  Document doc = scenario_setup_summary(config, {});
   if (!facts.system_reason.empty()) {
     doc.value("System", fmt::format("{}: {}; {}", system->name, facts.system_reason,
                                     system->name == kTableSystem
                                         ? "--system chooses one"
                                         : "--system table compares the file's own columns"));
   }
-  doc.value("Rate", fitted.note).value("Mix", describe_assumed_mix(facts, *system));
+  doc.value("Rate", fitted.note).value("Mix", describe_assumed_operation_mix(facts, *system));
   if (system->name == kTableSystem) {
-    for (const std::string& assumption : table_assumptions(facts)) doc.value("Assumed", assumption);
+    for (const std::string& assumption : describe_table_schema_assumptions(facts))
+      doc.value("Assumed", assumption);
   } else if (system->name == "orders") {
     doc.value("Assumed",
               "a lookup by order id does not know its customer, so sharding by customer makes it a "
               "scatter-gather. If ids reveal the customer, set orders.order_ids to with_shard");
   } else if (system->name == "kv_store" && !facts.hottest.empty() &&
              facts.hottest[0].share * choices.nodes > 1) {
-    doc.gap().warning(fmt::format(
+    doc.blank_line().warning(fmt::format(
         "one key has {} of the requests, more than a node's share, so no placement balances the "
         "load. `advise` tries caching and salting; --system table compares splitting and pinning.",
         format_percent(facts.hottest[0].share)));
   }
-  return doc.gap()
+  return doc.blank_line()
       .summary(fmt::format("Wrote {}: system {}, {}", choices.config, system->name,
                            format_counted_noun(choices.nodes, "node")))
       .verbatim("  shardsim run " + path + "       # compares designs")

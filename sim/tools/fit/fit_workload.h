@@ -15,7 +15,7 @@ namespace shardsim {
 Document file_facts_document(const FileProfile& facts, const std::string& file, bool utf8);
 
 /// Says how many line items were merged into orders, and by which column.
-std::string merged_rows_text(const FileProfile& facts);
+std::string describe_merged_order_line_items(const FileProfile& facts);
 
 /// The user's options for a config that is fitted to a data file.
 struct FitChoices {
@@ -30,7 +30,7 @@ struct FitChoices {
 
 /// Says how the file's operations map to the system's, or which mix the config assumes instead.
 /// Empty if the file has the system's own operations.
-std::string describe_assumed_mix(const FileProfile& facts, const SystemKind& system);
+std::string describe_assumed_operation_mix(const FileProfile& facts, const SystemKind& system);
 
 struct FittedConfig {
   std::string text{};
@@ -47,7 +47,8 @@ const SystemKind* system_by_name(const std::string& name, const Registries& regi
 
 /// Words that identify a key column, in order of preference: those of `chosen`, which may be null,
 /// then those of all systems, interleaved.
-std::vector<std::string> key_column_words(const SystemKind* chosen, const Registries& registries);
+std::vector<std::string> candidate_key_column_names(const SystemKind* chosen,
+                                                    const Registries& registries);
 
 /// Writes the config for a data file, and returns its assumptions and the commands to run next. A
 /// null `system` is detected. Throws UsageError if that fails, or if the choices don't suit the

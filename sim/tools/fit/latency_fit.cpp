@@ -33,7 +33,7 @@ class PausedLatencies {
         : us < run_.p99 ? 0.1 * std::pow(0.1, interpolation_weight(us, run_.p90, run_.p99))
                         : 0.01 * std::pow(0.1, interpolation_weight(us, run_.p99, run_.p999));
     if (!(pauses.share > 0)) return usual;
-    return usual + delayed_fraction(pauses) *
+    return usual + fraction_of_requests_delayed(pauses) *
                        (pause_delay_tail_probability((us - run_.mean) / pauses.length_us) - usual);
   }
   /// Linear interpolation between this run (0) and `other` (1).
@@ -56,10 +56,11 @@ class PausedLatencies {
       }
       return low;
     };
-    return {.mean = run_.mean + delayed_fraction(pauses) * pauses.length_us * kSquare / 2,
-            .p50 = exceeded_by(0.5, run_.p50),
-            .p90 = exceeded_by(0.1, run_.p90),
-            .p99 = exceeded_by(0.01, run_.p99)};
+    return {
+        .mean = run_.mean + fraction_of_requests_delayed(pauses) * pauses.length_us * kSquare / 2,
+        .p50 = exceeded_by(0.5, run_.p50),
+        .p90 = exceeded_by(0.1, run_.p90),
+        .p99 = exceeded_by(0.01, run_.p99)};
   }
 
  private:
@@ -78,7 +79,7 @@ class PausedLatencies {
     };
     return above(std::log(x) - variance / 2) - x * above(std::log(x) + variance / 2);
   }
-  double delayed_fraction(const CalibratedPauses& pauses) const {
+  double fraction_of_requests_delayed(const CalibratedPauses& pauses) const {
     return std::min(0.9, pauses.share / std::max(1 - busy_, 0.01));
   }
 
@@ -87,9 +88,9 @@ class PausedLatencies {
 };
 
 /// Simulates one request type at a load level, with the wake cost of `costs`.
-PausedLatencies simulate_load(const MeasuredLoad& load, double cv, std::uint32_t cores,
-                              const Registries& registries, const CalibratedCosts& costs,
-                              const CalibratedLog& log) {
+PausedLatencies simulate_latencies_at_load(const MeasuredLoad& load, double cv, std::uint32_t cores,
+                                           const Registries& registries,
+                                           const CalibratedCosts& costs, const CalibratedLog& log) {
   const CalibratedWork work{.request = {load.mean_us, 0, true}, .cv = cv, .has_cv = true};
   const CalibratedCosts plain{
       .reads = work,
@@ -137,7 +138,8 @@ LatencyFit best_latency_fit(const Loads& loads, std::uint32_t cores, const Regis
   std::array<std::vector<PausedLatencies>, kSimulatedCvs.size()> by_cv;
   for (std::size_t s = 0; s < kSimulatedCvs.size(); ++s) {
     for (const MeasuredLoad& load : loads) {
-      by_cv[s].push_back(simulate_load(load, kSimulatedCvs[s], cores, registries, costs, log));
+      by_cv[s].push_back(
+          simulate_latencies_at_load(load, kSimulatedCvs[s], cores, registries, costs, log));
     }
   }
   LatencyFit best;
@@ -171,7 +173,7 @@ LatencyFit best_latency_fit(const Loads& loads, std::uint32_t cores, const Regis
 
 /// A write's mean wait in flush times: its own flush, plus half of one that is in progress. Assumes
 /// Poisson arrivals and a constant flush time.
-double mean_write_wait_in_flushes(double rate, double flush_us) {
+double mean_write_wait_over_flush_time(double rate, double flush_us) {
   const double writes = rate * flush_us * 1e-6;  // arrivals during one flush
   return 1 + 0.5 * writes / (writes + std::exp(-writes));
 }
@@ -184,9 +186,9 @@ CalibratedLog fit_write_ahead_log_to_wait(double writes_per_s, double waited_us,
   double high = waited_us;
   for (int i = 0; i < 40; ++i) {
     const double us = (flush_us + high) / 2;
-    (us * mean_write_wait_in_flushes(writes_per_s, us) < waited_us ? flush_us : high) = us;
+    (us * mean_write_wait_over_flush_time(writes_per_s, us) < waited_us ? flush_us : high) = us;
   }
-  const double flushes = mean_write_wait_in_flushes(writes_per_s, flush_us);
+  const double flushes = mean_write_wait_over_flush_time(writes_per_s, flush_us);
   return {.flush = {.us = flush_us, .within_us = half_width_us / flushes, .known = true}};
 }
 
@@ -207,7 +209,8 @@ void calibrate_service_time_cv(const Loads& loads, std::uint32_t cores,
   MeasuredLoad cheaper = loads[0];
   cheaper.mean_us -= work.request.within_us;
   if (!(cheaper.mean_us > 0)) return;
-  const PausedLatencies run = simulate_load(cheaper, work.cv, cores, registries, costs, {});
+  const PausedLatencies run =
+      simulate_latencies_at_load(cheaper, work.cv, cores, registries, costs, {});
   const double within_us =
       loads[0].p50_us - best.way_us - run.latencies_with_pauses(best.pauses).p50;
   if (std::isfinite(within_us)) work.way_within_us = std::abs(within_us);
@@ -226,11 +229,13 @@ void calibrate_write_ahead_log(const Loads& loads, std::uint32_t cores,
   writes.cv = best.cv;
   writes.way_us = way_us;
   double& flush_us = log.flush.us;
-  flush_us = std::max(flush_us / 2, flush_us + (best.way_us - way_us) /
-                                                   mean_write_wait_in_flushes(top.rate, flush_us));
+  flush_us =
+      std::max(flush_us / 2, flush_us + (best.way_us - way_us) /
+                                            mean_write_wait_over_flush_time(top.rate, flush_us));
 
   // A write that arrives during a stall waits for its end, so these waits are uniform.
-  const PausedLatencies run = simulate_load(top, writes.cv, cores, registries, costs, log);
+  const PausedLatencies run =
+      simulate_latencies_at_load(top, writes.cv, cores, registries, costs, log);
   const MeasuredLatency simulated_top = run.latencies_with_pauses(costs.pauses);
   std::vector<double> all_p99_us;
   for (const MeasuredLatency& l : top.latencies) all_p99_us.push_back(l.p99 - way_us);

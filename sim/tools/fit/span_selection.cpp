@@ -28,7 +28,8 @@ constexpr const char* kMeasuringAdvice =
                   file, load, kMeasuringAdvice));
 }
 
-void check_utilizations(const Spans& spans, std::uint32_t cores, const std::string& file) {
+void validate_measured_cpu_utilization(const Spans& spans, std::uint32_t cores,
+                                       const std::string& file) {
   const auto utilization = [&](const MeasuredSpan& s) { return span_utilization(s, cores); };
   const double min_load = utilization(std::ranges::min(spans, {}, utilization));
   const double max_load = utilization(std::ranges::max(spans, {}, utilization));
@@ -79,7 +80,7 @@ Spans highest_load_spans(Spans spans) {
 }
 
 Spans spans_at_typical_load(const Spans& spans, std::uint32_t cores, const std::string& file) {
-  check_utilizations(spans, cores, file);
+  validate_measured_cpu_utilization(spans, cores, file);
   std::map<std::string, double> max_load;
   for (const MeasuredSpan& s : spans) {
     double& busy = max_load[s.operation];

@@ -19,7 +19,7 @@ void explain_operations(const std::vector<Operation>& operations, Document& doc)
     table.rows.push_back(
         {std::string{o.name}, std::string{o.meaning}, format_percent(o.share / total)});
   }
-  doc.gap().table(std::move(table));
+  doc.blank_line().table(std::move(table));
 }
 
 void explain_settings(const Explanation& e, Document& doc) {
@@ -57,14 +57,14 @@ Document explain_document(std::span<const Explanation> explanations) {
     doc.text(e.alias_note).heading(fmt::format("{} ({})", e.name, e.kind));
     doc.note(e.summary).note(e.theory).note(e.source.empty() ? "" : "Source: " + e.source);
     explain_operations(e.operations, doc);
-    explain_settings(e, doc.gap());
-    explain_metrics(e.metrics, doc.gap());
-    doc.gap();
+    explain_settings(e, doc.blank_line());
+    explain_metrics(e.metrics, doc.blank_line());
+    doc.blank_line();
     for (const BuiltInScenario& s : e.scenarios) {
       doc.verbatim("shardsim run " + quote_for_shell(s.path)).note(s.question);
     }
     if (e.example.empty()) continue;
-    doc.text("An example config, for shardsim run FILE:").gap().verbatim(e.example);
+    doc.text("An example config, for shardsim run FILE:").blank_line().verbatim(e.example);
   }
   return doc;
 }

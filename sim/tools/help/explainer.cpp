@@ -36,7 +36,7 @@ bool contains_path_segments(const std::string& pointer, std::string_view part) {
 
 /// The setting or metric of which `name` is an alias, or empty. With `by_suffix`, `name` may be the
 /// end of the alias.
-std::string resolve_alias(std::string name, bool by_suffix) {
+std::string resolve_setting_or_metric_alias(std::string name, bool by_suffix) {
   std::ranges::replace(name, '.', '/');
   const std::string pointer = name.starts_with('/') ? name : "/" + name;
   const std::string now = current_metric_name(replace_deprecated_name(pointer, renamed_settings()));
@@ -50,7 +50,7 @@ std::string resolve_alias(std::string name, bool by_suffix) {
 }
 
 /// Whether a column title fits a pattern: "get p99" fits "<operation> p99".
-bool title_matches(const std::string& pattern, const std::string& title) {
+bool column_title_matches_pattern(const std::string& pattern, const std::string& title) {
   using Words = std::istream_iterator<std::string>;
   std::istringstream expected{boost::to_lower_copy(pattern)};
   std::istringstream given{title};
@@ -188,12 +188,12 @@ std::vector<Explanation> Explainer::explain(const std::string& query) const {
   const std::string name = boost::to_lower_copy(query);
   Explanations found = explanations_by_name(query);
   if (found.empty() && name != query) found = explanations_by_name(name);
-  const std::string target = resolve_alias(name, found.empty());
+  const std::string target = resolve_setting_or_metric_alias(name, found.empty());
   if (found.empty() && !target.empty()) found = explanations_by_name(target);
   const bool is_name = !found.empty();
   if (is_name && !found.back().example.empty()) return found;  // the example must come last
 
-  const bool is_headline = add_headline_metric(name, found);
+  const bool is_headline = add_headline_metric_explanation(name, found);
   if (is_name && !target.empty()) {
     found.front().alias_note = fmt::format("{} is an alias of {}.", query, target);
   }
@@ -238,13 +238,14 @@ std::vector<Explanation> Explainer::explanations_by_name(const std::string& name
     found.push_back(
         explain_registry_entry(w, fmt::format("{} of a workload", w.kind), std::move(own)));
   }
-  if (!add_setting_explanation(name, found) && found.empty()) add_settings_by_suffix(name, found);
+  if (!add_setting_explanation(name, found) && found.empty())
+    explain_settings_ending_in_name(name, found);
   add_metric_explanations(name, found);
   return found;
 }
 
 std::vector<std::string> Explainer::names() const {
-  std::vector<std::string> all = top_level_names(registries_);
+  std::vector<std::string> all = component_and_setting_names(registries_);
   for (const FieldRow& r : rows_) {
     all.push_back(r.pointer.substr(r.pointer.rfind('/') + 1));
     for (const auto& [value, meaning] : r.options) all.push_back(value);
@@ -306,7 +307,8 @@ bool Explainer::add_setting_explanation(const std::string& name, Explanations& f
   return found.size() > before;
 }
 
-void Explainer::add_settings_by_suffix(const std::string& name, Explanations& found) const {
+void Explainer::explain_settings_ending_in_name(const std::string& name,
+                                                Explanations& found) const {
   const std::string suffix = to_json_pointer(name);
   std::vector<FieldRow> rows;
   std::string last_object;
@@ -348,7 +350,8 @@ void Explainer::add_metric_explanations(const std::string& name, Explanations& f
   }
 }
 
-bool Explainer::add_headline_metric(const std::string& name, Explanations& found) const {
+bool Explainer::add_headline_metric_explanation(const std::string& name,
+                                                Explanations& found) const {
   for (const auto& [pointer, label] : kHeadlineLabels) {
     if (stemmed_search_text(label) != stemmed_search_text(name)) continue;
     for (const MetricName& m : metrics_) {
@@ -366,8 +369,8 @@ void Explainer::add_metrics_with_column_title(const std::string& name, Explanati
   const std::string title = name.substr(0, name.ends_with(')') ? name.find(" (") : worst);
   std::vector<MetricName> matches;
   std::ranges::copy_if(metrics_, std::back_inserter(matches), [&](const MetricName& m) {
-    return title_matches(m.title.empty() ? m.usual_title : m.title, title) ||
-           title_matches(m.heading, title);
+    return column_title_matches_pattern(m.title.empty() ? m.usual_title : m.title, title) ||
+           column_title_matches_pattern(m.heading, title);
   });
   if (!matches.empty() && !title.empty()) {
     found.push_back({title, "column title", "", {}, {}, {}, std::move(matches)});

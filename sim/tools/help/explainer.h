@@ -57,11 +57,11 @@ class Explainer {
   /// setting exists.
   bool add_setting_explanation(const std::string& name, Explanations& found) const;
   /// Adds the settings whose path ends in `name`, such as "virtual_nodes".
-  void add_settings_by_suffix(const std::string& name, Explanations& found) const;
+  void explain_settings_ending_in_name(const std::string& name, Explanations& found) const;
   /// Adds the metric with this full name, or else those whose path contains it: "hotspot.node".
   void add_metric_explanations(const std::string& name, Explanations& found) const;
   /// Adds the metric with this label of kHeadlineLabels. Returns whether there is one.
-  bool add_headline_metric(const std::string& name, Explanations& found) const;
+  bool add_headline_metric_explanation(const std::string& name, Explanations& found) const;
   /// Adds the metrics that have this column title, such as "get p99, worst of 20 runs".
   void add_metrics_with_column_title(const std::string& name, Explanations& found) const;
   /// Adds the settings that accept this value, as store.replication.read_from accepts "quorum".

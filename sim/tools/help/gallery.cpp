@@ -18,11 +18,12 @@
 
 namespace shardsim {
 
-nlohmann::ordered_json reference_result(const std::string& config) {
+nlohmann::ordered_json reference_result(const std::string& built_in_config_path) {
   // An embedded config has its path in the source tree.
   const std::filesystem::path configs = configs_folder().empty() ? "configs" : configs_folder();
-  const std::filesystem::path reference = std::filesystem::path("results/reference") /
-                                          std::filesystem::path{config}.lexically_relative(configs);
+  const std::filesystem::path reference =
+      std::filesystem::path("results/reference") /
+      std::filesystem::path{built_in_config_path}.lexically_relative(configs);
   std::error_code unknown;
   std::filesystem::path file = reference;
   std::optional<std::string> text{bundled_file(reference.generic_string())};
@@ -109,7 +110,7 @@ Document gallery_document(const std::vector<GalleryRow>& rows) {
     for (; r != rows.end() && r->config == first.config; ++r) {
       table.rows.push_back({r->what, r->in, r->published, r->measured, r->allowed});
     }
-    doc.gap().verbatim(first.config).verbatim("  " + first.source);
+    doc.blank_line().verbatim(first.config).verbatim("  " + first.source);
     doc.append(unabridged_table(std::move(table), 2));
   }
   return doc;

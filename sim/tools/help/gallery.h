@@ -13,9 +13,10 @@
 
 namespace shardsim {
 
-/// The report section in the reference result of `config`, a path below configs_folder(). Null if
-/// there is none. Throws UsageError if the file is not a reference result.
-nlohmann::ordered_json reference_result(const std::string& config);
+/// The report section in the reference result of `built_in_config_path`, a path below
+/// configs_folder(). Null if there is none. Throws UsageError if the file is not a reference
+/// result.
+nlohmann::ordered_json reference_result(const std::string& built_in_config_path);
 
 /// A published value, with the one that shardsim measures.
 struct GalleryRow {

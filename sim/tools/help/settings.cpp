@@ -58,7 +58,7 @@ std::vector<FieldRow> setting_rows(const Registries& registries) {
     Scenario::all_settings(registries)(f);
     declare_top_level_settings(f);
   });
-  std::ranges::move(shorthand_rows(), std::back_inserter(rows));
+  std::ranges::move(shorthand_setting_descriptions(), std::back_inserter(rows));
   return rows;
 }
 
@@ -76,10 +76,11 @@ std::vector<std::string> setting_names(const Registries& registries) {
   return names;
 }
 
-std::vector<std::string> top_level_names(const Registries& registries) {
+std::vector<std::string> component_and_setting_names(const Registries& registries) {
   std::vector<std::string> names;
   for (const char* list : {"placements", "systems", "studies", "workloads"}) {
-    for (ListEntry& e : list_entries(list, registries)) names.push_back(std::move(e.name));
+    for (ListEntry& e : entries_for_list_command(list, registries))
+      names.push_back(std::move(e.name));
   }
   std::ranges::move(setting_names(registries), std::back_inserter(names));
   return names;
@@ -100,7 +101,7 @@ std::string schema_of_configs(const Registries& registries) {
                                           Scenario::all_settings(registries)));
   schema["properties"].update(
       Json::parse(config_schema("", "", declare_top_level_settings))["properties"]);
-  for (const FieldRow& row : shorthand_rows()) {
+  for (const FieldRow& row : shorthand_setting_descriptions()) {
     schema[schema_pointer_of_setting(row.pointer)] = shorthand_schema(row);
   }
   for (const Renamed& alias : renamed_settings()) {
@@ -113,34 +114,35 @@ std::string schema_of_configs(const Registries& registries) {
   return json_text(schema, 2) + "\n";
 }
 
-std::vector<ListEntry> list_entries(const std::string& list, const Registries& registries) {
+std::vector<ListEntry> entries_for_list_command(const std::string& list_name,
+                                                const Registries& registries) {
   std::vector<ListEntry> entries;
   const auto add = [&](std::string_view name, std::string_view text, std::string_view kind = {}) {
     entries.push_back({std::string{name}, std::string{text}, std::string{kind}});
   };
-  if (list == "systems") {
+  if (list_name == "systems") {
     for (const SystemKind* s : registries.systems) add(s->name, s->summary);
     if (!registries.studies.empty()) add(kLab.name, kLab.meaning);
-  } else if (list == "studies") {
+  } else if (list_name == "studies") {
     for (const StudyKind* s : registries.studies) add(s->name, s->summary);
-  } else if (list == "placements") {
+  } else if (list_name == "placements") {
     for (const PlacementStrategy* p : registries.placements) add(p->name, p->summary);
-  } else if (list == "workloads") {
+  } else if (list_name == "workloads") {
     for (const WorkloadPart& w : registries.workload_parts) add(w.name, w.summary, w.kind);
-  } else if (list == "configs") {
+  } else if (list_name == "configs") {
     for (const BuiltInScenario& s : built_in_scenarios()) add(s.path, s.question);
-  } else if (list == "metrics") {
+  } else if (list_name == "metrics") {
     for (const MetricName& m : metric_names(registries)) add(m.pointer, m.meaning, m.unit);
   } else {
     constexpr std::array kLists{"systems", "studies", "placements", "workloads",
                                 "configs", "metrics", "gallery"};
-    throw UsageError(fmt::format("list: there is no list of \"{}\"; one of {}{}", list,
-                                 fmt::join(kLists, ", "), did_you_mean(list, kLists)));
+    throw UsageError(fmt::format("list: there is no list of \"{}\"; one of {}{}", list_name,
+                                 fmt::join(kLists, ", "), did_you_mean(list_name, kLists)));
   }
   return entries;
 }
 
-Document list_document(const std::vector<ListEntry>& entries, const Terminal& terminal) {
+Document list_command_document(const std::vector<ListEntry>& entries, const Terminal& terminal) {
   const auto label = [](const ListEntry& e) {
     return e.kind.empty() ? e.name : fmt::format("{} ({})", e.name, e.kind);
   };
@@ -164,7 +166,7 @@ Document list_document(const std::vector<ListEntry>& entries, const Terminal& te
   return unabridged_table(std::move(table));
 }
 
-Json list_json(const std::vector<ListEntry>& entries) {
+Json list_command_json(const std::vector<ListEntry>& entries) {
   Json all = Json::array();
   for (const ListEntry& e : entries) {
     all.push_back({{"name", e.name}, {"summary", e.summary}});

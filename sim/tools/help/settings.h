@@ -22,7 +22,7 @@ std::vector<FieldRow> setting_rows(const Registries& registries);
 std::vector<std::string> setting_names(const Registries& registries);
 
 /// The names of all strategies, systems, studies and workload parts, and setting_names().
-std::vector<std::string> top_level_names(const Registries& registries);
+std::vector<std::string> component_and_setting_names(const Registries& registries);
 
 /// The value of every setting at the config's first point, and its origin.
 Document resolved_settings_document(const ConfigFile& config);
@@ -38,11 +38,12 @@ struct ListEntry {
 };
 
 /// The list with this name, except for the gallery. Throws UsageError if there is none.
-std::vector<ListEntry> list_entries(const std::string& list, const Registries& registries);
+std::vector<ListEntry> entries_for_list_command(const std::string& list_name,
+                                                const Registries& registries);
 
 /// The output of `list`: wrapped on a terminal, and one line per entry in a pipe, for grep.
-Document list_document(const std::vector<ListEntry>& entries, const Terminal& terminal);
-nlohmann::ordered_json list_json(const std::vector<ListEntry>& entries);
+Document list_command_document(const std::vector<ListEntry>& entries, const Terminal& terminal);
+nlohmann::ordered_json list_command_json(const std::vector<ListEntry>& entries);
 
 /// A table that is never shortened or folded, whatever the width of the terminal.
 Document unabridged_table(DataTable table, std::size_t indent = 0);

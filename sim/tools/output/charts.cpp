@@ -50,11 +50,12 @@ std::vector<LatencyBar> latency_histogram_bars(const LatencyPairs& pairs) {
 }
 
 /// Marks the bar of each percentile, unless that is the maximum. Returns the first bar above p99.
-std::size_t mark_percentiles(std::vector<LatencyBar>& bars, double all) {
+std::size_t label_bars_with_percentiles(std::vector<LatencyBar>& bars, double total_requests) {
   std::size_t slow = bars.size();
   for (const double share : {0.5, 0.9, 0.95, 0.99, 0.999, 0.9999}) {
-    const auto rank = static_cast<double>(percentile_rank(share, static_cast<std::uint64_t>(all)));
-    if (rank >= all) break;
+    const auto rank =
+        static_cast<double>(percentile_rank(share, static_cast<std::uint64_t>(total_requests)));
+    if (rank >= total_requests) break;
     std::size_t at = 0;
     for (double seen = bars[0].requests; seen < rank; seen += bars[at].requests) ++at;
     bars[at].marks += fmt::format("{}p{:g}", bars[at].marks.empty() ? "" : " ", 100 * share);
@@ -131,7 +132,7 @@ std::string latency_chart(const nlohmann::ordered_json& metrics, const Terminal&
   if (bars.empty()) return {};
   double all = 0;
   for (const LatencyBar& b : bars) all += b.requests;
-  const std::size_t slow = mark_percentiles(bars, all);
+  const std::size_t slow = label_bars_with_percentiles(bars, all);
 
   const double peak = std::ranges::max(bars, {}, &LatencyBar::requests).requests;
   constexpr std::size_t kLabel = 6;
@@ -143,7 +144,7 @@ std::string latency_chart(const nlohmann::ordered_json& metrics, const Terminal&
       format_heading(terminal, fmt::format("Latency of {}", charted_operation_name(metrics)));
   for (std::size_t i = 0; i < bars.size(); ++i) {
     const LatencyBar& b = bars[i];
-    const std::string drawn = format_bar(b.requests / peak, width, terminal.utf8);
+    const std::string drawn = format_horizontal_bar(b.requests / peak, width, terminal.utf8);
     const std::string gap(width - display_width(drawn), ' ');
     const Ink ink = std::isinf(b.up_to) ? Ink::red : (i >= slow ? Ink::yellow : Ink::green);
     std::string line =
@@ -230,7 +231,7 @@ std::string format_waterfall_chart(const nlohmann::ordered_json& steps, const Te
     };
     const std::size_t from = std::min(column(s.begin_us), width - 1);
     const std::size_t columns = std::min(column(s.took_us), width - from);
-    std::string drawn = format_bar(1, columns, terminal.utf8);
+    std::string drawn = format_horizontal_bar(1, columns, terminal.utf8);
     if (drawn.empty()) drawn = terminal.utf8 ? "▏" : "|";
     lines += fmt::format("  {:<{}}  {:>7}  {:{}}{}\n", s.words, label, readable_us(s.took_us), "",
                          from, with_text_style(terminal, Ink::yellow, drawn));
@@ -273,7 +274,7 @@ std::string utilization_chart(const MetricValues& metrics, const Terminal& termi
       terminal, wrap_text(fmt::format("CPU utilization by node (a full bar is {:g}%)", 100 * whole),
                           terminal.width));
   for (const LoadBar& b : bars) {
-    const std::string drawn = format_bar(b.load / whole, width, terminal.utf8);
+    const std::string drawn = format_horizontal_bar(b.load / whole, width, terminal.utf8);
     const Ink ink = b.load > 0.95 ? Ink::red : (b.load > 0.8 ? Ink::yellow : Ink::green);
     lines += fmt::format("  {:<{}}  {} {}\n", b.label, label, with_text_style(terminal, ink, drawn),
                          readable_percent(b.load));

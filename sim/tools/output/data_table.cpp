@@ -136,7 +136,7 @@ std::string csv_escaped(const std::string& text) {
   return difference ? text : format_csv_cell(text);
 }
 
-std::string significance_suffix(const NumberCell& cell) {
+std::string significance_letters_suffix(const NumberCell& cell) {
   return cell.letters.empty() || std::isnan(cell.value.value) ? "" : " " + cell.letters;
 }
 
@@ -144,7 +144,7 @@ std::string significance_suffix(const NumberCell& cell) {
 std::string csv_cell_text(const TableCell& cell) {
   const auto* number = std::get_if<NumberCell>(&cell);
   if (number == nullptr) return std::get<std::string>(cell);
-  return format_csv_estimate(number->metric, number->value) + significance_suffix(*number);
+  return format_csv_estimate(number->metric, number->value) + significance_letters_suffix(*number);
 }
 
 struct RowSyntax {
@@ -189,7 +189,7 @@ std::string cell_text(const TableCell& cell, bool verbose) {
   const Estimate& e = number->value;
   const bool interval = verbose || number->always_interval || e.within > 0.1 * std::abs(e.value);
   return format_table_estimate(number->metric, interval ? e : Estimate{.value = e.value}) +
-         (verbose ? significance_suffix(*number) : "");
+         (verbose ? significance_letters_suffix(*number) : "");
 }
 
 std::string terminal_table(const DataTable& table, const Terminal& terminal, std::size_t indent,

@@ -43,7 +43,7 @@ Document& Document::chart(std::function<std::string(const Terminal&)> draw, Verb
   return *this;
 }
 
-Document& Document::gap() {
+Document& Document::blank_line() {
   blocks_.push_back({Kind::gap, Verbosity::normal});
   return *this;
 }

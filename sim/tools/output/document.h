@@ -51,7 +51,7 @@ class Document {
   Document& chart(std::function<std::string(const Terminal&)> draw,
                   Verbosity level = Verbosity::normal);
   /// Adds an empty line. Consecutive ones collapse into one, and --quiet omits them.
-  Document& gap();
+  Document& blank_line();
   Document& append(const Document& other);
 
   /// The document in the terminal's format. Markdown, LaTeX and CSV get only the tables.

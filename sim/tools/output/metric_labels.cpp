@@ -31,8 +31,8 @@ constexpr std::string_view kIndex = "<index>";
 
 /// Whether a declared label applies to the list entry that the pointer names. A label without
 /// "<index>" applies only to the first entry; see MetricSink::called().
-bool label_applies_to_list_entry(std::string_view label, std::string_view pattern,
-                                 std::string_view pointer) {
+bool label_applies_to_array_element(std::string_view label, std::string_view pattern,
+                                    std::string_view pointer) {
   if (label.find(kIndex) != std::string_view::npos) return true;
   const std::vector<std::string> names = split_json_pointer(pattern);
   const std::vector<std::string> steps = split_json_pointer(pointer);
@@ -76,7 +76,7 @@ std::string metric_title(std::string_view pointer, LabelTarget target) {
       return fill_label_placeholders(label, m->pointer, pointer, false);
     }
     const bool own =
-        !m->title.empty() && label_applies_to_list_entry(m->title, m->pointer, pointer);
+        !m->title.empty() && label_applies_to_array_element(m->title, m->pointer, pointer);
     return fill_label_placeholders(own ? m->title : m->usual_title, m->pointer, pointer, false);
   }
   std::string step{pointer.substr(last + 1)};
@@ -86,14 +86,15 @@ std::string metric_title(std::string_view pointer, LabelTarget target) {
 }
 
 /// A condition in a column title, without the prefix "all ": "unavailable > 0".
-std::string format_run_condition(const ShownMetric& shown, LabelTarget target = LabelTarget::csv) {
+std::string format_metric_threshold_condition(const ShownMetric& shown,
+                                              LabelTarget target = LabelTarget::csv) {
   const std::string title = without_prefix(metric_title(shown.metric, target), "all ");
   return fmt::format("{} {} {}", title, shown.sign, readable_bound(shown.metric, shown.bound));
 }
 
 std::string column_title(std::string_view name, std::size_t runs, LabelTarget target) {
   const ShownMetric shown = parse_shown_metric(name);
-  if (shown.is_condition()) return "runs with " + format_run_condition(shown, target);
+  if (shown.is_condition()) return "runs with " + format_metric_threshold_condition(shown, target);
   std::string title = metric_title(shown.metric, target);
   if (!shown.worst) return title;
   return runs == 0 ? title + ", worst run" : fmt::format("{}, worst of {} runs", title, runs);
@@ -120,19 +121,21 @@ std::string dotted_setting_name(std::string_view pointer) {
   return name;
 }
 
-std::string dotted_name(std::string_view pointer) {
-  if (const ShownMetric shown = parse_shown_metric(pointer); shown.metric != pointer) {
+std::string dotted_name(std::string_view metric_pointer) {
+  if (const ShownMetric shown = parse_shown_metric(metric_pointer);
+      shown.metric != metric_pointer) {
     return shown.worst
                ? "worst " + dotted_name(shown.metric)
                : fmt::format("{} {} {}", dotted_name(shown.metric), shown.sign, shown.bound);
   }
-  return unescape_pointer_segment(dotted_setting_name(without_prefix(pointer, "/metrics/")));
+  return unescape_pointer_segment(dotted_setting_name(without_prefix(metric_pointer, "/metrics/")));
 }
 
 std::string metric_prose_name(std::string_view pointer) {
   if (pointer == kFailedShare) return "the share of requests that failed";
   const ShownMetric shown = parse_shown_metric(pointer);
-  if (shown.is_condition()) return "the share of runs with " + format_run_condition(shown);
+  if (shown.is_condition())
+    return "the share of runs with " + format_metric_threshold_condition(shown);
   if (shown.worst) return "the worst " + without_prefix(metric_prose_name(shown.metric), "the ");
   const std::optional<MetricName> m = declared_metric(pointer);
   if (!m || (m->phrase.empty() && m->phrase_end.empty())) return dotted_name(pointer);
@@ -140,21 +143,22 @@ std::string metric_prose_name(std::string_view pointer) {
   const std::size_t at = m->pointer.rfind(kIndex);
   const std::string in_entry = m->pointer.substr(at == std::string::npos ? 0 : at + kIndex.size());
   std::string label = (m->phrase.empty() ? dotted_name(in_entry) : m->phrase) + m->phrase_end;
-  if (label_applies_to_list_entry(label, m->pointer, pointer)) {
+  if (label_applies_to_array_element(label, m->pointer, pointer)) {
     label = fill_label_placeholders(std::move(label), m->pointer, pointer, true);
     if (!label.empty()) return label;
   }
   return dotted_name(pointer);
 }
 
-bool more_is_better(std::string_view pointer) {
-  const std::optional<MetricName> m = declared_metric(shown_metric(pointer));
+bool more_is_better(std::string_view metric_pointer) {
+  const std::optional<MetricName> m = declared_metric(shown_metric(metric_pointer));
   return m && m->more_is_better;
 }
 
-bool is_share(std::string_view pointer) {
-  if (pointer == kFailedShare || parse_shown_metric(pointer).is_condition()) return true;
-  const std::string metric = shown_metric(pointer);
+bool is_share(std::string_view metric_pointer) {
+  if (metric_pointer == kFailedShare || parse_shown_metric(metric_pointer).is_condition())
+    return true;
+  const std::string metric = shown_metric(metric_pointer);
   // These are inequality indices, not fractions.
   if (metric.ends_with("/gini") || metric.ends_with("/jain")) return false;
   if (metric.ends_with("_over_all")) return true;
@@ -162,21 +166,21 @@ bool is_share(std::string_view pointer) {
   return m && (m->range.most == 1 || m->in_percent);
 }
 
-bool is_count(std::string_view pointer) {
-  const std::optional<MetricName> m = declared_metric(shown_metric(pointer));
+bool is_count(std::string_view metric_pointer) {
+  const std::optional<MetricName> m = declared_metric(shown_metric(metric_pointer));
   return m && m->unit == "count";
 }
 
-std::string prose_name_without_list_index(std::string_view pointer) {
-  const std::optional<MetricName> m = declared_metric(pointer);
+std::string metric_name_without_array_index(std::string_view metric_pointer) {
+  const std::optional<MetricName> m = declared_metric(metric_pointer);
   return m ? m->phrase : std::string{};
 }
 
-std::string_view list_entry_ordinal(std::string_view pointer) {
-  const std::optional<MetricName> m = declared_metric(pointer);
+std::string_view array_index_as_ordinal_word(std::string_view metric_pointer) {
+  const std::optional<MetricName> m = declared_metric(metric_pointer);
   if (!m || m->heading.find(kIndex) != std::string::npos) return {};
   const std::vector<std::string> names = split_json_pointer(m->pointer);
-  const std::vector<std::string> steps = split_json_pointer(pointer);
+  const std::vector<std::string> steps = split_json_pointer(metric_pointer);
   const auto index = std::ranges::find(names, kIndex);
   if (index == names.end()) return {};
   return ordinal_word(steps[steps.size() - static_cast<std::size_t>(names.end() - index)]);
@@ -198,7 +202,7 @@ std::vector<std::string> column_headings(std::span<const std::string> pointers, 
     titles.push_back(column_title(p, runs, LabelTarget::terminal));
   std::vector<std::string> headings = titles;
   for (std::size_t i = 0; i < titles.size(); ++i) {
-    const std::string_view entry = list_entry_ordinal(shown_metric(pointers[i]));
+    const std::string_view entry = array_index_as_ordinal_word(shown_metric(pointers[i]));
     const bool needed = entry != "first" || std::ranges::count(titles, titles[i]) > 1;
     if (needed && !entry.empty()) headings[i] += fmt::format(" ({})", entry);
   }

@@ -20,26 +20,26 @@ std::string dotted_setting_name(std::string_view pointer);
 
 /// Turns a metric's JSON pointer into its dotted name: "ops.get.latency_us.p99" for
 /// "/metrics/ops/get/latency_us/p99".
-std::string dotted_name(std::string_view pointer);
+std::string dotted_name(std::string_view metric_pointer);
 
 /// A metric's name in a sentence: "the p99 latency of get". It is the dotted name if the metric
 /// declares no prose name.
 std::string metric_prose_name(std::string_view pointer);
 /// The prose name of a metric inside a list, without the entry's index; may be empty.
-std::string prose_name_without_list_index(std::string_view pointer);
+std::string metric_name_without_array_index(std::string_view metric_pointer);
 
 /// Whether higher values of a metric are better, as for throughput. For most metrics they are not.
-bool more_is_better(std::string_view pointer);
+bool more_is_better(std::string_view metric_pointer);
 
 /// Whether a metric is a fraction that is shown as a percentage.
-bool is_share(std::string_view pointer);
+bool is_share(std::string_view metric_pointer);
 
 /// Whether a metric is a count, whose integer values are shown without decimals.
-bool is_count(std::string_view pointer);
+bool is_count(std::string_view metric_pointer);
 
 /// The ordinal of a metric's list entry: "first" for "/strategies/0/add/nodes". Empty if the metric
 /// is in no list, or if its heading already names the entry.
-std::string_view list_entry_ordinal(std::string_view pointer);
+std::string_view array_index_as_ordinal_word(std::string_view metric_pointer);
 
 /// The released CSV headers for metrics, such as "get p99"; all are distinct. A pointer may also be
 /// the name of a ShownMetric, and `runs` per point then gives "worst of 20 runs".

@@ -49,11 +49,11 @@ double last_digit_place_value(std::string_view text) {
 
 }  // namespace
 
-std::string format_csv_estimate(const std::string& pointer, const Estimate& estimate) {
-  std::string text = readable_metric(pointer, estimate.value);
+std::string format_csv_estimate(const std::string& metric_pointer, const Estimate& estimate) {
+  std::string text = readable_metric(metric_pointer, estimate.value);
   if (std::isfinite(estimate.low) && std::isfinite(estimate.high)) {
-    return fmt::format("{} ({} to {})", text, readable_metric(pointer, estimate.low),
-                       readable_metric(pointer, estimate.high));
+    return fmt::format("{} ({} to {})", text, readable_metric(metric_pointer, estimate.low),
+                       readable_metric(metric_pointer, estimate.high));
   }
   if (!std::isfinite(estimate.value) || std::isnan(estimate.within)) return text;
   if (const double step = last_digit_place_value(text); step > 0) {
@@ -67,20 +67,20 @@ std::string format_csv_estimate(const std::string& pointer, const Estimate& esti
   return insert_interval_half_width(text, estimate);
 }
 
-std::string readable_metric(const std::string& pointer, double value) {
-  const auto has = [&](std::string_view unit) { return has_unit_suffix(pointer, unit); };
-  if (is_share(pointer)) return readable_percent(value);
+std::string readable_metric(const std::string& metric_pointer, double value) {
+  const auto has = [&](std::string_view unit) { return has_unit_suffix(metric_pointer, unit); };
+  if (is_share(metric_pointer)) return readable_percent(value);
   if (has("_us")) return readable_us(value);
   if (has("_s") && !has("_per_s")) return readable_us(value * 1e6);
   if (!std::isfinite(value)) return readable_ratio(value);
-  if (has("_bytes") || pointer.ends_with("/bytes")) return readable_bytes(value);
+  if (has("_bytes") || metric_pointer.ends_with("/bytes")) return readable_bytes(value);
   if (has("_per_s")) return readable_count(value) + "/s";
-  if (std::abs(value) < 1000 && is_count(pointer)) return readable_count(value);
+  if (std::abs(value) < 1000 && is_count(metric_pointer)) return readable_count(value);
   return std::abs(value) >= 10000 ? readable_count(value) : readable_ratio(value);
 }
 
-std::string readable_bound(const std::string& pointer, double value) {
-  std::string text = readable_metric(pointer, value);
+std::string readable_bound(const std::string& metric_pointer, double value) {
+  std::string text = readable_metric(metric_pointer, value);
   const std::size_t point = text.find('.');
   if (point == std::string::npos) return text;
   const std::size_t end = std::min(text.find_first_not_of("0123456789", point + 1), text.size());
@@ -108,26 +108,29 @@ std::string format_counted_noun(double count, std::string_view noun) {
   return fmt::format("{:.0f} {}{}", count, noun, count == 1 ? "" : "s");
 }
 
-std::string format_value(const std::string& pointer, double value) {
-  if (is_share(pointer)) return format_percent(value);
-  if (has_unit_suffix(pointer, "_us")) return format_duration(value / 1e6);
+std::string format_value(const std::string& metric_pointer, double value) {
+  if (is_share(metric_pointer)) return format_percent(value);
+  if (has_unit_suffix(metric_pointer, "_us")) return format_duration(value / 1e6);
   for (const char* rate : {"carried_per_s", "put_per_s", "offered_per_s", "rate_per_s"}) {
-    if (pointer.ends_with(rate)) return format_rate(value);
+    if (metric_pointer.ends_with(rate)) return format_rate(value);
   }
-  const bool is_time = has_unit_suffix(pointer, "_s") && !has_unit_suffix(pointer, "_per_s");
-  return is_time ? format_duration(value) : readable_metric(pointer, value);
+  const bool is_time =
+      has_unit_suffix(metric_pointer, "_s") && !has_unit_suffix(metric_pointer, "_per_s");
+  return is_time ? format_duration(value) : readable_metric(metric_pointer, value);
 }
 
-std::string format_estimate(const std::string& pointer, const Estimate& e) {
-  std::string text = format_value(pointer, e.value);
+std::string format_estimate(const std::string& metric_pointer, const Estimate& e) {
+  std::string text = format_value(metric_pointer, e.value);
   if (std::isfinite(e.low) && std::isfinite(e.high)) {
-    return fmt::format("{} ({} to {})", text, format_value(pointer, e.low),
-                       format_value(pointer, e.high));
+    return fmt::format("{} ({} to {})", text, format_value(metric_pointer, e.low),
+                       format_value(metric_pointer, e.high));
   }
   if (!std::isfinite(e.value) || !(e.within > 0) || text.starts_with('<')) return text;
-  const bool is_time = has_unit_suffix(pointer, "_us") || has_unit_suffix(pointer, "_s");
-  if (is_time && text.find(' ') != std::string::npos && !has_unit_suffix(pointer, "_per_s")) {
-    return text + " ± " + format_value(pointer, e.within);  // "2h 36m"
+  const bool is_time =
+      has_unit_suffix(metric_pointer, "_us") || has_unit_suffix(metric_pointer, "_s");
+  if (is_time && text.find(' ') != std::string::npos &&
+      !has_unit_suffix(metric_pointer, "_per_s")) {
+    return text + " ± " + format_value(metric_pointer, e.within);  // "2h 36m"
   }
   std::string with = insert_interval_half_width(text, e);
   // The SI suffix appears on both the value and the half-width: "330k ± 22k".
@@ -138,16 +141,16 @@ std::string format_estimate(const std::string& pointer, const Estimate& e) {
   return with;
 }
 
-std::string format_table_estimate(const std::string& pointer, const Estimate& estimate) {
-  const std::string metric = shown_metric(pointer);
-  const bool times = !is_share(pointer) && std::isfinite(estimate.value) &&
+std::string format_table_estimate(const std::string& metric_pointer, const Estimate& estimate) {
+  const std::string metric = shown_metric(metric_pointer);
+  const bool times = !is_share(metric_pointer) && std::isfinite(estimate.value) &&
                      (metric.ends_with("max_over_mean") || metric.ends_with("/best") ||
                       metric.ends_with("/chance"));
-  return format_estimate(pointer, estimate) + (times ? "x" : "");
+  return format_estimate(metric_pointer, estimate) + (times ? "x" : "");
 }
 
-std::string format_table_value(const std::string& pointer, double value) {
-  return format_table_estimate(pointer, {.value = value});
+std::string format_table_value(const std::string& metric_pointer, double value) {
+  return format_table_estimate(metric_pointer, {.value = value});
 }
 
 }  // namespace shardsim

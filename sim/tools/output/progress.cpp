@@ -17,24 +17,24 @@ namespace shardsim {
 ProgressBar::ProgressBar(const Terminal& terminal, bool quiet)
     : terminal_(terminal), on_((terminal.err_is_terminal || terminal.json_messages) && !quiet) {}
 
-std::string ProgressBar::line(double share, double requests, double seconds,
+std::string ProgressBar::line(double fraction_done, double requests, double elapsed_s,
                               const std::string& note, std::size_t width, bool utf8) {
   constexpr std::size_t kBar = 24;
-  const std::string done = format_bar(share, kBar, utf8);
-  const double left = share > 0 ? seconds * (1 - share) / share : -1;
-  std::string text =
-      fmt::format("{}{}{}{} {:3.0f}%", utf8 ? "▕" : "[", done,
-                  std::string(kBar - display_width(done), ' '), utf8 ? "▏" : "]", share * 100);
+  const std::string done = format_horizontal_bar(fraction_done, kBar, utf8);
+  const double left = fraction_done > 0 ? elapsed_s * (1 - fraction_done) / fraction_done : -1;
+  std::string text = fmt::format("{}{}{}{} {:3.0f}%", utf8 ? "▕" : "[", done,
+                                 std::string(kBar - display_width(done), ' '), utf8 ? "▏" : "]",
+                                 fraction_done * 100);
   if (requests > 0) {
     text += fmt::format("  {} requests/s",
-                        readable_count(seconds > 0 ? std::floor(requests / seconds) : 0));
+                        readable_count(elapsed_s > 0 ? std::floor(requests / elapsed_s) : 0));
   }
   text += fmt::format("  {} left", readable_seconds(left));
   if (!note.empty()) text += "  " + note;
   return truncate_to_width(text, width - 1, utf8);
 }
 
-void ProgressBar::show(double share, double requests, const std::string& note) {
+void ProgressBar::show(double fraction_done, double requests, const std::string& note) {
   if (!on_) return;
   const std::lock_guard lock{mutex_};
   const Clock::time_point now = Clock::now();
@@ -43,14 +43,14 @@ void ProgressBar::show(double share, double requests, const std::string& note) {
   last_ = now;
   if (terminal_.json_messages) {
     const nlohmann::ordered_json progress{
-        {"type", "progress"}, {"fraction", share}, {"requests", requests}, {"text", note}};
+        {"type", "progress"}, {"fraction", fraction_done}, {"requests", requests}, {"text", note}};
     terminal_.err << progress.dump() + "\n" << std::flush;
     return;
   }
   drawn_ = true;
   const double seconds = std::chrono::duration<double>(now - start_).count();
   terminal_.err << kMark << 'K'
-                << line(share, requests, seconds, note, terminal_.width, terminal_.utf8)
+                << line(fraction_done, requests, seconds, note, terminal_.width, terminal_.utf8)
                 << std::flush;
 }
 
@@ -74,7 +74,7 @@ void ProgressBar::print_message(const std::string& message) {
   shardsim::print_message(terminal_, message);
 }
 
-std::string LiveLoad::take_due_lines(const RunProgress& p) {
+std::string LiveLoad::format_node_load_if_due(const RunProgress& p) {
   constexpr int kLinesOfRun = 20;
   if (p.cluster == nullptr || p.simulated * kLinesOfRun < p.duration * (lines_ + 1)) return {};
   struct Load {

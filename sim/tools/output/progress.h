@@ -24,10 +24,10 @@ class ProgressBar {
   ProgressBar(const ProgressBar&) = delete;
   ProgressBar& operator=(const ProgressBar&) = delete;
 
-  /// Updates the line. `share` is the part of the work that is done, from 0 to 1. `requests` is how
-  /// many requests were simulated so far; 0 if the work has none. `note` is added to the line, such
-  /// as "3 of 12".
-  void show(double share, double requests, const std::string& note = {});
+  /// Updates the line. `fraction_done` is the part of the work that is done, from 0 to 1.
+  /// `requests` is how many requests were simulated so far; 0 if the work has none. `note` is added
+  /// to the line, such as "3 of 12".
+  void show(double fraction_done, double requests, const std::string& note = {});
   /// Removes the line, so that something else can be printed.
   void clear();
   /// Prints lines above the progress line, even if that is off.
@@ -35,9 +35,9 @@ class ProgressBar {
   /// Removes the line and prints a message; see shardsim::print_message().
   void print_message(const std::string& message);
 
-  /// The text of the line when `seconds` have passed since the start.
-  static std::string line(double share, double requests, double seconds, const std::string& note,
-                          std::size_t width, bool utf8);
+  /// The text of the line when `elapsed_s` have passed since the start.
+  static std::string line(double fraction_done, double requests, double elapsed_s,
+                          const std::string& note, std::size_t width, bool utf8);
 
  private:
   using Clock = std::chrono::steady_clock;
@@ -57,10 +57,10 @@ class LiveLoad {
   explicit LiveLoad(const Terminal& terminal) : terminal_(terminal) {}
 
   /// The lines that are due since the last call, each with its line break; usually none.
-  std::string take_due_lines(const RunProgress& progress);
+  std::string format_node_load_if_due(const RunProgress& progress);
 
   // Compatibility aliases.
-  std::string due(const RunProgress& progress) { return take_due_lines(progress); }
+  std::string due(const RunProgress& progress) { return format_node_load_if_due(progress); }
 
  private:
   const Terminal& terminal_;

@@ -122,9 +122,10 @@ std::string truncate_to_width(std::string_view text, std::size_t width, bool utf
   return std::string{text.substr(0, end)} + (utf8 ? "…" : "~");
 }
 
-std::string format_bar(double share, std::size_t width, bool utf8) {
+std::string format_horizontal_bar(double filled_fraction, std::size_t width, bool utf8) {
   static constexpr std::array kEighths{"", "▏", "▎", "▍", "▌", "▋", "▊", "▉"};
-  const double clipped = share > 1 ? 1 : (share > 0 ? share : 0);  // NaN becomes 0
+  const double clipped =
+      filled_fraction > 1 ? 1 : (filled_fraction > 0 ? filled_fraction : 0);  // NaN becomes 0
   const auto eighths = static_cast<std::size_t>(clipped * static_cast<double>(width) * 8 + 0.5);
   std::string drawn;
   if (!utf8) return std::string((eighths + 4) / 8, '#');

@@ -47,8 +47,9 @@ std::size_t display_width(std::string_view text);
 
 /// Truncates a text to `width` columns. A truncated text ends in "…", or in "~" without UTF-8.
 std::string truncate_to_width(std::string_view text, std::size_t width, bool utf8);
-/// A bar that fills `share` (0 to 1) of `width` columns, to an eighth of a column with UTF-8.
-std::string format_bar(double share, std::size_t width, bool utf8);
+/// A bar that fills `filled_fraction` (0 to 1) of `width` columns, to an eighth of a column with
+/// UTF-8.
+std::string format_horizontal_bar(double filled_fraction, std::size_t width, bool utf8);
 
 /// Breaks a text at spaces and line breaks into lines of at most `width` columns. Each line begins
 /// with `indent` spaces.

@@ -41,7 +41,7 @@ constexpr std::array<AtlasChapter, 9> kAtlasChapters{{
 /// The scenario whose charts open the index page.
 constexpr std::string_view kOpeningScenario = "keys_on_nodes";
 
-std::string folder_description(const std::string& folder, const Registries& registries) {
+std::string scenario_folder_description(const std::string& folder, const Registries& registries) {
   for (const SystemKind* system : registries.systems) {
     if (system->name == folder) return std::string{system->summary};
   }
@@ -50,7 +50,8 @@ std::string folder_description(const std::string& folder, const Registries& regi
 }
 
 /// A scenario's reference result with its command and its published values; null if it has none.
-Json atlas_section(const std::filesystem::path& config, const std::vector<GalleryRow>& gallery) {
+Json report_section_for_scenario(const std::filesystem::path& config,
+                                 const std::vector<GalleryRow>& gallery) {
   Json section = reference_result(config);
   if (section.is_null()) return section;
   section["command"] = fmt::format("./shardsim run {}/{}", config.parent_path().filename().string(),
@@ -86,7 +87,7 @@ std::vector<std::string> write_atlas(const std::filesystem::path& folder,
   std::vector<std::string> missing;
   for (const BuiltInScenario& config : built_in_scenarios()) {
     const std::filesystem::path path{config.path};
-    Json section = atlas_section(path, gallery);
+    Json section = report_section_for_scenario(path, gallery);
     if (section.is_null()) {
       missing.push_back(config.path);
       continue;
@@ -125,7 +126,7 @@ std::vector<std::string> write_atlas(const std::filesystem::path& folder,
     }
     site.push_back({{"file", file},
                     {"title", chapter.title},
-                    {"about", folder_description(page.folder, registries)},
+                    {"about", scenario_folder_description(page.folder, registries)},
                     {"questions", std::move(questions)}});
   }
   const auto write = [&](const std::string& file, Json sections) {

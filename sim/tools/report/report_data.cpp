@@ -48,7 +48,7 @@ struct SectionRuns {
   }
 
   /// Compares the points by the default metrics and by those with expectations.
-  void compare_points() {
+  void add_sweep_point_comparison() {
     std::vector<std::string> expected;
     for (const Json& verdict : summary.at("expect")) {
       expected.push_back(current_metric_name(verdict.at("metric").get<std::string>()));
@@ -150,7 +150,7 @@ Json side_by_side_section(SectionRuns section, const RankingCriteria& criteria) 
   for (const RunRecord& run : section.runs) files.push_back(run.file);
   const std::vector<std::string> names = unique_file_stems(files);
   group_results_into_sweep_points(section, names, criteria);
-  section.compare_points();
+  section.add_sweep_point_comparison();
   if (files.size() > 1) {
     std::vector<std::string> answers;
     for (std::size_t i = 0; i < files.size(); ++i) {
@@ -209,7 +209,7 @@ class ReportReader {
     }
   }
 
-  StoredResults load_result_within_limit(const std::string& path) {
+  StoredResults load_result_noting_count_limit(const std::string& path) {
     if (++results_ == kMaxResults) {
       left_out_.push_back(
           fmt::format("all results after {}: a report reads at most {}", path, kMaxResults));
@@ -247,14 +247,14 @@ class ReportReader {
     for (const RunRecord& run : sweep.runs) {
       if (!std::filesystem::path{run.file}.has_filename()) continue;  // the run failed
       read_or_record_error(run.file, [&] {
-        const StoredResults one = load_result_within_limit(run.file);
+        const StoredResults one = load_result_noting_count_limit(run.file);
         const bool first = std::ranges::count(section.runs, run.point, &RunRecord::point) == 0;
         section.add(one, run.point,
                     first ? run_chart_data(one.metrics.json(), one.json->at("config")) : Json{});
       });
     }
     // Summaries of earlier releases lack these. Their generated answers give way to the ranking.
-    if (!section.summary.contains("compared")) section.compare_points();
+    if (!section.summary.contains("compared")) section.add_sweep_point_comparison();
     if (!section.summary.contains("ranking")) {
       const std::string ranked = section.rank_and_summarize_designs(criteria);
       const bool authored = config.contains("answer") || !section.summary.at("expect").empty();
@@ -269,9 +269,9 @@ class ReportReader {
     if (const auto sections = member_text(text, "sections")) {
       for (Json& section : Json::parse(*sections)) sections_.push_back(std::move(section));
     } else if (member_text(text, "strategies") && member_text(text, "objective")) {
-      sections_.push_back(capacity_section(Json::parse(text)));
+      sections_.push_back(capacity_report_section(Json::parse(text)));
     } else {
-      add_result(load_result_within_limit(path));
+      add_result(load_result_noting_count_limit(path));
     }
   }
 
@@ -286,7 +286,7 @@ class ReportReader {
       return sections_.push_back(report_section(summary, study.runs, study.shown));
     }
     Json charts = run_chart_data(metrics, config);
-    charts.update(single_strategy_charts(metrics, config));
+    charts.update(placement_charts_if_single_strategy(metrics, config));
     auto same = std::ranges::find_if(singles_, [&](const auto& single) {
       const Json& other = single.second.summary;
       return other["name"] == summary["name"] && other["question"] == summary["question"];
@@ -308,18 +308,18 @@ class ReportReader {
   std::size_t results_{};
 };
 
-/// Appends JSON with numbers rounded as in results. In the outermost `levels`, each member has its
-/// own line.
-void append_json_lines(std::string& text, const Json& json, int levels) {
+/// Appends JSON with numbers rounded as in results. In the outermost `expanded_depth` levels, each
+/// member has its own line.
+void append_multiline_json(std::string& text, const Json& json, int expanded_depth) {
   if (!json.is_structured() || json.empty()) {
     text += json.is_number_float() ? number_text(json.get<double>()) : json_text(json);
     return;
   }
-  const std::string line = levels > 0 ? "\n" : "";
+  const std::string line = expanded_depth > 0 ? "\n" : "";
   const char* separator = json.is_array() ? "[" : "{";
   for (const auto& [key, value] : json.items()) {
     text += separator + line + (json.is_object() ? json_text(Json(key)) + ":" : "");
-    append_json_lines(text, value, levels - 1);
+    append_multiline_json(text, value, expanded_depth - 1);
     separator = ",";
   }
   text += line + (json.is_array() ? "]" : "}");
@@ -344,7 +344,7 @@ std::string format_search_report_file(Json summary) {
 
 std::string report_file(const ReportData& data) {
   std::string text;
-  append_json_lines(text, Json::parse(data.json), 4);  // down to the members of each point
+  append_multiline_json(text, Json::parse(data.json), 4);  // down to the members of each point
   return text + "\n";
 }
 

@@ -70,7 +70,7 @@ bool has_slow_nodes(const Json& config) {
 /// the lower bound and random-hash baselines.
 Json node_load_chart_data(const Json& metrics, const Json& config) {
   const Json::json_pointer at{"/hotspot/node"};
-  if (!metrics.contains(at)) return single_strategy_load(metrics);
+  if (!metrics.contains(at)) return node_load_chart_if_single_strategy(metrics);
   if (!metrics.at(at).contains("loads")) return {};
   const Json& node = metrics.at(at);
   const double mean = number_of_json(node.at("mean")).value_or(NAN);
@@ -138,7 +138,7 @@ double json_duration_member_s(const Json& entry, const char* member) {
 }
 
 /// The events of the config, in the form { "at_s": 5, "for_s": 2, "text": "crash 3" }.
-Json event_markers(const Json& config) {
+Json config_event_chart_markers(const Json& config) {
   constexpr std::size_t kMaxListedIds = 4;
   Json events = Json::array();
   for (const Json& entry : config.value("events", Json::array())) {
@@ -201,8 +201,8 @@ Json strategy_load_chart_data(const Json& load) {
 }
 
 /// A list of shares, rounded for charts. Empty if a result of an earlier version lacks it.
-Json rounded_fractions_json(const Json& from, const char* pointer) {
-  Json numbers = from.value(Json::json_pointer{pointer}, Json::array());
+Json rounded_fractions_json(const Json& from, const char* array_pointer) {
+  Json numbers = from.value(Json::json_pointer{array_pointer}, Json::array());
   for (Json& n : numbers) n = std::round(n.get<double>() * 1e6) / 1e6;
   return numbers;
 }
@@ -215,7 +215,7 @@ Json rounded_data_movement_json(const Json& change) {
 }
 
 /// The study's settings, which the laboratory below the results starts with.
-Json laboratory_settings(const Json& strategy, const Json& config) {
+Json initial_placement_lab_settings(const Json& strategy, const Json& config) {
   const Json lab = config.value("lab", Json::object());
   Json with{{"settings", strategy.at("settings")}};
   for (const char* name : {"keys", "zipf", "replicas", "salt"}) {
@@ -243,7 +243,7 @@ Json placement_chart_data(const Json& strategy, const Json& metrics, const Json&
   }
   for (const char* change : {"add", "remove"})
     placed[change] = rounded_data_movement_json(strategy.at(change));
-  placed["with"] = laboratory_settings(strategy, config);
+  placed["with"] = initial_placement_lab_settings(strategy, config);
   return placed;
 }
 
@@ -283,20 +283,21 @@ Json run_chart_data(const Json& metrics, const Json& config) {
     parts.erase("lock");
   shown["never"] = json_of_number(run_error_rate(run));
   shown["moved"] = data_moved_chart_data(run);
-  add("events", "events", Json::array(), [&] { return event_markers(config); });
+  add("events", "events", Json::array(), [&] { return config_event_chart_markers(config); });
   add("moves", "rebalancing", Json::array(), [&] { return rebalancing_markers(metrics); });
   if (!missing.empty()) shown["missing"] = std::move(missing);
   return shown;
 }
 
-Json single_strategy_load(const Json& metrics) {
+Json node_load_chart_if_single_strategy(const Json& metrics) {
   const Json::json_pointer load{"/strategies/0/salted_load"};
   if (!metrics.contains(load) || metrics.at("strategies").size() > 1) return {};
   return strategy_load_chart_data(metrics.at(load));
 }
 
-Json single_strategy_charts(const Json& metrics, const Json& config) {
-  const bool one = !single_strategy_load(metrics).is_null() && metrics.contains(kKeysMovedOnJoin);
+Json placement_charts_if_single_strategy(const Json& metrics, const Json& config) {
+  const bool one =
+      !node_load_chart_if_single_strategy(metrics).is_null() && metrics.contains(kKeysMovedOnJoin);
   return one ? strategy_chart_data(metrics.at("strategies")[0], metrics, config) : Json::object();
 }
 
@@ -334,7 +335,7 @@ std::string metric_pointer_for_first_strategy(const std::string& metric) {
 
 std::string describe_study_metric(const std::string& metric) {
   const std::string first = metric_pointer_for_first_strategy(metric);
-  return first == metric ? "" : prose_name_without_list_index(first).substr(std::strlen("the "));
+  return first == metric ? "" : metric_name_without_array_index(first).substr(std::strlen("the "));
 }
 
 }  // namespace shardsim

@@ -28,12 +28,12 @@ StudiedStrategies studied_strategies(const nlohmann::ordered_json& metrics,
                                      const nlohmann::ordered_json& config);
 
 /// The load by node, as in run_chart_data(), of a lab study with one strategy; otherwise null.
-nlohmann::ordered_json single_strategy_load(const nlohmann::ordered_json& metrics);
+nlohmann::ordered_json node_load_chart_if_single_strategy(const nlohmann::ordered_json& metrics);
 
 /// The data for `report/src/placements.js` of a lab study with one strategy; otherwise an empty
 /// object.
-nlohmann::ordered_json single_strategy_charts(const nlohmann::ordered_json& metrics,
-                                              const nlohmann::ordered_json& config);
+nlohmann::ordered_json placement_charts_if_single_strategy(const nlohmann::ordered_json& metrics,
+                                                           const nlohmann::ordered_json& config);
 
 /// The metrics that strategies are compared by, as JSON pointers without the strategy's index.
 std::vector<std::string> study_metrics();

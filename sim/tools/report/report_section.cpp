@@ -25,7 +25,7 @@ double json_number_member(const Json& object, const char* name) {
 }
 
 /// A sweep point's latencies by operation and percentile, averaged over its runs.
-Json mean_latencies(const PointRuns& point) {
+Json mean_latency_percentiles_json(const PointRuns& point) {
   Json operations = Json::object();
   for (const auto& [metric, number] : point.runs[0]->metrics.numbers()) {
     const std::vector<std::string> steps = split_json_pointer(metric);
@@ -73,11 +73,12 @@ Json annotated_sweep_points_json(Json points, const std::vector<std::string>& se
     point["names"] = Json::array();
     for (const std::string& setting : settings) {
       point["names"].push_back(
-          setting == kPointName ? label : value_label(setting, *selected_value(values, setting)));
+          setting == kPointName ? label
+                                : setting_value_label(setting, *selected_value(values, setting)));
     }
     const auto found = std::ranges::find(grouped, values, &PointRuns::values);
     if (found == grouped.end()) continue;
-    point["latency_us"] = mean_latencies(*found);
+    point["latency_us"] = mean_latency_percentiles_json(*found);
     point.update(charts[static_cast<std::size_t>(found->runs[0] - runs.data())]);
     // The heat map is large and nearly the same for all points, so only the first has it.
     if (&point != &points.front()) point.erase("heat");
@@ -121,7 +122,7 @@ Json displayed_metrics_json(const Json& points) {
 }
 
 /// A design's entry in `compared`. `metric` is max throughput, or the key "nodes".
-Json capacity_comparison_entry(const Json& design, const std::string& metric) {
+Json design_capacity_estimates_json(const Json& design, const std::string& metric) {
   const Json& limit = design.at(metric == "nodes" ? "nodes" : "rate_per_s");
   const double low = json_number_member(limit, "low");
   const double high = json_number_member(limit, "high");
@@ -157,7 +158,7 @@ Json report_section(const Json& summary, std::span<const RunRecord> runs,
   }
   for (std::size_t i = 0; i < compared.size() && !slo.empty() && section.contains("ranking"); ++i) {
     const auto flag = summary["ranking"].at("flags").at(i).get<std::string>();
-    section["points"][i]["holds"] = flag != flag_text(DesignFlag::misses_slo);
+    section["points"][i]["holds"] = flag != disqualification_label(DesignFlag::misses_slo);
   }
   section["settings"] = Json::array();
   const std::vector<std::string> titles = setting_titles(settings);
@@ -168,7 +169,7 @@ Json report_section(const Json& summary, std::span<const RunRecord> runs,
   return section;
 }
 
-Json capacity_section(const Json& capacity) {
+Json capacity_report_section(const Json& capacity) {
   const bool nodes = capacity.at("strategies").at(0).contains("nodes");
   const std::string metric = nodes ? "nodes" : kMaxThroughput;
   Json summary{
@@ -178,7 +179,7 @@ Json capacity_section(const Json& capacity) {
       {"doubts", Json::array()},
       {"ranking", {{"metric", metric}, {"summary", capacity.value("summary", Json::array())}}}};
   for (const Json& design : capacity.at("strategies")) {
-    summary["compared"].push_back(capacity_comparison_entry(design, metric));
+    summary["compared"].push_back(design_capacity_estimates_json(design, metric));
     if (!design.contains("error")) continue;
     summary["doubts"].push_back({{"setting", design.at("name")}, {"text", design["error"]}});
   }

@@ -20,7 +20,7 @@ nlohmann::ordered_json report_section(const nlohmann::ordered_json& summary,
                                       std::span<const Expectation> slo = {});
 
 /// The section for the output of `capacity --json`.
-nlohmann::ordered_json capacity_section(const nlohmann::ordered_json& capacity);
+nlohmann::ordered_json capacity_report_section(const nlohmann::ordered_json& capacity);
 
 /// File names without folder and extension, or the whole paths if those names are not unique.
 std::vector<std::string> unique_file_stems(const std::vector<std::string>& paths);

@@ -49,7 +49,7 @@ std::optional<MetricName> declared_metric(std::string_view pointer) {
   return {};
 }
 
-std::vector<MetricName> background_metrics() {
+std::vector<MetricName> background_work_metrics() {
   const std::lock_guard lock{metric_catalog().mutex};
   std::vector<MetricName> found;
   for (const MetricName& m : metric_catalog().all()) {

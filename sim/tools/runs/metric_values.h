@@ -59,7 +59,7 @@ void register_metric_declarations(std::function<std::vector<MetricName>()> names
 /// The declaration of the metric at this JSON pointer; nullopt if there is none.
 std::optional<MetricName> declared_metric(std::string_view pointer);
 /// The metrics that systems declare as background work; see MetricSink::mark_as_background_work().
-std::vector<MetricName> background_metrics();
+std::vector<MetricName> background_work_metrics();
 
 /// The metrics of one run, parsed once. Paths are JSON pointers into a result ("/metrics/…").
 class MetricValues {

@@ -199,16 +199,20 @@ std::string result_text(const Result& r) {
       warnings_json(to_warnings(r.doubts)), json_text(run));
 }
 
-std::optional<std::string_view> member_text(std::string_view json, std::string_view name) {
-  json = without_surrounding_whitespace(json);
-  for (char before = '{'; json.starts_with(before); before = ',') {
-    const std::size_t colon = next_json_delimiter(json, 1);
-    const std::string_view key = without_surrounding_whitespace(json.substr(1, colon - 1));
-    if (!key.starts_with('"') || colon + 1 >= json.size() || json[colon] != ':') break;
-    const std::size_t end = next_json_delimiter(json, colon + 1);
-    if (key.substr(1, key.size() - 2) == name)
-      return without_surrounding_whitespace(json.substr(colon + 1, end - colon - 1));
-    json.remove_prefix(end);
+std::optional<std::string_view> member_text(std::string_view json_object_text,
+                                            std::string_view member_name) {
+  json_object_text = without_surrounding_whitespace(json_object_text);
+  for (char before = '{'; json_object_text.starts_with(before); before = ',') {
+    const std::size_t colon = next_json_delimiter(json_object_text, 1);
+    const std::string_view key =
+        without_surrounding_whitespace(json_object_text.substr(1, colon - 1));
+    if (!key.starts_with('"') || colon + 1 >= json_object_text.size() ||
+        json_object_text[colon] != ':')
+      break;
+    const std::size_t end = next_json_delimiter(json_object_text, colon + 1);
+    if (key.substr(1, key.size() - 2) == member_name)
+      return without_surrounding_whitespace(json_object_text.substr(colon + 1, end - colon - 1));
+    json_object_text.remove_prefix(end);
   }
   return {};
 }

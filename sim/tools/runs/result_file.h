@@ -76,9 +76,10 @@ std::optional<RunError> write_result(const Result& result, const std::filesystem
 /// The text of the result file: JSON, with a newline at the end.
 std::string result_text(const Result& result);
 
-/// The text of the member `name` of the JSON object `json`, byte for byte; nullopt if there is no
-/// such member. `json` may be incomplete after that member.
-std::optional<std::string_view> member_text(std::string_view json, std::string_view name);
+/// The text of a member of a JSON object, byte for byte; nullopt if there is no
+/// such member. `json_object_text` may be incomplete after that member.
+std::optional<std::string_view> member_text(std::string_view json_object_text,
+                                            std::string_view member_name);
 
 /// Whether a file's text is a result rather than a config.
 bool is_result(std::string_view json);

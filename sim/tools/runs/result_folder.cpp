@@ -50,15 +50,16 @@ std::string read_result_header_string(const std::filesystem::path& file, std::st
   return json.starts_with('"') ? value_text(json) : "";
 }
 
-void insert_journal_entries(const std::filesystem::path& folder, std::set<std::string>& names) {
+void collect_result_names_from_journal(const std::filesystem::path& folder,
+                                       std::set<std::string>& names) {
   std::istringstream journal{file_text_or_empty(folder / kSweepJournal)};
   for (std::string name; std::getline(journal, name);) names.insert(name);
 }
 
 }  // namespace
 
-std::string point_name(const ConfigFile& config, std::size_t point) {
-  const Point& p = config.points[point];
+std::string point_name(const ConfigFile& config, std::size_t sweep_point_index) {
+  const Point& p = config.points[sweep_point_index];
   std::string name;
   const bool named = selected_value(p.values, kPointName) != nullptr;
   for (const auto& [pointer, value] : p.values) {
@@ -75,12 +76,12 @@ std::string point_name(const ConfigFile& config, std::size_t point) {
   constexpr std::size_t kMaxLength = 80;
   name = name.substr(0, kMaxLength);
   if (p.replication > 0) name += fmt::format("{}r{}", name.empty() ? "" : "_", p.replication);
-  const std::size_t index = point / config.replications;
+  const std::size_t index = sweep_point_index / config.replications;
   return fmt::format("{:03}{}{}", index, name.empty() ? "" : "_", name);
 }
 
-std::string result_name(const ConfigFile& config, std::size_t point) {
-  return point_name(config, point) + ".json";
+std::string result_name(const ConfigFile& config, std::size_t sweep_point_index) {
+  return point_name(config, sweep_point_index) + ".json";
 }
 
 std::string result_config_hash(const std::filesystem::path& file) {
@@ -96,7 +97,7 @@ std::optional<int> result_model_version(const std::filesystem::path& file) {
 std::string scenario_name_in_folder(const std::filesystem::path& folder,
                                     std::set<std::string> results) {
   std::string name = read_result_header_string(folder / "summary.json", "name");
-  insert_journal_entries(folder, results);
+  collect_result_names_from_journal(folder, results);
   for (const std::string& file : results) {
     if (name.empty()) name = read_result_header_string(folder / file, "name");
   }
@@ -127,7 +128,7 @@ void ResultFolder::clear_earlier_sweep() {
   for (const auto* names : {&earlier_, &results_}) {
     for (const std::string& name : *names) journal += name + "\n";
   }
-  insert_journal_entries(folder_, earlier_);
+  collect_result_names_from_journal(folder_, earlier_);
   write_all(journal_->descriptor(), journal, journal_->path());
   for (const char* name : {"index.csv", "points.csv", "summary.json"})
     ::unlink((folder_ / name).c_str());
@@ -137,10 +138,10 @@ void ResultFolder::clear_earlier_sweep() {
   begun_ = true;
 }
 
-void ResultFolder::add_results(const std::set<std::string>& more) {
+void ResultFolder::add_results(const std::set<std::string>& result_file_names) {
   const std::lock_guard lock{mutex_};
   std::string journal;
-  for (const std::string& name : more) {
+  for (const std::string& name : result_file_names) {
     if (!results_.insert(name).second || !begun_) continue;
     journal += name + "\n";
     if (earlier_.contains(name) && !kept_.contains(name)) remove_result(name);
@@ -161,16 +162,16 @@ void ResultFolder::write(const std::string& name, std::string_view text) {
   write_atomically(folder_ / name, text, [this] { clear_earlier_sweep(); });
 }
 
-void ResultFolder::finish(std::string_view index, std::string_view points,
-                          std::string_view summary) {
+void ResultFolder::finish(std::string_view index_csv_text, std::string_view points_csv_text,
+                          std::string_view summary_json_text) {
   std::error_code unknown;
   if (!begun_ && kept_.empty() && std::filesystem::exists(folder_ / "index.csv", unknown)) {
     throw RunError(fmt::format("{}: no new result was written; its files are from an earlier sweep",
                                folder_.string()));
   }
-  write_atomically(folder_ / "index.csv", index, [this] { clear_earlier_sweep(); });
-  write_atomically(folder_ / "points.csv", points);
-  write_atomically(folder_ / "summary.json", summary);
+  write_atomically(folder_ / "index.csv", index_csv_text, [this] { clear_earlier_sweep(); });
+  write_atomically(folder_ / "points.csv", points_csv_text);
+  write_atomically(folder_ / "summary.json", summary_json_text);
   for (const std::string& name : earlier_) {
     if (!results_.contains(name)) remove_result(name);
   }

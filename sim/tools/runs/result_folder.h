@@ -14,9 +14,9 @@ namespace shardsim {
 struct ConfigFile;
 
 /// A short file name for a run, from its swept values: "003_ring_r2".
-std::string point_name(const ConfigFile& config, std::size_t point);
+std::string point_name(const ConfigFile& config, std::size_t sweep_point_index);
 /// The name of the run's result file in the folder of its sweep.
-std::string result_name(const ConfigFile& config, std::size_t point);
+std::string result_name(const ConfigFile& config, std::size_t sweep_point_index);
 
 /// A result file's config_hash(), which covers the model version. Empty if there is no result.
 std::string result_config_hash(const std::filesystem::path& file);
@@ -47,16 +47,17 @@ class ResultFolder {
   ~ResultFolder();
 
   /// Announces more files that write() will write. Throws RunError if the folder is not writable.
-  void add_results(const std::set<std::string>& more);
+  void add_results(const std::set<std::string>& result_file_names);
   /// Keeps an earlier sweep's result file that this sweep reuses. Call it before add_results().
-  void keep(const std::string& name) { kept_.insert(name); }
+  void keep(const std::string& reused_result_file) { kept_.insert(reused_result_file); }
 
   /// Writes a result file. Any thread may call this. Throws RunError if the file can't be written.
   void write(const std::string& name, std::string_view text);
   /// Writes index.csv, points.csv and summary.json, and removes the results of earlier sweeps.
   /// Throws RunError if a file can't be written. Also throws if this sweep has no result at all and
   /// the folder has the index of an earlier one.
-  void finish(std::string_view index, std::string_view points, std::string_view summary);
+  void finish(std::string_view index_csv_text, std::string_view points_csv_text,
+              std::string_view summary_json_text);
 
  private:
   void clear_earlier_sweep();

@@ -28,14 +28,14 @@ class RunWriter {
         sampling_(result.sampling.empty() ? Json::object() : Json::parse(result.sampling)) {}
 
   Document write() && {
-    write_operations();
+    write_operation_latency_table();
     doc_.append(trace_quality_notes(m_["/metrics/workload/spread_over_s"],
                                     m_["/metrics/workload/bad_rows"]))
-        .gap();
+        .blank_line();
     write_cpu_and_imbalance();
     write_errors();
     write_rebalancing();
-    write_background_work();
+    write_background_work_metrics();
     doc_.value("Bottleneck", options_.bottleneck.cause);
     doc_.value("Diagnosis", options_.bottleneck.details, Verbosity::verbose);
     const auto charts = [metrics = m_](const Terminal& t) {
@@ -62,7 +62,7 @@ class RunWriter {
     return NumberCell{metric, {value, number_of_json(error[metric]).value_or(NAN) * value}};
   }
 
-  void write_operations() {
+  void write_operation_latency_table() {
     const auto table_with = [](const char* first, std::initializer_list<const char*> numbers) {
       DataTable table{{{first}}};
       for (const char* title : numbers) table.columns.push_back({title, Align::right});
@@ -85,7 +85,7 @@ class RunWriter {
                           cell("max", true), readable_count(m_[op + "/completed"]),
                           failed > 0 ? readable_percent(failed) : "0"});
     }
-    doc_.gap().table(table, TableIn::all_but_csv);
+    doc_.blank_line().table(table, TableIn::all_but_csv);
     doc_.note(table.rows.empty() ? "No request was measured." : "").table(csv, TableIn::csv);
     if (sampling_.empty()) {
       doc_.note("1 seed; ± is a 95% confidence interval over this run's time", Verbosity::verbose);
@@ -101,12 +101,14 @@ class RunWriter {
   }
 
   /// The hottest keys or partitions with their load shares: "key 17 (6.50%), key 4 (3.27%)"
-  std::string format_hottest_items(const std::string& item_kind, std::size_t count) const {
+  std::string format_hottest_with_load_shares(const std::string& node_partition_or_key,
+                                              std::size_t count) const {
     std::vector<std::string> items;
-    for (const Json& entry : m_.json("/metrics/hotspot/" + item_kind + "/hottest")) {
+    for (const Json& entry : m_.json("/metrics/hotspot/" + node_partition_or_key + "/hottest")) {
       if (items.size() == count) break;
       std::string name = entry.value("name", "");
-      if (item_kind == "node") name = fmt::format("node {} in {}", entry["id"].dump(), name);
+      if (node_partition_or_key == "node")
+        name = fmt::format("node {} in {}", entry["id"].dump(), name);
       const double share = number_of_json(entry["share"]).value_or(NAN);
       items.push_back(name + " (" + format_percent(share) + ")");
     }
@@ -145,10 +147,10 @@ class RunWriter {
     const double top_share = m_["/metrics/hotspot/key/hottest/0/share"];
     const std::string within = error > 0.1 * top_share ? ", each ± " + format_percent(error) : "";
     if (top_share > 0) {
-      doc_.value("Hottest keys", format_hottest_items("key", 3) + within,
+      doc_.value("Hottest keys", format_hottest_with_load_shares("key", 3) + within,
                  top_share >= 0.01 ? Verbosity::normal : Verbosity::verbose);
     }
-    doc_.value("Hottest nodes", format_hottest_items("node", 5), Verbosity::verbose);
+    doc_.value("Hottest nodes", format_hottest_with_load_shares("node", 5), Verbosity::verbose);
     if (!result_.carried_per_s.empty()) {
       const double limit = result_.carried_per_s[0];
       doc_.value("Max throughput",
@@ -238,9 +240,9 @@ class RunWriter {
     }
   }
 
-  void write_background_work() {
+  void write_background_work_metrics() {
     std::vector<std::string> items;
-    for (const MetricName& metric : background_metrics()) {
+    for (const MetricName& metric : background_work_metrics()) {
       const double value = m_.find(metric.pointer).value_or(0);
       if (value > 0) items.push_back(metric.heading + " " + format_value(metric.pointer, value));
     }
@@ -303,7 +305,7 @@ std::string run_summary_text(const Result& result, std::span<const Expectation> 
 Document warnings_and_files_document(std::span<const ConfigWarning> warnings,
                                      const Document& files) {
   Document doc;
-  doc.gap();
+  doc.blank_line();
   std::map<std::string_view, std::size_t> count;
   for (const ConfigWarning& d : warnings) count[d.setting] += d.kind == Problem::Kind::warning;
   for (const ConfigWarning& d : warnings) {
@@ -335,16 +337,16 @@ Document verdicts_document(std::span<const Verdict> verdicts) {
   return doc;
 }
 
-Document trace_quality_notes(double spread_over_s, double bad_rows) {
+Document trace_quality_notes(double timestamp_resolution_s, double unreadable_rows) {
   Document doc;
-  if (spread_over_s > 0) {
+  if (timestamp_resolution_s > 0) {
     doc.note(fmt::format(
         "The trace's timestamps are rounded to {:g}s, so requests with equal times were spread "
         "at random over that interval (/workload/trace/equal_times).",
-        spread_over_s));
+        timestamp_resolution_s));
   }
-  if (bad_rows > 0)
-    doc.note("Unreadable rows of the trace were skipped: " + readable_count(bad_rows) + ".");
+  if (unreadable_rows > 0)
+    doc.note("Unreadable rows of the trace were skipped: " + readable_count(unreadable_rows) + ".");
   return doc;
 }
 

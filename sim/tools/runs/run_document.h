@@ -15,8 +15,8 @@ namespace shardsim {
 /// with the defaults that decide the result. Swept settings are left out, and so are those at or
 /// below a pointer in `searched`. `first_run` adds the data size and the hottest key's share; it
 /// may be empty.
-Document setup_document(const ConfigFile& config, const MetricValues& first_run,
-                        std::vector<std::string> searched = {});
+Document scenario_setup_summary(const ConfigFile& config, const MetricValues& first_run,
+                                std::vector<std::string> searched = {});
 
 struct RunDocumentOptions {
   Diagnosis bottleneck{};
@@ -42,7 +42,7 @@ Document warnings_and_files_document(std::span<const ConfigWarning> warnings,
 /// A summary line for all expectations that passed, and one for each failure. --verbose lists all.
 Document verdicts_document(std::span<const Verdict> verdicts);
 /// Notes on a trace whose times are rounded or that has unreadable rows.
-Document trace_quality_notes(double spread_over_s, double bad_rows);
+Document trace_quality_notes(double timestamp_resolution_s, double unreadable_rows);
 
 // Lab studies (study_document.cpp).
 

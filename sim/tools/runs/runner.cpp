@@ -61,7 +61,7 @@ class StoredRuns {
     record.point = config_.points[run].values;
     record.seed = config_.points[run].seed;
     record.file = file;
-    if (record.cached) return complete_and_trim_record(run, record);
+    if (record.cached) return finalize_record_and_drop_unused_metrics(run, record);
     if (store_.read_only) throw RunError("there is no complete result of this point");
     // If the run fails, the result of an earlier version of the plug-in must not pass for its own.
     if (uses_plugin_in_run(run) && !result_config_hash(store_.folder / file).empty()) {
@@ -77,7 +77,7 @@ class StoredRuns {
     record.requests = static_cast<double>(result.requests);
     record.events = static_cast<double>(result.events);
     record.wall_s = result.wall_s;
-    complete_and_trim_record(run, record);
+    finalize_record_and_drop_unused_metrics(run, record);
     result.carried_per_s = record.max_throughputs;
     result.config_folder = config_.folder_from(store_.folder);
     if (store_.owner != nullptr) {
@@ -93,7 +93,7 @@ class StoredRuns {
     return uses_any_plugin(config_.points[run].config, *config_.registries);
   }
 
-  void complete_and_trim_record(std::size_t run, RunRecord& record) const {
+  void finalize_record_and_drop_unused_metrics(std::size_t run, RunRecord& record) const {
     if (store_.complete) store_.complete(run, record);
     record.status = RunStatus::ok;
     if (run == 0) return;  // it supplies the suggestions for misspelled metrics
@@ -121,8 +121,8 @@ std::function<void(const RunnerProgress&)> adapt_fraction_done_callback(
   return [callback = std::move(callback)](const RunnerProgress& p) { callback(p.share); };
 }
 
-std::vector<RunRecord> Runner::execute(std::size_t tasks, bool report_within_tasks,
-                                       const Task& task) {
+std::vector<RunRecord> Runner::run_tasks_with_progress(std::size_t tasks, bool report_within_tasks,
+                                                       const Task& task) {
   std::vector<RunRecord> records(tasks);
   std::atomic<bool> stopped{stopped_};
   run_tasks_in_parallel(tasks, options_.jobs, [&](std::size_t i) {
@@ -188,11 +188,11 @@ std::vector<const RunRecord*> Runner::run(const std::vector<RunRequest>& request
     if (is_new) missing.emplace_back(&request, &entry->second);
     all.push_back(&entry->second);
   }
-  std::vector<RunRecord> records =
-      execute(missing.size(), options_.progress_within_runs,
-              [&](std::size_t i, RunRecord& record, const auto& progress) {
-                record = missing[i].first->run({.progress = progress, .chance = false});
-              });
+  std::vector<RunRecord> records = run_tasks_with_progress(
+      missing.size(), options_.progress_within_runs,
+      [&](std::size_t i, RunRecord& record, const auto& progress) {
+        record = missing[i].first->run({.progress = progress, .chance = false});
+      });
   for (std::size_t i = 0; i < missing.size(); ++i) *missing[i].second = std::move(records[i]);
   for (const RunRecord*& record : all) {
     if (record->status == RunStatus::not_run) record = nullptr;
@@ -211,21 +211,22 @@ std::vector<RunRecord> Runner::run(const ConfigFile& config, std::span<const std
     if (cached.back() && store.owner != nullptr) store.owner->keep(file);
   }
   if (store.owner != nullptr) store.owner->add_results(files);
-  return execute(runs.size(), true, [&](std::size_t i, RunRecord& record, const auto& progress) {
-    const auto observe = [&](const RunProgress& p) {
-      if (runs[i] == 0 && store.first_run) store.first_run(p);
-      progress(p);
-    };
-    try {
-      stored.load_or_execute_run(runs[i], cached[i], observe, record);
-    } catch (const UsageError&) {
-      throw;
-    } catch (const std::bad_alloc&) {
-      throw;
-    } catch (const std::exception& e) {  // a fault in a user's system must not end the sweep
-      throw RunError(e.what());
-    }
-  });
+  return run_tasks_with_progress(
+      runs.size(), true, [&](std::size_t i, RunRecord& record, const auto& progress) {
+        const auto observe = [&](const RunProgress& p) {
+          if (runs[i] == 0 && store.first_run) store.first_run(p);
+          progress(p);
+        };
+        try {
+          stored.load_or_execute_run(runs[i], cached[i], observe, record);
+        } catch (const UsageError&) {
+          throw;
+        } catch (const std::bad_alloc&) {
+          throw;
+        } catch (const std::exception& e) {  // a fault in a user's system must not end the sweep
+          throw RunError(e.what());
+        }
+      });
 }
 
 SingleRun Runner::run(const ConfigFile& config, const SingleRunStore& store) {
@@ -235,7 +236,7 @@ SingleRun Runner::run(const ConfigFile& config, const SingleRunStore& store) {
   SingleRun single;
   Result& result = single.result;
   const std::vector<RunRecord> records =
-      execute(1, true, [&](std::size_t, RunRecord& record, const auto& progress) {
+      run_tasks_with_progress(1, true, [&](std::size_t, RunRecord& record, const auto& progress) {
         RunOptions options;
         options.progress = [&](const RunProgress& p) {
           if (store.progress) store.progress(p);
@@ -250,17 +251,19 @@ SingleRun Runner::run(const ConfigFile& config, const SingleRunStore& store) {
   if (!records[0].error.empty()) throw_error(records[0]);
   result.config_folder = config.folder_from(store.file.parent_path());
   if (store.complete) store.complete(result);
-  const std::string earlier_config = result_member(store.file, "config");
+  const std::string earlier_config = read_result_file_json_member(store.file, "config");
   single.write_error = write_result(result, store.file, store.csv);
-  single.replaced_other_config = !earlier_config.empty() && !single.write_error &&
-                                 earlier_config != result_member(store.file, "config");
+  single.replaced_other_config =
+      !earlier_config.empty() && !single.write_error &&
+      earlier_config != read_result_file_json_member(store.file, "config");
   return single;
 }
 
-std::size_t Runner::runs_left(double part) const {
+std::size_t Runner::runs_left_in_budget(double budget_fraction) const {
   if (runs_ == 0) return 1;
   const double each = std::max(requests_ / static_cast<double>(runs_), 1.0);
-  return static_cast<std::size_t>(std::max((part * options_.budget - requests_) / each, 0.0));
+  return static_cast<std::size_t>(
+      std::max((budget_fraction * options_.budget - requests_) / each, 0.0));
 }
 
 RunRecord simulate(const Scenario& scenario, const RunOptions& options,

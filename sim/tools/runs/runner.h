@@ -111,9 +111,9 @@ class Runner {
   SingleRun run(const ConfigFile& config, const SingleRunStore& store);
 
   /// Sets the expected total number of runs, for the progress where there is no budget.
-  void plan_runs(double runs) { planned_ = runs; }
+  void plan_runs(double expected_total_runs) { planned_ = expected_total_runs; }
   /// How many more runs of the mean size so far fit into this fraction of the request budget.
-  std::size_t runs_left(double part = 1) const;
+  std::size_t runs_left_in_budget(double budget_fraction = 1) const;
   double requests() const { return requests_; }
   double events() const { return events_; }
   std::size_t runs() const { return runs_; }
@@ -124,7 +124,8 @@ class Runner {
   using Task = std::function<void(std::size_t, RunRecord&, const ProgressCallback&)>;
   /// Runs tasks in parallel. With `report_within_tasks`, progress within each simulation is
   /// reported too.
-  std::vector<RunRecord> execute(std::size_t tasks, bool report_within_tasks, const Task& task);
+  std::vector<RunRecord> run_tasks_with_progress(std::size_t tasks, bool report_within_tasks,
+                                                 const Task& task);
   void report_progress() const;
 
   RunnerOptions options_;

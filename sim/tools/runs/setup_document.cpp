@@ -23,7 +23,7 @@ class SetupWriter {
                               *config.registries)
                     .report.values),
         varied_(std::move(varied)) {
-    std::ranges::copy(config.varying_settings(), std::back_inserter(varied_));
+    std::ranges::copy(config.settings_varying_across_sweep(), std::back_inserter(varied_));
   }
 
   std::string describe_simulated_setup() const {
@@ -243,8 +243,8 @@ class SetupWriter {
 
 }  // namespace
 
-Document setup_document(const ConfigFile& config, const MetricValues& first_run,
-                        std::vector<std::string> searched) {
+Document scenario_setup_summary(const ConfigFile& config, const MetricValues& first_run,
+                                std::vector<std::string> searched) {
   Document doc;
   if (config.first->study() != nullptr) {
     return doc.title(fmt::format("{}: study {}", config.name, config.first->study_kind().name))

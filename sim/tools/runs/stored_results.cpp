@@ -168,7 +168,7 @@ Json result_json(const std::filesystem::path& file) {
   return parse_stored_json(read_entire_file(file), file.string(), true);
 }
 
-std::string result_member(const std::filesystem::path& file, std::string_view name) {
+std::string read_result_file_json_member(const std::filesystem::path& file, std::string_view name) {
   const std::string text = file_text_or_empty(file);
   return is_result(text) ? std::string{member_text(text, name).value_or("")} : "";
 }

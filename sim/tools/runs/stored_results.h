@@ -33,7 +33,7 @@ StoredResults load_results(const std::string& path);
 nlohmann::ordered_json result_json(const std::filesystem::path& file);
 
 /// A member of a result file, byte for byte. Empty if the file is missing or is not a result.
-std::string result_member(const std::filesystem::path& file, std::string_view name);
+std::string read_result_file_json_member(const std::filesystem::path& file, std::string_view name);
 
 /// The run in a result file of an earlier sweep. It has the status `not_run` if the file is
 /// truncated or was edited. `extra_metrics`: see MetricValues.

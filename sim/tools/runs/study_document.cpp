@@ -124,7 +124,7 @@ std::string format_as_multiple(double ratio) {
 
 /// A lab study's CSV tables are written by --csv; `--format csv` has none.
 void add_study_table(Document& doc, DataTable table, Verbosity level = Verbosity::normal) {
-  doc.gap().table(std::move(table), TableIn::all_but_csv, level);
+  doc.blank_line().table(std::move(table), TableIn::all_but_csv, level);
 }
 
 struct StrategyColumn {
@@ -152,8 +152,9 @@ DataTable strategy_table(const PlacementResults& results, std::string title,
 }
 
 /// The imbalance of keys, load or writes, and with --verbose the range of the nodes' shares.
-void add_balance_tables(Document& doc, const PlacementResults& results, const std::string& title,
-                        const char* group, Verbosity level = Verbosity::normal) {
+void add_node_imbalance_tables(Document& doc, const PlacementResults& results,
+                               const std::string& title, const char* group,
+                               Verbosity level = Verbosity::normal) {
   const std::vector<StrategyColumn> imbalance{
       {"imbalance (max/mean)", "max_over_mean", &format_as_multiple},
       {"random hash", "chance", &format_as_multiple},
@@ -167,7 +168,7 @@ void add_balance_tables(Document& doc, const PlacementResults& results, const st
 }
 
 void add_salting_tables(Document& doc, const PlacementResults& results) {
-  add_balance_tables(doc, results, "salted writes", "/salted_load/");
+  add_node_imbalance_tables(doc, results, "salted writes", "/salted_load/");
   DataTable reads{{{"salted reads"}, {"max load/unsalted mean", Align::right}}};
   for (const auto& s : results.strategies) {
     reads.rows.push_back({s.label, (results.has_exact_salted_read_load() ? "" : "at least ") +
@@ -249,11 +250,12 @@ void add_hottest_keys(Document& doc, const PlacementResults& results) {
     if (top.size() < 3 && share >= 0.01) top.push_back(name + " (" + format_percent(share) + ")");
   }
   add_study_table(doc, std::move(table), Verbosity::verbose);
-  doc.gap().value("Hottest keys", join_with_commas(top));
+  doc.blank_line().value("Hottest keys", join_with_commas(top));
 }
 
 /// Bar charts of each node's share of the keys and of the load, on one scale for all strategies.
-std::string node_share_charts(const PlacementResults& results, const Terminal& terminal) {
+std::string key_and_load_distribution_charts(const PlacementResults& results,
+                                             const Terminal& terminal) {
   double max_share = 0;
   for (const auto& s : results.strategies) {
     max_share = std::max(
@@ -265,7 +267,7 @@ std::string node_share_charts(const PlacementResults& results, const Terminal& t
   const std::size_t width =
       std::clamp<std::size_t>((std::max(terminal.width, kTaken) - kTaken) / 2, 8, 40);
   const auto cell = [&](double share, Ink ink) {
-    const std::string drawn = format_bar(share / max_share, width, terminal.utf8);
+    const std::string drawn = format_horizontal_bar(share / max_share, width, terminal.utf8);
     return fmt::format("{}{:{}} {:>{}}", with_text_style(terminal, ink, drawn), "",
                        width - std::min(width, display_width(drawn)), format_percent(share),
                        kValueWidth);
@@ -284,7 +286,7 @@ std::string node_share_charts(const PlacementResults& results, const Terminal& t
   return lines;
 }
 
-Document metric_lists_document(const Result& result) {
+Document array_metrics_as_tables(const Result& result) {
   Document doc;
   for (const CsvTable& list : metric_lists_to_csv_tables(result.metrics.json())) {
     DataTable table;
@@ -300,8 +302,8 @@ Document metric_lists_document(const Result& result) {
 /// A value of each strategy, in ascending order: "9.09% (jump), 90.9% (modulo)". More than three
 /// strategies give a range, and there are no labels if all values read the same.
 template <class ValueOf>
-std::string strategy_values_text(const PlacementResults& results, NumberFormat format,
-                                 const ValueOf& value_of) {
+std::string format_value_per_placement_strategy(const PlacementResults& results,
+                                                NumberFormat format, const ValueOf& value_of) {
   std::vector<PlacementResults::Strategy> sorted = results.strategies;
   std::ranges::stable_sort(sorted, {}, value_of);
   std::string lowest = format(value_of(sorted.front()));
@@ -378,7 +380,7 @@ Document placement_study_header(const ConfigFile& config, const Result& result) 
 
 Document study_document(const Result& result) {
   const PlacementResults p{result};
-  if (p.strategies.empty()) return metric_lists_document(result);
+  if (p.strategies.empty()) return array_metrics_as_tables(result);
   Document doc;
   if (p.changes.empty() || p.changes[0].metric != "add") {
     add_key_ownership_table(doc, p, "nodes of each key", "nodes");
@@ -387,12 +389,13 @@ Document study_document(const Result& result) {
     if (change.metric != "reweight")
       add_key_ownership_table(doc, p, "each key, " + change.title, change.metric);
   }
-  add_balance_tables(doc, p, "keys", "/keys/", Verbosity::verbose);
-  add_balance_tables(doc, p, "load", "/load/");
+  add_node_imbalance_tables(doc, p, "keys", "/keys/", Verbosity::verbose);
+  add_node_imbalance_tables(doc, p, "load", "/load/");
   if (p.has_salted_keys()) add_salting_tables(doc, p);
   for (const auto& change : p.changes) add_data_movement_tables(doc, p, change);
   add_study_table(doc, lookup_cost_table(p, result), Verbosity::verbose);
-  doc.chart([p](const Terminal& t) { return node_share_charts(p, t); }, Verbosity::verbose);
+  doc.chart([p](const Terminal& t) { return key_and_load_distribution_charts(p, t); },
+            Verbosity::verbose);
   add_hottest_keys(doc, p);
   return doc;
 }
@@ -408,7 +411,8 @@ Document study_summary(const Result& result) {
     return [&p, metric](const auto& strategy) { return p.metrics[strategy.path + metric]; };
   };
   const auto imbalances = [&](const std::string& group) {
-    return strategy_values_text(p, &format_as_multiple, value_at_path(group + "/max_over_mean"));
+    return format_value_per_placement_strategy(p, &format_as_multiple,
+                                               value_at_path(group + "/max_over_mean"));
   };
   // Baselines and ideals are the same for all strategies.
   const auto shared = [&](const std::string& m) { return p.metrics[p.strategies[0].path + m]; };
@@ -421,17 +425,18 @@ Document study_summary(const Result& result) {
   if (p.has_salted_keys()) {
     const auto read_load = [&](const auto& s) { return p.max_load_of_salted_reads(s); };
     line("Salted writes", "imbalance " + imbalances("/salted_load"));
-    line("Salted reads", fmt::format("read amplification {}; max load over the unsalted mean {}{}",
-                                     format_as_multiple(p.metrics["/metrics/reads_per_read"]),
-                                     p.has_exact_salted_read_load() ? "" : "at least ",
-                                     strategy_values_text(p, &format_as_multiple, read_load)));
+    line("Salted reads",
+         fmt::format("read amplification {}; max load over the unsalted mean {}{}",
+                     format_as_multiple(p.metrics["/metrics/reads_per_read"]),
+                     p.has_exact_salted_read_load() ? "" : "at least ",
+                     format_value_per_placement_strategy(p, &format_as_multiple, read_load)));
   }
   for (const auto& change : p.changes) {
     const std::string group = "/" + change.metric;
     line(change.action,
          fmt::format("data moved {}; ideal {}",
-                     strategy_values_text(p, &format_percent,
-                                          value_at_path(group + "/keys_moved_fraction")),
+                     format_value_per_placement_strategy(
+                         p, &format_percent, value_at_path(group + "/keys_moved_fraction")),
                      format_percent(shared(group + "/least_fraction"))));
     line("After " + change.metric, "imbalance " + imbalances(group));
   }

@@ -26,7 +26,9 @@ constexpr double kMinChangeGain = 0.02;
 
 /// The logarithm of an SLO usage (metric / bound). Some trials miss the objective by a factor of a
 /// thousand, which on a linear scale would hide the differences between the others.
-double log_slo_usage(double usage) { return std::log(std::max(usage, 1e-4)); }
+double log_of_slo_ratio(double metric_to_slo_ratio) {
+  return std::log(std::max(metric_to_slo_ratio, 1e-4));
+}
 
 /// Adds max throughput to the run of a stationary config that could not extrapolate it.
 void add_measured_max_throughput(const ConfigFile& config, RunRecord& run) {
@@ -60,9 +62,9 @@ struct ChangeTrials {
   bool budget_spent{};
 
   /// Runs each untried set of changes once. Omits the last ones if they exceed the budget.
-  void run_untried_sets(std::span<const ChangeSet> sets) {
+  void run_untried_change_sets(std::span<const ChangeSet> sets) {
     constexpr double kSearchShare = 0.7;  // the rest of the budget is for the final comparison
-    const std::size_t max_runs = runner.runs_left(kSearchShare);
+    const std::size_t max_runs = runner.runs_left_in_budget(kSearchShare);
     std::vector<ChangeSet> fresh;
     for (const ChangeSet& set : sets) {
       if (tried.contains(set)) continue;
@@ -77,8 +79,8 @@ struct ChangeTrials {
     run_seeds(fresh, 0, 0);
     for (const ChangeSet& set : fresh) {
       if (!options.tried || !runs.contains(set)) continue;
-      const bool best = first_run_slo_usage(set) < (1 - kMinChangeGain) * min_first_usage;
-      if (best) min_first_usage = first_run_slo_usage(set);
+      const bool best = first_run_metric_to_slo_ratio(set) < (1 - kMinChangeGain) * min_first_usage;
+      if (best) min_first_usage = first_run_metric_to_slo_ratio(set);
       options.tried(advice, summarize_trial(set), best);
     }
   }
@@ -89,29 +91,31 @@ struct ChangeTrials {
     const std::size_t needed = std::size_t{seeds} + 1;
     std::size_t missing = 0;
     for (const ChangeSet& set : sets) missing += needed - std::min(needed, runs.at(set).size());
-    if (runner.stopped() || missing > runner.runs_left()) return false;
+    if (runner.stopped() || missing > runner.runs_left_in_budget()) return false;
     run_seeds(sets, 1, seeds);
     return !runner.stopped();
   }
 
-  double first_run_slo_usage(const ChangeSet& set) const { return runs.at(set).front().usage; }
+  double first_run_metric_to_slo_ratio(const ChangeSet& set) const {
+    return runs.at(set).front().usage;
+  }
   /// The runs that count toward a trial's result: all but the first, which has selection bias; the
   /// first if there is no other.
-  std::span<const Run> unbiased_runs(const ChangeSet& set) const {
+  std::span<const Run> runs_without_selection_bias(const ChangeSet& set) const {
     const std::span<const Run> all{runs.at(set)};
     return all.size() > 1 ? all.subspan(1) : all;
   }
 
-  Series slo_usages(const ChangeSet& set) const {
+  Series metric_to_slo_ratios(const ChangeSet& set) const {
     Series s;
-    for (const Run& run : unbiased_runs(set)) s.values.push_back(run.usage);
+    for (const Run& run : runs_without_selection_bias(set)) s.values.push_back(run.usage);
     return s;
   }
 
-  /// A trial's SLO usage, as the mean over unbiased_runs(). Without an SLO it is the median,
-  /// because a run that fails at any rate has an arbitrarily high usage.
-  double typical_slo_usage(const ChangeSet& set) const {
-    Series s = slo_usages(set);
+  /// A trial's SLO usage, as the mean over runs_without_selection_bias(). Without an SLO it is the
+  /// median, because a run that fails at any rate has an arbitrarily high usage.
+  double typical_metric_to_slo_ratio(const ChangeSet& set) const {
+    Series s = metric_to_slo_ratios(set);
     if (advice.goal == AdviceGoal::slo) return mean_of(s, 1).value;
     std::ranges::sort(s.values);
     return s.values[s.values.size() / 2];
@@ -129,14 +133,15 @@ struct ChangeTrials {
         std::erase_if(tied, [&](const ChangeSet& s) { return value(s) > limit; });
       };
       if (advice.goal != AdviceGoal::slo) {
-        keep_lowest([this](const auto& s) { return typical_slo_usage(s); }, kTieFactor);
+        keep_lowest([this](const auto& s) { return typical_metric_to_slo_ratio(s); }, kTieFactor);
         keep_lowest([this](const auto& s) { return mean_metric(s, kP99).value; }, kTieFactor);
         keep_lowest([](const auto& s) { return static_cast<double>(s.size()); }, 1);
       }
       // Each config change incurs a penalty, so that a trial with more changes must be measurably
       // better.
       order.push_back(std::ranges::min(tied, {}, [this](const ChangeSet& s) {
-        return log_slo_usage(typical_slo_usage(s)) + kMinChangeGain * static_cast<double>(s.size());
+        return log_of_slo_ratio(typical_metric_to_slo_ratio(s)) +
+               kMinChangeGain * static_cast<double>(s.size());
       }));
       std::erase(sets, order.back());
     }
@@ -144,20 +149,21 @@ struct ChangeTrials {
   }
 
   RemedyTrial summarize_trial(const ChangeSet& set) const {
-    const std::span<const Run> counted = unbiased_runs(set);
+    const std::span<const Run> counted = runs_without_selection_bias(set);
     RemedyTrial t;
     for (const std::size_t change : set) t.remedies.push_back(changes.all()[change].name);
     t.prices = changes.drawbacks_of(set);
     for (const Expectation& part : advice.objective) {
       // Max throughput is unknown for a run that fails at any rate.
       Series known;
-      for (const Run& run : counted) known.values.push_back(slo_value(part, *run.metrics));
+      for (const Run& run : counted)
+        known.values.push_back(measured_slo_metric_value(part, *run.metrics));
       std::erase_if(known.values, [](double value) { return std::isnan(value); });
       t.parts.push_back(2 * known.values.size() > counted.size() ? mean_of(known, kDefaultAlpha)
                                                                  : Estimate{});
     }
-    t.used = mean_of(slo_usages(set), kDefaultAlpha);
-    t.used.value = typical_slo_usage(set);
+    t.used = mean_of(metric_to_slo_ratios(set), kDefaultAlpha);
+    t.used.value = typical_metric_to_slo_ratio(set);
     t.nearest = std::ranges::max(counted, {}, &Run::usage).worst_part;
     for (const Run& run : counted) t.kept += run.usage <= 1 ? 1 : 0;
     t.seeds = static_cast<std::uint32_t>(counted.size());
@@ -171,10 +177,12 @@ struct ChangeTrials {
   }
 
  private:
-  /// The mean over unbiased_runs(); 0 stands in where a run did not measure the metric.
+  /// The mean over runs_without_selection_bias(); 0 stands in where a run did not measure the
+  /// metric.
   Estimate mean_metric(const ChangeSet& set, std::string_view metric) const {
     Series s;
-    for (const Run& run : unbiased_runs(set)) s.values.push_back(run.metrics->value_or(metric, 0));
+    for (const Run& run : runs_without_selection_bias(set))
+      s.values.push_back(run.metrics->value_or(metric, 0));
     return mean_of(s, kDefaultAlpha);
   }
 
@@ -220,36 +228,36 @@ class Advisor {
   AdviceEnd search() {
     constexpr double kSafeUsage = 0.7;  // below this SLO usage, other seeds also pass
     constexpr std::size_t kMaxRounds = 4;
-    trials_.run_untried_sets(std::vector<ChangeSet>(1));  // the unchanged config
+    trials_.run_untried_change_sets(std::vector<ChangeSet>(1));  // the unchanged config
     if (trials_.runner.stopped()) return AdviceEnd::stopped;
-    if (const double usage = trials_.typical_slo_usage({}); usage <= 1) {
+    if (const double usage = trials_.typical_metric_to_slo_ratio({}); usage <= 1) {
       const bool one_run_suffices =
           !has_slo_ && usage < kSafeUsage && changes_.sweep_change_count() == 0;
       if (!one_run_suffices) trials_.run_with_more_seeds({{}}, seeds_);
-      met_unchanged_ = trials_.typical_slo_usage({}) <= 1;
+      met_unchanged_ = trials_.typical_metric_to_slo_ratio({}) <= 1;
     }
     std::vector<ChangeSet> singles;
     for (std::size_t i = 0; i < changes_.all().size(); ++i) singles.push_back({i});
-    trials_.run_untried_sets(std::span{singles}.first(changes_.sweep_change_count()));
+    trials_.run_untried_change_sets(std::span{singles}.first(changes_.sweep_change_count()));
     // A trial may meet the objective in its first run and miss it under other seeds. The search
     // then continues with another round.
     for (std::size_t round = 1; round <= kMaxRounds; ++round) {
       try_changes_until_slo_met(singles);
       const bool met = is_slo_met_without_more_nodes();
-      compare_finalists(!met);
-      if (!met || trials_.typical_slo_usage(best_) <= 1) break;
+      choose_best_change_set(!met);
+      if (!met || trials_.typical_metric_to_slo_ratio(best_) <= 1) break;
       if (trials_.budget_spent || trials_.runner.stopped() || round == kMaxRounds) {
-        compare_finalists(true);
+        choose_best_change_set(true);
         break;
       }
     }
     if (trials_.runner.stopped()) return AdviceEnd::stopped;
-    if (trials_.typical_slo_usage(best_) <= 1) return AdviceEnd::holds;
+    if (trials_.typical_metric_to_slo_ratio(best_) <= 1) return AdviceEnd::holds;
     return trials_.budget_spent ? AdviceEnd::budget : AdviceEnd::nothing;
   }
 
   /// Adds the unchanged config, each single change and the combinations that were finalists.
-  void add_results(Advice& advice) const {
+  void add_trials_to_advice(Advice& advice) const {
     std::vector<ChangeSet> shown;
     for (const auto& [set, runs] : trials_.runs) {
       if (set.size() < 2 || runs.size() > 1) shown.push_back(set);
@@ -259,8 +267,9 @@ class Advisor {
     for (const ChangeSet& set : trials_.rank_best_first(std::move(shown))) {
       if (set == best_) advice.best = advice.trials.size();
       if (set.empty()) advice.as_it_is = advice.trials.size();
-      if (trials_.unbiased_runs(set).size() == seeds_) {
-        for (double& u : usages.emplace_back(trials_.slo_usages(set)).values) u = log_slo_usage(u);
+      if (trials_.runs_without_selection_bias(set).size() == seeds_) {
+        for (double& u : usages.emplace_back(trials_.metric_to_slo_ratios(set)).values)
+          u = log_of_slo_ratio(u);
         finalists.push_back(advice.trials.size());
       }
       advice.trials.push_back(trials_.summarize_trial(set));
@@ -279,24 +288,24 @@ class Advisor {
   static constexpr std::size_t kSinglesPerBatch = 8;
   static constexpr std::size_t kCombinationsPerBatch = 4;
 
-  bool is_slo_met_without_more_nodes() const { return min_log_slo_usage(false) <= 0; }
+  bool is_slo_met_without_more_nodes() const { return best_trial_log_slo_ratio(false) <= 0; }
   bool should_continue_search() const {
     return !is_slo_met_without_more_nodes() && !trials_.budget_spent && !trials_.runner.stopped();
   }
   bool adds_nodes(const ChangeSet& set) const {
     return std::ranges::any_of(set, [this](std::size_t i) { return changes_.adds_nodes(i); });
   }
-  double first_run_log_slo_usage(const ChangeSet& set) const {
-    return log_slo_usage(trials_.first_run_slo_usage(set));
+  double first_run_log_slo_ratio(const ChangeSet& set) const {
+    return log_of_slo_ratio(trials_.first_run_metric_to_slo_ratio(set));
   }
 
   /// The lowest log SLO usage among the trials that add nodes, or among those that do not. The
   /// unchanged config counts only if it meets the objective.
-  double min_log_slo_usage(bool with_more_nodes) const {
+  double best_trial_log_slo_ratio(bool with_more_nodes) const {
     double min = HUGE_VAL;
     for (const auto& [set, runs] : trials_.runs) {
       if (set.empty() ? !met_unchanged_ : adds_nodes(set) != with_more_nodes) continue;
-      min = std::min(min, log_slo_usage(trials_.typical_slo_usage(set)));
+      min = std::min(min, log_of_slo_ratio(trials_.typical_metric_to_slo_ratio(set)));
     }
     return min;
   }
@@ -309,23 +318,23 @@ class Advisor {
       if (!should_continue_search()) return;
       if (!trials_.tried.contains(set)) batch.push_back(set);
       if (batch.size() < kSinglesPerBatch && set != single_changes.back()) continue;
-      trials_.run_untried_sets(batch);
+      trials_.run_untried_change_sets(batch);
       batch.clear();
     }
     while (should_continue_search() &&
            trials_.runs.size() < 1 + single_changes.size() + kMaxCombinations) {
-      batch = promising_combinations();
+      batch = promising_change_combinations();
       if (batch.empty()) return;
-      trials_.run_untried_sets(batch);
+      trials_.run_untried_change_sets(batch);
     }
   }
 
   /// The next batch, the most promising first. Each combination adds one change to a trial, and
   /// that change is predicted to have the same effect on the log usage as it had alone.
-  std::vector<ChangeSet> promising_combinations() const {
+  std::vector<ChangeSet> promising_change_combinations() const {
     constexpr double kMaxDeficit = 0.3;  // max predicted log SLO usage above the best trial's
-    const double without = min_log_slo_usage(false);
-    const double with = min_log_slo_usage(true);
+    const double without = best_trial_log_slo_ratio(false);
+    const double with = best_trial_log_slo_ratio(true);
     const double cutoff = kMaxDeficit + (with <= 0 ? without : std::min(with, without));
     std::set<std::pair<double, ChangeSet>> predictions;
     for (const auto& [set, runs] : trials_.runs) {
@@ -333,13 +342,13 @@ class Advisor {
       for (std::size_t i = 0; i < changes_.all().size(); ++i) {
         const auto conflicts = [&](auto j) { return changes_.are_mutually_exclusive(i, j); };
         if (!trials_.runs.contains({i}) || std::ranges::any_of(set, conflicts)) continue;
-        const double effect = first_run_log_slo_usage({i}) - first_run_log_slo_usage({});
+        const double effect = first_run_log_slo_ratio({i}) - first_run_log_slo_ratio({});
         ChangeSet next = set;
         next.insert(std::ranges::upper_bound(next, i), i);
         // A change without any effect alone does not help others either.
         if (effect == 0 || trials_.tried.contains(next) || (with <= 0 && adds_nodes(next)))
           continue;
-        predictions.emplace(first_run_log_slo_usage(set) + effect, std::move(next));
+        predictions.emplace(first_run_log_slo_ratio(set) + effect, std::move(next));
       }
     }
     std::vector<ChangeSet> batch;
@@ -352,12 +361,12 @@ class Advisor {
 
   /// Sets `best_`. The finalists run under fresh seeds, as does the unchanged config if it could
   /// win. If some trials meet the objective, only those with the fewest changes are finalists.
-  void compare_finalists(bool with_more_nodes) {
+  void choose_best_change_set(bool with_more_nodes) {
     constexpr std::size_t kMaxFinalists = 6;
     constexpr double kOutclassed = 1.5;  // SLO usage ratio that more seeds cannot overturn
     std::vector<ChangeSet> finalists;
     std::size_t min_changes = kMaxCombined;
-    double min_usage = trials_.first_run_slo_usage({});
+    double min_usage = trials_.first_run_metric_to_slo_ratio({});
     for (const auto& [set, runs] : trials_.runs) {
       if (set.empty() || (adds_nodes(set) && !with_more_nodes)) continue;
       finalists.push_back(set);
@@ -366,7 +375,7 @@ class Advisor {
     }
     const auto can_win = [&](const ChangeSet& set) {
       return set.size() <= min_changes &&
-             trials_.first_run_slo_usage(set) <= kOutclassed * min_usage;
+             trials_.first_run_metric_to_slo_ratio(set) <= kOutclassed * min_usage;
     };
     std::erase_if(finalists, std::not_fn(can_win));
     finalists = trials_.rank_best_first(std::move(finalists));
@@ -471,7 +480,7 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
   advice.end = advisor.search();
   advice.runs = runner.runs();
   advice.requests = runner.requests();
-  advisor.add_results(advice);
+  advisor.add_trials_to_advice(advice);
   for (RemedyTrial& t : advice.trials) {
     t.dominated = std::ranges::any_of(advice.trials,
                                       [&](auto& u) { return is_better_at_no_higher_cost(u, t); });

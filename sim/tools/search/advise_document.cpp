@@ -33,10 +33,12 @@ std::string trial_name(const RemedyTrial& trial) {
 }
 
 /// Formats one SLO metric of a trial: "get p99 12.1 ± 0.3ms".
-std::string format_slo_metric(const Advice& advice, const RemedyTrial& trial, std::size_t part) {
-  const std::string& metric = advice.objective[part].metric;
-  if (std::isnan(trial.parts[part].value)) return metric_label(metric) + " unknown";
-  return metric_label(metric) + " " + format_table_estimate(metric, trial.parts[part]);
+std::string format_slo_metric(const Advice& advice, const RemedyTrial& trial,
+                              std::size_t slo_condition_index) {
+  const std::string& metric = advice.objective[slo_condition_index].metric;
+  if (std::isnan(trial.parts[slo_condition_index].value)) return metric_label(metric) + " unknown";
+  return metric_label(metric) + " " +
+         format_table_estimate(metric, trial.parts[slo_condition_index]);
 }
 
 /// With an SLO, the metric that is closest to its bound. Otherwise the goal's metric, errors and
@@ -65,7 +67,8 @@ bool has_more_stale_reads(const RemedyTrial& trial, const RemedyTrial& unchanged
 }
 
 /// Formats a trial's extra cost and drawbacks: "+12% messages; reads may be up to 1s stale".
-std::string trial_cost_text(const RemedyTrial& trial, const RemedyTrial& unchanged) {
+std::string format_trial_overhead_and_drawbacks(const RemedyTrial& trial,
+                                                const RemedyTrial& unchanged) {
   std::vector<std::string> items;
   for (const auto& [name, cost] : kRelativeCosts) {
     const double more = trial.cost.*cost / unchanged.cost.*cost - 1;
@@ -176,11 +179,11 @@ Document advice_summary(const ConfigFile& config, const Advice& advice) {
   if (&best != &unchanged) {
     doc.summary(fmt::format("{} change: {}: {}", needed ? "Best" : "Optional", trial_name(best),
                             format_trial_result(advice, best)))
-        .summary("Cost: " + trial_cost_text(best, unchanged));
+        .summary("Cost: " + format_trial_overhead_and_drawbacks(best, unchanged));
     if (const RemedyTrial* other = trial_without_drawbacks(advice)) {
       doc.summary(fmt::format("Without that drawback: {}: {}; {}", trial_name(*other),
                               format_trial_result(advice, *other),
-                              trial_cost_text(*other, unchanged)));
+                              format_trial_overhead_and_drawbacks(*other, unchanged)));
     }
   } else if (needed) {
     doc.summary("No candidate change that was tried helps");
@@ -225,8 +228,8 @@ Document AdviceLog::add(const Advice& so_far, const RemedyTrial& trial, bool bes
     return Document{}.note(fmt::format("Tried {} more changes; none is better", no_better_));
   }
   const bool has_slo = so_far.goal == AdviceGoal::slo;
-  return setup_document(config_, so_far.first_run)
-      .gap()
+  return scenario_setup_summary(config_, so_far.first_run)
+      .blank_line()
       .value(has_slo ? "SLO" : "Goal",
              slo_list_text(so_far.objective) + (has_slo ? "" : " (--slo sets another)"))
       .value("First run", format_trial_result(so_far, trial))
@@ -248,7 +251,7 @@ Document advice_document(const ConfigFile& config, const Advice& advice,
   doc.heading("All trials", Verbosity::verbose)
       .table(trials_table(advice, all, false), TableIn::all_but_csv, Verbosity::verbose)
       .table(trials_table(advice, all, true), TableIn::csv)
-      .gap()
+      .blank_line()
       .verbatim(file.empty() ? "" : "Config: " + file);
   if (advice.end == AdviceEnd::stopped) {
     const bool changed = advice.best != advice.as_it_is;

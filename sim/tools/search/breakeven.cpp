@@ -30,7 +30,7 @@ class CrossoverSearch {
         runner_(
             {.jobs = options.jobs, .progress = adapt_fraction_done_callback(options.progress)}) {}
 
-  std::vector<double> grid_values() const {
+  std::vector<double> setting_values_to_scan() const {
     const double from = options_.from;
     const double to = options_.to;
     const bool logarithmic = from > 0 && to / from > 10;
@@ -46,8 +46,10 @@ class CrossoverSearch {
   }
 
   /// Runs these sweep points at one value of the setting, and returns the metric of each.
-  std::vector<Series> measure_designs_at(double value, const std::vector<std::size_t>& points) {
-    const ConfigFile config = load_(format_set_option(options_, value)).repeated(options_.seeds);
+  std::vector<Series> measure_designs_at_setting_value(double value,
+                                                       const std::vector<std::size_t>& points) {
+    const ConfigFile config =
+        load_(format_setting_assignment(options_, value)).repeated(options_.seeds);
     std::vector<RunRequest> wanted;
     for (const std::size_t p : points) {
       for (std::uint32_t seed = 0; seed < options_.seeds; ++seed) {
@@ -66,7 +68,7 @@ class CrossoverSearch {
     }
     return all;
   }
-  void plan_runs(double runs) { runner_.plan_runs(runs); }
+  void plan_runs(double expected_total_runs) { runner_.plan_runs(expected_total_runs); }
 
   /// Locates the crossover of two points. `before` must be better at the lowest value in `gaps`,
   /// and `after` at the highest.
@@ -78,7 +80,7 @@ class CrossoverSearch {
       const double value =
           round_setting_value(low > 0 && high / low > 2 ? std::sqrt(low * high) : (low + high) / 2);
       if (value <= low || value >= high) break;
-      const std::vector<Series> found = measure_designs_at(value, {before, after});
+      const std::vector<Series> found = measure_designs_at_setting_value(value, {before, after});
       const Estimate gap = gaps[value] = relative_metric_gap(found[before], found[after]);
       if (!is_significant(gap)) break;  // closer values would only measure noise
       (gap.value < 0 ? low : high) = value;
@@ -111,18 +113,18 @@ class CrossoverSearch {
   bool is_integer_setting() const {
     const double middle = std::floor((options_.from + options_.to) / 2);
     try {
-      load_(format_set_option(options_, middle + 0.5));
+      load_(format_setting_assignment(options_, middle + 0.5));
       return false;
     } catch (const UsageError&) {
       // This throws if the fraction was not the only error.
-      load_(format_set_option(options_, std::max(middle, options_.from)));
+      load_(format_setting_assignment(options_, std::max(middle, options_.from)));
       return true;
     }
   }
-  /// Interpolates the value at which the gap plus `intervals` half-widths becomes positive.
+  /// Interpolates the value at which the gap plus `half_width_offset` half-widths becomes positive.
   static double interpolate_zero_crossing(const std::map<double, Estimate>& gaps,
-                                          double intervals) {
-    const auto of = [&](const Estimate& g) { return g.value + intervals * g.within; };
+                                          double half_width_offset) {
+    const auto of = [&](const Estimate& g) { return g.value + half_width_offset * g.within; };
     auto last = gaps.begin();
     if (of(last->second) >= 0) return last->first;
     for (auto next = std::next(last); next != gaps.end(); last = next++) {
@@ -141,21 +143,21 @@ class CrossoverSearch {
 
 }  // namespace
 
-std::string format_set_option(const BreakevenOptions& options, double value) {
+std::string format_setting_assignment(const BreakevenOptions& options, double value) {
   if (!options.time) return fmt::format("{}={}", options.setting, value);
   return options.setting + "=" + text_of(Duration{std::llround(value * 1e9)});
 }
 
 std::vector<double> setting_grid_values(const LoadWith& load, const BreakevenOptions& options) {
-  return CrossoverSearch{load, options}.grid_values();
+  return CrossoverSearch{load, options}.setting_values_to_scan();
 }
 
 Breakeven find_crossovers(const LoadWith& load, const BreakevenOptions& options) {
   CrossoverSearch search{load, options};
   Breakeven all;
   all.more_is_better = more_is_better(options.metric);
-  all.values = search.grid_values();
-  const ConfigFile first = load(format_set_option(options, all.values.front()));
+  all.values = search.setting_values_to_scan();
+  const ConfigFile first = load(format_setting_assignment(options, all.values.front()));
   for (const Problem& p : first.without_effect) {
     if (p.setting == options.setting) throw UsageError(p);
   }
@@ -174,7 +176,7 @@ Breakeven find_crossovers(const LoadWith& load, const BreakevenOptions& options)
 
   std::vector<std::vector<Series>> series;
   for (const double value : all.values) {
-    series.push_back(search.measure_designs_at(value, designs));
+    series.push_back(search.measure_designs_at_setting_value(value, designs));
     std::vector<Estimate>& means = all.figures.emplace_back();
     for (const Series& s : series.back()) means.push_back(mean_of(s, kDefaultAlpha));
     if (std::ranges::all_of(means, [](const Estimate& f) { return std::isnan(f.value); })) {
@@ -223,7 +225,7 @@ BreakevenMap breakeven_map(const std::function<ConfigFile(std::vector<std::strin
     if (options.progress) options.progress(done / static_cast<double>(values.size()));
   };
   for (const double value : values) {
-    const std::string fixed = format_set_option(*second, value);
+    const std::string fixed = format_setting_assignment(*second, value);
     const LoadWith load_both = [&](const std::string& set) { return load({fixed, set}); };
     map.rows.push_back({value, find_crossovers(load_both, of_row)});
   }

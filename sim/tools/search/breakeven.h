@@ -44,9 +44,9 @@ struct Breakeven {
 };
 
 /// The setting with a value, in the form that --set takes: "/a/b=1.5", "/a/c=20ms".
-std::string format_set_option(const BreakevenOptions& options, double value);
+std::string format_setting_assignment(const BreakevenOptions& options, double value);
 
-/// Loads the config with one more override from format_set_option().
+/// Loads the config with one more override from format_setting_assignment().
 using LoadWith = std::function<ConfigFile(const std::string& set)>;
 
 /// Finds the crossovers of a config's designs along a setting. All designs run at a few values
@@ -75,7 +75,7 @@ BreakevenMap breakeven_map(const std::function<ConfigFile(std::vector<std::strin
 // Compatibility aliases.
 inline constexpr auto& breakeven_of = find_crossovers;
 inline constexpr auto& values_along = setting_grid_values;
-inline constexpr auto& setting_option = format_set_option;
+inline constexpr auto& setting_option = format_setting_assignment;
 using Turn = Crossover;
 
 /// The output of `breakeven`: the metric at each value, or with two settings the best design.

@@ -40,7 +40,7 @@ struct GridLeader {
 };
 
 /// The best design at each value of the setting.
-std::vector<GridLeader> best_design_per_value(const Breakeven& found) {
+std::vector<GridLeader> best_design_per_setting_value(const Breakeven& found) {
   const double sign = found.more_is_better ? -1 : 1;
   std::vector<GridLeader> leaders;
   for (const std::vector<Estimate>& means : found.figures) {
@@ -65,7 +65,7 @@ std::vector<std::string> describe_crossovers(const Breakeven& found, const Break
                                 selection_text(c.before), best, selection_text(c.after)));
   }
   if (!lines.empty()) return lines;
-  const std::vector<GridLeader> leaders = best_design_per_value(found);
+  const std::vector<GridLeader> leaders = best_design_per_setting_value(found);
   const GridLeader& last = leaders.back();
   const bool always = last.significant && std::ranges::count(leaders, last) == std::ssize(leaders);
   const std::string to = format_setting_value(axis, axis.to);
@@ -113,7 +113,7 @@ DataTable best_designs_table(const BreakevenMap& map) {
   for (const auto& [second_at, found] : map.rows) {
     std::vector<TableCell>& row =
         table.rows.emplace_back(1, format_setting_value(*map.second, second_at));
-    for (const GridLeader& leader : best_design_per_value(found)) {
+    for (const GridLeader& leader : best_design_per_setting_value(found)) {
       row.emplace_back(leader.name + (leader.significant ? "" : " ~"));
     }
     std::vector<std::string> values;
@@ -123,7 +123,7 @@ DataTable best_designs_table(const BreakevenMap& map) {
   return table;
 }
 
-Json breakeven_row_json(const Breakeven& found, const BreakevenOptions& axis) {
+Json crossovers_and_means_json(const Breakeven& found, const BreakevenOptions& axis) {
   Json row{{"setting", axis.setting}, {"metric", axis.metric}, {"turns", Json::array()}};
   for (const Crossover& c : found.turns) {
     row["turns"].push_back({{"before", selection_text(c.before)},
@@ -150,23 +150,23 @@ Json breakeven_row_json(const Breakeven& found, const BreakevenOptions& axis) {
 Document breakeven_document(const ConfigFile& config, const BreakevenMap& map) {
   std::vector<std::string> searched{map.options.setting};
   if (map.second) searched.push_back(map.second->setting);
-  Document doc = setup_document(config, {}, searched);
-  doc.gap()
+  Document doc = scenario_setup_summary(config, {}, searched);
+  doc.blank_line()
       .table(map.second ? best_designs_table(map) : breakeven_table(map.rows[0].found, map.options))
       .note(fmt::format(
           "{}{}, {} seeds; {}", map.second ? "best design by " : "",
           metric_label(map.options.metric), map.options.seeds,
           map.second ? "~ marks a lead that is not significant" : "± is a 95% confidence interval"))
-      .gap();
+      .blank_line();
   for (const std::string& line : breakeven_summary(map)) doc.summary(line);
   return doc;
 }
 
 Json breakeven_json(const BreakevenMap& map) {
-  if (!map.second) return breakeven_row_json(map.rows[0].found, map.options);
+  if (!map.second) return crossovers_and_means_json(map.rows[0].found, map.options);
   Json rows = Json::array();
   for (const auto& [second_at, found] : map.rows) {
-    rows.push_back(breakeven_row_json(found, map.options));
+    rows.push_back(crossovers_and_means_json(found, map.options));
     rows.back()["second_at"] = json_of_number(second_at);
   }
   return {{"second", map.second->setting},

@@ -37,7 +37,7 @@ std::vector<CandidateChange> changes_from_sweep(const ConfigFile& config) {
   for (std::size_t i = 0; i < config.points.size(); i += config.replications) {
     Selection changed = config.points[i].values;
     std::erase_if(changed, [&](const auto& v) {
-      return !is_design_setting(v.first) || selects_point({v}, first);
+      return !is_design_setting(v.first) || selection_matches_sweep_point({v}, first);
     });
     const bool is_new = std::ranges::count(all, changed, &CandidateChange::settings) == 0;
     if (is_new && !changed.empty()) all.push_back({full_selection_text(changed), changed});
@@ -75,7 +75,7 @@ std::vector<CandidateChange> partitioning_changes(const Scenario& scenario,
 }
 
 /// Whether changing the setting moves nearly all records to other nodes.
-bool moves_all_data(std::string_view setting) {
+bool changing_setting_moves_all_data(std::string_view setting) {
   return setting.starts_with("/store/placement") || setting.ends_with("/partition_by") ||
          setting.ends_with("/shard_key") || setting.ends_with("/partitions");
 }
@@ -104,8 +104,8 @@ CandidateChanges::CandidateChanges(const ConfigFile& config, std::vector<Candida
     all_.insert(all_.end(), more.begin(), more.end());
   }
   for (CandidateChange& r : all_) {
-    const bool moves =
-        std::ranges::any_of(r.settings, moves_all_data, &Selection::value_type::first);
+    const bool moves = std::ranges::any_of(r.settings, changing_setting_moves_all_data,
+                                           &Selection::value_type::first);
     if (moves && r.price.empty()) r.price = "a one-time migration of nearly all data";
   }
   const std::uint32_t more = nodes_ + (nodes_ + 1) / 2;
@@ -113,8 +113,8 @@ CandidateChanges::CandidateChanges(const ConfigFile& config, std::vector<Candida
   remove_duplicates(unchanged);
 }
 
-void CandidateChanges::remove_duplicates(const std::string& unchanged) {
-  std::set<std::string> known{unchanged};
+void CandidateChanges::remove_duplicates(const std::string& unchanged_config_text) {
+  std::set<std::string> known{unchanged_config_text};
   std::vector<CandidateChange> distinct;
   std::size_t swept = 0;
   for (std::size_t i = 0; i < all_.size(); ++i) {

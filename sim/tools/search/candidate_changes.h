@@ -42,7 +42,7 @@ class CandidateChanges {
   bool are_mutually_exclusive(std::size_t a, std::size_t b) const;
 
  private:
-  void remove_duplicates(const std::string& unchanged);
+  void remove_duplicates(const std::string& unchanged_config_text);
 
   const Registries& registries_;
   std::string file_;
@@ -63,7 +63,7 @@ std::vector<CandidateChange> likely_changes(const ConfigFile& config, const Diag
 
 /// Changes that each reset one setting of the first point to its default. They cover the store, the
 /// clients and the queues, but not the hardware or the data.
-std::vector<CandidateChange> changes_to_defaults(const ConfigFile& config);
+std::vector<CandidateChange> changes_resetting_settings_to_defaults(const ConfigFile& config);
 
 /// Whether a change of this setting can remove the bottleneck at all.
 bool can_setting_fix_bottleneck(Bottleneck cause, std::string_view setting);

@@ -83,20 +83,20 @@ class CapacitySearch {
     run_takes_s_ = kCapacityBudgetS / (searches * runs_);
   }
 
-  Capacities find_limits() {
+  Capacities find_capacity_of_each_design() {
     Capacities all;
     all.waiting_clients = std::ranges::any_of(designs_, &Design::closed_loop);
     for (const Expectation& e : options_.objective) all.objective.push_back(objective_text(e));
     // The first seed's searches of all designs run in parallel, to keep all cores busy.
     Searches firsts;
     for (Design& d : designs_) {
-      d.evenness = d.probe.predicted_inverse_imbalance();
-      firsts.push_back(make_first_seed_search(d));
+      d.evenness = d.probe.predicted_inverse_imbalance_per_seed();
+      firsts.push_back(make_first_seed_capacity_search(d));
     }
     const bool is_long = options_.tell && announce_duration_if_long(firsts);
-    run_limit_searches(firsts);
+    run_capacity_searches(firsts);
     for (std::size_t i = 0; i < designs_.size(); ++i) {
-      all.points.push_back(find_limit_across_seeds(designs_[i], firsts[i]));
+      all.points.push_back(find_capacity_across_seeds(designs_[i], firsts[i]));
       if (is_long) options_.tell(format_progress_line(all.points.back()));
     }
     rank_designs(all);
@@ -110,10 +110,10 @@ class CapacitySearch {
     constexpr double kMaxEvents = 1e8;
     const auto cheap = [this] { return runner_.events() < kMaxEvents; };
     const bool all_up = !options_.spare.any() && best.probe.is_stationary();
-    if (cheap() && all_up) all.one_down = find_size_with_one_node_down(best, result);
+    if (cheap() && all_up) all.one_down = find_cluster_size_surviving_node_failure(best, result);
     if (cheap())
       all.sizes = measure_larger_clusters(best, options_.rate ? result.nodes : best.probe.nodes());
-    if (cheap() && !options_.rate) all.costs = measure_cost_sensitivity(best, result);
+    if (cheap() && !options_.rate) all.costs = measure_service_time_sensitivity(best, result);
     return all;
   }
 
@@ -149,40 +149,42 @@ class CapacitySearch {
     return result.values.empty() ? found : selection_text(result.values) + ": " + found;
   }
 
-  void run_limit_searches(Searches& all) {
-    LimitSearches{options_.objective, run_takes_s_, runner_}.run(all);
+  void run_capacity_searches(Searches& searches) {
+    LimitSearches{options_.objective, run_takes_s_, runner_}.run(searches);
   }
 
-  /// Repeats the first seed's finished search under the other seeds, as copies of `fresh`. Each
-  /// starts at the first seed's limit, scaled by its own predicted `evenness`.
-  Searches repeat_with_other_seeds(const LimitSearch& first, const LimitSearch& fresh,
-                                   std::uint32_t seeds, const std::vector<double>& evenness) {
+  /// Repeats the first seed's finished search under the other seeds, as copies of
+  /// `search_template`. Each starts at the first seed's limit, scaled by its own predicted
+  /// `evenness`.
+  Searches repeat_search_with_other_seeds(const LimitSearch& first,
+                                          const LimitSearch& search_template, std::uint32_t seeds,
+                                          const std::vector<double>& evenness) {
     constexpr double kSmallStep = 1.03;
     Searches all{first};
-    const bool found = first.holds && (first.breaks || fresh.rate > 0);
+    const bool found = first.holds && (first.breaks || search_template.rate > 0);
     for (std::uint32_t seed = 1; found && seed < seeds; ++seed) {
-      LimitSearch& s = all.emplace_back(fresh);
+      LimitSearch& s = all.emplace_back(search_template);
       s.seed = seed;
       s.next = first.holds->load;
       if (s.rate == 0 && seed < evenness.size()) s.next *= evenness[seed] / evenness[0];
       s.step = s.rate == 0 ? kSmallStep : 1;
     }
-    run_limit_searches(all);
+    run_capacity_searches(all);
     return all;
   }
 
   std::uint32_t min_cluster_size(const Design& design, const Spare& spare) const {
     return std::max({design.replicas, spare.nodes + 1, spare.zone ? 2U : 1U});
   }
-  LimitSearch make_limit_search(const Design& design, const Spare& spare, double rate) const {
+  LimitSearch make_capacity_search(const Design& design, const Spare& spare, double rate) const {
     LimitSearch s{.design = fmt::format("{}", design.point), .dial = &design.probe, .spare = spare};
     s.rate = rate;
     s.nodes = rate > 0 ? min_cluster_size(design, spare) : design.probe.nodes();
     return s;
   }
 
-  LimitSearch make_first_seed_search(const Design& design) const {
-    LimitSearch like = make_limit_search(design, options_.spare, rate_);
+  LimitSearch make_first_seed_capacity_search(const Design& design) const {
+    LimitSearch like = make_capacity_search(design, options_.spare, rate_);
     // With an even load, this many nodes would be fully utilized.
     const double fewest =
         std::ceil(rate_ / design.probe.saturation_rate_per_s() * design.probe.nodes());
@@ -197,15 +199,15 @@ class CapacitySearch {
 
   /// Finds a design's max throughput or minimum cluster size over all seeds. `first` is the first
   /// seed's finished search.
-  SustainedLoad find_limit_across_seeds(const Design& design, const LimitSearch& first) {
+  SustainedLoad find_capacity_across_seeds(const Design& design, const LimitSearch& first) {
     SustainedLoad c;
     c.values = config_.points[design.point].values;
-    Searches seeds = repeat_with_other_seeds(first, make_first_seed_search(design), options_.seeds,
-                                             design.evenness);
+    Searches seeds = repeat_search_with_other_seeds(first, make_first_seed_capacity_search(design),
+                                                    options_.seeds, design.evenness);
     const auto without = std::ranges::find_if(
         seeds, [this](const LimitSearch& s) { return !s.holds || (!s.breaks && !options_.rate); });
     if (without != seeds.end()) {
-      c.error = describe_why_no_limit_found(*without);
+      c.error = describe_why_capacity_search_failed(*without);
       return c;
     }
     for (const LimitSearch& s : seeds) c.limits.values.push_back(s.holds->load);
@@ -217,7 +219,7 @@ class CapacitySearch {
       return c;
     }
     fill_utilization_and_headroom(design, seeds, c);
-    estimate_even_load_nodes(design, c);
+    estimate_nodes_needed_if_balanced(design, c);
     return c;
   }
 
@@ -243,7 +245,7 @@ class CapacitySearch {
     }
   }
 
-  void estimate_even_load_nodes(const Design& design, SustainedLoad& result) const {
+  void estimate_nodes_needed_if_balanced(const Design& design, SustainedLoad& result) const {
     const double nodes = options_.rate ? result.nodes : design.probe.nodes();
     const double live = result.metrics.value_or("/metrics/hotspot/serving_nodes/count", nodes);
     double even = result.imbalance() > 1 ? std::ceil(live / result.imbalance()) : live;
@@ -278,12 +280,12 @@ class CapacitySearch {
         s.step = 1;
       }
       if (all) return static_cast<std::uint32_t>(largest);
-      run_limit_searches(seeds);
+      run_capacity_searches(seeds);
     }
     return 0;
   }
 
-  std::string describe_why_no_limit_found(const LimitSearch& search) const {
+  std::string describe_why_capacity_search_failed(const LimitSearch& search) const {
     const bool has_slo = !options_.objective.empty();
     if (search.holds) return has_slo ? "every rate tried meets the SLO" : "no rate tried saturates";
     const std::string load = options_.rate
@@ -315,19 +317,19 @@ class CapacitySearch {
 
   /// Finds the cluster size that sustains the load with one node down, up to about twice the
   /// current size.
-  std::optional<OneDown> find_size_with_one_node_down(const Design& design,
-                                                      const SustainedLoad& result) {
+  std::optional<OneDown> find_cluster_size_surviving_node_failure(const Design& design,
+                                                                  const SustainedLoad& result) {
     const std::uint32_t now = options_.rate ? result.nodes : design.probe.nodes();
     Searches seeds;
     for (std::uint32_t seed = 0; seed < options_.seeds; ++seed) {
-      LimitSearch& s = seeds.emplace_back(make_limit_search(
+      LimitSearch& s = seeds.emplace_back(make_capacity_search(
           design, {.nodes = 1}, options_.rate ? rate_ : result.limits.values[seed]));
       s.seed = seed;
       s.nodes = std::max(s.nodes, now);
       s.next = s.nodes;
       s.most_nodes = 2.0 * now + 1;
     }
-    run_limit_searches(seeds);
+    run_capacity_searches(seeds);
     if (!std::ranges::all_of(seeds, [](const auto& s) { return s.holds.has_value(); })) return {};
     const std::uint32_t nodes = min_nodes_for_all_seeds(seeds);
     if (nodes == 0) return {};
@@ -342,16 +344,16 @@ class CapacitySearch {
     constexpr std::uint32_t kMaxAdded = 4;
     std::vector<OtherSize> all;
     for (std::uint32_t nodes = current_nodes; nodes <= current_nodes + kMaxAdded; ++nodes) {
-      LimitSearch like = make_limit_search(design, options_.spare, 0);
+      LimitSearch like = make_capacity_search(design, options_.spare, 0);
       like.nodes = nodes;
       like.next = all.empty()
                       ? 0.5 * design.probe.saturation_rate_per_s() * nodes / design.probe.nodes()
                       : all.back().rate_per_s;
       Searches first{like};
-      run_limit_searches(first);
+      run_capacity_searches(first);
       double sum = 0;
       for (const LimitSearch& s :
-           repeat_with_other_seeds(first[0], like, std::min(kSeeds, options_.seeds), {})) {
+           repeat_search_with_other_seeds(first[0], like, std::min(kSeeds, options_.seeds), {})) {
         if (!s.holds || !s.breaks) return {};
         sum += s.holds->load;
       }
@@ -366,8 +368,8 @@ class CapacitySearch {
 
   /// Doubles each service time in a search of its own, under the first seed, and returns those that
   /// lower max throughput by more than 3%.
-  std::vector<CostEffect> measure_cost_sensitivity(const Design& design,
-                                                   const SustainedLoad& result) {
+  std::vector<CostEffect> measure_service_time_sensitivity(const Design& design,
+                                                           const SustainedLoad& result) {
     constexpr double kRelevantFactor = 0.97;
     const Scenario e = config_.scenario(design.point);
     const ServiceConfig& now = e.cluster.node.service;
@@ -394,12 +396,12 @@ class CapacitySearch {
                   JsonValue::of_string(text_of(2 * costs[i - 1].cost)));
       }
       probes.emplace_back(changed, config_.file, config_.folder, *config_.registries);
-      LimitSearch& s = searches.emplace_back(make_limit_search(design, options_.spare, 0));
+      LimitSearch& s = searches.emplace_back(make_capacity_search(design, options_.spare, 0));
       s.design += fmt::format(" cost {}", i);
       s.dial = &probes.back();
       s.next = kRelevantFactor * result.limits.values.front();
     }
-    run_limit_searches(searches);
+    run_capacity_searches(searches);
     const double before = searches[0].holds ? searches[0].holds->load : HUGE_VAL;
     for (std::size_t i = 0; i < costs.size(); ++i) {
       costs[i].if_twice = searches[i + 1].holds ? searches[i + 1].holds->load / before : 1;
@@ -421,7 +423,7 @@ class CapacitySearch {
 }  // namespace
 
 Capacities capacities(const ConfigFile& config, const CapacityOptions& options) {
-  return CapacitySearch{config, options}.find_limits();
+  return CapacitySearch{config, options}.find_capacity_of_each_design();
 }
 
 }  // namespace shardsim

@@ -26,17 +26,18 @@ class CapacityWriter {
     std::vector<std::string> searched{"/workload/arrivals/rate", "/duration"};
     if (options_.rate) searched.emplace_back("/cluster/nodes");
     const bool any_limit = found_.best < found_.points.size();
-    doc_ = setup_document(config_, found_.points[any_limit ? found_.best : 0].metrics, searched);
-    write_pass_criteria();
-    doc_.gap()
+    doc_ = scenario_setup_summary(config_, found_.points[any_limit ? found_.best : 0].metrics,
+                                  searched);
+    write_slo_and_failure_assumptions();
+    doc_.blank_line()
         .table(make_results_table(false), TableIn::all_but_csv)
         .table(make_results_table(true), TableIn::csv);
     doc_.note(format_counted_noun(options_.seeds, "seed") +
               (options_.rate ? "; each size suffices under all of them"
                              : "; ± is a 95% confidence interval"));
-    doc_.gap();
+    doc_.blank_line();
     if (any_limit) write_best_design_details(found_.points[found_.best]);
-    doc_.gap();
+    doc_.blank_line();
     for (const SustainedLoad& c : found_.points) {
       if (c.error.empty()) continue;
       const std::string design = has_multiple_designs() ? " for " + design_name(c.values) : "";
@@ -51,7 +52,7 @@ class CapacityWriter {
 
   bool has_multiple_designs() const { return found_.points.size() > 1; }
 
-  std::string limit_column_title() const {
+  std::string max_throughput_column_title() const {
     return options_.objective.empty() ? "max throughput" : "max throughput within the SLO";
   }
 
@@ -86,7 +87,7 @@ class CapacityWriter {
                    .workload_settings = workload_settings_of_systems(*config_.registries)});
   }
 
-  void write_pass_criteria() {
+  void write_slo_and_failure_assumptions() {
     const std::string slo = slo_list_text(options_.objective);
     doc_.text("SLO: " +
               (slo.empty() ? "none, so the limit is saturation or an error rate of 0.1%" : slo));
@@ -106,9 +107,9 @@ class CapacityWriter {
     if (std::ranges::count(swept, kPointName) > 0) swept = {std::string{kPointName}};
     DataTable table;
     for (const std::string& title : setting_titles(swept)) table.columns.push_back({title});
-    table.columns.push_back(options_.rate
-                                ? TableColumn{"nodes", Align::right}
-                                : TableColumn{limit_column_title(), Align::right, "requests/s"});
+    table.columns.push_back(
+        options_.rate ? TableColumn{"nodes", Align::right}
+                      : TableColumn{max_throughput_column_title(), Align::right, "requests/s"});
     table.columns.push_back({"max CPU", Align::right, "busiest node"});
     table.columns.push_back({"mean CPU", Align::right, "mean node"});
     if (!csv) table.columns.push_back({"imbalance", Align::right});
@@ -118,7 +119,7 @@ class CapacityWriter {
         const std::string* value = selected_value(c.values, setting);
         row.emplace_back(value == nullptr ? "-"
                          : csv            ? value_text(*value)
-                                          : value_label(setting, *value));
+                                          : setting_value_label(setting, *value));
       }
       std::ranges::move(result_cells(c, csv), std::back_inserter(row));
     };
@@ -161,7 +162,7 @@ class CapacityWriter {
             : (options_.rate ? "with one node fewer, " : "at a higher rate, ") + best.breaks_first,
         best.limited_by_config ? Verbosity::quiet : Verbosity::normal);
     doc_.value("Headroom", format_headroom(best), Verbosity::quiet);
-    doc_.value("Even load", describe_even_load(best), Verbosity::quiet);
+    doc_.value("Even load", describe_nodes_needed_if_balanced(best), Verbosity::quiet);
     if (const auto& down = found_.one_down) {
       const std::string nodes =
           fmt::format("{} ({} more)", format_counted_noun(down->nodes, "node"), down->more);
@@ -187,7 +188,7 @@ class CapacityWriter {
                        format_rate(design.limit.value / (1 + design.headroom)), remark);
   }
 
-  std::string describe_even_load(const SustainedLoad& design) const {
+  std::string describe_nodes_needed_if_balanced(const SustainedLoad& design) const {
     const std::string nodes = format_counted_noun(design.even_load_nodes, "node") + " would do";
     constexpr double kBalanced = 1.1;
     if (!(design.imbalance() > kBalanced)) return nodes + "; the imbalance is below 10%";
@@ -236,7 +237,7 @@ class CapacityWriter {
   }
 
   void write_max_throughput() {
-    std::string title = limit_column_title() + describe_survived_failure();
+    std::string title = max_throughput_column_title() + describe_survived_failure();
     if (!has_multiple_designs()) {
       title[0] = static_cast<char>(std::toupper(title[0]));
       doc_.summary(title + ": " + format_table_estimate(kMaxThroughput, found_.points[0].limit));

@@ -48,7 +48,7 @@ Json capacity_design_json(const SustainedLoad& result) {
 
 /// A design's max throughput with its confidence interval, or its minimum node count, where `low`
 /// suffices under one seed and `high` under all.
-Json capacity_limit_json(const SustainedLoad& result) {
+Json max_throughput_or_min_nodes_json(const SustainedLoad& result) {
   const bool nodes = result.nodes > 0;
   const double value = nodes ? result.nodes : result.limit.value;
   const double low = nodes ? std::ranges::min(result.limits.values) : value - result.limit.within;
@@ -103,7 +103,7 @@ Json capacity_json(const ConfigFile& config, const Capacities& found,
   Json all{{"name", config.name}, {"objective", found.objective}};
   for (const SustainedLoad& c : found.points) {
     Json& design = all["strategies"].emplace_back(capacity_design_json(c));
-    design[options.rate ? "nodes" : "rate_per_s"] = capacity_limit_json(c);
+    design[options.rate ? "nodes" : "rate_per_s"] = max_throughput_or_min_nodes_json(c);
     design["letters"] = c.letters;
     design["breaks_first"] = c.breaks_first;
     design["hottest_utilisation"] = json_of_number(c.hottest_utilisation);
@@ -148,7 +148,7 @@ Json load_curves_json(const ConfigFile& config, const Capacities& found,
     Json& design = designs.emplace_back(capacity_design_json(c));
     design["curve"] = Json::array();
     if (!c.error.empty()) continue;
-    design["limit"] = capacity_limit_json(c);
+    design["limit"] = max_throughput_or_min_nodes_json(c);
     limits.push_back({i * config.replications, c.limit.value, c.limits.values});
   }
   const bool events = !options.objective.empty();

@@ -37,19 +37,21 @@ class LikelyChanges {
     const NodeConfig& node = scenario_.cluster.node;
     if (cause == Bottleneck::interface) {
       const double mbit_per_s = scenario_.cluster.network.bandwidth.bits_per_second / 1e6;
-      add_candidate("faster network interfaces", "/cluster/network/bandwidth",
-                    fmt::format("\"{:.0f}Mbit/s\"", 10 * mbit_per_s), "a network upgrade");
+      add_candidate_setting_change("faster network interfaces", "/cluster/network/bandwidth",
+                                   fmt::format("\"{:.0f}Mbit/s\"", 10 * mbit_per_s),
+                                   "a network upgrade");
     }
     if (cause == Bottleneck::disk) {
-      add_candidate("twice the memory", "/cluster/node/memory", 2 * node.storage.memory.count,
-                    "a memory upgrade of every node");
+      add_candidate_setting_change("twice the memory", "/cluster/node/memory",
+                                   2 * node.storage.memory.count, "a memory upgrade of every node");
     }
     if (cause == Bottleneck::row_lock && node.contention.lock_hold.mean() != 0ns) {
-      add_candidate("shorter transactions", "/cluster/node/lock_hold", R"("0s")",
-                    "the application must commit in one round trip");
+      add_candidate_setting_change("shorter transactions", "/cluster/node/lock_hold", R"("0s")",
+                                   "the application must commit in one round trip");
     }
     if (m_["/metrics/requests/failed/rejected"] > 0)
-      add_candidate("longer queues", "/cluster/node/queue", std::max(1000.0, 10.0 * node.queue));
+      add_candidate_setting_change("longer queues", "/cluster/node/queue",
+                                   std::max(1000.0, 10.0 * node.queue));
     return std::move(all_);
   }
 
@@ -59,8 +61,8 @@ class LikelyChanges {
     return value == nullptr || !value->is_number() ? 0 : value->number();
   }
   /// `json` is a number or JSON text.
-  void add_candidate(std::string name, std::string setting, const auto& json,
-                     std::string drawback = {}) {
+  void add_candidate_setting_change(std::string name, std::string setting, const auto& json,
+                                    std::string drawback = {}) {
     all_.push_back(
         {std::move(name), {{std::move(setting), fmt::format("{}", json)}}, std::move(drawback)});
   }
@@ -74,11 +76,11 @@ class LikelyChanges {
     const std::string price = fmt::format("node {} has to be repaired or replaced", id);
     for (std::size_t i = 0; i < scenario_.events.size(); ++i) {
       if (std::ranges::count(scenario_.events[i].slow, id) == 0) continue;
-      add_candidate(name, fmt::format("/events/{}/factor", i), "1", price);
+      add_candidate_setting_change(name, fmt::format("/events/{}/factor", i), "1", price);
     }
     for (std::size_t i = 0; i < scenario_.faults.size(); ++i) {
       if (scenario_.faults[i].what != RandomFault::slow) continue;
-      add_candidate(name, fmt::format("/faults/{}/factor", i), "1", price);
+      add_candidate_setting_change(name, fmt::format("/faults/{}/factor", i), "1", price);
     }
     // Node classes are assigned to the highest node IDs, in config order.
     const std::vector<NodeClassConfig>& classes = scenario_.cluster.classes;
@@ -86,7 +88,7 @@ class LikelyChanges {
     for (const NodeClassConfig& c : classes) first -= std::min(first, c.count);
     for (std::size_t i = 0; i < classes.size(); ++i) {
       if (classes[i].speed && id >= first && id < first + classes[i].count) {
-        add_candidate(name, fmt::format("/cluster/classes/{}/speed", i), "1", price);
+        add_candidate_setting_change(name, fmt::format("/cluster/classes/{}/speed", i), "1", price);
       }
       first += classes[i].count;
     }
@@ -99,7 +101,7 @@ class LikelyChanges {
     const auto nodes =
         static_cast<std::uint32_t>(std::ceil(mean_cpu / kTargetMeanCpu * scenario_.cluster.nodes));
     if (nodes > scenario_.cluster.nodes)
-      add_candidate(fmt::format("{} nodes", nodes), "/cluster/nodes", nodes);
+      add_candidate_setting_change(fmt::format("{} nodes", nodes), "/cluster/nodes", nodes);
   }
 
   /// Proposes enough partitions that the placement of a single one hardly affects balance.
@@ -109,30 +111,32 @@ class LikelyChanges {
     const double now = numeric_setting_at(pointer);
     const double wanted = kPartitionsPerNode * scenario_.cluster.nodes;
     if (now != 0 && now < wanted)
-      add_candidate(fmt::format("{} partitions", wanted), pointer, wanted);
+      add_candidate_setting_change(fmt::format("{} partitions", wanted), pointer, wanted);
   }
 
   /// Proposes a client timeout of twice the unloaded latency of the slowest operation.
   void propose_longer_timeout() {
     const double wanted_s = std::ceil(2 * std::ranges::max(unloaded_mean_latencies_s(scenario_)));
     if (wanted_s <= seconds(scenario_.clients.timeout)) return;
-    add_candidate("longer client timeout", "/clients/timeout", fmt::format("\"{}s\"", wanted_s));
+    add_candidate_setting_change("longer client timeout", "/clients/timeout",
+                                 fmt::format("\"{}s\"", wanted_s));
   }
 
   /// Spreads a hot partition over more consumers. The system itself offers the first salts.
   void propose_more_salts() {
     const std::string pointer = fmt::format("/{}/salts", scenario_.system().name);
     const double salts = 4 * numeric_setting_at(pointer);
-    if (salts > 4) add_candidate(fmt::format("{} salts", salts), pointer, salts);
+    if (salts > 4) add_candidate_setting_change(fmt::format("{} salts", salts), pointer, salts);
   }
 
   void propose_faster_reads() {
     if (numeric_setting_at("/store/replication/read_quorum") > 1) {
-      add_candidate("read quorum of 1", "/store/replication/read_quorum", "1",
-                    "reads may be stale");
+      add_candidate_setting_change("read quorum of 1", "/store/replication/read_quorum", "1",
+                                   "reads may be stale");
     }
-    add_candidate("nearest replica", "/store/replication/replica_choice", R"("nearest")");
-    add_candidate("hedged reads", "/clients/hedge", "{}");
+    add_candidate_setting_change("nearest replica", "/store/replication/replica_choice",
+                                 R"("nearest")");
+    add_candidate_setting_change("hedged reads", "/clients/hedge", "{}");
   }
 
   /// Proposes enough provisioned capacity units for all requests, plus 50%.
@@ -146,9 +150,9 @@ class LikelyChanges {
       if (value == nullptr) continue;
       char* unit = nullptr;
       const double rate = std::strtod(value->text.c_str(), &unit);
-      add_candidate(fmt::format("more {} units", kind), pointer,
-                    fmt::format("\"{:.3g}{}\"", std::ceil(rate * 1.5 / served), unit),
-                    "more capacity units");
+      add_candidate_setting_change(
+          fmt::format("more {} units", kind), pointer,
+          fmt::format("\"{:.3g}{}\"", std::ceil(rate * 1.5 / served), unit), "more capacity units");
     }
   }
 
@@ -172,21 +176,22 @@ class LikelyChanges {
                       fmt::format("each record is stored {} times", wanted)});
     }
     if (m_.value_or("/metrics/requests/failed/unavailable", 0) > 0) {
-      add_candidate("sloppy quorum", "/store/replication/sloppy_quorum", "true",
-                    "reads may be stale");
+      add_candidate_setting_change("sloppy quorum", "/store/replication/sloppy_quorum", "true",
+                                   "reads may be stale");
     }
     if (numeric_setting_at("/clients/retries") < 3)
-      add_candidate("3 retries", "/clients/retries", "3");
+      add_candidate_setting_change("3 retries", "/clients/retries", "3");
     // A timeout of ten times the median rarely hits a healthy request, and retries start early.
     const double median_us = m_.value_or("/metrics/requests/latency_us/p50", 0);
     const double timeout_us = seconds(scenario_.clients.timeout) * 1e6;
     const double shorter_ms = std::ceil(10 * median_us / 1e3);
     if (median_us > 0 && std::isfinite(median_us) && shorter_ms * 1e3 < timeout_us / 2) {
-      add_candidate("shorter client timeout", "/clients/timeout",
-                    fmt::format("\"{}ms\"", shorter_ms));
+      add_candidate_setting_change("shorter client timeout", "/clients/timeout",
+                                   fmt::format("\"{}ms\"", shorter_ms));
     }
     if (seconds(scenario_.cluster.failure_detection) > 0.1) {
-      add_candidate("faster failure detection", "/cluster/failure_detection", R"("100ms")");
+      add_candidate_setting_change("faster failure detection", "/cluster/failure_detection",
+                                   R"("100ms")");
     }
   }
 
@@ -211,7 +216,7 @@ std::vector<CandidateChange> likely_changes(const ConfigFile& config, const Diag
   return LikelyChanges{config, metrics}.changes_for_bottleneck(diagnosis.what);
 }
 
-std::vector<CandidateChange> changes_to_defaults(const ConfigFile& config) {
+std::vector<CandidateChange> changes_resetting_settings_to_defaults(const ConfigFile& config) {
   const JsonValue& own = config.points.front().config;
   Selection given;
   for (const char* section : {"/store", "/clients", "/cluster/node/queue",

@@ -78,13 +78,13 @@ void LimitSearches::run(std::vector<LimitSearch>& searches) {
       LimitSearch& s = *active[i];
       const RunRecord& f = *found[i];
       if (f.error.empty()) {
-        update_bracket(s, evaluate_against_slo(s, f.metrics));
+        update_bisection_bounds(s, evaluate_against_slo(s, f.metrics));
       } else if (f.status == RunStatus::invalid_config && s.rate > 0 && s.next < s.dial->nodes()) {
         // A smaller cluster may lack a node that an event names. That says nothing about its load.
-        update_bracket(s, {.load = s.next,
-                           .beyond = HUGE_VAL,
-                           .breaks = fmt::format("the config is invalid ({})", f.error),
-                           .invalid = true});
+        update_bisection_bounds(s, {.load = s.next,
+                                    .beyond = HUGE_VAL,
+                                    .breaks = fmt::format("the config is invalid ({})", f.error),
+                                    .invalid = true});
       } else {
         throw_error(f);
       }
@@ -99,7 +99,7 @@ double LimitSearches::estimated_run_cpu_s(const LimitSearch& search) const {
       rate * (e.has_static_cluster_and_placement() ? seconds(e.duration)
                                                    : search.dial->arrival_duration_s(rate));
   return run_overhead_s(std::move(e), {.chance = false, .stored = false}) +
-         requests * search.dial->request_cpu_s();
+         requests * search.dial->simulator_cpu_s_per_request();
 }
 
 RunRecord LimitSearches::run_at_next_load(LimitSearch& search, const RunOptions& options) const {
@@ -118,11 +118,11 @@ RunRecord LimitSearches::run_at_next_load(LimitSearch& search, const RunOptions&
   return simulate(make_run_scenario(search, rate, nodes, search.down[nodes], 1), options, metrics_);
 }
 
-/// The scenario of a run with `part` of the usual length. With a spare and no SLO, the config's own
-/// events, faults and autoscaling are dropped.
+/// The scenario of a run with `duration_fraction` of the usual length. With a spare and no SLO, the
+/// config's own events, faults and autoscaling are dropped.
 Scenario LimitSearches::make_run_scenario(const LimitSearch& search, double rate,
                                           std::uint32_t nodes, const Down& down,
-                                          double part) const {
+                                          double duration_fraction) const {
   Scenario e = search.dial->scenario(rate, nodes, search.seed);
   if (objective_.empty() && search.spare.any()) {
     e.events.clear();
@@ -133,7 +133,8 @@ Scenario LimitSearches::make_run_scenario(const LimitSearch& search, double rate
     constexpr double kMinRequests = 3'000;
     constexpr double kMaxRequests = 300'000;
     const double requests =
-        part * std::clamp(run_takes_s_ / search.dial->request_cpu_s(), kMinRequests, kMaxRequests);
+        duration_fraction * std::clamp(run_takes_s_ / search.dial->simulator_cpu_s_per_request(),
+                                       kMinRequests, kMaxRequests);
     // Two measured seconds cover once-a-second background work. In the warmup second, systems
     // detect hot keys and dead nodes. At low rates the length is capped by the config's own, or by
     // 10 s.
@@ -230,7 +231,7 @@ LoadOutcome LimitSearches::evaluate_against_slo(const LimitSearch& search,
   return o;
 }
 
-void LimitSearches::update_bracket(LimitSearch& search, LoadOutcome outcome) const {
+void LimitSearches::update_bisection_bounds(LimitSearch& search, LoadOutcome outcome) const {
   // If nodes are not saturated and adding more barely helps, no cluster size meets the SLO.
   const bool idle = outcome.metrics != nullptr && (*outcome.metrics)[kMaxUtilization] < 0.5;
   const bool hopeless = search.rate > 0 && !search.holds && search.breaks && idle &&

@@ -67,11 +67,11 @@ class LimitSearches {
  private:
   RunRecord run_at_next_load(LimitSearch& search, const RunOptions& options) const;
   Scenario make_run_scenario(const LimitSearch& search, double rate, std::uint32_t nodes,
-                             const LimitSearch::Down& down, double part) const;
+                             const LimitSearch::Down& down, double duration_fraction) const;
   LimitSearch::Down find_worst_case_failure(const LimitSearch& search, double rate,
                                             std::uint32_t nodes, const RunOptions& options) const;
   LoadOutcome evaluate_against_slo(const LimitSearch& search, const MetricValues& run) const;
-  void update_bracket(LimitSearch& search, LoadOutcome outcome) const;
+  void update_bisection_bounds(LimitSearch& search, LoadOutcome outcome) const;
   void choose_next_rate(LimitSearch& search) const;
 
   const std::vector<Expectation>& objective_;

@@ -68,12 +68,13 @@ double next_probe_rate(const LoadProbe& probe, double rate, const MetricValues& 
   return run[kErrorRate] > kUsualFailures ? std::min(target, rate * kAfterErrors) : target;
 }
 
-double probe_max_throughput_from(const LoadProbe& probe, double rate, std::uint32_t replication) {
+double probe_max_throughput_from(const LoadProbe& probe, double starting_rate,
+                                 std::uint32_t replication) {
   constexpr int kMaxProbes = 4;
   for (int i = 0; i < kMaxProbes; ++i) {
-    const MetricValues run = probe.run(rate, replication).metrics;
+    const MetricValues run = probe.run(starting_rate, replication).metrics;
     if (!std::isnan(run[kMaxThroughput])) return run[kMaxThroughput];
-    rate = next_probe_rate(probe, rate, run);
+    starting_rate = next_probe_rate(probe, starting_rate, run);
   }
   return NAN;
 }
@@ -126,7 +127,7 @@ LoadProbe::LoadProbe(const JsonValue& config, const std::string& file, const std
       file + ": all service times are zero, so throughput is unlimited (/cluster/node/service)");
 }
 
-std::vector<double> LoadProbe::predicted_inverse_imbalance() const {
+std::vector<double> LoadProbe::predicted_inverse_imbalance_per_seed() const {
   Scenario scenario = read_valid_scenario(resolved_, file_, folder_, *registries_);
   std::vector<double> evenness = predicted_load_imbalances(scenario, kSkewPredictions);
   for (double& skew : evenness) skew = 1 / skew;
@@ -185,7 +186,7 @@ double search_max_throughput(const LoadProbe& probe, std::uint32_t replication) 
   return search[0].holds && search[0].breaks ? search[0].holds->load : NAN;
 }
 
-double max_throughput_search_s(const LoadProbe& probe) {
+double estimate_throughput_search_cpu_s(const LoadProbe& probe) {
   Runner runner{{}};
   const std::vector<Expectation> no_slo;
   return kRunsPerSearch * LimitSearches{no_slo, kSearchRunS, runner}.estimated_run_cpu_s(
@@ -197,8 +198,10 @@ double extrapolate_max_throughput(const LoadProbe& probe, const MetricValues& ow
   return probe_max_throughput_from(probe, next_probe_rate(probe, probe.rate(), own_run), 0);
 }
 
-double extrapolate_max_throughput(const LoadProbe& probe, std::uint32_t replication, double first) {
-  return probe_max_throughput_from(probe, first * kTargetUtilization, replication);
+double extrapolate_max_throughput(const LoadProbe& probe, std::uint32_t replication,
+                                  double first_seed_max_throughput) {
+  return probe_max_throughput_from(probe, first_seed_max_throughput * kTargetUtilization,
+                                   replication);
 }
 
 }  // namespace shardsim

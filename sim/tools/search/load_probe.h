@@ -20,19 +20,21 @@ class LoadProbe {
   LoadProbe(const JsonValue& config, const std::string& file, const std::string& folder,
             const Registries& registries);
 
-  double rate() const { return rate_; }  ///< the configured mean rate, in requests/s
-                                         /// The estimated rate at 100% mean CPU utilization.
+  double rate() const {
+    return rate_;
+  }  ///< the configured mean rate, in requests/s
+     /// The estimated rate at 100% mean CPU utilization.
   double saturation_rate_per_s() const { return full_; }
   std::uint32_t nodes() const { return nodes_; }
   const TopologyConfig& topology() const { return topology_; }
   bool is_trace_replay() const { return trace_; }
   bool is_stationary() const { return steady_; }  ///< see Scenario::stationary()
   /// 1 / the predicted imbalance of each seed, which is proportional to its max throughput.
-  std::vector<double> predicted_inverse_imbalance() const;
+  std::vector<double> predicted_inverse_imbalance_per_seed() const;
   /// How long requests arrive at this rate: as configured, but a faster trace ends sooner.
   double arrival_duration_s(double rate) const { return sending_s_ * (trace_ ? rate_ / rate : 1); }
   /// The estimated CPU time to simulate one request on a reference machine.
-  double request_cpu_s() const { return request_cpu_s_; }
+  double simulator_cpu_s_per_request() const { return request_cpu_s_; }
   /// Builds the scenario for this request rate, cluster size and seed. Throws UsageError if the
   /// config is invalid with this number of nodes.
   Scenario scenario(double rate, std::uint32_t nodes, std::uint32_t replication) const;
@@ -64,14 +66,15 @@ class LoadProbe {
 double search_max_throughput(const LoadProbe& probe, std::uint32_t replication = 0);
 
 /// The estimated CPU time of search_max_throughput(), in seconds.
-double max_throughput_search_s(const LoadProbe& probe);
+double estimate_throughput_search_cpu_s(const LoadProbe& probe);
 
 /// Extrapolates from the metrics of the point's own run. If its utilization was too low or too
 /// high for that, short runs at other rates follow. NaN if requests fail in those too, as
 /// under bursty load; then only a search can tell.
 double extrapolate_max_throughput(const LoadProbe& probe, const MetricValues& own_run);
 
-/// Extrapolates max throughput under another seed, given its value `first` under the first seed.
-double extrapolate_max_throughput(const LoadProbe& probe, std::uint32_t replication, double first);
+/// Extrapolates max throughput under another seed, given its value under the first seed.
+double extrapolate_max_throughput(const LoadProbe& probe, std::uint32_t replication,
+                                  double first_seed_max_throughput);
 
 }  // namespace shardsim

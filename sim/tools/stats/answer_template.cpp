@@ -53,15 +53,15 @@ std::vector<AnswerPlaceholder> placeholders_in(std::string_view text) {
   return placeholders;
 }
 
-/// Whether a point has all values that users write as `words`: "ring" for a strategy, "nodes 20"
+/// Whether a point has all values that users write as `labels`: "ring" for a strategy, "nodes 20"
 /// for /cluster/nodes. An object also matches by its first member alone.
-bool point_has_values(const Selection& values, const std::vector<std::string>& words) {
-  return std::ranges::all_of(words, [&](const std::string& word) {
+bool sweep_point_matches_labels(const Selection& values, const std::vector<std::string>& labels) {
+  return std::ranges::all_of(labels, [&](const std::string& word) {
     return std::ranges::any_of(values, [&](const auto& value) {
       const std::string text = value_text(value.second);
       const std::string setting = value.first.substr(value.first.rfind('/') + 1);
       return text == word || text.starts_with(word + ", ") || setting + " " + text == word ||
-             value_label(value.first, value.second) == word;
+             setting_value_label(value.first, value.second) == word;
     });
   });
 }
@@ -80,7 +80,7 @@ std::string format_metric_placeholder(const AnswerPlaceholder& placeholder,
                                       std::span<const PointRuns> points, double alpha) {
   std::vector<Estimate> means;
   for (const PointRuns& p : points) {
-    if (!point_has_values(p.values, placeholder.with)) continue;
+    if (!sweep_point_matches_labels(p.values, placeholder.with)) continue;
     const Series series = p.series(placeholder.metric);
     if (!series.values.empty()) means.push_back(mean_of(series, alpha));
   }
@@ -102,18 +102,18 @@ std::vector<std::string> AnswerTemplate::metrics() const {
   return metrics;
 }
 
-std::vector<std::string> AnswerTemplate::objections(std::size_t expectations,
-                                                    std::span<const Selection> points) const {
+std::vector<std::string> AnswerTemplate::objections(std::size_t expectation_count,
+                                                    std::span<const Selection> sweep_points) const {
   std::vector<std::string> errors;
   for (const AnswerPlaceholder& s : placeholders_in(text_)) {
-    if (s.expectation && *s.expectation >= expectations) {
+    if (s.expectation && *s.expectation >= expectation_count) {
       errors.push_back(
           fmt::format("{} is out of range: the config has {} expectations, numbered from 0", s.text,
-                      expectations));
+                      expectation_count));
     }
     const auto any_point_has = [&](const std::vector<std::string>& words) {
-      return std::ranges::any_of(points,
-                                 [&](const Selection& p) { return point_has_values(p, words); });
+      return std::ranges::any_of(
+          sweep_points, [&](const Selection& p) { return sweep_point_matches_labels(p, words); });
     };
     if (s.with.empty() || any_point_has(s.with)) continue;
     const auto unknown =

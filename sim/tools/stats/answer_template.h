@@ -26,8 +26,8 @@ class AnswerTemplate {
   std::vector<std::string> metrics() const;
   /// Error messages for invalid placeholders, given the number of the config's expectations and the
   /// swept values of its points.
-  std::vector<std::string> objections(std::size_t expectations,
-                                      std::span<const Selection> points) const;
+  std::vector<std::string> objections(std::size_t expectation_count,
+                                      std::span<const Selection> sweep_points) const;
   /// The text with values in place of the placeholders. Empty if an expectation failed or nothing
   /// ran, since the text is then untrue.
   std::string filled(std::span<const Verdict> verdicts, std::span<const RunRecord> runs,

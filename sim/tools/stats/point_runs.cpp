@@ -25,8 +25,8 @@ bool is_determined_by_placement(std::string_view metric) {
 
 }  // namespace
 
-Series PointRuns::series(const std::string& name) const {
-  const ShownMetric shown = parse_shown_metric(name);
+Series PointRuns::series(const std::string& metric_name) const {
+  const ShownMetric shown = parse_shown_metric(metric_name);
   const std::string& metric = shown.metric;
   Series s{.values = {}, .share = shown.is_condition()};
   for (const RunRecord* run : runs) {

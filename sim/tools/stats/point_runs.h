@@ -17,8 +17,10 @@ struct PointRuns {
   Selection values;
   std::vector<const RunRecord*> runs;
   /// The values of a metric or a ShownMetric in these runs; empty if no run has it.
-  Series series(const std::string& name) const;
-  double mean(const std::string& name) const { return mean_of(series(name), 1).value; }
+  Series series(const std::string& metric_name) const;
+  double mean(const std::string& metric_name) const {
+    return mean_of(series(metric_name), 1).value;
+  }
 };
 
 /// Groups the runs that have metrics by sweep point, in order of first appearance. The result

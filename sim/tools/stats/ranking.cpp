@@ -27,9 +27,9 @@ bool is_hardware_setting(std::string_view setting) {
          std::ranges::none_of(kPolicies, [&](const char* p) { return setting.starts_with(p); });
 }
 
-std::vector<std::string> backlog_metrics() {
+std::vector<std::string> background_backlog_metric_names() {
   std::vector<std::string> all;
-  for (const MetricName& m : background_metrics()) {
+  for (const MetricName& m : background_work_metrics()) {
     if (m.background == Background::backlog) all.push_back(m.pointer);
   }
   return all;
@@ -47,8 +47,8 @@ class Ranker {
   void rank() {
     r_.metric = r_.criteria.rank_by.empty() ? default_ranking_metric() : r_.criteria.rank_by;
     r_.flags.resize(all_.size());
-    for (auto& [conditions, designs] : comparable_groups()) {
-      r_.groups.push_back(rank_group(conditions, std::move(designs)));
+    for (auto& [conditions, designs] : group_designs_by_workload_and_hardware()) {
+      r_.groups.push_back(rank_designs_in_group(conditions, std::move(designs)));
     }
     // Closed-loop clients saturate a cluster of any size, so only an SLO can make one sufficient.
     if (r_.criteria.closed_loop && r_.criteria.objective.empty()) return;
@@ -76,10 +76,13 @@ class Ranker {
     return std::ranges::any_of(all_, has_it) ? metric : "";
   }
 
-  bool differ_in_other_settings(const Designs& designs, const SettingTest& test) const {
+  bool designs_differ_outside_settings(const Designs& designs,
+                                       const SettingTest& is_ignored_setting) const {
     const auto others = [&](std::size_t d) {
       Selection values = r_.points[d].values;
-      std::erase_if(values, [&](const auto& v) { return v.first == kPointName || test(v.first); });
+      std::erase_if(values, [&](const auto& v) {
+        return v.first == kPointName || is_ignored_setting(v.first);
+      });
       return values;
     };
     const Selection first = others(designs.front());
@@ -101,7 +104,7 @@ class Ranker {
 
   /// Designs are never compared across conditions, and across hardware only if a split by hardware
   /// would leave a design alone.
-  Groups comparable_groups() {
+  Groups group_designs_by_workload_and_hardware() {
     const auto compares = [](const auto& group) { return group.second.size() > 1; };
     Groups groups = group_designs_by_settings(
         [this](std::string_view s) { return is_condition_(s) || is_hardware_setting(s); });
@@ -110,13 +113,13 @@ class Ranker {
     if (std::ranges::any_of(groups, compares)) return groups;
     // A config that names its points declares them to be designs, unless only conditions vary.
     const bool named = selected_value(r_.points[0].values, kPointName) != nullptr;
-    r_.conditions_only = !named || !differ_in_other_settings(all_, is_condition_);
+    r_.conditions_only = !named || !designs_differ_outside_settings(all_, is_condition_);
     return {{{}, all_}};
   }
 
   /// Differences below this never matter: 0.1 percentage points of a share, and a backlog of 0.1%
   /// of the requests.
-  double negligible_difference(const std::string& metric, std::size_t design) const {
+  double negligible_metric_difference(const std::string& metric, std::size_t design) const {
     if (std::ranges::find(backlogs_, metric) != backlogs_.end()) {
       return kUsualFailures * mean(design, "/metrics/requests/offered");
     }
@@ -135,7 +138,7 @@ class Ranker {
     const double y = mean_of(b, 1).value;
     if (x == y && std::isinf(x)) return Lead::settled_tie;
     const double margin = std::max(r_.criteria.matters * std::max(std::abs(x), std::abs(y)),
-                                   negligible_difference(metric, best));
+                                   negligible_metric_difference(metric, best));
     const bool once = a.values.size() < 2 && b.values.size() < 2;
     const double gap = std::abs(x - y);
     if (gap > margin || std::isinf(gap)) {
@@ -205,7 +208,7 @@ class Ranker {
     };
     const Selection& baseline = r_.criteria.baseline;
     flag(DesignFlag::baseline, [&](std::size_t d) {
-      return !baseline.empty() && selects_point(baseline, r_.points[d].values);
+      return !baseline.empty() && selection_matches_sweep_point(baseline, r_.points[d].values);
     });
     flag(DesignFlag::misses_slo, [&](std::size_t d) { return !meets_slo(d); });
     if (!designs.empty() && !r_.conditions_only && r_.metric != kErrorRate &&
@@ -220,10 +223,10 @@ class Ranker {
     return designs;
   }
 
-  RankedGroup rank_group(Selection conditions, Designs designs) {
+  RankedGroup rank_designs_in_group(Selection conditions, Designs designs) {
     RankedGroup g{.conditions = std::move(conditions), .order = sorted_by(designs, r_.metric)};
     g.sizes_only =
-        !r_.criteria.cores.empty() && !differ_in_other_settings(designs, &is_cluster_size);
+        !r_.criteria.cores.empty() && !designs_differ_outside_settings(designs, &is_cluster_size);
     const Designs candidates = remove_disqualified_designs(std::move(designs));
     std::ranges::stable_sort(g.order, {}, [&](std::size_t d) { return r_.flags[d]; });
     if (r_.metric.empty() || r_.conditions_only) return g;
@@ -242,7 +245,7 @@ class Ranker {
   }
 
   void find_trade_offs(RankedGroup& group, const Designs& candidates) const {
-    const Designs& best = group.deciding_comparison().leaders;
+    const Designs& best = group.comparison_that_decided_winner().leaders;
     const Designs& leaders = best.empty() ? candidates : best;
     const std::size_t seeds = r_.points[leaders[0]].runs.size();
     const bool saturation = all_have_metric(candidates, kMaxThroughput);
@@ -286,14 +289,14 @@ class Ranker {
 
   Ranking& r_;
   Designs all_;
-  const std::vector<std::string> backlogs_{backlog_metrics()};
+  const std::vector<std::string> backlogs_{background_backlog_metric_names()};
   const SettingTest is_condition_{
       [this](std::string_view s) { return r_.criteria.is_condition(s); }};
 };
 
 }  // namespace
 
-std::string_view flag_text(DesignFlag flag) {
+std::string_view disqualification_label(DesignFlag flag) {
   constexpr std::array<std::string_view, 5> kFlagTexts{"", "no value", "more errors", "misses SLO",
                                                        "baseline"};
   return kFlagTexts[static_cast<std::size_t>(flag)];
@@ -321,7 +324,7 @@ bool is_cluster_size(std::string_view setting) {
 std::vector<std::string> ranking_metrics() {
   std::vector<std::string> all{kMaxThroughput, kGoodput,   kP99,       kErrorRate,
                                kImbalance,     kDataMoved, kStaleReads};
-  std::ranges::copy(backlog_metrics(), std::back_inserter(all));
+  std::ranges::copy(background_backlog_metric_names(), std::back_inserter(all));
   return all;
 }
 

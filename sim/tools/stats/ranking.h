@@ -50,7 +50,7 @@ std::vector<std::string_view> workload_settings_of_systems(const Registries& reg
 /// The reason why a design is disqualified and ranked last.
 enum class DesignFlag : std::uint8_t { none, no_value, more_errors, misses_slo, baseline };
 /// The label of a disqualification, such as "misses SLO"; empty for `none`.
-std::string_view flag_text(DesignFlag flag);
+std::string_view disqualification_label(DesignFlag flag);
 
 /// How some designs compare by one metric. Designs are indices into Ranking::points.
 struct Contest {
@@ -81,7 +81,7 @@ struct RankedGroup {
   std::optional<Contest> tie_break{};  ///< the comparison by p99, if it broke a tie
   std::vector<TradeOff> trade_offs{};
   /// The comparison that determined the winner: the p99 tie-break if there is one.
-  const Contest& deciding_comparison() const { return tie_break ? *tie_break : contest; }
+  const Contest& comparison_that_decided_winner() const { return tie_break ? *tie_break : contest; }
 };
 
 /// The smallest clusters that meet the SLO under some conditions. Without an SLO, a cluster must

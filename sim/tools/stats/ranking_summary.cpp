@@ -32,8 +32,8 @@ class RankingWriter {
     const std::size_t listed = std::min(r_.groups.size(), kMaxListedGroups);
     for (const RankedGroup& g : std::span{r_.groups}.first(listed)) {
       conditions_ = g.conditions;
-      group_name_ = conditions_.empty() ? "" : common_name_prefix(g);
-      write_group(g);
+      group_name_ = conditions_.empty() ? "" : common_design_name_prefix(g);
+      write_design_group_ranking(g);
     }
     conditions_.clear();
     group_name_.clear();
@@ -50,7 +50,7 @@ class RankingWriter {
   static constexpr std::string_view kNameSeparator = ": ";
 
   /// The part before ": " that the names of all designs in the group share; empty if there is none.
-  std::string common_name_prefix(const RankedGroup& group) const {
+  std::string common_design_name_prefix(const RankedGroup& group) const {
     std::set<std::string> prefixes;
     for (const std::size_t d : group.order) {
       const std::string* json = selected_value(r_.points[d].values, kPointName);
@@ -106,7 +106,7 @@ class RankingWriter {
     return worst.text();
   }
 
-  Designs designs_with_flag(const RankedGroup& group, DesignFlag flag) const {
+  Designs designs_disqualified_for(const RankedGroup& group, DesignFlag flag) const {
     Designs designs = group.order;
     std::erase_if(designs, [&](std::size_t d) { return r_.flags[d] != flag; });
     return designs;
@@ -116,8 +116,8 @@ class RankingWriter {
     const auto missed = [&](std::size_t d) {
       return fmt::format("{} ({})", design_label(d), describe_slo_status(d));
     };
-    const Designs misses = designs_with_flag(group, DesignFlag::misses_slo);
-    const Designs baselines = designs_with_flag(group, DesignFlag::baseline);
+    const Designs misses = designs_disqualified_for(group, DesignFlag::misses_slo);
+    const Designs baselines = designs_disqualified_for(group, DesignFlag::baseline);
     if (!baselines.empty() && !r_.metric.empty()) {
       add_line("Baseline, not ranked: " + format_designs_with_values(baselines, r_.metric));
     }
@@ -130,14 +130,14 @@ class RankingWriter {
     } else if (!r_.criteria.objective.empty() && r_.groups.size() == 1) {
       add_line("SLO met by all: " + slo_list_text(r_.criteria.objective));
     }
-    if (const Designs d = designs_with_flag(group, DesignFlag::more_errors); !d.empty()) {
+    if (const Designs d = designs_disqualified_for(group, DesignFlag::more_errors); !d.empty()) {
       add_line("More errors, so ranked last: " + format_designs_with_values(d, kErrorRate));
     }
-    if (const Designs d = designs_with_flag(group, DesignFlag::no_value); !d.empty()) {
+    if (const Designs d = designs_disqualified_for(group, DesignFlag::no_value); !d.empty()) {
       const auto label = [&](std::size_t design) { return design_label(design); };
       add_line(fmt::format("No {}, so ranked last: {}", label_, format_design_list(d, label)));
     }
-    Designs failing = designs_with_flag(group, DesignFlag::none);
+    Designs failing = designs_disqualified_for(group, DesignFlag::none);
     std::erase_if(failing,
                   [&](std::size_t d) { return !(r_.points[d].mean(kErrorRate) > kUsualFailures); });
     if (!failing.empty() && r_.metric != kErrorRate)
@@ -156,7 +156,7 @@ class RankingWriter {
   void write_winner_or_tie(const RankedGroup& group) {
     const Contest& c = group.contest;
     if (c.result == Contest::Result::none) {
-      if (designs_with_flag(group, DesignFlag::none).empty()) return;
+      if (designs_disqualified_for(group, DesignFlag::none).empty()) return;
       return add_line(fmt::format("No winner by {}: it is unbounded for every design", label_));
     }
     const PointRuns& first = r_.points[c.leaders[0]];
@@ -164,8 +164,8 @@ class RankingWriter {
     const std::string more =
         fmt::format("try {}{}", seeds_option_, std::max<std::size_t>(5, 4 * seeds));
     const bool one_seed = first.runs.size() == 1 &&
-                          std::isnan(group.deciding_comparison().ratio.within) && c.rival &&
-                          (seeds == 1 || group.tie_break);
+                          std::isnan(group.comparison_that_decided_winner().ratio.within) &&
+                          c.rival && (seeds == 1 || group.tie_break);
     const std::string caveat = one_seed ? "; 1 seed, " + more : "";
     if (group.tie_break) {
       add_line(fmt::format("Best by p99, after a tie in {}: {}{}", label_,
@@ -186,7 +186,8 @@ class RankingWriter {
     std::vector<std::string> items;
     std::map<std::size_t, std::vector<std::string>> advantages;  // by design
     for (const TradeOff& t : group.trade_offs) {
-      const bool of_winner = group.deciding_comparison().result == Contest::Result::winner;
+      const bool of_winner =
+          group.comparison_that_decided_winner().result == Contest::Result::winner;
       advantages[t.better].push_back(fmt::format(
           "{} {} ({} against {}{})", r_.higher_is_better(t.metric) ? "higher" : "lower",
           metric_label(t.metric), format_metric_mean(t.better, t.metric),
@@ -198,7 +199,7 @@ class RankingWriter {
     if (!items.empty()) add_line(fmt::format("Trade-off: {}", fmt::join(items, "; ")));
   }
 
-  /// Values near zero tie by an absolute margin; see Ranker::negligible_difference().
+  /// Values near zero tie by an absolute margin; see Ranker::negligible_metric_difference().
   std::string describe_tie_margin(const Contest& tie) const {
     const auto mean = [&](std::size_t d) { return r_.points[d].mean(tie.metric); };
     const auto [low, high] = std::ranges::minmax(tie.leaders, {}, mean);
@@ -210,7 +211,7 @@ class RankingWriter {
   }
 
   /// Reports the metric's range over sweep points that differ only in workload or faults.
-  void write_metric_range(const RankedGroup& group) {
+  void write_ranking_metric_min_and_max(const RankedGroup& group) {
     Designs known = group.order;
     const auto mean = [&](std::size_t d) { return r_.points[d].mean(r_.metric); };
     std::erase_if(known, [&](std::size_t d) { return std::isnan(mean(d)); });
@@ -224,7 +225,7 @@ class RankingWriter {
                          highest, design_label(*high)));
   }
 
-  void write_only_design() {
+  void write_single_design_summary() {
     conditions_ = r_.points[0].values;
     std::vector<std::string> items;
     for (const char* metric :
@@ -238,12 +239,12 @@ class RankingWriter {
                          describe_slo_status(0)));
   }
 
-  void write_group(const RankedGroup& group) {
-    if (r_.points.size() == 1) return write_only_design();
+  void write_design_group_ranking(const RankedGroup& group) {
+    if (r_.points.size() == 1) return write_single_design_summary();
     alone_ = group.order.size() == 1;
     write_disqualified_designs(group);
     if (r_.metric.empty()) return;
-    if (r_.conditions_only) return write_metric_range(group);
+    if (r_.conditions_only) return write_ranking_metric_min_and_max(group);
     if (group.sizes_only && !r_.smallest.empty() && r_.criteria.rank_by.empty()) return;
     write_winner_or_tie(group);
     write_trade_offs(group);
@@ -288,7 +289,7 @@ std::string design_name(const Selection& values, const Selection& conditions) {
   for (const auto& entry : values) {
     if (selected_value(conditions, entry.first) != nullptr) continue;
     // A list or an object that begins with a kind, such as "front cache", needs no setting name.
-    const std::string text = value_label(entry.first, entry.second);
+    const std::string text = setting_value_label(entry.first, entry.second);
     const bool kind = (entry.second.starts_with('[') || entry.second.starts_with('{')) &&
                       text != "none" && std::isalpha(static_cast<unsigned char>(text[0])) != 0;
     const std::string part = kind ? text : selection_text({entry});
@@ -304,14 +305,14 @@ nlohmann::ordered_json ranking_json(const Ranking& ranking, const std::vector<st
   constexpr std::array kResults{"none", "winner", "tie", "inconclusive"};
   OrderedJson groups = OrderedJson::array();
   for (const RankedGroup& g : ranking.groups) {
-    const Contest& c = g.deciding_comparison();
+    const Contest& c = g.comparison_that_decided_winner();
     groups.push_back({{"order", g.order},
                       {"result", kResults[static_cast<std::size_t>(c.result)]},
                       {"decided_by", c.metric},
                       {"leaders", c.leaders}});
   }
   OrderedJson flags = OrderedJson::array();
-  for (const DesignFlag flag : ranking.flags) flags.push_back(flag_text(flag));
+  for (const DesignFlag flag : ranking.flags) flags.push_back(disqualification_label(flag));
   return {{"metric", ranking.metric},
           {"higher_is_better", ranking.higher_is_better(ranking.metric)},
           {"groups", std::move(groups)},

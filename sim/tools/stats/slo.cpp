@@ -22,7 +22,7 @@ double slo_bound(const Expectation& condition) {
 }
 
 /// The value relative to the bound; 1 if they are equal, also at 0.
-double bound_usage(const Expectation& condition, double value) {
+double ratio_to_slo_bound(const Expectation& condition, double value) {
   const double bound = slo_bound(condition);
   return value == bound ? 1 : condition.at_most ? value / bound : bound / value;
 }
@@ -33,12 +33,12 @@ std::string slo_metric(const Expectation& condition) {
   return condition.metric == kFailedShare ? kErrorRate : condition.metric;
 }
 
-double slo_value(const Expectation& condition, const MetricValues& run) {
+double measured_slo_metric_value(const Expectation& condition, const MetricValues& run) {
   return run.find(slo_metric(condition)).value_or(NAN);
 }
 
 double slo_value_to_bound_ratio(const Expectation& condition, const MetricValues& run) {
-  const double used = bound_usage(condition, slo_value(condition, run));
+  const double used = ratio_to_slo_bound(condition, measured_slo_metric_value(condition, run));
   if (std::isfinite(used)) return used;
   return std::max(std::exp(3), run[kErrorRate] / kUsualFailures);
 }
@@ -70,7 +70,7 @@ std::vector<SloCheck> check_slo(std::span<const Expectation> slo, const PointRun
   std::vector<SloCheck> checks;
   for (const Expectation& part : slo) {
     const double value = point.mean(slo_metric(part));
-    const double usage = bound_usage(part, value);
+    const double usage = ratio_to_slo_bound(part, value);
     checks.push_back({&part, value, std::isnan(usage) ? HUGE_VAL : usage});
   }
   std::ranges::stable_sort(checks, std::greater{}, &SloCheck::usage);

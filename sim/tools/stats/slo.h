@@ -19,7 +19,7 @@ inline constexpr double kUsualFailures = 0.001;
 
 /// The JSON pointer of the metric that an SLO condition bounds, and its value in a run.
 std::string slo_metric(const Expectation& condition);
-double slo_value(const Expectation& condition, const MetricValues& run);
+double measured_slo_metric_value(const Expectation& condition, const MetricValues& run);
 
 /// The value of a run relative to the bound: above 1, the part is missed. An infinite or missing
 /// value gives at least 20, and more with an error rate above 2%, so that a search still sees

@@ -35,7 +35,7 @@ struct MeanResiduals {
   std::vector<double> predicted;
 };
 
-MeanResiduals residuals_of(const Series& s) {
+MeanResiduals mean_and_residuals(const Series& s) {
   MeanResiduals p{.value = mean(s.values), .runs = s.values, .predicted = s.foreseen};
   const std::size_t n = s.values.size();
   if (n == 1 && !s.batches.empty()) {
@@ -134,8 +134,8 @@ std::optional<MeanDifference> mean_difference(const Series& a, const Series& b, 
   if (!all_values_finite(a) || !all_values_finite(b) ||
       (a.values.size() == 1) != (b.values.size() == 1))
     return {};
-  MeanResiduals one = residuals_of(a);
-  const MeanResiduals other = residuals_of(b);
+  MeanResiduals one = mean_and_residuals(a);
+  const MeanResiduals other = mean_and_residuals(b);
   if (one.runs.size() < 2 || other.runs.size() < 2) return {};
   if (has_paired_runs(a, b)) {
     const MeanResiduals d = paired_difference(std::move(one), other, b_factor);
@@ -260,7 +260,7 @@ std::vector<PairTest> holm_tests(std::span<const Series> points, double alpha) {
 using LetterSets = std::vector<std::uint32_t>;
 
 /// Of equal sets, the last stays.
-void remove_subsets(LetterSets& sets) {
+void remove_redundant_significance_letters(LetterSets& sets) {
   for (auto set = sets.begin(); set != sets.end();) {
     const auto contains_it = [&](std::uint32_t other) { return (*set & ~other) == 0; };
     set = std::ranges::count_if(sets, contains_it) > 1 ? sets.erase(set) : set + 1;
@@ -273,7 +273,7 @@ Estimate mean_of(const Series& s, double alpha) {
   if (s.values.empty()) return {};
   if (!all_values_finite(s)) return {.value = mean(s.values)};
   if (s.share) return clopper_pearson_interval(s, alpha);
-  const MeanResiduals r = residuals_of(s);
+  const MeanResiduals r = mean_and_residuals(s);
   return {r.value, r.runs.size() < 2 ? NAN : confidence_half_width(error_of_mean(r), alpha)};
 }
 
@@ -326,7 +326,7 @@ RatioInterval ratio_interval(const Series& a, const Series& b, double alpha) {
   return r;
 }
 
-double p_value_threshold(std::vector<double> p_values, double alpha) {
+double benjamini_hochberg_p_value_threshold(std::vector<double> p_values, double alpha) {
   std::ranges::sort(p_values);
   const double each = alpha / static_cast<double>(std::max<std::size_t>(1, p_values.size()));
   for (std::size_t i = p_values.size(); i-- > 0;) {
@@ -351,7 +351,7 @@ std::vector<std::string> significance_letters(std::span<const Series> points, do
       sets.push_back(sets[i] & ~bit(pair.b));
       sets[i] &= ~bit(pair.a);
     }
-    remove_subsets(sets);
+    remove_redundant_significance_letters(sets);
     if (sets.size() > kMaxLetters) return letters;
   }
   // The letter "a" goes to the set that has the point with the lowest mean. Among infinite means,

@@ -69,7 +69,7 @@ RatioInterval ratio_interval(const Series& a, const Series& b, double alpha);
 /// The largest significant p-value among many tests. It keeps the false discovery rate at or below
 /// `alpha`, and with it the probability of any discovery if nothing differs (Benjamini and
 /// Hochberg, Journal of the Royal Statistical Society B, 1995).
-double p_value_threshold(std::vector<double> p_values, double alpha);
+double benjamini_hochberg_p_value_threshold(std::vector<double> p_values, double alpha);
 
 /// A compact letter display: two points that share no letter differ significantly. The family-wise
 /// error rate is at most `alpha` (Holm, Scandinavian Journal of Statistics, 1979), and Piepho's

@@ -16,12 +16,15 @@ namespace shardsim {
 
 namespace {
 
-/// Whether `than` selects `other`, and both points agree in all settings except those that `of` or
-/// `than` names.
-bool is_baseline_of(const Expectation& e, const Selection& point, const Selection& other) {
-  return selects_point(e.than, other) && std::ranges::all_of(point, [&](const auto& value) {
+/// Whether `than` selects `candidate_baseline`, and both points agree in all settings except those
+/// that `of` or `than` names.
+bool is_expectation_baseline_for_point(const Expectation& e, const Selection& point,
+                                       const Selection& candidate_baseline) {
+  return selection_matches_sweep_point(e.than, candidate_baseline) &&
+         std::ranges::all_of(point, [&](const auto& value) {
            return value.first == kPointName || selected_value(e.of, value.first) ||
-                  selected_value(e.than, value.first) || selects_point({value}, other);
+                  selected_value(e.than, value.first) ||
+                  selection_matches_sweep_point({value}, candidate_baseline);
          });
 }
 
@@ -53,7 +56,7 @@ std::string describe_infinite_value_cause(std::string_view metric,
 }
 
 /// A sweep point's name, or else the values by which the expectation selects it.
-std::string selected_point_label(const Selection& selected_by, const Selection& values) {
+std::string selected_sweep_point_label(const Selection& selected_by, const Selection& values) {
   const bool named = selected_value(values, kPointName) != nullptr;
   return selection_text(named || selected_by.empty() ? values : selected_by);
 }
@@ -86,10 +89,10 @@ Verdict check_expectation(const Expectation& e, std::span<const PointRuns> point
     }
   };
   for (const PointRuns& point : points) {
-    if (!selects_point(e.of, point.values)) continue;
+    if (!selection_matches_sweep_point(e.of, point.values)) continue;
     const Series series = point.series(e.metric);
     const Estimate mean = mean_of(series, alpha);
-    const std::string where = selected_point_label(e.of, point.values);
+    const std::string where = selected_sweep_point_label(e.of, point.values);
     if (e.equals) {
       keep_if_worse(
           fmt::format("{}{}{} (expected {}{})", subject, format_value(e.metric, mean.value),
@@ -98,31 +101,32 @@ Verdict check_expectation(const Expectation& e, std::span<const PointRuns> point
           {.value = mean.value}, *e.equals, mean.value == *e.equals ? 0 : -HUGE_VAL, false);
     }
     std::string text = subject + format_estimate(e.metric, mean);
-    if (!where.empty()) text += " " + format_sweep_point_clause(where);
+    if (!where.empty()) text += " " + prefix_label_with_preposition(where);
     if (std::isinf(mean.value)) text += describe_infinite_value_cause(e.metric, point.runs);
     check_bounds(text, mean, false);
     for (const PointRuns& other : points) {
-      if (e.than.empty() || !is_baseline_of(e, point.values, other.values)) continue;
+      if (e.than.empty() || !is_expectation_baseline_for_point(e, point.values, other.values))
+        continue;
       const Estimate base = mean_of(other.series(e.metric), alpha);
       const Estimate ratio = ratio_of(series, other.series(e.metric), alpha);
       // A ratio is meaningless with a zero denominator or an infinite value.
       const bool has_ratio = !std::isinf(mean.value) && !std::isinf(base.value) && base.value != 0;
-      check_bounds(
-          fmt::format("{}, against {} {}{}", text, format_estimate(e.metric, base),
-                      format_sweep_point_clause(selected_point_label(e.than, other.values)),
-                      has_ratio ? ", so " + format_estimate("", ratio) + " times" : ""),
-          ratio, true);
+      check_bounds(fmt::format("{}, against {} {}{}", text, format_estimate(e.metric, base),
+                               prefix_label_with_preposition(
+                                   selected_sweep_point_label(e.than, other.values)),
+                               has_ratio ? ", so " + format_estimate("", ratio) + " times" : ""),
+                   ratio, true);
     }
   }
   return worst;
 }
 
 /// Why a selection has none of the points; empty if it has one.
-std::string why_selection_is_unmatched(const Selection& selection,
+std::string why_no_sweep_point_matches(const Selection& selection,
                                        std::span<const Selection> points) {
   const auto has_point = [&](const Selection& wanted) {
-    return std::ranges::any_of(points,
-                               [&](const Selection& p) { return selects_point(wanted, p); });
+    return std::ranges::any_of(
+        points, [&](const Selection& p) { return selection_matches_sweep_point(wanted, p); });
   };
   if (selection.empty() || has_point(selection)) return {};
   for (const auto& [pointer, value] : selection) {
@@ -144,13 +148,16 @@ std::vector<std::string> unmatched_selections(std::span<const Expectation> expec
   std::vector<std::string> errors;
   for (const Expectation& e : expectations) {
     for (const auto& [word, selection] : {std::pair{"of", &e.of}, std::pair{"than", &e.than}}) {
-      const std::string why = why_selection_is_unmatched(*selection, points);
+      const std::string why = why_no_sweep_point_matches(*selection, points);
       if (!why.empty()) errors.push_back(fmt::format("{}/{}: {}", e.where, word, why));
     }
     if (e.than.empty() || !errors.empty()) continue;
     for (const Selection& p : points) {
-      const auto is_baseline = [&](const Selection& other) { return is_baseline_of(e, p, other); };
-      if (!selects_point(e.of, p) || std::ranges::any_of(points, is_baseline)) continue;
+      const auto is_baseline = [&](const Selection& other) {
+        return is_expectation_baseline_for_point(e, p, other);
+      };
+      if (!selection_matches_sweep_point(e.of, p) || std::ranges::any_of(points, is_baseline))
+        continue;
       errors.push_back(fmt::format(
           "{}/than: the point with {} has no counterpart that differs only in this; name more of "
           "its values in \"of\" and \"than\"",

@@ -59,7 +59,7 @@ std::vector<std::string> metrics_to_keep_in_memory(const ConfigFile& config) {
   std::vector<std::string> kept = config.requested_metrics();
   std::ranges::copy(config.expected_metrics, std::back_inserter(kept));
   std::ranges::copy(ranking_metrics(), std::back_inserter(kept));
-  for (const MetricName& m : background_metrics()) kept.push_back(m.pointer);
+  for (const MetricName& m : background_work_metrics()) kept.push_back(m.pointer);
   kept.insert(kept.end(), {"/metrics/requests/offered", "/metrics/hotspot/interface_max",
                            kMaxConsumerUtilization, kMaxCoreUtilization, kMaxLockUtilization,
                            "/metrics/storage/disk_utilisation"});
@@ -103,8 +103,8 @@ std::vector<RunRecord> execute_runs(Runner& runner, const ConfigFile& config,
   return runner.run(config, runs, make_result_store(config, options, folder));
 }
 
-void finish_sweep(const ConfigFile& config, SweepResult& sweep, const SweepOptions& options,
-                  ResultFolder& folder) {
+void check_expectations_and_write_summary(const ConfigFile& config, SweepResult& sweep,
+                                          const SweepOptions& options, ResultFolder& folder) {
   sweep.verdicts = check_expectations(config.expectations, sweep.runs, sweep.alpha);
   try {
     const RankedSweep ranked{config, sweep};
@@ -164,17 +164,18 @@ std::uint32_t affordable_replications(const ConfigFile& config, std::span<const 
 
 }  // namespace
 
-void complete_max_throughput(const ConfigFile& config, std::size_t run, RunRecord& record) {
+void measure_max_throughput_if_requested(const ConfigFile& config, std::size_t run,
+                                         RunRecord& record) {
   if (is_max_throughput_requested(config)) measure_max_throughput(config, run, 1, true, record);
 }
 
-double max_throughput_search_s(const ConfigFile& config, std::size_t run) {
+double estimate_throughput_search_cpu_s(const ConfigFile& config, std::size_t run) {
   if (config.first->study() != nullptr || config.points[run].stationary ||
       !is_max_throughput_requested(config)) {
     return 0;
   }
   try {
-    return max_throughput_search_s(LoadProbe{config, run});
+    return estimate_throughput_search_cpu_s(LoadProbe{config, run});
   } catch (const UsageError&) {  // the rate cannot be changed, so there is no search
     return 0;
   } catch (const PluginError&) {  // the run itself reports it
@@ -193,12 +194,12 @@ SweepResult execute_sweep(const ConfigFile& config, const SweepOptions& options)
   Runner runner{{.jobs = options.jobs, .progress = options.progress}};
   SweepResult sweep{execute_runs(runner, config, options, &folder)};
   if (options.merge) throw_if_results_missing(sweep, options);
-  finish_sweep(config, sweep, options, folder);
+  check_expectations_and_write_summary(config, sweep, options, folder);
   return sweep;
 }
 
-std::vector<RunRecord> execute_sweep_part(const ConfigFile& config, const SweepPart& part,
-                                          const SweepOptions& options) {
+std::vector<RunRecord> execute_sweep_shard(const ConfigFile& config, const SweepPart& part,
+                                           const SweepOptions& options) {
   check_writable(options.folder / "index.csv");
   Runner runner{{.jobs = options.jobs, .progress = options.progress}};
   return execute_runs(runner, config, options, nullptr, part);
@@ -252,7 +253,7 @@ SweepResult execute_sweep_until_settled(ConfigFile& config, const SweepOptions& 
     }
     config = config.repeated(done);
   }
-  finish_sweep(config, sweep, options, folder);
+  check_expectations_and_write_summary(config, sweep, options, folder);
   return sweep;
 }
 

@@ -25,7 +25,7 @@ struct SweepOptions {
   std::uint32_t jobs{0};          ///< threads; 0 for one per core
   double budget{kRequestBudget};  ///< max simulated requests when adding seeds
   bool fresh{};                   ///< run all points, even if their results are in the folder
-  bool merge{};                   ///< run nothing, but combine the results of execute_sweep_part()
+  bool merge{};                   ///< run nothing, but combine the results of execute_sweep_shard()
   /// The progress callback, called from any thread; may be empty.
   std::function<void(const RunnerProgress&)> progress{};
   /// The progress of the first run alone, from any thread; may be empty.
@@ -67,14 +67,15 @@ struct SweepPart {
 /// Runs one part, so that several machines can share a sweep and its folder. No part writes an
 /// index. Afterwards execute_sweep() reads their results and runs what is missing, or with `merge`
 /// throws a RunError that names it.
-std::vector<RunRecord> execute_sweep_part(const ConfigFile& config, const SweepPart& part,
-                                          const SweepOptions& options);
+std::vector<RunRecord> execute_sweep_shard(const ConfigFile& config, const SweepPart& part,
+                                           const SweepOptions& options);
 
 /// Completes the max throughput of a single run if the config names that metric: by extrapolation
 /// if the run is stationary, and by a search otherwise.
-void complete_max_throughput(const ConfigFile& config, std::size_t run, RunRecord& record);
+void measure_max_throughput_if_requested(const ConfigFile& config, std::size_t run,
+                                         RunRecord& record);
 
 /// The estimated CPU time of a run's max throughput search; 0 if it needs none.
-double max_throughput_search_s(const ConfigFile& config, std::size_t run);
+double estimate_throughput_search_cpu_s(const ConfigFile& config, std::size_t run);
 
 }  // namespace shardsim

@@ -43,36 +43,36 @@ SharedSweep::SharedSweep(const ConfigFile& config, SweepOptions options)
       options_(std::move(options)),
       sweep_id_(hash_of_text(fmt::format("{}\n{}", config.text, fmt::join(config.set, "\n")))) {
   check_writable(options_.folder / "index.csv");
-  own_marker_.emplace(marker_file_path(rank_), O_WRONLY | O_CREAT);
+  own_marker_.emplace(mpi_rank_marker_file_path(rank_), O_WRONLY | O_CREAT);
 }
 
 SharedSweep::~SharedSweep() {
   for (std::size_t rank = 0; coordinator_ && rank < ranks_; ++rank) {
     std::error_code missing;
-    std::filesystem::remove(marker_file_path(rank), missing);
+    std::filesystem::remove(mpi_rank_marker_file_path(rank), missing);
   }
 }
 
-std::filesystem::path SharedSweep::marker_file_path(std::size_t rank) const {
+std::filesystem::path SharedSweep::mpi_rank_marker_file_path(std::size_t rank) const {
   return options_.folder / fmt::format(".shardsim-rank-{}-{}", rank, sweep_id_);
 }
 
-std::size_t SharedSweep::count_joined_ranks(std::size_t first, std::size_t last) const {
+std::size_t SharedSweep::count_started_mpi_ranks(std::size_t first, std::size_t last) const {
   std::size_t count = 0;
   for (std::size_t rank = first; rank < last; ++rank) {
     std::error_code unknown;
-    count += std::filesystem::exists(marker_file_path(rank), unknown) ? 1 : 0;
+    count += std::filesystem::exists(mpi_rank_marker_file_path(rank), unknown) ? 1 : 0;
   }
   return count;
 }
 
 bool SharedSweep::run(const std::function<void(const std::string&)>& note) {
   const auto deadline = std::chrono::steady_clock::now() + kJoinTimeout;
-  execute_sweep_part(config_, {.number = rank_ + 1, .of = ranks_}, options_);
+  execute_sweep_shard(config_, {.number = rank_ + 1, .of = ranks_}, options_);
   std::size_t absent = 0;
   for (;; std::this_thread::sleep_for(kPollInterval)) {
-    if (count_joined_ranks(0, rank_) > 0) return false;
-    absent = ranks_ - 1 - count_joined_ranks(rank_ + 1, ranks_);
+    if (count_started_mpi_ranks(0, rank_) > 0) return false;
+    absent = ranks_ - 1 - count_started_mpi_ranks(rank_ + 1, ranks_);
     if (absent == 0 || std::chrono::steady_clock::now() >= deadline) break;
   }
   coordinator_ = true;
@@ -84,7 +84,7 @@ bool SharedSweep::run(const std::function<void(const std::string&)>& note) {
   }
   // The OS releases a task's lock when it exits, even if it is killed.
   for (std::size_t rank = rank_ + 1; rank < ranks_; ++rank) {
-    while (LockedFile{marker_file_path(rank), O_WRONLY}.error() == EWOULDBLOCK) {
+    while (LockedFile{mpi_rank_marker_file_path(rank), O_WRONLY}.error() == EWOULDBLOCK) {
       std::this_thread::sleep_for(kPollInterval);
     }
   }

@@ -37,9 +37,9 @@ class SharedSweep {
   bool run(const std::function<void(const std::string&)>& note);
 
  private:
-  std::filesystem::path marker_file_path(std::size_t rank) const;
+  std::filesystem::path mpi_rank_marker_file_path(std::size_t rank) const;
   /// How many of the ranks from `first` up to, but not including, `last` have announced themselves.
-  std::size_t count_joined_ranks(std::size_t first, std::size_t last) const;
+  std::size_t count_started_mpi_ranks(std::size_t first, std::size_t last) const;
 
   const ConfigFile& config_;
   SweepOptions options_;

@@ -13,7 +13,7 @@ namespace shardsim {
 
 namespace {
 
-std::vector<TableCell> metric_cells(const Ranking& ranking, const std::string& metric) {
+std::vector<TableCell> metric_column_cells(const Ranking& ranking, const std::string& metric) {
   std::vector<Series> series;
   for (const PointRuns& p : ranking.points) series.push_back(p.series(metric));
   std::vector<std::string> letters = significance_letters(series, ranking.alpha);
@@ -29,8 +29,8 @@ std::vector<TableCell> metric_cells(const Ranking& ranking, const std::string& m
 }
 
 /// The columns of settings, then those of `metrics`, with the rows in the order of the points.
-DataTable points_table(const RankedSweep& ranked, const std::vector<std::string>& metrics,
-                       bool csv) {
+DataTable sweep_points_table(const RankedSweep& ranked, const std::vector<std::string>& metrics,
+                             bool csv) {
   const ConfigFile& config = ranked.config;
   std::vector<std::string> settings = config.swept_settings();
   // A point's name replaces its settings, which are in the CSV files.
@@ -41,9 +41,10 @@ DataTable points_table(const RankedSweep& ranked, const std::vector<std::string>
   for (std::size_t i = 0; i < ranked.ranking.points.size(); ++i) {
     std::vector<TableCell>& row = table.rows.emplace_back();
     for (const std::string& setting : settings) {
-      const std::optional<JsonValue> given = setting_value(ranked.point(i), setting);
+      const std::optional<JsonValue> given =
+          setting_value(ranked.sweep_point_of_design(i), setting);
       const std::string json = given ? compact_json_text(*given) : "";
-      const std::string value = csv ? value_text(json) : value_label(setting, json);
+      const std::string value = csv ? value_text(json) : setting_value_label(setting, json);
       row.emplace_back(value.empty() ? "-" : value);
     }
   }
@@ -51,13 +52,13 @@ DataTable points_table(const RankedSweep& ranked, const std::vector<std::string>
   const std::vector<std::string> titles = column_titles(metrics, config.replications);
   for (std::size_t m = 0; m < metrics.size(); ++m) {
     table.columns.push_back({headings[m], Align::right, titles[m]});
-    std::vector<TableCell> cells = metric_cells(ranked.ranking, metrics[m]);
+    std::vector<TableCell> cells = metric_column_cells(ranked.ranking, metrics[m]);
     for (std::size_t i = 0; i < cells.size(); ++i) table.rows[i].push_back(std::move(cells[i]));
   }
   return table;
 }
 
-std::vector<std::string> released_csv_metrics(const RankedSweep& ranked) {
+std::vector<std::string> backward_compatible_csv_metrics(const RankedSweep& ranked) {
   const ConfigFile& config = ranked.config;
   if (!config.show.empty() || !config.expected_metrics.empty()) {
     return shown_metrics(config, ranked.sweep.runs);
@@ -79,7 +80,7 @@ std::vector<std::string> default_extra_column_metrics(const RankedSweep& ranked)
   if (!ranked.config.show.empty()) return {};
   std::vector<std::string> all{ranked.ranking.criteria.closed_loop ? kGoodput : kMaxThroughput,
                                kP99, kDataMoved, kErrorRate};
-  for (const MetricName& m : background_metrics()) all.push_back(m.pointer);
+  for (const MetricName& m : background_work_metrics()) all.push_back(m.pointer);
   all.insert(all.end(), {kMaxLockUtilization, kMaxCoreUtilization, kMaxUtilization, kImbalance});
   std::vector<std::string> latencies = compared_metrics({}, ranked.sweep.runs, SIZE_MAX);
   std::erase_if(latencies, [](const std::string& m) { return !m.starts_with("/metrics/ops/"); });
@@ -94,7 +95,7 @@ std::vector<std::string> default_extra_column_metrics(const RankedSweep& ranked)
 }
 
 /// The table for people: the best design first, with the flags in the last column.
-DataTable ranked_table(const RankedSweep& ranked) {
+DataTable ranked_designs_table(const RankedSweep& ranked) {
   const Ranking& ranking = ranked.ranking;
   std::vector<std::string> metrics = ranked.metrics();
   const std::size_t required = metrics.size();
@@ -104,7 +105,7 @@ DataTable ranked_table(const RankedSweep& ranked) {
     };
     if (std::ranges::none_of(metrics, same)) metrics.push_back(metric);
   }
-  DataTable table = points_table(ranked, metrics, false);
+  DataTable table = sweep_points_table(ranked, metrics, false);
   const std::size_t optional = metrics.size() - std::max<std::size_t>(required, 1);
   for (std::size_t i = 1; !metrics.empty() && i <= optional; ++i) {
     table.columns[table.columns.size() - i].optional = true;
@@ -113,7 +114,8 @@ DataTable ranked_table(const RankedSweep& ranked) {
     const auto at = static_cast<std::ptrdiff_t>(table.columns.size() - metrics.size());
     table.columns.insert(table.columns.begin() + at, {"flag"});
     for (std::size_t i = 0; i < table.rows.size(); ++i) {
-      table.rows[i].emplace(table.rows[i].begin() + at, std::string{flag_text(ranking.flags[i])});
+      table.rows[i].emplace(table.rows[i].begin() + at,
+                            std::string{disqualification_label(ranking.flags[i])});
     }
   }
   // Conditions and cluster sizes read best in the order of the config.
@@ -149,7 +151,8 @@ std::string filled_answer_template(const RankedSweep& ranked) {
 /// The ranked metric's heading among the config's columns, such as "keys moved (first)".
 std::string ranked_column_heading(const ConfigFile& config, const Ranking& ranking) {
   if (ranking.metric.empty()) return {};
-  if (list_entry_ordinal(shown_metric(ranking.metric)).empty()) return metric_label(ranking.metric);
+  if (array_index_as_ordinal_word(shown_metric(ranking.metric)).empty())
+    return metric_label(ranking.metric);
   std::vector<std::string> columns{ranking.metric};
   for (const std::string& column : config.show.empty() ? config.expected_metrics : config.show)
     append_unique(columns, column);
@@ -164,7 +167,7 @@ RankedSweep::RankedSweep(const ConfigFile& of_config, const SweepResult& result)
       ranking(rank_designs(result.runs, of_config.ranking_criteria(), result.alpha)),
       summary(summarize_ranking(ranking, ranked_column_heading(of_config, ranking))) {}
 
-const Point& RankedSweep::point(std::size_t design) const {
+const Point& RankedSweep::sweep_point_of_design(std::size_t design) const {
   return config
       .points[static_cast<std::size_t>(ranking.points[design].runs[0] - sweep.runs.data())];
 }
@@ -196,10 +199,11 @@ Document sweep_document(const RankedSweep& ranked, const std::vector<ConfigWarni
     for (const RunRecord& run : runs) max = std::max(max, run.metrics.value_or(metric, 0));
     return max;
   };
-  Document doc = setup_document(ranked.config, runs.front().metrics);
-  doc.gap()
-      .table(ranked_table(ranked), TableIn::all_but_csv)
-      .table(points_table(ranked, released_csv_metrics(ranked), true), TableIn::csv)
+  Document doc = scenario_setup_summary(ranked.config, runs.front().metrics);
+  doc.blank_line()
+      .table(ranked_designs_table(ranked), TableIn::all_but_csv)
+      .table(sweep_points_table(ranked, backward_compatible_csv_metrics(ranked), true),
+             TableIn::csv)
       .note(table_legend_text(ranked))
       .note("Values that share a letter do not differ significantly.", Verbosity::verbose)
       .append(trace_quality_notes(max_of("/metrics/workload/spread_over_s"),

@@ -14,7 +14,7 @@ struct RankedSweep {
   RankedSweep(const ConfigFile& of_config, const SweepResult& result);
 
   /// The config's first run of a point of the ranking.
-  const Point& point(std::size_t design) const;
+  const Point& sweep_point_of_design(std::size_t design) const;
   /// The metrics that the table must have: those of `show`, and all that the summary cites.
   std::vector<std::string> metrics() const;
   /// The config's own answer if it applies, and otherwise the summary.

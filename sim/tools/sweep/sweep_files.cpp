@@ -51,7 +51,7 @@ std::string csv_line(const std::vector<std::string>& cells) {
 }
 
 /// main_metrics() of a run. A max throughput that was skipped keeps its column, with a null.
-std::vector<std::string> metrics_listed_in_index(const RunRecord& run) {
+std::vector<std::string> metrics_listed_in_index_csv(const RunRecord& run) {
   std::vector<std::string> names = main_metrics(run.metrics.numbers());
   if (run.max_throughput_skipped) {
     names.insert(std::ranges::lower_bound(names, std::string{kMaxThroughput}), kMaxThroughput);
@@ -104,18 +104,19 @@ ConfigFile rebuild_sweep_config_from_results(const StoredResults& stored,
 
 }  // namespace
 
-std::vector<std::string> compared_metrics(std::span<const std::string> expected,
-                                          std::span<const RunRecord> runs, std::size_t limit) {
+std::vector<std::string> compared_metrics(std::span<const std::string> metrics_with_expectations,
+                                          std::span<const RunRecord> runs,
+                                          std::size_t max_metrics) {
   std::vector<std::string> metrics;
   const auto add = [&](const std::string& metric) {
-    if (metrics.size() < limit) append_unique(metrics, metric);
+    if (metrics.size() < max_metrics) append_unique(metrics, metric);
   };
   const auto has_max_throughput = [](const RunRecord& run) {
     return run.max_throughput_skipped ||
            !std::isnan(run.metrics.find(kMaxThroughput).value_or(NAN));
   };
   if (std::ranges::any_of(runs, has_max_throughput)) add(kMaxThroughput);
-  for (const std::string& metric : expected) add(metric);
+  for (const std::string& metric : metrics_with_expectations) add(metric);
   for (const RunRecord& run : runs) {
     for (const std::string& m : main_metrics(run.metrics.numbers())) {
       if (m.ends_with("/latency_us/p99") || m.ends_with("/node/max_over_mean")) add(m);
@@ -157,7 +158,7 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep) {
   for (const std::string& column : config.show) append_unique(metrics, shown_metric(column));
   append_missing_names(metrics, config.expected_metrics);
   for (const RunRecord& run : sweep.runs)
-    append_missing_names(metrics, metrics_listed_in_index(run));
+    append_missing_names(metrics, metrics_listed_in_index_csv(run));
   std::vector<std::string> settings = config.swept_settings();
   std::erase(settings, "/seed");  // each run has its own seed, which is in another column
   // With replications, all runs of a point have its means and their confidence half-widths.
@@ -200,7 +201,7 @@ std::string points_csv(const RankedSweep& ranked) {
   const Ranking& ranking = ranked.ranking;
   std::vector<std::string> metrics = ranked.metrics();
   for (const RunRecord& run : ranked.sweep.runs)
-    append_missing_names(metrics, metrics_listed_in_index(run));
+    append_missing_names(metrics, metrics_listed_in_index_csv(run));
   const std::vector<std::string> settings = ranked.config.swept_settings();
   std::vector<std::string> ranks(ranking.points.size());
   for (const RankedGroup& g : ranking.groups) {
@@ -219,9 +220,9 @@ std::string points_csv(const RankedSweep& ranked) {
     const PointRuns& p = ranking.points[i];
     row = {design_name(p.values)};
     for (const std::string& setting : settings)
-      row.push_back(csv_setting_value(ranked.point(i), setting));
+      row.push_back(csv_setting_value(ranked.sweep_point_of_design(i), setting));
     row.insert(row.end(), {fmt::format("{}", p.runs.size()), ranks[i],
-                           std::string{flag_text(ranking.flags[i])}});
+                           std::string{disqualification_label(ranking.flags[i])}});
     for (const std::string& m : metrics) {
       const Estimate e = mean_of(p.series(m), ranking.alpha);
       row.insert(row.end(),
@@ -246,7 +247,7 @@ std::string summary_json(const RankedSweep& ranked, const std::vector<ConfigWarn
                {"config_hash", run.config_hash}};
     if (!run.error.empty()) point["error"] = run.error;
     Json& metrics = point["metrics"] = Json::object();
-    for (const std::string& m : metrics_listed_in_index(run))
+    for (const std::string& m : metrics_listed_in_index_csv(run))
       metrics[m] = json_of_number(run.metrics[m]);
     points.push_back(std::move(point));
   }
@@ -296,8 +297,8 @@ Comparison compare_sweep_folders(const ConfigFile& config, const std::filesystem
   for (std::size_t i = 0; i < config.points.size(); ++i) {
     const std::string name = result_name(config, i);
     if (!std::filesystem::exists(earlier / name) || !std::filesystem::exists(now / name)) continue;
-    const Comparison c = compare_metrics(result_member(earlier / name, "metrics"),
-                                         result_member(now / name, "metrics"));
+    const Comparison c = compare_metrics(read_result_file_json_member(earlier / name, "metrics"),
+                                         read_result_file_json_member(now / name, "metrics"));
     ++both;
     same += c.same ? 1 : 0;
     if (c.same) continue;

@@ -17,10 +17,11 @@ namespace shardsim {
 
 struct RankedSweep;
 
-/// Up to `limit` metrics to compare points by: max throughput, then the `expected` metrics, the p99
-/// of each operation and the imbalance.
-std::vector<std::string> compared_metrics(std::span<const std::string> expected,
-                                          std::span<const RunRecord> runs, std::size_t limit = 5);
+/// Up to `max_metrics` metrics to compare points by: max throughput, then
+/// `metrics_with_expectations`, the p99 of each operation and the imbalance.
+std::vector<std::string> compared_metrics(std::span<const std::string> metrics_with_expectations,
+                                          std::span<const RunRecord> runs,
+                                          std::size_t max_metrics = 5);
 
 /// The config's `show`, or else compared_metrics().
 std::vector<std::string> shown_metrics(const ConfigFile& config, std::span<const RunRecord> runs);
