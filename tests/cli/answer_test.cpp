@@ -222,7 +222,7 @@ TEST(Recommendation, RanksDesignWithMoreErrorsLast) {
             "Best by max throughput: b (101 ops/s), the only design that passes");
 }
 
-TEST(Recommendation, DoesNotPenalizeUnknownMaxThroughput) {
+TEST(Recommendation, RanksByP99IfOneDesignsMaxThroughputIsUnknown) {
   const double unknown = std::nan("");
   EXPECT_EQ(recommended({{{unknown, unknown, unknown}, 100}, {{10, 10, 10}, 900}}),
             "Best by p99: a (100us), 0.111x b (900us)");

@@ -184,7 +184,7 @@ TEST_F(Commands, RerunWarnsOnlyOfOverridesWithoutEffect) {
             "retries (/clients/retries)\n");
 }
 
-TEST_F(Commands, AResolvedConfigGivesTheSameHash) {
+TEST_F(Commands, RunningAResultFileReproducesItsResolvedConfigAndConfigHash) {
   say({"run", "small.json"});
   say({"run", "results/small.json", "--out", "again.json"});
   const std::string a = read_entire_file("results/small.json");
@@ -230,7 +230,7 @@ TEST_F(Commands, TheLastLineSummarizesASweepOfOnePoint) {
   EXPECT_TRUE(one.out.starts_with("[nodes 5] Summary: max throughput ")) << one.out;
 }
 
-TEST_F(Commands, TheLastLineSummaryFollowsALatencyTableThatIncludesRareOperations) {
+TEST_F(Commands, TheLastLineSummaryIsPrintedBelowALatencyTableThatListsRareOperations) {
   std::ofstream{"scans.json"} << R"({ "duration": "2s", "cluster": { "nodes": 12 }, "workload": {
     "mix": { "get": 0.999, "scan": 0.001 }, "scan_length": { "constant": 20000 } } })";
   const std::string out = say({"run", "scans.json"}).out;

@@ -168,7 +168,7 @@ TEST(EstimatedOverload, CostEstimateCountsAllRequestsOfAnOverloadPeriodAndWarns)
 }
 
 // These durations are not divisible into 10,000 steps of whole nanoseconds.
-TEST(EstimatedOverload, PredictedOverloadEndsWithTheRun) {
+TEST(EstimatedOverload, PredictedOverloadPeriodIsClippedToTheRunDuration) {
   for (const char* duration : {"30min", "1h", "90min", "3h", "3600000000001ns"}) {
     const Scenario e = scenario_of({duration, fmt::format(R"("duration": "{}",
         "cluster": {{"nodes": 3}}, "workload": {{"arrivals": {{"rate": "50k/s"}}}})",

@@ -57,7 +57,7 @@ TEST(Expect, ExpectationFailsWhenStrategiesAreSwapped) {
   EXPECT_EQ(verdict_lines(v), std::vector{"Expectation failed: " + v[0].text});
 }
 
-TEST(Expect, TakesMeansOverReplications) {
+TEST(Expect, ExpectationIsCheckedAgainstTheMeanOverReplications) {
   const std::vector<RunRecord> runs{moved("ring", 0.05), moved("ring", 0.15), moved("modulo", 1)};
   const auto v = check_expectations(std::vector{ring_against_modulo()}, runs);
   EXPECT_DOUBLE_EQ(v[0].measured, 0.1);

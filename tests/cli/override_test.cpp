@@ -62,7 +62,7 @@ TEST(Override, OverridingASweptSettingFixesItsValueAndMergesEqualPoints) {
             "modulo 10, modulo 20");
 }
 
-TEST(Override, AppliesToParentsAndChildrenOfASweptSetting) {
+TEST(Override, OverridingAParentOrChildOfASweptSettingAppliesToItsSweepPoints) {
   const std::string inside =
       R"({"sweep": {"grid": {"/store/placement/strategy": ["ring", "jump"]}}})";
   EXPECT_EQ(points_of(overridden(inside, {"store.placement=modulo"})), "modulo 10");

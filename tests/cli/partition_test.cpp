@@ -341,7 +341,7 @@ TEST(Lab, RejectsALabSectionInAnotherSystem) {
   }
 }
 
-TEST(Lab, CheckGivesNoCostEstimate) {
+TEST(Lab, CheckCommandGivesNoTimeOrMemoryEstimateForALabStudy) {
   const InFreshFolder folder{"lab_estimate"};
   std::ofstream{"c.json"} << R"({"system": "lab", "lab": {"study": "placements"}})";
   EXPECT_EQ(say({"check", "c.json"}).out,
@@ -350,7 +350,7 @@ TEST(Lab, CheckGivesNoCostEstimate) {
   EXPECT_TRUE(json[0]["estimate"].is_null());
 }
 
-TEST(Lab, SweepsStudySettings) {
+TEST(Lab, SweepOverALabStudySettingWritesPointResultsAndAnIndexCsv) {
   const InFreshFolder folder{"lab_sweep"};
   std::ofstream{"c.json"} << R"({"system": "lab", "name": "s",
       "lab": {"study": "placements", "keys": 1000, "strategies": ["modulo"]},

@@ -82,7 +82,7 @@ TEST(Ranking, BaselineIsReportedButDoesNotCompete) {
   EXPECT_EQ(rank_designs(s.runs, s.criteria).groups[0].order, (std::vector<std::size_t>{1, 2, 0}));
 }
 
-TEST(Ranking, SettingsThatASystemDeclaresAsWorkloadAreConditions) {
+TEST(Ranking, SystemSpecificWorkloadSettingsGroupTheRankingInsteadOfBeingRanked) {
   const RankingCriteria criteria{.workload_settings = workload_settings_of_systems(built_in())};
   EXPECT_TRUE(criteria.is_condition("/feed/followers/mean"));
   EXPECT_TRUE(criteria.is_condition("/analytics/late_share"));
@@ -116,7 +116,7 @@ TEST(Ranking, CsvHasNoSignificanceLetterBesideAnUnknownValue) {
   EXPECT_NE(csv_table(table).find(" b"), std::string::npos);
 }
 
-TEST(Ranking, MaxThroughputIsNotExtrapolatedUnderBurstsOfPaneWrites) {
+TEST(Ranking, MaxThroughputIsNullUnlessAnalyticsWindowWritesAreStaggered) {
   const InFreshFolder folder{"bursty_limit"};
   write_atomically("c.json", R"({ "system": "analytics", "duration": "3s", "warmup": "1s",
       "cluster": { "nodes": 5, "node": { "servers": 1 } },
@@ -168,7 +168,7 @@ TEST(Ranking, HasNoWinnerIfAllMissTheSlo) {
   EXPECT_EQ(s.lines(), SummaryLines{"SLO missed by all; closest: b (p99 2.00ms > 1ms)"});
 }
 
-TEST(Ranking, OnlyP99BreaksATie) {
+TEST(Ranking, TieInMaxThroughputIsBrokenByLowerP99) {
   MadeSweep s;
   s.design("a", {{kMaxThroughput, {105e3, 105e3}}, {kP99, {2000, 2000}}})
       .design("b", {{kMaxThroughput, {100e3, 100e3}}});
@@ -192,7 +192,7 @@ TEST(Ranking, InconclusiveRankingDoesNotFallBackToP99) {
   }
 }
 
-TEST(Ranking, TiedDesignsGetTheSameTradeOffLineWhicheverLeads) {
+TEST(Ranking, TradeOffLineOfTiedDesignsDoesNotDependOnWhichHasTheLowerP99) {
   for (const double p99 : {990.0, 1010.0}) {
     MadeSweep s;
     s.design("modulo", {{kDataMoved, {0.57, 0.57}}, {kP99, {p99, p99}}})
@@ -245,7 +245,7 @@ constexpr const char* kJoinSweep = R"({ "duration": "2s", "replications": 2,
   "events": [{ "at": "500ms", "add_nodes": 1 }],
   "sweep": { "grid": { "/store/placement/strategy": ["modulo", "jump"] } } })";
 
-TEST(RankedRun, MaxThroughputWithEventsIsNullUnlessExplicitlyRequested) {
+TEST(RankedRun, SweepWithClusterEventsReportsMaxThroughputOnlyIfRankedByIt) {
   const InFreshFolder folder{"ranked_events"};
   write_atomically("c.json", kJoinSweep);
   const auto limit = [](const char* sweep) {

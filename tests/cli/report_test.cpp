@@ -93,7 +93,7 @@ TEST_F(Report, ResultsWithDifferentEventsAreLabeledByFileAndHaveNoWinner) {
   EXPECT_EQ(section["ranking"]["groups"][0]["result"], "none");
 }
 
-TEST_F(Report, CapacityCurveMeetsTheSloUpToTheLimit) {
+TEST_F(Report, CapacityCurveMeetsTheSloBelowMaxThroughputAndMissesItAbove) {
   const Spoken s = say({"capacity", "c.json", "-q", "--seeds", "3", "--objective",
                         "ops.get.p99 < 20ms", "--out", "load.json"});
   ASSERT_EQ(s.status, 0) << s.err;

@@ -52,7 +52,7 @@ Duration time_on(const TracedRequest& r, LatencySegment::On what) {
 }
 
 // With RF 1 a request has a single path, for which the store computes its own latency breakdown.
-TEST(RequestTrace, SegmentsMatchTheStoresLatencyBreakdown) {
+TEST(RequestTrace, TracedNetworkQueueAndServiceTimesEqualTheRequestsLatencyBreakdown) {
   const RequestTrace trace = traced(
       scenario({R"(store.replication={"replicas": 1, "read_quorum": 1, "write_quorum": 1})"}));
   ASSERT_GT(trace.requests.size(), 35u);

@@ -92,7 +92,7 @@ TEST_F(SweepFolders, SweepRemovesOnlyEarlierSweepsResults) {
                                          "summary.json"}));
 }
 
-TEST_F(SweepFolders, SweepKeepsTheResultsOfAnotherScenario) {
+TEST_F(SweepFolders, SweepRefusesAFolderThatHoldsResultsOfAnotherScenario) {
   std::ofstream{"other.json"} << R"({"duration": "10ms", "workload": {"keys": {"count": 100}}})";
   const auto sweep = [](const char* config, const char* part) {
     return say({"sweep", config, "--set", "replications=2", "--out", "both", "--shard", part});

@@ -78,7 +78,7 @@ TEST(Sweep, ZipPairsListsByPosition) {
   EXPECT_EQ(values_of(c), "seed=1 nodes=10 r0 | seed=2 nodes=20 r0");
 }
 
-TEST(Sweep, ListGivesExplicitPoints) {
+TEST(Sweep, SweepListExpandsToOnePointPerEntry) {
   const ConfigFile c =
       config(R"({"sweep": {"list": [{"/seed": 3}, {"/cluster/nodes": 5, "/seed": 4}]}})");
   EXPECT_EQ(values_of(c), "seed=3 r0 | nodes=5 seed=4 r0");
@@ -275,7 +275,7 @@ TEST(Sweep, IndexAndPointsCsvHaveConfidenceIntervals) {
 }
 
 // Sweeps often have thousands of runs, each with a thousand metrics.
-TEST(Sweep, FinishedRunKeepsLittleMemory) {
+TEST(Sweep, SweepRetainsUnder16KiBOfHeapPerFinishedRun) {
   const InFreshFolder folder{"sweep_memory"};
   const ConfigFile c = config(R"({"duration": "1ms", "replications": 20, "cluster": {"nodes": 3},
                                   "workload": {"keys": {"count": 10}}})");

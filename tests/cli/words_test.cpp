@@ -140,7 +140,7 @@ TEST_F(Words, ExplainShowsTheDefaultMixOfEachSystem) {
   EXPECT_EQ(text.find("shares, default"), std::string::npos) << text;
 }
 
-TEST_F(Words, ExplainFindsAnObjectsMembersByItsLastPathComponent) {
+TEST_F(Words, ExplainFindsANestedSettingByItsShortNameAndListsItsSubsettings) {
   const std::string text = say({"explain", "log"}).out;
   EXPECT_EQ(text.find("/cluster/node/log (setting)\n"), 0U) << text;
   EXPECT_NE(text.find("\ncluster.node.log.flush: "), std::string::npos) << text;

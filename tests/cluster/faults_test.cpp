@@ -373,7 +373,7 @@ Json metrics_of(const char* config, const std::vector<std::string>& set, const c
   return Json::parse(run_scenario(file.scenario(0)).metrics);
 }
 
-TEST(FailingRun, RequestCountsBalanceUnderEveryFault) {
+TEST(FailingRun, OfferedRequestsEqualCompletedPlusFailedPlusInFlightUnderFaults) {
   for (const char* seed : {"1", "2", "3"}) {
     const Json m = metrics_of(kFailing, {"cluster.detector=phi_accrual", "cluster.phi=1"}, seed);
     for (const auto& [name, op] : m.at("ops").items()) {

@@ -118,7 +118,7 @@ TEST(Node, CrashLosesRunningAndQueuedJobsAndRestartIsEmpty) {
 }
 
 // Work past the client's deadline accrues as wasted during its service and never exceeds busy time.
-TEST(Node, WastedCpuTimeAccruesWhileAJobIsInService) {
+TEST(Node, CpuTimeOfAJobThatMissesItsDeadlineCountsAsWastedWhileItRuns) {
   Simulation s;
   Node node{s, NodeId{0}, {.servers = 1, .queue = 10}};
   const JobContext given_up{.deadline = Time{5ns}};
@@ -172,7 +172,7 @@ Process run_consecutive_jobs(Simulation& s, Node& node, const JobContext* contex
   done.second.when = s.now();
 }
 
-TEST(Node, FollowUpJobOfRequestKeepsItsCore) {
+TEST(Node, RequestsNextJobRunsAheadOfQueuedJobsButBackgroundWorkYieldsTheCore) {
   for (const QueueOrder order : {QueueOrder::fifo, QueueOrder::priority}) {
     Simulation s;
     Node node{s, NodeId{0}, {.servers = 1, .queue = 0}};
@@ -201,7 +201,7 @@ TEST(Node, FollowUpJobOfRequestKeepsItsCore) {
   }
 }
 
-TEST(Node, ReservedCoreIsReleasedByCrashOrPause) {
+TEST(Node, CoreHeldForARequestsNextJobIsReleasedByCrashOrPause) {
   const JobContext context;
   for (const bool pause : {true, false}) {
     Simulation s;

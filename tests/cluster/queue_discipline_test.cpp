@@ -94,7 +94,7 @@ TEST(Discipline, DeadlineSheddingDropsExpiredJobsAndAvoidsWastedWork) {
   EXPECT_EQ(counters.dropped, 1u);
 }
 
-TEST(Discipline, CodelFixesWaitLimitAtArrival) {
+TEST(Discipline, CodelShedsJobsThatExceedTheWaitLimitInEffectAtTheirArrival) {
   // 2 ms of work arrive every millisecond. Jobs of the first 100 ms may wait for 100 ms, and all of
   // them are served by 200 ms. Jobs that arrive later may wait for 5 ms: all but the last few are
   // refused, and the queue is empty again. This repeats every 200 ms.

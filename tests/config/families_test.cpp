@@ -79,7 +79,7 @@ TEST(Families, ParameterOfAnUnselectedConfigVariantGivesAWarning) {
                                      "is not chosen here"});
 }
 
-TEST(OnlyWhere, InactiveSettingWarnsAndKeepsDefault) {
+TEST(OnlyWhere, SettingOfAnUnselectedVariantGivesAWarningAndKeepsItsDefault) {
   Families here;
   EXPECT_EQ(problem_messages(read(here, R"({"only": 3})").without_effect),
             std::vector<std::string>{});

@@ -29,7 +29,7 @@ bool reader_accepts(const std::string& text) {
   return r.errors.empty();
 }
 
-TEST(Schema, HasTopLevelKeywords) {
+TEST(Schema, JsonSchemaDeclaresDraftIdAndTitleAndForbidsUnknownKeys) {
   const Json s = schema();
   EXPECT_EQ(s["$schema"], "https://json-schema.org/draft/2020-12/schema");
   EXPECT_EQ(s["$id"], "sample.schema.json");

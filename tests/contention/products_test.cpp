@@ -16,7 +16,7 @@ Contention contention_of(Settings settings) {
   return scenario_of("{}", std::move(settings)).cluster.node.contention.kind;
 }
 
-TEST(ProductPreset, SelectsContentionOnlyIfTheConfigNamesIt) {
+TEST(ProductPreset, DatabasePresetEnablesItsContentionModelOnlyIfChosenExplicitly) {
   EXPECT_EQ(contention_of({"cluster.node.database=postgresql"}), Contention::row_locks);
   EXPECT_EQ(contention_of({"cluster.node.database=scylladb"}), Contention::shard_per_core);
   EXPECT_EQ(contention_of({"cluster.node.database=cassandra"}), Contention::none);
@@ -53,7 +53,7 @@ void expect_failover_between(double min_s, double max_s, const Settings& setting
   EXPECT_LE(m["/replication/leaders/without_leader_s"], max_s + 0.002) << name;
 }
 
-TEST(Failover, TakesAsLongAsTheNamedProducts) {
+TEST(Failover, FailoverTimeDependsOnTheConfiguredDatabasePreset) {
   expect_failover_between(0.15, 0.3, {});
   expect_failover_between(15.5, 16, {"cluster.node.database=redis"});
   expect_failover_between(15.5, 16, {"cluster.node.database=redis", "cluster.detector=timeout"});

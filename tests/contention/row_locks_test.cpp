@@ -100,7 +100,7 @@ TEST(RowLock, IsHeldDuringAllStepsOfATwoPhaseCommit) {
   EXPECT_NEAR(hold_us("one_by_one"), 100, 0.01);
 }
 
-TEST(RowLock, BatchedWritesTakeTurnsToo) {
+TEST(RowLock, BatchedWritesToOneRowAreSerializedByItsLock) {
   for (const char* scheme : {"raft", "leaderless"}) {
     const Metrics m{
         kOneRow,
@@ -155,7 +155,7 @@ TEST(RowLock, CheckWarnsOfASaturatedRowOnAnIdleNode) {
   EXPECT_NE(warning_at(20'000).find("row lock would need 200% utilization"), std::string::npos);
 }
 
-TEST(RowLock, SampledRunMeasuresTheSameQueue) {
+TEST(RowLock, SampledRunMatchesMD1LockWaitAndUtilization) {
   // M/D/1 at utilization 0.5 waits 50 us on average. The samples hold over 100,000 writes, so the
   // standard errors are below 1.9% for the wait and 0.32% for the utilization.
   const Metrics m{kOneRow, {poisson_arrivals(5000), "duration=1h", "detail=1500k"}};
@@ -184,7 +184,7 @@ TEST(LockHoldTimes, FindsARowThatTurnsHotAmongAMillionColdOnes) {
   EXPECT_NEAR(seconds(times.since(cold).hottest_row_hold_time()), 5, 0.0021);
 }
 
-TEST(LockHoldTimes, DoesNotAddUpEquallyHotRows) {
+TEST(LockHoldTimes, HottestRowHoldTimeIsNotInflatedByOtherEquallyHotRows) {
   for (const std::uint64_t rows : {64u, 1000u, 20'000u}) {
     LockHoldTimes times;
     for (std::uint64_t i = 0; i < 10 * rows; ++i) times.add(mix64(i % rows, 1), 1ms);
@@ -198,7 +198,7 @@ INSTANTIATE_TEST_SUITE_P(Of, ContentionInEverySystem,
                                          "orders"),
                          [](const auto& test) { return std::string{test.param}; });
 
-TEST_P(ContentionInEverySystem, WritesTakeLocksAndJobsRunOnTheirCores) {
+TEST_P(ContentionInEverySystem, RowLocksAreAcquiredAndShardPerCoreLoadsCoresUnevenly) {
   const std::string config = fmt::format(
       R"({{ "system": "{}", "duration": "2500ms", "cluster": {{ "nodes": 4 }},
             "workload": {{ "arrivals": {{ "rate": 400 }}, "keys": {{ "count": 1000 }} }} }})",

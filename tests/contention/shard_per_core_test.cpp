@@ -78,7 +78,7 @@ TEST(ShardPerCore, CheckWarnsOfASaturatedCoreOnAnIdleNode) {
             std::string::npos);
 }
 
-TEST(ShardPerCore, SampledRunMeasuresTheSameQueues) {
+TEST(ShardPerCore, SampledRunMatchesMM1LatencyAndCoreUtilization) {
   // The samples hold over 100,000 requests, so the standard errors are 1.4 times those above.
   const Metrics m{kEightCores, {"duration=1h", "detail=1500k"}};
   EXPECT_NEAR(m["/requests/latency_us/mean"], 400, 23);

@@ -55,7 +55,7 @@ Distribution ssd() {
       {{0.9122, Distribution::pareto(0.235, 10)}, {0.0878, Distribution::exponential(1 / 1.66)}});
 }
 
-TEST(Mixtures, MomentsFollowFromComponents) {
+TEST(Mixtures, MixtureMeanAndVarianceMatchValuesComputedFromItsComponents) {
   // A mixture of two constants: its mean is 0.25 x 2 + 0.75 x 6, its variance 0.25 x 0.75 x 4^2.
   const auto two =
       Distribution::mixture({{0.25, Distribution::constant(2)}, {0.75, Distribution::constant(6)}});

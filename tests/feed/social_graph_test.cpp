@@ -111,7 +111,7 @@ TEST_P(PowerLaws, GeneratedGraphsMatchDegreeFormulaWithoutDuplicateEdges) {
   }
 }
 
-TEST(PowerLaw, FollowerCountBelowAUserIdMatchesBruteForce) {
+TEST(PowerLaw, CumulativeFollowerCountOverUserIdsMatchesBruteForce) {
   for (const std::uint64_t users : {1U, 2U, 64U, 997U, 1'001U}) {
     const auto graph = make_power_law_follower_graph({2.1, 0.5}, users);
     EXPECT_EQ(first_miscounted_user(*graph), users);
@@ -169,7 +169,7 @@ TEST(EdgeList, ReadsTheTwitterGraphOfKwakEtAl) {
   EXPECT_EQ(followers(EdgeOrder::follower_first, "13"), 1u);
 }
 
-TEST(EdgeList, ComparesNumericNamesAsText) {
+TEST(EdgeList, NumericUserNamesThatDifferInLeadingZerosAreDistinctUsers) {
   // "07" and "7" are different users, and numbers may have any length.
   const char* const names[] = {
       "0", "7", "07", "00", "33554431", "33554432", "99999999999999999999"};

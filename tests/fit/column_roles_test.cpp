@@ -16,7 +16,7 @@ std::string minute(int i) { return fmt::format("2026-10-13 {:02}:{:02}:07", 8 + 
 /// Half of the rows have the key c0.
 std::string customer(int i) { return fmt::format("c{}", i % 2 == 0 ? 0 : i % 19); }
 
-TEST(ColumnRoles, WholeNamesWinOverPartsAndRivalsShowTheirOption) {
+TEST(ColumnRoles, FitPicksBestMatchingColumnNameAndPrintsFlagsToSelectAlternatives) {
   const InFreshFolder folder{"roles_whole"};
   EXPECT_TRUE(shows(
       fit_text(table_text("order_id,signup_date,order_time,customer_type,customer", 120,
@@ -32,7 +32,7 @@ TEST(ColumnRoles, WholeNamesWinOverPartsAndRivalsShowTheirOption) {
       {"size \"value_size\"", "(--size key_size selects it)", "mean 4.00 KiB"}));
 }
 
-TEST(ColumnRoles, ATieStopsAndNamesBothColumns) {
+TEST(ColumnRoles, FitAsksToChooseIfTwoColumnsMatchARoleEquallyWell) {
   const InFreshFolder folder{"roles_tie"};
   const std::string text = table_text("time,key,bytes_up,bytes_down", 60, [](int i) {
     return fmt::format("{},{},10,2048", i, customer(i));
@@ -47,7 +47,7 @@ TEST(ColumnRoles, ATieStopsAndNamesBothColumns) {
                     {"\"read_p99_us\" and \"write_p99_us\" could both be the p99 column"}));
 }
 
-TEST(ColumnRoles, AnOddCellCostsItsRowAndNotItsColumn) {
+TEST(ColumnRoles, UnparsableTimeCellSkipsItsRowButTheColumnIsStillUsed) {
   const InFreshFolder folder{"roles_odd_cell"};
   for (const char* odd : {"NULL", "yesterday"}) {
     EXPECT_TRUE(shows(fit_text(table_text("created_at,updated_at,customer", 120,
@@ -67,7 +67,7 @@ TEST(ColumnRoles, AnOddCellCostsItsRowAndNotItsColumn) {
                     {"60 rows", "mean 2.00 KiB"}));
 }
 
-TEST(ColumnRoles, UnitsInTheHeaderCount) {
+TEST(ColumnRoles, TimeAndSizeValuesAreScaledByTheUnitInTheColumnHeader) {
   const InFreshFolder folder{"roles_units"};
   const auto fit_header = [](const char* header) {
     return fit_text(
@@ -92,7 +92,7 @@ TEST(ColumnRoles, DateAndTimeColumnsAreJoinedInFitAndReplay) {
   EXPECT_TRUE(shows(screen_of({"check", "fitted.json"}), {"13 Oct 2026 08:00 to 09:59"}));
 }
 
-TEST(ColumnRoles, ARoundFirstSerialDateIsADateAndPlainSecondsAreNot) {
+TEST(ColumnRoles, SpreadsheetSerialDatesAreDistinguishedFromTimestampsInSeconds) {
   const InFreshFolder folder{"roles_serial"};
   EXPECT_TRUE(shows(fit_text(table_text("time,customer", 40,
                                         [](int i) {
@@ -107,7 +107,7 @@ TEST(ColumnRoles, ARoundFirstSerialDateIsADateAndPlainSecondsAreNot) {
       {"41 rows, 40.0s"}));
 }
 
-TEST(ColumnRoles, CountsWeighKeysAndRates) {
+TEST(ColumnRoles, RequestCountColumnWeightsKeyPopularityAndRequestRate) {
   const InFreshFolder folder{"roles_counts"};
   const std::string text = table_text("time,key,requests", 100, [](int i) {
     return fmt::format("2026-10-13 08:0{}:00,k{},{}", i / 10, i % 10, i % 10 == 0 ? 54'600 : 600);
@@ -143,7 +143,7 @@ TEST(OperationNames, ReadsAndWritesOfAnySpellingSetTheMix) {
                     {"kv_store has no operation frob", "--system table"}));
 }
 
-TEST(SystemChoice, OperationsThatASystemLacksGiveATable) {
+TEST(SystemChoice, FitFallsBackToTheTableSystemIfTheLogHasUnsupportedOperations) {
   const InFreshFolder folder{"roles_own_operations"};
   for (const auto& names : {std::pair{"PLACE", "system orders"}, {"checkout", "system table"}}) {
     EXPECT_TRUE(shows(fit_text(table_text("time,op,order_id,customer", 100,
@@ -156,7 +156,7 @@ TEST(SystemChoice, OperationsThatASystemLacksGiveATable) {
   }
 }
 
-TEST(SystemChoice, FollowsTheColumnNames) {
+TEST(SystemChoice, FitInfersTheSimulatedSystemFromTheLogsColumnNames) {
   const InFreshFolder folder{"roles_systems"};
   for (const auto& [header, system] : {std::pair{"time,customer,order_ref,product", "orders"},
                                        {"time,key,client,server", "kv_store"},
@@ -183,7 +183,7 @@ std::string order_object(int i, const char* more = "") {
                      minute(i), customer(i), more);
 }
 
-TEST(JsonInput, NestedAndWrappedObjectsAreRows) {
+TEST(JsonInput, FitReadsNestedObjectsFromJsonLinesArraysAndWrappedArrays) {
   const InFreshFolder folder{"roles_json"};
   const auto with_items = [](int i) {
     return order_object(i, R"(, "items": [{"sku": "a]\"b"}], "tax": NaN)");
@@ -198,7 +198,7 @@ TEST(JsonInput, NestedAndWrappedObjectsAreRows) {
   }
 }
 
-TEST(JsonInput, ABadLineIsNamed) {
+TEST(JsonInput, InvalidJsonIsReportedWithFileAndLineNumber) {
   const InFreshFolder folder{"roles_json_bad"};
   for (const int bad : {0, 30, 59}) {
     const std::string text =
@@ -218,7 +218,7 @@ std::string partition_text(const std::string& text) {
   return screen_of({"partition", "--strategies", "slots", "--key-file", "keys.txt"});
 }
 
-TEST(KeyList, WeightsCountUnderAnyNameAndNotation) {
+TEST(KeyList, KeyWeightsAreReadRegardlessOfColumnNameAndNumberFormat) {
   const InFreshFolder folder{"roles_key_weights"};
   for (const char* text :
        {"key,qps\na,6000\nb,3500\nc,500\n", "key,zugriffe\na,6000\nb,3500\nc,500\n",
@@ -234,7 +234,7 @@ TEST(KeyList, WeightsCountUnderAnyNameAndNotation) {
                     {"keys.txt:3: column \"requests\""}));
 }
 
-TEST(KeyList, WholeLinesOfOtherFormatsAreNotKeys) {
+TEST(KeyList, JsonAndAccessLogLinesAreParsedIntoColumnsInsteadOfUsedAsKeys) {
   const InFreshFolder folder{"roles_key_formats"};
   EXPECT_TRUE(shows(partition_text(table_text(
                         "", 9, [](int i) { return order_object(i, R"(, "items": [{"n": 1}])"); })),
@@ -257,7 +257,7 @@ TEST(KeyList, WholeLinesOfOtherFormatsAreNotKeys) {
       {"20 keys"}));
 }
 
-TEST(ConfigFormat, OtherFormatsAreNamed) {
+TEST(ConfigFormat, YamlOrTomlConfigErrorNamesTheFormatAndDataFileErrorSuggestsFit) {
   const InFreshFolder folder{"roles_config"};
   for (const auto& [text, message] : {std::pair{"# mine\nsystem: kv_store\n", "this is YAML"},
                                       {"system = \"kv_store\"\n", "this is TOML"},

@@ -107,7 +107,7 @@ TEST(Run, NeverOverwritesItsConfigOrInputData) {
   EXPECT_EQ(std::filesystem::file_size("orders.csv"), orders().size());
 }
 
-TEST(Fit, WritesATableUnlessColumnNamesOrAFlagChooseASystem) {
+TEST(Fit, UnrecognizedColumnsDefaultToTheTableSystemUnlessSystemFlagIsGiven) {
   const InFreshFolder folder{"fit_unknown"};
   write("rows.csv", orders("when,who,amount\n"));
   EXPECT_TRUE(has(say({"fit", "rows.csv", "-o", "table.json"}).out, "system table"));

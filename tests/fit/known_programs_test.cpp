@@ -30,7 +30,7 @@ struct Measured {
   std::string notes;
 };
 
-TEST(Locust, PathsArePartsOfOneLoadInMilliseconds) {
+TEST(Locust, PerUrlRowsAreMergedIntoOneMeasurementWithLatencyReadAsMilliseconds) {
   const InFreshFolder folder{"known_locust"};
   const Measured m{
       "Type,Name,Request Count,Failure Count,Median Response Time,Average Response "
@@ -45,7 +45,7 @@ TEST(Locust, PathsArePartsOfOneLoadInMilliseconds) {
   EXPECT_TRUE(shows(m.notes, {"Format: Locust", "3.00% of the requests failed"}));
 }
 
-TEST(Locust, HistoryTotalsAreCumulative) {
+TEST(Locust, CumulativeHistoryTotalsAreConvertedToPerIntervalRateAndLatency) {
   const InFreshFolder folder{"known_locust_history"};
   // 100 requests/s take 2 ms for ten seconds, then 4 ms.
   const Measured m{table_text(
@@ -59,7 +59,7 @@ TEST(Locust, HistoryTotalsAreCumulative) {
   EXPECT_DOUBLE_EQ(m.spans[1].latency.mean, 4000);
 }
 
-TEST(Ycsb, OperationsArePartsOfOneLoad) {
+TEST(Ycsb, ReadAndUpdateStatisticsAreMergedIntoOneMeasurementPerRun) {
   const InFreshFolder folder{"known_ycsb"};
   const std::string run =
       "[OVERALL], RunTime(ms), 10000\n[READ], Operations, 3000\n[READ], AverageLatency(us), 200.0\n"
@@ -78,7 +78,7 @@ TEST(Ycsb, OperationsArePartsOfOneLoad) {
   }
 }
 
-TEST(Jmeter, IsAMeasurementWithoutItsFailuresAndTransactions) {
+TEST(Jmeter, FailedSamplesAndTransactionRowsAreExcludedFromMeanLatency) {
   const InFreshFolder folder{"known_jmeter"};
   const Measured m{
       "timeStamp,elapsed,label,responseMessage,threadName,success,URL,Latency,Connect\n"
@@ -101,7 +101,7 @@ std::string redis_info(const std::vector<std::string>& calls) {
   return text;
 }
 
-TEST(RedisInfo, CommandsWithinScriptsAreNotRequests) {
+TEST(RedisInfo, CommandsCalledByScriptsAreExcludedFromTheRequestRate) {
   const InFreshFolder folder{"known_redis"};
   const Measured nested{redis_info(
       {"evalsha:calls=1000,usec=7000", "incr:calls=1000,usec=1000", "get:calls=2000,usec=2000"})};
@@ -112,7 +112,7 @@ TEST(RedisInfo, CommandsWithinScriptsAreNotRequests) {
   EXPECT_TRUE(shows(mixed.notes, {"the load is overestimated"}));
 }
 
-TEST(RedisInfo, WriteCommandsAreWrites) {
+TEST(RedisInfo, RedisCommandsAreClassifiedAsReadsOrWritesByName) {
   for (const char* command :
        {"hincrby", "ZINCRBY", "blpop", "ltrim", "xgroup|create", "getdel", "pfadd"}) {
     EXPECT_TRUE(is_write_operation(command, false)) << command;
@@ -123,7 +123,7 @@ TEST(RedisInfo, WriteCommandsAreWrites) {
   }
 }
 
-TEST(PgStatStatements, NestedStatementsArePartOfOthers) {
+TEST(PgStatStatements, NestedStatementsAreExcludedFromRequestRateAndCpuTime) {
   const InFreshFolder folder{"known_statements"};
   const Measured m{
       "now,toplevel,query,calls,total_exec_time,rows,blk_read_time\n"
@@ -149,7 +149,7 @@ TEST(Arrivals, EvenSpacingIsDetectedAtAnyTimestampResolution) {
   }
 }
 
-TEST(MeasuredColumns, ValueSizeIsPerRecordAndBytesAreATotal) {
+TEST(MeasuredColumns, ValueSizeColumnIsMultipliedByRequestCountButBytesColumnIsNot) {
   const InFreshFolder folder{"known_sizes"};
   EXPECT_DOUBLE_EQ(
       Measured{"value_size,seconds,cpu_s,requests\n2048,10,2,500\n"}.spans.at(0).reads.kib, 1000);
@@ -157,7 +157,7 @@ TEST(MeasuredColumns, ValueSizeIsPerRecordAndBytesAreATotal) {
                    2);
 }
 
-TEST(MeasuredColumns, CpuNeedsAUnitAndNotesAreIgnored) {
+TEST(MeasuredColumns, UnitlessCpuColumnIsReportedAsAmbiguousAndFreeTextColumnIsIgnored) {
   const InFreshFolder folder{"known_cpu"};
   EXPECT_TRUE(shows(fit_text("seconds,cpu,requests\n60,14.7,420000\n60,27,780000\n"),
                     {"may be in seconds or in percent"}));

@@ -123,7 +123,7 @@ TEST(ReadMeasurements, AsksForTheUnitOfAmbiguousApacheLatencies) {
   EXPECT_NEAR(mean_us(""), 304, 1e-3);
 }
 
-TEST(ReadMeasurements, ReadsPerIntervalLatencyAsTheMean) {
+TEST(ReadMeasurements, UnqualifiedLatencyColumnOfARateTableIsReadAsMeanLatency) {
   const InFreshFolder folder{"measured_mean"};
   write_file("table.csv", "rps;latency_ms\n1000;0,5\n3000;0,55\n");
   const std::vector<MeasuredSpan> spans = read_measurements({.files = {"table.csv"}});

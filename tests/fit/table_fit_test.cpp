@@ -68,7 +68,7 @@ TEST(TableFit, WritesTheLogsColumnsQueriesAndShares) {
 }
 
 // The summary names the leading key first, whether or not two seeds settle the ranking.
-TEST(TableFit, RunNamesTheKeyThatMostQueriesFix) {
+TEST(TableFit, RunOfFittedConfigRanksFirstTheShardKeyThatMostQueriesFilterOn) {
   const InFreshFolder folder{"table_fit_run"};
   fit_text(ride_log());
   EXPECT_TRUE(shows(screen_of({"run", "fitted.json", "--set", "replications=2", "--set",
@@ -86,7 +86,7 @@ TEST(TableFit, ValuesAreAnonymizedUnlessNamesAreAskedFor) {
   }
 }
 
-TEST(TableFit, ReplaySendsEachRowToThePartitionOfItsCells) {
+TEST(TableFit, ReplayRoutesRequestsByLoggedColumnValuesInsteadOfRandomDraws) {
   const InFreshFolder folder{"table_fit_replay"};
   // The rows are newest first, and all reads are about one of the 40 accounts.
   const std::string log = table_text("time,op,account,branch", 1000, [](int i) {
@@ -109,7 +109,7 @@ TEST(TableFit, ReplaySendsEachRowToThePartitionOfItsCells) {
   EXPECT_GT(metrics["hotspot"]["node"]["max_over_mean"], 4) << "of 6 nodes";
 }
 
-TEST(TableFit, SweepsAtMostEightKeysIncludingPairs) {
+TEST(TableFit, FittedConfigSweepsAtMostEightShardKeysIncludingCompositeKeys) {
   const InFreshFolder folder{"table_fit_keys"};
   std::mt19937_64 random{kSeed};
   fit_text(table_text("time,tenant,a,b,c,d,e,f,g,h,i", 600, [&](int i) {
@@ -139,7 +139,7 @@ TEST(TableFit, ALargeTenantGetsASweepOfWaysToIsolateIt) {
   EXPECT_TRUE(shows(fit_text(list, {"--system", "orders"}), {"orders.order_ids"}));
 }
 
-TEST(TableFit, RefusesALogWithoutACandidateColumn) {
+TEST(TableFit, RejectsALogInWhichNoColumnCouldBeAShardKey) {
   const InFreshFolder folder{"table_fit_none"};
   EXPECT_TRUE(
       shows(fit_text(table_text("time,fare,currency", 50,
