@@ -63,7 +63,7 @@ std::vector<RunRecord> rotated(std::vector<RunRecord> runs, std::size_t by) {
   return runs;
 }
 
-TEST_P(GallerySlow, ScenarioReproducesPublishedValuesWithNonVacuousChecks) {
+TEST_P(GallerySlow, ScenarioReproducesPublishedValuesAndItsExpectationsCanFail) {
   const std::string file = SHARDSIM_SOURCE_DIR "/configs/gallery/" + GetParam() + ".json";
   const InFreshFolder folder{"gallery_" + GetParam()};
   const ConfigFile config = load_config(file, {}, built_in());
@@ -99,7 +99,7 @@ TEST_P(GallerySlow, ScenarioReproducesPublishedValuesWithNonVacuousChecks) {
   }
 }
 
-TEST(Gallery, PublishedValueNeedsNumberAndCitation) {
+TEST(Gallery, ConfigIsRejectedIfAPublishedValueLacksNumberOrCitation) {
   const auto error = [](const std::string& published, const std::string& source) -> std::string {
     const std::string text = R"({"source": )" + source +
                              R"(, "system": "lab", "lab": {"study": "balls_in_bins"},

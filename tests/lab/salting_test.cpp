@@ -18,7 +18,7 @@ nlohmann::json run_salting(const std::string& parameters) {
   return answer(study::salting, parameters);
 }
 
-TEST(Salting, HottestUnsaltedKeyBoundsImbalance) {
+TEST(Salting, LoadImbalanceIsAtLeastNodeCountTimesShareOfHottestUnsaltedKey) {
   const workloads::Zipf zipf{10'000, 1.2};
   for (const std::uint64_t top : {0u, 1u, 5u}) {
     const auto m = run_salting(fmt::format(

@@ -105,7 +105,7 @@ TEST(Histogram, SumDoesNotOverflowAtSixtyFourBits) {
   EXPECT_DOUBLE_EQ(h.mean_ns(), static_cast<double>(INT64_MAX));
 }
 
-TEST(PartsByLatency, BreaksDownTailLatencySeparately) {
+TEST(PartsByLatency, QueueAndServiceTimeBreakdownAboveAPercentileUsesOnlySlowestRequests) {
   PartsByLatency parts;
   LatencyParts served;
   served.service = 100us;

@@ -131,7 +131,7 @@ TEST(MetricsJson, IsDeterministic) {
   EXPECT_EQ(metrics_json(run(10, 5'000).input), metrics_json(run(10, 5'000).input));
 }
 
-TEST(MetricsJson, ReportsExpectedValuesOfSyntheticRun) {
+TEST(MetricsJson, RequestCountsAndLatenciesMatchKnownValuesOfSyntheticRun) {
   const Sample r = run(4, 6'000);
   const Json m = Json::parse(metrics_json(r.input));
   EXPECT_EQ(m["requests"]["offered"], 5'000);

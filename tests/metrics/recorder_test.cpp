@@ -148,7 +148,7 @@ TEST(Recorder, NodeCountersExcludeWarmUp) {
   EXPECT_DOUBLE_EQ(*recorder.timeline().mean_node_utilization(1), 1.46 / 3);
 }
 
-TEST(Recorder, NodeCapacityCountsFromJoinTime) {
+TEST(Recorder, NodeCapacityInCoreSecondsExcludesTimeBeforeTheNodeJoined) {
   Recorder recorder(small_setup());
   recorder.add_node({});
   std::vector<NodeCounters> nodes(1);

@@ -127,7 +127,7 @@ RC_GTEST_PROP(Heatmap, MergingColumnsEqualsRecordingAtWiderColumns, ()) {
   for (const std::uint64_t left : rows) RC_ASSERT(left == 0u);
 }
 
-TEST(Heatmap, RowsSplitSampledKeysEvenly) {
+TEST(Heatmap, EachRowCoversEquallyManySampledKeysEvenIfKeysAreClustered) {
   // Numeric string keys occupy only a small range of the key positions.
   std::vector<std::uint64_t> sample;
   for (std::uint64_t i = 0; i < 1000; ++i) sample.push_back((std::uint64_t{'0'} << 56) + i * i);

@@ -105,7 +105,7 @@ TEST(Capacity, ThrottlesImmediatelyWithoutBurstCredit) {
   EXPECT_LT(offer_demand(capacity, {{{0.3}, 400}}, 5).first_throttled, 0.01);
 }
 
-TEST(Capacity, TwoPartitionsHalveAHotKeysQuota) {
+TEST(Capacity, SplittingTableQuotaOverTwoPartitionsThrottlesAHotKeyAtHalfOfIt) {
   Capacity whole{table_config(1000, 1)};
   Capacity halves{table_config(1000, 2)};
   const std::vector<Demand> hot{{{0.1}, 625}};

@@ -149,7 +149,7 @@ TEST(Evidence, SignificanceTestDetectsTenPercentDifferenceBetweenDesigns) {
   EXPECT_GE(count_significant(100, 0.1), 73u);
 }
 
-TEST(Evidence, IndistinguishableDesignsShareASignificanceLetter) {
+TEST(Evidence, DesignsWithNoSignificantDifferenceGetTheSameGroupLetter) {
   const auto around = [](double mean) {
     return Series{.values = {mean - 0.1, mean + 0.11, mean - 0.12, mean + 0.1}};
   };

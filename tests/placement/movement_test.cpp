@@ -42,7 +42,7 @@ void expect_pairs(const ReplicaSet& before, const ReplicaSet& after,
 TEST(PairReplicas, ReorderedReplicasDoNotMove) {
   expect_pairs(nodes({1, 2, 3}), nodes({3, 1, 2}), {});
 }
-TEST(PairReplicas, PairsLeavingAndJoiningNodesInOrder) {
+TEST(PairReplicas, EachRemovedReplicaMovesToTheAddedReplicaInTheSameListOrder) {
   expect_pairs(nodes({1, 2, 3}), nodes({7, 2, 8}), {{1, 7, false}, {3, 8, false}});
   expect_pairs(nodes({1, 2, 3}), nodes({3, 9, 1}), {{2, 9, false}});
 }

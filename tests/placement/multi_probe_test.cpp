@@ -194,7 +194,7 @@ TEST(MultiProbe, RejectsWeightsWithLargeRoundingError) {
 // Compares computed shares with counts: here for independent probes by brute force, and in the next
 // test for two probes, which double hashing makes independent. Tolerance: 5.4 binomial standard
 // deviations (p = 7e-8).
-TEST(MultiProbeRing, ComputedSharesMatchIndependentProbes) {
+TEST(MultiProbeRing, AnalyticKeySharesMatchBruteForceCountWithIndependentProbes) {
   constexpr std::uint32_t kMembers = 10;
   constexpr std::size_t kKeys = 200'000;
   const auto points = random_tokens(cluster_of(kMembers).membership.members, 3, 5);
@@ -227,7 +227,7 @@ TEST(MultiProbeRing, ComputedSharesMatchIndependentProbes) {
   }
 }
 
-TEST(MultiProbe, TwoProbeSharesMatchComputedShares) {
+TEST(MultiProbe, MeasuredKeySharesWithTwoProbesMatchAnalyticShares) {
   constexpr std::size_t kKeys = 400'000;
   const auto input = cluster_of(10);
   const auto placement = strategy("multi_probe", "probes", 2)->build(input);

@@ -119,7 +119,7 @@ TEST(PartitionedRing, ReplicasAreDistinctWithFewerPartitionsThanNodes) {
   }
 }
 
-TEST(PartitionedRing, NeedsNoTokensForEqualPartitions) {
+TEST(PartitionedRing, EqualPartitionsSchemeAcceptsNodeWeightTooLowForOneToken) {
   auto input = cluster_of(3);
   input.membership.members[1].weight = 0.001;
   EXPECT_NE(ring("random_equal_partitions", 128, 64)->objection(input), std::nullopt);

@@ -128,7 +128,7 @@ TEST_F(PluginCommand, InvalidOptionsAreUsageErrors) {
   }
 }
 
-TEST_F(PluginCommand, UnnamedPlannerJoinsEachPointOfTheSweepOnce) {
+TEST_F(PluginCommand, PlannerPluginNotNamedInConfigIsAddedOnceToSweepAsAnAlternative) {
   write_plugin(kNoMoves);
   EXPECT_EQ(swept_values(say_with_plugin({"run", "c.json", "--json"}).out), "greedy | mine | ");
   const Spoken said = say_with_plugin({"sweep", "c.json", "--json", "--over", "cluster.nodes=3,4",
@@ -139,7 +139,7 @@ TEST_F(PluginCommand, UnnamedPlannerJoinsEachPointOfTheSweepOnce) {
   EXPECT_TRUE(contains_text(read_entire_file("report.json"), "nodes 4, mine"));
 }
 
-TEST_F(PluginCommand, ResultHoldsTheNameButNotTheCommandAndRerunAsksForIt) {
+TEST_F(PluginCommand, ResultOmitsPluginCommandLineSoRerunFailsUnlessItIsGivenAgain) {
   write_plugin(kNoMoves);
   ASSERT_EQ(
       say_with_plugin({"run", "c.json", "--set", "store.rebalance.planner=mine", "-o", "r.json"})
@@ -193,7 +193,7 @@ TEST_F(PluginCommand, ProcessFailuresNameTheRoundAndKeepFinishedResults) {
   }
 }
 
-TEST_F(PluginCommand, HangEndsAtTheTimeout) {
+TEST_F(PluginCommand, UnresponsivePluginFailsTheRunWithATimeoutError) {
   write_plugin(kHangs);
   const Spoken said = say_with_plugin({"run", "c.json", "--plugin-timeout", "0.3"});
   EXPECT_EQ(said.status, 1);
@@ -257,7 +257,7 @@ TEST_F(PluginCommand, PlacementSharesOneProcessAcrossTheRunsOfASweep) {
   EXPECT_EQ(started_processes().size(), 1U);
 }
 
-TEST_F(PluginCommand, PartitionComparesThePlacementWithTheBuiltInOnes) {
+TEST_F(PluginCommand, PartitionCommandReportsPlacementPluginAlongsideBuiltInStrategies) {
   write_plugin(kFixedMap);
   const Spoken said = say_with_plugin({"partition", "--keys", "20k", "--nodes", "4", "--strategies",
                                        "ring,mine:partitions=4", "--json"},
@@ -274,7 +274,7 @@ TEST_F(PluginCommand, PartitionComparesThePlacementWithTheBuiltInOnes) {
       << unnamed.err;
 }
 
-TEST_F(PluginCommand, SearchesUseANamedPluginAndReportItsFailure) {
+TEST_F(PluginCommand, WhyAndMaxThroughputSearchesRunConfiguredPluginAndReportItsCrash) {
   write_plugin(kNoMoves);
   const Spoken unnamed = say_with_plugin({"why", "c.json"});
   EXPECT_EQ(unnamed.status, 2);
@@ -305,7 +305,7 @@ TEST_F(PluginCommand, BenchmarkRanksThePluginInEachOfSixScenarios) {
   EXPECT_TRUE(contains_text(ranking.at("summary").dump(), "[flash key] "));
 }
 
-TEST_F(PluginCommand, MessagesAreJsonLinesWithTheSettingOnRequest) {
+TEST_F(PluginCommand, JsonMessageModePrintsErrorAsJsonThatNamesTheInvalidSetting) {
   std::ostringstream out;
   std::ostringstream err;
   const Terminal terminal{.out = out, .err = err, .json_messages = true};

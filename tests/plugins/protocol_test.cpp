@@ -81,7 +81,7 @@ Json metrics_with_planner(const Plugin& plugin, const std::string& planner) {
   return Json::parse(run_scenario(*config.first, {}).metrics);
 }
 
-TEST(PlannerProtocol, CopyOfGreedyMakesTheSameMovesAndGivesTheSameMetrics) {
+TEST(PlannerProtocol, GreedyPlannerAsPluginGivesSameMovesAndMetricsAsBuiltInOne) {
   const Plugin copy = plugin_in_process(plan_greedily_from_json);
   Json expected = metrics_with_planner(copy, "greedy").flatten();
   Json actual = metrics_with_planner(copy, "mine").flatten();
@@ -141,7 +141,7 @@ std::string plugin_error_of(const Call& call) {
   return "no error";
 }
 
-TEST(PlannerProtocol, IllegalRepliesNameTheRoundAndTheCause) {
+TEST(PlannerProtocol, InvalidPluginReplyGivesErrorWithPlanningRoundAndCause) {
   const std::string legal = R"({"partition":7,"from":0,"to":3})";
   const auto moves = [](const std::string& list) { return R"({"moves":[)" + list + "]}"; };
   const std::vector<std::pair<std::string, std::string>> cases{
@@ -197,7 +197,7 @@ PlacementInput three_nodes_with_two_replicas() {
   return input;
 }
 
-TEST(PlacementProtocol, IllegalRepliesNameTheEpochAndTheCause) {
+TEST(PlacementProtocol, InvalidPluginReplyGivesErrorWithMembershipEpochAndCause) {
   const std::vector<std::pair<std::string, std::string>> cases{
       {"[[0,1]]", "\"replicas\" has 1 entries for 2 partitions"},
       {"[[0,1],[5]]", "partition 1: needs a list of 2 node IDs"},
@@ -213,7 +213,7 @@ TEST(PlacementProtocol, IllegalRepliesNameTheEpochAndTheCause) {
   }
 }
 
-TEST(PlacementProtocol, RequestHasThePreviousMapAndPiecesAgreeWithLookups) {
+TEST(PlacementProtocol, PluginReceivesPreviousReplicaMapAndItsHashRangesMatchKeyLookups) {
   Json last;
   Json lists = Json::array();
   for (int p = 0; p < 1024; ++p) lists.push_back({5, p % 2});

@@ -207,7 +207,7 @@ std::string contents_or_error(const std::string& bytes) {
   }
 }
 
-TEST(Gzip, RejectsAnythingButPaddingAfterAMember) {
+TEST(Gzip, AcceptsTrailingZeroPaddingButRejectsTrailingGarbageAndTruncation) {
   const InFreshFolder folder{"gzip_members"};
   const std::string first = forms::gzipped("a\n");
   const std::string second = forms::gzipped("b\n");

@@ -47,7 +47,7 @@ class ListedDomains : public ListedShards {
   }
 };
 
-TEST_F(ListedDomains, ColumnsDetermineRacks) {
+TEST_F(ListedDomains, RegionZoneAndRackColumnsOfShardListAssignNodesToFailureDomains) {
   EXPECT_EQ(racks_of(read("shard,node,zone\na,n1,x\nb,n2,x\nc,n3,y\n")),
             (Names{"region0/zone0/rack0", "region0/zone0/rack1", "region0/zone1/rack0"}));
   EXPECT_EQ(racks_of(read("shard,node,rack\na,n1,x\nb,n2,x\nc,n3,y\n")),
@@ -93,7 +93,7 @@ TEST_F(ListedDomains, QuorumsSurviveLossOfOneRackButNotOfTwo) {
   EXPECT_GT(failed + gets.at("in_flight").get<int>(), 0.99 * gets.at("offered").get<double>());
 }
 
-TEST_F(ListedDomains, OutageOfUnlistedDomainsGetsWarning) {
+TEST_F(ListedDomains, ZoneOutageWarnsIfImportedShardListHasNoFailureDomains) {
   const std::string warning = "round-robin, unlike in your cluster";
   const std::string zone = R"("region0/zone0")";
   read(kUnequalRacks);

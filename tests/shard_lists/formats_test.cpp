@@ -208,7 +208,7 @@ TEST_F(ListedShards, ImportedShardsUseReadRoutingOfSourceDatabase) {
               1, 0.05);
 }
 
-TEST_F(ListedShards, ImportedShardsDetermineStorageAndLoadPerNode) {
+TEST_F(ListedShards, StorageAndLoadImbalanceMatchImportedShardSizesAndRequestCounts) {
   std::ofstream{folder_ + "shards.csv"} << "shard,node,size,requests\n"
                                            "a,n1,30GB,10\nb,n2,10GB,70\nc,n3,20GB,20\n";
   const Json m = run(R"({ "system": "kv_store", "duration": "5s", "cluster": { "nodes": 3 },
@@ -294,13 +294,13 @@ a     0     p        10   2gb data node 0 -> 10.0.0.3 x8 data node 2
   }
 }
 
-TEST_F(ListedShards, SizesMayBeMongoshLongs) {
+TEST_F(ListedShards, ParseShardSizesInMongoShellLongNotation) {
   const ShardList list = read("shard,node,size\nrs0,db1,Long('53687091200')\nrs1,db2,1024\n");
   EXPECT_EQ(list.shards[0].size, 53687091200);
   EXPECT_EQ(list.shards[1].size, 1024);
 }
 
-TEST_F(ListedShards, UnlistedLeadersAreSpreadEvenly) {
+TEST_F(ListedShards, ImportSpreadsLeadersEvenlyOverNodesIfTheFileNamesNone) {
   std::string by_node = "shard,node\n";
   for (int row = 0; row < 18; ++row) by_node += fmt::format("p{},n{}\n", row % 6, row / 6);
   const ShardList list = read(by_node);
@@ -311,7 +311,7 @@ TEST_F(ListedShards, UnlistedLeadersAreSpreadEvenly) {
       << "a balanced order stays";
 }
 
-TEST_F(ListedShards, ListedLeadersStayEvenIfUnbalanced) {
+TEST_F(ListedShards, ImportKeepsLeadersGivenInTheFileEvenWhenAllAreOnOneNode) {
   for (const char* table :
        {"shard,node,role\na,n1,Follower\na,n2,Leader\nb,n1,Follower\nb,n2,Leader\n",
         "shard,node,leader\na,n1,n2\na,n2,n2\nb,n1,n2\nb,n2,n2\n",
@@ -324,7 +324,7 @@ TEST_F(ListedShards, ListedLeadersStayEvenIfUnbalanced) {
   }
 }
 
-TEST_F(ListedShards, KafkaTopicsAloneGiveLeadersAndEqualSizes) {
+TEST_F(ListedShards, KafkaTopicListingWithoutLogDirsImportsLeadersAndAssumesEqualSizes) {
   const ShardList list = read(
       "Topic:t\tPartitionCount:2\tReplicationFactor:2\tConfigs:\n"
       "\tTopic: t\tPartition: 0\tLeader: 0\tReplicas: 1,0\tIsr: 0\n"
@@ -335,7 +335,7 @@ TEST_F(ListedShards, KafkaTopicsAloneGiveLeadersAndEqualSizes) {
   EXPECT_THROW(read("Topic: t\tPartition: 0\tLeader: 1\tReplicas: Isr: 1\n"), UsageError);
 }
 
-TEST_F(ListedShards, CassandraTokensOfEitherPartitionerGiveRangeLengths) {
+TEST_F(ListedShards, CassandraShardSizeIsProportionalToMurmur3OrRandomPartitionerTokenRange) {
   const auto first_share = [&](const char* low, const char* high) {
     constexpr std::string_view kRange =
         "TokenRange(start_token:{}, end_token:{}, endpoint_details:[EndpointDetails(host:a)])\n";

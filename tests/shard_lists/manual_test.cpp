@@ -78,7 +78,7 @@ TEST_F(ShardListManual, KafkaCommandsGiveLeadersSizesAndRacks) {
   EXPECT_NEAR(m["hotspot"]["node_requests"]["max_over_mean"].get<double>(), 2.25, 0.1);
 }
 
-TEST_F(ShardListManual, KafkaLogDirsAloneGivesSpreadLeaders) {
+TEST_F(ShardListManual, ImportOfOnlyKafkaLogDirsOutputAssumesEvenlySpreadLeaders) {
   const ShardList list = read(kKafkaLogDirs);
   EXPECT_TRUE(list.has_assumed_leaders);
   EXPECT_EQ(leaders_of(list), (Names{"broker3", "broker1"}));
@@ -103,7 +103,7 @@ TEST_F(ShardListManual, CassandraCommandGivesRangeSizesAndRacks) {
             (Names{"region0/zone0/rack0", "region0/zone1/rack0", "region1/zone0/rack0"}));
 }
 
-TEST_F(ShardListManual, MongoCommandGivesSizesAboveTwoGibibytes) {
+TEST_F(ShardListManual, DocumentedMongoCommandExportsShardSizesAboveTwoGibibytesExactly) {
   if (std::system("command -v node >/dev/null") != 0) GTEST_SKIP() << "node stands in for mongosh";
   // Like mongosh's Long, the large size is an object that converts to its digits.
   install_script("mongosh", R"(for script; do :; done
@@ -117,7 +117,7 @@ exec node -e 'const print = console.log, db = { orders: { aggregate: () => [
   EXPECT_EQ(list.shards[1].size, 1024);
 }
 
-TEST_F(ShardListManual, GenericTableGivesLeadersLoadsAndZones) {
+TEST_F(ShardListManual, DocumentedGenericShardTableImportsWithLeadersLoadsAndZones) {
   const ShardList list = read(code_block_after("## Generic tables"));
   EXPECT_EQ(list.product_name(), "");
   ASSERT_EQ(leaders_of(list), (Names{"db1", "db2"}));

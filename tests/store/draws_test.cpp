@@ -63,7 +63,7 @@ TEST(Draws, AllRandomDrawsOfARequestAreDistinct) {
   EXPECT_EQ(std::ranges::adjacent_find(drawn), drawn.end());
 }
 
-TEST(Draws, EachTableOperationHasADistinctStepNumber) {
+TEST(Draws, SuccessiveTableOperationsOfARequestAttemptGetDifferentNumbers) {
   Attempt attempt;
   const std::uint16_t first = attempt.next_table_operation_number();
   EXPECT_NE(attempt.next_table_operation_number(), first);

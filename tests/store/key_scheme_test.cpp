@@ -25,7 +25,7 @@ std::unique_ptr<Placement> ring_of(std::uint32_t nodes) {
   return nullptr;
 }
 
-TEST(KeyScheme, CollectionsCoverKeySpaceWithoutGaps) {
+TEST(KeyScheme, PartitionKeysOwnConsecutiveKeyRangesWithoutGaps) {
   for (const double keys : {1.0, 7.0, 1000.0, 1001.0, 1e9}) {
     const KeyScheme scheme{{.scheme = 1, .sort_keys = 10}, keys};
     std::uint64_t position = 0;

@@ -112,7 +112,7 @@ Duration failover_time(std::uint64_t seed) {
   return fixture.puts[0].at - (kStart + 1s);
 }
 
-TEST(Leader, FailoverTimeIsMinimumOfTwoElectionTimeouts) {
+TEST(Leader, FailoverTimeIsTheShorterOfTheTwoFollowersRandomElectionTimeouts) {
   constexpr std::size_t kTrials = 2000;
   // Message overhead: votes, possibly a forward and its reply, and the write on the leader and a
   // follower.

@@ -25,7 +25,7 @@
 namespace shardsim {
 namespace {
 
-TEST(SplitConfig, DefaultRateMatchesCockroachDbCpuThreshold) {
+TEST(SplitConfig, DefaultRequestRateForSplittingEqualsCockroachDbCpuThreshold) {
   // kv.range_split.load_cpu_threshold is 500 ms of CPU per second since version 23.1.
   const ServiceConfig costs;
   const Duration read = costs.get.mean() + costs.read_time_for_size(Bytes{1024});

@@ -118,7 +118,7 @@ TEST(Hedge, MasksSlowNodeAndCancellationDropsDuplicateWork) {
   EXPECT_EQ(with.at("/metrics/clients/jobs_dropped"), 0);
 }
 
-TEST(Protection, RequestCountsBalanceWithAllOverloadProtectionsUnderFaults) {
+TEST(Protection, RequestsCompleteUnderFaultsWithRetriesHedgingAndCircuitBreakerAllActive) {
   const std::vector<std::string> all{
       "clients.timeout=50ms",
       "clients.retries=3",

@@ -143,7 +143,7 @@ TEST(Analytics, BatchGroupByQueryShufflesOnePartialSumPerGroupAndNode) {
 
 // The heavy client produces one sum per partition and pane, all written to one dashboard, so the
 // default partition count must be small.
-TEST(Analytics, WChoicesBalancesHeavyClientWithoutFailures) {
+TEST(Analytics, WChoicesPartitioningBalancesLoadOfAHotClientWithoutFailedRequests) {
   const Json m = metrics_of("analytics", R"("partition_by": "w_choices")",
                             R"("duration": "3s", "cluster": { "nodes": 12 },
         "workload": { "arrivals": { "rate": "20k/s" }, "mix": { "event": 1 },
@@ -155,7 +155,7 @@ TEST(Analytics, WChoicesBalancesHeavyClientWithoutFailures) {
 
 // Each client with an event in a pane costs 3 writes of 250 us. With aligned panes, 1,000 clients
 // saturate 12 nodes of four cores for up to 16 ms.
-TEST(Analytics, StaggeredPanesAvoidWriteBursts) {
+TEST(Analytics, StaggeringAggregateFlushesAcrossClientsLowersIngestTailLatency) {
   const auto slowest = [](const char* staggered) {
     return metrics_of("analytics", staggered,
                       R"("duration": "5s", "warmup": "1s", "cluster": { "nodes": 12 },
@@ -182,7 +182,7 @@ TEST(Analytics, BatchGroupByQueryReturnsOnlyAggregatesNotScannedRows) {
   EXPECT_LT(m["ops"]["batch"]["latency_us"]["p99"], 500'000);
 }
 
-TEST(Analytics, CachedDashboardReadsOnlyNewPanes) {
+TEST(Analytics, CachedDashboardQueriesReadStorageOncePerNodeAndAggregationInterval) {
   const auto partitions = [](const char* cache) {
     return metrics_of("analytics", fmt::format(R"("pane": "1s", "cache": "{}")", cache),
                       R"("duration": "20s", "warmup": "1s", "cluster": { "nodes": 3 },
@@ -220,7 +220,7 @@ TEST(Analytics, ImbalanceWithOneLargeClientMatchesTheoryForEachPartitioningSchem
   EXPECT_NEAR(partition_imbalance(R"("partition_by": "w_choices")"), 1, 0.05);
 }
 
-TEST(Analytics, FreshnessIsUnbiasedByPartialLastPane) {
+TEST(Analytics, MedianFreshnessLagIsUnbiasedIfRunEndsMidAggregationInterval) {
   // Almost no client has two events in a pane, so the time from an event to the end of its pane is
   // uniform up to 1 s, with median 0.5 s. The dashboard write adds at most 30 ms. The median of
   // 9,000 events has a standard error of 5 ms, so the 25 ms tolerance fails once in a million runs.
@@ -237,7 +237,7 @@ TEST(Analytics, FreshnessIsUnbiasedByPartialLastPane) {
   }
 }
 
-TEST(Analytics, WatermarkFollowsLatenessQuantile) {
+TEST(Analytics, WatermarkWaitsForConfiguredQuantileOfEventDelaySoFewEventsAreLate) {
   const Json m = metrics_of("analytics", R"("late_share": 0.2, "late_by": "1s", "complete": 0.95)",
                             R"("duration": "20s", "warmup": "5s", "cluster": { "nodes": 6 },
            "workload": { "arrivals": { "rate": "1k/s" }, "keys": { "count": 10 },
@@ -362,7 +362,7 @@ double clients_with_events(double clients, double exponent, double rate) {
   return some;
 }
 
-TEST(Analytics, AlignedPaneWritesDetermineEventP99) {
+TEST(Analytics, AlignedPaneWritesBurstEachSecondAndRaiseIngestP99ByPredictedQueueWait) {
   // Every second ends with a burst: one count per active client, written to three of twelve
   // four-core nodes. An event that arrives x ms later queues behind the burst, minus x ms, plus the
   // events that arrived in between. The slowest 1% of events are therefore those of the first 10

@@ -69,7 +69,7 @@ TEST(OverloadWarnings, WarnsIfTableNeedsMoreThroughputUnitsThanProvisioned) {
   EXPECT_EQ(enough.error_rate(), 0);
 }
 
-TEST(OverloadWarnings, BurstCapacityThatOutlastsTheRunGivesANote) {
+TEST(OverloadWarnings, OverloadMaskedByBurstCapacityUntilRunEndsGivesANoteNotAWarning) {
   const auto saved =
       provisioned_writes(R"("write_units": 500, "partitions": 4, "saved": "30s")", kEvenKeys);
   EXPECT_EQ(saved.findings("/store/capacity"), "");

@@ -202,7 +202,7 @@ TEST(PartitionSums, WindowSumsAreIndependentAcrossPartitions) {
   EXPECT_EQ(partitions[1].partial_sum(0).events, 1u);
 }
 
-TEST(PartitionSums, PanesAreAlignedUnlessStaggered) {
+TEST(PartitionSums, WindowsOfAllClientsEndAtTheSameTimeUnlessStaggered) {
   for (const bool staggered : {false, true}) {
     AnalyticsConfig config;
     config.staggered = staggered;

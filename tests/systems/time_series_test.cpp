@@ -76,7 +76,7 @@ TEST(TimeSeries, PartitioningByWindowSendsAllWritesToOneReplicaSet) {
   EXPECT_NEAR(m["hotspot"]["node"]["max_over_mean"].get<double>(), 12 / 3, 0.01);
 }
 
-TEST(TimeSeries, CountsFirstWritePerDeviceAndWindow) {
+TEST(TimeSeries, WindowsBegunMetricCountsEachDeviceThatWritesInANewTimeWindowOnce) {
   // The next window begins after one second. In the second after that, each write is from a random
   // one of 500 devices.
   const Json m = metrics_of(
@@ -254,7 +254,7 @@ TEST(TimeSeries, MimirPresetRejectsLateDataPoints) {
   EXPECT_GT(points["points_written"], 3000);
 }
 
-TEST(TimeSeries, OpenTsdbPresetKeepsSaltPartitionAcrossHours) {
+TEST(TimeSeries, OpenTsdbPresetKeepsASaltedSeriesInTheSamePartitionEveryHour) {
   // A row key is [salt]<metric><hour><tags>; the salt is a hash of metric and tags.
   TimeSeriesConfig c;
   for (const PointsPreset& preset : time_series_presets()) {

@@ -131,7 +131,7 @@ double nodes_with_keys(double nodes, double keys) {
 }
 
 // In the next two tests the node count has a standard deviation below 0.8, and 1,000 reads.
-TEST(TableRouting, TimeRangeReadsEachOfItsBuckets) {
+TEST(TableRouting, TimeRangeQueryFansOutToTheShardOfEveryTimeBucketItCovers) {
   const Json m = metrics_of(kChat, R"({ "store": { "placement": "modulo" },
     "table": { "shard_key": ["channel", "sent"], "queries": { "read": { "last": "4h" } } },
     "workload": { "mix": { "read": 1 } } })");
@@ -145,7 +145,7 @@ TEST(TableRouting, IndexReadFetchesEachRowFromItsShard) {
   EXPECT_NEAR(shards_touched(m, "mentions"), 1 + nodes_with_keys(10, 5), 0.11);
 }
 
-TEST(TableRouting, RangePlacementNarrowsAQueryToThePrefixOfTheKey) {
+TEST(TableRouting, QueryOnShardKeyPrefixReadsOnlyMatchingShardsUnderRangePlacement) {
   const Json m = metrics_of(kChat, R"({
     "store": { "placement": { "strategy": "range", "partitions": 40 } },
     "table": { "shard_key": ["workspace", "user"] } })");
@@ -155,7 +155,7 @@ TEST(TableRouting, RangePlacementNarrowsAQueryToThePrefixOfTheKey) {
   EXPECT_EQ(shards_touched(m, "mentions"), 40);
 }
 
-TEST(TableImbalance, LargeTenantLoadsOneNodeWithItsShare) {
+TEST(TableImbalance, LoadAndStorageImbalanceMatchValuePredictedFromLargestTenantsShare) {
   const Json m = metrics_of(kTenants);
   const double expected = 8 * 0.3 + 0.7;
   // The node's share of 20,000 requests has a standard error of 0.9%, and service times add as
@@ -173,7 +173,7 @@ std::vector<double> storage_shares(const Json& metrics) {
   return shares;
 }
 
-TEST(TableLargeTenant, SplitOverDedicatedNodesHasThemToItself) {
+TEST(TableLargeTenant, SplitTenantIsSpreadEvenlyOverDedicatedNodesThatStoreNoOtherTenant) {
   for (const char* placement : {"modulo", "range"}) {
     const Json m = metrics_of(kTenants, fmt::format(R"({{ "store": {{ "placement": "{}" }},
       "table": {{ "pin": {{ "nodes": 2 }}, "split": {{ "into": 2 }} }},
@@ -201,7 +201,7 @@ TEST(TableLargeTenant, StaysOnItsNodeWhenNodesJoin) {
   EXPECT_EQ(m["replication"]["acknowledged_writes_lost"], 0);
 }
 
-TEST(TableImbalance, GrowingKeyIsHotOnlyUnderRangePlacement) {
+TEST(TableImbalance, MonotonicShardKeyCausesInsertHotspotOnlyUnderRangePlacement) {
   const auto imbalance = [](const char* placement) {
     const Json m = metrics_of(kTenants, fmt::format(R"({{ "store": {{ "placement": "{}" }},
       "table": {{ "columns": {{ "id": "growing" }}, "shard_key": ["id"] }},
@@ -239,7 +239,7 @@ TEST(TableColumns, ZipfSharesEqualTheirExactValues) {
   }
 }
 
-TEST(TableColumns, ColumnWithinAnotherKeepsItsSharesAndHasOneParent) {
+TEST(TableColumns, NestedColumnValuesStayUniformAndAlmostAllHaveOneParentValue) {
   const Scenario scenario = patched_config(kChat, "{}").scenario(0);
   const auto workload = build_scenario_workload(scenario);
   const RowModel& rows = dynamic_cast<const TableWorkload&>(*workload).plan().rows();
@@ -291,7 +291,7 @@ class LoggedCells final : public DerivedWorkload {
   std::vector<std::uint64_t> cells_;
 };
 
-TEST(TableReplay, CellsDetermineTheRowAndItsPartition) {
+TEST(TableReplay, LoggedRequestsMapToSameRowByIdAndToSamePartitionByShardKey) {
   const Scenario scenario = patched_config(kTenants, "{}").scenario(0);
   const WorkloadInput input{.seed = 1, .duration = 1s, .operations = scenario.operations()};
   const std::vector<LoggedCells::Line> lines{{2, {"beta", "17"}},
@@ -312,7 +312,7 @@ TEST(TableReplay, CellsDetermineTheRowAndItsPartition) {
       << workload->name_of(r[4].key);
 }
 
-TEST(TableSettings, ErrorsNameTheSettingAndTheNearestColumn) {
+TEST(TableSettings, ErrorsNameTheInvalidSettingAndSuggestAColumnForATypo) {
   const std::vector<std::pair<std::string, std::string>> cases{
       {R"("shard_key": ["chanel"])", R"(did you mean "channel"?)"},
       {R"("queries": { "a/b": { "where": ["usr"] } })", "/table/queries/a~1b/where/0"},
@@ -336,7 +336,7 @@ TEST(TableSettings, ErrorsNameTheSettingAndTheNearestColumn) {
   }
 }
 
-TEST(TableSettings, WarnsOfKeysWithFewValuesAndOfGrowingKeys) {
+TEST(TableSettings, WarnsOfLowCardinalityAndMonotonicShardKeys) {
   const std::vector<std::pair<std::string, std::string>> cases{
       {R"({ "table": { "columns": { "workspace": { "distinct": 20 } } } })", "too few values"},
       {R"({ "table": { "shard_key": ["sent"] } })", "all inserts go to one partition"},
@@ -351,7 +351,7 @@ TEST(TableSettings, WarnsOfKeysWithFewValuesAndOfGrowingKeys) {
   EXPECT_EQ(warnings_of(kChat, R"({ "table": { "shard_key": ["channel", "sent"] } })"), "");
 }
 
-TEST(TableSettings, AnyTextIsAName) {
+TEST(TableSettings, ColumnAndQueryNamesMayContainSpacesQuotesAndSlashes) {
   const ConfigFile config = config_from_text(R"({ "system": "table", "duration": "1s",
     "table": { "columns": { "Kunden-Nr. \"a/b\"": { "distinct": 1000 } },
                "queries": { "GET /a b~ c": { "where": ["Kunden-Nr. \"a/b\""] } } },
@@ -377,7 +377,7 @@ TEST(TableAllocation, ReadsDoNotAllocate) {
 
 // Max throughput is inversely proportional to the utilization of the most loaded node. Requests
 // choose among the newest 1,000 orders, so that the steady state begins within the warm-up.
-TEST(TableAgainstOrders, EachKeyHasTheMaxThroughputOfTheOrdersSystem) {
+TEST(TableAgainstOrders, GenericTableMatchesMaxThroughputOfOrdersSystemForEachShardKey) {
   const auto max_throughputs = [](const char* file, std::vector<std::string> settings) {
     ConfigOverrides overrides;
     overrides.set = std::move(settings);

@@ -48,7 +48,7 @@ TEST(VideoList, ReadsCsvAndSortsByViews) {
     EXPECT_EQ(list.video_tag_pair(i), (std::pair{i / 2, i % 2})) << i;
 }
 
-TEST(VideoList, ViewCountsAndCreatorsDetermineNodeLoad) {
+TEST(VideoList, NodeOfACreatorGetsRequestsInProportionToImportedViewCounts) {
   const InFreshFolder folder{"asked"};
   std::ofstream{"videos.csv"} << kVideos;
   // Videos are partitioned by creator, so Bob's node gets the requests for his only video: three

@@ -32,7 +32,7 @@ TEST(WorkloadSection, DefaultsProduceRequests) {
   EXPECT_EQ(w->closed_loop_clients(), 0u);
 }
 
-TEST(WorkloadSection, ReadsACompleteExample) {
+TEST(WorkloadSection, FullWorkloadConfigYieldsConfiguredRateAndKeyCount) {
   const auto w = make(R"({
     "arrivals": { "process": "poisson", "rate": "200k/s" },
     "keys": { "count": "1G", "distribution": { "zipf": 0.99 }, "locality": "scattered" },
@@ -142,7 +142,7 @@ TEST(Profiles, OperationSharesOfAProfileAreNormalized) {
   EXPECT_NEAR(w->operation_shares()[1], 3.0 / 99, 1e-12);
 }
 
-TEST(Profiles, ReportUnpublishedValuesAndTheSettingToUse) {
+TEST(Profiles, WorkloadProfileLackingAValueGivesErrorNamingTheSettingToSupply) {
   EXPECT_EQ(problem_messages(Section{R"({ "profile": "twitter/cluster5" })"}.report.errors),
             (Lines{"c.json:1: /arrivals: the profile twitter/cluster5 has no published request "
                    "rate; give /workload/arrivals/rate",

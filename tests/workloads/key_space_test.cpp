@@ -45,7 +45,7 @@ TEST(KeySpace, KeyHashIsXxh64OfTheKeyNumberWithTheRunSeed) {
   EXPECT_NE(other.key(123'456'789).hash, space.key(123'456'789).hash);
 }
 
-TEST(KeySpace, AdjacentKeysKeepTheirOrderAndScatteredOnesDoNot) {
+TEST(KeySpace, PopularityRankEqualsKeyNumberForAdjacentLocalityButNotForScattered) {
   const KeySpace adjacent{1000, Locality::adjacent, 1};
   const KeySpace scattered{1000, Locality::scattered, 1};
   int in_place = 0;

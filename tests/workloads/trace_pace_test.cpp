@@ -46,7 +46,7 @@ TEST(TracePace, BusiestIntervalIsScaledToPeakRate) {
   EXPECT_NEAR(seconds(all.back().intended_start - kStart), 2, 0.02);
 }
 
-TEST(TracePace, ReportsTheReplayedInterval) {
+TEST(TracePace, ReportsWhichTimeRangeIsReplayedIfRunIsShorterThanTrace) {
   const Folder folder;
   const auto part = [&](const std::string& from, std::int64_t run_s) {
     const auto workload =

@@ -550,7 +550,7 @@ TEST(Trace, RejectsDevicesAndFilesWithEndlessLines) {
   }
 }
 
-TEST(Trace, EstimatesDistinctKeysBeyondSketchSize) {
+TEST(Trace, DistinctKeyEstimateStaysWithinSketchErrorForLargeTraces) {
   const Folder folder;
   constexpr int kKeys = 200'000;
   std::string text = "t,k\n";
