@@ -37,8 +37,8 @@ class SubNanosecondClock {
                                      4'000'000'000'000'000'000);
     fraction_ &= 0xffffffffu;
   }
-  void advance_to(Time t) {
-    whole_ = static_cast<std::uint64_t>((t - kStart).count());
+  void advance_to(Time target_time) {
+    whole_ = static_cast<std::uint64_t>((target_time - kStart).count());
     fraction_ = 0;
   }
   Time now() const { return Time{Duration{static_cast<std::int64_t>(whole_)}}; }
@@ -59,7 +59,7 @@ class PoissonArrivals final : public Arrivals {
     return clock_.now();
   }
   Time now() const override { return clock_.now(); }
-  void skip_to(Time t) override { clock_.advance_to(t); }
+  void skip_to(Time target_time) override { clock_.advance_to(target_time); }
 
  private:
   double mean_gap_ns_;
@@ -79,10 +79,10 @@ class ConstantRateArrivals final : public Arrivals {
     return now_;
   }
   Time now() const override { return now_; }
-  void skip_to(Time t) override {
+  void skip_to(Time target_time) override {
     skipped_ = true;
-    first_ns_ = static_cast<double>((t - kStart).count());
-    now_ = t;
+    first_ns_ = static_cast<double>((target_time - kStart).count());
+    now_ = target_time;
   }
 
  private:
@@ -128,8 +128,8 @@ class PiecewiseRateArrivals final : public Arrivals {
     }
   }
   Time now() const override { return clock_.now(); }
-  void skip_to(Time t) override {
-    double rest = static_cast<double>((t - kStart).count()) - clock_.nanoseconds();
+  void skip_to(Time target_time) override {
+    double rest = static_cast<double>((target_time - kStart).count()) - clock_.nanoseconds();
     if (rest < 0) undo_interarrival_time(-rest);
     while (rest > 0) {
       const double part = std::min({rest, phase_left_ns_, step_left_ns_});
@@ -137,7 +137,7 @@ class PiecewiseRateArrivals final : public Arrivals {
       rest -= part;
       start_next_phase_if_due();
     }
-    clock_.advance_to(t);
+    clock_.advance_to(target_time);
   }
 
  private:
@@ -206,7 +206,7 @@ class DiurnalArrivals final : public Arrivals {
         phase_(c.phase),
         gap_ns_(1e9 / (c.rate.per_second * (1 + c.amplitude))),
         stream_(seed, Purpose::arrival) {}
-  Time next(RequestId) override {
+  Time next([[maybe_unused]] RequestId request) override {
     for (;;) {
       const RandomBits bits = stream_.bits({.request = candidate_++, .entity = kCandidates});
       clock_.advance(portable::exponential(bits.a) * gap_ns_);
@@ -218,7 +218,7 @@ class DiurnalArrivals final : public Arrivals {
     }
   }
   Time now() const override { return clock_.now(); }
-  void skip_to(Time t) override { clock_.advance_to(t); }
+  void skip_to(Time target_time) override { clock_.advance_to(target_time); }
 
  private:
   double amplitude_;
@@ -234,80 +234,87 @@ class DiurnalArrivals final : public Arrivals {
 
 std::span<const Option> arrival_processes() { return kProcesses; }
 
-void describe_arrival_process_fields(ArrivalsConfig& c, ArrivalProcess process, Fields& f) {
+void describe_arrival_process_fields(ArrivalsConfig& config, ArrivalProcess process,
+                                     Fields& settings) {
   if (process == ArrivalProcess::closed_loop) {
-    f.field("clients", c.clients, "Number of concurrent clients.", {1, 10'000'000});
-    f.field("think_time", c.think_time, "Delay between a reply and the client's next request.");
+    settings.field("clients", config.clients, "Number of concurrent clients.", {1, 10'000'000});
+    settings.field("think_time", config.think_time,
+                   "Delay between a reply and the client's next request.");
     return;
   }
   if (process == ArrivalProcess::diurnal) {
-    f.field("rate", c.rate, "Mean request rate, summed over all clients.");
+    settings.field("rate", config.rate, "Mean request rate, summed over all clients.");
   } else {
-    f.field("rate", c.rate, c.steps,
-            "Mean request rate, summed over all clients. Also accepts steps: [[\"0s\", \"10k/s\"], "
-            "[\"1h\", \"30k/s\"]], or a CSV file with the columns time and rate.");
+    settings.field(
+        "rate", config.rate, config.steps,
+        "Mean request rate, summed over all clients. Also accepts steps: [[\"0s\", \"10k/s\"], "
+        "[\"1h\", \"30k/s\"]], or a CSV file with the columns time and rate.");
   }
   if (process == ArrivalProcess::on_off) {
-    f.field("on", c.on, "Length of a burst; the run begins with one.");
-    f.field("off", c.off, "Length of the pause between two bursts.");
-    f.field("off_ratio", c.off_ratio, "Rate between bursts, as a ratio of the rate within them.",
-            {0, 1});
-    const double on_ns = c.on.nanoseconds().mean();
-    if (!(on_ns > 0)) f.objection("on", "the mean burst length must be above 0");
+    settings.field("on", config.on, "Length of a burst; the run begins with one.");
+    settings.field("off", config.off, "Length of the pause between two bursts.");
+    settings.field("off_ratio", config.off_ratio,
+                   "Rate between bursts, as a ratio of the rate within them.", {0, 1});
+    const double on_ns = config.on.nanoseconds().mean();
+    if (!(on_ns > 0)) settings.objection("on", "the mean burst length must be above 0");
     for (const auto& [name, mean] :
-         {std::pair{"on", on_ns}, std::pair{"off", c.off.nanoseconds().mean()}}) {
+         {std::pair{"on", on_ns}, std::pair{"off", config.off.nanoseconds().mean()}}) {
       if (std::isinf(mean)) {
-        f.objection(name,
-                    "this distribution has no finite mean, so the mean rate is undefined; a pareto "
-                    "needs a shape above 1");
+        settings.objection(
+            name,
+            "this distribution has no finite mean, so the mean rate is undefined; a pareto "
+            "needs a shape above 1");
       }
     }
   } else if (process == ArrivalProcess::diurnal) {
-    f.field("amplitude", c.amplitude, "Amplitude of the sine, as a fraction of the mean rate.",
-            {0, 1});
-    f.field("period", c.period, "Period of the sine.", {Duration{1'000'000}, Duration::max()});
-    f.field("phase", c.phase,
-            "Fraction of the period that has passed when the run begins; at 0 the rate is the mean "
-            "and rises.",
-            {0, 1});
+    settings.field("amplitude", config.amplitude,
+                   "Amplitude of the sine, as a fraction of the mean rate.", {0, 1});
+    settings.field("period", config.period, "Period of the sine.",
+                   {Duration{1'000'000}, Duration::max()});
+    settings.field(
+        "phase", config.phase,
+        "Fraction of the period that has passed when the run begins; at 0 the rate is the mean "
+        "and rises.",
+        {0, 1});
   }
 }
 
-void describe_arrivals(ArrivalsConfig& c, std::string_view name, Fields& f) {
-  auto index = static_cast<std::size_t>(c.process);
-  f.family(name, "process", index, kProcesses, "Arrival process of requests.",
-           [&c](std::size_t chosen) -> Fields::Describe {
-             const auto process = static_cast<ArrivalProcess>(chosen);
-             return [&c, process](Fields& inner) {
-               describe_arrival_process_fields(c, process, inner);
-             };
-           });
-  c.process = static_cast<ArrivalProcess>(index);
+void describe_arrivals(ArrivalsConfig& config, std::string_view name, Fields& settings) {
+  auto index = static_cast<std::size_t>(config.process);
+  settings.family(name, "process", index, kProcesses, "Arrival process of requests.",
+                  [&config](std::size_t chosen) -> Fields::Describe {
+                    const auto process = static_cast<ArrivalProcess>(chosen);
+                    return [&config, process](Fields& inner) {
+                      describe_arrival_process_fields(config, process, inner);
+                    };
+                  });
+  config.process = static_cast<ArrivalProcess>(index);
 }
 
-Rate mean_rate(const ArrivalsConfig& c, Duration run_duration) {
-  if (c.process == ArrivalProcess::closed_loop) return Rate{0};
-  if (!c.steps.steps.empty()) return shardsim::mean_rate(c.steps.steps, run_duration);
-  if (c.process != ArrivalProcess::diurnal || run_duration <= Duration{0}) return c.rate;
+Rate mean_rate(const ArrivalsConfig& config, Duration run_duration) {
+  if (config.process == ArrivalProcess::closed_loop) return Rate{0};
+  if (!config.steps.steps.empty()) return shardsim::mean_rate(config.steps.steps, run_duration);
+  if (config.process != ArrivalProcess::diurnal || run_duration <= Duration{0}) return config.rate;
   const double periods =
-      static_cast<double>(run_duration.count()) / static_cast<double>(c.period.count());
-  const double swing = std::cos(kTwoPi * c.phase) - std::cos(kTwoPi * (c.phase + periods));
-  return Rate{c.rate.per_second * (1 + c.amplitude * swing / (kTwoPi * periods))};
+      static_cast<double>(run_duration.count()) / static_cast<double>(config.period.count());
+  const double swing =
+      std::cos(kTwoPi * config.phase) - std::cos(kTwoPi * (config.phase + periods));
+  return Rate{config.rate.per_second * (1 + config.amplitude * swing / (kTwoPi * periods))};
 }
 
-std::unique_ptr<Arrivals> make_arrivals(const ArrivalsConfig& c, std::uint64_t seed) {
-  const bool steps = !c.steps.steps.empty();
-  switch (c.process) {
+std::unique_ptr<Arrivals> make_arrivals(const ArrivalsConfig& config, std::uint64_t seed) {
+  const bool steps = !config.steps.steps.empty();
+  switch (config.process) {
     case ArrivalProcess::poisson:
-      if (steps) return std::make_unique<PiecewiseRateArrivals>(c, seed);
-      return std::make_unique<PoissonArrivals>(c.rate, seed);
+      if (steps) return std::make_unique<PiecewiseRateArrivals>(config, seed);
+      return std::make_unique<PoissonArrivals>(config.rate, seed);
     case ArrivalProcess::constant:
-      if (steps) return std::make_unique<PiecewiseRateArrivals>(c, seed);
-      return std::make_unique<ConstantRateArrivals>(c.rate);
+      if (steps) return std::make_unique<PiecewiseRateArrivals>(config, seed);
+      return std::make_unique<ConstantRateArrivals>(config.rate);
     case ArrivalProcess::on_off:
-      return std::make_unique<PiecewiseRateArrivals>(c, seed);
+      return std::make_unique<PiecewiseRateArrivals>(config, seed);
     case ArrivalProcess::diurnal:
-      return std::make_unique<DiurnalArrivals>(c, seed);
+      return std::make_unique<DiurnalArrivals>(config, seed);
     case ArrivalProcess::closed_loop:
       break;
   }

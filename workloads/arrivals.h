@@ -30,14 +30,15 @@ struct ArrivalsConfig {
 
 /// Describes the field `process` and the fields of the chosen process. `name` is the name of the
 /// section.
-void describe_arrivals(ArrivalsConfig& c, std::string_view name, Fields& f);
+void describe_arrivals(ArrivalsConfig& config, std::string_view name, Fields& settings);
 /// Declares the config fields that are specific to one arrival process.
-void describe_arrival_process_fields(ArrivalsConfig& c, ArrivalProcess process, Fields& f);
+void describe_arrival_process_fields(ArrivalsConfig& config, ArrivalProcess process,
+                                     Fields& settings);
 std::span<const Option> arrival_processes();
 
 /// The mean rate of an open-loop process over a run of this length. Returns 0 for closed_loop,
 /// whose rate depends on latency.
-Rate mean_rate(const ArrivalsConfig& c, Duration run_duration);
+Rate mean_rate(const ArrivalsConfig& config, Duration run_duration);
 
 /// Generates open-loop arrival times in order. Time is kept in units of 2^-32 ns, so that rounding
 /// does not bias inter-arrival times of a few nanoseconds. An inter-arrival time depends only on
@@ -52,16 +53,17 @@ class Arrivals {
 
   /// The time of the last arrival, whether drawn or skipped.
   virtual Time now() const { return kStart; }
-  /// Skips the arrivals before `t`. `t` may also be slightly before the last arrival drawn.
-  virtual void skip_to(Time t) { static_cast<void>(t); }
+  /// Skips the arrivals before `target_time`. `target_time` may also be slightly before the last
+  /// arrival drawn.
+  virtual void skip_to(Time target_time) { static_cast<void>(target_time); }
 };
 
 /// Creates the arrival process; null for closed_loop, where clients schedule their own requests.
-std::unique_ptr<Arrivals> make_arrivals(const ArrivalsConfig& c, std::uint64_t seed);
+std::unique_ptr<Arrivals> make_arrivals(const ArrivalsConfig& config, std::uint64_t seed);
 
 // Compatibility aliases.
-inline void describe_process(ArrivalsConfig& c, ArrivalProcess process, Fields& f) {
-  describe_arrival_process_fields(c, process, f);
+inline void describe_process(ArrivalsConfig& config, ArrivalProcess process, Fields& settings) {
+  describe_arrival_process_fields(config, process, settings);
 }
 
 }  // namespace shardsim::workloads

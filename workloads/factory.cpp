@@ -21,7 +21,7 @@ namespace {
 class BuiltInWorkloadFactory final : public WorkloadFactory {
  public:
   void set_key_exponent(double exponent) override { config_.keys.exponent = exponent; }
-  void describe(Fields& f, std::span<const Operation> operations) override;
+  void describe(Fields& settings, std::span<const Operation> operations) override;
   bool may_have(std::string_view operation_name) const override {
     return has_trace_operations() || mix_includes(operation_name);
   }
@@ -35,10 +35,10 @@ class BuiltInWorkloadFactory final : public WorkloadFactory {
 
  private:
   void init_default_mix(std::span<const Operation> operations);
-  void describe_key_settings(Fields& f, std::span<const Operation> operations);
-  void check_workload_source_conflicts(Fields& f) const;
-  void check_mix(Fields& f, std::span<const Operation> operations) const;
-  void report_unused_settings(Fields& f, std::span<const Operation> operations) const;
+  void describe_key_settings(Fields& settings, std::span<const Operation> operations);
+  void check_workload_source_conflicts(Fields& settings) const;
+  void check_operation_mix(Fields& settings, std::span<const Operation> operations) const;
+  void report_unused_settings(Fields& settings, std::span<const Operation> operations) const;
   bool mix_includes(std::string_view operation) const;
   bool mix_includes(std::optional<OperationId> operation,
                     std::span<const Operation> operations) const {
@@ -50,7 +50,9 @@ class BuiltInWorkloadFactory final : public WorkloadFactory {
   bool has_trace_value_sizes() const {
     return has_trace_ && (!trace_.has_columns || !trace_.columns.value_size.empty());
   }
-  const Profile* profile() const { return profile_ == 0 ? nullptr : &profiles()[profile_ - 1]; }
+  const Profile* selected_workload_profile() const {
+    return profile_ == 0 ? nullptr : &profiles()[profile_ - 1];
+  }
   std::string trace_file_path() const { return resolve_data_file_path(base_folder_, trace_.file); }
 
   std::size_t preset_{};
@@ -71,57 +73,64 @@ void BuiltInWorkloadFactory::init_default_mix(std::span<const Operation> operati
 // The preset and the profile are read first, because they set the defaults of the later fields. On
 // a second visit, as by the writer of resolved configs, both are unchanged and are not applied
 // again.
-void BuiltInWorkloadFactory::describe(Fields& f, std::span<const Operation> operations) {
+void BuiltInWorkloadFactory::describe(Fields& settings, std::span<const Operation> operations) {
   init_default_mix(operations);
   const std::size_t preset_before = preset_;
   const std::size_t profile_before = profile_;
-  f.choice("preset", preset_, preset_options(),
-           "One of YCSB's core workloads; other settings of this section override its values.");
-  f.choice("profile", profile_, profile_options(),
-           "Published statistics of a production system. Other settings of this section override "
-           "them and supply unpublished values; the key count is always required.");
+  settings.choice(
+      "preset", preset_, preset_options(),
+      "One of YCSB's core workloads; other settings of this section override its values.");
+  settings.choice(
+      "profile", profile_, profile_options(),
+      "Published statistics of a production system. Other settings of this section override "
+      "them and supply unpublished values; the key count is always required.");
   if (preset_ != preset_before && preset_ != 0) ycsb_presets()[preset_ - 1].apply(config_);
-  if (profile_ != profile_before && profile_ != 0) apply_profile(*profile(), config_);
+  if (profile_ != profile_before && profile_ != 0)
+    apply_profile(*selected_workload_profile(), config_);
 
-  f.optional_object("trace", has_trace_, "Requests replayed from a file.", [this](Fields& inner) {
-    inner.add(trace_);
-    if (has_trace_ && trace_.file.empty()) {
-      inner.objection("file", "give the path of the trace file");
-    }
-  });
-  describe_arrivals(config_.arrivals, "arrivals", f);
+  settings.optional_object("trace", has_trace_, "Requests replayed from a file.",
+                           [this](Fields& inner) {
+                             inner.add(trace_);
+                             if (has_trace_ && trace_.file.empty()) {
+                               inner.objection("file", "give the path of the trace file");
+                             }
+                           });
+  describe_arrivals(config_.arrivals, "arrivals", settings);
   const std::vector<Option> names{operations.begin(), operations.end()};
-  f.shares("mix", config_.mix, names,
-           "Relative frequency of each operation. Each system has a default mix, which `explain` "
-           "shows.");
-  f.object("keys", "Number of keys and their popularity distribution.",
-           [this, operations](Fields& inner) { describe_key_settings(inner, operations); });
-  f.field("value_size", config_.value_size, "Size of the values written and read.");
-  f.field("update_share", config_.update_share,
-          "Fraction of a value that an update of an existing record writes; 0.1 models one field "
-          "of ten.",
-          {1e-6, 1});
-  describe_scan_length(config_.scan_length, "scan_length", f);
-  f.field("multi_keys", config_.multi_keys,
-          "Number of keys per multi_get or multi_put, drawn independently. With a trace, the first "
-          "key comes from the trace and the others are uniform.",
-          {1, 1000});
+  settings.shares(
+      "mix", config_.mix, names,
+      "Relative frequency of each operation. Each system has a default mix, which `explain` "
+      "shows.");
+  settings.object("keys", "Number of keys and their popularity distribution.",
+                  [this, operations](Fields& inner) { describe_key_settings(inner, operations); });
+  settings.field("value_size", config_.value_size, "Size of the values written and read.");
+  settings.field(
+      "update_share", config_.update_share,
+      "Fraction of a value that an update of an existing record writes; 0.1 models one field "
+      "of ten.",
+      {1e-6, 1});
+  describe_scan_length(config_.scan_length, "scan_length", settings);
+  settings.field(
+      "multi_keys", config_.multi_keys,
+      "Number of keys per multi_get or multi_put, drawn independently. With a trace, the first "
+      "key comes from the trace and the others are uniform.",
+      {1, 1000});
 
-  check_workload_source_conflicts(f);
-  check_mix(f, operations);
-  report_unused_settings(f, operations);
+  check_workload_source_conflicts(settings);
+  check_operation_mix(settings, operations);
+  report_unused_settings(settings, operations);
 }
 
-void BuiltInWorkloadFactory::describe_key_settings(Fields& f,
+void BuiltInWorkloadFactory::describe_key_settings(Fields& settings,
                                                    std::span<const Operation> operations) {
-  f.add(config_.keys);
+  settings.add(config_.keys);
   if (has_trace_) return;
   // Locality also determines the position of inserted keys, whatever the key distribution.
   const bool inserts = mix_includes(find_insert_operation(operations), operations);
   if (config_.keys.distribution == KeyDistribution::uniform && !inserts) {
-    f.without_effect("locality", "all keys are equally popular");
+    settings.without_effect("locality", "all keys are equally popular");
   } else if (config_.keys.distribution == KeyDistribution::ycsb_scrambled && !inserts) {
-    f.without_effect("locality", "ycsb_scrambled already scatters its keys");
+    settings.without_effect("locality", "ycsb_scrambled already scatters its keys");
   }
 }
 
@@ -130,56 +139,59 @@ bool BuiltInWorkloadFactory::mix_includes(std::string_view operation) const {
   return found != config_.mix.end() && found->second > 0;
 }
 
-void BuiltInWorkloadFactory::check_workload_source_conflicts(Fields& f) const {
-  const auto report_conflict = [&f](std::string_view field, std::string_view other) {
-    f.objection(field,
-                fmt::format("conflicts with the {} (./{}); use only one of them", other, other));
+void BuiltInWorkloadFactory::check_workload_source_conflicts(Fields& settings) const {
+  const auto report_conflict = [&settings](std::string_view field, std::string_view other) {
+    settings.objection(
+        field, fmt::format("conflicts with the {} (./{}); use only one of them", other, other));
   };
   if (preset_ != 0 && profile_ != 0) report_conflict("preset", "profile");
   if (preset_ != 0 && has_trace_) report_conflict("preset", "trace");
   if (profile_ != 0 && has_trace_) report_conflict("profile", "trace");
   if (has_trace_ || profile_ == 0) return;
-  for (const MissingValue& m : missing_profile_values(*profile(), config_)) {
-    f.objection(m.key, m.text);
+  for (const MissingValue& m : missing_profile_values(*selected_workload_profile(), config_)) {
+    settings.objection(m.key, m.text);
   }
 }
 
-void BuiltInWorkloadFactory::check_mix(Fields& f, std::span<const Operation> operations) const {
+void BuiltInWorkloadFactory::check_operation_mix(Fields& settings,
+                                                 std::span<const Operation> operations) const {
   if (has_trace_operations()) return;
   // An empty mix means that the profile has no published mix, which
   // check_workload_source_conflicts() reports.
   if (profile_ != 0 && config_.mix.empty()) return;
   if (const std::optional<std::string> error = validate_operation_mix(config_.mix, operations)) {
-    f.objection(preset_ != 0 ? "preset" : profile_ != 0 ? "profile" : "mix", *error);
+    settings.objection(preset_ != 0 ? "preset" : profile_ != 0 ? "profile" : "mix", *error);
   }
 }
 
-void BuiltInWorkloadFactory::report_unused_settings(Fields& f,
+void BuiltInWorkloadFactory::report_unused_settings(Fields& settings,
                                                     std::span<const Operation> operations) const {
   if (has_trace_) {
-    f.without_effect("arrivals", "the trace has its own arrival times (./trace)");
-    f.without_effect("keys", "the trace has its own keys (./trace)");
+    settings.without_effect("arrivals", "the trace has its own arrival times (./trace)");
+    settings.without_effect("keys", "the trace has its own keys (./trace)");
     if (has_trace_operations()) {
-      f.without_effect("mix", "the trace has its own operations (./trace)");
+      settings.without_effect("mix", "the trace has its own operations (./trace)");
     }
     if (has_trace_value_sizes()) {
-      f.without_effect("value_size", "the trace has its own sizes (./trace)");
+      settings.without_effect("value_size", "the trace has its own sizes (./trace)");
     }
   }
   if (has_trace_) {
-    f.without_effect("update_share", "trace writes always write the whole value (./trace)");
+    settings.without_effect("update_share", "trace writes always write the whole value (./trace)");
   } else if (std::ranges::none_of(operations, [this](const Operation& o) {
                return o.updates && mix_includes(o.name);
              })) {
-    f.without_effect("update_share", "no operation of the mix updates a part of a record (./mix)");
+    settings.without_effect("update_share",
+                            "no operation of the mix updates a part of a record (./mix)");
   }
   if (!has_trace_operations() && !mix_includes(find_scan_operation(operations), operations)) {
-    f.without_effect("scan_length", "no operation of the mix is a scan (./mix)");
+    settings.without_effect("scan_length", "no operation of the mix is a scan (./mix)");
   }
   if (!has_trace_operations() && std::ranges::none_of(operations, [this](const Operation& o) {
         return o.several && mix_includes(o.name);
       })) {
-    f.without_effect("multi_keys", "no operation of the mix is a multi-key operation (./mix)");
+    settings.without_effect("multi_keys",
+                            "no operation of the mix is a multi-key operation (./mix)");
   }
 }
 
@@ -194,7 +206,7 @@ std::unique_ptr<Workload> BuiltInWorkloadFactory::build(const WorkloadInput& inp
   }
   if (profile_ != 0) {
     std::vector<Problem> problems;
-    for (MissingValue& m : missing_profile_values(*profile(), config_)) {
+    for (MissingValue& m : missing_profile_values(*selected_workload_profile(), config_)) {
       problems.push_back(
           {.setting = fmt::format("/workload/{}", m.key), .what = std::move(m.text)});
     }

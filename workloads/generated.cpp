@@ -12,24 +12,24 @@ namespace shardsim::workloads {
 namespace {
 
 /// The max number of keys in the run, including inserted ones.
-std::uint64_t max_key_count_with_inserts(const GeneratedConfig& c, double insert_share, Rate rate,
-                                         Duration run_duration) {
-  if (insert_share <= 0) return c.keys.count;
-  if (c.arrivals.process == ArrivalProcess::closed_loop) return 2 * c.keys.count;
+std::uint64_t max_key_count_with_inserts(const GeneratedConfig& config, double insert_share,
+                                         Rate rate, Duration run_duration) {
+  if (insert_share <= 0) return config.keys.count;
+  if (config.arrivals.process == ArrivalProcess::closed_loop) return 2 * config.keys.count;
   const double expected = insert_share * rate.per_second * seconds(run_duration);
   const double max_inserts = 1.1 * expected + 6 * std::sqrt(expected) + 16;
-  return c.keys.count + static_cast<std::uint64_t>(std::min(max_inserts, 1e15));
+  return config.keys.count + static_cast<std::uint64_t>(std::min(max_inserts, 1e15));
 }
 
-KeySpace make_key_space(const GeneratedConfig& c, std::uint64_t capacity, std::uint64_t seed) {
-  const bool last = c.keys.new_keys == NewKeys::last;
-  return {capacity, c.keys.locality, seed, last ? c.keys.count : capacity};
+KeySpace make_key_space(const GeneratedConfig& config, std::uint64_t capacity, std::uint64_t seed) {
+  const bool last = config.keys.new_keys == NewKeys::last;
+  return {capacity, config.keys.locality, seed, last ? config.keys.count : capacity};
 }
 
-double effective_popularity_drift(const KeysConfig& c) {
-  const bool drifts =
-      c.distribution != KeyDistribution::uniform && c.distribution != KeyDistribution::latest;
-  return drifts ? c.drift : 0;
+double effective_popularity_drift(const KeysConfig& config) {
+  const bool drifts = config.distribution != KeyDistribution::uniform &&
+                      config.distribution != KeyDistribution::latest;
+  return drifts ? config.drift : 0;
 }
 
 }  // namespace
@@ -42,10 +42,10 @@ GeneratedWorkload::GeneratedWorkload(const GeneratedConfig& config, const Worklo
       mean_rate_(workloads::mean_rate(config.arrivals, input.duration)),
       arrivals_(make_arrivals(config.arrivals, input.seed)),
       keys_(make_key_draw(config.keys, input.seed)),
-      space_(make_key_space(
-          config,
-          max_key_count_with_inserts(config, mix_.share(insert_op_), mean_rate_, input.duration),
-          input.seed)),
+      space_(make_key_space(config,
+                            max_key_count_with_inserts(config, mix_.share_of_operation(insert_op_),
+                                                       mean_rate_, input.duration),
+                            input.seed)),
       changes_(config.keys.flash, effective_popularity_drift(config.keys), config.keys.count,
                input.seed),
       popularity_(keys_->popularity()),
@@ -68,7 +68,7 @@ GeneratedWorkload::GeneratedWorkload(const GeneratedConfig& config, const Worklo
         names_.emplace(space_.key_number_of_popularity_rank(i), hottest[i].name);
     }
   }
-  if (const double inserts = mix_.share(insert_op_); inserts > 0) {
+  if (const double inserts = mix_.share_of_operation(insert_op_); inserts > 0) {
     const auto new_keys = static_cast<double>(space_.max_key_count() - config.keys.count);
     for (PopularityGroup& g : popularity_.groups) g.share_each *= 1 - inserts;
     popularity_.groups.push_back({inserts / new_keys, new_keys});
@@ -92,7 +92,8 @@ std::string_view GeneratedWorkload::needs_every_request() const {
     return "requests come in bursts (/workload/arrivals/process)";
   }
   if (!config_.keys.flash.empty()) return "a flash crowd makes a key hot (/workload/keys/flash)";
-  if (config_.keys.distribution == KeyDistribution::latest && mix_.share(insert_op_) > 0) {
+  if (config_.keys.distribution == KeyDistribution::latest &&
+      mix_.share_of_operation(insert_op_) > 0) {
     return "keys are popular only while they are new (/workload/keys/distribution)";
   }
   return {};
@@ -122,13 +123,14 @@ std::vector<RatePeriod> GeneratedWorkload::rate_periods(Duration run_duration) c
 }
 
 bool GeneratedWorkload::hottest_key_is_newest() const {
-  return config_.keys.distribution == KeyDistribution::latest && mix_.share(insert_op_) > 0;
+  return config_.keys.distribution == KeyDistribution::latest &&
+         mix_.share_of_operation(insert_op_) > 0;
 }
 
-void GeneratedWorkload::skip_to(Time t) {
-  const double inserts = mix_.share(insert_op_);
+void GeneratedWorkload::skip_to(Time target_time) {
+  const double inserts = mix_.share_of_operation(insert_op_);
   if (inserts > 0) {
-    skipped_inserts_ += inserts * (expected_until(t) - expected_until(arrivals_->now()));
+    skipped_inserts_ += inserts * (expected_until(target_time) - expected_until(arrivals_->now()));
     const auto whole = static_cast<std::uint64_t>(std::max(skipped_inserts_, 0.0));
     skipped_inserts_ -= static_cast<double>(whole);
     newest_ += whole;
@@ -140,7 +142,7 @@ void GeneratedWorkload::skip_to(Time t) {
       wrapped_ = true;
     }
   }
-  arrivals_->skip_to(t);
+  arrivals_->skip_to(target_time);
 }
 
 std::uint32_t GeneratedWorkload::closed_loop_clients() const {
@@ -245,12 +247,13 @@ Bytes GeneratedWorkload::mean_value_size() const {
 
 namespace {
 
-void apply_ycsb_preset(GeneratedConfig& c, KeyDistribution keys, MixConfig mix) {
-  c.keys.distribution = keys;
-  c.keys.new_keys = NewKeys::anywhere;  // CoreWorkload's `insertorder` is "hashed"
-  c.mix = std::move(mix);
-  c.value_size = Sizes{Distribution::constant(1000)};
-  if (c.mix.contains("put") || c.mix.contains("read_modify_write")) c.update_share = 0.1;
+void apply_ycsb_preset(GeneratedConfig& config, KeyDistribution keys, MixConfig mix) {
+  config.keys.distribution = keys;
+  config.keys.new_keys = NewKeys::anywhere;  // CoreWorkload's `insertorder` is "hashed"
+  config.mix = std::move(mix);
+  config.value_size = Sizes{Distribution::constant(1000)};
+  if (config.mix.contains("put") || config.mix.contains("read_modify_write"))
+    config.update_share = 0.1;
 }
 
 constexpr auto kZipfian = KeyDistribution::ycsb_scrambled;

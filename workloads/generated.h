@@ -45,7 +45,7 @@ class GeneratedWorkload final : public Workload {
   double expected_until(Time end_time) const override;
   /// The request rate over time; for on_off arrivals, bursts and pauses have their mean length.
   std::vector<RatePeriod> rate_periods(Duration run_duration) const override;
-  void skip_to(Time t) override;
+  void skip_to(Time target_time) override;
   std::uint32_t closed_loop_clients() const override;
   Duration think_time(RequestId request) const override;
   void draw(Request& request) override;
@@ -64,7 +64,7 @@ class GeneratedWorkload final : public Workload {
   std::string name_of(const Key& key) const override;
   Bytes mean_value_size() const override;
   Rate mean_rate() const override { return mean_rate_; }
-  std::vector<double> operation_shares() const override { return mix_.shares(); }
+  std::vector<double> operation_shares() const override { return mix_.operation_shares(); }
   double mean_rows() const override { return config_.scan_length.mean(); }
   Key further_key(const Request& request, std::uint32_t key_index_in_request) const override;
   double mean_keys() const override { return config_.multi_keys; }

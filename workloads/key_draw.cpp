@@ -13,7 +13,9 @@ namespace shardsim::workloads {
 
 namespace {
 
-double portable_power(double x, double y) { return portable::exp(y * portable::log(x)); }
+double portable_power(double base, double exponent) {
+  return portable::exp(exponent * portable::log(base));
+}
 
 }  // namespace
 
@@ -137,7 +139,7 @@ class SingleDrawDistribution : public KeyDraw {
 class UniformKeys final : public SingleDrawDistribution {
  public:
   using SingleDrawDistribution::SingleDrawDistribution;
-  DrawnKey draw(RequestId request, std::uint64_t) const override {
+  DrawnKey draw(RequestId request, [[maybe_unused]] std::uint64_t newest_key_index) const override {
     const std::uint64_t i = uniform_int_below(random_bits_for_request(request).a, count_);
     return {i, i};
   }
@@ -148,7 +150,7 @@ class ZipfKeys : public KeyDraw {
  public:
   ZipfKeys(std::uint64_t count, double exponent, std::uint64_t seed)
       : zipf_(count, exponent), stream_(seed, Purpose::key) {}
-  DrawnKey draw(RequestId request, std::uint64_t) const override {
+  DrawnKey draw(RequestId request, [[maybe_unused]] std::uint64_t newest_key_index) const override {
     const std::uint64_t rank = zipf_.draw(stream_, request);
     return {rank, rank};
   }
@@ -184,7 +186,7 @@ class HotspotKeys final : public SingleDrawDistribution {
     threshold_ =
         hot_requests_ >= 1 ? UINT64_MAX : static_cast<std::uint64_t>(hot_requests_ * 0x1p64);
   }
-  DrawnKey draw(RequestId request, std::uint64_t) const override {
+  DrawnKey draw(RequestId request, [[maybe_unused]] std::uint64_t newest_key_index) const override {
     const RandomBits b = random_bits_for_request(request);
     const bool hot = threshold_ == UINT64_MAX || b.a < threshold_;
     const std::uint64_t i =
@@ -212,7 +214,7 @@ class LognormalKeys final : public SingleDrawDistribution {
  public:
   LognormalKeys(const KeysConfig& c, std::uint64_t seed)
       : SingleDrawDistribution(c.count, seed), sigma_(c.sigma) {}
-  DrawnKey draw(RequestId request, std::uint64_t) const override {
+  DrawnKey draw(RequestId request, [[maybe_unused]] std::uint64_t newest_key_index) const override {
     const double q = normal_cdf(standard_normal(random_bits_for_request(request).a) - sigma_);
     const auto rank = std::min(static_cast<std::uint64_t>(q * key_count()), count_ - 1);
     return {rank, rank};
@@ -227,9 +229,11 @@ class LognormalKeys final : public SingleDrawDistribution {
   }
 
  private:
-  static double normal_cdf(double z) { return 0.5 * std::erfc(-z * 0.7071067811865476); }
-  static double normal_quantile(double p) {
-    return standard_normal(static_cast<std::uint64_t>(p * 0x1p52) << 12);
+  static double normal_cdf(double z_score) {
+    return 0.5 * std::erfc(-z_score * 0.7071067811865476);
+  }
+  static double normal_quantile(double probability) {
+    return standard_normal(static_cast<std::uint64_t>(probability * 0x1p52) << 12);
   }
   double sigma_;
 };
@@ -238,11 +242,13 @@ class YcsbScrambledKeys final : public SingleDrawDistribution {
  public:
   YcsbScrambledKeys(std::uint64_t count, std::uint64_t seed)
       : SingleDrawDistribution(count, seed), zipfian_(count) {}
-  DrawnKey draw(RequestId request, std::uint64_t) const override {
+  DrawnKey draw(RequestId request, [[maybe_unused]] std::uint64_t newest_key_index) const override {
     const std::uint64_t item = zipfian_.draw_zipfian_rank(random_bits_for_request(request).a);
     return {zipfian_.scramble_rank_to_key(item), item};
   }
-  std::uint64_t rank(const DrawnKey& d) const override { return zipfian_.rank(d.order, d.index); }
+  std::uint64_t rank(const DrawnKey& drawn_key) const override {
+    return zipfian_.rank(drawn_key.order, drawn_key.index);
+  }
   Popularity popularity() const override { return zipfian_.popularity(); }
 
  private:
@@ -281,7 +287,7 @@ class MeasuredKeys final : public SingleDrawDistribution {
     first_.push_back(count_);
     std::ranges::stable_sort(popularity_.groups, std::greater<>{}, &PopularityGroup::share_each);
   }
-  DrawnKey draw(RequestId request, std::uint64_t) const override {
+  DrawnKey draw(RequestId request, [[maybe_unused]] std::uint64_t newest_key_index) const override {
     const RandomBits b = random_bits_for_request(request);
     const auto found = std::upper_bound(end_.begin(), end_.end() - 1, b.a) - end_.begin();
     const auto group = static_cast<std::size_t>(found);
@@ -299,25 +305,25 @@ class MeasuredKeys final : public SingleDrawDistribution {
 
 }  // namespace
 
-std::unique_ptr<KeyDraw> make_key_draw(const KeysConfig& c, std::uint64_t seed) {
-  switch (c.distribution) {
+std::unique_ptr<KeyDraw> make_key_draw(const KeysConfig& config, std::uint64_t seed) {
+  switch (config.distribution) {
     case KeyDistribution::zipf:
-      if (c.exponent == 0) break;
-      return std::make_unique<ZipfKeys>(c.count, c.exponent, seed);
+      if (config.exponent == 0) break;
+      return std::make_unique<ZipfKeys>(config.count, config.exponent, seed);
     case KeyDistribution::ycsb_scrambled:
-      return std::make_unique<YcsbScrambledKeys>(c.count, seed);
+      return std::make_unique<YcsbScrambledKeys>(config.count, seed);
     case KeyDistribution::uniform:
       break;
     case KeyDistribution::hotspot:
-      return std::make_unique<HotspotKeys>(c, seed);
+      return std::make_unique<HotspotKeys>(config, seed);
     case KeyDistribution::latest:
-      return std::make_unique<LatestKeys>(c.count, c.latest_exponent, seed);
+      return std::make_unique<LatestKeys>(config.count, config.latest_exponent, seed);
     case KeyDistribution::lognormal:
-      return std::make_unique<LognormalKeys>(c, seed);
+      return std::make_unique<LognormalKeys>(config, seed);
     case KeyDistribution::measured:
-      return std::make_unique<MeasuredKeys>(c, seed);
+      return std::make_unique<MeasuredKeys>(config, seed);
   }
-  return std::make_unique<UniformKeys>(c.count, seed);
+  return std::make_unique<UniformKeys>(config.count, seed);
 }
 
 }  // namespace shardsim::workloads

@@ -18,42 +18,43 @@ class Permutation {
  public:
   Permutation(std::uint64_t n, std::uint64_t seed);
 
-  std::uint64_t operator()(std::uint64_t i) const {
-    do i = feistel_forward(i);
-    while (i >= n_);
-    return i;
+  std::uint64_t operator()(std::uint64_t index) const {
+    do index = feistel_forward(index);
+    while (index >= n_);
+    return index;
   }
-  std::uint64_t inverse(std::uint64_t i) const {
-    do i = feistel_backward(i);
-    while (i >= n_);
-    return i;
+  std::uint64_t inverse(std::uint64_t permuted_index) const {
+    do permuted_index = feistel_backward(permuted_index);
+    while (permuted_index >= n_);
+    return permuted_index;
   }
 
  private:
   // Number of Feistel rounds. Must be even, since the rounds alternate between the two halves.
   static constexpr std::size_t kRounds = 6;
 
-  static std::uint64_t round_function(std::uint64_t x, std::uint64_t key, std::uint64_t size) {
-    x = (x + key) * 0x9e3779b97f4a7c15u;
-    x = (x ^ (x >> 32)) * 0xd6e8feb86659fd93u;
-    return uniform_int_below(x ^ (x >> 32), size);
+  static std::uint64_t round_function(std::uint64_t half_block, std::uint64_t round_key,
+                                      std::uint64_t size) {
+    half_block = (half_block + round_key) * 0x9e3779b97f4a7c15u;
+    half_block = (half_block ^ (half_block >> 32)) * 0xd6e8feb86659fd93u;
+    return uniform_int_below(half_block ^ (half_block >> 32), size);
   }
-  static std::uint64_t add_mod(std::uint64_t x, std::uint64_t y, std::uint64_t size) {
+  static std::uint64_t add_mod(std::uint64_t x, std::uint64_t y, std::uint64_t modulus) {
     const std::uint64_t sum = x + y;
-    return sum >= size ? sum - size : sum;
+    return sum >= modulus ? sum - modulus : sum;
   }
-  std::uint64_t feistel_forward(std::uint64_t i) const {
-    std::uint64_t left = i / right_size_;
-    std::uint64_t right = i - left * right_size_;
+  std::uint64_t feistel_forward(std::uint64_t index) const {
+    std::uint64_t left = index / right_size_;
+    std::uint64_t right = index - left * right_size_;
     for (std::size_t r = 0; r < kRounds; r += 2) {
       left = add_mod(left, round_function(right, keys_[r], left_size_), left_size_);
       right = add_mod(right, round_function(left, keys_[r + 1], right_size_), right_size_);
     }
     return left * right_size_ + right;
   }
-  std::uint64_t feistel_backward(std::uint64_t i) const {
-    std::uint64_t left = i / right_size_;
-    std::uint64_t right = i - left * right_size_;
+  std::uint64_t feistel_backward(std::uint64_t index) const {
+    std::uint64_t left = index / right_size_;
+    std::uint64_t right = index - left * right_size_;
     for (std::size_t r = kRounds; r > 0; r -= 2) {
       right = add_mod(right, right_size_ - round_function(left, keys_[r - 1], right_size_),
                       right_size_);

@@ -9,12 +9,12 @@
 
 namespace shardsim::workloads {
 
-void FlashConfig::describe(Fields& f) {
-  f.field("at", at, "When the key becomes hot.");
-  f.field("for", lasting, "How long the key stays hot.", {Duration{1}, Duration::max()});
-  f.field("share", share,
-          "Share of the requests, excluding inserts, that go to the key while it is hot.",
-          {0, 1, true});
+void FlashConfig::describe(Fields& settings) {
+  settings.field("at", at, "When the key becomes hot.");
+  settings.field("for", lasting, "How long the key stays hot.", {Duration{1}, Duration::max()});
+  settings.field("share", share,
+                 "Share of the requests, excluding inserts, that go to the key while it is hot.",
+                 {0, 1, true});
 }
 
 KeyChanges::KeyChanges(std::vector<FlashConfig> flashes, double drift, std::uint64_t keys,
@@ -81,64 +81,69 @@ constexpr std::array<Option, 2> kNewKeys{{
     {"anywhere", "between the others, like hashes and random ids; YCSB hashes its keys"},
 }};
 
-void check_hottest_key_shares(const KeysConfig& c, Fields& f) {
+void check_hottest_key_shares(const KeysConfig& config, Fields& settings) {
   double sum = 0;
-  for (std::size_t i = 0; i < c.hottest.size(); ++i) {
-    sum += c.hottest[i].share;
-    if (i > 0 && c.hottest[i].share > c.hottest[i - 1].share) {
-      f.objection(fmt::format("hottest/{}", i),
-                  "its share is larger than the previous key's; list the hottest key first");
+  for (std::size_t i = 0; i < config.hottest.size(); ++i) {
+    sum += config.hottest[i].share;
+    if (i > 0 && config.hottest[i].share > config.hottest[i - 1].share) {
+      settings.objection(fmt::format("hottest/{}", i),
+                         "its share is larger than the previous key's; list the hottest key first");
       return;
     }
   }
   // Users round shares, so a sum may be a little above 1.
   if (sum > 1 + 1e-4) {
-    f.objection("hottest", fmt::format("the shares add up to {:.5g}; at most 1", sum));
+    settings.objection("hottest", fmt::format("the shares add up to {:.5g}; at most 1", sum));
   }
 }
 
 }  // namespace
 
-void HotKeyConfig::describe(Fields& f) {
-  f.field("name", name, "Name of the key in results.");
-  f.field("share", share, "Share of the requests, excluding inserts, that go to this key.",
-          {0, 1, true});
+void HotKeyConfig::describe(Fields& settings) {
+  settings.field("name", name, "Name of the key in results.");
+  settings.field("share", share, "Share of the requests, excluding inserts, that go to this key.",
+                 {0, 1, true});
 }
 
 std::span<const Option> key_distributions() { return kDistributions; }
 
-void describe_key_distribution_fields(KeysConfig& c, KeyDistribution distribution, Fields& f) {
+void describe_key_distribution_fields(KeysConfig& config, KeyDistribution distribution,
+                                      Fields& settings) {
   switch (distribution) {
     case KeyDistribution::zipf:
-      f.field("exponent", c.exponent, "Zipf exponent (skew); 0 is uniform.",
-              {0, Zipf::kMaxExponent});
+      settings.field("exponent", config.exponent, "Zipf exponent (skew); 0 is uniform.",
+                     {0, Zipf::kMaxExponent});
       break;
     case KeyDistribution::latest:
-      f.field("exponent", c.latest_exponent, "Zipf exponent of popularity by key age.",
-              {0, Zipf::kMaxExponent});
+      settings.field("exponent", config.latest_exponent, "Zipf exponent of popularity by key age.",
+                     {0, Zipf::kMaxExponent});
       break;
     case KeyDistribution::hotspot:
-      f.field("hot_keys", c.hot_keys, "Fraction of the keys that is hot.", {0, 1, true});
-      f.field("hot_requests", c.hot_requests, "Fraction of the requests that go to hot keys.",
-              {0, 1, true});
-      if (c.hot_requests < c.hot_keys) {
-        f.objection("hot_requests",
-                    fmt::format("the hot {} of the keys would have only {} of the requests and be "
-                                "colder than the others; at least hot_keys ({})",
-                                c.hot_keys, c.hot_requests, c.hot_keys));
+      settings.field("hot_keys", config.hot_keys, "Fraction of the keys that is hot.",
+                     {0, 1, true});
+      settings.field("hot_requests", config.hot_requests,
+                     "Fraction of the requests that go to hot keys.", {0, 1, true});
+      if (config.hot_requests < config.hot_keys) {
+        settings.objection(
+            "hot_requests",
+            fmt::format("the hot {} of the keys would have only {} of the requests and be "
+                        "colder than the others; at least hot_keys ({})",
+                        config.hot_keys, config.hot_requests, config.hot_keys));
       }
       break;
     case KeyDistribution::lognormal:
-      f.field("sigma", c.sigma, "Standard deviation of the logarithm of a key's popularity.",
-              {0, 10, true});
+      settings.field("sigma", config.sigma,
+                     "Standard deviation of the logarithm of a key's popularity.", {0, 10, true});
       break;
     case KeyDistribution::measured:
-      f.field("hottest", c.hottest, "The hottest keys with their shares, the hottest first.");
-      f.field("exponent", c.tail_exponent,
-              "Zipf exponent of the unlisted keys, which share the remaining requests: rank r has "
-              "a share proportional to r^-exponent.",
-              {0, Zipf::kMaxExponent});
-      check_hottest_key_shares(c, f);
+      settings.field("hottest", config.hottest,
+                     "The hottest keys with their shares, the hottest first.");
+      settings.field(
+          "exponent", config.tail_exponent,
+          "Zipf exponent of the unlisted keys, which share the remaining requests: rank r has "
+          "a share proportional to r^-exponent.",
+          {0, Zipf::kMaxExponent});
+      check_hottest_key_shares(config, settings);
       break;
     case KeyDistribution::ycsb_scrambled:
     case KeyDistribution::uniform:
@@ -146,33 +151,35 @@ void describe_key_distribution_fields(KeysConfig& c, KeyDistribution distributio
   }
 }
 
-void KeysConfig::describe(Fields& f) {
-  f.field("count", count, "Number of keys at the start of the run.", {1, KeysConfig::kMaxKeys});
+void KeysConfig::describe(Fields& settings) {
+  settings.field("count", count, "Number of keys at the start of the run.",
+                 {1, KeysConfig::kMaxKeys});
   auto index = static_cast<std::size_t>(distribution);
-  f.keyed_family("distribution", index, kDistributions, "Popularity distribution of the keys.",
-                 [this](std::size_t chosen) -> Fields::Describe {
-                   const auto member = static_cast<KeyDistribution>(chosen);
-                   return [this, member](Fields& inner) {
-                     describe_key_distribution_fields(*this, member, inner);
-                   };
-                 });
+  settings.keyed_family("distribution", index, kDistributions,
+                        "Popularity distribution of the keys.",
+                        [this](std::size_t chosen) -> Fields::Describe {
+                          const auto member = static_cast<KeyDistribution>(chosen);
+                          return [this, member](Fields& inner) {
+                            describe_key_distribution_fields(*this, member, inner);
+                          };
+                        });
   distribution = static_cast<KeyDistribution>(index);
-  f.choice("locality", locality, kLocalities, "Where popular keys lie in key order.");
-  f.choice("new_keys", new_keys, kNewKeys,
-           "Where the keys of inserted records lie in key order. If they come last, range "
-           "partitioning puts all of them on one node.");
+  settings.choice("locality", locality, kLocalities, "Where popular keys lie in key order.");
+  settings.choice("new_keys", new_keys, kNewKeys,
+                  "Where the keys of inserted records lie in key order. If they come last, range "
+                  "partitioning puts all of them on one node.");
   if (locality == Locality::adjacent) {
-    f.without_effect("new_keys", "new keys always follow adjacent ones (./locality)");
+    settings.without_effect("new_keys", "new keys always follow adjacent ones (./locality)");
   }
-  f.field("flash", flash, "Flash crowds: each makes one random key hot for a limited time.");
-  f.field("drift", drift,
-          "Fraction of the popularity ranks that are reassigned to a random key per minute.",
-          {0, 60});
+  settings.field("flash", flash, "Flash crowds: each makes one random key hot for a limited time.");
+  settings.field("drift", drift,
+                 "Fraction of the popularity ranks that are reassigned to a random key per minute.",
+                 {0, 60});
   if (distribution == KeyDistribution::uniform) {
-    f.without_effect("drift", "all keys are equally popular (./distribution)");
+    settings.without_effect("drift", "all keys are equally popular (./distribution)");
   } else if (distribution == KeyDistribution::latest) {
-    f.without_effect("drift",
-                     "the popular keys of `latest` move with the inserts (./distribution)");
+    settings.without_effect("drift",
+                            "the popular keys of `latest` move with the inserts (./distribution)");
   }
 }
 

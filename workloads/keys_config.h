@@ -16,7 +16,7 @@ struct FlashConfig {
   Duration at{0};
   Duration lasting{30'000'000'000};  ///< how long the flash lasts; the config calls this `for`
   double share{0.2};
-  void describe(Fields& f);
+  void describe(Fields& settings);
 };
 
 /// Changes of key popularity during a run: flash crowds and drift. A request's key depends only on
@@ -71,7 +71,7 @@ enum class NewKeys : std::uint8_t { last, anywhere };
 struct HotKeyConfig {
   double share{0.01};
   std::string name{};
-  void describe(Fields& f);
+  void describe(Fields& settings);
 };
 
 /// The `keys` section.
@@ -91,20 +91,22 @@ struct KeysConfig {
   NewKeys new_keys{NewKeys::last};
   std::vector<FlashConfig> flash{};
   double drift{0};  ///< fraction of the popularity ranks reassigned per minute
-  void describe(Fields& f);
+  void describe(Fields& settings);
 
   // Compatibility aliases.
   static constexpr std::uint64_t kMostKeys = kMaxKeys;
 };
 
 /// Declares the config fields that are specific to one key distribution.
-void describe_key_distribution_fields(KeysConfig& c, KeyDistribution distribution, Fields& f);
+void describe_key_distribution_fields(KeysConfig& config, KeyDistribution distribution,
+                                      Fields& settings);
 
 std::span<const Option> key_distributions();
 
 // Compatibility aliases.
-inline void describe_distribution(KeysConfig& c, KeyDistribution distribution, Fields& f) {
-  describe_key_distribution_fields(c, distribution, f);
+inline void describe_distribution(KeysConfig& config, KeyDistribution distribution,
+                                  Fields& settings) {
+  describe_key_distribution_fields(config, distribution, settings);
 }
 
 }  // namespace shardsim::workloads

@@ -94,32 +94,33 @@ Mix::Mix(const MixConfig& mix, std::span<const Operation> operations) {
   }
 }
 
-void describe_scan_length(ScanLength& s, std::string_view name, Fields& f) {
+void describe_scan_length(ScanLength& scan_length, std::string_view name, Fields& settings) {
   static constexpr std::array<Option, 2> kKinds{{
       {"constant", "every scan has the same length"},
       {"uniform", "uniform between `least` and `most`"},
   }};
   constexpr Range<std::uint32_t> kRows{1, 10'000'000};
-  auto index = static_cast<std::size_t>(s.kind);
-  f.keyed_family(name, index, kKinds, "Number of consecutive records that a scan reads.",
-                 [&s, kRows](std::size_t chosen) -> Fields::Describe {
-                   if (static_cast<ScanLengthKind>(chosen) == ScanLengthKind::constant) {
-                     return [&s, kRows](Fields& inner) {
-                       inner.field("rows", s.rows, "Records per scan.", kRows);
-                     };
-                   }
-                   return [&s, kRows](Fields& inner) {
-                     inner.field("least", s.least, "Min scan length.", kRows);
-                     inner.field("most", s.most, "Max scan length.", kRows);
-                     if (s.least > s.most) {
-                       inner.objection("least",
-                                       fmt::format("the shortest scan ({}) is longer than the "
-                                                   "longest ({}); at most {}",
-                                                   s.least, s.most, s.most));
-                     }
-                   };
-                 });
-  s.kind = static_cast<ScanLengthKind>(index);
+  auto index = static_cast<std::size_t>(scan_length.kind);
+  settings.keyed_family(
+      name, index, kKinds, "Number of consecutive records that a scan reads.",
+      [&scan_length, kRows](std::size_t chosen) -> Fields::Describe {
+        if (static_cast<ScanLengthKind>(chosen) == ScanLengthKind::constant) {
+          return [&scan_length, kRows](Fields& inner) {
+            inner.field("rows", scan_length.rows, "Records per scan.", kRows);
+          };
+        }
+        return [&scan_length, kRows](Fields& inner) {
+          inner.field("least", scan_length.least, "Min scan length.", kRows);
+          inner.field("most", scan_length.most, "Max scan length.", kRows);
+          if (scan_length.least > scan_length.most) {
+            inner.objection("least",
+                            fmt::format("the shortest scan ({}) is longer than the "
+                                        "longest ({}); at most {}",
+                                        scan_length.least, scan_length.most, scan_length.most));
+          }
+        };
+      });
+  scan_length.kind = static_cast<ScanLengthKind>(index);
 }
 
 }  // namespace shardsim::workloads

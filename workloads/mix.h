@@ -51,11 +51,15 @@ class Mix {
     while (i < last_ && random_bits >= end_[i]) ++i;
     return OperationId{i};
   }
-  const std::vector<double>& shares() const { return shares_; }
+  const std::vector<double>& operation_shares() const { return shares_; }
   /// The share of `operation`; 0 for nullopt.
-  double share(std::optional<OperationId> operation) const {
+  double share_of_operation(std::optional<OperationId> operation) const {
     return operation ? shares_[operation->index()] : 0;
   }
+
+  // Compatibility aliases.
+  const std::vector<double>& shares() const { return operation_shares(); }
+  double share(std::optional<OperationId> operation) const { return share_of_operation(operation); }
 
  private:
   std::vector<double> shares_;  ///< request share of each operation; sums to 1
@@ -85,7 +89,7 @@ struct ScanLength {
 };
 
 /// Declares the scan length settings as the config section `name`.
-void describe_scan_length(ScanLength& s, std::string_view name, Fields& f);
+void describe_scan_length(ScanLength& scan_length, std::string_view name, Fields& settings);
 
 // Compatibility aliases.
 inline std::optional<std::string> objection_to(const MixConfig& mix,

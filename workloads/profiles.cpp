@@ -11,18 +11,19 @@ namespace {
 /// Sentinel for an unpublished exponent. Sizes, rates and counts use 0 instead.
 constexpr double kNoExponent = -1;
 
-std::string profile_summary_text(const Profile& p) {
+std::string profile_summary_text(const Profile& profile) {
   const auto format_value = [](std::string_view format, const std::optional<double>& value) {
     return value ? fmt::format(fmt::runtime(format), *value) : std::string{"not published"};
   };
   std::string mix = "mix not published";
-  if (p.get_percent) {
-    const double sum = *p.get_percent + *p.put_percent;
-    mix = fmt::format("{:.0f}% get", 100 * *p.get_percent / sum);
+  if (profile.get_percent) {
+    const double sum = *profile.get_percent + *profile.put_percent;
+    mix = fmt::format("{:.0f}% get", 100 * *profile.get_percent / sum);
   }
-  return fmt::format("{} cache: {}, Zipf {}, values {}, {}", p.category, mix,
-                     format_value("{}", p.zipf_exponent), format_value("{} B", p.value_bytes),
-                     p.rate_per_s ? fmt::format("{}/s", *p.rate_per_s) : "rate not published");
+  return fmt::format(
+      "{} cache: {}, Zipf {}, values {}, {}", profile.category, mix,
+      format_value("{}", profile.zipf_exponent), format_value("{} B", profile.value_bytes),
+      profile.rate_per_s ? fmt::format("{}/s", *profile.rate_per_s) : "rate not published");
 }
 
 }  // namespace
@@ -47,35 +48,38 @@ std::span<const Option> profile_options() {
   return options;
 }
 
-void apply_profile(const Profile& p, GeneratedConfig& c) {
-  c.arrivals.process = ArrivalProcess::poisson;
-  c.arrivals.rate = Rate{p.rate_per_s.value_or(0)};
-  c.keys.distribution = KeyDistribution::zipf;
-  c.keys.exponent = p.zipf_exponent.value_or(kNoExponent);
-  c.keys.count = 0;
-  c.value_size = Sizes{Distribution::constant(p.value_bytes.value_or(0))};
-  c.mix.clear();
-  if (p.get_percent) c.mix = {{"get", *p.get_percent / 100}, {"put", *p.put_percent / 100}};
+void apply_profile(const Profile& profile, GeneratedConfig& config) {
+  config.arrivals.process = ArrivalProcess::poisson;
+  config.arrivals.rate = Rate{profile.rate_per_s.value_or(0)};
+  config.keys.distribution = KeyDistribution::zipf;
+  config.keys.exponent = profile.zipf_exponent.value_or(kNoExponent);
+  config.keys.count = 0;
+  config.value_size = Sizes{Distribution::constant(profile.value_bytes.value_or(0))};
+  config.mix.clear();
+  if (profile.get_percent)
+    config.mix = {{"get", *profile.get_percent / 100}, {"put", *profile.put_percent / 100}};
 }
 
-std::vector<MissingValue> missing_profile_values(const Profile& p, const GeneratedConfig& c) {
+std::vector<MissingValue> missing_profile_values(const Profile& profile,
+                                                 const GeneratedConfig& config) {
   std::vector<MissingValue> missing;
   const auto add_missing = [&](std::string_view key, std::string_view what, std::string_view hint) {
     missing.push_back(
-        {key, fmt::format("the profile {} has no published {}; {}", p.name, what, hint)});
+        {key, fmt::format("the profile {} has no published {}; {}", profile.name, what, hint)});
   };
-  if (c.arrivals.process != ArrivalProcess::closed_loop && c.arrivals.rate.per_second <= 0) {
+  if (config.arrivals.process != ArrivalProcess::closed_loop &&
+      config.arrivals.rate.per_second <= 0) {
     add_missing("arrivals", "request rate", "give /workload/arrivals/rate");
   }
-  if (c.keys.count == 0) {
+  if (config.keys.count == 0) {
     add_missing("keys", "number of keys", "give /workload/keys/count");
   }
-  if (c.keys.distribution == KeyDistribution::zipf && c.keys.exponent < 0) {
+  if (config.keys.distribution == KeyDistribution::zipf && config.keys.exponent < 0) {
     add_missing("keys", "Zipf exponent", "give /workload/keys/distribution");
   }
-  if (c.mix.empty()) add_missing("mix", "shares of operations", "give /workload/mix");
-  if (c.value_size.bytes().kind() == Distribution::Kind::constant &&
-      c.value_size.bytes().first_parameter() <= 0) {
+  if (config.mix.empty()) add_missing("mix", "shares of operations", "give /workload/mix");
+  if (config.value_size.bytes().kind() == Distribution::Kind::constant &&
+      config.value_size.bytes().first_parameter() <= 0) {
     add_missing("value_size", "value size", "give /workload/value_size");
   }
   return missing;

@@ -286,15 +286,15 @@ bool fit_bursts(const std::vector<RateProfile::Dispersion>& dispersions, Rate ra
 
 std::vector<RateStep> read_rate_steps(const std::string& path, const std::string& name) {
   TableReader table{path, name, "table of rates", {"time", "rate"}};
-  TimeColumn times{time_unit_from_column_name(table.columns()[table.file_column_of(0)])};
+  TimeColumn times{time_unit_from_column_name(table.column_names()[table.file_column_of(0)])};
   NumberColumn rates{false};
   std::vector<RateStep> steps;
   Duration first{};
   for (auto found = table.next(); found != TableReader::Found::end; found = table.next()) {
     const auto fail = [&](const std::string& what) {
-      throw UsageError(fmt::format("{}:{}: {}", name, table.line(), what));
+      throw UsageError(fmt::format("{}:{}: {}", name, table.line_number(), what));
     };
-    if (found == TableReader::Found::bad_row) fail(table.problem());
+    if (found == TableReader::Found::bad_row) fail(table.last_row_error());
     const std::string time{trimmed_field(table.fields()[table.file_column_of(0)])};
     const std::string rate{trimmed_field(table.fields()[table.file_column_of(1)])};
     std::int64_t ns = 0;

@@ -60,12 +60,12 @@ std::uint64_t TimestampSpreader::count_rows_sharing_next_timestamp() {
 
 namespace {
 
-/// Converts a RunError thrown by `f` to a UsageError: before the run starts, an unreadable file is
-/// a user error like a config error.
+/// Converts a RunError thrown by `action` to a UsageError: before the run starts, an unreadable
+/// file is a user error like a config error.
 template <class F>
-auto rethrow_as_usage_error(F&& f) {
+auto rethrow_as_usage_error(F&& action) {
   try {
-    return f();
+    return action();
   } catch (const RunError& e) {
     throw UsageError(e.what());
   }
@@ -136,7 +136,7 @@ TraceSummary TraceReplay::summarize_and_sort_trace(const WorkloadInput& input) {
   if (reader_.is_in_time_order()) return summary;
   bad_rows_ = summary.bad_rows;
   sorted_ = true;
-  reader_.sort();
+  reader_.sort_rows_by_time();
   summary = summarize_trace(reader_, config_.trace, input);
   summary.bad_rows = bad_rows_;
   return summary;
@@ -203,7 +203,7 @@ bool TraceReplay::next_row(TraceRow& row) {
       case TraceReader::Found::row:
         return true;
       case TraceReader::Found::bad_row:
-        if (config_.trace.bad_rows == BadRows::error) throw RunError(reader_.problem());
+        if (config_.trace.bad_rows == BadRows::error) throw RunError(reader_.last_bad_row_error());
         if (loops_ == 0) ++bad_rows_;
         break;
       case TraceReader::Found::end:
@@ -352,7 +352,7 @@ Rate TraceReplay::mean_rate() const {
 }
 
 std::vector<double> TraceReplay::operation_shares() const {
-  if (mix_) return mix_->shares();
+  if (mix_) return mix_->operation_shares();
   std::vector<double> shares;
   for (const std::uint64_t n : summary_.operations) {
     shares.push_back(static_cast<double>(n) / static_cast<double>(summary_.rows));

@@ -80,7 +80,7 @@ class TraceReplay final : public Workload {
   std::span<const std::uint64_t> last_row_cell_hashes() const override { return last_cells_; }
   const Popularity& popularity() const override { return summary_.popularity; }
   double key_count() const override { return summary_.keys; }
-  std::optional<Key> key(std::uint64_t) const override { return {}; }
+  std::optional<Key> key([[maybe_unused]] std::uint64_t key_index) const override { return {}; }
   std::vector<std::uint64_t> sorted_positions() const override { return summary_.sorted_positions; }
   std::string name_of(const Key& key) const override;
   Bytes mean_value_size() const override;

@@ -4,7 +4,7 @@
 
 namespace shardsim::workloads {
 
-void TraceConfig::describe(Fields& f) {
+void TraceConfig::describe(Fields& settings) {
   static constexpr std::array<Option, 7> kUnits{
       {{"s", "seconds"},
        {"ms", "milliseconds"},
@@ -32,15 +32,16 @@ void TraceConfig::describe(Fields& f) {
         "host or a proxy list. Its columns are host, user, time, method, path (up to a question "
         "mark), status and size; a line may be up to a minute out of order, since servers log a "
         "request after replying"}}};
-  f.field("file", file,
-          "The trace, plain or compressed; relative to the config's folder, or \"-\" for standard "
-          "input.");
-  f.choice("format", format, kFormats, "File format of the trace.");
+  settings.field(
+      "file", file,
+      "The trace, plain or compressed; relative to the config's folder, or \"-\" for standard "
+      "input.");
+  settings.choice("format", format, kFormats, "File format of the trace.");
   const bool web_log = format == TraceFormat::common_log;
   if (web_log && columns.time.empty()) {
     columns = {.time = "time", .key = "path", .value_size = "size", .client = "host"};
   }
-  f.optional_object(
+  settings.optional_object(
       "columns", has_columns,
       "Column names in the trace's header. If omitted, the trace has no header and uses the column "
       "order of Twitter's cache traces: time, key, key size, value size, client, operation, TTL. "
@@ -68,24 +69,29 @@ void TraceConfig::describe(Fields& f) {
         if (columns.time.empty()) inner.objection("time", "name the timestamp column");
         if (columns.key.empty()) inner.objection("key", "name the key column");
       });
-  f.choice("time_unit", time_unit, kUnits,
-           "Unit of a numeric time column. Values too large for this unit are read as Unix time in "
-           "a finer unit.");
-  if (web_log) f.without_effect("time_unit", "web logs have dates (./format)");
-  f.choice("equal_times", equal_times, kEqualTimes, "How to replay rows that share a timestamp.");
-  f.field("speed", speed, "Replay speed as a multiple of the recorded speed.", {0, 1e9, true});
-  f.field(
+  settings.choice(
+      "time_unit", time_unit, kUnits,
+      "Unit of a numeric time column. Values too large for this unit are read as Unix time in "
+      "a finer unit.");
+  if (web_log) settings.without_effect("time_unit", "web logs have dates (./format)");
+  settings.choice("equal_times", equal_times, kEqualTimes,
+                  "How to replay rows that share a timestamp.");
+  settings.field("speed", speed, "Replay speed as a multiple of the recorded speed.",
+                 {0, 1e9, true});
+  settings.field(
       "peak_rate", peak_rate,
       "Scales the replay speed so that the trace's busiest hour has this request rate (a shorter "
       "interval for traces under five hours); `speed` multiplies it. 0: use `speed` alone.",
       {Rate{0}, Rate{1e12}});
-  f.choice("from", from, kFrom, "Where in the trace the run begins.");
-  f.field("loop", loop, "Restart the trace when it ends; time keeps advancing.");
-  f.field("repeat_after", repeat_after,
-          "Replay only this much of the run from the trace, then repeat that part. With \"from\": "
-          "\"busiest\" it is the busiest part of this length. 0: never.");
-  if (repeat_after > Duration{0}) f.without_effect("loop", "a part repeats (./repeat_after)");
-  f.choice("bad_rows", bad_rows, kBadRows, "How to handle malformed rows.");
+  settings.choice("from", from, kFrom, "Where in the trace the run begins.");
+  settings.field("loop", loop, "Restart the trace when it ends; time keeps advancing.");
+  settings.field(
+      "repeat_after", repeat_after,
+      "Replay only this much of the run from the trace, then repeat that part. With \"from\": "
+      "\"busiest\" it is the busiest part of this length. 0: never.");
+  if (repeat_after > Duration{0})
+    settings.without_effect("loop", "a part repeats (./repeat_after)");
+  settings.choice("bad_rows", bad_rows, kBadRows, "How to handle malformed rows.");
 }
 
 }  // namespace shardsim::workloads

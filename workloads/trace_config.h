@@ -43,7 +43,7 @@ struct TraceConfig {
   bool loop{false};
   BadRows bad_rows{BadRows::error};
   Duration repeat_after{};  ///< simulated time after which the replay restarts; 0: never
-  void describe(Fields& f);
+  void describe(Fields& settings);
 };
 
 // Compatibility aliases.

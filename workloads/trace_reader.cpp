@@ -42,9 +42,10 @@ struct SortedRowHeader {
   std::int16_t operation{-1};
 };
 
-std::vector<std::string> configured_column_names(const TraceColumns& c) {
-  std::vector<std::string> names{c.time, c.key,      c.operation,   c.value_size, c.client,
-                                 c.page, c.order_id, c.time_of_day, c.weight};
+std::vector<std::string> configured_column_names(const TraceColumns& columns) {
+  std::vector<std::string> names{columns.time,       columns.key,         columns.operation,
+                                 columns.value_size, columns.client,      columns.page,
+                                 columns.order_id,   columns.time_of_day, columns.weight};
   std::erase(names, "");
   return names;
 }
@@ -119,7 +120,7 @@ void TraceReader::open_trace_file() {
   const TraceColumns& c = config_.columns;
   columns_.time = column_index(c.time);
   if (table_ && columns_.time && config_.time_unit == TimeUnit::s) {
-    times_ = TimeColumn{time_unit_from_column_name(table_->columns()[*columns_.time])};
+    times_ = TimeColumn{time_unit_from_column_name(table_->column_names()[*columns_.time])};
   }
   columns_.key = column_index(c.key);
   columns_.operation = column_index(c.operation);
@@ -138,7 +139,7 @@ void TraceReader::open_trace_file() {
     weights_.infer_format_from("0.5");
     if (size_unit_bytes_ > 1) sizes_.infer_format_from("0.5");
   }
-  const std::vector<std::string>& header = table_ ? table_->columns() : log_columns;
+  const std::vector<std::string>& header = table_ ? table_->column_names() : log_columns;
   for (const std::string& name : cell_columns_) {
     const std::size_t found = find_column_index(header, name, config_.file);
     columns_.cells.push_back(found < header.size() ? std::optional{found} : std::nullopt);
@@ -160,7 +161,7 @@ void TraceReader::rewind() {
 }
 
 std::string_view TraceReader::column_name(std::size_t column) const {
-  return table_         ? std::string_view{table_->columns()[column]}
+  return table_         ? std::string_view{table_->column_names()[column]}
          : is_web_log() ? kWebLogColumns[column]
                         : kTwitterColumns[column];
 }
@@ -199,16 +200,16 @@ TraceReader::Found TraceReader::next(TraceRow& row) {
   if (found != Found::row) return found;
   if (!parse_row(row)) return Found::bad_row;
   if (columns_.order_id) {
-    order_.id = field(columns_.order_id);
+    order_.id = current_row_field(columns_.order_id);
     order_.key = row.key;
-    order_.time = field(columns_.time);
-    order_.operation = field(columns_.operation);
-    order_.client = field(columns_.client);
+    order_.time = current_row_field(columns_.time);
+    order_.operation = current_row_field(columns_.operation);
+    order_.client = current_row_field(columns_.client);
   }
   return Found::row;
 }
 
-std::string_view TraceReader::field(std::optional<std::size_t> column) const {
+std::string_view TraceReader::current_row_field(std::optional<std::size_t> column) const {
   return column ? trimmed_field(fields_[*column]) : std::string_view{};
 }
 
@@ -216,9 +217,9 @@ std::string_view TraceReader::field(std::optional<std::size_t> column) const {
 /// own fields in its first row only, so an empty field matches. Another operation at another time
 /// is a later event of the order, not a line item.
 bool TraceReader::is_line_item_of_previous_order() const {
-  if (order_.id.empty() || field(columns_.order_id) != order_.id) return false;
+  if (order_.id.empty() || current_row_field(columns_.order_id) != order_.id) return false;
   const auto matches = [this](std::optional<std::size_t> column, const std::string& first) {
-    return field(column).empty() || field(column) == first;
+    return current_row_field(column).empty() || current_row_field(column) == first;
   };
   // `fit` reads a file's own operation names through the client column.
   const bool same_operation =
@@ -231,9 +232,9 @@ bool TraceReader::is_line_item_of_previous_order() const {
 TraceReader::Found TraceReader::read_fields_of_next_row() {
   if (table_) {
     const Found found = table_->next();
-    line_ = table_->line();
+    line_ = table_->line_number();
     fields_ = table_->fields();
-    if (found == Found::bad_row) reject_line(table_->problem());
+    if (found == Found::bad_row) reject_line(table_->last_row_error());
     return found;
   }
   TextLine line;
@@ -260,7 +261,7 @@ TraceReader::Found TraceReader::read_fields_of_next_row() {
 }
 
 bool TraceReader::parse_time_field(std::int64_t& ns) {
-  const std::string_view text = field(columns_.time);
+  const std::string_view text = current_row_field(columns_.time);
   if (is_web_log()) {
     const std::optional<std::int64_t> time = parse_web_log_time_ns(text);
     if (!time) {
@@ -283,18 +284,19 @@ bool TraceReader::parse_time_field(std::int64_t& ns) {
     }
   }
   if (!columns_.time_of_day) return true;
-  const std::optional<std::int64_t> clock = parse_time_of_day_ns(field(columns_.time_of_day));
+  const std::optional<std::int64_t> clock =
+      parse_time_of_day_ns(current_row_field(columns_.time_of_day));
   if (!clock || ns + *clock < 0) {
     return reject_field(*columns_.time_of_day,
                         fmt::format("\"{}\" is not a time of day, such as 08:38:13",
-                                    field_excerpt(field(columns_.time_of_day))));
+                                    field_excerpt(current_row_field(columns_.time_of_day))));
   }
   ns += *clock;
   return true;
 }
 
 bool TraceReader::parse_operation_field(TraceRow& row) {
-  const std::string_view text = field(columns_.operation);
+  const std::string_view text = current_row_field(columns_.operation);
   auto word = std::ranges::find(operation_aliases_, text, &OperationAlias::text);
   if (word == operation_aliases_.end()) {
     word = std::ranges::find_if(operation_aliases_, [text](const OperationAlias& w) {
@@ -319,7 +321,7 @@ bool TraceReader::parse_operation_field(TraceRow& row) {
 }
 
 bool TraceReader::parse_size_field(TraceRow& row) {
-  const std::string_view text = field(columns_.value_size);
+  const std::string_view text = current_row_field(columns_.value_size);
   if (is_missing_value(text)) return true;
   double size = 0;
   const auto outcome =
@@ -337,14 +339,15 @@ bool TraceReader::parse_size_field(TraceRow& row) {
 bool TraceReader::parse_weight_field(TraceRow& row) {
   const auto outcome = table_->read_field(weights_, *columns_.weight, row.weight);
   return (outcome == NumberColumn::Outcome::number && row.weight >= 0 && row.weight <= 1e12) ||
-         reject_field(*columns_.weight, fmt::format("\"{}\" is not a count from 0 to 10^12",
-                                                    field_excerpt(field(columns_.weight))));
+         reject_field(*columns_.weight,
+                      fmt::format("\"{}\" is not a count from 0 to 10^12",
+                                  field_excerpt(current_row_field(columns_.weight))));
 }
 
 bool TraceReader::parse_row(TraceRow& row) {
   row = {};
   if (columns_.time && !parse_time_field(row.time_ns)) return false;
-  row.key = field(columns_.key);
+  row.key = current_row_field(columns_.key);
   if (row.key.empty() && columns_.key && cell_columns_.empty()) {
     return reject_field(*columns_.key, "the key is empty");
   }
@@ -352,7 +355,7 @@ bool TraceReader::parse_row(TraceRow& row) {
   if (columns_.value_size && !parse_size_field(row)) return false;
   if (columns_.weight && !parse_weight_field(row)) return false;
   for (std::size_t i = 0; i < cells_.size(); ++i) {
-    const std::string_view cell = field(columns_.cells[i]);
+    const std::string_view cell = current_row_field(columns_.cells[i]);
     cells_[i] = is_missing_value(cell) ? 0 : xxhash_of_name(cell);
   }
   row.cells = cells_;
@@ -364,7 +367,7 @@ bool TraceReader::parse_row(TraceRow& row) {
   return true;
 }
 
-void TraceReader::sort() {
+void TraceReader::sort_rows_by_time() {
   auto sorted = std::make_shared<SortedRecords>(!time_increased_);
   rewind();
   std::string bytes;

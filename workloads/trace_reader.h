@@ -54,7 +54,7 @@ class TraceReader {
   using Found = TableReader::Found;
   Found next(TraceRow& row);
   /// Describes the last bad row: `file:line: column "time": what was wrong`.
-  const std::string& problem() const { return problem_; }
+  const std::string& last_bad_row_error() const { return problem_; }
   /// The column that made the last row bad; empty if the row as a whole is malformed.
   std::string_view column_of_last_error() const { return problem_column_; }
   /// The line and the fields of the last row, unless the rows were sorted.
@@ -62,7 +62,7 @@ class TraceReader {
   std::span<const std::string_view> fields() const { return fields_; }
   /// The share of the file that has been read.
   double fraction_read() const {
-    return (table_ ? table_->text() : lines_->text()).bytes().fraction_read();
+    return (table_ ? table_->text_reader() : lines_->text()).bytes().fraction_read();
   }
   void rewind();
 
@@ -70,7 +70,7 @@ class TraceReader {
   bool is_in_time_order() const { return in_order_; }
   /// Sorts the rows by time and drops the bad ones. If the timestamps never increased, rows with
   /// equal timestamps are reversed too.
-  void sort();
+  void sort_rows_by_time();
 
   /// How many line items were merged into the row before them (TraceColumns::order_id). Valid once
   /// the file has been read to its end.
@@ -86,6 +86,8 @@ class TraceReader {
   // Compatibility aliases.
   bool in_order() const { return is_in_time_order(); }
   std::string layout() const { return describe_layout(); }
+  const std::string& problem() const { return last_bad_row_error(); }
+  void sort() { sort_rows_by_time(); }
 
  private:
   struct ColumnIndices {
@@ -116,7 +118,7 @@ class TraceReader {
   void build_operation_aliases(std::span<const Operation> operations);
   void open_trace_file();
   Found read_fields_of_next_row();
-  std::string_view field(std::optional<std::size_t> column) const;
+  std::string_view current_row_field(std::optional<std::size_t> column) const;
   bool is_line_item_of_previous_order() const;
   Found next_sorted_row(TraceRow& row);
   bool split_twitter_trace_line(std::string_view rest);
@@ -141,7 +143,8 @@ class TraceReader {
   std::unique_ptr<TableReader> table_;  ///< reader for traces with a header, or null
   std::unique_ptr<LineReader> lines_;   ///< reader for traces without a header, or null
   std::shared_ptr<const SortedRecords> sorted_;
-  std::unique_ptr<SortedRecords::Reader> sorted_rows_;  ///< sorted rows; null before sort()
+  std::unique_ptr<SortedRecords::Reader>
+      sorted_rows_;  ///< sorted rows; null before sort_rows_by_time()
   ColumnIndices columns_{};
   TimeColumn times_;
   NumberColumn sizes_;

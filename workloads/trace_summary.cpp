@@ -60,25 +60,25 @@ class ResolutionDetector {
   std::size_t last_{};
 };
 
-void rank_keys_by_popularity(TraceSummary& s) {
+void rank_keys_by_popularity(TraceSummary& summary) {
   struct Count {
     std::uint64_t count{};
     std::uint64_t hash{};
   };
   std::vector<Count> counts;
-  for (const auto& [hash, word] : s.words) counts.push_back({word.count, hash});
+  for (const auto& [hash, word] : summary.words) counts.push_back({word.count, hash});
   // Break ties by hash, so that ranks do not depend on the map's iteration order.
   std::ranges::sort(counts, [](const Count& a, const Count& b) {
     return a.count != b.count ? a.count > b.count : a.hash < b.hash;
   });
-  s.popularity.key_count = static_cast<double>(counts.size());
+  summary.popularity.key_count = static_cast<double>(counts.size());
   for (std::size_t i = 0; i < counts.size(); ++i) {
-    s.words[counts[i].hash].rank = i;
+    summary.words[counts[i].hash].rank = i;
     if (i > 0 && counts[i].count == counts[i - 1].count) {
-      s.popularity.groups.back().keys += 1;
+      summary.popularity.groups.back().keys += 1;
     } else {
-      s.popularity.groups.push_back(
-          {static_cast<double>(counts[i].count) / static_cast<double>(s.rows), 1});
+      summary.popularity.groups.push_back(
+          {static_cast<double>(counts[i].count) / static_cast<double>(summary.rows), 1});
     }
   }
 }
@@ -103,7 +103,7 @@ TraceSummary summarize_trace(TraceReader& reader, const TraceConfig& config,
     if (found == TraceReader::Found::end) break;
     if (found == TraceReader::Found::bad_row) {
       ++s.bad_rows;
-      if (problems.size() < kMaxBadRowMessages) problems.push_back(reader.problem());
+      if (problems.size() < kMaxBadRowMessages) problems.push_back(reader.last_bad_row_error());
       continue;
     }
     if (s.rows == 0) s.first_ns = row.time_ns;

@@ -12,21 +12,23 @@ double zipf_rank_weight(double rank, double exponent) {
 
 }  // namespace
 
-double generalized_harmonic_sum(double from, double to, double s) {
+double generalized_harmonic_sum(double from, double to, double exponent) {
   constexpr double kDirect = 64;
   double sum = 0;
   double k = from + 1;
   // Adding the small terms first would be more precise, but by less than the promised error.
-  for (; k <= to && k <= kDirect; k += 1) sum += zipf_rank_weight(k, s);
+  for (; k <= to && k <= kDirect; k += 1) sum += zipf_rank_weight(k, exponent);
   if (k > to) return sum;
   // Euler-Maclaurin for the sum from k to `to`: the integral, half of both end terms, and two
   // derivative corrections.
-  const double a = zipf_rank_weight(k, s);
-  const double b = zipf_rank_weight(to, s);
+  const double a = zipf_rank_weight(k, exponent);
+  const double b = zipf_rank_weight(to, exponent);
   const double log_ratio = portable::log(to / k);
-  const double area = a * k * log_ratio * portable::expm1_divided_by_argument((1 - s) * log_ratio);
-  const double first = s / 12 * (a / k - b / to);
-  const double third = s * (s + 1) * (s + 2) / 720 * (a / (k * k * k) - b / (to * to * to));
+  const double area =
+      a * k * log_ratio * portable::expm1_divided_by_argument((1 - exponent) * log_ratio);
+  const double first = exponent / 12 * (a / k - b / to);
+  const double third =
+      exponent * (exponent + 1) * (exponent + 2) / 720 * (a / (k * k * k) - b / (to * to * to));
   return sum + (area + ((a + b) / 2 + (first - third)));
 }
 
@@ -44,7 +46,7 @@ Zipf::Zipf(std::uint64_t n, double s)
   squeeze_ = 2 - inverse_density_integral(density_integral(2.5) - unnormalized_density(2));
 }
 
-double Zipf::share(std::uint64_t popularity_rank) const {
+double Zipf::probability_of_rank(std::uint64_t popularity_rank) const {
   return unnormalized_density(static_cast<double>(popularity_rank) + 1) / total_;
 }
 

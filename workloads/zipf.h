@@ -12,7 +12,7 @@ namespace shardsim::workloads {
 /// The sum of k^-s over k in (from, to], which is H(to, s) - H(from, s). Requires integers from <=
 /// to, and s <= 10. The relative error is below 1e-9. Sums at most 64 terms directly and the rest
 /// by the Euler-Maclaurin formula.
-double generalized_harmonic_sum(double from, double to, double s);
+double generalized_harmonic_sum(double from, double to, double exponent);
 
 /// An exact Zipf sampler: rank r of [0, n) has probability (r + 1)^-s / H(n, s). Supports s >= 0
 /// and n up to 1e10 in constant memory. A draw takes about 45 ns and on average at most 1.02 random
@@ -39,7 +39,7 @@ class Zipf {
     }
   }
   /// The exact probability of one rank, and the total probability of the first `ranks` ranks.
-  double share(std::uint64_t popularity_rank) const;
+  double probability_of_rank(std::uint64_t popularity_rank) const;
   double top_ranks_probability(double ranks) const {
     return generalized_harmonic_sum(0, std::min(ranks, n_), s_) / total_;
   }
@@ -50,6 +50,7 @@ class Zipf {
   // Compatibility aliases.
   static constexpr double kMostExponent = kMaxExponent;
   double top(double ranks) const { return top_ranks_probability(ranks); }
+  double share(std::uint64_t popularity_rank) const { return probability_of_rank(popularity_rank); }
 
  private:
   bool try_accept_rank(std::uint64_t random_bits, std::uint64_t& rank) const {
@@ -59,17 +60,19 @@ class Zipf {
     rank = static_cast<std::uint64_t>(k) - 1;
     return k - x <= squeeze_ || u >= density_integral(k + 0.5) - unnormalized_density(k);
   }
-  double unnormalized_density(double x) const { return portable::exp(-s_ * portable::log(x)); }
-  /// The integral of t^-s for t from 1 to x.
-  double density_integral(double x) const {
-    const double log_x = portable::log(x);
+  double unnormalized_density(double rank) const {
+    return portable::exp(-s_ * portable::log(rank));
+  }
+  /// The integral of t^-s for t from 1 to `rank`.
+  double density_integral(double rank) const {
+    const double log_x = portable::log(rank);
     return log_x * portable::expm1_divided_by_argument((1 - s_) * log_x);
   }
-  double inverse_density_integral(double y) const {
+  double inverse_density_integral(double integral) const {
     // Rounding may make the argument 0; the result is then larger than every rank.
-    const double w = std::max(1 + y * (1 - s_), 0x1p-53);
+    const double w = std::max(1 + integral * (1 - s_), 0x1p-53);
     // Unless s is close to 1, the plain formula is precise to 1e-13.
-    const double log_x = near_one_ ? y * portable::log1p_divided_by_argument(w - 1)
+    const double log_x = near_one_ ? integral * portable::log1p_divided_by_argument(w - 1)
                                    : portable::log(w) * inverse_slope_;
     return std::min(portable::exp(log_x), n_ + 0.5);
   }

@@ -29,10 +29,10 @@ namespace shardsim {
 namespace {
 
 /// Turns requests whose keys are clients (the websites that send events) into events and queries.
-class EventStream final : public DerivedWorkload {
+class AnalyticsWorkload final : public DerivedWorkload {
  public:
-  EventStream(std::unique_ptr<Workload> clients, const WorkloadInput& input,
-              const AnalyticsConfig& config)
+  AnalyticsWorkload(std::unique_ptr<Workload> clients, const WorkloadInput& input,
+                    const AnalyticsConfig& config)
       : DerivedWorkload(std::move(clients), input, "client"), config_(config) {}
 
   // Request sizes: the rows that each operation reads or writes.
@@ -66,7 +66,7 @@ class EventStream final : public DerivedWorkload {
 
 /// Maps a request id to the log partition and sequence number of its event. Each client numbers its
 /// requests consecutively, so successive lookups are adjacent in memory.
-class SentEvents {
+class SentEventsByRequest {
  public:
   static constexpr std::uint32_t kNoPartition = UINT32_MAX >> 1;
   struct Sent {
@@ -83,7 +83,7 @@ class SentEvents {
     if (number >= all.size()) all.resize(number + 1);
     return all[number];
   }
-  Sent find(RequestId id) const {
+  Sent find_event_of_request(RequestId id) const {
     const auto client = static_cast<std::size_t>(id.value >> 32);
     const auto number = static_cast<std::uint32_t>(id.value);
     return client < clients_.size() && number < clients_[client].size() ? clients_[client][number]
@@ -126,7 +126,7 @@ class ClientSloTracker {
 /// aggregates them by client and writes the sums to a second table, which dashboards read.
 class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables {
  public:
-  static const OperationOf<Analytics, void (EventStream::*)(Request&) const> kOperations[];
+  static const OperationOf<Analytics, void (AnalyticsWorkload::*)(Request&) const> kOperations[];
 
   Analytics(const StoreConfig& store, const AnalyticsConfig& config, const SystemInput& input)
       : ServiceByTable(input, store, analytics.operations),
@@ -144,11 +144,11 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     consumers_.reserve(config.partitions);
     for (std::uint32_t p = 0; p < config.partitions; ++p) {
       consumers_.emplace_back(consumer_context_, p);
-      routes_.emplace_back(&events_, log_.key(p, 0));
+      routes_.emplace_back(&events_, log_.log_record_key(p, 0));
     }
     cluster_.counters().add(counts_.events, counts_.shown, counts_.late, counts_.writes,
                             counts_.written, counts_.shuffled);
-    cluster_.counters().after_warmup([this] {
+    cluster_.counters().call_when_warmup_ends([this] {
       counts_.lag.begin_measurement();
       counts_ = {.waiting = counts_.waiting, .lag = std::move(counts_.lag)};
       sent_before_ = partitioner_.events_per_partition();
@@ -219,11 +219,11 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     describe_analytics_metrics(counts, sink, now);
   }
   std::vector<HeldCopy> copies_of(const Request& request) const override {
-    const SentEvents::Sent sent = sent_.find(request.id);
+    const SentEventsByRequest::Sent sent = sent_.find_event_of_request(request.id);
     return events_.shards().replica_versions_of(
-        sent.partition == SentEvents::kNoPartition
-            ? log_.key(random_log_partition(request), UINT32_MAX)
-            : log_.key(sent.partition, sent.number));
+        sent.partition == SentEventsByRequest::kNoPartition
+            ? log_.log_record_key(random_log_partition(request), UINT32_MAX)
+            : log_.log_record_key(sent.partition, sent.number));
   }
 
  private:
@@ -237,7 +237,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   }
   /// Routes a scatter-gather request to a random log partition, since any node may coordinate it.
   Route route_to_any_node(const Request& request) {
-    return route_to_log_partition(log_.key(random_log_partition(request), 0));
+    return route_to_log_partition(log_.log_record_key(random_log_partition(request), 0));
   }
 
   // Event ingestion.
@@ -250,17 +250,17 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
 
   /// The log key of a request's event. Retries reuse the key unless they go to another partition.
   Key log_key_of(const Request& request) {
-    SentEvents::Sent& sent = sent_[request.id];
-    if (sent.partition == SentEvents::kNoPartition) {
+    SentEventsByRequest::Sent& sent = sent_[request.id];
+    if (sent.partition == SentEventsByRequest::kNoPartition) {
       const std::uint32_t to =
           partitioner_.assign_partition(source_.page_event_of(request), simulation().now());
-      sent = {.partition = to & SentEvents::kNoPartition, .number = next_event_number_++};
+      sent = {.partition = to & SentEventsByRequest::kNoPartition, .number = next_event_number_++};
     }
-    return log_.key(sent.partition, sent.number);
+    return log_.log_record_key(sent.partition, sent.number);
   }
 
   std::uint32_t random_log_partition(const Request& request) const {
-    return static_cast<std::uint32_t>(hash_integer(request.id.value) % log_.count());
+    return static_cast<std::uint32_t>(hash_integer(request.id.value) % log_.partition_count());
   }
   /// The route to an event's log partition. Routes are cached per partition and refreshed only
   /// after a cluster change.
@@ -274,23 +274,23 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   /// Redirects a retry to the next of the event's candidate partitions.
   void retry_on_next_partition(const Request& request) {
     const PageEvent event = source_.page_event_of(request);
-    SentEvents::Sent& sent = sent_[request.id];
+    SentEventsByRequest::Sent& sent = sent_[request.id];
     if (sent.stored) return;
     const std::uint32_t to = partitioner_.assign_retry_partition(event, sent.partition);
     if (to == sent.partition) return;  // the event has only one candidate partition
-    sent = {.partition = to & SentEvents::kNoPartition, .number = next_event_number_++};
+    sent = {.partition = to & SentEventsByRequest::kNoPartition, .number = next_event_number_++};
   }
 
   void performed(const CoordinatedRequest& coordinated, const Reply& written) override {
     const Request& r = coordinated.request();
     if (!is_event_write(r) || !written.is_success()) return;
     // Deduplicate: after a lost reply the client resends an event that the log already has.
-    if (SentEvents::Sent& sent = sent_[r.id]; !sent.stored) {
+    if (SentEventsByRequest::Sent& sent = sent_[r.id]; !sent.stored) {
       const PageEvent event = source_.page_event_of(r);
       const std::uint32_t partition = LogPartitions::partition_of(coordinated.route->key);
       // The reply may belong to an earlier attempt, which wrote to a different partition than the
       // latest one.
-      sent = {.partition = partition & SentEvents::kNoPartition,
+      sent = {.partition = partition & SentEventsByRequest::kNoPartition,
               .stored = 1,
               .number = LogPartitions::record_of(coordinated.route->key)};
       if (simulation().now() - r.intended_start <= config_.prompt)
@@ -318,7 +318,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   // ConsumerTables interface.
 
   const ReplicaSet& replicas(std::uint32_t partition) override {
-    return route_to_log_partition(log_.key(partition, 0)).replicas;
+    return route_to_log_partition(log_.log_record_key(partition, 0)).replicas;
   }
   Task<std::uint32_t> write_sum(Attempt* attempt, std::uint64_t client, std::uint64_t record,
                                 Bytes size, Duration retry_delay) override {
@@ -378,7 +378,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
     partitioner_.append_client_partitions(
         source_.page_event_of(r), r.intended_start - config_.range, r.intended_start, partitions_);
     scan_keys_.clear();
-    for (const std::uint32_t p : partitions_) scan_keys_.push_back(log_.key(p, 0));
+    for (const std::uint32_t p : partitions_) scan_keys_.push_back(log_.log_record_key(p, 0));
     return events_.scan_partitions_of_keys(coordinated, scan_keys_, r.rows, r.value_size);
   }
 
@@ -391,7 +391,7 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   Table& dashboards_;
   EventSource source_;
   EventPartitioner partitioner_;
-  SentEvents sent_;
+  SentEventsByRequest sent_;
   std::uint32_t next_event_number_{};
   std::vector<Route> routes_;  ///< one per log partition
   ClientSloTracker client_slo_;
@@ -407,24 +407,27 @@ class Analytics final : public ServiceByTable<Analytics>, private ConsumerTables
   std::vector<Key> scan_keys_;
 };
 
-constexpr OperationOf<Analytics, void (EventStream::*)(Request&) const> Analytics::kOperations[] = {
-    {"event", "append a page event of a client to the log", Access::write, 0.95,
-     &Analytics::route_event, &Analytics::write_event, &EventStream::set_event_write_size},
-    {"dashboard", "read a client's aggregated counts", Access::scan, 0.04,
-     &Analytics::route_dashboard, &Analytics::read_dashboard,
-     &EventStream::set_dashboard_query_size},
-    {"range", "read a client's raw events in a time range", Access::scan, 0.01,
-     &Analytics::route_to_any_node, &Analytics::scan_time_range,
-     &EventStream::set_range_query_size},
-    {"top", "aggregate the counts of all clients (scatter-gather)", Access::scan, 0,
-     &Analytics::route_to_any_node, &Analytics::aggregate_counts_of_all_clients,
-     &EventStream::set_top_clients_query_size},
-    {"batch", "aggregate the raw events of all clients, like a nightly batch job", Access::scan, 0,
-     &Analytics::route_to_any_node, &Analytics::run_batch_job, &EventStream::set_batch_query_size},
+constexpr OperationOf<Analytics, void (AnalyticsWorkload::*)(Request&) const>
+    Analytics::kOperations[] = {
+        {"event", "append a page event of a client to the log", Access::write, 0.95,
+         &Analytics::route_event, &Analytics::write_event,
+         &AnalyticsWorkload::set_event_write_size},
+        {"dashboard", "read a client's aggregated counts", Access::scan, 0.04,
+         &Analytics::route_dashboard, &Analytics::read_dashboard,
+         &AnalyticsWorkload::set_dashboard_query_size},
+        {"range", "read a client's raw events in a time range", Access::scan, 0.01,
+         &Analytics::route_to_any_node, &Analytics::scan_time_range,
+         &AnalyticsWorkload::set_range_query_size},
+        {"top", "aggregate the counts of all clients (scatter-gather)", Access::scan, 0,
+         &Analytics::route_to_any_node, &Analytics::aggregate_counts_of_all_clients,
+         &AnalyticsWorkload::set_top_clients_query_size},
+        {"batch", "aggregate the raw events of all clients, like a nightly batch job", Access::scan,
+         0, &Analytics::route_to_any_node, &Analytics::run_batch_job,
+         &AnalyticsWorkload::set_batch_query_size},
 };
 constexpr auto kAnalyticsOperations = operation_descriptors_of(Analytics::kOperations);
 
-void EventStream::set_request_size(OperationId operation, Request& request) const {
+void AnalyticsWorkload::set_request_size(OperationId operation, Request& request) const {
   (this->*Analytics::kOperations[operation.index()].drawn)(request);
 }
 
@@ -443,7 +446,7 @@ class AnalyticsFactory final : public StoreFactory {
   }
   std::unique_ptr<Workload> workload(std::unique_ptr<Workload> base_workload,
                                      const WorkloadInput& input) const override {
-    return std::make_unique<EventStream>(std::move(base_workload), input, config_);
+    return std::make_unique<AnalyticsWorkload>(std::move(base_workload), input, config_);
   }
   std::unique_ptr<System> build(const SystemInput& input) const override {
     return std::make_unique<Analytics>(store_, config_, input);

@@ -135,8 +135,8 @@ std::uint32_t EventPartitioner::candidate_partition_count(const Key& client) con
 
 void EventPartitioner::detect_heavy_clients() {
   constexpr std::uint64_t kMinEvents = 10;  // a client with fewer events/s is never heavy
-  const auto all = static_cast<double>(clients_.total());
-  clients_.top(clients_.capacity(), heaviest_);
+  const auto all = static_cast<double>(clients_.total_count());
+  clients_.most_frequent_keys(clients_.capacity(), heaviest_);
   std::erase_if(heaviest_, [&](const HeavyHitters::Hitter& h) {
     const std::uint64_t guaranteed = h.count - h.error;
     return guaranteed < kMinEvents ||

@@ -24,13 +24,13 @@ class LogPartitions {
   explicit LogPartitions(std::uint32_t count)
       : count_(count), positions_per_partition_(UINT64_MAX / count) {}
 
-  std::uint32_t count() const { return count_; }
+  std::uint32_t partition_count() const { return count_; }
   // The key scheme of the log table. With two bits more than kMaxPartitions needs, a hash stays in
   // the middle half of its range.
   KeyScheme scheme() const { return KeyScheme::with_hash_prefix(std::uint64_t{1} << kBits, 14); }
   /// The key of a record in a partition. The version store (Versions) keeps records with
   /// consecutive numbers adjacently in memory.
-  Key key(std::uint32_t partition, std::uint32_t record) const {
+  Key log_record_key(std::uint32_t partition, std::uint32_t record) const {
     return {.hash = std::uint64_t{partition} << kBits | record,
             .position = partition * positions_per_partition_ + positions_per_partition_ / 2};
   }
@@ -41,6 +41,10 @@ class LogPartitions {
 
   // Compatibility aliases.
   static constexpr auto kMost = kMaxPartitions;
+  std::uint32_t count() const { return partition_count(); }
+  Key key(std::uint32_t partition, std::uint32_t record) const {
+    return log_record_key(partition, record);
+  }
 
  private:
   static constexpr std::uint32_t kBits = 40;
@@ -57,10 +61,11 @@ class KeysInLog final : public Keys {
   std::optional<Key> key(std::uint64_t key_index) const override {
     const std::optional<Key> key = workload_.key(key_index);
     if (!key) return key;
-    return log_.key(static_cast<std::uint32_t>(hash_integer(key->hash) % log_.count()),
-                    static_cast<std::uint32_t>(key_index));
+    return log_.log_record_key(
+        static_cast<std::uint32_t>(hash_integer(key->hash) % log_.partition_count()),
+        static_cast<std::uint32_t>(key_index));
   }
-  std::uint32_t even_partitions() const override { return even_ ? log_.count() : 0; }
+  std::uint32_t even_partitions() const override { return even_ ? log_.partition_count() : 0; }
 
  private:
   const Workload& workload_;

@@ -13,7 +13,7 @@ namespace shardsim {
 std::vector<AudiencePart> Audience::followers_by_partition(std::uint64_t user,
                                                            std::uint64_t followers,
                                                            std::uint64_t post) {
-  if (epoch_ != timelines_.epoch()) sample_users_per_partition();
+  if (epoch_ != timelines_.membership_epoch_number()) sample_users_per_partition();
   parts_.clear();
   if (followers <= kMaxExactFollowersPerPartition * partitions_.size()) {
     count_followers_per_partition(user, followers, post);
@@ -87,7 +87,7 @@ void Audience::distribute_followers_over_partitions(std::uint64_t followers) {
 }
 
 void Audience::sample_users_per_partition() {
-  epoch_ = timelines_.epoch();
+  epoch_ = timelines_.membership_epoch_number();
   const Placement& placement = timelines_.placement();
   partitions_.assign(placement.partitions(), {});
   parts_.reserve(

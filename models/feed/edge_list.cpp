@@ -46,9 +46,9 @@ void run_halves_in_parallel(const Work& work) {
 /// A graph read from a file. It may have 10^8 edges, so one array holds both adjacency lists: the
 /// low halves of its words are the followees grouped by follower, and the high halves are the
 /// followers grouped by followee. Each group is sorted.
-class EdgeList final : public SocialGraph {
+class EdgeListFollowerGraph final : public SocialGraph {
  public:
-  EdgeList(std::vector<std::uint64_t> edges, NameIdTable names)
+  EdgeListFollowerGraph(std::vector<std::uint64_t> edges, NameIdTable names)
       : names_(std::move(names)), edges_(std::move(edges)) {
     while (!try_renumber_by_follower_count()) {
     }
@@ -220,7 +220,7 @@ class UserNames {
     return {value, true};
   }
   /// Cache misses dominate, so process names in batches: prefetch_name_table_slot() for each, then
-  /// prefetch_stored_name_hash() for each, then add() for each.
+  /// prefetch_stored_name_hash() for each, then find_or_assign_user_id() for each.
   void prefetch_name_table_slot(Name user_name) {
     if (!user_name.small) {
       numbers_.prefetch_slot(user_name.value);
@@ -232,7 +232,7 @@ class UserNames {
   void prefetch_stored_name_hash(Name user_name) const {
     if (!user_name.small) numbers_.prefetch_stored_hash(user_name.value);
   }
-  std::uint32_t add(Name user_name) {
+  std::uint32_t find_or_assign_user_id(Name user_name) {
     if (!user_name.small) return numbers_.add(user_name.value);
     std::uint32_t& number = small_[user_name.value];
     if (number == kNone) number = numbers_.append(hash_of_name_(std::to_string(user_name.value)));
@@ -277,9 +277,10 @@ class NumberedEdges {
           i, std::min(kPrefetchBatch, edge_chunk.edges.size() - i)));
     }
   }
-  std::unique_ptr<EdgeList> build_graph() && {
+  std::unique_ptr<EdgeListFollowerGraph> build_graph() && {
     if (edges_.empty()) return {};
-    return std::make_unique<EdgeList>(std::move(edges_), std::move(names_).take_name_to_id_map());
+    return std::make_unique<EdgeListFollowerGraph>(std::move(edges_),
+                                                   std::move(names_).take_name_to_id_map());
   }
 
  private:
@@ -293,8 +294,8 @@ class NumberedEdges {
       names_.prefetch_stored_name_hash(followed);
     }
     for (const auto& [follower, followed] : chunk) {
-      const std::uint32_t from = names_.add(follower);
-      edges_.push_back(pack_edge(from, names_.add(followed)));
+      const std::uint32_t from = names_.find_or_assign_user_id(follower);
+      edges_.push_back(pack_edge(from, names_.find_or_assign_user_id(followed)));
     }
   }
 
@@ -334,8 +335,9 @@ void read_all_edges(EdgeReader& reader, NameHash hash_of_name, NumberedEdges& ed
   }
 }
 
-std::unique_ptr<EdgeList> read_graph(const std::string& path, const std::string& display_name,
-                                     NameHash hash_of_name, EdgeOrder order) {
+std::unique_ptr<EdgeListFollowerGraph> read_graph(const std::string& path,
+                                                  const std::string& display_name,
+                                                  NameHash hash_of_name, EdgeOrder order) {
   EdgeReader reader{path, display_name, order == EdgeOrder::followed_first};
   NumberedEdges edges{reader.file_size(), hash_of_name};
   read_all_edges(reader, hash_of_name, edges);

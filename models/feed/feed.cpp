@@ -272,7 +272,7 @@ class Feed final : public ServiceByTable<Feed> {
   }
   void cache_home_timeline_tweets(std::uint64_t reader, NodeId node, Time fetch_start) {
     for_each_home_timeline_tweet(reader, [&](std::uint64_t author, std::uint64_t tweet) {
-      add_to_cache(node, author, tweet, fetch_start);
+      add_tweet_to_node_cache(node, author, tweet, fetch_start);
     });
   }
 
@@ -284,7 +284,8 @@ class Feed final : public ServiceByTable<Feed> {
     // Unless tweets are partitioned by user, the author's tweets may be in any partition.
     scatter_gather_ = rows_ > 0 && config_.partition_by != TweetsBy::user;
     const Reply page = co_await fetch_tweets(coordinated);
-    if (page.is_success()) add_to_cache(coordinated.coordinator, author, kLastPage, fetch_start);
+    if (page.is_success())
+      add_tweet_to_node_cache(coordinated.coordinator, author, kLastPage, fetch_start);
     co_return page;
   }
 
@@ -308,14 +309,14 @@ class Feed final : public ServiceByTable<Feed> {
     scatter_gather_ = false;
   }
   /// The cache key of a tweet, or of an author's latest page.
-  std::uint64_t cache_key(std::uint64_t author, std::uint64_t tweet) const {
+  std::uint64_t tweet_or_page_cache_key(std::uint64_t author, std::uint64_t tweet) const {
     return tweet == kLastPage ? users_.key_of_user(author).hash : tweet;
   }
   /// Adds a tweet or an author's latest page to the next fetch_tweets(), unless the node has it
   /// cached. Returns the number of the page's newest post, or 0 for a tweet.
   std::uint64_t add_to_fetch_plan(NodeId node, std::uint64_t author, std::uint64_t tweet) {
     const Time now = simulation().now();
-    const std::uint64_t* cached = cache_.find(node, cache_key(author, tweet), now);
+    const std::uint64_t* cached = cache_.find(node, tweet_or_page_cache_key(author, tweet), now);
     if (cached != nullptr) return *cached;
     const bool page = tweet == kLastPage;
     rows_ += page ? config_.page : 1;
@@ -326,9 +327,10 @@ class Feed final : public ServiceByTable<Feed> {
     }
     return page ? newest_posts_of(author).stored : 0;
   }
-  void add_to_cache(NodeId node, std::uint64_t author, std::uint64_t tweet, Time fetch_start) {
+  void add_tweet_to_node_cache(NodeId node, std::uint64_t author, std::uint64_t tweet,
+                               Time fetch_start) {
     const std::uint64_t last = tweet == kLastPage ? newest_posts_of(author).stored : 0;
-    cache_.insert_if_absent(node, cache_key(author, tweet), fetch_start, last);
+    cache_.insert_if_absent(node, tweet_or_page_cache_key(author, tweet), fetch_start, last);
   }
 
   Task<Reply> fetch_tweets(CoordinatedRequest coordinated) {
@@ -402,7 +404,8 @@ class FeedFactory final : public StoreFactory {
     reject_per_key_settings(settings, "feed", "tweets", {});
   }
   void describe_own(Fields& system_settings) override { system_settings.add(config_); }
-  std::vector<CandidateChange> own_remedies(const ClusterConfig&) const override {
+  std::vector<CandidateChange> own_remedies(
+      [[maybe_unused]] const ClusterConfig& cluster) const override {
     return FeedConfig::candidate_mitigations();
   }
   void set_base_folder(const std::string& folder) override { folder_ = folder; }
@@ -440,7 +443,8 @@ class FeedFactory final : public StoreFactory {
     if (config_.watch.on) rules.needs_all = "a single post is measured (/feed/watch)";
     return rules;
   }
-  std::vector<Problem> warnings(const Workload&, Duration duration, bool) const override {
+  std::vector<Problem> warnings([[maybe_unused]] const Workload& workload, Duration duration,
+                                [[maybe_unused]] bool run_migrates_data) const override {
     if (!config_.watch.on || config_.watch.posts_at < duration) return {};
     return {{Problem::Kind::warning, "/feed/watch/posts_at",
              "the run ends before this time; less than /duration"}};

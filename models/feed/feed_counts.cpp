@@ -8,7 +8,7 @@ namespace shardsim {
 
 void FeedCounts::register_counters(RunCounters& run_counters) {
   run_counters.add(posts_, followers_, deliveries_, messages_);
-  run_counters.after_warmup([this] {
+  run_counters.call_when_warmup_ends([this] {
     max_backlog_ = backlog_;
     for (Lag* lag : {&lag_to_half_, &lag_to_99_percent_, &lag_to_all_, &watched_})
       lag->begin_measurement();

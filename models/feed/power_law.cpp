@@ -13,9 +13,9 @@ namespace {
 
 __extension__ using Wide = unsigned __int128;
 
-class PowerLaw final : public SocialGraph {
+class PowerLawFollowerGraph final : public SocialGraph {
  public:
-  PowerLaw(const FollowersConfig& config, std::uint64_t users)
+  PowerLawFollowerGraph(const FollowersConfig& config, std::uint64_t users)
       : users_(users),
         power_(-1 / (config.exponent - 1)),
         max_followers_(config.most * static_cast<double>(users)) {
@@ -164,7 +164,7 @@ class PowerLaw final : public SocialGraph {
 
 std::unique_ptr<SocialGraph> make_power_law_follower_graph(const FollowersConfig& config,
                                                            std::uint64_t users) {
-  return std::make_unique<PowerLaw>(config, users);
+  return std::make_unique<PowerLawFollowerGraph>(config, users);
 }
 
 }  // namespace shardsim

@@ -84,10 +84,10 @@ constexpr auto kKvStoreOperations = operation_descriptors_of(KvStore::kOperation
 
 /// The workload for an imported shard list. Each shard gets its listed share of the requests and of
 /// the keys (at least one key). Keys within a shard are equally popular.
-class ListedKeys final : public DerivedWorkload {
+class ShardListWorkload final : public DerivedWorkload {
  public:
-  ListedKeys(std::unique_ptr<Workload> drawn, const WorkloadInput& input,
-             std::shared_ptr<const ShardList> list, FileRead read)
+  ShardListWorkload(std::unique_ptr<Workload> drawn, const WorkloadInput& input,
+                    std::shared_ptr<const ShardList> list, FileRead read)
       : DerivedWorkload(std::move(drawn), input, "key"),
         list_(std::move(list)),
         read_(std::move(read)),
@@ -181,8 +181,8 @@ class KvStoreFactory final : public StoreFactory {
                        "use generated requests (/workload/arrivals)");
     }
     FileRead read{"/store/shards/file", file_read_summary(store_.shards.file, list->summary())};
-    return std::make_unique<ListedKeys>(std::move(base_workload), input, std::move(list),
-                                        std::move(read));
+    return std::make_unique<ShardListWorkload>(std::move(base_workload), input, std::move(list),
+                                               std::move(read));
   }
   SampleRules sample_rules(bool has_faults) const override {
     return store_time_sampling_rules(has_faults);

@@ -19,7 +19,7 @@ namespace {
 
 enum class ReplicaSets : std::uint8_t { random, window, copysets };
 
-struct DataLoss {
+struct DataLossParameters {
   std::uint32_t nodes{5000};
   std::uint32_t replicas{3};
   std::uint32_t copies_per_node{10'000};
@@ -38,7 +38,7 @@ struct DataLoss {
   void describe(Fields& settings);
 };
 
-void DataLoss::describe(Fields& settings) {
+void DataLossParameters::describe(Fields& settings) {
   static constexpr std::array<Option, 3> kSets{
       {{"random", "secondary replicas on random nodes"},
        {"window", "secondary replicas among the scatter_width nodes after the primary"},
@@ -61,7 +61,7 @@ void DataLoss::describe(Fields& settings) {
   }
 }
 
-std::vector<std::string> parameter_errors(const DataLoss& params) {
+std::vector<std::string> parameter_errors(const DataLossParameters& params) {
   std::vector<std::string> errors;
   if (params.replicas > params.nodes) {
     errors.push_back(fmt::format("/lab/replicas: {} replicas on {} nodes (/lab/nodes); at most {}",
@@ -85,7 +85,7 @@ std::vector<std::string> parameter_errors(const DataLoss& params) {
 /// Random permutations of the nodes, each cut into copysets of `replicas` nodes.
 class Copysets {
  public:
-  explicit Copysets(const DataLoss& params, std::uint64_t seed) : p_(params) {
+  explicit Copysets(const DataLossParameters& params, std::uint64_t seed) : p_(params) {
     const RandomStream stream{seed, Purpose::placement};
     std::vector<std::uint64_t> draw(params.nodes);
     for (std::uint32_t i = 0; i < params.permutation_count(); ++i) {
@@ -112,7 +112,7 @@ class Copysets {
   }
 
  private:
-  DataLoss p_;
+  DataLossParameters p_;
   std::vector<std::vector<std::uint32_t>> orders_;
   /// Position of each node in each permutation, indexed by permutation and then node.
   std::vector<std::vector<std::uint32_t>> positions_;
@@ -120,11 +120,13 @@ class Copysets {
 
 class SimultaneousFailure {
  public:
-  SimultaneousFailure(const DataLoss& p, std::uint64_t seed)
+  SimultaneousFailure(const DataLossParameters& p, std::uint64_t seed)
       : p_(p),
         failures_(seed, Purpose::failure),
         placing_(seed, Purpose::route),
-        copysets_(p.replica_sets == ReplicaSets::copysets ? p : DataLoss{.nodes = 2, .replicas = 2},
+        copysets_(p.replica_sets == ReplicaSets::copysets
+                      ? p
+                      : DataLossParameters{.nodes = 2, .replicas = 2},
                   seed),
         down_(p.nodes, 0),
         failed_(p.failed_node_count()),
@@ -177,7 +179,7 @@ class SimultaneousFailure {
     return chunks;
   }
 
-  DataLoss p_;
+  DataLossParameters p_;
   RandomStream failures_;
   RandomStream placing_;
   Copysets copysets_;
@@ -193,7 +195,7 @@ struct LossAnswer {
   double expected_chunks{};
 };
 
-LossAnswer compute_study_result(const DataLoss& params, const StudyInput& input) {
+LossAnswer compute_study_result(const DataLossParameters& params, const StudyInput& input) {
   SimultaneousFailure failure{params, input.seed};
   std::uint64_t trials_with_loss = 0;
   double chunks = 0;
@@ -242,6 +244,6 @@ constinit const StudyKind data_loss{
     .source =
         "Cidon et al., Copysets: reducing the frequency of data loss in cloud storage, USENIX ATC "
         "2013, sections 2 to 4",
-    .make = &StudyOf<DataLoss, LossAnswer>::make};
+    .make = &StudyOf<DataLossParameters, LossAnswer>::make};
 
 }  // namespace shardsim::study

@@ -118,7 +118,8 @@ FrontCacheAnswer max_load_under_zipf(const FrontCache& params, const StudyInput&
   const std::uint64_t entries = params.cache_entry_count();
   const workloads::Zipf zipf{params.keys, params.zipf};
   std::vector<double> shares;
-  for (std::uint64_t key = entries; key < params.keys; ++key) shares.push_back(zipf.share(key));
+  for (std::uint64_t key = entries; key < params.keys; ++key)
+    shares.push_back(zipf.probability_of_rank(key));
   double sum = 0;
   std::vector<double> loads(params.nodes);
   for (std::uint32_t placement = 0; placement < params.placements; ++placement) {

@@ -21,7 +21,7 @@ struct JumpSteps {
     settings.field("buckets", buckets, "Number of buckets.", {1, 1u << 30});
   }
 };
-std::vector<std::string> parameter_errors(const JumpSteps&) { return {}; }
+std::vector<std::string> parameter_errors([[maybe_unused]] const JumpSteps& params) { return {}; }
 
 struct JumpStepsAnswer {
   double mean{};

@@ -60,7 +60,7 @@ struct TallyTask {
   const MembershipFlags& present;
   std::uint64_t hot;
 
-  std::vector<StrategyTally> empty_tallies() const {
+  std::vector<StrategyTally> make_empty_strategy_tallies() const {
     std::vector<StrategyTally> tallies(strategies.size());
     for (StrategyTally& t : tallies) clear_tally(t);
     return tallies;
@@ -79,9 +79,9 @@ struct TallyTask {
 };
 
 /// One worker thread's buffers for looking up a block of keys in all placements.
-class KeyBlock {
+class KeyBlockTallier {
  public:
-  explicit KeyBlock(const TallyTask& task)
+  explicit KeyBlockTallier(const TallyTask& task)
       : task_(&task), keys_(kKeysPerBlock), shares_(kKeysPerBlock) {
     if (task.strategies.size() > 1) baseline_replicas_.resize(kKeysPerBlock);
   }
@@ -139,20 +139,20 @@ class KeyBlock {
 
 /// Hands blocks to threads and adds the sums of the blocks in order. Blocks that finish out of
 /// order wait in a small ring of slots, so that threads rarely block.
-class OrderedSums {
+class OrderedTallyMerger {
  public:
-  OrderedSums(const TallyTask& task, std::uint64_t blocks, std::size_t threads)
-      : blocks_(blocks), sums_(task.empty_tallies()) {
+  OrderedTallyMerger(const TallyTask& task, std::uint64_t blocks, std::size_t threads)
+      : blocks_(blocks), sums_(task.make_empty_strategy_tallies()) {
     constexpr std::size_t kSlotsPerThread = 4;
     // Allocate here, not in a thread, so that the caller gets the exception if memory is short.
     slots_.resize(kSlotsPerThread * threads);
-    for (PendingBlock& w : slots_) w.tallies = task.empty_tallies();
+    for (PendingBlock& w : slots_) w.tallies = task.make_empty_strategy_tallies();
   }
 
   /// Processes blocks until none is left. Calls `after_each` with the number of blocks that are
   /// done.
   template <class AfterEach>
-  void tally_remaining_key_blocks(KeyBlock& keys, const AfterEach& after_each) {
+  void tally_remaining_key_blocks(KeyBlockTallier& keys, const AfterEach& after_each) {
     for (;;) {
       std::unique_lock lock{mutex_};
       const std::uint64_t block = next_++;
@@ -169,7 +169,7 @@ class OrderedSums {
       after_each(done);
     }
   }
-  void stop() {
+  void stop_worker_threads() {
     const std::scoped_lock lock{mutex_};
     stopped_ = true;
     freed_.notify_all();
@@ -238,8 +238,8 @@ std::vector<StrategyTally> tally_keys(const LabKeys& keys,
   const TallyTask task{keys, strategies, present, options.hot};
   const std::uint64_t blocks = (keys.count() + kKeysPerBlock - 1) / kKeysPerBlock;
   const std::uint64_t threads = std::clamp<std::uint64_t>(options.threads, 1, blocks);
-  std::vector<KeyBlock> workers(threads, KeyBlock{task});
-  OrderedSums sums{task, blocks, threads};
+  std::vector<KeyBlockTallier> workers(threads, KeyBlockTallier{task});
+  OrderedTallyMerger sums{task, blocks, threads};
   run_on_threads(threads, [&](std::size_t w) {
     try {
       sums.tally_remaining_key_blocks(workers[w], [&](std::uint64_t done) {
@@ -248,7 +248,7 @@ std::vector<StrategyTally> tally_keys(const LabKeys& keys,
         }
       });
     } catch (...) {  // progress() throws to stop the experiment
-      sums.stop();
+      sums.stop_worker_threads();
       throw;
     }
   });

@@ -38,7 +38,7 @@ class GeneratedKeys final : public LabKeys {
             std::span<double> load_shares) const override {
     for (std::size_t i = 0; i < keys.size(); ++i) {
       keys[i] = space_.key(space_.key_number_of_popularity_rank(first_rank + i));
-      load_shares[i] = zipf_.share(first_rank + i);
+      load_shares[i] = zipf_.probability_of_rank(first_rank + i);
     }
   }
   std::string name(std::uint64_t rank) const override {

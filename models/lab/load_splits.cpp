@@ -39,7 +39,7 @@ void LoadSplits::describe(Fields& settings) {
   settings.field("rounds", rounds, "Maximum number of rounds; each range may split once per round.",
                  {1, 1000});
 }
-std::vector<std::string> parameter_errors(const LoadSplits&) { return {}; }
+std::vector<std::string> parameter_errors([[maybe_unused]] const LoadSplits& params) { return {}; }
 
 struct LoadSplitsAnswer {
   /// A row for each round: its number, the number of ranges, and the rate of the hottest range.
@@ -57,7 +57,7 @@ std::vector<double> cumulative_key_request_rates(const LoadSplits& params, std::
   const RandomStream stream{seed, Purpose::key};
   std::vector<double> rates(params.keys);
   for (std::uint64_t rank = 0; rank < params.keys; ++rank) {
-    rates[rank] = params.rate.per_second * (1 - params.hot_key) * zipf.share(rank);
+    rates[rank] = params.rate.per_second * (1 - params.hot_key) * zipf.probability_of_rank(rank);
   }
   rates[0] += params.rate.per_second * params.hot_key;
   for (std::uint64_t i = params.keys - 1; i > 0; --i) {

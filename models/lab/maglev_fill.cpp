@@ -13,7 +13,7 @@ namespace shardsim::study {
 
 namespace {
 
-struct Permutation {
+struct BackendPermutation {
   std::uint32_t offset{};
   std::uint32_t skip{1};
 
@@ -25,7 +25,7 @@ struct Permutation {
 
 struct MaglevFill {
   std::uint32_t table_size{7};
-  std::vector<Permutation> backends{{3, 4}, {0, 2}, {3, 1}};
+  std::vector<BackendPermutation> backends{{3, 4}, {0, 2}, {3, 1}};
   std::vector<std::uint32_t> without{};
 
   void describe(Fields& settings);
@@ -36,7 +36,7 @@ void MaglevFill::describe(Fields& settings) {
   settings.field("without", without, "Indices of removed backends.", {0, 100'000});
   if (!is_prime(table_size))
     settings.objection("table_size", "it is not prime, so walks miss slots");
-  for (const Permutation& b : backends) {
+  for (const BackendPermutation& b : backends) {
     if (b.offset < table_size && b.skip < table_size) continue;
     settings.objection(
         "backends", fmt::format("offset {} and skip {} must be below {} (./table_size)", b.offset,
@@ -71,7 +71,8 @@ struct MaglevFillAnswer {
   std::vector<std::uint32_t> table{};
 };
 
-MaglevFillAnswer compute_study_result(const MaglevFill& params, const StudyInput&) {
+MaglevFillAnswer compute_study_result(const MaglevFill& params,
+                                      [[maybe_unused]] const StudyInput& input) {
   const std::vector<std::uint32_t> there = present_backends(params);
   std::vector<MaglevBackend> backends;
   for (const std::uint32_t b : there) {

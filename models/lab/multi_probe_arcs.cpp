@@ -24,7 +24,9 @@ struct MultiProbeArcs {
                    {1, kMaxProbes});
   }
 };
-std::vector<std::string> parameter_errors(const MultiProbeArcs&) { return {}; }
+std::vector<std::string> parameter_errors([[maybe_unused]] const MultiProbeArcs& params) {
+  return {};
+}
 
 struct MultiProbeArcsAnswer {
   Imbalance balance{};

@@ -299,9 +299,9 @@ void measure_lookup_times(const LabKeys& keys, std::span<const Epochs> epochs,
   }
 }
 
-class Placements final : public Study {
+class PlacementComparisonStudy final : public Study {
  public:
-  explicit Placements(std::span<const PlacementStrategy* const> strategies)
+  explicit PlacementComparisonStudy(std::span<const PlacementStrategy* const> strategies)
       : strategies_(strategies) {
     for (const PlacementStrategy* s : strategies) options_.push_back({s->name, s->summary});
     for (const std::string_view name : {"modulo", "ring", "jump"}) {
@@ -363,7 +363,7 @@ class Placements final : public Study {
   }
   std::vector<FileRead> files_read() const override {
     if (parameters_.key_file.empty()) return {};
-    return {{"/lab/key_file", file_keys()->how_read()}};
+    return {{"/lab/key_file", load_keys_from_key_file()->how_read()}};
   }
   void describe_metrics(MetricSink& metrics) const override {
     emit_placement_metrics(PlacementsAnswer{}, metrics);
@@ -381,7 +381,7 @@ class Placements final : public Study {
   std::string key_file_path() const {
     return resolve_data_file_path(folder_, parameters_.key_file);
   }
-  std::shared_ptr<const LabKeys> file_keys() const {
+  std::shared_ptr<const LabKeys> load_keys_from_key_file() const {
     return read_key_file_cached(key_file_path(), parameters_.key_file, parameters_.key_column);
   }
   PlacementInput make_placement_input(std::uint64_t seed) const {
@@ -411,7 +411,7 @@ class Placements final : public Study {
 };
 
 /// The number of hot keys, which are salted if salting is on.
-std::uint64_t Placements::count_hot_keys(const LabKeys& keys) const {
+std::uint64_t PlacementComparisonStudy::count_hot_keys(const LabKeys& keys) const {
   if (parameters_.salted_keys) {
     return std::min<std::uint64_t>(*parameters_.salted_keys, keys.count());
   }
@@ -425,8 +425,10 @@ std::uint64_t Placements::count_hot_keys(const LabKeys& keys) const {
       std::ranges::count_if(shares, [&](double share) { return share >= head; }));
 }
 
-Epochs Placements::build_epoch_placements(const PlacementFactory& factory, const SharedSetup& setup,
-                                          std::uint64_t seed, const LabKeys& keys) const {
+Epochs PlacementComparisonStudy::build_epoch_placements(const PlacementFactory& factory,
+                                                        const SharedSetup& setup,
+                                                        std::uint64_t seed,
+                                                        const LabKeys& keys) const {
   const PlacementsParameters& p = parameters_;
   PlacementInput in = make_placement_input(seed);
   in.sorted_positions = keys.sorted_positions();
@@ -445,10 +447,9 @@ Epochs Placements::build_epoch_placements(const PlacementFactory& factory, const
 }
 
 /// Looks all keys up in the placements of all strategies.
-std::vector<StrategyTally> Placements::tally_all_strategies(const LabKeys& keys,
-                                                            std::span<const Epochs> epochs,
-                                                            const SharedSetup& setup,
-                                                            const StudyInput& input) const {
+std::vector<StrategyTally> PlacementComparisonStudy::tally_all_strategies(
+    const LabKeys& keys, std::span<const Epochs> epochs, const SharedSetup& setup,
+    const StudyInput& input) const {
   std::vector<EpochsOfStrategy> looked_up;
   for (std::size_t i = 0; i < epochs.size(); ++i) {
     const Epochs& e = epochs[i];
@@ -464,8 +465,8 @@ std::vector<StrategyTally> Placements::tally_all_strategies(const LabKeys& keys,
 }
 
 /// Builds the memberships, hot keys and imbalance baselines that all strategies share.
-SharedSetup Placements::build_setup_shared_by_strategies(const LabKeys& keys,
-                                                         std::uint64_t seed) const {
+SharedSetup PlacementComparisonStudy::build_setup_shared_by_strategies(const LabKeys& keys,
+                                                                       std::uint64_t seed) const {
   const PlacementsParameters& p = parameters_;
   SharedSetup s{.start = members_at_start(p),
                 .grown = study::members_after_join(p),
@@ -499,10 +500,10 @@ SharedSetup Placements::build_setup_shared_by_strategies(const LabKeys& keys,
   return s;
 }
 
-PlacementsAnswer Placements::compare_strategies(const StudyInput& input) const {
+PlacementsAnswer PlacementComparisonStudy::compare_strategies(const StudyInput& input) const {
   const PlacementsParameters& p = parameters_;
   const std::shared_ptr<const LabKeys> keys =
-      p.key_file.empty() ? generated_keys(p.keys, p.zipf, input.seed) : file_keys();
+      p.key_file.empty() ? generated_keys(p.keys, p.zipf, input.seed) : load_keys_from_key_file();
   const SharedSetup setup = build_setup_shared_by_strategies(*keys, input.seed);
   std::vector<Epochs> epochs;
   for (const StrategyInstance& instance : factories_) {
@@ -529,7 +530,7 @@ PlacementsAnswer Placements::compare_strategies(const StudyInput& input) const {
 }
 
 std::unique_ptr<Study> make_placements_study(std::span<const PlacementStrategy* const> strategies) {
-  return std::make_unique<Placements>(strategies);
+  return std::make_unique<PlacementComparisonStudy>(strategies);
 }
 
 }  // namespace

@@ -171,11 +171,11 @@ StalenessAnswer compute_study_result(const QuorumStaleness& params, const StudyI
   return answer;
 }
 
-double unknown_metric_value() { return std::numeric_limits<double>::quiet_NaN(); }
+double nan_for_unknown_metric() { return std::numeric_limits<double>::quiet_NaN(); }
 
 /// The nearest-rank quantile in microseconds. Negative durations count as 0.
 double percentile_us(const std::vector<Duration>& sorted_durations, double quantile) {
-  if (sorted_durations.empty()) return unknown_metric_value();
+  if (sorted_durations.empty()) return nan_for_unknown_metric();
   const double rank = quantile * static_cast<double>(sorted_durations.size());
   const auto above = static_cast<std::size_t>(rank);
   const std::size_t at = static_cast<double>(above) < rank || above == 0 ? above : above - 1;
@@ -184,7 +184,7 @@ double percentile_us(const std::vector<Duration>& sorted_durations, double quant
 }
 
 double empirical_cdf(const std::vector<Duration>& sorted_durations, Duration threshold) {
-  if (sorted_durations.empty()) return unknown_metric_value();
+  if (sorted_durations.empty()) return nan_for_unknown_metric();
   const auto count =
       std::ranges::upper_bound(sorted_durations, threshold) - sorted_durations.begin();
   return static_cast<double>(count) / static_cast<double>(sorted_durations.size());
@@ -236,9 +236,9 @@ void emit_study_metrics(const StalenessAnswer& answer, MetricSink& metrics) {
   // The staleness curve uses the same age buckets as a simulation's reads_by_age metric, so that
   // the two can be compared.
   std::vector<std::vector<double>> curve;
-  for (std::size_t b = WriteVisibility::bucket_of(10us) + 1;
-       WriteVisibility::bucket_start(b) <= 10s; ++b) {
-    const Duration t = WriteVisibility::bucket_start(b);
+  for (std::size_t b = WriteVisibility::bucket_for_write_age(10us) + 1;
+       WriteVisibility::min_write_age_of_bucket(b) <= 10s; ++b) {
+    const Duration t = WriteVisibility::min_write_age_of_bucket(b);
     curve.push_back({microseconds(t), empirical_cdf(answer.visible, t)});
   }
   metrics.rows("consistent_by_t", curve,

@@ -103,7 +103,8 @@ SaltingAnswer compute_study_result(const Salting& params, const StudyInput& inpu
     reached += static_cast<double>(std::ranges::count(holds, true));
   }
   const double salted = zipf.top_ranks_probability(static_cast<double>(params.salted_keys));
-  const double hottest = params.salted_keys < params.keys ? zipf.share(params.salted_keys) : 0;
+  const double hottest =
+      params.salted_keys < params.keys ? zipf.probability_of_rank(params.salted_keys) : 0;
   return {.spread = imbalance(loads),
           .floor = std::max(1.0, params.nodes * hottest / params.replicas),
           .salted_share = salted,

@@ -53,7 +53,7 @@ struct SizeSplits {
     });
   }
 };
-std::vector<std::string> parameter_errors(const SizeSplits&) { return {}; }
+std::vector<std::string> parameter_errors([[maybe_unused]] const SizeSplits& params) { return {}; }
 
 struct SizeSplitsAnswer {
   std::uint64_t ranges{};
@@ -72,7 +72,7 @@ class SplittingRanges {
  public:
   explicit SplittingRanges(const SizeSplits& rule) : rule_(rule) { ranges_[0]; }
   /// Returns whether the record went to the last range.
-  bool insert(std::uint64_t position) {
+  bool insert_record_and_split_if_full(std::uint64_t position) {
     const auto range = std::prev(ranges_.upper_bound(position));
     const bool last = std::next(range) == ranges_.end();
     std::vector<std::uint64_t>& all = range->second;
@@ -86,7 +86,7 @@ class SplittingRanges {
     all.erase(median, all.end());
     return last;
   }
-  std::uint64_t size() const { return ranges_.size(); }
+  std::uint64_t range_count() const { return ranges_.size(); }
   const std::vector<std::uint64_t>& range_sizes_at_split() const { return split_sizes_; }
 
  private:
@@ -110,18 +110,18 @@ SizeSplitsAnswer compute_study_result(const SizeSplits& params, const StudyInput
     report_progress(input, i, params.records);
     const std::uint64_t position =
         params.order == InsertOrder::ascending ? i : stream.bits({.request = i}).a;
-    const bool last = ranges.insert(position);
+    const bool last = ranges.insert_record_and_split_if_full(position);
     if (i < from) continue;
     on_last += last ? 1 : 0;
     const double records = static_cast<double>(i) + 1;
-    const auto full = static_cast<double>(params.split_threshold(ranges.size()));
-    a.fill = records / (static_cast<double>(ranges.size()) * full);
+    const auto full = static_cast<double>(params.split_threshold(ranges.range_count()));
+    a.fill = records / (static_cast<double>(ranges.range_count()) * full);
     sum += a.fill / records;
     log_time += 1 / records;
     a.fill_min = std::min(a.fill_min, a.fill);
     a.fill_max = std::max(a.fill_max, a.fill);
   }
-  a.ranges = ranges.size();
+  a.ranges = ranges.range_count();
   a.capacities = ranges.range_sizes_at_split();
   a.fill_mean = sum / log_time;
   a.last_range_writes = static_cast<double>(on_last) / static_cast<double>(params.records - from);

@@ -71,9 +71,9 @@ std::vector<std::string> parameter_errors(const StreamPartitioning& params) {
 }
 
 /// Sends messages to workers, and records which workers have seen which key.
-class Stream {
+class StreamMessageRouter {
  public:
-  Stream(const StreamPartitioning& params, std::uint64_t seed)
+  StreamMessageRouter(const StreamPartitioning& params, std::uint64_t seed)
       : p_(params),
         zipf_(params.keys, params.zipf),
         draws_(seed, Purpose::route),
@@ -81,7 +81,7 @@ class Stream {
     std::vector<double> head;
     if (params.scheme == Scheme::d_choices || params.scheme == Scheme::w_choices) {
       for (double share = 1; head.size() < params.keys; head.push_back(share)) {
-        share = zipf_.share(head.size());
+        share = zipf_.probability_of_rank(head.size());
         if (share < params.hot_key_share_threshold()) break;
       }
     }
@@ -120,7 +120,7 @@ class Stream {
   }
 
   const HeadChoices& hot_key_worker_choices() const { return head_; }
-  double hottest_key_share() const { return zipf_.share(0); }
+  double hottest_key_share() const { return zipf_.probability_of_rank(0); }
   std::vector<double> worker_loads() const { return {loads_.begin(), loads_.end()}; }
   /// The number of (key, worker) pairs that hold state.
   std::uint64_t key_worker_pair_count() const {
@@ -167,7 +167,7 @@ struct StreamAnswer {
 };
 
 StreamAnswer compute_study_result(const StreamPartitioning& params, const StudyInput& input) {
-  Stream stream{params, input.seed};
+  StreamMessageRouter stream{params, input.seed};
   for (std::uint64_t message = 0; message < params.messages; ++message) {
     report_progress(input, message, params.messages);
     stream.route_message(message);

@@ -59,7 +59,8 @@ class StudyOf final : public Study {
   void run(const StudyInput& input, MetricSink& metrics) const override {
     emit_study_metrics(compute_study_result(parameters_, input), metrics);
   }
-  static std::unique_ptr<Study> make(std::span<const PlacementStrategy* const>) {
+  static std::unique_ptr<Study> make(
+      [[maybe_unused]] std::span<const PlacementStrategy* const> strategies) {
     return std::make_unique<StudyOf>();
   }
 

@@ -31,7 +31,7 @@ struct Supermarket {
                    {100, 1'000'000'000'000});
   }
 };
-std::vector<std::string> parameter_errors(const Supermarket&) { return {}; }
+std::vector<std::string> parameter_errors([[maybe_unused]] const Supermarket& params) { return {}; }
 
 struct MarketAnswer {
   double mean_time{};
@@ -39,9 +39,9 @@ struct MarketAnswer {
 };
 
 /// Simulates the servers: Poisson arrivals, and exponential service with a mean of one second.
-class Market {
+class ShortestQueueSimulation {
  public:
-  Market(const Supermarket& params, const StudyInput& input)
+  ShortestQueueSimulation(const Supermarket& params, const StudyInput& input)
       : p_(params),
         input_(input),
         arrivals_(input.seed, Purpose::arrival),
@@ -117,7 +117,7 @@ class Market {
 };
 
 MarketAnswer compute_study_result(const Supermarket& params, const StudyInput& input) {
-  return Market{params, input}.run_simulation();
+  return ShortestQueueSimulation{params, input}.run_simulation();
 }
 void emit_study_metrics(const MarketAnswer& answer, MetricSink& metrics) {
   metrics.number("mean_time", answer.mean_time,

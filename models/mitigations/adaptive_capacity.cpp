@@ -8,7 +8,7 @@ namespace shardsim::mitigation {
 namespace {
 
 struct AdaptiveCapacitySettings {
-  void describe(Fields&) {}
+  void describe([[maybe_unused]] Fields& settings) {}
 };
 
 /// Lends unused quota to throttled partitions. Boosts are recomputed every second, in proportion to

@@ -12,7 +12,7 @@ namespace {
 
 constexpr Duration kCapacityRound{1'000'000'000};
 
-CapacityUnits min_units(const CapacityUnits& a, const CapacityUnits& b) {
+CapacityUnits elementwise_min_capacity_units(const CapacityUnits& a, const CapacityUnits& b) {
   return {std::min(a.reads, b.reads), std::min(a.writes, b.writes)};
 }
 bool has_units_for(const CapacityUnits& available, const CapacityUnits& cost) {
@@ -77,13 +77,14 @@ void Capacity::refill_tokens(Budget& budget, Time now) const {
   const CapacityUnits rate = budget.quota + budget.boost;
   const CapacityUnits partition_limit{config_.partition_read_units.per_second,
                                       config_.partition_write_units.per_second};
-  budget.saved =
-      min_units(budget.saved + rate * passed, budget.quota * seconds(config_.burst) + budget.boost);
-  budget.ceiling = min_units(budget.ceiling + partition_limit * passed, partition_limit);
+  budget.saved = elementwise_min_capacity_units(
+      budget.saved + rate * passed, budget.quota * seconds(config_.burst) + budget.boost);
+  budget.ceiling =
+      elementwise_min_capacity_units(budget.ceiling + partition_limit * passed, partition_limit);
   budget.filled = now;
 }
 
-bool Capacity::admit(const Key& key, const CapacityUnits& cost, Time now) {
+bool Capacity::try_consume_capacity_units(const Key& key, const CapacityUnits& cost, Time now) {
   const bool admitted = would_admit(key, cost, now);
   Budget& b = partition_budget_of(key);
   b.wanted = b.wanted + cost;

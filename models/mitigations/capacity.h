@@ -112,9 +112,9 @@ class Capacity {
   /// Consumes the request's units and returns true, or consumes nothing and returns false if the
   /// request is throttled. `now` must not decrease. Takes O(log partitions), plus O(partitions)
   /// once per second.
-  bool admit(const Key& key, const CapacityUnits& cost, Time now);
-  /// would_admit() checks for capacity and consume_units() consumes it. They split admit() for
-  /// requests that need capacity in several tables.
+  bool try_consume_capacity_units(const Key& key, const CapacityUnits& cost, Time now);
+  /// would_admit() checks for capacity and consume_units() consumes it. They split
+  /// try_consume_capacity_units() for requests that need capacity in several tables.
   bool would_admit(const Key& key, const CapacityUnits& cost, Time now);
   void consume_units(const Key& key, const CapacityUnits& cost) {
     consume_units(partition_budget_of(key), cost);
@@ -128,12 +128,16 @@ class Capacity {
   /// last request.
   void add(CapacityRule& rule) { rules_.push_back(&rule); }
   const CapacityConfig& config() const { return config_; }
-  const std::vector<Budget>& budgets() const { return budgets_; }
+  const std::vector<Budget>& partition_budgets() const { return budgets_; }
   void begin_measurement();
   CapacityCounters counters() const;
 
   // Compatibility aliases.
   void take(const Key& key, const CapacityUnits& cost) { consume_units(key, cost); }
+  const std::vector<Budget>& budgets() const { return partition_budgets(); }
+  bool admit(const Key& key, const CapacityUnits& cost, Time now) {
+    return try_consume_capacity_units(key, cost, now);
+  }
 
  private:
   static double size_in_capacity_units(Bytes size, std::int64_t bytes_per_unit) {

@@ -10,7 +10,7 @@ namespace shardsim::mitigation {
 namespace {
 
 struct CoalescingSettings {
-  void describe(Fields&) {}
+  void describe([[maybe_unused]] Fields& settings) {}
 };
 
 /// Merges concurrent reads of one key from one client zone into a single read (single-flight). The
@@ -23,10 +23,12 @@ class Coalescing final : public Mitigation {
  public:
   Coalescing(const CoalescingSettings&, const MitigationInput& input)
       : Mitigation(input), flights_(input.zones) {}
-  static std::optional<Duration> effects_last(const CoalescingSettings&) { return Duration{0}; }
+  static std::optional<Duration> effects_last([[maybe_unused]] const CoalescingSettings& settings) {
+    return Duration{0};
+  }
 
   void serve(const Attempt& attempt, Join<Reply>::Branch client) override {
-    if (access(attempt.request) != Access::read) {
+    if (access_type_of(attempt.request) != Access::read) {
       next_.serve(attempt, std::move(client));
       asked_ = next_.asked();
       return;

@@ -52,7 +52,7 @@ class FrontCache final : public Mitigation {
   }
 
   void serve(const Attempt& attempt, Join<Reply>::Branch client) override {
-    const Access access = this->access(attempt.request);
+    const Access access = this->access_type_of(attempt.request);
     if (access == Access::scan) {
       next_.serve(attempt, std::move(client));
     } else if (access != Access::read) {

@@ -40,8 +40,8 @@ void HotKeys::rotate_window(Time now) {
   keys_.swap(previous_keys_);
   keys_.clear();
   if (!quiet) {
-    sketch_.top(sketch_.capacity(), heaviest_);
-    const double threshold = config_.share * static_cast<double>(sketch_.total());
+    sketch_.most_frequent_keys(sketch_.capacity(), heaviest_);
+    const double threshold = config_.share * static_cast<double>(sketch_.total_count());
     for (const HeavyHitters::Hitter& h : heaviest_) {
       const std::uint64_t min_count = h.count - h.error;
       const bool was_hot = hot_.find(h.key) != nullptr;

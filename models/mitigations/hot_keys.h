@@ -41,12 +41,13 @@ class HotKeys {
   /// How many times a key has become hot; a key that cools off and returns counts again.
   std::uint64_t hot_key_detection_count() const { return found_; }
   /// The keys that are hot in the current window.
-  const std::vector<Key>& keys() const { return keys_; }
+  const std::vector<Key>& current_hot_keys() const { return keys_; }
 
   // Compatibility aliases.
   std::uint64_t found() const { return hot_key_detection_count(); }
   bool count(const Key& key, Time now) { return record_and_check_hot(key, now); }
   static constexpr std::uint64_t kFewest = kMinRequests;
+  const std::vector<Key>& keys() const { return current_hot_keys(); }
 
  private:
   void rotate_window(Time now);

@@ -18,9 +18,9 @@ struct KeyCopiesSettings : SaltedSettings {};
 /// overwritten. Until the copies exist, reads go to the original key. When the key cools off, its
 /// copies are dropped. Scans find only the original key. A write counts as acknowledged once the
 /// original key has it.
-class KeyCopies final : public Salted {
+class HotKeyReplication final : public Salted {
  public:
-  KeyCopies(const KeyCopiesSettings& settings, const MitigationInput& input)
+  HotKeyReplication(const KeyCopiesSettings& settings, const MitigationInput& input)
       : Salted(settings, input) {
     const auto writing = std::ranges::find(input.operations, Access::write, &Operation::access);
     SHARDSIM_CHECK(writing != input.operations.end(), "key_copies needs a write operation");
@@ -35,7 +35,7 @@ class KeyCopies final : public Salted {
   }
 
   void serve(const Attempt& attempt, Join<Reply>::Branch client) override {
-    const Access access = this->access(attempt.request);
+    const Access access = this->access_type_of(attempt.request);
     if (access == Access::scan || !should_replicate(attempt)) {
       next_.serve(attempt, std::move(client));
       return;
@@ -166,7 +166,7 @@ const MitigationKind key_copies{
         "Understanding and mitigating the impact of load imbalance in the memory caching "
         "tier, SoCC 2013",
     .seam = MitigationSeam::router,
-    .make = &MitigationFactoryOf<KeyCopiesSettings, KeyCopies>::make,
+    .make = &MitigationFactoryOf<KeyCopiesSettings, HotKeyReplication>::make,
 };
 
 }  // namespace shardsim::mitigation

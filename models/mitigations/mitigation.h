@@ -105,7 +105,7 @@ class Mitigation : public RouterStep {
 
  protected:
   /// The request's access type. Multi-key requests count as scans, which mitigations forward.
-  Access access(const Request& request) const {
+  Access access_type_of(const Request& request) const {
     const Operation& operation = operations_[request.operation.index()];
     return operation.several ? Access::scan : operation.access;
   }
@@ -143,6 +143,7 @@ class Mitigation : public RouterStep {
   void count_if_stale(std::uint64_t version, const Acknowledged& newest) {
     count_read_if_stale(version, newest);
   }
+  Access access(const Request& request) const { return access_type_of(request); }
 };
 
 /// A static estimate, from the settings alone, of how a mitigation spreads one key's requests.

@@ -53,10 +53,10 @@ void MitigationsConfig::describe(Fields& settings) {
         return [factory = entry.factory.get()](Fields& inner) { factory->describe(inner); };
       });
   factories_.resize(chosen_.size());
-  validate(settings);
+  validate_mitigation_settings(settings);
 }
 
-void MitigationsConfig::validate(Fields& settings) const {
+void MitigationsConfig::validate_mitigation_settings(Fields& settings) const {
   const auto at = [&](std::string_view name) {
     const auto found = std::ranges::find_if(
         chosen_, [&](std::size_t kind) { return options_[kind].name == name; });
@@ -114,7 +114,7 @@ Treatment MitigationsConfig::estimate_hot_key_spreading(double key_request_share
 }
 
 Treatment MitigationsConfig::estimate_spreading_over_salted_keys(double key_request_share) const {
-  // At most one mitigation spreads keys; see validate().
+  // At most one mitigation spreads keys; see validate_mitigation_settings().
   for (const KindAndFactory& entry : factories_) {
     const Treatment one = entry.factory->treatment(key_request_share);
     if (std::isfinite(one.names)) return one;
@@ -129,17 +129,17 @@ bool MitigationsConfig::routers_answer_reads() const {
   });
 }
 
-bool MitigationsConfig::has(const MitigationKind& kind) const {
+bool MitigationsConfig::has_mitigation_of_kind(const MitigationKind& kind) const {
   return std::ranges::any_of(chosen_,
                              [&](std::size_t i) { return built_in_mitigations()[i] == &kind; });
 }
 
 Mitigations::Mitigations(const MitigationsConfig& config, Cluster& cluster, RouterStep& end,
                          std::span<const Operation> operations, double keys, std::uint64_t seed) {
-  const auto zones = static_cast<std::uint32_t>(cluster.topology().zones());
+  const auto zones = static_cast<std::uint32_t>(cluster.topology().zone_count());
   if (config.has_capacity_) {
     capacity_ = std::make_unique<Capacity>(config.capacity_);
-    cluster.counters().after_warmup([this] { capacity_->begin_measurement(); });
+    cluster.counters().call_when_warmup_ends([this] { capacity_->begin_measurement(); });
   }
   RouterStep* next = &end;
   for (std::size_t i = config.chosen_.size(); i-- > 0;) {

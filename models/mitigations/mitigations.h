@@ -40,7 +40,7 @@ class MitigationsConfig {
   Treatment estimate_spreading_over_salted_keys(double key_request_share) const;
   /// Whether routers answer some reads themselves, as a cache does.
   bool routers_answer_reads() const;
-  bool has(const MitigationKind& kind) const;
+  bool has_mitigation_of_kind(const MitigationKind& kind) const;
 
   // Compatibility aliases.
   Treatment spreading(double share) const { return estimate_spreading_over_salted_keys(share); }
@@ -55,7 +55,7 @@ class MitigationsConfig {
 
  private:
   friend class Mitigations;
-  void validate(Fields& settings) const;
+  void validate_mitigation_settings(Fields& settings) const;
   struct KindAndFactory {
     std::size_t kind{};
     std::unique_ptr<MitigationFactory> factory{};

@@ -70,7 +70,7 @@ Process Salted::send_salted_subrequest(Attempt subrequest, Join<Reply>::Branch c
 
 Task<Salted::Gathered> Salted::scatter_gather(Attempt attempt, std::uint32_t first_salt) {
   const std::uint32_t part_count = settings_.salts - first_salt;
-  const bool reads = access(attempt.request) == Access::read;
+  const bool reads = access_type_of(attempt.request) == Access::read;
   Join<Reply> all{simulation_, part_count};
   const Time sent = simulation_.now();
   // All subrequests of a retry avoid a node that failed a subrequest of the previous attempt.

@@ -28,7 +28,7 @@ class Salting final : public Salted {
   }
 
   void serve(const Attempt& attempt, Join<Reply>::Branch client) override {
-    const Access access = this->access(attempt.request);
+    const Access access = this->access_type_of(attempt.request);
     if (access == Access::scan || !should_salt(attempt)) {
       next_.serve(attempt, std::move(client));
     } else if (access != Access::read) {

@@ -26,10 +26,10 @@ namespace shardsim {
 namespace {
 
 /// Turns requests whose keys are customers into requests for orders.
-class OrderStream final : public DerivedWorkload {
+class OrdersWorkload final : public DerivedWorkload {
  public:
-  OrderStream(std::unique_ptr<Workload> customers, const WorkloadInput& input,
-              const OrdersConfig& config);
+  OrdersWorkload(std::unique_ptr<Workload> customers, const WorkloadInput& input,
+                 const OrdersConfig& config);
 
   std::string_view needs_every_request() const override;
   std::optional<std::uint64_t> last_rank() const override;
@@ -116,7 +116,7 @@ constexpr std::array<OrdersBy, 3> kOrderPartitionings{OrdersBy::customer, Orders
 /// scatter-gather.
 class Orders final : public ServiceByTable<Orders> {
  public:
-  static const OperationOf<Orders, void (OrderStream::*)(Request&, RandomBits)> kOperations[];
+  static const OperationOf<Orders, void (OrdersWorkload::*)(Request&, RandomBits)> kOperations[];
 
   Orders(const StoreConfig& store, const OrdersConfig& config, const SystemInput& input)
       : ServiceByTable(input, store, orders.operations),
@@ -130,7 +130,7 @@ class Orders final : public ServiceByTable<Orders> {
     }
     cluster_.counters().add_without_warmup_reset(
         [this] { return view_struct_as_load_counters(counts_); });
-    cluster_.counters().after_warmup([this] {
+    cluster_.counters().call_when_warmup_ends([this] {
       counts_ = {.split = counts_.split};
       in_doubt_time_.begin_measurement();
     });
@@ -327,7 +327,8 @@ class Orders final : public ServiceByTable<Orders> {
     if (!splits_.record_and_check_hot(customer, now) || split_since_.find(customer) != nullptr)
       return;
     // HotKeys sorts the largest customers first. Only the top `split.customers` are split.
-    const auto rank = std::ranges::find(splits_.keys(), customer) - splits_.keys().begin();
+    const auto rank = std::ranges::find(splits_.current_hot_keys(), customer) -
+                      splits_.current_hot_keys().begin();
     if (rank >= config_.split.customers || counts_.split >= config_.split.customers) return;
     split_since_.add(customer) = Order::timestamp_at(now);
     ++counts_.split;
@@ -493,24 +494,27 @@ class Orders final : public ServiceByTable<Orders> {
   OrderCounts counts_;
 };
 
-constexpr OperationOf<Orders, void (OrderStream::*)(Request&, RandomBits)> Orders::kOperations[] = {
-    {"place", "write a new order", Access::write, 0.20, &Orders::route_new_order,
-     &Orders::place_order, &OrderStream::draw_new_order},
-    {"get", "read one order by its id", Access::read, 0.31, &Orders::route_by_id,
-     &Orders::get_order, &OrderStream::draw_existing_order},
-    {"list", "list a customer's latest orders", Access::scan, 0.25, &Orders::route_by_customer,
-     &Orders::list_orders_by_customer, &OrderStream::set_customer_list_size},
-    {"update", "read one order by its id, then write its new status", Access::read_and_write, 0.22,
-     &Orders::route_by_id, &Orders::update_order, &OrderStream::draw_existing_order},
-    {"range", "read the orders of all customers in a time range", Access::scan, 0.02,
-     &Orders::route_by_time, &Orders::list_orders_by_time, &OrderStream::set_range_query_size},
-    {"batch", "read a large time range of orders, like a nightly batch job", Access::scan, 0,
-     &Orders::route_by_time, &Orders::list_orders_by_time, &OrderStream::set_batch_query_size},
+constexpr OperationOf<Orders, void (OrdersWorkload::*)(Request&, RandomBits)>
+    Orders::kOperations[] = {
+        {"place", "write a new order", Access::write, 0.20, &Orders::route_new_order,
+         &Orders::place_order, &OrdersWorkload::draw_new_order},
+        {"get", "read one order by its id", Access::read, 0.31, &Orders::route_by_id,
+         &Orders::get_order, &OrdersWorkload::draw_existing_order},
+        {"list", "list a customer's latest orders", Access::scan, 0.25, &Orders::route_by_customer,
+         &Orders::list_orders_by_customer, &OrdersWorkload::set_customer_list_size},
+        {"update", "read one order by its id, then write its new status", Access::read_and_write,
+         0.22, &Orders::route_by_id, &Orders::update_order, &OrdersWorkload::draw_existing_order},
+        {"range", "read the orders of all customers in a time range", Access::scan, 0.02,
+         &Orders::route_by_time, &Orders::list_orders_by_time,
+         &OrdersWorkload::set_range_query_size},
+        {"batch", "read a large time range of orders, like a nightly batch job", Access::scan, 0,
+         &Orders::route_by_time, &Orders::list_orders_by_time,
+         &OrdersWorkload::set_batch_query_size},
 };
 constexpr auto kOrdersOperations = operation_descriptors_of(Orders::kOperations);
 
-OrderStream::OrderStream(std::unique_ptr<Workload> customers, const WorkloadInput& input,
-                         const OrdersConfig& config)
+OrdersWorkload::OrdersWorkload(std::unique_ptr<Workload> customers, const WorkloadInput& input,
+                               const OrdersConfig& config)
     : DerivedWorkload(std::move(customers), input, "customer"),
       config_(config),
       run_(input.duration),
@@ -518,7 +522,7 @@ OrderStream::OrderStream(std::unique_ptr<Workload> customers, const WorkloadInpu
   placed_.reserve(config.recent_orders);
 }
 
-RandomBits OrderStream::draw_random_bits_for_request(RequestId request) {
+RandomBits OrdersWorkload::draw_random_bits_for_request(RequestId request) {
   const RandomBits bits =
       request == next_request_ ? next_bits_ : stream_.bits({.request = request.value});
   // Prefetch the order that the next request will probably need; it is likely a CPU cache miss.
@@ -529,7 +533,7 @@ RandomBits OrderStream::draw_random_bits_for_request(RequestId request) {
   return bits;
 }
 
-void OrderStream::shape(Request& request) {
+void OrdersWorkload::shape(Request& request) {
   const RandomBits bits = draw_random_bits_for_request(request.id);
   own_customer_ = true;
   request.system_payload() = {.hash = bits.a,
@@ -537,7 +541,7 @@ void OrderStream::shape(Request& request) {
   (this->*Orders::kOperations[request.operation.index()].drawn)(request, bits);
 }
 
-void OrderStream::draw_new_order(Request& request, RandomBits) {
+void OrdersWorkload::draw_new_order(Request& request, [[maybe_unused]] RandomBits bits) {
   ++placed_by_.add(request.key);
   ++all_placed_;
   if (placed_.size() < config_.recent_orders) {
@@ -550,7 +554,7 @@ void OrderStream::draw_new_order(Request& request, RandomBits) {
 
 /// Targets one of the last `recent_orders` orders of this run. Until that many have been placed,
 /// some requests target an order from before the run.
-void OrderStream::draw_existing_order(Request& request, RandomBits bits) {
+void OrdersWorkload::draw_existing_order(Request& request, RandomBits bits) {
   const std::uint64_t which = uniform_int_below(bits.b, config_.recent_orders);
   own_customer_ = which >= placed_.size();
   const Order order = own_customer_
@@ -562,33 +566,33 @@ void OrderStream::draw_existing_order(Request& request, RandomBits bits) {
 
 // Row counts are capped by the number of existing orders.
 
-void OrderStream::set_customer_list_size(Request& request, RandomBits) {
+void OrdersWorkload::set_customer_list_size(Request& request, [[maybe_unused]] RandomBits bits) {
   const std::uint32_t* placed = placed_by_.find(request.key);
   const std::uint32_t all = config_.past_orders + (placed == nullptr ? 0 : *placed);
   request.rows = std::min(request.rows, all);
 }
 
-void OrderStream::set_range_query_size(Request& request, RandomBits) {
+void OrdersWorkload::set_range_query_size(Request& request, [[maybe_unused]] RandomBits bits) {
   cap_rows_at_existing_orders(request, config_.range_orders);
 }
 
-void OrderStream::set_batch_query_size(Request& request, RandomBits) {
+void OrdersWorkload::set_batch_query_size(Request& request, [[maybe_unused]] RandomBits bits) {
   cap_rows_at_existing_orders(request, config_.batch_orders);
 }
 
-void OrderStream::cap_rows_at_existing_orders(Request& request, std::uint32_t max_rows) const {
+void OrdersWorkload::cap_rows_at_existing_orders(Request& request, std::uint32_t max_rows) const {
   const double all = key_count() * config_.past_orders + static_cast<double>(all_placed_);
   request.rows = all < max_rows ? static_cast<std::uint32_t>(all) : max_rows;
 }
 
-std::string_view OrderStream::needs_every_request() const {
+std::string_view OrdersWorkload::needs_every_request() const {
   if (DerivedWorkload::mean_rows() > config_.past_orders) {
     return "lists grow with each order (/orders/past_orders, /workload/scan_length)";
   }
   return DerivedWorkload::needs_every_request();
 }
 
-std::optional<std::uint64_t> OrderStream::last_rank() const {
+std::optional<std::uint64_t> OrdersWorkload::last_rank() const {
   return own_customer_ ? DerivedWorkload::last_rank() : std::nullopt;
 }
 
@@ -621,7 +625,7 @@ class OrdersFactory final : public StoreFactory {
   }
   std::unique_ptr<Workload> workload(std::unique_ptr<Workload> base_workload,
                                      const WorkloadInput& input) const override {
-    return std::make_unique<OrderStream>(std::move(base_workload), input, config_);
+    return std::make_unique<OrdersWorkload>(std::move(base_workload), input, config_);
   }
   std::unique_ptr<System> build(const SystemInput& input) const override {
     return std::make_unique<Orders>(store_, config_, input);

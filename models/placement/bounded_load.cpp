@@ -126,12 +126,12 @@ struct BoundedLoadParameters {
 /// building takes O(partitions * log(tokens)). Source: Mirrokni, Thorup and Zadimoghaddam,
 /// "Consistent Hashing with Bounded Loads", SODA 2018. Here, partition positions are drawn once,
 /// and partitions are inserted in ID order.
-class BoundedLoad final : public EqualPartitions {
+class BoundedLoadPlacement final : public EqualPartitions {
  public:
   static PlacementSize size(const BoundedLoadParameters& params, const PlacementInput& input) {
     return estimate_size(params.partitions, input);
   }
-  BoundedLoad(const BoundedLoadParameters& p, const PlacementInput& input)
+  BoundedLoadPlacement(const BoundedLoadParameters& p, const PlacementInput& input)
       : EqualPartitions(p.partitions) {
     const std::vector<Member> members = ordered_members(input);
     const SpreadRule rule{members, input.replicas, input.spread};
@@ -143,7 +143,7 @@ class BoundedLoad final : public EqualPartitions {
     // Searches compress these paths (path halving).
     std::vector<std::uint32_t> next(tokens.size());
     std::iota(next.begin(), next.end(), 0u);
-    place(members, rule, [&](std::uint32_t partition) {
+    assign_partition_replicas(members, rule, [&](std::uint32_t partition) {
       const RandomBits bits = stream.bits({.request = partition, .entity = kNoNode});
       auto at = static_cast<std::uint32_t>(first_token_from(tokens, bits.a));
       while (remaining[tokens[at].member] == 0) {
@@ -153,8 +153,8 @@ class BoundedLoad final : public EqualPartitions {
         at = next[at];
       }
       remaining[tokens[at].member] -= 1;
-      return rule.choose(tokens.size(),
-                         [&](std::size_t i) { return tokens[(at + i) % tokens.size()].member; });
+      return rule.choose_replicas_by_preference(
+          tokens.size(), [&](std::size_t i) { return tokens[(at + i) % tokens.size()].member; });
     });
   }
   static std::optional<std::string> objection(const BoundedLoadParameters& params,
@@ -178,6 +178,6 @@ constinit const PlacementStrategy bounded_load{
         "leave moves O(1/epsilon^2) times the minimum, some between other nodes. Weights scale the "
         "bound.",
     .source = "Mirrokni, Thorup and Zadimoghaddam, SODA 2018",
-    .make = &PlacementFactoryOf<BoundedLoadParameters, BoundedLoad>::make};
+    .make = &PlacementFactoryOf<BoundedLoadParameters, BoundedLoadPlacement>::make};
 
 }  // namespace shardsim::placement

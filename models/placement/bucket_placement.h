@@ -44,7 +44,8 @@ class BucketPlacement final : public Placement {
  public:
   BucketPlacement(const Parameters& p, const PlacementInput& input)
       : BucketPlacement(p, ordered_members(input), input) {}
-  static std::optional<std::string> objection(const Parameters&, const PlacementInput& input) {
+  static std::optional<std::string> objection([[maybe_unused]] const Parameters& params,
+                                              const PlacementInput& input) {
     return validate_equal_weights(Parameters::kName, input);
   }
 
@@ -52,7 +53,7 @@ class BucketPlacement final : public Placement {
     const std::uint32_t bucket = buckets_.find(key.hash);
     Located located{.partition = PartitionId{bucket}, .replicas = {}};
     ReplicaSet& replicas = located.replicas;
-    if (rule_.copies() == 1) {
+    if (rule_.replicas_per_key() == 1) {
       replicas.push_back(owners_[bucket]);
       return located;
     }
@@ -72,7 +73,7 @@ class BucketPlacement final : public Placement {
   std::size_t partitions() const override { return owners_.size(); }
   ReplicaSet replicas_of(PartitionId bucket) const override {
     ReplicaSet replicas;
-    if (rule_.copies() == 1 && owners_[bucket.index()] != kNoOwner) {
+    if (rule_.replicas_per_key() == 1 && owners_[bucket.index()] != kNoOwner) {
       replicas.push_back(owners_[bucket.index()]);
     }
     return replicas;

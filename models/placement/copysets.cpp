@@ -25,7 +25,7 @@ class CopysetPermutation {
                      std::uint32_t order)
       : members_(members),
         rule_(rule),
-        neighbors_per_side_(rule.copies() - 1),
+        neighbors_per_side_(rule.replicas_per_key() - 1),
         stream_(seed, Purpose::placement),
         permutation_index_(order) {}
 
@@ -37,7 +37,7 @@ class CopysetPermutation {
     std::ranges::sort(shuffled, {}, [&](std::uint32_t m) {
       return std::pair{member_shuffle_random_bits(m), m};
     });
-    std::vector<std::vector<std::uint32_t>> left(rule_.domains());
+    std::vector<std::vector<std::uint32_t>> left(rule_.failure_domain_count());
     for (const std::uint32_t m : shuffled) left[rule_.domain_of(m)].push_back(m);
 
     // Orders domains by the number of members left; ties are broken at random.
@@ -105,20 +105,21 @@ class CopysetPermutation {
   std::uint32_t permutation_index_;
 };
 
-class Copysets final : public Placement {
+class CopysetPlacement final : public Placement {
  public:
-  Copysets(std::unique_ptr<Placement> first, const PlacementInput& input, std::uint32_t orders)
+  CopysetPlacement(std::unique_ptr<Placement> first, const PlacementInput& input,
+                   std::uint32_t orders)
       : primary_placement_(std::move(first)), permutation_count_(orders), permutations_(orders) {
-    const auto* previous = static_cast<const Copysets*>(input.previous);
+    const auto* previous = static_cast<const CopysetPlacement*>(input.previous);
     const std::vector<Member> members = ordered_members(input);
     const SpreadRule rule{members, input.replicas, input.spread};
-    copies_ = rule.copies();
+    copies_ = rule.replicas_per_key();
     nodes_ = members.back().node.index() + 1;
     sets_.resize(permutation_count_ * nodes_ * copies_);
     for (std::uint32_t order = 0; order < permutation_count_; ++order) {
       const auto permutation = build_permutation(members, rule, previous, order, input.seed);
       for (std::size_t at = 0; at < permutation.size(); ++at) {
-        const auto set = rule.choose(permutation.size(), [&](std::size_t i) {
+        const auto set = rule.choose_replicas_by_preference(permutation.size(), [&](std::size_t i) {
           return permutation[(at + i) % permutation.size()];
         });
         NodeId* row = &sets_[copyset_table_offset(order, members[permutation[at]].node)];
@@ -173,7 +174,8 @@ class Copysets final : public Placement {
   /// Builds permutation number `permutation_index`. Nodes keep their relative positions from the
   /// previous epoch.
   std::vector<std::uint32_t> build_permutation(const std::vector<Member>& members,
-                                               const SpreadRule& rule, const Copysets* previous,
+                                               const SpreadRule& rule,
+                                               const CopysetPlacement* previous,
                                                std::uint32_t permutation_index,
                                                std::uint64_t seed) const {
     const CopysetPermutation builder{members, rule, seed, permutation_index};
@@ -237,10 +239,10 @@ std::unique_ptr<Placement> place_in_copysets(const PlacementFactory& strategy,
   PlacementInput single = input;
   single.replicas = 1;
   if (input.previous != nullptr) {
-    single.previous = &static_cast<const Copysets*>(input.previous)->primary_placement();
+    single.previous = &static_cast<const CopysetPlacement*>(input.previous)->primary_placement();
   }
-  return std::make_unique<Copysets>(strategy.build(single), input,
-                                    scatter_width / min_scatter_width(replicas));
+  return std::make_unique<CopysetPlacement>(strategy.build(single), input,
+                                            scatter_width / min_scatter_width(replicas));
 }
 
 }  // namespace shardsim

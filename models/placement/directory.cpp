@@ -33,20 +33,20 @@ struct DirectoryParameters {
 /// may displace a secondary. A lookup takes O(1). With replication, building takes O(partitions *
 /// members). Sources: Ghemawat, Gobioff and Leung (GFS), SOSP 2003, a master's map; Adya et al.
 /// (Slicer), OSDI 2016.
-class Directory final : public EqualPartitions {
+class DirectoryPlacement final : public EqualPartitions {
  public:
   static PlacementSize size(const DirectoryParameters& params, const PlacementInput& input) {
     return estimate_size(params.partitions, input);
   }
-  Directory(const DirectoryParameters& params, const PlacementInput& input)
+  DirectoryPlacement(const DirectoryParameters& params, const PlacementInput& input)
       : EqualPartitions(params.partitions) {
     const std::vector<Member> members = ordered_members(input);
     const SpreadRule rule{members, input.replicas, input.spread};
     const RendezvousHash rendezvous_hash{members, input.seed};
-    const auto* previous = dynamic_cast<const Directory*>(input.previous);
+    const auto* previous = dynamic_cast<const DirectoryPlacement*>(input.previous);
     const auto owners =
         reassign_ranges(params.partitions, previous, members, rendezvous_hash, input.seed);
-    place(members, rule, [&](std::uint32_t partition) {
+    assign_partition_replicas(members, rule, [&](std::uint32_t partition) {
       return choose_range_replicas(owners[partition], partition, rule, rendezvous_hash, input.seed);
     });
   }
@@ -61,6 +61,6 @@ constinit const PlacementStrategy directory{
         "Every node is within one partition of its weighted share. A membership change moves the "
         "fewest partitions that restore these shares. O(1) lookup, 4 bytes per partition replica.",
     .source = "Ghemawat et al. (GFS), SOSP 2003; Adya et al. (Slicer), OSDI 2016",
-    .make = &PlacementFactoryOf<DirectoryParameters, Directory>::make};
+    .make = &PlacementFactoryOf<DirectoryParameters, DirectoryPlacement>::make};
 
 }  // namespace shardsim::placement

@@ -57,14 +57,21 @@ class EqualPartitions : public Placement {
   /// Sets the replicas of all partitions: `choose_replicas(partition)` chooses them among the
   /// members by `rule`. Call it once.
   template <class ChoiceOf>
-  void place(const std::vector<Member>& members, const SpreadRule& rule,
-             const ChoiceOf& choose_replicas) {
-    copies_ = rule.copies();
+  void assign_partition_replicas(const std::vector<Member>& members, const SpreadRule& rule,
+                                 const ChoiceOf& choose_replicas) {
+    copies_ = rule.replicas_per_key();
     nodes_.reserve(partitions_ * copies_);
     for (std::uint32_t p = 0; p < partitions_; ++p) {
       const SpreadRule::Choice choice = choose_replicas(p);
       for (std::size_t i = 0; i < copies_; ++i) nodes_.push_back(members[choice[i]].node);
     }
+  }
+
+  // Compatibility aliases.
+  template <class ChoiceOf>
+  void place(const std::vector<Member>& members, const SpreadRule& rule,
+             const ChoiceOf& choose_replicas) {
+    assign_partition_replicas(members, rule, choose_replicas);
   }
 
  private:

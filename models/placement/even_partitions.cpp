@@ -12,7 +12,7 @@ EvenPartitions::EvenPartitions(std::uint32_t partitions, const PlacementInput& i
   const std::vector<Member> members = ordered_members(input);
   const SpreadRule rule{members, input.replicas, input.spread};
   const RendezvousHash rendezvous_hash{members, input.seed};
-  copies_ = rule.copies();
+  copies_ = rule.replicas_per_key();
 
   std::vector<SpreadRule::Choice> copies(count_, SpreadRule::Choice{rule});
   std::vector<std::size_t> held(members.size());

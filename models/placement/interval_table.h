@@ -59,7 +59,7 @@ class IntervalTable {
     for (; node != end; ++node) replicas.push_back(NodeId{*node});
     return replicas;
   }
-  std::size_t rows() const { return rows_; }
+  std::size_t interval_count() const { return rows_; }
   Bytes memory() const {
     return Bytes{
         static_cast<std::int64_t>((words_.capacity() + first_.capacity()) * sizeof(std::uint32_t))};
@@ -67,6 +67,7 @@ class IntervalTable {
 
   // Compatibility aliases.
   std::uint64_t last(std::size_t row) const { return interval_end(row); }
+  std::size_t rows() const { return interval_count(); }
 
  private:
   static constexpr std::uint32_t kLongestScan = 16;

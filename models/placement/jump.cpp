@@ -13,7 +13,7 @@ namespace shardsim::placement {
 namespace {
 
 struct JumpParameters {
-  void describe(Fields&) {}
+  void describe([[maybe_unused]] Fields& settings) {}
 };
 
 /// Jump hash over the members in ascending order of NodeId: buckets 0 .. n-1.
@@ -27,16 +27,18 @@ struct JumpParameters {
 /// Only the last bucket can be removed cheaply. When the member at index k < n-1 leaves, the later
 /// members shift by one bucket, and (n-1-k)/n + (n-2)/(n(n-1)) of the keys move (with replication
 /// factor 1). A draw takes O(log n), also if it is skipped. The only memory is the list of nodes.
-class Jump final : public NodePlacement {
+class JumpHashPlacement final : public NodePlacement {
  public:
-  Jump(const JumpParameters&, const PlacementInput& input) : Jump(ordered_members(input), input) {}
-  static std::optional<std::string> objection(const JumpParameters&, const PlacementInput& input) {
+  JumpHashPlacement(const JumpParameters&, const PlacementInput& input)
+      : JumpHashPlacement(ordered_members(input), input) {}
+  static std::optional<std::string> objection([[maybe_unused]] const JumpParameters& params,
+                                              const PlacementInput& input) {
     return validate_equal_weights("jump", input);
   }
 
   Located locate(const Key& key) const override {
     const auto n = static_cast<std::uint32_t>(partitions());
-    if (rule().copies() == 1) return located(jump_hash(key.hash, n));
+    if (rule().replicas_per_key() == 1) return key_location_for(jump_hash(key.hash, n));
     const std::array drawn =
         jump_hashes<3>({key.hash, rehash(key.hash, 1), rehash(key.hash, 2)}, n);
     SpreadRule::Choice choice{rule()};
@@ -45,7 +47,7 @@ class Jump final : public NodePlacement {
       choice.offer(attempt < drawn.size() ? drawn[attempt]
                                           : jump_hash(rehash(key.hash, attempt), n));
     });
-    return located(choice);
+    return key_location_for(choice);
   }
   Bytes memory() const override {
     return node_table_memory() +
@@ -53,7 +55,7 @@ class Jump final : public NodePlacement {
   }
 
  private:
-  Jump(const std::vector<Member>& members, const PlacementInput& input)
+  JumpHashPlacement(const std::vector<Member>& members, const PlacementInput& input)
       : NodePlacement(members, input) {}
 };
 
@@ -68,6 +70,6 @@ constinit const PlacementStrategy jump{
         "Removing any node but the last renumbers the later nodes. O(log n), no memory, no "
         "weights.",
     .source = "Lamping and Veach, A Fast, Minimal Memory, Consistent Hash Algorithm, 2014",
-    .make = &PlacementFactoryOf<JumpParameters, Jump>::make};
+    .make = &PlacementFactoryOf<JumpParameters, JumpHashPlacement>::make};
 
 }  // namespace shardsim::placement

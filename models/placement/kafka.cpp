@@ -87,7 +87,7 @@ class KafkaTopic final : public Placement {
     const auto* previous = dynamic_cast<const KafkaTopic*>(input.previous);
     const auto leaders =
         reassign_ranges(params.partitions, previous, members, rendezvous_hash, input.seed);
-    copies_ = rule.copies();
+    copies_ = rule.replicas_per_key();
     nodes_.reserve(params.partitions * copies_);
     for (std::uint32_t p = 0; p < params.partitions; ++p) {
       const auto choice = choose_range_replicas(leaders[p], p, rule, rendezvous_hash, input.seed);

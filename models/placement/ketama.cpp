@@ -72,7 +72,7 @@ namespace {
 struct KetamaParameters {
   void describe(Fields& settings);
 };
-void KetamaParameters::describe(Fields&) {}
+void KetamaParameters::describe([[maybe_unused]] Fields& settings) {}
 
 /// The ring of memcached's clients: each server has 160 points, four from each MD5 digest of
 /// "name-number".
@@ -90,11 +90,11 @@ void KetamaParameters::describe(Fields&) {}
 ///
 /// Memory: 12 to 16 bytes for each point, and 4 for each replica of it. Sources: see ketama_ring();
 /// secondary replicas follow Dynamo's clockwise walk.
-class Ketama final : public RingPlacement {
+class KetamaPlacement final : public RingPlacement {
  public:
-  Ketama(const KetamaParameters&, const PlacementInput& input)
-      : Ketama(input, ordered_members(input)) {}
-  static std::optional<std::string> objection(const KetamaParameters&,
+  KetamaPlacement(const KetamaParameters&, const PlacementInput& input)
+      : KetamaPlacement(input, ordered_members(input)) {}
+  static std::optional<std::string> objection([[maybe_unused]] const KetamaParameters& params,
                                               const PlacementInput& input) {
     const std::vector<Member>& members = input.membership.members;
     double all = 0;
@@ -110,7 +110,7 @@ class Ketama final : public RingPlacement {
   }
 
  private:
-  Ketama(const PlacementInput& input, const std::vector<Member>& members)
+  KetamaPlacement(const PlacementInput& input, const std::vector<Member>& members)
       : RingPlacement(ketama_tokens(members), members,
                       SpreadRule{members, input.replicas, input.spread}) {}
 
@@ -146,7 +146,7 @@ constinit const PlacementStrategy ketama{
     .source =
         "libmemcached 1.1.4, hosts.cc, after libketama (Jones, Last.fm, 2007); Karger et al., STOC "
         "1997",
-    .make = &PlacementFactoryOf<KetamaParameters, Ketama>::make,
+    .make = &PlacementFactoryOf<KetamaParameters, KetamaPlacement>::make,
     .hash_of_name = &ketama_key_hash};
 
 }  // namespace shardsim::placement

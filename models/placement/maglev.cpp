@@ -83,13 +83,13 @@ struct MaglevParameters {
 /// Secondary replicas go to the nodes of the slots that follow (the paper has replication factor
 /// 1). With weights, a node has its share of the slots to within a few. Building takes O(M ln M)
 /// for M slots. Source: Eisenbud et al., NSDI 2016, section 3.4; for weights see maglev_table().
-class Maglev final : public EqualPartitions {
+class MaglevPlacement final : public EqualPartitions {
  public:
   static PlacementSize size(const MaglevParameters& params, const PlacementInput& input) {
     return estimate_size(params.table_size, input);
   }
-  Maglev(const MaglevParameters& p, const PlacementInput& input)
-      : Maglev(p, input, ordered_members(input)) {}
+  MaglevPlacement(const MaglevParameters& p, const PlacementInput& input)
+      : MaglevPlacement(p, input, ordered_members(input)) {}
   static std::optional<std::string> objection(const MaglevParameters& params,
                                               const PlacementInput& input) {
     const std::size_t nodes = input.membership.members.size();
@@ -105,8 +105,8 @@ class Maglev final : public EqualPartitions {
   }
 
  private:
-  Maglev(const MaglevParameters& params, const PlacementInput& input,
-         const std::vector<Member>& members)
+  MaglevPlacement(const MaglevParameters& params, const PlacementInput& input,
+                  const std::vector<Member>& members)
       : EqualPartitions(params.table_size) {
     const RandomStream stream{input.seed, Purpose::placement};
     std::vector<MaglevBackend> backends;
@@ -120,8 +120,8 @@ class Maglev final : public EqualPartitions {
     }
     const std::vector<std::uint32_t> table = maglev_table(params.table_size, backends);
     const SpreadRule rule{members, input.replicas, input.spread};
-    place(members, rule, [&](std::size_t slot) {
-      return rule.choose(table.size(), [&](std::size_t i) {
+    assign_partition_replicas(members, rule, [&](std::size_t slot) {
+      return rule.choose_replicas_by_preference(table.size(), [&](std::size_t i) {
         const std::size_t at = slot + i;
         return table[at < table.size() ? at : at - table.size()];
       });
@@ -139,6 +139,6 @@ constinit const PlacementStrategy maglev{
         "node and a few between existing nodes: about half a percent at M = 65537. Lookup: one "
         "read.",
     .source = "Eisenbud et al. (Maglev), NSDI 2016, section 3.4",
-    .make = &PlacementFactoryOf<MaglevParameters, Maglev>::make};
+    .make = &PlacementFactoryOf<MaglevParameters, MaglevPlacement>::make};
 
 }  // namespace shardsim::placement

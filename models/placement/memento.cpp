@@ -74,7 +74,7 @@ namespace {
 struct MementoParameters {
   static constexpr std::string_view kName = "memento";
 
-  void describe(Fields&) {}
+  void describe([[maybe_unused]] Fields& settings) {}
 };
 
 }  // namespace

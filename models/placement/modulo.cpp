@@ -10,7 +10,7 @@ namespace shardsim::placement {
 namespace {
 
 struct ModuloParameters {
-  void describe(Fields&) {}
+  void describe([[maybe_unused]] Fields& settings) {}
 };
 
 /// Modulo hashing: a key goes to bucket hash mod n. The buckets are the members in ascending order
@@ -19,22 +19,22 @@ struct ModuloParameters {
 /// Shares are even. When the number of nodes changes from a to b, only min(a,b)/lcm(a,b) of the
 /// keys stay: from 10 to 11 nodes, 10/11 of the keys move. A lookup takes O(1), and reads a table
 /// that has 4 bytes for each replica and node.
-class Modulo final : public Placement {
+class HashModuloPlacement final : public Placement {
  public:
-  Modulo(const ModuloParameters&, const PlacementInput& input) {
+  HashModuloPlacement(const ModuloParameters&, const PlacementInput& input) {
     const std::vector<Member> members = ordered_members(input);
     const SpreadRule rule{members, input.replicas, input.spread};
     buckets_ = members.size();
-    copies_ = rule.copies();
+    copies_ = rule.replicas_per_key();
     nodes_.reserve(buckets_ * copies_);
     for (std::size_t bucket = 0; bucket < buckets_; ++bucket) {
-      const auto choice = rule.choose(buckets_, [&](std::size_t i) {
+      const auto choice = rule.choose_replicas_by_preference(buckets_, [&](std::size_t i) {
         return static_cast<std::uint32_t>((bucket + i) % buckets_);
       });
       for (std::size_t i = 0; i < copies_; ++i) nodes_.push_back(members[choice[i]].node);
     }
   }
-  static std::optional<std::string> objection(const ModuloParameters&,
+  static std::optional<std::string> objection([[maybe_unused]] const ModuloParameters& params,
                                               const PlacementInput& input) {
     return validate_equal_weights("modulo", input);
   }
@@ -69,6 +69,6 @@ constinit const PlacementStrategy modulo{
         "Even shares. From a to b nodes a key stays with probability min(a,b)/lcm(a,b): 10 to 11 "
         "moves 10/11 of the keys against a minimum of 1/11. O(1), no weights.",
     .source = "Folklore; the baseline of Karger et al., STOC 1997",
-    .make = &PlacementFactoryOf<ModuloParameters, Modulo>::make};
+    .make = &PlacementFactoryOf<ModuloParameters, HashModuloPlacement>::make};
 
 }  // namespace shardsim::placement

@@ -43,10 +43,10 @@ struct MultiProbeParameters {
 ///
 /// A lookup makes k probes. Memory: 28 to 44 bytes for each point. Source: Appleton and O'Reilly,
 /// "Multi-probe consistent hashing", arXiv:1505.00062, 2015.
-class MultiProbe final : public NodePlacement {
+class MultiProbePlacement final : public NodePlacement {
  public:
-  MultiProbe(const MultiProbeParameters& p, const PlacementInput& input)
-      : MultiProbe(p, input, ordered_members(input)) {}
+  MultiProbePlacement(const MultiProbeParameters& p, const PlacementInput& input)
+      : MultiProbePlacement(p, input, ordered_members(input)) {}
   static std::optional<std::string> objection(const MultiProbeParameters& params,
                                               const PlacementInput& input) {
     // A node's point count is rounded to an integer. The rounding must not add more imbalance than
@@ -79,13 +79,13 @@ class MultiProbe final : public NodePlacement {
       }
       choice.offer(walk.next());
     }
-    return located(choice);
+    return key_location_for(choice);
   }
   Bytes memory() const override { return node_table_memory() + ring_.memory(); }
 
  private:
-  MultiProbe(const MultiProbeParameters& p, const PlacementInput& input,
-             const std::vector<Member>& members)
+  MultiProbePlacement(const MultiProbeParameters& p, const PlacementInput& input,
+                      const std::vector<Member>& members)
       : NodePlacement(members, input),
         ring_(random_tokens(members, p.points, input.seed), p.probes) {}
 
@@ -102,6 +102,6 @@ constinit const PlacementStrategy multi_probe{
         "Load imbalance (max/mean) is k/(k-1) with k probes; shares vary by 1/sqrt(2k-1). n to n+1 "
         "moves 1/(n+1) of the keys on average, all to the new node. O(n) memory.",
     .source = "Appleton and O'Reilly, Multi-probe consistent hashing, arXiv:1505.00062, 2015",
-    .make = &PlacementFactoryOf<MultiProbeParameters, MultiProbe>::make};
+    .make = &PlacementFactoryOf<MultiProbeParameters, MultiProbePlacement>::make};
 
 }  // namespace shardsim::placement

@@ -32,12 +32,12 @@ std::vector<double> MultiProbeRing::key_shares_by_member(std::size_t members) co
     std::uint32_t member;
   };
   std::vector<Arc> arcs;
-  arcs.reserve(points());
-  for (std::size_t i = 0; i < points(); ++i) {
-    const std::uint64_t before = i > 0 ? positions_[i - 1] : positions_[points() - 1];
+  arcs.reserve(ring_point_count());
+  for (std::size_t i = 0; i < ring_point_count(); ++i) {
+    const std::uint64_t before = i > 0 ? positions_[i - 1] : positions_[ring_point_count() - 1];
     // The arc before the first point begins at the last point.
     const std::uint64_t length = positions_[i] - before;
-    const bool whole = points() == 1;
+    const bool whole = ring_point_count() == 1;
     arcs.push_back({whole ? 1.0 : static_cast<double>(length) * 0x1p-64, members_[i]});
   }
   std::ranges::sort(arcs, {}, &Arc::length);
@@ -85,7 +85,7 @@ std::uint32_t MultiProbeRing::Walk::next() {
     min_distance = distance < min_distance ? distance : min_distance;
   }
   const std::uint32_t found = ring_->members_[point_[best]];
-  point_[best] = point_[best] + 1 < ring_->points() ? point_[best] + 1 : 0;
+  point_[best] = point_[best] + 1 < ring_->ring_point_count() ? point_[best] + 1 : 0;
   distance_[best] = ring_->positions_[point_[best]] - (h1_ + best * h2_);
   return found;
 }

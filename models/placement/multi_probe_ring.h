@@ -49,7 +49,7 @@ class MultiProbeRing {
     std::array<std::uint64_t, kMaxProbes> distance_;  // the distance from each probe to that point
   };
 
-  std::size_t points() const { return members_.size(); }
+  std::size_t ring_point_count() const { return members_.size(); }
 
   /// The share of keys that each of `members` owns, assuming independent probes, as in the paper's
   /// analysis. In fact they are only pairwise independent. With two probes, or with many points,
@@ -69,6 +69,7 @@ class MultiProbeRing {
 
   // Compatibility aliases.
   std::vector<double> shares(std::size_t members) const { return key_shares_by_member(members); }
+  std::size_t points() const { return ring_point_count(); }
 
  private:
   /// The first hash ring point at or after `ring_position`, wrapping around.

@@ -17,7 +17,7 @@ class NodePlacement : public Placement {
   std::size_t partitions() const final { return nodes_.size(); }
   ReplicaSet replicas_of(PartitionId partition) const final {
     ReplicaSet replicas;
-    if (rule_.copies() == 1) replicas.push_back(nodes_[partition.index()]);
+    if (rule_.replicas_per_key() == 1) replicas.push_back(nodes_[partition.index()]);
     return replicas;
   }
 
@@ -31,12 +31,12 @@ class NodePlacement : public Placement {
   const SpreadRule& rule() const { return rule_; }
   NodeId node(std::uint32_t member) const { return nodes_[member]; }
   /// The location of an unreplicated key that `owner_member` owns.
-  Located located(std::uint32_t owner_member) const {
+  Located key_location_for(std::uint32_t owner_member) const {
     Located located{.partition = PartitionId{owner_member}, .replicas = {}};
     located.replicas.push_back(nodes_[owner_member]);
     return located;
   }
-  Located located(const SpreadRule::Choice& choice) const {
+  Located key_location_for(const SpreadRule::Choice& choice) const {
     Located located{.partition = PartitionId{choice[0]}, .replicas = {}};
     for (std::size_t i = 0; i < choice.size(); ++i) located.replicas.push_back(nodes_[choice[i]]);
     return located;
@@ -47,6 +47,8 @@ class NodePlacement : public Placement {
 
   // Compatibility aliases.
   Bytes memory_of_nodes() const { return node_table_memory(); }
+  Located located(const SpreadRule::Choice& choice) const { return key_location_for(choice); }
+  Located located(std::uint32_t owner_member) const { return key_location_for(owner_member); }
 
  private:
   SpreadRule rule_;

@@ -30,8 +30,8 @@ PartitionMap::PartitionMap(std::span<const Piece> pieces, bool keeps_order)
 
 std::vector<Placement::Piece> PartitionMap::pieces() const {
   std::vector<Piece> pieces;
-  pieces.reserve(rows_.rows());
-  for (std::size_t row = 0; row < rows_.rows(); ++row) {
+  pieces.reserve(rows_.interval_count());
+  for (std::size_t row = 0; row < rows_.interval_count(); ++row) {
     pieces.push_back({rows_.interval_end(row), {partition_ids_[row], rows_.replicas(row)}});
   }
   return pieces;

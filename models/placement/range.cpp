@@ -33,9 +33,9 @@ struct RangeParameters {
 /// a join moves data only to the new node. A lookup takes O(1) if positions are spread evenly, else
 /// up to O(log partitions). With replication, building takes O(ranges * members). Source: Chang et
 /// al. (Bigtable), OSDI 2006, section 5.2 and after it HBase, TiKV, CockroachDB.
-class KeyRanges final : public Placement {
+class KeyRangePlacement final : public Placement {
  public:
-  KeyRanges(const RangeParameters& params, const PlacementInput& input) {
+  KeyRangePlacement(const RangeParameters& params, const PlacementInput& input) {
     const std::vector<Member> members = ordered_members(input);
     const SpreadRule rule{members, input.replicas, input.spread};
     const RendezvousHash rendezvous_hash{members, input.seed};
@@ -43,28 +43,29 @@ class KeyRanges final : public Placement {
         compute_range_upper_bounds(params.partitions, input.sorted_positions);
     const auto owners = assign_ranges(lasts.size(), members, rendezvous_hash, input.seed);
     std::vector<NodeId> nodes;
-    nodes.reserve(lasts.size() * rule.copies());
+    nodes.reserve(lasts.size() * rule.replicas_per_key());
     for (std::size_t range = 0; range < lasts.size(); ++range) {
       const auto choice =
           choose_range_replicas(owners[range], range, rule, rendezvous_hash, input.seed);
-      for (std::size_t i = 0; i < rule.copies(); ++i) nodes.push_back(members[choice[i]].node);
+      for (std::size_t i = 0; i < rule.replicas_per_key(); ++i)
+        nodes.push_back(members[choice[i]].node);
     }
-    ranges_ = IntervalTable{lasts, nodes, rule.copies()};
+    ranges_ = IntervalTable{lasts, nodes, rule.replicas_per_key()};
   }
 
   Located locate(const Key& key) const override {
     const std::size_t row = ranges_.find(key.position);
     return {PartitionId{static_cast<std::uint32_t>(row)}, ranges_.replicas(row)};
   }
-  std::size_t partitions() const override { return ranges_.rows(); }
+  std::size_t partitions() const override { return ranges_.interval_count(); }
   bool keeps_order() const override { return true; }
   ReplicaSet replicas_of(PartitionId partition) const override {
     return ranges_.replicas(partition.index());
   }
   std::vector<Piece> pieces() const override {
     std::vector<Piece> pieces;
-    pieces.reserve(ranges_.rows());
-    for (std::uint32_t row = 0; row < ranges_.rows(); ++row) {
+    pieces.reserve(ranges_.interval_count());
+    for (std::uint32_t row = 0; row < ranges_.interval_count(); ++row) {
       pieces.push_back({ranges_.interval_end(row), {PartitionId{row}, ranges_.replicas(row)}});
     }
     return pieces;
@@ -104,6 +105,6 @@ constinit const PlacementStrategy range{
         "Every node is within one range of its weighted share, so keys are balanced, but adjacent "
         "hot keys share a partition. n to n+1 moves 1/(n+1) of the ranges, to the new node.",
     .source = "Chang et al. (Bigtable), OSDI 2006, section 5.2",
-    .make = &PlacementFactoryOf<RangeParameters, KeyRanges>::make};
+    .make = &PlacementFactoryOf<RangeParameters, KeyRangePlacement>::make};
 
 }  // namespace shardsim::placement

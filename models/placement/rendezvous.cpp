@@ -10,7 +10,7 @@ namespace shardsim::placement {
 namespace {
 
 struct RendezvousParameters {
-  void describe(Fields&) {}
+  void describe([[maybe_unused]] Fields& settings) {}
 };
 
 /// Rendezvous (highest random weight) hashing: each key gives every node a pseudo-random score, and
@@ -23,21 +23,22 @@ struct RendezvousParameters {
 /// changes its shape. Memory: 16 bytes for each node. A partition is the set of keys with the same
 /// primary; their secondaries differ. Source: Thaler and Ravishankar, IEEE/ACM ToN 1998; straw2 of
 /// Ceph uses the same rule.
-class Rendezvous final : public NodePlacement {
+class RendezvousPlacement final : public NodePlacement {
  public:
-  Rendezvous(const RendezvousParameters&, const PlacementInput& input)
-      : Rendezvous(ordered_members(input), input) {}
+  RendezvousPlacement(const RendezvousParameters&, const PlacementInput& input)
+      : RendezvousPlacement(ordered_members(input), input) {}
 
   Located locate(const Key& key) const override {
-    if (rule().copies() == 1) return located(rendezvous_hash_.top_ranked_member(key.hash));
+    if (rule().replicas_per_key() == 1)
+      return key_location_for(rendezvous_hash_.top_ranked_member(key.hash));
     SpreadRule::Choice choice{rule()};
     rendezvous_hash_.choose_remaining_replicas(key.hash, choice);
-    return located(choice);
+    return key_location_for(choice);
   }
   Bytes memory() const override { return node_table_memory() + rendezvous_hash_.memory(); }
 
  private:
-  Rendezvous(const std::vector<Member>& members, const PlacementInput& input)
+  RendezvousPlacement(const std::vector<Member>& members, const PlacementInput& input)
       : NodePlacement(members, input), rendezvous_hash_(members, input.seed) {}
 
   RendezvousHash rendezvous_hash_;
@@ -52,7 +53,7 @@ constinit const PlacementStrategy rendezvous{
         "Shares are weight / total weight, exactly. n to n+1 moves 1/(n+1) of the keys, all to the "
         "new node; the same holds for secondary replicas. O(n) per lookup.",
     .source = "Thaler and Ravishankar 1998; Schindelhauer and Schomaker 2005 (weights)",
-    .make = &PlacementFactoryOf<RendezvousParameters, Rendezvous>::make,
+    .make = &PlacementFactoryOf<RendezvousParameters, RendezvousPlacement>::make,
     .compares_all_nodes = true};
 
 }  // namespace shardsim::placement

@@ -81,8 +81,9 @@ struct WeightedCosts {
   const std::uint64_t* salts;
   const double* weights;
   static constexpr bool kCheap = false;
-  static Bound hash_threshold_for_cost_limit(Cost) { return {}; }
-  bool is_member_cost_below_limit(std::size_t member_index, Cost limit, Bound, Cost& cost) const {
+  static Bound hash_threshold_for_cost_limit([[maybe_unused]] Cost limit) { return {}; }
+  bool is_member_cost_below_limit(std::size_t member_index, Cost limit,
+                                  [[maybe_unused]] Bound bound, Cost& cost) const {
     const double u =
         uniform_unit_interval(finalize_hash(hash_without_final_mix(key, salts[member_index])));
     // -ln u > 1 - u, so the exact cost also exceeds the limit and the logarithm can be skipped.
@@ -90,7 +91,10 @@ struct WeightedCosts {
     cost = -portable_log(u) / weights[member_index];
     return cost < limit;
   }
-  static bool all_batch_costs_exceed_limit(std::size_t, Bound) { return false; }
+  static bool all_batch_costs_exceed_limit([[maybe_unused]] std::size_t first_member,
+                                           [[maybe_unused]] Bound bound) {
+    return false;
+  }
   static constexpr Cost kMaxCost = 1e300;
 };
 
@@ -104,7 +108,7 @@ void choose_replicas_from_distinct_domains(const Costs& costs, std::size_t membe
     std::uint32_t member;
   };
   const SpreadRule& rule = choice.rule();
-  const std::size_t need = rule.copies() - choice.size();
+  const std::size_t need = rule.replicas_per_key() - choice.size();
   std::array<Candidate, kMaxReplicas> best;  // best candidates, by ascending cost
   std::size_t found = 0;
   typename Costs::Cost limit = Costs::kMaxCost;
@@ -144,7 +148,7 @@ void choose_replicas_from_few_domains(const EqualWeightCosts& costs, std::size_t
     min_cost = std::min(min_cost, cost);
   }
   while (!choice.complete()) {
-    auto& winner = *std::ranges::min_element(std::span{best}.first(rule.domains()));
+    auto& winner = *std::ranges::min_element(std::span{best}.first(rule.failure_domain_count()));
     choice.take(winner.second);
     winner.first = EqualWeightCosts::kMaxCost;
   }
@@ -189,9 +193,9 @@ std::uint32_t lowest_cost_member(const Costs& costs, std::size_t members,
 
 template <class Costs>
 void add_lowest_cost_replicas(const Costs& costs, std::size_t members, SpreadRule::Choice& choice) {
-  if (choice.rule().domains() >= choice.rule().copies()) {
+  if (choice.rule().failure_domain_count() >= choice.rule().replicas_per_key()) {
     if constexpr (Costs::kCheap) {
-      if (choice.size() == 0 && choice.rule().domains() <= kFewDomains)
+      if (choice.size() == 0 && choice.rule().failure_domain_count() <= kFewDomains)
         return choose_replicas_from_few_domains(costs, members, choice);
     }
     return choose_replicas_from_distinct_domains(costs, members, choice);

@@ -26,10 +26,10 @@ class RingOfRandomTokens final : public EqualPartitions {
     const std::vector<Member> members = ordered_members(input);
     const SpreadRule rule{members, input.replicas, input.spread};
     const std::vector<RingToken> tokens = random_tokens(members, virtual_nodes, input.seed);
-    place(members, rule, [&](std::uint32_t p) {
+    assign_partition_replicas(members, rule, [&](std::uint32_t p) {
       const std::size_t first = first_token_from(tokens, last_hash(p, partitions));
-      return rule.choose(tokens.size(),
-                         [&](std::size_t i) { return tokens[(first + i) % tokens.size()].member; });
+      return rule.choose_replicas_by_preference(
+          tokens.size(), [&](std::size_t i) { return tokens[(first + i) % tokens.size()].member; });
     });
   }
 };
@@ -44,9 +44,9 @@ class RingOfEqualShares final : public EqualPartitions {
     const auto owners = reassign_ranges(partitions, previous, members,
                                         RendezvousHash{members, input.seed}, input.seed);
     const auto n = static_cast<std::uint32_t>(members.size());
-    place(members, rule, [&](std::size_t p) {
+    assign_partition_replicas(members, rule, [&](std::size_t p) {
       // If the following partitions have too few distinct owners, fall back to the other members.
-      return rule.choose(partitions + members.size(), [&](std::size_t i) {
+      return rule.choose_replicas_by_preference(partitions + members.size(), [&](std::size_t i) {
         return i < partitions ? owners[(p + i) % partitions]
                               : static_cast<std::uint32_t>((owners[p] + i - partitions) % n);
       });

@@ -75,19 +75,20 @@ RingPlacement::RingPlacement(const std::vector<RingToken>& tokens,
   std::vector<std::uint64_t> lasts;
   std::vector<NodeId> nodes;
   lasts.reserve(tokens_ + 1);
-  nodes.reserve((tokens_ + 1) * rule.copies());
+  nodes.reserve((tokens_ + 1) * rule.replicas_per_key());
   for (std::size_t first = 0; first < tokens_; ++first) {
-    const auto choice = rule.choose(tokens_, [&](std::size_t i) {
+    const auto choice = rule.choose_replicas_by_preference(tokens_, [&](std::size_t i) {
       const std::size_t at = first + i;
       return tokens[at < tokens_ ? at : at - tokens_].member;
     });
     lasts.push_back(tokens[first].place);
-    for (std::size_t i = 0; i < rule.copies(); ++i) nodes.push_back(members[choice[i]].node);
+    for (std::size_t i = 0; i < rule.replicas_per_key(); ++i)
+      nodes.push_back(members[choice[i]].node);
   }
   // The ring wraps around: hashes after the last token belong to the first token.
   lasts.push_back(UINT64_MAX);
-  for (std::size_t i = 0; i < rule.copies(); ++i) nodes.push_back(nodes[i]);
-  arcs_ = IntervalTable{lasts, nodes, rule.copies()};
+  for (std::size_t i = 0; i < rule.replicas_per_key(); ++i) nodes.push_back(nodes[i]);
+  arcs_ = IntervalTable{lasts, nodes, rule.replicas_per_key()};
 }
 
 std::vector<Placement::Piece> RingPlacement::pieces() const {

@@ -130,13 +130,13 @@ struct SlotsParameters {
 /// merge the Redis slots. A generated key is a number, and its slot is the top bits of its hash,
 /// which are spread as evenly as CRC-16 should be. With replication, building takes O(slots *
 /// nodes). Source: Redis Cluster specification; src/redis-cli.c (cluster create).
-class Slots final : public EqualPartitions {
+class HashSlotPlacement final : public EqualPartitions {
  public:
   static PlacementSize size(const SlotsParameters& params, const PlacementInput& input) {
     return estimate_size(params.slots, input);
   }
-  Slots(const SlotsParameters& p, const PlacementInput& input)
-      : Slots(p, input, ordered_members(input)) {}
+  HashSlotPlacement(const SlotsParameters& p, const PlacementInput& input)
+      : HashSlotPlacement(p, input, ordered_members(input)) {}
   static std::optional<std::string> objection(const SlotsParameters& params,
                                               const PlacementInput& input) {
     const std::vector<Member>& members = input.membership.members;
@@ -152,11 +152,11 @@ class Slots final : public EqualPartitions {
   }
 
  private:
-  Slots(const SlotsParameters& params, const PlacementInput& input,
-        const std::vector<Member>& members)
+  HashSlotPlacement(const SlotsParameters& params, const PlacementInput& input,
+                    const std::vector<Member>& members)
       : EqualPartitions(params.slots) {
     std::vector<std::uint32_t> slot_members;
-    if (const auto* previous = dynamic_cast<const Slots*>(input.previous)) {
+    if (const auto* previous = dynamic_cast<const HashSlotPlacement*>(input.previous)) {
       std::vector<NodeId> owners;
       for (std::uint32_t slot = 0; slot < previous->partitions(); ++slot) {
         owners.push_back(previous->replicas_of(PartitionId{slot})[0]);
@@ -168,7 +168,7 @@ class Slots final : public EqualPartitions {
     }
     const SpreadRule rule{members, input.replicas, input.spread};
     const RendezvousHash rendezvous_hash{members, input.seed};
-    place(members, rule, [&](std::uint32_t slot) {
+    assign_partition_replicas(members, rule, [&](std::uint32_t slot) {
       return choose_range_replicas(slot_members[slot], slot, rule, rendezvous_hash, input.seed);
     });
   }
@@ -189,7 +189,7 @@ constinit const PlacementStrategy slots{
         "trace get their Redis slots, so keys with the same hash tag share a slot; generated keys "
         "are spread evenly over all slots.",
     .source = "Redis Cluster specification; redis-cli --cluster create",
-    .make = &PlacementFactoryOf<SlotsParameters, Slots>::make,
+    .make = &PlacementFactoryOf<SlotsParameters, HashSlotPlacement>::make,
     .hash_of_name = &redis_key_hash};
 
 }  // namespace shardsim::placement

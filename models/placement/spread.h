@@ -38,8 +38,8 @@ class SpreadRule {
   SpreadRule(const std::vector<Member>& members, std::size_t replicas, Spread spread);
 
   /// The number of replicas of each key: min(replicas, members).
-  std::size_t copies() const { return copies_; }
-  std::size_t domains() const { return domains_; }
+  std::size_t replicas_per_key() const { return copies_; }
+  std::size_t failure_domain_count() const { return domains_; }
   std::uint32_t domain_of(std::uint32_t member) const { return domain_[member]; }
 
   /// The replicas of one key that have been chosen so far. Trivially copyable; allocates nothing.
@@ -97,7 +97,8 @@ class SpreadRule {
   /// `preference_count`. Entries may repeat members, but must name each member at least once. The
   /// walk ends at the entry of the last replica.
   template <class MemberAt>
-  Choice choose(std::size_t preference_count, const MemberAt& member_at) const {
+  Choice choose_replicas_by_preference(std::size_t preference_count,
+                                       const MemberAt& member_at) const {
     Choice choice{*this};
     for (std::size_t i = 0; !choice.complete();) {
       if (choice.round_over()) {
@@ -108,6 +109,14 @@ class SpreadRule {
       choice.offer(member_at(i++));
     }
     return choice;
+  }
+
+  // Compatibility aliases.
+  std::size_t copies() const { return replicas_per_key(); }
+  std::size_t domains() const { return failure_domain_count(); }
+  template <class MemberAt>
+  Choice choose(std::size_t preference_count, const MemberAt& member_at) const {
+    return choose_replicas_by_preference(preference_count, member_at);
   }
 
  private:

@@ -17,7 +17,7 @@ namespace shardsim::placement {
 namespace {
 
 struct Straw2Parameters {
-  void describe(Fields&) {}
+  void describe([[maybe_unused]] Fields& settings) {}
 };
 
 /// Ceph's CRUSH with straw2 buckets. The tree has a root, the racks or zones that replicas are
@@ -39,11 +39,11 @@ struct Straw2Parameters {
 /// A draw takes O(domains + nodes of one domain), and there are somewhat more draws than replicas.
 /// A partition is the set of keys with the same primary; their secondaries differ. Sources: Weil et
 /// al. (CRUSH), SC 2006, section 3.2; straw2: Linux commit 958a27658d94.
-class Straw2 final : public NodePlacement {
+class Straw2Placement final : public NodePlacement {
  public:
-  Straw2(const Straw2Parameters&, const PlacementInput& input)
-      : Straw2(with_fixed_point_weights(ordered_members(input)), input) {}
-  static std::optional<std::string> objection(const Straw2Parameters&,
+  Straw2Placement(const Straw2Parameters&, const PlacementInput& input)
+      : Straw2Placement(with_fixed_point_weights(ordered_members(input)), input) {}
+  static std::optional<std::string> objection([[maybe_unused]] const Straw2Parameters& params,
                                               const PlacementInput& input) {
     const double min_weight =
         std::ranges::min(input.membership.members, {}, &Member::weight).weight;
@@ -58,14 +58,14 @@ class Straw2 final : public NodePlacement {
   Located locate(const Key& key) const override {
     SpreadRule::Choice choice{rule()};
     choice.take(pick_member(root_.top_ranked_member(key.hash), key.hash));
-    const std::size_t draws = rule().copies() + kRetries;
+    const std::size_t draws = rule().replicas_per_key() + kRetries;
     for (std::uint32_t r = 1; r < draws && !choice.complete() && !choice.round_over(); ++r) {
       const std::uint64_t draw = rehash(key.hash, r);
       const std::uint32_t domain = root_.top_ranked_member(draw);
       if (!domain_has_replica(choice, domain)) choice.take(pick_member(domain, draw));
     }
     nodes_.choose_remaining_replicas(key.hash, choice);
-    return located(choice);
+    return key_location_for(choice);
   }
   Bytes memory() const override {
     Bytes all = node_table_memory() +
@@ -86,7 +86,7 @@ class Straw2 final : public NodePlacement {
     RendezvousHash straws;
   };
 
-  Straw2(const std::vector<Member>& members, const PlacementInput& input)
+  Straw2Placement(const std::vector<Member>& members, const PlacementInput& input)
       : NodePlacement(members, input), nodes_(members, input.seed), root_(nodes_) {
     if (input.spread == Spread::node) return;
     std::map<std::uint32_t, std::vector<std::uint32_t>> by_domain;
@@ -146,7 +146,7 @@ constinit const PlacementStrategy straw2{
         "all replicas, but 13.4% move, as in Ceph. Without racks or zones, primaries match "
         "rendezvous hashing.",
     .source = "Weil et al. (CRUSH), SC 2006, section 3.2; straw2: Linux commit 958a27658d94",
-    .make = &PlacementFactoryOf<Straw2Parameters, Straw2>::make,
+    .make = &PlacementFactoryOf<Straw2Parameters, Straw2Placement>::make,
     .compares_all_nodes = true};
 
 }  // namespace shardsim::placement

@@ -17,7 +17,7 @@ constexpr double kMinMoveGain = 1e-9;
 // The report of a move names at most this many rejected targets.
 constexpr std::size_t kMaxReportedRefusals = 4;
 
-std::uint32_t index_of(std::span<const PlannedNode> nodes, NodeId node) {
+std::uint32_t planned_node_index(std::span<const PlannedNode> nodes, NodeId node) {
   const auto at =
       std::ranges::lower_bound(nodes, node, {}, [](const PlannedNode& n) { return n.member.node; });
   SHARDSIM_CHECK(at != nodes.end() && at->member.node == node, "replicas are on member nodes");
@@ -32,7 +32,7 @@ Balance::Balance(const PlannerInput& input)
     const PlannedPartition& partition = input.partitions[p];
     replicas_.push_back(partition.replicas);
     for (const NodeId node : partition.replicas) {
-      const std::uint32_t at = index_of(input.nodes, node);
+      const std::uint32_t at = planned_node_index(input.nodes, node);
       holds_[at].push_back(p);
       load_[at] += partition.load;
     }
@@ -72,7 +72,7 @@ Balance::Fit Balance::check_move_constraints(std::uint32_t partition, std::uint3
   std::size_t in_source_domain = 0;
   for (const NodeId other : replicas) {
     if (other == leaves) continue;
-    const std::uint32_t domain = domain_of(index_of(input_->nodes, other));
+    const std::uint32_t domain = domain_of(planned_node_index(input_->nodes, other));
     in_target_domain += domain == domain_of(to_node) ? 1 : 0;
     in_source_domain += domain == domain_of(from_node) ? 1 : 0;
   }
@@ -106,7 +106,8 @@ std::optional<std::uint32_t> Balance::best_partition_to_move(std::uint32_t from_
   return found;
 }
 
-PlannedMove Balance::move(std::uint32_t partition, std::uint32_t from_node, std::uint32_t to_node) {
+PlannedMove Balance::move_replica(std::uint32_t partition, std::uint32_t from_node,
+                                  std::uint32_t to_node) {
   const double load = input_->partitions[partition].load;
   const NodeId leaves = input_->nodes[from_node].member.node;
   const NodeId joins = input_->nodes[to_node].member.node;

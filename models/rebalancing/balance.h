@@ -52,7 +52,7 @@ class Balance {
                                                       bool skip_recently_moved) const;
 
   /// Moves the replica and returns the move with its reason.
-  PlannedMove move(std::uint32_t partition, std::uint32_t from_node, std::uint32_t to_node);
+  PlannedMove move_replica(std::uint32_t partition, std::uint32_t from_node, std::uint32_t to_node);
   /// Describes the first targets that ranked ahead of `to_node`, and why each was rejected.
   std::string describe_rejected_targets(std::uint32_t from_node, std::uint32_t to_node,
                                         bool skip_recently_moved) const;
@@ -73,6 +73,9 @@ class Balance {
   using Place = NodeLevel;
   auto best(std::uint32_t from_node, std::uint32_t to_node, bool skip_recently_moved) const {
     return best_partition_to_move(from_node, to_node, skip_recently_moved);
+  }
+  PlannedMove move(std::uint32_t partition, std::uint32_t from_node, std::uint32_t to_node) {
+    return move_replica(partition, from_node, to_node);
   }
 
  private:

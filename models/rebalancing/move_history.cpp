@@ -4,7 +4,8 @@
 
 namespace shardsim {
 
-MoveHistory::Verdict MoveHistory::record(PartitionId partition, NodeId from, NodeId to, Time now) {
+MoveHistory::Verdict MoveHistory::record_and_classify_move(PartitionId partition, NodeId from,
+                                                           NodeId to, Time now) {
   if (partition.index() >= past_.size()) past_.resize(partition.index() + 1);
   std::vector<Past>& past = past_[partition.index()];
   Verdict verdict;

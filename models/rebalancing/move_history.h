@@ -19,7 +19,7 @@ class MoveHistory {
     bool returned{};
   };
   /// Records the start of a replica move, and returns whether it repeats or reverses a recent move.
-  Verdict record(PartitionId partition, NodeId from, NodeId to, Time now);
+  Verdict record_and_classify_move(PartitionId partition, NodeId from, NodeId to, Time now);
   /// Whether a replica of the partition began to move less than `cool_down` ago.
   bool moved_within(PartitionId partition, Duration cool_down, Time now) const;
 
@@ -36,6 +36,9 @@ class MoveHistory {
   double thrash() const { return undone_load_transfer_fraction(); }
   void shift(NodeId from, NodeId to, double amount) {
     return record_load_transfer(from, to, amount);
+  }
+  Verdict record(PartitionId partition, NodeId from, NodeId to, Time now) {
+    return record_and_classify_move(partition, from, to, now);
   }
 
  private:

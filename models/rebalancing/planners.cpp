@@ -35,7 +35,7 @@ std::vector<PlannedMove> plan_greedily(const PlannerInput& input) {
       if (!partition) continue;
       const std::uint32_t target = to.node;
       std::string refused = balance.describe_rejected_targets(from.node, target, false);
-      moves.push_back(balance.move(*partition, from.node, target));
+      moves.push_back(balance.move_replica(*partition, from.node, target));
       moves.back().refused = std::move(refused);
       moved = true;
       break;
@@ -90,7 +90,7 @@ std::vector<PlannedMove> plan_by_threshold(const PlannerInput& input) {
     const auto pick = pick_next_move(balance);
     if (!pick) break;
     std::string refused = balance.describe_rejected_targets(pick->from, pick->to, true);
-    moves.push_back(balance.move(pick->partition, pick->from, pick->to));
+    moves.push_back(balance.move_replica(pick->partition, pick->from, pick->to));
     moves.back().refused = std::move(refused);
   }
   return moves;

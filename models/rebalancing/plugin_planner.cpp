@@ -22,14 +22,14 @@ class MoveValidator {
       partition_indices_[input.partitions[i].id.value] = i;
   }
 
-  PlannedMove apply(const JsonValue& move) {
+  PlannedMove validate_and_apply_move(const JsonValue& move) {
     ++number_;
-    const std::uint32_t id = read_id(move, "partition");
+    const std::uint32_t id = read_id_field_of_move(move, "partition");
     const auto found = partition_indices_.find(id);
     if (found == partition_indices_.end()) fail(fmt::format("there is no partition {}", id));
     const std::uint32_t partition = found->second;
-    const NodeId source{read_id(move, "from")};
-    const NodeId target{read_id(move, "to")};
+    const NodeId source{read_id_field_of_move(move, "from")};
+    const NodeId target{read_id_field_of_move(move, "to")};
     const std::uint32_t from = index_of_live_node(source);
     const std::uint32_t to = index_of_live_node(target);
     if (!balance_.replicas_of(partition).contains(source)) {
@@ -44,7 +44,7 @@ class MoveValidator {
           "the {} of node {} has more other replicas of partition {} than that of node {}",
           replica_spread_name(input_.spread), target.value, id, source.value));
     }
-    PlannedMove planned = balance_.move(partition, from, to);
+    PlannedMove planned = balance_.move_replica(partition, from, to);
     if (const JsonValue* reason = move.find("reason"); reason != nullptr && reason->is_string()) {
       planned.reason = reason->text;
     }
@@ -55,7 +55,7 @@ class MoveValidator {
   [[noreturn]] void fail(const std::string& cause) const {
     throw PluginError(fmt::format("move {}: {}", number_, cause));
   }
-  std::uint32_t read_id(const JsonValue& move, std::string_view key) const {
+  std::uint32_t read_id_field_of_move(const JsonValue& move, std::string_view key) const {
     const std::optional<std::uint32_t> id = parse_plugin_id(move.find(key));
     if (!id) fail(fmt::format("needs \"{}\", a non-negative integer", key));
     return *id;
@@ -108,7 +108,7 @@ std::string PluginPlanner::format_request(const PlannerInput& input) const {
   return text + "]}";
 }
 
-std::vector<PlannedMove> PluginPlanner::plan(const PlannerInput& input) {
+std::vector<PlannedMove> PluginPlanner::request_moves_from_plugin(const PlannerInput& input) {
   ++round_;
   try {
     if (connection_ == nullptr) connection_ = plugin_.connect();
@@ -120,7 +120,8 @@ std::vector<PlannedMove> PluginPlanner::plan(const PlannerInput& input) {
     }
     MoveValidator validator{input};
     std::vector<PlannedMove> moves;
-    for (const JsonValue& move : list.elements) moves.push_back(validator.apply(move));
+    for (const JsonValue& move : list.elements)
+      moves.push_back(validator.validate_and_apply_move(move));
     return moves;
   } catch (const PluginError& e) {
     connection_.reset();
@@ -130,12 +131,14 @@ std::vector<PlannedMove> PluginPlanner::plan(const PlannerInput& input) {
 }
 
 PlannerKind planner_kind_of(const Plugin& plugin) {
-  return {.name = plugin.name,
-          .summary = "a plug-in (--planner)",
-          .theory = "",
-          .source = "",
-          .plan = [](const PlannerInput& input) { return input.plugin->plan(input); },
-          .keeps_threshold = true};
+  return {
+      .name = plugin.name,
+      .summary = "a plug-in (--planner)",
+      .theory = "",
+      .source = "",
+      .plan =
+          [](const PlannerInput& input) { return input.plugin->request_moves_from_plugin(input); },
+      .keeps_threshold = true};
 }
 
 }  // namespace shardsim

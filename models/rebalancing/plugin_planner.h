@@ -23,7 +23,7 @@ class PluginPlanner {
 
   /// Requests the moves of one round and checks that each is legal. Throws PluginError, which names
   /// the round and the cause.
-  std::vector<PlannedMove> plan(const PlannerInput& input);
+  std::vector<PlannedMove> request_moves_from_plugin(const PlannerInput& input);
 
  private:
   std::string format_request(const PlannerInput& input) const;

@@ -11,10 +11,10 @@ namespace shardsim {
 
 namespace {
 
-class Repair {
+class ReplicaRepairPlanner {
  public:
-  Repair(std::vector<PlannedPartition>& partitions, std::span<const PlannedNode> nodes,
-         std::size_t replicas, Spread spread)
+  ReplicaRepairPlanner(std::vector<PlannedPartition>& partitions,
+                       std::span<const PlannedNode> nodes, std::size_t replicas, Spread spread)
       : partitions_(partitions),
         nodes_(nodes),
         wanted_(std::min(replicas, nodes.size())),
@@ -159,7 +159,7 @@ class Repair {
 std::vector<PlannedMove> repair(std::vector<PlannedPartition>& partitions,
                                 std::span<const PlannedNode> nodes, std::size_t replicas,
                                 Spread spread) {
-  return Repair{partitions, nodes, replicas, spread}.plan_moves();
+  return ReplicaRepairPlanner{partitions, nodes, replicas, spread}.plan_moves();
 }
 
 }  // namespace shardsim

@@ -54,10 +54,10 @@ std::optional<Cut> make_split_at(std::optional<std::uint64_t> position,
              key_fraction_up_to(stored_positions, *position - 1)};
 }
 
-class Resizing {
+class PartitionResizer {
  public:
-  Resizing(std::span<const MeasuredPartition> partitions, const SplitRule& rule,
-           KeyPositions requested, KeyPositions stored)
+  PartitionResizer(std::span<const MeasuredPartition> partitions, const SplitRule& rule,
+                   KeyPositions requested, KeyPositions stored)
       : before_(partitions), rule_(rule), requested_(requested), stored_(stored) {
     std::uint32_t max_id = 0;
     for (const MeasuredPartition& p : partitions) {
@@ -73,7 +73,7 @@ class Resizing {
     bool just_resized = true;
     for (const MeasuredPartition& p : before_) {
       if (const auto cut = choose_split_point(p, first)) {
-        split(p, *cut);
+        split_partition_at(p, *cut);
         just_resized = true;
       } else if (!just_resized && can_merge(result_.partitions.back(), p)) {
         merge_into_previous_partition(p);
@@ -114,7 +114,7 @@ class Resizing {
     return two_parts ? cut : std::nullopt;
   }
 
-  void split(const MeasuredPartition& partition, const Cut& cut) {
+  void split_partition_at(const MeasuredPartition& partition, const Cut& cut) {
     MeasuredPartition left = partition;
     left.piece.last = cut.last;
     left.rate *= cut.left_rate_share;
@@ -174,7 +174,8 @@ class Resizing {
 ResizeResult resize_partitions(std::span<const MeasuredPartition> partitions, const SplitRule& rule,
                                std::span<const std::uint64_t> requested_positions,
                                std::span<const std::uint64_t> stored_positions) {
-  return Resizing{partitions, rule, requested_positions, stored_positions}.split_and_merge();
+  return PartitionResizer{partitions, rule, requested_positions, stored_positions}
+      .split_and_merge();
 }
 
 }  // namespace shardsim

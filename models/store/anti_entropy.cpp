@@ -25,7 +25,7 @@ std::uint64_t merkle_leaf_of(const Key& key, std::uint32_t depth) {
 
 AntiEntropy::AntiEntropy(Shards& shards, std::uint64_t seed)
     : ReplicaWork(shards, seed), config_(shards.config().replication.repair) {
-  cluster_.counters().after_warmup([this] { counters_ = {}; });
+  cluster_.counters().call_when_warmup_ends([this] { counters_ = {}; });
 }
 
 void AntiEntropy::start() {
@@ -52,7 +52,7 @@ Process AntiEntropy::run_repair_rounds() {
 
 void AntiEntropy::estimate_keys_per_node_pair() {
   overlaps_.clear();
-  overlaps_epoch_ = shards_.epoch();
+  overlaps_epoch_ = shards_.membership_epoch_number();
   const std::vector<Key> keys = shards_.key_sample(kOverlapSampleKeys);
   for (const Key& key : keys) {
     const ReplicaSet replicas = shards_.route(key).replicas;
@@ -65,7 +65,7 @@ void AntiEntropy::estimate_keys_per_node_pair() {
 }
 
 void AntiEntropy::plan_repair_round() {
-  if (overlaps_epoch_ != shards_.epoch()) estimate_keys_per_node_pair();
+  if (overlaps_epoch_ != shards_.membership_epoch_number()) estimate_keys_per_node_pair();
   const Versions& versions = shards_.versions();
   shared_.clear();
   for (Versions::Index record = 0; record < versions.size(); ++record) {
@@ -104,7 +104,7 @@ Process AntiEntropy::run_repair_exchange(Pair pair) {
   bool completed = true;
   for (const char hashed : trees.answers()) completed = completed && hashed != kAborted;
   if (completed) {
-    const Difference difference = diff_trees(pair);
+    const Difference difference = compare_merkle_trees(pair);
     // Hashes to send: the root, and both children of each tree node on the path to a differing
     // leaf.
     const std::uint32_t depth = config_.anti_entropy.depth;
@@ -148,7 +148,7 @@ Process AntiEntropy::build_merkle_tree(NodeId node, std::uint64_t rows,
   completion.answer(done == rows ? kDone : kAborted);
 }
 
-AntiEntropy::Difference AntiEntropy::diff_trees(const Pair& pair) const {
+AntiEntropy::Difference AntiEntropy::compare_merkle_trees(const Pair& pair) const {
   Difference difference;
   const Versions& versions = shards_.versions();
   for (std::size_t first = pair.first; first < pair.last;) {

@@ -60,7 +60,7 @@ class AntiEntropy final : public ReplicaWork {
   void plan_repair_round();
   Process run_repair_exchange(Pair pair);
   Process build_merkle_tree(NodeId node, std::uint64_t rows, Join<char>::Branch completion);
-  Difference diff_trees(const Pair& pair) const;
+  Difference compare_merkle_trees(const Pair& pair) const;
   Task<bool> send_repair_message(NodeId from, NodeId to, Bytes message_size);
   Task<bool> repair_rows(NodeId from, NodeId to, const Difference& difference, Bytes size);
   ReplicaRequest next_replica_request(NodeId from, NodeId to) {

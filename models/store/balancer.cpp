@@ -60,7 +60,7 @@ Balancer::Balancer(const TableView& table, std::uint64_t seed)
       kind_(config_.planner_kind()),
       rule_(split_rule_of(config_)),
       history_(config_.repeat_window) {
-  if (const Plugin* plugin = config_.plugin())
+  if (const Plugin* plugin = config_.planner_plugin())
     plugin_ = std::make_unique<PluginPlanner>(*plugin, config_.balance_metric_name(), seed);
 }
 
@@ -167,11 +167,11 @@ Balancer::Partitions Balancer::measure_partitions() const {
     if (number < rates_.size()) p.rate = rates_[number];
     if (number < work_.size()) p.work = work_[number];
   }
-  measure_bytes(partitions);
+  measure_partition_sizes(partitions);
   return partitions;
 }
 
-void Balancer::measure_bytes(Partitions& partitions) const {
+void Balancer::measure_partition_sizes(Partitions& partitions) const {
   const double all = table_.keys.count() * static_cast<double>(table_.record_size.count);
   const bool by_hash = !table_.now.placement->keeps_order();
   constexpr double kGrown = 1.01;  // resample once the table has grown by 1%
@@ -208,7 +208,7 @@ void Balancer::measure_bytes(Partitions& partitions) const {
   }
 }
 
-double Balancer::load_of(const MeasuredPartition& partition) const {
+double Balancer::partition_load_to_balance(const MeasuredPartition& partition) const {
   switch (config_.by) {
     case BalanceBy::storage:
       return partition.bytes;
@@ -228,7 +228,7 @@ std::vector<PlannedPartition> Balancer::build_partition_list_for_planner(
   planned.reserve(partitions.size());
   for (const MeasuredPartition& p : partitions) {
     const Located& located = p.piece.located;
-    planned.push_back({located.partition, located.replicas, load_of(p),
+    planned.push_back({located.partition, located.replicas, partition_load_to_balance(p),
                        history_.moved_within(located.partition, config_.cool_down, now), p.rate,
                        p.bytes});
   }
@@ -288,7 +288,7 @@ void Balancer::log_moves(const Partitions& before, const Partitions& after,
   for (const MeasuredPartition& p : after) {
     const auto copies = static_cast<double>(p.piece.located.replicas.size());
     bytes += p.bytes * copies;
-    load += load_of(p) * copies;
+    load += partition_load_to_balance(p) * copies;
   }
   const auto share = [](double part, double all) { return all > 0 ? part / all : 0; };
   const Time now = current_time();
@@ -312,8 +312,8 @@ void Balancer::log_moves(const Partitions& before, const Partitions& after,
         reason.reason = fmt::format("partition {} becomes one with its neighbour {}",
                                     old.piece.located.partition.value, id.value);
       }
-      const MoveHistory::Verdict verdict = history_.record(id, m.from, m.to, now);
-      history_.record_load_transfer(m.from, m.to, share(load_of(part), load));
+      const MoveHistory::Verdict verdict = history_.record_and_classify_move(id, m.from, m.to, now);
+      history_.record_load_transfer(m.from, m.to, share(partition_load_to_balance(part), load));
       reason.repeated = verdict.repeated;
       reason.returned = verdict.returned;
       ++log.moves;

@@ -73,8 +73,8 @@ class Balancer {
   using Partitions = std::vector<MeasuredPartition>;
   void update_request_rates();
   Partitions measure_partitions() const;
-  void measure_bytes(Partitions& partitions) const;
-  double load_of(const MeasuredPartition& partition) const;
+  void measure_partition_sizes(Partitions& partitions) const;
+  double partition_load_to_balance(const MeasuredPartition& partition) const;
   std::vector<PlannedPartition> build_partition_list_for_planner(
       const Partitions& partitions) const;
   std::vector<PlannedNode> build_node_list_for_planner(const Membership& membership) const;

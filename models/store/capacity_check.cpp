@@ -20,7 +20,7 @@ struct UnitDemand {
 };
 
 /// A token bucket of the capacity model, and the demand on it.
-struct UnitLimit {
+struct CapacityUnitLimit {
   std::string setting;
   std::string consumer;  ///< consumer of the capacity units, such as "the table"
   double demand{};       ///< capacity units/s requested
@@ -64,8 +64,8 @@ std::map<std::size_t, UnitDemand> capacity_unit_demand_by_table(
 }
 
 /// The limits that a table's demand for read units or write units is subject to.
-std::vector<UnitLimit> capacity_unit_limits(const MitigationsConfig& config,
-                                            const UnitDemand& demand, bool for_reads) {
+std::vector<CapacityUnitLimit> capacity_unit_limits(const MitigationsConfig& config,
+                                                    const UnitDemand& demand, bool for_reads) {
   const CapacityConfig& c = config.capacity();
   const char* const kind = for_reads ? "read" : "write";
   const double quota = (for_reads ? c.read_units : c.write_units).per_second;
@@ -74,18 +74,19 @@ std::vector<UnitLimit> capacity_unit_limits(const MitigationsConfig& config,
   const std::string hardware_setting = fmt::format("/store/capacity/partition_{}_units", kind);
   const double partition = demand.hottest_key + (demand.total - demand.hottest_key) / c.partitions;
   // The bucket of the hardware limit holds one second of units.
-  std::vector<UnitLimit> all{
+  std::vector<CapacityUnitLimit> all{
       {quota_setting, "the table", demand.total, quota, "its provisioned", seconds(c.saved),
        fmt::format("more than {}/s, or a lower request rate", readable_count(demand.total))},
       {hardware_setting, "the hottest key", demand.hottest_key, hardware, "a partition's limit of",
        1,
        for_reads ? "cache or replicate the key (/store/mitigations); more partitions do not help"
                  : "salt the key; more partitions do not help"}};
-  if (demand.hottest_key <= hardware && !config.has(mitigation::split_for_heat)) {
+  if (demand.hottest_key <= hardware &&
+      !config.has_mitigation_of_kind(mitigation::split_for_heat)) {
     all.push_back({hardware_setting, "the most loaded partition", partition, hardware,
                    "a partition's limit of", 1, "more /store/capacity/partitions"});
   }
-  if (demand.total <= quota && !config.has(mitigation::adaptive_capacity)) {
+  if (demand.total <= quota && !config.has_mitigation_of_kind(mitigation::adaptive_capacity)) {
     all.push_back({quota_setting, "the partition with the hottest key", partition,
                    quota / c.partitions, "its share of", seconds(c.saved),
                    fmt::format("more than {}/s, or adaptive_capacity (/store/mitigations)",
@@ -103,10 +104,10 @@ std::vector<Problem> capacity_warnings(const MitigationsConfig& config, const Wo
   if (!config.limits_capacity()) return found;
   const double run_s = seconds(std::min(duration, workload.length().value_or(duration)));
   for (const bool reads : {true, false}) {
-    std::optional<UnitLimit> first;  // the limit that throttles first
+    std::optional<CapacityUnitLimit> first;  // the limit that throttles first
     for (const auto& [table, demand] :
          capacity_unit_demand_by_table(config, workload, operations, uses, reads)) {
-      for (const UnitLimit& l : capacity_unit_limits(config, demand, reads)) {
+      for (const CapacityUnitLimit& l : capacity_unit_limits(config, demand, reads)) {
         // The margin keeps rounding errors from flagging a demand that equals its limit.
         if (l.demand <= l.limit * (1 + 1e-9)) continue;
         if (!first || l.seconds_until_throttled() < first->seconds_until_throttled()) first = l;

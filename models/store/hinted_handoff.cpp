@@ -20,7 +20,7 @@ HintedHandoff::HintedHandoff(Shards& shards, std::uint64_t seed)
       sloppy_(on_ && shards.config().replication.repair.sloppy_quorum) {
   cluster_.counters().add_without_warmup_reset(
       [this] { return view_struct_as_load_counters(counters_); });
-  cluster_.counters().after_warmup([this] {
+  cluster_.counters().call_when_warmup_ends([this] {
     // Hints pending at the end of the warm-up carry over into the measurement.
     counters_ = {.hints_waiting = counters_.hints_waiting,
                  .most_hints_waiting = counters_.hints_waiting,

@@ -18,7 +18,7 @@ struct IndexWrites {
   void add(Table* index, const Key& entry, Bytes size, std::uint16_t records = 1) {
     writes[n++] = {index, entry, size, records};
   }
-  std::span<const Write> all() const { return std::span{writes}.first(n); }
+  std::span<const Write> pending_writes() const { return std::span{writes}.first(n); }
 };
 
 /// Pending index writes: synchronous (`now`) and asynchronous (`later`).

@@ -44,7 +44,7 @@ class KeyScheme {
     return parts;
   }
   /// The same scheme with a different seed for hashing partition keys.
-  KeyScheme reseeded(std::uint64_t seed) const {
+  KeyScheme with_hash_seed(std::uint64_t seed) const {
     KeyScheme other = *this;
     other.seed_ = seed;
     return other;
@@ -71,7 +71,7 @@ class KeyScheme {
       const std::shared_ptr<const Placement>& placement) const;
 
   // Compatibility aliases.
-  KeyScheme drawn_anew(std::uint64_t seed) const { return reseeded(seed); }
+  KeyScheme drawn_anew(std::uint64_t seed) const { return with_hash_seed(seed); }
   std::shared_ptr<const Placement> whole(const std::shared_ptr<const Placement>& p) const {
     return adapt_placement_to_record_keys(p);
   }

@@ -23,7 +23,8 @@ LeaderBased::LeaderBased(Shards& shards, std::uint64_t seed)
 Located LeaderBased::locate_replica_group(const Route& route) const {
   // During a migration, a route lists the record's current holders, but its group still follows the
   // old placement.
-  if (route.epoch == shards_.epoch() && !shards_.rebalancer().is_migrating()) [[likely]]
+  if (route.epoch == shards_.membership_epoch_number() && !shards_.rebalancer().is_migrating())
+      [[likely]]
     return {route.partition, route.replicas};
   return shards_.placement().locate(route.key);
 }

@@ -26,7 +26,7 @@ Version LeaderBased::append_and_replicate(ReplicaRequest request, const Key& key
   const Version version{(std::uint64_t{g.term} << kTermShift) | ++last_write_};
   SHARDSIM_CHECK(last_write_ >> kTermShift == 0, "leaders write at most 2^34 times in a run");
   SHARDSIM_CHECK(version.value >> Versions::kBits == 0, "a group has at most 2^14 terms");
-  g.log.trim(g.members.size(), simulation_.now() - kLogRetention);
+  g.log.trim_old_committed_entries(g.members.size(), simulation_.now() - kLogRetention);
   g.log.append({.version = version,
                 .previous = versions.version_on_node(request.record, leader),
                 .record = request.record,

@@ -246,9 +246,9 @@ void Leaderless::send_writes(ReplicaRequest request, const Route& route, Version
     request.to = route.replicas[i];
     if (cluster_.is_believed_up(request.from, request.to)) {
       if (messages_.is_batching()) [[unlikely]] {
-        write_replica_batched(request, version, shards_.epoch(), quorum.branch());
+        write_replica_batched(request, version, shards_.membership_epoch_number(), quorum.branch());
       } else {
-        write_replica(request, version, shards_.epoch(), quorum.branch());
+        write_replica(request, version, shards_.membership_epoch_number(), quorum.branch());
       }
     } else if (handoff_.is_enabled() && handoff_.should_store_hint(request.to)) {
       send_hint(request, route, down++, version, quorum);
@@ -321,7 +321,7 @@ Process Leaderless::write_replica_batched(ReplicaRequest request, Version versio
 bool Leaderless::apply_if_owner(const ReplicaRequest& request, Version version,
                                 std::uint32_t epoch) {
   const Versions::Index record = request.record;
-  if (epoch != shards_.epoch() &&
+  if (epoch != shards_.membership_epoch_number() &&
       !shards_.route(shards_.versions().key(record)).replicas.contains(request.to)) {
     return false;
   }

@@ -13,8 +13,8 @@ Leadership::Leadership(Shards& shards, std::uint64_t seed,
       config_(shards.config().replication),
       random_(seed, Purpose::election),
       on_new_leader_(std::move(on_new_leader)),
-      epoch_(shards.epoch()) {
-  cluster_.counters().after_warmup([this] {
+      epoch_(shards.membership_epoch_number()) {
+  cluster_.counters().call_when_warmup_ends([this] {
     counters_ = {};
     measured_from_ = cluster_.simulation().now();
   });
@@ -397,7 +397,7 @@ std::vector<std::uint32_t> Leadership::handle_disk_loss(NodeId node) {
 // Epoch changes.
 
 void Leadership::begin_epoch() {
-  epoch_ = shards_.epoch();
+  epoch_ = shards_.membership_epoch_number();
   ++generation_;
   epoch_incarnations_.clear();
   for (std::uint32_t i = 0; i < cluster_.size(); ++i) {

@@ -84,7 +84,7 @@ class Leadership : public CountedByCluster {
   std::uint32_t placement_epoch_count() const { return generation_; }
   /// Rebuilds the replication groups if the table has a new placement epoch.
   void refresh_replica_groups_for_epoch() {
-    if (epoch_ != shards_.epoch()) [[unlikely]]
+    if (epoch_ != shards_.membership_epoch_number()) [[unlikely]]
       begin_epoch();
   }
 

@@ -6,7 +6,7 @@
 namespace shardsim {
 
 Outbox::Outbox(Service& service, Duration interval) : service_(service), interval_(interval) {
-  service.cluster_.counters().after_warmup([this] { lag_.begin_measurement(); });
+  service.cluster_.counters().call_when_warmup_ends([this] { lag_.begin_measurement(); });
 }
 
 Simulation& Outbox::simulation() const { return service_.simulation(); }
@@ -24,15 +24,17 @@ std::uint32_t Outbox::incarnation_of(NodeId node) const {
   return service_.cluster_[node].incarnation();
 }
 
-Task<Reply> Outbox::put(const CoordinatedRequest& coordinated, const Write& write) {
+Task<Reply> Outbox::write_to_table(const CoordinatedRequest& coordinated, const Write& write) {
   return write.table->put(coordinated, write.key, write.size, write.records);
 }
 
-Task<Reply> Outbox::put_all(const CoordinatedRequest& coordinated, std::span<const Write> writes) {
+Task<Reply> Outbox::write_to_tables_in_parallel(const CoordinatedRequest& coordinated,
+                                                std::span<const Write> writes) {
   return service_.put_all(coordinated, writes);
 }
 
-Task<Duration> Outbox::deliver(Attempt* attempt, NodeId node, std::span<const Write> writes) {
+Task<Duration> Outbox::deliver_writes_with_retries(Attempt* attempt, NodeId node,
+                                                   std::span<const Write> writes) {
   *attempt = Service::make_background_attempt(*attempt);
   const Time written = simulation().now();
   ++pending_;

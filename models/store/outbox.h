@@ -23,13 +23,15 @@ class Outbox : public CountedByCluster {
 
   /// Delivers `writes` sequentially for a record that `attempt` has just written on `node`. Returns
   /// the delivery lag. Modifies the attempt; `writes` must outlive the task.
-  Task<Duration> deliver(Attempt* attempt, NodeId node, std::span<const Write> writes);
+  Task<Duration> deliver_writes_with_retries(Attempt* attempt, NodeId node,
+                                             std::span<const Write> writes);
 
-  /// Runs deliver() in the background, then notifies `maintainer`, which may be null.
+  /// Runs deliver_writes_with_retries() in the background, then notifies `maintainer`, which may be
+  /// null.
   template <class Writes>
   Process deliver_in_background(Attempt attempt, NodeId node, Writes writes,
                                 IndexMaintainer<Writes>* maintainer = nullptr) {
-    co_await deliver(&attempt, node, writes.all());
+    co_await deliver_writes_with_retries(&attempt, node, writes.pending_writes());
     if (maintainer != nullptr) maintainer->on_index_writes_completed(writes);
   }
 
@@ -39,12 +41,13 @@ class Outbox : public CountedByCluster {
   Task<Reply> write_with_indexes(CoordinatedRequest coordinated, Write record,
                                  IndexMaintainer<Writes>* maintainer) {
     const std::uint32_t incarnation = incarnation_of(coordinated.coordinator);
-    Reply done = co_await put(coordinated, record);
+    Reply done = co_await write_to_table(coordinated, record);
     if (!done.is_success()) co_return done;
     const DueIndexWrites<Writes> due =
         maintainer->index_writes_after(coordinated.request(), record, done);
     if (due.now.n > 0) {
-      const Reply indexed = co_await put_all(coordinated, due.now.all());
+      const Reply indexed =
+          co_await write_to_tables_in_parallel(coordinated, due.now.pending_writes());
       if (indexed.is_success() && incarnation_of(coordinated.coordinator) == incarnation) {
         maintainer->on_index_writes_completed(due.now);
       } else {
@@ -63,22 +66,27 @@ class Outbox : public CountedByCluster {
   std::uint64_t pending_record_count() const { return pending_; }
   /// The delay from a source write to the completion of its derived writes, for finished
   /// deliveries.
-  const Histogram& lag() const { return lag_.ended(); }
+  const Histogram& delivery_lag_histogram() const { return lag_.ended(); }
   /// The lag of all deliveries, with pending ones as censored observations.
   KaplanMeier lag_including_pending() const { return lag_.distribution_at(simulation().now()); }
 
   // Compatibility aliases.
   Task<Duration> bring(Attempt* attempt, NodeId node, std::span<const Write> writes) {
-    return deliver(attempt, node, writes);
+    return deliver_writes_with_retries(attempt, node, writes);
   }
   std::uint64_t owed() const { return pending_record_count(); }
   KaplanMeier lag_of_all() const { return lag_including_pending(); }
+  const Histogram& lag() const { return delivery_lag_histogram(); }
+  Task<Duration> deliver(Attempt* attempt, NodeId node, std::span<const Write> writes) {
+    return deliver_writes_with_retries(attempt, node, writes);
+  }
 
  private:
   Time next_poll_time(NodeId node) const;
   std::uint32_t incarnation_of(NodeId node) const;
-  static Task<Reply> put(const CoordinatedRequest& coordinated, const Write& write);
-  Task<Reply> put_all(const CoordinatedRequest& coordinated, std::span<const Write> writes);
+  static Task<Reply> write_to_table(const CoordinatedRequest& coordinated, const Write& write);
+  Task<Reply> write_to_tables_in_parallel(const CoordinatedRequest& coordinated,
+                                          std::span<const Write> writes);
 
   Service& service_;
   Duration interval_;

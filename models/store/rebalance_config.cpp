@@ -104,7 +104,7 @@ const PlannerKind& RebalanceConfig::planner_kind() const {
   return available_planners_of(*this).kinds[planner];
 }
 
-const Plugin* RebalanceConfig::plugin() const {
+const Plugin* RebalanceConfig::planner_plugin() const {
   return available_planners_of(*this).plugins[planner];
 }
 

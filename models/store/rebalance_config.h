@@ -63,7 +63,7 @@ struct RebalanceConfig {
   /// Offers these plug-ins after the built-in planners. They must outlive this object.
   void set_plugins(std::span<const Plugin* const> plugins);
   const PlannerKind& planner_kind() const;
-  const Plugin* plugin() const;  ///< the chosen planner if it is a plug-in; otherwise null
+  const Plugin* planner_plugin() const;  ///< the chosen planner if it is a plug-in; otherwise null
   std::string_view balance_metric_name() const;  ///< `by` as configs write it
   /// Whether the balancer evaluates partition loads and sizes every `interval`.
   bool is_periodic() const { return by != BalanceBy::membership || split.on || merge.on; }

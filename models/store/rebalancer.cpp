@@ -58,13 +58,13 @@ ReplicaSet replicas_during_migration(const ReplicaSet& before, const ReplicaSet&
 
 /// The placement after an interrupted migration: migrated keys on their new nodes, the rest on
 /// their old ones.
-class PartlyMoved final : public Placement {
+class PartlyMigratedPlacement final : public Placement {
  public:
   using Progress = std::map<std::pair<NodeId, NodeId>, std::uint64_t>;
   /// `progress` maps (source, destination) to the rank below which keys have moved; UINT64_MAX if
   /// all have.
-  PartlyMoved(std::shared_ptr<const Placement> before, std::shared_ptr<const Placement> after,
-              Progress progress)
+  PartlyMigratedPlacement(std::shared_ptr<const Placement> before,
+                          std::shared_ptr<const Placement> after, Progress progress)
       : before_(std::move(before)), after_(std::move(after)), progress_(std::move(progress)) {}
 
   Located locate(const Key& key) const override {
@@ -80,7 +80,7 @@ class PartlyMoved final : public Placement {
   }
   std::size_t partitions() const override { return after_->partitions(); }
   bool keeps_order() const override { return after_->keeps_order(); }
-  ReplicaSet replicas_of(PartitionId) const override { return {}; }
+  ReplicaSet replicas_of([[maybe_unused]] PartitionId partition) const override { return {}; }
   std::vector<ReplicaSet> copysets() const override { return after_->copysets(); }
   Bytes memory() const override { return before_->memory() + after_->memory(); }
 
@@ -172,10 +172,11 @@ Epoch Rebalancer::finish_migration() {
   SHARDSIM_CHECK(all || interrupted_, "only an interrupted migration leaves keys unmoved");
   SHARDSIM_CHECK(sending_ == 0, "all chunks have arrived");
   if (!all) {
-    PartlyMoved::Progress progress;
+    PartlyMigratedPlacement::Progress progress;
     for (const Flow& f : flows_) progress[{f.source, f.destination}] = f.moved;
     epoch.goal = epoch.placement;
-    epoch.placement = std::make_shared<PartlyMoved>(table_.now.placement, epoch.goal, progress);
+    epoch.placement =
+        std::make_shared<PartlyMigratedPlacement>(table_.now.placement, epoch.goal, progress);
     // Data that this interrupted migration left unmoved is planned and counted by the next one.
     log_.back().bytes_planned = log_.back().bytes_moved;
     log_.back().cause += ", interrupted";
@@ -199,8 +200,8 @@ void Rebalancer::create_node_pair_flows(RebalanceOperation& log, std::span<const
   flows_.clear();
   flow_index_.clear();
   std::vector<MoveReason> reasons;
-  const std::string why =
-      fmt::format("{}: {} assigns these keys anew", log.cause, table_.config.strategy().name);
+  const std::string why = fmt::format("{}: {} assigns these keys anew", log.cause,
+                                      table_.config.placement_strategy().name);
   for (const shardsim::Flow& f : m.flows) {
     Flow& flow = flows_.emplace_back();
     flow.source = f.source;
@@ -339,7 +340,7 @@ Task<char> Rebalancer::send_assigned_chunks(Assignment* assigned, Permits* in_fl
   const std::uint64_t step = UINT64_MAX / flow.chunks;
   for (; assigned->chunks > 0 && !interrupted_; --assigned->chunks) {
     assigned->sender = choose_migration_chunk_sender(flow, assigned->sender, assigned->holders);
-    if (!can_send(flow, assigned->sender)) break;
+    if (!can_send_migration_chunks(flow, assigned->sender)) break;
     co_await in_flight->take();
     const NodeId sender =
         is_node_up(assigned->sender) || is_dead(flow.source) ? assigned->sender : flow.source;
@@ -374,7 +375,7 @@ Task<bool> Rebalancer::try_send_chunk(std::size_t flow_index, Chunk chunk) {
   Cluster& cluster = table_.cluster;
   Flow& flow = flows_[flow_index];
   const NodeId to = flow.destination;
-  if (!can_send(flow, chunk.sender)) co_return false;
+  if (!can_send_migration_chunks(flow, chunk.sender)) co_return false;
   if (is_dead(chunk.sender)) {  // no replica survives
     apply_chunk(flow, chunk, {});
     co_return true;

@@ -160,7 +160,7 @@ class Rebalancer {
   bool is_dead(NodeId node) const { return node.index() < dead_.size() && dead_[node.index()]; }
   bool is_node_up(NodeId node) const { return table_.cluster[node].is_up() && !is_dead(node); }
   /// Whether `sender` can send chunks of the flow now.
-  bool can_send(const Flow& flow, NodeId sender) const {
+  bool can_send_migration_chunks(const Flow& flow, NodeId sender) const {
     const bool source =
         is_dead(flow.source) ? is_node_up(sender) || is_dead(sender) : is_node_up(flow.source);
     return source && is_node_up(flow.destination);

@@ -14,7 +14,7 @@ void Replacements::start() {
 }
 
 void Replacements::track_node_responsiveness(NodeId node) {
-  if (cluster_.left_at(node) != kNever) return;
+  if (cluster_.time_when_node_left(node) != kNever) return;
   if (node.index() >= nodes_.size()) nodes_.resize(cluster_.size());
   Absence& absence = nodes_[node.index()];
   const Time now = simulation().now();
@@ -35,8 +35,8 @@ Process Replacements::replace_node_when_overdue(NodeId node, Time silent_since) 
   const Duration timeout = *config_.rebalance.replace_after;
   co_await simulation().until(silent_since + timeout);
   // Retry until the node is marked down and enough other nodes remain.
-  while (cluster_.left_at(node) == kNever && is_unresponsive(node) && !is_declared_dead(node) &&
-         cluster_.down_since(node) == silent_since) {
+  while (cluster_.time_when_node_left(node) == kNever && is_unresponsive(node) &&
+         !is_declared_dead(node) && cluster_.down_since(node) == silent_since) {
     replace_overdue_nodes();
     if (!is_declared_dead(node)) co_await simulation().delay(timeout);
   }
@@ -48,7 +48,7 @@ void Replacements::replace_overdue_nodes() {
   std::size_t left = 0;
   for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
     const NodeId node{i};
-    if (cluster_.left_at(node) != kNever || is_declared_dead(node)) continue;
+    if (cluster_.time_when_node_left(node) != kNever || is_declared_dead(node)) continue;
     const bool over = is_unresponsive(node) && !cluster_.is_believed_up(node) &&
                       now >= cluster_.down_since(node) + *config_.rebalance.replace_after;
     if (over) due.push_back(node);

@@ -6,16 +6,23 @@ namespace {
 
 using View = NodeViews::View;
 
-double constant_score(const View&, Duration) { return 0; }
-double latency_score(const View&, Duration latency) { return static_cast<double>(latency.count()); }
-double outstanding_score(const View& replica_stats, Duration) { return replica_stats.outstanding; }
+double constant_score([[maybe_unused]] const View& replica_stats,
+                      [[maybe_unused]] Duration latency) {
+  return 0;
+}
+double latency_score([[maybe_unused]] const View& replica_stats, Duration latency) {
+  return static_cast<double>(latency.count());
+}
+double outstanding_score(const View& replica_stats, [[maybe_unused]] Duration latency) {
+  return replica_stats.outstanding;
+}
 
 /// The score of C3 (Suresh, Canini, Schmid and Feldmann, NSDI 2015, section 3.1): R - 1/mu +
 /// q^3/mu, where R is the response time and 1/mu the service time. The length q of the queue is
 /// estimated as 1 + w * outstanding requests + the queue that answers report. The caller has
 /// applied the weight w, NodeViews::concurrency_weight. The rate control of section 3.2 is left
 /// out.
-double c3_score(const View& replica_stats, Duration) {
+double c3_score(const View& replica_stats, [[maybe_unused]] Duration latency) {
   const double queue = 1 + replica_stats.outstanding + replica_stats.queue;
   return replica_stats.response_ns - replica_stats.service_ns +
          queue * queue * queue * replica_stats.service_ns;
@@ -39,7 +46,7 @@ constexpr std::array<ReplicaRank, kOptions.size()> kRanks{{
 
 }  // namespace
 
-std::span<const Option> ReplicaChoice::options() { return kOptions; }
+std::span<const Option> ReplicaChoice::replica_policy_options() { return kOptions; }
 bool ReplicaChoice::needs_node_load_estimates(std::size_t strategy_index) {
   return kRanks[strategy_index].watches;
 }

@@ -26,7 +26,7 @@ struct ReplicaRank {
 /// read or scan. Skips nodes that are marked down. Allocates nothing.
 class ReplicaChoice {
  public:
-  static std::span<const Option> options();
+  static std::span<const Option> replica_policy_options();
   /// Whether the selection strategy needs per-node latency and queue estimates (NodeViews).
   static bool needs_node_load_estimates(std::size_t strategy_index);
 
@@ -72,6 +72,7 @@ class ReplicaChoice {
                    const NodeViews& views) const {
     return choose_read_replicas(self, draws, replicas, count, views);
   }
+  static std::span<const Option> options() { return replica_policy_options(); }
 
  private:
   template <class Score>

@@ -75,7 +75,7 @@ void ReplicaLog::restore_entries_after_disk_loss(std::size_t member, std::size_t
   acknowledged_[member] = begin();
 }
 
-void ReplicaLog::trim(std::size_t member_count, Time cutoff_time) {
+void ReplicaLog::trim_old_committed_entries(std::size_t member_count, Time cutoff_time) {
   std::uint64_t everywhere = committed_;
   for (std::size_t m = 0; m < member_count; ++m) everywhere = std::min(everywhere, stored_[m]);
   while (base_ < everywhere && entries_[head_].committed_at < cutoff_time &&

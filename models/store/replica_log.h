@@ -102,7 +102,7 @@ class ReplicaLog {
                                        std::vector<LogEntry> newest_entries);
   /// Trims entries that are on the disks of all members, have been forwarded, and were
   /// committed before `cutoff_time`.
-  void trim(std::size_t member_count, Time cutoff_time);
+  void trim_old_committed_entries(std::size_t member_count, Time cutoff_time);
 
   /// The newest version of a record that a member may return to a reader. The member stores
   /// `version`, has the entries before `log_end_index`, and knows of all commits up to time
@@ -129,6 +129,9 @@ class ReplicaLog {
   void forget_acknowledgements() { clear_acknowledgments(); }
   Time fresh_until(std::uint64_t log_end_index, Time last_leader_contact) const {
     return replica_up_to_date_as_of(log_end_index, last_leader_contact);
+  }
+  void trim(std::size_t member_count, Time cutoff_time) {
+    trim_old_committed_entries(member_count, cutoff_time);
   }
 
  private:

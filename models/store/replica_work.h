@@ -115,7 +115,7 @@ class ReplicaWork : public CountedByCluster {
 
   /// Whether a node has left the cluster, with all its data, while a read waited for its disk.
   bool node_left_cluster_during_disk_read(NodeId node) const {
-    return stores_ && cluster_.left_at(node) != kNever;
+    return stores_ && cluster_.time_when_node_left(node) != kNever;
   }
   /// Delivers an arriving replica reply to the quorum, adding the network time since `sent_at`.
   void answer_coordinator(Reply reply, Time sent_at, Join<Reply>::Branch& quorum) const {

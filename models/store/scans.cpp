@@ -7,7 +7,7 @@
 namespace shardsim {
 
 namespace {
-Bytes rows_size(Bytes row_size, std::uint32_t rows) {
+Bytes total_size_of_rows(Bytes row_size, std::uint32_t rows) {
   return Bytes{row_size.count * std::int64_t{rows}};
 }
 }  // namespace
@@ -21,7 +21,7 @@ Scans::Scans(Shards& shards, std::uint64_t seed)
       records_latencies_(uses_all_replicas_ && ReplicaChoice::needs_node_load_estimates(
                                                    shards.config().replication.replica_choice)) {}
 
-Shards::ScanOrigin Scans::scan_origin(const CoordinatedRequest& coordinated) const {
+Shards::ScanOrigin Scans::coordinator_scan_origin(const CoordinatedRequest& coordinated) const {
   if (!uses_all_replicas_) return {.coordinator = coordinated.coordinator};
   // A keyed hash is enough here, and much cheaper than a draw that most scans would not use.
   const DrawKey key = coordinated.random_draw_key();
@@ -32,10 +32,11 @@ Shards::ScanOrigin Scans::scan_origin(const CoordinatedRequest& coordinated) con
               mix64(choice_seed_ ^ key.request, std::uint64_t{key.entity} << 16 | key.attempt)};
 }
 
-Task<Reply> Scans::scan_range(CoordinatedRequest coordinated, Key first, Key last,
+Task<Reply> Scans::scan_range(CoordinatedRequest coordinated, Key first_key, Key last_key,
                               std::uint32_t rows, Bytes row_size, std::uint32_t max_result_rows) {
   parts_.clear();
-  if (!shards_.plan_scan_subrequests(scan_origin(coordinated), first, last, rows, parts_)) {
+  if (!shards_.plan_scan_subrequests(coordinator_scan_origin(coordinated), first_key, last_key,
+                                     rows, parts_)) {
     co_return Reply{.failure = Failure::unavailable};
   }
   // Count now: another scan may reuse parts_ during the wait.
@@ -44,22 +45,23 @@ Task<Reply> Scans::scan_range(CoordinatedRequest coordinated, Key first, Key las
   Join<Reply> answers{simulation_, parts_.size()};
   send_scan_subrequests(coordinated, row_size, max_result_rows, answers);
   const Joined how = co_await answers.first();
-  co_return merge_scan_replies(rows_size(row_size, rows), seeks, how, answers);
+  co_return merge_scan_replies(total_size_of_rows(row_size, rows), seeks, how, answers);
 }
 
 Task<Reply> Scans::scan_at_keys(CoordinatedRequest coordinated, std::span<const Key> seek_keys,
                                 std::uint32_t rows, Bytes row_size) {
   parts_.clear();
   const std::size_t asked = seek_keys.size();
-  if (!shards_.plan_multi_seek_scan(scan_origin(coordinated), seek_keys, rows, parts_)) {
+  if (!shards_.plan_multi_seek_scan(coordinator_scan_origin(coordinated), seek_keys, rows,
+                                    parts_)) {
     co_return Reply{.failure = Failure::unavailable};
   }
   const std::size_t parts = parts_.size();
   Join<Reply> answers{simulation_, parts};
   send_scan_subrequests(coordinated, row_size, UINT32_MAX, answers);
   const Joined how = co_await answers.first();
-  co_return merge_scan_replies(rows_size(row_size, rows), static_cast<std::uint32_t>(asked), how,
-                               answers);
+  co_return merge_scan_replies(total_size_of_rows(row_size, rows),
+                               static_cast<std::uint32_t>(asked), how, answers);
 }
 
 void Scans::send_scan_subrequests(const CoordinatedRequest& coordinated, Bytes row_size,
@@ -107,8 +109,9 @@ void Scans::add_page_io(Node::Job& job, const ReplicaRequest& request, const Sha
     const std::uint64_t place =
         i == 0 ? request.record : mix64(request.record, HashStream::place, i);
     accesses += storage.look_up_and_count_disk_reads(
-        mix64(place, part.rows - first_row), rows_size(request.size, std::min(end, until) - begin),
-        rows_size(request.size, begin - first));
+        mix64(place, part.rows - first_row),
+        total_size_of_rows(request.size, std::min(end, until) - begin),
+        total_size_of_rows(request.size, begin - first));
   }
   job.accesses(std::min(accesses, Node::Job::kMaxAccesses));
 }
@@ -142,7 +145,7 @@ Process Scans::run_scan_subrequest(ReplicaRequest request, Shards::ScanPart part
     // Yield the core to other jobs between pages.
     co_await simulation_.until(simulation_.now());
   }
-  const Bytes found = rows_size(request.size, std::min(part.rows, max_result_rows));
+  const Bytes found = total_size_of_rows(request.size, std::min(part.rows, max_result_rows));
   if (reply.is_success()) {
     shards_.work_counters().fetched += found;
     shards_.work_counters().unplaced += reply.parts.service;

@@ -17,10 +17,11 @@ class Scans final : public ReplicaWork {
  public:
   Scans(Shards& shards, std::uint64_t seed);
 
-  /// Scans the partitions that hold rows from `first` to `last`. Each returns at most
+  /// Scans the partitions that hold rows from `first_key` to `last_key`. Each returns at most
   /// `max_result_rows` rows.
-  Task<Reply> scan_range(CoordinatedRequest coordinated, Key first, Key last, std::uint32_t rows,
-                         Bytes row_size, std::uint32_t max_result_rows = UINT32_MAX);
+  Task<Reply> scan_range(CoordinatedRequest coordinated, Key first_key, Key last_key,
+                         std::uint32_t rows, Bytes row_size,
+                         std::uint32_t max_result_rows = UINT32_MAX);
   /// Seeks to each key in `seek_keys` and reads an equal share of the rows there, with one message
   /// per node. `seek_keys` is read before the task suspends.
   Task<Reply> scan_at_keys(CoordinatedRequest coordinated, std::span<const Key> seek_keys,
@@ -37,7 +38,7 @@ class Scans final : public ReplicaWork {
   }
 
  private:
-  Shards::ScanOrigin scan_origin(const CoordinatedRequest& coordinated) const;
+  Shards::ScanOrigin coordinator_scan_origin(const CoordinatedRequest& coordinated) const;
   void send_scan_subrequests(const CoordinatedRequest& coordinated, Bytes row_size,
                              std::uint32_t max_result_rows, Join<Reply>& answers);
   Reply merge_scan_replies(Bytes result_size, std::uint32_t part_count, Joined join_outcome,

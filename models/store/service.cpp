@@ -24,7 +24,7 @@ Priority priority_of(Access access) {
   return access == Access::read ? Priority::read : Priority::write;
 }
 
-Bytes rows_size(const Request& request) {
+Bytes total_size_of_requested_rows(const Request& request) {
   return Bytes{request.value_size.count * std::int64_t{request.rows}};
 }
 
@@ -35,7 +35,9 @@ Bytes client_request_size(const Operation& operation, const Request& request) {
 }
 
 Bytes client_reply_size(Access access, const Request& request, const Reply& reply) {
-  return !reply.is_success() || is_write_access(access) ? kHeader : kHeader + rows_size(request);
+  return !reply.is_success() || is_write_access(access)
+             ? kHeader
+             : kHeader + total_size_of_requested_rows(request);
 }
 
 CapacityUnits capacity_units_of(Access access, const Request& request, Bytes bytes_read,
@@ -71,7 +73,7 @@ Service::Service(const SystemInput& input, const StoreConfig& config,
       capacity_(mitigations_.capacity()),
       has_shard_per_core_(cluster_.has_shard_per_core()) {
   cluster_.enable_storage_model(input.seed);
-  cluster_.counters().after_warmup([this] {
+  cluster_.counters().call_when_warmup_ends([this] {
     for (const auto& capacity : secondary_capacity_) capacity->begin_measurement();
     salted_read_corrections_ = {};
   });
@@ -147,7 +149,8 @@ Process Service::simulate_attempt(Attempt attempt, Route route, NodeId coordinat
 
   const Time arrived = simulation().now();
   const std::uint32_t incarnation = cluster_[coordinator].incarnation();
-  Node::Job routing = cluster_[coordinator].serve(coordination_time(attempt), &attempt.context);
+  Node::Job routing =
+      cluster_[coordinator].serve(draw_coordinator_cpu_time(attempt), &attempt.context);
   // Shard-aware clients connect to the core that owns their key.
   if (has_shard_per_core_) [[unlikely]]
     routing.pin_to_core(route.table->shards().core_of(coordinator, route.key));
@@ -183,8 +186,10 @@ Process Service::simulate_attempt(Attempt attempt, Route route, NodeId coordinat
   client.answer(reply);
 }
 
-void Service::performed(const CoordinatedRequest&, const Reply&) {}
-void Service::written_by(const Request&, std::vector<Write>&) const {}
+void Service::performed([[maybe_unused]] const CoordinatedRequest& coordinated,
+                        [[maybe_unused]] const Reply& reply) {}
+void Service::written_by([[maybe_unused]] const Request& request,
+                         [[maybe_unused]] std::vector<Write>& writes) const {}
 
 Network::Message Service::send_to_coordinator(NodeId coordinator, Attempt& attempt,
                                               std::uint64_t& reply_random_bits) {
@@ -206,7 +211,7 @@ Network::Message Service::send_reply(NodeId coordinator, const Attempt& attempt,
                                  network_random_bits, &attempt.context);
 }
 
-Duration Service::coordination_time(const Attempt& attempt) const {
+Duration Service::draw_coordinator_cpu_time(const Attempt& attempt) const {
   const RandomBits bits =
       service_.bits(random_draw_key_for(attempt.random_draw_key(), DrawFor::coordination));
   return cluster_.config().node.service.coordinate.draw(bits.a);
@@ -224,10 +229,11 @@ bool Service::try_admit_request(const Request& request, const Route& home) {
   // read_or_write_key().
   if (request.names > 1 || operations_[request.operation.index()].several) return true;
   const Time now = simulation().now();
-  const CapacityUnits cost = capacity_units_of(access_of(request), request, rows_size(request),
-                                               capacity_->config().consistent_reads);
+  const CapacityUnits cost =
+      capacity_units_of(access_of(request), request, total_size_of_requested_rows(request),
+                        capacity_->config().consistent_reads);
   if (tables_.size() == 1 && charges_capacity_by_request_key())
-    return capacity_->admit(request.key, cost, now);
+    return capacity_->try_consume_capacity_units(request.key, cost, now);
 
   const auto partition_key_of = [](const Table* table, const Key& key) {
     return table->shards().partition_key(key);
@@ -238,19 +244,21 @@ bool Service::try_admit_request(const Request& request, const Route& home) {
     return CapacityUnits{.reads = 0, .writes = Capacity::write_units(w.size)};
   };
   for (const Write& w : written_) {
-    Capacity& own = capacity_of(w.table);
+    Capacity& own = capacity_limiter_of_table(w.table);
     const Key key = partition_key_of(w.table, w.key);
-    if (!own.would_admit(key, units(w), now)) return own.admit(key, units(w), now);
+    if (!own.would_admit(key, units(w), now))
+      return own.try_consume_capacity_units(key, units(w), now);
   }
   const CapacityUnits read{.reads = cost.reads, .writes = 0};
-  if (!capacity_of(home.table).admit(partition_key_of(home.table, home.key), read, now))
+  if (!capacity_limiter_of_table(home.table)
+           .try_consume_capacity_units(partition_key_of(home.table, home.key), read, now))
     return false;
   for (const Write& w : written_)
-    capacity_of(w.table).consume_units(partition_key_of(w.table, w.key), units(w));
+    capacity_limiter_of_table(w.table).consume_units(partition_key_of(w.table, w.key), units(w));
   return true;
 }
 
-Capacity& Service::capacity_of(const Table* table) {
+Capacity& Service::capacity_limiter_of_table(const Table* table) {
   const auto at = std::ranges::find(tables_, table, &std::unique_ptr<Table>::get);
   return at == tables_.begin()
              ? *capacity_
@@ -259,10 +267,11 @@ Capacity& Service::capacity_of(const Table* table) {
 
 bool Service::try_admit_request(const Request& request, const Key& key) {
   if (capacity_ == nullptr) return true;
-  return capacity_->admit(key,
-                          capacity_units_of(access_of(request), request, request.value_size,
-                                            capacity_->config().consistent_reads),
-                          simulation().now());
+  return capacity_->try_consume_capacity_units(
+      key,
+      capacity_units_of(access_of(request), request, request.value_size,
+                        capacity_->config().consistent_reads),
+      simulation().now());
 }
 
 // Multi-key requests.
@@ -352,7 +361,7 @@ Reply Service::merge_replies(const Request& request, const Join<Reply>& all) {
 Task<Reply> Service::put_all(CoordinatedRequest coordinated, std::span<const Write> writes) {
   const std::size_t n = writes.size();
   Join<Reply> all{simulation(), n};
-  for (const Write& write : writes) put(coordinated, write, all.branch());
+  for (const Write& write : writes) write_and_signal_join(coordinated, write, all.branch());
   co_await all.first();
   Reply slowest = all.answers().back();
   slowest.partitions_touched = static_cast<std::uint32_t>(n);
@@ -362,7 +371,8 @@ Task<Reply> Service::put_all(CoordinatedRequest coordinated, std::span<const Wri
   co_return slowest;
 }
 
-Process Service::put(CoordinatedRequest coordinated, Write write, Join<Reply>::Branch done) {
+Process Service::write_and_signal_join(CoordinatedRequest coordinated, Write write,
+                                       Join<Reply>::Branch done) {
   const Reply reply = co_await write.table->put(coordinated, write.key, write.size, write.records);
   // Report failures too: the attempt must stay alive until every write has finished.
   done.answer(reply);
@@ -427,14 +437,14 @@ Task<std::uint32_t> Service::put_with_retries(Attempt* attempt, Write write,
 // Startup and membership changes.
 
 void Service::start() {
-  if (StorageShared* storage = cluster_.storage()) {
+  if (StorageShared* storage = cluster_.shared_storage_state()) {
     storage->set_dataset(input_.workload.popularity(), input_.workload.key_count(),
-                         [this] { return working_set(); });
+                         [this] { return working_set_bytes_by_node(); });
   }
   for (const auto& table : tables_) table->start();
 }
 
-StorageShared::Data Service::working_set() const {
+StorageShared::Data Service::working_set_bytes_by_node() const {
   StorageShared::Data all;
   for (std::size_t t = 0; t < tables_.size(); ++t) {
     const Shards& shards = tables_[t]->shards();

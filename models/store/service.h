@@ -130,7 +130,8 @@ class Service : public System {
     Service& service_;
   };
 
-  Process put(CoordinatedRequest coordinated, Write write, Join<Reply>::Branch done);
+  Process write_and_signal_join(CoordinatedRequest coordinated, Write write,
+                                Join<Reply>::Branch done);
   /// Chooses a live replica of `source` to send a derived write; false if there is none.
   bool choose_replica_to_send_write(const Attempt& attempt, Route& source, NodeId& from) const;
   NodeId send_attempt(const Attempt& attempt, Join<Reply>::Branch client);
@@ -144,13 +145,13 @@ class Service : public System {
                                        std::uint64_t& reply_random_bits);
   Network::Message send_reply(NodeId coordinator, const Attempt& attempt, const Reply& reply,
                               std::uint64_t network_random_bits);
-  Duration coordination_time(const Attempt& attempt) const;
+  Duration draw_coordinator_cpu_time(const Attempt& attempt) const;
   void record_coordination_time(const Route& route, const Attempt& attempt, Duration service_time);
   bool try_admit_request(const Request& request, const Route& home);
   bool try_admit_request(const Request& request, const Key& key);
-  Capacity& capacity_of(const Table* table);
+  Capacity& capacity_limiter_of_table(const Table* table);
   /// The working set in bytes, by node and in total, for the memory model.
-  StorageShared::Data working_set() const;
+  StorageShared::Data working_set_bytes_by_node() const;
   void release_departed_node(NodeId node);
 
   const StoreConfig& config_;

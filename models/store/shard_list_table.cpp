@@ -25,7 +25,7 @@ namespace {
 using Names = std::initializer_list<std::string_view>;
 
 /// A parsed table, whether delimited by tabs, commas, bars or spaces.
-struct Listing {
+struct ParsedShardTable {
   Words columns{};
   struct Row {
     std::uint64_t line{};
@@ -70,8 +70,8 @@ struct Listing {
                                            const std::string& display_name) const;
 };
 
-std::vector<double> Listing::parse_numeric_column(std::size_t column,
-                                                  const std::string& display_name) const {
+std::vector<double> ParsedShardTable::parse_numeric_column(std::size_t column,
+                                                           const std::string& display_name) const {
   const auto digits = [&](const Row& row) {
     std::string_view text = row.fields[column];
     constexpr std::string_view kMongoshInt64 = "Long('";
@@ -178,8 +178,8 @@ Words split_space_aligned_row(std::string_view line, std::string_view titles, st
 
 /// Parses space-aligned columns, as printed by _cat/shards. The request line may precede the
 /// header.
-Listing read_space_aligned_table(LineReader& lines) {
-  Listing table;
+ParsedShardTable read_space_aligned_table(LineReader& lines) {
+  ParsedShardTable table;
   std::string titles;
   bool has_header = false;
   std::optional<std::size_t> multiword_column;
@@ -191,7 +191,7 @@ Listing read_space_aligned_table(LineReader& lines) {
            split_space_aligned_row(line.text(), titles, table.columns.size(), multiword_column)});
       continue;
     }
-    Listing titled{.columns = split_at_any_of(line.text(), " \t")};
+    ParsedShardTable titled{.columns = split_at_any_of(line.text(), " \t")};
     has_header = titled.shard_column() && titled.node_column();
     if (!has_header && !titles.empty()) continue;
     titles = line.text();
@@ -201,16 +201,17 @@ Listing read_space_aligned_table(LineReader& lines) {
   return table;
 }
 
-Listing read_delimited_table(const std::string& path, const std::string& display_name) {
+ParsedShardTable read_delimited_table(const std::string& path, const std::string& display_name) {
   TableReader reader{path, display_name, "list of shards", {}};
-  Listing table{.columns = reader.columns()};
+  ParsedShardTable table{.columns = reader.column_names()};
   for (auto found = reader.next(); found != TableReader::Found::end; found = reader.next()) {
     if (found == TableReader::Found::bad_row) {
-      throw UsageError(fmt::format("{}:{}: {}", display_name, reader.line(), reader.problem()));
+      throw UsageError(
+          fmt::format("{}:{}: {}", display_name, reader.line_number(), reader.last_row_error()));
     }
     Words fields;
     for (const std::string_view field : reader.fields()) fields.emplace_back(trimmed_field(field));
-    table.rows.push_back({reader.line(), std::move(fields)});
+    table.rows.push_back({reader.line_number(), std::move(fields)});
   }
   return table;
 }
@@ -256,7 +257,7 @@ NodeLocation parse_cockroach_locality(std::string_view locality) {
 /// The columns that name the failure domains of a row's nodes.
 class LocationColumns {
  public:
-  explicit LocationColumns(const Listing& table)
+  explicit LocationColumns(const ParsedShardTable& table)
       : levels_{table.find_column_named({"datacenter", "data center", "dc"}),
                 table.find_column_named({"zone", "availability zone", "az"}),
                 table.find_column_named({"rack", "broker rack"})},
@@ -269,8 +270,8 @@ class LocationColumns {
   }
 
   /// Passes the locations of `nodes` to `builder`. A field has one name per node, or one for all.
-  void record_locations(const Listing::Row& row, const Words& nodes, ShardListBuilder& builder,
-                        const std::string& display_name) const {
+  void record_locations(const ParsedShardTable::Row& row, const Words& nodes,
+                        ShardListBuilder& builder, const std::string& display_name) const {
     if (nodes.empty()) return;
     const auto values_per_node = [&](std::optional<std::size_t> column) {
       Words values = column ? split_list_field(row.fields[*column], "{}[];,") : Words{};
@@ -300,7 +301,7 @@ class LocationColumns {
   std::optional<std::size_t> localities_;
 };
 
-ShardList parse_shard_table(const Listing& table, const std::string& display_name) {
+ShardList parse_shard_table(const ParsedShardTable& table, const std::string& display_name) {
   const auto shard = table.shard_column();
   const auto node = table.node_column();
   if (!shard || !node) {

@@ -47,7 +47,7 @@ Shards::Shards(const TableSetup& setup)
       costs_(setup.log ? setup.cluster.config().node.service.service_times_for_append_only_table()
                        : setup.cluster.config().node.service),
       keys_(setup.keys),
-      key_scheme_(setup.scheme.reseeded(setup.seed)),
+      key_scheme_(setup.scheme.with_hash_seed(setup.seed)),
       created_(make_created_partitions()),
       versions_(replica_count_if_log_prunable(setup)),
       rebalancer_(table_view(), versions_, work_, setup.seed),
@@ -136,7 +136,7 @@ void Shards::create_partitions(std::span<const Key> records) {
 
 void Shards::install_epoch(Epoch next) {
   now_ = std::move(next);
-  if (StorageShared* storage = cluster_.storage()) storage->outdated = true;
+  if (StorageShared* storage = cluster_.shared_storage_state()) storage->outdated = true;
   full_scans_.clear();
   replica_sets_.clear();
   ranges_.clear();
@@ -331,7 +331,7 @@ void Shards::rejoin_recovered_node(NodeId node) {
 }
 
 PlannedEpoch Shards::plan_membership_epoch(const MemberChange& change) {
-  Membership next{.epoch = epoch() + 1, .members = {}};
+  Membership next{.epoch = membership_epoch_number() + 1, .members = {}};
   for (const Member& m : now_.membership.members) {
     if (std::ranges::find(change.leaving, m.node) == change.leaving.end()) {
       next.members.push_back(cluster_.placement_member(m.node));  // its weight may have changed
@@ -347,7 +347,8 @@ PlannedEpoch Shards::plan_membership_epoch(const MemberChange& change) {
   for (const NodeId node : joined) {
     const bool there = std::ranges::find(next.members, node, &Member::node) != next.members.end();
     // The node may have been declared dead or removed since its join was queued.
-    const bool gone = replacements_.is_declared_dead(node) || cluster_.left_at(node) != kNever ||
+    const bool gone = replacements_.is_declared_dead(node) ||
+                      cluster_.time_when_node_left(node) != kNever ||
                       std::ranges::find(leavers_, node) != leavers_.end();
     if (!there && !gone) next.members.push_back(cluster_.placement_member(node));
   }

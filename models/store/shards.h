@@ -66,7 +66,7 @@ class Shards {
       return location;
     return {location.partition, rebalancer_.current_replicas(key, location.replicas)};
   }
-  std::uint32_t epoch() const { return now_.membership.epoch; }
+  std::uint32_t membership_epoch_number() const { return now_.membership.epoch; }
   /// The key by which the record is placed: its partition key if composite, else the key itself.
   Key partition_key(const Key& key) const {
     return key_scheme_.is_composite_key() ? key_scheme_.partition_key(key) : key;
@@ -186,6 +186,7 @@ class Shards {
   ServiceConfig& costs() { return service_times(); }
   TableWork& work() { return work_counters(); }
   const TableWork& work() const { return work_counters(); }
+  std::uint32_t epoch() const { return membership_epoch_number(); }
 
  private:
   struct MemberChange {

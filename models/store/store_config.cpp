@@ -172,7 +172,7 @@ void describe_quorums(ReplicationConfig& config, Fields& settings) {
                  {1, static_cast<std::uint32_t>(kMaxReplicas)});
   settings.choice("read_from", config.read_from, kReadFrom, "Which replicas a read contacts.");
   settings.choice(
-      "replica_choice", config.replica_choice, ReplicaChoice::options(),
+      "replica_choice", config.replica_choice, ReplicaChoice::replica_policy_options(),
       "Replica selection: how a client picks its coordinator, and how the coordinator picks "
       "replicas for scans and, if read_from is \"quorum\", for reads.");
   describe_repair_settings(config.repair, config.replicas,
@@ -387,7 +387,7 @@ void StoreConfig::describe(Fields& settings, const ClusterConfig& cluster) {
       listed_product_ = database_preset_behavior_of(*initial_shard_list());
       if (listed_product_ != nullptr) apply_product_behavior(*listed_product_, replication);
     } catch (const std::runtime_error&) {
-      // validation_errors() reports the file's error
+      // an unreadable shard list is reported by validation_errors()
     }
   }
   if (cluster.node.product != named_product_) {
@@ -395,7 +395,7 @@ void StoreConfig::describe(Fields& settings, const ClusterConfig& cluster) {
     if (named_product_ != nullptr) apply_product_behavior(*named_product_, replication);
   }
   describe_key_scheme(key_scheme, settings);
-  if (key_scheme.is_composite_key() && strategy().name == "range") {
+  if (key_scheme.is_composite_key() && placement_strategy().name == "range") {
     settings.without_effect(
         "key_scheme", "range partitioning already colocates adjacent keys (./placement/strategy)");
   }
@@ -428,7 +428,7 @@ void StoreConfig::describe(Fields& settings, const ClusterConfig& cluster) {
                          "a shard list (./shards) can't be restricted to copysets; use \"any\"");
     }
   } else {
-    check_rebalance(rebalance, strategy(), settings);
+    check_rebalance(rebalance, placement_strategy(), settings);
   }
   if (replication.uses_copysets() && rebalance.planner_kind().plan != nullptr) {
     settings.objection(
@@ -557,7 +557,7 @@ const ListedTopology* StoreConfig::listed_topology() const {
   try {
     return initial_shard_list() == nullptr ? nullptr : &listed_->topology;
   } catch (const std::runtime_error&) {
-    return nullptr;  // validation_errors() reports the file's error
+    return nullptr;  // an unreadable shard list is reported by validation_errors()
   }
 }
 

@@ -98,7 +98,7 @@ struct ReplicationConfig {
   std::uint32_t read_quorum{2};
   std::uint32_t write_quorum{2};
   ReadFrom read_from{ReadFrom::all};
-  std::size_t replica_choice{};  ///< index into ReplicaChoice::options()
+  std::size_t replica_choice{};  ///< index into ReplicaChoice::replica_policy_options()
   Spread spread{Spread::zone};
   Spread usual_spread{Spread::zone};  ///< the default of `spread`, which depends on the cluster
   ReplicaSets replica_sets{ReplicaSets::any};
@@ -134,7 +134,7 @@ class StoreConfig {
   /// The partition count and memory of build_placement(input). Builds the placement only if the
   /// strategy can't predict them.
   PlacementSize placement_size(const PlacementInput& input) const;
-  const PlacementStrategy& strategy() const { return *placements_[strategy_]; }
+  const PlacementStrategy& placement_strategy() const { return *placements_[strategy_]; }
   KeySchemeConfig key_scheme{};
   ReplicationConfig replication{};
   std::uint32_t scan_page{10'000};
@@ -173,6 +173,7 @@ class StoreConfig {
     return validation_errors(cluster);
   }
   UnmodelledFaults unmodelled() const { return unsupported_faults(); }
+  const PlacementStrategy& strategy() const { return placement_strategy(); }
 
  private:
   std::span<const PlacementStrategy* const> placements_;

@@ -64,9 +64,10 @@ class StoreFactory : public SystemFactory {
     return store_.replication.replicas *
            store_.mitigations.estimate_hot_key_spreading(key_request_share).names;
   }
-  const PlacementStrategy& placement() const override { return store_.strategy(); }
+  const PlacementStrategy& placement() const override { return store_.placement_strategy(); }
   /// Unused; kept for compatibility. A pilot run estimates the load.
-  std::vector<OperationCost> costs(const ClusterConfig&, const Workload&) const override {
+  std::vector<OperationCost> costs([[maybe_unused]] const ClusterConfig& cluster,
+                                   [[maybe_unused]] const Workload& workload) const override {
     return {};
   }
   /// The size of a store that has one table with the workload's keys.
@@ -87,7 +88,7 @@ class StoreFactory : public SystemFactory {
   /// How an operation uses provisioned capacity. The default fits a system with one table whose
   /// partition key is the workload's key.
   virtual CapacityUse capacity_use(std::size_t operation, const Workload& workload) const;
-  /// The store's constraints on time sampling; a system adds its own.
+  /// When the store lets a long run be simulated in samples; a system adds its own rules.
   SampleRules store_time_sampling_rules(bool has_faults) const {
     return {describe_why_sampling_is_unsafe(has_faults), StoreFactory::effects_last()};
   }

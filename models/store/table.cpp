@@ -16,7 +16,7 @@ Table::Table(const TableSetup& setup)
   RunCounters& counters = setup.cluster.counters();
   counters.add(shards_.work_counters());
   counters.add_without_warmup_reset([this] { return partition_requests_.load_counters(); });
-  counters.after_warmup([this] { before_measurement_ = partition_requests_.counts(); });
+  counters.call_when_warmup_ends([this] { before_measurement_ = partition_requests_.counts(); });
 }
 
 void Table::start() {

@@ -64,12 +64,13 @@ class Table : public CountedByCluster {
   void begin_batch() { replication_->message_batcher().begin_batch(); }
   void send_batches() { replication_->message_batcher().send_batches(); }
 
-  /// Reads `rows` records of size `row_size` from `first` to `last` in key order, from one replica
-  /// of each partition in the range. Under hash placement, that is all partitions.
-  Task<Reply> scan(const CoordinatedRequest& coordinated, const Key& first, const Key& last,
+  /// Reads `rows` records of size `row_size` from `first_key` to `last_key` in key order, from one
+  /// replica of each partition in the range. Under hash placement, that is all partitions.
+  Task<Reply> scan(const CoordinatedRequest& coordinated, const Key& first_key, const Key& last_key,
                    std::uint32_t rows, Bytes row_size) {
-    route_and_count_request(coordinated, first, [&] { return mean_scan_time(rows, row_size); });
-    return scans_.scan_range(coordinated.for_next_table_operation(), first, last, rows, row_size);
+    route_and_count_request(coordinated, first_key, [&] { return mean_scan_time(rows, row_size); });
+    return scans_.scan_range(coordinated.for_next_table_operation(), first_key, last_key, rows,
+                             row_size);
   }
   /// Reads rows only from the partitions of the keys in `seek_keys`, with one seek per key.
   /// Consecutive keys may repeat. `seek_keys` is read before the task suspends.
@@ -167,9 +168,9 @@ class Table : public CountedByCluster {
 
 inline void Route::refresh_replicas() {
   const Shards& shards = table->shards();
-  if (epoch == shards.epoch() && !shards.rebalancer().is_migrating()) [[likely]]
+  if (epoch == shards.membership_epoch_number() && !shards.rebalancer().is_migrating()) [[likely]]
     return;
-  epoch = shards.epoch();
+  epoch = shards.membership_epoch_number();
   const Located now = shards.route(key);
   partition = now.partition;
   replicas = now.replicas;

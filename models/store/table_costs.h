@@ -10,14 +10,26 @@ namespace shardsim {
 class TableCosts {
  public:
   TableCosts(const StoreConfig&, const ClusterConfig&, Bytes, bool = false) {}
-  OperationCost get(double = 1) const { return {}; }
-  OperationCost put(double = 1) const { return {}; }
-  OperationCost multi_get(double) const { return {}; }
-  OperationCost multi_put(double) const { return {}; }
-  OperationCost scan_each(double, double) const { return {}; }
-  OperationCost scan(double, double) const { return {}; }
-  OperationCost both(const OperationCost&, const OperationCost&) const { return {}; }
-  static OperationCost times(double, const OperationCost&) { return {}; }
+  OperationCost get([[maybe_unused]] double record_count = 1) const { return {}; }
+  OperationCost put([[maybe_unused]] double record_count = 1) const { return {}; }
+  OperationCost multi_get([[maybe_unused]] double key_count) const { return {}; }
+  OperationCost multi_put([[maybe_unused]] double key_count) const { return {}; }
+  OperationCost scan_each([[maybe_unused]] double partition_count,
+                          [[maybe_unused]] double row_count) const {
+    return {};
+  }
+  OperationCost scan([[maybe_unused]] double partition_count,
+                     [[maybe_unused]] double row_count) const {
+    return {};
+  }
+  OperationCost both([[maybe_unused]] const OperationCost& first_cost,
+                     [[maybe_unused]] const OperationCost& second_cost) const {
+    return {};
+  }
+  static OperationCost times([[maybe_unused]] double repetitions,
+                             [[maybe_unused]] const OperationCost& cost) {
+    return {};
+  }
   double parts_of_all() const { return 1; }
 };
 

@@ -68,21 +68,21 @@ class Tally {
   /// Increments the counter `id`, growing the array if needed.
   void add(std::uint32_t id) {
     pending_[pending_count_++] = id;
-    if (pending_count_ == pending_.size()) flush();
+    if (pending_count_ == pending_.size()) apply_buffered_increments();
   }
   const LargeVector<std::uint64_t>& counts() const {
-    flush();
+    apply_buffered_increments();
     return counts_;
   }
 
   /// Mutable access to the counts, to extrapolate them over time that sampling skips.
   LoadCounters load_counters() {
-    flush();
+    apply_buffered_increments();
     return std::as_writable_bytes(std::span{counts_});
   }
 
  private:
-  void flush() const {
+  void apply_buffered_increments() const {
     for (const std::uint32_t id : std::span{pending_}.first(std::exchange(pending_count_, 0))) {
       if (id >= counts_.size()) [[unlikely]]
         counts_.resize(std::size_t{id} + 1);

@@ -116,7 +116,7 @@ Versions::Versions(std::size_t log_copies) {
 Versions::Index Versions::find_or_add(const Key& key) {
   if (const Index found = find(key); found != kAbsent) return found;
   if (is_pruning_enabled()) {
-    if (log_->would_evict_under_replicated(key)) flush();
+    if (log_->would_evict_under_replicated(key)) apply_buffered_updates();
     return log_->add(key);
   }
   SHARDSIM_CHECK(records_.size() < kMaxWrittenKeys, "at most 2^31 keys are written in a run");
@@ -181,7 +181,7 @@ void Versions::store_version(VersionRecord& record, NodeId node, Version version
 }
 
 Version Versions::version_on_node(Index index, NodeId node) const {
-  flush();
+  apply_buffered_updates();
   const VersionRecord& record = this->record(index);
   for (std::size_t i = 0; i < VersionRecord::kHolders; ++i) {
     if (record.node[i] == node) return record.version(i);
@@ -195,7 +195,7 @@ Version Versions::version_on_node(Index index, NodeId node) const {
 void Versions::roll_back_write(Index index, Version version, Version previous) {
   SHARDSIM_CHECK(!is_pruning_enabled(), "a pruned log never loses or rolls back a write");
   SHARDSIM_CHECK(previous < version, "a rollback restores an earlier version");
-  flush();
+  apply_buffered_updates();
   withdrawn_.insert(version);
   for_each_node_version(records_[index], [&](NodeId, Version& held) {
     if (held == version) held = previous;
@@ -204,7 +204,7 @@ void Versions::roll_back_write(Index index, Version version, Version previous) {
 
 void Versions::keep_versions_only_on(Index index, std::span<const NodeId> retained_nodes) {
   SHARDSIM_CHECK(!is_pruning_enabled(), "a pruned log never loses or rolls back a write");
-  flush();
+  apply_buffered_updates();
   VersionRecord& record = records_[index];
   std::vector<Holder> kept;
   bool all = true;
@@ -222,7 +222,7 @@ void Versions::keep_versions_only_on(Index index, std::span<const NodeId> retain
 }
 
 void Versions::drop_versions_on_node(NodeId node) {
-  flush();
+  apply_buffered_updates();
   std::vector<NodeId> others;
   for (Index i = 0; i < records_.size(); ++i) {
     others.clear();
@@ -239,9 +239,9 @@ void Versions::drop_versions_on_node(NodeId node) {
 }
 
 Bytes Versions::memory() const {
-  return Bytes{static_cast<std::int64_t>(index_.bytes() + records_.size() * sizeof(VersionRecord) +
-                                         overflow_.capacity() * sizeof(Holder) +
-                                         (is_pruning_enabled() ? log_->bytes() : 0))};
+  return Bytes{static_cast<std::int64_t>(
+      index_.memory_bytes() + records_.size() * sizeof(VersionRecord) +
+      overflow_.capacity() * sizeof(Holder) + (is_pruning_enabled() ? log_->memory_bytes() : 0))};
 }
 
 }  // namespace shardsim

@@ -79,7 +79,7 @@ class VersionLog {
 
   /// One past the highest record index.
   std::size_t end() const { return end_; }
-  std::size_t bytes() const {
+  std::size_t memory_bytes() const {
     return newest_.size() * sizeof(VersionRecord) + older_.size() * sizeof(*older_.begin());
   }
 
@@ -89,6 +89,7 @@ class VersionLog {
   void forget_if_complete(Index record_index, const VersionRecord& record) {
     prune_if_fully_replicated(record_index, record);
   }
+  std::size_t bytes() const { return memory_bytes(); }
 
  private:
   const VersionRecord& record_evicted_from_ring(Index record_index) const;
@@ -124,7 +125,10 @@ class KeyIndex {
   void add(std::uint64_t hash, std::uint32_t record_index);
   /// Prefetches the memory that find() will read.
   void prefetch(std::uint64_t hash) const { prefetch_line(&slots_[hash & mask_]); }
-  std::size_t bytes() const { return slots_.capacity() * sizeof(Slot); }
+  std::size_t memory_bytes() const { return slots_.capacity() * sizeof(Slot); }
+
+  // Compatibility aliases.
+  std::size_t bytes() const { return memory_bytes(); }
 
  private:
   static constexpr std::size_t kMaxProbes = 64;
@@ -210,11 +214,11 @@ class Versions {
   }
   /// The newest version acknowledged to a client.
   Version newest_acknowledged_version(Index record) const {
-    flush();
+    apply_buffered_updates();
     return this->record(record).acknowledged();
   }
   Time last_acknowledgment_time(Index record) const {
-    flush();
+    apply_buffered_updates();
     return this->record(record).last_acknowledgment_time;
   }
   void acknowledge(Index record, Version version, Time now) {
@@ -267,7 +271,7 @@ class Versions {
     pending_[pending_count_++] = update;
     if (pending_count_ == pending_.size()) apply_pending_updates();
   }
-  void flush() const {
+  void apply_buffered_updates() const {
     if (pending_count_ > 0) apply_pending_updates();
   }
   void apply_pending_updates() const;

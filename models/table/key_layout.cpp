@@ -21,7 +21,7 @@ KeyLayout::KeyLayout(const RowModel& rows, const std::vector<std::string>& key) 
     const ColumnConfig& c = rows.config().columns[column];
     if (c.kind == ColumnKind::time) time_field_ = columns_.size();
     if (c.is_monotonic() && columns_.size() < ordered_values_.size()) {
-      ordered_values_[columns_.size()] = rows.value_count(column);
+      ordered_values_[columns_.size()] = rows.initial_distinct_value_count(column);
     }
     columns_.push_back(column);
   }
@@ -43,7 +43,8 @@ KeyLayout KeyLayout::for_shard_key(const RowModel& rows, std::uint32_t replicas)
 
 KeyLayout::Values KeyLayout::key_values_of(const TableRow& row) const {
   Values values{};
-  for (std::size_t i = 0; i < columns_.size(); ++i) values[i] = rows_->value(row, columns_[i]).id;
+  for (std::size_t i = 0; i < columns_.size(); ++i)
+    values[i] = rows_->column_value_of_row(row, columns_[i]).id;
   return values;
 }
 
@@ -85,7 +86,7 @@ std::uint64_t KeyLayout::partition_key_position(const Values& values, std::uint3
 
 std::uint64_t KeyLayout::partition_key_position_of(const TableRow& row) const {
   const Values values = key_values_of(row);
-  return partition_key_position(values, salt_of(row, values));
+  return partition_key_position(values, salt_index_of_row(row, values));
 }
 
 Interval KeyLayout::key_range_with_prefix(std::uint64_t first_column_value) const {
@@ -111,9 +112,10 @@ double KeyLayout::count_partition_keys(bool only_newest) const {
     const ColumnConfig& c = rows_->config().columns[column];
     const bool has_one_open_value = c.is_monotonic() && !c.has_unique_values();
     if (((containing >> column) & 1) != 0 || (only_newest && has_one_open_value)) continue;
-    keys *= static_cast<double>(rows_->value_count(column));
+    keys *= static_cast<double>(rows_->initial_distinct_value_count(column));
   }
-  const double keys_per_value = keys / static_cast<double>(rows_->value_count(columns_[0]));
+  const double keys_per_value =
+      keys / static_cast<double>(rows_->initial_distinct_value_count(columns_[0]));
   keys += keys_per_value * split_values_ * (split_into_ - 1);
   return std::min(keys, static_cast<double>(rows_->config().rows));
 }

@@ -31,7 +31,7 @@ class KeyLayout {
   static KeyLayout for_shard_key(const RowModel& rows, std::uint32_t replicas);
   static KeyScheme scheme() { return KeyScheme::with_partition_key_count(std::uint64_t{1} << 63); }
 
-  const std::vector<std::size_t>& columns() const { return columns_; }
+  const std::vector<std::size_t>& shard_key_column_indexes() const { return columns_; }
   /// The index in Values of the time column; nullopt if the key has none.
   std::optional<std::size_t> time_column_index() const { return time_field_; }
   std::uint32_t pinned_shard_key_value_count() const { return pinned_values_; }
@@ -44,7 +44,7 @@ class KeyLayout {
   }
   std::uint64_t partition_key_position(const Values& values, std::uint32_t salt) const;
   /// The salt of a row with these values: a hash of its number.
-  std::uint32_t salt_of(const TableRow& row, const Values& values) const {
+  std::uint32_t salt_index_of_row(const TableRow& row, const Values& values) const {
     return static_cast<std::uint32_t>(
         uniform_int_below(mix64(row.number, HashStream::salt), salt_count(values)));
   }

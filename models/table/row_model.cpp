@@ -56,13 +56,13 @@ std::uint64_t RowModel::time_bucket_of_row(std::uint64_t row_number) const {
       Duration{static_cast<std::int64_t>(-age * static_cast<double>(config_.history.count()))});
 }
 
-std::uint64_t RowModel::value_count(std::size_t column) const {
+std::uint64_t RowModel::initial_distinct_value_count(std::size_t column) const {
   if (config_.columns[column].kind == ColumnKind::time) return time_bucket_at(Duration{0}) + 1;
   return config_.columns[column].has_unique_values() ? config_.rows
                                                      : columns_[column].distribution.size();
 }
 
-ColumnValue RowModel::value(const TableRow& row, std::size_t column) const {
+ColumnValue RowModel::column_value_of_row(const TableRow& row, std::size_t column) const {
   const bool matched = has_column(row.matched_columns, column);
   const std::uint64_t number = matched ? row.match : row.number;
   const ColumnConfig& c = config_.columns[column];
@@ -87,9 +87,9 @@ ColumnValue RowModel::generate_column_value(const TableRow& row, std::uint64_t r
                                             std::size_t column) const {
   const Column& c = columns_[column];
   const double quantile = uniform_unit_interval(mix64(c.seed, row_number));
-  if (c.parent == kNoColumn) return c.distribution.at_quantile(quantile);
-  const ColumnValue parent = value(row, c.parent);
-  return c.distribution.at_quantile(parent.begin + quantile * parent.share);
+  if (c.parent == kNoColumn) return c.distribution.value_at_quantile(quantile);
+  const ColumnValue parent = column_value_of_row(row, c.parent);
+  return c.distribution.value_at_quantile(parent.begin + quantile * parent.share);
 }
 
 ColumnValue RowModel::column_value_of_trace_cell(std::uint64_t cell, const Column& column,
@@ -97,13 +97,13 @@ ColumnValue RowModel::column_value_of_trace_cell(std::uint64_t cell, const Colum
   const auto listed = std::ranges::lower_bound(column.listed_cells,
                                                std::pair<std::uint64_t, std::uint64_t>{cell, 0});
   if (listed != column.listed_cells.end() && listed->first == cell) {
-    return column.distribution.at_rank(listed->second);
+    return column.distribution.value_at_popularity_rank(listed->second);
   }
   drawn.id = cell | (std::uint64_t{1} << 63);  // above every rank
   return drawn;
 }
 
-ColumnSet RowModel::column_set(const std::vector<std::string>& names) const {
+ColumnSet RowModel::column_set_from_names(const std::vector<std::string>& names) const {
   ColumnSet set = 0;
   for (const std::string& name : names) set |= ColumnSet{1} << config_.column_index(name);
   return set;
@@ -141,12 +141,12 @@ double RowModel::match_selectivity(const TableRow& row,
                                    std::span<const SelectivityFactor> factors) const {
   double share = 1;
   for (const SelectivityFactor& factor : factors) {
-    const ColumnValue own = value(row, factor.column);
+    const ColumnValue own = column_value_of_row(row, factor.column);
     if (factor.given == kNoColumn) {
       share *= own.share;
       continue;
     }
-    const ColumnValue given = value(row, factor.given);
+    const ColumnValue given = column_value_of_row(row, factor.given);
     const double overlap = std::min(own.begin + own.share, given.begin + given.share) -
                            std::max(own.begin, given.begin);
     share *= std::clamp(overlap / given.share, 0.0, 1.0);

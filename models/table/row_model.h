@@ -52,20 +52,20 @@ class RowModel {
   std::uint64_t insert_row(Time now);
 
   /// The row's value in a column. The value of the time column is the row's time bucket.
-  ColumnValue value(const TableRow& row, std::size_t column) const;
+  ColumnValue column_value_of_row(const TableRow& row, std::size_t column) const;
   /// The number of the bucket that contains this offset from the start of the run. The run starts
   /// in the middle of a bucket.
   std::uint64_t time_bucket_at(Duration offset) const;
   /// The number of values that a column has when the run begins.
-  std::uint64_t value_count(std::size_t column) const;
+  std::uint64_t initial_distinct_value_count(std::size_t column) const;
   /// A random number for the column, which differs between runs with different seeds.
   std::uint64_t column_seed(std::size_t column) const { return columns_[column].seed; }
   /// The shares of an ordinary column's values, or the popularity of a unique column's.
-  const ValueDistribution& distribution(std::size_t column) const {
+  const ValueDistribution& column_value_distribution(std::size_t column) const {
     return columns_[column].distribution;
   }
 
-  ColumnSet column_set(const std::vector<std::string>& names) const;
+  ColumnSet column_set_from_names(const std::vector<std::string>& names) const;
   /// `columns` and every column that contains one of them.
   ColumnSet with_ancestor_columns(ColumnSet columns) const;
   std::vector<SelectivityFactor> selectivity_factors(ColumnSet columns) const;

@@ -50,7 +50,7 @@ void add_partition_key_warnings(const TablePlan& plan, std::size_t index,
   const double enough = kMinKeysPerNode * deployment.nodes;
   const double open = layout.partition_keys_receiving_inserts();
   if (has_inserts && deployment.range_placement &&
-      config.columns[layout.columns()[0]].is_monotonic()) {
+      config.columns[layout.shard_key_column_indexes()[0]].is_monotonic()) {
     warn(fmt::format("the key {} only grows, so range placement sends new values to the last "
                      "partition",
                      key),
@@ -93,12 +93,14 @@ std::vector<std::vector<std::string>> candidate_keys_for_query(const TableConfig
 
 void add_hot_value_mitigations(const TablePlan& plan, const TableDeployment& deployment,
                                std::vector<CandidateChange>& candidates) {
-  const std::size_t column = plan.key_layouts()[0].columns()[0];
+  const std::size_t column = plan.key_layouts()[0].shard_key_column_indexes()[0];
   if (plan.config().columns[column].kind != ColumnKind::values) return;
-  const ValueDistribution& values = plan.rows().distribution(column);
+  const ValueDistribution& values = plan.row_model().column_value_distribution(column);
   // A value is large from half of a node's fair share.
   std::uint64_t large = 0;
-  while (large < values.size() && values.at_rank(large).share * deployment.nodes > 0.5) ++large;
+  while (large < values.size() &&
+         values.value_at_popularity_rank(large).share * deployment.nodes > 0.5)
+    ++large;
   if (large == 0) return;
   const std::string& name = plan.config().column_names[column];
   for (const int into : {4, 16}) {

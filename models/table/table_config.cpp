@@ -53,7 +53,7 @@ void ColumnConfig::describe(Fields& settings, std::uint64_t rows) {
   }
 }
 
-Access QueryConfig::access() const {
+Access QueryConfig::read_write_or_scan_access() const {
   if (insert) return Access::write;
   if (update) return Access::read_and_write;
   return rows > 1 ? Access::scan : Access::read;
@@ -111,8 +111,9 @@ std::vector<std::vector<std::string>> TableConfig::partition_keys() const {
 }
 
 bool TableConfig::has_time_column_in(const std::vector<std::string>& key) const {
-  return std::ranges::any_of(
-      key, [this](const std::string& name) { return column(name).kind == ColumnKind::time; });
+  return std::ranges::any_of(key, [this](const std::string& name) {
+    return column_config_by_name(name).kind == ColumnKind::time;
+  });
 }
 
 bool TableConfig::has_index(TableIndexKind kind) const {
@@ -263,7 +264,7 @@ void TableConfig::check_parent_column(std::size_t child, Objections& problems) c
   const std::string setting = named_setting_path("columns", column_names[child], "within");
   const std::string& name = columns[child].within;
   if (!check_column_name(setting, name, problems)) return;
-  const ColumnConfig& parent = column(name);
+  const ColumnConfig& parent = column_config_by_name(name);
   if (parent.kind != ColumnKind::values) {
     problems.objection(
         setting,
@@ -299,7 +300,7 @@ void TableConfig::check_queries(Objections& problems) const {
 
 void TableConfig::check_hot_value_count_setting(std::string_view setting, std::uint32_t values,
                                                 Objections& problems) const {
-  const ColumnConfig& first = column(shard_key.front());
+  const ColumnConfig& first = column_config_by_name(shard_key.front());
   if (first.kind != ColumnKind::values) {
     problems.objection(setting,
                        fmt::format("the shard key starts with the unique, growing or time "

@@ -41,7 +41,7 @@ struct QueryConfig {
   std::uint32_t rows{1};
   std::uint64_t recent{};
 
-  Access access() const;
+  Access read_write_or_scan_access() const;
   void describe(Fields& settings);
   void check(Objections& problems) const;
 };
@@ -95,7 +95,9 @@ struct TableConfig {
   /// The index of the column with this name; columns.size() if there is none.
   std::size_t column_index(std::string_view name) const;
   /// The column with this name, which must exist.
-  const ColumnConfig& column(std::string_view name) const { return columns[column_index(name)]; }
+  const ColumnConfig& column_config_by_name(std::string_view name) const {
+    return columns[column_index(name)];
+  }
   /// The shard key, then the key of each global index.
   std::vector<std::vector<std::string>> partition_keys() const;
   bool has_time_column_in(const std::vector<std::string>& key) const;

@@ -16,11 +16,11 @@ TablePlan::TablePlan(const TableConfig& config, std::uint32_t replicas, std::uin
 
 QueryPlan TablePlan::plan_query(const QueryConfig& query) const {
   if (query.insert) return {.path = AccessPath::key};
-  const ColumnSet fixed = rows_.column_set(query.where);
+  const ColumnSet fixed = rows_.column_set_from_names(query.where);
   QueryPlan plan{.matched_columns = rows_.with_ancestor_columns(fixed),
                  .selectivity_factors = rows_.selectivity_factors(fixed)};
   const auto id = std::ranges::find_if(query.where, [this](const std::string& name) {
-    return config().column(name).has_unique_values();
+    return config().column_config_by_name(name).has_unique_values();
   });
   if (id != query.where.end()) plan.id_column = config().column_index(*id);
 
@@ -30,12 +30,12 @@ QueryPlan TablePlan::plan_query(const QueryConfig& query) const {
                                                              : ((fixed >> column) & 1) != 0;
   };
   const auto covered = std::ranges::find_if(layouts_, [&](const KeyLayout& layout) {
-    return std::ranges::all_of(layout.columns(), is_covered);
+    return std::ranges::all_of(layout.shard_key_column_indexes(), is_covered);
   });
   if (covered != layouts_.end()) {
     plan.path = AccessPath::key;
     plan.layout = static_cast<std::size_t>(covered - layouts_.begin());
-  } else if (is_covered(layouts_[0].columns()[0])) {
+  } else if (is_covered(layouts_[0].shard_key_column_indexes()[0])) {
     plan.path = AccessPath::prefix;
   }
   return plan;

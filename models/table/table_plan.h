@@ -37,8 +37,8 @@ class TablePlan {
   TablePlan& operator=(const TablePlan&) = delete;
 
   const TableConfig& config() const { return rows_.config(); }
-  RowModel& rows() { return rows_; }
-  const RowModel& rows() const { return rows_; }
+  RowModel& row_model() { return rows_; }
+  const RowModel& row_model() const { return rows_; }
   /// The layout of the table, then that of each global index.
   const std::vector<KeyLayout>& key_layouts() const { return layouts_; }
   /// The settings of the global index with this layout, for layout >= 1.

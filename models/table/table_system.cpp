@@ -64,7 +64,7 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
                const SystemInput& input)
       : Service(input, store, operations),
         workload_(dynamic_cast<const TableWorkload&>(input.workload)),
-        plan_(workload_.plan()),
+        plan_(workload_.table_plan()),
         config_(plan_.config()),
         has_mitigations_(store.mitigations.any()),
         local_indexes_(
@@ -93,8 +93,8 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
 
  protected:
   Route home(const Request& request) override {
-    const QueryPlan& plan = plan_of(request);
-    if (plan.path == AccessPath::key) return {tables_[plan.layout], lookup_key(request)};
+    const QueryPlan& plan = query_plan_of(request);
+    if (plan.path == AccessPath::key) return {tables_[plan.layout], record_key_for_lookup(request)};
     // Any node may coordinate a scatter-gather. Key ranges differ in width, so under range
     // placement only the key of a random row gives each node an equal chance.
     const std::uint64_t hash = hash_integer(request.id.value);
@@ -122,7 +122,7 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
     writes.push_back(make_row_write(request));
     const DueIndexWrites<RowIndexWrites> due = global_index_writes_for(request);
     for (const RowIndexWrites* entries : {&due.now, &due.later}) {
-      std::ranges::copy(entries->all(), std::back_inserter(writes));
+      std::ranges::copy(entries->pending_writes(), std::back_inserter(writes));
     }
   }
 
@@ -130,10 +130,10 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
   /// A query that would seek in more partition keys becomes a scatter-gather instead.
   static constexpr std::size_t kMaxSeeks = 256;
 
-  const QueryPlan& plan_of(const Request& request) const {
+  const QueryPlan& query_plan_of(const Request& request) const {
     return plan_.query_plan(request.operation.index());
   }
-  const QueryConfig& query_of(const Request& request) const {
+  const QueryConfig& query_config_of(const Request& request) const {
     return config_.queries[request.operation.index()];
   }
   Bytes row_size_with_local_indexes() const {
@@ -144,8 +144,8 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
                                                                 : TableConfig::kIndexEntry;
   }
   /// The record of the request's row in the table or index that its query uses.
-  Key lookup_key(const Request& request) const {
-    return plan_of(request).layout == 0
+  Key record_key_for_lookup(const Request& request) const {
+    return query_plan_of(request).layout == 0
                ? request.key
                : TableWorkload::record_key(request.system_payload().hash,
                                            request.system_payload().position);
@@ -156,22 +156,22 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
   /// Whether a router can compute the partition of the request's row. The salt of a split value
   /// follows from the row's id.
   bool can_route_to_one_partition(const Request& request) const {
-    const QueryPlan& plan = plan_of(request);
+    const QueryPlan& plan = query_plan_of(request);
     const KeyLayout& layout = plan_.key_layouts()[plan.layout];
     if (plan.path != AccessPath::key || layout.time_column_index()) return false;
     return !config_.split.on || plan.id_column != RowModel::kNoColumn ||
-           layout.salt_count(layout.key_values_of(workload_.row_of(request))) == 1;
+           layout.salt_count(layout.key_values_of(workload_.target_row_of_request(request))) == 1;
   }
   /// Whether a single-row read ends with a get of the row's record in the table.
   bool needs_base_row_read(const Request& request) const {
-    const std::size_t layout = plan_of(request).layout;
+    const std::size_t layout = query_plan_of(request).layout;
     return layout == 0 ? can_route_to_one_partition(request)
                        : !plan_.global_index_config(layout).covering;
   }
 
   Task<Reply> read_rows(const CoordinatedRequest& coordinated) {
     const Request& r = coordinated.request();
-    const QueryPlan& plan = plan_of(r);
+    const QueryPlan& plan = query_plan_of(r);
     if (plan.path == AccessPath::prefix) return scan_shard_key_prefix(coordinated);
     if (plan.path == AccessPath::scatter) return scatter_gather_rows(coordinated);
     if (plan.layout > 0 && !plan_.global_index_config(plan.layout).covering)
@@ -196,24 +196,25 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
   /// The first and last time bucket of a query's time range.
   Interval time_bucket_range(const Request& request) const {
     const Duration now = request.intended_start - kStart;
-    return {plan_.rows().time_bucket_at(now - *query_of(request).last),
-            plan_.rows().time_bucket_at(now)};
+    return {plan_.row_model().time_bucket_at(now - *query_config_of(request).last),
+            plan_.row_model().time_bucket_at(now)};
   }
 
   /// Reads from the table or index whose key the query covers, in each of its time buckets and
   /// salts.
   Task<Reply> read_by_key(const CoordinatedRequest& coordinated, Bytes record_size) {
     const Request& r = coordinated.request();
-    const QueryPlan& plan = plan_of(r);
+    const QueryPlan& plan = query_plan_of(r);
     Table& table = *tables_[plan.layout];
     seek_keys_.clear();
     if (can_route_to_one_partition(r)) {
-      if (access_of(r) != Access::scan) return table.get(coordinated, lookup_key(r), record_size);
-      seek_keys_.push_back(lookup_key(r));
+      if (access_of(r) != Access::scan)
+        return table.get(coordinated, record_key_for_lookup(r), record_size);
+      seek_keys_.push_back(record_key_for_lookup(r));
       return table.scan_partitions_of_keys(coordinated, seek_keys_, r.rows, record_size);
     }
     const KeyLayout& layout = plan_.key_layouts()[plan.layout];
-    const TableRow row = workload_.row_of(r);
+    const TableRow row = workload_.target_row_of_request(r);
     KeyLayout::Values values = layout.key_values_of(row);
     const Interval buckets = layout.time_column_index() ? time_bucket_range(r) : Interval{};
     const bool knows_salt = plan.id_column != RowModel::kNoColumn;
@@ -224,7 +225,7 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
     for (std::uint64_t bucket = buckets.first; bucket <= buckets.last; ++bucket) {
       if (layout.time_column_index()) values[*layout.time_column_index()] = bucket;
       for (std::uint32_t i = 0; i < salts; ++i) {
-        const std::uint32_t salt = knows_salt ? layout.salt_of(row, values) : i;
+        const std::uint32_t salt = knows_salt ? layout.salt_index_of_row(row, values) : i;
         seek_keys_.push_back(
             TableWorkload::record_key(0, layout.partition_key_position(values, salt)));
       }
@@ -271,7 +272,7 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
   Task<Reply> scan_shard_key_prefix(const CoordinatedRequest& coordinated) {
     const Request& r = coordinated.request();
     const KeyLayout& layout = plan_.key_layouts()[0];
-    const KeyLayout::Values values = layout.key_values_of(workload_.row_of(r));
+    const KeyLayout::Values values = layout.key_values_of(workload_.target_row_of_request(r));
     if (!has_key_ranges_ || layout.salt_count(values) > 1) {
       return scatter_gather_rows(coordinated);
     }
@@ -285,16 +286,16 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
   // Writes. An update changes no indexed column, so it writes only the indexes that hold the row.
 
   Write make_row_write(const Request& request) const {
-    if (!query_of(request).insert) return {tables_[0], request.key, request.written_size()};
+    if (!query_config_of(request).insert) return {tables_[0], request.key, request.written_size()};
     return {tables_[0], request.key, row_size_with_local_indexes(),
             static_cast<std::uint16_t>(1 + local_indexes_)};
   }
   DueIndexWrites<RowIndexWrites> global_index_writes_for(const Request& request) const {
     DueIndexWrites<RowIndexWrites> due;
-    const TableRow row = workload_.row_of(request);
+    const TableRow row = workload_.target_row_of_request(request);
     for (std::size_t i = 1; i < tables_.size(); ++i) {
       const TableIndexConfig& index = plan_.global_index_config(i);
-      if (!query_of(request).insert && !index.covering) continue;
+      if (!query_config_of(request).insert && !index.covering) continue;
       (index.kind == TableIndexKind::async ? due.later : due.now)
           .add(tables_[i],
                TableWorkload::record_key(row.number,
@@ -309,8 +310,9 @@ class ShardedTable final : public Service, private IndexMaintainer<RowIndexWrite
       return tables_[0]->put(coordinated, write.key, write.size, write.records);
     return outbox_.write_with_indexes<RowIndexWrites>(coordinated, write, this);
   }
-  DueIndexWrites<RowIndexWrites> index_writes_after(const Request& request, const Write&,
-                                                    const Reply&) override {
+  DueIndexWrites<RowIndexWrites> index_writes_after(
+      const Request& request, [[maybe_unused]] const Write& record,
+      [[maybe_unused]] const Reply& written) override {
     return global_index_writes_for(request);
   }
   Task<Reply> update_row(CoordinatedRequest coordinated) {
@@ -348,9 +350,9 @@ class ShardedTableFactory final : public StoreFactory {
     StoreFactory::describe(settings, cluster);
     check_store_settings(settings);
   }
-  void set_operations(std::span<const Operation>) override {}
+  void set_operations([[maybe_unused]] std::span<const Operation> operations) override {}
   std::span<const Operation> configured_operations() const override { return operations_; }
-  std::span<const std::string> columns() const override { return config_.column_names; }
+  std::span<const std::string> table_column_names() const override { return config_.column_names; }
   void report_unused_workload_settings(Objections& workload) const override {
     workload.without_effect("keys", "the table has its own rows and columns (/table)");
     workload.without_effect("value_size", "the table has its own row size (/table/row_size)");
@@ -392,7 +394,8 @@ class ShardedTableFactory final : public StoreFactory {
     for (std::size_t op = 0; op < shares.size(); ++op) {
       has_inserts = has_inserts || (config_.queries[op].insert && shares[op] > 0);
     }
-    std::ranges::move(shard_key_warnings(plan_of(workload), deployment(nodes_), has_inserts),
+    std::ranges::move(shard_key_warnings(table_plan_of(workload),
+                                         table_deployment_for_node_count(nodes_), has_inserts),
                       std::back_inserter(all));
     return all;
   }
@@ -405,7 +408,7 @@ class ShardedTableFactory final : public StoreFactory {
     }
     for (const std::vector<std::string>& key : keys) {
       const auto grows = [this](const std::string& name) {
-        return config_.column(name).is_monotonic();
+        return config_.column_config_by_name(name).is_monotonic();
       };
       if (std::ranges::any_of(key, grows)) {
         rules.needs_all = "a key grows with each insert (/table/shard_key, /table/indexes)";
@@ -427,23 +430,23 @@ class ShardedTableFactory final : public StoreFactory {
  protected:
   CapacityUse capacity_use(std::size_t operation, const Workload& workload) const override {
     CapacityUse use = StoreFactory::capacity_use(operation, workload);
-    use.read_table = plan_of(workload).query_plan(operation).layout;
+    use.read_table = table_plan_of(workload).query_plan(operation).layout;
     use.by_workload_key = false;
     return use;
   }
   std::vector<CandidateChange> own_remedies(const ClusterConfig& cluster) const override {
     return shard_key_candidates(TablePlan{config_, store_.replication.replicas, 0},
-                                deployment(cluster.nodes));
+                                table_deployment_for_node_count(cluster.nodes));
   }
 
  private:
-  static const TablePlan& plan_of(const Workload& workload) {
-    return dynamic_cast<const TableWorkload&>(workload).plan();
+  static const TablePlan& table_plan_of(const Workload& workload) {
+    return dynamic_cast<const TableWorkload&>(workload).table_plan();
   }
-  TableDeployment deployment(std::uint32_t node_count) const {
+  TableDeployment table_deployment_for_node_count(std::uint32_t node_count) const {
     return {.nodes = node_count,
             .replicas = store_.replication.replicas,
-            .range_placement = store_.strategy().name == "range"};
+            .range_placement = store_.placement_strategy().name == "range"};
   }
 
   void declare_operation_per_query() {
@@ -451,7 +454,7 @@ class ShardedTableFactory final : public StoreFactory {
     for (std::size_t i = 0; i < config_.queries.size(); ++i) {
       const QueryConfig& query = config_.queries[i];
       operations_.push_back({{config_.query_names[i], "a query of /table/queries"},
-                             query.access(),
+                             query.read_write_or_scan_access(),
                              1 / static_cast<double>(config_.queries.size()),
                              false,
                              query.update});
@@ -470,10 +473,10 @@ class ShardedTableFactory final : public StoreFactory {
           "rebalance/planner",
           R"(a planner would move rows to the dedicated nodes (/table/pin); use "minimal")");
     }
-    const bool copies = store_.mitigations.has(mitigation::key_copies);
+    const bool copies = store_.mitigations.has_mitigation_of_kind(mitigation::key_copies);
     const bool has_global_index =
         std::ranges::any_of(config_.indexes, &TableIndexConfig::is_global);
-    if ((copies || store_.mitigations.has(mitigation::salting)) &&
+    if ((copies || store_.mitigations.has_mitigation_of_kind(mitigation::salting)) &&
         (has_global_index || config_.pin.on)) {
       settings.objection(
           "mitigations",

@@ -69,7 +69,7 @@ Popularity TableWorkload::row_popularity() const {
         requests += shares[op];
       }
     }
-    const ValueDistribution& distribution = plan_.rows().distribution(column);
+    const ValueDistribution& distribution = plan_.row_model().column_value_distribution(column);
     std::vector<PopularityGroup> groups = distribution.popularity_groups();
     if (distribution.size() < config.rows) {
       groups.push_back({.keys = static_cast<double>(config.rows - distribution.size())});
@@ -83,7 +83,7 @@ Popularity TableWorkload::row_popularity() const {
 
 std::uint64_t TableWorkload::rows_eligible_for_query(const QueryConfig& query) const {
   const TableConfig& config = plan_.config();
-  const std::uint64_t all = plan_.rows().row_count();
+  const std::uint64_t all = plan_.row_model().row_count();
   if (query.recent > 0) return std::min(query.recent, all);
   if (!query.last || *query.last >= config.history) return all;
   const double share = seconds(*query.last) / seconds(config.history);
@@ -93,7 +93,7 @@ std::uint64_t TableWorkload::rows_eligible_for_query(const QueryConfig& query) c
 
 std::uint64_t TableWorkload::draw_row_number(const Request& request) {
   const QueryConfig& query = plan_.config().queries[request.operation.index()];
-  RowModel& rows = plan_.rows();
+  RowModel& rows = plan_.row_model();
   if (query.insert) return rows.insert_row(request.intended_start);
   const std::uint64_t bits = stream_.bits({.request = request.id.value}).a;
   const std::size_t id = plan_.query_plan(request.operation.index()).id_column;
@@ -105,7 +105,8 @@ std::uint64_t TableWorkload::draw_row_number(const Request& request) {
   // without collisions.
   constexpr std::uint64_t kPrime = (std::uint64_t{1} << 61) - 1;
   __extension__ using Uint128 = unsigned __int128;
-  const std::uint64_t rank = rows.distribution(id).at_quantile(uniform_unit_interval(bits)).id;
+  const std::uint64_t rank =
+      rows.column_value_distribution(id).value_at_quantile(uniform_unit_interval(bits)).id;
   return static_cast<std::uint64_t>((Uint128{rank} * kPrime + rows.column_seed(id)) %
                                     plan_.config().rows);
 }
@@ -120,7 +121,7 @@ const std::uint64_t* TableWorkload::store_trace_row_cell_hashes(RequestId reques
   return &kept_cells_[at];
 }
 
-TableRow TableWorkload::row_of(const Request& request) const {
+TableRow TableWorkload::target_row_of_request(const Request& request) const {
   TableRow row{.number = request.system_payload().hash};
   if (!kept_cells_.empty() && newest_request_ - request.id.value < kKeptRequests) {
     row.cells = &kept_cells_[request.id.value % kKeptRequests * plan_.config().columns.size()];
@@ -129,13 +130,13 @@ TableRow TableWorkload::row_of(const Request& request) const {
 }
 
 TableRow TableWorkload::result_row(const Request& request, std::uint32_t row_index) const {
-  TableRow row = row_of(request);
+  TableRow row = target_row_of_request(request);
   if (row_index == 0) return row;
   const std::size_t op = request.operation.index();
   row.match = row.number;
   row.matched_columns = plan_.query_plan(op).matched_columns;
   if (row.matched_columns == 0) row.cells = nullptr;
-  row.number = plan_.rows().row_count() - 1 -
+  row.number = plan_.row_model().row_count() - 1 -
                uniform_int_below(mix64(request.key.hash, HashStream::further_key, row_index),
                                  rows_eligible_for_query(plan_.config().queries[op]));
   return row;
@@ -188,12 +189,13 @@ void TableWorkload::set_multi_row_read_size(Request& request, const TableRow& ro
   const QueryPlan& plan = plan_.query_plan(op);
   request.key.hash = hash_integer(op);
   for (const RowModel::SelectivityFactor& factor : plan.selectivity_factors) {
-    request.key.hash = hash_integer(request.key.hash ^ plan_.rows().value(row, factor.column).id);
+    request.key.hash = hash_integer(request.key.hash ^
+                                    plan_.row_model().column_value_of_row(row, factor.column).id);
   }
   if (row.cells != nullptr) return;  // the shares of replayed values are unknown
   const TableConfig& config = plan_.config();
   const Duration range = std::min(config.queries[op].last.value_or(config.history), config.history);
-  const double matching = plan_.rows().match_selectivity(row, plan.selectivity_factors) *
+  const double matching = plan_.row_model().match_selectivity(row, plan.selectivity_factors) *
                           static_cast<double>(config.rows) * seconds(range) /
                           seconds(config.history);
   request.rows = static_cast<std::uint32_t>(std::clamp<double>(matching + 0.5, 1, request.rows));
@@ -202,10 +204,11 @@ void TableWorkload::set_multi_row_read_size(Request& request, const TableRow& ro
 std::string TableWorkload::name_of(const Key& key) const {
   constexpr std::uint64_t kNamedValues = 100;
   const KeyLayout& layout = plan_.key_layouts()[0];
-  const std::size_t column = layout.columns()[0];
+  const std::size_t column = layout.shard_key_column_indexes()[0];
   const ColumnConfig& c = plan_.config().columns[column];
   std::string hash = fmt::format("key {:08x}", key.hash >> 32);
-  const std::uint64_t values = c.kind == ColumnKind::values ? plan_.rows().value_count(column) : 0;
+  const std::uint64_t values =
+      c.kind == ColumnKind::values ? plan_.row_model().initial_distinct_value_count(column) : 0;
   for (std::uint64_t rank = 0; rank < std::min(values, kNamedValues); ++rank) {
     const Interval positions = layout.key_range_with_prefix(rank);
     if (key.position < positions.first || key.position > positions.last) continue;

@@ -51,13 +51,13 @@ class TableWorkload final : public DerivedWorkload {
     return {.hash = mix64(partition_key_position, row_number), .position = partition_key_position};
   }
 
-  const TablePlan& plan() const { return plan_; }
+  const TablePlan& table_plan() const { return plan_; }
   const InitialRows& initial_rows(std::size_t key_layout_index) const {
     return initial_rows_[key_layout_index];
   }
   /// The row that a request is about. Its cells are valid until the next request is drawn.
-  TableRow row_of(const Request& request) const;
-  /// The i-th row of a read's result; row 0 is row_of().
+  TableRow target_row_of_request(const Request& request) const;
+  /// The i-th row of a read's result; row 0 is target_row_of_request().
   TableRow result_row(const Request& request, std::uint32_t row_index) const;
 
   std::optional<std::uint64_t> last_rank() const override { return {}; }

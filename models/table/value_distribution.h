@@ -47,13 +47,13 @@ class ValueDistribution {
   ValueDistribution(const ValueDistributionConfig& config, std::uint64_t values);
 
   /// The value whose interval contains `quantile`, which is in [0, 1].
-  ColumnValue at_quantile(double quantile) const {
+  ColumnValue value_at_quantile(double quantile) const {
     const Group& g = *(std::ranges::upper_bound(groups_, quantile, {}, &Group::begin) - 1);
     const double offset = std::min((quantile - g.begin) / g.share_each, g.count - 1);
     return value_in_popularity_group(g, static_cast<std::uint64_t>(offset));
   }
   /// The value of this rank, which must be below size().
-  ColumnValue at_rank(std::uint64_t rank) const {
+  ColumnValue value_at_popularity_rank(std::uint64_t rank) const {
     const Group& g = *(std::ranges::upper_bound(groups_, rank, {}, &Group::first_rank) - 1);
     return value_in_popularity_group(g, rank - g.first_rank);
   }

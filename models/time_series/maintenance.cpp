@@ -90,7 +90,7 @@ Process PointMaintenance::roll_up_points_on_node(NodeId node, std::uint64_t poin
   const Duration needed =
       roll_up_cpu_time(service, config_, all, service.scan_row.draw_sum(rows, bits.a));
   // If the node is down, retry until it recovers.
-  while (cluster.left_at(node) == kNever) {
+  while (cluster.time_when_node_left(node) == kNever) {
     Node::Job job = cluster[node].serve(needed);
     if (const bool served = co_await job; served) {
       points_.shards().work_counters().unplaced += job.service_time();
@@ -123,7 +123,7 @@ Process PointMaintenance::purge_expired_points(NodeId node, std::uint32_t core_i
   co_await simulation().delay(Duration{static_cast<std::int64_t>(begins)});
   // Points expire continuously, so the purge never ends.
   Time due = simulation().now();
-  while (cluster.left_at(node) == kNever) {
+  while (cluster.time_when_node_left(node) == kNever) {
     const double slices = stored_bytes(node) / static_cast<double>(slice_bytes_.count) / core_count;
     if (slices <= 0) {  // the node has just joined, and holds nothing yet
       co_await simulation().delay(kMaintenanceRetryDelay);
@@ -154,9 +154,9 @@ Task<bool> PointMaintenance::rewrite_bytes_on_node(NodeId node, Bytes size) {
 
 double PointMaintenance::stored_bytes(NodeId node) {
   const Shards& shards = points_.shards();
-  if (stored_epoch_ != shards.epoch()) {
+  if (stored_epoch_ != shards.membership_epoch_number()) {
     stored_ = shards.storage_bytes();
-    stored_epoch_ = shards.epoch();
+    stored_epoch_ = shards.membership_epoch_number();
   }
   return node.index() < stored_.size() ? stored_[node.index()] : 0;
 }

@@ -62,7 +62,7 @@ class PointMaintenance : public CountedByCluster {
     Duration rolling_up{};      ///< CPU time of the roll-ups
   };
   /// Compaction, roll-up and retention counters since the end of the warm-up.
-  const Counts& counts() const { return counts_; }
+  const Counts& compaction_and_retention_counts() const { return counts_; }
   static void describe_metrics(const Counts& counts, MetricSink& sink);
 
   // Compatibility aliases.

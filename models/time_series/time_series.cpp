@@ -21,17 +21,17 @@ namespace {
 
 /// Turns requests whose keys are devices into time-series requests. A write carries a batch of
 /// points from one device.
-class PointStream final : public DerivedWorkload {
+class TimeSeriesWorkload final : public DerivedWorkload {
  public:
-  PointStream(std::unique_ptr<Workload> devices, const WorkloadInput& input,
-              const TimeSeriesConfig& config)
+  TimeSeriesWorkload(std::unique_ptr<Workload> devices, const WorkloadInput& input,
+                     const TimeSeriesConfig& config)
       : DerivedWorkload(std::move(devices), input, "device"), config_(config) {}
 
   /// How many bytes of a device's points a request reads or writes, on average.
   double mean_bytes_accessed() const;
 
   // Request sizes: the rows that each operation reads.
-  void set_write_size(Request&) const {}
+  void set_write_size([[maybe_unused]] Request& request) const {}
   void set_last_point_query_size(Request& request) const {
     set_data_point_count_and_size(request, 1);
   }
@@ -93,7 +93,7 @@ void describe_time_series_metrics(const PointCounts& counts,
 /// The time-series system: one table of points, with background work by PointMaintenance.
 class TimeSeries final : public ServiceByTable<TimeSeries> {
  public:
-  static const OperationOf<TimeSeries, void (PointStream::*)(Request&) const> kOperations[];
+  static const OperationOf<TimeSeries, void (TimeSeriesWorkload::*)(Request&) const> kOperations[];
 
   TimeSeries(const StoreConfig& store, const TimeSeriesConfig& config, const SystemInput& input)
       : ServiceByTable(input, store, time_series.operations),
@@ -109,7 +109,8 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
     ServiceConfig& costs = points_.shards().service_times();
     costs.multi_put = costs.put;
     // The working set is each device's most recent points.
-    const double used = dynamic_cast<const PointStream&>(input.workload).mean_bytes_accessed();
+    const double used =
+        dynamic_cast<const TimeSeriesWorkload&>(input.workload).mean_bytes_accessed();
     const double stored = points_at_start_.count() / input.workload.key_count() *
                           static_cast<double>(points_.shards().record_size().count);
     set_working_set(points_, std::min(used / stored, 1.0));
@@ -132,7 +133,7 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
     report.diverted = config_.is_partitioned_by_window() || config_.salts > 1;
   }
   void describe_metrics(MetricSink& sink) const override {
-    describe_time_series_metrics(counts_, maintenance_.counts(), sink);
+    describe_time_series_metrics(counts_, maintenance_.compaction_and_retention_counts(), sink);
   }
   std::vector<HeldCopy> copies_of(const Request& request) const override {
     return points_.shards().replica_versions_of(record_key_of(request));
@@ -150,13 +151,17 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
   }
 
   /// When a request is sent, counted from the start of the run.
-  static Duration send_time(const Request& request) { return request.intended_start - kStart; }
+  static Duration send_time_since_run_start(const Request& request) {
+    return request.intended_start - kStart;
+  }
   /// The timestamp of a write's points, or of the newest point that a read requests.
-  Duration measurement_time(const Request& request) const {
-    if (config_.late_share == 0 || access_of(request) != Access::write) return send_time(request);
+  Duration data_point_timestamp(const Request& request) const {
+    if (config_.late_share == 0 || access_of(request) != Access::write)
+      return send_time_since_run_start(request);
     const RandomBits bits = lateness_.bits({.request = request.id.value});
-    if (uniform_unit_interval(bits.a) >= config_.late_share) return send_time(request);
-    return send_time(request) - config_.late_by.draw(bits.b);
+    if (uniform_unit_interval(bits.a) >= config_.late_share)
+      return send_time_since_run_start(request);
+    return send_time_since_run_start(request) - config_.late_by.draw(bits.b);
   }
   /// A random salt that selects one of the device's partition keys for a write.
   static std::uint64_t random_write_salt(const Request& request) {
@@ -165,21 +170,22 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
   Key record_key_of(const Request& request) const {
     return layout_.key(request.key,
                        config_.is_partitioned_by_window()
-                           ? layout_.window_index(request.key, measurement_time(request))
+                           ? layout_.window_index(request.key, data_point_timestamp(request))
                            : 0,
                        random_write_salt(request));
   }
 
   /// Creates the partitions of the windows that have opened since the last request.
   void create_partitions_for_new_windows(const Request& request) {
-    const std::int64_t now = layout_.window_index(request.key, send_time(request));
+    const std::int64_t now = layout_.window_index(request.key, send_time_since_run_start(request));
     while (points_at_start_.newest_window() < now) {
       points_.shards().create_partitions(points_at_start_.open_next_time_window());
     }
   }
 
   bool should_reject_as_late(const Request& request) const {
-    return config_.refuse_late && measurement_time(request) != send_time(request);
+    return config_.refuse_late &&
+           data_point_timestamp(request) != send_time_since_run_start(request);
   }
 
   Task<Reply> write_points(CoordinatedRequest coordinated) {
@@ -190,7 +196,7 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
     if (should_reject_as_late(r)) return points_.get(coordinated, record_key, Bytes{0});
     // Every device has already written to the windows that were open when the run started.
     const bool first = config_.is_partitioned_by_window() &&
-                       layout_.window_index(r.key, measurement_time(r)) >
+                       layout_.window_index(r.key, data_point_timestamp(r)) >
                            layout_.window_index(r.key, Duration{0}) &&
                        points_.shards().versions().find(record_key) == Versions::kAbsent;
     counts_.windows += first ? 1 : 0;
@@ -210,12 +216,13 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
     counts_.points += points;
     if (!config_.rolled_up_to.empty())
       maintenance_.queue_points_for_roll_up(points_.shards().route(record_key).replicas, points);
-    const Duration measured = this->measurement_time(r);
-    if (measured == send_time(r)) return;
+    const Duration measured = this->data_point_timestamp(r);
+    if (measured == send_time_since_run_start(r)) return;
     counts_.late += points;
     const std::int64_t window = layout_.window_index(r.key, measured);
     if (config_.has_sealed_blocks() &&
-        send_time(r) >= layout_.window_end_time(r.key, window) + config_.wait_for_late) {
+        send_time_since_run_start(r) >=
+            layout_.window_end_time(r.key, window) + config_.wait_for_late) {
       counts_.too_late += points;
       maintenance_.schedule_block_merge(record_key, storage_block_id(record_key, window));
     }
@@ -246,9 +253,9 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
         config_.is_partitioned_by_window() || maintenance_.has_unmerged_late_points();
     for (std::uint32_t i = 0; i < devices; ++i) {
       const Key device = i == 0 ? r.key : Key{hash_integer(r.key.hash + i), 0};
-      const std::int64_t last = layout_.window_index(device, send_time(r));
+      const std::int64_t last = layout_.window_index(device, send_time_since_run_start(r));
       const std::int64_t first =
-          by_window ? layout_.window_index(device, send_time(r) - time_span) : last;
+          by_window ? layout_.window_index(device, send_time_since_run_start(r) - time_span) : last;
       for (std::int64_t w = first; w <= last; ++w) {
         for (std::uint32_t s = 0; s < layout_.partition_keys_per_device(); ++s) {
           scan_partition_keys_.push_back(layout_.partition_key(device, w, s));
@@ -270,9 +277,9 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
       return points_.scan_all(coordinated, r.rows, r.value_size);
     }
     scan_partition_keys_.clear();
-    const std::int64_t last = layout_.window_index(r.key, send_time(r));
-    for (std::int64_t w =
-             layout_.window_index(r.key, send_time(r) - config_.clamp_to_retention(config_.across));
+    const std::int64_t last = layout_.window_index(r.key, send_time_since_run_start(r));
+    for (std::int64_t w = layout_.window_index(
+             r.key, send_time_since_run_start(r) - config_.clamp_to_retention(config_.across));
          w <= last; ++w) {
       for (std::uint32_t s = 0; s < config_.salts; ++s)
         scan_partition_keys_.push_back(layout_.window_partition_key(w, s));
@@ -307,28 +314,29 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
   std::vector<Key> scan_keys_;
 };
 
-constexpr OperationOf<TimeSeries, void (PointStream::*)(Request&) const> TimeSeries::kOperations[] =
-    {
+constexpr OperationOf<TimeSeries, void (TimeSeriesWorkload::*)(Request&) const>
+    TimeSeries::kOperations[] = {
         {"write", "write a batch of points from one device", Access::write, 0.95,
-         &TimeSeries::route_to_record, &TimeSeries::write_points, &PointStream::set_write_size},
+         &TimeSeries::route_to_record, &TimeSeries::write_points,
+         &TimeSeriesWorkload::set_write_size},
         {"last", "read a device's last point", Access::read, 0.02, &TimeSeries::route_to_record,
-         &TimeSeries::read_last_point, &PointStream::set_last_point_query_size},
+         &TimeSeries::read_last_point, &TimeSeriesWorkload::set_last_point_query_size},
         {"recent", "read a device's recent points", Access::scan, 0.02,
          &TimeSeries::route_to_record, &TimeSeries::read_recent_points,
-         &PointStream::set_recent_query_size},
+         &TimeSeriesWorkload::set_recent_query_size},
         {"dashboard", "read the recent points of many devices", Access::scan, 0.01,
          &TimeSeries::route_to_record, &TimeSeries::read_dashboard,
-         &PointStream::set_dashboard_query_size},
+         &TimeSeriesWorkload::set_dashboard_query_size},
         {"history", "read a long time range of one device", Access::scan, 0,
          &TimeSeries::route_to_record, &TimeSeries::read_device_history,
-         &PointStream::set_history_query_size},
+         &TimeSeriesWorkload::set_history_query_size},
         {"across", "aggregate a time range over all devices", Access::scan, 0,
          &TimeSeries::route_to_record, &TimeSeries::aggregate_all_devices,
-         &PointStream::set_all_devices_query_size},
+         &TimeSeriesWorkload::set_all_devices_query_size},
 };
 constexpr auto kTimeSeriesOperations = operation_descriptors_of(TimeSeries::kOperations);
 
-double PointStream::mean_bytes_accessed() const {
+double TimeSeriesWorkload::mean_bytes_accessed() const {
   const std::vector<double> shares = operation_shares();
   double bytes = 0;
   double devices = 0;
@@ -336,15 +344,17 @@ double PointStream::mean_bytes_accessed() const {
     Request r{.value_size = mean_value_size()};
     const auto drawn = TimeSeries::kOperations[i].drawn;
     (this->*drawn)(r);
-    if (drawn == &PointStream::set_all_devices_query_size) continue;  // too large to stay cached
+    if (drawn == &TimeSeriesWorkload::set_all_devices_query_size)
+      continue;  // too large to stay cached
     bytes += shares[i] * r.rows * static_cast<double>(r.value_size.count);
-    devices += shares[i] *
-               (drawn == &PointStream::set_dashboard_query_size ? config_.dashboard_devices : 1);
+    devices +=
+        shares[i] *
+        (drawn == &TimeSeriesWorkload::set_dashboard_query_size ? config_.dashboard_devices : 1);
   }
   return devices > 0 ? bytes / devices : 0;
 }
 
-void PointStream::set_request_size(OperationId operation, Request& request) const {
+void TimeSeriesWorkload::set_request_size(OperationId operation, Request& request) const {
   (this->*TimeSeries::kOperations[operation.index()].drawn)(request);
 }
 
@@ -369,12 +379,13 @@ class TimeSeriesFactory final : public StoreFactory {
     }
   }
   void describe_own(Fields& system_settings) override { system_settings.add(config_); }
-  std::vector<CandidateChange> own_remedies(const ClusterConfig&) const override {
+  std::vector<CandidateChange> own_remedies(
+      [[maybe_unused]] const ClusterConfig& cluster) const override {
     return TimeSeriesConfig::candidate_mitigations();
   }
   std::unique_ptr<Workload> workload(std::unique_ptr<Workload> base_workload,
                                      const WorkloadInput& input) const override {
-    return std::make_unique<PointStream>(std::move(base_workload), input, config_);
+    return std::make_unique<TimeSeriesWorkload>(std::move(base_workload), input, config_);
   }
   std::unique_ptr<System> build(const SystemInput& input) const override {
     return std::make_unique<TimeSeries>(store_, config_, input);

@@ -51,8 +51,8 @@ Catalogue::Catalogue(const VideoConfig& config, VideoList videos)
 
 VideoGroup Catalogue::videos_of_same_creator(const Video& video) const {
   const std::uint32_t creator = video.rising ? creators_.size()
-                                : list_      ? list_->creator(list_->index_of(video.key))
-                                             : creators_.draw(hash_integer(video.key.hash));
+                                : list_ ? list_->creator_id_of_video(list_->index_of(video.key))
+                                        : creators_.draw(hash_integer(video.key.hash));
   return {
       .id = hash_integer(creator),
       .places = config_.creator_salts,

@@ -55,9 +55,9 @@ void describe_video_metrics(const VideoCounts& counts, std::uint64_t in_outbox,
 }
 
 /// The initial contents of a table partitioned by `by`.
-class VideosAtStart final : public Keys {
+class InitialVideoKeys final : public Keys {
  public:
-  VideosAtStart(const Workload& videos, const Catalogue& catalogue, VideosBy by)
+  InitialVideoKeys(const Workload& videos, const Catalogue& catalogue, VideosBy by)
       : videos_(videos), catalogue_(catalogue), by_(by) {}
 
   double count() const override {
@@ -92,11 +92,12 @@ class VideosAtStart final : public Keys {
 
 /// The video system: a primary table, a table of view counters, and one table per global secondary
 /// index. A list query uses the table partitioned by its property, or falls back to scatter-gather.
-class Videos final : public ServiceByTable<Videos>, private IndexMaintainer<EntryWrites> {
+class VideoService final : public ServiceByTable<VideoService>,
+                           private IndexMaintainer<EntryWrites> {
  public:
-  static const OperationOf<Videos, void (VideoStream::*)(Request&) const> kOperations[];
+  static const OperationOf<VideoService, void (VideoStream::*)(Request&) const> kOperations[];
 
-  Videos(const StoreConfig& store, const VideoConfig& config, const SystemInput& input);
+  VideoService(const StoreConfig& store, const VideoConfig& config, const SystemInput& input);
 
   void report(SystemReport& report) const override;
   void describe_metrics(MetricSink& sink) const override;
@@ -189,14 +190,15 @@ class Videos final : public ServiceByTable<Videos>, private IndexMaintainer<Entr
   VideoCounts counts_;
 };
 
-Videos::Videos(const StoreConfig& store, const VideoConfig& config, const SystemInput& input)
+VideoService::VideoService(const StoreConfig& store, const VideoConfig& config,
+                           const SystemInput& input)
     : ServiceByTable(input, store, video_store.operations),
       config_(config),
       catalogue_(dynamic_cast<const VideoStream&>(input.workload).catalogue()),
       indexes_(config, catalogue_),
       outbox_(*this, config.outbox_interval) {
   const auto add = [&](VideosBy by, Bytes record) {
-    at_start_.push_back(std::make_unique<VideosAtStart>(input.workload, catalogue_, by));
+    at_start_.push_back(std::make_unique<InitialVideoKeys>(input.workload, catalogue_, by));
     const bool alone = by == VideosBy::video;
     return &add_table(*at_start_.back(), record,
                       alone ? KeyScheme::partition_by_whole_key() : Collections{}.scheme());
@@ -211,23 +213,23 @@ Videos::Videos(const StoreConfig& store, const VideoConfig& config, const System
   cluster_.counters().add(counts_);
 }
 
-void Videos::report(SystemReport& report) const {
+void VideoService::report(SystemReport& report) const {
   Service::report(report);
   report.diverted = true;  // not all requests are routed by their video
 }
 
-void Videos::describe_metrics(MetricSink& sink) const {
+void VideoService::describe_metrics(MetricSink& sink) const {
   describe_video_metrics(counts_, outbox_.pending_record_count(), indexes_.count_inconsistencies(),
                          outbox_.lag_including_pending(), sink);
 }
 
-std::vector<HeldCopy> Videos::copies_of(const Request& request) const {
+std::vector<HeldCopy> VideoService::copies_of(const Request& request) const {
   return videos_->shards().replica_versions_of(video_key(Video::from_request(request)));
 }
 
 // Keys and routing.
 
-Key Videos::video_key(const Video& video) const {
+Key VideoService::video_key(const Video& video) const {
   if (config_.partition_by == VideosBy::video) return video.key;
   const VideoGroup group =
       config_.partition_by == VideosBy::creator
@@ -236,41 +238,41 @@ Key Videos::video_key(const Video& video) const {
   return group.record_key_of(video.key);
 }
 
-Key Videos::counter_key(const Key& video, std::uint64_t shard) {
+Key VideoService::counter_key(const Key& video, std::uint64_t shard) {
   if (shard == 0) return video;
   const std::uint64_t id = hash_integer(video.hash + shard);
   return {.hash = id, .position = id};
 }
-void Videos::written_by(const Request& request, std::vector<Write>& writes) const {
+void VideoService::written_by(const Request& request, std::vector<Write>& writes) const {
   const auto performed = kOperations[request.operation.index()].perform;
-  if (performed == &Videos::count_view) {
+  if (performed == &VideoService::count_view) {
     if (config_.view_batch == Duration{0}) writes.push_back(make_view_counter_write(request));
     return;
   }
   writes.push_back(make_video_record_write(request));
-  indexes_.append_index_writes(request, performed == &Videos::edit_video, writes);
+  indexes_.append_index_writes(request, performed == &VideoService::edit_video, writes);
 }
 
-Write Videos::make_view_counter_write(const Request& request) const {
+Write VideoService::make_view_counter_write(const Request& request) const {
   const std::uint64_t shard = hash_integer(request.id.value) % config_.counter_shards;
   return {counters_, counter_key(request.key, shard), VideoConfig::kCounter};
 }
-Write Videos::make_video_record_write(const Request& request) const {
+Write VideoService::make_video_record_write(const Request& request) const {
   return {videos_, video_key(Video::from_request(request)), request.value_size};
 }
 
-Key Videos::node_memory_item_key(NodeId node, std::uint64_t item_id) const {
+Key VideoService::node_memory_item_key(NodeId node, std::uint64_t item_id) const {
   const std::uint64_t incarnation =
       (std::uint64_t{cluster_[node].incarnation()} << 32) | node.value;
   return {.hash = item_id ^ hash_integer(incarnation), .position = 0};
 }
 
-Route Videos::route_to_any_node(const Request& request) {
+Route VideoService::route_to_any_node(const Request& request) {
   const std::uint64_t hash = hash_integer(request.id.value);
   return {videos_, {.hash = hash, .position = hash}};
 }
 
-Route Videos::route_by_id(const Request& request) {
+Route VideoService::route_by_id(const Request& request) {
   if (config_.partition_by != VideosBy::video) {
     if (config_.by_video == VideoLookup::local) return route_to_any_node(request);
     if (config_.by_video == VideoLookup::lookup)
@@ -279,19 +281,19 @@ Route Videos::route_by_id(const Request& request) {
   return route_to_video(request);
 }
 
-Route Videos::route_view_increment(const Request& request) {
+Route VideoService::route_view_increment(const Request& request) {
   if (config_.view_batch > Duration{0}) return route_to_any_node(request);
   return {counters_, make_view_counter_write(request).key};
 }
 
-Route Videos::route_to_listing_partition(const Request& request, const Listing& list) {
+Route VideoService::route_to_listing_partition(const Request& request, const Listing& list) {
   Table* const index = indexes_.table_partitioned_by(list.order);
   if (index == nullptr) return route_to_any_node(request);
   const std::uint64_t hash = hash_integer(request.id.value);
   return {index, list.group.routing_key(static_cast<std::uint32_t>(hash % list.group.places))};
 }
 
-Route Videos::route_tag_list(const Request& request) {
+Route VideoService::route_tag_list(const Request& request) {
   const Listing list = catalogue_.plan_tag_listing(request);
   // With top-list caching, route all requests for a tag to the same nodes.
   const bool cached =
@@ -302,7 +304,7 @@ Route Videos::route_tag_list(const Request& request) {
 
 // Reads.
 
-Task<Reply> Videos::get_video(CoordinatedRequest coordinated) {
+Task<Reply> VideoService::get_video(CoordinatedRequest coordinated) {
   const Request& r = coordinated.request();
   if (config_.partition_by != VideosBy::video) {
     if (config_.by_video == VideoLookup::local)
@@ -312,7 +314,7 @@ Task<Reply> Videos::get_video(CoordinatedRequest coordinated) {
   return videos_->get(coordinated, video_key(Video::from_request(r)), r.value_size);
 }
 
-Task<Reply> Videos::get_video_via_lookup_table(CoordinatedRequest coordinated) {
+Task<Reply> VideoService::get_video_via_lookup_table(CoordinatedRequest coordinated) {
   const Request& r = coordinated.request();
   const Reply where = co_await indexes_.table_partitioned_by(VideosBy::video)
                           ->get(coordinated, r.key, VideoConfig::kEntry);
@@ -324,7 +326,7 @@ Task<Reply> Videos::get_video_via_lookup_table(CoordinatedRequest coordinated) {
 
 /// Reads one page of a list from every partition that holds part of it. The global top n are among
 /// each partition's top n, so each partition reads up to n entries.
-Task<Reply> Videos::read_list_page(CoordinatedRequest coordinated, const Listing& list) {
+Task<Reply> VideoService::read_list_page(CoordinatedRequest coordinated, const Listing& list) {
   Table* const index = indexes_.table_partitioned_by(list.order);
   if (index == nullptr) {
     const auto nodes = static_cast<double>(videos_->shards().membership().members.size());
@@ -339,7 +341,8 @@ Task<Reply> Videos::read_list_page(CoordinatedRequest coordinated, const Listing
                                         VideoConfig::kEntry);
 }
 
-Task<Reply> Videos::read_top_list_through_cache(CoordinatedRequest coordinated, Listing listing) {
+Task<Reply> VideoService::read_top_list_through_cache(CoordinatedRequest coordinated,
+                                                      Listing listing) {
   const Key list_key =
       node_memory_item_key(coordinated.coordinator, listing.group.id + listing.page - 1);
   if (Time* expiry = top_list_expiry_.find(list_key)) {
@@ -355,7 +358,7 @@ Task<Reply> Videos::read_top_list_through_cache(CoordinatedRequest coordinated, 
   co_return found;
 }
 
-Task<Reply> Videos::read_view_count(CoordinatedRequest coordinated) {
+Task<Reply> VideoService::read_view_count(CoordinatedRequest coordinated) {
   scan_keys_.clear();
   for (std::uint32_t i = 0; i < config_.counter_shards; ++i) {
     scan_keys_.push_back(counter_key(coordinated.request().key, i));
@@ -366,7 +369,7 @@ Task<Reply> Videos::read_view_count(CoordinatedRequest coordinated) {
 
 // Writes.
 
-Task<Reply> Videos::edit_video(CoordinatedRequest coordinated) {
+Task<Reply> VideoService::edit_video(CoordinatedRequest coordinated) {
   const Reply found = co_await get_video(coordinated);
   if (!found.is_success()) co_return found;
   const Reply written = co_await write_record_and_indexes(
@@ -374,25 +377,25 @@ Task<Reply> Videos::edit_video(CoordinatedRequest coordinated) {
   co_return merge_read_and_write_replies(found, written);
 }
 
-VideoIndexes::Due Videos::index_writes_after(const Request& request, const Write& record,
-                                             const Reply& written) {
+VideoIndexes::Due VideoService::index_writes_after(const Request& request, const Write& record,
+                                                   const Reply& written) {
   if (record.table == counters_) {
     ++counts_.views;
     return ranking_index_writes_for_view(request);
   }
-  const bool is_edit = kOperations[request.operation.index()].perform == &Videos::edit_video;
+  const bool is_edit = kOperations[request.operation.index()].perform == &VideoService::edit_video;
   return indexes_.record_video_change(request, Version{written.version},
                                       is_edit ? request.id.value + 1 : 0);
 }
 
-Task<Reply> Videos::buffer_view(CoordinatedRequest coordinated) {
+Task<Reply> VideoService::buffer_view(CoordinatedRequest coordinated) {
   std::uint64_t& batch =
       batches_.add(node_memory_item_key(coordinated.coordinator, coordinated.request().key.hash));
   if (++batch == 1) flush_buffered_views(*coordinated.attempt, coordinated.coordinator);
   co_return Reply{};
 }
 
-Process Videos::flush_buffered_views(Attempt attempt, NodeId node) {
+Process VideoService::flush_buffered_views(Attempt attempt, NodeId node) {
   attempt = make_background_attempt(attempt);
   const Key batch = node_memory_item_key(node, attempt.request.key.hash);
   co_await simulation().until(simulation().now() + config_.view_batch);
@@ -410,7 +413,7 @@ Process Videos::flush_buffered_views(Attempt attempt, NodeId node) {
   if (moved.n > 0) outbox_.deliver_in_background<EntryWrites>(attempt, node, moved, this);
 }
 
-VideoIndexes::Due Videos::ranking_index_writes_for_view(const Request& request) const {
+VideoIndexes::Due VideoService::ranking_index_writes_for_view(const Request& request) const {
   if (!config_.rank_by_views) return {};
   if (config_.has_table_partitioned_by(VideosBy::tag))
     return indexes_.ranking_writes_for_view(request);
@@ -425,26 +428,30 @@ VideoIndexes::Due Videos::ranking_index_writes_for_view(const Request& request) 
 
 constexpr RecordUse kUpload{Access::write, true};
 
-constexpr OperationOf<Videos, void (VideoStream::*)(Request&) const> Videos::kOperations[] = {
-    {"get", "read a video's metadata by its id", Access::read, 0.82, &Videos::route_by_id,
-     &Videos::get_video, &VideoStream::set_video_record_size},
-    {"upload", "write a new video", kUpload, 0.02, &Videos::route_to_video, &Videos::upload_video,
-     &VideoStream::set_video_record_size},
-    {"edit", "read a video, replace one of its tags and write it", Access::read_and_write, 0.02,
-     &Videos::route_by_id, &Videos::edit_video, &VideoStream::set_video_record_size},
-    {"view", "count a view of a video", Access::write, 0.03, &Videos::route_view_increment,
-     &Videos::count_view, &VideoStream::set_counter_write_size},
-    {"views", "read a video's view count", Access::scan, 0, &Videos::route_to_counter,
-     &Videos::read_view_count, &VideoStream::set_counter_read_size},
-    {"creator", "list a creator's latest videos", Access::scan, 0.06, &Videos::route_creator_list,
-     &Videos::list_videos_of_creator, &VideoStream::set_list_page_size},
-    {"tag", "list the top videos of a tag", Access::scan, 0.05, &Videos::route_tag_list,
-     &Videos::list_top_videos_of_tag, &VideoStream::set_list_page_size},
-    {"creator_tag", "list a creator's videos that have a tag", Access::scan, 0,
-     &Videos::route_creator_tag_list, &Videos::list_videos_of_creator_and_tag,
-     &VideoStream::set_list_page_size},
+constexpr OperationOf<VideoService, void (VideoStream::*)(Request&) const>
+    VideoService::kOperations[] = {
+        {"get", "read a video's metadata by its id", Access::read, 0.82, &VideoService::route_by_id,
+         &VideoService::get_video, &VideoStream::set_video_record_size},
+        {"upload", "write a new video", kUpload, 0.02, &VideoService::route_to_video,
+         &VideoService::upload_video, &VideoStream::set_video_record_size},
+        {"edit", "read a video, replace one of its tags and write it", Access::read_and_write, 0.02,
+         &VideoService::route_by_id, &VideoService::edit_video,
+         &VideoStream::set_video_record_size},
+        {"view", "count a view of a video", Access::write, 0.03,
+         &VideoService::route_view_increment, &VideoService::count_view,
+         &VideoStream::set_counter_write_size},
+        {"views", "read a video's view count", Access::scan, 0, &VideoService::route_to_counter,
+         &VideoService::read_view_count, &VideoStream::set_counter_read_size},
+        {"creator", "list a creator's latest videos", Access::scan, 0.06,
+         &VideoService::route_creator_list, &VideoService::list_videos_of_creator,
+         &VideoStream::set_list_page_size},
+        {"tag", "list the top videos of a tag", Access::scan, 0.05, &VideoService::route_tag_list,
+         &VideoService::list_top_videos_of_tag, &VideoStream::set_list_page_size},
+        {"creator_tag", "list a creator's videos that have a tag", Access::scan, 0,
+         &VideoService::route_creator_tag_list, &VideoService::list_videos_of_creator_and_tag,
+         &VideoStream::set_list_page_size},
 };
-constexpr auto kVideoOperations = operation_descriptors_of(Videos::kOperations);
+constexpr auto kVideoOperations = operation_descriptors_of(VideoService::kOperations);
 
 class VideoFactory final : public StoreFactory {
  public:
@@ -475,7 +482,8 @@ class VideoFactory final : public StoreFactory {
     use.by_workload_key = use.by_workload_key && config_.partition_by == VideosBy::video;
     return use;
   }
-  std::vector<CandidateChange> own_remedies(const ClusterConfig&) const override {
+  std::vector<CandidateChange> own_remedies(
+      [[maybe_unused]] const ClusterConfig& cluster) const override {
     return VideoConfig::candidate_mitigations();
   }
   std::unique_ptr<Workload> workload(std::unique_ptr<Workload> base_workload,
@@ -483,7 +491,7 @@ class VideoFactory final : public StoreFactory {
     std::optional<VideoList> list;
     if (config_.catalogue.on) list = read_catalog_file(*base_workload, input.hash_of_name);
     const auto ask = [](const VideoStream& stream, Request& request) {
-      (stream.*Videos::kOperations[request.operation.index()].drawn)(request);
+      (stream.*VideoService::kOperations[request.operation.index()].drawn)(request);
     };
     return std::make_unique<VideoStream>(std::move(base_workload), input, config_, std::move(list),
                                          ask);
@@ -497,7 +505,7 @@ class VideoFactory final : public StoreFactory {
     return rules;
   }
   std::unique_ptr<System> build(const SystemInput& input) const override {
-    return std::make_unique<Videos>(store_, config_, input);
+    return std::make_unique<VideoService>(store_, config_, input);
   }
 
   SystemSize size(const ClusterConfig& cluster, const Workload& workload,

@@ -76,17 +76,17 @@ struct Row {
 };
 
 /// Reads the rows of a catalog file. A row's string views are valid until the next row is read.
-class Rows {
+class CatalogRowReader {
  public:
-  Rows(const std::string& path, const VideoConfig::Listed& config)
+  CatalogRowReader(const std::string& path, const VideoConfig::Listed& config)
       : config_(config),
         table_(path, config.file, "catalog",
                {config.video, config.creator, config.tags, config.views}) {}
 
-  bool next(Row& row) {
+  bool read_next_row(Row& row) {
     const TableReader::Found found = table_.next();
     if (found == TableReader::Found::end) return false;
-    if (found == TableReader::Found::bad_row) throw_row_error(table_.problem());
+    if (found == TableReader::Found::bad_row) throw_row_error(table_.last_row_error());
     const auto fields = table_.fields();
     bytes_ += static_cast<std::uint64_t>(fields.back().data() - fields[0].data()) + 1;
     row.video = trimmed_field(fields[table_.file_column_of(0)]);
@@ -107,7 +107,7 @@ class Rows {
     return true;
   }
   [[noreturn]] void throw_row_error(const std::string& what) const {
-    throw UsageError(fmt::format("{}:{}: {}", config_.file, table_.line(), what));
+    throw UsageError(fmt::format("{}:{}: {}", config_.file, table_.line_number(), what));
   }
   /// Detects the tag separator: '|', or ';' or ',' if no row contains '|'.
   char detect_tag_separator() const {
@@ -121,10 +121,10 @@ class Rows {
     return bar ? '|' : semicolon ? ';' : comma ? ',' : '|';
   }
   std::string describe_file_format() const { return table_.describe_layout(); }
-  std::uint64_t line_number() const { return table_.line(); }
+  std::uint64_t line_number() const { return table_.line_number(); }
   /// Extrapolates the file's row count from the length of the first `rows` rows.
   std::uint64_t estimate_total_rows(std::uint64_t rows) const {
-    return std::min(table_.text().bytes().uncompressed_size() / (bytes_ / rows),
+    return std::min(table_.text_reader().bytes().uncompressed_size() / (bytes_ / rows),
                     std::uint64_t{1} << 28);
   }
 
@@ -139,7 +139,7 @@ class Rows {
 
 VideoList::VideoList(const std::string& path, const VideoConfig::Listed& config,
                      NameHash hash_of_name) {
-  Rows rows{path, config};
+  CatalogRowReader rows{path, config};
   const char separator = rows.detect_tag_separator();
   NameIdTable creators;
   NameIdTable tags;
@@ -167,7 +167,7 @@ VideoList::VideoList(const std::string& path, const VideoConfig::Listed& config,
     creator_numbers.clear();
   };
   std::uint64_t all_tags = 0;
-  for (Row row; rows.next(row);) {
+  for (Row row; rows.read_next_row(row);) {
     videos_.push_back({.views = row.views, .first_tag = static_cast<std::uint32_t>(all_tags)});
     names_.add(row.video);
     read.push_back({hash_of_name(row.video), rows.line_number()});

@@ -28,8 +28,12 @@ class VideoList {
   const std::string& parse_summary() const { return read_; }
   Key key(std::size_t video_index) const;
   std::string_view name(std::size_t video_index) const { return names_[video_index]; }
-  std::uint64_t views(std::size_t video_index) const { return videos_[video_index].views; }
-  std::uint32_t creator(std::size_t video_index) const { return videos_[video_index].creator; }
+  std::uint64_t view_count_of_video(std::size_t video_index) const {
+    return videos_[video_index].views;
+  }
+  std::uint32_t creator_id_of_video(std::size_t video_index) const {
+    return videos_[video_index].creator;
+  }
   /// The distinct tags of a video; at most VideoConfig::kMaxTags.
   std::span<const std::uint32_t> tags(std::size_t video_index) const {
     const std::size_t first = videos_[video_index].first_tag;
@@ -55,6 +59,8 @@ class VideoList {
   std::pair<std::size_t, std::size_t> tagged(std::size_t i) const { return video_tag_pair(i); }
   const std::vector<std::uint64_t>& by_creator() const { return video_counts_by_creator(); }
   const std::vector<std::uint64_t>& by_tag() const { return video_counts_by_tag(); }
+  std::uint64_t views(std::size_t video_index) const { return view_count_of_video(video_index); }
+  std::uint32_t creator(std::size_t video_index) const { return creator_id_of_video(video_index); }
 
  private:
   struct VideoRecord {

@@ -15,13 +15,13 @@ namespace {
 /// Draws videos in proportion to their views. If no video has any, all are drawn equally often.
 WeightedNumbers view_weighted_distribution(const VideoList& list) {
   std::vector<std::uint64_t> views(list.size());
-  const bool any = list.views(0) > 0;
-  for (std::size_t i = 0; i < views.size(); ++i) views[i] = any ? list.views(i) : 1;
+  const bool any = list.view_count_of_video(0) > 0;
+  for (std::size_t i = 0; i < views.size(); ++i) views[i] = any ? list.view_count_of_video(i) : 1;
   return WeightedNumbers{std::move(views)};
 }
 
 /// The key popularity implied by view counts; videos with equal counts form one popularity group.
-Popularity popularity_of(const WeightedNumbers& views) {
+Popularity popularity_from_view_counts(const WeightedNumbers& views) {
   Popularity p{.groups = {}, .key_count = static_cast<double>(views.size())};
   for (std::uint32_t i = 0; i < views.size(); ++i) {
     const double share = views.probability_of(i);
@@ -45,7 +45,7 @@ VideoStream::VideoStream(std::unique_ptr<Workload> videos, const WorkloadInput& 
   if (catalogue_.imported_videos() == nullptr || !DerivedWorkload::key(0))
     return;  // a trace names its videos
   views_ = view_weighted_distribution(*catalogue_.imported_videos());
-  popularity_ = popularity_of(*views_);
+  popularity_ = popularity_from_view_counts(*views_);
   const double uploads = share_of(*this, input.operations, "upload");
   const double new_keys = DerivedWorkload::popularity().key_count - DerivedWorkload::key_count();
   if (uploads == 0 || new_keys <= 0) return;

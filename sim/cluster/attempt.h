@@ -211,11 +211,16 @@ struct LatencyParts {
 
   /// The latency breakdown of a finished request. `last_attempt` is the attempt that `reply`
   /// answers.
-  static LatencyParts of(const Attempt& last_attempt, const Reply& reply) {
+  static LatencyParts from_attempt(const Attempt& last_attempt, const Reply& reply) {
     LatencyParts all = reply.parts;
     all.client_wait = last_attempt.first_sent - last_attempt.request.intended_start;
     all.retry = last_attempt.sent - last_attempt.first_sent;
     return all;
+  }
+
+  // Compatibility aliases.
+  static LatencyParts of(const Attempt& last_attempt, const Reply& reply) {
+    return from_attempt(last_attempt, reply);
   }
 };
 inline Reply::Parts::operator LatencyParts() const {

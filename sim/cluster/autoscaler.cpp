@@ -12,10 +12,10 @@ void Autoscaler::start() {
   for (std::uint32_t i = 0; i < cluster_.size(); ++i) members_.emplace_back(i);
   tally_.nodes = tally_.most_nodes = static_cast<std::uint32_t>(members_.size());
   recommendations_.push_back({simulation().now(), tally_.nodes});
-  if (config_.on) control_loop();
+  if (config_.on) run_autoscaling_loop();
 }
 
-Process Autoscaler::control_loop() {
+Process Autoscaler::run_autoscaling_loop() {
   for (;;) {
     co_await simulation().delay(config_.window);
     make_scaling_decision();

@@ -46,7 +46,7 @@ class Autoscaler {
   const AutoscalingTally& tally() const { return scaling_statistics(); }
 
  private:
-  Process control_loop();
+  Process run_autoscaling_loop();
   Process boot_nodes(std::uint32_t node_count);
   void make_scaling_decision();
   /// Records the desired node count and returns its maximum over the last `cool_down`.

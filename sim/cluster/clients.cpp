@@ -237,8 +237,9 @@ Process Clients::send_hedged(Attempt attempt, Join<char>::Branch on_finished) {
     }
     if (how == Joined::timed_out) how = co_await first.first();
 
-    RaceWinner won{
-        .reply = {.failure = hedges.last_failure(race)}, .sent = attempt.sent, .hedge = false};
+    RaceWinner won{.reply = {.failure = hedges.last_failure_in_race(race)},
+                   .sent = attempt.sent,
+                   .hedge = false};
     if (how == Joined::reached) won = first.answers()[0];
     if (won.hedge) ++counters_.hedges_won;
     hedges.record_latency(simulation_.now() - attempt.sent);
@@ -279,7 +280,7 @@ Process Clients::run_attempt_in_hedge_race(Attempt attempt, Hedges::Race race,
   if (outcome.failure == Failure::none) {
     winner.answer({.reply = outcome, .sent = attempt.sent, .hedge = hedge});
   } else {
-    tracking_->hedges->last_failure(race) = outcome.failure;
+    tracking_->hedges->last_failure_in_race(race) = outcome.failure;
     winner.refuse();
   }
 }

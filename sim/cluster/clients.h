@@ -131,7 +131,7 @@ class Hedges {
     return races_[race.slot].runners[is_hedge ? 1 : 0];
   }
   /// The failure reason of the race's most recently failed attempt.
-  Failure& last_failure(Race race) { return races_[race.slot].failure; }
+  Failure& last_failure_in_race(Race race) { return races_[race.slot].failure; }
 
   // Compatibility aliases.
   TimeoutList& most_of(Duration wait) { return timeout_list_for(wait); }
@@ -143,7 +143,7 @@ class Hedges {
   void close(Race race) { end_hedged_request(race); }
   bool over(Race race) const { return has_hedged_request_ended(race); }
   Runner& runner(Race race, bool hedge) { return primary_or_hedge_attempt(race, hedge); }
-  Failure& failure(Race race) { return last_failure(race); }
+  Failure& failure(Race race) { return last_failure_in_race(race); }
 
  private:
   struct State {

@@ -53,7 +53,7 @@ Cluster::Cluster(Simulation& simulation, const ClusterConfig& config, std::uint6
     row_locks_ = std::make_unique<RowLocks>(*this, contention.overprovisioning == 1);
   }
   if (!has_shard_per_core()) return;
-  counters_.after_warmup([this] {
+  counters_.call_when_warmup_ends([this] {
     for (const auto& node : nodes_) {
       const std::span<const Duration> busy = node->core_busy_times();
       core_busy_at_warmup_.emplace_back(busy.begin(), busy.end());
@@ -79,12 +79,12 @@ void Cluster::enable_storage_model(std::uint64_t seed) {
   std::vector<Duration>& disk_busy = storage_->disk_busy;
   counters_.add(storage_->counters);
   counters_.add_without_warmup_reset([&] { return std::as_writable_bytes(std::span{disk_busy}); });
-  counters_.after_warmup([&] { disk_busy.clear(); });
+  counters_.call_when_warmup_ends([&] { disk_busy.clear(); });
   for (const auto& node : nodes_) attach_storage(*node);
 }
 
 void Cluster::attach_storage(Node& node) {
-  node.use(std::make_unique<NodeStorage>(simulation_, node, *storage_));
+  node.attach(std::make_unique<NodeStorage>(simulation_, node, *storage_));
 }
 
 Node::Setup Cluster::node_setup(NodeId id, std::size_t position_in_node_classes) const {
@@ -122,7 +122,7 @@ NodeId Cluster::add_node() {
     nodes_.back()->enable_shard_per_core(config_.node.contention.overprovisioning);
     counters_.add_without_warmup_reset([this, id] {
       const Node& node = *nodes_[id.index()];
-      const bool has_load = node.is_up() && left_at(id) == kNever;
+      const bool has_load = node.is_up() && time_when_node_left(id) == kNever;
       return has_load ? std::as_writable_bytes(node.core_busy_times()) : LoadCounters{};
     });
   }
@@ -141,7 +141,7 @@ NodeId Cluster::add_node() {
 
 TiedRequests& Cluster::enable_tied_requests(std::uint64_t seed) {
   ties_ = std::make_unique<TiedRequests>(simulation_, network_, seed);
-  for (const auto& node : nodes_) node->use(*ties_);
+  for (const auto& node : nodes_) node->attach(*ties_);
   return *ties_;
 }
 
@@ -154,19 +154,19 @@ void Cluster::enable_tracing(SpanLog& spans) {
 void Cluster::begin_fault(NodeId node, NodeFault fault_kind, FaultId cause,
                           double slowdown_factor) {
   const NodeCondition before = node_faults_.condition(node);
-  node_faults_.begin(node, fault_kind, cause, slowdown_factor, simulation_.now());
+  node_faults_.begin_fault(node, fault_kind, cause, slowdown_factor, simulation_.now());
   apply_fault_changes(node, before);
 }
 
 void Cluster::end_fault(NodeId node, FaultId cause) {
   const NodeCondition before = node_faults_.condition(node);
-  node_faults_.end(node, cause, simulation_.now());
+  node_faults_.end_fault(node, cause, simulation_.now());
   apply_fault_changes(node, before);
 }
 
 void Cluster::restore(NodeId node) {
   const NodeCondition before = node_faults_.condition(node);
-  node_faults_.end_all(node, simulation_.now());
+  node_faults_.end_all_faults(node, simulation_.now());
   apply_fault_changes(node, before);
 }
 
@@ -179,7 +179,7 @@ void Cluster::apply_fault_changes(NodeId id, const NodeCondition& previous_condi
     node.crash();
     if (row_locks_) row_locks_->handle_crash(id);
   } else {
-    node.restore();
+    node.bring_up_at_full_speed();
     if (now[NodeFault::pause]) {
       node.pause();
     } else {

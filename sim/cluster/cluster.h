@@ -88,7 +88,7 @@ class Cluster {
   /// Removes a node from the members, after it has handed over its data.
   void mark_node_left(NodeId node) { left_at_[node.index()] = simulation_.now(); }
   /// When the node left the cluster; kNever while it is a member.
-  Time left_at(NodeId node) const { return left_at_[node.index()]; }
+  Time time_when_node_left(NodeId node) const { return left_at_[node.index()]; }
   /// Begins or ends a node fault. Faults may overlap: a node is up once all its crashes and pauses
   /// have ended, and the largest active slowdown factor applies.
   void begin_fault(NodeId node, NodeFault fault_kind, FaultId cause, double slowdown_factor = 1);
@@ -105,7 +105,7 @@ class Cluster {
   /// Attaches the write-ahead log, cache and disk configured in /cluster/node, if any.
   void enable_storage_model(std::uint64_t seed);
   /// State shared by all nodes' storage; null if storage is not modeled.
-  StorageShared* storage() const { return storage_.get(); }
+  StorageShared* shared_storage_state() const { return storage_.get(); }
 
   /// The row locks of all tables; null unless /cluster/node/contention selects them.
   RowLocks* row_locks() const { return row_locks_.get(); }
@@ -175,6 +175,8 @@ class Cluster {
   std::uint32_t servers(NodeId id) const { return core_count(id); }
   void trace(SpanLog& spans) { enable_tracing(spans); }
   const TiedRequests* ties() const { return tied_requests(); }
+  Time left_at(NodeId node) const { return time_when_node_left(node); }
+  StorageShared* storage() const { return shared_storage_state(); }
 
  private:
   static constexpr std::uint32_t kNoFault = 0xffffffffu;

@@ -33,7 +33,7 @@ class Node::CoreQueues {
   void fail_all_jobs();
 
   /// Service time started on each core since the start of the run.
-  std::span<Duration> busy_times() { return busy_times_; }
+  std::span<Duration> busy_time_per_core() { return busy_times_; }
 
  private:
   struct Shard {

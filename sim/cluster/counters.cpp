@@ -6,7 +6,8 @@
 
 namespace shardsim {
 
-SkippedLoad::Values SkippedLoad::snapshot_values(const std::vector<LoadCounters>& counters) {
+SkippedLoad::Values SkippedLoad::snapshot_counter_values(
+    const std::vector<LoadCounters>& counters) {
   Values values(counters.size());
   for (std::size_t i = 0; i < counters.size(); ++i) {
     if (counters[i].empty()) continue;
@@ -17,7 +18,7 @@ SkippedLoad::Values SkippedLoad::snapshot_values(const std::vector<LoadCounters>
 }
 
 void SkippedLoad::end_sample(const std::vector<LoadCounters>& counters) {
-  from_ = snapshot_values(counters);
+  from_ = snapshot_counter_values(counters);
   passed_ = 0;
   grown_ = from_;
   for (std::size_t i = 0; i < grown_.size(); ++i) {
@@ -50,9 +51,9 @@ void SkippedLoad::extrapolate(const std::vector<LoadCounters>& counters,
   }
 }
 
-void SkippedLoad::reset_baseline(const std::vector<LoadCounters>& counters,
-                                 double skipped_to_sampled_ratio) {
-  from_ = snapshot_values(counters);
+void SkippedLoad::reset_counter_baseline(const std::vector<LoadCounters>& counters,
+                                         double skipped_to_sampled_ratio) {
+  from_ = snapshot_counter_values(counters);
   passed_ = skipped_to_sampled_ratio;
 }
 

@@ -101,7 +101,7 @@ class RunCounters {
   template <class... Counters>
   void add(Counters&... counters) {
     (add_without_warmup_reset([&counters] { return view_struct_as_load_counters(counters); }), ...);
-    after_warmup([&counters...] { ((counters = {}), ...); });
+    call_when_warmup_ends([&counters...] { ((counters = {}), ...); });
   }
   /// Registers counters that are not reset after the warm-up. The span that `get_counters` returns
   /// may grow.
@@ -109,7 +109,7 @@ class RunCounters {
     growing_.push_back(std::move(get_counters));
   }
   /// Calls `callback` when the warm-up ends. Use it to reset state that needs no extrapolation.
-  void after_warmup(std::function<void()> callback) {
+  void call_when_warmup_ends(std::function<void()> callback) {
     warmup_callbacks_.push_back(std::move(callback));
   }
 
@@ -128,6 +128,7 @@ class RunCounters {
   void add_since_start(std::function<LoadCounters()> find) {
     add_without_warmup_reset(std::move(find));
   }
+  void after_warmup(std::function<void()> callback) { call_when_warmup_ends(std::move(callback)); }
 
  private:
   std::vector<std::function<LoadCounters()>> growing_;
@@ -144,30 +145,31 @@ class RunCounters {
 class SkippedLoad {
  public:
   void begin_sample(const std::vector<LoadCounters>& counters) {
-    before_ = snapshot_values(counters);
+    before_ = snapshot_counter_values(counters);
   }
   void end_sample(const std::vector<LoadCounters>& counters);
   /// Advances the counters during skipped time. `skipped_to_sampled_ratio` is the number of
   /// requests skipped so far, as a multiple of the last sample's requests.
   void extrapolate(const std::vector<LoadCounters>& counters, double skipped_to_sampled_ratio);
   /// Takes a new baseline after some counters were reset.
-  void reset_baseline(const std::vector<LoadCounters>& counters, double skipped_to_sampled_ratio);
+  void reset_counter_baseline(const std::vector<LoadCounters>& counters,
+                              double skipped_to_sampled_ratio);
 
   // Compatibility aliases.
   void go_on(const std::vector<LoadCounters>& all, double times) { extrapolate(all, times); }
   void sample_begins(const std::vector<LoadCounters>& counters) { begin_sample(counters); }
   void sample_ends(const std::vector<LoadCounters>& counters) { end_sample(counters); }
   void restart(const std::vector<LoadCounters>& counters, double times) {
-    reset_baseline(counters, times);
+    reset_counter_baseline(counters, times);
   }
 
  private:
   using Values = std::vector<std::vector<std::int64_t>>;
-  static Values snapshot_values(const std::vector<LoadCounters>& counters);
+  static Values snapshot_counter_values(const std::vector<LoadCounters>& counters);
 
-  Values before_;    ///< counter values at the start of the sample
-  Values grown_;     ///< increase of each counter during the sample
-  Values from_;      ///< baseline: values at the end of the sample or the last reset_baseline()
+  Values before_;  ///< counter values at the start of the sample
+  Values grown_;   ///< increase of each counter during the sample
+  Values from_;  ///< baseline: values at the end of the sample or the last reset_counter_baseline()
   double passed_{};  ///< skipped requests at the baseline, in multiples of a sample
 };
 

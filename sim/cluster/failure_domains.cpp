@@ -19,7 +19,8 @@ bool all_digits(std::string_view text) {
 
 bool is_node_number(std::string_view name) { return all_digits(name); }
 
-std::optional<FailureDomain> parse_failure_domain(std::string_view text, const TopologyConfig& t,
+std::optional<FailureDomain> parse_failure_domain(std::string_view text,
+                                                  const TopologyConfig& topology_config,
                                                   std::string& error) {
   const auto fail = [&](const std::string& reason) {
     error = fmt::format(
@@ -29,7 +30,9 @@ std::optional<FailureDomain> parse_failure_domain(std::string_view text, const T
     return std::nullopt;
   };
   const std::array<std::pair<std::string_view, std::uint32_t>, 3> levels{
-      {{"region", t.regions}, {"zone", t.zones}, {"rack", t.racks}}};
+      {{"region", topology_config.regions},
+       {"zone", topology_config.zones},
+       {"rack", topology_config.racks}}};
   std::array<std::uint32_t, 3> index{};
   std::size_t depth = 0;
   std::string_view rest = text;
@@ -50,10 +53,10 @@ std::optional<FailureDomain> parse_failure_domain(std::string_view text, const T
     ++depth;
   }
   if (depth == 0 || !rest.empty()) return fail("no valid failure domain");
-  const std::uint32_t zone = index[0] * t.zones + index[1];
+  const std::uint32_t zone = index[0] * topology_config.zones + index[1];
   if (depth == 1) return FailureDomain{FailureDomain::Level::region, index[0]};
   if (depth == 2) return FailureDomain{FailureDomain::Level::zone, zone};
-  return FailureDomain{FailureDomain::Level::rack, zone * t.racks + index[2]};
+  return FailureDomain{FailureDomain::Level::rack, zone * topology_config.racks + index[2]};
 }
 
 NodeGroup::NodeGroup(const TopologyConfig& t)

@@ -35,10 +35,13 @@ class NodeGroup {
   void add(FailureDomain domain);
   void add(NodeId node);
   /// Turns the group into its complement. Nodes that join later belong to the new group.
-  void invert() { inverted_ = !inverted_; }
+  void replace_with_complement() { inverted_ = !inverted_; }
 
   bool has(NodeId node, RackId rack) const;
   bool has(ZoneId client_zone) const { return zones_[client_zone.index()] != inverted_; }
+
+  // Compatibility aliases.
+  void invert() { replace_with_complement(); }
 
  private:
   std::uint32_t zones_in_region_;

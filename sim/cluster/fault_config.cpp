@@ -189,25 +189,26 @@ class FaultConfigValidator {
     }
   }
 
-  void check_event(std::size_t event_index, const EventConfig& e) {
+  void check_event(std::size_t event_index, const EventConfig& event_config) {
     at_ = fmt::format("/events/{}", event_index);
-    if (e.at >= duration_) report_error("at", "the run has ended by then; before /duration");
-    check_nodes("crash", e.crash);
-    check_nodes("pause", e.pause);
-    check_nodes("slow", e.slow);
-    check_nodes("cut_off", e.cut_off);
-    check_nodes("nodes", e.nodes);
-    check_nodes("restore", e.restore);
-    check_nodes("remove", e.remove);
-    check_nodes("resize", e.resize);
-    check_resize(e);
-    check_outage(e.outage);
-    if (e.has_partition) check_network_partition(e.partition);
-    for (const std::uint32_t n : e.remove) {
+    if (event_config.at >= duration_)
+      report_error("at", "the run has ended by then; before /duration");
+    check_nodes("crash", event_config.crash);
+    check_nodes("pause", event_config.pause);
+    check_nodes("slow", event_config.slow);
+    check_nodes("cut_off", event_config.cut_off);
+    check_nodes("nodes", event_config.nodes);
+    check_nodes("restore", event_config.restore);
+    check_nodes("remove", event_config.remove);
+    check_nodes("resize", event_config.resize);
+    check_resize(event_config);
+    check_outage(event_config.outage);
+    if (event_config.has_partition) check_network_partition(event_config.partition);
+    for (const std::uint32_t n : event_config.remove) {
       if (n < removed_.size()) removed_[n] = true;
     }
-    if (e.add_nodes) {
-      removed_.resize(removed_.size() + *e.add_nodes, false);
+    if (event_config.add_nodes) {
+      removed_.resize(removed_.size() + *event_config.add_nodes, false);
       servers_.resize(removed_.size(), servers_of_new_);
     }
     if (std::ranges::all_of(removed_, [](bool g) { return g; })) {
@@ -253,17 +254,17 @@ class FaultConfigValidator {
     if (twice != node_numbers.end())
       report_error(setting_name, fmt::format("node {} is listed twice; list it once", *twice));
   }
-  void check_resize(const EventConfig& e) {
-    for (const std::uint32_t n : e.resize) {
-      if (!e.size.servers || n >= servers_.size()) continue;
-      if (*e.size.servers < servers_[n]) {
+  void check_resize(const EventConfig& event_config) {
+    for (const std::uint32_t n : event_config.resize) {
+      if (!event_config.size.servers || n >= servers_.size()) continue;
+      if (*event_config.size.servers < servers_[n]) {
         report_error(
             "servers",
             fmt::format(
                 "node {} has {} cores at that time, and nodes can only scale up; at least {}", n,
                 servers_[n], servers_[n]));
       }
-      servers_[n] = *e.size.servers;
+      servers_[n] = *event_config.size.servers;
     }
   }
   void check_outage(const std::vector<std::string>& failure_domain_names) {
@@ -338,12 +339,12 @@ class FaultConfigValidator {
     return all;
   }
   bool node_groups_overlap(const NodeGroup& a, const NodeGroup& b) const {
-    for (std::uint32_t z = 0; z < racks_.zones(); ++z) {
+    for (std::uint32_t z = 0; z < racks_.zone_count(); ++z) {
       if (a.has(ZoneId{z}) && b.has(ZoneId{z})) return true;
     }
     // Empty racks count too; they are queried with an unused node id.
     constexpr NodeId kNobody{0xffffffffu};
-    for (std::uint32_t r = 0; r < racks_.racks(); ++r) {
+    for (std::uint32_t r = 0; r < racks_.rack_count(); ++r) {
       if (a.has(kNobody, RackId{r}) && b.has(kNobody, RackId{r})) return true;
     }
     for (std::uint32_t n = 0; n < removed_.size(); ++n) {

@@ -38,16 +38,16 @@ NodeFault node_fault_kind(RandomFault what) {
   return NodeFault::crash;
 }
 
-NodeFault node_fault_kind(const EventConfig& e) {
-  if (!e.pause.empty()) return NodeFault::pause;
-  if (!e.slow.empty()) return NodeFault::slow;
-  return e.cut_off.empty() ? NodeFault::crash : NodeFault::cut_off;
+NodeFault node_fault_kind(const EventConfig& event_config) {
+  if (!event_config.pause.empty()) return NodeFault::pause;
+  if (!event_config.slow.empty()) return NodeFault::slow;
+  return event_config.cut_off.empty() ? NodeFault::crash : NodeFault::cut_off;
 }
 
-std::uint32_t domain_count_at_scope(FaultScope scope, const TopologyConfig& t) {
-  const std::uint32_t zones = t.regions * t.zones;
-  if (scope == FaultScope::region) return t.regions;
-  return scope == FaultScope::zone ? zones : zones * t.racks;
+std::uint32_t domain_count_at_scope(FaultScope scope, const TopologyConfig& topology_config) {
+  const std::uint32_t zones = topology_config.regions * topology_config.zones;
+  if (scope == FaultScope::region) return topology_config.regions;
+  return scope == FaultScope::zone ? zones : zones * topology_config.racks;
 }
 
 /// Draws the uptime before the next failure of a node or failure domain, and the downtime after it.
@@ -149,24 +149,26 @@ std::vector<NodeId> Incidents::add_nodes(std::uint32_t node_count) {
   return joined;
 }
 
-void Incidents::resize_nodes(const EventConfig& e) {
+void Incidents::resize_nodes(const EventConfig& event_config) {
   last_change_ = simulation().now();
-  for (const NodeId n : to_node_ids(e.resize)) {
-    cluster_[n].resize(e.size.servers, e.size.speed, e.size.weight);
+  for (const NodeId n : to_node_ids(event_config.resize)) {
+    cluster_[n].resize(event_config.size.servers, event_config.size.speed,
+                       event_config.size.weight);
     if (setup_.resized) setup_.resized(n);
   }
   // Rebuilds the placement with the new weights.
-  if (e.size.weight) system_.change_membership({}, {});
+  if (event_config.size.weight) system_.change_membership({}, {});
 }
 
-std::vector<NodeId> Incidents::affected_nodes(const EventConfig& e) const {
-  if (e.outage.empty()) {
-    for (const auto* nodes : {&e.crash, &e.pause, &e.slow, &e.cut_off}) {
+std::vector<NodeId> Incidents::affected_nodes(const EventConfig& event_config) const {
+  if (event_config.outage.empty()) {
+    for (const auto* nodes :
+         {&event_config.crash, &event_config.pause, &event_config.slow, &event_config.cut_off}) {
       if (!nodes->empty()) return to_node_ids(*nodes);
     }
     return {};
   }
-  const NodeGroup domains = parse_node_group(e.outage, cluster_.config().topology);
+  const NodeGroup domains = parse_node_group(event_config.outage, cluster_.config().topology);
   std::vector<NodeId> all;
   for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
     const NodeId n{i};
@@ -175,43 +177,46 @@ std::vector<NodeId> Incidents::affected_nodes(const EventConfig& e) const {
   return all;
 }
 
-void Incidents::begin_event_faults(const EventConfig& e, FaultId fault) {
+void Incidents::begin_event_faults(const EventConfig& event_config, FaultId fault) {
   const Time now = simulation().now();
-  tally_.outages += e.outage.size();
-  if (e.has_partition) {
+  tally_.outages += event_config.outage.size();
+  if (event_config.has_partition) {
     tally_.partitions.accrue_fault_duration(now);
     ++tally_.partitions.begun;
     ++tally_.partitions.open;
     const TopologyConfig& topology = cluster_.config().topology;
-    NodeGroup from = parse_node_group(e.partition.from, topology);
-    NodeGroup to = e.partition.to.empty() ? from : parse_node_group(e.partition.to, topology);
-    if (e.partition.to.empty()) to.invert();
+    NodeGroup from = parse_node_group(event_config.partition.from, topology);
+    NodeGroup to = event_config.partition.to.empty()
+                       ? from
+                       : parse_node_group(event_config.partition.to, topology);
+    if (event_config.partition.to.empty()) to.replace_with_complement();
     cluster_.network().change_faults([&](NetworkFaults& f) {
-      f.begin_partition(fault, std::move(from), std::move(to), e.partition.one_way, now);
+      f.begin_partition(fault, std::move(from), std::move(to), event_config.partition.one_way, now);
     });
   }
-  if (e.loss) {
+  if (event_config.loss) {
     tally_.losses.accrue_fault_duration(now);
     ++tally_.losses.begun;
     ++tally_.losses.open;
-    cluster_.network().change_faults(
-        [&](NetworkFaults& f) { f.begin_packet_loss(fault, *e.loss, to_node_ids(e.nodes)); });
+    cluster_.network().change_faults([&](NetworkFaults& f) {
+      f.begin_packet_loss(fault, *event_config.loss, to_node_ids(event_config.nodes));
+    });
   }
 }
 
-void Incidents::end_event_faults(const EventConfig& e, FaultId fault,
+void Incidents::end_event_faults(const EventConfig& event_config, FaultId fault,
                                  const std::vector<NodeId>& affected) {
   const Time now = simulation().now();
   for (const NodeId n : affected) cluster_.end_fault(n, fault);
-  if (e.has_partition) {
+  if (event_config.has_partition) {
     tally_.partitions.accrue_fault_duration(now);
     --tally_.partitions.open;
   }
-  if (e.loss) {
+  if (event_config.loss) {
     tally_.losses.accrue_fault_duration(now);
     --tally_.losses.open;
   }
-  if (e.has_partition || e.loss) {
+  if (event_config.has_partition || event_config.loss) {
     cluster_.network().change_faults([&](NetworkFaults& f) { f.end_fault(fault); });
   }
 }
@@ -259,7 +264,7 @@ std::vector<NodeId> Incidents::nodes_in_failure_domain(FaultScope scope,
 void Incidents::inject_fault(const std::vector<NodeId>& nodes, NodeFault fault_kind, FaultId fault,
                              double slowdown_factor, Disk disk) {
   for (const NodeId n : nodes) {
-    if (cluster_.left_at(n) != kNever) continue;
+    if (cluster_.time_when_node_left(n) != kNever) continue;
     cluster_.begin_fault(n, fault_kind, fault, slowdown_factor);
     if (disk == Disk::kept) continue;
     ++tally_.disks_lost;

@@ -99,10 +99,11 @@ class Incidents {
 
  private:
   Process run_scheduled_event(const EventConfig* event);
-  void begin_event_faults(const EventConfig& e, FaultId fault);
-  void end_event_faults(const EventConfig& e, FaultId fault, const std::vector<NodeId>& affected);
-  void resize_nodes(const EventConfig& e);
-  std::vector<NodeId> affected_nodes(const EventConfig& e) const;
+  void begin_event_faults(const EventConfig& event_config, FaultId fault);
+  void end_event_faults(const EventConfig& event_config, FaultId fault,
+                        const std::vector<NodeId>& affected);
+  void resize_nodes(const EventConfig& event_config);
+  std::vector<NodeId> affected_nodes(const EventConfig& event_config) const;
 
   Process run_random_faults(std::uint16_t fault_index, std::uint32_t domain_index);
   std::uint32_t failure_domain_count(FaultScope scope) const;

@@ -26,7 +26,7 @@ void Node::enable_shard_per_core(std::uint32_t cores_per_shard) {
 }
 
 std::span<Duration> Node::core_busy_times() const {
-  return core_queues_ ? core_queues_->busy_times() : std::span<Duration>{};
+  return core_queues_ ? core_queues_->busy_time_per_core() : std::span<Duration>{};
 }
 
 std::uint16_t Node::core_of(std::uint64_t partition_key_hash) const {
@@ -35,9 +35,9 @@ std::uint16_t Node::core_of(std::uint64_t partition_key_hash) const {
 
 void Node::complete_job_in_core_queue(Job& job) { core_queues_->complete(job); }
 
-void Node::use(std::unique_ptr<NodeStorage> storage) { storage_ = std::move(storage); }
+void Node::attach(std::unique_ptr<NodeStorage> storage) { storage_ = std::move(storage); }
 
-void Node::use(const RandomPauses& pauses) {
+void Node::attach(const RandomPauses& pauses) {
   random_pauses_ = std::make_unique<RandomPauses>(pauses);
   pauses_at_random_ = true;
 }
@@ -52,7 +52,7 @@ void Node::wait_for_storage(Job& job) {
   storage_->finish_job_io(&job);
 }
 
-void Node::use(TiedRequests& ties) {
+void Node::attach(TiedRequests& ties) {
   ties_ = &ties;
   if (discipline_ == nullptr) set_queue_discipline({});
   discipline_->set_tied_requests(ties_);
@@ -96,7 +96,7 @@ void Node::notify_tied_attempt_started(const JobContext& context) {
   if (ties_ != nullptr) ties_->record_service_start(context, id_);
 }
 
-void Node::trace_job(const Job& job) const {
+void Node::record_job_span(const Job& job) const {
   if (job.context_ == nullptr || job.context_->traced == 0) return;
   spans_->record_job_end(*job.context_, id_, job.arrived_, job, simulation_->now());
 }
@@ -129,7 +129,7 @@ void Node::crash() {
   deliver_held_messages();
 }
 
-void Node::restore() {
+void Node::bring_up_at_full_speed() {
   slowness_ = 1 / setup_.speed;
   if (up_ || paused_) return;
   up_ = true;

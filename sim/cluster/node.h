@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "sim/cluster/attempt.h"
@@ -84,13 +85,13 @@ class alignas(64) Node {
   /// The core that serves a partition key; Job::kAnyCore without shard per core.
   std::uint16_t core_of(std::uint64_t partition_key_hash) const;
   /// Attaches a write-ahead log, cache and disk.
-  void use(std::unique_ptr<NodeStorage> storage);
+  void attach(std::unique_ptr<NodeStorage> storage);
   /// The node's write-ahead log, cache and disk; null if storage is not modeled.
   NodeStorage* storage() const { return storage_.get(); }
   /// Enables random stop-the-world pauses of all cores. A paused job keeps its core.
-  void use(const RandomPauses& pauses);
+  void attach(const RandomPauses& pauses);
   /// Enables tied requests: starting one attempt of a hedged pair cancels the other.
-  void use(TiedRequests& ties);
+  void attach(TiedRequests& ties);
   /// Reports the jobs of traced requests to `spans`.
   void enable_tracing(SpanLog& spans) { spans_ = &spans; }
   SpanLog* span_log() const { return spans_; }
@@ -140,7 +141,7 @@ class alignas(64) Node {
     }
     Served await_resume() const {
       if (node_->spans_ != nullptr) [[unlikely]]
-        node_->trace_job(*this);
+        node_->record_job_span(*this);
       return served();
     }
 
@@ -230,7 +231,7 @@ class alignas(64) Node {
   /// Stops the node at once; running and waiting jobs are lost.
   void crash();
   /// Brings the node up again, at full speed.
-  void restore();
+  void bring_up_at_full_speed();
   /// Freezes the node until resume() without losing state. Running jobs then continue where they
   /// stopped. Arriving jobs wait, and no reply or rejection is sent.
   void pause();
@@ -276,6 +277,11 @@ class alignas(64) Node {
   }
   SpanLog* spans() const { return span_log(); }
   std::uint32_t busy_servers() const { return busy_cores(); }
+  template <class Part>
+  void use(Part&& part) {
+    attach(std::forward<Part>(part));
+  }
+  void restore() { bring_up_at_full_speed(); }
 
  private:
   static Time reserve_network_interface(Time& busy_until, Time earliest_start,
@@ -423,7 +429,7 @@ class alignas(64) Node {
   bool admit_by_queue_discipline(Job& job);
   void dequeue_by_queue_discipline();
   void notify_tied_attempt_started(const JobContext& context);
-  void trace_job(const Job& job) const;
+  void record_job_span(const Job& job) const;
 
   // The members that messages and jobs use come first and fill three cache lines.
   Simulation* simulation_;

@@ -4,21 +4,21 @@
 
 namespace shardsim {
 
-void NodeFaults::begin(NodeId node, NodeFault fault_kind, FaultId cause, double slowdown_factor,
-                       Time now) {
+void NodeFaults::begin_fault(NodeId node, NodeFault fault_kind, FaultId cause,
+                             double slowdown_factor, Time now) {
   State& state = nodes_[node.index()];
   state.faults.push_back({cause, fault_kind, slowdown_factor});
   ++tallies_[static_cast<std::size_t>(fault_kind)].begun;
   update_condition(state, now);
 }
 
-void NodeFaults::end(NodeId node, FaultId cause, Time now) {
+void NodeFaults::end_fault(NodeId node, FaultId cause, Time now) {
   State& state = nodes_[node.index()];
   std::erase_if(state.faults, [&](const Fault& f) { return f.cause == cause; });
   update_condition(state, now);
 }
 
-void NodeFaults::end_all(NodeId node, Time now) {
+void NodeFaults::end_all_faults(NodeId node, Time now) {
   State& state = nodes_[node.index()];
   state.faults.clear();
   update_condition(state, now);

@@ -41,9 +41,10 @@ struct FaultTally {
 class NodeFaults {
  public:
   void add_node() { nodes_.emplace_back(); }
-  void begin(NodeId node, NodeFault fault_kind, FaultId cause, double slowdown_factor, Time now);
-  void end(NodeId node, FaultId cause, Time now);
-  void end_all(NodeId node, Time now);
+  void begin_fault(NodeId node, NodeFault fault_kind, FaultId cause, double slowdown_factor,
+                   Time now);
+  void end_fault(NodeId node, FaultId cause, Time now);
+  void end_all_faults(NodeId node, Time now);
   const NodeCondition& condition(NodeId node) const { return nodes_[node.index()].condition; }
   /// For each NodeFault, how often it occurred up to `now`, and how long it lasted.
   std::array<FaultTally, kNodeFaults> statistics_by_fault_kind(Time now) const;
@@ -52,6 +53,11 @@ class NodeFaults {
   std::array<FaultTally, kNodeFaults> tallies(Time now) const {
     return statistics_by_fault_kind(now);
   }
+  void begin(NodeId node, NodeFault fault_kind, FaultId cause, double slowdown_factor, Time now) {
+    begin_fault(node, fault_kind, cause, slowdown_factor, now);
+  }
+  void end(NodeId node, FaultId cause, Time now) { end_fault(node, cause, now); }
+  void end_all(NodeId node, Time now) { end_all_faults(node, now); }
 
  private:
   struct Fault {

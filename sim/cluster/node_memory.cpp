@@ -198,7 +198,7 @@ void NodeMemory::merge_adjacent_lru_age_buckets() {
 }
 
 NodeMemory::LastUse& NodeMemory::hash_slot_for(std::uint64_t record) {
-  if (tracked_count_ * 2 >= last_uses_.size()) rehash();
+  if (tracked_count_ * 2 >= last_uses_.size()) rebuild_hash_table();
   const std::size_t mask = last_uses_.size() - 1;
   std::size_t i = mix64(record, 1) & mask;
   while (last_uses_[i].when > 0 && last_uses_[i].record != record) i = (i + 1) & mask;
@@ -211,7 +211,7 @@ NodeMemory::LastUse& NodeMemory::hash_slot_for(std::uint64_t record) {
 
 // Drops evicted records from the table: they count as last used before the run, which is equally a
 // miss.
-void NodeMemory::rehash() {
+void NodeMemory::rebuild_hash_table() {
   const std::vector<LastUse> before = std::move(last_uses_);
   // The horizon may be negative, so free slots (when == 0) need their own test.
   const auto stays = [this](const LastUse& u) {

@@ -96,7 +96,7 @@ class NodeMemory {
   void evict_to_capacity();
   void merge_adjacent_lru_age_buckets();
   LastUse& hash_slot_for(std::uint64_t record);
-  void rehash();
+  void rebuild_hash_table();
   bool is_in_tracked_sample(std::uint64_t record) const { return (record & untracked_mask_) == 0; }
 
   const AccessAgeDistribution& ages_;

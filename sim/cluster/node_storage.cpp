@@ -229,11 +229,11 @@ Process NodeStorage::run_compaction() {
 void NodeStorage::mark_dirty_for_snapshot() {
   if (!config_.takes_snapshots) return;
   unsaved_ = true;
-  if (!saving_) take_snapshots();
+  if (!saving_) run_periodic_snapshots();
 }
 
 // As with Redis's `save`, the first write after a snapshot schedules the next one.
-Process NodeStorage::take_snapshots() {
+Process NodeStorage::run_periodic_snapshots() {
   saving_ = true;
   while (unsaved_) {
     co_await simulation_.until(std::max(next_snapshot_, simulation_.now()));

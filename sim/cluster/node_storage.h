@@ -139,7 +139,7 @@ class NodeStorage {
   Process run_compaction();
   /// Marks the node's data as modified, which schedules a snapshot.
   void mark_dirty_for_snapshot();
-  Process take_snapshots();
+  Process run_periodic_snapshots();
   Duration scaled_by_slowdown(Duration nominal_duration) const;
   bool access_page_cache(std::uint64_t record, Bytes size);
 
@@ -169,7 +169,7 @@ class NodeStorage {
 
   Time next_snapshot_{};  ///< earliest start of the next snapshot
   bool unsaved_{};        ///< whether data has changed since the last snapshot began
-  bool saving_{};         ///< whether take_snapshots() runs
+  bool saving_{};         ///< whether run_periodic_snapshots() runs
 };
 
 }  // namespace shardsim

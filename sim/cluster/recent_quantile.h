@@ -25,13 +25,13 @@ class RecentQuantile {
     last_[next_] = latency;
     next_ = (next_ + 1) % kLast;
     size_ = std::min(size_ + 1, kLast);
-    if (next_ % kEvery == 0) recompute();
+    if (next_ % kEvery == 0) recompute_quantile();
   }
   /// The quantile; empty while there are too few samples to estimate it.
   const std::optional<Duration>& value() const { return value_; }
 
  private:
-  void recompute() {
+  void recompute_quantile() {
     const double rank = q_ * static_cast<double>(size_ + 1);
     if (rank > static_cast<double>(size_)) return;
     const auto k = static_cast<std::size_t>(std::lround(rank));

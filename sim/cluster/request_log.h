@@ -31,11 +31,11 @@ class RequestLog {
   virtual void finished(const Attempt& last_attempt, const Reply& reply, Time end) {
     const Request& r = last_attempt.request;
     finished(r, {r.operation, reply.failure, r.intended_start, end, end - last_attempt.sent,
-                 LatencyParts::of(last_attempt, reply), reply.partitions_touched,
+                 LatencyParts::from_attempt(last_attempt, reply), reply.partitions_touched,
                  last_attempt.attempts, reply.version});
   }
   /// Compatibility overload for released programs. A log overrides one of the two.
-  virtual void finished(const Request&, const Completion&) {}
+  virtual void finished(const Request& /*request*/, const Completion& /*completion*/) {}
 };
 
 }  // namespace shardsim

@@ -54,7 +54,7 @@ RowLocks::RowLocks(Cluster& cluster, bool is_exclusive)
       buckets_(1024) {
   cluster.counters().add(counters_);
   cluster.counters().add_without_warmup_reset([this] { return released_.load_counters(); });
-  cluster.counters().after_warmup([this] { at_warmup_ = hold_times(); });
+  cluster.counters().call_when_warmup_ends([this] { at_warmup_ = hold_times(); });
 }
 
 // The simulation destroys the remaining coroutine frames later, so detach their locks.
@@ -94,7 +94,7 @@ RowLocks::Acquisition RowLocks::acquire(RowLock& lock, const Request& request) {
     lock.locks_ = this;
     lock.last_waiter_ = &lock;
     ++held_;
-    grant(lock);
+    grant_lock(lock);
     return {lock, lock.extra_hold_ > 0ns};
   }
   if (!is_exclusive_) {
@@ -127,7 +127,7 @@ bool RowLocks::try_acquire(RowLock& lock, Request request) {
   return acquire(lock, request).await_resume() == Failure::none;
 }
 
-void RowLocks::grant(RowLock& lock) {
+void RowLocks::grant_lock(RowLock& lock) {
   lock.granted_ = simulation_.now();
   ++counters_.acquired;
   counters_.contended += lock.granted_ > lock.requested_ ? 1 : 0;
@@ -147,7 +147,7 @@ void RowLocks::release(RowLock& holder) {
   RowLock* next = holder.next_waiter_;
   for (; next != nullptr && sheds_expired && now >= next->deadline_; next = next->next_waiter_) {
     --holder.waiters_;
-    fail_waiter(*next);
+    fail_waiting_lock_request(*next);
   }
   if (next == nullptr) {
     link = holder.next_in_bucket_;
@@ -158,11 +158,11 @@ void RowLocks::release(RowLock& holder) {
   next->next_in_bucket_ = holder.next_in_bucket_;
   next->last_waiter_ = holder.last_waiter_;
   next->waiters_ = holder.waiters_ - 1;
-  grant(*next);
+  grant_lock(*next);
   simulation_.schedule(now + next->extra_hold_, next->process_);
 }
 
-void RowLocks::fail_waiter(RowLock& waiter) {
+void RowLocks::fail_waiting_lock_request(RowLock& waiter) {
   waiter.locks_ = nullptr;
   waiter.failure_ = Failure::timeout;
   simulation_.schedule(simulation_.now(), waiter.process_);
@@ -177,7 +177,7 @@ void RowLocks::remove_waiters_on(NodeId node, RowLock& holder) {
     }
     last->next_waiter_ = waiter->next_waiter_;
     --holder.waiters_;
-    fail_waiter(*waiter);
+    fail_waiting_lock_request(*waiter);
   }
   holder.last_waiter_ = last;
 }

@@ -124,7 +124,7 @@ class RowLocks {
   /// Releases the locks of the node's writes, and fails those of its writes that wait.
   void handle_crash(NodeId node);
 
-  std::size_t held_count() const { return held_; }
+  std::size_t held_lock_count() const { return held_; }
   /// Whether a write on this node holds or awaits a lock.
   bool has_writer_on(NodeId node) const;
   const LockCounters& counters() const { return counters_; }
@@ -139,9 +139,9 @@ class RowLocks {
   friend class RowLock;
   /// The link that points to the lock's holder, or the null link at the end of its bucket.
   RowLock*& find_holder_slot_in_hash_chain(std::uint64_t row, NodeId lock_node);
-  void grant(RowLock& lock);
+  void grant_lock(RowLock& lock);
   void release(RowLock& holder);
-  void fail_waiter(RowLock& waiter);
+  void fail_waiting_lock_request(RowLock& waiter);
   void remove_waiters_on(NodeId node, RowLock& holder);
   std::vector<RowLock*> current_lock_holders() const;
   void grow_hash_table();

@@ -27,12 +27,13 @@ class SpanLog {
   std::uint8_t traced_request_number(RequestId request) const;
   /// The spans of the traced request with this 0-based index: messages in send order, jobs in
   /// completion order.
-  std::span<const Span> spans_of(std::size_t traced_request_index) const {
+  std::span<const Span> spans_of_request(std::size_t traced_request_index) const {
     return traces_[traced_request_index].spans;
   }
 
   /// The failed and retried attempts of the traced request with this index, in time order.
-  std::span<const FailedAttempt> failures_of(std::size_t traced_request_index) const {
+  std::span<const FailedAttempt> failed_attempts_of_request(
+      std::size_t traced_request_index) const {
     return traces_[traced_request_index].failures;
   }
   std::span<const FaultSpan> faults() const { return faults_; }
@@ -52,7 +53,7 @@ class SpanLog {
   // Compatibility aliases.
   static constexpr std::size_t kMostRequests = kMaxRequests;
   std::uint8_t number_of(RequestId request) const { return traced_request_number(request); }
-  std::span<const Span> of(std::size_t index) const { return spans_of(index); }
+  std::span<const Span> of(std::size_t index) const { return spans_of_request(index); }
   void retried(const JobContext& context, Failure why, Time now) {
     record_retry(context, why, now);
   }
@@ -65,6 +66,12 @@ class SpanLog {
   void arrived(std::uint32_t message, Time now) { record_message_arrival(message, now); }
   void ended(const JobContext& context, NodeId node, Time begin, const Node::Job& job, Time now) {
     record_job_end(context, node, begin, job, now);
+  }
+  std::span<const Span> spans_of(std::size_t traced_request_index) const {
+    return spans_of_request(traced_request_index);
+  }
+  std::span<const FailedAttempt> failures_of(std::size_t traced_request_index) const {
+    return failed_attempts_of_request(traced_request_index);
   }
 
  private:

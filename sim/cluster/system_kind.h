@@ -121,7 +121,7 @@ class SystemFactory {
   /// if it defines none. Valid after describe_own().
   virtual std::span<const Operation> configured_operations() const { return {}; }
   /// The column names that the system's section defines; see WorkloadInput::columns.
-  virtual std::span<const std::string> columns() const { return {}; }
+  virtual std::span<const std::string> table_column_names() const { return {}; }
   /// Reports the settings of the `workload` section that the system ignores.
   virtual void report_unused_workload_settings([[maybe_unused]] Objections& workload) const {}
   /// Sets the folder that relative paths of files start from: that of the config file.
@@ -142,7 +142,7 @@ class SystemFactory {
   /// Wraps the config's `workload` to map its requests to the system's own records. The default
   /// returns it unchanged.
   virtual std::unique_ptr<Workload> workload(std::unique_ptr<Workload> base_workload,
-                                             const WorkloadInput&) const {
+                                             const WorkloadInput& /*input*/) const {
     return base_workload;
   }
   /// Creates the system for one run.

@@ -29,7 +29,7 @@ class WriteVisibility {
   };
 
   void add(Duration write_age, bool saw_write) {
-    Count& c = counts_[bucket_of(write_age)];
+    Count& c = counts_[bucket_for_write_age(write_age)];
     ++c.reads;
     c.saw += saw_write ? 1 : 0;
   }
@@ -44,25 +44,29 @@ class WriteVisibility {
     std::vector<Bucket> all;
     for (std::size_t i = 0; i < kBuckets; ++i) {
       if (counts_[i].reads == 0) continue;
-      all.push_back({bucket_start(i), bucket_start(i + 1), counts_[i].reads, counts_[i].saw});
+      all.push_back({min_write_age_of_bucket(i), min_write_age_of_bucket(i + 1), counts_[i].reads,
+                     counts_[i].saw});
     }
     return all;
   }
 
-  static constexpr std::size_t bucket_of(Duration time_since_write) {
+  static constexpr std::size_t bucket_for_write_age(Duration time_since_write) {
     const auto v = static_cast<std::uint64_t>(std::max<std::int64_t>(time_since_write.count(), 0));
     if (v < 1024) return 0;
     const auto width = static_cast<std::size_t>(std::bit_width(v));
     return std::min(kBuckets - 1, 1 + (width - kMinBitWidth) * 4 + ((v >> (width - 3)) & 3));
   }
-  static constexpr Duration bucket_start(std::size_t write_age_bucket) {
+  static constexpr Duration min_write_age_of_bucket(std::size_t write_age_bucket) {
     if (write_age_bucket == 0) return Duration{0};
     const std::size_t width = kMinBitWidth + (write_age_bucket - 1) / 4;
     return Duration{static_cast<std::int64_t>((4 + (write_age_bucket - 1) % 4) << (width - 3))};
   }
 
   // Compatibility aliases.
-  static constexpr Duration first_of(std::size_t bucket) { return bucket_start(bucket); }
+  static constexpr Duration first_of(std::size_t bucket) { return min_write_age_of_bucket(bucket); }
+  static constexpr std::size_t bucket_of(Duration time_since_write) {
+    return bucket_for_write_age(time_since_write);
+  }
 
  private:
   static constexpr std::size_t kMinBitWidth = 11;  // bit width of 1,024

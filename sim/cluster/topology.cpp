@@ -17,10 +17,10 @@ using Graph =
     boost::adjacency_list<boost::vecS, boost::vecS, boost::undirectedS, boost::no_property,
                           boost::property<boost::edge_weight_t, std::int64_t>>;
 
-FailureDomain parse_link_endpoint(const std::string& name, const TopologyConfig& t,
+FailureDomain parse_link_endpoint(const std::string& name, const TopologyConfig& topology_config,
                                   std::size_t link_index, const char* endpoint_key) {
   std::string error;
-  const std::optional<FailureDomain> domain = parse_failure_domain(name, t, error);
+  const std::optional<FailureDomain> domain = parse_failure_domain(name, topology_config, error);
   if (!domain)
     throw UsageError(fmt::format("/cluster/topology/links/{}/{}", link_index, endpoint_key), error);
   return *domain;
@@ -106,12 +106,12 @@ Topology::Topology(const TopologyConfig& t, const NetworkConfig& n)
 
 RackId Topology::rack_of(NodeId node) const {
   if (node.index() < node_racks_.size()) return node_racks_[node.index()];
-  const std::size_t zone = node.index() % zones();
-  const std::size_t rack = node.index() / zones() % racks_in_zone_;
+  const std::size_t zone = node.index() % zone_count();
+  const std::size_t rack = node.index() / zone_count() % racks_in_zone_;
   return RackId{static_cast<std::uint32_t>(zone * racks_in_zone_ + rack)};
 }
 
-std::string Topology::name_of(RackId rack) const {
+std::string Topology::rack_path(RackId rack) const {
   const std::size_t zone = rack.index() / racks_in_zone_;
   return fmt::format("region{}/zone{}/rack{}", zone / zones_in_region_, zone % zones_in_region_,
                      rack.index() % racks_in_zone_);

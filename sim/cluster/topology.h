@@ -20,8 +20,8 @@ class Topology {
   /// Throws UsageError if a link names an unknown region, zone or rack.
   Topology(const TopologyConfig& topology, const NetworkConfig& network);
 
-  std::size_t zones() const { return clients_.size(); }
-  std::size_t racks() const { return racks_.size(); }
+  std::size_t zone_count() const { return clients_.size(); }
+  std::size_t rack_count() const { return racks_.size(); }
   /// The rack of a node. Nodes beyond `node_racks` are assigned round-robin to zones, and within a
   /// zone to racks.
   RackId rack_of(NodeId node) const;
@@ -30,9 +30,9 @@ class Topology {
     return RegionId{static_cast<std::uint32_t>(zone.index() / zones_in_region_)};
   }
   bool in_same_region(ZoneId a, ZoneId b) const {
-    return zones() == zones_in_region_ || region_of(a) == region_of(b);
+    return zone_count() == zones_in_region_ || region_of(a) == region_of(b);
   }
-  std::string name_of(RackId rack) const;  ///< a path such as "region0/zone1/rack2"
+  std::string rack_path(RackId rack) const;  ///< a path such as "region0/zone1/rack2"
 
   /// Latency of a message between nodes of two racks.
   Duration latency(RackId from, RackId to) const {
@@ -43,6 +43,11 @@ class Topology {
   Duration latency(ZoneId client_zone, RackId node_rack) const {
     return latency_between(clients_[client_zone.index()], racks_[node_rack.index()]);
   }
+
+  // Compatibility aliases.
+  std::size_t zones() const { return zone_count(); }
+  std::size_t racks() const { return rack_count(); }
+  std::string name_of(RackId rack) const { return rack_path(rack); }
 
  private:
   /// A rack's zone and hub. The hub is the nearest of the rack itself, its zone and its region that

@@ -93,8 +93,9 @@ class Workload {
     static_cast<void>(run_duration);
     return {};
   }
-  /// Skips the requests before `t` and discards any request drawn ahead; next() continues from `t`.
-  virtual void skip_to(Time t) { static_cast<void>(t); }
+  /// Skips the requests before `resume_time` and discards any request drawn ahead; next() continues
+  /// from `resume_time`.
+  virtual void skip_to(Time resume_time) { static_cast<void>(resume_time); }
 
   /// For closed loops: the number of clients, and their think time. An open loop has 0 clients.
   virtual std::uint32_t closed_loop_clients() const { return 0; }
@@ -183,12 +184,12 @@ class DerivedWorkload : public Workload {
   }
   std::string_view needs_every_request() const override { return base_->needs_every_request(); }
   double expected_until(Time end_time) const override { return base_->expected_until(end_time); }
-  void skip_to(Time t) override { base_->skip_to(t); }
+  void skip_to(Time resume_time) override { base_->skip_to(resume_time); }
   std::vector<RatePeriod> rate_periods(Duration run_duration) const override {
     return base_->rate_periods(run_duration);
   }
   std::uint32_t closed_loop_clients() const override { return base_->closed_loop_clients(); }
-  Duration think_time(RequestId r) const override { return base_->think_time(r); }
+  Duration think_time(RequestId request_id) const override { return base_->think_time(request_id); }
   std::optional<std::uint64_t> last_rank() const override { return base_->last_rank(); }
   std::span<const std::uint64_t> last_row_cell_hashes() const override {
     return base_->last_row_cell_hashes();

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "sim/tools/config/find_configs.h"
+#include "sim/tools/config/shown_metric.h"
 
 // Released names of sim/tools/config; see cmake/moved_headers.cmake.
 
@@ -13,5 +14,6 @@ inline std::string config_meant(const std::string& written, const Terminal* note
   return resolve_config_path(written, notes);
 }
 inline constexpr auto& unpack_data_for = unpack_data_files_for_rerun;
+inline constexpr auto& shown_metric = column_metric;
 
 }  // namespace shardsim

@@ -13,5 +13,6 @@ inline constexpr auto& slow_node = find_slow_node;
 using Trouble = Symptoms;
 inline constexpr auto& check_trace = validate_trace_output;
 inline constexpr auto& check_one_run = require_single_run_config;
+inline constexpr auto& trace_text = format_chrome_trace;
 
 }  // namespace shardsim

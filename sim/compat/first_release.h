@@ -148,11 +148,11 @@ inline std::string fitting(std::string answer, std::string_view question) {
 inline std::string answer_to(const ConfigFile& config, const SweepOutcome& sweep) {
   return sweep_answer(config, sweep);
 }
-inline std::string demand_of(const Expectation& part) { return objective_text(part); }
-inline std::string breach_of(const Expectation& part) { return breach_text(part); }
+inline std::string demand_of(const Expectation& part) { return describe_slo_met(part); }
+inline std::string breach_of(const Expectation& part) { return describe_slo_breach(part); }
 inline std::vector<Expectation> objective_meant(const std::vector<std::string>& given,
                                                 const ConfigFile& config) {
-  return chosen_objective(given, config);
+  return slo_from_option_or_config(given, config);
 }
 /// An objective for a config that names none: fewer than 0.1% of the requests fail, and the p99 of
 /// each operation is below ten times that of an idle cluster, which runs once for this.

@@ -31,5 +31,12 @@ inline const SystemKind* system_meant(const FileProfile& profile, const std::str
   const auto found = std::ranges::find(registries.systems, profile.system, &SystemKind::name);
   return found == registries.systems.end() ? nullptr : *found;
 }
+inline constexpr auto& with_pauses = add_pause_delays;
+inline constexpr auto& cost_config = one_node_config;
+inline SimulatedCosts simulate_costs(const CalibratedCosts& costs, std::uint32_t cores, double rate,
+                                     const Registries& registries,
+                                     const std::string& operation = "requests") {
+  return simulate_node_latency(costs, cores, rate, registries, operation);
+}
 
 }  // namespace shardsim

@@ -9,5 +9,6 @@ namespace shardsim {
 
 inline constexpr auto& reference_of = reference_result;
 inline constexpr auto& dotted = dotted_setting_name;
+inline constexpr auto& gallery_rows = published_value_rows;
 
 }  // namespace shardsim

@@ -1,7 +1,9 @@
 #pragma once
 
 #include "sim/tools/output/charts.h"
+#include "sim/tools/output/metric_labels.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/output/terminal.h"
 
 // Released names of sim/tools/output; see cmake/moved_headers.cmake.
 
@@ -22,5 +24,7 @@ inline std::string heading(const Terminal& terminal, std::string_view text) {
 inline std::string wrapped(std::string_view text, std::size_t width, std::size_t indent = 0) {
   return wrap_text(text, width, indent);
 }
+inline constexpr auto& is_share = is_percentage_metric;
+inline constexpr auto& process_terminal = detect_stdio_terminal;
 
 }  // namespace shardsim

@@ -3,6 +3,8 @@
 #include <cmath>
 #include <nlohmann/json_fwd.hpp>
 
+#include "sim/compat/stats_names.h"
+#include "sim/compat/sweep_names.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/runs/stored_results.h"
@@ -207,7 +209,7 @@ inline Recommendation recommend(std::span<const JudgedRun> runs, const Demands& 
                                 double false_alarm = kDefaultAlpha) {
   const std::vector<RunRecord> records = compat::records(runs);
   const Ranking ranking = rank_designs(records, demands, false_alarm);
-  return {as_sentences(summarize_ranking(ranking).lines), ranking.settled()};
+  return {as_sentences(summarize_ranking(ranking).lines), ranking.is_conclusive()};
 }
 
 inline double limit_used(const Expectation& part, const Numbers& numbers) {

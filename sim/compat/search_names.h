@@ -7,7 +7,7 @@
 namespace shardsim {
 
 inline constexpr auto& may_remove = can_setting_fix_bottleneck;
-inline constexpr auto& likely_remedies = likely_changes;
+inline constexpr auto& likely_remedies = likely_mitigations;
 inline constexpr auto& usual_values = changes_resetting_settings_to_defaults;
 inline constexpr auto& refuse_study = throw_if_lab_study;
 

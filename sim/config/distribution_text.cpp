@@ -72,29 +72,30 @@ using QuantityParser = Parsed<double> (*)(const JsonValue&);
 
 /// Parses the parameter `parameter_name` of the distribution `distribution_name`, which must be
 /// positive.
-Parsed<double> parse_positive_parameter(const JsonValue& v, std::string_view distribution_name,
+Parsed<double> parse_positive_parameter(const JsonValue& json_value,
+                                        std::string_view distribution_name,
                                         std::string_view parameter_name,
                                         QuantityParser parse_quantity) {
-  Parsed<double> p = parse_quantity(v);
+  Parsed<double> p = parse_quantity(json_value);
   if (p.value && *p.value <= 0) {
     return {
         .wrong = {.what = fmt::format("the {} of the {} must be above 0, not {}", parameter_name,
-                                      distribution_name, compact_json_text(v))}};
+                                      distribution_name, compact_json_text(json_value))}};
   }
   return p;
 }
 
-Parsed<Distribution> parse_uniform(const JsonValue& v, QuantityParser parse_quantity) {
-  if (!v.is_array() || v.elements.size() != 2) {
+Parsed<Distribution> parse_uniform(const JsonValue& json_value, QuantityParser parse_quantity) {
+  if (!json_value.is_array() || json_value.elements.size() != 2) {
     return distribution_error(
-        fmt::format("a uniform needs [min, max], not {}", compact_json_text(v)));
+        fmt::format("a uniform needs [min, max], not {}", compact_json_text(json_value)));
   }
-  const Parsed<double> min = parse_quantity(v.elements[0]);
-  const Parsed<double> max = parse_quantity(v.elements[1]);
+  const Parsed<double> min = parse_quantity(json_value.elements[0]);
+  const Parsed<double> max = parse_quantity(json_value.elements[1]);
   if (!min.value || !max.value) return {.wrong = min.value ? max.wrong : min.wrong};
   if (*min.value < 0 || *min.value > *max.value) {
     return distribution_error(
-        fmt::format("a uniform needs 0 <= min <= max, not {}", compact_json_text(v)));
+        fmt::format("a uniform needs 0 <= min <= max, not {}", compact_json_text(json_value)));
   }
   return {.value = Distribution::uniform(*min.value, *max.value)};
 }
@@ -117,14 +118,15 @@ constexpr std::array<TwoParameterKind, 4> kTwoParameterKinds{
      {"pareto", "least", "shape", 0, kNoUpperLimit, &Distribution::pareto}}};
 
 Parsed<Distribution> parse_two_parameter_distribution(const TwoParameterKind& kind,
-                                                      const JsonValue& v,
+                                                      const JsonValue& json_value,
                                                       QuantityParser parse_quantity) {
-  const JsonValue* first = v.find(kind.value);
-  const JsonValue* second = v.find(kind.spread);
-  if (!v.is_object() || v.members.size() != 2 || first == nullptr || second == nullptr) {
+  const JsonValue* first = json_value.find(kind.value);
+  const JsonValue* second = json_value.find(kind.spread);
+  if (!json_value.is_object() || json_value.members.size() != 2 || first == nullptr ||
+      second == nullptr) {
     return distribution_error(fmt::format("a {} needs {{ \"{}\": …, \"{}\": … }}, not {}",
                                           kind.name, kind.value, kind.spread,
-                                          compact_json_text(v)));
+                                          compact_json_text(json_value)));
   }
   const Parsed<double> size =
       parse_positive_parameter(*first, kind.name, kind.value, parse_quantity);
@@ -140,21 +142,22 @@ Parsed<Distribution> parse_two_parameter_distribution(const TwoParameterKind& ki
   return {.value = kind.make(*size.value, *spread.value)};
 }
 
-Parsed<Distribution> parse_distribution(const JsonValue& v, QuantityParser parse_quantity) {
-  if (!v.is_object()) {
-    const Parsed<double> constant = parse_quantity(v);
+Parsed<Distribution> parse_distribution(const JsonValue& json_value,
+                                        QuantityParser parse_quantity) {
+  if (!json_value.is_object()) {
+    const Parsed<double> constant = parse_quantity(json_value);
     if (!constant.value) return {.wrong = constant.wrong};
     if (*constant.value < 0) {
       return distribution_error(
-          fmt::format("{} is out of range; at least 0", compact_json_text(v)));
+          fmt::format("{} is out of range; at least 0", compact_json_text(json_value)));
     }
     return {.value = Distribution::constant(*constant.value)};
   }
-  if (v.members.size() != 1) {
-    return distribution_error(
-        fmt::format("{} is not a distribution; {}", compact_json_text(v), kDistributionSyntax));
+  if (json_value.members.size() != 1) {
+    return distribution_error(fmt::format("{} is not a distribution; {}",
+                                          compact_json_text(json_value), kDistributionSyntax));
   }
-  const auto& [kind, inner] = v.members.front();
+  const auto& [kind, inner] = json_value.members.front();
   const auto spread = std::ranges::find(kTwoParameterKinds, kind, &TwoParameterKind::name);
   if (spread != kTwoParameterKinds.end())
     return parse_two_parameter_distribution(*spread, inner, parse_quantity);
@@ -230,14 +233,14 @@ JsonValue json_of(const Distribution& d, const Text& format_value) {
 
 }  // namespace
 
-Parsed<Durations> parse_durations(const JsonValue& v) {
-  const Parsed<Distribution> p = parse_distribution(v, &parse_nanoseconds);
+Parsed<Durations> parse_durations(const JsonValue& json_value) {
+  const Parsed<Distribution> p = parse_distribution(json_value, &parse_nanoseconds);
   if (!p.value) return {.wrong = p.wrong};
   return {.value = Durations{*p.value}};
 }
 
-Parsed<Sizes> parse_sizes(const JsonValue& v) {
-  const Parsed<Distribution> p = parse_distribution(v, &parse_byte_count);
+Parsed<Sizes> parse_sizes(const JsonValue& json_value) {
+  const Parsed<Distribution> p = parse_distribution(json_value, &parse_byte_count);
   if (!p.value) return {.wrong = p.wrong};
   return {.value = Sizes{*p.value}};
 }

@@ -12,9 +12,9 @@ namespace {
 
 using Kind = OutlineNode::Kind;
 
-std::string format_option_names(const OutlineNode& n) {
+std::string format_option_names(const OutlineNode& setting) {
   std::string all;
-  for (const auto& [name, meaning] : n.options) all += (all.empty() ? "" : ", ") + name;
+  for (const auto& [name, meaning] : setting.options) all += (all.empty() ? "" : ", ") + name;
   return all;
 }
 
@@ -79,39 +79,42 @@ void flatten_settings_tree(const std::vector<OutlineNode>& nodes, const std::str
 
 JsonValue setting_nodes_to_json(const std::vector<OutlineNode>& nodes);
 
-JsonValue setting_node_to_json(const OutlineNode& n) {
-  switch (n.kind) {
+JsonValue setting_node_to_json(const OutlineNode& setting) {
+  switch (setting.kind) {
     case Kind::object:
-      return setting_nodes_to_json(n.children);
+      return setting_nodes_to_json(setting.children);
     case Kind::list:
     case Kind::families: {
       JsonValue all;
       all.kind = JsonValue::Kind::array;
-      for (const auto& element : n.members) all.elements.push_back(setting_nodes_to_json(element));
+      for (const auto& element : setting.members)
+        all.elements.push_back(setting_nodes_to_json(element));
       return all;
     }
     case Kind::named: {
       JsonValue v = JsonValue::of_object();
-      for (std::size_t i = 0; i < n.members.size(); ++i) {
-        v.members.emplace_back(n.options[i].first, setting_nodes_to_json(n.members[i]));
+      for (std::size_t i = 0; i < setting.members.size(); ++i) {
+        v.members.emplace_back(setting.options[i].first, setting_nodes_to_json(setting.members[i]));
       }
       return v;
     }
     case Kind::family: {
       JsonValue v = JsonValue::of_object();
-      v.members.emplace_back(n.tag, JsonValue::of_string(n.options[n.chosen].first));
-      for (auto& member : setting_nodes_to_json(n.members[n.chosen]).members) {
+      v.members.emplace_back(setting.tag,
+                             JsonValue::of_string(setting.options[setting.chosen].first));
+      for (auto& member : setting_nodes_to_json(setting.members[setting.chosen]).members) {
         v.members.push_back(std::move(member));
       }
       return v;
     }
     case Kind::keyed: {
       JsonValue v = JsonValue::of_object();
-      v.members.emplace_back(n.options[n.chosen].first, setting_nodes_to_json(n.members[n.chosen]));
+      v.members.emplace_back(setting.options[setting.chosen].first,
+                             setting_nodes_to_json(setting.members[setting.chosen]));
       return v;
     }
     default:
-      return *n.value;
+      return *setting.value;
   }
 }
 

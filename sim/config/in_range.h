@@ -38,33 +38,35 @@ std::string allowed_range_text(const Range<T>& range, bool too_large, const Text
   return fmt::format("{} {}", range.above ? "above" : "at least", min_text);
 }
 
-/// Returns `parsed`, which was read from `j`, or an error if the value is outside of `range`.
+/// Returns `parsed`, which was read from `json_value`, or an error if the value is outside of
+/// `range`.
 template <class T, class Text>
-Parsed<T> reject_if_out_of_range(const JsonValue& j, Parsed<T> parsed, const Range<T>& range,
-                                 const Text& format_limit) {
+Parsed<T> reject_if_out_of_range(const JsonValue& json_value, Parsed<T> parsed,
+                                 const Range<T>& range, const Text& format_limit) {
   if (!parsed.value) return parsed;
   const T& v = *parsed.value;
   const bool too_large = range.most < v;
   const bool too_small = v < range.least || (range.above && !(range.least < v));
   if (!too_large && !too_small) return parsed;
-  return {.wrong = {.what = fmt::format("{} is out of range", compact_json_text(j)),
+  return {.wrong = {.what = fmt::format("{} is out of range", compact_json_text(json_value)),
                     .instead = allowed_range_text(range, too_large, format_limit)}};
 }
 
-/// Parses `j` as an unsigned integer within `range`, or returns an error. `accepted_keywords` is
-/// appended to the error and lists the accepted keywords: ", \"all\"".
+/// Parses `json_value` as an unsigned integer within `range`, or returns an error.
+/// `accepted_keywords` is appended to the error and lists the accepted keywords: ", \"all\"".
 template <std::unsigned_integral T>
-Parsed<T> parse_uint_in_range(const JsonValue& j, Range<T> range,
+Parsed<T> parse_uint_in_range(const JsonValue& json_value, Range<T> range,
                               std::string_view accepted_keywords = {}) {
   if (range.above) range = {range.least + 1, range.most};
-  Parsed<std::uint64_t> p = parse_count(j);
+  Parsed<std::uint64_t> p = parse_count(json_value);
   if (p.value && *p.value >= range.least && *p.value <= range.most) {
     return {.value = static_cast<T>(*p.value)};
   }
-  if (p.value) p.wrong.what = fmt::format("{} is out of range", compact_json_text(j));
+  if (p.value) p.wrong.what = fmt::format("{} is out of range", compact_json_text(json_value));
   // Omit the range if the error already has a suggestion ("did you mean …?").
   if (p.wrong.instead.empty()) {
-    const bool too_large = parse_real(j).value.value_or(0) >= static_cast<double>(range.most);
+    const bool too_large =
+        parse_real(json_value).value.value_or(0) >= static_cast<double>(range.most);
     p.wrong.instead =
         allowed_range_text(range, too_large, [](T x) { return fmt::format("{}", x); });
     p.wrong.instead += accepted_keywords;
@@ -78,16 +80,18 @@ constexpr T largest_written() {
   return max_config_value<T>();
 }
 template <std::unsigned_integral T>
-Parsed<T> whole_in_range(const JsonValue& j, Range<T> range, std::string_view others = {}) {
-  return parse_uint_in_range(j, range, others);
+Parsed<T> whole_in_range(const JsonValue& json_value, Range<T> range,
+                         std::string_view others = {}) {
+  return parse_uint_in_range(json_value, range, others);
 }
 template <class T, class Text>
 std::string allowed(const Range<T>& range, bool too_large, const Text& text) {
   return allowed_range_text(range, too_large, text);
 }
 template <class T, class Text>
-Parsed<T> in_range(const JsonValue& j, Parsed<T> parsed, const Range<T>& range, const Text& text) {
-  return reject_if_out_of_range(j, parsed, range, text);
+Parsed<T> in_range(const JsonValue& json_value, Parsed<T> parsed, const Range<T>& range,
+                   const Text& text) {
+  return reject_if_out_of_range(json_value, parsed, range, text);
 }
 
 }  // namespace shardsim

@@ -93,7 +93,7 @@ class SyntaxErrorDiagnoser {
       case Token::Kind::open_comment:
         return {token_.begin, "a comment is not closed; \"*/\" is missing"};
       case Token::Kind::text:
-        if (!nlohmann::ordered_json::accept(token_text())) return string_literal_error();
+        if (!nlohmann::ordered_json::accept(current_token_text())) return string_literal_error();
         break;
       default:
         break;
@@ -129,9 +129,9 @@ class SyntaxErrorDiagnoser {
     if (token_.kind == Token::Kind::end || token_.kind == Token::Kind::open_comment) return false;
     const bool mark = token_.kind == Token::Kind::character;
     return mark ? std::string_view{"{}[],:"}.find(text_[token_.begin]) != std::string_view::npos
-                : nlohmann::ordered_json::accept(token_text());
+                : nlohmann::ordered_json::accept(current_token_text());
   }
-  std::string_view token_text() const {
+  std::string_view current_token_text() const {
     return text_.substr(token_.begin, token_.end - token_.begin);
   }
   auto open_bracket_line() const { return line_number_at(text_, open_.back()); }
@@ -184,7 +184,7 @@ class SyntaxErrorDiagnoser {
     if (token_.kind != Token::Kind::word) {
       return key ? "expected a key in double quotes" : "expected a value";
     }
-    const std::string_view shown = token_text().substr(0, 40);
+    const std::string_view shown = current_token_text().substr(0, 40);
     return key ? fmt::format("keys need double quotes: \"{}\"", shown)
                : invalid_value_message(shown);
   }
@@ -320,8 +320,12 @@ class JsonValueBuilder : public nlohmann::json_sax<nlohmann::ordered_json> {
   bool number_float(number_float_t, const string_t& s) override { return append_number(s); }
   bool string(string_t& s) override { return append_scalar(JsonValue::of_string(s)); }
   bool binary(binary_t&) override { return false; }
-  bool start_object(std::size_t) override { return begin_container(JsonValue::Kind::object); }
-  bool start_array(std::size_t) override { return begin_container(JsonValue::Kind::array); }
+  bool start_object(std::size_t /*member_count*/) override {
+    return begin_container(JsonValue::Kind::object);
+  }
+  bool start_array(std::size_t /*element_count*/) override {
+    return begin_container(JsonValue::Kind::array);
+  }
   bool end_object() override { return end_container(); }
   bool end_array() override { return end_container(); }
   bool key(string_t& k) override {
@@ -339,8 +343,8 @@ class JsonValueBuilder : public nlohmann::json_sax<nlohmann::ordered_json> {
     }
     return true;
   }
-  bool parse_error(std::size_t position, const std::string&,
-                   const nlohmann::ordered_json::exception&) override {
+  bool parse_error(std::size_t position, const std::string& /*last_token*/,
+                   const nlohmann::ordered_json::exception& /*error*/) override {
     const std::size_t stop_offset = std::min(position > 0 ? position - 1 : 0, text_.size());
     const JsonSyntaxError error = SyntaxErrorDiagnoser{text_, stop_offset}.diagnose();
     const bool empty = std::ranges::all_of(text_, is_space);

@@ -17,46 +17,47 @@ namespace {
 
 std::string json_quoted_text(const std::string& s) { return json_text(nlohmann::ordered_json(s)); }
 
-void append_json(const JsonValue& v, int indent, int depth, std::string& out) {
+void append_json(const JsonValue& json_value, int indent, int depth, std::string& out) {
   const auto line = [&](int d) {
     if (indent > 0)
       out.append(1, '\n').append(static_cast<std::size_t>(indent) * static_cast<std::size_t>(d),
                                  ' ');
   };
-  switch (v.kind) {
+  switch (json_value.kind) {
     case JsonValue::Kind::null:
       out += "null";
       break;
     case JsonValue::Kind::boolean:
-      out += v.boolean ? "true" : "false";
+      out += json_value.boolean ? "true" : "false";
       break;
     case JsonValue::Kind::number:
-      out += v.text;
+      out += json_value.text;
       break;
     case JsonValue::Kind::string:
-      out += json_quoted_text(v.text);
+      out += json_quoted_text(json_value.text);
       break;
     case JsonValue::Kind::array:
       out += '[';
-      for (std::size_t i = 0; i < v.elements.size(); ++i) {
+      for (std::size_t i = 0; i < json_value.elements.size(); ++i) {
         if (i > 0) out += indent > 0 ? "," : ", ";
         line(depth + 1);
-        append_json(v.elements[i], indent, depth + 1, out);
+        append_json(json_value.elements[i], indent, depth + 1, out);
       }
-      if (!v.elements.empty()) line(depth);
+      if (!json_value.elements.empty()) line(depth);
       out += ']';
       break;
     case JsonValue::Kind::object:
       out += '{';
-      for (std::size_t i = 0; i < v.members.size(); ++i) {
+      for (std::size_t i = 0; i < json_value.members.size(); ++i) {
         if (i > 0) out += indent > 0 ? "," : ", ";
         line(depth + 1);
-        SHARDSIM_CHECK(v.find(v.members[i].first) == &v.members[i].second,
-                       "object keys are unique");
-        out += json_quoted_text(v.members[i].first) + ": ";
-        append_json(v.members[i].second, indent, depth + 1, out);
+        SHARDSIM_CHECK(
+            json_value.find(json_value.members[i].first) == &json_value.members[i].second,
+            "object keys are unique");
+        out += json_quoted_text(json_value.members[i].first) + ": ";
+        append_json(json_value.members[i].second, indent, depth + 1, out);
       }
-      if (!v.members.empty()) line(depth);
+      if (!json_value.members.empty()) line(depth);
       out += '}';
       break;
   }

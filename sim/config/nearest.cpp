@@ -32,7 +32,7 @@ std::size_t edit_distance(std::string_view a, std::string_view b) {
 }
 
 /// Converts to lower snake_case: "Virtual-Nodes" and "virtual nodes" become "virtual_nodes".
-std::string normalized_name(std::string_view s) {
+std::string normalize_name_for_matching(std::string_view s) {
   std::string out{s};
   for (char& c : out) {
     c = c == ' ' || c == '-' ? '_' : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
@@ -124,7 +124,7 @@ std::size_t max_suggestion_distance(std::string_view word) {
 /// The edit distance between `word` and `name`, capped at max_suggestion_distance() if the word is
 /// a component of the name, as "quorum" is of "read_quorum".
 std::size_t edit_distance_to_name(std::string_view word, std::string_view name) {
-  const std::string normalized = normalized_name(name);
+  const std::string normalized = normalize_name_for_matching(name);
   const std::size_t d = edit_distance(word, normalized);
   if (d <= max_suggestion_distance(word) || word.empty()) return d;
   const std::string words = "_" + normalized + "_";
@@ -168,7 +168,7 @@ std::span<const NameSynonym> name_synonyms() { return kNameSynonyms; }
 
 std::optional<std::string_view> most_similar_name(std::string_view word,
                                                   const std::vector<std::string_view>& candidates) {
-  const std::string written = normalized_name(word);
+  const std::string written = normalize_name_for_matching(word);
   const std::string_view canonical = resolve_synonym(written);
   const auto known = std::ranges::find(candidates, canonical);
   if (canonical != written && known != candidates.end()) return *known;
@@ -188,7 +188,7 @@ std::optional<std::string_view> nearest_path(std::string_view unknown_path,
                                              const std::vector<std::string>& paths) {
   const std::vector<std::string_view> steps = path_segments(unknown_path);
   if (steps.empty()) return {};
-  const std::string last = normalized_name(steps.back());
+  const std::string last = normalize_name_for_matching(steps.back());
   const std::string_view canonical = resolve_synonym(last);
   std::optional<std::string_view> best;
   std::tuple<std::size_t, std::size_t, std::size_t> min_cost{max_suggestion_distance(last) + 1, 0,

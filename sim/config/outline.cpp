@@ -85,7 +85,7 @@ class SettingsTreeBuilder final : public Fields {
   void choice(std::string_view setting_name, std::size_t& selected_index,
               std::span<const Option> options, std::string_view help_text) override {
     OutlineNode& n = add_setting_node(setting_name, Kind::choice, "one of", help_text);
-    set_options(n, options);
+    set_allowed_values(n, options);
     n.chosen = selected_index;
     n.value = JsonValue::of_string(std::string(options[selected_index].name));
   }
@@ -101,7 +101,7 @@ class SettingsTreeBuilder final : public Fields {
     build_child_nodes(n.children, describe);
   }
   void list(std::string_view setting_name, std::size_t size, std::string_view help_text,
-            const std::function<void(std::size_t)>&,
+            const std::function<void(std::size_t)>& /*resize*/,
             const std::function<void(std::size_t, Fields&)>& describe) override {
     OutlineNode& n = add_setting_node(setting_name, Kind::list, "list of objects", help_text);
     if (all_alternatives_) {
@@ -114,7 +114,7 @@ class SettingsTreeBuilder final : public Fields {
   }
   void named_objects(std::string_view setting_name, std::vector<std::string>& names,
                      std::string_view short_form, std::string_view help_text,
-                     const std::function<void(std::size_t)>&,
+                     const std::function<void(std::size_t)>& /*reset*/,
                      const std::function<void(std::size_t, Fields&)>& describe) override {
     OutlineNode& n = add_setting_node(setting_name, Kind::named, "objects by name", help_text);
     n.tag = short_form;
@@ -171,7 +171,7 @@ class SettingsTreeBuilder final : public Fields {
               std::map<std::string, double, std::less<>>& weight_by_name,
               std::span<const Option> allowed_names, std::string_view help_text) override {
     OutlineNode& n = add_setting_node(setting_name, Kind::shares, "shares", help_text);
-    set_options(n, allowed_names);
+    set_allowed_values(n, allowed_names);
     JsonValue all = JsonValue::of_object();
     for (const auto& [key, share] : weight_by_name) {
       all.members.emplace_back(key, JsonValue::of_number(text_of_real(share)));
@@ -192,7 +192,7 @@ class SettingsTreeBuilder final : public Fields {
       const std::function<Describe(std::size_t, std::size_t)>& select_alternative) override {
     OutlineNode& n = add_setting_node(setting_name, Kind::families, "list", help_text);
     n.tag = tag_key;
-    set_options(n, alternatives);
+    set_allowed_values(n, alternatives);
     for (std::size_t i = 0; all_alternatives_ && i < alternatives.size(); ++i) {
       build_child_nodes(n.members.emplace_back(), select_alternative(selected_indices.size(), i));
     }
@@ -204,14 +204,15 @@ class SettingsTreeBuilder final : public Fields {
       });
     }
   }
-  void json(std::string_view setting_name, const JsonValue*&, const JsonForm& form,
+  void json(std::string_view setting_name, const JsonValue*& /*value*/, const JsonForm& form,
             std::string_view help_text, const Describe& fields) override {
     OutlineNode& n = add_setting_node(setting_name, Kind::json, form.type, help_text);
     n.form = form;
     n.range = form.range;
     if (fields) build_child_nodes(n.children, fields);
   }
-  void only_where(bool is_selected, std::string_view, const Describe& describe) override {
+  void only_where(bool is_selected, std::string_view /*alternative*/,
+                  const Describe& describe) override {
     if (all_alternatives_ || is_selected) describe(*this);
   }
   void keyed_family(std::string_view setting_name, std::size_t& selected_index,
@@ -235,33 +236,34 @@ class SettingsTreeBuilder final : public Fields {
     SettingsTreeBuilder inner{nodes, all_alternatives_};
     describe(inner);
   }
-  static void set_options(OutlineNode& n, std::span<const Option> options) {
-    for (const Option& o : options) n.options.emplace_back(o.name, o.meaning);
+  static void set_allowed_values(OutlineNode& setting, std::span<const Option> options) {
+    for (const Option& o : options) setting.options.emplace_back(o.name, o.meaning);
   }
-  void add_nodes_for_alternatives(OutlineNode& n, std::size_t& selected_index,
+  void add_nodes_for_alternatives(OutlineNode& setting, std::size_t& selected_index,
                                   std::span<const Option> alternatives,
                                   const std::function<Describe(std::size_t)>& select) {
-    set_options(n, alternatives);
-    n.chosen = selected_index;
-    n.members.resize(alternatives.size());
+    set_allowed_values(setting, alternatives);
+    setting.chosen = selected_index;
+    setting.members.resize(alternatives.size());
     const std::size_t chosen = selected_index;
     for (std::size_t i = 0; all_alternatives_ && i < alternatives.size(); ++i) {
-      if (i != chosen) build_child_nodes(n.members[i], select(i));
+      if (i != chosen) build_child_nodes(setting.members[i], select(i));
     }
     selected_index = chosen;
-    build_child_nodes(n.members[chosen], select(chosen));
+    build_child_nodes(setting.members[chosen], select(chosen));
   }
   static double value_in_base_units(Duration d) { return static_cast<double>(d.count()); }
   static double value_in_base_units(Bytes b) { return static_cast<double>(b.count); }
   static double value_in_base_units(Rate r) { return r.per_second; }
   static double value_in_base_units(Bandwidth b) { return b.bits_per_second; }
   template <class T, class Text>
-  static void set_numeric_range(OutlineNode& n, const Range<T>& range, const Text& format_limit) {
-    n.least = static_cast<double>(range.least);
-    n.above = range.above;
+  static void set_numeric_range(OutlineNode& setting, const Range<T>& range,
+                                const Text& format_limit) {
+    setting.least = static_cast<double>(range.least);
+    setting.above = range.above;
     const bool unbounded = range.most == std::numeric_limits<T>::max();
-    if (!unbounded) n.most = static_cast<double>(range.most);
-    n.range = range_description(range, format_limit, unbounded);
+    if (!unbounded) setting.most = static_cast<double>(range.most);
+    setting.range = range_description(range, format_limit, unbounded);
   }
   template <class T, class Text>
   static std::string range_description(const Range<T>& range, const Text& format_limit,

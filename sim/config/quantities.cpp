@@ -112,30 +112,33 @@ struct Amount {
   const Unit* unit{};
 };
 
-Problem wrong_type_error(const JsonValue& v, std::string_view expected_type,
+Problem wrong_type_error(const JsonValue& json_value, std::string_view expected_type,
                          std::string suggestion = {}) {
-  return {.what = fmt::format("{} is not {}", compact_json_text(v), expected_type),
+  return {.what = fmt::format("{} is not {}", compact_json_text(json_value), expected_type),
           .instead = std::move(suggestion)};
 }
 
-Problem duration_too_long_error(const JsonValue& v) {
-  return {.what = fmt::format("{} is too long", compact_json_text(v)),
+Problem duration_too_long_error(const JsonValue& json_value) {
+  return {.what = fmt::format("{} is too long", compact_json_text(json_value)),
           .instead = "at most 292 years"};
 }
-Problem size_too_large_error(const JsonValue& v) {
-  return {.what = fmt::format("{} is too large", compact_json_text(v)),
+Problem size_too_large_error(const JsonValue& json_value) {
+  return {.what = fmt::format("{} is too large", compact_json_text(json_value)),
           .instead = "at most 8388607TiB"};
 }
 
-/// Parses a number and its unit from `text`, which is `v.text` without the suffix
+/// Parses a number and its unit from `text`, which is `json_value.text` without the suffix
 /// `stripped_suffix`; suggestions append that suffix again. `unit_is_optional` allows a number
 /// without a unit; zero never needs one.
-Parsed<Amount> parse_number_and_unit(const JsonValue& v, std::string_view text, const Units& units,
-                                     bool unit_is_optional, std::string_view expected_type,
+Parsed<Amount> parse_number_and_unit(const JsonValue& json_value, std::string_view text,
+                                     const Units& units, bool unit_is_optional,
+                                     std::string_view expected_type,
                                      std::string_view stripped_suffix = {}) {
   const std::string_view all = text;
-  const auto number = v.is_number() || v.is_string() ? consume_leading_decimal(text) : std::nullopt;
-  if (!number) return {.wrong = wrong_type_error(v, expected_type)};
+  const auto number = json_value.is_number() || json_value.is_string()
+                          ? consume_leading_decimal(text)
+                          : std::nullopt;
+  if (!number) return {.wrong = wrong_type_error(json_value, expected_type)};
   while (text.starts_with(' ')) text.remove_prefix(1);
   const Unit* base = &units.all.front();
   if (text.empty() && (unit_is_optional || number->digits.empty()))
@@ -144,16 +147,16 @@ Parsed<Amount> parse_number_and_unit(const JsonValue& v, std::string_view text, 
     if (const Unit* unit = find_unit(units, text)) return {.value = Amount{*number, unit}};
     if (const Unit* suggestion = suggested_unit(units, text)) {
       return {.wrong = wrong_type_error(
-                  v, expected_type,
+                  json_value, expected_type,
                   fmt::format("did you mean \"{}{}{}\"?", all.substr(0, all.size() - text.size()),
                               suggestion->name, stripped_suffix))};
     }
   }
-  return {.wrong = wrong_type_error(v, expected_type)};
+  return {.wrong = wrong_type_error(json_value, expected_type)};
 }
 
 /// The amount in base units as the nearest double, or an error on overflow or underflow.
-Parsed<double> value_in_base_unit(const JsonValue& v, const Amount& amount) {
+Parsed<double> value_in_base_unit(const JsonValue& json_value, const Amount& amount) {
   const Scaled exact = multiply_exactly(amount.number, amount.unit->factor);
   double x = decimal_to_double(amount.number) * static_cast<double>(amount.unit->factor);
   if (exact.kind == Scaled::Kind::whole) {
@@ -161,21 +164,23 @@ Parsed<double> value_in_base_unit(const JsonValue& v, const Amount& amount) {
     if (amount.number.negative) x = -x;
   }
   if (!std::isfinite(x)) {
-    return {.wrong = {.what = fmt::format("{} is too large for a number", compact_json_text(v)),
-                      .instead = "at most 1.8e308"}};
+    return {.wrong = {
+                .what = fmt::format("{} is too large for a number", compact_json_text(json_value)),
+                .instead = "at most 1.8e308"}};
   }
   if (x == 0 && !amount.number.digits.empty()) {
-    return {.wrong = {
-                .what = fmt::format("{} is too small; it underflows to 0", compact_json_text(v))}};
+    return {.wrong = {.what = fmt::format("{} is too small; it underflows to 0",
+                                          compact_json_text(json_value))}};
   }
   return {.value = x};
 }
 
-Parsed<double> parse_real_with_unit(const JsonValue& v, const Units& units, bool unit_is_optional,
-                                    std::string_view expected_type) {
-  const Parsed<Amount> a = parse_number_and_unit(v, v.text, units, unit_is_optional, expected_type);
+Parsed<double> parse_real_with_unit(const JsonValue& json_value, const Units& units,
+                                    bool unit_is_optional, std::string_view expected_type) {
+  const Parsed<Amount> a =
+      parse_number_and_unit(json_value, json_value.text, units, unit_is_optional, expected_type);
   if (!a.value) return {.wrong = a.wrong};
-  return value_in_base_unit(v, *a.value);
+  return value_in_base_unit(json_value, *a.value);
 }
 
 std::int64_t signed_from_magnitude(std::uint64_t magnitude, bool negative) {
@@ -351,74 +356,78 @@ const Unit* suggested_unit(const Units& units, std::string_view name) {
   return nullptr;
 }
 
-Parsed<double> parse_real(const JsonValue& v) {
-  Parsed<double> read = parse_real_with_unit(v, kCounts, true, kExpectedReal);
-  if (read.value || !v.text.ends_with('%')) return read;
-  const auto part = parse_real(JsonValue::of_string(v.text.substr(0, v.text.size() - 1)));
+Parsed<double> parse_real(const JsonValue& json_value) {
+  Parsed<double> read = parse_real_with_unit(json_value, kCounts, true, kExpectedReal);
+  if (read.value || !json_value.text.ends_with('%')) return read;
+  const auto part =
+      parse_real(JsonValue::of_string(json_value.text.substr(0, json_value.text.size() - 1)));
   if (part.value) {
     read.wrong.instead = fmt::format("did you mean {}?", text_of_real(*part.value / 100));
   }
   return read;
 }
 
-Parsed<std::uint64_t> parse_count(const JsonValue& v) {
-  const Parsed<Amount> a = parse_number_and_unit(v, v.text, kCounts, true, kExpectedInteger);
+Parsed<std::uint64_t> parse_count(const JsonValue& json_value) {
+  const Parsed<Amount> a =
+      parse_number_and_unit(json_value, json_value.text, kCounts, true, kExpectedInteger);
   if (!a.value) return {.wrong = a.wrong};
   const Scaled n = multiply_exactly(a.value->number, a.value->unit->factor);
   if (n.kind == Scaled::Kind::fraction || (a.value->number.negative && n.magnitude != 0)) {
-    return {.wrong = wrong_type_error(v, kExpectedInteger)};
+    return {.wrong = wrong_type_error(json_value, kExpectedInteger)};
   }
   if (n.kind == Scaled::Kind::too_large) {
-    return {.wrong = {.what = fmt::format("{} is too large", compact_json_text(v))}};
+    return {.wrong = {.what = fmt::format("{} is too large", compact_json_text(json_value))}};
   }
   return {.value = n.magnitude};
 }
 
-Parsed<double> parse_nanoseconds(const JsonValue& v) {
-  Parsed<double> p = parse_real_with_unit(v, kTimes, false, kExpectedDuration);
+Parsed<double> parse_nanoseconds(const JsonValue& json_value) {
+  Parsed<double> p = parse_real_with_unit(json_value, kTimes, false, kExpectedDuration);
   if (p.value && std::abs(*p.value) >= 0x1p63) {
-    return {.wrong = duration_too_long_error(v)};
+    return {.wrong = duration_too_long_error(json_value)};
   }
   return p;
 }
 
-Parsed<Duration> parse_duration(const JsonValue& v) {
-  const Parsed<Amount> a = parse_number_and_unit(v, v.text, kTimes, false, kExpectedDuration);
+Parsed<Duration> parse_duration(const JsonValue& json_value) {
+  const Parsed<Amount> a =
+      parse_number_and_unit(json_value, json_value.text, kTimes, false, kExpectedDuration);
   if (!a.value) return {.wrong = a.wrong};
   const Scaled n = multiply_exactly(a.value->number, a.value->unit->factor);
   if (n.kind == Scaled::Kind::fraction) {
     return {.wrong = wrong_type_error(
-                v, "a whole number of nanoseconds, the resolution of simulated time")};
+                json_value, "a whole number of nanoseconds, the resolution of simulated time")};
   }
   if (n.kind == Scaled::Kind::too_large || n.magnitude > kMaxSignedMagnitude) {
-    return {.wrong = duration_too_long_error(v)};
+    return {.wrong = duration_too_long_error(json_value)};
   }
   return {.value = Duration{signed_from_magnitude(n.magnitude, a.value->number.negative)}};
 }
 
-Parsed<double> parse_byte_count(const JsonValue& v) {
-  Parsed<double> p = parse_real_with_unit(v, kSizes, true, kExpectedSize);
+Parsed<double> parse_byte_count(const JsonValue& json_value) {
+  Parsed<double> p = parse_real_with_unit(json_value, kSizes, true, kExpectedSize);
   if (p.value && std::abs(*p.value) >= 0x1p63) {
-    return {.wrong = size_too_large_error(v)};
+    return {.wrong = size_too_large_error(json_value)};
   }
   return p;
 }
 
-Parsed<Bytes> parse_bytes(const JsonValue& v) {
-  const Parsed<Amount> a = parse_number_and_unit(v, v.text, kSizes, true, kExpectedSize);
+Parsed<Bytes> parse_bytes(const JsonValue& json_value) {
+  const Parsed<Amount> a =
+      parse_number_and_unit(json_value, json_value.text, kSizes, true, kExpectedSize);
   if (!a.value) return {.wrong = a.wrong};
   const Scaled n = multiply_exactly(a.value->number, a.value->unit->factor);
   if (n.kind == Scaled::Kind::fraction) {
-    return {.wrong = wrong_type_error(v, "a whole number of bytes")};
+    return {.wrong = wrong_type_error(json_value, "a whole number of bytes")};
   }
   if (n.kind == Scaled::Kind::too_large || n.magnitude > kMaxSignedMagnitude) {
-    return {.wrong = size_too_large_error(v)};
+    return {.wrong = size_too_large_error(json_value)};
   }
   return {.value = Bytes{signed_from_magnitude(n.magnitude, a.value->number.negative)}};
 }
 
-Parsed<Rate> parse_rate(const JsonValue& v) {
-  std::string_view text = v.text;
+Parsed<Rate> parse_rate(const JsonValue& json_value) {
+  std::string_view text = json_value.text;
   const Unit* per = &kRateDenominators.front();
   std::string_view ending;
   for (const Unit& u : kRateDenominators) {
@@ -429,21 +438,23 @@ Parsed<Rate> parse_rate(const JsonValue& v) {
     break;
   }
   for (const std::string_view of : {"qps", "rps", "tps", "ops/s", "req/s", "requests/s"}) {
-    if (!v.text.ends_with(of)) continue;
-    std::string_view number = std::string_view{v.text}.substr(0, v.text.size() - of.size());
+    if (!json_value.text.ends_with(of)) continue;
+    std::string_view number =
+        std::string_view{json_value.text}.substr(0, json_value.text.size() - of.size());
     while (number.ends_with(' ')) number.remove_suffix(1);
-    return {.wrong =
-                wrong_type_error(v, kExpectedRate, fmt::format("did you mean \"{}/s\"?", number))};
+    return {.wrong = wrong_type_error(json_value, kExpectedRate,
+                                      fmt::format("did you mean \"{}/s\"?", number))};
   }
-  const Parsed<Amount> a = parse_number_and_unit(v, text, kCounts, true, kExpectedRate, ending);
+  const Parsed<Amount> a =
+      parse_number_and_unit(json_value, text, kCounts, true, kExpectedRate, ending);
   if (!a.value) return {.wrong = a.wrong};
-  const Parsed<double> p = value_in_base_unit(v, *a.value);
+  const Parsed<double> p = value_in_base_unit(json_value, *a.value);
   if (!p.value) return {.wrong = p.wrong};
   return {.value = Rate{*p.value / static_cast<double>(per->factor)}};
 }
 
-Parsed<Bandwidth> parse_bandwidth(const JsonValue& v) {
-  const Parsed<double> p = parse_real_with_unit(v, kBits, false, kExpectedBandwidth);
+Parsed<Bandwidth> parse_bandwidth(const JsonValue& json_value) {
+  const Parsed<double> p = parse_real_with_unit(json_value, kBits, false, kExpectedBandwidth);
   if (!p.value) return {.wrong = p.wrong};
   return {.value = Bandwidth{*p.value}};
 }
@@ -505,12 +516,15 @@ std::string quantity_schema_regex(std::string_view quantity_type) {
   return fmt::format("^({}|[0.]+)$", text);
 }
 
-std::optional<PlainNumber> parse_any_quantity(const JsonValue& v) {
-  if (const auto x = parse_real(v); x.value) return PlainNumber{*x.value};
-  if (const auto ns = parse_nanoseconds(v); ns.value) return PlainNumber{*ns.value / 1e9, true};
-  if (const auto size = parse_byte_count(v); size.value) return PlainNumber{*size.value};
-  if (const auto rate = parse_rate(v); rate.value) return PlainNumber{rate.value->per_second};
-  if (const auto b = parse_bandwidth(v); b.value) return PlainNumber{b.value->bits_per_second};
+std::optional<PlainNumber> parse_any_quantity(const JsonValue& json_value) {
+  if (const auto x = parse_real(json_value); x.value) return PlainNumber{*x.value};
+  if (const auto ns = parse_nanoseconds(json_value); ns.value)
+    return PlainNumber{*ns.value / 1e9, true};
+  if (const auto size = parse_byte_count(json_value); size.value) return PlainNumber{*size.value};
+  if (const auto rate = parse_rate(json_value); rate.value)
+    return PlainNumber{rate.value->per_second};
+  if (const auto b = parse_bandwidth(json_value); b.value)
+    return PlainNumber{b.value->bits_per_second};
   return {};
 }
 

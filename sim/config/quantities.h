@@ -80,22 +80,26 @@ struct Parsed {
 
 // These parse a number or a string with a unit. Integer quantities are never rounded or truncated:
 // a value that cannot be stored exactly is an error.
-Parsed<double> parse_real(const JsonValue& v);          ///< 0.99, "1.5k", "2M", "1G"
-Parsed<std::uint64_t> parse_count(const JsonValue& v);  ///< 1000, "10k", "1G"; integer >= 0
-Parsed<Duration> parse_duration(const JsonValue& v);    ///< "60s", "200us", "1.5h", "2d"
-Parsed<Bytes> parse_bytes(const JsonValue& v);          ///< 1024, "4KiB", "100KB", "1GiB"
-Parsed<Rate> parse_rate(const JsonValue& v);            ///< 1000, "200k/s", "10/min", "5/h"
-Parsed<Bandwidth> parse_bandwidth(const JsonValue& v);  ///< "10Gbit/s", "100Mbit/s", "1GB/s"
-Parsed<Durations> parse_durations(const JsonValue& v);  ///< "200us", { "exponential": "200us" } …
-Parsed<Sizes> parse_sizes(const JsonValue& v);          ///< "1KiB", { "uniform": ["1KiB", "4KiB"] }
+Parsed<double> parse_real(const JsonValue& json_value);  ///< 0.99, "1.5k", "2M", "1G"
+Parsed<std::uint64_t> parse_count(
+    const JsonValue& json_value);                              ///< 1000, "10k", "1G"; integer >= 0
+Parsed<Duration> parse_duration(const JsonValue& json_value);  ///< "60s", "200us", "1.5h", "2d"
+Parsed<Bytes> parse_bytes(const JsonValue& json_value);        ///< 1024, "4KiB", "100KB", "1GiB"
+Parsed<Rate> parse_rate(const JsonValue& json_value);          ///< 1000, "200k/s", "10/min", "5/h"
+Parsed<Bandwidth> parse_bandwidth(
+    const JsonValue& json_value);  ///< "10Gbit/s", "100Mbit/s", "1GB/s"
+Parsed<Durations> parse_durations(
+    const JsonValue& json_value);  ///< "200us", { "exponential": "200us" } …
+Parsed<Sizes> parse_sizes(
+    const JsonValue& json_value);  ///< "1KiB", { "uniform": ["1KiB", "4KiB"] }
 /// Parses [["0s", "10k/s"], ["1h", "30k/s"]], or the name of a file with such steps, "day.csv". A
 /// constant rate gives no steps.
-Parsed<RateSteps> parse_rate_steps(const JsonValue& v);
+Parsed<RateSteps> parse_rate_steps(const JsonValue& json_value);
 
 // These parse durations and sizes as real numbers, for distribution parameters, where fractions of
 // a nanosecond are allowed.
-Parsed<double> parse_nanoseconds(const JsonValue& v);
-Parsed<double> parse_byte_count(const JsonValue& v);
+Parsed<double> parse_nanoseconds(const JsonValue& json_value);
+Parsed<double> parse_byte_count(const JsonValue& json_value);
 
 /// A quantity of any type, converted to seconds, bytes, 1/s or bit/s.
 struct PlainNumber {
@@ -104,7 +108,7 @@ struct PlainNumber {
 };
 /// Parses a quantity of any type. The unit determines the type, since no two types share a unit.
 /// Returns nullopt for other text.
-std::optional<PlainNumber> parse_any_quantity(const JsonValue& v);
+std::optional<PlainNumber> parse_any_quantity(const JsonValue& json_value);
 
 // These format a value in its most readable unit. The text parses back to exactly the same value.
 std::string text_of(Duration d);
@@ -133,7 +137,9 @@ inline std::optional<std::string> divided(std::uint64_t count, std::uint64_t fac
 }
 inline Scaled scaled(const Decimal& d, std::uint64_t factor) { return multiply_exactly(d, factor); }
 inline double real(const Decimal& d) { return decimal_to_double(d); }
-inline std::optional<PlainNumber> plain_number(const JsonValue& v) { return parse_any_quantity(v); }
+inline std::optional<PlainNumber> plain_number(const JsonValue& json_value) {
+  return parse_any_quantity(json_value);
+}
 inline std::string text_pattern(std::string_view quantity) {
   return quantity_schema_regex(quantity);
 }

@@ -15,8 +15,8 @@ namespace {
 /// File extensions that distinguish a file name from a rate.
 constexpr std::array<std::string_view, 5> kTableExtensions{".csv", ".tsv", ".txt", ".zst", ".gz"};
 
-bool has_table_file_extension(const JsonValue& v) {
-  std::string name = v.is_string() ? v.text : "";
+bool has_table_file_extension(const JsonValue& json_value) {
+  std::string name = json_value.is_string() ? json_value.text : "";
   std::ranges::transform(name, name.begin(), [](unsigned char c) { return std::tolower(c); });
   return std::ranges::any_of(kTableExtensions,
                              [&](std::string_view ending) { return name.ends_with(ending); });
@@ -24,11 +24,11 @@ bool has_table_file_extension(const JsonValue& v) {
 
 }  // namespace
 
-Parsed<RateSteps> parse_rate_steps(const JsonValue& v) {
-  if (has_table_file_extension(v)) return {.value = RateSteps{.file = v.text}};
-  if (!v.is_array()) return {.value = RateSteps{}};
+Parsed<RateSteps> parse_rate_steps(const JsonValue& json_value) {
+  if (has_table_file_extension(json_value)) return {.value = RateSteps{.file = json_value.text}};
+  if (!json_value.is_array()) return {.value = RateSteps{}};
   RateSteps all;
-  for (const JsonValue& step : v.elements) {
+  for (const JsonValue& step : json_value.elements) {
     if (!step.is_array() || step.elements.size() != 2) {
       return {.wrong = {.what = fmt::format("{} is not a step, which is [time, rate], such as "
                                             "[\"1h\", \"30k/s\"]",

@@ -39,10 +39,10 @@ std::string unknown_option_message(std::string_view name, std::span<const Option
                      did_you_mean(name, option_names_of(options)));
 }
 
-std::string not_a_list_message(const JsonValue& j) {
-  if (j.is_object()) return "an object is not a list [ … ]";
-  return fmt::format("{} is not a list; did you mean [{}]?", compact_json_text(j),
-                     compact_json_text(j));
+std::string not_a_list_message(const JsonValue& json_value) {
+  if (json_value.is_object()) return "an object is not a list [ … ]";
+  return fmt::format("{} is not a list; did you mean [{}]?", compact_json_text(json_value),
+                     compact_json_text(json_value));
 }
 
 /// State shared by the Readers of all objects in one config.
@@ -73,13 +73,15 @@ class JsonSettingsReader final : public Fields {
       if (is_declared_field(name) || (pointer_.empty() && name == "$schema")) continue;
       const auto other = std::ranges::find(inactive, name, &InactiveSetting::name);
       if (other == inactive.end()) {
-        append_problem(report_.errors, escape_pointer_segment(name), value,
-                       {.what = "there is no such setting" + unknown_key_hint(name, inactive)});
+        append_problem_at_setting(
+            report_.errors, escape_pointer_segment(name), value,
+            {.what = "there is no such setting" + unknown_key_hint(name, inactive)});
       } else if (choice_is_valid) {
-        append_problem(report_.without_effect, escape_pointer_segment(name), value,
-                       {.kind = Problem::Kind::warning,
-                        .what = fmt::format("it is a setting of \"{}\", which is not chosen here",
-                                            other->member)});
+        append_problem_at_setting(
+            report_.without_effect, escape_pointer_segment(name), value,
+            {.kind = Problem::Kind::warning,
+             .what = fmt::format("it is a setting of \"{}\", which is not chosen here",
+                                 other->member)});
       }
     }
   }
@@ -87,7 +89,7 @@ class JsonSettingsReader final : public Fields {
   bool sets(std::string_view field_name) const override {
     return object_.find(field_name) != nullptr;
   }
-  void field(std::string_view setting_name, bool& value, std::string_view) override {
+  void field(std::string_view setting_name, bool& value, std::string_view /*help_text*/) override {
     const JsonValue* j = lookup_field(setting_name);
     if (j != nullptr) {
       if (j->is_bool()) {
@@ -101,20 +103,21 @@ class JsonSettingsReader final : public Fields {
     }
     record_resolved_setting(setting_name, j, value ? "true" : "false");
   }
-  void field(std::string_view setting_name, std::uint32_t& value, std::string_view,
+  void field(std::string_view setting_name, std::uint32_t& value, std::string_view /*help_text*/,
              Range<std::uint32_t> range) override {
     read_integer(setting_name, value, range);
   }
-  void field(std::string_view setting_name, std::uint64_t& value, std::string_view,
+  void field(std::string_view setting_name, std::uint64_t& value, std::string_view /*help_text*/,
              Range<std::uint64_t> range) override {
     read_integer(setting_name, value, range);
   }
-  void field(std::string_view setting_name, double& value, std::string_view,
+  void field(std::string_view setting_name, double& value, std::string_view /*help_text*/,
              Range<double> range) override {
     read_quantity(
         setting_name, value, &parse_real, range, [](double x) { return text_of_real(x); }, false);
   }
-  void field(std::string_view setting_name, std::string& value, std::string_view) override {
+  void field(std::string_view setting_name, std::string& value,
+             std::string_view /*help_text*/) override {
     const JsonValue* j = lookup_field(setting_name);
     if (j != nullptr) {
       if (j->is_string()) {
@@ -126,28 +129,29 @@ class JsonSettingsReader final : public Fields {
     }
     record_resolved_setting(setting_name, j, compact_json_text(JsonValue::of_string(value)));
   }
-  void field(std::string_view setting_name, Duration& value, std::string_view,
+  void field(std::string_view setting_name, Duration& value, std::string_view /*help_text*/,
              Range<Duration> range) override {
     read_quantity(setting_name, value, &parse_duration, range,
                   [](Duration x) { return text_of(x); });
   }
-  void field(std::string_view setting_name, Bytes& value, std::string_view,
+  void field(std::string_view setting_name, Bytes& value, std::string_view /*help_text*/,
              Range<Bytes> range) override {
     read_quantity(setting_name, value, &parse_bytes, range, [](Bytes x) { return text_of(x); });
   }
-  void field(std::string_view setting_name, Rate& value, std::string_view,
+  void field(std::string_view setting_name, Rate& value, std::string_view /*help_text*/,
              Range<Rate> range) override {
     read_quantity(setting_name, value, &parse_rate, range, [](Rate x) { return text_of(x); });
   }
-  void field(std::string_view setting_name, Bandwidth& value, std::string_view,
+  void field(std::string_view setting_name, Bandwidth& value, std::string_view /*help_text*/,
              Range<Bandwidth> range) override {
     read_quantity(setting_name, value, &parse_bandwidth, range,
                   [](Bandwidth x) { return text_of(x); });
   }
-  void field(std::string_view setting_name, Durations& value, std::string_view) override {
+  void field(std::string_view setting_name, Durations& value,
+             std::string_view /*help_text*/) override {
     read_distribution(setting_name, value, &parse_durations);
   }
-  void field(std::string_view setting_name, Sizes& value, std::string_view) override {
+  void field(std::string_view setting_name, Sizes& value, std::string_view /*help_text*/) override {
     read_distribution(setting_name, value, &parse_sizes);
   }
   void field(std::string_view setting_name, Rate& value, RateSteps& steps,
@@ -165,8 +169,8 @@ class JsonSettingsReader final : public Fields {
                               compact_json_text(json_of(steps)));
     }
   }
-  void count_or_all(std::string_view setting_name, std::uint64_t& value, std::string_view,
-                    Range<std::uint64_t> range) override {
+  void count_or_all(std::string_view setting_name, std::uint64_t& value,
+                    std::string_view /*help_text*/, Range<std::uint64_t> range) override {
     const JsonValue* j = lookup_field(setting_name);
     if (j != nullptr && j->is_string() && (j->text == "all" || j->text == "auto")) {
       value = j->text == "all" ? kAll : kAuto;
@@ -180,24 +184,25 @@ class JsonSettingsReader final : public Fields {
                                              : fmt::format("{}", value));
   }
   void choice(std::string_view setting_name, std::size_t& selected_index,
-              std::span<const Option> options, std::string_view) override {
+              std::span<const Option> options, std::string_view /*help_text*/) override {
     const JsonValue* j = lookup_field(setting_name);
     if (j != nullptr) read_choice(setting_name, *j, selected_index, options);
     record_resolved_setting(
         setting_name, j,
         compact_json_text(JsonValue::of_string(std::string(options[selected_index].name))));
   }
-  void object(std::string_view setting_name, std::string_view, const Describe& describe) override {
+  void object(std::string_view setting_name, std::string_view /*help_text*/,
+              const Describe& describe) override {
     const JsonValue* j = lookup_object_field(setting_name);
     read_nested_object(setting_name, j, describe);
   }
-  void optional_object(std::string_view setting_name, bool& present, std::string_view,
+  void optional_object(std::string_view setting_name, bool& present, std::string_view /*help_text*/,
                        const Describe& describe) override {
     const JsonValue* j = lookup_object_field(setting_name);
     present = j != nullptr;
     if (present) read_nested_object(setting_name, j, describe);
   }
-  void list(std::string_view setting_name, std::size_t size, std::string_view,
+  void list(std::string_view setting_name, std::size_t size, std::string_view /*help_text*/,
             const std::function<void(std::size_t)>& resize,
             const std::function<void(std::size_t, Fields&)>& describe) override {
     const JsonValue* j = lookup_field(setting_name);
@@ -227,7 +232,7 @@ class JsonSettingsReader final : public Fields {
     }
   }
   void named_objects(std::string_view setting_name, std::vector<std::string>& names,
-                     std::string_view short_form, std::string_view,
+                     std::string_view short_form, std::string_view /*help_text*/,
                      const std::function<void(std::size_t)>& reset,
                      const std::function<void(std::size_t, Fields&)>& describe) override {
     const std::size_t errors = report_.errors.size();
@@ -257,8 +262,8 @@ class JsonSettingsReader final : public Fields {
     // Sibling settings refer to these objects, so their errors would only repeat the cause.
     has_field_error_ = has_field_error_ || report_.errors.size() > errors;
   }
-  void field(std::string_view setting_name, std::vector<std::uint32_t>& value, std::string_view,
-             Range<std::uint32_t> range) override {
+  void field(std::string_view setting_name, std::vector<std::uint32_t>& value,
+             std::string_view /*help_text*/, Range<std::uint32_t> range) override {
     const JsonValue* j = lookup_field(setting_name);
     if (j != nullptr && !j->is_array()) {
       report_error(
@@ -276,7 +281,7 @@ class JsonSettingsReader final : public Fields {
     record_resolved_setting(setting_name, j, fmt::format("[{}]", fmt::join(value, ", ")));
   }
   void field(std::string_view setting_name, std::vector<std::string>& value,
-             std::string_view) override {
+             std::string_view /*help_text*/) override {
     const JsonValue* j = lookup_field(setting_name);
     if (j != nullptr && !j->is_array()) {
       report_error(setting_name, *j, not_a_list_message(*j));
@@ -303,8 +308,8 @@ class JsonSettingsReader final : public Fields {
     }
     record_resolved_setting(setting_name, j, fmt::format("[{}]", all));
   }
-  void field(std::string_view setting_name, std::optional<std::uint32_t>& value, std::string_view,
-             Range<std::uint32_t> range) override {
+  void field(std::string_view setting_name, std::optional<std::uint32_t>& value,
+             std::string_view /*help_text*/, Range<std::uint32_t> range) override {
     read_optional(setting_name, value,
                   [&](std::uint32_t& x) { read_integer(setting_name, x, range); });
   }
@@ -320,7 +325,7 @@ class JsonSettingsReader final : public Fields {
   }
   void shares(std::string_view setting_name,
               std::map<std::string, double, std::less<>>& weight_by_name,
-              std::span<const Option> allowed_names, std::string_view) override {
+              std::span<const Option> allowed_names, std::string_view /*help_text*/) override {
     const JsonValue* j = lookup_object_field(setting_name);
     if (j != nullptr) {
       const std::size_t errors = report_.errors.size();
@@ -354,7 +359,7 @@ class JsonSettingsReader final : public Fields {
     record_resolved_setting(setting_name, j, text.empty() ? "{}" : text + " }");
   }
   void family(std::string_view setting_name, std::string_view tag_key, std::size_t& selected_index,
-              std::span<const Option> alternatives, std::string_view,
+              std::span<const Option> alternatives, std::string_view /*help_text*/,
               const std::function<Describe(std::size_t)>& select_alternative) override {
     read_selected_alternative(setting_name, lookup_field(setting_name), tag_key, selected_index,
                               alternatives, select_alternative);
@@ -384,12 +389,13 @@ class JsonSettingsReader final : public Fields {
                                 [&](std::size_t member) { return select_alternative(i, member); });
     }
   }
-  void json(std::string_view setting_name, const JsonValue*& value, const JsonForm&,
-            std::string_view, const Describe&) override {
+  void json(std::string_view setting_name, const JsonValue*& value,
+            const JsonForm& /*accepted_form*/, std::string_view /*help_text*/,
+            const Describe& /*describe_members*/) override {
     value = lookup_field(setting_name);
   }
   void keyed_family(std::string_view setting_name, std::size_t& selected_index,
-                    std::span<const Option> alternatives, std::string_view,
+                    std::span<const Option> alternatives, std::string_view /*help_text*/,
                     const std::function<Describe(std::size_t)>& select_alternative) override {
     const JsonValue* j = lookup_field(setting_name);
     const std::string at = fmt::format("{}/{}", pointer_, setting_name);
@@ -470,15 +476,16 @@ class JsonSettingsReader final : public Fields {
     // cross-field errors.
     if (has_field_error_) return;
     const JsonValue* j = find_at_relative_path(field_name);
-    append_problem(report_.errors, field_name, j == nullptr ? object_ : *j,
-                   {.what = expand_relative_setting_paths(error_message)});
+    append_problem_at_setting(report_.errors, field_name, j == nullptr ? object_ : *j,
+                              {.what = expand_relative_setting_paths(error_message)});
   }
   void without_effect(std::string_view field_name, const std::string& reason) override {
     const JsonValue* j = find_at_relative_path(field_name);
     if (j == nullptr) return;
-    append_problem(report_.without_effect, field_name, *j,
-                   {.kind = Problem::Kind::warning,
-                    .what = "it changes nothing here: " + expand_relative_setting_paths(reason)});
+    append_problem_at_setting(
+        report_.without_effect, field_name, *j,
+        {.kind = Problem::Kind::warning,
+         .what = "it changes nothing here: " + expand_relative_setting_paths(reason)});
   }
 
  private:
@@ -521,9 +528,9 @@ class JsonSettingsReader final : public Fields {
     }
     return text;
   }
-  std::string source_location_of(const JsonValue& v) const {
-    if (!v.origin.empty()) return v.origin;
-    const int line = v.line > 0 ? v.line : object_.line;
+  std::string source_location_of(const JsonValue& json_value) const {
+    if (!json_value.origin.empty()) return json_value.origin;
+    const int line = json_value.line > 0 ? json_value.line : object_.line;
     return line > 0 ? fmt::format("{}:{}", context_.file, line) : context_.file;
   }
   const JsonValue* lookup_field(std::string_view name) {
@@ -531,14 +538,14 @@ class JsonSettingsReader final : public Fields {
     return object_.find(name);
   }
   /// Appends an error or warning for the field `name`, located at the value `source_value`.
-  void append_problem(std::vector<Problem>& list, std::string_view name,
-                      const JsonValue& source_value, Problem p) {
+  void append_problem_at_setting(std::vector<Problem>& list, std::string_view name,
+                                 const JsonValue& source_value, Problem p) {
     p.setting = json_pointer_of_field(name);
     p.place = source_location_of(source_value);
     list.push_back(std::move(p));
   }
   void report_error(std::string_view name, const JsonValue& source_value, Problem p) {
-    append_problem(report_.errors, name, source_value, std::move(p));
+    append_problem_at_setting(report_.errors, name, source_value, std::move(p));
     has_field_error_ = true;
   }
   void report_error(std::string_view name, const JsonValue& source_value, std::string what) {
@@ -572,31 +579,33 @@ class JsonSettingsReader final : public Fields {
     none.origin = object_.origin;
     return none;
   }
-  void read_nested_object(std::string_view name, const JsonValue* j, const Describe& describe) {
+  void read_nested_object(std::string_view name, const JsonValue* json_value,
+                          const Describe& describe) {
     const JsonValue none = placeholder_for_missing_object();
-    JsonSettingsReader inner{j == nullptr ? none : *j, fmt::format("{}/{}", pointer_, name),
-                             context_};
+    JsonSettingsReader inner{json_value == nullptr ? none : *json_value,
+                             fmt::format("{}/{}", pointer_, name), context_};
     describe(inner);
     inner.report_unknown_keys();
   }
-  bool read_choice(std::string_view name, const JsonValue& j, std::size_t& selected_index,
+  bool read_choice(std::string_view name, const JsonValue& json_value, std::size_t& selected_index,
                    std::span<const Option> options) {
-    if (!j.is_string()) {
-      report_error(
-          name, j,
-          fmt::format("{} is not one of {}", compact_json_text(j), quoted_option_names(options)));
+    if (!json_value.is_string()) {
+      report_error(name, json_value,
+                   fmt::format("{} is not one of {}", compact_json_text(json_value),
+                               quoted_option_names(options)));
       return false;
     }
-    const auto found = std::ranges::find(options, j.text, &Option::name);
+    const auto found = std::ranges::find(options, json_value.text, &Option::name);
     if (found == options.end()) {
-      report_error(name, j, unknown_option_message(j.text, options, json_pointer_of_field(name)));
+      report_error(name, json_value,
+                   unknown_option_message(json_value.text, options, json_pointer_of_field(name)));
       return false;
     }
     selected_index = static_cast<std::size_t>(found - options.begin());
     return true;
   }
 
-  void read_selected_alternative(std::string_view name, const JsonValue* j,
+  void read_selected_alternative(std::string_view name, const JsonValue* json_value,
                                  std::string_view tag_key, std::size_t& selected_index,
                                  std::span<const Option> alternatives,
                                  const std::function<Describe(std::size_t)>& select) {
@@ -607,27 +616,29 @@ class JsonSettingsReader final : public Fields {
       return !quantity ||
              std::ranges::find(alternatives, text, &Option::name) != alternatives.end();
     };
-    if (j != nullptr && j->is_string() && is_name(j->text)) {  // the short form "placement": "ring"
+    if (json_value != nullptr && json_value->is_string() &&
+        is_name(json_value->text)) {  // the short form "placement": "ring"
       short_form = JsonValue::of_object();
-      short_form.line = j->line;
-      short_form.origin = j->origin;
-      short_form.members.emplace_back(std::string(tag_key), *j);
-      j = &short_form;
+      short_form.line = json_value->line;
+      short_form.origin = json_value->origin;
+      short_form.members.emplace_back(std::string(tag_key), *json_value);
+      json_value = &short_form;
     }
-    if (j != nullptr && !j->is_object()) {
-      report_error(name, *j,
-                   fmt::format("{} is not an object {{ \"{}\": …, … }}{}", compact_json_text(*j),
-                               tag_key, scalar_instead_of_object_hint(name, *j)));
-      j = nullptr;
+    if (json_value != nullptr && !json_value->is_object()) {
+      report_error(
+          name, *json_value,
+          fmt::format("{} is not an object {{ \"{}\": …, … }}{}", compact_json_text(*json_value),
+                      tag_key, scalar_instead_of_object_hint(name, *json_value)));
+      json_value = nullptr;
     }
     bool choice_is_valid = true;
-    if (j != nullptr && j->find(tag_key) != nullptr) {
-      choice_is_valid = read_choice(fmt::format("{}/{}", name, tag_key), *j->find(tag_key),
+    if (json_value != nullptr && json_value->find(tag_key) != nullptr) {
+      choice_is_valid = read_choice(fmt::format("{}/{}", name, tag_key), *json_value->find(tag_key),
                                     selected_index, alternatives);
     }
     // Collect the settings of the unselected alternatives, which give warnings instead of errors.
     std::vector<InactiveSetting> inactive;
-    if (j != nullptr && j->members.size() > 1) {
+    if (json_value != nullptr && json_value->members.size() > 1) {
       const std::size_t chosen = selected_index;
       for (std::size_t i = 0; i < alternatives.size(); ++i) {
         if (i == chosen) continue;
@@ -639,24 +650,24 @@ class JsonSettingsReader final : public Fields {
     }
     const Describe describe = select(selected_index);
     const JsonValue none = placeholder_for_missing_object();
-    JsonSettingsReader inner{j == nullptr ? none : *j, fmt::format("{}/{}", pointer_, name),
-                             context_};
+    JsonSettingsReader inner{json_value == nullptr ? none : *json_value,
+                             fmt::format("{}/{}", pointer_, name), context_};
     inner.described_.emplace_back(tag_key);
     inner.record_resolved_setting(
-        tag_key, j == nullptr ? nullptr : j->find(tag_key),
+        tag_key, json_value == nullptr ? nullptr : json_value->find(tag_key),
         compact_json_text(JsonValue::of_string(std::string(alternatives[selected_index].name))));
     describe(inner);
     inner.report_unknown_keys(inactive, choice_is_valid);
   }
 
-  /// Stores the value parsed from `j`, or reports its error.
+  /// Stores the value parsed from `json_value`, or reports its error.
   template <class T>
-  void store_value_or_report_error(std::string_view name, const JsonValue& j, T& value,
+  void store_value_or_report_error(std::string_view name, const JsonValue& json_value, T& value,
                                    const Parsed<T>& read) {
     if (read.value) {
       value = *read.value;
     } else {
-      report_error(name, j, read.wrong);
+      report_error(name, json_value, read.wrong);
     }
   }
   template <class T, class Text>

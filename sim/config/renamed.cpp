@@ -24,8 +24,8 @@ bool is_wildcard_segment(std::string_view segment) { return segment.starts_with(
 
 /// Applies one rename to `setting_pointer`. Returns nullopt unless `setting_pointer` is
 /// `old_and_new_path.before` or a descendant.
-std::optional<std::string> apply_rename(std::string_view setting_pointer,
-                                        const Renamed& old_and_new_path) {
+std::optional<std::string> translate_renamed_setting_path(std::string_view setting_pointer,
+                                                          const Renamed& old_and_new_path) {
   std::vector<std::string_view> captured;
   for (std::string_view before = old_and_new_path.before; !before.empty();) {
     if (setting_pointer.empty()) return {};
@@ -70,7 +70,8 @@ void find_settings_with_old_names(const JsonValue& value, const std::string& val
 
 std::string replace_deprecated_name(std::string pointer, std::span<const Renamed> renames) {
   for (const Renamed& name : renames) {
-    if (std::optional<std::string> now = apply_rename(pointer, name)) return *std::move(now);
+    if (std::optional<std::string> now = translate_renamed_setting_path(pointer, name))
+      return *std::move(now);
   }
   return pointer;
 }

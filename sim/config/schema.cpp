@@ -14,8 +14,10 @@ namespace {
 using Json = nlohmann::ordered_json;
 using Kind = OutlineNode::Kind;
 
-Json to_nlohmann_json(const JsonValue& v) { return Json::parse(compact_json_text(v)); }
-Json schema_of_setting(const OutlineNode& n);
+Json to_nlohmann_json(const JsonValue& json_value) {
+  return Json::parse(compact_json_text(json_value));
+}
+Json schema_of_setting(const OutlineNode& setting);
 
 Json any_of_schema(Json alternatives) { return Json{{"anyOf", std::move(alternatives)}}; }
 
@@ -33,52 +35,52 @@ Json object_schema(const std::vector<OutlineNode>& nodes) {
   return closed_object_schema(std::move(properties));
 }
 
-void add_min_max_to_schema(Json& schema, const OutlineNode& n) {
-  if (n.least) schema[n.above ? "exclusiveMinimum" : "minimum"] = *n.least;
-  if (n.most) schema["maximum"] = *n.most;
+void add_min_max_to_schema(Json& schema, const OutlineNode& setting) {
+  if (setting.least) schema[setting.above ? "exclusiveMinimum" : "minimum"] = *setting.least;
+  if (setting.most) schema["maximum"] = *setting.most;
 }
 
 /// The schema of a number, which may also be text with a suffix, such as "10k".
-Json number_field_schema(const OutlineNode& n, std::string_view type) {
+Json number_field_schema(const OutlineNode& setting, std::string_view type) {
   Json s = Json::object();
   s["type"] = Json::array({type, "string"});
-  add_min_max_to_schema(s, n);
+  add_min_max_to_schema(s, setting);
   s["pattern"] = quantity_schema_regex("number");
   return s;
 }
 
 /// The schema of a quantity: a string with a unit, or a bare number if the quantity allows one.
 /// Zero needs no unit.
-Json quantity_schema(const OutlineNode& n) {
+Json quantity_schema(const OutlineNode& setting) {
   Json text = Json::object();
   text["type"] = "string";
-  text["pattern"] = quantity_schema_regex(n.unit);
+  text["pattern"] = quantity_schema_regex(setting.unit);
   Json bare = Json::object();
-  if (allows_unitless_number(n.unit)) {
-    bare["type"] = n.unit == "size" ? "integer" : "number";
-    add_min_max_to_schema(bare, n);
+  if (allows_unitless_number(setting.unit)) {
+    bare["type"] = setting.unit == "size" ? "integer" : "number";
+    add_min_max_to_schema(bare, setting);
   } else {
     bare["const"] = 0;
   }
   Json s = any_of_schema(Json::array({std::move(text), std::move(bare)}));
-  if (!n.range.empty()) s["$comment"] = n.range;
+  if (!setting.range.empty()) s["$comment"] = setting.range;
   return s;
 }
 
 /// The schema of a rate, of a list of steps, or of the name of a file.
-Json rate_steps_schema(const OutlineNode& n) {
+Json rate_steps_schema(const OutlineNode& setting) {
   Json steps = Json::parse(R"({"type": "array", "minItems": 1, "items": {"type": "array",
       "items": {"type": ["string", "number"]}, "minItems": 2, "maxItems": 2}})");
   Json file = Json::parse(R"({"type": "string", "pattern": "\\.[a-z]+$"})");
-  Json s = quantity_schema(n);
+  Json s = quantity_schema(setting);
   s["anyOf"].push_back(std::move(steps));
   s["anyOf"].push_back(std::move(file));
   return s;
 }
 
-Json distribution_schema(const OutlineNode& n) {
+Json distribution_schema(const OutlineNode& setting) {
   OutlineNode amount;
-  amount.unit = n.unit;
+  amount.unit = setting.unit;
   amount.least = 0;
   const Json value = quantity_schema(amount);
   const Json ratio{{"type", "number"}, {"exclusiveMinimum", 0}};
@@ -131,9 +133,9 @@ Json enum_schema(const std::vector<std::pair<std::string, std::string>>& options
   return Json{{"oneOf", std::move(all)}};
 }
 
-Json weights_by_name_schema(const OutlineNode& n) {
+Json weights_by_name_schema(const OutlineNode& setting) {
   Json properties = Json::object();
-  for (const auto& [name, meaning] : n.options) {
+  for (const auto& [name, meaning] : setting.options) {
     properties[name] = Json{{"type", Json::array({"number", "string"})},
                             {"minimum", 0},
                             {"pattern", quantity_schema_regex("number")},
@@ -145,12 +147,12 @@ Json weights_by_name_schema(const OutlineNode& n) {
 /// The schema of a tagged union (Fields::family()). A sweep may use the settings of several
 /// alternatives, so all of them are allowed. A setting name that two alternatives share accepts the
 /// values of either.
-Json tagged_union_schema(const OutlineNode& n) {
-  Json tag = enum_schema(n.options);
-  if (n.kind == Kind::family) tag["default"] = n.options[n.chosen].first;
+Json tagged_union_schema(const OutlineNode& setting) {
+  Json tag = enum_schema(setting.options);
+  if (setting.kind == Kind::family) tag["default"] = setting.options[setting.chosen].first;
   Json properties = Json::object();
-  properties[n.tag] = std::move(tag);
-  for (const auto& member : n.members) {
+  properties[setting.tag] = std::move(tag);
+  for (const auto& member : setting.members) {
     for (const OutlineNode& field : member) {
       Json s = schema_of_setting(field);
       if (!properties.contains(field.name)) {
@@ -166,100 +168,100 @@ Json tagged_union_schema(const OutlineNode& n) {
     }
   }
   return any_of_schema(
-      Json::array({closed_object_schema(std::move(properties)), enum_schema(n.options)}));
+      Json::array({closed_object_schema(std::move(properties)), enum_schema(setting.options)}));
 }
 
 /// The schema of Fields::keyed_family(), where the alternative's name is the object's only key. If
 /// the alternative has one setting, that value may replace the inner object.
-Json single_key_union_schema(const OutlineNode& n) {
+Json single_key_union_schema(const OutlineNode& setting) {
   Json all = Json::array();
-  for (std::size_t i = 0; i < n.options.size(); ++i) {
-    Json member = object_schema(n.members[i]);
-    if (n.members[i].size() == 1) {
-      member =
-          any_of_schema(Json::array({std::move(member), schema_of_setting(n.members[i].front())}));
+  for (std::size_t i = 0; i < setting.options.size(); ++i) {
+    Json member = object_schema(setting.members[i]);
+    if (setting.members[i].size() == 1) {
+      member = any_of_schema(
+          Json::array({std::move(member), schema_of_setting(setting.members[i].front())}));
     }
     Json properties = Json::object();
-    properties[n.options[i].first] = std::move(member);
+    properties[setting.options[i].first] = std::move(member);
     Json one = closed_object_schema(std::move(properties));
-    one["required"] = Json::array({n.options[i].first});
-    one["description"] = n.options[i].second;
+    one["required"] = Json::array({setting.options[i].first});
+    one["description"] = setting.options[i].second;
     all.push_back(std::move(one));
   }
-  all.push_back(enum_schema(n.options));
+  all.push_back(enum_schema(setting.options));
   Json s = any_of_schema(std::move(all));
-  s["default"] = n.options[n.chosen].first;
+  s["default"] = setting.options[setting.chosen].first;
   return s;
 }
 
-Json named_objects_schema(const OutlineNode& n) {
-  Json one = object_schema(n.children);
-  const auto short_form = std::ranges::find(n.children, n.tag, &OutlineNode::name);
-  if (short_form != n.children.end()) {
+Json named_objects_schema(const OutlineNode& setting) {
+  Json one = object_schema(setting.children);
+  const auto short_form = std::ranges::find(setting.children, setting.tag, &OutlineNode::name);
+  if (short_form != setting.children.end()) {
     one = any_of_schema(Json::array({std::move(one), schema_of_setting(*short_form)}));
   }
   return Json{{"type", "object"}, {"additionalProperties", std::move(one)}};
 }
 
-Json custom_json_schema(const OutlineNode& n) {
-  Json s = Json::parse(n.form.schema);
-  if (n.children.empty()) return s;
-  Json& object = s[Json::json_pointer(std::string{n.form.fields_at})];
-  for (const OutlineNode& field : n.children)
+Json custom_json_schema(const OutlineNode& setting) {
+  Json s = Json::parse(setting.form.schema);
+  if (setting.children.empty()) return s;
+  Json& object = s[Json::json_pointer(std::string{setting.form.fields_at})];
+  for (const OutlineNode& field : setting.children)
     object["properties"][field.name] = schema_of_setting(field);
   return s;
 }
 
-Json schema_of_value_type(const OutlineNode& n) {
-  switch (n.kind) {
+Json schema_of_value_type(const OutlineNode& setting) {
+  switch (setting.kind) {
     case Kind::boolean:
       return Json{{"type", "boolean"}};
     case Kind::integer:
-      return number_field_schema(n, "integer");
+      return number_field_schema(setting, "integer");
     case Kind::real:
-      return number_field_schema(n, "number");
+      return number_field_schema(setting, "number");
     case Kind::text:
       return Json{{"type", "string"}};
     case Kind::quantity:
-      return quantity_schema(n);
+      return quantity_schema(setting);
     case Kind::count_or_all:
       return any_of_schema(Json::array(
-          {number_field_schema(n, "integer"), Json{{"enum", Json::array({"auto", "all"})}}}));
+          {number_field_schema(setting, "integer"), Json{{"enum", Json::array({"auto", "all"})}}}));
     case Kind::rate_steps:
-      return rate_steps_schema(n);
+      return rate_steps_schema(setting);
     case Kind::distribution:
-      return distribution_schema(n);
+      return distribution_schema(setting);
     case Kind::choice:
-      return enum_schema(n.options);
+      return enum_schema(setting.options);
     case Kind::numbers:
-      return Json{{"type", "array"}, {"items", number_field_schema(n, "integer")}};
+      return Json{{"type", "array"}, {"items", number_field_schema(setting, "integer")}};
     case Kind::names:
       return Json{{"type", "array"},
                   {"items", Json{{"type", Json::array({"string", "integer"})}, {"minimum", 0}}}};
     case Kind::shares:
-      return weights_by_name_schema(n);
+      return weights_by_name_schema(setting);
     case Kind::object:
-      return object_schema(n.children);
+      return object_schema(setting.children);
     case Kind::list:
-      return Json{{"type", "array"}, {"items", object_schema(n.children)}};
+      return Json{{"type", "array"}, {"items", object_schema(setting.children)}};
     case Kind::family:
-      return tagged_union_schema(n);
+      return tagged_union_schema(setting);
     case Kind::families:
-      return Json{{"type", "array"}, {"items", tagged_union_schema(n)}};
+      return Json{{"type", "array"}, {"items", tagged_union_schema(setting)}};
     case Kind::keyed:
-      return single_key_union_schema(n);
+      return single_key_union_schema(setting);
     case Kind::json:
-      return custom_json_schema(n);
+      return custom_json_schema(setting);
     case Kind::named:
-      return named_objects_schema(n);
+      return named_objects_schema(setting);
   }
   return true;
 }
 
-Json schema_of_setting(const OutlineNode& n) {
-  Json s = schema_of_value_type(n);
-  if (!n.meaning.empty()) s["description"] = n.meaning;
-  if (n.value) s["default"] = to_nlohmann_json(*n.value);
+Json schema_of_setting(const OutlineNode& setting) {
+  Json s = schema_of_value_type(setting);
+  if (!setting.meaning.empty()) s["description"] = setting.meaning;
+  if (setting.value) s["default"] = to_nlohmann_json(*setting.value);
   return s;
 }
 

@@ -204,10 +204,11 @@ double draw_polar_normal(DrawBitGenerator& numbers) {
   }
 }
 
-/// Draws the sum of `n` exponential numbers of mean 1, which is a gamma of shape `n`: Marsaglia and
-/// Tsang, "A simple method for generating gamma variables", ACM TOMS 26(3), 2000.
-double draw_sum_of_exponentials(double n, DrawBitGenerator& numbers) {
-  const double d = n - 1.0 / 3;
+/// Draws the sum of `term_count` exponential numbers of mean 1, which is a gamma of shape
+/// `term_count`: Marsaglia and Tsang, "A simple method for generating gamma variables", ACM TOMS
+/// 26(3), 2000.
+double draw_sum_of_exponentials(double term_count, DrawBitGenerator& numbers) {
+  const double d = term_count - 1.0 / 3;
   const double c = 1 / std::sqrt(9 * d);
   for (;;) {
     const double x = draw_polar_normal(numbers);

@@ -39,14 +39,14 @@ void* FramePool::allocate_frame_slow_path(std::size_t size_in_granules) {
     size_in_granules = kClasses << doublings;
     size_class = kClasses + doublings;
   }
-  if (free_[size_class] == nullptr) add_slab(size_class, size_in_granules * kStep);
+  if (free_[size_class] == nullptr) add_slab_to_free_list(size_class, size_in_granules * kStep);
   Block* block = free_[size_class];
   free_[size_class] = next_free_block(block);
   ++in_use_;
   return block + 1;
 }
 
-void FramePool::add_slab(std::size_t size_class, std::size_t block_bytes) {
+void FramePool::add_slab_to_free_list(std::size_t size_class, std::size_t block_bytes) {
   const std::size_t blocks = std::max<std::size_t>(1, kSlab / block_bytes);
   slabs_.push_back({allocate_slab_from_chunk(block_bytes * blocks), block_bytes, blocks});
   const Slab& slab = slabs_.back();

@@ -93,7 +93,7 @@ class FramePool {
     std::size_t bytes;
   };
   void* allocate_frame_slow_path(std::size_t size_in_granules);
-  void add_slab(std::size_t size_class, std::size_t block_bytes);
+  void add_slab_to_free_list(std::size_t size_class, std::size_t block_bytes);
   std::byte* allocate_slab_from_chunk(std::size_t bytes);
   static Block* block_in_slab(const Slab& slab, std::size_t block_index);
 

@@ -24,8 +24,12 @@ struct LargeMemory {
   LargeMemory() = default;
   template <class U>
   LargeMemory(const LargeMemory<U>&) {}  // allocators must convert to each other
-  T* allocate(std::size_t n) { return static_cast<T*>(allocate_large(n * sizeof(T))); }
-  void deallocate(T* memory, std::size_t n) noexcept { free_large(memory, n * sizeof(T)); }
+  T* allocate(std::size_t element_count) {
+    return static_cast<T*>(allocate_large(element_count * sizeof(T)));
+  }
+  void deallocate(T* memory, std::size_t element_count) noexcept {
+    free_large(memory, element_count * sizeof(T));
+  }
   bool operator==(const LargeMemory&) const = default;
 };
 template <class T>

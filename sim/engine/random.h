@@ -146,9 +146,9 @@ inline double uniform_unit_interval(std::uint64_t bits) {
 
 /// Turns random bits into a uniform integer in [0, n), for n > 0, by Lemire's multiplication. The
 /// bias is below n / 2^64.
-inline std::uint64_t uniform_int_below(std::uint64_t bits, std::uint64_t n) {
+inline std::uint64_t uniform_int_below(std::uint64_t bits, std::uint64_t exclusive_limit) {
   __extension__ using Wide = unsigned __int128;
-  return static_cast<std::uint64_t>((static_cast<Wide>(bits) * n) >> 64);
+  return static_cast<std::uint64_t>((static_cast<Wide>(bits) * exclusive_limit) >> 64);
 }
 
 /// Draws an exponential number of mean 1, by inversion.

@@ -39,7 +39,7 @@ void TimeoutList::fire_due_timeouts(Action& self) {
   // The timeout for which this event was scheduled may have been canceled. The current head then
   // needs its own event, to keep its position in the event order.
   if (head != &list.sentinel_ && head->deadline_ == list.simulation_.now() &&
-      head->sequence_ == list.simulation_.current_sequence()) {
+      head->sequence_ == list.simulation_.running_event_sequence_number()) {
     head->cancel();
     if (list.sentinel_.next_ != &list.sentinel_) list.schedule_head_timeout();
     head->action_->run(*head->action_);

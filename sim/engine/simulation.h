@@ -116,7 +116,7 @@ class Simulation {
   }
   std::uint64_t reserve_sequence_number() { return sequence_++; }
   /// The sequence number of the running event.
-  std::uint64_t current_sequence() const { return current_sequence_; }
+  std::uint64_t running_event_sequence_number() const { return current_sequence_; }
 
   /// The timeout list for this duration, created on first use and kept for the run.
   TimeoutList& timeout_list_for(Duration duration);
@@ -141,9 +141,9 @@ class Simulation {
     void await_suspend(std::coroutine_handle<> process) const { simulation.schedule(at, process); }
     void await_resume() const noexcept {}
   };
-  Delay delay(Duration d) { return {*this, now_ + d}; }
-  /// Suspends until `at`, which must not be in the past.
-  Delay until(Time at) { return {*this, at}; }
+  Delay delay(Duration duration) { return {*this, now_ + duration}; }
+  /// Suspends until `wake_up_time`, which must not be in the past.
+  Delay until(Time wake_up_time) { return {*this, wake_up_time}; }
 
   // Compatibility aliases.
   bool ending() const { return is_shutting_down(); }
@@ -152,6 +152,7 @@ class Simulation {
   std::size_t pending() const { return pending_event_count(); }
   FramePool& frames() { return coroutine_frame_pool(); }
   TimeoutList& timeouts(Duration duration) { return timeout_list_for(duration); }
+  std::uint64_t current_sequence() const { return running_event_sequence_number(); }
 
  private:
   // These tags are in the lowest bits of Event::payload, and say what it points to.

@@ -6,9 +6,11 @@
 
 namespace shardsim {
 
-void describe_clients(const MetricsInput& input, const OperationRecord& all, MetricSink& sink) {
+void describe_clients(const MetricsInput& input, const OperationRecord& all_operations,
+                      MetricSink& sink) {
   const ClientCounters& c = input.clients;
-  sink.number("attempts_per_request", ratio(all.attempts, all.completed() + all.failed()),
+  sink.number("attempts_per_request",
+              ratio(all_operations.attempts, all_operations.completed() + all_operations.failed()),
               "Mean attempts per finished request, including retries and hedges.");
   sink.called("the number of attempts per request");
   sink.integer("retries", c.retries, "Attempts sent after a failed attempt.");
@@ -91,18 +93,18 @@ void describe_faults(const MetricsInput& input, MetricSink& sink) {
   sink.called("the fraction of keys without a live replica", "", "keys without replica");
 }
 
-void describe_autoscaling(const AutoscalingTally& t, MetricSink& sink) {
-  sink.integer("added", t.added, "Nodes added by the autoscaler.");
-  sink.integer("removed", t.removed, "Nodes removed by the autoscaler.");
-  sink.integer("reversals", t.reversals,
+void describe_autoscaling(const AutoscalingTally& tally, MetricSink& sink) {
+  sink.integer("added", tally.added, "Nodes added by the autoscaler.");
+  sink.integer("removed", tally.removed, "Nodes removed by the autoscaler.");
+  sink.integer("reversals", tally.reversals,
                "Scaling decisions opposite to the previous one, a measure of oscillation.");
-  sink.integer("most_nodes", t.most_nodes, "Peak number of nodes.");
-  sink.integer("nodes_at_end", t.nodes,
+  sink.integer("most_nodes", tally.most_nodes, "Peak number of nodes.");
+  sink.integer("nodes_at_end", tally.nodes,
                "Nodes at the end of the run, excluding those being removed.");
-  sink.number("missing_node_s", t.missing_node_s,
+  sink.number("missing_node_s", tally.missing_node_s,
               "Underprovisioning: node-seconds below the autoscaler's target size. An "
               "underestimate during overload.");
-  sink.number("idle_node_s", t.idle_node_s,
+  sink.number("idle_node_s", tally.idle_node_s,
               "Overprovisioning: node-seconds above the autoscaler's target size.");
 }
 

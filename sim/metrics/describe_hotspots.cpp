@@ -102,17 +102,18 @@ void describe_imbalance_and_baselines(double max_over_mean, double lower_bound,
   sink.called("the " + labels.phrase + " imbalance of a random hash");
 }
 
-void describe_load_imbalance(const Hotspot& h, MetricSink& sink) {
-  const Imbalance i = imbalance(h.loads, h.weights);
-  describe_imbalance_and_baselines(i.max_over_mean, h.lower_bound, h.chance, h.labels, sink);
-  sink.number("mean", i.mean, h.load_meaning);
-  sink.called("the mean " + h.labels.phrase);
-  if (h.in_percent) sink.in_percent();
-  sink.number("max", i.max_over_mean * i.mean, h.load_meaning);
-  sink.called(h.labels.hottest);
-  if (h.in_percent) sink.in_percent();
+void describe_load_imbalance(const Hotspot& hotspot, MetricSink& sink) {
+  const Imbalance i = imbalance(hotspot.loads, hotspot.weights);
+  describe_imbalance_and_baselines(i.max_over_mean, hotspot.lower_bound, hotspot.chance,
+                                   hotspot.labels, sink);
+  sink.number("mean", i.mean, hotspot.load_meaning);
+  sink.called("the mean " + hotspot.labels.phrase);
+  if (hotspot.in_percent) sink.in_percent();
+  sink.number("max", i.max_over_mean * i.mean, hotspot.load_meaning);
+  sink.called(hotspot.labels.hottest);
+  if (hotspot.in_percent) sink.in_percent();
   sink.number("cv", i.cv, "Coefficient of variation: standard deviation / mean.");
-  sink.called("the coefficient of variation of " + h.labels.phrase);
+  sink.called("the coefficient of variation of " + hotspot.labels.phrase);
   sink.number("gini", i.gini,
               "Gini coefficient: 0 if balanced, near 1 if all load is concentrated.", kFraction);
   sink.number("jain", i.jain,
@@ -121,10 +122,11 @@ void describe_load_imbalance(const Hotspot& h, MetricSink& sink) {
   sink.number("p99_over_p50", i.p99_over_p50, "p99 load divided by median load.", kAtLeastOne);
   std::vector<HottestEntry> hottest;
   for (const Imbalance::Hot& hot : i.hottest) {
-    hottest.push_back({hot.index, h.name_of ? h.name_of(hot.index) : "", hot.x, hot.share});
+    hottest.push_back(
+        {hot.index, hotspot.name_of ? hotspot.name_of(hot.index) : "", hot.x, hot.share});
   }
-  describe_top_ten_by_load(hottest, h.load_meaning, h.in_percent, h.labels, sink);
-  describe_load_distribution(h, sink);
+  describe_top_ten_by_load(hottest, hotspot.load_meaning, hotspot.in_percent, hotspot.labels, sink);
+  describe_load_distribution(hotspot, sink);
 }
 
 struct NodeLoads {
@@ -241,9 +243,9 @@ struct HotKey {
 /// for the key's rank, clamped to the sketch's bounds.
 std::vector<HotKey> hottest_keys(const HeavyHitters& sketch, const Popularity& popularity) {
   constexpr std::size_t kListed = 10;
-  const auto total = static_cast<double>(sketch.total());
+  const auto total = static_cast<double>(sketch.total_count());
   std::vector<HotKey> all;
-  for (const HeavyHitters::Hitter& h : sketch.top(sketch.capacity())) {
+  for (const HeavyHitters::Hitter& h : sketch.most_frequent_keys(sketch.capacity())) {
     all.push_back({.key = h.key,
                    .min_share = static_cast<double>(h.count - h.error) / total,
                    .max_share = static_cast<double>(h.count) / total});
@@ -327,18 +329,18 @@ BaselineInput imbalance_baseline_input(ReplicaConstraints rules, const NodeLoads
           .stable_membership = nodes.stable_membership};
 }
 
-void set_imbalance_baselines(Hotspot& h, const Popularity& load, BaselineInput expected,
+void set_imbalance_baselines(Hotspot& hotspot, const Popularity& load, BaselineInput expected,
                              std::span<const double> weights, const MetricsInput& input) {
-  if (load.groups.empty() || h.loads.empty()) return;
+  if (load.groups.empty() || hotspot.loads.empty()) return;
   const std::vector<double> over =
-      h.weights.empty() ? std::vector<double>(h.loads.size(), 1.0) : h.weights;
+      hotspot.weights.empty() ? std::vector<double>(hotspot.loads.size(), 1.0) : hotspot.weights;
   // Placement-independent load fills the gaps in the lower bound, and is spread evenly in the
   // random-hash baseline.
   const double placed = expected.placed;
-  if (input.chance && h.loads.size() <= kMaxForRandomBaseline) {
+  if (input.chance && hotspot.loads.size() <= kMaxForRandomBaseline) {
     const RandomHashImbalance chance = random_hash_imbalance(load, weights.empty() ? over : weights,
                                                              expected.rules, input.seed, over);
-    h.chance = placed * chance.mean + (1 - placed);
+    hotspot.chance = placed * chance.mean + (1 - placed);
   }
   // If a node was replaced during the run, its zone never had as many nodes as are counted here.
   // Drop the failure domain constraints, so that the lower bound remains valid.
@@ -349,7 +351,7 @@ void set_imbalance_baselines(Hotspot& h, const Popularity& load, BaselineInput e
   double lightest = all;
   for (const double w : over) lightest = w > 0 ? std::min(lightest, w) : lightest;
   const double failed = expected.failed;
-  h.lower_bound =
+  hotspot.lower_bound =
       std::max(1.0, failed < 1 ? (lower_bound - failed * all / lightest) / (1 - failed) : 1);
 }
 
@@ -361,12 +363,12 @@ Popularity key_popularity_of(const MetricsInput& input) {
   // the remaining requests evenly over the other keys.
   const HeavyHitters& sketch = input.recorder->hot_key_sketch();
   Popularity p;
-  if (sketch.total() == 0) return p;
+  if (sketch.total_count() == 0) return p;
   double rest = 1;
-  for (const HeavyHitters::Hitter& h : sketch.top(sketch.capacity())) {
+  for (const HeavyHitters::Hitter& h : sketch.most_frequent_keys(sketch.capacity())) {
     if (h.error >= h.count / 2) continue;
     const double share =
-        static_cast<double>(h.count - h.error) / static_cast<double>(sketch.total());
+        static_cast<double>(h.count - h.error) / static_cast<double>(sketch.total_count());
     p.groups.push_back({.share_each = share, .keys = 1});
     rest -= share;
   }
@@ -496,7 +498,7 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
     const RecordedNode node = i < input.recorder->node_count()
                                   ? input.recorder->node(NodeId{static_cast<std::uint32_t>(i)})
                                   : RecordedNode{};
-    storage.weights.push_back(node.left < input.recorder->end() ? 0 : node.weight);
+    storage.weights.push_back(node.left < input.recorder->run_end_time() ? 0 : node.weight);
   }
   set_imbalance_baselines(storage, uniform_key_popularity(input.key_count), {.rules = rules}, {},
                           input);

@@ -7,8 +7,8 @@
 namespace shardsim {
 namespace {
 
-void describe_leaders(const SystemReport& s, MetricSink& sink) {
-  const LeaderReport l = s.leaders.value_or(LeaderReport{.max_over_mean = kUnknown});
+void describe_leaders(const SystemReport& system_report, MetricSink& sink) {
+  const LeaderReport l = system_report.leaders.value_or(LeaderReport{.max_over_mean = kUnknown});
   sink.integer("elections", l.elections, "Successful leader elections.");
   sink.called("the number of elections");
   sink.number("without_leader_s", seconds(l.without_leader),
@@ -23,7 +23,8 @@ void describe_leaders(const SystemReport& s, MetricSink& sink) {
               kAtLeastOne);
 }
 
-void describe_replication(const MetricsInput& input, const OperationRecord& all, MetricSink& sink) {
+void describe_replication(const MetricsInput& input, const OperationRecord& all_operations,
+                          MetricSink& sink) {
   const SystemReport& s = input.system;
   sink.integer("reads", s.reads, "Completed reads.");
   sink.more_is_better();
@@ -45,7 +46,8 @@ void describe_replication(const MetricsInput& input, const OperationRecord& all,
   describe_consistency(s, sink);
   describe_repairs(s.repair, sink);
   sink.number("availability",
-              1 - latency_distribution_of(all, input.recorder->end()).never_completed_fraction(),
+              1 - latency_distribution_of(all_operations, input.recorder->run_end_time())
+                      .never_completed_fraction(),
               "Fraction of requests that completed or are expected to complete.", kFraction);
   sink.called("the availability");
   sink.more_is_better();
@@ -53,28 +55,31 @@ void describe_replication(const MetricsInput& input, const OperationRecord& all,
               [&] { describe_leaders(s, sink); });
 }
 
-void describe_node_replacement(const ReplacementReport& r, MetricSink& sink) {
-  sink.integer("nodes", r.nodes, "Nodes that were down long enough to be replaced.");
-  sink.integer("returned", r.returned, "Replaced nodes that came back and rejoined without data.");
-  sink.number("at_risk_s", seconds(r.at_risk),
+void describe_node_replacement(const ReplacementReport& replacement, MetricSink& sink) {
+  sink.integer("nodes", replacement.nodes, "Nodes that were down long enough to be replaced.");
+  sink.integer("returned", replacement.returned,
+               "Replaced nodes that came back and rejoined without data.");
+  sink.number("at_risk_s", seconds(replacement.at_risk),
               "Time during which data was under-replicated: a node was unresponsive and its "
               "replicas were not all rebuilt yet.");
   sink.called("the time that data was under-replicated", "at risk");
-  sink.number("longest_at_risk_s", seconds(r.longest),
+  sink.number("longest_at_risk_s", seconds(replacement.longest),
               "The longest under-replicated time caused by a single node.");
   sink.called("the longest under-replicated time", "longest at risk");
 }
 
-void describe_network(const NetworkCounters& n, MetricSink& sink) {
+void describe_network(const NetworkCounters& network_counters, MetricSink& sink) {
   const auto bytes = [](std::int64_t b) { return static_cast<std::uint64_t>(b); };
-  sink.integer("messages", n.messages, "Messages sent.");
-  sink.integer("bytes", bytes(n.bytes), "Bytes sent.");
+  sink.integer("messages", network_counters.messages, "Messages sent.");
+  sink.integer("bytes", bytes(network_counters.bytes), "Bytes sent.");
   sink.called("the data sent over the network", "", "network data");
-  sink.integer("cross_zone_messages", n.cross_zone_messages, "Cross-zone messages.");
-  sink.integer("cross_zone_bytes", bytes(n.cross_zone_bytes), "Cross-zone bytes.");
-  sink.integer("cross_region_messages", n.cross_region_messages, "Cross-region messages.");
-  sink.integer("cross_region_bytes", bytes(n.cross_region_bytes), "Cross-region bytes.");
-  sink.integer("lost_messages", n.lost_messages, "Messages lost in transit.");
+  sink.integer("cross_zone_messages", network_counters.cross_zone_messages, "Cross-zone messages.");
+  sink.integer("cross_zone_bytes", bytes(network_counters.cross_zone_bytes), "Cross-zone bytes.");
+  sink.integer("cross_region_messages", network_counters.cross_region_messages,
+               "Cross-region messages.");
+  sink.integer("cross_region_bytes", bytes(network_counters.cross_region_bytes),
+               "Cross-region bytes.");
+  sink.integer("lost_messages", network_counters.lost_messages, "Messages lost in transit.");
 }
 
 void describe_cost(const MetricsInput& input, MetricSink& sink) {
@@ -99,8 +104,9 @@ void describe_workload(const MetricsInput& input, MetricSink& sink) {
   const HeavyHitters& sketch = input.recorder->hot_key_sketch();
   const auto sketched = [&](std::size_t n) {
     double sum = 0;
-    for (const HeavyHitters::Hitter& h : sketch.top(n)) sum += static_cast<double>(h.count);
-    return ratio(sum, static_cast<double>(sketch.total()));
+    for (const HeavyHitters::Hitter& h : sketch.most_frequent_keys(n))
+      sum += static_cast<double>(h.count);
+    return ratio(sum, static_cast<double>(sketch.total_count()));
   };
   const auto drawn = [&](std::uint64_t n) { return ratio(n, ranks.drawn); };
   const auto share = [&](const char* name, const char* meaning, double keys, double of_drawn) {
@@ -130,7 +136,7 @@ void describe_workload(const MetricsInput& input, MetricSink& sink) {
 
 double measured_sending_duration_s(const Recorder& recorder) {
   const Time from = recorder.setup().measure_from;
-  const Time to = std::min(recorder.setup().measure_to, recorder.end());
+  const Time to = std::min(recorder.setup().measure_to, recorder.run_end_time());
   return to > from ? seconds(to - from) : 0;
 }
 
@@ -141,7 +147,7 @@ void describe_metrics(const MetricsInput& input, MetricSink& sink) {
 
   sink.object("window", "The measurement window; only requests that start in it are counted.", [&] {
     sink.number("start_s", seconds(recorder.setup().measure_from - kStart), "End of the warm-up.");
-    sink.number("end_s", seconds(recorder.end() - kStart), "End of the run.");
+    sink.number("end_s", seconds(recorder.run_end_time() - kStart), "End of the run.");
     sink.number("sending_s", sending, "Time in the window during which clients sent requests.");
     sink.number("mean_in_system", recorder.mean_requests_in_system(),
                 "Mean number of requests in the system, from intended start to end (checked "

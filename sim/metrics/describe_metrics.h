@@ -27,7 +27,8 @@ KaplanMeier latency_distribution_of(const OperationRecord& record, Time end);
 /// Describes the metrics of one operation of `run`, or of all of them together.
 void describe_operation(const OperationRecord& record, const Recorder& run, MetricSink& sink,
                         const OperationLabels& labels = {});
-void describe_clients(const MetricsInput& input, const OperationRecord& all, MetricSink& sink);
+void describe_clients(const MetricsInput& input, const OperationRecord& all_operations,
+                      MetricSink& sink);
 void describe_hotspots(const MetricsInput& input, MetricSink& sink);
 void describe_rebalance(const MetricsInput& input, MetricSink& sink);
 void describe_faults(const MetricsInput& input, MetricSink& sink);

@@ -66,10 +66,10 @@ void describe_latency_breakdown(const PartsByLatency& parts, double latency_quan
   sink.number("lock", m[6] * 1e-3, "Waiting for row locks, plus /cluster/node/lock_hold.");
 }
 
-void describe_latency(const OperationRecord& r, Time end, const OperationLabels& labels,
-                      MetricSink& sink) {
+void describe_latency(const OperationRecord& operation_record, Time end,
+                      const OperationLabels& labels, MetricSink& sink) {
   sink.members_called(labels.title);
-  const KaplanMeier times = latency_distribution_of(r, end);
+  const KaplanMeier times = latency_distribution_of(operation_record, end);
   describe_duration_distribution(times, true,
                                  {.phrase = fmt::format("the {{}} latency of {}", labels.all),
                                   .title = fmt::format("{} {{}}", labels.title)},
@@ -82,13 +82,13 @@ void describe_latency(const OperationRecord& r, Time end, const OperationLabels&
               fmt::format("{} never", labels.title));
   sink.object("completed", "Latency of completed requests only.", [&] {
     describe_duration_distribution(
-        KaplanMeier{r.latency, {}}, false,
+        KaplanMeier{operation_record.latency, {}}, false,
         {.phrase = fmt::format("the {{}} latency of completed {}", labels.several),
          .title = fmt::format("{} {{}} completed", labels.title)},
         sink);
   });
   std::vector<std::vector<double>> pairs;
-  for (const Histogram::Bucket& b : r.latency.buckets()) {
+  for (const Histogram::Bucket& b : operation_record.latency.buckets()) {
     pairs.push_back({microseconds(b.last), static_cast<double>(b.count)});
   }
   sink.rows("histogram", pairs,
@@ -98,8 +98,8 @@ void describe_latency(const OperationRecord& r, Time end, const OperationLabels&
 
 }  // namespace
 
-void describe_operation(const OperationRecord& r, const Recorder& run, MetricSink& sink,
-                        const OperationLabels& labels) {
+void describe_operation(const OperationRecord& operation_record, const Recorder& run,
+                        MetricSink& sink, const OperationLabels& labels) {
   const std::string title{labels.title};
   const std::string of = fmt::format(" of {}", labels.all);
   sink.members_called(title);
@@ -110,72 +110,76 @@ void describe_operation(const OperationRecord& r, const Recorder& run, MetricSin
   const auto mean = [](std::uint64_t sum, std::uint64_t n) {
     return n == 0 ? kUnknown : static_cast<double>(sum) / static_cast<double>(n);
   };
-  sink.integer("offered", r.offered,
+  sink.integer("offered", operation_record.offered,
                "Requests with an intended start in the measurement window; equals completed + "
                "failed/total + in_flight.");
-  sink.integer("completed", r.completed(), "Offered requests that succeeded.");
+  sink.integer("completed", operation_record.completed(), "Offered requests that succeeded.");
   sink.more_is_better();
   sink.object("failed", "Offered requests that failed, by the error of their last attempt.", [&] {
     sink.members_called(title);
-    sink.integer("total", r.failed(), "All failed requests.");
+    sink.integer("total", operation_record.failed(), "All failed requests.");
     const auto called = [&](const char* which, const char* column) {
       sink.called(
           fmt::format("the number of {} requests{}", which, labels.all == "requests" ? "" : of),
           fmt::format("{} {}", title, column));
     };
     called("failed", "failed");
-    sink.integer("timeout", r.ended[static_cast<std::size_t>(Failure::timeout)],
+    sink.integer("timeout", operation_record.ended[static_cast<std::size_t>(Failure::timeout)],
                  "Requests that timed out.");
     called("timed-out", "timeout");
-    sink.integer("rejected", r.ended[static_cast<std::size_t>(Failure::rejected)],
+    sink.integer("rejected", operation_record.ended[static_cast<std::size_t>(Failure::rejected)],
                  "Requests rejected by a full queue.");
     called("rejected", "rejected");
     sink.integer(
-        "throttled", r.ended[static_cast<std::size_t>(Failure::throttled)],
+        "throttled", operation_record.ended[static_cast<std::size_t>(Failure::throttled)],
         "Requests throttled because their partition's provisioned capacity was exhausted.");
     called("throttled", "throttled");
-    sink.integer("unavailable", r.ended[static_cast<std::size_t>(Failure::unavailable)],
+    sink.integer("unavailable",
+                 operation_record.ended[static_cast<std::size_t>(Failure::unavailable)],
                  "Requests that failed because too few replicas were marked up.");
     called("unavailable", "unavailable");
   });
-  sink.integer("in_flight", r.in_flight(),
+  sink.integer("in_flight", operation_record.in_flight(),
                "Offered requests still in flight at the end of the run.");
-  sink.number("offered_per_s", per_s(r.offered), "Offered load in requests/s.");
+  sink.number("offered_per_s", per_s(operation_record.offered), "Offered load in requests/s.");
   sink.called("", title + " offered/s");
   sink.more_is_better();
-  sink.number("throughput_per_s", per_s(r.completed() + r.failed()),
+  sink.number("throughput_per_s", per_s(operation_record.completed() + operation_record.failed()),
               "Finished requests/s, including failures.");
   sink.called("the throughput" + of, title + " throughput/s");
   sink.more_is_better();
-  sink.number("goodput_per_s", per_s(r.completed()), "Successful requests/s.");
+  sink.number("goodput_per_s", per_s(operation_record.completed()), "Successful requests/s.");
   sink.called("the goodput" + of, title + " goodput/s");
   sink.more_is_better();
   sink.object("latency_us",
               "Latency from the intended start to the response. Failed requests count as infinite, "
               "and requests in flight at the end of the run as longer than their age (censored).",
-              [&] { describe_latency(r, run.end(), labels, sink); });
+              [&] { describe_latency(operation_record, run.run_end_time(), labels, sink); });
   sink.object("service_time_us",
               "Response time of the last attempt of completed requests. This is what a closed-loop "
               "client would report.",
               [&] {
-                describe_duration_distribution(KaplanMeier{r.service_time, {}}, false,
-                                               {.title = title + " service {}"}, sink);
+                describe_duration_distribution(KaplanMeier{operation_record.service_time, {}},
+                                               false, {.title = title + " service {}"}, sink);
               });
-  sink.object("latency_parts_us", "Breakdown of latency_us/completed; the components add up to it.",
-              [&] {
-                sink.members_called(title);
-                sink.object("all", "Means over all completed requests.",
-                            [&] { describe_latency_breakdown(r.parts, 0, sink); });
-                sink.object("slowest_1_percent",
-                            "Means over the slowest 1% of completed requests (tail latency).",
-                            [&] { describe_latency_breakdown(r.parts, 0.99, sink); });
-              });
-  sink.number("partitions_touched", mean(r.partitions_touched, r.completed()),
+  sink.object(
+      "latency_parts_us", "Breakdown of latency_us/completed; the components add up to it.", [&] {
+        sink.members_called(title);
+        sink.object("all", "Means over all completed requests.",
+                    [&] { describe_latency_breakdown(operation_record.parts, 0, sink); });
+        sink.object("slowest_1_percent",
+                    "Means over the slowest 1% of completed requests (tail latency).",
+                    [&] { describe_latency_breakdown(operation_record.parts, 0.99, sink); });
+      });
+  sink.number("partitions_touched",
+              mean(operation_record.partitions_touched, operation_record.completed()),
               "Fan-out: mean number of partitions touched per completed request.");
   sink.called(fmt::format("the number of partitions touched per {}", labels.one),
               title + " partitions");
-  sink.number("attempts", mean(r.attempts, r.completed() + r.failed()),
-              "Mean attempts per finished request.");
+  sink.number(
+      "attempts",
+      mean(operation_record.attempts, operation_record.completed() + operation_record.failed()),
+      "Mean attempts per finished request.");
 }
 
 KaplanMeier latency_distribution_of(const OperationRecord& record, Time end) {

@@ -128,8 +128,8 @@ std::vector<MoveReason> largest_migration_flows(std::vector<MoveReason> reasons)
 
 }  // namespace
 
-void describe_consistency(const SystemReport& s, MetricSink& sink) {
-  const std::vector<WriteVisibility::Bucket> counts = s.visibility.buckets();
+void describe_consistency(const SystemReport& system_report, MetricSink& sink) {
+  const std::vector<WriteVisibility::Bucket> counts = system_report.visibility.buckets();
   const std::vector<WriteVisibility::Bucket> pools = isotonic_fit(counts);
   sink.object(
       "t_visibility",
@@ -162,41 +162,44 @@ void describe_consistency(const SystemReport& s, MetricSink& sink) {
             "Rows [from, to, reads, saw]: `reads` reads started in [from, to) us after the latest "
             "acknowledged write of their key, and `saw` of them returned that write.");
   sink.integer(
-      "session_reads", s.session_reads,
+      "session_reads", system_report.session_reads,
       "Reads of a key that the same session had read before; 0 unless observe_sessions is set.");
-  sink.integer("monotonic_violations", s.monotonic_violations,
+  sink.integer("monotonic_violations", system_report.monotonic_violations,
                "Monotonic read violations: session reads that returned an older version than a "
                "previous read.");
-  sink.number("monotonic_violation_fraction", ratio(s.monotonic_violations, s.session_reads),
+  sink.number("monotonic_violation_fraction",
+              ratio(system_report.monotonic_violations, system_report.session_reads),
               "Fraction of session reads that violated monotonic reads.", kFraction);
 }
 
-void describe_repairs(const RepairReport& r, MetricSink& sink) {
+void describe_repairs(const RepairReport& repairs, MetricSink& sink) {
   const auto bytes = [](Bytes b) { return static_cast<std::uint64_t>(b.count); };
   sink.object("read_repair", "Read repair.", [&] {
-    sink.integer("differed", r.reads_that_differed,
+    sink.integer("differed", repairs.reads_that_differed,
                  "Reads whose replicas returned different versions, including late responses.");
-    sink.integer("copies_mended", r.read_repairs, "Replicas updated by read repair.");
+    sink.integer("copies_mended", repairs.read_repairs, "Replicas updated by read repair.");
   });
   sink.object("hints", "Hinted handoff: writes stored for replicas that were down.", [&] {
-    sink.integer("stored", r.hints_stored, "Hints stored on fallback nodes.");
+    sink.integer("stored", repairs.hints_stored, "Hints stored on fallback nodes.");
     sink.called("the number of hints", "", "hints");
-    sink.integer("delivered", r.hints_delivered, "Hints delivered to their target replica.");
-    sink.integer("expired", r.hints_expired,
+    sink.integer("delivered", repairs.hints_delivered, "Hints delivered to their target replica.");
+    sink.integer("expired", repairs.hints_expired,
                  "Hints not stored because the replica was down longer than the hint window, or "
                  "dropped because it left the cluster.");
-    sink.integer("lost", r.hints_lost, "Hints lost with the disk of the node that stored them.");
-    sink.integer("waiting", r.hints_waiting, "Undelivered hints at the end of the run.");
-    sink.integer("waiting_bytes", bytes(r.hint_bytes_waiting), "Size of the undelivered hints.");
-    sink.integer("most_waiting", r.most_hints_waiting, "Peak hint backlog.");
+    sink.integer("lost", repairs.hints_lost,
+                 "Hints lost with the disk of the node that stored them.");
+    sink.integer("waiting", repairs.hints_waiting, "Undelivered hints at the end of the run.");
+    sink.integer("waiting_bytes", bytes(repairs.hint_bytes_waiting),
+                 "Size of the undelivered hints.");
+    sink.integer("most_waiting", repairs.most_hints_waiting, "Peak hint backlog.");
   });
   sink.object("anti_entropy", "Anti-entropy repair by Merkle tree comparison.", [&] {
-    sink.integer("exchanges", r.exchanges, "Tree comparisons between two replicas.");
-    sink.integer("skipped", r.exchanges_skipped,
+    sink.integer("exchanges", repairs.exchanges, "Tree comparisons between two replicas.");
+    sink.integer("skipped", repairs.exchanges_skipped,
                  "Comparisons abandoned because a replica was down or a message was lost.");
-    sink.integer("leaves_differed", r.leaves_differed, "Merkle tree leaves that differed.");
-    sink.integer("copies_mended", r.keys_mended, "Replicas updated to a newer version.");
-    sink.integer("bytes", bytes(r.exchange_bytes), "Bytes of hashes and rows sent.");
+    sink.integer("leaves_differed", repairs.leaves_differed, "Merkle tree leaves that differed.");
+    sink.integer("copies_mended", repairs.keys_mended, "Replicas updated to a newer version.");
+    sink.integer("bytes", bytes(repairs.exchange_bytes), "Bytes of hashes and rows sent.");
   });
 }
 
@@ -272,7 +275,7 @@ void describe_rebalance(const MetricsInput& input, MetricSink& sink) {
   sink.number("least_over_all", all.least_fraction,
               "Lower bound on keys_moved_over_all for any placement under the same changes.");
   describe_rebalance_data_movement(all, sink);
-  sink.number("duration_s", total_rebalance_s(done, recorder.end()),
+  sink.number("duration_s", total_rebalance_s(done, recorder.run_end_time()),
               "Total duration of all rebalance operations; infinite if an unfinished one has "
               "already lasted longer than every finished one.",
               kLatency);
@@ -293,7 +296,7 @@ void describe_rebalance(const MetricsInput& input, MetricSink& sink) {
       "operations", indices, "The first 100 rebalance operations, by start time.",
       [&](std::size_t i) {
         const RebalanceOperation o = i < done.size() ? done[i] : RebalanceOperation{};
-        const Time end = o.finished ? o.end : recorder.end();
+        const Time end = o.finished ? o.end : recorder.run_end_time();
         sink.text("cause", o.cause, "The change that triggered the operation.");
         sink.text("planner", o.planner, "The planner that chose the moves.");
         sink.number("start_s", seconds(o.start - kStart), "Start time.");

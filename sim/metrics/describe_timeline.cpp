@@ -18,7 +18,7 @@ void describe_timeline_columns(const Timeline& timeline, std::size_t first_opera
   std::vector<double> p50;
   std::vector<double> p99;
   std::uint64_t present = 0;
-  for (std::size_t row = 0; row < timeline.rows(); ++row) {
+  for (std::size_t row = 0; row < timeline.interval_count(); ++row) {
     Timeline::Cell sum;
     for (std::size_t o = first_operation; o < end_operation; ++o) {
       const Timeline::Cell& c = timeline.at(row, OperationId{static_cast<std::uint8_t>(o)});
@@ -56,13 +56,13 @@ void describe_timeline_columns(const Timeline& timeline, std::size_t first_opera
 
 void describe_timeline(const Recorder& recorder, MetricSink& sink) {
   const Timeline& t = recorder.timeline();
-  sink.number("interval_s", seconds(t.interval()),
+  sink.number("interval_s", seconds(t.interval_duration()),
               "Length of an interval; it doubles when a run would have more than 400.");
   std::vector<double> start_s;
   std::vector<double> largest;
   std::vector<double> mean;
-  for (std::size_t row = 0; row < t.rows(); ++row) {
-    start_s.push_back(seconds(t.interval()) * static_cast<double>(row));
+  for (std::size_t row = 0; row < t.interval_count(); ++row) {
+    start_s.push_back(seconds(t.interval_duration()) * static_cast<double>(row));
     largest.push_back(t.max_node_utilization(row).value_or(kUnknown));
     mean.push_back(t.mean_node_utilization(row).value_or(kUnknown));
   }
@@ -88,30 +88,30 @@ void describe_heatmap(const Heatmap& heatmap, MetricSink& sink) {
   Heatmap map = heatmap;
   const auto digits = [&] {
     std::size_t n = 0;
-    for (std::size_t c = 0; c < map.columns(); ++c) {
+    for (std::size_t c = 0; c < map.column_count(); ++c) {
       for (const std::uint32_t v : map.column(c)) n += 1 + std::to_string(v).size();
     }
     return n;
   };
   // Merge adjacent columns while the heat map is too large as text or too sparse.
   double requests = 0;
-  for (std::size_t c = 0; c < map.columns(); ++c) {
+  for (std::size_t c = 0; c < map.column_count(); ++c) {
     for (const std::uint32_t v : map.column(c)) requests += v;
   }
-  while (map.columns() >= 2 * kMinColumns &&
+  while (map.column_count() >= 2 * kMinColumns &&
          (digits() > kMaxTextBytes ||
-          requests < 2 * static_cast<double>(map.columns() * map.rows()))) {
+          requests < 2 * static_cast<double>(map.column_count() * map.row_count()))) {
     map.merge_column_pairs();
   }
   sink.number("column_s", seconds(map.column_duration()),
               "Time span of a column; the first starts at 0.");
-  sink.integer("rows", map.rows(),
+  sink.integer("rows", map.row_count(),
                "Number of rows: equal ranges of the ordered key space or, for a trace, ranges with "
                "equally many keys.");
-  sink.integer("columns", map.columns(), "Number of columns (time intervals), at most 400.");
-  std::vector<std::vector<double>> cells(map.rows(), std::vector<double>(map.columns()));
-  for (std::size_t c = 0; c < map.columns(); ++c) {
-    for (std::size_t r = 0; r < map.rows(); ++r) cells[r][c] = map.column(c)[r];
+  sink.integer("columns", map.column_count(), "Number of columns (time intervals), at most 400.");
+  std::vector<std::vector<double>> cells(map.row_count(), std::vector<double>(map.column_count()));
+  for (std::size_t c = 0; c < map.column_count(); ++c) {
+    for (std::size_t r = 0; r < map.row_count(); ++r) cells[r][c] = map.column(c)[r];
   }
   sink.rows("requests", cells,
             "Request counts: one row per key range, lowest first, with one entry per column.");

@@ -32,7 +32,7 @@ void HeavyHitters::clear() {
 
 // The low bits of the hash select the slot. The high bits are stored as a tag, which rejects most
 // mismatches without loading the counter.
-std::size_t HeavyHitters::find_slot(std::uint64_t hash) const {
+std::size_t HeavyHitters::find_hash_table_slot(std::uint64_t hash) const {
   const auto tag = static_cast<std::uint32_t>(hash >> 32);
   std::size_t at = hash & mask_;
   while (slots_[at].counter != kNone) {
@@ -44,8 +44,8 @@ std::size_t HeavyHitters::find_slot(std::uint64_t hash) const {
 
 // Linear probing without tombstones: later entries shift back to fill the hole (Knuth, 6.4,
 // algorithm R).
-void HeavyHitters::erase_slot(std::uint64_t hash) {
-  std::size_t hole = find_slot(hash);
+void HeavyHitters::erase_hash_table_slot(std::uint64_t hash) {
+  std::size_t hole = find_hash_table_slot(hash);
   for (std::size_t at = (hole + 1) & mask_; slots_[at].counter != kNone; at = (at + 1) & mask_) {
     const std::size_t home = counters_[slots_[at].counter].key.hash & mask_;
     if (((at - home) & mask_) >= ((at - hole) & mask_)) {
@@ -58,10 +58,10 @@ void HeavyHitters::erase_slot(std::uint64_t hash) {
 
 std::uint32_t HeavyHitters::add(const Key& key) {
   ++total_;
-  std::size_t at = find_slot(key.hash);
+  std::size_t at = find_hash_table_slot(key.hash);
   if (slots_[at].counter != kNone) {
     const Index counter = slots_[at].counter;
-    increment(counter);
+    increment_counter(counter);
     return counter;
   }
   Index counter{};
@@ -69,23 +69,23 @@ std::uint32_t HeavyHitters::add(const Key& key) {
     counter = used_++;
     counters_[counter] = {.key = key};
     if (min_bucket_ == kNone || buckets_[min_bucket_].count != 1)
-      min_bucket_ = insert_bucket(1, kNone);
+      min_bucket_ = insert_count_bucket(1, kNone);
     link_to_bucket(counter, min_bucket_);
   } else {
     // Evict a key with the minimum count. The new key inherits that count, which becomes its error
     // bound.
     counter = buckets_[min_bucket_].first;
-    erase_slot(counters_[counter].key.hash);
-    at = find_slot(key.hash);
+    erase_hash_table_slot(counters_[counter].key.hash);
+    at = find_hash_table_slot(key.hash);
     counters_[counter].key = key;
     counters_[counter].error = buckets_[min_bucket_].count;
-    increment(counter);
+    increment_counter(counter);
   }
   slots_[at] = {static_cast<std::uint32_t>(key.hash >> 32), counter};
   return counter;
 }
 
-void HeavyHitters::increment(Index counter_index) {
+void HeavyHitters::increment_counter(Index counter_index) {
   const Index from = counters_[counter_index].bucket;
   const std::uint64_t count = buckets_[from].count + 1;
   Index to = buckets_[from].next;
@@ -96,7 +96,7 @@ void HeavyHitters::increment(Index counter_index) {
       buckets_[from].count = count;
       return;
     }
-    to = insert_bucket(count, from);
+    to = insert_count_bucket(count, from);
   }
   unlink_from_bucket(counter_index);
   link_to_bucket(counter_index, to);
@@ -122,7 +122,7 @@ void HeavyHitters::link_to_bucket(Index counter_index, Index bucket) {
   buckets_[bucket].first = counter_index;
 }
 
-HeavyHitters::Index HeavyHitters::insert_bucket(std::uint64_t count, Index after) {
+HeavyHitters::Index HeavyHitters::insert_count_bucket(std::uint64_t count, Index after) {
   const Index made = free_buckets_;
   SHARDSIM_CHECK(made != kNone, "at most one bucket per counter, plus one spare");
   free_buckets_ = buckets_[made].next;
@@ -146,13 +146,13 @@ void HeavyHitters::free_bucket_if_empty(Index bucket) {
   free_buckets_ = bucket;
 }
 
-std::vector<HeavyHitters::Hitter> HeavyHitters::top(std::size_t k) const {
+std::vector<HeavyHitters::Hitter> HeavyHitters::most_frequent_keys(std::size_t key_count) const {
   std::vector<Hitter> all;
-  top(k, all);
+  most_frequent_keys(key_count, all);
   return all;
 }
 
-void HeavyHitters::top(std::size_t k, std::vector<Hitter>& all) const {
+void HeavyHitters::most_frequent_keys(std::size_t key_count, std::vector<Hitter>& all) const {
   all.clear();
   all.reserve(used_);
   for (Index i = 0; i < used_; ++i) {
@@ -162,7 +162,7 @@ void HeavyHitters::top(std::size_t k, std::vector<Hitter>& all) const {
   std::ranges::sort(all, [](const Hitter& a, const Hitter& b) {
     return a.count != b.count ? a.count > b.count : a.key.hash < b.key.hash;
   });
-  if (all.size() > k) all.resize(k);
+  if (all.size() > key_count) all.resize(key_count);
 }
 
 }  // namespace shardsim

@@ -22,7 +22,7 @@ class HeavyHitters {
   std::uint32_t add(const Key& key);
   /// Resets all key counts of the sketch, without allocating.
   void clear();
-  std::uint64_t total() const { return total_; }
+  std::uint64_t total_count() const { return total_; }
   std::size_t capacity() const { return capacity_; }
 
   struct Hitter {
@@ -30,10 +30,15 @@ class HeavyHitters {
     std::uint64_t count{};  ///< estimated occurrences; never below the true count
     std::uint64_t error{};  ///< maximum overestimate of `count`
   };
-  /// The `k` keys with the largest counts, largest first; ties by hash.
-  std::vector<Hitter> top(std::size_t k) const;
-  /// As top(k), but reuses the storage of `into` to avoid allocation.
-  void top(std::size_t k, std::vector<Hitter>& into) const;
+  /// The `key_count` keys with the largest counts, largest first; ties by hash.
+  std::vector<Hitter> most_frequent_keys(std::size_t key_count) const;
+  /// As most_frequent_keys(k), but reuses the storage of `into` to avoid allocation.
+  void most_frequent_keys(std::size_t key_count, std::vector<Hitter>& into) const;
+
+  // Compatibility aliases.
+  std::vector<Hitter> top(std::size_t k) const { return most_frequent_keys(k); }
+  void top(std::size_t k, std::vector<Hitter>& into) const { most_frequent_keys(k, into); }
+  std::uint64_t total() const { return total_count(); }
 
  private:
   using Index = std::uint32_t;
@@ -58,12 +63,12 @@ class HeavyHitters {
   };
 
   /// The index of the key's hash table slot, or of the empty slot for inserting the key.
-  std::size_t find_slot(std::uint64_t hash) const;
-  void erase_slot(std::uint64_t hash);
-  void increment(Index counter_index);
+  std::size_t find_hash_table_slot(std::uint64_t hash) const;
+  void erase_hash_table_slot(std::uint64_t hash);
+  void increment_counter(Index counter_index);
   void unlink_from_bucket(Index counter_index);
   void link_to_bucket(Index counter_index, Index bucket);
-  Index insert_bucket(std::uint64_t count, Index after);
+  Index insert_count_bucket(std::uint64_t count, Index after);
   void free_bucket_if_empty(Index bucket);
 
   std::size_t capacity_;

@@ -20,8 +20,8 @@ namespace {
 class CumulativeScaler {
  public:
   explicit CumulativeScaler(double weight) : weight_(weight) {}
-  std::uint64_t scale_next_count(std::uint64_t n) {
-    total_ += n;
+  std::uint64_t scale_next_count(std::uint64_t bucket_count) {
+    total_ += bucket_count;
     const auto sum =
         static_cast<std::uint64_t>(std::llround(static_cast<double>(total_) * weight_));
     return sum - std::exchange(scaled_total_, sum);

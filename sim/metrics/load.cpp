@@ -13,8 +13,8 @@ struct Entry {
   std::size_t index{};
 };
 
-double nearest_rank_quantile(const std::vector<Entry>& ascending, double q) {
-  const double rank = std::ceil(q * static_cast<double>(ascending.size()) - 1e-9);
+double nearest_rank_quantile(const std::vector<Entry>& ascending, double quantile) {
+  const double rank = std::ceil(quantile * static_cast<double>(ascending.size()) - 1e-9);
   return ascending[static_cast<std::size_t>(std::max(1.0, rank)) - 1].x;
 }
 

@@ -143,7 +143,8 @@ class MetricSink {
 
  protected:
   enum class Shape : std::uint8_t { object, map, list };
-  virtual void open(Shape shape, std::string_view name, std::string_view meaning) = 0;
+  virtual void open(Shape container_shape, std::string_view container_name,
+                    std::string_view description) = 0;
   virtual void close() = 0;
   /// Marks the last emitted object as optional.
   virtual void may_be_missing() {}

@@ -88,10 +88,10 @@ void JsonSink::begin_json_member(std::string_view name) {
   text_ += json_string_text(name) + ": ";
 }
 
-void JsonSink::open(Shape shape, std::string_view name, std::string_view) {
-  if (!levels_.empty()) begin_json_member(name);
-  text_ += shape == Shape::list ? '[' : '{';
-  levels_.push_back({.shape = shape});
+void JsonSink::open(Shape container_shape, std::string_view container_name, std::string_view) {
+  if (!levels_.empty()) begin_json_member(container_name);
+  text_ += container_shape == Shape::list ? '[' : '{';
+  levels_.push_back({.shape = container_shape});
 }
 
 void JsonSink::close() {
@@ -104,40 +104,43 @@ void JsonSink::close() {
   text_ += level.shape == Shape::list ? ']' : '}';
 }
 
-void JsonSink::integer(std::string_view metric_name, std::uint64_t value, std::string_view) {
+void JsonSink::integer(std::string_view metric_name, std::uint64_t value,
+                       std::string_view /*description*/) {
   begin_json_member(metric_name);
   text_ += fmt::format("{}", value);
 }
 
-void JsonSink::number(std::string_view metric_name, double value, std::string_view, Range<double>) {
+void JsonSink::number(std::string_view metric_name, double value, std::string_view /*description*/,
+                      Range<double> /*range*/) {
   begin_json_member(metric_name);
   text_ += format_json_number(value);
 }
 
-void JsonSink::text(std::string_view metric_name, std::string_view value, std::string_view) {
+void JsonSink::text(std::string_view metric_name, std::string_view value,
+                    std::string_view /*description*/) {
   begin_json_member(metric_name);
   text_ += json_string_text(value);
 }
 
-void JsonSink::flag(std::string_view metric_name, bool value, std::string_view) {
+void JsonSink::flag(std::string_view metric_name, bool value, std::string_view /*description*/) {
   begin_json_member(metric_name);
   text_ += value ? "true" : "false";
 }
 
 void JsonSink::numbers(std::string_view metric_name, const std::vector<double>& values,
-                       std::string_view, Range<double>) {
+                       std::string_view /*description*/, Range<double> /*range*/) {
   begin_json_member(metric_name);
   text_ += format_inline_json_list(values, format_json_number);
 }
 
 void JsonSink::integers(std::string_view metric_name, const std::vector<std::uint64_t>& values,
-                        std::string_view) {
+                        std::string_view /*description*/) {
   begin_json_member(metric_name);
   text_ += format_inline_json_list(values, [](std::uint64_t v) { return fmt::format("{}", v); });
 }
 
 void JsonSink::rows(std::string_view metric_name, const std::vector<std::vector<double>>& values,
-                    std::string_view) {
+                    std::string_view /*description*/) {
   const auto row_text = [](const std::vector<double>& row) {
     return format_inline_json_list(row, cell_text);
   };
@@ -154,8 +157,9 @@ void JsonSink::rows(std::string_view metric_name, const std::vector<std::vector<
   close();
 }
 
-void NamesSink::open(Shape shape, std::string_view name, std::string_view) {
-  path_.emplace_back(name.empty() && shape == Shape::object ? "<index>" : name);
+void NamesSink::open(Shape container_shape, std::string_view container_name, std::string_view) {
+  path_.emplace_back(container_name.empty() && container_shape == Shape::object ? "<index>"
+                                                                                : container_name);
 }
 
 void NamesSink::close() {
@@ -179,7 +183,7 @@ void NamesSink::members_called(std::string_view title_prefix, std::string_view p
 /// The default title of a metric: the prefix from the innermost members_called(), followed by the
 /// path below that object, as in "node hottest <index> load". Without a prefix, it is the metric's
 /// name.
-std::string NamesSink::default_title(std::string_view name) const {
+std::string NamesSink::default_column_title(std::string_view name) const {
   std::string title;
   if (!labels_.empty() && !labels_.back().title.empty()) {
     title = labels_.back().title + " ";
@@ -192,7 +196,7 @@ std::string NamesSink::default_title(std::string_view name) const {
 
 void NamesSink::add_metric_name(std::string_view name, std::string_view default_unit,
                                 std::string_view description, Range<double> range) {
-  std::string title = default_title(name);
+  std::string title = default_column_title(name);
   path_.emplace_back(name);
   std::string pointer;
   for (const std::string& part : path_) pointer += "/" + part;
@@ -202,9 +206,9 @@ void NamesSink::add_metric_name(std::string_view name, std::string_view default_
   path_.pop_back();
 }
 
-void RowSink::open(Shape shape, std::string_view name, std::string_view) {
-  if (shape != Shape::object || in_lists_ > 0) ++in_lists_;
-  path_.emplace_back(name);
+void RowSink::open(Shape container_shape, std::string_view container_name, std::string_view) {
+  if (container_shape != Shape::object || in_lists_ > 0) ++in_lists_;
+  path_.emplace_back(container_name);
 }
 
 void RowSink::close() {
@@ -220,16 +224,19 @@ void RowSink::add_cell(std::string_view name, std::string cell) {
   cells.push_back(std::move(cell));
 }
 
-void RowSink::integer(std::string_view metric_name, std::uint64_t value, std::string_view) {
+void RowSink::integer(std::string_view metric_name, std::uint64_t value,
+                      std::string_view /*description*/) {
   add_cell(metric_name, fmt::format("{}", value));
 }
-void RowSink::number(std::string_view metric_name, double value, std::string_view, Range<double>) {
+void RowSink::number(std::string_view metric_name, double value, std::string_view /*description*/,
+                     Range<double> /*range*/) {
   add_cell(metric_name, std::isnan(value) ? std::string() : number_text(value));
 }
-void RowSink::text(std::string_view metric_name, std::string_view value, std::string_view) {
+void RowSink::text(std::string_view metric_name, std::string_view value,
+                   std::string_view /*description*/) {
   add_cell(metric_name, std::string(value));
 }
-void RowSink::flag(std::string_view metric_name, bool value, std::string_view) {
+void RowSink::flag(std::string_view metric_name, bool value, std::string_view /*description*/) {
   add_cell(metric_name, value ? "true" : "false");
 }
 

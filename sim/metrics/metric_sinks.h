@@ -20,19 +20,23 @@ class JsonSink final : public MetricSink {
     return std::move(text_);
   }
 
-  void integer(std::string_view metric_name, std::uint64_t value, std::string_view) override;
-  void number(std::string_view metric_name, double value, std::string_view, Range<double>) override;
-  void text(std::string_view metric_name, std::string_view value, std::string_view) override;
-  void flag(std::string_view metric_name, bool value, std::string_view) override;
-  void numbers(std::string_view metric_name, const std::vector<double>& values, std::string_view,
-               Range<double>) override;
+  void integer(std::string_view metric_name, std::uint64_t value,
+               std::string_view /*description*/) override;
+  void number(std::string_view metric_name, double value, std::string_view /*description*/,
+              Range<double> /*range*/) override;
+  void text(std::string_view metric_name, std::string_view value,
+            std::string_view /*description*/) override;
+  void flag(std::string_view metric_name, bool value, std::string_view /*description*/) override;
+  void numbers(std::string_view metric_name, const std::vector<double>& values,
+               std::string_view /*description*/, Range<double> /*range*/) override;
   void integers(std::string_view metric_name, const std::vector<std::uint64_t>& values,
-                std::string_view) override;
+                std::string_view /*description*/) override;
   void rows(std::string_view metric_name, const std::vector<std::vector<double>>& values,
-            std::string_view) override;
+            std::string_view /*description*/) override;
 
  private:
-  void open(Shape shape, std::string_view name, std::string_view meaning) override;
+  void open(Shape container_shape, std::string_view container_name,
+            std::string_view description) override;
   void close() override;
   /// Begins a member of an object: writes the comma, the line break and the key.
   void begin_json_member(std::string_view name);
@@ -50,30 +54,32 @@ class NamesSink final : public MetricSink {
  public:
   std::vector<MetricName> take() { return std::move(names_); }
 
-  void integer(std::string_view metric_name, std::uint64_t, std::string_view description) override {
+  void integer(std::string_view metric_name, std::uint64_t /*value*/,
+               std::string_view description) override {
     add_metric_name(metric_name, "count", description);
   }
-  void number(std::string_view metric_name, double, std::string_view description,
+  void number(std::string_view metric_name, double /*value*/, std::string_view description,
               Range<double> range) override {
     // sampled or estimated counts, which may be fractional
     const bool keys = metric_name == "keys" || metric_name == "keys_moved";
     add_metric_name(metric_name, keys ? "count" : "ratio", description, range);
   }
-  void text(std::string_view metric_name, std::string_view, std::string_view description) override {
+  void text(std::string_view metric_name, std::string_view /*value*/,
+            std::string_view description) override {
     add_metric_name(metric_name, "text", description);
   }
-  void flag(std::string_view metric_name, bool, std::string_view description) override {
+  void flag(std::string_view metric_name, bool /*value*/, std::string_view description) override {
     add_metric_name(metric_name, "flag", description);
   }
-  void numbers(std::string_view metric_name, const std::vector<double>&,
+  void numbers(std::string_view metric_name, const std::vector<double>& /*values*/,
                std::string_view description, Range<double> range) override {
     add_metric_name(metric_name, "ratio", description, range);
   }
-  void integers(std::string_view metric_name, const std::vector<std::uint64_t>&,
+  void integers(std::string_view metric_name, const std::vector<std::uint64_t>& /*values*/,
                 std::string_view description) override {
     add_metric_name(metric_name, "count", description);
   }
-  void rows(std::string_view metric_name, const std::vector<std::vector<double>>&,
+  void rows(std::string_view metric_name, const std::vector<std::vector<double>>& /*matrix_rows*/,
             std::string_view description) override {
     add_metric_name(metric_name, "count", description);
   }
@@ -88,12 +94,13 @@ class NamesSink final : public MetricSink {
   void members_called(std::string_view title_prefix, std::string_view prose_label_suffix) override;
 
  private:
-  void open(Shape shape, std::string_view name, std::string_view meaning) override;
+  void open(Shape container_shape, std::string_view container_name,
+            std::string_view description) override;
   void close() override;
   bool one_sample() const override { return true; }
   void add_metric_name(std::string_view name, std::string_view default_unit,
                        std::string_view description, Range<double> range = {});
-  std::string default_title(std::string_view name) const;
+  std::string default_column_title(std::string_view name) const;
   /// The title prefix and label suffix for the metrics of an open object; see members_called().
   struct Labels {
     std::size_t depth{};  ///< size of path_ when the labels were set
@@ -112,17 +119,24 @@ class RowSink final : public MetricSink {
   std::vector<std::string> columns;
   std::vector<std::string> cells;
 
-  void integer(std::string_view metric_name, std::uint64_t value, std::string_view) override;
-  void number(std::string_view metric_name, double value, std::string_view, Range<double>) override;
-  void text(std::string_view metric_name, std::string_view value, std::string_view) override;
-  void flag(std::string_view metric_name, bool value, std::string_view) override;
-  void numbers(std::string_view, const std::vector<double>&, std::string_view,
-               Range<double>) override {}
-  void integers(std::string_view, const std::vector<std::uint64_t>&, std::string_view) override {}
-  void rows(std::string_view, const std::vector<std::vector<double>>&, std::string_view) override {}
+  void integer(std::string_view metric_name, std::uint64_t value,
+               std::string_view /*description*/) override;
+  void number(std::string_view metric_name, double value, std::string_view /*description*/,
+              Range<double> /*range*/) override;
+  void text(std::string_view metric_name, std::string_view value,
+            std::string_view /*description*/) override;
+  void flag(std::string_view metric_name, bool value, std::string_view /*description*/) override;
+  void numbers(std::string_view /*metric_name*/, const std::vector<double>& /*values*/,
+               std::string_view /*description*/, Range<double> /*range*/) override {}
+  void integers(std::string_view /*metric_name*/, const std::vector<std::uint64_t>& /*values*/,
+                std::string_view /*description*/) override {}
+  void rows(std::string_view /*metric_name*/,
+            const std::vector<std::vector<double>>& /*matrix_rows*/,
+            std::string_view /*description*/) override {}
 
  private:
-  void open(Shape shape, std::string_view name, std::string_view meaning) override;
+  void open(Shape container_shape, std::string_view container_name,
+            std::string_view description) override;
   void close() override;
   void add_cell(std::string_view name, std::string cell);
   std::vector<std::string> path_;

@@ -43,12 +43,12 @@ void move_column_to_end(CsvTable& table, std::string_view name) {
   std::ranges::for_each(table.rows, rotate);
 }
 
-CsvTable operations_csv(const Recorder& r) {
+CsvTable operations_csv(const Recorder& recorder) {
   CsvTable table{.name = "operations"};
-  for (std::size_t i = 0; i < r.operation_count(); ++i) {
+  for (std::size_t i = 0; i < recorder.operation_count(); ++i) {
     add_row_of_metrics(table, [&](MetricSink& sink) {
-      sink.text("operation", r.setup().operations[i], "");
-      describe_operation(r.operation(operation_id_from_index(i)), r, sink);
+      sink.text("operation", recorder.setup().operations[i], "");
+      describe_operation(recorder.operation(operation_id_from_index(i)), recorder, sink);
     });
   }
   // Released columns keep their positions.
@@ -90,16 +90,16 @@ CsvTable nodes_csv(const MetricsInput& input) {
 }
 
 // The timeline as a table, with a row for each interval and operation.
-CsvTable timeline_csv(const Recorder& r) {
+CsvTable timeline_csv(const Recorder& recorder) {
   CsvTable table{.name = "timeline"};
-  const Timeline& t = r.timeline();
+  const Timeline& t = recorder.timeline();
   const auto share = [](std::optional<double> u) { return u ? number_text(*u) : std::string(); };
-  for (std::size_t row = 0; row < t.rows(); ++row) {
+  for (std::size_t row = 0; row < t.interval_count(); ++row) {
     for (std::size_t o = 0; o < t.operation_count(); ++o) {
       const Timeline::Cell& c = t.at(row, operation_id_from_index(o));
       add_row_of_metrics(table, [&](MetricSink& sink) {
-        sink.number("start_s", seconds(t.interval()) * static_cast<double>(row), "");
-        sink.text("operation", r.setup().operations[o], "");
+        sink.number("start_s", seconds(t.interval_duration()) * static_cast<double>(row), "");
+        sink.text("operation", recorder.setup().operations[o], "");
         sink.integer("offered", c.offered, "");
         sink.integer("completed", c.completed, "");
         sink.integer("failed", c.failed, "");
@@ -115,7 +115,7 @@ CsvTable timeline_csv(const Recorder& r) {
   return table;
 }
 
-CsvTable histogram_csv(const Recorder& r) {
+CsvTable histogram_csv(const Recorder& recorder) {
   CsvTable table{.name = "histogram"};
   const auto add = [&](const std::string& name, const Histogram::Bucket& b) {
     add_row_of_metrics(table, [&](MetricSink& sink) {
@@ -127,9 +127,10 @@ CsvTable histogram_csv(const Recorder& r) {
   };
   add("", {});  // Dummy row, so that the header exists even if no request completed.
   table.rows.clear();
-  for (std::size_t o = 0; o < r.operation_count(); ++o) {
-    for (const Histogram::Bucket& b : r.operation(operation_id_from_index(o)).latency.buckets()) {
-      add(r.setup().operations[o], b);
+  for (std::size_t o = 0; o < recorder.operation_count(); ++o) {
+    for (const Histogram::Bucket& b :
+         recorder.operation(operation_id_from_index(o)).latency.buckets()) {
+      add(recorder.setup().operations[o], b);
     }
   }
   return table;

@@ -16,35 +16,37 @@ using Json = nlohmann::ordered_json;
 
 /// Builds a JSON Schema from the description of metrics. Every key is required, and no other is
 /// allowed.
-class SchemaSink final : public MetricSink {
+class JsonSchemaSink final : public MetricSink {
  public:
-  SchemaSink() { levels_.push_back({Shape::object, "", object_schema("")}); }
+  JsonSchemaSink() { levels_.push_back({Shape::object, "", object_schema("")}); }
   Json take() { return std::move(levels_.front().schema); }
 
-  void integer(std::string_view metric_name, std::uint64_t, std::string_view meaning) override {
+  void integer(std::string_view metric_name, std::uint64_t /*value*/,
+               std::string_view meaning) override {
     add_property(metric_name, {{"type", "integer"}, {"minimum", 0}, {"description", meaning}});
   }
-  void number(std::string_view metric_name, double, std::string_view meaning,
+  void number(std::string_view metric_name, double /*value*/, std::string_view meaning,
               Range<double> range) override {
     Json schema = number_schema(range);
     schema["description"] = meaning;
     add_property(metric_name, schema);
   }
-  void text(std::string_view metric_name, std::string_view, std::string_view meaning) override {
+  void text(std::string_view metric_name, std::string_view /*value*/,
+            std::string_view meaning) override {
     add_property(metric_name, {{"type", "string"}, {"description", meaning}});
   }
-  void flag(std::string_view metric_name, bool, std::string_view meaning) override {
+  void flag(std::string_view metric_name, bool /*value*/, std::string_view meaning) override {
     add_property(metric_name, {{"type", "boolean"}, {"description", meaning}});
   }
-  void numbers(std::string_view metric_name, const std::vector<double>&,
+  void numbers(std::string_view metric_name, const std::vector<double>& /*values*/,
                std::string_view description, Range<double> range) override {
     add_property(metric_name, array_schema_of(number_schema(range), description));
   }
-  void integers(std::string_view metric_name, const std::vector<std::uint64_t>&,
+  void integers(std::string_view metric_name, const std::vector<std::uint64_t>& /*values*/,
                 std::string_view description) override {
     add_property(metric_name, array_schema_of({{"type", "integer"}, {"minimum", 0}}, description));
   }
-  void rows(std::string_view metric_name, const std::vector<std::vector<double>>&,
+  void rows(std::string_view metric_name, const std::vector<std::vector<double>>& /*matrix_rows*/,
             std::string_view description) override {
     const Json row = {{"type", "array"}, {"items", {{"type", "number"}}}};
     add_property(metric_name, array_schema_of(row, description));
@@ -80,11 +82,13 @@ class SchemaSink final : public MetricSink {
     in["properties"][std::string(name)] = schema;
     in["required"].push_back(name);
   }
-  void open(Shape shape, std::string_view name, std::string_view meaning) override {
-    Json schema = shape == Shape::object ? object_schema(meaning)
-                  : shape == Shape::map  ? Json{{"type", "object"}, {"description", meaning}}
-                                         : Json{{"type", "array"}, {"description", meaning}};
-    levels_.push_back({shape, std::string(name), std::move(schema)});
+  void open(Shape container_shape, std::string_view container_name,
+            std::string_view description) override {
+    Json schema = container_shape == Shape::object ? object_schema(description)
+                  : container_shape == Shape::map
+                      ? Json{{"type", "object"}, {"description", description}}
+                      : Json{{"type", "array"}, {"description", description}};
+    levels_.push_back({container_shape, std::string(container_name), std::move(schema)});
   }
   void close() override {
     const Level done = std::move(levels_.back());
@@ -109,7 +113,7 @@ class SchemaSink final : public MetricSink {
 void describe_empty_run(MetricSink& sink) {
   Recorder recorder(
       {.operations = {"operation"}, .timeline_rows = 2, .heatmap_rows = 1, .heatmap_columns = 2});
-  recorder.finish(kStart, {});
+  recorder.finish_recording(kStart, {});
   MetricsInput input;
   input.recorder = &recorder;
   describe_metrics(input, sink);
@@ -126,7 +130,7 @@ std::string metrics_json(const MetricsInput& input) {
 std::string metrics_schema() { return metrics_schema(&describe_empty_run); }
 
 std::string metrics_schema(const std::function<void(MetricSink&)>& describe) {
-  SchemaSink sink;
+  JsonSchemaSink sink;
   describe(sink);
   return json_text(sink.take(), 2);
 }

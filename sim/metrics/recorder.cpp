@@ -103,16 +103,16 @@ void Recorder::resize_node(NodeId node, std::uint32_t servers, double weight) {
 }
 
 // Advances the time integral of the number of requests in the system (for Little's law) to `t`,
-// then applies `change`: +1 for a request that starts, -1 for one that ends.
-inline void Recorder::update_in_flight_integral(Time t, int change) {
+// then applies `in_flight_change`: +1 for a request that starts, -1 for one that ends.
+inline void Recorder::update_in_flight_integral(Time t, int in_flight_change) {
   if (t > area_until_) {
     area_ns_ += static_cast<Wide>(in_system_) * unsigned_ns(t - area_until_);
     area_until_ = t;
-  } else if (change > 0) {
+  } else if (in_flight_change > 0) {
     // The client sent this request late, but it counts from its intended start.
     area_ns_ += unsigned_ns(area_until_ - t);
   }
-  in_system_ += static_cast<std::uint64_t>(static_cast<std::int64_t>(change));
+  in_system_ += static_cast<std::uint64_t>(static_cast<std::int64_t>(in_flight_change));
 }
 
 void Recorder::offered(OperationId operation, const Key& key, Time intended_start) {
@@ -145,7 +145,7 @@ void Recorder::finished(const Attempt& last_attempt, const Reply& reply, Time en
   if (reply.is_success()) {
     r.latency.add(latency, bucket);
     r.service_time.add(end - last_attempt.sent);
-    r.parts.add(LatencyParts::of(last_attempt, reply), bucket);
+    r.parts.add(LatencyParts::from_attempt(last_attempt, reply), bucket);
     r.partitions_touched += reply.partitions_touched;
   } else {
     r.failed_ns += unsigned_ns(latency);
@@ -154,7 +154,7 @@ void Recorder::finished(const Attempt& last_attempt, const Reply& reply, Time en
   update_in_flight_integral(end, -1);
 }
 
-Time Recorder::next_tick(Time now) const {
+Time Recorder::next_counter_poll_time(Time now) const {
   const Time boundary = timeline_.next_interval_boundary(now);
   return now < setup_.measure_from ? std::min(boundary, setup_.measure_from) : boundary;
 }
@@ -189,7 +189,7 @@ void Recorder::poll_node_counters(Time now, std::span<const NodeCounters> nodes)
   }
 }
 
-void Recorder::finish(Time end, std::span<const NodeCounters> nodes) {
+void Recorder::finish_recording(Time end, std::span<const NodeCounters> nodes) {
   poll_node_counters(end, nodes);
   end_ = end;
   if (setup_.sampled) return;
@@ -288,7 +288,7 @@ double Recorder::cpu_saturated_s(NodeId id) const {
 
 LatencyAroundRebalance Recorder::p99_around_rebalance(OperationId operation, Time begun,
                                                       Time ended) const {
-  const Duration interval = timeline_.interval();
+  const Duration interval = timeline_.interval_duration();
   const auto row = [&](Time t) { return static_cast<std::size_t>((t - kStart) / interval); };
   const std::size_t first = row(begun);
   const std::size_t last = std::max(first, row(std::max(begun, ended - 1ns))) + 1;

@@ -31,9 +31,9 @@ class Heatmap {
   Heatmap(std::size_t rows, std::size_t max_columns, Duration width,
           std::span<const std::uint64_t> sample = {});
 
-  void add(const Key& key, Time t) {
-    if (t < first_ || t >= end_) [[unlikely]]
-      select_column_for_time(t);
+  void add(const Key& key, Time request_time) {
+    if (request_time < first_ || request_time >= end_) [[unlikely]]
+      select_column_for_time(request_time);
     __extension__ using Wide = unsigned __int128;
     const auto row = row_starts_.empty()
                          ? static_cast<std::size_t>((static_cast<Wide>(key.position) * rows_) >> 64)
@@ -41,9 +41,9 @@ class Heatmap {
     ++cells_[column_ * rows_ + row];
   }
 
-  std::size_t rows() const { return rows_; }
+  std::size_t row_count() const { return rows_; }
   /// The number of heat map columns (time intervals), up to the last one with a request.
-  std::size_t columns() const { return used_; }
+  std::size_t column_count() const { return used_; }
   Duration column_duration() const { return width_; }  ///< the time that a column spans
   /// The request counts of one time interval, indexed by key range.
   std::span<const std::uint32_t> column(std::size_t column_index) const {
@@ -58,6 +58,8 @@ class Heatmap {
   void complete(const SimulatedPartOf& simulated_part_of) { extrapolate(simulated_part_of); }
   void halve() { merge_column_pairs(); }
   Duration width() const { return column_duration(); }
+  std::size_t rows() const { return row_count(); }
+  std::size_t columns() const { return column_count(); }
 
  private:
   void select_column_for_time(Time t);
@@ -176,7 +178,7 @@ class Recorder final : public RequestLog {
 
   /// When to call poll_node_counters() next: the end of an
   /// interval of the timeline, or of the warm-up.
-  Time next_tick(Time now) const;
+  Time next_counter_poll_time(Time now) const;
   /// Polls the counters of all nodes, indexed by NodeId. The measurement window's counters start at
   /// the first tick at or after measure_from. O(nodes).
   void poll_node_counters(Time now, std::span<const NodeCounters> nodes);
@@ -184,27 +186,28 @@ class Recorder final : public RequestLog {
   /// in [from, to) count. All requests of earlier samples must have ended.
   void begin_sample(Time from, Time to);
   /// In a sampled run, extends the time span of the current sample to the later time `new_end`.
-  void prolong_sample(Time new_end) { to_ = new_end; }
+  void extend_current_sample(Time new_end) { to_ = new_end; }
   /// The number of unfinished requests in the current sample.
   std::uint64_t in_flight() const { return in_system_; }
   struct Sample {
     std::vector<OperationRecord> operations;
     double in_system_ns{};  ///< the integral of the number of requests in the system
   };
-  /// Ends a sample, checks the same invariants as finish(), and returns the sample's counts.
+  /// Ends a sample, checks the same invariants as finish_recording(), and returns the sample's
+  /// counts.
   Sample end_sample_and_take_counts(Time now);
-  /// After finish() in a sampled run: installs `weighted_totals`, the weighted sum of all samples,
-  /// and extrapolates the timeline and the heat map.
+  /// After finish_recording() in a sampled run: installs `weighted_totals`, the weighted sum of all
+  /// samples, and extrapolates the timeline and the heat map.
   void install_extrapolated_totals(Sample weighted_totals,
                                    const SimulatedPartOf& simulated_share_between);
 
   /// Ends the run with a last tick at `end`. Aborts unless offered = completed + failed + in
   /// flight, and unless Little's law holds exactly: the integral of the number of requests in the
   /// system must be the sum of their times in it, in whole nanoseconds (modulo 2^64).
-  void finish(Time end, std::span<const NodeCounters> nodes);
+  void finish_recording(Time end, std::span<const NodeCounters> nodes);
 
   const RecorderSetup& setup() const { return setup_; }
-  Time end() const { return end_; }
+  Time run_end_time() const { return end_; }
   /// The length of the measurement window: from the end of the warm-up to the end of the run.
   Duration measurement_duration() const {
     return end_ > setup_.measure_from ? end_ - setup_.measure_from : 0ns;
@@ -265,6 +268,10 @@ class Recorder final : public RequestLog {
   std::size_t nodes() const { return node_count(); }
   void tick(Time now, std::span<const NodeCounters> nodes) { poll_node_counters(now, nodes); }
   Sample take_sample(Time now) { return end_sample_and_take_counts(now); }
+  Time next_tick(Time now) const { return next_counter_poll_time(now); }
+  void prolong_sample(Time new_end) { extend_current_sample(new_end); }
+  Time end() const { return run_end_time(); }
+  void finish(Time end, std::span<const NodeCounters> nodes) { finish_recording(end, nodes); }
 
  private:
   struct WatchedNode {
@@ -277,7 +284,7 @@ class Recorder final : public RequestLog {
   bool is_in_measurement_window(Time intended_start) const {
     return intended_start >= from_ && intended_start < to_;
   }
-  void update_in_flight_integral(Time t, int change);
+  void update_in_flight_integral(Time t, int in_flight_change);
   void check_invariants() const;
 
   RecorderSetup setup_;

@@ -16,13 +16,13 @@ constexpr double kMinBusyTimeError = 0.005;
 /// The relative resolution of a histogram bucket.
 constexpr double kBucketResolution = 1.0 / latency_buckets::kBucketsPerOctave;
 
-std::uint64_t weighted_count(std::uint64_t n, double weight) {
-  return static_cast<std::uint64_t>(std::llround(static_cast<double>(n) * weight));
+std::uint64_t weighted_count(std::uint64_t sampled_count, double weight) {
+  return static_cast<std::uint64_t>(std::llround(static_cast<double>(sampled_count) * weight));
 }
 
 }  // namespace
 
-Samples::Counts Samples::counts_of(const OperationRecord& record) {
+Samples::Counts Samples::request_counts_of(const OperationRecord& record) {
   Counts counts{.offered = static_cast<double>(record.offered),
                 .failed = static_cast<double>(record.failed()),
                 .latencies = {}};
@@ -42,7 +42,7 @@ void Samples::add(Recorder::Sample sample, double weight, double busy_ns,
   all_.in_system_ns += sample.in_system_ns * weight;
   for (std::size_t i = 0; i < sample.operations.size(); ++i) {
     const OperationRecord& r = sample.operations[i];
-    one.operations.push_back(counts_of(r));
+    one.operations.push_back(request_counts_of(r));
     requests_ += r.offered;
 
     OperationRecord& sum = all_.operations[i];

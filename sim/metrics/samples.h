@@ -29,7 +29,7 @@ class Samples {
     double failed{};
     std::vector<std::pair<std::uint32_t, std::uint32_t>> latencies;  ///< sparse (bucket, count)
   };
-  static Counts counts_of(const OperationRecord& record);
+  static Counts request_counts_of(const OperationRecord& record);
   /// The cumulative counts of every operation at some time within a sample.
   using Snapshot = std::vector<Counts>;
 
@@ -76,6 +76,7 @@ class Samples {
   }
   const Recorder::Sample& all() const { return weighted_sum_of_samples(); }
   std::uint64_t requests() const { return unweighted_request_count(); }
+  static Counts counts_of(const OperationRecord& record) { return request_counts_of(record); }
 
  private:
   struct WeightedSample {

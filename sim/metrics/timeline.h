@@ -58,9 +58,9 @@ class Timeline {
   /// the expected request count and no latencies. In-flight counts are preserved.
   void extrapolate(const SimulatedPartOf& simulated_share_between);
 
-  Duration interval() const { return interval_; }
+  Duration interval_duration() const { return interval_; }
   /// The number of timeline rows (intervals), up to the last one with data.
-  std::size_t rows() const { return used_; }
+  std::size_t interval_count() const { return used_; }
   std::size_t operation_count() const { return operations_; }
   /// The end of the timeline interval that contains `now`. record_utilization() must be called next
   /// at that time.
@@ -111,6 +111,8 @@ class Timeline {
   std::optional<double> mean_utilisation(std::size_t row) const {
     return mean_node_utilization(row);
   }
+  std::size_t rows() const { return interval_count(); }
+  Duration interval() const { return interval_duration(); }
 
  private:
   static constexpr std::size_t kMerged = 8;

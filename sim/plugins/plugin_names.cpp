@@ -17,7 +17,7 @@ constexpr const char* kPlannerSetting = "/store/rebalance/planner";
 constexpr const char* kStrategySetting = "/store/placement/strategy";
 
 /// The planners and placement strategies that the config of one run names.
-std::vector<StrategyChoice> strategy_choices(const JsonValue& config) {
+std::vector<StrategyChoice> strategies_named_in_config(const JsonValue& config) {
   std::vector<StrategyChoice> choices;
   const auto add = [&](PluginKind kind, const std::string& setting) {
     const JsonValue* name = value_at(config, setting);
@@ -38,7 +38,7 @@ std::vector<StrategyChoice> strategy_choices(const JsonValue& config) {
 
 }  // namespace
 
-std::string_view plugin_option(PluginKind kind) {
+std::string_view cli_option_for_plugin_kind(PluginKind kind) {
   return kind == PluginKind::planner ? "--planner" : "--placement";
 }
 
@@ -63,7 +63,7 @@ std::vector<StrategyChoice> registered_plugins(const Registries& registries) {
 }
 
 bool uses_plugin(const JsonValue& config, const StrategyChoice& plugin) {
-  return std::ranges::any_of(strategy_choices(config), [&](const StrategyChoice& c) {
+  return std::ranges::any_of(strategies_named_in_config(config), [&](const StrategyChoice& c) {
     return c.kind == plugin.kind && c.name == plugin.name;
   });
 }
@@ -75,7 +75,7 @@ bool uses_any_plugin(const JsonValue& config, const Registries& registries) {
 
 void suggest_plugin_options(std::vector<Problem>& errors, const JsonValue& config,
                             const Registries& registries, bool is_stored) {
-  for (const StrategyChoice& choice : strategy_choices(config)) {
+  for (const StrategyChoice& choice : strategies_named_in_config(config)) {
     const auto error = std::ranges::find_if(
         errors, [&](const Problem& p) { return is_within(p.setting, choice.setting); });
     if (error == errors.end() || choice.name.empty()) continue;
@@ -84,7 +84,7 @@ void suggest_plugin_options(std::vector<Problem>& errors, const JsonValue& confi
     if (std::ranges::count(known, choice.name) > 0 || (misspelled && !is_stored)) continue;
     (error->instead.empty() ? error->what : error->instead) +=
         fmt::format("{} plug-in needs {} {}=COMMAND", misspelled ? " A" : "; a",
-                    plugin_option(choice.kind), choice.name);
+                    cli_option_for_plugin_kind(choice.kind), choice.name);
   }
 }
 

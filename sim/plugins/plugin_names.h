@@ -15,7 +15,7 @@ namespace shardsim {
 enum class PluginKind : std::uint8_t { planner, placement };
 
 /// The option that adds a plug-in: "--planner" or "--placement".
-std::string_view plugin_option(PluginKind kind);
+std::string_view cli_option_for_plugin_kind(PluginKind kind);
 
 /// The names of all planners, or of all placement strategies, including plug-ins.
 std::vector<std::string> strategy_names(PluginKind kind, const Registries& registries);

@@ -13,9 +13,10 @@ namespace shardsim {
 namespace {
 
 /// Equal ranges of the hash space with listed replicas; the ranges are those of `directory`.
-class ListedPlacement final : public Placement {
+class ReplicaTablePlacement final : public Placement {
  public:
-  explicit ListedPlacement(std::vector<ReplicaSet> replicas) : replicas_(std::move(replicas)) {}
+  explicit ReplicaTablePlacement(std::vector<ReplicaSet> replicas)
+      : replicas_(std::move(replicas)) {}
 
   Located locate(const Key& key) const override {
     const auto partition =
@@ -55,10 +56,11 @@ class PluginPlacementFactory final : public PlacementFactory {
             "Number of equal hash ranges that the plug-in assigns to nodes.", {1, 1u << 18});
   }
   std::unique_ptr<Placement> build(const PlacementInput& input) const override {
-    return std::make_unique<ListedPlacement>(strategy_.request_replica_sets(input, partitions_));
+    return std::make_unique<ReplicaTablePlacement>(
+        strategy_.request_replica_sets(input, partitions_));
   }
-  std::optional<PlacementSize> size(const PlacementInput&) const override {
-    return PlacementSize{partitions_, ListedPlacement::replica_table_memory(partitions_)};
+  std::optional<PlacementSize> size(const PlacementInput& /*input*/) const override {
+    return PlacementSize{partitions_, ReplicaTablePlacement::replica_table_memory(partitions_)};
   }
 
  private:

@@ -17,12 +17,15 @@ class PluginPlacementStrategy {
   explicit PluginPlacementStrategy(Plugin plugin);
 
   /// The entry for Registries::placements, which refers to this object.
-  const PlacementStrategy& entry() const { return entry_; }
+  const PlacementStrategy& registry_entry() const { return entry_; }
 
   /// Requests the replicas of each partition for a membership. Throws PluginError, which names the
   /// epoch and the cause.
   std::vector<ReplicaSet> request_replica_sets(const PlacementInput& input,
                                                std::uint32_t partitions);
+
+  // Compatibility aliases.
+  const PlacementStrategy& entry() const { return registry_entry(); }
 
  private:
   Plugin plugin_;

@@ -44,9 +44,10 @@ bool can_execute_program(const std::string& program) {
 Plugin parse_plugin_option(PluginKind kind, const std::string& text, double timeout_s,
                            const Registries& registries) {
   const auto error = [&](std::string what, std::string instead) {
-    return UsageError(Problem{.what = std::move(what),
-                              .instead = std::move(instead),
-                              .place = fmt::format("{} {}", plugin_option(kind), text)});
+    return UsageError(
+        Problem{.what = std::move(what),
+                .instead = std::move(instead),
+                .place = fmt::format("{} {}", cli_option_for_plugin_kind(kind), text)});
   };
   const std::size_t equals = text.find('=');
   std::string name = text.substr(0, equals);

@@ -77,7 +77,7 @@ std::optional<std::size_t> index_of_first_matching_name(std::string_view space_s
 
 }  // namespace
 
-NameRank rank_name_for_role(std::string_view column_name, const ColumnRole& role) {
+ColumnNameMatch rank_name_for_role(std::string_view column_name, const ColumnRole& role) {
   const NameWords words = split_name_keeping_units(column_name);
   std::span<const std::string> stem{words};
   while (stem.size() > 1 && is_unit_word(stem.back())) stem = stem.first(stem.size() - 1);
@@ -109,7 +109,7 @@ NameRank rank_name_for_role(std::string_view column_name, const ColumnRole& role
   const auto is_part = [&](const NameWords& entry) {
     return !std::ranges::search(words, entry).empty();
   };
-  using Match = NameRank::Match;
+  using Match = ColumnNameMatch::Match;
   if (const auto at = index_of_first_matching_name(role.names, is_whole))
     return {Match::whole, *at, suffix};
   if (const auto at = index_of_first_matching_name(role.parts, is_head))
@@ -149,14 +149,15 @@ ColumnRoles::ColumnRoles(std::string file, const std::vector<std::string>& names
 std::optional<std::size_t> ColumnRoles::assign_role_by_header(const ColumnRole& role,
                                                               const Objection& objection,
                                                               const TieBreaker& breaks_tie) {
-  std::vector<std::pair<NameRank, std::size_t>> claims;
+  std::vector<std::pair<ColumnNameMatch, std::size_t>> claims;
   for (std::size_t i = 0; i < uses_.size(); ++i) {
-    const NameRank rank = is_unassigned(i) ? rank_name_for_role(uses_[i].name, role) : NameRank{};
+    const ColumnNameMatch rank =
+        is_unassigned(i) ? rank_name_for_role(uses_[i].name, role) : ColumnNameMatch{};
     if (!rank) continue;
     const std::string reason = objection ? objection(i) : "";
     if (reason.empty()) {
       claims.emplace_back(rank, i);
-    } else if (uses_[i].note.empty() && rank.match == NameRank::Match::whole) {
+    } else if (uses_[i].note.empty() && rank.match == ColumnNameMatch::Match::whole) {
       uses_[i].note = fmt::format("not the {}: {}", role.label, reason);
     }
   }

@@ -25,7 +25,7 @@ struct ColumnRole {
 };
 
 /// How well a column's name claims a role; lower is better.
-struct NameRank {
+struct ColumnNameMatch {
   /// For identifiers, `head` is a part that ends the name: billing_customer, but not customer_type.
   enum class Match : std::uint8_t { whole, head, part, none };
   Match match{Match::none};
@@ -33,9 +33,9 @@ struct NameRank {
   std::size_t suffix{};  ///< customer_id ranks before customer, and that before customer_name
 
   explicit operator bool() const { return match != Match::none; }
-  auto operator<=>(const NameRank&) const = default;
+  auto operator<=>(const ColumnNameMatch&) const = default;
 };
-NameRank rank_name_for_role(std::string_view column_name, const ColumnRole& role);
+ColumnNameMatch rank_name_for_role(std::string_view column_name, const ColumnRole& role);
 
 /// Whether a name ends in a word such as id, code or number.
 bool has_id_suffix(std::string_view column_name);

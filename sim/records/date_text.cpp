@@ -72,7 +72,7 @@ class DateReader {
               : std::string_view{" ,-/.:_"}.find(c) != std::string_view::npos && at_++ > 0;
       if (!known) return {};
     }
-    return assemble_date();
+    return date_from_parsed_parts();
   }
 
  private:
@@ -196,7 +196,7 @@ class DateReader {
     return hours.value <= 14 && minutes <= 59;
   }
 
-  std::optional<DateText> assemble_date() const {
+  std::optional<DateText> date_from_parsed_parts() const {
     if (!has_date()) return {};
     DateText date;
     Number year = numbers_[0];

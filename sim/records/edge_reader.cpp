@@ -126,7 +126,7 @@ bool EdgeReader::next(std::pair<std::string_view, std::string_view>& edge) {
   for (;;) {
     const RecordReader::Found found = rows_.next();
     if (found == RecordReader::Found::end) return false;
-    if (rows_.line() < first_line_) continue;
+    if (rows_.line_number() < first_line_) continue;
     if (found == RecordReader::Found::bad_row) throw_bad_edge();
     const auto fields = rows_.fields();
     if (fields[0].starts_with('#') || fields[0].starts_with('%')) continue;
@@ -149,7 +149,7 @@ std::size_t EdgeReader::last_line_bytes() const {
 void EdgeReader::throw_bad_edge() const {
   throw UsageError(
       fmt::format("{}:{}: \"{}\" is not an edge; expected two users, as in \"ann bob\"",
-                  lines_.name(), rows_.line(), field_excerpt(rows_.text())));
+                  lines_.name(), rows_.line_number(), field_excerpt(rows_.text())));
 }
 
 std::string EdgeReader::describe_detected_format() const {

@@ -223,7 +223,7 @@ void JsonTable::enter_longest_nested_array() {
   }
   const Array& rows = open.begin > 0 ? open : longest;
   wrapper_ = rows.name;
-  advance_to(rows.begin);
+  advance_to_byte_offset(rows.begin);
 }
 
 void JsonTable::discover_columns() {
@@ -247,7 +247,7 @@ void JsonTable::discover_columns() {
   std::tie(at_, line_) = start;
 }
 
-void JsonTable::advance_to(std::size_t offset) {
+void JsonTable::advance_to_byte_offset(std::size_t offset) {
   line_ += static_cast<std::uint64_t>(std::count(text_.data() + at_, text_.data() + offset, '\n'));
   at_ = offset;
 }
@@ -256,7 +256,7 @@ JsonTable::Found JsonTable::parse_next_object(bool add_new_columns) {
   do {
     if (!add_new_columns) refill_buffer();
     const char* const between_objects = wrapper_.empty() ? " \t\r\n,[]" : " \t\r\n,";
-    advance_to(std::min(text_.find_first_not_of(between_objects, at_), text_.size()));
+    advance_to_byte_offset(std::min(text_.find_first_not_of(between_objects, at_), text_.size()));
   } while (!add_new_columns && !input_ended_ && text_.size() - at_ <= kMaxJsonObjectBytes);
   if (at_ == text_.size() || text_[at_] == ']') return Found::end;
   object_line_ = line_;
@@ -287,7 +287,7 @@ JsonTable::Found JsonTable::parse_next_object(bool add_new_columns) {
     skip_malformed_object();
     return Found::malformed;
   }
-  advance_to(at_ + parser.parsed_bytes());
+  advance_to_byte_offset(at_ + parser.parsed_bytes());
   return Found::object;
 }
 
@@ -309,8 +309,8 @@ void JsonTable::skip_malformed_object() {
   if (closing == text_.npos && !input_ended_) {
     throw UsageError(fmt::format("{}:{}: the JSON object is not closed", name_, line_));
   }
-  advance_to(closing == text_.npos ? text_.size()
-                                   : closing + (several_lines ? indent.size() + 2 : 0));
+  advance_to_byte_offset(closing == text_.npos ? text_.size()
+                                               : closing + (several_lines ? indent.size() + 2 : 0));
 }
 
 void JsonTable::append_row(const std::vector<std::string>& fields) {

@@ -57,7 +57,7 @@ class JsonTable {
   void enter_longest_nested_array();
   void discover_columns();
   /// Moves `at_` forward and counts the lines that it passes.
-  void advance_to(std::size_t offset);
+  void advance_to_byte_offset(std::size_t offset);
   /// Parses the next object into fields_. With `add_new_columns`, unknown members become columns,
   /// and the buffer is not refilled.
   Found parse_next_object(bool add_new_columns);

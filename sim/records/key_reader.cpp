@@ -62,10 +62,10 @@ bool has_single_column_header(const TablePreview& preview) {
     return std::ranges::none_of(text, [](char c) { return c != '_' && c != ' ' && c < 'A'; });
   };
   const ColumnPreview& keys = preview.columns[0];
-  const NameRank rank = rank_name_for_role(keys.name, kHeader);
-  return preview.header ||
-         (preview.names && rank && is_word(keys.name) && preview.rows > 1 &&
-          (rank.match == NameRank::Match::whole || std::ranges::none_of(keys.values, is_word)));
+  const ColumnNameMatch rank = rank_name_for_role(keys.name, kHeader);
+  return preview.header || (preview.names && rank && is_word(keys.name) && preview.rows > 1 &&
+                            (rank.match == ColumnNameMatch::Match::whole ||
+                             std::ranges::none_of(keys.values, is_word)));
 }
 
 }  // namespace
@@ -106,7 +106,7 @@ KeyReader::KeyReader(const std::string& path, const std::string& name, const std
   const bool table =
       preview.columns.size() > 1 && (preview.header || (key_named && preview.separator != ' '));
   if (table || lines_.text().has_synthetic_header() || !column.empty() || !weight_column.empty()) {
-    open_table(path, preview, column, weight_column);
+    open_key_table(path, preview, column, weight_column);
     return;
   }
   if (preview.columns.size() == 1 && has_single_column_header(preview)) {
@@ -119,8 +119,8 @@ KeyReader::KeyReader(const std::string& path, const std::string& name, const std
   lines_.rewind();
 }
 
-void KeyReader::open_table(const std::string& path, const TablePreview& preview,
-                           const std::string& key_column, const std::string& weight_column) {
+void KeyReader::open_key_table(const std::string& path, const TablePreview& preview,
+                               const std::string& key_column, const std::string& weight_column) {
   const std::vector<ColumnPreview>& columns = preview.columns;
   const auto is_amount = [&](std::size_t i) {
     return columns[i].has_numbers() && !has_id_suffix(columns[i].name) &&
@@ -184,7 +184,7 @@ void KeyReader::throw_at_line(std::uint64_t line, const std::string& what) const
   throw UsageError(fmt::format("{}:{}: {}", lines_.name(), line, what));
 }
 
-bool KeyReader::next_line() {
+bool KeyReader::read_next_line() {
   while (lines_.next(line_)) {
     if (line_.too_long) {
       throw_at_line(line_.number,
@@ -228,7 +228,7 @@ void KeyReader::detect_weight_format() {
     std::size_t numbered = 0;
     bool distinct = true;
     std::set<std::string, std::less<>> keys;
-    for (; distinct && seen < kPreviewLines && next_line(); ++seen) {
+    for (; distinct && seen < kPreviewLines && read_next_line(); ++seen) {
       const std::string_view line = trimmed_field(line_.text());
       numbered += strip_redis_cli_prefix(line).empty() ? 0 : 1;
       std::string_view key;
@@ -255,8 +255,8 @@ bool KeyReader::next_key_from_table(std::string_view& key, double& weight) {
   for (;; ++keyless_rows_) {
     const TableReader::Found found = table_->next();
     if (found == TableReader::Found::end) return false;
-    line_.number = table_->line();
-    if (found == TableReader::Found::bad_row) throw_at_line(line_.number, table_->problem());
+    line_.number = table_->line_number();
+    if (found == TableReader::Found::bad_row) throw_at_line(line_.number, table_->last_row_error());
     key = trimmed_field(table_->fields()[key_index_]);
     if (key.empty()) continue;
     if (!weight_index_) return true;
@@ -265,7 +265,7 @@ bool KeyReader::next_key_from_table(std::string_view& key, double& weight) {
     if (!number) {
       throw_at_line(line_.number,
                     fmt::format("column \"{}\": \"{}\" is not a non-negative number",
-                                table_->columns()[*weight_index_], field_excerpt(text)));
+                                table_->column_names()[*weight_index_], field_excerpt(text)));
     }
     weight = *number;
     return true;
@@ -274,7 +274,7 @@ bool KeyReader::next_key_from_table(std::string_view& key, double& weight) {
 
 bool KeyReader::next_key_from_web_log(std::string_view& key) {
   std::array<std::string_view, workloads::kWebLogColumns.size()> fields{};
-  for (; next_line(); ++keyless_rows_) {
+  for (; read_next_line(); ++keyless_rows_) {
     if (!workloads::split_web_log_line(line_.text(), fields)) continue;
     key = fields[key_index_];
     return true;
@@ -298,7 +298,7 @@ bool KeyReader::next(std::string_view& key, double& weight) {
 }
 
 bool KeyReader::next_key_from_plain_list(std::string_view& key, double& weight) {
-  if (!next_line()) return false;
+  if (!read_next_line()) return false;
   key = trimmed_field(line_.text());
   if (numbered_) key = strip_redis_cli_prefix(key);
   if (separator_ != '\0') {

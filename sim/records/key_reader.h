@@ -49,12 +49,12 @@ class KeyReader {
   std::uint64_t size() const { return uncompressed_file_bytes(); }
 
  private:
-  bool next_line();
+  bool read_next_line();
   bool next_key_from_table(std::string_view& key, double& weight);
   bool next_key_from_plain_list(std::string_view& key, double& weight);
   bool next_key_from_web_log(std::string_view& key);
-  void open_table(const std::string& path, const TablePreview& preview,
-                  const std::string& key_column, const std::string& weight_column);
+  void open_key_table(const std::string& path, const TablePreview& preview,
+                      const std::string& key_column, const std::string& weight_column);
   std::optional<double> parse_weight(std::string_view text) const;
   void detect_weight_format();
   /// Splits a line into a key and its weight.

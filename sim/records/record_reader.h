@@ -25,18 +25,20 @@ class RecordReader {
   /// Reads the next row. After a bad row, parsing resumes at the line after the row's first line.
   Found next();
   std::span<const std::string_view> fields() const { return fields_; }
-  std::uint64_t line() const { return line_.number; }
+  std::uint64_t line_number() const { return line_.number; }
   /// The row's text, which unquoting may have modified in place.
   std::string_view text() const { return line_.text(); }
   /// Sets the expected number of fields per row. A multi-line quoted field that yields a different
   /// number is treated as an unclosed quote.
   void set_expected_field_count(std::size_t fields) { expected_ = fields; }
   /// The error message for the last bad row.
-  const char* problem() const { return problem_; }
+  const char* last_row_error() const { return problem_; }
 
   // Compatibility aliases.
   void expect(std::size_t fields) { set_expected_field_count(fields); }
   void set_fields_in_a_row(std::size_t fields) { set_expected_field_count(fields); }
+  std::uint64_t line() const { return line_number(); }
+  const char* problem() const { return last_row_error(); }
 
  private:
   /// Appends lines until all open quotes are closed. Returns false if that fails.

@@ -50,7 +50,7 @@ void SortedRecords::add(std::int64_t sort_key, std::string_view bytes) {
   bytes_.add(bytes);
 }
 
-void SortedRecords::finish() {
+void SortedRecords::sort_records() {
   bytes_.map_into_memory();
   index_.map_into_memory();
   std::ranges::sort(index_entries(), [this](const IndexEntry& a, const IndexEntry& b) {

@@ -19,7 +19,7 @@ class SortedRecords {
 
   void add(std::int64_t sort_key, std::string_view bytes);
   /// Sorts the records. Call it after the last add() and before creating a Reader.
-  void finish();
+  void sort_records();
 
   /// Iterates over the records in sorted order. Several readers may share the same records.
   class Reader {
@@ -32,6 +32,9 @@ class SortedRecords {
     std::shared_ptr<const SortedRecords> records_;
     std::size_t at_{};
   };
+
+  // Compatibility aliases.
+  void finish() { sort_records(); }
 
  private:
   /// A temporary file that is written first, and then mapped into memory.

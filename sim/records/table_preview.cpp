@@ -56,7 +56,7 @@ RowSample read_row_sample(LineReader& lines, char separator) {
         is_sql_client_decoration(reader.text())) {
       continue;
     }
-    RowSample::Row row{.line = reader.line()};
+    RowSample::Row row{.line = reader.line_number()};
     for (const std::string_view field : reader.fields()) {
       row.fields.emplace_back(trimmed_field(field));
       if (!row.fields.back().empty()) row.filled = row.fields.size();

@@ -73,7 +73,7 @@ TableReader::TableReader(const std::string& path, const std::string& name, std::
       thing_(std::move(thing)),
       wanted_(std::move(wanted)),
       lines_(std::make_unique<LineReader>(path, name)) {
-  find_header();
+  find_header_row();
   rewind();
 }
 
@@ -98,7 +98,7 @@ bool TableReader::find_header_with_separator(char separator, bool skip_first) {
     const Found found = rows.next();
     if (found == Found::end) break;
     if (found != Found::row) continue;
-    header_line_ = rows.line();
+    header_line_ = rows.line_number();
     columns_.clear();
     for (const std::string_view field : rows.fields()) columns_.emplace_back(trimmed_field(field));
     while (!columns_.empty() && columns_.back().empty()) columns_.pop_back();
@@ -107,7 +107,7 @@ bool TableReader::find_header_with_separator(char separator, bool skip_first) {
   return false;
 }
 
-void TableReader::find_header() {
+void TableReader::find_header_row() {
   TextLine first;
   if (!lines_->next(first)) {
     throw UsageError(fmt::format("{}: the {} is empty: not even a header", name_, thing_));
@@ -136,7 +136,7 @@ void TableReader::rewind() {
   lines_->rewind();
   if (!records_) records_ = std::make_unique<RecordReader>(*lines_, separator_);
   records_->set_expected_field_count(0);
-  while (records_->next() != Found::end && records_->line() < header_line_) {
+  while (records_->next() != Found::end && records_->line_number() < header_line_) {
   }
   records_->set_expected_field_count(columns_.size());
 }
@@ -144,7 +144,7 @@ void TableReader::rewind() {
 TableReader::Found TableReader::next() {
   for (;;) {
     const Found found = records_->next();
-    if (found == Found::bad_row) problem_ = records_->problem();
+    if (found == Found::bad_row) problem_ = records_->last_row_error();
     if (found != Found::row) return found;
     const auto fields = this->fields();
     if (fields.size() != columns_.size() && has_wrong_field_count()) {
@@ -171,8 +171,8 @@ TableReader::Found TableReader::next() {
 }
 
 void TableReader::note_skipped_line() {
-  if (line() <= last_skipped_line_) return;  // counted before a rewind
-  last_skipped_line_ = line();
+  if (line_number() <= last_skipped_line_) return;  // counted before a rewind
+  last_skipped_line_ = line_number();
   ++skipped_lines_;
 }
 
@@ -187,8 +187,8 @@ void TableReader::throw_ambiguous_value(std::size_t column_index, const std::str
                                         const char* unambiguous_form) const {
   throw UsageError(fmt::format(
       "{}:{}: column \"{}\": \"{}\" is {}, and no other row resolves the ambiguity; write {}",
-      name_, line(), columns_[column_index], field_excerpt(trimmed_field(fields()[column_index])),
-      readings, unambiguous_form));
+      name_, line_number(), columns_[column_index],
+      field_excerpt(trimmed_field(fields()[column_index])), readings, unambiguous_form));
 }
 
 bool TableReader::scan_column(std::size_t column_index,

@@ -35,13 +35,13 @@ class TableReader {
   Found next();
   /// The fields of the row that was read last. They are valid until the next row is read.
   std::span<const std::string_view> fields() const { return records_->fields(); }
-  std::uint64_t line() const { return records_->line(); }
-  const std::string& problem() const { return problem_; }
+  std::uint64_t line_number() const { return records_->line_number(); }
+  const std::string& last_row_error() const { return problem_; }
   /// Starts again with the first row after the header.
   void rewind();
 
   /// The names of all columns, as the file has them.
-  const std::vector<std::string>& columns() const { return columns_; }
+  const std::vector<std::string>& column_names() const { return columns_; }
   /// The 0-based position in the file of a column, given its index in the constructor's list.
   std::size_t file_column_of(std::size_t requested_column) const {
     return column_indexes_[requested_column];
@@ -71,7 +71,7 @@ class TableReader {
                    const std::function<bool(std::string_view)>& on_field) const;
 
   char separator() const { return separator_; }
-  const TextReader& text() const { return lines_->text(); }
+  const TextReader& text_reader() const { return lines_->text(); }
   /// The detected format, for display: "UTF-16, semicolons, header on line 3".
   std::string describe_layout() const;
 
@@ -82,9 +82,13 @@ class TableReader {
   }
   std::size_t column_index(std::size_t wanted) const { return file_column_of(wanted); }
   std::string layout() const { return describe_layout(); }
+  std::uint64_t line() const { return line_number(); }
+  const std::string& problem() const { return last_row_error(); }
+  const std::vector<std::string>& columns() const { return column_names(); }
+  const TextReader& text() const { return text_reader(); }
 
  private:
-  void find_header();
+  void find_header_row();
   /// Looks for a row with all wanted columns under this separator. `skip_first` skips a "sep="
   /// line.
   bool find_header_with_separator(char separator, bool skip_first);

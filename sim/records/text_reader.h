@@ -30,10 +30,11 @@ class TextReader {
   std::string encoding() const;
   /// Whether the reader synthesizes a header line, as it does for JSON.
   bool has_synthetic_header() const { return json_ != nullptr; }
-  const InputFile& bytes() const { return bytes_; }
+  const InputFile& input_file() const { return bytes_; }
 
   // Compatibility aliases.
   bool adds_header() const { return has_synthetic_header(); }
+  const InputFile& bytes() const { return input_file(); }
 
  private:
   void start_decoding_file();

@@ -17,7 +17,9 @@ namespace {
 // Above this load imbalance (max/mean), adding nodes helps little.
 constexpr double kImbalanceThreshold = 1.5;
 
-std::string format_load_percent(double x) { return fmt::format("{:.0f}%", 100 * x); }
+std::string format_load_percent(double load_fraction) {
+  return fmt::format("{:.0f}%", 100 * load_fraction);
+}
 
 Problem load_warning(std::string setting, std::string message, std::string suggestion) {
   return {Problem::Kind::warning, std::move(setting), std::move(message), std::move(suggestion)};

@@ -12,7 +12,7 @@ void NotableRequests::finished(const Attempt& last_attempt, const Reply& reply, 
   const EndedRequest one{.request = request,
                          .failure = reply.failure,
                          .attempts = last_attempt.attempts,
-                         .parts = LatencyParts::of(last_attempt, reply),
+                         .parts = LatencyParts::from_attempt(last_attempt, reply),
                          .end = end};
   const bool slow =
       reply.is_success() && limits_.slowest > 0 &&

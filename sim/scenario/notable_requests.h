@@ -37,18 +37,19 @@ class NotableRequests final : public RunObserver {
   NotableRequests(Count limits, Time from, std::uint64_t seed)
       : limits_(limits), from_(from), random_(seed, Purpose::sampling) {}
 
-  void offered(const Request&) override {}
+  void offered(const Request& /*request*/) override {}
   void finished(const Attempt& last_attempt, const Reply& reply, Time end) override;
   void ended(RunParts run, const std::string& metrics) override;
 
   /// The slowest requests, the slowest first.
-  std::span<const EndedRequest> slowest() const { return slowest_; }
+  std::span<const EndedRequest> slowest_requests() const { return slowest_; }
   /// The requests that were drawn at random, in random order. When the run is over, those that are
   /// also among the slowest are removed.
   std::span<const EndedRequest> random_sample() const { return drawn_; }
 
   // Compatibility aliases.
   std::span<const EndedRequest> drawn() const { return random_sample(); }
+  std::span<const EndedRequest> slowest() const { return slowest_requests(); }
 
  private:
   Count limits_;

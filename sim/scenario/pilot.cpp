@@ -208,7 +208,7 @@ class PilotRun {
                       .events = static_cast<double>(simulation_.executed_event_count()),
                       .consumers = log_consumer_demand_ns()};
     const double bits_per_ns = scenario_.cluster.network.bandwidth.bits_per_second * 1e-9;
-    const StorageShared* storage = cluster_.storage();
+    const StorageShared* storage = cluster_.shared_storage_state();
     for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
       const Node& node = cluster_[NodeId{i}];
       const NodeCounters counters = node.counters();

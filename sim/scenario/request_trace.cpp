@@ -21,8 +21,8 @@ class RequestTracer final : public RunObserver {
 
   Simulation& simulation() { return cluster_->simulation(); }
 
-  void offered(const Request&) override {}
-  void finished(const Attempt&, const Reply&, Time) override {}
+  void offered(const Request& /*request*/) override {}
+  void finished(const Attempt& /*last_attempt*/, const Reply& /*reply*/, Time /*end*/) override {}
   void begun(RunParts run) override {
     cluster_ = &run.cluster;
     run.cluster.enable_tracing(log_);
@@ -30,16 +30,16 @@ class RequestTracer final : public RunObserver {
     sample_all_queues();
     for (std::size_t i = 0; i < requests_.size(); ++i) sample_queues_during_request(i);
   }
-  void ended(RunParts run, const std::string&) override {
+  void ended(RunParts run, const std::string& /*metrics_json*/) override {
     for (std::size_t i = 0; i < requests_.size(); ++i) {
-      const std::span<const Span> spans = log_.spans_of(i);
+      const std::span<const Span> spans = log_.spans_of_request(i);
       requests_[i].spans.assign(spans.begin(), spans.end());
-      const std::span<const FailedAttempt> failures = log_.failures_of(i);
+      const std::span<const FailedAttempt> failures = log_.failed_attempts_of_request(i);
       requests_[i].failures.assign(failures.begin(), failures.end());
     }
     faults.assign(log_.faults().begin(), log_.faults().end());
     for (std::uint32_t n = 0; n < run.cluster.size(); ++n) {
-      places.push_back(run.cluster.topology().name_of(run.cluster[NodeId{n}].setup().rack));
+      places.push_back(run.cluster.topology().rack_path(run.cluster[NodeId{n}].setup().rack));
     }
   }
 
@@ -71,7 +71,7 @@ class RequestTracer final : public RunObserver {
     for (std::int64_t sample = 0; sample <= kSamplesPerRequest; ++sample) {
       const Time at = begin + request.latency() * sample / kSamplesPerRequest;
       if (at > simulation().now()) co_await simulation().until(at);
-      for (const Span& s : log_.spans_of(request_index)) {
+      for (const Span& s : log_.spans_of_request(request_index)) {
         if (s.at != kNoNode) sample_queue(s.at, simulation().now());
       }
     }
@@ -93,13 +93,14 @@ class RequestTracer final : public RunObserver {
 };
 
 /// The causal chain of messages and jobs that led to the reply, in time order.
-std::vector<const Span*> request_critical_path(const TracedRequest& r) {
-  const auto answer = std::ranges::find_if(std::views::reverse(r.spans), [&](const Span& s) {
-    return s.kind == Span::Kind::message && s.at == kNoNode && s.end == r.of.end;
-  });
+std::vector<const Span*> request_critical_path(const TracedRequest& traced_request) {
+  const auto answer =
+      std::ranges::find_if(std::views::reverse(traced_request.spans), [&](const Span& s) {
+        return s.kind == Span::Kind::message && s.at == kNoNode && s.end == traced_request.of.end;
+      });
   std::vector<const Span*> path;
-  if (answer == r.spans.rend()) return path;
-  for (const Span* s = &*answer;; s = &r.spans[s->cause]) {
+  if (answer == traced_request.spans.rend()) return path;
+  for (const Span* s = &*answer;; s = &traced_request.spans[s->cause]) {
     path.push_back(s);
     if (s->cause == Span::kNone || s->sent_by_client()) break;
   }
@@ -153,7 +154,8 @@ RequestTrace trace_requests(const Scenario& scenario, const NotableRequests& req
     }
   };
   const std::size_t room = SpanLog::kMaxRequests - requests_to_record.random_sample().size();
-  add(requests_to_record.slowest().first(std::min(requests_to_record.slowest().size(), room)),
+  add(requests_to_record.slowest_requests().first(
+          std::min(requests_to_record.slowest_requests().size(), room)),
       true);
   add(requests_to_record.random_sample(), false);
   RequestTracer tracer{trace.requests, ids, scenario.duration};
@@ -171,17 +173,17 @@ RequestTrace trace_requests(const Scenario& scenario, const NotableRequests& req
   return trace;
 }
 
-std::vector<LatencySegment> latency_segments(const TracedRequest& r) {
+std::vector<LatencySegment> latency_segments(const TracedRequest& traced_request) {
   std::vector<LatencySegment> all;
-  Time now = r.of.request.intended_start;
+  Time now = traced_request.of.request.intended_start;
   const auto until = [&](Time end, LatencySegment::On on, NodeId node = kNoNode) {
     if (end <= now) return;
     all.push_back({on, node, now, end});
     now = end;
   };
-  until(now + r.of.parts.client_wait, LatencySegment::On::client);
-  until(now + r.of.parts.retry, LatencySegment::On::retries);
-  for (const Span* s : request_critical_path(r)) {
+  until(now + traced_request.of.parts.client_wait, LatencySegment::On::client);
+  until(now + traced_request.of.parts.retry, LatencySegment::On::retries);
+  for (const Span* s : request_critical_path(traced_request)) {
     until(s->begin, LatencySegment::On::other);
     if (s->kind == Span::Kind::message) {
       until(s->end, LatencySegment::On::network, s->at);
@@ -190,7 +192,7 @@ std::vector<LatencySegment> latency_segments(const TracedRequest& r) {
       until(s->end, LatencySegment::On::service, s->at);
     }
   }
-  until(r.of.end, LatencySegment::On::other);
+  until(traced_request.of.end, LatencySegment::On::other);
   return all;
 }
 

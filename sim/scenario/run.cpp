@@ -60,7 +60,7 @@ class ScenarioRun {
         end_(kStart + scenario.duration),
         cluster_(simulation_, scenario.cluster, scenario.seed),
         workload_(std::move(workload)),
-        recorder_(recorder_setup()),
+        recorder_(make_recorder_setup()),
         system_(scenario.system_factory().build(
             {simulation_, cluster_, *workload_, scenario.seed,
              scenario.has_static_cluster() && options.observer == nullptr})),
@@ -118,11 +118,11 @@ class ScenarioRun {
     }
     simulation_.run_until(end_);
     for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
-      const Time left = cluster_.left_at(NodeId{i});
+      const Time left = cluster_.time_when_node_left(NodeId{i});
       if (left != kNever) recorder_.remove_node(NodeId{i}, left);
     }
     if (sampler_) sampler_->end_last_sample();
-    recorder_.finish(end_, snapshot_node_counters());
+    recorder_.finish_recording(end_, snapshot_node_counters());
     RunResult result;
     if (sampler_) {
       sampler_->report_weighted_totals();
@@ -147,7 +147,7 @@ class ScenarioRun {
   }
   static bool uses_tied_requests(const HedgeConfig& hedge) { return hedge.on && hedge.cancel; }
 
-  RecorderSetup recorder_setup() const {
+  RecorderSetup make_recorder_setup() const {
     RecorderSetup setup;
     for (const Operation& o : scenario_.operations()) setup.operations.emplace_back(o.name);
     setup.measure_from = kStart + scenario_.warmup;
@@ -195,7 +195,7 @@ class ScenarioRun {
 
   Process tick_recorder_periodically() {
     for (;;) {
-      const Time next = recorder_.next_tick(simulation_.now());
+      const Time next = recorder_.next_counter_poll_time(simulation_.now());
       if (next >= end_) co_return;
       co_await simulation_.until(next);
       recorder_.poll_node_counters(simulation_.now(), snapshot_node_counters());
@@ -214,11 +214,11 @@ class ScenarioRun {
     MetricsInput input;
     input.recorder = &recorder_;
     for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
-      input.node_places.push_back(cluster_.topology().name_of(cluster_[NodeId{i}].setup().rack));
+      input.node_places.push_back(cluster_.topology().rack_path(cluster_[NodeId{i}].setup().rack));
       input.nodes.push_back(cluster_.placement_member(NodeId{i}));
     }
     input.faults = fault_metrics_input();
-    if (cluster_.storage() != nullptr) input.storage = storage_metrics_input();
+    if (cluster_.shared_storage_state() != nullptr) input.storage = storage_metrics_input();
     input.contention = contention_metrics_input();
     input.autoscaling = autoscaler_.scaling_statistics();
     input.network = cluster_.network().counters();
@@ -254,7 +254,7 @@ class ScenarioRun {
   }
 
   StorageInput storage_metrics_input() const {
-    const StorageShared& all = *cluster_.storage();
+    const StorageShared& all = *cluster_.shared_storage_state();
     StorageInput input{.counters = all.counters};
     const double offered =
         seconds(recorder_.measurement_duration()) * scenario_.cluster.node.storage.places;
@@ -288,7 +288,7 @@ class ScenarioRun {
                       .incidents = incidents_.incident_statistics(),
                       .detection = cluster_.failure_detection_tally()};
     for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
-      const bool member = cluster_.left_at(NodeId{i}) == kNever;
+      const bool member = cluster_.time_when_node_left(NodeId{i}) == kNever;
       if (member && !cluster_[NodeId{i}].is_up()) input.down_at_end.push_back(NodeId{i});
     }
     input.nodes_down_at_end = input.down_at_end.size();
@@ -357,11 +357,11 @@ std::unique_ptr<Workload> build_scenario_workload(const Scenario& scenario) {
       .operations = scenario.operations(),
       .zones = scenario.cluster.topology.regions * scenario.cluster.topology.zones,
       .hash_of_name = scenario.system_factory().placement().hash_of_name,
-      .columns = scenario.system_factory().columns()};
+      .columns = scenario.system_factory().table_column_names()};
   return scenario.system_factory().workload(scenario.workload().build(input), input);
 }
 
-std::vector<NodeProgress> RunProgress::nodes() const {
+std::vector<NodeProgress> RunProgress::progress_per_node() const {
   std::vector<NodeProgress> all;
   for (std::uint32_t n = 0; cluster != nullptr && n < cluster->size(); ++n) {
     const NodeId id{n};
@@ -369,7 +369,7 @@ std::vector<NodeProgress> RunProgress::nodes() const {
     all.push_back({.rack = node.setup().rack,
                    .servers = cluster->core_count(id),
                    .busy = Duration{node.counters().busy_ns},
-                   .there = node.is_up() && cluster->left_at(id) == kNever});
+                   .there = node.is_up() && cluster->time_when_node_left(id) == kNever});
   }
   return all;
 }

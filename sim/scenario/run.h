@@ -30,7 +30,7 @@ struct RunProgress {
   Duration duration{};
   std::uint64_t requests{};
   const Cluster* cluster{};  ///< the simulated cluster; null in a study
-  std::vector<NodeProgress> nodes() const;
+  std::vector<NodeProgress> progress_per_node() const;
   std::uint64_t events{};
   /// The completed fraction of the work, set where it differs from the fraction of simulated time:
   /// a sampled run skips time and may restart with more samples.
@@ -43,6 +43,7 @@ struct RunProgress {
 
   // Compatibility aliases.
   double part() const { return completed_fraction(); }
+  std::vector<NodeProgress> nodes() const { return progress_per_node(); }
 };
 
 class RunObserver;

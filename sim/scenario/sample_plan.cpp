@@ -64,9 +64,10 @@ Duration fault_recovery_time(const Scenario& scenario) {
 }
 
 /// Whether nodes may miss writes in this event.
-bool may_cause_missed_writes(const EventConfig& e) {
-  return !e.crash.empty() || !e.outage.empty() || !e.pause.empty() || !e.cut_off.empty() ||
-         e.has_partition || e.loss;
+bool may_cause_missed_writes(const EventConfig& event_config) {
+  return !event_config.crash.empty() || !event_config.outage.empty() ||
+         !event_config.pause.empty() || !event_config.cut_off.empty() ||
+         event_config.has_partition || event_config.loss;
 }
 
 /// When an event's fault ends; the event's own time for membership changes and permanent faults.

@@ -32,7 +32,7 @@ constexpr Duration kOverloadConfirmationTime = 10s;
 /// Time of the next counter update: at most `step` away, and just before the recorder's next tick,
 /// so that each timeline interval gets its own load.
 Time next_counter_update_time(const Recorder& recorder, Time now, Duration step) {
-  return std::min(now + step, recorder.next_tick(now + 1ns) - 1ns);
+  return std::min(now + step, recorder.next_counter_poll_time(now + 1ns) - 1ns);
 }
 
 }  // namespace
@@ -155,7 +155,7 @@ Task<bool> Sampler::simulate_sample(PlannedSample planned, Duration lead_in) {
     if (sample_.overloaded) snapshot_operation_counters();
     reference_ = {to, std::min(end_, to + std::max<Duration>(plan_.length, kCounterUpdateStep))};
     to = reference_.to;
-    parts_.recorder.prolong_sample(to);
+    parts_.recorder.extend_current_sample(to);
     snapshot_counters_for_extrapolation();
     send_requests_until(to);
     co_await simulation().until(to);
@@ -172,8 +172,8 @@ Task<bool> Sampler::simulate_sample(PlannedSample planned, Duration lead_in) {
 void Sampler::snapshot_operation_counters() {
   Samples::Snapshot& look = sample_.looks.emplace_back();
   for (std::size_t i = 0; i < parts_.recorder.operation_count(); ++i) {
-    look.push_back(
-        Samples::counts_of(parts_.recorder.operation(OperationId{static_cast<std::uint8_t>(i)})));
+    look.push_back(Samples::request_counts_of(
+        parts_.recorder.operation(OperationId{static_cast<std::uint8_t>(i)})));
   }
 }
 
@@ -190,7 +190,7 @@ void Sampler::send_requests_until(Time end) {
   } else {
     sent_.push_back({now, end});
   }
-  if (StorageShared* storage = parts_.cluster.storage()) {
+  if (StorageShared* storage = parts_.cluster.shared_storage_state()) {
     storage->resume_compaction(parts_.simulation);
   }
   parts_.workload.skip_to(now);
@@ -360,7 +360,7 @@ std::vector<LoadCounters> Sampler::node_load_counters() {
   std::vector<LoadCounters> all;
   for (std::uint32_t i = 0; i < parts_.cluster.size(); ++i) {
     Node& node = parts_.cluster[NodeId{i}];
-    const bool works = node.is_up() && parts_.cluster.left_at(NodeId{i}) == kNever;
+    const bool works = node.is_up() && parts_.cluster.time_when_node_left(NodeId{i}) == kNever;
     all.push_back(works ? node.load_counters() : LoadCounters{});
   }
   return all;
@@ -374,10 +374,10 @@ void Sampler::extrapolate_counters() {
 
 NodeWork::Busy Sampler::busy_ns_per_resource() const {
   NodeWork::Busy all;
-  const StorageShared* storage = parts_.cluster.storage();
+  const StorageShared* storage = parts_.cluster.shared_storage_state();
   for (std::uint32_t i = 0; i < parts_.cluster.size(); ++i) {
     const Node& node = parts_.cluster[NodeId{i}];
-    if (!node.is_up() || parts_.cluster.left_at(NodeId{i}) != kNever) continue;
+    if (!node.is_up() || parts_.cluster.time_when_node_left(NodeId{i}) != kNever) continue;
     for (const Duration busy : node.core_busy_times())
       all.push_back(static_cast<double>(busy.count()));
     all.push_back(static_cast<double>(node.counters().busy_ns) / node.setup().servers);
@@ -409,9 +409,9 @@ double Sampler::skipped_to_sampled_request_ratio() const {
 
 void Sampler::begin_measurement() {
   // The counters were just reset, so a sample in progress needs new baselines.
-  load_.reset_baseline(cluster_wide_load_counters(), skipped_to_sampled_request_ratio());
-  node_load_.reset_baseline(node_load_counters(),
-                            skipped_to_sampled_request_ratio() * work_correction_);
+  load_.reset_counter_baseline(cluster_wide_load_counters(), skipped_to_sampled_request_ratio());
+  node_load_.reset_counter_baseline(node_load_counters(),
+                                    skipped_to_sampled_request_ratio() * work_correction_);
   snapshot_counters_for_extrapolation();
   const Time now = simulation().now();
   if (reference_.from < now && now < reference_.to) reference_.from = now;
@@ -421,7 +421,7 @@ void Sampler::begin_measurement() {
 void Sampler::close_sample_after_requests_drain() {
   if (state_ != State::draining) return;
   enter_state(State::resting);
-  if (StorageShared* storage = parts_.cluster.storage()) storage->pause_compaction();
+  if (StorageShared* storage = parts_.cluster.shared_storage_state()) storage->pause_compaction();
   SHARDSIM_CHECK(!last_.has_value(),
                  "the previous sample was recorded before the next one is taken");
   last_ = FinishedSample{parts_.recorder.end_sample_and_take_counts(simulation().now()),

@@ -55,9 +55,10 @@ class Sampler {
   void start();
   /// Starts measuring. Call it at the end of the warm-up, after all counters have been reset.
   void begin_measurement();
-  /// Ends the last sample when the run ends, before Recorder::finish().
+  /// Ends the last sample when the run ends, before Recorder::finish_recording().
   void end_last_sample();
-  /// Passes the weighted totals of all samples to the recorder. Call it after Recorder::finish().
+  /// Passes the weighted totals of all samples to the recorder. Call it after
+  /// Recorder::finish_recording().
   void report_weighted_totals();
 
   const Samples& samples() const { return samples_; }

@@ -139,7 +139,7 @@ class Queues final : public System {
 
 Process tick(Simulation& simulation, Recorder& recorder, Queues& queues) {
   for (;;) {
-    const Time next = recorder.next_tick(simulation.now());
+    const Time next = recorder.next_counter_poll_time(simulation.now());
     if (next >= kStart + kLength) co_return;
     co_await simulation.until(next);
     recorder.poll_node_counters(simulation.now(), queues.counters());
@@ -159,7 +159,7 @@ RunTotals run_product() {
   clients.start(kStart + kLength);
   tick(simulation, recorder, queues);
   simulation.run_until(kStart + kLength);
-  recorder.finish(kStart + kLength, queues.counters());
+  recorder.finish_recording(kStart + kLength, queues.counters());
   const OperationRecord& get = recorder.operation(OperationId{0});
   return {get.completed(), get.latency.sum_ns()};
 }

@@ -49,7 +49,7 @@ TEST_F(Commands, RunWritesAResultAndEndsWithTheSummary) {
       << s.out;
   EXPECT_TRUE(s.out.ends_with("taken as 100000 µs)\n")) << s.out;
   const std::string text = read_entire_file("results/small.json");
-  EXPECT_TRUE(is_result(text));
+  EXPECT_TRUE(is_result_json(text));
   EXPECT_NE(s.out.find("Result: results/small.json\n"), std::string::npos);
 }
 

@@ -265,13 +265,13 @@ TEST(Expect, ExpectationFailsIfSelectedPointHasNoResult) {
 
 TEST(Expect, ReportsSelectorsThatMatchNoSweepPoint) {
   const std::vector<Selection> points{{{kStrategy, "\"ring\""}}, {{kStrategy, "\"jump\""}}};
-  const auto errors = unmatched_selections(std::vector{ring_against_modulo()}, points);
+  const auto errors = unmatched_expectation_errors(std::vector{ring_against_modulo()}, points);
   ASSERT_EQ(errors.size(), 1U);
   EXPECT_EQ(errors[0],
             "c.json:9: /expect/0/than: no point has \"modulo\" at /store/placement/strategy; one "
             "of \"ring\", \"jump\"");
   const auto unswept =
-      unmatched_selections(std::vector{ring_against_modulo()}, std::vector<Selection>{{}});
+      unmatched_expectation_errors(std::vector{ring_against_modulo()}, std::vector<Selection>{{}});
   ASSERT_EQ(unswept.size(), 2U);
   EXPECT_EQ(unswept[0], "c.json:9: /expect/0/of: /store/placement/strategy is not swept");
 }

@@ -134,8 +134,8 @@ TEST_P(Interrupt, InterruptedSweepKeepsResultsOfFinishedPoints) {
   EXPECT_EQ(command.interrupted_by(GetParam()), 128 + GetParam());
   EXPECT_EQ(read_entire_file("said"),
             "shardsim: interrupted: what was written last is results/long/001_20ms.json\n");
-  EXPECT_TRUE(is_result(read_entire_file("results/long/000_10ms.json")));
-  EXPECT_TRUE(is_result(read_entire_file("results/long/001_20ms.json")));
+  EXPECT_TRUE(is_result_json(read_entire_file("results/long/000_10ms.json")));
+  EXPECT_TRUE(is_result_json(read_entire_file("results/long/001_20ms.json")));
   EXPECT_FALSE(std::filesystem::exists("results/long/summary.json"));
 }
 
@@ -223,7 +223,7 @@ TEST(Interrupts, InterruptedSweepLeavesNoPartialFiles) {
       const std::string name = entry.path().filename().string();
       if (name == ".shardsim-sweep") continue;  // state file for resuming the sweep
       EXPECT_NE(name.front(), '.') << name << " is a temporary file";
-      EXPECT_TRUE(is_result(read_entire_file(entry.path()))) << name;
+      EXPECT_TRUE(is_result_json(read_entire_file(entry.path()))) << name;
       ++results;
     }
     counts.insert(results);

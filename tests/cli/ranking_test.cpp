@@ -185,7 +185,7 @@ TEST(Ranking, InconclusiveRankingDoesNotFallBackToP99) {
     s.design("a", {{kMaxThroughput, {50e3, 150e3}}})
         .design("b", {{kMaxThroughput, {100e3, second}}, {kP99, {9000, 9000}}});
     const Ranking r = rank_designs(s.runs, s.criteria);
-    EXPECT_FALSE(r.settled());
+    EXPECT_FALSE(r.is_conclusive());
     EXPECT_FALSE(r.groups[0].tie_break);
     EXPECT_TRUE(s.lines()[0].starts_with("Inconclusive by max throughput with 2 seeds"))
         << s.lines()[0];

@@ -163,7 +163,7 @@ TEST(Result, ResultFileIsJsonThatEmbedsTheMetricsByteForByte) {
   EXPECT_EQ(json["model"], kModelVersion);
   EXPECT_EQ(model_version_of(text), kModelVersion);
   EXPECT_EQ(model_version_of(R"({"shardsim": "0.1.0"})"), kUnnamedModelVersion);
-  EXPECT_TRUE(is_result(text));
+  EXPECT_TRUE(is_result_json(text));
   EXPECT_EQ(member_text(text, "metrics"), r.metrics.text());
   EXPECT_EQ(member_text(text, "config"), r.config);
 }

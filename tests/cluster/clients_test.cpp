@@ -97,7 +97,7 @@ class Log final : public RequestLog {
  public:
   void offered(const Request&) override { ++begun; }
   void finished(const Attempt& last, const Reply& reply, Time end) override {
-    const LatencyParts p = LatencyParts::of(last, reply);
+    const LatencyParts p = LatencyParts::from_attempt(last, reply);
     done.push_back({reply.failure, end, last.attempts, p.retry});
     if (reply.is_success()) {
       EXPECT_EQ(p.client_wait + p.network + p.queue + p.service + p.retry + p.straggler,

@@ -110,7 +110,7 @@ TEST(Detection, EachSideOfPartitionMarksOnlyOtherSideDown) {
   DetectorCluster o;  // nodes 0 and 3 in zone 0, 1 and 4 in zone 1, 2 and 5 in zone 2
   const NodeGroup zone0 = parse_node_group({"region0/zone0"}, o.config.topology);
   NodeGroup rest = zone0;
-  rest.invert();
+  rest.replace_with_complement();
   o.cluster.network().change_faults([&](NetworkFaults& f) {
     f.begin_partition(FaultId{1}, zone0, rest, false, o.simulation.now());
   });

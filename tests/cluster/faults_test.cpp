@@ -108,7 +108,7 @@ TEST(Pause, CrashDuringPauseLosesAllJobs) {
   s.run_until(Time{20ns});
   node.crash();
   s.run_until(Time{30ns});
-  node.restore();
+  node.bring_up_at_full_speed();
   s.run();
   EXPECT_EQ(done[0].served.end, JobEnd::lost);
   EXPECT_EQ(done[1].served.end, JobEnd::lost);

@@ -24,7 +24,7 @@ Durations always(Duration d) {
 struct StorageNode {
   explicit StorageNode(const StorageConfig& c, std::uint32_t servers = 1) : config(c) {
     node = std::make_unique<Node>(simulation, NodeId{0}, Node::Setup{.servers = servers});
-    node->use(std::make_unique<NodeStorage>(simulation, *node, shared));
+    node->attach(std::make_unique<NodeStorage>(simulation, *node, shared));
   }
   StorageConfig config;
   Simulation simulation;
@@ -84,7 +84,7 @@ TEST(Log, CrashLosesUnflushedWritesAndPauseDelaysAcks) {
   write(rig.simulation, rig, at(20us), 10us, done[1]);
   rig.simulation.run_until(at(50us));
   rig.node->crash();
-  rig.node->restore();
+  rig.node->bring_up_at_full_speed();
   write(rig.simulation, rig, at(300us), 10us, done[2]);
   rig.simulation.run_until(at(350us));
   EXPECT_EQ(done[0].outcome.end, JobEnd::lost);

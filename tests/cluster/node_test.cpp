@@ -107,7 +107,7 @@ TEST(Node, CrashLosesRunningAndQueuedJobsAndRestartIsEmpty) {
   s.run_until(Time{5ns});
   node.crash();
   s.run_until(Time{7ns});
-  node.restore();
+  node.bring_up_at_full_speed();
   s.run();
   EXPECT_EQ(done[0].served.end, JobEnd::lost);
   EXPECT_EQ(done[1].served.end, JobEnd::lost);
@@ -212,7 +212,7 @@ TEST(Node, CoreHeldForARequestsNextJobIsReleasedByCrashOrPause) {
         s, node, &context, pause ? +[](Node& n) { n.pause(); } : +[](Node& n) { n.crash(); }, done);
     job(s, node, kStart, 10ns, other);
     s.run_until(Time{50ns});
-    node.restore();
+    node.bring_up_at_full_speed();
     node.resume();
     s.run();
     EXPECT_EQ(done.first.served.end, JobEnd::served);

@@ -93,10 +93,10 @@ TEST(Topology, LatencyIsShortestPathForRandomLinks) {
     }
     const Topology topology{t, n};
     const auto distance = all_distances(t, n);
-    const std::size_t zones = topology.zones();
-    for (std::uint32_t to = 0; to < topology.racks(); ++to) {
+    const std::size_t zones = topology.zone_count();
+    for (std::uint32_t to = 0; to < topology.rack_count(); ++to) {
       const std::size_t rack = t.regions + zones + to;
-      for (std::uint32_t from = 0; from < topology.racks(); ++from) {
+      for (std::uint32_t from = 0; from < topology.rack_count(); ++from) {
         const Duration shortest{distance[t.regions + zones + from][rack] / 2};
         ASSERT_EQ(topology.latency(RackId{from}, RackId{to}), from == to ? n.same_rack : shortest);
       }

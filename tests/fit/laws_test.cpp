@@ -74,8 +74,9 @@ TEST(KeyCensus, SamplesKeysWhenThereAreTooManyToCount) {
   ASSERT_EQ(hottest.size(), 1u);  // no other key is provably hot
   EXPECT_EQ(hottest[0].name, "hot");
   EXPECT_NEAR(hottest[0].share, 0.1, 0.001);
-  EXPECT_NEAR(total_rows(census.frequency_histogram()) / static_cast<double>(census.rows()), 1,
-              0.01);
+  EXPECT_NEAR(
+      total_rows(census.frequency_histogram()) / static_cast<double>(census.counted_row_count()), 1,
+      0.01);
 }
 
 // The rate profile of arrivals that alternate between two rates, each for an exponential time.

@@ -161,7 +161,7 @@ TEST(TableProfiler, EstimatesFromSketchesAgreeWithTheTruth) {
                                          i % 4 == 0 ? "" : std::to_string(random() % 50)};
     profiler.add(std::vector<std::string_view>{cells.begin(), cells.end()}, 1, 0, i);
   }
-  profiler.finish();
+  profiler.sort_sampled_rows_by_time();
   SCOPED_TRACE(fmt::format("seed {}", kSeed));
   EXPECT_NEAR(profiler.column_value_statistics(0).distinct / kRows, 1, 0.033);
   EXPECT_NEAR(profiler.column_value_statistics(1).distinct /

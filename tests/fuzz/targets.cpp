@@ -131,7 +131,7 @@ void parse_config(std::string_view input) {
 }
 
 void parse_result(std::string_view input) {
-  if (is_result(input)) model_version_of(input);
+  if (is_result_json(input)) model_version_of(input);
   member_text(input, "metrics");
   load_results(TemporaryFile{input}.path());
 }

@@ -80,7 +80,7 @@ TEST_P(GallerySlow, ScenarioReproducesPublishedValuesAndItsExpectationsCanFail) 
   // not compared.
   if (config.scenario(0).study() != nullptr) {
     EXPECT_EQ(
-        report_file(report_data({"results"})),
+        report_json(load_report_data({"results"})),
         read_entire_file(SHARDSIM_SOURCE_DIR "/results/reference/gallery/" + GetParam() + ".json"));
   }
 
@@ -129,7 +129,7 @@ TEST(Gallery, ConfigIsRejectedIfAPublishedValueLacksNumberOrCitation) {
 TEST(Gallery, ListCommandShowsCitationAndSimulatedValueOfEachPublishedResult) {
   const Spoken said = say({"list", "gallery"});
   EXPECT_EQ(said.status, 0) << said.err;
-  for (const GalleryRow& row : gallery_rows(built_in())) {
+  for (const GalleryRow& row : published_value_rows(built_in())) {
     EXPECT_NE(row.measured, "") << row.config << ": " << row.what;
     EXPECT_NE(said.out.find(row.source), std::string::npos);
     EXPECT_NE(said.out.find(row.in), std::string::npos);

@@ -25,7 +25,7 @@ TEST(Salting, LoadImbalanceIsAtLeastNodeCountTimesShareOfHottestUnsaltedKey) {
         R"({{"nodes": 100, "keys": 10000, "zipf": 1.2, "salted_keys": {}, "salts": 100,
              "requests": 200000}})",
         top));
-    const double p = zipf.share(top);
+    const double p = zipf.probability_of_rank(top);
     EXPECT_NEAR(m["max_over_mean_floor"].get<double>(), 100 * p, 1e-4);
     EXPECT_GE(m["max_over_mean"].get<double>(), 100 * p - 500 * std::sqrt(p / 200'000));
     const double share = zipf.top_ranks_probability(static_cast<double>(top));

@@ -32,7 +32,7 @@ double sampling_error(double n, double p) { return 5 * n * std::sqrt(p * (1 - p)
 
 TEST(StreamPartitioning, UnderKeyGroupingAKeyHasOneWorker) {
   const auto m = partitioned("key_grouping", 50, 1.4);
-  const double p1 = workloads::Zipf{10'000, 1.4}.share(0);
+  const double p1 = workloads::Zipf{10'000, 1.4}.probability_of_rank(0);
   EXPECT_EQ(m["choices"], 1);
   EXPECT_EQ(m["memory"]["states"], m["memory"]["keys"]);
   EXPECT_NEAR(m["max_over_mean_floor"].get<double>(), 50 * p1, 1e-4);
@@ -42,7 +42,7 @@ TEST(StreamPartitioning, UnderKeyGroupingAKeyHasOneWorker) {
 
 TEST(StreamPartitioning, TwoChoicesHalveHottestKeyLoadPerWorker) {
   const auto m = partitioned("partial_key_grouping", 50, 1.4);
-  const double p1 = workloads::Zipf{10'000, 1.4}.share(0);
+  const double p1 = workloads::Zipf{10'000, 1.4}.probability_of_rank(0);
   // The two workers of the hottest key end with half of its messages each, since they soon have
   // more load than all others and get nothing else.
   EXPECT_NEAR(m["max_over_mean"].get<double>(), 25 * p1, sampling_error(25, p1) + 0.01);
@@ -84,8 +84,8 @@ TEST(StreamPartitioning, KeysAboveTheFrequencyThresholdCountAsHot) {
   const workloads::Zipf zipf{10'000, 1.0};
   const auto m = partitioned("w_choices", 50, 1.0, R"(, "theta": 0.01)");
   const auto keys = m["head"]["keys"].get<std::uint64_t>();
-  EXPECT_GE(zipf.share(keys - 1), 0.01);
-  EXPECT_LT(zipf.share(keys), 0.01);
+  EXPECT_GE(zipf.probability_of_rank(keys - 1), 0.01);
+  EXPECT_LT(zipf.probability_of_rank(keys), 0.01);
   EXPECT_NEAR(m["head"]["messages_share"].get<double>(),
               zipf.top_ranks_probability(static_cast<double>(keys)), 1e-5);
   const auto tiny = study_with(study::stream_partitioning, R"({"theta": 1e-9, "workers": 50})");
@@ -95,7 +95,8 @@ TEST(StreamPartitioning, KeysAboveTheFrequencyThresholdCountAsHot) {
 std::uint32_t choices(std::uint32_t workers, double s) {
   const workloads::Zipf zipf{10'000, s};
   std::vector<double> head;
-  while (zipf.share(head.size()) >= 1.0 / (5.0 * workers)) head.push_back(zipf.share(head.size()));
+  while (zipf.probability_of_rank(head.size()) >= 1.0 / (5.0 * workers))
+    head.push_back(zipf.probability_of_rank(head.size()));
   return compute_hot_key_choices(head, workers, 1e-4).choices;
 }
 

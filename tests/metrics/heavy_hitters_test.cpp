@@ -25,7 +25,7 @@ void expect_guarantees(const std::vector<std::uint64_t>& stream, std::size_t cap
     sketch.add(key(i));
     ++exact[i];
   }
-  const auto top = sketch.top(capacity);
+  const auto top = sketch.most_frequent_keys(capacity);
   std::map<std::uint64_t, HeavyHitters::Hitter> found;
   std::uint64_t sum = 0;
   for (const auto& h : top) {
@@ -39,7 +39,7 @@ void expect_guarantees(const std::vector<std::uint64_t>& stream, std::size_t cap
   }
   RC_ASSERT(found.size() == top.size());
   RC_ASSERT(sum == stream.size());
-  RC_ASSERT(sketch.total() == stream.size());
+  RC_ASSERT(sketch.total_count() == stream.size());
   for (const auto& [k, n] : exact) {
     RC_ASSERT(n * capacity <= stream.size() || found.contains(k));
   }
@@ -69,7 +69,7 @@ TEST(HeavyHitters, CountsAreExactBelowCapacity) {
   for (std::uint64_t i = 0; i < 8; ++i) {
     for (std::uint64_t n = 0; n <= i; ++n) sketch.add(key(i));
   }
-  const auto top = sketch.top(3);
+  const auto top = sketch.most_frequent_keys(3);
   ASSERT_EQ(top.size(), 3u);
   for (std::size_t i = 0; i < 3; ++i) {
     EXPECT_EQ(top[i].key, key(7 - i));

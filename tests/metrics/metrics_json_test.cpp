@@ -55,13 +55,13 @@ Sample run(std::size_t nodes, std::uint64_t requests) {
     counters[node].busy_ns += 10'000;
     ++counters[node].requests;
   }
-  for (Time t = kStart; t < Time{60s}; t = recorder.next_tick(t)) {
+  for (Time t = kStart; t < Time{60s}; t = recorder.next_counter_poll_time(t)) {
     if (t > kStart) recorder.poll_node_counters(t, counters);
     if (t == Time{10s}) {
       for (NodeCounters& c : counters) c.busy_ns += 100'000'000;
     }
   }
-  recorder.finish(Time{60s}, counters);
+  recorder.finish_recording(Time{60s}, counters);
   r.input.recorder = r.recorder.get();
   r.input.popularity = &r.popularity;
   r.input.key_count = 1e6;
@@ -110,7 +110,7 @@ TEST(MetricsSchema, DescribesEveryKey) { expect_described(Json::parse(metrics_sc
 
 TEST(MetricsJson, EmptyRunValidatesAgainstSchema) {
   Recorder recorder({.operations = {"get"}, .measure_to = Time{1s}});
-  recorder.finish(Time{1s}, {});
+  recorder.finish_recording(Time{1s}, {});
   MetricsInput input;
   input.recorder = &recorder;
   EXPECT_EQ(misfit(Json::parse(metrics_schema()), Json::parse(metrics_json(input))), "");

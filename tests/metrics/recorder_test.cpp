@@ -86,7 +86,7 @@ RC_GTEST_PROP(Recorder, CountsAreExactForAnyInterleaving, ()) {
       if (measured) ++offered[op];
     }
   }
-  recorder.finish(Time{10s}, {});
+  recorder.finish_recording(Time{10s}, {});
   for (const OperationId op : {kGet, kPut}) {
     const OperationRecord& r = recorder.operation(op);
     RC_ASSERT(r.offered == offered[op.index()]);
@@ -101,14 +101,14 @@ TEST(Recorder, MeanInSystemSatisfiesLittlesLaw) {
     recorder.offered(kGet, {}, Time{1s * s});
     finish(recorder, kGet, Time{1s * s}, Time{1s * s + 500ms});
   }
-  recorder.finish(Time{9s}, {});
+  recorder.finish_recording(Time{9s}, {});
   EXPECT_DOUBLE_EQ(recorder.mean_requests_in_system(), 0.5);
 }
 
 TEST(RecorderDeathTest, AbortsWhenMoreRequestsFinishThanStarted) {
   Recorder recorder(small_setup());
   finish(recorder, kGet, Time{2s}, Time{3s});
-  EXPECT_DEATH(recorder.finish(Time{10s}, {}), "no operation ends more requests");
+  EXPECT_DEATH(recorder.finish_recording(Time{10s}, {}), "no operation ends more requests");
 }
 
 TEST(RecorderDeathTest, AbortsOnOutOfOrderTimestamps) {
@@ -116,14 +116,14 @@ TEST(RecorderDeathTest, AbortsOnOutOfOrderTimestamps) {
   recorder.offered(kGet, {}, Time{2s});
   recorder.offered(kGet, {}, Time{4s});
   finish(recorder, kGet, Time{2s}, Time{3s});  // earlier than the call before
-  EXPECT_DEATH(recorder.finish(Time{10s}, {}), "Little's law");
+  EXPECT_DEATH(recorder.finish_recording(Time{10s}, {}), "Little's law");
 }
 
 TEST(Recorder, NodeCountersExcludeWarmUp) {
   Recorder recorder(small_setup());
   recorder.add_node({.servers = 2});
   recorder.add_node({.servers = 1});
-  EXPECT_EQ(recorder.next_tick(kStart), Time{1s});
+  EXPECT_EQ(recorder.next_counter_poll_time(kStart), Time{1s});
   std::vector<NodeCounters> nodes(2);
   const auto work = [&](std::int64_t first_ns, std::int64_t second_ns) {
     nodes[0].busy_ns += first_ns;
@@ -137,7 +137,7 @@ TEST(Recorder, NodeCountersExcludeWarmUp) {
   work(2'000'000'000, 0);
   recorder.poll_node_counters(Time{3s}, nodes);
   recorder.remove_node(NodeId{1}, Time{3s});
-  recorder.finish(Time{5s}, nodes);
+  recorder.finish_recording(Time{5s}, nodes);
   EXPECT_EQ(recorder.counters(NodeId{0}).busy_ns, 2'500'000'000);
   EXPECT_EQ(recorder.counters(NodeId{0}).requests, 20u);
   EXPECT_DOUBLE_EQ(recorder.available_core_seconds(NodeId{0}), 8);
@@ -155,7 +155,7 @@ TEST(Recorder, NodeCapacityInCoreSecondsExcludesTimeBeforeTheNodeJoined) {
   recorder.poll_node_counters(Time{4s}, nodes);
   recorder.add_node({.servers = 1, .joined = Time{4s}});
   nodes.push_back({.busy_ns = 300'000'000});
-  recorder.finish(Time{5s}, nodes);
+  recorder.finish_recording(Time{5s}, nodes);
   EXPECT_EQ(recorder.counters(NodeId{1}).busy_ns, 300'000'000);
   EXPECT_DOUBLE_EQ(recorder.available_core_seconds(NodeId{1}), 1);
 }

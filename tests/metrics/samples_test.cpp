@@ -90,12 +90,12 @@ TEST(SampleErrors, ConfidenceIntervalOfUnsampledRunCoversPercentileOfIndependent
     std::array<Samples, 2> spans{Samples{1}, Samples{1}};
     for (Samples& span : spans) {
       std::vector<Duration> latencies;
-      std::vector<Samples::Snapshot> snapshots{{Samples::counts_of(OperationRecord{})}};
+      std::vector<Samples::Snapshot> snapshots{{Samples::request_counts_of(OperationRecord{})}};
       for (int i = 1; i <= 5000; ++i) {
         const double ms = exponential(stream.bits({.request = draw++}).a);
         latencies.push_back(Duration{static_cast<std::int64_t>(ms * 1e6) + 1});
         if (i % 250 == 0) {
-          snapshots.push_back({Samples::counts_of(sample_of(latencies).operations[0])});
+          snapshots.push_back({Samples::request_counts_of(sample_of(latencies).operations[0])});
         }
       }
       span.add(sample_of(latencies), 1, 1, std::move(snapshots));
@@ -159,7 +159,7 @@ TEST(SkippedLoad, ExtrapolationOverUnsimulatedTimeNeverDecreasesCounters) {
   EXPECT_EQ(node.requests, 140U);
   EXPECT_EQ(node.busy_ns, 9000);
   node = {};  // the warm-up has ended
-  load.reset_baseline(all, 3);
+  load.reset_counter_baseline(all, 3);
   load.extrapolate(all, 4);
   EXPECT_EQ(node.requests, 10U);
   EXPECT_EQ(node.busy_ns, 500);

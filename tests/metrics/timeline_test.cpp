@@ -25,16 +25,16 @@ RC_GTEST_PROP(Timeline, MergingTimeIntervalsEqualsRecordingAtWiderInterval, ()) 
     narrow.record_completed(op, Time{Duration{t + 5}}, latency_buckets::bucket_of(Duration{t * t}));
     if (t % 3 == 0) narrow.record_failed(op, Time{Duration{t}});
   }
-  Timeline wide(2, narrow.interval(), 16);
+  Timeline wide(2, narrow.interval_duration(), 16);
   for (const int t : times) {
     const OperationId op{static_cast<std::uint8_t>(t % 2)};
     wide.record_offered(op, Time{Duration{t}});
     wide.record_completed(op, Time{Duration{t + 5}}, latency_buckets::bucket_of(Duration{t * t}));
     if (t % 3 == 0) wide.record_failed(op, Time{Duration{t}});
   }
-  RC_ASSERT(narrow.rows() <= 8u);
-  RC_ASSERT(narrow.rows() == wide.rows());
-  for (std::size_t row = 0; row < wide.rows(); ++row) {
+  RC_ASSERT(narrow.interval_count() <= 8u);
+  RC_ASSERT(narrow.interval_count() == wide.interval_count());
+  for (std::size_t row = 0; row < wide.interval_count(); ++row) {
     for (const OperationId op : {kRead, kWrite}) {
       RC_ASSERT(narrow.at(row, op).offered == wide.at(row, op).offered);
       RC_ASSERT(narrow.at(row, op).completed == wide.at(row, op).completed);
@@ -78,7 +78,7 @@ TEST(Timeline, MergingTimeIntervalsPreservesMaxAndMeanUtilization) {
   EXPECT_EQ(t.max_node_utilization(1), 0.5);
   t.record_utilization(Time{2s}, Time{2500ms}, 0.3,
                        0.1);  // needs a third row, so the interval doubles
-  EXPECT_EQ(t.interval(), Duration{2s});
+  EXPECT_EQ(t.interval_duration(), Duration{2s});
   EXPECT_EQ(t.max_node_utilization(0), 0.9);
   EXPECT_NEAR(*t.mean_node_utilization(0), 0.3, 1e-12);
   EXPECT_NEAR(*t.mean_node_utilization(1), 0.1, 1e-12);
@@ -116,9 +116,9 @@ RC_GTEST_PROP(Heatmap, MergingColumnsEqualsRecordingAtWiderColumns, ()) {
     wide.add({0, position}, Time{Duration{t}});
     ++rows[position / (UINT64_MAX / 7 + 1)];
   }
-  RC_ASSERT(narrow.columns() <= 6u);
-  RC_ASSERT(narrow.columns() == wide.columns());
-  for (std::size_t c = 0; c < wide.columns(); ++c) {
+  RC_ASSERT(narrow.column_count() <= 6u);
+  RC_ASSERT(narrow.column_count() == wide.column_count());
+  for (std::size_t c = 0; c < wide.column_count(); ++c) {
     for (std::size_t r = 0; r < 7; ++r) {
       RC_ASSERT(narrow.column(c)[r] == wide.column(c)[r]);
       rows[r] -= narrow.column(c)[r];

@@ -36,7 +36,8 @@ DemandOutcome offer_demand(Capacity& capacity, const std::vector<Demand>& demand
       if (tick % every != 0) continue;
       const auto& keys = demands[d].keys;
       const Key key = key_at(keys[static_cast<std::size_t>(tick / every) % keys.size()]);
-      const bool admitted = capacity.admit(key, {.reads = 1, .writes = 0}, now);
+      const bool admitted =
+          capacity.try_consume_capacity_units(key, {.reads = 1, .writes = 0}, now);
       if (!admitted && served.first_throttled < 0) served.first_throttled = seconds(now - kStart);
       served.last[d] += admitted && tick >= (total_seconds - 1) * kTicks ? 1 : 0;
     }
@@ -122,9 +123,12 @@ TEST(Capacity, ReadsAndWritesHaveSeparateBudgets) {
   Capacity capacity{table_config(1000, 1)};
   int written = 0;
   for (int i = 0; i < 1000; ++i) {
-    written += capacity.admit(key_at(0.5), {.reads = 0, .writes = 1}, kStart + 1ms * i) ? 1 : 0;
-    EXPECT_TRUE(i == 0 ||
-                capacity.admit(key_at(0.5), {.reads = 0.5, .writes = 0}, kStart + 1ms * i));
+    written += capacity.try_consume_capacity_units(key_at(0.5), {.reads = 0, .writes = 1},
+                                                   kStart + 1ms * i)
+                   ? 1
+                   : 0;
+    EXPECT_TRUE(i == 0 || capacity.try_consume_capacity_units(
+                              key_at(0.5), {.reads = 0.5, .writes = 0}, kStart + 1ms * i));
   }
   EXPECT_NEAR(written, 100, 1);
 }
@@ -172,14 +176,14 @@ TEST(SplitForHeat, SplittingHelpsSeveralHotKeysButNotASingleOne) {
   EXPECT_NEAR(offer_demand(unsplit, many, 20).last[0], 550, 1);
   CapacityWithRules of_many{config, {&mitigation::split_for_heat}};
   EXPECT_NEAR(offer_demand(of_many.capacity, many, 20).last[0], 1000, 1);
-  EXPECT_EQ(of_many.capacity.budgets().size(), 2u);
+  EXPECT_EQ(of_many.capacity.partition_budgets().size(), 2u);
   CapacityWithRules of_one{config, {&mitigation::split_for_heat}};
   EXPECT_NEAR(offer_demand(of_one.capacity, one, 20).last[0], 550, 1);
-  EXPECT_EQ(of_one.capacity.budgets().size(), 1u) << "ATC 2022, section 4.4";
+  EXPECT_EQ(of_one.capacity.partition_budgets().size(), 1u) << "ATC 2022, section 4.4";
   // The same hot key, plus 200 requests/s for other keys.
   CapacityWithRules of_one_and_more{config, {&mitigation::split_for_heat}};
   offer_demand(of_one_and_more.capacity, {{{0.1}, 1000}, {{0.2, 0.4, 0.6, 0.8}, 200}}, 20);
-  EXPECT_EQ(of_one_and_more.capacity.budgets().size(), 1u);
+  EXPECT_EQ(of_one_and_more.capacity.partition_budgets().size(), 1u);
 }
 
 TEST(SplitForHeat, SplitHalvesPartitionThroughputQuotaWithoutAdaptiveCapacity) {

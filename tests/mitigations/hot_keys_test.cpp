@@ -26,7 +26,7 @@ TEST(HotKeys, FrequentKeyIsMarkedHotWhenTheCountingWindowEnds) {
   EXPECT_FALSE(hot.is_hot(key_of(1))) << "the window is not over";
   EXPECT_TRUE(hot.record_and_check_hot(key_of(1), kStart + 1s));
   EXPECT_EQ(hot.hot_key_detection_count(), 1u);
-  EXPECT_EQ(hot.keys().size(), 1u) << "no cold key is hot";
+  EXPECT_EQ(hot.current_hot_keys().size(), 1u) << "no cold key is hot";
 }
 
 TEST(HotKeys, KeyStaysHotDownToHalfTheThreshold) {

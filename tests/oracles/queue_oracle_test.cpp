@@ -51,9 +51,9 @@ TEST(Queue, MeanSojournWithPausesMatchesMG1WithBreakdowns) {
     const double paused = 0.1;
     const double rate = 500;
     Station station{1};
-    station.node.use(RandomPauses{RandomStream{11, Purpose::pause}, NodeId{0},
-                                  Duration{static_cast<std::int64_t>(length.mean() / paused)},
-                                  Durations{length}});
+    station.node.attach(RandomPauses{RandomStream{11, Purpose::pause}, NodeId{0},
+                                     Duration{static_cast<std::int64_t>(length.mean() / paused)},
+                                     Durations{length}});
     source(station.simulation, station, 2ms, service, 4'000'000);
     station.simulation.run();
     const double r = length.mean() * 1e-9;

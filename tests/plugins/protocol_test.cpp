@@ -171,7 +171,7 @@ TEST(PlannerProtocol, InvalidPluginReplyGivesErrorWithPlanningRoundAndCause) {
   for (const auto& [reply, cause] : cases) {
     const Plugin plugin = plugin_replying(reply);
     PluginPlanner planner{plugin, "load", 1};
-    EXPECT_EQ(plugin_error_of([&] { planner.plan(cluster.input()); }),
+    EXPECT_EQ(plugin_error_of([&] { planner.request_moves_from_plugin(cluster.input()); }),
               "planner \"mine\", round 1 at 6s: " + cause);
   }
 }
@@ -183,7 +183,8 @@ TEST(PlannerProtocol, RoundWithAThousandPartitionsTakesUnder20Milliseconds) {
       plugin_replying(R"({"moves":[{"partition":7,"from":0,"to":3,"reason":"hot"}]})");
   PluginPlanner planner{plugin, "load", 1};
   const std::clock_t start = std::clock();
-  for (int i = 0; i < kRounds; ++i) EXPECT_EQ(planner.plan(cluster.input()).at(0).reason, "hot");
+  for (int i = 0; i < kRounds; ++i)
+    EXPECT_EQ(planner.request_moves_from_plugin(cluster.input()).at(0).reason, "hot");
   if (!kSanitized) {
     EXPECT_LT(static_cast<double>(std::clock() - start) / CLOCKS_PER_SEC / kRounds, 0.02);
   }
@@ -221,7 +222,7 @@ TEST(PlacementProtocol, PluginReceivesPreviousReplicaMapAndItsHashRangesMatchKey
     last = Json::parse(line);
     return Json{{"replicas", lists}}.dump();
   })};
-  const auto factory = strategy.entry().make_factory();
+  const auto factory = strategy.registry_entry().make_factory();
   PlacementInput input = three_nodes_with_two_replicas();
   const auto first = factory->build(input);
   EXPECT_TRUE(last.at("previous").is_null());

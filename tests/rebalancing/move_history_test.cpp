@@ -13,26 +13,26 @@ constexpr NodeId kC{2};
 
 TEST(MoveHistory, DetectsRepeatedAndReturningMoves) {
   MoveHistory history{60s};
-  EXPECT_FALSE(history.record(kHot, kA, kB, kStart + 1s).repeated);
-  const auto on = history.record(kHot, kB, kC, kStart + 10s);
+  EXPECT_FALSE(history.record_and_classify_move(kHot, kA, kB, kStart + 1s).repeated);
+  const auto on = history.record_and_classify_move(kHot, kB, kC, kStart + 10s);
   EXPECT_TRUE(on.repeated);
   EXPECT_FALSE(on.returned);
-  const auto back = history.record(kHot, kC, kA, kStart + 20s);
+  const auto back = history.record_and_classify_move(kHot, kC, kA, kStart + 20s);
   EXPECT_TRUE(back.repeated);
   EXPECT_TRUE(back.returned);
 }
 
 TEST(MoveHistory, MoveOfAnotherReplicaOrPartitionIsNotCountedAsRepeated) {
   MoveHistory history{60s};
-  history.record(kHot, kA, kB, kStart + 1s);
-  EXPECT_FALSE(history.record(kHot, kC, NodeId{7}, kStart + 2s).repeated);
-  EXPECT_FALSE(history.record(PartitionId{4}, kB, kA, kStart + 3s).returned);
+  history.record_and_classify_move(kHot, kA, kB, kStart + 1s);
+  EXPECT_FALSE(history.record_and_classify_move(kHot, kC, NodeId{7}, kStart + 2s).repeated);
+  EXPECT_FALSE(history.record_and_classify_move(PartitionId{4}, kB, kA, kStart + 3s).returned);
 }
 
 TEST(MoveHistory, ForgetsMovesOlderThanTheWindow) {
   MoveHistory history{60s};
-  history.record(kHot, kA, kB, kStart + 1s);
-  const auto back = history.record(kHot, kB, kA, kStart + 61s);
+  history.record_and_classify_move(kHot, kA, kB, kStart + 1s);
+  const auto back = history.record_and_classify_move(kHot, kB, kA, kStart + 61s);
   EXPECT_FALSE(back.repeated);
   EXPECT_FALSE(back.returned);
   EXPECT_TRUE(history.moved_within(kHot, 10s, kStart + 70s));

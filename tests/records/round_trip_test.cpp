@@ -143,7 +143,7 @@ void expect_cells(const std::string& path, const Cells& cells) {
     std::vector<std::string> written;
     for (const std::u32string& cell : cells[row]) written.push_back(encoded(cell, Encoding::utf8));
     for (TableReader& reader : readers) {
-      ASSERT_EQ(reader.next(), TableReader::Found::row) << "row " << row << reader.problem();
+      ASSERT_EQ(reader.next(), TableReader::Found::row) << "row " << row << reader.last_row_error();
       ASSERT_EQ(std::vector<std::string>(reader.fields().begin(), reader.fields().end()), written);
     }
   }

@@ -98,16 +98,16 @@ TEST(ConsistencyObserver, ConcurrentReadsDoNotViolateMonotonicity) {
 
 TEST(Visibility, HistogramBucketsAreContiguousAndGrowByAtMost25Percent) {
   for (std::size_t b = 0; b < 136; ++b) {
-    const Duration first = WriteVisibility::bucket_start(b);
-    const Duration end = WriteVisibility::bucket_start(b + 1);
+    const Duration first = WriteVisibility::min_write_age_of_bucket(b);
+    const Duration end = WriteVisibility::min_write_age_of_bucket(b + 1);
     ASSERT_LT(first, end);
-    EXPECT_EQ(WriteVisibility::bucket_of(first), b);
-    EXPECT_EQ(WriteVisibility::bucket_of(end - Duration{1}), b);
+    EXPECT_EQ(WriteVisibility::bucket_for_write_age(first), b);
+    EXPECT_EQ(WriteVisibility::bucket_for_write_age(end - Duration{1}), b);
     if (b == 0) continue;
     EXPECT_LE(end.count(), first.count() + first.count() / 4 + 1);
   }
-  EXPECT_EQ(WriteVisibility::bucket_of(Duration{-1}), 0u);
-  EXPECT_EQ(WriteVisibility::bucket_of(Duration::max()), 136u);
+  EXPECT_EQ(WriteVisibility::bucket_for_write_age(Duration{-1}), 0u);
+  EXPECT_EQ(WriteVisibility::bucket_for_write_age(Duration::max()), 136u);
 }
 
 RunResult run_of(const std::string& text) {

@@ -23,7 +23,7 @@ TEST(Fetched, CachedEntriesArePerNodeAndExpireWithTtlOrCrash) {
   EXPECT_EQ(fetched.find(NodeId{2}, 7, kStart), nullptr);
 
   cluster[node].crash();
-  cluster[node].restore();
+  cluster[node].bring_up_at_full_speed();
   EXPECT_EQ(fetched.find(node, 7, kStart), nullptr);
 }
 

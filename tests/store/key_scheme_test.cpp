@@ -60,8 +60,8 @@ TEST(KeyScheme, CompositeKeysColocateEachCollectionAndScatterDifferentOnes) {
 // standard errors are 0.03.
 TEST(KeyScheme, CollectionPlacementDependsOnSeed) {
   const KeyScheme scheme{{.scheme = 1, .sort_keys = 10}, 20'000};
-  const auto one = scheme.reseeded(1).adapt_placement_to_record_keys(ring_of(20));
-  const auto other = scheme.reseeded(2).adapt_placement_to_record_keys(ring_of(20));
+  const auto one = scheme.with_hash_seed(1).adapt_placement_to_record_keys(ring_of(20));
+  const auto other = scheme.with_hash_seed(2).adapt_placement_to_record_keys(ring_of(20));
   int same = 0;
   for (std::uint64_t c = 0; c < 2000; ++c) {
     const Key key{.hash = c, .position = scheme.last_position_under_partition_key(c)};

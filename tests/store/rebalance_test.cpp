@@ -210,7 +210,7 @@ TEST_P(Moves, ALeaveUnderLoadLosesNoAcknowledgedWrite) {
   fixture.change_membership({}, std::array{NodeId{2}});
   fixture.simulation().run_until(kStart + 8s);
   ASSERT_FALSE(fixture.shards().rebalancer().is_migrating());
-  EXPECT_NE(fixture.cluster().left_at(NodeId{2}), kNever);
+  EXPECT_NE(fixture.cluster().time_when_node_left(NodeId{2}), kNever);
   EXPECT_EQ(fixture.count_stale_on_read_back(), 0u);
   EXPECT_EQ(fixture.shards().lost_write_count(), 0u);
 }
@@ -418,8 +418,8 @@ TEST_P(PlannedMoves, PlannerFillsJoiningNodeAndDrainsLeavingNodes) {
   // Nodes have equal partition counts, so the ideal movement is known to within one partition per
   // node.
   EXPECT_NEAR(log[0].keys_moved_fraction, log[0].least_fraction, 0.02);
-  EXPECT_NE(fixture.cluster().left_at(NodeId{2}), kNever);
-  EXPECT_NE(fixture.cluster().left_at(NodeId{4}), kNever);
+  EXPECT_NE(fixture.cluster().time_when_node_left(NodeId{2}), kNever);
+  EXPECT_NE(fixture.cluster().time_when_node_left(NodeId{4}), kNever);
   for (const Placement::Piece& piece : fixture.shards().placement().pieces()) {
     ASSERT_EQ(piece.located.replicas.size(), 3u);
     ASSERT_FALSE(piece.located.replicas.contains(NodeId{2}));

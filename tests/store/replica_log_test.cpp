@@ -37,7 +37,7 @@ TEST(ReplicaLog, StoresAndCommitsInOrderAndTrimsReplicatedEntries) {
   EXPECT_EQ(log.replica_up_to_date_as_of(first + 1, kStart + 9s), kStart + 2s)
       << "the member lacks the entry committed at 2 s";
 
-  log.trim(2, kStart + 9s);
+  log.trim_old_committed_entries(2, kStart + 9s);
   EXPECT_EQ(log.begin(), first + 2);
   EXPECT_EQ(log.find(Version{1}), log.end());
   EXPECT_EQ(log.drop_last().version, Version{4});
@@ -53,7 +53,7 @@ TEST(ReplicaLog, RestoresTrimmedEntriesAfterDiskLoss) {
     log.commit_next(kStart + 1s);
   }
   const std::uint64_t end = log.end();
-  log.trim(3, kStart + 2s);
+  log.trim_old_committed_entries(3, kStart + 2s);
   ASSERT_EQ(log.begin(), end);
   log.append({.version = Version{4}});
   log.mark_stored(end, 1);
@@ -69,7 +69,7 @@ TEST(ReplicaLog, RestoresTrimmedEntriesAfterDiskLoss) {
       << "the member is too stale to serve reads";
   log.mark_stored(end - 2, 1);
   log.mark_stored(end - 1, 1);
-  log.trim(3, kStart + 9s);
+  log.trim_old_committed_entries(3, kStart + 9s);
   EXPECT_EQ(log.begin(), end) << "the restored entries are trimmed again";
 }
 

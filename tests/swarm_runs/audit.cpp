@@ -311,9 +311,9 @@ void Audit::check_no_leaked_processes(RunParts& run) {
     report_violation("accounting", fmt::format("{} requests never ended", in_flight_.size()));
   }
   if (const RowLocks* locks = run.cluster.row_locks();
-      locks != nullptr && locks->held_count() > 0) {
+      locks != nullptr && locks->held_lock_count() > 0) {
     report_violation("unlocked",
-                     fmt::format("{} row locks were never released", locks->held_count()));
+                     fmt::format("{} row locks were never released", locks->held_lock_count()));
   }
   const std::size_t left = run.simulation.coroutine_frame_pool().blocks_in_use();
   if (left == frames_) return;

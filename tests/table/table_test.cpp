@@ -233,22 +233,22 @@ TEST(TableColumns, ZipfSharesEqualTheirExactValues) {
     below.push_back(below.back() + std::pow(static_cast<double>(rank), -1.1));
   }
   for (const std::uint64_t rank : {1u, 10u, 64u, 1000u, 99'999u}) {
-    const ColumnValue value = values.at_rank(rank);
+    const ColumnValue value = values.value_at_popularity_rank(rank);
     EXPECT_NEAR(value.begin, below[rank] / below.back(), 1e-4) << rank;
-    EXPECT_EQ(values.at_quantile(value.begin + value.share / 2).id, rank);
+    EXPECT_EQ(values.value_at_quantile(value.begin + value.share / 2).id, rank);
   }
 }
 
 TEST(TableColumns, NestedColumnValuesStayUniformAndAlmostAllHaveOneParentValue) {
   const Scenario scenario = patched_config(kChat, "{}").scenario(0);
   const auto workload = build_scenario_workload(scenario);
-  const RowModel& rows = dynamic_cast<const TableWorkload&>(*workload).plan().rows();
+  const RowModel& rows = dynamic_cast<const TableWorkload&>(*workload).table_plan().row_model();
   constexpr std::uint64_t kRows = 500'000;
   std::set<std::pair<std::uint64_t, std::uint64_t>> pairs;
   std::map<std::uint64_t, double> channel_rows;
   for (std::uint64_t i = 0; i < kRows; ++i) {
-    const std::uint64_t channel = rows.value({.number = i}, 1).id;
-    pairs.emplace(rows.value({.number = i}, 0).id, channel);
+    const std::uint64_t channel = rows.column_value_of_row({.number = i}, 1).id;
+    pairs.emplace(rows.column_value_of_row({.number = i}, 0).id, channel);
     ++channel_rows[channel];
   }
   ASSERT_EQ(channel_rows.size(), 5000u);

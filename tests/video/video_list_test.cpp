@@ -34,9 +34,9 @@ TEST(VideoList, ReadsCsvAndSortsByViews) {
   EXPECT_EQ(list.name(0), "dog, wet");
   EXPECT_EQ(list.name(1), "cat");
   EXPECT_EQ(list.name(2), "song");
-  EXPECT_EQ(list.views(0), 30u);
-  EXPECT_EQ(list.creator(1), list.creator(2));
-  EXPECT_NE(list.creator(0), list.creator(1));
+  EXPECT_EQ(list.view_count_of_video(0), 30u);
+  EXPECT_EQ(list.creator_id_of_video(1), list.creator_id_of_video(2));
+  EXPECT_NE(list.creator_id_of_video(0), list.creator_id_of_video(1));
   ASSERT_EQ(list.tags(0).size(), 2u);
   ASSERT_EQ(list.tags(1).size(), 2u);
   EXPECT_EQ(list.tags(0)[1], list.tags(1)[1]);  // funny

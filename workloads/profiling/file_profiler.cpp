@@ -177,7 +177,7 @@ class OperationCounts {
   static constexpr std::size_t kMaxNames = 64;
 
   /// Returns the operation's index, or kMaxNames if there are too many operations.
-  std::size_t add(std::string_view name, double requests) {
+  std::size_t count_requests_of_operation(std::string_view name, double requests) {
     auto found = index_.find(name);
     if (found == index_.end()) {
       std::string lowercase{name};
@@ -192,7 +192,9 @@ class OperationCounts {
     return found->second;
   }
   /// Each operation in its first spelling, by index.
-  const std::vector<std::pair<std::string, double>>& counts() const { return counts_; }
+  const std::vector<std::pair<std::string, double>>& requests_by_operation() const {
+    return counts_;
+  }
 
  private:
   std::map<std::string, std::size_t, std::less<>> index_;
@@ -265,7 +267,7 @@ void count_request_log_rows(const ProfileRequest& request, const FileLayout& lay
     if (found == TraceReader::Found::bad_row) {
       const std::string_view column = reader.column_of_last_error();
       count_skipped_row(facts, column.empty() ? "malformed" : fmt::format("bad \"{}\"", column),
-                        reader.line(), reader.problem());
+                        reader.line(), reader.last_bad_row_error());
       continue;
     }
     const std::string_view name = cache ? kCacheOperations[row.operation->index()].name
@@ -285,7 +287,8 @@ void count_request_log_rows(const ProfileRequest& request, const FileLayout& lay
     facts.requests += row.weight;
     if (!columns.time.empty())
       counts.rate.add(row.time_ns, static_cast<std::uint64_t>(std::ceil(row.weight)));
-    const std::size_t operation = name.empty() ? 0 : counts.operations.add(name, row.weight);
+    const std::size_t operation =
+        name.empty() ? 0 : counts.operations.count_requests_of_operation(name, row.weight);
     if (counts.table && operation == OperationCounts::kMaxNames) {
       throw UsageError(
           fmt::format("{}:{}: the column \"{}\" has more than {} operations; --operation names "
@@ -340,18 +343,18 @@ void count_rows_of_list_file(const ProfileRequest& request, FileKind kind, FileC
       if (!creator.empty()) {
         counts.keys.add(creator);
       } else {
-        count_skipped_row(facts, "no creator", videos.line(), "");
+        count_skipped_row(facts, "no creator", videos.line_number(), "");
       }
     }
     facts.layout = videos.describe_layout();
-    ColumnRoles roles{file, videos.columns()};
+    ColumnRoles roles{file, videos.column_names()};
     for (const char* role : {"video", "creator", "tags", "views"}) {
-      const std::size_t column = find_column_index(videos.columns(), role, file);
-      if (column < videos.columns().size()) roles.assign(column, role);
+      const std::size_t column = find_column_index(videos.column_names(), role, file);
+      if (column < videos.column_names().size()) roles.assign(column, role);
     }
     facts.uses = roles.role_of_each_column();
   }
-  facts.rows = counts.keys.rows();
+  facts.rows = counts.keys.counted_row_count();
   facts.requests = static_cast<double>(facts.rows);
 }
 
@@ -434,7 +437,7 @@ FileProfile profile_data_file(const ProfileRequest& request) {
   } else {
     count_rows_of_list_file(request, layout.kind, counts, facts);
   }
-  if (facts.rows == 0 || (!counts.table && counts.keys.rows() == 0)) {
+  if (facts.rows == 0 || (!counts.table && counts.keys.counted_row_count() == 0)) {
     const std::vector<std::string> skipped = facts.skipped.describe_by_cause();
     throw UsageError(fmt::format("{}: no row has a request{}{}", request.file,
                                  skipped.empty() ? "" : "; skipped ", fmt::join(skipped, "; ")));
@@ -447,8 +450,9 @@ FileProfile profile_data_file(const ProfileRequest& request) {
   }
   if (!columns.time.empty()) facts.times = arrival_statistics(counts, !columns.weight.empty());
   if (counts.table) {
-    counts.table->finish();
-    infer_table_schema(request, layout, *counts.table, counts.operations.counts(), facts);
+    counts.table->sort_sampled_rows_by_time();
+    infer_table_schema(request, layout, *counts.table, counts.operations.requests_by_operation(),
+                       facts);
   } else if (counts.keys.distinct_key_count() < 2) {
     throw UsageError(
         fmt::format("{}: all rows have the same key, {}, so there is nothing to spread over nodes. "
@@ -458,13 +462,13 @@ FileProfile profile_data_file(const ProfileRequest& request) {
   } else {
     fill_key_statistics(counts, facts);
   }
-  if (counts.sizes.rows() > 0) {
+  if (counts.sizes.counted_row_count() > 0) {
     facts.sizes = FileProfile::ValueSizes{.measured = counts.sizes.size_distribution(),
                                           .mean = counts.sizes.mean(),
                                           .median = counts.sizes.quantile(0.5),
                                           .p99 = counts.sizes.quantile(0.99)};
   }
-  for (const auto& [name, requests] : counts.operations.counts()) {
+  for (const auto& [name, requests] : counts.operations.requests_by_operation()) {
     facts.operations.emplace_back(name, static_cast<std::uint64_t>(std::ceil(requests)));
   }
   std::ranges::sort(facts.operations);

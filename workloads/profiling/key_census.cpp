@@ -24,8 +24,9 @@ double log_factorial(double n) { return std::lgamma(n + 1); }
 
 /// P(X >= k) for a Poisson variable X with the given mean, by the Wilson-Hilferty approximation,
 /// which is accurate to 0.1% for k > 10.
-double poisson_tail_probability(double k, double mean) {
-  const double z = 3 * std::sqrt(k) * (std::cbrt(mean / k) - 1 + 1 / (9 * k));
+double poisson_tail_probability(double event_count, double mean) {
+  const double z =
+      3 * std::sqrt(event_count) * (std::cbrt(mean / event_count) - 1 + 1 / (9 * event_count));
   return 0.5 * std::erfc(-z * 0.7071067811865476);
 }
 
@@ -291,8 +292,8 @@ KeyCurve KeyCensus::frequency_histogram() const {
   const double weight = inverse_key_sampling_rate();
   double hot = 0;
   if (weight > 1) {
-    hot = 4 * static_cast<double>(rows()) / static_cast<double>(kSketchCounters);
-    for (const HeavyHitters::Hitter& h : hottest_.top(kSketchCounters)) {
+    hot = 4 * static_cast<double>(counted_row_count()) / static_cast<double>(kSketchCounters);
+    for (const HeavyHitters::Hitter& h : hottest_.most_frequent_keys(kSketchCounters)) {
       const std::uint64_t exact = exact_count(h.key.hash);
       const double count = exact > 0
                                ? static_cast<double>(exact)
@@ -316,7 +317,7 @@ std::vector<KeyCensus::HotKey> KeyCensus::hottest_keys(std::size_t max_keys) con
     if (n.size > 0) text[n.hash] = {n.text.data(), n.size};
   }
   std::vector<std::pair<std::uint64_t, std::uint64_t>> counts;  // (count, hash)
-  for (const HeavyHitters::Hitter& h : hottest_.top(kSketchCounters)) {
+  for (const HeavyHitters::Hitter& h : hottest_.most_frequent_keys(kSketchCounters)) {
     const std::uint64_t exact = exact_count(h.key.hash);
     if (exact == 0 && h.error * 20 > h.count) continue;
     if (exact > 0 ? exact < kMinHotCount : h.count < kMinHotCount) continue;
@@ -325,7 +326,8 @@ std::vector<KeyCensus::HotKey> KeyCensus::hottest_keys(std::size_t max_keys) con
   std::ranges::sort(counts, std::greater<>{});
   for (const auto& [count, hash] : counts) {
     if (all.size() == max_keys) break;
-    all.push_back({text[hash], static_cast<double>(count) / static_cast<double>(rows())});
+    all.push_back(
+        {text[hash], static_cast<double>(count) / static_cast<double>(counted_row_count())});
   }
   return all;
 }

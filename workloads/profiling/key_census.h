@@ -60,7 +60,7 @@ class KeyCensus {
   KeyCensus();
   void add(std::string_view key);
 
-  std::uint64_t rows() const { return hottest_.total(); }
+  std::uint64_t counted_row_count() const { return hottest_.total_count(); }
   /// The number of distinct keys: exact without sampling, otherwise with a standard error of 0.15%.
   double distinct_key_count() const;
   KeyCurve frequency_histogram() const;
@@ -81,6 +81,7 @@ class KeyCensus {
   KeyCurve curve() const { return frequency_histogram(); }
   std::vector<HotKey> hottest(std::size_t max_keys) const { return hottest_keys(max_keys); }
   double keys() const { return distinct_key_count(); }
+  std::uint64_t rows() const { return counted_row_count(); }
 
  private:
   struct Entry {

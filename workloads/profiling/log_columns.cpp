@@ -83,9 +83,9 @@ bool has_unix_times(const ColumnPreview& column) {
 const ColumnPreview* find_id_column(const TablePreview& preview, std::string_view words) {
   const ColumnRole role{.names = words, .parts = words, .identifier = true};
   const ColumnPreview* best = nullptr;
-  NameRank best_rank{.match = NameRank::Match::part};
+  ColumnNameMatch best_rank{.match = ColumnNameMatch::Match::part};
   for (const ColumnPreview& c : preview.columns) {
-    const NameRank rank = rank_name_for_role(c.name, role);
+    const ColumnNameMatch rank = rank_name_for_role(c.name, role);
     if (c.filled == 0 || !(rank < best_rank)) continue;
     best = &c;
     best_rank = rank;
@@ -148,10 +148,11 @@ void LogColumns::choose_timestamp_column() {
   };
   const auto is_numeric_time = [&](std::size_t i, bool whole_name_suffices) {
     const ColumnPreview& c = columns[i];
-    const NameRank rank = rank_name_for_role(c.name, kNumericTimeRole);
+    const ColumnNameMatch rank = rank_name_for_role(c.name, kNumericTimeRole);
     return c.has_numbers() && rank && !has_id_suffix(c.name) &&
            (has_unix_times(c) ||
-            (rank.match == NameRank::Match::whole && (whole_name_suffices || c.is_sorted())) ||
+            (rank.match == ColumnNameMatch::Match::whole &&
+             (whole_name_suffices || c.is_sorted())) ||
             (whole_name_suffices && c.is_sorted()));
   };
   std::optional<std::size_t> time = roles_.assign_role_to_named_column(kTimeRole, request_.time);
@@ -323,7 +324,8 @@ void LogColumns::choose_request_key_column(const std::string& system_name) {
     if (key) break;
     key = roles_.assign_role_by_header(role, [&](std::size_t i) {
       // key_size is a measure, but a column named key has keys, whatever they look like.
-      const bool part = rank_name_for_role(columns[i].name, role).match == NameRank::Match::part;
+      const bool part =
+          rank_name_for_role(columns[i].name, role).match == ColumnNameMatch::Match::part;
       const bool unsuitable = part || columns[i].filled == 0 || columns[i].has_dates();
       return unsuitable ? why_unsuitable_as_shard_key(columns[i]) : "";
     });
@@ -360,9 +362,9 @@ void LogColumns::choose_order_id_column() {
   columns_.order_id = column_name(roles_.assign_role_by_header(
       role,
       [&](std::size_t i) {
-        const NameRank::Match match = rank_name_for_role(columns[i].name, role).match;
-        const bool id = match == NameRank::Match::whole ||
-                        (match == NameRank::Match::head && has_id_suffix(columns[i].name));
+        const ColumnNameMatch::Match match = rank_name_for_role(columns[i].name, role).match;
+        const bool id = match == ColumnNameMatch::Match::whole ||
+                        (match == ColumnNameMatch::Match::head && has_id_suffix(columns[i].name));
         return id && columns[i].values.size() > 1 ? "" : "no ids";
       },
       [](std::size_t) { return true; }));

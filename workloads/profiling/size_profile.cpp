@@ -22,11 +22,12 @@ void SizeProfile::add(std::int64_t record_size_bytes) {
   bytes_ += static_cast<double>(n);
 }
 
-double SizeProfile::quantile(double q) const {
+double SizeProfile::quantile(double cumulative_fraction) const {
   double rows = 0;
   for (const Bucket& c : buckets_) {
     rows += c.rows;
-    if (c.rows > 0 && rows >= q * static_cast<double>(rows_)) return static_cast<double>(c.max);
+    if (c.rows > 0 && rows >= cumulative_fraction * static_cast<double>(rows_))
+      return static_cast<double>(c.max);
   }
   return 0;
 }

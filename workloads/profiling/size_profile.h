@@ -11,15 +11,16 @@ namespace shardsim::workloads {
 class SizeProfile {
  public:
   void add(std::int64_t record_size_bytes);
-  std::uint64_t rows() const { return rows_; }
+  std::uint64_t counted_row_count() const { return rows_; }
   double mean() const { return rows_ == 0 ? 0 : bytes_ / static_cast<double>(rows_); }
-  /// The q-quantile of the sizes, overestimated by at most an eighth.
-  double quantile(double q) const;
+  /// A quantile of the sizes, overestimated by at most an eighth.
+  double quantile(double cumulative_fraction) const;
   /// The sizes as a mixture of at most about 20 uniform distributions, with the same mean.
   Sizes size_distribution() const;
 
   // Compatibility aliases.
   Sizes measured() const { return size_distribution(); }
+  std::uint64_t rows() const { return counted_row_count(); }
 
  private:
   /// A histogram bucket; its sizes differ by less than a ninth.

@@ -129,10 +129,10 @@ class TableDesigner {
     for (std::size_t q = 0; q < facts_.queries.size(); ++q) {
       QueryFacts& query = facts_.queries[q];
       if (query.effect != OperationEffect::read) continue;
-      const double mean =
-          layout_.returned_rows.empty()
-              ? NAN
-              : profiler_.mean(q, static_cast<std::size_t>(counts - columns_.begin()));
+      const double mean = layout_.returned_rows.empty()
+                              ? NAN
+                              : profiler_.column_mean_for_operation(
+                                    q, static_cast<std::size_t>(counts - columns_.begin()));
       const bool one_row = std::ranges::any_of(modeled_, [&](std::size_t i) {
         return columns_[i].unique && filters_on_column(query, i);
       });

@@ -83,7 +83,7 @@ std::string_view TableProfiler::Row::cell(std::size_t column) const {
   return std::string_view{cells}.substr(at + 1, static_cast<std::size_t>(cells[at]));
 }
 
-void TableProfiler::finish() {
+void TableProfiler::sort_sampled_rows_by_time() {
   std::ranges::stable_sort(sample_, {}, &Row::time_ns);
   // A light row also stands for the rows like it that were not sampled.
   for (Row& row : sample_) row.weight = std::max(row.weight, 1 / threshold_);
@@ -189,7 +189,7 @@ ColumnPreview TableProfiler::sample_column_cells(std::size_t column) const {
   return cells;
 }
 
-double TableProfiler::mean(std::size_t operation, std::size_t column) const {
+double TableProfiler::column_mean_for_operation(std::size_t operation, std::size_t column) const {
   double sum = 0;
   double requests = 0;
   for (const std::size_t r : rows_with_nonempty_cell(column, operation)) {

@@ -26,7 +26,7 @@ class TableProfiler {
   void add(std::span<const std::string_view> fields, double weight, std::size_t operation,
            std::int64_t time_ns);
   /// Orders the sample by time. Call it after the last add() and before any other function.
-  void finish();
+  void sort_sampled_rows_by_time();
 
   /// The distinct values, empty cells and value distribution of a column.
   FileProfile::Column column_value_statistics(std::size_t column) const;
@@ -35,7 +35,7 @@ class TableProfiler {
   /// The requests of an operation that fill a column.
   double requests_with_nonempty_cell(std::size_t operation, std::size_t column) const;
   /// The mean of a numeric column over the rows of an operation; NaN if they have no number.
-  double mean(std::size_t operation, std::size_t column) const;
+  double column_mean_for_operation(std::size_t operation, std::size_t column) const;
 
   /// As an operation, stands for all rows.
   static constexpr std::size_t kAllOperations = SIZE_MAX;

@@ -40,7 +40,7 @@ std::vector<MeasuredSpan> read_locust_stats(MeasuredTable& table, const Measured
                                             MeasurementNotes& notes) {
   std::vector<MeasuredSpan> runs;
   bool in_run = false;
-  while (table.next()) {
+  while (table.read_next_row()) {
     const MeasuredSpan row = table.row_as_time_interval(options.writes);
     if (!(row.requests() > 0)) continue;
     if (!in_run) {
@@ -67,7 +67,7 @@ std::vector<MeasuredSpan> read_locust_history(MeasuredTable& table, const Measur
   std::vector<MeasuredSpan> spans;
   MeasuredSpan before;
   std::string users;
-  while (table.next()) {
+  while (table.read_next_row()) {
     if (!is_locust_total_row(table)) continue;
     const MeasuredSpan now = table.row_as_time_interval(options.writes);
     const double requests = now.requests() - before.requests();

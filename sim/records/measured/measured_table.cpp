@@ -241,24 +241,25 @@ MeasuredTable::Column MeasuredTable::classify_column(const std::string& name) {
 
 MeasuredTable::MeasuredTable(const std::string& file, const MeasuredFiles& options)
     : reader_(file, file, "table of measurements", {}), file_(file) {
-  const Names& names = reader_.columns();
+  const Names& names = reader_.column_names();
   for (const std::string& name : names) columns_.push_back(classify_column(name));
   detect_exporting_program();
   choose_cpu_columns();
   infer_formats_from_first_rows();
   resolve_column_role_conflicts();
   const auto reassign = [&](Role role, Role wanted) {
-    if (has(role) && !has(wanted)) columns_[column_index_of(role)].role = wanted;
+    if (has_column(role) && !has_column(wanted)) columns_[column_index_of(role)].role = wanted;
   };
   if (!rows_are_time_intervals()) {
-    if (!has(Role::processor)) reassign(Role::length, Role::latency);  // a request's own duration
-  } else if (has(Role::latency) && columns_[column_index_of(Role::latency)].seconds > 0) {
+    if (!has_column(Role::processor))
+      reassign(Role::length, Role::latency);  // a request's own duration
+  } else if (has_column(Role::latency) && columns_[column_index_of(Role::latency)].seconds > 0) {
     reassign(Role::latency, Role::mean);
   }
   // A cumulative total is redundant beside a per-second throughput.
-  if (program_ == MeasuredBy::unknown && has(Role::time) && has(Role::requests) &&
-      has(Role::throughput) &&
-      contains_any_word(split_into_words(name(Role::requests)), " total ")) {
+  if (program_ == MeasuredBy::unknown && has_column(Role::time) && has_column(Role::requests) &&
+      has_column(Role::throughput) &&
+      contains_any_word(split_into_words(column_name(Role::requests)), " total ")) {
     columns_[column_index_of(Role::requests)].role = Role::other;
   }
   for (const auto& [column, role] : {std::pair{options.time, Role::time},
@@ -277,11 +278,12 @@ MeasuredTable::MeasuredTable(const std::string& file, const MeasuredFiles& optio
     columns_[named].role = role;
     ties_.erase(role);
   }
-  if (has(Role::time)) times_ = TimeColumn{time_unit_from_column_name(name(Role::time))};
+  if (has_column(Role::time))
+    times_ = TimeColumn{time_unit_from_column_name(column_name(Role::time))};
 }
 
 void MeasuredTable::detect_exporting_program() {
-  const Names& names = reader_.columns();
+  const Names& names = reader_.column_names();
   const auto in_header = [&](std::string_view name) { return std::ranges::count(names, name) > 0; };
   const auto program = std::ranges::find_if(known_export_formats(), [&](const KnownProgram& p) {
     return std::ranges::all_of(p.header, in_header);
@@ -330,7 +332,8 @@ void MeasuredTable::choose_cpu_columns() {
   bool whole = false;
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     if (columns_[i].role != Role::processor) continue;
-    if (contains_any_word(split_into_words(reader_.columns()[i]), " user usr sys system kernel ")) {
+    if (contains_any_word(split_into_words(reader_.column_names()[i]),
+                          " user usr sys system kernel ")) {
       parts.push_back(&columns_[i]);
     } else if (std::exchange(whole, true)) {
       columns_[i].role = Role::other;
@@ -379,40 +382,41 @@ void MeasuredTable::infer_formats_from_first_rows() {
 }
 
 bool MeasuredTable::rows_are_time_intervals() const {
-  return has(Role::requests) || has(Role::rate) || has(Role::throughput) || has(Role::p50) ||
-         has(Role::p99);
+  return has_column(Role::requests) || has_column(Role::rate) || has_column(Role::throughput) ||
+         has_column(Role::p50) || has_column(Role::p99);
 }
 
 bool MeasuredTable::has_latency_or_cpu_columns() const {
   // A key trace never has a p99, or a mean latency beside a load column.
   const auto has_time = [&](Role role) {
-    return has(role) && columns_[column_index_of(role)].seconds > 0;
+    return has_column(role) && columns_[column_index_of(role)].seconds > 0;
   };
-  const bool load = has(Role::requests) || has(Role::rate) || has(Role::throughput);
-  if (program_ != MeasuredBy::unknown || has(Role::p99) ||
+  const bool load =
+      has_column(Role::requests) || has_column(Role::rate) || has_column(Role::throughput);
+  if (program_ != MeasuredBy::unknown || has_column(Role::p99) ||
       (load && (has_time(Role::mean) || has_time(Role::p50)))) {
     return true;
   }
-  const bool processor = has(Role::processor) || has(Role::processor_share);
-  if (rows_are_time_intervals() && processor && !has(Role::time)) return true;
+  const bool processor = has_column(Role::processor) || has_column(Role::processor_share);
+  if (rows_are_time_intervals() && processor && !has_column(Role::time)) return true;
   // A log of requests with the users who sent them is a workload.
-  const bool users =
-      !rows_are_time_intervals() && std::ranges::any_of(reader_.columns(), [](const auto& name) {
-        return bool{rank_name_for_role(name, {.names = "user", .identifier = true})};
-      });
-  const bool measured =
-      has(Role::latency) || has(Role::p50) || (rows_are_time_intervals() && processor);
+  const bool users = !rows_are_time_intervals() &&
+                     std::ranges::any_of(reader_.column_names(), [](const auto& name) {
+                       return bool{rank_name_for_role(name, {.names = "user", .identifier = true})};
+                     });
+  const bool measured = has_column(Role::latency) || has_column(Role::p50) ||
+                        (rows_are_time_intervals() && processor);
   return measured && !users && std::ranges::all_of(columns_, [](const Column& c) {
            return c.role != Role::none || (c.has_decimals && c.word.empty());
          });
 }
 
-bool MeasuredTable::next() {
+bool MeasuredTable::read_next_row() {
   while (true) {
     const TableReader::Found found = reader_.next();
     if (found == TableReader::Found::end) return false;
     if (found == TableReader::Found::row) break;
-    skipped_.add("malformed", reader_.line(), reader_.problem());
+    skipped_.add("malformed", reader_.line_number(), reader_.last_row_error());
   }
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     const Role role = columns_[i].role;
@@ -420,13 +424,13 @@ bool MeasuredTable::next() {
     if (role <= Role::time || role >= Role::operation || !text.starts_with('-')) continue;
     if (text.find_first_of("0123456789") != 1) continue;
     throw UsageError(fmt::format("{}, line {}: \"{}\" is {}, but measurements can't be negative",
-                                 file_, reader_.line(), reader_.columns()[i], text));
+                                 file_, reader_.line_number(), reader_.column_names()[i], text));
   }
   return true;
 }
 
 void MeasuredTable::add_parsing_notes(MeasurementNotes& notes) const {
-  ColumnRoles roles{file_, reader_.columns()};
+  ColumnRoles roles{file_, reader_.column_names()};
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     const Column& c = columns_[i];
     roles.assign(i, measured_role_label(c.role));
@@ -443,16 +447,16 @@ void MeasuredTable::add_parsing_notes(MeasurementNotes& notes) const {
     notes.add("Assumed", unit);
 }
 
-void MeasuredTable::check_columns() const {
+void MeasuredTable::throw_if_columns_unusable() const {
   for (const auto& [role, rival] : ties_) {
-    if (!has(role)) continue;
+    if (!has_column(role)) continue;
     throw_ambiguous_column_role(
-        file_, name(role), reader_.columns()[rival],
+        file_, column_name(role), reader_.column_names()[rival],
         {.label = measured_role_label(role), .option = cli_option_for_role(role)});
   }
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     const Column& c = columns_[i];
-    const std::string& name = reader_.columns()[i];
+    const std::string& name = reader_.column_names()[i];
     if (c.role == Role::processor && c.seconds == 0 && split_into_words(name).size() == 1) {
       throw UsageError(
           fmt::format("{}: the column \"{}\" may be in seconds or in percent; rename it to cpu_s "
@@ -462,7 +466,7 @@ void MeasuredTable::check_columns() const {
     if (c.role < Role::latency || c.role > Role::processor_share || c.has_numbers) continue;
     if (c.word.empty()) continue;
     throw UsageError(fmt::format("{}: the column \"{}\" has no numbers, but \"{}\"", file_,
-                                 reader_.columns()[i], field_excerpt(c.word)));
+                                 reader_.column_names()[i], field_excerpt(c.word)));
   }
 }
 
@@ -486,10 +490,10 @@ MeasuredTable::Field MeasuredTable::parse_field(std::size_t column) const {
     read = NumberColumn{}.read(text.substr(0, end), number);  // counts have no decimals
   }
   if (read == Outcome::undecided) {
-    throw UsageError(fmt::format("{}:{}: column \"{}\": \"{}\" is {}; write {}", file_,
-                                 reader_.line(), reader_.columns()[column], field_excerpt(text),
-                                 numbers_.describe_ambiguity(text.substr(0, end)),
-                                 NumberColumn::kClear));
+    throw UsageError(
+        fmt::format("{}:{}: column \"{}\": \"{}\" is {}; write {}", file_, reader_.line_number(),
+                    reader_.column_names()[column], field_excerpt(text),
+                    numbers_.describe_ambiguity(text.substr(0, end)), NumberColumn::kClear));
   }
   return {read == Outcome::number ? std::optional{number} : std::nullopt, seconds};
 }
@@ -505,7 +509,7 @@ std::string_view MeasuredTable::text(Role role) const {
 }
 
 std::string_view MeasuredTable::cell(std::string_view column_name) const {
-  const Names& names = reader_.columns();
+  const Names& names = reader_.column_names();
   const auto at = static_cast<std::size_t>(std::ranges::find(names, column_name) - names.begin());
   return at < names.size() ? trimmed_field(reader_.fields()[at]) : std::string_view{};
 }
@@ -521,9 +525,9 @@ MeasuredSpan MeasuredTable::row_as_time_interval(bool unknown_is_write) {
     span.seconds = std::isfinite(seconds) ? seconds : 1;
   }
   const double requests = number(Role::requests, rate * span.seconds);
-  if (has(Role::rate)) span.done_per_s = throughput;
+  if (has_column(Role::rate)) span.done_per_s = throughput;
   span.processor_s =
-      has(Role::processor) ? cpu_time_s() : number(Role::processor_share) * span.seconds;
+      has_column(Role::processor) ? cpu_time_s() : number(Role::processor_share) * span.seconds;
   MeasuredWork work{
       .requests = requests, .records = number(Role::records, requests), .kib = size_kib()};
   if (std::isnan(work.records)) work.records = requests;
@@ -531,7 +535,7 @@ MeasuredSpan MeasuredTable::row_as_time_interval(bool unknown_is_write) {
   if (work.records < requests) work.records *= requests;
   // A value_size is that of one record and a mean that of one request; bytes are the row's total.
   if (work.kib > 0) {
-    const Names words = split_into_words(name(Role::size));
+    const Names words = split_into_words(column_name(Role::size));
     if (contains_any_word(words, " value record row ") && !contains_any_word(words, " total ")) {
       work.kib *= work.records;
     } else if (contains_any_word(words, " size mean average avg per ") &&
@@ -554,7 +558,7 @@ double MeasuredTable::duration_in_column_s(std::size_t column, double default_un
   if (!found.number) return kNotMeasured;
   const double named = found.seconds > 0 ? found.seconds : columns_[column].seconds;
   const double unit = named > 0 ? named : default_unit_s;
-  const std::string& name = reader_.columns()[column];
+  const std::string& name = reader_.column_names()[column];
   if (unit > 0) return *found.number * unit;
   throw UsageError(
       fmt::format("{}: the column \"{}\" has no unit; rename it to {}_ms, {}_us or {}_s", file_,
@@ -567,7 +571,7 @@ double MeasuredTable::duration_s(Role role, double default_unit_s) const {
 }
 
 double MeasuredTable::cpu_time_s() const {
-  double all = has(Role::processor) ? 0 : kNotMeasured;
+  double all = has_column(Role::processor) ? 0 : kNotMeasured;
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     if (columns_[i].role == Role::processor) all += duration_in_column_s(i, 1);
   }
@@ -581,29 +585,31 @@ double MeasuredTable::timestamp_s() {
     return kNotMeasured;
   }
   const std::optional<std::int64_t> clock =
-      has(Role::time_of_day) ? parse_time_of_day_ns(text(Role::time_of_day)) : 0;
+      has_column(Role::time_of_day) ? parse_time_of_day_ns(text(Role::time_of_day)) : 0;
   return clock ? static_cast<double>(ns + *clock) * 1e-9 : kNotMeasured;
 }
 
 double MeasuredTable::size_kib() const {
   const double size = number(Role::size, 0);
   if (std::isnan(size) || size == 0) return 0;
-  return size * std::max(1.0, bytes_per_unit_in_name(name(Role::size))) / 1024;
+  return size * std::max(1.0, bytes_per_unit_in_name(column_name(Role::size))) / 1024;
 }
 
 std::string MeasuredTable::assumed_latency_unit_note() const {
   if (program_ != MeasuredBy::unknown) return "";
   for (const Role role : {Role::latency, Role::mean, Role::p50}) {
-    if (!has(role)) continue;
+    if (!has_column(role)) continue;
     const Column& c = columns_[column_index_of(role)];
-    if (c.seconds == 0 || seconds_per_unit(split_column_name_into_words(name(role))) > 0) continue;
-    return fmt::format("\"{}\" is in {}", name(role), c.seconds == 1 ? "seconds" : "milliseconds");
+    if (c.seconds == 0 || seconds_per_unit(split_column_name_into_words(column_name(role))) > 0)
+      continue;
+    return fmt::format("\"{}\" is in {}", column_name(role),
+                       c.seconds == 1 ? "seconds" : "milliseconds");
   }
   return "";
 }
 
 std::string MeasuredTable::column_names_text() const {
-  return fmt::format("{}", fmt::join(reader_.columns(), ", "));
+  return fmt::format("{}", fmt::join(reader_.column_names(), ", "));
 }
 
 std::size_t MeasuredTable::column_index_of(Role role) const {

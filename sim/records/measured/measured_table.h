@@ -70,18 +70,18 @@ class MeasuredTable {
   bool has_latency_or_cpu_columns() const;
 
   /// Reads the next row. Throws UsageError for a negative measurement.
-  bool next();
+  bool read_next_row();
   /// Counts the current row as skipped.
-  void skip_row(std::string_view cause) { skipped_.add(cause, reader_.line()); }
+  void skip_row(std::string_view cause) { skipped_.add(cause, reader_.line_number()); }
   /// Adds the role of each column, the skipped rows and the assumed unit.
   void add_parsing_notes(MeasurementNotes& notes) const;
   /// Throws UsageError if a latency or CPU column has only text or an ambiguous unit, or if two
   /// columns tie for a role.
-  void check_columns() const;
+  void throw_if_columns_unusable() const;
   /// Whether the row is a load generator's total of other rows.
   bool is_summary_row() const;
 
-  bool has(Role role) const { return column_index_of(role) < columns_.size(); }
+  bool has_column(Role role) const { return column_index_of(role) < columns_.size(); }
   /// The row's value in the first column with this role.
   double number(Role role, double value_if_missing = kNotMeasured) const;
   std::string_view text(Role role) const;
@@ -99,7 +99,9 @@ class MeasuredTable {
   bool has_unix_timestamps() const { return times_.has_absolute_times(); }
   double size_kib() const;
   /// The name of the first column with this role.
-  const std::string& name(Role role) const { return reader_.columns()[column_index_of(role)]; }
+  const std::string& column_name(Role role) const {
+    return reader_.column_names()[column_index_of(role)];
+  }
   /// All column names, for messages.
   std::string column_names_text() const;
   /// Describes the assumed latency unit; empty if the column's name states it.
@@ -119,15 +121,19 @@ class MeasuredTable {
   bool is_total() const { return is_summary_row(); }
   bool is_measurement() const { return has_latency_or_cpu_columns(); }
   std::string assumed_unit() const { return assumed_latency_unit_note(); }
+  bool next() { return read_next_row(); }
+  bool has(Role role) const { return has_column(role); }
+  const std::string& name(Role role) const { return column_name(role); }
+  void check_columns() const { throw_if_columns_unusable(); }
 
  private:
   struct Column {
     Role role{};
-    NameRank rank{};      ///< how well the name claims the role
-    Role rival_for{};     ///< the role that another column won
-    double seconds{};     ///< the time unit; 0 if unknown
-    bool of_generator{};  ///< whether it has a load generator's name for latency
-    bool has_numbers{};   ///< whether the sampled rows contain numbers
+    ColumnNameMatch rank{};  ///< how well the name claims the role
+    Role rival_for{};        ///< the role that another column won
+    double seconds{};        ///< the time unit; 0 if unknown
+    bool of_generator{};     ///< whether it has a load generator's name for latency
+    bool has_numbers{};      ///< whether the sampled rows contain numbers
     bool has_decimals{};
     std::string word{};  ///< the first non-numeric field
   };

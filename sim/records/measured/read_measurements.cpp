@@ -221,14 +221,14 @@ void MeasurementReader::read_web_log(LineReader& lines) {
 
 void MeasurementReader::utilization_to_cpu_time(Spans& spans, const MeasuredTable& table,
                                                 const std::string& file) const {
-  if (table.has(Role::processor) || !table.has(Role::processor_share)) return;
+  if (table.has_column(Role::processor) || !table.has_column(Role::processor_share)) return;
   double max_share = 0;
   for (const MeasuredSpan& s : spans) max_share = std::max(max_share, s.processor_s / s.seconds);
   if (options_.cores > 1 && max_share <= 100) {
     throw UsageError(
         fmt::format("{}: the column \"{}\" does not say whether 100% is one core or all {}; write "
                     "the CPU time in seconds instead, in a column cpu_s",
-                    file, table.name(Role::processor_share), options_.cores));
+                    file, table.column_name(Role::processor_share), options_.cores));
   }
   for (MeasuredSpan& s : spans) s.processor_s /= max_share > 1 ? 100 : 1;
 }
@@ -236,10 +236,10 @@ void MeasurementReader::utilization_to_cpu_time(Spans& spans, const MeasuredTabl
 /// Reads CPU time without requests. A row's value covers the time since the previous row. It is
 /// cumulative instead if the values never decrease and exceed what the cores can do between rows.
 Spans MeasurementReader::read_cpu_time(MeasuredTable& table, const std::string& file) const {
-  const bool times = table.has(Role::processor);
+  const bool times = table.has_column(Role::processor);
   std::vector<CounterSnapshot> all;
   Spans spans;
-  while (table.next()) {
+  while (table.read_next_row()) {
     const double at = table.timestamp_s();
     const double processor = times ? table.cpu_time_s() : table.number(Role::processor_share);
     const double seconds = table.duration_s(Role::length, 1);
@@ -251,7 +251,7 @@ Spans MeasurementReader::read_cpu_time(MeasuredTable& table, const std::string& 
     spans.push_back(
         {.start_s = at, .seconds = seconds, .processor_s = processor * (times ? 1 : seconds)});
   }
-  if (table.has(Role::length)) return spans;
+  if (table.has_column(Role::length)) return spans;
   std::ranges::stable_sort(all, {}, &CounterSnapshot::time_s);
   const auto length = [&](std::size_t i) { return all[i].time_s - all[i - 1].time_s; };
   bool counter = false;
@@ -269,7 +269,7 @@ Spans MeasurementReader::read_cpu_time(MeasuredTable& table, const std::string& 
 void MeasurementReader::read_per_request_rows(MeasuredTable& table) {
   RequestsLog read;
   std::vector<bool> writes;  // by operation
-  while (table.next()) {
+  while (table.read_next_row()) {
     const std::string_view operation = table.text(Role::operation);
     const double time = table.timestamp_s();
     const double latency_us = table.duration_s(Role::latency) * 1e6;
@@ -318,10 +318,11 @@ void MeasurementReader::read_table(MeasuredTable& table, const std::string& file
         "accurate.");
     return append_measured_intervals(std::move(spans));
   }
-  table.check_columns();
-  const bool processor = table.has(Role::processor) || table.has(Role::processor_share);
-  const bool latencies = table.has(Role::latency) || table.has(Role::p50) || table.has(Role::p99) ||
-                         table.has(Role::mean);
+  table.throw_if_columns_unusable();
+  const bool processor =
+      table.has_column(Role::processor) || table.has_column(Role::processor_share);
+  const bool latencies = table.has_column(Role::latency) || table.has_column(Role::p50) ||
+                         table.has_column(Role::p99) || table.has_column(Role::mean);
   if (!processor && !latencies) {
     throw UsageError(
         fmt::format("{}: the file has neither latencies nor CPU time; it has {}. Measure latencies "
@@ -332,7 +333,7 @@ void MeasurementReader::read_table(MeasuredTable& table, const std::string& file
   if (table.rows_are_time_intervals() && options_.latency.empty()) {
     Spans spans;
     Spans totals;
-    while (table.next()) {
+    while (table.read_next_row()) {
       MeasuredSpan span = table.row_as_time_interval(options_.writes);
       const bool counted = span.seconds > 0 && (span.requests() > 0 || options_.apart);
       if (!counted) table.skip_row("no requests");
@@ -343,12 +344,12 @@ void MeasurementReader::read_table(MeasuredTable& table, const std::string& file
     utilization_to_cpu_time(spans, table, file);
     return append_measured_intervals(std::move(spans));
   }
-  if (!table.has(Role::latency)) {
+  if (!table.has_column(Role::latency)) {
     Spans spans = read_cpu_time(table, file);
     utilization_to_cpu_time(spans, table, file);
     return append_measured_intervals(std::move(spans));
   }
-  if (!table.has(Role::time)) {
+  if (!table.has_column(Role::time)) {
     throw UsageError(
         fmt::format("{}: without timestamps, the load behind these latencies is unknown; the file "
                     "has {}. Name the timestamp column with --time",

@@ -168,14 +168,14 @@ std::vector<CounterSnapshot> read_node_exporter(LineReader& lines) {
 
 std::vector<CounterSnapshot> read_pg_stat_statements(MeasuredTable& table,
                                                      const std::string& file) {
-  if (!table.has(MeasuredRole::time)) {
+  if (!table.has_column(MeasuredRole::time)) {
     throw UsageError(
         fmt::format("{}: the counters have no timestamps; dump them repeatedly with SELECT now(), "
                     "* FROM pg_stat_statements",
                     file));
   }
   std::map<double, CounterSnapshot> moments;
-  while (table.next()) {
+  while (table.read_next_row()) {
     const double time = table.timestamp_s();
     const double calls = table.number(MeasuredRole::requests);
     const double busy_s = table.cpu_time_s();

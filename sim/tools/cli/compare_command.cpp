@@ -56,7 +56,7 @@ std::string run_if_config_and_get_result_path(const Session& session,
   std::error_code unknown;
   if (std::filesystem::is_directory(config_or_result, unknown)) return config_or_result;
   std::string file = resolve_config_path(config_or_result, &session.terminal);
-  if (is_result(read_entire_file(file))) return file;
+  if (is_result_json(read_entire_file(file))) return file;
   const bool single = load_config(file, {}, session.registries).points.size() == 1;
   RunArguments a;
   a.config = file;

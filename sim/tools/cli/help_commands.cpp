@@ -31,8 +31,9 @@ struct ListArguments : OutputFlags {
 
 int run_list_command(const Session& session, const ListArguments& arguments) {
   if (arguments.what == "gallery") {
-    const std::vector<GalleryRow> rows = gallery_rows(session.registries);
-    arguments.print_document_or_json(session, gallery_document(rows), gallery_json(rows), 2);
+    const std::vector<GalleryRow> rows = published_value_rows(session.registries);
+    arguments.print_document_or_json(session, published_results_document(rows),
+                                     published_results_json(rows), 2);
     return kGood;
   }
   const std::vector<ListEntry> entries =

@@ -27,8 +27,8 @@ void handle_signals(sigset_t signals) {
     if (sigwait(&signals, &signal) != 0) return;
   } while (graceful_interrupt && first_signal.exchange(signal) == 0);
   kill_plugin_processes_before_exit();
-  file_write_mutex().lock();  // never unlocked, so that no further write starts
-  if (this_rank() == 0) {     // under mpirun, only one process prints
+  file_write_mutex().lock();    // never unlocked, so that no further write starts
+  if (mpi_task_index() == 0) {  // under mpirun, only one process prints
     const std::string last = last_written_path();
     const std::string message =
         std::string{isatty(STDERR_FILENO) == 1 ? "\r\x1b[K" : ""} + "shardsim: interrupted: " +

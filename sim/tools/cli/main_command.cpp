@@ -216,7 +216,7 @@ int run_command(int argc, char** argv, const Registries& registries) {
   exit_on_interrupt();
   limit_memory();
   const std::vector<std::string> arguments(argv + (argc > 0 ? 1 : 0), argv + argc);
-  return run_command(arguments, registries, process_terminal());
+  return run_command(arguments, registries, detect_stdio_terminal());
 }
 
 }  // namespace shardsim

@@ -90,8 +90,8 @@ ConfigFile ConfigArguments::load_config_requiring_plugin_use(const Session& sess
     const auto uses_it = [&](const Point& p) { return uses_plugin(p.config, plugin); };
     if (std::ranges::any_of(loaded.points, uses_it)) continue;
     throw UsageError(fmt::format("{}: {} does not use \"{}\"; add --set {}={}",
-                                 plugin_option(plugin.kind), config, plugin.name, plugin.setting,
-                                 plugin.name));
+                                 cli_option_for_plugin_kind(plugin.kind), config, plugin.name,
+                                 plugin.setting, plugin.name));
   }
   return loaded;
 }

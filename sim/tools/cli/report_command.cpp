@@ -44,13 +44,13 @@ struct ReportArguments {
   }
 };
 
-int write_atlas_report(const Session& session, const ReportArguments& arguments) {
+int write_scenario_catalog(const Session& session, const ReportArguments& arguments) {
   if (!arguments.results.empty() || !arguments.figures.empty() || !arguments.data.empty()) {
     throw UsageError("report: --atlas shows the built-in scenarios and takes only --out");
   }
   const std::filesystem::path folder = arguments.out.empty() ? "atlas" : arguments.out;
   check_writable(folder / "index.html");
-  for (const std::string& config : write_atlas(folder, session.registries)) {
+  for (const std::string& config : write_scenario_html_pages(folder, session.registries)) {
     print_message(session.terminal, fmt::format("warning: left out: {}: has no reference result; "
                                                 "results/reference/make --missing writes it",
                                                 config));
@@ -67,14 +67,14 @@ int write_laboratory_report(const Session& session, const ReportArguments& argum
   const std::string out = arguments.out.empty() ? "laboratory.html" : arguments.out;
   check_writable(out);
   require_laboratory_wasm_module();
-  write_atomically(out, report_page("{}", true));
+  write_atomically(out, render_html_report("{}", true));
   print_document(session, Document{}.verbatim("Laboratory: " + out));
   return kGood;
 }
 
 int write_report(const Session& session, const ReportArguments& arguments) {
   if (arguments.laboratory) return write_laboratory_report(session, arguments);
-  if (arguments.atlas) return write_atlas_report(session, arguments);
+  if (arguments.atlas) return write_scenario_catalog(session, arguments);
   if (arguments.results.empty()) {
     throw UsageError("report: give result files or sweep folders, or --atlas or --laboratory");
   }
@@ -82,7 +82,7 @@ int write_report(const Session& session, const ReportArguments& arguments) {
     throw UsageError(
         fmt::format("report: --{} needs --figures DIR", arguments.pdf ? "pdf" : "narrow"));
   }
-  const ReportData data = report_data(arguments.results, &session.registries);
+  const ReportData data = load_report_data(arguments.results, &session.registries);
   for (const std::string& why : data.left_out)
     print_message(session.terminal, "warning: left out: " + why);
   const bool page = !arguments.out.empty() || (arguments.figures.empty() && arguments.data.empty());
@@ -90,18 +90,18 @@ int write_report(const Session& session, const ReportArguments& arguments) {
   // Building the page can take a minute, so the path is checked first.
   if (page) check_writable(out);
   if (!arguments.data.empty()) {
-    write_atomically(arguments.data, report_file(data));
+    write_atomically(arguments.data, report_json(data));
     print_document(session, Document{}.verbatim("Data: " + arguments.data));
   }
   const std::filesystem::path figures{arguments.figures};
   if (!figures.empty()) check_writable(figures / "figure.svg");
   if (page) {
     const bool placements = data.json.find("\"placed\":") != std::string::npos;
-    write_atomically(out, report_page(data.json, placements));
+    write_atomically(out, render_html_report(data.json, placements));
     print_document(session, Document{}.verbatim("Report: " + out));
   }
   if (!arguments.figures.empty()) {
-    draw_figures(data.json, arguments.figures, {.pdf = arguments.pdf, .narrow = arguments.narrow});
+    write_svgs(data.json, arguments.figures, {.pdf = arguments.pdf, .narrow = arguments.narrow});
     print_document(session, Document{}.verbatim("Figures: " + arguments.figures));
   }
   return kGood;

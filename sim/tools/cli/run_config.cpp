@@ -177,10 +177,10 @@ class ConfigRun {
     if (!arguments_.fresh && (!arguments_.quiet || arguments_.merge))
       warn_if_model_version_differs(folder);
     SweepResult sweep;
-    const bool shared = !arguments_.alone && ranks_started() > 1;
+    const bool shared = !arguments_.alone && mpi_task_count() > 1;
     std::optional<SharedSweep> task;  // its marker tells late tasks that there is a coordinator
     {
-      ProgressBar progress{terminal_, arguments_.quiet || (shared && this_rank() > 0)};
+      ProgressBar progress{terminal_, arguments_.quiet || (shared && mpi_task_index() > 0)};
       LiveLoad live{terminal_};
       SweepOptions options = make_sweep_options(folder, progress);
       if (shared) {
@@ -345,7 +345,7 @@ class ConfigRun {
         config_.replications_given || arguments_.once
             ? config_.replications
             : interim_look_sample_sizes(max_replications(run_estimates.size(), requests)).front();
-    if (arguments_.quiet || arguments_.merge || this_rank() > 0 || takes_s * runs <= kLongS)
+    if (arguments_.quiet || arguments_.merge || mpi_task_index() > 0 || takes_s * runs <= kLongS)
       return false;
     const std::size_t all = run_estimates.size() * runs;
     print_message(

@@ -59,7 +59,7 @@ Spare parse_spare_nodes_option(const std::string& option) {
   return {.nodes = static_cast<std::uint32_t>(*nodes.value)};
 }
 
-int find_capacity(const Session& session, const CapacityArguments& arguments) {
+int run_capacity_command(const Session& session, const CapacityArguments& arguments) {
   const ConfigFile config =
       load_config(resolve_config_path(arguments.config, &session.terminal),
                   {.set = arguments.set,
@@ -71,7 +71,7 @@ int find_capacity(const Session& session, const CapacityArguments& arguments) {
                           .jobs = arguments.jobs,
                           .spare = parse_spare_nodes_option(arguments.spare),
                           .explain = !arguments.quiet || arguments.json};
-  options.objective = chosen_objective(arguments.objective, config);
+  options.objective = slo_from_option_or_config(arguments.objective, config);
   if (!arguments.out.empty()) {
     if (options.rate || options.spare.any()) {
       throw UsageError("--out: the chart is for the configured cluster; remove --rate and --spare");
@@ -139,7 +139,7 @@ BreakevenOptions parse_setting_range_option(const std::string& option_text) {
   return {.setting = setting, .from = from->value, .to = to->value, .time = to->time, .metric = {}};
 }
 
-int find_breakeven(const Session& session, const BreakevenArguments& arguments) {
+int run_breakeven_command(const Session& session, const BreakevenArguments& arguments) {
   BreakevenOptions options = parse_setting_range_option(arguments.over[0]);
   options.seeds = arguments.seeds;
   options.jobs = arguments.jobs;
@@ -162,7 +162,7 @@ int find_breakeven(const Session& session, const BreakevenArguments& arguments) 
   options.progress = [&](double share) { progress.show(share, 0); };
   std::optional<BreakevenOptions> second;
   if (arguments.over.size() > 1) second = parse_setting_range_option(arguments.over[1]);
-  const BreakevenMap map = breakeven_map(load, options, second);
+  const BreakevenMap map = find_crossover_grid(load, options, second);
   progress.clear();
   if (!arguments.out.empty())
     write_atomically(arguments.out, format_search_report_file(breakeven_report(config, map)));
@@ -198,7 +198,7 @@ struct AdviseArguments : SearchArguments {
 int advise_on_config(const Session& session, const AdviseArguments& arguments) {
   const Terminal& t = session.terminal;
   const ConfigFile config = arguments.load_config_requiring_plugin_use(session);
-  AdviseOptions options{.objective = chosen_objective(arguments.objective, config),
+  AdviseOptions options{.objective = slo_from_option_or_config(arguments.objective, config),
                         .seeds = arguments.seeds,
                         .jobs = arguments.jobs,
                         .budget = arguments.budget.value_or(0)};
@@ -253,7 +253,7 @@ constinit const Command commands::capacity{
   shardsim capacity config.json --rate 40k/s --spare 1   the same with a node down
   shardsim capacity hot_keys --out load.json             then: shardsim report load.json
   shardsim capacity config.json --slo 'ops.get.p99 < 20ms' --slo 'failed < 0.1%')",
-    .add_options = &add_options<CapacityArguments, find_capacity>,
+    .add_options = &add_options<CapacityArguments, run_capacity_command>,
     .plugins = Command::Plugins::all};
 
 constinit const Command commands::breakeven{
@@ -262,7 +262,7 @@ constinit const Command commands::breakeven{
     .examples = R"(Examples:
   shardsim breakeven local_or_global --over workload.mix.tag=0.05..1 --metric hotspot.node.mean
   shardsim breakeven config.json --over cluster.nodes=5..100 --metric ops.get.p99)",
-    .add_options = &add_options<BreakevenArguments, find_breakeven>,
+    .add_options = &add_options<BreakevenArguments, run_breakeven_command>,
     .plugins = Command::Plugins::all};
 
 constinit const Command commands::advise{

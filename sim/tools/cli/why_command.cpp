@@ -52,8 +52,8 @@ int explain_slowest_requests(const Session& session, const WhyArguments& argumen
     if (!on_screen && !arguments.quiet && !arguments.json) t.err << trace_line << "\n";
   }
   if (!arguments.out.empty())
-    write_atomically(arguments.out, format_search_report_file(why_report(config, points)));
-  arguments.print_document_or_json(session, why_document(config, points, trace_line),
+    write_atomically(arguments.out, format_search_report_file(diagnosis_report(config, points)));
+  arguments.print_document_or_json(session, diagnosis_document(config, points, trace_line),
                                    why_json(config, points));
   return kGood;
 }

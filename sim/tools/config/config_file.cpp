@@ -139,10 +139,10 @@ ConfigFile ConfigFile::repeated(std::uint32_t seed_count) const {
 
 std::vector<std::string> ConfigFile::requested_metrics() const {
   std::vector<std::string> names;
-  for (const std::string& metric : answer.metrics()) names.push_back(shown_metric(metric));
+  for (const std::string& metric : answer.metrics()) names.push_back(column_metric(metric));
   for (const Expectation& e : expectations) names.push_back(e.metric);
-  for (const std::string& column : show) names.push_back(shown_metric(column));
-  if (!rank_by.empty()) names.push_back(shown_metric(rank_by));
+  for (const std::string& column : show) names.push_back(column_metric(column));
+  if (!rank_by.empty()) names.push_back(column_metric(rank_by));
   if (objective.empty()) return names;
   for (const auto& e : read_objective(objective, file, *registries)) names.push_back(slo_metric(e));
   return names;
@@ -224,7 +224,7 @@ ConfigFile config_from_text(const std::string& text, const std::string& file,
   const std::filesystem::path own_folder = std::filesystem::path{file}.parent_path();
   config.folder = own_folder.string();
   config.overridden = overrides.changes_settings() || overrides.seed;
-  if (is_result(text)) {
+  if (is_result_json(text)) {
     config.resolved = true;
     // A rerun is compared with the stored metrics, unless the command line changes the config.
     if (!config.overridden) config.earlier_metrics = std::string{*member_text(text, "metrics")};
@@ -259,7 +259,7 @@ ConfigFile load_config(const std::string& path, const ConfigOverrides& overrides
   protect_input_file(std::filesystem::path{path});
   reject_non_json_formats(text, path);
   constexpr std::size_t kMaxBytes = std::size_t{8} << 20;
-  if (text.size() > kMaxBytes && !is_result(text)) {
+  if (text.size() > kMaxBytes && !is_result_json(text)) {
     throw UsageError(
         fmt::format("{}: more than {} MiB, too large for a config", path, kMaxBytes >> 20));
   }

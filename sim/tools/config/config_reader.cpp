@@ -77,7 +77,7 @@ class ConfigReader {
     if (!names_are_valid) return;
     for (const auto& e : config_.expectations) validate_metric_name(e.metric, e.where + "/metric");
     if (!pins_.empty()) drop_expectations_of_removed_sweep_points(combinations);
-    for (const std::string& text : unmatched_selections(config_.expectations, selections_))
+    for (const std::string& text : unmatched_expectation_errors(config_.expectations, selections_))
       errors_.list.push_back({.what = text});
     if (top.sweep != nullptr) read_baseline_design(settings_in<SweepSettings>(*top.sweep).baseline);
     if (top.show != nullptr) validate_shown_metrics(*top.show);
@@ -257,7 +257,7 @@ class ConfigReader {
           std::ranges::any_of(combinations, names_it))
         continue;
       JsonValue name = JsonValue::of_string(plugin.name);
-      name.origin = plugin_option(plugin.kind);
+      name.origin = cli_option_for_plugin_kind(plugin.kind);
       if (const JsonValue* system = root.find("system"); system && system->text == kLab.name) {
         errors_.add(name, "", fmt::format("the study does not use \"{}\"", plugin.name),
                     "a study of placements takes a placement in /lab/strategies");
@@ -404,8 +404,8 @@ class ConfigReader {
     std::vector<Selection> written;
     for (const SweepValues& values : combinations) written.push_back(to_selection(values));
     std::erase_if(config_.expectations, [&](const Expectation& e) {
-      const std::vector<std::string> missing = unmatched_selections({&e, 1}, selections_);
-      if (missing.empty() || !unmatched_selections({&e, 1}, written).empty()) return false;
+      const std::vector<std::string> missing = unmatched_expectation_errors({&e, 1}, selections_);
+      if (missing.empty() || !unmatched_expectation_errors({&e, 1}, written).empty()) return false;
       config_.without_effect.push_back(
           {.kind = Problem::Kind::warning,
            .what = missing.front(),
@@ -433,14 +433,14 @@ class ConfigReader {
 
   void validate_shown_metrics(const JsonValue& show) {
     for (std::size_t i = 0; i < config_.show.size(); ++i) {
-      validate_metric_name(shown_metric(config_.show[i]),
+      validate_metric_name(column_metric(config_.show[i]),
                            fmt::format("{}: /show/{}", source_location(show.elements[i]), i));
     }
     warn_unless_swept(show, "/show", "a single run has no table of points");
   }
 
   void validate_ranking_metric(const JsonValue& value) {
-    const std::string metric = shown_metric(config_.rank_by);
+    const std::string metric = column_metric(config_.rank_by);
     // A built-in scenario's metric may no longer exist after --set; the default ranking applies.
     if (options_.built_in && options_.changes_settings() && value.origin.empty() &&
         !metrics_.validate(metric).empty()) {
@@ -454,7 +454,7 @@ class ConfigReader {
     for (std::string& error : config_.answer.objections(config_.expectations.size(), selections_))
       errors_.add(answer, "/answer", std::move(error));
     for (const std::string& metric : config_.answer.metrics()) {
-      const std::string error = metrics_.validate_name(shown_metric(metric));
+      const std::string error = metrics_.validate_name(column_metric(metric));
       if (!error.empty()) errors_.add(answer, "/answer", error);
     }
   }

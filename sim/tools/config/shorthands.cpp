@@ -22,7 +22,7 @@ constexpr const char* kWriteQuorumSetting = kShorthandTargets[1];
 constexpr const char* kReadFromSetting = kShorthandTargets[2];
 constexpr const char* kKeyCountSetting = kShorthandTargets[3];
 
-std::optional<JsonValue> extract_setting(JsonValue& config, std::string_view pointer) {
+std::optional<JsonValue> take_setting_from_config(JsonValue& config, std::string_view pointer) {
   const JsonValue* found = value_at(config, pointer);
   if (found == nullptr) return {};
   JsonValue value = *found;
@@ -211,8 +211,8 @@ void split_read_write_consistency(JsonValue& config, std::string_view pointer) {
 
 void expand_shorthands(JsonValue& point, const SweepValues& swept, const ConfigFile& config,
                        std::vector<Problem>& errors) {
-  const std::optional<JsonValue> consistency = extract_setting(point, kConsistencySetting);
-  const std::optional<JsonValue> data_size = extract_setting(point, kDataSizeSetting);
+  const std::optional<JsonValue> consistency = take_setting_from_config(point, kConsistencySetting);
+  const std::optional<JsonValue> data_size = take_setting_from_config(point, kDataSizeSetting);
   if (!consistency && !data_size) return;
   ShorthandExpander expander{point, swept, config, errors};
   if (consistency) expander.expand_consistency(*consistency);

@@ -74,7 +74,7 @@ std::string expand_column_spec(std::string_view column_spec) {
   return shown.name();
 }
 
-std::string shown_metric(std::string_view column_spec) {
+std::string column_metric(std::string_view column_spec) {
   return parse_shown_metric(column_spec).metric;
 }
 

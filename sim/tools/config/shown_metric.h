@@ -35,7 +35,7 @@ std::string resolve_metric_pointer(std::string_view metric_name);
 std::string expand_column_spec(std::string_view column_spec);
 
 /// The JSON pointer of the metric that a column is about.
-std::string shown_metric(std::string_view column_spec);
+std::string column_metric(std::string_view column_spec);
 
 /// Whether the column is a share of the runs or their worst value, which need many seeds.
 bool needs_many_runs(std::string_view column_spec);

@@ -76,9 +76,9 @@ struct MetricWords {
   const char* words;
 };
 
-class Diagnoser {
+class BottleneckDiagnoser {
  public:
-  Diagnoser(const RunMetrics& metrics, const Scenario& scenario)
+  BottleneckDiagnoser(const RunMetrics& metrics, const Scenario& scenario)
       : m_(metrics), scenario_(scenario) {
     const std::array<MetricWords, 7> parts{{{"queue", "queueing"},
                                             {"service", "service time"},
@@ -431,7 +431,7 @@ std::optional<SlowNode> find_slow_node(const Json& metrics) {
 }
 
 Diagnosis bottleneck_of(const RunMetrics& metrics, const Scenario& scenario) {
-  return Diagnoser{metrics, scenario}.diagnose();
+  return BottleneckDiagnoser{metrics, scenario}.diagnose();
 }
 
 }  // namespace shardsim

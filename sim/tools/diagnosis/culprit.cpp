@@ -51,7 +51,7 @@ std::optional<Culprit> find_culprit_setting(const ConfigFile& config, std::size_
   alone.points = {config.points[point]};
   alone.replications = 1;
   alone.first = std::make_shared<Scenario>(config.scenario(point));
-  std::vector<CandidateChange> likely = likely_changes(alone, diagnosis, metrics);
+  std::vector<CandidateChange> likely = likely_mitigations(alone, diagnosis, metrics);
   std::ranges::move(changes_resetting_settings_to_defaults(alone), std::back_inserter(likely));
   const CandidateChanges changes{alone, std::move(likely)};
   std::vector<std::size_t> tried;

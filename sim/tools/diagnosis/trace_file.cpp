@@ -162,7 +162,7 @@ class TraceWriter {
                 .end = r.of.end,
                 .args = trace_event_args(r)};
     for (const LatencySegment& s : latency_segments(r)) {
-      whole.parts.push_back({.name = segment_label(s), .begin = s.begin, .end = s.end});
+      whole.parts.push_back({.name = latency_segment_label(s), .begin = s.begin, .end = s.end});
     }
     std::vector<Slice> late;
     for (Slice& instant : client_event_trace_slices(request_index)) {
@@ -302,7 +302,7 @@ class TraceWriter {
 
 }  // namespace
 
-std::string segment_label(const LatencySegment& s) {
+std::string latency_segment_label(const LatencySegment& s) {
   using On = LatencySegment::On;
   if (s.on == On::network) return "network to " + endpoint_name(s.node);
   if (s.on == On::queue) return "queue of " + endpoint_name(s.node);
@@ -310,8 +310,8 @@ std::string segment_label(const LatencySegment& s) {
   return s.on == On::client ? "client" : s.on == On::retries ? "retries" : "other";
 }
 
-std::string trace_text(const RequestTrace& trace, std::span<const Operation> operations,
-                       const std::string& title) {
+std::string format_chrome_trace(const RequestTrace& trace, std::span<const Operation> operations,
+                                const std::string& title) {
   return TraceWriter{trace, operations}.format_trace(title);
 }
 
@@ -348,7 +348,7 @@ std::string write_trace(const Session& session, const ConfigFile& config,
     progress.show(p.completed_fraction(), 0, "trace");
   });
   progress.clear();
-  write_atomically(file, trace_text(trace, scenario.operations(), config.name));
+  write_atomically(file, format_chrome_trace(trace, scenario.operations(), config.name));
   const auto slowest = std::ranges::count(trace.requests, true, &TracedRequest::slowest);
   return fmt::format("Trace: {} (the {} slowest requests and {} others; open in ui.perfetto.dev)",
                      file, slowest, trace.requests.size() - static_cast<std::size_t>(slowest));

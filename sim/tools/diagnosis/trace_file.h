@@ -38,13 +38,13 @@ inline constexpr std::array<std::pair<const char*, Duration LatencyParts::*>, 7>
      {"lock", &LatencyParts::lock}}};
 
 /// The display label of a latency segment: "queue of node 3", "network to the client".
-std::string segment_label(const LatencySegment& segment);
+std::string latency_segment_label(const LatencySegment& segment);
 
 /// The trace in Chrome's Trace Event Format, which ui.perfetto.dev, chrome://tracing and
 /// speedscope can open. Each request has a track that shows the parts of its latency. Each node is
 /// shown as a process, with the length of its queue and with tracks for its work on these requests.
 /// Arrows show the messages.
-std::string trace_text(const RequestTrace& trace, std::span<const Operation> operations,
-                       const std::string& title);
+std::string format_chrome_trace(const RequestTrace& trace, std::span<const Operation> operations,
+                                const std::string& title);
 
 }  // namespace shardsim

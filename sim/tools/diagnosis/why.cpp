@@ -30,7 +30,7 @@ Json critical_path_json(const TracedRequest& request) {
   Json steps = Json::array();
   for (const LatencySegment& s : latency_segments(request)) {
     steps.push_back({{"on", kKinds[static_cast<std::size_t>(s.on)]},
-                     {"words", segment_label(s)},
+                     {"words", latency_segment_label(s)},
                      {"begin_us", seconds(s.begin - start) * 1e6},
                      {"end_us", seconds(s.end - start) * 1e6}});
   }
@@ -44,7 +44,7 @@ DataTable slowest_requests_table(std::span<const PointDiagnosis> points) {
   std::vector<Duration LatencyParts::*> parts;
   for (const auto& column : kLatencyColumns) {
     const auto has_part = [&](const PointDiagnosis& p) {
-      return std::ranges::any_of(p.requests.slowest(),
+      return std::ranges::any_of(p.requests.slowest_requests(),
                                  [&](auto& r) { return r.parts.*column.second > Duration{0}; });
     };
     if (std::ranges::none_of(points, has_part)) continue;
@@ -54,7 +54,7 @@ DataTable slowest_requests_table(std::span<const PointDiagnosis> points) {
   if (points.size() > 1) table.columns.push_back({"point"});
   const auto cell = [](Duration d) { return NumberCell{kP99, {.value = seconds(d) * 1e6}}; };
   for (const PointDiagnosis& p : points) {
-    for (const EndedRequest& r : p.requests.slowest()) {
+    for (const EndedRequest& r : p.requests.slowest_requests()) {
       std::vector<TableCell> row{
           fmt::format("{} {}", p.operations[r.request.operation.index()].name, r.key),
           fmt::format("{:.3f}s", request_start_s(r)), cell(r.latency())};
@@ -68,7 +68,7 @@ DataTable slowest_requests_table(std::span<const PointDiagnosis> points) {
   return table;
 }
 
-Document culprit_document(const Culprit& culprit, Bottleneck bottleneck) {
+Document root_cause_document(const Culprit& culprit, Bottleneck bottleneck) {
   std::string change = fmt::format("{} from {} to {}", culprit.pointer,
                                    culprit.now.empty() ? "none" : culprit.now, culprit.instead);
   for (const auto& [setting, value] : culprit.with)
@@ -89,7 +89,7 @@ Document culprit_document(const Culprit& culprit, Bottleneck bottleneck) {
   return doc.value("Drawback", culprit.price, Verbosity::quiet);
 }
 
-Json culprit_json(const Culprit& culprit) {
+Json root_cause_json(const Culprit& culprit) {
   const auto symptoms = [](const Symptoms& s) {
     return Json{{"slowest_us", s.slowest_us}, {"failed", s.failed}, {"consumer", s.consumer}};
   };
@@ -138,7 +138,7 @@ std::vector<PointDiagnosis> run_and_diagnose_sweep_points(const ConfigFile& conf
     const Diagnosis why = bottleneck_of(metrics, *scenario);
     points.push_back({config.points[i].values, scenario->operations(), MetricValues{metrics}, why,
                       find_culprit_setting(config, i, why, metrics, short_runs), requests});
-    if (!options.trace_slowest || requests.slowest().empty()) continue;
+    if (!options.trace_slowest || requests.slowest_requests().empty()) continue;
     execute(fmt::format("trace {}", i), [&](const RunOptions& run) {
       std::optional<TracedRequest>& slowest = points.back().slowest;
       for (const TracedRequest& r : trace_requests(*scenario, requests, run.progress).requests) {
@@ -150,14 +150,14 @@ std::vector<PointDiagnosis> run_and_diagnose_sweep_points(const ConfigFile& conf
   return points;
 }
 
-Document why_document(const ConfigFile& config, std::span<const PointDiagnosis> points,
-                      const std::string& trace_line) {
+Document diagnosis_document(const ConfigFile& config, std::span<const PointDiagnosis> points,
+                            const std::string& trace_line) {
   Document doc = scenario_setup_summary(config, points.front().metrics);
   doc.table(slowest_requests_table(points), TableIn::exports);
   for (const PointDiagnosis& p : points) {
     doc.blank_line().title(p.values.empty() ? "" : "With " + selection_text(p.values),
                            Verbosity::quiet);
-    if (!p.requests.slowest().empty())
+    if (!p.requests.slowest_requests().empty())
       doc.table(slowest_requests_table({&p, 1}), TableIn::terminal);
     if (p.slowest) {
       doc.blank_line().note("Critical path of the slowest request");
@@ -168,7 +168,7 @@ Document why_document(const ConfigFile& config, std::span<const PointDiagnosis> 
     doc.blank_line().verbatim(trace_line).blank_line();
     doc.value("Bottleneck", p.diagnosis.cause, Verbosity::quiet);
     doc.value("Diagnosis", p.diagnosis.details, Verbosity::quiet);
-    if (p.culprit) doc.append(culprit_document(*p.culprit, p.diagnosis.what));
+    if (p.culprit) doc.append(root_cause_document(*p.culprit, p.diagnosis.what));
   }
   return doc;
 }
@@ -177,7 +177,7 @@ Json why_json(const ConfigFile& config, std::span<const PointDiagnosis> points) 
   Json all = Json::array();
   for (const PointDiagnosis& p : points) {
     Json slowest = Json::array();
-    for (const EndedRequest& r : p.requests.slowest()) {
+    for (const EndedRequest& r : p.requests.slowest_requests()) {
       slowest.push_back({{"operation", p.operations[r.request.operation.index()].name},
                          {"key", r.key},
                          {"at_s", request_start_s(r)},
@@ -190,13 +190,13 @@ Json why_json(const ConfigFile& config, std::span<const PointDiagnosis> points) 
                    {"held_back_by", name_of(p.diagnosis.what)},
                    {"cause", p.diagnosis.cause},
                    {"text", p.diagnosis.text},
-                   {"change", p.culprit ? culprit_json(*p.culprit) : Json{}},
+                   {"change", p.culprit ? root_cause_json(*p.culprit) : Json{}},
                    {"slowest", std::move(slowest)}});
   }
   return {{"name", config.name}, {"points", std::move(all)}};
 }
 
-Json why_report(const ConfigFile& config, std::span<const PointDiagnosis> points) {
+Json diagnosis_report(const ConfigFile& config, std::span<const PointDiagnosis> points) {
   std::vector<std::string> answers;
   Json slowest = Json::array();
   for (const PointDiagnosis& p : points) {

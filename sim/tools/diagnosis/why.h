@@ -36,11 +36,12 @@ std::vector<PointDiagnosis> run_and_diagnose_sweep_points(const ConfigFile& conf
 
 /// For each point: its slowest requests, its bottleneck and the setting to change. `trace_line`
 /// names the trace file; it may be empty.
-Document why_document(const ConfigFile& config, std::span<const PointDiagnosis> points,
-                      const std::string& trace_line);
+Document diagnosis_document(const ConfigFile& config, std::span<const PointDiagnosis> points,
+                            const std::string& trace_line);
 /// What `why --json` prints.
 nlohmann::ordered_json why_json(const ConfigFile& config, std::span<const PointDiagnosis> points);
 /// The data of the report that `why --out` writes; see format_search_report_file().
-nlohmann::ordered_json why_report(const ConfigFile& config, std::span<const PointDiagnosis> points);
+nlohmann::ordered_json diagnosis_report(const ConfigFile& config,
+                                        std::span<const PointDiagnosis> points);
 
 }  // namespace shardsim

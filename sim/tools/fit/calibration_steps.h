@@ -121,8 +121,8 @@ void calibrate_write_ahead_log(const std::vector<MeasuredLoad>& loads, std::uint
 
 /// Adds the effect of pauses to the latencies of a run without pauses, at CPU utilization
 /// `utilization`.
-MeasuredLatency with_pauses(const MeasuredLatency& pause_free_latency, double utilization,
-                            const CalibratedPauses& pauses);
+MeasuredLatency add_pause_delays(const MeasuredLatency& pause_free_latency, double utilization,
+                                 const CalibratedPauses& pauses);
 
 /// The write-ahead log parameters that cause this mean write wait under Poisson arrivals.
 CalibratedLog fit_write_ahead_log_to_wait(double writes_per_s, double waited_us,

@@ -15,7 +15,7 @@ namespace {
 constexpr double kMaxSteadyLoad = 0.7;  ///< above it, latencies vary too much between runs
 constexpr double kOverloaded = 0.98;    ///< from here on, queues grow without bound
 
-bool has_quantiles(const MeasuredSpan& span) {
+bool has_latency_quantiles(const MeasuredSpan& span) {
   return !std::isnan(span.latency.p50) && !std::isnan(span.latency.p99);
 }
 
@@ -53,7 +53,7 @@ Spans read_only_or_write_only_spans(const Spans& spans, MeasuredWork MeasuredSpa
   double min_records = INFINITY;
   for (const MeasuredSpan& s : spans) {
     const MeasuredWork& w = s.*work;
-    if (!has_quantiles(s) || w.requests < 0.99 * s.requests()) continue;
+    if (!has_latency_quantiles(s) || w.requests < 0.99 * s.requests()) continue;
     min_records = std::min(min_records, w.records / w.requests);
     found.push_back(s);
   }
@@ -123,7 +123,7 @@ void calibrate_latency_distribution(const Spans& spans, std::uint32_t cores,
   scale_cv_to_request(writes, costs.writes);
   if (costs.reads.has_cv || costs.writes.has_cv) return;
   Spans mixed = spans;
-  std::erase_if(mixed, std::not_fn(has_quantiles));
+  std::erase_if(mixed, std::not_fn(has_latency_quantiles));
   if (!mixed.empty()) costs.log = extract_write_ahead_log_wait(mixed, costs);
   calibrate(mixed, costs.reads);
   costs.writes.cv = costs.reads.cv;
@@ -228,8 +228,8 @@ double predicted_utilization(const CalibratedCosts& costs, const MeasuredLoad& a
 }
 
 /// Compares held-out measurements with a simulation of the calibrated node at their load.
-HoldoutCheck check_holdout(Spans spans, CalibratedCosts costs, std::uint32_t cores,
-                           const Registries& registries) {
+HoldoutCheck validate_on_holdout(Spans spans, CalibratedCosts costs, std::uint32_t cores,
+                                 const Registries& registries) {
   const bool reads = costs.log.flush.known && !std::isnan(spans[0].read_latency.p50);
   for (MeasuredSpan& s : spans) s.latency = reads ? s.read_latency : s.latency;
   costs.mix = {};
@@ -238,8 +238,8 @@ HoldoutCheck check_holdout(Spans spans, CalibratedCosts costs, std::uint32_t cor
   const bool known = !std::isnan(target.p50_us) && (costs.reads.has_cv || costs.writes.has_cv);
   const CalibratedPauses pauses = std::exchange(costs.pauses, {});
   SimulatedCosts run =
-      simulate_costs(costs, cores, target.rate, registries, reads ? "ops/get" : "requests");
-  run.latency = with_pauses(run.latency, target.rate * target.mean_us * 1e-6 / cores, pauses);
+      simulate_node_latency(costs, cores, target.rate, registries, reads ? "ops/get" : "requests");
+  run.latency = add_pause_delays(run.latency, target.rate * target.mean_us * 1e-6 / cores, pauses);
   const auto latency = [&](double us) {
     return !known ? kNotMeasured : run.busy + pauses.share >= kOverloaded ? INFINITY : us;
   };
@@ -275,7 +275,7 @@ CalibratedCosts calibrate_from_latency(const Spans& measured, std::uint32_t core
                     .known = true};
     costs.writes.request = work.request;
     Spans calm = steady_load_spans(spans, costs, cores);
-    std::erase_if(calm, std::not_fn(has_quantiles));
+    std::erase_if(calm, std::not_fn(has_latency_quantiles));
     if (calm.empty()) break;
     calibrate_service_time_cv(highest_measured_load_levels(calm, costs), cores, registries, true,
                               costs, work);
@@ -332,7 +332,7 @@ CalibratedCosts calibrate_costs(const Spans& all, std::uint32_t cores, const std
   if (highest.empty()) return costs;
   const CalibratedCosts without = calibrate(lower, cores, registries);
   for (const Spans& s : highest)
-    costs.held_out.push_back(check_holdout(s, without, cores, registries));
+    costs.held_out.push_back(validate_on_holdout(s, without, cores, registries));
   return costs;
 }
 

@@ -170,7 +170,7 @@ std::string format_with_prediction_error(double measured, double predicted,
   return fmt::format("{} ({:+.0f}%)", format(measured), 100 * (predicted / measured - 1));
 }
 
-DataTable holdout_table(const CalibratedCosts& costs) {
+DataTable holdout_error_table(const CalibratedCosts& costs) {
   DataTable table{{{"operation"}}};
   for (const char* title : {"ops/s", "CPU", "p50", "p99"})
     table.columns.push_back({title, Align::right});
@@ -211,8 +211,8 @@ std::string half_width_text(double half_width_us) {
   return std::isnan(half_width_us) ? "unknown" : cost_text(half_width_us);
 }
 
-std::string cost_config(const CalibratedCosts& calibrated, std::uint32_t cores, double rate,
-                        const std::string& config_name, const std::string& measurement_files) {
+std::string one_node_config(const CalibratedCosts& calibrated, std::uint32_t cores, double rate,
+                            const std::string& config_name, const std::string& measurement_files) {
   const CalibratedCosts costs = with_capped_keys_per_request(calibrated);
   const bool reads = costs.mix.get + costs.mix.multi_get > 0 && costs.reads.has_cv;
   double records = 1;
@@ -255,14 +255,14 @@ std::string cost_config(const CalibratedCosts& calibrated, std::uint32_t cores, 
       format_network_section(reads ? costs.reads : costs.writes), workload);
 }
 
-SimulatedCosts simulate_costs(const CalibratedCosts& costs, std::uint32_t cores, double rate,
-                              const Registries& registries, const std::string& operation) {
+SimulatedCosts simulate_node_latency(const CalibratedCosts& costs, std::uint32_t cores, double rate,
+                                     const Registries& registries, const std::string& operation) {
   // Each record is an event.
   const double keys = costs.mix.multi_get + costs.mix.multi_put > 0 ? costs.mix.keys : 1;
   const double all = std::clamp(1e6 / keys, 4'000.0, 40'000.0);
   const auto seconds = [&](double requests) { return fmt::format("{:.6f}s", requests / rate); };
   const ConfigFile config = config_from_text(
-      cost_config(costs, cores, rate, "fit", ""), "fit",
+      one_node_config(costs, cores, rate, "fit", ""), "fit",
       {.set = {"duration=" + seconds(1.1 * all), "warmup=" + seconds(0.1 * all),
                "clients.timeout=1h", "clients.retries=0", "cluster.node.queue=1000000",
                "workload.keys.count=1000", "workload.keys.distribution=uniform"},
@@ -286,7 +286,7 @@ Document write_calibrated_config(const CostChoices& choices, const Registries& r
   const std::vector<MeasuredSpan> spans = read_measurements(choices.measured, notes);
   const CalibratedCosts costs = calibrate_costs(spans, choices.cores, files, registries);
   const double digits = costs.rate < 1000 ? 1000 : 1;
-  const std::string text = cost_config(
+  const std::string text = one_node_config(
       costs, choices.cores,
       choices.rate ? choices.rate->per_second : std::round(costs.rate * digits) / digits,
       std::filesystem::path{choices.config}.stem().string(), files);
@@ -305,7 +305,7 @@ Document write_calibrated_config(const CostChoices& choices, const Registries& r
                ? "Holdout check: needs measurements at one more load"
                : "Holdout check: the highest load as measured (error of its prediction "
                  "from the lower loads)");
-  if (!costs.held_out.empty()) doc.table(holdout_table(costs));
+  if (!costs.held_out.empty()) doc.table(holdout_error_table(costs));
   doc.blank_line();
   if (!choices.quiet && !choices.rate && !costs.by_latency) {
     const MetricValues run = simulate(*config.first, {}).metrics;

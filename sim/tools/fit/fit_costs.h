@@ -19,19 +19,19 @@ std::string half_width_text(double half_width_us);
 
 /// The config of one node with these costs, under the measured mix at `rate` ops/s.
 /// `measurement_files` names the measurements in a comment.
-std::string cost_config(const CalibratedCosts& costs, std::uint32_t cores, double rate,
-                        const std::string& config_name, const std::string& measurement_files);
+std::string one_node_config(const CalibratedCosts& costs, std::uint32_t cores, double rate,
+                            const std::string& config_name, const std::string& measurement_files);
 
 struct SimulatedCosts {
   MeasuredLatency latency{};
   double busy{};  ///< CPU utilization
 };
 
-/// Simulates cost_config() for up to 40,000 requests, without timeouts. `operation` selects the
+/// Simulates one_node_config() for up to 40,000 requests, without timeouts. `operation` selects the
 /// latencies, such as "ops/get".
-SimulatedCosts simulate_costs(const CalibratedCosts& costs, std::uint32_t cores, double rate,
-                              const Registries& registries,
-                              const std::string& operation = "requests");
+SimulatedCosts simulate_node_latency(const CalibratedCosts& costs, std::uint32_t cores, double rate,
+                                     const Registries& registries,
+                                     const std::string& operation = "requests");
 
 /// The user's options for a config that is calibrated to measurements of a database.
 struct CostChoices {

@@ -101,7 +101,7 @@ DataTable column_profile_table(const FileProfile& facts) {
   return table;
 }
 
-DataTable query_table(const FileProfile& facts) {
+DataTable query_statistics_table(const FileProfile& facts) {
   DataTable table{{{"operation"}, {"share", Align::right}, {"type"}, {"fixes"}}};
   for (const FileProfile::Query& q : facts.queries) {
     const bool insert = q.effect == OperationEffect::insert;
@@ -224,7 +224,7 @@ Document file_facts_document(const FileProfile& facts, const std::string& file, 
   doc.blank_line()
       .table(column_profile_table(facts))
       .blank_line()
-      .table(query_table(facts))
+      .table(query_statistics_table(facts))
       .blank_line();
   std::vector<std::string> notes;
   for (const ColumnUse& use : facts.uses) {

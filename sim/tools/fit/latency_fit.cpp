@@ -97,7 +97,7 @@ PausedLatencies simulate_latencies_at_load(const MeasuredLoad& load, double cv, 
       .log = log,
       .mix = log.flush.known ? MeasuredMix{.put = 1} : MeasuredMix{.get = 1},
       .wake = costs.wake};
-  return {simulate_costs(plain, cores, load.rate, registries).latency,
+  return {simulate_node_latency(plain, cores, load.rate, registries).latency,
           load.rate * load.mean_us * 1e-6 / cores};
 }
 
@@ -192,8 +192,8 @@ CalibratedLog fit_write_ahead_log_to_wait(double writes_per_s, double waited_us,
   return {.flush = {.us = flush_us, .within_us = half_width_us / flushes, .known = true}};
 }
 
-MeasuredLatency with_pauses(const MeasuredLatency& pause_free_latency, double utilization,
-                            const CalibratedPauses& pauses) {
+MeasuredLatency add_pause_delays(const MeasuredLatency& pause_free_latency, double utilization,
+                                 const CalibratedPauses& pauses) {
   return PausedLatencies{pause_free_latency, utilization}.latencies_with_pauses(pauses);
 }
 

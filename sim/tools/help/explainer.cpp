@@ -109,9 +109,9 @@ std::string stemmed_search_text(std::string_view text) {
 
 /// Keeps the best matches of one kind. Among equal scores, the first one added wins.
 template <class Item>
-class BestMatches {
+class BestSearchMatches {
  public:
-  explicit BestMatches(const std::string& query) : query_(stemmed_search_text(query)) {}
+  explicit BestSearchMatches(const std::string& query) : query_(stemmed_search_text(query)) {}
 
   void add(std::string_view name, std::string_view description, const Item& item) {
     const std::string in_name = stemmed_search_text(name);
@@ -151,8 +151,8 @@ Explanation search_descriptions(const std::string& query, std::span<const FieldR
     for (const FieldRow& r : e.settings) seen.insert(r.meaning);
     for (const MetricName& m : e.metrics) seen.insert(m.meaning);
   }
-  BestMatches<FieldRow> best_settings{query};
-  BestMatches<FieldRow> best_values{query};
+  BestSearchMatches<FieldRow> best_settings{query};
+  BestSearchMatches<FieldRow> best_values{query};
   for (FieldRow r : settings) {
     for (const auto& [value, meaning] : std::exchange(r.options, {})) {
       if (!seen.insert(meaning).second) continue;
@@ -161,11 +161,11 @@ Explanation search_descriptions(const std::string& query, std::span<const FieldR
     if (!seen.insert(r.meaning).second) continue;
     best_settings.add(r.pointer.substr(r.pointer.rfind('/')), r.pointer + " " + r.meaning, r);
   }
-  BestMatches<MetricName> best_metrics{query};
+  BestSearchMatches<MetricName> best_metrics{query};
   for (const MetricName& m : metrics) {
     if (seen.insert(m.meaning).second) best_metrics.add(m.pointer + " " + m.heading, m.meaning, m);
   }
-  BestMatches<BuiltInScenario> best_scenarios{query};
+  BestSearchMatches<BuiltInScenario> best_scenarios{query};
   for (const BuiltInScenario& s : built_in_scenarios()) {
     best_scenarios.add(s.name + " " + s.question, s.answer + " " + s.source, s);
   }

@@ -44,7 +44,7 @@ nlohmann::ordered_json reference_result(const std::string& built_in_config_path)
 
 namespace {
 
-std::string bounds_text(const Expectation& expectation) {
+std::string format_expected_range(const Expectation& expectation) {
   const auto low = expectation.at_least ? expectation.at_least : expectation.at_least_times;
   const auto high = expectation.at_most ? expectation.at_most : expectation.at_most_times;
   if (expectation.equals) return "exactly";
@@ -75,7 +75,7 @@ std::string reference_result_value_text(const nlohmann::ordered_json& reference,
 
 }  // namespace
 
-std::vector<GalleryRow> gallery_rows(const Registries& registries) {
+std::vector<GalleryRow> published_value_rows(const Registries& registries) {
   std::vector<GalleryRow> rows;
   for (const BuiltInScenario& scenario : built_in_scenarios()) {
     if (std::filesystem::path{scenario.path}.parent_path().filename() != "gallery") continue;
@@ -91,14 +91,14 @@ std::vector<GalleryRow> gallery_rows(const Registries& registries) {
                       .words = append_sweep_point_labels(
                           e, without_prefix(metric_prose_name(e.metric), "the ")),
                       .published = number_text(e.published->value),
-                      .allowed = bounds_text(e),
+                      .allowed = format_expected_range(e),
                       .measured = reference_result_value_text(reference, i)});
     }
   }
   return rows;
 }
 
-Document gallery_document(const std::vector<GalleryRow>& rows) {
+Document published_results_document(const std::vector<GalleryRow>& rows) {
   Document doc;
   for (auto r = rows.begin(); r != rows.end();) {
     const GalleryRow& first = *r;
@@ -111,12 +111,12 @@ Document gallery_document(const std::vector<GalleryRow>& rows) {
       table.rows.push_back({r->what, r->in, r->published, r->measured, r->allowed});
     }
     doc.blank_line().verbatim(first.config).verbatim("  " + first.source);
-    doc.append(unabridged_table(std::move(table), 2));
+    doc.append(untruncated_table_document(std::move(table), 2));
   }
   return doc;
 }
 
-nlohmann::ordered_json gallery_json(const std::vector<GalleryRow>& rows) {
+nlohmann::ordered_json published_results_json(const std::vector<GalleryRow>& rows) {
   nlohmann::ordered_json all = nlohmann::ordered_json::array();
   for (const GalleryRow& r : rows) {
     all.push_back({{"config", r.config},

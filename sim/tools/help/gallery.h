@@ -31,9 +31,9 @@ struct GalleryRow {
 };
 
 /// A row per published value in the gallery. Throws UsageError if a config is unreadable.
-std::vector<GalleryRow> gallery_rows(const Registries& registries);
+std::vector<GalleryRow> published_value_rows(const Registries& registries);
 
-Document gallery_document(const std::vector<GalleryRow>& rows);
-nlohmann::ordered_json gallery_json(const std::vector<GalleryRow>& rows);
+Document published_results_document(const std::vector<GalleryRow>& rows);
+nlohmann::ordered_json published_results_json(const std::vector<GalleryRow>& rows);
 
 }  // namespace shardsim

@@ -93,7 +93,7 @@ Document resolved_settings_document(const ConfigFile& config) {
   for (const ResolvedValue& v : read.report.values) {
     table.rows.push_back({v.pointer, v.value, v.origin});
   }
-  return unabridged_table(std::move(table));
+  return untruncated_table_document(std::move(table));
 }
 
 std::string schema_of_configs(const Registries& registries) {
@@ -163,7 +163,7 @@ Document list_command_document(const std::vector<ListEntry>& entries, const Term
     if (!e.kind.empty()) row.insert(row.begin() + 1, e.kind);
     table.columns.resize(std::max(table.columns.size(), row.size()));
   }
-  return unabridged_table(std::move(table));
+  return untruncated_table_document(std::move(table));
 }
 
 Json list_command_json(const std::vector<ListEntry>& entries) {
@@ -175,7 +175,7 @@ Json list_command_json(const std::vector<ListEntry>& entries) {
   return all;
 }
 
-Document unabridged_table(DataTable table, std::size_t indent) {
+Document untruncated_table_document(DataTable table, std::size_t indent) {
   return Document{}.chart([whole = std::move(table), indent](Terminal terminal) {
     terminal.width = 100'000;
     return terminal_table(whole, terminal, indent);

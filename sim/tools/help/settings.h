@@ -46,6 +46,6 @@ Document list_command_document(const std::vector<ListEntry>& entries, const Term
 nlohmann::ordered_json list_command_json(const std::vector<ListEntry>& entries);
 
 /// A table that is never shortened or folded, whatever the width of the terminal.
-Document unabridged_table(DataTable table, std::size_t indent = 0);
+Document untruncated_table_document(DataTable table, std::size_t indent = 0);
 
 }  // namespace shardsim

@@ -147,7 +147,7 @@ std::string csv_cell_text(const TableCell& cell) {
   return format_csv_estimate(number->metric, number->value) + significance_letters_suffix(*number);
 }
 
-struct RowSyntax {
+struct TableRowFormat {
   const char* begin;
   const char* separator;
   const char* end;
@@ -220,7 +220,7 @@ std::string terminal_table(const DataTable& table, const Terminal& terminal, std
 }
 
 std::string markdown_table(const DataTable& table, bool verbose) {
-  constexpr RowSyntax kSyntax{"| ", " | ", " |", &markdown_escaped};
+  constexpr TableRowFormat kSyntax{"| ", " | ", " |", &markdown_escaped};
   std::vector<std::string> rules;
   for (const TableColumn& c : table.columns) {
     rules.emplace_back(c.align == Align::right ? "--:" : "---");
@@ -230,7 +230,7 @@ std::string markdown_table(const DataTable& table, bool verbose) {
 }
 
 std::string latex_table(const DataTable& table, bool verbose) {
-  constexpr RowSyntax kSyntax{"", " & ", " \\\\", &latex_escaped};
+  constexpr TableRowFormat kSyntax{"", " & ", " \\\\", &latex_escaped};
   std::string text = "\\begin{tabular}{";
   for (const TableColumn& c : table.columns) text += c.align == Align::right ? 'r' : 'l';
   return text + "}\n\\toprule\n" + kSyntax.format_header(table) + "\\midrule\n" +
@@ -238,7 +238,7 @@ std::string latex_table(const DataTable& table, bool verbose) {
 }
 
 std::string csv_table(const DataTable& table) {
-  constexpr RowSyntax kSyntax{"", ",", "", &csv_escaped, true};
+  constexpr TableRowFormat kSyntax{"", ",", "", &csv_escaped, true};
   return kSyntax.format_header(table) + kSyntax.format_body(table, false);
 }
 

@@ -151,14 +151,14 @@ std::string metric_prose_name(std::string_view pointer) {
 }
 
 bool more_is_better(std::string_view metric_pointer) {
-  const std::optional<MetricName> m = declared_metric(shown_metric(metric_pointer));
+  const std::optional<MetricName> m = declared_metric(column_metric(metric_pointer));
   return m && m->more_is_better;
 }
 
-bool is_share(std::string_view metric_pointer) {
+bool is_percentage_metric(std::string_view metric_pointer) {
   if (metric_pointer == kFailedShare || parse_shown_metric(metric_pointer).is_condition())
     return true;
-  const std::string metric = shown_metric(metric_pointer);
+  const std::string metric = column_metric(metric_pointer);
   // These are inequality indices, not fractions.
   if (metric.ends_with("/gini") || metric.ends_with("/jain")) return false;
   if (metric.ends_with("_over_all")) return true;
@@ -167,7 +167,7 @@ bool is_share(std::string_view metric_pointer) {
 }
 
 bool is_count(std::string_view metric_pointer) {
-  const std::optional<MetricName> m = declared_metric(shown_metric(metric_pointer));
+  const std::optional<MetricName> m = declared_metric(column_metric(metric_pointer));
   return m && m->unit == "count";
 }
 
@@ -202,7 +202,7 @@ std::vector<std::string> column_headings(std::span<const std::string> pointers, 
     titles.push_back(column_title(p, runs, LabelTarget::terminal));
   std::vector<std::string> headings = titles;
   for (std::size_t i = 0; i < titles.size(); ++i) {
-    const std::string_view entry = array_index_as_ordinal_word(shown_metric(pointers[i]));
+    const std::string_view entry = array_index_as_ordinal_word(column_metric(pointers[i]));
     const bool needed = entry != "first" || std::ranges::count(titles, titles[i]) > 1;
     if (needed && !entry.empty()) headings[i] += fmt::format(" ({})", entry);
   }

@@ -32,7 +32,7 @@ std::string metric_name_without_array_index(std::string_view metric_pointer);
 bool more_is_better(std::string_view metric_pointer);
 
 /// Whether a metric is a fraction that is shown as a percentage.
-bool is_share(std::string_view metric_pointer);
+bool is_percentage_metric(std::string_view metric_pointer);
 
 /// Whether a metric is a count, whose integer values are shown without decimals.
 bool is_count(std::string_view metric_pointer);

@@ -69,7 +69,7 @@ std::string format_csv_estimate(const std::string& metric_pointer, const Estimat
 
 std::string readable_metric(const std::string& metric_pointer, double value) {
   const auto has = [&](std::string_view unit) { return has_unit_suffix(metric_pointer, unit); };
-  if (is_share(metric_pointer)) return readable_percent(value);
+  if (is_percentage_metric(metric_pointer)) return readable_percent(value);
   if (has("_us")) return readable_us(value);
   if (has("_s") && !has("_per_s")) return readable_us(value * 1e6);
   if (!std::isfinite(value)) return readable_ratio(value);
@@ -109,7 +109,7 @@ std::string format_counted_noun(double count, std::string_view noun) {
 }
 
 std::string format_value(const std::string& metric_pointer, double value) {
-  if (is_share(metric_pointer)) return format_percent(value);
+  if (is_percentage_metric(metric_pointer)) return format_percent(value);
   if (has_unit_suffix(metric_pointer, "_us")) return format_duration(value / 1e6);
   for (const char* rate : {"carried_per_s", "put_per_s", "offered_per_s", "rate_per_s"}) {
     if (metric_pointer.ends_with(rate)) return format_rate(value);
@@ -142,8 +142,8 @@ std::string format_estimate(const std::string& metric_pointer, const Estimate& e
 }
 
 std::string format_table_estimate(const std::string& metric_pointer, const Estimate& estimate) {
-  const std::string metric = shown_metric(metric_pointer);
-  const bool times = !is_share(metric_pointer) && std::isfinite(estimate.value) &&
+  const std::string metric = column_metric(metric_pointer);
+  const bool times = !is_percentage_metric(metric_pointer) && std::isfinite(estimate.value) &&
                      (metric.ends_with("max_over_mean") || metric.ends_with("/best") ||
                       metric.ends_with("/chance"));
   return format_estimate(metric_pointer, estimate) + (times ? "x" : "");

@@ -83,7 +83,7 @@ std::string LiveLoad::format_node_load_if_due(const RunProgress& p) {
     double busy{};  ///< CPU utilization since the last line
     bool up{};      ///< the node is up and belongs to the cluster
   };
-  const std::vector<NodeProgress> nodes = p.nodes();
+  const std::vector<NodeProgress> nodes = p.progress_per_node();
   const double interval_s = seconds(p.simulated - std::exchange(last_, p.simulated));
   busy_.resize(nodes.size());
   std::vector<Load> loads;

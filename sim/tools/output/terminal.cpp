@@ -74,7 +74,7 @@ bool needs_sanitizing(char c) {
 
 }  // namespace
 
-Terminal process_terminal() {
+Terminal detect_stdio_terminal() {
   Terminal t{.out = std::cout, .err = std::cerr};
   t.out_is_terminal = isatty(STDOUT_FILENO) == 1;
   t.err_is_terminal = isatty(STDERR_FILENO) == 1;

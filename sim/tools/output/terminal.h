@@ -32,7 +32,7 @@ struct Terminal {
 };
 
 /// stdout and stderr, with their capabilities from isatty, the locale and the environment.
-Terminal process_terminal();
+Terminal detect_stdio_terminal();
 
 enum class Ink { plain, bold, dim, red, green, yellow };
 

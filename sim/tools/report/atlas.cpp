@@ -68,7 +68,7 @@ Json report_section_for_scenario(const std::filesystem::path& config,
   return section;
 }
 
-struct AtlasPage {
+struct ScenarioCatalogPage {
   std::string folder;
   Json sections = Json::array();
   std::vector<std::string> scenarios{};  ///< by section
@@ -80,10 +80,10 @@ struct AtlasPage {
 
 }  // namespace
 
-std::vector<std::string> write_atlas(const std::filesystem::path& folder,
-                                     const Registries& registries) {
-  const std::vector<GalleryRow> gallery = gallery_rows(registries);
-  std::vector<AtlasPage> pages;
+std::vector<std::string> write_scenario_html_pages(const std::filesystem::path& folder,
+                                                   const Registries& registries) {
+  const std::vector<GalleryRow> gallery = published_value_rows(registries);
+  std::vector<ScenarioCatalogPage> pages;
   std::vector<std::string> missing;
   for (const BuiltInScenario& config : built_in_scenarios()) {
     const std::filesystem::path path{config.path};
@@ -93,7 +93,7 @@ std::vector<std::string> write_atlas(const std::filesystem::path& folder,
       continue;
     }
     const std::string name = path.parent_path().filename().string();
-    auto page = std::ranges::find(pages, name, &AtlasPage::folder);
+    auto page = std::ranges::find(pages, name, &ScenarioCatalogPage::folder);
     if (page == pages.end()) page = pages.insert(page, {.folder = name});
     page->sections.push_back(std::move(section));
     page->scenarios.push_back(path.stem().string());
@@ -102,12 +102,12 @@ std::vector<std::string> write_atlas(const std::filesystem::path& folder,
     throw UsageError(
         "--atlas: no built-in scenario has a reference result; results/reference/make writes them");
   }
-  std::ranges::stable_sort(pages, {}, &AtlasPage::chapter);
+  std::ranges::stable_sort(pages, {}, &ScenarioCatalogPage::chapter);
 
   Json site = Json::array();
   Json featured = Json::array();    // the sections whose charts the index page shows
   Json published = Json::object();  // by page
-  for (const AtlasPage& page : pages) {
+  for (const ScenarioCatalogPage& page : pages) {
     const std::string file = page.folder + ".html";
     const AtlasChapter chapter = page.chapter() != kAtlasChapters.end()
                                      ? *page.chapter()
@@ -132,11 +132,11 @@ std::vector<std::string> write_atlas(const std::filesystem::path& folder,
   const auto write = [&](const std::string& file, Json sections) {
     Json data{{"site", site}, {"file", file}, {"sections", std::move(sections)}};
     if (file == "index.html") data["published"] = published;
-    write_atomically(folder / file, report_page(json_text(data), file == "laboratory.html"));
+    write_atomically(folder / file, render_html_report(json_text(data), file == "laboratory.html"));
   };
   write("index.html", std::move(featured));
   write("laboratory.html", Json::array());
-  for (AtlasPage& page : pages) write(page.folder + ".html", std::move(page.sections));
+  for (ScenarioCatalogPage& page : pages) write(page.folder + ".html", std::move(page.sections));
   return missing;
 }
 

@@ -281,8 +281,8 @@ class ReportReader {
     const std::string answer = stored_summary_text(result);
     Json summary{{"answer", answer}, {"doubts", result.json->value("doubts", Json::array())}};
     for (const char* name : {"name", "question", "expect"}) summary[name] = result.json->at(name);
-    if (const StudiedStrategies study = studied_strategies(metrics, config); !study.runs.empty()) {
-      summary["compared"] = compared_json(study.runs, study_metrics(), kDefaultAlpha);
+    if (const StudiedStrategies study = compared_placements(metrics, config); !study.runs.empty()) {
+      summary["compared"] = compared_json(study.runs, placement_metrics(), kDefaultAlpha);
       return sections_.push_back(report_section(summary, study.runs, study.shown));
     }
     Json charts = run_chart_data(metrics, config);
@@ -327,7 +327,7 @@ void append_multiline_json(std::string& text, const Json& json, int expanded_dep
 
 }  // namespace
 
-ReportData report_data(const std::vector<std::string>& paths, const Registries* registries) {
+ReportData load_report_data(const std::vector<std::string>& paths, const Registries* registries) {
   ReportReader reader{registries};
   for (const std::string& path : paths) reader.add(path);
   return std::move(reader).finish();
@@ -339,10 +339,10 @@ std::string format_search_report_file(Json summary) {
     if (summary.contains(chart)) section[chart] = std::move(summary[chart]);
   }
   const Json all{{"left_out", Json::array()}, {"sections", Json::array({std::move(section)})}};
-  return report_file({.json = json_text(all), .left_out = {}});
+  return report_json({.json = json_text(all), .left_out = {}});
 }
 
-std::string report_file(const ReportData& data) {
+std::string report_json(const ReportData& data) {
   std::string text;
   append_multiline_json(text, Json::parse(data.json), 4);  // down to the members of each point
   return text + "\n";

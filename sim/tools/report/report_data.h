@@ -16,14 +16,14 @@ struct ReportData {
   std::vector<std::string> left_out;  ///< the unreadable results, each with the reason
 };
 
-/// Reads result files, sweep folders, data files (see report_file()), the output of `capacity
+/// Reads result files, sweep folders, data files (see report_json()), the output of `capacity
 /// --json`, and folders of these. Throws UsageError if none is readable. A sweep's SLO is shown
 /// only with `registries`.
-ReportData report_data(const std::vector<std::string>& paths,
-                       const Registries* registries = nullptr);
+ReportData load_report_data(const std::vector<std::string>& paths,
+                            const Registries* registries = nullptr);
 
 /// The data file that `report --data` writes, with short lines and rounded numbers for small diffs.
-std::string report_file(const ReportData& data);
+std::string report_json(const ReportData& data);
 
 /// A data file for the result of a search. `summary` has a name, question and answer. It may have
 /// `compared` and `ranking` as in summary.json, and the chart data `load` (`report/src/load.js`),

@@ -85,7 +85,7 @@ void require_laboratory_wasm_module() {
       "tree, run cmake/install_packages laboratory");
 }
 
-std::string report_page(const std::string& data, bool laboratory) {
+std::string render_html_report(const std::string& data, bool laboratory) {
   constexpr std::string_view kDataMarker = "{{data}}";
   constexpr std::string_view kLaboratoryMarker = "{{laboratory}}";
   const std::filesystem::path folder = report_assets_folder();
@@ -106,7 +106,7 @@ std::string report_page(const std::string& data, bool laboratory) {
   return page.replace(place, kDataMarker.size(), escaped);
 }
 
-void draw_figures(const std::string& data, const std::filesystem::path& folder, FigureFiles files) {
+void write_svgs(const std::string& data, const std::filesystem::path& folder, FigureFiles files) {
   const std::string name = "figures.mjs";
   const std::filesystem::path page = report_assets_folder();
   std::optional<TemporaryFolder> copy;

@@ -14,7 +14,7 @@ namespace shardsim {
 
 /// A self-contained HTML file. `laboratory` embeds the interactive placement laboratory, if its
 /// WebAssembly module was compiled.
-std::string report_page(const std::string& data, bool laboratory = false);
+std::string render_html_report(const std::string& data, bool laboratory = false);
 /// Throws RunError if the laboratory's WebAssembly module is missing.
 void require_laboratory_wasm_module();
 
@@ -23,12 +23,12 @@ struct FigureFiles {
   bool narrow{};  ///< 3.5 inches wide instead of 7.5, for one column of a two-column paper
 };
 /// Writes the charts as SVG files into a folder. Needs node, but no browser.
-void draw_figures(const std::string& data, const std::filesystem::path& folder, FigureFiles files);
+void write_svgs(const std::string& data, const std::filesystem::path& folder, FigureFiles files);
 
 /// Writes the atlas: an HTML page for each folder of built-in scenarios, with their reference
 /// results, and index.html. Returns the scenarios without a reference result. Throws UsageError if
-/// none has one, and RunError as report_page() does.
-std::vector<std::string> write_atlas(const std::filesystem::path& folder,
-                                     const Registries& registries);
+/// none has one, and RunError as render_html_report() does.
+std::vector<std::string> write_scenario_html_pages(const std::filesystem::path& folder,
+                                                   const Registries& registries);
 
 }  // namespace shardsim

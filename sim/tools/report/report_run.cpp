@@ -301,7 +301,7 @@ Json placement_charts_if_single_strategy(const Json& metrics, const Json& config
   return one ? strategy_chart_data(metrics.at("strategies")[0], metrics, config) : Json::object();
 }
 
-StudiedStrategies studied_strategies(const Json& metrics, const Json& config) {
+StudiedStrategies compared_placements(const Json& metrics, const Json& config) {
   StudiedStrategies all;
   if (!metrics.contains(kKeysMovedOnJoin) || metrics.at("strategies").size() < 2) return all;
   for (const Json& strategy : metrics.at("strategies")) {
@@ -320,7 +320,7 @@ StudiedStrategies studied_strategies(const Json& metrics, const Json& config) {
   return all;
 }
 
-std::vector<std::string> study_metrics() {
+std::vector<std::string> placement_metrics() {
   std::vector<std::string> metrics;
   for (const char* metric : kStudyMetrics) metrics.push_back(std::string{kStrategiesPath} + metric);
   return metrics;

@@ -19,13 +19,13 @@ double run_error_rate(const MetricValues& run);
 
 /// The placement strategies that one study compares. The report treats each as a run.
 struct StudiedStrategies {
-  std::vector<RunRecord> runs;                ///< with only the metrics of study_metrics()
+  std::vector<RunRecord> runs;                ///< with only the metrics of placement_metrics()
   std::vector<nlohmann::ordered_json> shown;  ///< the chart data of each run
 };
 
 /// The placement strategies of a lab study's result; empty unless it compares at least two.
-StudiedStrategies studied_strategies(const nlohmann::ordered_json& metrics,
-                                     const nlohmann::ordered_json& config);
+StudiedStrategies compared_placements(const nlohmann::ordered_json& metrics,
+                                      const nlohmann::ordered_json& config);
 
 /// The load by node, as in run_chart_data(), of a lab study with one strategy; otherwise null.
 nlohmann::ordered_json node_load_chart_if_single_strategy(const nlohmann::ordered_json& metrics);
@@ -36,11 +36,11 @@ nlohmann::ordered_json placement_charts_if_single_strategy(const nlohmann::order
                                                            const nlohmann::ordered_json& config);
 
 /// The metrics that strategies are compared by, as JSON pointers without the strategy's index.
-std::vector<std::string> study_metrics();
-/// Inserts the index 0 into one of study_metrics(), which makes it a declared metric with a unit.
-/// Other metrics are unchanged.
+std::vector<std::string> placement_metrics();
+/// Inserts the index 0 into one of placement_metrics(), which makes it a declared metric with a
+/// unit. Other metrics are unchanged.
 std::string metric_pointer_for_first_strategy(const std::string& metric);
-/// The description of one of study_metrics(), without an article; empty for other metrics.
+/// The description of one of placement_metrics(), without an article; empty for other metrics.
 std::string describe_study_metric(const std::string& metric);
 
 }  // namespace shardsim

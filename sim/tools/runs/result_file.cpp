@@ -160,7 +160,7 @@ std::optional<RunError> write_result(const Result& result, const std::filesystem
   return first;
 }
 
-std::string host_facts() {
+std::string host_machine_json() {
   utsname system{};
   const bool known = uname(&system) == 0;
   const Json facts{{"processor", cpu_model()},
@@ -181,7 +181,7 @@ std::string result_text(const Result& r) {
            {"events_per_s", std::floor(speed)},
            {"requests", r.requests},
            {"config_folder", r.config_folder},
-           {"host", Json::parse(host_facts())}};
+           {"host", Json::parse(host_machine_json())}};
   for (const auto& [name, value] : r.measured) run["measured"][name] = json_of_number(value);
   return fmt::format(
       "{{\n\"$schema\": \"result.schema.json\",\n\"shardsim\": \"{}\",\n\"model\": {},\n"
@@ -217,7 +217,7 @@ std::optional<std::string_view> member_text(std::string_view json_object_text,
   return {};
 }
 
-bool is_result(std::string_view json) {
+bool is_result_json(std::string_view json) {
   return member_text(json, "config") && member_text(json, "metrics") &&
          member_text(json, "shardsim");
 }

@@ -82,7 +82,7 @@ std::optional<std::string_view> member_text(std::string_view json_object_text,
                                             std::string_view member_name);
 
 /// Whether a file's text is a result rather than a config.
-bool is_result(std::string_view json);
+bool is_result_json(std::string_view json);
 
 /// The model version (see version.h) in the text of a result file.
 int model_version_of(std::string_view result);
@@ -99,6 +99,6 @@ struct Comparison {
 Comparison compare_metrics(std::string_view before, std::string_view after);
 
 /// The CPU model, cores, operating system and compiler, as JSON text. They explain a run's speed.
-std::string host_facts();
+std::string host_machine_json();
 
 }  // namespace shardsim

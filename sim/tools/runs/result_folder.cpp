@@ -154,7 +154,7 @@ void ResultFolder::remove_result(const std::string& name) const {
   // The name comes from an index that may have been edited, so remove only result files in this
   // folder.
   if (name.find('/') != std::string::npos || !name.ends_with(".json")) return;
-  if (is_result(file_text_or_empty(path))) ::unlink(path.c_str());
+  if (is_result_json(file_text_or_empty(path))) ::unlink(path.c_str());
 }
 
 void ResultFolder::write(const std::string& name, std::string_view text) {

@@ -18,9 +18,9 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-class RunWriter {
+class RunFormatter {
  public:
-  RunWriter(const Result& result, const RunDocumentOptions& options)
+  RunFormatter(const Result& result, const RunDocumentOptions& options)
       : result_(result),
         options_(options),
         m_(result.metrics),
@@ -276,7 +276,7 @@ std::string format_run_headline(const Result& result, const MetricValues& m) {
 }  // namespace
 
 Document run_document(const Result& result, const RunDocumentOptions& options) {
-  return is_study_result(result) ? study_document(result) : RunWriter{result, options}.write();
+  return is_study_result(result) ? study_document(result) : RunFormatter{result, options}.write();
 }
 
 Document run_summary(const Result& result, std::span<const Expectation> slo) {

@@ -14,9 +14,10 @@ namespace shardsim {
 
 namespace {
 
-class SetupWriter {
+class ConfigFormatter {
  public:
-  SetupWriter(const ConfigFile& config, const MetricValues& run, std::vector<std::string> varied)
+  ConfigFormatter(const ConfigFile& config, const MetricValues& run,
+                  std::vector<std::string> varied)
       : config_(config),
         run_(run),
         values_(read_scenario(config.points.front().config, config.file, config.folder,
@@ -250,7 +251,7 @@ Document scenario_setup_summary(const ConfigFile& config, const MetricValues& fi
     return doc.title(fmt::format("{}: study {}", config.name, config.first->study_kind().name))
         .text(config.question);
   }
-  const SetupWriter setup{config, first_run, std::move(searched)};
+  const ConfigFormatter setup{config, first_run, std::move(searched)};
   return doc.title(config.name + ": " + setup.describe_simulated_setup())
       .text("Assumed: " + setup.describe_assumed_defaults())
       .text(config.question.empty() ? "" : "Question: " + config.question);

@@ -170,7 +170,7 @@ Json result_json(const std::filesystem::path& file) {
 
 std::string read_result_file_json_member(const std::filesystem::path& file, std::string_view name) {
   const std::string text = file_text_or_empty(file);
-  return is_result(text) ? std::string{member_text(text, name).value_or("")} : "";
+  return is_result_json(text) ? std::string{member_text(text, name).value_or("")} : "";
 }
 
 RunRecord load_cached_run(const std::filesystem::path& file,

@@ -221,11 +221,11 @@ struct ChangeTrials {
 };
 
 /// Decides which trials run next; see advise_on().
-class Advisor {
+class ConfigChangeSearch {
  public:
-  explicit Advisor(ChangeTrials trials) : trials_(std::move(trials)) {}
+  explicit ConfigChangeSearch(ChangeTrials trials) : trials_(std::move(trials)) {}
 
-  AdviceEnd search() {
+  AdviceEnd search_best_changes() {
     constexpr double kSafeUsage = 0.7;  // below this SLO usage, other seeds also pass
     constexpr std::size_t kMaxRounds = 4;
     trials_.run_untried_change_sets(std::vector<ChangeSet>(1));  // the unchanged config
@@ -413,7 +413,7 @@ bool is_better_at_no_higher_cost(const RemedyTrial& a, const RemedyTrial& b) {
 }
 
 /// The objective where no SLO is given. `first` is the run of the unchanged config.
-std::vector<Expectation> default_objective(AdviceGoal goal, const MetricValues& first) {
+std::vector<Expectation> default_slo_for_goal(AdviceGoal goal, const MetricValues& first) {
   constexpr double kSafeUtilization = 0.7;
   std::vector<Expectation> all{{.metric = kFailedShare, .at_most = kUsualFailures}};
   if (goal == AdviceGoal::utilization) {
@@ -472,12 +472,12 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
   advice.offered_per_s = first->metrics.value_or(kOfferedRate, 0);
   advice.why = bottleneck_of(*metrics, *config.first);
   advice.objective =
-      advice.carries ? default_objective(advice.goal, first->metrics) : options.objective;
+      advice.carries ? default_slo_for_goal(advice.goal, first->metrics) : options.objective;
 
-  const CandidateChanges changes{config, likely_changes(config, advice.why, *metrics)};
+  const CandidateChanges changes{config, likely_mitigations(config, advice.why, *metrics)};
   advice.swept = changes.sweep_change_count();
-  Advisor advisor{{changes, advice, options, length, runner}};
-  advice.end = advisor.search();
+  ConfigChangeSearch advisor{{changes, advice, options, length, runner}};
+  advice.end = advisor.search_best_changes();
   advice.runs = runner.runs();
   advice.requests = runner.requests();
   advisor.add_trials_to_advice(advice);

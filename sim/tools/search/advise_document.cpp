@@ -271,7 +271,7 @@ std::string advice_json(const ConfigFile& config, const Advice& advice, const st
   constexpr std::array kEnds{"holds", "nothing left to try", "budget", "stopped"};
   constexpr std::array kGoals{"slo", "max_throughput", "utilization", "throughput"};
   Json objective = Json::array();
-  for (const Expectation& part : advice.objective) objective.push_back(objective_text(part));
+  for (const Expectation& part : advice.objective) objective.push_back(describe_slo_met(part));
   Json trials = Json::array();
   for (const RemedyTrial& t : advice.trials) {
     Json parts = Json::object();

@@ -212,9 +212,9 @@ Breakeven find_crossovers(const LoadWith& load, const BreakevenOptions& options)
   return all;
 }
 
-BreakevenMap breakeven_map(const std::function<ConfigFile(std::vector<std::string> set)>& load,
-                           const BreakevenOptions& options,
-                           const std::optional<BreakevenOptions>& second) {
+BreakevenMap find_crossover_grid(
+    const std::function<ConfigFile(std::vector<std::string> set)>& load,
+    const BreakevenOptions& options, const std::optional<BreakevenOptions>& second) {
   const LoadWith load_one = [&](const std::string& set) { return load({set}); };
   if (!second) return {options, second, {{0, find_crossovers(load_one, options)}}};
   BreakevenMap map{options, second};

@@ -68,9 +68,9 @@ struct BreakevenMap {
   std::optional<BreakevenOptions> second{};
   std::vector<Row> rows{};  ///< one search per value of the second setting; else just one
 };
-BreakevenMap breakeven_map(const std::function<ConfigFile(std::vector<std::string> set)>& load,
-                           const BreakevenOptions& options,
-                           const std::optional<BreakevenOptions>& second);
+BreakevenMap find_crossover_grid(
+    const std::function<ConfigFile(std::vector<std::string> set)>& load,
+    const BreakevenOptions& options, const std::optional<BreakevenOptions>& second);
 
 // Compatibility aliases.
 inline constexpr auto& breakeven_of = find_crossovers;

@@ -58,8 +58,9 @@ std::string csv_change_name(const std::string& name);
 /// Changes aimed at the bottleneck of a run of the config's first point, the most promising first.
 /// They follow from the run's metrics, such as which node was slow and why requests failed. Those
 /// that the system itself offers (SystemFactory::remedies()) are not among them.
-std::vector<CandidateChange> likely_changes(const ConfigFile& config, const Diagnosis& diagnosis,
-                                            const RunMetrics& metrics);
+std::vector<CandidateChange> likely_mitigations(const ConfigFile& config,
+                                                const Diagnosis& diagnosis,
+                                                const RunMetrics& metrics);
 
 /// Changes that each reset one setting of the first point to its default. They cover the store, the
 /// clients and the queues, but not the hardware or the data.

@@ -86,7 +86,7 @@ class CapacitySearch {
   Capacities find_capacity_of_each_design() {
     Capacities all;
     all.waiting_clients = std::ranges::any_of(designs_, &Design::closed_loop);
-    for (const Expectation& e : options_.objective) all.objective.push_back(objective_text(e));
+    for (const Expectation& e : options_.objective) all.objective.push_back(describe_slo_met(e));
     // The first seed's searches of all designs run in parallel, to keep all cores busy.
     Searches firsts;
     for (Design& d : designs_) {

@@ -211,8 +211,9 @@ void add_leaf_settings(const JsonValue& value, const std::string& pointer, Selec
 
 }  // namespace
 
-std::vector<CandidateChange> likely_changes(const ConfigFile& config, const Diagnosis& diagnosis,
-                                            const RunMetrics& metrics) {
+std::vector<CandidateChange> likely_mitigations(const ConfigFile& config,
+                                                const Diagnosis& diagnosis,
+                                                const RunMetrics& metrics) {
   return LikelyChanges{config, metrics}.changes_for_bottleneck(diagnosis.what);
 }
 

@@ -219,8 +219,8 @@ LoadOutcome LimitSearches::evaluate_against_slo(const LimitSearch& search,
     o.beyond = used;
     o.breaks = events_fail                ? "the error rate clearly exceeds that at low load"
                : objective_.empty()       ? "the error rate exceeds 0.1%"
-               : e.metric == kFailedShare ? "more than " + breach_text(e)
-                                          : breach_text(e);
+               : e.metric == kFailedShare ? "more than " + describe_slo_breach(e)
+                                          : describe_slo_breach(e);
   }
   const BusiestPart bottleneck = busiest_part(run);
   const double saturation = std::log(bottleneck.busy / kSaturated);

@@ -37,7 +37,4 @@ class AnswerTemplate {
   std::string text_;
 };
 
-// Compatibility aliases.
-using Wording = AnswerTemplate;
-
 }  // namespace shardsim

@@ -38,9 +38,9 @@ std::vector<std::string> background_backlog_metric_names() {
 /// How the better of two designs relates to the other one.
 enum class Lead : std::uint8_t { clear, tie, settled_tie, uncertain };
 
-class Ranker {
+class DesignRanker {
  public:
-  explicit Ranker(Ranking& ranking) : r_(ranking), all_(r_.points.size()) {
+  explicit DesignRanker(Ranking& ranking) : r_(ranking), all_(r_.points.size()) {
     std::iota(all_.begin(), all_.end(), std::size_t{0});
   }
 
@@ -333,7 +333,7 @@ bool Ranking::higher_is_better(const std::string& of_metric) const {
   return chosen ? *criteria.higher_is_better : more_is_better(of_metric);
 }
 
-bool Ranking::settled() const {
+bool Ranking::is_conclusive() const {
   for (const Expectation& part : criteria.objective) {
     for (const PointRuns& point : points) {
       const Estimate e = mean_of(point.series(slo_metric(part)), alpha);
@@ -348,7 +348,7 @@ bool Ranking::settled() const {
 Ranking rank_designs(std::span<const RunRecord> runs, const RankingCriteria& criteria,
                      double alpha) {
   Ranking ranking{.criteria = criteria, .alpha = alpha, .points = group_by_point(runs)};
-  if (!ranking.points.empty()) Ranker{ranking}.rank();
+  if (!ranking.points.empty()) DesignRanker{ranking}.rank();
   return ranking;
 }
 

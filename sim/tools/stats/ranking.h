@@ -104,7 +104,7 @@ struct Ranking {
 
   bool higher_is_better(const std::string& of_metric) const;
   /// Whether the ranking is conclusive, so that more seeds would not change it.
-  bool settled() const;
+  bool is_conclusive() const;
 };
 
 Ranking rank_designs(std::span<const RunRecord> runs, const RankingCriteria& criteria,
@@ -115,9 +115,6 @@ std::vector<std::string> ranking_metrics();
 
 /// Whether a setting is the number of nodes or of cores per node.
 bool is_cluster_size(std::string_view setting);
-
-// Compatibility aliases.
-using Demands = RankingCriteria;
 
 /// A ranking in words. Every value in it is the mean of one design in one of `metrics`, so a table
 /// with these columns has all of them.

@@ -199,7 +199,7 @@ class RankingWriter {
     if (!items.empty()) add_line(fmt::format("Trade-off: {}", fmt::join(items, "; ")));
   }
 
-  /// Values near zero tie by an absolute margin; see Ranker::negligible_metric_difference().
+  /// Near zero, ties use an absolute margin; see DesignRanker::negligible_metric_difference().
   std::string describe_tie_margin(const Contest& tie) const {
     const auto mean = [&](std::size_t d) { return r_.points[d].mean(tie.metric); };
     const auto [low, high] = std::ranges::minmax(tie.leaders, {}, mean);

@@ -77,7 +77,7 @@ std::vector<SloCheck> check_slo(std::span<const Expectation> slo, const PointRun
   return checks;
 }
 
-std::string objective_text(const Expectation& condition) {
+std::string describe_slo_met(const Expectation& condition) {
   const double bound = slo_bound(condition);
   const char* words = condition.at_most ? "at most" : "at least";
   if (condition.metric == kFailedShare) {
@@ -88,7 +88,7 @@ std::string objective_text(const Expectation& condition) {
                      condition.assumed.empty() ? "" : " (" + condition.assumed + ")");
 }
 
-std::string breach_text(const Expectation& condition) {
+std::string describe_slo_breach(const Expectation& condition) {
   const double bound = slo_bound(condition);
   if (condition.metric == kFailedShare) return readable_percent(bound) + " of the requests fail";
   return fmt::format("{} {} {}", metric_prose_name(condition.metric),
@@ -96,8 +96,8 @@ std::string breach_text(const Expectation& condition) {
                      readable_metric(condition.metric, bound));
 }
 
-std::vector<Expectation> chosen_objective(const std::vector<std::string>& given,
-                                          const ConfigFile& config) {
+std::vector<Expectation> slo_from_option_or_config(const std::vector<std::string>& given,
+                                                   const ConfigFile& config) {
   const std::string where = given.empty() ? config.file : "--objective";
   std::vector<Expectation> objective =
       read_objective(given.empty() ? config.objective : given, where, *config.registries);

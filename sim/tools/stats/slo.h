@@ -41,13 +41,13 @@ std::vector<SloCheck> check_slo(std::span<const Expectation> slo, const PointRun
 std::string slo_list_text(std::span<const Expectation> slo);
 std::string slo_text(const Expectation& condition);  ///< "get p99 < 20ms"
 /// "the p99 latency of get is at most 20.0ms"
-std::string objective_text(const Expectation& condition);
+std::string describe_slo_met(const Expectation& condition);
 /// "the p99 latency of get reaches 20.0ms"
-std::string breach_text(const Expectation& condition);
+std::string describe_slo_breach(const Expectation& condition);
 
 /// The SLO from --objective, or else from the config; empty if neither has one. Throws UsageError
 /// if a text is invalid or names an operation that the workload lacks.
-std::vector<Expectation> chosen_objective(const std::vector<std::string>& given,
-                                          const ConfigFile& config);
+std::vector<Expectation> slo_from_option_or_config(const std::vector<std::string>& given,
+                                                   const ConfigFile& config);
 
 }  // namespace shardsim

@@ -87,6 +87,4 @@ std::vector<std::uint32_t> interim_look_sample_sizes(std::uint32_t max_runs);
 bool are_all_comparisons_conclusive(std::span<const Series> points, double alpha,
                                     double relative_tolerance);
 
-// Compatibility aliases.
-using Figure = Estimate;
 }  // namespace shardsim

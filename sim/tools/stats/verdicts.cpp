@@ -143,8 +143,8 @@ std::string why_no_sweep_point_matches(const Selection& selection,
 
 }  // namespace
 
-std::vector<std::string> unmatched_selections(std::span<const Expectation> expectations,
-                                              std::span<const Selection> points) {
+std::vector<std::string> unmatched_expectation_errors(std::span<const Expectation> expectations,
+                                                      std::span<const Selection> points) {
   std::vector<std::string> errors;
   for (const Expectation& e : expectations) {
     for (const auto& [word, selection] : {std::pair{"of", &e.of}, std::pair{"than", &e.than}}) {

@@ -36,7 +36,7 @@ std::vector<std::string> verdict_lines(std::span<const Verdict> verdicts);
 
 /// Error messages for expectations whose `of` or `than` selects none of the `points`, or that leave
 /// a point without a counterpart to compare it with.
-std::vector<std::string> unmatched_selections(std::span<const Expectation> expectations,
-                                              std::span<const Selection> points);
+std::vector<std::string> unmatched_expectation_errors(std::span<const Expectation> expectations,
+                                                      std::span<const Selection> points);
 
 }  // namespace shardsim

@@ -108,7 +108,7 @@ void check_expectations_and_write_summary(const ConfigFile& config, SweepResult&
   sweep.verdicts = check_expectations(config.expectations, sweep.runs, sweep.alpha);
   try {
     const RankedSweep ranked{config, sweep};
-    folder.finish(index_csv(config, sweep), points_csv(ranked),
+    folder.finish(index_csv(config, sweep), per_design_csv(ranked),
                   summary_json(ranked, to_warnings(options.doubts)));
   } catch (const RunError& e) {
     sweep.error = e.what();
@@ -136,7 +136,7 @@ bool has_enough_seeds(const ConfigFile& config, std::span<const RunRecord> runs,
   // A share of the runs and the worst run keep improving with every seed.
   if (std::ranges::any_of(config.show, needs_many_runs)) return false;
   if (config.is_seed_count_set_by_ranking())
-    return rank_designs(runs, config.ranking_criteria(), alpha).settled();
+    return rank_designs(runs, config.ranking_criteria(), alpha).is_conclusive();
   constexpr double kNegligible = 0.05;
   const std::vector<PointRuns> points = group_by_point(runs);
   for (const std::string& metric : compared_metrics(config.expected_metrics, runs)) {

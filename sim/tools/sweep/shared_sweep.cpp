@@ -92,13 +92,13 @@ bool SharedSweep::run(const std::function<void(const std::string&)>& note) {
 }
 
 // The environment variables of Open MPI's mpirun, of other PMI launchers, and of Slurm's srun.
-std::size_t ranks_started() {
+std::size_t mpi_task_count() {
   return number_in_environment({"OMPI_COMM_WORLD_SIZE", "PMI_SIZE", "SLURM_STEP_NUM_TASKS"}, 1);
 }
-std::size_t this_rank() {
+std::size_t mpi_task_index() {
   const std::size_t rank =
       number_in_environment({"OMPI_COMM_WORLD_RANK", "PMI_RANK", "SLURM_PROCID"}, 0);
-  return rank < ranks_started() ? rank : 0;
+  return rank < mpi_task_count() ? rank : 0;
 }
 
 }  // namespace shardsim

@@ -13,8 +13,8 @@ namespace shardsim {
 
 /// How many tasks `mpirun` or `srun` has started together, and this task's index among them. Both
 /// come from the launcher's environment variables.
-std::size_t ranks_started();
-std::size_t this_rank();
+std::size_t mpi_task_count();
+std::size_t mpi_task_index();
 
 /// One task's part in a sweep under `mpirun` or `srun`.
 ///
@@ -43,8 +43,8 @@ class SharedSweep {
 
   const ConfigFile& config_;
   SweepOptions options_;
-  std::size_t rank_{this_rank()};
-  std::size_t ranks_{ranks_started()};
+  std::size_t rank_{mpi_task_index()};
+  std::size_t ranks_{mpi_task_count()};
   std::string sweep_id_;
   std::optional<LockedFile> own_marker_;
   bool coordinator_{};

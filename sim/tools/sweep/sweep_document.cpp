@@ -151,7 +151,7 @@ std::string filled_answer_template(const RankedSweep& ranked) {
 /// The ranked metric's heading among the config's columns, such as "keys moved (first)".
 std::string ranked_column_heading(const ConfigFile& config, const Ranking& ranking) {
   if (ranking.metric.empty()) return {};
-  if (array_index_as_ordinal_word(shown_metric(ranking.metric)).empty())
+  if (array_index_as_ordinal_word(column_metric(ranking.metric)).empty())
     return metric_label(ranking.metric);
   std::vector<std::string> columns{ranking.metric};
   for (const std::string& column : config.show.empty() ? config.expected_metrics : config.show)

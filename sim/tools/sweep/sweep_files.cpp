@@ -155,7 +155,7 @@ Json compared_json(std::span<const RunRecord> runs, const std::vector<std::strin
 
 std::string index_csv(const ConfigFile& config, const SweepResult& sweep) {
   std::vector<std::string> metrics;
-  for (const std::string& column : config.show) append_unique(metrics, shown_metric(column));
+  for (const std::string& column : config.show) append_unique(metrics, column_metric(column));
   append_missing_names(metrics, config.expected_metrics);
   for (const RunRecord& run : sweep.runs)
     append_missing_names(metrics, metrics_listed_in_index_csv(run));
@@ -197,7 +197,7 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep) {
   return text;
 }
 
-std::string points_csv(const RankedSweep& ranked) {
+std::string per_design_csv(const RankedSweep& ranked) {
   const Ranking& ranking = ranked.ranking;
   std::vector<std::string> metrics = ranked.metrics();
   for (const RunRecord& run : ranked.sweep.runs)

@@ -42,7 +42,7 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep);
 
 /// `points.csv`: a row per design with its swept values, its rank and flag, and the `mean` and the
 /// interval bounds `low` and `high` of each metric. Units are as in `index.csv`.
-std::string points_csv(const RankedSweep& ranked);
+std::string per_design_csv(const RankedSweep& ranked);
 
 /// The config of a finished sweep, from the folder with its results. If `summary.json` has no
 /// config, as in older releases, the points come from the configs in the result files.
