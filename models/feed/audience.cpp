@@ -25,7 +25,9 @@ std::vector<AudiencePart> Audience::followers_by_partition(std::uint64_t user,
     own = std::move(spare_.back());
     spare_.pop_back();
   }
-  own.reserve(std::bit_ceil(parts_.size()));
+  // A minimum capacity keeps pooled buffers from growing one by one as they meet larger audiences.
+  constexpr std::size_t kMinCapacity = 32;
+  own.reserve(std::bit_ceil(std::max(parts_.size(), std::min(partitions_.size(), kMinCapacity))));
   own.assign(parts_.begin(), parts_.end());
   return own;
 }

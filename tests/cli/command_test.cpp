@@ -232,9 +232,9 @@ TEST_F(Commands, TheLastLineSummarizesASweepOfOnePoint) {
 
 TEST_F(Commands, TheLastLineSummaryIsPrintedBelowALatencyTableThatListsRareOperations) {
   std::ofstream{"scans.json"} << R"({ "duration": "2s", "cluster": { "nodes": 12 }, "workload": {
-    "mix": { "get": 0.999, "scan": 0.001 }, "scan_length": { "constant": 20000 } } })";
-  const std::string out = say({"run", "scans.json"}).out;
-  EXPECT_TRUE(std::regex_search(out, std::regex{R"(\n  get .* 2\.60ms .*\n  scan .*ms)"})) << out;
+    "mix": { "get": 0.992, "scan": 0.008 }, "scan_length": { "constant": 20000 } } })";
+  const std::string out = say({"run", "scans.json"}).out;  // no scan with probability e^-14
+  EXPECT_TRUE(std::regex_search(out, std::regex{R"(\n  get .*ms .*\n  scan .*ms)"})) << out;
   EXPECT_LT(out.find("\n  scan "), out.find("\nSummary: p99 ")) << out;
 }
 

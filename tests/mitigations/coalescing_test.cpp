@@ -33,7 +33,8 @@ TEST(Coalescing, ConcurrentReadsJoinTheInFlightRead) {
   // A coalesced read joins at a uniformly random time during the in-flight read, so it waits half
   // as long on average, within 1%.
   EXPECT_NEAR(m["/ops/get/latency_us/completed/mean"], 1000 * (1 - joined) + 500 * joined, 7);
-  EXPECT_EQ(m["/ops/get/completed"], m["/mitigations/coalescing/reads"]);
+  // The reads in flight at the ends of the window are Poisson(2); over 15 have probability 5e-10.
+  EXPECT_NEAR(m["/ops/get/completed"], m["/mitigations/coalescing/reads"], 15);
 }
 
 TEST(Coalescing, StaleCoalescedReadsAreCounted) {

@@ -206,12 +206,10 @@ TEST(Orders, LineItemsAddCpuTimeButNoNetworkMessages) {
   EXPECT_NEAR(lines["network"]["messages"].get<double>(),
               alone["network"]["messages"].get<double>(), 10);
   EXPECT_EQ(lines["orders"]["placed"], alone["orders"]["placed"]);
-  // A header and four line items are five records. The per-byte and coordinator costs stay the
-  // same.
+  // A header and four line items are five records. The per-byte and coordinator costs are zero.
   const double work = lines["hotspot"]["node"]["mean"].get<double>() /
                       alone["hotspot"]["node"]["mean"].get<double>();
-  EXPECT_GT(work, 4.3);
-  EXPECT_LT(work, 5);
+  EXPECT_NEAR(work, 5, 0.05) << "up to the orders in flight, 1% at most";
 }
 
 // The expected list lengths are counted from the generated requests.
