@@ -32,7 +32,7 @@ std::string metrics_of_mm1(std::uint64_t seed, const std::string& duration) {
     "clients": { "timeout": "10s", "retries": 0 } })";
   const ConfigFile config =
       config_from_text(text, "mm1.json", {.set = {}, .seed = std::to_string(seed)}, built_in());
-  return run_scenario(config.scenario(0)).metrics;
+  return run_scenario(config.scenario(0), {.chance = false}).metrics;
 }
 
 TEST(Batches, BatchMeansConfidenceIntervalsCoverTruePercentiles) {

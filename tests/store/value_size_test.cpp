@@ -15,6 +15,7 @@ namespace shardsim {
 namespace {
 
 /// A deterministic config: 100 MB/s interfaces, 100 us one-way latency, and scans of 10 rows.
+/// There are many keys, so that no scan is cut short by the end of the table.
 constexpr const char* kDeterministicConfig = R"({
   "name": "sizes", "duration": "20s",
   "cluster": { "nodes": 1, "topology": { "zones": 1, "racks": 1 },
@@ -23,7 +24,7 @@ constexpr const char* kDeterministicConfig = R"({
                            "scan_row": "1us", "read_kib": "7us", "write_kib": "30us" } } },
   "store": { "placement": { "strategy": "range", "partitions": 1 },
              "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
-  "workload": { "arrivals": { "process": "constant", "rate": 2 }, "keys": { "count": 1000 },
+  "workload": { "arrivals": { "process": "constant", "rate": 2 }, "keys": { "count": "100k" },
                 "scan_length": { "constant": 10 } }
 })";
 

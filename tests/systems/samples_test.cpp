@@ -262,10 +262,11 @@ TEST(Samples, SamplingIsRejectedWhereItWouldBiasResults) {
   EXPECT_NE(rejection_message(disk, "\"1M\"").find("a cold cache"), std::string::npos);
 }
 
-// A get costs 500 us at one replica in each of three zones, and 50 us at its coordinator. One zone
-// has only two of the eight nodes, which limits throughput to 1 / (500 us / 2 + 50 us / 8) = 3,902
-// gets/s.
-constexpr const char* kEvening = R"(CLUSTER, "workload": {"keys": {"distribution": "uniform"},
+// A get costs 250 us at each of the three nodes, and 50 us at its coordinator, which limits
+// throughput to 1 / (250 us + 50 us / 3) = 3,750 gets/s. Only the choice of coordinator is random.
+constexpr const char* kEvening = R"("cluster": {"nodes": 3, "node": {"servers": 1,
+    "service": {"coordinate": "50us", "get": "250us", "read_kib": "0s"}}},
+    "workload": {"keys": {"distribution": "uniform"},
     "mix": {"get": 1}, "arrivals": {"rate": [["0s", "2k/s"], ["4min", "8k/s"], ["9min", "2k/s"]]}})";
 
 TEST(Samples, OverloadErrorGivesStartTimeAndSustainableRate) {
@@ -274,7 +275,7 @@ TEST(Samples, OverloadErrorGivesStartTimeAndSustainableRate) {
   const std::string before_rate = "a rate of at most ";
   const std::size_t rate = expected.find(before_rate);
   ASSERT_NE(rate, std::string::npos) << expected;
-  EXPECT_NEAR(std::stod(expected.substr(rate + before_rate.size())), 0.9 * 3.902, 0.1) << expected;
+  EXPECT_NEAR(std::stod(expected.substr(rate + before_rate.size())), 0.9 * 3.75, 0.03) << expected;
 }
 
 TEST(Samples, SamplingIsRejectedWithNodeReplacementOrNewTimeWindows) {
