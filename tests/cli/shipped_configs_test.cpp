@@ -60,12 +60,15 @@ TEST(ShippedSchema, SchemaFileMatchesOutputOfSchemaCommand) {
                        "  ./shardsim schema config > configs/config.schema.json";
 }
 
-/// The built-in scenarios, other than lab studies, whose expectations compare sweep points.
+/// The built-in scenarios whose expectations compare sweep points, other than lab studies and the
+/// gallery, which gallery_test checks in the same way.
 std::vector<std::string> comparing() {
   std::vector<std::string> files = shipped();
   std::erase_if(files, [](const std::string& file) {
     const std::string text = read_entire_file(file);
-    return text.find("\"than\"") == std::string::npos || text.find("\"lab\"") != std::string::npos;
+    return text.find("\"than\"") == std::string::npos ||
+           text.find("\"lab\"") != std::string::npos ||
+           file.find("/configs/gallery/") != std::string::npos;
   });
   return files;
 }
