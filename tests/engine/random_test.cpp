@@ -14,10 +14,10 @@ namespace {
 
 // Each of the 384 bit counts may deviate by 5.5 sigma, so the false-positive rate is 1.5e-5.
 TEST(RandomStream, EveryBitOfAPerRequestDrawIsIndependentOfNeighboringDraws) {
-  constexpr std::uint64_t kSeed = 1;
+  constexpr std::uint64_t kStreamSeed = 1;
   constexpr std::uint64_t kRequests = 10'000;
-  const RandomStream network{kSeed, Purpose::network};
-  const RandomStream service{kSeed, Purpose::service};
+  const RandomStream network{kStreamSeed, Purpose::network};
+  const RandomStream service{kStreamSeed, Purpose::service};
   std::array<std::array<double, 64>, 6> differing{};
   for (std::uint64_t request = 0; request < kRequests; ++request) {
     const RandomBits own = network.bits({.request = request});
@@ -34,7 +34,8 @@ TEST(RandomStream, EveryBitOfAPerRequestDrawIsIndependentOfNeighboringDraws) {
   }
   for (const auto& counts : differing) {
     for (const double count : counts)
-      EXPECT_NEAR(count, kRequests / 2.0, 5.5 * std::sqrt(kRequests / 4.0)) << "seed " << kSeed;
+      EXPECT_NEAR(count, kRequests / 2.0, 5.5 * std::sqrt(kRequests / 4.0))
+          << "seed " << kStreamSeed;
   }
 }
 
