@@ -81,12 +81,12 @@ Guarantees guarantees_of(Scenario& scenario, const std::string& config) {
   p.replaces = !setting_text(report.values, "/store/rebalance/replace_after").empty();
   if (p.replaces) {
     // A replacement copies from the remaining replicas. So if two nodes are down at once, a write
-    // that only they have is lost.
+    // that only they have is lost. With a write quorum of 1, one node suffices.
     std::size_t away = 0;
     for (const EventConfig& e : scenario.events) {
       away += e.crash.size() + e.pause.size() + e.cut_off.size();
     }
-    if (away > 1) p.lost_disks += static_cast<std::uint32_t>(away);
+    if (away > 1 || p.write_quorum == 1) p.lost_disks += static_cast<std::uint32_t>(away);
   }
   p.operations = scenario.operations();
   constexpr std::array<std::string_view, 3> kTrackedSystems{"kv_store", "orders", "time_series"};

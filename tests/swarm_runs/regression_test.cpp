@@ -21,6 +21,13 @@ INSTANTIATE_TEST_SUITE_P(Every, FoundBySwarm,
           "store": { "replication": { "replicas": 2 }, "rebalance": { "replace_after": "1081us" } },
           "events": [ { "remove": [0] }, { "remove": [4] }, { "remove": [2] }, { "crash": [5] },
                       { "crash": [1, 3] } ] })"},
+                                         RegressionCase{"TheOnlyNodeWithAWriteIsReplaced", R"({
+          "name": "found", "system": "orders", "seed": 1403, "duration": "130457us",
+          "cluster": { "nodes": 5, "failure_detection": "1us" },
+          "store": { "replication": { "write_quorum": 1 }, "rebalance": { "replace_after": "1988us" } },
+          "workload": { "keys": { "count": 10 } },
+          "events": [ { "at": "110539us", "cut_off": [0] },
+                      { "at": "96249us", "partition": { "from": ["1", "2"] }, "for": "122us" } ] })"},
                                          RegressionCase{"AllSurvivorsAreRemoved", R"({
           "name": "found", "seed": 1, "duration": "200ms",
           "cluster": { "nodes": 6, "failure_detection": "1us" },
