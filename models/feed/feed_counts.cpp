@@ -57,6 +57,7 @@ void FeedCounts::describe_metrics(MetricSink& sink, Time now) const {
   sink.integer("messages", messages_, "Fan-out messages, each to one partition.");
   sink.called("the number of fan-out messages");
   sink.integer("backlog", backlog_, "Timeline writes still pending at the end of the run.");
+  sink.called("the undelivered fan-out");
   sink.mark_as_background_work(Background::backlog, "undelivered fan-out");
   sink.integer("most_backlog", max_backlog_, "Peak number of pending timeline writes.");
   sink.object(
