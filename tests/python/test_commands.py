@@ -105,7 +105,7 @@ def test_capacity_is_the_rate_at_which_the_only_core_saturates(config):
     config["store"]["replication"] = {"replicas": 1, "read_quorum": 1, "write_quorum": 1}
     config["cluster"]["node"]["service"] = {"get": "50ms"}
     config["clients"] = {"timeout": "10s"}
-    config["workload"] |= {"arrivals": {"rate": "10/s"}, "mix": {"get": 1}}
+    config["workload"] |= {"arrivals": {"process": "constant", "rate": "10/s"}, "mix": {"get": 1}}
     result = shardsim.capacity(config, seeds=2)
     assert result.points["rate_per_s.value"][0] == pytest.approx(20, rel=0.05)
     assert shardsim.load(result.path).data == result.data
