@@ -155,16 +155,6 @@ if(PROJECT_IS_TOP_LEVEL AND CMAKE_BUILD_TYPE STREQUAL "Debug")
   endforeach()
 endif()
 
-# The two phases of cmake/make_optimized_packages. Code that the training runs miss is optimized as usual.
-# Warnings are left to the other builds, since they depend on the profile.
-set(SHARDSIM_PROFILE "" CACHE STRING "Profile-guided optimization with g++: generate or use")
-if(SHARDSIM_PROFILE STREQUAL "generate")
-  target_compile_options(shardsim PRIVATE -fprofile-generate)
-  target_link_options(shardsim INTERFACE -fprofile-generate)
-elseif(SHARDSIM_PROFILE STREQUAL "use")
-  target_compile_options(shardsim PRIVATE -fprofile-use -fprofile-partial-training -w)
-endif()
-
 include(cmake/moved_headers.cmake)
 
 # The shardsim executable.
