@@ -109,8 +109,8 @@ struct DrawKey {
 /// never on earlier draws. Two strategies run with one seed therefore see the same random inputs in
 /// any event order (common random numbers).
 ///
-/// Per-request purposes use SplitMix64, about 25 instructions per draw. Layout purposes use
-/// Philox4x32-10 (Salmon et al., SC 2011) from Random123, about 125; a seed gives the same layout
+/// Per-request purposes use SplitMix64, which is cheap. Layout purposes use
+/// Philox4x32-10 (Salmon et al., SC 2011) from Random123; a seed gives the same layout
 /// in every release.
 class RandomStream {
  public:

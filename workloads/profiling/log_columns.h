@@ -32,7 +32,7 @@ class LogColumns {
   void choose_request_key_column(const std::string& system_name);
   void choose_order_id_column();
   void choose_system_model_for_log(FileLayout& layout) const;
-  /// The column that `given` names or, if it is empty, the one with the best name.
+  /// The column named `given`; if that is empty, the one whose header best matches the role.
   std::optional<std::size_t> assign_column_to_role(const ColumnRole& role, const std::string& given,
                                                    const ColumnRoles::Objection& objection);
   std::string column_name(std::optional<std::size_t> column) const;

@@ -219,7 +219,7 @@ std::string one_node_config(const CalibratedCosts& calibrated, std::uint32_t cor
   const std::string workload = format_workload_section(costs, rate, records);
   // Each record is an event, so runs with multi-key requests get fewer requests.
   double requests = std::clamp(2e6 / records, 20'000.0, 200'000.0);
-  // A few long pauses decide the p99, so a run should contain about 2,000 pauses.
+  // Rare stop-the-world pauses dominate p99, so a stable estimate needs about 2,000 of them.
   if (costs.pauses.share > 0) {
     const double for_pauses = 2000 * costs.pauses.every_us() * 1e-6 * rate;
     requests = std::max(requests, std::min(for_pauses, 1e6 / records));

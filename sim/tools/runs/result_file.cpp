@@ -53,7 +53,7 @@ std::string_view without_surrounding_whitespace(std::string_view text) {
   return text.substr(0, text.find_last_not_of(kBlank) + 1);
 }
 
-/// The JSON Schema of a result file, except for its metrics and the numbers of its verdicts.
+/// The JSON Schema of a result file, except for its metrics and its expectations' numeric fields.
 constexpr std::string_view kResultSchema =
     R"({
 "$schema": "https://json-schema.org/draft/2020-12/schema",

@@ -70,8 +70,8 @@ class CrossoverSearch {
   }
   void plan_runs(double expected_total_runs) { runner_.plan_runs(expected_total_runs); }
 
-  /// Locates the crossover of two points. `before` must be better at the lowest value in `gaps`,
-  /// and `after` at the highest.
+  /// Bisects for the setting value at which design `after` overtakes design `before`. `before`
+  /// must be better at the lowest setting value in `gaps`, and `after` at the highest.
   void bisect_crossover(Crossover& crossover, std::size_t before, std::size_t after,
                         std::map<double, Estimate> gaps) {
     double low = gaps.begin()->first;
