@@ -105,12 +105,15 @@ class RandomHashPlacer {
     const std::uint64_t node_count = weights_.size();
     std::vector<std::size_t> last_key_in(nodes_in_.size(), SIZE_MAX);
     std::uint64_t drawn = drawn_;
-    for (std::size_t first = 0; first < nodes.size(); first += replicas_) {
-      for (std::size_t i = first; i < first + replicas_;) {
-        const std::uint64_t node = ((mix64(seed_, drawn++) >> 32) * node_count) >> 32;
-        if (std::exchange(last_key_in[domain_of_[node]], first) != first)
-          nodes[i++] = static_cast<std::uint32_t>(node);
-      }
+    // Rejections are unpredictable, so the loop has no branch: the next draw overwrites a rejected
+    // node.
+    const std::uint64_t seed = seed_;
+    const std::size_t replicas = replicas_;
+    for (std::size_t i = 0, key_end = replicas; i < nodes.size();) {
+      const std::uint64_t node = ((mix64(seed, drawn++) >> 32) * node_count) >> 32;
+      nodes[i] = static_cast<std::uint32_t>(node);
+      i += std::exchange(last_key_in[domain_of_[node]], key_end) != key_end ? 1 : 0;
+      key_end += replicas * static_cast<std::size_t>(i == key_end);
     }
     drawn_ = drawn;
   }
