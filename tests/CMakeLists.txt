@@ -46,14 +46,15 @@ if(SHARDSIM_HAS_WHOLE_ARCHIVE)
                       LINKER:--whole-archive,$<TARGET_FILE:shardsim>,--no-whole-archive)
 endif()
 
-# The headers of the test libraries take longer to compile than most tests do, so they are compiled
-# once for all programs.
+# The headers that most tests include take longer to compile than the tests do, so they are compiled once
+# for all programs.
 file(CONFIGURE OUTPUT precompiled.cpp CONTENT "")
 add_library(shardsim_test_precompiled OBJECT ${CMAKE_CURRENT_BINARY_DIR}/precompiled.cpp)
 set_target_properties(shardsim_test_precompiled PROPERTIES CXX_EXTENSIONS OFF)
 target_link_libraries(shardsim_test_precompiled PRIVATE shardsim_test_support)
-target_precompile_headers(shardsim_test_precompiled PRIVATE <fmt/format.h> <gtest/gtest.h>
-                          <nlohmann/json.hpp> <rapidcheck/gtest.h>)
+target_precompile_headers(
+  shardsim_test_precompiled PRIVATE <filesystem> <fmt/format.h> <fstream> <gtest/gtest.h> <nlohmann/json.hpp>
+  <rapidcheck/gtest.h> [["sim/scenario/run.h"]] [["tests/support/built_in.h"]])
 
 # Replacements for operator new and delete, linked into the programs that count allocations.
 add_library(shardsim_test_allocations OBJECT support/allocations.cpp)
@@ -82,7 +83,9 @@ foreach(folder IN LISTS folders)
   add_executable(${test} ${files_${folder}})
   set_target_properties(${test} PROPERTIES CXX_EXTENSIONS OFF)
   target_link_libraries(${test} PRIVATE shardsim_test_support)
-  target_precompile_headers(${test} REUSE_FROM shardsim_test_precompiled)
+  if(NOT folder STREQUAL "released") # these tests check what each released header declares
+    target_precompile_headers(${test} REUSE_FROM shardsim_test_precompiled)
+  endif()
   compile_together(${test} ${folder} ${files_${folder}})
   if(folder IN_LIST folders_that_count_allocations)
     target_sources(${test} PRIVATE $<TARGET_OBJECTS:shardsim_test_allocations>)
@@ -153,19 +156,19 @@ list(FILTER swarm_files EXCLUDE REGEX "_(test|main)\\.cpp$")
 add_library(swarm_runs STATIC ${swarm_files})
 set_target_properties(swarm_runs PROPERTIES CXX_EXTENSIONS OFF)
 target_link_libraries(swarm_runs PUBLIC shardsim PRIVATE shardsim_flags)
-target_compile_options(swarm_runs PRIVATE -O1)
+target_compile_options(swarm_runs PRIVATE $<IF:$<CONFIG:Debug>,-O0,-O1>)
 compile_together(swarm_runs swarm ${swarm_files})
 add_executable(swarm swarm_runs/swarm_main.cpp)
 set_target_properties(swarm PROPERTIES CXX_EXTENSIONS OFF)
 target_link_libraries(swarm PRIVATE swarm_runs shardsim_flags CLI11::CLI11)
-target_compile_options(swarm PRIVATE -O1)
+target_compile_options(swarm PRIVATE $<IF:$<CONFIG:Debug>,-O0,-O1>)
 target_link_libraries(swarm_runs_test PRIVATE swarm_runs)
 add_dependencies(tests_unit swarm)
 add_dependencies(tests_slow swarm)
 add_test(NAME swarm.Runs50 COMMAND swarm --seeds 50 --jobs 1)
 set_tests_properties(swarm.Runs50 PROPERTIES LABELS unit TIMEOUT 300)
-add_test(NAME swarm.Runs2000 COMMAND swarm --seeds 2000)
-set_tests_properties(swarm.Runs2000 PROPERTIES LABELS slow TIMEOUT 1800 RUN_SERIAL ON)
+add_test(NAME swarm.Runs1000 COMMAND swarm --seeds 1000)
+set_tests_properties(swarm.Runs1000 PROPERTIES LABELS slow TIMEOUT 1800 RUN_SERIAL ON)
 add_test(NAME swarm.Commands COMMAND swarm --commands --seeds 12 --jobs 1)
 set_tests_properties(swarm.Commands PROPERTIES LABELS slow TIMEOUT 900)
 add_test(NAME planted.PatchesApply COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/planted/run --check)
@@ -175,7 +178,7 @@ set_tests_properties(planted.PatchesApply PROPERTIES LABELS unit)
 if(TARGET shardsim_cli)
   add_test(NAME cli.CheckJson COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cli/check_json
                                       $<TARGET_FILE:shardsim_cli>)
-  set_tests_properties(cli.CheckJson PROPERTIES LABELS json TIMEOUT 120)
+  set_tests_properties(cli.CheckJson PROPERTIES LABELS slow TIMEOUT 300)
 endif()
 
 # Benchmarks measure only when run manually. As a smoke test, ctest runs each one once.

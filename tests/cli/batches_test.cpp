@@ -35,7 +35,7 @@ std::string metrics_of_mm1(std::uint64_t seed, const std::string& duration) {
   return run_scenario(config.scenario(0), {.chance = false}).metrics;
 }
 
-TEST(Batches, BatchMeansConfidenceIntervalsCoverTruePercentiles) {
+TEST(BatchesSlow, BatchMeansConfidenceIntervalsCoverTruePercentiles) {
   constexpr std::uint64_t kRuns = 200;
   constexpr double kMean = 1e6 / (1000 - 500);  // us
   std::uint32_t medians = 0;

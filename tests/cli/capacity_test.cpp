@@ -84,7 +84,7 @@ TEST(Capacity, RanksDesignsAndNamesTheMissedSlo) {
   EXPECT_NE(answer.find(": nodes 4 ("), std::string::npos) << answer;
 }
 
-TEST(Capacity, FindsTheFewestNodesForARate) {
+TEST(CapacitySlow, FindsTheFewestNodesForARate) {
   const InFreshFolder folder{"nodes"};
   std::ofstream{"c.json"} << one_server("10s", 1, R"(, "objective": ["ops.get.p99 < 20ms"])");
   const auto nodes = [](const std::string& rate) {
@@ -189,7 +189,7 @@ nlohmann::json run_capacity_json(const std::vector<std::string>& more) {
 
 // Under each seed, 50,000 gets estimate the mean service time with a standard deviation of 0.45%,
 // and the share of the most loaded of three nodes exceeds a third by as little.
-TEST(Capacity, MaxThroughputWithoutAnSloIsTheSaturationPoint) {
+TEST(CapacitySlow, MaxThroughputWithoutAnSloIsTheSaturationPoint) {
   const InFreshFolder folder{"time_left"};
   std::ofstream{"c.json"} << fully_replicated(3, 1);
   const auto found = run_capacity_json({});

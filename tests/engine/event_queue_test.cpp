@@ -101,7 +101,9 @@ RC_GTEST_PROP(EventQueue, AgreesWithSortedSetAcrossDelayScales, ()) {
     const std::span<const Event> next = queue.earliest_events();
     // RC_ASSERT allocates even if it holds, which would take most of this test's time.
     if (!announced || earliest != std::pair(e.time, e.sequence)) RC_FAIL("not the earliest event");
-    if (!std::is_sorted(next.begin(), next.end())) RC_FAIL("the next events are not sorted");
+    const auto prefetched = next.first(std::min(next.size(), EventQueue::kAhead));
+    if (!std::is_sorted(prefetched.begin(), prefetched.end()))
+      RC_FAIL("the next events are not sorted");
     if (next.empty() && !reference.empty()) RC_FAIL("no next event is announced");
   };
   for (const auto& [scale, count] : phases) {

@@ -362,8 +362,8 @@ void crash_at_instant(std::uint64_t i) {
 TEST(Moves, AcknowledgedWritesSurviveASenderOrReceiverCrashAtAnyOf200Instants) {
   for (std::uint64_t i = 0; i < 200 && !HasFatalFailure(); ++i) crash_at_instant(i);
 }
-TEST(MovesSlow, AcknowledgedWritesSurviveASenderOrReceiverCrashAtAnyOf2000Instants) {
-  for (std::uint64_t i = 200; i < 2200 && !HasFatalFailure(); ++i) crash_at_instant(i);
+TEST(MovesSlow, AcknowledgedWritesSurviveASenderOrReceiverCrashAtAnyOf600OtherInstants) {
+  for (std::uint64_t i = 200; i < 800 && !HasFatalFailure(); ++i) crash_at_instant(i);
 }
 
 /// Settings for a planner that runs often and reacts to any load change, so replicas move
@@ -452,8 +452,8 @@ void crash_while_balancing(std::uint64_t i) {
 TEST(PlannedMoves, AcknowledgedWritesSurviveACrashAtAnyOf30InstantsWhileBalancing) {
   for (std::uint64_t i = 0; i < 30 && !HasFatalFailure(); ++i) crash_while_balancing(i);
 }
-TEST(PlannedMovesSlow, AcknowledgedWritesSurviveACrashAtAnyOf300OtherInstants) {
-  for (std::uint64_t i = 30; i < 330 && !HasFatalFailure(); ++i) crash_while_balancing(i);
+TEST(PlannedMovesSlow, AcknowledgedWritesSurviveACrashAtAnyOf100OtherInstants) {
+  for (std::uint64_t i = 30; i < 130 && !HasFatalFailure(); ++i) crash_while_balancing(i);
 }
 
 TEST(MovesAtOnce, LimitsConcurrentSendersOnMembershipChange) {

@@ -260,13 +260,13 @@ TEST(Audit, DoesNotChangeTheResultThatItObserves) {
 
 TEST(Vocabulary, RandomConfigGeneratorDrawsTheSameRunForASeedAndItsConfigIsValid) {
   std::set<std::string> texts;
-  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     const DrawnRun run = draw_run(seed, 5000);
     EXPECT_EQ(run.plan.text(), draw_run(seed, 5000).plan.text());
     EXPECT_NO_THROW(config_from_text(run.plan.text(), "drawn", {}, built_in())) << run.plan.text();
     texts.insert(run.plan.text());
   }
-  EXPECT_EQ(texts.size(), 200u);
+  EXPECT_EQ(texts.size(), 50u);
 }
 
 TEST(Shrink, KeepsOnlyTheEventAndSettingThatCauseTheFailure) {

@@ -118,7 +118,8 @@ TEST(CarriedSlow, MaxThroughputMatchesCapacitySearch) {
     config.replications = 1;
     const LoadProbe probe{config, 0};
     const double extrapolated = extrapolate_max_throughput(probe, probe.run(probe.rate()).metrics);
-    const double limit = capacities(config, {.seeds = 1}).points.at(0).limit.value;
+    const double limit =
+        capacities(config, {.seeds = 1, .explain = false}).points.at(0).limit.value;
     EXPECT_NEAR(extrapolated, limit, 0.1 * limit) << name;
   }
 }

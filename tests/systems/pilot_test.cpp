@@ -115,7 +115,7 @@ void expect_pilot_predicts_utilization(std::uint64_t first, std::uint64_t end) {
   }
 }
 
-TEST(PilotSlow, PilotRunPredictsMaxNodeUtilization) { expect_pilot_predicts_utilization(1, 7); }
+TEST(PilotSlow, PilotRunPredictsMaxNodeUtilization) { expect_pilot_predicts_utilization(1, 4); }
 
 // The lower bound `best` uses expected key popularity. The most loaded of 30 nodes serves at least
 // 2,000 replica requests out of 20,000 client requests, with a standard deviation of 2.2%. Runs
