@@ -98,7 +98,7 @@ TEST(PlannerProtocol, MovesThatUndoEachOtherLeaveTheDataInPlace) {
   const Plugin undo = plugin_in_process([](std::string_view line) {
     Json moves = Json::parse(plan_greedily_from_json(line)).at("moves");
     if (moves.empty()) return std::string{R"({"moves":[]})"};
-    const Json first = moves[0];
+    const Json& first = moves[0];
     const Json back{
         {"partition", first["partition"]}, {"from", first["to"]}, {"to", first["from"]}};
     // With two replicas in two of three zones, the way back never crowds a zone.
