@@ -129,7 +129,7 @@ foreach(target shardsim_setup shardsim_tools)
   target_compile_options(${target} PRIVATE $<$<NOT:$<CONFIG:Debug>>:-O1>)
   set_target_properties(${target} PROPERTIES CXX_EXTENSIONS OFF)
 endforeach()
-# With sanitizers, optimizing the tools takes longer than their tests run.
+# Sanitizer builds leave the tools unoptimized to shorten compilation.
 target_compile_options(shardsim_tools PRIVATE $<$<CONFIG:Debug>:-O0>)
 
 # In sanitizer builds, standard library headers take a seventh of the compile time, so they are

@@ -105,8 +105,8 @@ class RandomHashPlacer {
     const std::uint64_t node_count = weights_.size();
     std::vector<std::size_t> last_key_in(nodes_in_.size(), SIZE_MAX);
     std::uint64_t drawn = drawn_;
-    // Rejections are unpredictable, so the loop has no branch: the next draw overwrites a rejected
-    // node.
+    // Rejection sampling, branchless to avoid mispredictions: if the drawn node's failure domain
+    // already holds a replica of this key, `i` does not advance and the next draw overwrites it.
     const std::uint64_t seed = seed_;
     const std::size_t replicas = replicas_;
     for (std::size_t i = 0, key_end = replicas; i < nodes.size();) {
