@@ -17,6 +17,8 @@ struct Route {
 
   /// Resolves the record's current replicas. A no-op while the last result is still valid.
   void refresh_replicas();
+  /// Resolves the record's current replicas unconditionally.
+  void resolve_replicas();
   bool is_for_record(const Table& other, const Key& record) const {
     return table == &other && key == record;
   }

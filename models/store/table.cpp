@@ -85,4 +85,12 @@ void Table::report(SystemReport& report) const {
   report.thrash = std::max(report.thrash, shards_.balancer().undone_move_fraction());
 }
 
+void Route::resolve_replicas() {
+  const Shards& shards = table->shards();
+  epoch = shards.membership_epoch_number();
+  const Located now = shards.route(key);
+  partition = now.partition;
+  replicas = now.replicas;
+}
+
 }  // namespace shardsim

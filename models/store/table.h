@@ -170,10 +170,7 @@ inline void Route::refresh_replicas() {
   const Shards& shards = table->shards();
   if (epoch == shards.membership_epoch_number() && !shards.rebalancer().is_migrating()) [[likely]]
     return;
-  epoch = shards.membership_epoch_number();
-  const Located now = shards.route(key);
-  partition = now.partition;
-  replicas = now.replicas;
+  resolve_replicas();
 }
 
 }  // namespace shardsim
