@@ -1,6 +1,6 @@
 // Goal: the atlas and `list gallery` show the actual results of the built-in scenarios. Method:
 // each has a reference result with the same question and expectations, and two quick ones are rerun
-// and must be bit-identical (gallery_test reruns the gallery). After an intended change,
+// and must be bit-identical (gallery_test reruns some more). After an intended change,
 // results/reference/make rewrites the references.
 #include <gtest/gtest.h>
 

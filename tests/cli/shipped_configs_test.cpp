@@ -4,17 +4,15 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <nlohmann/json.hpp>
 #include <string>
 #include <vector>
 
 #include "sim/config/json_value.h"
 #include "sim/config/whole_file.h"
-#include "sim/scenario/run_estimate.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/config/expectations.h"
 #include "sim/tools/sweep/run_sweep.h"
 #include "tests/cli/built_in.h"
+#include "tests/support/scenario_comparisons.h"
 
 namespace shardsim {
 namespace {
@@ -60,14 +58,13 @@ TEST(ShippedSchema, SchemaFileMatchesOutputOfSchemaCommand) {
                        "  ./shardsim schema config > configs/config.schema.json";
 }
 
-/// The built-in scenarios whose expectations compare sweep points, other than lab studies and the
-/// gallery, which gallery_test checks in the same way.
+/// The built-in scenarios whose comparisons need a sweep of their own, other than lab studies and
+/// the gallery, which gallery_test checks in the same way.
 std::vector<std::string> comparing() {
   std::vector<std::string> files = shipped();
   std::erase_if(files, [](const std::string& file) {
-    const std::string text = read_entire_file(file);
-    return text.find("\"than\"") == std::string::npos ||
-           text.find("\"lab\"") != std::string::npos ||
+    return !has_comparisons(file) || !needs_own_sweep(file) ||
+           read_entire_file(file).find("\"lab\"") != std::string::npos ||
            file.find("/configs/gallery/") != std::string::npos;
   });
   return files;
@@ -77,31 +74,11 @@ class ComparingConfigSlow : public testing::TestWithParam<std::string> {};
 INSTANTIATE_TEST_SUITE_P(Every, ComparingConfigSlow, testing::ValuesIn(comparing()), name_of);
 
 TEST_P(ComparingConfigSlow, ScenarioExpectationsPassAndFailIfComparedDesignsAreSwapped) {
-  const InFreshFolder folder{"comparing_" + std::filesystem::path{GetParam()}.stem().string()};
   const ConfigFile config = load_config(GetParam(), {}, built_in());
+  const InFreshFolder folder{"comparing_" + std::filesystem::path{GetParam()}.stem().string()};
   SweepOptions options;
   options.folder = "results";
-  const std::vector<RunRecord> runs = execute_sweep(config, options).runs;
-  std::size_t comparisons = 0;
-  for (const Verdict& v : check_expectations(config.expectations, runs))
-    EXPECT_TRUE(v.passed) << v.text;
-  for (Expectation e : config.expectations) {
-    if (e.than.empty()) continue;
-    ++comparisons;
-    std::swap(e.of, e.than);
-    EXPECT_FALSE(check_expectations(std::vector{e}, runs).front().passed) << e.where;
-  }
-  EXPECT_GT(comparisons, 0u);
-
-  double estimated = 0;
-  double executed = 0;
-  for (std::size_t i = 0; i < config.points.size(); ++i) {
-    estimated += estimate_run_cost(config.scenario(i)).events;
-    const std::string result = read_entire_file("results/" + runs[i].file);
-    executed += nlohmann::json::parse(result)["run"]["events"].get<double>();
-  }
-  EXPECT_GT(estimated, executed / 2) << "events";
-  EXPECT_LT(estimated, executed * 2) << "events";
+  check_comparisons(config, execute_sweep(config, options).runs);
 }
 
 }  // namespace

@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <cstdint>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -24,6 +25,7 @@
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
 #include "tests/support/built_in.h"
+#include "tests/support/scenario_comparisons.h"
 
 namespace shardsim {
 namespace {
@@ -39,22 +41,37 @@ std::map<std::string, std::string> stored_fingerprints() {
   return all;
 }
 
-std::string fingerprint(const ConfigFile& config) {
+/// Whether the runs for a fingerprint also serve check_comparisons().
+enum class Comparisons : std::uint8_t { ignored, checked };
+
+std::string fingerprint(const ConfigFile& config, Comparisons comparisons = Comparisons::ignored) {
+  // The inline configs have no file and no expectations.
+  const bool compares = comparisons == Comparisons::checked && !config.expectations.empty() &&
+                        has_comparisons(config.file) && !needs_own_sweep(config.file);
   std::string all;
+  std::vector<RunRecord> runs;
   for (std::size_t i = 0; i < config.points.size(); ++i) {
-    all += run_scenario(config.scenario(i)).metrics;
+    const RunResult result = run_scenario(config.scenario(i));
+    all += result.metrics;
+    if (!compares) continue;
+    runs.push_back({.point = config.points[i].values,
+                    .seed = config.points[i].seed,
+                    .status = RunStatus::ok,
+                    .metrics = MetricValues{RunMetrics{result.metrics}, config.requested_metrics()},
+                    .events = static_cast<double>(result.events)});
   }
+  if (compares) check_comparisons(config, runs);
   return fmt::format("{:016x}", XXH64(all.data(), all.size(), 0));
 }
 
 /// Computes the fingerprints of all configs, on all cores.
 std::map<std::string, std::string> fingerprints(
-    const std::vector<std::pair<std::string, ConfigFile>>& configs) {
+    const std::vector<std::pair<std::string, ConfigFile>>& configs, Comparisons comparisons) {
   std::vector<std::string> hashes(configs.size());
   std::atomic<std::size_t> next{0};
   const auto work = [&] {
     for (std::size_t i = next++; i < configs.size(); i = next++) {
-      hashes[i] = fingerprint(configs[i].second);
+      hashes[i] = fingerprint(configs[i].second, comparisons);
     }
   };
   {
@@ -66,8 +83,7 @@ std::map<std::string, std::string> fingerprints(
   return found;
 }
 
-/// The built-in scenarios of all systems. The lab and gallery configs are excluded, since they
-/// simulate no time.
+/// The built-in scenarios of all systems, without those of the lab and the gallery.
 std::vector<std::filesystem::path> configs_of_systems() {
   std::vector<std::filesystem::path> files;
   for (const SystemKind* system : built_in().systems) {
@@ -78,6 +94,22 @@ std::vector<std::filesystem::path> configs_of_systems() {
     }
   }
   return files;
+}
+
+/// The first replication of the gallery's replicated lab studies, which gallery_test does not
+/// rerun.
+std::vector<std::pair<std::string, ConfigFile>> replicated_studies() {
+  std::vector<std::pair<std::string, ConfigFile>> studies;
+  for (const auto& file :
+       std::filesystem::directory_iterator{SHARDSIM_SOURCE_DIR "/configs/gallery"}) {
+    if (file.path().extension() != ".json") continue;
+    const ConfigFile config = load_config(file.path().string(), {}, built_in());
+    if (config.first->study() == nullptr || config.replications == 1) continue;
+    studies.emplace_back(
+        "gallery/" + config.name,
+        load_config(file.path().string(), {.set = {"replications=1"}, .seed = {}}, built_in()));
+  }
+  return studies;
 }
 
 constexpr const char* kFaultyClusterConfig = R"({
@@ -103,37 +135,9 @@ constexpr const char* kBoostDistributionsConfig = R"({
                 "value_size": { "poisson": "1KiB" } }
 })";
 
-/// Overrides that shorten the long configs. The others run unchanged.
-const std::map<std::string, std::vector<std::string>> kShortened{
-    {"a_day_with_a_failure", {"workload.arrivals.rate=100", "detail=2M"}},
-    {"add_node", {"duration=10s"}},
-    {"autoscaling", {"duration=60s"}},
-    {"batching", {"duration=1s", "warmup=200ms"}},
-    {"billion_keys", {"duration=50ms", "warmup=10ms"}},
-    {"busy_devices", {"duration=2s", "warmup=500ms"}},
-    {"combine_first", {"duration=2s", "warmup=500ms"}},
-    {"day_of_failures", {"duration=5min", "metrics.interval=1s"}},
-    {"decommission", {"duration=9s"}},
-    {"hot_keys", {"duration=2500ms"}},
-    {"leader_or_quorum", {"duration=8s"}},
-    {"load_balancing", {"duration=10s", "warmup=2s"}},
-    {"lookups_and_scans", {"duration=6s"}},
-    {"newest_window", {"duration=1500ms", "warmup=500ms"}},
-    {"one_large_client", {"duration=3s", "warmup=1500ms"}},
-    {"production_profile", {"duration=8s"}},
-    {"range_scans", {"duration=6s"}},
-    {"thousand_nodes", {"duration=200ms", "warmup=50ms"}},
-    {"which_key_for_events", {"duration=2s", "warmup=500ms"}},
-    {"ycsb_a", {"duration=6s"}},
-    {"ycsb_b", {"duration=6s"}},
-    {"ycsb_c", {"duration=6s"}},
-    {"ycsb_d", {"duration=6s"}},
-    {"ycsb_e", {"duration=6s"}},
-    {"ycsb_f", {"duration=6s"}},
-    {"zone_outage", {"duration=9s"}}};
-
 /// The fingerprints of every `step`-th built-in scenario and of the two inline configs above.
-std::map<std::string, std::string> fingerprints_of_every_nth(std::size_t step) {
+std::map<std::string, std::string> fingerprints_of_every_nth(std::size_t step,
+                                                             Comparisons comparisons) {
   std::vector<std::pair<std::string, ConfigFile>> configs;
   std::vector<std::filesystem::path> files = configs_of_systems();
   std::ranges::sort(files);
@@ -149,11 +153,12 @@ std::map<std::string, std::string> fingerprints_of_every_nth(std::size_t step) {
                        config_from_text(kFaultyClusterConfig, "troubled", {}, built_in()));
   configs.emplace_back("drawn",
                        config_from_text(kBoostDistributionsConfig, "drawn", {}, built_in()));
-  return fingerprints(configs);
+  return fingerprints(configs, comparisons);
 }
 
-TEST(FingerprintSlow, ResultsOfEveryBuiltInScenarioMatchStoredHashes) {
-  const std::map<std::string, std::string> found = fingerprints_of_every_nth(1);
+TEST(FingerprintSlow, ResultsOfEveryBuiltInScenarioMatchStoredHashesAndExpectations) {
+  std::map<std::string, std::string> found = fingerprints_of_every_nth(1, Comparisons::checked);
+  found.merge(fingerprints(replicated_studies(), Comparisons::ignored));
   for (const auto& [name, set] : kShortened) EXPECT_TRUE(found.contains(name)) << name;
   if (std::getenv("SHARDSIM_WRITE_FINGERPRINTS") != nullptr) {
     std::ofstream out{kFile};
@@ -167,7 +172,7 @@ TEST(FingerprintSlow, ResultsOfEveryBuiltInScenarioMatchStoredHashes) {
 TEST(Fingerprint, OfEveryFourthScenarioMatchesStoredHash) {
   const char* const nth = std::getenv("SHARDSIM_EVERY_NTH_CONFIG");
   const std::map<std::string, std::string> found =
-      fingerprints_of_every_nth(nth == nullptr ? 4 : std::stoul(nth));
+      fingerprints_of_every_nth(nth == nullptr ? 4 : std::stoul(nth), Comparisons::ignored);
   std::map<std::string, std::string> expected = stored_fingerprints();
   std::erase_if(expected, [&](const auto& e) { return !found.contains(e.first); });
   EXPECT_EQ(found, expected);

@@ -44,6 +44,12 @@ TEST(ModelVersion, IsBumpedWhenFingerprintsChange) {
          "tests/determinism/model_versions.txt.";
 }
 
+TEST(ModelVersion, IsThatOfTheReferenceResults) {
+  EXPECT_EQ(read_entire_file(SHARDSIM_SOURCE_DIR "/results/reference/model_version"),
+            fmt::format("{}\n", kModelVersion))
+      << "Regenerate the reference results with results/reference/make.";
+}
+
 TEST(ModelVersion, VersionHistoryIsNumberedConsecutively) {
   const auto versions = model_versions();
   for (std::size_t i = 1; i < versions.size(); ++i) {

@@ -1,14 +1,17 @@
 // Goal: every gallery scenario reproduces its published values, with expectations that can fail.
 // Method: run each scenario. Its expectations must pass, and one about a single sweep point must
 // fail at another. The result of a lab study (an untimed experiment) must equal the one in
-// results/reference. After changing a lab study, review the differences and regenerate the
-// references with results/reference/make.
+// results/reference. A replicated lab study takes too long to rerun, so its expectations are
+// checked against the means in its reference; tests/determinism reruns its first replication. After
+// changing a lab study, review the differences and regenerate the references with
+// results/reference/make.
 #include "sim/tools/help/gallery.h"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 #include <filesystem>
+#include <nlohmann/json.hpp>
 #include <string>
 #include <vector>
 
@@ -63,26 +66,55 @@ std::vector<RunRecord> rotated(std::vector<RunRecord> runs, std::size_t by) {
   return runs;
 }
 
-TEST_P(GallerySlow, ScenarioReproducesPublishedValuesAndItsExpectationsCanFail) {
-  const std::string file = SHARDSIM_SOURCE_DIR "/configs/gallery/" + GetParam() + ".json";
-  const InFreshFolder folder{"gallery_" + GetParam()};
-  const ConfigFile config = load_config(file, {}, built_in());
-  EXPECT_FALSE(config.source.empty());
+/// One record per sweep point, with the means that the scenario's reference result stores. Empty if
+/// the reference lacks a metric that an expectation needs.
+std::vector<RunRecord> reference_means(const ConfigFile& config, const std::string& reference) {
+  const nlohmann::json points = nlohmann::json::parse(reference)["sections"][0]["points"];
+  EXPECT_EQ(points.size() * config.replications, config.points.size()) << "a stale reference";
+  std::vector<RunRecord> means;
+  for (const nlohmann::json& point : points) {
+    RunRecord& mean = means.emplace_back();
+    mean.point = config.points.at((means.size() - 1) * config.replications).values;
+    mean.status = RunStatus::ok;
+    EXPECT_EQ(point["runs"], config.replications) << "a stale reference";
+    for (const Expectation& e : config.expectations) {
+      if (!point["metrics"].contains(e.metric)) return {};
+      mean.metrics.set(e.metric, point["metrics"][e.metric]["value"].get<double>());
+    }
+  }
+  return means;
+}
+
+/// The runs of a gallery scenario, or their means for a replicated lab study.
+std::vector<RunRecord> results_of(const ConfigFile& config) {
+  const std::string reference =
+      read_entire_file(SHARDSIM_SOURCE_DIR "/results/reference/gallery/" + config.name + ".json");
+  const bool is_study = config.first->study() != nullptr;
+  if (is_study && config.replications > 1) {
+    if (auto means = reference_means(config, reference); !means.empty()) return means;
+  }
+  const InFreshFolder folder{"gallery_" + config.name};
   SweepOptions options;
   options.folder = "results";
-  const std::vector<RunRecord> runs = execute_sweep(config, options).runs;
+  std::vector<RunRecord> runs = execute_sweep(config, options).runs;
+  // The reference of a simulated system comes from more replications than this test runs, so it is
+  // not compared.
+  if (is_study) {
+    EXPECT_EQ(report_json(load_report_data({"results"})), reference);
+  }
+  return runs;
+}
+
+TEST_P(GallerySlow, ScenarioReproducesPublishedValuesAndItsExpectationsCanFail) {
+  const std::string file = SHARDSIM_SOURCE_DIR "/configs/gallery/" + GetParam() + ".json";
+  const ConfigFile config = load_config(file, {}, built_in());
+  EXPECT_FALSE(config.source.empty());
+  const std::vector<RunRecord> runs = results_of(config);
   const std::vector<Verdict> verdicts = check_expectations(config.expectations, runs);
   for (const Verdict& v : verdicts) EXPECT_TRUE(v.passed) << v.text << ": " << v.measured;
 
   EXPECT_TRUE(std::ranges::any_of(config.expectations,
                                   [](const Expectation& e) { return e.published.has_value(); }));
-  // The reference of a simulated system comes from more replications than this test runs, so it is
-  // not compared.
-  if (config.scenario(0).study() != nullptr) {
-    EXPECT_EQ(
-        report_json(load_report_data({"results"})),
-        read_entire_file(SHARDSIM_SOURCE_DIR "/results/reference/gallery/" + GetParam() + ".json"));
-  }
 
   // An expectation that passes at every sweep point proves nothing.
   const std::size_t points = points_of(runs).size();
