@@ -101,18 +101,19 @@ compile_in_parts(shardsim_tools "${tool_sources}" "cli=sim/tools/(cli|compare|fi
 target_compile_features(shardsim PUBLIC cxx_std_20)
 set_target_properties(shardsim PROPERTIES CXX_EXTENSIONS OFF VERIFY_INTERFACE_HEADER_SETS ${SHARDSIM_TESTS})
 # Every header must be self-contained. Either its source file includes it first, which a test checks, or
-# it belongs to the file set `headers_alone`, which CMake verifies.
+# it belongs to the file set `headers_alone`, which CMake verifies. The headers in sim/compat each include
+# most of the tools, so the target `compat_headers` compiles them together.
 foreach(header IN LISTS headers)
   string(REGEX REPLACE "\\.h$" ".cpp" source ${header})
-  if(EXISTS ${source})
-    list(APPEND headers_with_source ${header})
+  if(EXISTS ${source} OR header MATCHES "/sim/compat/[^/]+$")
+    list(APPEND other_headers ${header})
   else()
     list(APPEND headers_alone ${header})
   endif()
 endforeach()
 target_sources(
   shardsim
-  PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES ${headers_with_source}
+  PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES ${other_headers}
   PUBLIC FILE_SET headers_alone TYPE HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES ${headers_alone})
 set_target_properties(shardsim PROPERTIES INTERFACE_HEADER_SETS_TO_VERIFY headers_alone)
 target_link_libraries(

@@ -8,7 +8,9 @@ include(GoogleTest)
 
 # A folder's tests have the label unit, unless the folder is listed here. Suites whose name ends in
 # Slow have the label slow, in any folder. The thread sanitizer runs the tests labeled threads.
-set(label_oracles oracle)
+foreach(folder oracles lab gallery)
+  set(label_${folder} oracle)
+endforeach()
 set(label_docs tidy)
 foreach(kind cli determinism tidy threads)
   set(label_${kind} ${kind})
@@ -141,6 +143,14 @@ if(libmemcached_FOUND)
   target_compile_definitions(placement_test PRIVATE SHARDSIM_HAS_LIBMEMCACHED)
 endif()
 
+# The library includes none of the compatibility headers, so this target compiles them.
+file(GLOB compat_headers CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/sim/compat/*.h)
+list(TRANSFORM compat_headers REPLACE "^.+$" "#include \"\\0\"\n")
+string(JOIN "" compat_headers ${compat_headers})
+file(CONFIGURE OUTPUT compat_headers.cpp CONTENT "${compat_headers}")
+add_library(compat_headers OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/compat_headers.cpp)
+target_link_libraries(compat_headers PRIVATE shardsim)
+
 # The fuzz targets: the test replays their corpus, and the preset `fuzz` links them with libFuzzer.
 target_sources(fuzz_test PRIVATE fuzz/targets.cpp)
 set_source_files_properties(fuzz/targets.cpp PROPERTIES UNITY_GROUP fuzz_0)
@@ -190,9 +200,9 @@ foreach(file IN LISTS bench_files)
   target_link_libraries(${bench} PRIVATE shardsim shardsim_flags benchmark::benchmark)
   target_compile_definitions(${bench} PRIVATE SHARDSIM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
   add_dependencies(tests_bench ${bench})
-  # One system is enough for jobs/*, so the filter excludes jobs/deliveries and jobs/events.
+  # The filter excludes variants that differ from another benchmark only in their parameters.
   add_test(NAME bench.${bench} COMMAND ${bench} --benchmark_min_time=0.001
-                                       --benchmark_filter=-jobs/[de])
+                                       "--benchmark_filter=-jobs/[de]|whole_run|percent:[29]0")
   set_tests_properties(bench.${bench} PROPERTIES LABELS bench TIMEOUT 300)
 endforeach()
 

@@ -10,4 +10,5 @@ target_link_libraries(consumer PRIVATE shardsim::shardsim)
 # A use of each header of the interface, which docs/library.md lists.
 file(GLOB uses interface/*.cpp)
 add_library(interface OBJECT ${uses})
+set_target_properties(interface PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
 target_link_libraries(interface PRIVATE shardsim::shardsim)

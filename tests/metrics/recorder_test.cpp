@@ -48,13 +48,13 @@ struct PlannedRequest {
 };
 
 RC_GTEST_PROP(Recorder, CountsAreExactForAnyInterleaving, ()) {
-  const auto requests =
-      *rc::gen::container<std::vector<PlannedRequest>>(rc::gen::build<PlannedRequest>(
-          rc::gen::set(&PlannedRequest::start_ms, rc::gen::inRange(0, 10'000)),
-          rc::gen::set(&PlannedRequest::late_ms, rc::gen::inRange(0, 50)),
-          rc::gen::set(&PlannedRequest::length_ms, rc::gen::inRange(0, 3000)),
-          rc::gen::set(&PlannedRequest::failure, rc::gen::inRange(0, 4)),
-          rc::gen::set(&PlannedRequest::operation, rc::gen::inRange(0, 2))));
+  const auto requests = *rc::gen::container<std::vector<PlannedRequest>>(rc::gen::exec([] {
+    return PlannedRequest{.start_ms = *rc::gen::inRange(0, 10'000),
+                          .late_ms = *rc::gen::inRange(0, 50),
+                          .length_ms = *rc::gen::inRange(0, 3000),
+                          .failure = *rc::gen::inRange(0, 4),
+                          .operation = *rc::gen::inRange(0, 2)};
+  }));
   struct RequestEvent {
     Time when{};
     std::size_t request_index{};

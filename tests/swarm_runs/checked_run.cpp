@@ -14,7 +14,9 @@ CheckedRun checked_run(const std::string& config_text, const std::string& name, 
     const ConfigFile file = config_from_text(config_text, name, {}, registries);
     Scenario scenario = file.scenario(0);
     Audit audit{guarantees_of(scenario, config_text)};
-    const std::string metrics = run_scenario(scenario, {.observer = &audit}).metrics;
+    // No invariant but determinism involves the random-hash baseline, which takes a sixth of a run.
+    const std::string metrics =
+        run_scenario(scenario, {.observer = &audit, .chance = run_twice}).metrics;
     result.requests = audit.requests();
     result.violation = audit.violation();
     if (!run_twice || result.violation.broken()) return result;
