@@ -158,6 +158,7 @@ if(PROJECT_IS_TOP_LEVEL AND CMAKE_BUILD_TYPE STREQUAL "Debug")
   endforeach()
 endif()
 
+include(cmake/profile_guided.cmake)
 include(cmake/moved_headers.cmake)
 
 # The shardsim executable.
