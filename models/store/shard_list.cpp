@@ -1,6 +1,7 @@
 #include "models/store/shard_list.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -73,13 +74,16 @@ std::vector<std::uint64_t> ShardList::hash_upper_bounds() const {
 
 std::string ShardList::summary() const {
   return fmt::format(
-      "{} with {}, on {}: node 0 is {}, node {} is {}, and any further nodes are empty{}{}{}",
+      "{} with {}, on {}: node 0 is {}, node {} is {}, and any further nodes are empty{}{}{}{}",
       format_count_with_noun(shards.size(), "shard"),
       copies == 1 ? "1 replica" : fmt::format("{} replicas", copies),
       format_count_with_noun(nodes.size(), "node"), nodes.front(), nodes.size() - 1, nodes.back(),
       has_loads ? "" : "; no loads are listed, so load is proportional to size",
       has_assumed_leaders ? "; leaders that are not listed are spread evenly" : "",
-      topology.empty() ? "" : "; " + topology.domain_mapping_text());
+      topology.empty() ? "" : "; " + topology.domain_mapping_text(),
+      unused_columns.empty()
+          ? ""
+          : fmt::format("; columns not used: \"{}\"", fmt::join(unused_columns, "\", \"")));
 }
 
 std::vector<Placement::Piece> partitions_from_shard_list(const ShardList& list,

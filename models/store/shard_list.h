@@ -28,6 +28,7 @@ struct ShardList {
   bool has_loads{};
   bool has_assumed_leaders{};  ///< whether some primaries are not listed, but chosen for balance
   ListedTopology topology{};   ///< empty if the list names no failure domains
+  std::vector<std::string> unused_columns{};  ///< headers of the columns that were ignored
 
   /// The name of `product`, spelled as in `cluster.node.database` if it has a preset; empty for a
   /// generic table.

@@ -269,6 +269,11 @@ class LocationColumns {
     }
   }
 
+  bool uses(std::size_t column) const {
+    return localities_ == column ||
+           std::ranges::find(levels_, std::optional{column}) != levels_.end();
+  }
+
   /// Passes the locations of `nodes` to `builder`. A field has one name per node, or one for all.
   void record_locations(const ParsedShardTable::Row& row, const Words& nodes,
                         ShardListBuilder& builder, const std::string& display_name) const {
@@ -350,9 +355,15 @@ ShardList parse_shard_table(const ParsedShardTable& table, const std::string& di
     if (nodes.size() > 1) entry.has_leader = true;
     locations.record_locations(table.rows[i], nodes, all, display_name);
   }
-  return all.build(is_from_elasticsearch                       ? ListedBy::elasticsearch
-                   : table.find_column_named({"lease holder"}) ? ListedBy::cockroachdb
-                                                               : ListedBy::others);
+  ShardList list = all.build(is_from_elasticsearch                       ? ListedBy::elasticsearch
+                             : table.find_column_named({"lease holder"}) ? ListedBy::cockroachdb
+                                                                         : ListedBy::others);
+  const std::array used{shard, node, index, leader, role, size, load};
+  for (std::size_t i = 0; i < table.columns.size(); ++i) {
+    if (std::ranges::find(used, std::optional{i}) == used.end() && !locations.uses(i))
+      list.unused_columns.push_back(field_excerpt(table.columns[i]));
+  }
+  return list;
 }
 
 }  // namespace

@@ -94,6 +94,15 @@ TEST_F(ListedShards, ParseSpreadsheetSizeFormats) {
   EXPECT_DOUBLE_EQ(grouped.shards[0].size, 2 * grouped.shards[1].size);
 }
 
+TEST_F(ListedShards, SummaryNamesTheColumnsThatAreNotUsed) {
+  const std::string ignored =
+      read("shard,node,reads,zone,size,writes\na,n1,900,z1,5,10\nb,n2,1,z2,5,10\n").summary();
+  EXPECT_TRUE(ignored.ends_with(R"(; columns not used: "reads", "writes")")) << ignored;
+  const std::string complete =
+      read("topic,shard,node,role,rack,size,requests\nt,a,n1,leader,r1,5,10\n").summary();
+  EXPECT_EQ(complete.find("not used"), std::string::npos) << complete;
+}
+
 TEST_F(ListedShards, ParseRedisClusterShards) {
   const ShardList list = read(R"(1) 1) "slots"
    2) 1) (integer) 0
