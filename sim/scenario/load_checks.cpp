@@ -289,9 +289,9 @@ std::optional<Problem> hot_key_imbalance_note(const Scenario& scenario, const Wo
   return Problem{
       Problem::Kind::note, "/workload/keys",
       fmt::format(
-          "the hottest key has {:.3g}% of the requests, and {} nodes have a replica: the most "
+          "the hottest key has {:.3g}% of the requests and {} replica{}: the most "
           "loaded node has {:.2g} times the mean load, and placement alone can't balance it",
-          100 * share, replicas, imbalance)};
+          100 * share, replicas, replicas == 1 ? "" : "s", imbalance)};
 }
 
 }  // namespace shardsim

@@ -313,6 +313,17 @@ TEST(SingleRun, SummaryStatesSetupAssumptionsAndSloInThirtyLines) {
   EXPECT_EQ(given.out.find("Zipf"), std::string::npos) << given.out;
 }
 
+TEST(SingleRun, BoundedLoadStatesWhatEpsilonBounds) {
+  const InFreshFolder folder{"single_bounded_load"};
+  write_atomically("c.json", R"({ "duration": "1s", "store": { "placement": "bounded_load" } })");
+  const std::regex assumption{R"(epsilon\sbounds\spartitions\sper\snode,\snot\srequests)"};
+  const Spoken bounded = say({"run", "c.json"});
+  EXPECT_TRUE(std::regex_search(bounded.out, assumption)) << bounded.out << bounded.err;
+  const Spoken ring = say({"run", "c.json", "--set", "store.placement=ring"});
+  EXPECT_EQ(ring.status, 0) << ring.err;
+  EXPECT_FALSE(std::regex_search(ring.out, assumption)) << ring.out;
+}
+
 TEST(SingleRun, UnfinishedRebalancingIsExtrapolatedAndEmptyNodesAreLeftOut) {
   const InFreshFolder folder{"single_rebalancing"};
   // One sender moves half of 72 GB at 10 MB/s: an hour.

@@ -82,6 +82,8 @@ class ConfigFormatter {
       add("/store/placement/virtual_nodes",
           format_setting_as_count("/store/placement/virtual_nodes", "vnode"));
     }
+    if (!imported && find_setting("/store/placement/epsilon") != nullptr)
+      parts.emplace_back("epsilon bounds partitions per node, not requests");
     if (run_["/metrics/rebalance/count"] > 0)
       add_value("/store/rebalance/throttle", "rebalancing at {}/s per node");
     const bool nodes_marked_down = run_["/metrics/faults/suspected"] > 0;
