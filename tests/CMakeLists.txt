@@ -203,7 +203,7 @@ foreach(file IN LISTS bench_files)
   # The filter excludes variants that differ from another benchmark only in their parameters.
   add_test(NAME bench.${bench} COMMAND ${bench} --benchmark_min_time=0.001
                                        "--benchmark_filter=-jobs/[de]|whole_run|percent:[29]0")
-  set_tests_properties(bench.${bench} PROPERTIES LABELS bench TIMEOUT 300)
+  set_tests_properties(bench.${bench} PROPERTIES LABELS bench TIMEOUT 300 ENVIRONMENT SHARDSIM_BENCH_SMOKE=1)
 endforeach()
 
 add_executable(quorum_floor bench/quorum_floor.cpp)

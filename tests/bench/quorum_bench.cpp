@@ -5,9 +5,12 @@
 // jobs/*: node jobs (docs/model.md) simulated per CPU second for other systems, relative to
 // thousand_nodes in the same run. Each config has eight million jobs or slightly more, so that
 // cluster setup has the same weight.
+//
+// With SHARDSIM_BENCH_SMOKE set, every run simulates only 50 ms, and the figures are meaningless.
 #include <benchmark/benchmark.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <string>
 
 #include "models/placement/registry.h"
@@ -33,9 +36,17 @@ const Registries& built_in() {
   return registries;
 }
 
+bool is_smoke_test() { return std::getenv("SHARDSIM_BENCH_SMOKE") != nullptr; }
+
+ConfigOverrides shortened_in_smoke_test(ConfigOverrides overrides = {}) {
+  if (is_smoke_test()) overrides.set = {"warmup=0s", "duration=50ms"};
+  return overrides;
+}
+
 ConfigFile thousand_nodes() {
   return load_config(SHARDSIM_SOURCE_DIR "/configs/kv_store/thousand_nodes.json",
-                     {.set = {"warmup=0s", "duration=1s"}, .seed = {}}, built_in());
+                     shortened_in_smoke_test({.set = {"warmup=0s", "duration=1s"}, .seed = {}}),
+                     built_in());
 }
 
 // Orders are looked up by id, partitioned by customer, and indexed by time.
@@ -57,7 +68,8 @@ struct Work {
 };
 
 void orders_beside_floor(benchmark::State& state) {
-  const ConfigFile config = config_from_text(kOrders, "orders", {}, built_in());
+  const ConfigFile config =
+      config_from_text(kOrders, "orders", shortened_in_smoke_test(), built_in());
   Work product;
   Work baseline;
   for (auto _ : state) {
@@ -68,7 +80,7 @@ void orders_beside_floor(benchmark::State& state) {
     product.events += static_cast<double>(result.events);
 
     begun = floors::processor_s();
-    floors::QuorumFloor floor{kNodes, kRate, kSeconds};
+    floors::QuorumFloor floor{kNodes, kRate, is_smoke_test() ? 0.05 : kSeconds};
     floor.run();
     baseline.s += floors::processor_s() - begun;
     baseline.requests += static_cast<double>(floor.requests());
@@ -120,7 +132,7 @@ constexpr const char* kBatchedWrites = R"({
 })";
 
 void jobs(benchmark::State& state, const char* config) {
-  const ConfigFile system = config_from_text(config, "jobs", {}, built_in());
+  const ConfigFile system = config_from_text(config, "jobs", shortened_in_smoke_test(), built_in());
   const ConfigFile reads = thousand_nodes();
   Jobs own;
   Jobs others;
