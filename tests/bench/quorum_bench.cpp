@@ -6,7 +6,8 @@
 // thousand_nodes in the same run. Each config has eight million jobs or slightly more, so that
 // cluster setup has the same weight.
 //
-// With SHARDSIM_BENCH_SMOKE set, every run simulates only 50 ms, and the figures are meaningless.
+// ctest sets SHARDSIM_BENCH_SMOKE to check only that the benchmarks run. Each then simulates 50 ms,
+// which is too short to measure speed.
 #include <benchmark/benchmark.h>
 
 #include <algorithm>
