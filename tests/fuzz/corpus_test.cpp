@@ -1,6 +1,7 @@
 // Goal: no parser crashes on the seed inputs, or on inputs that once crashed it. Method: replays
-// tests/fuzz/corpus, also under the sanitizers. Inputs named crash_* may be rejected; all others
-// are valid, so that the fuzzer starts from inputs that pass through the whole parser.
+// tests/fuzz/corpus, also under the sanitizers. Inputs named crash_* may be rejected, and
+// rejected_* must be: they are valid only together with another file. All others are valid, so that
+// the fuzzer starts from inputs that pass through the whole parser.
 #include <gtest/gtest.h>
 
 #include <filesystem>
@@ -19,8 +20,9 @@ TEST(FuzzCorpus, SeedsParseAndFormerCrashesDoNotCrash) {
     for (const auto& file : std::filesystem::directory_iterator{corpus / target.name}) {
       SCOPED_TRACE(file.path().string());
       const bool accepted = accepts(target, read_entire_file(file));
-      if (file.path().filename().string().starts_with("crash_")) continue;
-      EXPECT_TRUE(accepted);
+      const std::string name = file.path().filename();
+      if (name.starts_with("crash_")) continue;
+      EXPECT_EQ(accepted, !name.starts_with("rejected_"));
       ++seeds;
     }
     EXPECT_GT(seeds, 0) << target.name;

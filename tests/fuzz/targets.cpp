@@ -6,14 +6,17 @@
 #include <array>
 #include <filesystem>
 #include <fstream>
+#include <functional>
 #include <string>
 
 #include "models/store/shard_list.h"
 #include "models/video/video_list.h"
+#include "sim/cluster/failure_domains.h"
 #include "sim/config/json_value.h"
 #include "sim/config/metric_bound.h"
 #include "sim/config/quantities.h"
 #include "sim/engine/error.h"
+#include "sim/plugins/plugin_set.h"
 #include "sim/records/edge_reader.h"
 #include "sim/records/key_reader.h"
 #include "sim/records/measured/measurements.h"
@@ -21,10 +24,13 @@
 #include "sim/records/text_reader.h"
 #include "sim/records/time_column.h"
 #include "sim/records/web_log.h"
+#include "sim/tools/compare/comparison.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/config/shown_metric.h"
 #include "sim/tools/config/sweep_points.h"
 #include "sim/tools/runs/result_file.h"
 #include "sim/tools/runs/stored_results.h"
+#include "sim/tools/stats/answer_template.h"
 #include "tests/support/built_in.h"
 #include "workloads/rate_profile.h"
 
@@ -51,7 +57,12 @@ class TemporaryFile {
 /// Parses a table as `fit` does: decompression, encodings, CSV, JSON lines, web logs, columns.
 void parse_table(std::string_view input) {
   const TemporaryFile file{input};
-  profile_data_file({.file = file.path(), .key_words = {"customer", "key"}});
+  ProfileRequest request{.file = file.path(), .key_words = {"customer", "key"}};
+  for (const SystemKind* system : built_in().systems) {
+    request.systems.push_back({std::string{system->name}, std::string{system->tables.keys},
+                               std::string{system->tables.about}});
+  }
+  profile_data_file(request);
 }
 
 void parse_key_list(std::string_view input) {
@@ -124,6 +135,24 @@ void parse_value(std::string_view input) {
   parse_rate_steps(value);
 }
 
+/// Parses the expressions of options and configs. One parser's rejection must not hide the others.
+void parse_expression(std::string_view input) {
+  const std::string text{input};
+  std::string error;
+  parse_failure_domain(text, TopologyConfig{}, error);
+  parse_shown_metric(text).name();
+  const std::array<std::function<void()>, 4> throwing_parsers{
+      [&] { resolve_metric_pointer(text); }, [&] { parse_change_limit(text); },
+      [&] { split_command_words(text); }, [&] { AnswerTemplate{text}.objections(2, {}); }};
+  for (const auto& parse : throwing_parsers) {
+    try {
+      parse();
+    } catch (const UsageError&) {
+      continue;
+    }
+  }
+}
+
 void parse_config(std::string_view input) {
   // A config could name any file of this machine, including standard input.
   if (input.find("file") != input.npos) return;
@@ -144,6 +173,7 @@ constexpr std::array kTargets{Target{"table", &parse_table},
                               Target{"shard_list", &parse_shard_list},
                               Target{"measurements", &parse_measurements},
                               Target{"value", &parse_value},
+                              Target{"expression", &parse_expression},
                               Target{"config", &parse_config},
                               Target{"result", &parse_result}};
 
