@@ -59,8 +59,7 @@ double HyperLogLog::estimate() const {
 }
 
 DistinctUsers::DistinctUsers(const AnalyticsConfig& config)
-    : config_(config),
-      sketches_(config.distinct == Distinct::sketch ? config.partitions : 0),
+    : sketches_(config.distinct == Distinct::sketch ? config.partitions : 0),
       seen_(config.distinct == Distinct::none ? 0 : config.users) {}
 
 void DistinctUsers::add_event(std::uint32_t partition, std::uint64_t event) {

@@ -54,7 +54,6 @@ class DistinctUsers {
   void add(std::uint32_t partition, std::uint64_t event) { add_event(partition, event); }
 
  private:
-  const AnalyticsConfig& config_;
   std::vector<HyperLogLog> sketches_;  ///< one sketch per log partition
   std::vector<bool> seen_;             ///< per user: whether any event was added
   std::uint64_t users_{};              ///< number of set bits in seen_

@@ -49,7 +49,6 @@ class OrdersWorkload final : public DerivedWorkload {
   RandomBits draw_random_bits_for_request(RequestId request);
 
   OrdersConfig config_;
-  Duration run_;
   RandomStream stream_;
   RequestId next_request_{UINT64_MAX};  ///< predicted id of the next request
   RandomBits next_bits_{};              ///< random bits drawn in advance for next_request_
@@ -517,7 +516,6 @@ OrdersWorkload::OrdersWorkload(std::unique_ptr<Workload> customers, const Worklo
                                const OrdersConfig& config)
     : DerivedWorkload(std::move(customers), input, "customer"),
       config_(config),
-      run_(input.duration),
       stream_(input.seed, Purpose::order) {
   placed_.reserve(config.recent_orders);
 }
