@@ -6,6 +6,7 @@
 
 #include <fstream>
 #include <nlohmann/json.hpp>
+#include <regex>
 
 #include "sim/config/whole_file.h"
 #include "sim/scenario/machine.h"
@@ -136,6 +137,16 @@ TEST_F(Doubts, HotKeyReplicationSuppressesTheLoadImbalanceNote) {
   EXPECT_NE(say({"check", "hot.json"}).err.find("times the mean"), std::string::npos);
   EXPECT_EQ(say({"check", "hot.json", "--set", copies}).err.find("times the mean"),
             std::string::npos);
+}
+
+TEST_F(Doubts, LoadImbalanceNoteCountsTheReplicasOfTheHottestKey) {
+  std::ofstream{"hot.json"} << R"({"cluster": {"nodes": 60}, "store": {"placement": "rendezvous"},
+      "workload": {"arrivals": {"rate": "10k/s"}, "mix": {"get": 1}, "keys": {"count": 100000}}})";
+  const std::string one = R"(store.replication={"replicas": 1, "consistency": "ONE"})";
+  const std::regex singular{R"(and\s+1\s+replica:)"};
+  const std::regex plural{R"(and\s+3\s+replicas:)"};
+  EXPECT_TRUE(std::regex_search(say({"check", "hot.json"}).err, plural));
+  EXPECT_TRUE(std::regex_search(say({"check", "hot.json", "--set", one}).err, singular));
 }
 
 TEST_F(Doubts, CheckEstimatesTheNumberOfRuns) {

@@ -41,6 +41,26 @@ TEST(Election, RendezvousEqualWeightFastPathMatchesWeightedPath) {
   }
 }
 
+TEST(Election, RendezvousFewZonesFastPathMatchesWeightedPath) {
+  // The fast path takes equal weights in at most 8 failure domains.
+  for (const std::uint32_t zones : {3U, 5U, 8U, 9U}) {
+    auto members = cluster_of(20).membership.members;
+    for (Member& m : members) m.zone = ZoneId{m.node.value % zones};
+    const SpreadRule rule{members, 3, Spread::zone};
+    ASSERT_EQ(rule.failure_domain_count(), zones);
+    const RendezvousHash even{members, 9};
+    members.back().weight = 1 + 1e-12;
+    const RendezvousHash nearly_even{members, 9};
+    for (const Key& key : random_keys(500)) {
+      SpreadRule::Choice one{rule};
+      SpreadRule::Choice other{rule};
+      even.choose_remaining_replicas(key.hash, one);
+      nearly_even.choose_remaining_replicas(key.hash, other);
+      for (std::size_t i = 0; i < 3; ++i) ASSERT_EQ(one[i], other[i]) << zones << " zones";
+    }
+  }
+}
+
 TEST(Election, RendezvousReplicaChoiceMatchesFullRanking) {
   auto members = cluster_of(30, 5).membership.members;
   for (std::size_t i = 0; i < members.size(); ++i) {
