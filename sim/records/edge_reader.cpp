@@ -117,7 +117,8 @@ void EdgeReader::detect_user_columns(bool followee_comes_first) {
   TextLine first;
   const bool matrix = lines_.next(first) && first.text().starts_with("%%MatrixMarket");
   lines_.rewind();
-  preview_.header = header;
+  // A first row of one field is a title: it is skipped, but names no columns.
+  preview_.header = header && columns.size() >= 2;
   // The first data line of a Matrix Market file holds the matrix dimensions.
   first_line_ = preview_.line + (header || matrix ? 1 : 0);
 }

@@ -259,6 +259,14 @@ TEST(Forms, FollowerGraphMetricsDoNotDependOnFileFormat) {
             std::string::npos);
 }
 
+TEST(Forms, OneWordAboveAFollowerGraphIsATitleAndNamesNoColumns) {
+  const InFreshFolder folder{"graph_title"};
+  std::ofstream{"c.json"} << R"({"system": "feed", "feed": {"graph": {"file": "f"}}})";
+  std::ofstream{"f"} << "edges\n5 3\n";
+  const std::string notes = say({"check", "c.json"}).err;
+  EXPECT_NE(notes.find("f: from line 2 on, 1 edge, 2 users"), std::string::npos) << notes;
+}
+
 TEST(Forms, VideoCatalogMetricsDoNotDependOnFileFormat) {
   const InFreshFolder folder{"catalogue_forms"};
   std::string videos = "video,creator,tags,views\n";
