@@ -24,11 +24,10 @@ TEST(PortableLog, IsTheNaturalLogarithm) {
   EXPECT_EQ(portable_log(1), 0);
 }
 
-TEST(Election, RendezvousEqualWeightFastPathMatchesWeightedPath) {
-  // Equal weights are compared as integers. A weight of nearly 1 makes the code compare logarithms,
-  // with the same result.
-  auto members = cluster_of(20, 3).membership.members;
-  const SpreadRule rule{members, 3, Spread::node};
+// Equal weights are compared as integers. A weight of nearly 1 makes the code compare logarithms,
+// with the same result.
+void expect_equal_weights_match_weighted_path(std::vector<Member> members, Spread spread) {
+  const SpreadRule rule{members, 3, spread};
   const RendezvousHash even{members, 9};
   members.back().weight = 1 + 1e-12;
   const RendezvousHash nearly_even{members, 9};
@@ -41,23 +40,18 @@ TEST(Election, RendezvousEqualWeightFastPathMatchesWeightedPath) {
   }
 }
 
+TEST(Election, RendezvousEqualWeightFastPathMatchesWeightedPath) {
+  expect_equal_weights_match_weighted_path(cluster_of(20).membership.members, Spread::node);
+}
+
 TEST(Election, RendezvousFewZonesFastPathMatchesWeightedPath) {
-  // The fast path takes equal weights in at most 8 failure domains.
+  // Up to 8 zones of equally weighted nodes use a branchless algorithm; 9 use the general one.
   for (const std::uint32_t zones : {3U, 5U, 8U, 9U}) {
+    SCOPED_TRACE(testing::Message() << zones << " zones");
     auto members = cluster_of(20).membership.members;
     for (Member& m : members) m.zone = ZoneId{m.node.value % zones};
-    const SpreadRule rule{members, 3, Spread::zone};
-    ASSERT_EQ(rule.failure_domain_count(), zones);
-    const RendezvousHash even{members, 9};
-    members.back().weight = 1 + 1e-12;
-    const RendezvousHash nearly_even{members, 9};
-    for (const Key& key : random_keys(500)) {
-      SpreadRule::Choice one{rule};
-      SpreadRule::Choice other{rule};
-      even.choose_remaining_replicas(key.hash, one);
-      nearly_even.choose_remaining_replicas(key.hash, other);
-      for (std::size_t i = 0; i < 3; ++i) ASSERT_EQ(one[i], other[i]) << zones << " zones";
-    }
+    ASSERT_EQ(SpreadRule(members, 3, Spread::zone).failure_domain_count(), zones);
+    expect_equal_weights_match_weighted_path(members, Spread::zone);
   }
 }
 
