@@ -1,7 +1,8 @@
 // Goal: no parser crashes on the seed inputs, or on inputs that once crashed it. Method: replays
-// tests/fuzz/corpus, also under the sanitizers. Inputs named crash_* may be rejected, and
-// rejected_* must be: they are valid only together with another file. All others are valid, so that
-// the fuzzer starts from inputs that pass through the whole parser.
+// tests/fuzz/corpus, also under the sanitizers. A file's name says what the parser must do:
+//   crash_*     once crashed it; may be accepted or rejected
+//   rejected_*  is well formed but incomplete, such as CPU time without requests; must be rejected
+//   others      must be accepted, so that fuzzing starts from inputs that reach the whole parser
 #include <gtest/gtest.h>
 
 #include <filesystem>

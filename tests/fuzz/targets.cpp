@@ -135,7 +135,8 @@ void parse_value(std::string_view input) {
   parse_rate_steps(value);
 }
 
-/// Parses the expressions of options and configs. One parser's rejection must not hide the others.
+/// Passes the input to each parser of short expressions, such as --fail-if limits and failure
+/// domains. It catches UsageError per parser, so that the remaining parsers still get the input.
 void parse_expression(std::string_view input) {
   const std::string text{input};
   std::string error;
