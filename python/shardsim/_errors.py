@@ -5,10 +5,7 @@ from __future__ import annotations
 import inspect
 import warnings
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, NamedTuple
-
-if TYPE_CHECKING:
-    from ._results import Result
+from typing import Any, NamedTuple
 
 
 class Problem(NamedTuple):
@@ -31,7 +28,7 @@ class ShardsimError(Exception):
         self.problems = list(problems)
         self.setting = problems[0].setting if problems else ""
         self.message = problems[0].message if problems else text
-        self.result: Result | None = None
+        self.result: Any = None  # a SweepResult, whose module depends on this one
 
 
 class ConfigError(ShardsimError, ValueError):
