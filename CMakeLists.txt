@@ -65,9 +65,10 @@ file(GLOB_RECURSE headers CONFIGURE_DEPENDS sim/*.h models/*.h workloads/*.h)
 # in two thirds of the time. Their objects become part of the single library that users link.
 set(setup_sources ${sources})
 set(tool_sources ${sources})
-set(setup_patterns "^sim/(config|plugins|scenario|records/measured)/" "_config\\.cpp$"
-                   "^sim/cluster/(databases|products)" "^models/table/(plan_description|plan_work|table_advice)"
-                   "^models/store/(borrowed_defaults|capacity_check|shard_list|store_factory)")
+set(setup_patterns "^sim/(config|plugins|scenario)/" "_config\\.cpp$"
+                   "^sim/cluster/(databases|products)" "^models/table/(plan_description|plan_work|table_advice|table_fit)"
+                   "^models/store/(borrowed_defaults|capacity_check|store_model)" "^models/shard_lists/"
+                   "^sim/records/whole_file")
 list(JOIN setup_patterns "|" setup_patterns)
 list(FILTER setup_sources INCLUDE REGEX "${setup_patterns}")
 list(FILTER setup_sources EXCLUDE REGEX "^sim/(tools|compat)/")
@@ -102,8 +103,8 @@ add_dependencies(shardsim shardsim_generated)
 compile_in_parts(shardsim "${sources}" "workloads=workloads|sim/records" sim=sim
                  "store=models/(store|mitigations|rebalancing)" "placement=models/(placement|lab)" systems=models)
 compile_in_parts(shardsim_setup "${setup_sources}" "setup=sim/(config|plugins|scenario)" "settings=sim|models|workloads")
-compile_in_parts(shardsim_tools "${tool_sources}" "cli=sim/tools/(cli|compare|fit|help|report)" sql=sim/tools/sql
-                 "tools=sim/(tools|compat)")
+compile_in_parts(shardsim_tools "${tool_sources}" "cli=sim/tools/(cli|compare|fit|help|report)"
+                 "inputs=sim/tools/(measurements|sql)" "tools=sim/(tools|compat)")
 target_compile_features(shardsim PUBLIC cxx_std_20)
 set_target_properties(shardsim PROPERTIES CXX_EXTENSIONS OFF VERIFY_INTERFACE_HEADER_SETS ${SHARDSIM_TESTS})
 # Every header must be self-contained. Either its source file includes it first, which a test checks, or

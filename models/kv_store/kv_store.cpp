@@ -8,7 +8,7 @@
 
 #include "models/store/collections.h"
 #include "models/store/service.h"
-#include "models/store/shard_list.h"
+#include "models/shard_lists/shard_list.h"
 #include "models/store/store_factory.h"
 #include "models/systems.h"
 #include "sim/cluster/workload.h"

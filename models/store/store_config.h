@@ -12,7 +12,7 @@
 #include "models/store/key_scheme.h"
 #include "models/store/limits_config.h"
 #include "models/store/rebalance_config.h"
-#include "models/store/shard_list.h"
+#include "models/shard_lists/shard_list.h"
 #include "sim/cluster/cluster_config.h"
 #include "sim/cluster/placement.h"
 #include "sim/cluster/system_kind.h"

@@ -18,7 +18,7 @@
 #include <vector>
 
 #include "sim/config/readable.h"
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/records/decompress.h"
 

@@ -8,7 +8,7 @@
 #include <cstring>
 #include <filesystem>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 
 namespace shardsim {

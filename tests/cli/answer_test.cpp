@@ -12,7 +12,7 @@
 #include <regex>
 #include <string>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/stats/ranking.h"

@@ -11,7 +11,7 @@
 #include <string>
 
 #include "sim/config/readable.h"
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/scenario/version.h"
 #include "sim/tools/output/terminal.h"

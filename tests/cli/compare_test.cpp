@@ -10,7 +10,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/engine/distribution.h"
 #include "sim/engine/random.h"
 #include "sim/scenario/version.h"

@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 #include <regex>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/scenario/machine.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/warnings.h"

@@ -7,7 +7,7 @@
 #include <fstream>
 #include <string>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/config/find_configs.h"
 #include "tests/cli/built_in.h"
 

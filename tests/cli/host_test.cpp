@@ -13,7 +13,7 @@
 #include <fstream>
 #include <thread>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/engine/threads.h"
 #include "sim/scenario/machine.h"
 #include "sim/tools/config/program_files.h"

@@ -14,7 +14,7 @@
 #include <string>
 #include <thread>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/runs/result_file.h"
 #include "tests/cli/built_in.h"
 

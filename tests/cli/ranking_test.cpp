@@ -14,7 +14,7 @@
 #include <regex>
 #include <sstream>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/engine/random.h"
 #include "sim/tools/output/data_table.h"
 #include "sim/tools/search/capacity.h"

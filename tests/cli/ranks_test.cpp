@@ -16,7 +16,7 @@
 #include <thread>
 #include <vector>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/sweep/run_sweep.h"
 #include "tests/cli/built_in.h"
 

@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/help/gallery.h"

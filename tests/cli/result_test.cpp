@@ -14,7 +14,7 @@
 #include <optional>
 #include <sstream>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/scenario/version.h"
 #include "sim/tools/runs/result_file.h"

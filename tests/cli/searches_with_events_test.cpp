@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/scenario/pilot.h"
 #include "sim/scenario/run.h"
 #include "sim/scenario/run_estimate.h"

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "sim/config/json_value.h"
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/sweep/run_sweep.h"
 #include "tests/cli/built_in.h"

@@ -6,7 +6,7 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/runs/result_file.h"
 #include "tests/cli/built_in.h"

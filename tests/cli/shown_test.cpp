@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "sim/config/readable.h"
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/stats/statistics.h"
 #include "tests/cli/bad_config.h"

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/runs/result_folder.h"
 #include "tests/cli/built_in.h"
 

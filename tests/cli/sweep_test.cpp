@@ -8,7 +8,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/sweep/run_sweep.h"

@@ -6,7 +6,7 @@
 #include <sstream>
 #include <string>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -12,7 +12,7 @@
 #include <sstream>
 #include <string>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/metrics/metrics_json.h"
 #include "sim/tools/help/glossary.h"

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/scenario/version.h"
 #include "sim/tools/runs/result_file.h"
 

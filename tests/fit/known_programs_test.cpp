@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/records/measured/measurements.h"
-#include "sim/records/measured/requests_log.h"
+#include "sim/tools/measurements/measurements.h"
+#include "sim/tools/measurements/requests_log.h"
 #include "tests/fit/fit_support.h"
 
 namespace shardsim::fit_support {

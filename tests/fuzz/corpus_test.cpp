@@ -8,7 +8,7 @@
 #include <filesystem>
 #include <string>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "tests/fuzz/targets.h"
 
 namespace shardsim::fuzz {

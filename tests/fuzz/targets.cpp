@@ -9,7 +9,7 @@
 #include <functional>
 #include <string>
 
-#include "models/store/shard_list.h"
+#include "models/shard_lists/shard_list.h"
 #include "models/video/video_list.h"
 #include "sim/cluster/failure_domains.h"
 #include "sim/config/json_value.h"
@@ -19,7 +19,7 @@
 #include "sim/plugins/plugin_set.h"
 #include "sim/records/edge_reader.h"
 #include "sim/records/key_reader.h"
-#include "sim/records/measured/measurements.h"
+#include "sim/tools/measurements/measurements.h"
 #include "sim/records/number_column.h"
 #include "sim/records/text_reader.h"
 #include "sim/records/time_column.h"

@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/expectations.h"

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "sim/config/json_value.h"
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/output/terminal.h"
 #include "tests/cli/built_in.h"
 

@@ -11,7 +11,7 @@
 #include "models/table/plan_search.h"
 #include "sim/config/json_value.h"
 #include "sim/config/reader.h"
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 
 namespace shardsim::plan_tests {
 

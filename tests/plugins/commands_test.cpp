@@ -11,7 +11,7 @@
 #include <nlohmann/json.hpp>
 #include <thread>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/plugins/plugin_set.h"
 #include "tests/cli/built_in.h"
 

@@ -10,7 +10,7 @@
 #include <string>
 
 #include "sim/cluster/products.h"
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/help/explainer.h"
 #include "sim/tools/runs/result_file.h"
 #include "sim/tools/runs/run_document.h"

@@ -7,7 +7,7 @@
 #include <fstream>
 #include <string>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/records/csv_text.h"
 #include "tests/cli/built_in.h"
 #include "tests/records/forms.h"

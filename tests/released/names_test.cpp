@@ -15,7 +15,7 @@
 #include <tuple>
 #include <vector>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/metrics/renamed_metrics.h"

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/scenario/overload_watch.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/search/advise.h"

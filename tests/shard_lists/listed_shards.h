@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "models/store/shard_list.h"
+#include "models/shard_lists/shard_list.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
 #include "tests/support/built_in.h"

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/expectations.h"

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/cli/main_command.h"
 #include "sim/tools/output/terminal.h"
 #include "tests/support/built_in.h"

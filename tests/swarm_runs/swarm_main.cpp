@@ -12,7 +12,7 @@
 #include <thread>
 #include <vector>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "tests/support/built_in.h"
 #include "tests/swarm_runs/checked_run.h"

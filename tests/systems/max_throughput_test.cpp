@@ -7,7 +7,7 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/search/capacity.h"
 #include "sim/tools/search/load_probe.h"
 #include "tests/cli/built_in.h"

@@ -23,7 +23,7 @@ struct Rule {
 
 const std::vector<Rule> kRules = {
     {"sim/main.cpp", {"sim/", "models/", "workloads/"}},
-    {"sim/compat/", {"sim/"}},
+    {"sim/compat/", {"sim/", "models/store/", "models/table/"}},
     {"sim/engine/", {}},
     {"sim/config/", {"sim/engine/"}},
     {"sim/records/", {"sim/engine/", "sim/config/"}},
@@ -40,10 +40,11 @@ const std::vector<Rule> kRules = {
     {"models/placement/", {"sim/"}},
     {"models/mitigations/", {"sim/"}},
     {"models/rebalancing/", {"sim/", "models/placement/"}},
-    {"models/store/", {"sim/", "models/placement/", "models/mitigations/", "models/rebalancing/"}},
+    {"models/shard_lists/", {"sim/", "models/rebalancing/"}},
+    {"models/store/", {"sim/", "models/placement/", "models/mitigations/", "models/rebalancing/", "models/shard_lists/"}},
     {"models/lab/", {"sim/", "models/placement/", "workloads/"}},
     {"models/",
-     {"sim/", "models/placement/", "models/mitigations/", "models/store/", "models/systems.h"}},
+     {"sim/", "models/placement/", "models/mitigations/", "models/shard_lists/", "models/store/", "models/systems.h"}},
     {"workloads/profiling/", {"sim/", "workloads/"}},
     {"workloads/", {"sim/"}},
 };

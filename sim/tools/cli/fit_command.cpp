@@ -7,7 +7,7 @@
 #include <ostream>
 
 #include "sim/config/quantities.h"
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/fit/fit_costs.h"

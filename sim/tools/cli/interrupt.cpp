@@ -10,7 +10,7 @@
 #include <system_error>
 #include <thread>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/plugins/plugin_process.h"
 #include "sim/tools/sweep/shared_sweep.h"
 

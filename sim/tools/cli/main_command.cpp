@@ -13,7 +13,7 @@
 #include <ostream>
 
 #include "sim/config/nearest.h"
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/plugins/plugin_set.h"
 #include "sim/scenario/machine.h"

@@ -7,7 +7,7 @@
 #include <ostream>
 
 #include "sim/config/quantities.h"
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/plugins/plugin_names.h"
 #include "sim/tools/cli/interrupt.h"

@@ -2,7 +2,7 @@
 #include <nlohmann/json.hpp>
 #include <ostream>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/diagnosis/trace_file.h"
 #include "sim/tools/diagnosis/why.h"

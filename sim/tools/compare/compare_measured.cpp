@@ -9,8 +9,8 @@
 #include <span>
 
 #include "sim/engine/error.h"
-#include "sim/records/measured/measurements.h"
-#include "sim/records/measured/requests_log.h"
+#include "sim/tools/measurements/measurements.h"
+#include "sim/tools/measurements/requests_log.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/stored_results.h"
 

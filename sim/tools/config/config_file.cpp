@@ -6,7 +6,7 @@
 #include <cctype>
 
 #include "sim/config/renamed.h"
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/engine/check.h"
 #include "sim/engine/error.h"
 #include "sim/records/record_reader.h"

@@ -11,7 +11,7 @@
 #include <mach-o/dyld.h>
 #endif
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 
 namespace shardsim {

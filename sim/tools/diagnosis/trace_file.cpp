@@ -8,7 +8,7 @@
 
 #include "sim/config/json_text.h"
 #include "sim/config/readable.h"
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/tools/output/progress.h"
 

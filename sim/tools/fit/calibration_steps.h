@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/records/measured/measurements.h"
+#include "sim/tools/measurements/measurements.h"
 #include "sim/scenario/registries.h"
 #include "sim/tools/fit/costs.h"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/records/measured/measurements.h"
+#include "sim/tools/measurements/measurements.h"
 #include "sim/scenario/registries.h"
 
 // Calibration turns measurements of a real database into the parameters of one simulated node: mean

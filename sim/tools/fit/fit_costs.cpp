@@ -9,7 +9,7 @@
 
 #include "sim/cluster/cluster_config.h"
 #include "sim/config/readable.h"
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/fit/config_text.h"
 #include "sim/tools/output/metric_text.h"

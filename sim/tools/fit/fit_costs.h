@@ -5,7 +5,7 @@
 #include <string>
 
 #include "sim/engine/units.h"
-#include "sim/records/measured/measurements.h"
+#include "sim/tools/measurements/measurements.h"
 #include "sim/scenario/registries.h"
 #include "sim/tools/fit/costs.h"
 #include "sim/tools/output/document.h"

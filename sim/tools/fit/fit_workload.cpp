@@ -12,7 +12,7 @@
 
 #include "sim/config/nearest.h"
 #include "sim/config/quantities.h"
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/records/names.h"
 #include "sim/records/operation_names.h"

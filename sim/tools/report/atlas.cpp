@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/config/json_text.h"
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/help/gallery.h"

@@ -9,7 +9,7 @@
 #include <optional>
 
 #include "sim/config/json_text.h"
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/metric_sink.h"
 #include "sim/metrics/renamed_metrics.h"

@@ -9,7 +9,7 @@
 #include <memory>
 #include <optional>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/plugins/plugin_process.h"
 #include "sim/tools/config/program_files.h"

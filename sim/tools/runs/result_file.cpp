@@ -12,7 +12,7 @@
 
 #include "sim/config/explain.h"
 #include "sim/config/json_text.h"
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/scenario/version.h"
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 
 namespace shardsim {
 

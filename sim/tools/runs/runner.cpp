@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <atomic>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/engine/threads.h"
 #include "sim/plugins/plugin_names.h"

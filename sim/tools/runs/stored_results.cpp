@@ -10,7 +10,7 @@
 
 #include "sim/config/json_text.h"
 #include "sim/config/json_value.h"
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/metrics/renamed_metrics.h"

@@ -8,7 +8,7 @@
 
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/fit/fit_product.h"

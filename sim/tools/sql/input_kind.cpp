@@ -4,7 +4,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "sim/records/measured/measurements.h"
+#include "sim/tools/measurements/measurements.h"
 #include "sim/records/text_reader.h"
 #include "sim/tools/sql/sql_text.h"
 #include "sim/tools/sql/statistics_files.h"

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/sweep/run_sweep.h"
 
 namespace shardsim {

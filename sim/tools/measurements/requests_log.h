@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/records/measured/measurements.h"
+#include "sim/tools/measurements/measurements.h"
 
 namespace shardsim {
 

@@ -1,4 +1,4 @@
-#include "sim/records/measured/requests_log.h"
+#include "sim/tools/measurements/requests_log.h"
 
 #include <algorithm>
 #include <cmath>

@@ -1,4 +1,4 @@
-#include "sim/records/measured/server_counters.h"
+#include "sim/tools/measurements/server_counters.h"
 
 #include <fmt/format.h>
 
@@ -9,7 +9,7 @@
 
 #include "sim/config/parse_double.h"
 #include "sim/engine/error.h"
-#include "sim/records/measured/requests_log.h"
+#include "sim/tools/measurements/requests_log.h"
 
 namespace shardsim {
 

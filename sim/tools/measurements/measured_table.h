@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "sim/records/column_roles.h"
-#include "sim/records/measured/measurements.h"
+#include "sim/tools/measurements/measurements.h"
 #include "sim/records/number_column.h"
 #include "sim/records/skipped_rows.h"
 #include "sim/records/table_reader.h"

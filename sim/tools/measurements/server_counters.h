@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "sim/records/line_reader.h"
-#include "sim/records/measured/measured_table.h"
+#include "sim/tools/measurements/measured_table.h"
 
 namespace shardsim {
 

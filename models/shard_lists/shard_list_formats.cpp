@@ -1,4 +1,4 @@
-#include "models/store/shard_list_formats.h"
+#include "models/shard_lists/shard_list_formats.h"
 
 #include <fmt/format.h>
 
@@ -10,7 +10,7 @@
 #include <set>
 #include <utility>
 
-#include "models/store/shard_list_builder.h"
+#include "models/shard_lists/shard_list_builder.h"
 #include "sim/engine/error.h"
 #include "sim/records/number_column.h"
 #include "sim/records/table_reader.h"

@@ -10,8 +10,8 @@
 #include <string_view>
 #include <utility>
 
-#include "models/store/shard_list_builder.h"
-#include "models/store/shard_list_formats.h"
+#include "models/shard_lists/shard_list_builder.h"
+#include "models/shard_lists/shard_list_formats.h"
 #include "sim/engine/error.h"
 #include "sim/records/names.h"
 #include "sim/records/number_column.h"

@@ -1,4 +1,4 @@
-#include "sim/records/measured/measured_table.h"
+#include "sim/tools/measurements/measured_table.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "sim/engine/error.h"
-#include "sim/records/measured/requests_log.h"
+#include "sim/tools/measurements/requests_log.h"
 #include "sim/records/names.h"
 
 namespace shardsim {

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "sim/records/line_reader.h"
-#include "sim/records/measured/measured_table.h"
+#include "sim/tools/measurements/measured_table.h"
 
 // Readers for the summaries of load generators, whose rows are parts of one load.
 

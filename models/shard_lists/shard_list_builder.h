@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "models/store/shard_list.h"
+#include "models/shard_lists/shard_list.h"
 #include "sim/cluster/listed_topology.h"
 
 namespace shardsim {

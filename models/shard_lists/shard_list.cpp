@@ -1,4 +1,4 @@
-#include "models/store/shard_list.h"
+#include "models/shard_lists/shard_list.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "models/rebalancing/repair.h"
-#include "models/store/shard_list_formats.h"
+#include "models/shard_lists/shard_list_formats.h"
 #include "sim/records/file_read.h"
 #include "sim/records/json_table.h"
 #include "sim/records/line_reader.h"

@@ -1,4 +1,4 @@
-#include "sim/records/measured/load_generators.h"
+#include "sim/tools/measurements/load_generators.h"
 
 #include <fmt/format.h>
 
@@ -7,8 +7,8 @@
 #include <set>
 
 #include "sim/config/readable.h"
-#include "sim/records/measured/requests_log.h"
-#include "sim/records/measured/server_counters.h"
+#include "sim/tools/measurements/requests_log.h"
+#include "sim/tools/measurements/server_counters.h"
 
 namespace shardsim {
 

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "models/store/shard_list.h"
+#include "models/shard_lists/shard_list.h"
 #include "sim/records/line_reader.h"
 
 /// The parsers behind read_shard_list(), one per format. Each reads `lines` from its start, calls

@@ -1,4 +1,4 @@
-#include "models/store/shard_list_builder.h"
+#include "models/shard_lists/shard_list_builder.h"
 
 #include <fmt/format.h>
 

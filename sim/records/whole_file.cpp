@@ -1,4 +1,4 @@
-#include "sim/config/whole_file.h"
+#include "sim/records/whole_file.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
