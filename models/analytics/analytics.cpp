@@ -17,7 +17,7 @@
 #include "models/store/collections.h"
 #include "models/store/node_fetch_cache.h"
 #include "models/store/service.h"
-#include "models/store/store_factory.h"
+#include "models/store/store_model.h"
 #include "models/systems.h"
 #include "sim/cluster/system_report.h"
 #include "sim/cluster/workload.h"
@@ -431,20 +431,22 @@ void AnalyticsWorkload::set_request_size(OperationId operation, Request& request
   (this->*Analytics::kOperations[operation.index()].drawn)(request);
 }
 
-class AnalyticsFactory final : public StoreFactory {
+class AnalyticsModel final : public StoreModel, public WorkloadMapping {
  public:
-  using StoreFactory::StoreFactory;
+  using StoreModel::StoreModel;
 
-  void describe(Fields& settings, const ClusterConfig& cluster) override {
-    StoreFactory::describe(settings, cluster);
+  void describe_store(Fields& settings, const ClusterConfig& cluster) override {
+    StoreModel::describe_store(settings, cluster);
     reject_per_key_settings(settings, "analytics", "events", {});
   }
-  void set_cluster(const ClusterConfig& cluster) override { config_.set_cluster(cluster); }
-  void describe_own(Fields& system_settings) override { system_settings.add(config_); }
-  std::vector<CandidateChange> own_remedies(const ClusterConfig& cluster) const override {
+  void describe_section(Fields& settings, const ClusterConfig& cluster) override {
+    config_.set_cluster(cluster);
+    settings.add(config_);
+  }
+  std::vector<CandidateChange> section_changes(const ClusterConfig& cluster) const override {
     return AnalyticsConfig::candidate_mitigations(cluster);
   }
-  std::unique_ptr<Workload> workload(std::unique_ptr<Workload> base_workload,
+  std::unique_ptr<Workload> map_workload(std::unique_ptr<Workload> base_workload,
                                      const WorkloadInput& input) const override {
     return std::make_unique<AnalyticsWorkload>(std::move(base_workload), input, config_);
   }
@@ -452,8 +454,10 @@ class AnalyticsFactory final : public StoreFactory {
     return std::make_unique<Analytics>(store_, config_, input);
   }
 
-  bool has_bursty_background_work() const override {
-    return config_.counting == Counting::combined && !config_.staggered;
+  SystemProperties properties() const override {
+    SystemProperties all = StoreModel::properties();
+    all.has_bursty_background_work = config_.counting == Counting::combined && !config_.staggered;
+    return all;
   }
 
   SampleRules sample_rules(bool has_faults) const override {
@@ -477,7 +481,7 @@ class AnalyticsFactory final : public StoreFactory {
 
   SystemSize size(const ClusterConfig& cluster, const Workload& workload,
                   Duration duration) const override {
-    SystemSize all = StoreFactory::size(cluster, workload, duration);
+    SystemSize all = StoreModel::size(cluster, workload, duration);
     const double rate = workload.mean_rate().per_second * workload.operation_shares().front();
     all.log_records = rate * seconds(duration);
     // Simulator memory to record an event's partition.
@@ -510,8 +514,6 @@ class AnalyticsFactory final : public StoreFactory {
 
 }  // namespace
 
-constexpr std::array<std::string_view, 1> kAnalyticsWorkloadSettings{"/analytics/late_share"};
-
 const SystemKind analytics{
     .name = "analytics",
     .summary = "Real-time analytics: a partitioned event log, aggregated into dashboards",
@@ -523,7 +525,7 @@ const SystemKind analytics{
         "Nasir et al., When two choices are not enough, ICDE 2016; Akidau et al., The dataflow "
         "model, VLDB 2015; Yang et al., Druid, SIGMOD 2014",
     .operations = kAnalyticsOperations,
-    .make = &StoreFactory::make<AnalyticsFactory>,
+    .make = &make_system_model<AnalyticsModel>,
     .example = R"({
   "name": "my_dashboards",
   "system": "analytics",
@@ -539,7 +541,6 @@ const SystemKind analytics{
         {.keys = "client tenant site host visitor session user",
          .about = "event page url path referrer click pageview",
          .compare =
-             R"({ "/analytics/partition_by": ["client", "page", "time", "client_and_time"] })"},
-    .workload_settings = kAnalyticsWorkloadSettings};
+             R"({ "/analytics/partition_by": ["client", "page", "time", "client_and_time"] })"}};
 
 }  // namespace shardsim

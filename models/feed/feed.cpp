@@ -14,7 +14,7 @@
 #include "models/mitigations/key_map.h"
 #include "models/store/node_fetch_cache.h"
 #include "models/store/service.h"
-#include "models/store/store_factory.h"
+#include "models/store/store_model.h"
 #include "models/systems.h"
 #include "sim/cluster/system_report.h"
 #include "sim/engine/check.h"
@@ -395,29 +395,28 @@ constexpr OperationOf<Feed> Feed::kOperations[] = {
 };
 constexpr auto kFeedOperations = operation_descriptors_of(Feed::kOperations);
 
-class FeedFactory final : public StoreFactory {
+class FeedModel final : public StoreModel, public WorkloadMapping {
  public:
-  using StoreFactory::StoreFactory;
+  using StoreModel::StoreModel;
 
-  void describe(Fields& settings, const ClusterConfig& cluster) override {
-    StoreFactory::describe(settings, cluster);
+  void describe_store(Fields& settings, const ClusterConfig& cluster) override {
+    StoreModel::describe_store(settings, cluster);
     reject_per_key_settings(settings, "feed", "tweets", {});
   }
-  void describe_own(Fields& system_settings) override { system_settings.add(config_); }
-  std::vector<CandidateChange> own_remedies(
-      [[maybe_unused]] const ClusterConfig& cluster) const override {
+  void describe_section(Fields& settings, const ClusterConfig& /*cluster*/) override { settings.add(config_); }
+  std::vector<CandidateChange> section_changes(
+      const ClusterConfig& /*cluster*/) const override {
     return FeedConfig::candidate_mitigations();
   }
-  void set_base_folder(const std::string& folder) override { folder_ = folder; }
   std::string content_hash() const override {
     return config_.graph.on ? hash_of_file(graph_file_path(), config_.graph.file) : std::string{};
   }
 
-  std::optional<std::uint64_t> keys_in_files() const override {
+  std::optional<std::uint64_t> listed_key_count() const override {
     if (!config_.graph.on) return {};
-    return load_graph_file(placement().hash_of_name)->users();
+    return load_graph_file(store_.placement_strategy().hash_of_name)->users();
   }
-  std::unique_ptr<Workload> workload(std::unique_ptr<Workload> base_workload,
+  std::unique_ptr<Workload> map_workload(std::unique_ptr<Workload> base_workload,
                                      const WorkloadInput& input) const override {
     auto graph = make_follower_graph(*base_workload, input);
     if (config_.fan_out == FanOut::rates && (base_workload->popularity().groups.empty() ||
@@ -444,21 +443,21 @@ class FeedFactory final : public StoreFactory {
     return rules;
   }
   std::vector<Problem> warnings(const Workload& workload, Duration duration,
-                                bool run_migrates_data) const override {
-    std::vector<Problem> all = StoreFactory::warnings(workload, duration, run_migrates_data);
+                                bool migrates_data) const override {
+    std::vector<Problem> all = StoreModel::warnings(workload, duration, migrates_data);
     if (config_.watch.on && config_.watch.posts_at >= duration) {
       all.push_back({Problem::Kind::warning, "/feed/watch/posts_at",
                      "the run ends before this time; less than /duration"});
     }
     return all;
   }
-  std::vector<std::string> objections(const ClusterConfig& cluster) const override;
+  std::vector<Problem> validate(const ClusterConfig& cluster) const override;
   SystemSize size(const ClusterConfig& cluster, const Workload& workload,
                   Duration duration) const override;
 
  private:
   std::string graph_file_path() const {
-    return resolve_data_file_path(folder_, config_.graph.file);
+    return resolve_data_file_path(context_.base_folder, config_.graph.file);
   }
 
   std::shared_ptr<const SocialGraph> load_graph_file(NameHash hash_of_name) const {
@@ -516,30 +515,31 @@ class FeedFactory final : public StoreFactory {
   }
 
   FeedConfig config_;
-  std::string folder_;
 };
 
-std::vector<std::string> FeedFactory::objections(const ClusterConfig& cluster) const {
-  std::vector<std::string> all = StoreFactory::objections(cluster);
-  if (!all.empty() || config_.fan_out == FanOut::read || replicas() == 1) return all;
+std::vector<Problem> FeedModel::validate(const ClusterConfig& cluster) const {
+  std::vector<Problem> all = StoreModel::validate(cluster);
+  const std::uint32_t replicas = store_.replication.replicas;
+  if (!all.empty() || config_.fan_out == FanOut::read || replicas == 1) return all;
   PlacementInput input;
   for (std::uint32_t i = 0; i < cluster.nodes; ++i) {
     input.membership.members.push_back({.node = NodeId{i}});
   }
-  input.replicas = replicas();
+  input.replicas = replicas;
   if (store_.build_placement(input)->replicas_of(PartitionId{0}).empty()) {
     all.push_back(
-        fmt::format("/store/placement/strategy: \"{}\" gives the timelines of one partition "
-                    "different replica sets, so fan-out cannot batch them in one message; "
-                    "\"modulo\" or \"ring\", or one replica (/store/replication/replicas)",
-                    placement().name));
+        {.setting = "/store/placement/strategy",
+         .what = fmt::format("\"{}\" gives the timelines of one partition different replica sets, "
+                             "so fan-out cannot batch them in one message",
+                             store_.placement_strategy().name),
+         .instead = R"("modulo" or "ring", or one replica (/store/replication/replicas))"});
   }
   return all;
 }
 
-SystemSize FeedFactory::size(const ClusterConfig& cluster, const Workload& workload,
+SystemSize FeedModel::size(const ClusterConfig& cluster, const Workload& workload,
                              Duration duration) const {
-  SystemSize all = StoreFactory::size(cluster, workload, duration);
+  SystemSize all = StoreModel::size(cluster, workload, duration);
   constexpr double kTables = 3;
   all.partitions *= kTables;
   all.keys_looked_up *= kTables;
@@ -554,8 +554,6 @@ SystemSize FeedFactory::size(const ClusterConfig& cluster, const Workload& workl
 
 }  // namespace
 
-constexpr std::array<std::string_view, 1> kFeedWorkloadSettings{"/feed/followers"};
-
 const SystemKind feed{
     .name = "feed",
     .summary = "Social network feed: tweets and home timelines, fan-out on write or on read",
@@ -567,7 +565,7 @@ const SystemKind feed{
         "Silberstein et al., Feeding frenzy: selectively materializing users' event feeds, SIGMOD "
         "2010; Krikorian, Timelines at scale, QCon 2012",
     .operations = kFeedOperations,
-    .make = &StoreFactory::make<FeedFactory>,
+    .make = &make_system_model<FeedModel>,
     .example = R"({
   "name": "my_feed",
   "system": "feed",
@@ -585,7 +583,6 @@ const SystemKind feed{
                .about = "tweet post follower followee timeline like",
                .compare = R"({ "/feed/partition_by": ["user", "tweet", "time"] })"},
     // Users with f followers post in proportion to f^0.3.
-    .key_exponent = 0.24,
-    .workload_settings = kFeedWorkloadSettings};
+    .key_exponent = 0.24};
 
 }  // namespace shardsim

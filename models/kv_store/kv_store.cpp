@@ -9,7 +9,7 @@
 #include "models/store/collections.h"
 #include "models/store/service.h"
 #include "models/shard_lists/shard_list.h"
-#include "models/store/store_factory.h"
+#include "models/store/store_model.h"
 #include "models/systems.h"
 #include "sim/cluster/workload.h"
 #include "sim/engine/error.h"
@@ -161,9 +161,9 @@ class ShardListWorkload final : public DerivedWorkload {
   RandomStream shard_;
 };
 
-class KvStoreFactory final : public StoreFactory {
+class KvStoreModel final : public StoreModel, public WorkloadMapping {
  public:
-  using StoreFactory::StoreFactory;
+  using StoreModel::StoreModel;
   std::unique_ptr<System> build(const SystemInput& input) const override {
     return std::make_unique<KvStore>(store_, input);
   }
@@ -171,7 +171,7 @@ class KvStoreFactory final : public StoreFactory {
     return store_.shards.on ? hash_of_file(store_.shards.path(), store_.shards.file)
                             : std::string{};
   }
-  std::unique_ptr<Workload> workload(std::unique_ptr<Workload> base_workload,
+  std::unique_ptr<Workload> map_workload(std::unique_ptr<Workload> base_workload,
                                      const WorkloadInput& input) const override {
     std::shared_ptr<const ShardList> list = store_.initial_shard_list();
     if (list == nullptr) return base_workload;
@@ -187,7 +187,7 @@ class KvStoreFactory final : public StoreFactory {
   SampleRules sample_rules(bool has_faults) const override {
     return store_time_sampling_rules(has_faults);
   }
-  double foreseen_skew(const ClusterConfig& cluster, const Workload& workload,
+  double predicted_imbalance(const ClusterConfig& cluster, const Workload& workload,
                        std::uint64_t seed) const override {
     const bool unknown = store_.mitigations.has_any_mitigation() || store_.shards.on;
     return unknown ? NAN : estimate_store_imbalance(store_, cluster, workload, seed);
@@ -208,7 +208,7 @@ class KvStoreFactory final : public StoreFactory {
     const Treatment spread = store_.mitigations.estimate_spreading_over_salted_keys(hottest);
     const std::vector<double> shares = workload.operation_shares();
     for (std::size_t op = 0; op < shares.size(); ++op) {
-      const Operation& operation = system_operations_[op];
+      const Operation& operation = operations()[op];
       if (operation.new_key) continue;
       const double share =
           hottest * shares[op] * (operation.several ? workload.mean_keys() : 1) / spread.names;
@@ -233,7 +233,7 @@ const SystemKind kv_store{
         "balance.",
     .source = "DeCandia et al., Dynamo: Amazon's highly available key-value store, SOSP 2007",
     .operations = kKvStoreOperations,
-    .make = &StoreFactory::make<KvStoreFactory>,
+    .make = &make_system_model<KvStoreModel>,
     .example = R"({
   "name": "my_store",
   "system": "kv_store",

@@ -12,7 +12,7 @@
 #include "models/store/index_writes.h"
 #include "models/store/outbox.h"
 #include "models/store/service.h"
-#include "models/store/store_factory.h"
+#include "models/store/store_model.h"
 #include "models/store/two_phase_commit.h"
 #include "models/systems.h"
 #include "sim/cluster/system_report.h"
@@ -591,19 +591,19 @@ std::optional<std::uint64_t> OrdersWorkload::last_rank() const {
   return own_customer_ ? DerivedWorkload::last_rank() : std::nullopt;
 }
 
-class OrdersFactory final : public StoreFactory {
+class OrdersModel final : public StoreModel, public WorkloadMapping {
  public:
-  using StoreFactory::StoreFactory;
+  using StoreModel::StoreModel;
 
-  void describe(Fields& settings, const ClusterConfig& cluster) override {
-    StoreFactory::describe(settings, cluster);
+  void describe_store(Fields& settings, const ClusterConfig& cluster) override {
+    StoreModel::describe_store(settings, cluster);
     reject_per_key_settings(settings, "orders", "orders", {.capacity = true});
   }
-  void describe_own(Fields& system_settings) override { system_settings.add(config_); }
+  void describe_section(Fields& settings, const ClusterConfig& /*cluster*/) override { settings.add(config_); }
   /// Every table is charged for every write, so the primary table (0) stands for all of them.
   CapacityUse capacity_use(std::size_t operation, const Workload& workload) const override {
-    CapacityUse use = StoreFactory::capacity_use(operation, workload);
-    const std::string_view name = system_operations_[operation].name;
+    CapacityUse use = StoreModel::capacity_use(operation, workload);
+    const std::string_view name = operations()[operation].name;
     OrdersBy by = OrdersBy::order;
     if (name == "list") by = OrdersBy::customer;
     if (name == "range" || name == "batch") by = OrdersBy::time;
@@ -615,10 +615,10 @@ class OrdersFactory final : public StoreFactory {
                           (name == "place" || name == "list");
     return use;
   }
-  std::vector<CandidateChange> own_remedies(const ClusterConfig& cluster) const override {
+  std::vector<CandidateChange> section_changes(const ClusterConfig& cluster) const override {
     return OrdersConfig::candidate_mitigations(cluster);
   }
-  std::unique_ptr<Workload> workload(std::unique_ptr<Workload> base_workload,
+  std::unique_ptr<Workload> map_workload(std::unique_ptr<Workload> base_workload,
                                      const WorkloadInput& input) const override {
     return std::make_unique<OrdersWorkload>(std::move(base_workload), input, config_);
   }
@@ -638,9 +638,9 @@ class OrdersFactory final : public StoreFactory {
     if (has_faults) rules.needs_all = "a fault may affect any order (/events, /faults)";
     return rules;
   }
-  std::vector<std::string> objections(const ClusterConfig& cluster) const override {
-    std::vector<std::string> all = StoreFactory::objections(cluster);
-    std::ranges::move(config_.cluster_compatibility_errors(cluster), std::back_inserter(all));
+  std::vector<Problem> validate(const ClusterConfig& cluster) const override {
+    std::vector<Problem> all = StoreModel::validate(cluster);
+    std::ranges::move(parse_validation_errors(config_.cluster_compatibility_errors(cluster)), std::back_inserter(all));
     return all;
   }
 
@@ -653,7 +653,7 @@ class OrdersFactory final : public StoreFactory {
                                    config_.split.customers, workload.key_count()),
                        "at most as many");
     }
-    SystemSize all = StoreFactory::size(cluster, workload, duration);
+    SystemSize all = StoreModel::size(cluster, workload, duration);
     const double tables = config_.table_count();
     all.partitions *= tables;
     all.keys_looked_up *= tables;
@@ -679,7 +679,7 @@ const SystemKind orders{
         "Kleppmann, Designing data-intensive applications, O'Reilly 2017, chapter 6; Gray, Notes "
         "on data base operating systems, 1978",
     .operations = kOrdersOperations,
-    .make = &StoreFactory::make<OrdersFactory>,
+    .make = &make_system_model<OrdersModel>,
     .example = R"({
   "name": "my_orders",
   "system": "orders",

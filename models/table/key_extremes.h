@@ -2,7 +2,7 @@
 
 #include <span>
 
-#include "models/store/store_factory.h"
+#include "models/store/store_model.h"
 #include "models/table/table_plan.h"
 
 namespace shardsim {

@@ -1,4 +1,4 @@
-// The table system's factory and registry entry.
+// The table system's model and registry entry.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "models/store/store_factory.h"
+#include "models/store/store_model.h"
 #include "models/systems.h"
 #include "models/table/key_extremes.h"
 #include "models/table/plan_description.h"
@@ -24,36 +24,32 @@ namespace shardsim {
 
 namespace {
 
-/// The factory for a single table.
-class ShardedTableFactory : public StoreFactory {
+/// The model of a single table.
+class ShardedTableModel : public StoreModel, public WorkloadMapping {
  public:
-  explicit ShardedTableFactory(std::span<const PlacementStrategy* const> placements)
-      : StoreFactory(placements) {
+  explicit ShardedTableModel(const SystemContext& context) : StoreModel(context) {
     declare_operation_per_query();
   }
 
-  void set_cluster(const ClusterConfig& cluster) override {
+  void describe_section(Fields& settings, const ClusterConfig& /*cluster*/) override {
+    settings.add(config_);
+    if (settings.sets("queries")) declare_operation_per_query();
+  }
+  void describe_store(Fields& settings, const ClusterConfig& cluster) override {
+    StoreModel::describe_store(settings, cluster);
     nodes_ = cluster.nodes;
     product_ = cluster.product;
-  }
-  void describe_own(Fields& system_settings) override {
-    system_settings.add(config_);
-    if (system_settings.sets("queries")) declare_operation_per_query();
-  }
-  void describe(Fields& settings, const ClusterConfig& cluster) override {
-    StoreFactory::describe(settings, cluster);
     check_store_settings(settings);
   }
-  void set_operations([[maybe_unused]] std::span<const Operation> operations) override {}
   std::span<const Operation> configured_operations() const override { return operations_; }
-  std::span<const std::string> table_column_names() const override { return config_.column_names; }
+  std::span<const std::string> column_names() const override { return config_.column_names; }
   void report_unused_workload_settings(Objections& workload) const override {
     workload.without_effect("keys", "the table has its own rows and columns (/table)");
     workload.without_effect("value_size", "the table has its own row size (/table/row_size)");
     workload.without_effect("scan_length", "each query has its own row count (/table/queries)");
   }
 
-  std::unique_ptr<Workload> workload(std::unique_ptr<Workload> base_workload,
+  std::unique_ptr<Workload> map_workload(std::unique_ptr<Workload> base_workload,
                                      const WorkloadInput& input) const override {
     return std::make_unique<TableWorkload>(std::move(base_workload), input, config_,
                                            store_.replication.replicas, table_placement(nodes_));
@@ -62,33 +58,36 @@ class ShardedTableFactory : public StoreFactory {
     return std::make_unique<ShardedTable>(store_, operations_, input);
   }
 
-  std::vector<std::string> objections(const ClusterConfig& cluster) const override {
-    std::vector<std::string> all = StoreFactory::objections(cluster);
-    std::ranges::move(product_key_objections(config_, *cluster.product, has_range_placement()),
+  std::vector<Problem> validate(const ClusterConfig& cluster) const override {
+    std::vector<Problem> all = StoreModel::validate(cluster);
+    std::ranges::move(parse_validation_errors(
+                          product_key_objections(config_, *cluster.product, has_range_placement())),
                       std::back_inserter(all));
     if (!config_.pin.on) return all;
     const std::uint32_t replicas = store_.replication.replicas;
     const std::uint32_t dedicated = config_.pin.values * std::max(config_.pin.nodes, replicas);
     if (config_.pin.nodes > 0 && config_.pin.nodes < replicas) {
       all.push_back(
-          fmt::format("/table/pin/nodes: {} is less than the replication factor "
-                      "(/store/replication/replicas); at least {}",
-                      config_.pin.nodes, replicas));
+          {.setting = "/table/pin/nodes",
+           .what = fmt::format("{} is less than the replication factor (/store/replication/replicas)",
+                               config_.pin.nodes),
+           .instead = fmt::format("at least {}", replicas)});
     } else if (config_.pin.nodes % nodes_per_shard() != 0) {
-      all.push_back(fmt::format(
-          "/table/pin/nodes: {} nodes are not a whole number of shards; a multiple of {}",
-          config_.pin.nodes, nodes_per_shard()));
-    } else if (dedicated + replicas > cluster.nodes) {
       all.push_back(
-          fmt::format("/table/pin: {} dedicated nodes and {} for the other rows need {} "
-                      "nodes, but there are {} (/cluster/nodes)",
-                      dedicated, replicas, dedicated + replicas, cluster.nodes));
+          {.setting = "/table/pin/nodes",
+           .what = fmt::format("{} nodes are not a whole number of shards", config_.pin.nodes),
+           .instead = fmt::format("a multiple of {}", nodes_per_shard())});
+    } else if (dedicated + replicas > cluster.nodes) {
+      all.push_back({.setting = "/table/pin",
+                     .what = fmt::format("{} dedicated nodes and {} for the other rows need {} "
+                                         "nodes, but there are {} (/cluster/nodes)",
+                                         dedicated, replicas, dedicated + replicas, cluster.nodes)});
     }
     return all;
   }
   std::vector<Problem> warnings(const Workload& workload, Duration duration,
-                                bool data_moves) const override {
-    std::vector<Problem> all = StoreFactory::warnings(workload, duration, data_moves);
+                                bool migrates_data) const override {
+    std::vector<Problem> all = StoreModel::warnings(workload, duration, migrates_data);
     const std::vector<double> shares = workload.operation_shares();
     bool has_inserts = false;
     for (std::size_t op = 0; op < shares.size(); ++op) {
@@ -126,7 +125,7 @@ class ShardedTableFactory : public StoreFactory {
   }
   SystemSize size(const ClusterConfig& cluster, const Workload& workload,
                   Duration duration) const override {
-    SystemSize all = StoreFactory::size(cluster, workload, duration);
+    SystemSize all = StoreModel::size(cluster, workload, duration);
     const auto tables = static_cast<double>(config_.partition_keys().size());
     all.partitions *= tables;
     all.keys_looked_up *= tables;
@@ -137,7 +136,7 @@ class ShardedTableFactory : public StoreFactory {
 
  protected:
   CapacityUse capacity_use(std::size_t operation, const Workload& workload) const override {
-    CapacityUse use = StoreFactory::capacity_use(operation, workload);
+    CapacityUse use = StoreModel::capacity_use(operation, workload);
     use.read_table = table_plan_of(workload).query_plan(operation).layout;
     use.accesses = std::max(config_.queries[operation].written_rows(), 1u);
     use.by_workload_key = false;
@@ -147,16 +146,15 @@ class ShardedTableFactory : public StoreFactory {
       const Workload& workload) const override {
     return table_key_extremes(table_plan_of(workload), workload.operation_shares());
   }
-  std::vector<CandidateChange> own_remedies(const ClusterConfig& cluster) const override {
+  std::vector<CandidateChange> section_changes(const ClusterConfig& cluster) const override {
     return shard_key_candidates(
         TablePlan{config_, store_.replication.replicas, 0, table_placement(cluster.nodes)},
         table_deployment_for_node_count(cluster.nodes));
   }
+  std::span<const Operation> operations() const override { return operations_; }
 
-  void declare_operations(std::vector<Operation> operations) {
-    operations_ = std::move(operations);
-    system_operations_ = operations_;
-  }
+  void declare_operations(std::vector<Operation> declared) { operations_ = std::move(declared); }
+  std::uint32_t nodes_per_shard() const { return store_.replication.nodes_per_shard(); }
   std::uint32_t configured_nodes() const { return nodes_; }
   const DatabaseProduct& product() const { return *product_; }
 
@@ -197,7 +195,6 @@ class ShardedTableFactory : public StoreFactory {
                              false,
                              query.update});
     }
-    system_operations_ = operations_;
   }
 
   void check_store_settings(Fields& settings) const {
@@ -233,23 +230,23 @@ class ShardedTableFactory : public StoreFactory {
 };
 
 /// Adds the settings for several tables. A config without them has a single table.
-class ShardedSchemaFactory final : public ShardedTableFactory, public ShardingPlanner {
+class ShardedSchemaModel final : public ShardedTableModel, public ShardingPlanner {
  public:
-  using ShardedTableFactory::ShardedTableFactory;
+  using ShardedTableModel::ShardedTableModel;
 
-  void describe_own(Fields& settings) override {
+  void describe_section(Fields& settings, const ClusterConfig& cluster) override {
     const bool is_read_now = settings.sets("tables") || settings.sets("statements");
     const bool has_tables = is_read_now || schema_.has_value();
     settings.only_where(!has_tables, "a single table",
-                        [this](Fields& here) { ShardedTableFactory::describe_own(here); });
+                        [&](Fields& here) { ShardedTableModel::describe_section(here, cluster); });
     settings.only_where(has_tables, "several tables",
                         [this](Fields& here) { schema_config_.describe(here); });
     if (is_read_now && schema_.emplace(schema_config_, settings).is_valid()) {
       declare_operations(operations_of_schema(*schema_));
     }
   }
-  void describe(Fields& settings, const ClusterConfig& cluster) override {
-    ShardedTableFactory::describe(settings, cluster);
+  void describe_store(Fields& settings, const ClusterConfig& cluster) override {
+    ShardedTableModel::describe_store(settings, cluster);
     if (!schema_) return;
     if (store_.mitigations.has_any_mitigation()) {
       settings.objection("mitigations",
@@ -261,7 +258,7 @@ class ShardedSchemaFactory final : public ShardedTableFactory, public ShardingPl
     }
   }
   void report_unused_workload_settings(Objections& workload) const override {
-    if (!schema_) return ShardedTableFactory::report_unused_workload_settings(workload);
+    if (!schema_) return ShardedTableModel::report_unused_workload_settings(workload);
     for (const char* setting : {"keys", "value_size"}) {
       workload.without_effect(setting, "the tables have their own rows (/table/tables)");
     }
@@ -271,32 +268,32 @@ class ShardedSchemaFactory final : public ShardedTableFactory, public ShardingPl
     }
   }
 
-  std::unique_ptr<Workload> workload(std::unique_ptr<Workload> base,
+  std::unique_ptr<Workload> map_workload(std::unique_ptr<Workload> base,
                                      const WorkloadInput& input) const override {
-    if (!schema_) return ShardedTableFactory::workload(std::move(base), input);
+    if (!schema_) return ShardedTableModel::map_workload(std::move(base), input);
     return std::make_unique<SchemaWorkload>(
         std::move(base), input, *schema_, plan_to_run(*schema_),
         std::max(configured_nodes() / store_.replication.replicas, 1u));
   }
   std::unique_ptr<System> build(const SystemInput& input) const override {
-    if (!schema_) return ShardedTableFactory::build(input);
-    return std::make_unique<ShardedSchema>(store_, system_operations_, input);
+    if (!schema_) return ShardedTableModel::build(input);
+    return std::make_unique<ShardedSchema>(store_, operations(), input);
   }
   std::vector<Problem> warnings(const Workload& workload, Duration duration,
-                                bool data_moves) const override {
+                                bool migrates_data) const override {
     // NOLINTNEXTLINE(bugprone-parent-virtual-call): the single table's warnings don't apply
-    return schema_ ? StoreFactory::warnings(workload, duration, data_moves)
-                   : ShardedTableFactory::warnings(workload, duration, data_moves);
+    return schema_ ? StoreModel::warnings(workload, duration, migrates_data)
+                   : ShardedTableModel::warnings(workload, duration, migrates_data);
   }
   SampleRules sample_rules(bool has_faults) const override {
-    if (!schema_) return ShardedTableFactory::sample_rules(has_faults);
+    if (!schema_) return ShardedTableModel::sample_rules(has_faults);
     SampleRules rules = store_time_sampling_rules(has_faults);
     if (has_faults) rules.needs_all = "a fault may affect any transaction (/events, /faults)";
     return rules;
   }
 
   bool has_several_tables() const override { return schema_.has_value(); }
-  PlanSearch search_plans([[maybe_unused]] const ClusterConfig& cluster) const override {
+  PlanSearch search_plans(const ClusterConfig& /*cluster*/) const override {
     if (!schema_ || !schema_->is_valid() || schema_->configured_plan()) return {};
     const PlanTarget target = plan_target();
     PlanSearch search{.rule = plan_search_rule(target)};
@@ -307,24 +304,24 @@ class ShardedSchemaFactory final : public ShardedTableFactory, public ShardingPl
     return search;
   }
   std::optional<ShardingPlan> sharding_plan(
-      [[maybe_unused]] const ClusterConfig& cluster) const override {
+      const ClusterConfig& /*cluster*/) const override {
     if (!schema_ || !schema_->is_valid()) return {};
     return describe_schema_plan(*schema_, plan_to_run(*schema_), plan_target());
   }
 
  protected:
   CapacityUse capacity_use(std::size_t operation, const Workload& workload) const override {
-    return schema_ ? CapacityUse{} : ShardedTableFactory::capacity_use(operation, workload);
+    return schema_ ? CapacityUse{} : ShardedTableModel::capacity_use(operation, workload);
   }
   std::optional<PartitionKeyExtremes> partition_key_extremes(
       const Workload& workload) const override {
-    if (!schema_) return ShardedTableFactory::partition_key_extremes(workload);
+    if (!schema_) return ShardedTableModel::partition_key_extremes(workload);
     const SchemaRows& rows = dynamic_cast<const SchemaWorkload&>(workload).rows();
     return PartitionKeyExtremes{.largest_bytes = rows.largest_partition_bytes(),
                                 .table_bytes = rows.bytes()};
   }
-  std::vector<CandidateChange> own_remedies(const ClusterConfig& cluster) const override {
-    if (!schema_) return ShardedTableFactory::own_remedies(cluster);
+  std::vector<CandidateChange> section_changes(const ClusterConfig& cluster) const override {
+    if (!schema_) return ShardedTableModel::section_changes(cluster);
     std::vector<CandidateChange> changes;
     for (const NamedPlan& found : search_schema_plans(*schema_, plan_target())) {
       if (found.plan == schema_->configured_plan()) continue;
@@ -369,9 +366,6 @@ constexpr std::array<Operation, 2> kDefaultTableQueries{
       Access::write,
       0.5}}};
 
-constexpr std::array<std::string_view, 8> kTableWorkloadSettings{
-    "/table/rows",    "/table/row_size", "/table/history",    "/table/columns",
-    "/table/queries", "/table/tables",   "/table/statements", "/table/transactions"};
 constexpr std::array<std::string_view, 6> kShardKeyMetrics{
     "/metrics/hotspot/carried_per_s",          "/metrics/hotspot/node/max_over_mean",
     "/metrics/hotspot/storage/max_over_mean",  "/metrics/table/largest_partition_bytes",
@@ -390,7 +384,7 @@ const SystemKind table_store{
         "Kleppmann, Designing data-intensive applications, O'Reilly 2017, chapter 6; Pavlo, Curino "
         "and Zdonik, Skew-aware automatic database partitioning, SIGMOD 2012",
     .operations = kDefaultTableQueries,
-    .make = &StoreFactory::make<ShardedSchemaFactory>,
+    .make = &make_system_model<ShardedSchemaModel>,
     .example = R"({
   "name": "my_table",
   "system": "table",
@@ -410,7 +404,6 @@ const SystemKind table_store{
     .describe_metrics = &ShardedTable::describe_blank_metrics,
     .database = "postgresql",
     .shown_metrics = kShardKeyMetrics,
-    .workload_settings = kTableWorkloadSettings,
 };
 
 }  // namespace shardsim

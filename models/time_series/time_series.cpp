@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "models/store/service.h"
-#include "models/store/store_factory.h"
+#include "models/store/store_model.h"
 #include "models/systems.h"
 #include "models/time_series/maintenance.h"
 #include "models/time_series/point_layout.h"
@@ -358,12 +358,12 @@ void TimeSeriesWorkload::set_request_size(OperationId operation, Request& reques
   (this->*TimeSeries::kOperations[operation.index()].drawn)(request);
 }
 
-class TimeSeriesFactory final : public StoreFactory {
+class TimeSeriesModel final : public StoreModel, public WorkloadMapping {
  public:
-  using StoreFactory::StoreFactory;
+  using StoreModel::StoreModel;
 
-  void describe(Fields& settings, const ClusterConfig& cluster) override {
-    StoreFactory::describe(settings, cluster);
+  void describe_store(Fields& settings, const ClusterConfig& cluster) override {
+    StoreModel::describe_store(settings, cluster);
     reject_per_key_settings(settings, "time_series", "points", {.planners = true});
     if (config_.new_windows == NewWindows::hashed) return;
     static constexpr const char* kWhy =
@@ -374,16 +374,16 @@ class TimeSeriesFactory final : public StoreFactory {
           fmt::format("{}, with a fixed number of partitions (/time_series/salts); leave it out",
                       kWhy));
     }
-    if (store_.replication.uses_copysets() || nodes_per_shard() > 1) {
+    if (store_.replication.uses_copysets() || store_.replication.nodes_per_shard() > 1) {
       settings.objection("replication/replica_sets", fmt::format("{}; \"any\"", kWhy));
     }
   }
-  void describe_own(Fields& system_settings) override { system_settings.add(config_); }
-  std::vector<CandidateChange> own_remedies(
-      [[maybe_unused]] const ClusterConfig& cluster) const override {
+  void describe_section(Fields& settings, const ClusterConfig& /*cluster*/) override { settings.add(config_); }
+  std::vector<CandidateChange> section_changes(
+      const ClusterConfig& /*cluster*/) const override {
     return TimeSeriesConfig::candidate_mitigations();
   }
-  std::unique_ptr<Workload> workload(std::unique_ptr<Workload> base_workload,
+  std::unique_ptr<Workload> map_workload(std::unique_ptr<Workload> base_workload,
                                      const WorkloadInput& input) const override {
     return std::make_unique<TimeSeriesWorkload>(std::move(base_workload), input, config_);
   }
@@ -405,9 +405,9 @@ class TimeSeriesFactory final : public StoreFactory {
     return rules;
   }
   std::vector<Problem> warnings(const Workload& workload, Duration duration,
-                                bool run_migrates_data) const override {
-    std::vector<Problem> all = StoreFactory::warnings(workload, duration, run_migrates_data);
-    for (Problem& p : config_.warnings(workload, duration, run_migrates_data))
+                                bool migrates_data) const override {
+    std::vector<Problem> all = StoreModel::warnings(workload, duration, migrates_data);
+    for (Problem& p : config_.warnings(workload, duration, migrates_data))
       all.push_back(std::move(p));
     return all;
   }
@@ -433,8 +433,6 @@ class TimeSeriesFactory final : public StoreFactory {
 
 }  // namespace
 
-constexpr std::array<std::string_view, 1> kTimeSeriesWorkloadSettings{"/time_series/late_share"};
-
 const SystemKind time_series{
     .name = "time_series",
     .summary = "Time-series database, partitioned by device, by time window, or by both",
@@ -447,7 +445,7 @@ const SystemKind time_series{
         "Pelkonen et al., Gorilla: a fast, scalable, in-memory time series database, VLDB 2015; "
         "the key designs of OpenTSDB, TimescaleDB and Mimir",
     .operations = kTimeSeriesOperations,
-    .make = &StoreFactory::make<TimeSeriesFactory>,
+    .make = &make_system_model<TimeSeriesModel>,
     .example = R"({
   "name": "my_metrics",
   "system": "time_series",
@@ -464,7 +462,6 @@ const SystemKind time_series{
                .about = "measurement reading metric telemetry temperature humidity voltage",
                .compare =
                    R"({ "/time_series/partition_by": ["device", "window", "device_and_window"] })"},
-    .database = "prometheus",
-    .workload_settings = kTimeSeriesWorkloadSettings};
+    .database = "prometheus"};
 
 }  // namespace shardsim

@@ -99,7 +99,7 @@ struct TimeSeriesConfig {
   /// Reports contradictory settings and settings without effect.
   void check(Objections& problems) const;
   /// Warns about settings that make the simulated cost of stored data unrealistic; see
-  /// SystemFactory::warnings().
+  /// SystemModel::warnings().
   std::vector<Problem> warnings(const Workload& workload, Duration duration,
                                 bool run_migrates_data) const;
   /// Candidate mitigations for hot devices and the hot newest window.

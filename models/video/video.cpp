@@ -11,7 +11,7 @@
 #include "models/store/index_writes.h"
 #include "models/store/outbox.h"
 #include "models/store/service.h"
-#include "models/store/store_factory.h"
+#include "models/store/store_model.h"
 #include "models/systems.h"
 #include "models/video/video_indexes.h"
 #include "models/video/video_stream.h"
@@ -453,16 +453,15 @@ constexpr OperationOf<VideoService, void (VideoStream::*)(Request&) const>
 };
 constexpr auto kVideoOperations = operation_descriptors_of(VideoService::kOperations);
 
-class VideoFactory final : public StoreFactory {
+class VideoModel final : public StoreModel, public WorkloadMapping {
  public:
-  using StoreFactory::StoreFactory;
+  using StoreModel::StoreModel;
 
-  void describe(Fields& settings, const ClusterConfig& cluster) override {
-    StoreFactory::describe(settings, cluster);
+  void describe_store(Fields& settings, const ClusterConfig& cluster) override {
+    StoreModel::describe_store(settings, cluster);
     reject_per_key_settings(settings, "video", "videos", {.capacity = true});
   }
-  void describe_own(Fields& system_settings) override { system_settings.add(config_); }
-  void set_base_folder(const std::string& folder) override { folder_ = folder; }
+  void describe_section(Fields& settings, const ClusterConfig& /*cluster*/) override { settings.add(config_); }
   std::string content_hash() const override {
     return config_.catalogue.on ? hash_of_file(catalog_file_path(), config_.catalogue.file)
                                 : std::string{};
@@ -470,7 +469,7 @@ class VideoFactory final : public StoreFactory {
   /// The table capacity that an operation consumes. Table numbers: 0 for videos, 1 for view
   /// counters, and one per list. A list counts as one small read.
   CapacityUse capacity_use(std::size_t operation, const Workload& workload) const override {
-    const Operation& op = system_operations_[operation];
+    const Operation& op = operations()[operation];
     if (op.name == "view") {
       return {.size = config_.view_batch == Duration{0} ? VideoConfig::kCounter : Bytes{},
               .write_table = 1,
@@ -478,15 +477,15 @@ class VideoFactory final : public StoreFactory {
     }
     if (op.access == Access::scan)
       return {.size = VideoConfig::kEntry, .read_table = 2 + operation};
-    CapacityUse use = StoreFactory::capacity_use(operation, workload);
+    CapacityUse use = StoreModel::capacity_use(operation, workload);
     use.by_workload_key = use.by_workload_key && config_.partition_by == VideosBy::video;
     return use;
   }
-  std::vector<CandidateChange> own_remedies(
-      [[maybe_unused]] const ClusterConfig& cluster) const override {
+  std::vector<CandidateChange> section_changes(
+      const ClusterConfig& /*cluster*/) const override {
     return VideoConfig::candidate_mitigations();
   }
-  std::unique_ptr<Workload> workload(std::unique_ptr<Workload> base_workload,
+  std::unique_ptr<Workload> map_workload(std::unique_ptr<Workload> base_workload,
                                      const WorkloadInput& input) const override {
     std::optional<VideoList> list;
     if (config_.catalogue.on) list = read_catalog_file(*base_workload, input.hash_of_name);
@@ -510,7 +509,7 @@ class VideoFactory final : public StoreFactory {
 
   SystemSize size(const ClusterConfig& cluster, const Workload& workload,
                   Duration duration) const override {
-    SystemSize all = StoreFactory::size(cluster, workload, duration);
+    SystemSize all = StoreModel::size(cluster, workload, duration);
     double tables = 2;  // videos and view counters
     for (const VideosBy by : VideoConfig::kOrders) tables += config_.has_index_table(by) ? 1 : 0;
     all.partitions *= tables;
@@ -522,15 +521,14 @@ class VideoFactory final : public StoreFactory {
 
  private:
   std::string catalog_file_path() const {
-    return resolve_data_file_path(folder_, config_.catalogue.file);
+    return resolve_data_file_path(context_.base_folder, config_.catalogue.file);
   }
   VideoList read_catalog_file(const Workload& base_workload, NameHash hash_of_name) const;
 
   VideoConfig config_;
-  std::string folder_;
 };
 
-VideoList VideoFactory::read_catalog_file(const Workload& base_workload,
+VideoList VideoModel::read_catalog_file(const Workload& base_workload,
                                           NameHash hash_of_name) const {
   try {
     VideoList list{catalog_file_path(), config_.catalogue, hash_of_name};
@@ -565,7 +563,7 @@ const SystemKind video_store{
         "of "
         "Elasticsearch, DynamoDB and Vitess",
     .operations = kVideoOperations,
-    .make = &StoreFactory::make<VideoFactory>,
+    .make = &make_system_model<VideoModel>,
     .example = R"({
   "name": "my_videos",
   "system": "video",

@@ -91,7 +91,7 @@ struct PlanSearch {
   std::string rule{};  ///< how the plans were chosen, in one or two sentences
 };
 
-/// An optional second base class of a SystemFactory, for configs with several tables.
+/// An optional base class of a SystemModel, for configs with several tables.
 class ShardingPlanner {
  public:
   virtual ~ShardingPlanner() = default;

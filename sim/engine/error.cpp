@@ -40,6 +40,12 @@ Problem parse_validation_error(std::string_view error_text) {
           .what = std::string{error_text.substr(end + 2)}};
 }
 
+std::vector<Problem> parse_validation_errors(const std::vector<std::string>& error_texts) {
+  std::vector<Problem> errors;
+  for (const std::string& text : error_texts) errors.push_back(parse_validation_error(text));
+  return errors;
+}
+
 std::vector<std::string> problem_messages(const std::vector<Problem>& problems) {
   std::vector<std::string> texts;
   for (const Problem& p : problems) texts.push_back(p.text());

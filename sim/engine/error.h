@@ -56,6 +56,7 @@ struct Problem {
 /// Parses a validation error of a system or study, which their interfaces return as a string of the
 /// form "/store/…: problem". No other code parses these strings.
 Problem parse_validation_error(std::string_view error_text);
+std::vector<Problem> parse_validation_errors(const std::vector<std::string>& error_texts);
 
 std::vector<std::string> problem_messages(const std::vector<Problem>& problems);
 

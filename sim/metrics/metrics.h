@@ -88,7 +88,7 @@ struct MetricsInput {
   /// Emits the system-specific metrics; may be empty.
   std::function<void(MetricSink&)> describe_own{};
   ContentionInput contention{};
-  std::vector<LimitUse> limits{};  ///< see SystemFactory::limit_usage()
+  std::vector<LimitUse> limits{};  ///< see RunEstimates::limit_usage()
 };
 
 }  // namespace shardsim

@@ -42,7 +42,7 @@ struct LoadCheckInput {
   /// The mean CPU utilization that the rate needs. A dedicated replica set is represented by its
   /// most loaded node.
   double mean_cpu_utilization() const {
-    const std::uint32_t per_shard = e.system_factory().nodes_per_shard();
+    const std::uint32_t per_shard = e.system_properties().nodes_per_shard;
     const double rate = mean_request_rate();
     if (per_shard == 1) return rate * pilot.servers.mean_busy_ns_per_request() * 1e-9;
     double sum = 0;
@@ -55,7 +55,7 @@ struct LoadCheckInput {
     return sum * per_shard / e.cluster.nodes;
   }
   double replica_count_of_hottest_key() const {
-    return std::min<double>(e.system_factory().copies_of_key(hottest_key_share()), e.cluster.nodes);
+    return std::min<double>(e.system_properties().replicas * e.system_part<RunEstimates>().hot_key_spread(hottest_key_share()), e.cluster.nodes);
   }
 };
 
@@ -122,7 +122,7 @@ void check_node_utilization(const LoadCheckInput& input, std::vector<Problem>& p
         "more bandwidth"));
   }
   const double mean = input.mean_cpu_utilization();
-  const bool by_shard = input.e.system_factory().nodes_per_shard() > 1;
+  const bool by_shard = input.e.system_properties().nodes_per_shard > 1;
   const double peak = busy(t.servers);
   if (mean >= 1) {
     problems.push_back(load_warning(
@@ -232,7 +232,7 @@ Time end_of_slowdown(const Scenario& scenario, const EventConfig& slow_event, st
 
 /// The mechanism by which requests can avoid a slow node; null if there is none.
 const char* slow_node_mitigation_name(const LoadCheckInput& input) {
-  if (input.e.system_factory().replicas() < 2 || input.e.cluster.nodes < 2) return nullptr;
+  if (input.e.system_properties().replicas < 2 || input.e.cluster.nodes < 2) return nullptr;
   if (input.pilot.load_aware_routing) return "load-aware replica choice";
   if (!input.e.clients.hedge.on) return nullptr;
   const std::vector<double> shares = input.workload.operation_shares();
@@ -272,7 +272,7 @@ void check_slow_nodes(const LoadCheckInput& input, const std::vector<RatePeriod>
                           fmt::format("{}, but requests may avoid it by {}", what, bypass)});
       continue;
     }
-    const bool replicated = input.e.system_factory().replicas() > 1;
+    const bool replicated = input.e.system_properties().replicas > 1;
     problems.push_back(
         load_warning(setting, what + ": its queue grows while it is slow",
                      fmt::format("a factor below {:.3g} or a lower request rate{}", 1 / utilization,
@@ -322,7 +322,7 @@ std::optional<Problem> hot_key_imbalance_note(const Scenario& scenario, const Wo
   const double share = p.hottest_key_share();
   const double replicas = p.replica_count_of_hottest_key();
   const double imbalance =
-      scenario.system_factory().nodes_per_shard() == 1
+      scenario.system_properties().nodes_per_shard == 1
           ? pilot.servers.load_imbalance()
           : p.mean_request_rate() / pilot.servers.max_throughput() / p.mean_cpu_utilization();
   if (scenario.cluster.nodes * share <= replicas || !(imbalance >= kImbalanceThreshold)) return {};

@@ -125,7 +125,7 @@ class PilotRun {
                                        : overprovisioned_cluster_config(scenario.cluster)),
         cluster_(simulation_, cluster_config_),
         log_(simulation_, scenario.operations().size()),
-        system_(scenario.system_factory().build(
+        system_(scenario.system_model().build(
             {simulation_, cluster_, workload, scenario.seed, true})),
         clients_(simulation_, *system_, workload, pilot_client_config(scenario.clients, timeout),
                  scenario.seed, log_) {}
@@ -133,7 +133,7 @@ class PilotRun {
   /// Runs the pilot; stops early if the full run clearly needs fewer than `event_threshold` events.
   Pilot run(double event_threshold, PilotGoal goal = PilotGoal::predict_load) {
     const Time end = kStart + scenario_.duration;
-    const SampleRules rules = scenario_.system_factory().sample_rules(false);
+    const SampleRules rules = scenario_.system_part<RunEstimates>().sample_rules(false);
     const Duration min_duration =
         std::max({rules.needs_all.empty() ? kMinPilotDuration : kMinAdaptivePilotDuration,
                   rules.effects_last, 2 * rules.rhythm});

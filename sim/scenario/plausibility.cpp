@@ -40,12 +40,12 @@ Problem make_plausibility_warning(std::string setting, std::string message,
 
 void check_replication_factor(const PlausibilityInput& input, std::vector<Problem>& problems) {
   const Scenario& e = input.e;
-  if (e.system_factory().replicas() <= e.cluster.nodes) return;
+  if (e.system_properties().replicas <= e.cluster.nodes) return;
   problems.push_back(
       make_plausibility_warning("/store/replication/replicas",
                                 fmt::format("replication factor {} exceeds the number of nodes "
                                             "(/cluster/nodes): each record has only {}",
-                                            e.system_factory().replicas(), e.cluster.nodes),
+                                            e.system_properties().replicas, e.cluster.nodes),
                                 fmt::format("at most {}", e.cluster.nodes)));
 }
 
@@ -87,7 +87,7 @@ void check_percentile_sample_size(const PlausibilityInput& input, std::vector<Pr
   const double rate = input.workload.mean_rate().per_second;
   if (!(rate > 0)) return;
   // An application always has rare statements, and its plans are compared over all calls.
-  const auto* planner = dynamic_cast<const ShardingPlanner*>(&input.e.system_factory());
+  const auto* planner = dynamic_cast<const ShardingPlanner*>(&input.e.system_model());
   const bool is_schema = planner != nullptr && planner->has_several_tables();
   const std::vector<double> shares =
       is_schema ? std::vector<double>{1} : input.workload.operation_shares();
@@ -213,10 +213,10 @@ void add_system_warnings(const PlausibilityInput& input, std::vector<Problem>& p
                             return c.add_nodes || !c.remove.empty();
                           });
   for (Problem& w :
-       input.e.system_factory().warnings(input.workload, input.e.duration, data_moves)) {
+       input.e.system_model().warnings(input.workload, input.e.duration, data_moves)) {
     problems.push_back(std::move(w));
   }
-  if (const ListedTopology* listed = input.e.system_factory().listed_topology()) {
+  if (const ListedTopology* listed = input.e.system_part<InputFiles>().listed_topology()) {
     if (auto warning = listed->check_faults_use_listed_domains(input.e.cluster.topology,
                                                                input.e.events, input.e.faults)) {
       problems.push_back(*std::move(warning));

@@ -61,7 +61,7 @@ class ScenarioRun {
         cluster_(simulation_, scenario.cluster, scenario.seed),
         workload_(std::move(workload)),
         recorder_(make_recorder_setup()),
-        system_(scenario.system_factory().build(
+        system_(scenario.system_model().build(
             {simulation_, cluster_, *workload_, scenario.seed,
              scenario.has_static_cluster() && options.observer == nullptr})),
         tee_(recorder_, options.observer),
@@ -244,7 +244,7 @@ class ScenarioRun {
     input.bad_rows = workload_->bad_rows();
     input.spread_over = workload_->spread_over();
     input.key_name = [this](const Key& key) { return workload_->name_of(key); };
-    input.limits = scenario_.system_factory().limit_usage(scenario_.cluster, *workload_);
+    input.limits = scenario_.system_part<RunEstimates>().limit_usage(*workload_);
     input.seed = scenario_.seed;
     input.chance = options_.chance;
     if (scenario_.system().describe_metrics != nullptr) {
@@ -358,9 +358,9 @@ std::unique_ptr<Workload> build_scenario_workload(const Scenario& scenario) {
       .duration = scenario.duration,
       .operations = scenario.operations(),
       .zones = scenario.cluster.topology.regions * scenario.cluster.topology.zones,
-      .hash_of_name = scenario.system_factory().placement().hash_of_name,
-      .columns = scenario.system_factory().table_column_names()};
-  return scenario.system_factory().workload(scenario.workload().build(input), input);
+      .hash_of_name = scenario.system_properties().placement->hash_of_name,
+      .columns = scenario.system_part<WorkloadMapping>().column_names()};
+  return scenario.system_part<WorkloadMapping>().map_workload(scenario.workload().build(input), input);
 }
 
 std::vector<NodeProgress> RunProgress::progress_per_node() const {
@@ -405,7 +405,7 @@ std::vector<double> predicted_load_imbalances(Scenario& scenario, std::uint32_t 
     scenario.seed = replication_seed(seed, r);
     const std::unique_ptr<Workload> workload = build_scenario_workload(scenario);
     skews.push_back(
-        scenario.system_factory().foreseen_skew(scenario.cluster, *workload, scenario.seed));
+        scenario.system_part<RunEstimates>().predicted_imbalance(scenario.cluster, *workload, scenario.seed));
     if (!std::isfinite(skews.back())) break;
   }
   scenario.seed = seed;

@@ -95,7 +95,7 @@ std::unique_ptr<Workload> build_scenario_workload(const Scenario& scenario);
 inline constexpr std::uint32_t kSkewPredictions = 200;
 
 /// Predicted load imbalance (max/mean) for the seeds of the first `replications` replications, from
-/// SystemFactory::foreseen_skew(). Empty if the system can't predict it.
+/// RunEstimates::predicted_imbalance(). Empty if the system can't predict it.
 std::vector<double> predicted_load_imbalances(Scenario& scenario, std::uint32_t replications);
 
 /// The seed of a replication. The first replication has the config's own seed. The seeds of the

@@ -114,7 +114,7 @@ RunEstimate estimate_run_cost(const Scenario& scenario, Workload& workload, Pilo
   if (scenario.study() != nullptr) return {};
   RunEstimate r;
   const SystemSize size =
-      scenario.system_factory().size(scenario.cluster, workload, scenario.duration);
+      scenario.system_part<RunEstimates>().size(scenario.cluster, workload, scenario.duration);
   r.memory = startup_memory_uses(scenario, workload, size);
   require_enough_memory(r.memory);
   if (scenario.cluster.nodes <= kMaxPilotNodes && size.partitions <= kMaxPilotPartitions) {
@@ -203,7 +203,7 @@ double run_overhead_s(Scenario scenario, const RunOptions& options) {
 std::string out_of_memory_message(const Scenario& scenario, const Workload& workload) {
   const std::vector<MemoryUse> uses = startup_memory_uses(
       scenario, workload,
-      scenario.system_factory().size(scenario.cluster, workload, scenario.duration));
+      scenario.system_part<RunEstimates>().size(scenario.cluster, workload, scenario.duration));
   const MemoryUse& largest = *std::ranges::max_element(uses, {}, &MemoryUse::bytes);
   // Memory freed by the failed run stays with the process, so used memory counts as available.
   const bool known = largest.bytes > (memory_left_bytes().value_or(0) + memory_used_bytes()) / 2;

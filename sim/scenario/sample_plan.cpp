@@ -221,7 +221,7 @@ void reject_overload_beyond_budget(const Scenario& scenario, const Workload& wor
 SampleRules sample_rules(const Scenario& scenario, const Workload& workload) {
   const bool faults =
       !scenario.faults.empty() || std::ranges::any_of(scenario.events, &may_cause_missed_writes);
-  SampleRules rules = scenario.system_factory().sample_rules(faults);
+  SampleRules rules = scenario.system_part<RunEstimates>().sample_rules(faults);
   const auto also = [&](bool needs_all, std::string_view why) {
     if (needs_all && rules.needs_all.empty()) rules.needs_all = why;
   };

@@ -16,22 +16,23 @@ void MetricsConfig::describe(Fields& f) {
           {Duration{1'000'000}, Duration::max()});
 }
 
-Scenario::Scenario(const Registries& registries) : registries_(&registries) {
+Scenario::Scenario(const Registries& registries)
+    : registries_(&registries),
+      context_(std::make_unique<SystemContext>(SystemContext{
+          .placements = registries.placements, .planner_plugins = registries.planner_plugins})) {
   for (const SystemKind* s : registries.systems) systems_.push_back({s->name, s->summary});
   workload_ = registries.make_workload();
-  create_system_factory();
+  create_system_model();
   for (const StudyKind* s : registries.studies) studies_.push_back({s->name, s->summary});
   if (studies_.empty()) return;
   systems_.push_back(kLab);
   study_ = study_kind().make(registries.placements);
 }
 
-void Scenario::create_system_factory() {
-  store_ = system().make(registries_->placements);
-  store_->set_base_folder(base_folder_);
-  store_operations_ = system().operations;
-  store_->set_operations(store_operations_);
-  store_->set_planner_plugins(registries_->planner_plugins);
+void Scenario::create_system_model() {
+  context_->operations = system().operations;
+  factory_view_.reset();
+  model_ = system().make.create(*context_);
   workload_->set_key_exponent(system().key_exponent);
   cluster.node.apply_database_preset(database_preset_index(system().database));
 }
@@ -45,7 +46,7 @@ void Scenario::describe(Fields& f) {
           "as the rate in an overload test.");
   const std::size_t before = system_;
   f.choice("system", system_, systems_, "The system under study.");
-  if (system_ != before && !is_study()) create_system_factory();
+  if (system_ != before && !is_study()) create_system_model();
   f.field("seed", seed, "Seed for all random draws.");
   f.only_where(!is_study(), registries_->systems.front()->name,
                [this](Fields& inner) { describe_system(inner); });
@@ -70,7 +71,7 @@ Fields::Describe Scenario::all_settings(const Registries& registries) {
         if (!known) operations.push_back(o);
       }
     }
-    blank.store_operations_ = operations;
+    blank.context_->operations = operations;
     f.add(blank);
   };
 }
@@ -79,18 +80,12 @@ void Scenario::describe_system_specific_settings(Fields& f) {
   for (std::size_t i = 0; i < registries_->systems.size(); ++i) {
     const SystemKind& kind = *registries_->systems[i];
     if (!kind.has_settings) continue;
-    const auto describe = [&](SystemFactory& factory) {
-      factory.set_cluster(cluster);
-      f.only_where(i == system_, kind.name, [&](Fields& here) {
-        here.object(kind.name, fmt::format("Settings specific to the system \"{}\".", kind.name),
-                    [&](Fields& own) { factory.describe_own(own); });
-      });
-    };
-    if (i == system_) {
-      describe(*store_);
-    } else {
-      describe(*kind.make(registries_->placements));
-    }
+    const std::unique_ptr<SystemModel> other = i == system_ ? nullptr : kind.make.create(*context_);
+    SystemModel& model = other ? *other : *model_;
+    f.only_where(i == system_, kind.name, [&](Fields& here) {
+      here.object(kind.name, fmt::format("Settings specific to the system \"{}\".", kind.name),
+                  [&](Fields& own) { model.describe_section(own, cluster); });
+    });
   }
 }
 
@@ -101,20 +96,19 @@ void Scenario::describe_study_settings(Fields& f) {
              // If the same study is chosen again, it keeps the values that were read into it.
              if (made_study_ != chosen) study_ = study_kind().make(registries_->placements);
              made_study_ = chosen;
-             study_->set_base_folder(base_folder_);
+             study_->set_base_folder(context_->base_folder);
              return [study = study_.get()](Fields& inner) { study->describe(inner); };
            });
 }
 
 void Scenario::set_base_folder(const std::string& folder) {
-  base_folder_ = folder;
-  store_->set_base_folder(folder);
+  context_->base_folder = folder;
   workload_->set_base_folder(folder);
   if (study_) study_->set_base_folder(folder);
 }
 
 std::string Scenario::content_hash() const {
-  return is_study() ? study_->content_hash() : workload_->content_hash() + store_->content_hash();
+  return is_study() ? study_->content_hash() : workload_->content_hash() + system_part<InputFiles>().content_hash();
 }
 
 void Scenario::describe_product(Fields& f) {
@@ -145,15 +139,16 @@ void Scenario::describe_system(Fields& f) {
   f.field("cluster", cluster, "The nodes, their topology and their network.");
   describe_system_specific_settings(f);
   f.object("store", "The data store: placement, replication and rebalancing.",
-           [this](Fields& inner) { store_->describe(inner, cluster); });
-  if (const ProductBehavior* product = store_->product_in_files())
+           [this](Fields& inner) { model_->describe_store(inner, cluster); });
+  const auto& files = system_part<InputFiles>();
+  if (const ProductBehavior* product = files.listed_product())
     cluster.apply_product_timeouts(*product);
   f.object("workload", "The requests that clients send: operations, keys and arrivals.",
            [this](Fields& inner) {
-             workload_->describe(inner, is_study() ? store_operations_ : operations());
-             store_->report_unused_workload_settings(inner);
+             workload_->describe(inner, is_study() ? context_->operations : operations());
+             system_part<WorkloadMapping>().report_unused_workload_settings(inner);
            });
-  const ListedTopology* const listed = store_->listed_topology();
+  const ListedTopology* const listed = files.listed_topology();
   const TopologyConfig topology =
       listed ? listed->topology_with_listed_domains(cluster.topology) : cluster.topology;
   clients.zones = topology.regions * topology.zones;
@@ -163,7 +158,7 @@ void Scenario::describe_system(Fields& f) {
   }
   f.field("metrics", metrics, "How metrics are recorded.");
   // Node names occur only while a config is parsed; they are resolved to node numbers.
-  const auto node_names = f.sets("events") ? store_->node_names() : std::vector<std::string>{};
+  const auto node_names = f.sets("events") ? files.listed_node_names() : std::vector<std::string>{};
   f.list(
       "events", events.size(), "Scheduled cluster events, such as membership changes and faults.",
       [this](std::size_t n) { events.resize(n); },
@@ -183,14 +178,9 @@ void Scenario::describe_system(Fields& f) {
 
 namespace {
 
-void add_validation_messages_as_errors(const std::vector<std::string>& objections,
-                                       std::vector<Problem>& errors) {
-  for (const std::string& text : objections) errors.push_back(parse_validation_error(text));
-}
-
 /// Adds an error for each configured fault that the system does not model.
 void add_unmodeled_fault_errors(const Scenario& scenario, std::vector<Problem>& errors) {
-  const std::string why{scenario.system_factory().unmodelled().cuts};
+  const std::string why{scenario.system_properties().unsupported_faults.cuts};
   if (why.empty()) return;
   const auto refuse = [&](bool present, std::string_view list, std::size_t i,
                           std::string_view key) {
@@ -208,7 +198,7 @@ void add_unmodeled_fault_errors(const Scenario& scenario, std::vector<Problem>& 
 /// Adds an error for each event that crashes the leader of a system without leaders.
 void add_leaderless_crash_errors(const Scenario& scenario, std::vector<Problem>& errors) {
   for (std::size_t i = 0; i < scenario.events.size(); ++i) {
-    if (!scenario.events[i].crash_leader || scenario.system_factory().has_leaders()) continue;
+    if (!scenario.events[i].crash_leader || scenario.system_properties().has_leaders) continue;
     errors.push_back({.setting = fmt::format("/events/{}/crash_leader", i),
                       .what = "leaderless replication has no leader (/store/replication/scheme)",
                       .instead = R"(name a node, as in "crash": [0])"});
@@ -220,7 +210,7 @@ void add_too_few_nodes_errors(const Scenario& scenario, std::vector<Problem>& er
   std::vector<std::size_t> order(scenario.events.size());
   for (std::size_t i = 0; i < order.size(); ++i) order[i] = i;
   std::ranges::stable_sort(order, {}, [&](std::size_t i) { return scenario.events[i].at; });
-  const std::size_t replicas = scenario.system_factory().replicas();
+  const std::size_t replicas = scenario.system_properties().replicas;
   std::size_t members = scenario.cluster.nodes;
   for (const std::size_t i : order) {
     const std::size_t before = members;
@@ -238,7 +228,7 @@ void add_too_few_nodes_errors(const Scenario& scenario, std::vector<Problem>& er
 
 /// Adds an error for each event that adds or removes part of a dedicated replica set.
 void add_partial_replica_set_errors(const Scenario& scenario, std::vector<Problem>& errors) {
-  const std::uint32_t size = scenario.system_factory().nodes_per_shard();
+  const std::uint32_t size = scenario.system_properties().nodes_per_shard;
   const std::string why =
       fmt::format("a shard is a replica set of {} nodes (/store/replication/replicas)", size);
   for (std::size_t i = 0; i < scenario.events.size(); ++i) {
@@ -292,18 +282,18 @@ double Scenario::simulation_event_budget() const {
 }
 
 std::vector<Problem> Scenario::validation_errors() const {
-  std::vector<Problem> errors;
-  add_validation_messages_as_errors(is_study() ? study_->objections() : store_->objections(cluster),
-                                    errors);
-  if (is_study()) return errors;
+  if (is_study()) return parse_validation_errors(study_->objections());
+  std::vector<Problem> errors = model_->validate(cluster);
   add_partial_replica_set_errors(*this, errors);
   if (errors.empty()) {
     // Check again with the nodes that join later. They belong to no class of nodes, so only the
     // number of nodes without a class grows.
     ClusterConfig grown = cluster;
     for (const EventConfig& e : events) grown.nodes += e.add_nodes.value_or(0);
-    add_validation_messages_as_errors(store_->objections(grown), errors);
-    for (Problem& p : errors) p.what += " (once the nodes that /events adds have joined)";
+    errors = model_->validate(grown);
+    for (Problem& p : errors) {
+      (p.instead.empty() ? p.what : p.instead) += " (once the nodes that /events adds have joined)";
+    }
   }
   add_autoscaling_conflict_errors(*this, errors);
   for (Problem& p : check_faults(cluster, events, faults, duration)) errors.push_back(std::move(p));

@@ -22,7 +22,7 @@ struct MetricsConfig {
   void describe(Fields& f);
 };
 
-/// All settings of one run, with the factories of the chosen system and workload.
+/// All settings of one run, with the chosen system and workload.
 ///
 /// A scenario is the input of the simulation core: describe() declares its settings,
 /// validation_errors() validates them, and run_scenario() (run.h) turns it into metrics. A run
@@ -72,28 +72,34 @@ class Scenario {
   }
   /// Whether no data moves either, so that utilization is proportional to the offered rate.
   bool has_static_cluster_and_placement() const {
-    return has_static_cluster() && !system_factory().has_planner();
+    return has_static_cluster() && !system_properties().has_planner;
   }
   /// Whether the load is also free of bursts, so that max throughput can be extrapolated from the
   /// mean utilization.
   bool has_steady_state() const {
-    return has_static_cluster_and_placement() && !system_factory().has_bursty_background_work();
+    return has_static_cluster_and_placement() && !system_properties().has_bursty_background_work;
   }
 
   /// The study, if the system is "lab", and null otherwise. With a study, system() and
-  /// system_factory() must not be called.
+  /// its model must not be used.
   const Study* study() const { return is_study() ? study_.get() : nullptr; }
   const StudyKind& study_kind() const { return *registries_->studies[chosen_study_]; }
   const SystemKind& system() const { return *registries_->systems[system_]; }
-  const SystemFactory& system_factory() const { return *store_; }
+  const SystemModel& system_model() const { return *model_; }
+  SystemProperties system_properties() const { return model_->properties(); }
+  /// An optional part of the model; see system_parts.h.
+  template <class Part>
+  const Part& system_part() const {
+    return part_of_model<Part>(*model_);
+  }
   const WorkloadFactory& workload() const { return *workload_; }
   WorkloadFactory& workload() { return *workload_; }
   const Registries& registries() const { return *registries_; }
   /// The operations for which there are separate metrics. A study has none.
   std::span<const Operation> operations() const {
     if (is_study()) return {};
-    const std::span<const Operation> configured = store_->configured_operations();
-    return configured.empty() ? store_operations_ : configured;
+    const std::span<const Operation> configured = system_part<WorkloadMapping>().configured_operations();
+    return configured.empty() ? context_->operations : configured;
   }
   /// Sets the config's folder, against which relative paths are resolved.
   void set_base_folder(const std::string& folder);
@@ -107,11 +113,13 @@ class Scenario {
   bool stationary() const { return has_static_cluster_and_placement(); }
   std::vector<Problem> problems() const { return validation_errors(); }
   std::vector<std::string> contradictions() const { return validation_error_messages(); }
-  const SystemFactory& store() const { return system_factory(); }
+  const SystemFactory& store() const { return released_system_factory(); }
+  const SystemFactory& system_factory() const { return released_system_factory(); }
 
  private:
   bool is_study() const { return system_ == registries_->systems.size(); }
-  void create_system_factory();
+  void create_system_model();
+  const SystemFactory& released_system_factory() const;  // in sim/compat
   void describe_product(Fields& f);
   void describe_system(Fields& f);
   void describe_system_specific_settings(Fields& f);
@@ -120,15 +128,14 @@ class Scenario {
   const Registries* registries_;
   std::vector<Option> systems_;
   std::size_t system_{};
-  std::unique_ptr<SystemFactory> store_;
-  /// The operations of the system that store_ builds.
-  std::span<const Operation> store_operations_;
+  std::unique_ptr<SystemContext> context_;  ///< on the heap, since model_ refers to it
+  std::unique_ptr<SystemModel> model_;
+  mutable std::shared_ptr<const SystemFactory> factory_view_;  ///< for released_system_factory()
   std::unique_ptr<WorkloadFactory> workload_;
   std::vector<Option> studies_;
   std::size_t chosen_study_{};
   std::size_t made_study_{};  ///< index of the StudyKind of study_
   std::unique_ptr<Study> study_;
-  std::string base_folder_{};
 };
 
 }  // namespace shardsim

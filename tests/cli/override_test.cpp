@@ -35,7 +35,7 @@ std::string points_of(const ConfigFile& c) {
   std::string all;
   for (std::size_t i = 0; i < c.points.size(); ++i) {
     const Scenario e = c.scenario(i);
-    all += (all.empty() ? "" : ", ") + std::string{e.system_factory().placement().name} + " " +
+    all += (all.empty() ? "" : ", ") + std::string{e.system_properties().placement->name} + " " +
            std::to_string(e.cluster.nodes);
     for (const auto& [pointer, value] : c.points[i].values) {
       if (pointer != "/cluster/nodes") continue;

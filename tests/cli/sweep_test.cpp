@@ -48,7 +48,7 @@ TEST(Sweep, GridIsCartesianProductWithFirstSettingVaryingSlowest) {
             "strategy=\"ring\" nodes=10 r0 | strategy=\"ring\" nodes=20 r0 | "
             "strategy=\"jump\" nodes=10 r0 | strategy=\"jump\" nodes=20 r0");
   EXPECT_EQ(c.scenario(1).cluster.nodes, 20U);
-  EXPECT_EQ(c.scenario(2).system_factory().placement().name, "jump");
+  EXPECT_EQ(c.scenario(2).system_properties().placement->name, "jump");
 }
 
 TEST(Sweep, IndexCsvHasAColumnForEverySettingThatAnySweepPointSets) {
@@ -140,7 +140,7 @@ TEST(Sweep, OverridesWinOverTheFile) {
       {.set = {"cluster.nodes=6", "/store/placement/strategy=jump", "name=\"3\""}, .seed = "9"},
       built_in());
   EXPECT_EQ(c.scenario(0).cluster.nodes, 6U);
-  EXPECT_EQ(c.scenario(0).system_factory().placement().name, "jump");
+  EXPECT_EQ(c.scenario(0).system_properties().placement->name, "jump");
   EXPECT_EQ(c.scenario(0).seed, 9U);
   EXPECT_EQ(c.name, "3");
 }

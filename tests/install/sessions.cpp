@@ -3,8 +3,7 @@
 #include "sessions.h"
 
 #include <models/store/service.h>
-#include <models/store/store_factory.h>
-#include <models/store/table_costs.h>
+#include <models/store/store_model.h>
 
 #include <array>
 
@@ -43,15 +42,6 @@ class Sessions final : public Service {
   Table& sessions_;
 };
 
-// Builds the example service from a config.
-class SessionsFactory final : public StoreFactory {
- public:
-  using StoreFactory::StoreFactory;
-  std::unique_ptr<System> build(const SystemInput& input) const override {
-    return std::make_unique<Sessions>(store_, input);
-  }
-};
-
 }  // namespace
 
 const SystemKind sessions{
@@ -60,6 +50,5 @@ const SystemKind sessions{
     .theory = "Every page reads a session, so the busiest visitor bounds the balance.",
     .source = "this program",
     .operations = kOperations,
-    .make = [](std::span<const PlacementStrategy* const> placements)
-        -> std::unique_ptr<SystemFactory> { return std::make_unique<SessionsFactory>(placements); },
+    .make = &make_store_model<Sessions>,
     .example = R"({ "name": "my_sessions", "system": "sessions", "duration": "10s" })"};

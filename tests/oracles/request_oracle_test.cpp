@@ -48,7 +48,8 @@ class OneNode final : public System {
       : modify_(setup.modify),
         workload_({.seed = 3, .rate = setup.rate}),
         placements_(built_in_placements()),
-        factory_(kv_store.make(placements_)) {
+        context_{.placements = placements_},
+        model_(kv_store.make.create(context_)) {
     ClusterConfig& c = config_;
     c.nodes = 1;
     c.topology = {.regions = 1, .zones = 1, .racks = 1};
@@ -63,9 +64,9 @@ class OneNode final : public System {
     const JsonValue store = parse_json(
         R"({ "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } })", "store");
     EXPECT_TRUE(
-        read_fields(store, "store", [&](Fields& f) { factory_->describe(f, c); }).errors.empty());
+        read_fields(store, "store", [&](Fields& f) { model_->describe_store(f, c); }).errors.empty());
     cluster_ = std::make_unique<Cluster>(simulation_, config_);
-    store_ = factory_->build({simulation_, *cluster_, workload_, 3});
+    store_ = model_->build({simulation_, *cluster_, workload_, 3});
   }
   Simulation& simulation() { return simulation_; }
 
@@ -122,7 +123,8 @@ class OneNode final : public System {
   std::int64_t busy_{};
   UniformWorkload workload_;
   std::vector<const PlacementStrategy*> placements_;
-  std::unique_ptr<SystemFactory> factory_;
+  SystemContext context_;
+  std::unique_ptr<SystemModel> model_;
   ClusterConfig config_;
   Simulation simulation_;
   std::unique_ptr<Cluster> cluster_;

@@ -66,7 +66,7 @@ TEST(ProductFacts, ExplicitSettingsOverrideThemAndSilenceThoseThatNoLongerApply)
            "store": { "placement": "ring", "replication": { "scheme": "leaderless" } } })",
       "c.json", {}, built_in());
   EXPECT_TRUE(leaderless.without_effect.empty());
-  EXPECT_FALSE(leaderless.first->system_factory().has_leaders());
+  EXPECT_FALSE(leaderless.first->system_properties().has_leaders);
   EXPECT_FALSE(leaderless.first->cluster.routers.is_on());
 }
 

@@ -19,8 +19,7 @@ constexpr const char* kEqualTenants = R"({ "system": "table", "duration": "100ms
 
 std::vector<LimitUse> limit_usage_of(const char* config, Settings settings) {
   const Scenario scenario = scenario_of(config, std::move(settings));
-  return scenario.system_factory().limit_usage(scenario.cluster,
-                                               *build_scenario_workload(scenario));
+  return scenario.system_part<RunEstimates>().limit_usage(*build_scenario_workload(scenario));
 }
 
 TEST(PartitionLimit, GuidelineWarnsAboveItselfAndDisqualifiesAboveTenTimes) {

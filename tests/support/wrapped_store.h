@@ -17,39 +17,32 @@ namespace shardsim {
 using WrapSystem = std::unique_ptr<System> (*)(std::unique_ptr<System> store,
                                                const SystemInput& input);
 
-/// A kind of system that builds the original system and wraps it.
-template <WrapSystem wrap>
-class WrappedStoreFactory final : public SystemFactory {
+/// A model that builds the system `which` and wraps it.
+template <WrapSystem wrap, const SystemKind& which>
+class WrappedStoreModel final : public SystemModel, public WorkloadMapping {
  public:
-  explicit WrappedStoreFactory(std::unique_ptr<SystemFactory> store) : store_(std::move(store)) {}
-  void describe(Fields& fields, const ClusterConfig& cluster) override {
-    store_->describe(fields, cluster);
+  explicit WrappedStoreModel(const SystemContext& context) : store_(which.make.create(context)) {}
+  void describe_section(Fields& fields, const ClusterConfig& cluster) override {
+    store_->describe_section(fields, cluster);
   }
-  void describe_own(Fields& fields) override { store_->describe_own(fields); }
-  std::unique_ptr<Workload> workload(std::unique_ptr<Workload> drawn,
-                                     const WorkloadInput& input) const override {
-    return store_->workload(std::move(drawn), input);
+  void describe_store(Fields& fields, const ClusterConfig& cluster) override {
+    store_->describe_store(fields, cluster);
+  }
+  SystemProperties properties() const override { return store_->properties(); }
+  std::vector<Problem> validate(const ClusterConfig& cluster) const override {
+    return store_->validate(cluster);
+  }
+  std::vector<Problem> warnings(const Workload&, Duration, bool) const override { return {}; }
+  std::unique_ptr<Workload> map_workload(std::unique_ptr<Workload> drawn,
+                                         const WorkloadInput& input) const override {
+    return part_of_model<WorkloadMapping>(*store_).map_workload(std::move(drawn), input);
   }
   std::unique_ptr<System> build(const SystemInput& input) const override {
     return wrap(store_->build(input), input);
   }
-  std::vector<std::string> objections(const ClusterConfig& cluster) const override {
-    return store_->objections(cluster);
-  }
-  std::vector<OperationCost> costs(const ClusterConfig& cluster,
-                                   const Workload& workload) const override {
-    return store_->costs(cluster, workload);
-  }
-  SystemSize size(const ClusterConfig& cluster, const Workload& workload,
-                  Duration duration) const override {
-    return store_->size(cluster, workload, duration);
-  }
-  UnmodelledFaults unmodelled() const override { return store_->unmodelled(); }
-  std::size_t replicas() const override { return store_->replicas(); }
-  const PlacementStrategy& placement() const override { return store_->placement(); }
 
  private:
-  std::unique_ptr<SystemFactory> store_;
+  std::unique_ptr<SystemModel> store_;
 };
 
 /// The registries of the simulator, with the wrapped kv_store as the only system.
@@ -57,10 +50,7 @@ template <WrapSystem wrap, const SystemKind& which = kv_store>
 const Registries& with_wrapped_store() {
   static const SystemKind kind = [] {
     SystemKind k = which;
-    k.make =
-        [](std::span<const PlacementStrategy* const> placements) -> std::unique_ptr<SystemFactory> {
-      return std::make_unique<WrappedStoreFactory<wrap>>(which.make(placements));
-    };
+    k.make = &make_system_model<WrappedStoreModel<wrap, which>>;
     return k;
   }();
   static const Registries all = [] {

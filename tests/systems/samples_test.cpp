@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "models/store/service.h"
-#include "models/store/store_factory.h"
+#include "sim/compat/store_factory.h"
 #include "sim/engine/error.h"
 #include "sim/scenario/plausibility.h"
 #include "sim/scenario/run.h"
@@ -347,7 +347,7 @@ TEST(Samples, SampledRunsSupportSystemsWrittenAgainstLegacyApi) {
           "workload": {"arrivals": {"rate": "2k/s"}, "mix": {"get": 1}}})",
       "c.json", {}, registries);
   const Scenario e = config.scenario(0);
-  const SampleRules rules = e.system_factory().sample_rules(true);
+  const SampleRules rules = e.system_part<RunEstimates>().sample_rules(true);
   EXPECT_EQ(rules.needs_all, "faults hurt");
   EXPECT_EQ(rules.effects_last, 200ms);
   EXPECT_EQ(rules.rhythm, 300ms);

@@ -82,7 +82,7 @@ std::string error_of(const std::string& patch) {
 std::string warnings_of(const char* base, const std::string& patch) {
   const Scenario scenario = patched_config(base, patch).scenario(0);
   std::string all;
-  for (const Problem& p : scenario.system_factory().warnings(*build_scenario_workload(scenario),
+  for (const Problem& p : scenario.system_model().warnings(*build_scenario_workload(scenario),
                                                              scenario.duration, false)) {
     all += p.text();
   }
@@ -300,7 +300,7 @@ TEST(TableReplay, LoggedRequestsMapToSameRowByIdAndToSamePartitionByShardKey) {
                                              {1, {"beta", ""}},
                                              {0, {"acme", "3"}}};
   const auto workload =
-      scenario.system_factory().workload(std::make_unique<LoggedCells>(input, lines), input);
+      scenario.system_part<WorkloadMapping>().map_workload(std::make_unique<LoggedCells>(input, lines), input);
   std::vector<Request> r(lines.size());
   for (Request& request : r) workload->next(request);
   EXPECT_EQ(r[1].key, r[0].key) << "the id finds the inserted row";

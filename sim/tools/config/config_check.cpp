@@ -56,7 +56,7 @@ void list_events_skipped_by_check(const Scenario& scenario, std::vector<std::str
   }
   if (!scenario.faults.empty()) append_unique(events, "random faults");
   if (scenario.cluster.autoscaling.on) append_unique(events, "autoscaling");
-  if (scenario.system_factory().has_planner()) append_unique(events, "planners");
+  if (scenario.system_properties().has_planner) append_unique(events, "planners");
 }
 
 std::vector<std::string> describe_what_check_skips(const ConfigFile& config) {

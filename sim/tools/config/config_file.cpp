@@ -87,7 +87,7 @@ ReadScenario read_scenario(const JsonValue& config, const std::string& file,
   std::erase_if(report.without_effect, [](const Problem& p) { return is_product_origin(p.place); });
   // Only the first reading tells which product printed a shard list.
   const ProductBehavior* listed = report.errors.empty() && scenario.study() == nullptr
-                                      ? scenario.system_factory().product_in_files()
+                                      ? scenario.system_part<InputFiles>().listed_product()
                                       : nullptr;
   for (const Database& database : database_presets()) {
     if (&database.behavior != listed) continue;

@@ -246,7 +246,7 @@ void apply_input_file_defaults(JsonValue& point_config, Scenario& scenario,
   try {
     if (value_at(point_config, "/workload/trace") == nullptr) {
       if (value_at(point_config, kKeyCountSetting) != nullptr) return;
-      const std::optional<std::uint64_t> keys = scenario.system_factory().keys_in_files();
+      const std::optional<std::uint64_t> keys = scenario.system_part<InputFiles>().listed_key_count();
       if (!keys) return;
       set_value(changed, kKeyCountSetting, JsonValue::of_number(fmt::format("{}", *keys)));
     } else {

@@ -380,7 +380,7 @@ class BottleneckDiagnoser {
     const double hot_share = by_shard
                                  ? 0.4 * m_[kImbalance] / m_["/metrics/hotspot/serving_nodes/count"]
                                  : 0.4 * load_share_of_hottest("node") *
-                                       static_cast<double>(scenario_.system_factory().replicas());
+                                       static_cast<double>(scenario_.system_properties().replicas);
     const std::string key =
         fmt::format("{} ({} of requests)", m_.text("/metrics/hotspot/key/hottest/0/name"),
                     format_percent(load_share_of_hottest("key")));

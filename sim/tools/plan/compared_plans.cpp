@@ -83,7 +83,7 @@ Json sharding_plan_json(const std::string& name, const ShardingPlan& plan, bool 
 
 std::optional<ShardingPlan> sharding_plan_of(const Scenario& scenario) {
   if (scenario.study() != nullptr) return {};
-  const auto* planner = dynamic_cast<const ShardingPlanner*>(&scenario.system_factory());
+  const auto* planner = dynamic_cast<const ShardingPlanner*>(&scenario.system_model());
   if (planner == nullptr) return {};
   return planner->sharding_plan(scenario.cluster);
 }

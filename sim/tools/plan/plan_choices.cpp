@@ -80,7 +80,7 @@ std::vector<PlanChoice> PlanChoices::search(JsonValue run_config) const {
   const auto [scenario, report] =
       read_scenario(run_config, config_.file, config_.folder, *config_.registries);
   if (!report.errors.empty()) return {};
-  const auto* planner = dynamic_cast<const ShardingPlanner*>(&scenario.system_factory());
+  const auto* planner = dynamic_cast<const ShardingPlanner*>(&scenario.system_model());
   if (planner == nullptr) return {};
   std::vector<PlanChoice> choices;
   for (const CandidateChange& plan : planner->search_plans(scenario.cluster).plans) {

@@ -196,7 +196,7 @@ class ConfigFormatter {
   /// "12 nodes", or "4 shards x 3 nodes".
   std::string describe_nodes() const {
     if (!has_replica_sets()) return format_setting_as_count("/cluster/nodes", "node");
-    const std::uint32_t size = config_.first->system_factory().nodes_per_shard();
+    const std::uint32_t size = config_.first->system_properties().nodes_per_shard;
     const std::uint32_t shards = config_.first->cluster.nodes / size;
     return format_counted_noun(shards, "shard") + " x " + format_counted_noun(size, "node");
   }

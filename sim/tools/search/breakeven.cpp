@@ -129,7 +129,7 @@ class CrossoverSearch {
       for (std::size_t i = 0; i < config.points.size(); ++i) {
         const Scenario design = config.scenario(i);
         if (design.study() == nullptr)
-          step = std::lcm(step, design.system_factory().nodes_per_shard());
+          step = std::lcm(step, design.system_properties().nodes_per_shard);
       }
       return step;
     } catch (const UsageError&) {

@@ -91,7 +91,7 @@ bool changing_setting_moves_all_data(std::string_view setting) {
 }  // namespace
 
 CandidateChange change_of_cluster_size(const Scenario& scenario, double min_nodes) {
-  const std::uint32_t per_shard = scenario.system_factory().nodes_per_shard();
+  const std::uint32_t per_shard = scenario.system_properties().nodes_per_shard;
   const std::uint32_t nodes = round_up_to_whole_shards(min_nodes, per_shard);
   return {format_cluster_size(nodes, per_shard), {{"/cluster/nodes", fmt::format("{}", nodes)}}};
 }
@@ -113,7 +113,7 @@ CandidateChanges::CandidateChanges(const ConfigFile& config, std::vector<Candida
   const std::string unchanged = resolved_config(*config.first);
   all_ = changes_from_sweep(config);
   swept_ = all_.size();
-  for (const auto& more : {std::move(likely), scenario.system_factory().remedies(scenario.cluster),
+  for (const auto& more : {std::move(likely), scenario.system_part<SystemAdvice>().candidate_changes(scenario.cluster),
                            partitioning_changes(scenario, parse_json(unchanged, file_))}) {
     all_.insert(all_.end(), more.begin(), more.end());
   }

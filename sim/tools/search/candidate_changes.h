@@ -60,7 +60,7 @@ std::string csv_change_name(const std::string& name);
 
 /// Changes aimed at the bottleneck of a run of the config's first point, the most promising first.
 /// They follow from the run's metrics, such as which node was slow and why requests failed. Those
-/// that the system itself offers (SystemFactory::remedies()) are not among them.
+/// that the system itself offers (SystemAdvice::candidate_changes()) are not among them.
 std::vector<CandidateChange> likely_mitigations(const ConfigFile& config,
                                                 const Diagnosis& diagnosis,
                                                 const RunMetrics& metrics);

@@ -81,7 +81,7 @@ class CapacitySearch {
       }
       designs_.push_back({i, open_loop,
                           LoadProbe{open_loop, config.file, config.folder, *config.registries},
-                          static_cast<std::uint32_t>(e.system_factory().replicas()), closed_loop});
+                          e.system_properties().replicas, closed_loop});
     }
     const double searches = static_cast<double>(designs_.size()) * options.seeds;
     runner_.plan_runs((searches + (options.explain ? options.seeds + 4 : 0)) * runs_);

@@ -66,7 +66,7 @@ struct SustainedLoad {
   double hot_key_share{};   ///< the hottest key's share of the requests
   double hot_key_excess{};  ///< load imbalance due to the hottest key, spread over its replicas
   MetricValues metrics{};   ///< metrics of the first seed's run at the limit
-  std::uint32_t nodes_per_shard{1};          ///< see SystemFactory::nodes_per_shard()
+  std::uint32_t nodes_per_shard{1};          ///< see SystemProperties
   std::vector<std::string> broken_limits{};  ///< see describe_broken_limits()
 
   double imbalance() const { return hottest_utilisation / live_utilization; }

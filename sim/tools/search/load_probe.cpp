@@ -119,7 +119,7 @@ LoadProbe::LoadProbe(const JsonValue& config, const std::string& file, const std
   steady_ = scenario.has_static_cluster_and_placement();
   topology_ = scenario.cluster.topology;
   resolved_ = parse_json(resolved_config(scenario), file);
-  nodes_per_shard_ = scenario.system_factory().nodes_per_shard();
+  nodes_per_shard_ = scenario.system_properties().nodes_per_shard;
   if (const JsonValue* slots = value_at(resolved_, kSlotsSetting);
       slots != nullptr && slots->is_number())
     max_nodes_ = std::max<double>(nodes_, slots->number() * nodes_per_shard_);

@@ -31,7 +31,7 @@ class LoadProbe {
   /// The estimated rate at which the first resource saturates.
   double estimated_max_throughput() const { return pilot().max_throughput; }
   std::uint32_t nodes() const { return nodes_; }
-  /// Cluster sizes are multiples of this; see SystemFactory::nodes_per_shard().
+  /// Cluster sizes are multiples of this; see SystemProperties.
   std::uint32_t nodes_per_shard() const { return nodes_per_shard_; }
   /// The largest cluster in which each shard has a hash slot; infinite for other placements.
   double max_nodes() const { return max_nodes_; }

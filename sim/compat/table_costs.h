@@ -1,7 +1,7 @@
 #pragma once
 
 #include "models/store/store_config.h"
-#include "sim/cluster/system_kind.h"
+#include "sim/compat/system_factory.h"
 
 namespace shardsim {
 

@@ -1,4 +1,4 @@
-#include "models/store/store_factory.h"
+#include "models/store/store_model.h"
 
 #include <fmt/format.h>
 
@@ -15,7 +15,25 @@
 
 namespace shardsim {
 
-std::string StoreFactory::describe_why_sampling_is_unsafe(bool has_faults) const {
+void StoreModel::describe_store(Fields& settings, const ClusterConfig& cluster) {
+  store_.shards.folder = context_.base_folder;
+  store_.rebalance.set_plugins(context_.planner_plugins);
+  store_.describe(settings, cluster);
+  cluster_nodes_ = cluster.nodes;
+  const bool names_only_database = cluster.node.product != nullptr && cluster.product->is_generic();
+  named_database_ = names_only_database ? &database_presets()[cluster.node.database] : nullptr;
+}
+
+SystemProperties StoreModel::properties() const {
+  return {.placement = &store_.placement_strategy(),
+          .replicas = store_.replication.replicas,
+          .nodes_per_shard = store_.replication.nodes_per_shard(),
+          .has_leaders = !store_.replication.is_leaderless(),
+          .has_planner = store_.rebalance.is_periodic(),
+          .unsupported_faults = store_.unsupported_faults()};
+}
+
+std::string StoreModel::describe_why_sampling_is_unsafe(bool has_faults) const {
   if (!store_.mitigations.max_effect_duration()) {
     return "a hot-key mitigation adapts to every request (/store/mitigations)";
   }
@@ -34,7 +52,7 @@ std::string StoreFactory::describe_why_sampling_is_unsafe(bool has_faults) const
   // skips many of those requests. That matters only if reads can observe the staleness.
   const RepairConfig& repair = replication.repair;
   const bool reads_notice = repair.read_repair || repair.has_anti_entropy ||
-                            replication.read_quorum + replication.write_quorum <= replicas();
+                            replication.read_quorum + replication.write_quorum <= replication.replicas;
   if (has_faults && replication.is_leaderless() && !repair.hinted_handoff && reads_notice) {
     return "later requests repair the writes that a node missed "
            "(/store/replication/hinted_handoff)";
@@ -42,8 +60,8 @@ std::string StoreFactory::describe_why_sampling_is_unsafe(bool has_faults) const
   return {};
 }
 
-CapacityUse StoreFactory::capacity_use(std::size_t operation, const Workload& workload) const {
-  const Operation& op = system_operations_[operation];
+CapacityUse StoreModel::capacity_use(std::size_t operation, const Workload& workload) const {
+  const Operation& op = operations()[operation];
   CapacityUse use{.size = workload.mean_value_size(),
                   .accesses = op.several ? workload.mean_keys() : 1,
                   .by_workload_key = !op.new_key};
@@ -59,9 +77,9 @@ CapacityUse StoreFactory::capacity_use(std::size_t operation, const Workload& wo
   return use;
 }
 
-std::vector<Problem> StoreFactory::warnings(const Workload& workload, Duration duration,
-                                            bool run_migrates_data) const {
-  std::vector<Problem> all = SystemFactory::warnings(workload, duration, run_migrates_data);
+std::vector<Problem> StoreModel::warnings(const Workload& workload, Duration duration,
+                                            bool migrates_data) const {
+  std::vector<Problem> all;
   if (store_.failover_ignores_detector()) {
     const LeaderConfig& leader = store_.replication.leader;
     all.push_back(
@@ -73,21 +91,21 @@ std::vector<Problem> StoreFactory::warnings(const Workload& workload, Duration d
          "/store/replication/failover"});
   }
   std::vector<CapacityUse> uses;
-  for (std::size_t op = 0; op < system_operations_.size(); ++op) {
+  for (std::size_t op = 0; op < operations().size(); ++op) {
     uses.push_back(capacity_use(op, workload));
   }
   std::ranges::move(
-      capacity_warnings(store_.mitigations, workload, system_operations_, uses, duration),
+      capacity_warnings(store_.mitigations, workload, operations(), uses, duration),
       std::back_inserter(all));
   std::ranges::move(limit_warnings(workload), std::back_inserter(all));
   if (named_database_ != nullptr) {
-    std::ranges::move(borrowed_default_warnings(*named_database_, store_, run_migrates_data),
+    std::ranges::move(borrowed_default_warnings(*named_database_, store_, migrates_data),
                       std::back_inserter(all));
   }
   return all;
 }
 
-std::vector<LimitUse> StoreFactory::usage_of_all_limits(const Workload& workload) const {
+std::vector<LimitUse> StoreModel::usage_of_all_limits(const Workload& workload) const {
   if (!store_.limits.has_checked_limit()) return {};
   const std::optional<PartitionKeyExtremes> keys = partition_key_extremes(workload);
   if (!keys) return {};
@@ -98,7 +116,7 @@ std::vector<LimitUse> StoreFactory::usage_of_all_limits(const Workload& workload
       std::min(1.0, static_cast<double>(store_.replication.replicas) / cluster_nodes_));
 }
 
-std::vector<Problem> StoreFactory::limit_warnings(const Workload& workload) const {
+std::vector<Problem> StoreModel::limit_warnings(const Workload& workload) const {
   const std::vector<LimitUse> usage = usage_of_all_limits(workload);
   if (usage.empty() && store_.limits.has_checked_limit() && store_.limits.enforced) {
     return {{Problem::Kind::warning, "/store/limits",
@@ -108,7 +126,7 @@ std::vector<Problem> StoreFactory::limit_warnings(const Workload& workload) cons
   return exceeded_limit_warnings(usage, store_.limits.enforced);
 }
 
-void StoreFactory::reject_per_key_settings(Fields& settings, std::string_view system,
+void StoreModel::reject_per_key_settings(Fields& settings, std::string_view system,
                                            std::string_view records, Allowed allowed) const {
   settings.without_effect(
       "key_scheme",
@@ -137,7 +155,7 @@ void StoreFactory::reject_per_key_settings(Fields& settings, std::string_view sy
   }
 }
 
-std::vector<CandidateChange> StoreFactory::remedies(const ClusterConfig& cluster) const {
+std::vector<CandidateChange> StoreModel::candidate_changes(const ClusterConfig& cluster) const {
   std::vector<CandidateChange> all{
       {"read from a quorum only", {{"/store/replication/read_from", R"("quorum")"}}},
       {"least-loaded replica", {{"/store/replication/replica_choice", R"("least_outstanding")"}}},
@@ -163,7 +181,7 @@ std::vector<CandidateChange> StoreFactory::remedies(const ClusterConfig& cluster
   spread("with 4 salts", "salting", 4);
   // A row lock or a single core saturates long before its node, so more salts can pay off.
   if (cluster.node.contention.kind != Contention::none) spread("with 16 salts", "salting", 16);
-  std::ranges::move(own_remedies(cluster), std::back_inserter(all));
+  std::ranges::move(section_changes(cluster), std::back_inserter(all));
   for (CandidateChange& r : all) {
     const std::string& setting = r.settings.front().first;
     if (setting == "/store/placement" || setting.ends_with("/partition_by")) {

@@ -1,0 +1,111 @@
+#pragma once
+
+#include "models/store/capacity_check.h"
+#include "models/store/store_config.h"
+#include "sim/cluster/system_kind.h"
+
+namespace shardsim {
+
+/// RunEstimates::size() for one table. The memory of a large placement is extrapolated from two
+/// small ones. Throws UsageError if splits would exceed the max partition count.
+SystemSize estimate_store_size(const StoreConfig& store, const ClusterConfig& cluster,
+                               const Workload& workload, Duration duration);
+
+/// RunEstimates::predicted_imbalance() for a table with the workload's keys.
+double estimate_store_imbalance(const StoreConfig& store, const ClusterConfig& cluster,
+                                const Workload& workload, std::uint64_t seed);
+
+/// The base class of all systems on replicated tables. It reads the `store` section; a derived
+/// class builds the system.
+class StoreModel : public SystemModel, public InputFiles, public RunEstimates, public SystemAdvice {
+ public:
+  explicit StoreModel(const SystemContext& context)
+      : context_(context), store_(context.placements) {}
+
+  void describe_store(Fields& settings, const ClusterConfig& cluster) override;
+  SystemProperties properties() const override;
+  std::vector<Problem> validate(const ClusterConfig& cluster) const override {
+    return parse_validation_errors(store_.validation_errors(cluster));
+  }
+  /// Warns if the workload exceeds /store/capacity or /store/limits, and of defaults that belong to
+  /// another product than the named database. An override should include these warnings.
+  std::vector<Problem> warnings(const Workload& workload, Duration duration,
+                                bool migrates_data) const override;
+
+  std::vector<std::string> listed_node_names() const override {
+    const std::shared_ptr<const ShardList> list = store_.initial_shard_list();
+    return list == nullptr ? std::vector<std::string>{} : list->nodes;
+  }
+  const ListedTopology* listed_topology() const override { return store_.listed_topology(); }
+  const ProductBehavior* listed_product() const override { return store_.product_of_shard_list(); }
+
+  /// The size of one table with the workload's keys.
+  SystemSize size(const ClusterConfig& cluster, const Workload& workload,
+                  Duration duration) const override {
+    return estimate_store_size(store_, cluster, workload, duration);
+  }
+  double hot_key_spread(double request_share) const override {
+    return store_.mitigations.estimate_hot_key_spreading(request_share).names;
+  }
+  std::vector<LimitUse> limit_usage(const Workload& workload) const override {
+    return store_.limits.enforced ? usage_of_all_limits(workload) : std::vector<LimitUse>{};
+  }
+  /// The changes for any store (placement, read routing, mitigations), then the system's own.
+  std::vector<CandidateChange> candidate_changes(const ClusterConfig& cluster) const override;
+
+ protected:
+  /// The operations of this config.
+  virtual std::span<const Operation> operations() const { return context_.operations; }
+  /// What /store/limits is checked against; nullopt if the system can't tell.
+  virtual std::optional<PartitionKeyExtremes> partition_key_extremes(
+      const Workload& /*workload*/) const {
+    return {};
+  }
+  /// Candidate changes to the system's own section.
+  virtual std::vector<CandidateChange> section_changes(const ClusterConfig& /*cluster*/) const {
+    return {};
+  }
+  /// How an operation uses provisioned capacity. The default fits a system with one table whose
+  /// partition key is the workload's key.
+  virtual CapacityUse capacity_use(std::size_t operation, const Workload& workload) const;
+  /// When the store lets a long run be simulated in samples; a system adds its own rules.
+  SampleRules store_time_sampling_rules(bool has_faults) const {
+    return {describe_why_sampling_is_unsafe(has_faults),
+            store_.mitigations.max_effect_duration().value_or(Duration{0})};
+  }
+  struct Allowed {
+    bool planners{};
+    bool capacity{};
+  };
+  /// Rejects settings that act on individual keys, for systems whose requests address entities with
+  /// many records. `records` names these, as in "orders". Planners and capacity limits are rejected
+  /// too unless `allowed`.
+  void reject_per_key_settings(Fields& settings, std::string_view system, std::string_view records,
+                               Allowed allowed) const;
+
+  const SystemContext& context_;
+  StoreConfig store_;
+
+ private:
+  std::string describe_why_sampling_is_unsafe(bool has_faults) const;
+  std::vector<LimitUse> usage_of_all_limits(const Workload& workload) const;
+  std::vector<Problem> limit_warnings(const Workload& workload) const;
+
+  std::uint32_t cluster_nodes_{1};
+  const Database* named_database_{};  ///< null unless the config names a database and no product
+};
+
+/// Serves as SystemKind::make for a system without settings of its own, which is constructed from a
+/// StoreConfig and a SystemInput.
+template <class StoreSystem>
+std::unique_ptr<SystemModel> make_store_model(const SystemContext& context) {
+  struct Model final : StoreModel {
+    using StoreModel::StoreModel;
+    std::unique_ptr<System> build(const SystemInput& input) const override {
+      return std::make_unique<StoreSystem>(store_, input);
+    }
+  };
+  return std::make_unique<Model>(context);
+}
+
+}  // namespace shardsim
