@@ -99,6 +99,7 @@ void AnalyticsConfig::describe_aggregation_settings(Fields& settings) {
 }
 
 void AnalyticsConfig::describe_event_settings(Fields& settings) {
+  settings.role(SettingRole::workload, {"late_share", "late_by", "users", "pages"});
   static constexpr std::array<Option, 3> kDistinct{
       {{"none", "distinct users are not counted"},
        {"exact", "each sum carries the exact set of its users"},
@@ -124,6 +125,7 @@ void AnalyticsConfig::describe_event_settings(Fields& settings) {
 }
 
 void AnalyticsConfig::describe_query_settings(Fields& settings) {
+  settings.role(SettingRole::workload, {"dashboard_rows", "range", "range_events", "top_rows", "batch_events", "batch_groups"});
   settings.field("dashboard_rows", dashboard_rows, "Rows that a `dashboard` query reads.",
                  {1, 1'000'000});
   settings.field(

@@ -5,6 +5,7 @@
 namespace shardsim {
 
 void FeedConfig::describe(Fields& settings) {
+  settings.role(SettingRole::workload, {"followers", "graph", "watch"});
   static constexpr std::array<Option, 3> kBy{
       {{"user", "by author"},
        {"tweet", "by the hash of the tweet id"},

@@ -155,6 +155,7 @@ void TablePlanConfig::describe(Fields& settings) {
 }
 
 void SchemaConfig::describe(Fields& settings) {
+  settings.role(SettingRole::workload, {"tables", "statements", "transactions"});
   describe_named(settings, "tables", tables, "",
                  "Several tables. With `statements` and `plan`, they replace the settings of the "
                  "single table.");

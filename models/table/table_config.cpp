@@ -183,6 +183,7 @@ bool TableConfig::has_index(TableIndexKind kind) const {
 }
 
 void TableConfig::describe(Fields& settings) {
+  settings.role(SettingRole::workload, {"rows", "row_size", "history", "columns", "queries"});
   settings.field("rows", rows, "Number of rows when the run begins.", {1, kMaxTableRows});
   settings.field("row_size", row_size, "Size of a row.", {Bytes{1}, Bytes{1'000'000'000}});
   settings.field("history", history, "Age of the oldest row when the run begins.", kTableTimeSpans);

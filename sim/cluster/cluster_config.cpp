@@ -82,6 +82,8 @@ void ServiceConfig::describe(Fields& f) {
 }
 
 void NodeConfig::describe(Fields& f) {
+  f.role(SettingRole::hardware, {"servers", "weight", "database", "service", "wake"});
+  f.role(SettingRole::design, {"queue"});
   f.field("servers", servers, "Cores per node: the number of jobs that it serves concurrently.",
           {1, 4096});
   f.field("queue", queue,
@@ -219,6 +221,8 @@ void ClusterConfig::apply_product_timeouts(const ProductBehavior& behavior) {
 }
 
 void ClusterConfig::describe(Fields& f) {
+  f.role(SettingRole::hardware, {"nodes", "shards", "topology", "classes", "network", "routers"});
+  f.role(SettingRole::design, {"detector", "failure_detection", "heartbeat", "phi", "autoscaling"});
   f.field("nodes", nodes, "Initial number of nodes.", {1, 1'000'000});
   f.field("topology", topology, "Regions, zones and racks of the cluster.");
   const ProductBehavior* const product_before = node.product;

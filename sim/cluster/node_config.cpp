@@ -5,6 +5,7 @@
 namespace shardsim {
 
 void QueueConfig::describe(Fields& f) {
+  f.role(SettingRole::design, {"queue_order", "shedding", "codel_target", "codel_interval"});
   static constexpr std::array<Option, 2> kOrders{
       {{"fifo", "first come, first served"},
        {"priority",
@@ -35,6 +36,7 @@ void QueueConfig::describe(Fields& f) {
 }
 
 void ContentionConfig::describe(Fields& f) {
+  f.role(SettingRole::hardware, {"contention", "lock_hold"});
   static constexpr std::array<Option, 3> kKinds{
       {{"none", "one key can use all cores of its node"},
        {"row_locks", "writes to one record take turns; the lock is held until the commit"},
@@ -58,6 +60,7 @@ constexpr Range<Duration> kNodeIntervalRange{Duration{1'000}, Duration::max()};
 }  // namespace
 
 void PausesConfig::describe(Fields& f) {
+  f.role(SettingRole::hardware, {"pauses"});
   f.optional_object(
       "pauses", on, "Random stop-the-world pauses of all cores, as from garbage collection.",
       [this](Fields& pauses) {
@@ -76,6 +79,7 @@ StorageConfig::StorageConfig()
     : flush(constant_time_distribution(120us)), read(constant_time_distribution(100us)) {}
 
 void StorageConfig::describe(Fields& f) {
+  f.role(SettingRole::hardware, {"log", "memory", "disk", "compaction", "snapshot"});
   f.optional_object(
       "log", has_log,
       "Write-ahead log with group commit: writes are acknowledged once they are flushed.",

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <map>
+#include <mutex>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -10,6 +12,7 @@
 #include "sim/tools/config/config_reader.h"
 #include "sim/tools/config/warnings.h"
 #include "sim/tools/search/candidate_changes.h"
+#include "sim/tools/stats/ranking.h"
 
 namespace shardsim {
 
@@ -33,6 +36,18 @@ std::vector<std::string> ConfigFile::named_metrics() const {
   if (is_seed_count_set_by_ranking() || names.empty())
     names.insert(names.end(), {kP99, kMaxThroughput, kErrorRate, kGoodput});
   return names;
+}
+
+std::vector<std::string_view> workload_setting_pointers(const Registries& registries) {
+  static std::mutex mutex;
+  static std::set<std::string> kept;
+  const SettingRoles roles = Scenario::setting_roles(registries);
+  const std::scoped_lock lock{mutex};
+  std::vector<std::string_view> pointers;
+  for (const auto& [pointer, role] : roles.declared()) {
+    if (role == SettingRole::workload) pointers.emplace_back(*kept.insert(pointer).first);
+  }
+  return pointers;
 }
 
 void pin_product_settings_of_old_result(JsonValue& config) {

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <initializer_list>
 #include <limits>
 #include <map>
 #include <memory>
@@ -50,6 +51,15 @@ struct JsonForm {
   std::string_view range{};          ///< allowed range as text
   /// JSON pointer to the object in `schema` that receives the nested fields.
   std::string_view fields_at{};
+};
+
+/// What a setting stands for, which decides how the points of a sweep are compared.
+enum class SettingRole : std::uint8_t {
+  design,    ///< a choice of the user's: designs are ranked against each other
+  hardware,  ///< ranked separately, unless nothing else varies
+  workload,  ///< the requests and the data; always ranked separately
+  fault,     ///< likewise
+  output,    ///< names the run, or controls how it is recorded
 };
 
 class Fields;
@@ -269,6 +279,10 @@ class Fields : public Objections {
     static_cast<void>(help_text);
     static_cast<void>(inside);
   }
+
+  /// Declares the role of these fields of the current object. Nested fields inherit it unless they
+  /// declare another. A setting without a role counts as a design.
+  virtual void role(SettingRole /*role*/, std::initializer_list<std::string_view> /*field_names*/) {}
 
   /// Whether the config being read sets the field explicitly, so that other defaults can depend on
   /// it. False for visitors that read no config.

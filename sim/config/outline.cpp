@@ -14,7 +14,12 @@ class SettingsTreeBuilder final : public Fields {
  public:
   SettingsTreeBuilder(std::vector<OutlineNode>& nodes, bool all)
       : nodes_(nodes), all_alternatives_(all) {}
+  using Roles = decltype(OutlineNode::roles);
+  const Roles& declared_roles() const { return roles_; }
 
+  void role(SettingRole role, std::initializer_list<std::string_view> field_names) override {
+    for (const std::string_view name : field_names) roles_.emplace_back(name, role);
+  }
   void field(std::string_view setting_name, bool& value, std::string_view help_text) override {
     add_setting_node(setting_name, Kind::boolean, "true or false", help_text).value =
         JsonValue::of_bool(value);
@@ -92,13 +97,13 @@ class SettingsTreeBuilder final : public Fields {
   void object(std::string_view setting_name, std::string_view help_text,
               const Describe& describe) override {
     OutlineNode& n = add_setting_node(setting_name, Kind::object, "object", help_text);
-    build_child_nodes(n.children, describe);
+    n.roles = build_child_nodes(n.children, describe);
   }
   void optional_object(std::string_view setting_name, bool& present, std::string_view help_text,
                        const Describe& describe) override {
     if (!all_alternatives_ && !present) return;
     OutlineNode& n = add_setting_node(setting_name, Kind::object, "object", help_text);
-    build_child_nodes(n.children, describe);
+    n.roles = build_child_nodes(n.children, describe);
   }
   void list(std::string_view setting_name, std::size_t size, std::string_view help_text,
             const std::function<void(std::size_t)>& /*resize*/,
@@ -232,9 +237,10 @@ class SettingsTreeBuilder final : public Fields {
     n.meaning = help_text;
     return n;
   }
-  void build_child_nodes(std::vector<OutlineNode>& nodes, const Describe& describe) {
+  Roles build_child_nodes(std::vector<OutlineNode>& nodes, const Describe& describe) {
     SettingsTreeBuilder inner{nodes, all_alternatives_};
     describe(inner);
+    return std::move(inner.roles_);
   }
   static void set_allowed_values(OutlineNode& setting, std::span<const Option> options) {
     for (const Option& o : options) setting.options.emplace_back(o.name, o.meaning);
@@ -298,12 +304,14 @@ class SettingsTreeBuilder final : public Fields {
 
   std::vector<OutlineNode>& nodes_;
   bool all_alternatives_;
+  Roles roles_;
 };
 
 OutlineNode collect_settings_tree(const Fields::Describe& describe, bool include_unselected) {
   OutlineNode root;
   SettingsTreeBuilder builder{root.children, include_unselected};
   describe(builder);
+  root.roles = builder.declared_roles();
   return root;
 }
 

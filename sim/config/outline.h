@@ -60,6 +60,8 @@ struct OutlineNode {
   std::vector<OutlineNode> children{};
   /// The fields of each alternative, in the order of `options`.
   std::vector<std::vector<OutlineNode>> members{};
+  /// What Fields::role() declared for the fields of an object.
+  std::vector<std::pair<std::string, SettingRole>> roles{};
 };
 
 /// The full tree of settings, including the fields of every alternative. Selects each alternative

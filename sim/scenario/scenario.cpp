@@ -37,7 +37,15 @@ void Scenario::create_system_model() {
   cluster.node.apply_database_preset(database_preset_index(system().database));
 }
 
+void Scenario::declare_section_roles(Fields& f) {
+  f.role(SettingRole::design, {"system", "product", "store", "clients"});
+  f.role(SettingRole::workload, {"workload", "duration", "warmup", "seed", "lab"});
+  f.role(SettingRole::fault, {"events", "faults"});
+  f.role(SettingRole::output, {"name", "question", "accept", "detail", "metrics"});
+}
+
 void Scenario::describe(Fields& f) {
+  declare_section_roles(f);
   f.field("name", name,
           "Name used for result files and tables; defaults to the config file's name.");
   f.field("question", question, "What this experiment answers, in a sentence.");
@@ -76,12 +84,31 @@ Fields::Describe Scenario::all_settings(const Registries& registries) {
   };
 }
 
+SettingRoles Scenario::setting_roles(const Registries& registries) {
+  SettingRoles roles{all_settings(registries)};
+  for (const SystemKind* kind : registries.systems) {
+    for (const std::string_view setting : kind->workload_settings)
+      roles.declare(std::string{setting}, SettingRole::workload);
+  }
+  return roles;
+}
+
+const SettingRoles& Scenario::common_setting_roles() {
+  static const SettingRoles roles{[](Fields& f) {
+    declare_section_roles(f);
+    ClusterConfig blank;
+    f.field("cluster", blank, "");
+  }};
+  return roles;
+}
+
 void Scenario::describe_system_specific_settings(Fields& f) {
   for (std::size_t i = 0; i < registries_->systems.size(); ++i) {
     const SystemKind& kind = *registries_->systems[i];
     if (!kind.has_settings) continue;
     const std::unique_ptr<SystemModel> other = i == system_ ? nullptr : kind.make.create(*context_);
     SystemModel& model = other ? *other : *model_;
+    f.role(SettingRole::design, {kind.name});
     f.only_where(i == system_, kind.name, [&](Fields& here) {
       here.object(kind.name, fmt::format("Settings specific to the system \"{}\".", kind.name),
                   [&](Fields& own) { model.describe_section(own, cluster); });

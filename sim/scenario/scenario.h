@@ -11,6 +11,7 @@
 #include "sim/cluster/fault_config.h"
 #include "sim/cluster/system_kind.h"
 #include "sim/config/fields.h"
+#include "sim/config/setting_roles.h"
 #include "sim/scenario/registries.h"
 
 namespace shardsim {
@@ -39,6 +40,9 @@ class Scenario {
 
   /// Describes the settings of all systems at once, for the JSON Schema and for lists of settings.
   static Fields::Describe all_settings(const Registries& registries);
+  static SettingRoles setting_roles(const Registries& registries);
+  /// The roles of the settings outside the systems' own sections.
+  static const SettingRoles& common_setting_roles();
 
   /// Errors for values that are valid alone but contradict each other.
   std::vector<Problem> validation_errors() const;
@@ -118,6 +122,7 @@ class Scenario {
 
  private:
   bool is_study() const { return system_ == registries_->systems.size(); }
+  static void declare_section_roles(Fields& f);
   void create_system_model();
   const SystemFactory& released_system_factory() const;  // in sim/compat
   void describe_product(Fields& f);

@@ -83,7 +83,7 @@ TEST(Ranking, BaselineIsReportedButDoesNotCompete) {
 }
 
 TEST(Ranking, SystemSpecificWorkloadSettingsGroupTheRankingInsteadOfBeingRanked) {
-  const RankingCriteria criteria{.workload_settings = workload_settings_of_systems(built_in())};
+  const RankingCriteria criteria{.roles = Scenario::setting_roles(built_in())};
   EXPECT_TRUE(criteria.is_condition("/feed/followers/mean"));
   EXPECT_TRUE(criteria.is_condition("/analytics/late_share"));
   EXPECT_FALSE(criteria.is_condition("/feed/partition_by"));

@@ -173,7 +173,7 @@ RankingCriteria ConfigFile::ranking_criteria() const {
                            .higher_is_better = higher_is_better,
                            .closed_loop = std::ranges::all_of(points, &Point::closed_loop),
                            .baseline = baseline,
-                           .workload_settings = workload_settings_of_systems(*registries)};
+                           .roles = Scenario::setting_roles(*registries)};
   if (!objective.empty()) criteria.objective = read_objective(objective, file, *registries);
   if (first->study() == nullptr && std::ranges::any_of(swept_settings(), is_cluster_size)) {
     for (std::size_t i = 0; i < points.size(); i += replications) {

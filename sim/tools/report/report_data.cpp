@@ -175,7 +175,7 @@ class ReportReader {
  public:
   explicit ReportReader(const Registries* registries) : registries_(registries) {
     if (registries != nullptr)
-      default_criteria_.workload_settings = workload_settings_of_systems(*registries);
+      default_criteria_.roles = Scenario::setting_roles(*registries);
   }
 
   void add(const std::string& path) {

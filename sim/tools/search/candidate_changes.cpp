@@ -23,23 +23,17 @@ constexpr const char* kOrigin = "advise";
 /// The JSON pointer suffix that appends a value to a list.
 constexpr std::string_view kListAppend = "/-";
 
-/// Whether a setting belongs to the design. A change must not touch the workload or the faults.
-bool is_design_setting(std::string_view pointer) {
-  constexpr std::array<std::string_view, 8> kGiven{kPointName, "/workload", "/events", "/faults",
-                                                   "/seed",    "/duration", "/warmup", "/metrics"};
-  return std::ranges::none_of(kGiven,
-                              [&](std::string_view given) { return is_within(pointer, given); });
-}
-
 /// The config's other sweep points, each expressed as a change to the first sweep point.
 std::vector<CandidateChange> changes_from_sweep(const ConfigFile& config) {
   constexpr std::size_t kMaxSweptChanges = 24;
   std::vector<CandidateChange> all;
   const Selection& first = config.points.front().values;
+  const SettingRoles roles = Scenario::setting_roles(*config.registries);
   for (std::size_t i = 0; i < config.points.size(); i += config.replications) {
     Selection changed = config.points[i].values;
     std::erase_if(changed, [&](const auto& v) {
-      return !is_design_setting(v.first) || selection_matches_sweep_point({v}, first);
+      return roles.is_condition(v.first) || roles.find(v.first) == SettingRole::output ||
+             selection_matches_sweep_point({v}, first);
     });
     const std::string name = full_selection_text(changed);
     for (auto& [setting, json] : changed) {

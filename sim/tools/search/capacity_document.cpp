@@ -104,7 +104,7 @@ class CapacityWriter {
                    .rank_by = metric,
                    .higher_is_better = !options_.rate,
                    .baseline = config_.baseline,
-                   .workload_settings = workload_settings_of_systems(*config_.registries)});
+                   .roles = Scenario::setting_roles(*config_.registries)});
   }
 
   void write_slo_and_failure_assumptions() {

@@ -7,7 +7,6 @@
 #include <limits>
 #include <numeric>
 
-#include "sim/scenario/registries.h"
 #include "sim/tools/config/shown_metric.h"
 #include "sim/tools/config/sweep_points.h"
 #include "sim/tools/output/metric_labels.h"
@@ -24,15 +23,6 @@ using SettingTest = std::function<bool(std::string_view)>;
 constexpr const char* kLargestPartitionBytes = "/metrics/table/largest_partition_bytes";
 /// A partition below this size is no disadvantage in any database.
 constexpr double kHarmlessPartitionBytes = 10e6;
-
-bool is_hardware_setting(std::string_view setting) {
-  constexpr std::array kPolicies{"/cluster/node/queue", "/cluster/node/shedding",
-                                 "/cluster/node/codel", "/cluster/autoscaling",
-                                 "/cluster/detector",   "/cluster/failure_detection",
-                                 "/cluster/heartbeat",  "/cluster/phi"};
-  return setting.starts_with("/cluster/") &&
-         std::ranges::none_of(kPolicies, [&](const char* p) { return setting.starts_with(p); });
-}
 
 std::vector<std::string> background_backlog_metric_names() {
   std::vector<std::string> all;
@@ -118,7 +108,7 @@ class DesignRanker {
   Groups group_designs_by_workload_and_hardware() {
     const auto compares = [](const auto& group) { return group.second.size() > 1; };
     Groups groups = group_designs_by_settings(
-        [this](std::string_view s) { return is_condition_(s) || is_hardware_setting(s); });
+        [this](std::string_view s) { return is_condition_(s) || r_.criteria.roles.find(s) == SettingRole::hardware; });
     if (std::ranges::all_of(groups, compares)) return groups;
     groups = group_designs_by_settings(is_condition_);
     if (std::ranges::any_of(groups, compares)) return groups;
@@ -383,18 +373,8 @@ int disqualification_order(DesignFlag flag) {
 }
 
 bool RankingCriteria::is_condition(std::string_view setting) const {
-  constexpr std::array kSections{"/workload", "/events", "/faults", "/duration",
-                                 "/warmup",   "/seed",   "/lab"};
   const auto covers = [&](std::string_view section) { return is_within(setting, section); };
-  return std::ranges::any_of(kSections, covers) || std::ranges::any_of(workload_settings, covers);
-}
-
-std::vector<std::string_view> workload_settings_of_systems(const Registries& registries) {
-  std::vector<std::string_view> all;
-  for (const SystemKind* system : registries.systems) {
-    all.insert(all.end(), system->workload_settings.begin(), system->workload_settings.end());
-  }
-  return all;
+  return roles.is_condition(setting) || std::ranges::any_of(workload_settings, covers);
 }
 
 bool is_cluster_size(std::string_view setting) {

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/scenario/scenario.h"
 #include "sim/tools/config/expectations.h"
 #include "sim/tools/stats/point_runs.h"
 
@@ -21,7 +22,8 @@
 // 3. A difference below `matters` is a tie, and only p99 breaks ties. If the confidence interval
 //    allows neither a winner nor a tie, the result is inconclusive; no other metric decides.
 //
-// Workloads, events and faults are ranked separately, and so is hardware if anything else varies.
+// Workloads and faults are ranked separately, and so is hardware if anything else varies. Each
+// setting declares which of these it is (SettingRole).
 
 namespace shardsim {
 
@@ -37,16 +39,13 @@ struct RankingCriteria {
   std::map<Selection, double> cores{};
   /// Selects the points that are shown for reference but do not compete; empty for none.
   Selection baseline{};
-  std::vector<std::string_view> workload_settings{};  ///< see workload_settings_of_systems()
+  /// Further settings with SettingRole::workload, for released programs.
+  std::vector<std::string_view> workload_settings{};
+  SettingRoles roles{Scenario::common_setting_roles()};
 
-  /// Whether a setting is a condition rather than a design: the workload, events, faults, length,
-  /// seed, or a parameter of a lab study.
+  /// Whether a setting is a condition rather than a design; see SettingRoles.
   bool is_condition(std::string_view setting) const;
 };
-
-struct Registries;
-/// SystemKind::workload_settings of all systems.
-std::vector<std::string_view> workload_settings_of_systems(const Registries& registries);
 
 /// The reason why a design is disqualified and ranked last.
 enum class DesignFlag : std::uint8_t {
@@ -147,7 +146,15 @@ RankingSummary summarize_ranking(const Ranking& ranking, const std::string& labe
 /// `conditions` are left out.
 std::string design_name(const Selection& values, const Selection& conditions = {});
 
+/// The pointers that declare SettingRole::workload, for released programs; in sim/compat.
+std::vector<std::string_view> workload_setting_pointers(const Registries& registries);
+
 /// The member `ranking` of summary.json and of a report's section.
 nlohmann::ordered_json ranking_json(const Ranking& ranking, const std::vector<std::string>& lines);
+
+// Compatibility aliases.
+inline std::vector<std::string_view> workload_settings_of_systems(const Registries& registries) {
+  return workload_setting_pointers(registries);
+}
 
 }  // namespace shardsim
