@@ -686,7 +686,7 @@ const SystemKind orders{
   "duration": "20s",
   "cluster": { "nodes": 12 },
   "store": { "replication": { "replicas": 3 } },
-  "orders": { "partition_by": "customer", "order_ids": "with_shard", "by_time": "later" },
+  "orders": { "partition_by": "customer", "order_ids": "with_shard", "by_time": "async" },
   "workload": { "arrivals": { "rate": "3k/s" }, "keys": { "count": "1M" } }
 })",
     .has_settings = true,

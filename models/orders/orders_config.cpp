@@ -43,7 +43,7 @@ void OrdersConfig::describe(Fields& settings) {
   static constexpr std::array<Option, 3> kIndex{
       {{"local", "local index in each partition; queries scatter-gather"},
        {"global", "global secondary index, updated synchronously"},
-       {"later", "global secondary index, updated asynchronously from an outbox"}}};
+       {"async", "global secondary index, updated asynchronously from an outbox"}}};
   static constexpr std::array<Option, 2> kCommit{
       {{"one_by_one",
         "write the order, then each index; a crash in between leaves an index without it"},
@@ -115,7 +115,7 @@ void OrdersConfig::report_unused_settings(Objections& problems) const {
                             "no table is partitioned by customer (./partition_by, ./by_customer)");
   }
   if (table_count() == synchronous_table_count()) {
-    problems.without_effect("outbox_interval", "no index is written \"later\"");
+    problems.without_effect("outbox_interval", "no index is \"async\"");
   }
 }
 
@@ -156,9 +156,9 @@ std::vector<CandidateChange> OrdersConfig::candidate_mitigations(const ClusterCo
       {"orders by id", {{"/orders/partition_by", R"("order")"}}},
       {"orders by time", {{"/orders/partition_by", R"("time")"}}},
       {"salt time buckets 16 ways", {{"/orders/time_shards", "16"}}},
-      {"index by customer", {{"/orders/by_customer", R"("later")"}}, late},
-      {"index by id", {{"/orders/by_order", R"("later")"}}, late},
-      {"index by time", {{"/orders/by_time", R"("later")"}}, late},
+      {"index by customer", {{"/orders/by_customer", R"("async")"}}, late},
+      {"index by id", {{"/orders/by_order", R"("async")"}}, late},
+      {"index by time", {{"/orders/by_time", R"("async")"}}, late},
   };
 }
 

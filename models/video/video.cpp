@@ -545,7 +545,7 @@ VideoList VideoModel::read_catalog_file(const Workload& base_workload,
     }
     return list;
   } catch (const std::runtime_error& e) {  // the file can't be read, or its content is wrong
-    throw UsageError("/video/catalogue/file", e.what());
+    throw UsageError("/video/catalog/file", e.what());
   }
 }
 
@@ -569,7 +569,7 @@ const SystemKind video_store{
   "system": "video",
   "duration": "20s",
   "cluster": { "nodes": 12 },
-  "video": { "partition_by": "video", "by_creator": "global", "by_tag": "later" },
+  "video": { "partition_by": "video", "by_creator": "global", "by_tag": "async" },
   "workload": { "arrivals": { "rate": "5k/s" },
                 "keys": { "count": "10M", "distribution": { "lognormal": 3.1 } },
                 "value_size": "3KiB" }

@@ -43,11 +43,11 @@ void VideoConfig::Listed::describe(Fields& settings) {
 }
 
 void VideoConfig::describe(Fields& settings) {
-  settings.role(SettingRole::workload, {"catalogue", "rising", "creators", "creator_exponent", "tags", "tag_exponent", "tags_per_video", "next_page"});
+  settings.role(SettingRole::workload, {"catalog", "rising", "creators", "creator_exponent", "tags", "tag_exponent", "tags_per_video", "next_page"});
   describe_partition_settings(settings);
   describe_list_settings(settings);
   settings.optional_object(
-      "catalogue", catalogue.on,
+      "catalog", catalogue.on,
       "Your own video catalog, from a file. /workload/keys then has no effect.",
       [this](Fields& own) { own.add(catalogue); });
   settings.optional_object(
@@ -69,7 +69,7 @@ void VideoConfig::describe_partition_settings(Fields& settings) {
   static constexpr std::array<Option, 3> kIndex{
       {{"local", "local index in each partition; queries scatter-gather"},
        {"global", "global secondary index, updated synchronously"},
-       {"later", "global secondary index, updated asynchronously from an outbox"}}};
+       {"async", "global secondary index, updated asynchronously from an outbox"}}};
   settings.choice("partition_by", partition_by, kVideosBy,
                   "Partition key (shard key) of the video table.");
   settings.choice("by_video", by_video, kLookup, "How a video is found by its id.");
@@ -153,7 +153,7 @@ void VideoConfig::report_unused_settings(Objections& problems) const {
   if (catalogue.on) {
     for (const char* drawn :
          {"creators", "creator_exponent", "tags", "tag_exponent", "tags_per_video"}) {
-      problems.without_effect(drawn, "the catalog file takes precedence (./catalogue)");
+      problems.without_effect(drawn, "the catalog file takes precedence (./catalog)");
     }
   }
 }
@@ -180,10 +180,10 @@ std::vector<CandidateChange> VideoConfig::candidate_mitigations() {
       {"videos by id", {{"/video/partition_by", R"("video")"}}},
       {"videos by creator", {{"/video/partition_by", R"("creator")"}}},
       {"local index by tag", {{"/video/by_tag", R"("local")"}}},
-      {"index by tag", {{"/video/by_tag", R"("later")"}}, late},
+      {"index by tag", {{"/video/by_tag", R"("async")"}}, late},
       {"local index by creator", {{"/video/by_creator", R"("local")"}}},
-      {"index by creator", {{"/video/by_creator", R"("later")"}}, late},
-      {"index by creator and tag", {{"/video/by_creator_and_tag", R"("later")"}}, late},
+      {"index by creator", {{"/video/by_creator", R"("async")"}}, late},
+      {"index by creator and tag", {{"/video/by_creator_and_tag", R"("async")"}}, late},
   };
 }
 

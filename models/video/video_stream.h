@@ -43,7 +43,7 @@ class VideoStream final : public DerivedWorkload {
   std::vector<FileRead> files_read() const override {
     std::vector<FileRead> files = DerivedWorkload::files_read();
     if (catalogue_.imported_videos() != nullptr) {
-      files.push_back({"/video/catalogue/file", catalogue_.imported_videos()->parse_summary()});
+      files.push_back({"/video/catalog/file", catalogue_.imported_videos()->parse_summary()});
     }
     return files;
   }

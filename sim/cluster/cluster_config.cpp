@@ -186,7 +186,7 @@ void NetworkConfig::describe(Fields& f) {
 namespace {
 
 void describe_autoscaling(AutoscalingConfig& c, Fields& f) {
-  f.field("target_utilisation", c.target_utilisation, "Target mean CPU utilization.", {0, 1, true});
+  f.field("target_utilization", c.target_utilisation, "Target mean CPU utilization.", {0, 1, true});
   f.field("min_nodes", c.min_nodes, "Minimum number of nodes.", {1, 1'000'000});
   f.field("max_nodes", c.max_nodes, "Maximum number of nodes.", {1, 1'000'000});
   f.field("window", c.window, "Evaluation interval; utilization is averaged over it.",

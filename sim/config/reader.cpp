@@ -10,6 +10,7 @@
 #include "sim/config/nearest.h"
 #include "sim/config/outline.h"
 #include "sim/config/quantities.h"
+#include "sim/config/renamed.h"
 
 namespace shardsim {
 
@@ -595,7 +596,11 @@ class JsonSettingsReader final : public Fields {
                                quoted_option_names(options)));
       return false;
     }
-    const auto found = std::ranges::find(options, json_value.text, &Option::name);
+    auto found = std::ranges::find(options, json_value.text, &Option::name);
+    for (const RenamedValue& word : kRenamedValues) {
+      if (word.before == json_value.text && is_within(pointer_, word.setting))
+        found = std::ranges::find(options, word.now, &Option::name);
+    }
     if (found == options.end()) {
       report_error(name, json_value,
                    unknown_option_message(json_value.text, options, json_pointer_of_field(name)));

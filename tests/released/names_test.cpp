@@ -23,6 +23,7 @@
 #include "sim/tools/help/settings.h"
 #include "sim/tools/runs/result_file.h"
 #include "tests/cli/built_in.h"
+#include "sim/config/renamed.h"
 
 namespace shardsim {
 namespace {
@@ -68,6 +69,10 @@ TEST(ReleasedSettings, AreStillAcceptedWithAllTheirChoices) {
       ADD_FAILURE() << setting << ": users have this setting in their configs. Where it was "
                     << "renamed, add both names to renamed_settings() in sim/config/renamed.cpp.";
     } else {
+      for (const RenamedValue& renamed : kRenamedValues) {
+        if (is_within(setting, renamed.setting) && found->second.contains(std::string{renamed.now}))
+          found->second.emplace(renamed.before);
+      }
       EXPECT_TRUE(word.empty() || found->second.contains(word))
           << setting << ": users' configs have the word \"" << word << "\" here: keep it.";
     }

@@ -90,7 +90,7 @@ std::optional<Culprit> find_culprit_setting(const ConfigFile& config, std::size_
   const auto best = static_cast<std::size_t>(found - remaining.begin());
   const CandidateChange& change = changes.all()[tried[best]];
   const auto& [pointer, value] = change.settings.front();
-  const JsonValue resolved = parse_json(resolved_config(*alone.first), config.file);
+  const JsonValue resolved = resolved_settings(*alone.first, config.file);
   Culprit culprit{.pointer = pointer,
                   .now = {},
                   .instead = value,

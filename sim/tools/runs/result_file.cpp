@@ -15,6 +15,7 @@
 #include "sim/records/whole_file.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/scenario/version.h"
+#include "sim/config/renamed.h"
 
 namespace shardsim {
 
@@ -115,7 +116,15 @@ constexpr std::string_view kResultSchema =
 }  // namespace
 
 std::string resolved_config(Scenario& scenario) {
-  return pretty_json_text(resolved_config_json([&](Fields& f) { f.add(scenario); }));
+  JsonValue config = resolved_config_json([&](Fields& f) { f.add(scenario); });
+  apply_stored_spellings(config);
+  return pretty_json_text(config);
+}
+
+JsonValue resolved_settings(Scenario& scenario, const std::string& file) {
+  JsonValue config = parse_json(resolved_config(scenario), file);
+  apply_setting_renames(config, file);
+  return config;
 }
 
 Result run_point(Scenario& scenario, const RunOptions& options) {

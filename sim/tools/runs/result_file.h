@@ -54,6 +54,8 @@ struct Result {
 
 /// The config of a scenario as JSON text, with a value for every setting.
 std::string resolved_config(Scenario& scenario);
+/// The same as a value with the current names of settings. Messages about it name `file`.
+JsonValue resolved_settings(Scenario& scenario, const std::string& file);
 
 /// Runs a scenario. The verdicts, the answer and the warnings of the result are left empty.
 Result run_point(Scenario& scenario, const RunOptions& options);

@@ -148,7 +148,7 @@ StoredResults read_sweep(const std::filesystem::path& folder) {
   for (const Json& point : read.json->at("points")) {
     RunRecord& run = read.runs.emplace_back(RunRecord{.status = RunStatus::ok});
     for (const auto& [setting, value] : point.at("values").items())
-      run.point.emplace_back(setting, json_text(value));
+      run.point.emplace_back(to_json_pointer(setting), json_text(value));
     Numbers numbers;
     for (const auto& [metric, value] : point.at("metrics").items()) {
       if (const auto x = number_of_json(value)) numbers.emplace(current_metric_name(metric), *x);

@@ -21,7 +21,7 @@ class LikelyChanges {
  public:
   LikelyChanges(const ConfigFile& config, const RunMetrics& metrics)
       : scenario_(*config.first),
-        resolved_(parse_json(resolved_config(*config.first), config.file)),
+        resolved_(resolved_settings(*config.first, config.file)),
         m_(metrics) {}
 
   std::vector<CandidateChange> changes_for_bottleneck(Bottleneck cause) && {
@@ -247,7 +247,7 @@ std::vector<CandidateChange> changes_resetting_settings_to_defaults(const Config
   }
   auto [usual, report] = read_scenario(plain, config.file, config.folder, *config.registries);
   if (!report.errors.empty()) return {};
-  const JsonValue defaults = parse_json(resolved_config(usual), config.file);
+  const JsonValue defaults = resolved_settings(usual, config.file);
   std::vector<CandidateChange> all;
   for (const auto& [pointer, value] : given) {
     const JsonValue* before = value_at(defaults, pointer);

@@ -118,7 +118,7 @@ LoadProbe::LoadProbe(const JsonValue& config, const std::string& file, const std
   nodes_ = scenario.cluster.nodes;
   steady_ = scenario.has_static_cluster_and_placement();
   topology_ = scenario.cluster.topology;
-  resolved_ = parse_json(resolved_config(scenario), file);
+  resolved_ = resolved_settings(scenario, file);
   nodes_per_shard_ = scenario.system_properties().nodes_per_shard;
   if (const JsonValue* slots = value_at(resolved_, kSlotsSetting);
       slots != nullptr && slots->is_number())

@@ -15,6 +15,7 @@
 #include "sim/tools/stats/reason.h"
 #include "sim/tools/sweep/seed_race.h"
 #include "sim/tools/sweep/sweep_files.h"
+#include "sim/config/renamed.h"
 
 namespace shardsim {
 
@@ -29,7 +30,9 @@ DataTable sweep_points_table(const RankedSweep& ranked, const std::vector<std::s
   if (std::ranges::count(settings, kPointName) > 0) settings = {std::string{kPointName}};
   DataTable table{.all_rows_in = "points.csv",
                   .key_columns = std::max<std::size_t>(settings.size(), 1)};
-  for (const std::string& title : setting_titles(settings)) table.columns.push_back({title});
+  std::vector<std::string> named = settings;
+  if (csv) std::ranges::transform(settings, named.begin(), &stored_setting_name);
+  for (const std::string& title : setting_titles(named)) table.columns.push_back({title});
   for (std::size_t i = 0; i < ranked.ranking.points.size(); ++i) {
     std::vector<TableCell>& row = table.rows.emplace_back();
     for (const std::string& setting : settings) {

@@ -24,6 +24,7 @@
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/stored_results.h"
 #include "sim/tools/sweep/sweep_document.h"
+#include "sim/config/renamed.h"
 
 namespace shardsim {
 
@@ -178,7 +179,7 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep) {
   }
 
   std::vector<std::string> row{"file"};
-  for (const std::string& s : settings) row.push_back(dotted_name(s));
+  for (const std::string& s : settings) row.push_back(dotted_name(stored_setting_name(s)));
   row.insert(row.end(), {"replication", "seed", "config_hash", "error"});
   for (const std::string& m : metrics) row.push_back(dotted_name(m));
   for (const std::string& m : averaged) {
@@ -217,7 +218,7 @@ std::string per_design_csv(const RankedSweep& ranked) {
   }
 
   std::vector<std::string> row{"design"};
-  for (const std::string& s : settings) row.push_back(dotted_name(s));
+  for (const std::string& s : settings) row.push_back(dotted_name(stored_setting_name(s)));
   row.insert(row.end(), {"runs", "rank", "flag"});
   for (const std::string& m : metrics) {
     for (const char* part : {".mean", ".low", ".high"}) row.push_back(dotted_name(m) + part);
