@@ -20,6 +20,8 @@
 #include "sim/engine/check.h"
 #include "sim/engine/error.h"
 #include "sim/records/input_file.h"
+#include "sim/cluster/system_fit.h"
+#include "sim/config/config_writer.h"
 
 namespace shardsim {
 
@@ -552,6 +554,11 @@ SystemSize FeedModel::size(const ClusterConfig& cluster, const Workload& workloa
   return all;
 }
 
+SystemFit fit_feed(const FitInput& input) {
+  if (input.profile.kind != FileKind::followers) return {};
+  return {.section = json_object({{"graph", json_object({{"file", json_string(input.data_path)}})}})};
+}
+
 }  // namespace
 
 const SystemKind feed{
@@ -583,6 +590,7 @@ const SystemKind feed{
                .about = "tweet post follower followee timeline like",
                .compare = R"({ "/feed/partition_by": ["user", "tweet", "time"] })"},
     // Users with f followers post in proportion to f^0.3.
-    .key_exponent = 0.24};
+    .key_exponent = 0.24,
+    .fit = &fit_feed};
 
 }  // namespace shardsim

@@ -1,3 +1,5 @@
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cmath>
 #include <functional>
@@ -15,6 +17,8 @@
 #include "sim/engine/error.h"
 #include "sim/engine/random.h"
 #include "sim/records/input_file.h"
+#include "sim/cluster/system_fit.h"
+#include "sim/config/readable.h"
 
 namespace shardsim {
 
@@ -222,6 +226,16 @@ class KvStoreModel final : public StoreModel, public WorkloadMapping {
   }
 };
 
+SystemFit fit_kv_store(const FitInput& input) {
+  const std::vector<FileProfile::HotKey>& hottest = input.profile.hottest;
+  if (hottest.empty() || hottest[0].share * input.shards <= 1) return {};
+  return {.warnings = {fmt::format(
+              "one key has {} of the requests, more than a node's share, so no placement balances "
+              "the load. `advise` tries caching and salting; --system table compares splitting and "
+              "pinning.",
+              readable_percent(hottest[0].share))}};
+}
+
 }  // namespace
 
 const SystemKind kv_store{
@@ -245,7 +259,7 @@ const SystemKind kv_store{
     .tables = {.keys = "key",
                .about = "cache value ttl",
                .compare = R"({ "/store/placement/strategy": ["ring", "slots", "range"] })"},
-};
+    .fit = &fit_kv_store};
 
 std::unique_ptr<System> make_kv_store(const StoreConfig& store, const SystemInput& input) {
   return std::make_unique<KvStore>(store, input);

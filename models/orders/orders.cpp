@@ -21,6 +21,7 @@
 #include "sim/engine/memory.h"
 #include "sim/metrics/metric_sink.h"
 #include "sim/metrics/open_times.h"
+#include "sim/cluster/system_fit.h"
 
 namespace shardsim {
 
@@ -666,6 +667,12 @@ class OrdersModel final : public StoreModel, public WorkloadMapping {
   OrdersConfig config_;
 };
 
+SystemFit fit_orders(const FitInput& /*input*/) {
+  return {.assumptions = {
+              "a lookup by order id does not know its customer, so sharding by customer makes it a "
+              "scatter-gather. If ids reveal the customer, set orders.order_ids to with_shard"}};
+}
+
 }  // namespace
 
 const SystemKind orders{
@@ -695,7 +702,7 @@ const SystemKind orders{
     .tables = {.keys = "customer buyer account client user email",
                .about = "order cart invoice purchase checkout shop lineitem shipping",
                .compare = R"({ "/orders/partition_by": ["customer", "order", "time"] })"},
-    .database = "postgresql",
-};
+    .database = "postgresql"},
+    .fit = &fit_orders};
 
 }  // namespace shardsim

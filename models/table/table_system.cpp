@@ -19,6 +19,7 @@
 #include "models/table/sharded_table.h"
 #include "models/table/table_advice.h"
 #include "models/table/table_workload.h"
+#include "models/table/table_fit.h"
 
 namespace shardsim {
 
@@ -402,8 +403,10 @@ const SystemKind table_store{
 })",
     .has_settings = true,
     .describe_metrics = &ShardedTable::describe_blank_metrics,
+    .tables = {.product = kDefaultFittedProduct},
     .database = "postgresql",
     .shown_metrics = kShardKeyMetrics,
+    .fit = &fit_table,
 };
 
 }  // namespace shardsim

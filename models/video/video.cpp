@@ -20,6 +20,8 @@
 #include "sim/engine/error.h"
 #include "sim/metrics/open_times.h"
 #include "sim/records/input_file.h"
+#include "sim/cluster/system_fit.h"
+#include "sim/config/config_writer.h"
 
 namespace shardsim {
 
@@ -549,6 +551,11 @@ VideoList VideoModel::read_catalog_file(const Workload& base_workload,
   }
 }
 
+SystemFit fit_videos(const FitInput& input) {
+  if (input.profile.kind != FileKind::videos) return {};
+  return {.section = json_object({{"catalog", json_object({{"file", json_string(input.data_path)}})}})};
+}
+
 }  // namespace
 
 const SystemKind video_store{
@@ -580,6 +587,6 @@ const SystemKind video_store{
     .tables = {.keys = "video",
                .about = "creator view tag upload channel",
                .compare = R"({ "/video/partition_by": ["video", "creator", "tag"] })"},
-};
+    .fit = &fit_videos};
 
 }  // namespace shardsim

@@ -37,6 +37,8 @@ struct KeyRules {
   std::string_view why_no_ordered_key{};        ///< why `shard_key` can't be range-partitioned
   std::string_view why_no_split_by_sort_key{};  ///< why `sort_key` can't have range placement
   std::string_view why_no_lookup_index{};       ///< why the plan search proposes none
+
+  bool can_hash(std::size_t columns) const { return columns == 1 || why_one_hashed_column.empty(); }
 };
 
 /// A distributed database that the setting `product` names. Its facts are defaults for other

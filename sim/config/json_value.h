@@ -22,6 +22,7 @@ struct JsonValue {
   std::vector<JsonValue> elements{};  ///< the elements of an array
   int line{};                         ///< 1-based source line; 0 if not from a file
   std::string origin{};  ///< the option that set the value, such as "--set"; empty if from a file
+  std::string comment{};  ///< written by format_config(); the parser drops comments
 
   static JsonValue of_string(std::string text);
   static JsonValue of_number(std::string text);

@@ -35,6 +35,7 @@
 #include "sim/tools/stats/answer_template.h"
 #include "tests/support/built_in.h"
 #include "workloads/rate_profile.h"
+#include "sim/config/config_writer.h"
 
 namespace shardsim::fuzz {
 
@@ -188,7 +189,7 @@ void parse_sql_input(std::string_view input) {
   const TemporaryFile file{input};
   sql::Application application{{sql::recognize_input(file.path())}, true};
   const sql::Inference inference = complete_catalog(application.catalog(), application.workload());
-  sql::format_config(
+  format_config(
       build_table_section(application.catalog(), application.workload(), inference, true).json);
 }
 

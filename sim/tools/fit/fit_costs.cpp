@@ -1,7 +1,6 @@
 #include "sim/tools/fit/fit_costs.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
@@ -11,9 +10,9 @@
 #include "sim/config/readable.h"
 #include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/fit/config_text.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/runner.h"
+#include "sim/config/config_writer.h"
 
 namespace shardsim {
 
@@ -23,78 +22,83 @@ std::string confidence_interval_comment(const CostEstimate& cost) {
   return "± " + half_width_text(cost.within_us);
 }
 
-/// The lines of the config's `service`, with the confidence intervals as comments. Costs that the
-/// measurements do not separate are included in the per-request cost.
-std::string format_service_time_settings(const CalibratedCosts& costs) {
-  std::string text = "        \"coordinate\": \"0s\",\n";
+JsonValue cost_setting(double us) { return json_string(cost_text(us)); }
+
+/// The config's `service`, with the confidence intervals as comments. Costs that the measurements
+/// do not separate are included in the per-request cost.
+JsonValue calibrated_service_times(const CalibratedCosts& costs) {
+  JsonMembers service{{"coordinate", json_string("0s")}};
   for (const bool reads : {true, false}) {
     const std::string request = reads ? "get" : "put";
     const auto add = [&](const std::string& setting, const CostEstimate& cost) {
-      text += fmt::format(
-          "        \"{}\": \"{}\"{}  // {}\n", setting, cost_text(cost.us),
-          setting == "write_kib" ? "" : ",",
-          cost.known ? confidence_interval_comment(cost) : "included in \"" + request + "\"");
+      service.emplace_back(
+          setting, with_comment(cost_setting(cost.us), cost.known ? confidence_interval_comment(cost)
+                                                                  : "included in " + request));
     };
     // Unmeasured reads get the service times of writes and vice versa, not database defaults.
     const bool measured = (reads ? costs.reads : costs.writes).request.known;
     const CalibratedWork& work = reads == measured ? costs.reads : costs.writes;
-    const std::string mean = cost_text(work.request.us);
-    text += fmt::format(
-        "        \"{}\": {},  // {}\n", request,
-        work.has_cv
-            ? fmt::format(R"({{ "gamma": {{ "mean": "{}", "cv": {:.3g} }} }})", mean, work.cv)
-            : fmt::format(R"({{ "exponential": "{}" }})", mean),
-        measured ? confidence_interval_comment(work.request)
-        : reads  ? R"(as "put": no reads were measured)"
-                 : R"(as "get": no writes were measured)");
+    const JsonValue mean = cost_setting(work.request.us);
+    const JsonValue gamma =
+        json_object({{"mean", mean}, {"cv", json_number(round_significant(work.cv, 3))}});
+    service.emplace_back(request,
+                         with_comment(work.has_cv ? json_object({{"gamma", gamma}})
+                                                  : json_object({{"exponential", mean}}),
+                                      measured ? confidence_interval_comment(work.request)
+                                      : reads  ? "as put: no reads were measured"
+                                               : "as get: no writes were measured"));
     if (work.record.known || (reads ? costs.mix.multi_get : costs.mix.multi_put) > 0)
       add("multi_" + request, work.record);
     add(reads ? "read_kib" : "write_kib", work.kib);
   }
-  return text;
+  return json_object(std::move(service));
 }
 
-std::string format_write_ahead_log_settings(const CalibratedLog& log) {
-  if (!log.flush.known) return {};
-  const std::string stalls =
-      log.stall_us > 0
-          ? fmt::format(R"(, "stall": "{}", "stall_every": "{}")", cost_text(log.stall_us),
-                        cost_text(log.stall_us / CalibratedLog::kStalled))
-          : std::string{};
-  return fmt::format(
-      "      // Writes wait for a log flush (group commit).\n"
-      "      \"log\": {{ \"flush\": \"{}\"{} }},  // {}\n",
-      cost_text(log.flush.us), stalls, confidence_interval_comment(log.flush));
-}
-
-std::string format_wakeup_and_pause_settings(const CalibratedCosts& costs) {
-  std::string text;
+JsonValue calibrated_node(const CalibratedCosts& costs, std::uint32_t cores,
+                          const std::string& measurement_files) {
+  JsonMembers node{{"servers", json_number(cores)}};
+  const auto add = [&](const char* setting, JsonValue value, std::string comment) {
+    node.emplace_back(setting, with_comment(std::move(value), std::move(comment)));
+  };
   if (costs.wake.known) {
-    text += fmt::format("      \"wake\": \"{}\",  // {}; for a request that finds a core idle\n",
-                        cost_text(costs.wake.us), confidence_interval_comment(costs.wake));
+    add("wake", cost_setting(costs.wake.us),
+        confidence_interval_comment(costs.wake) + "; for a request that finds a core idle");
   }
   if (costs.pauses.share > 0) {
-    text += fmt::format(
-        R"(      // Stop-the-world pauses take {} of the time and explain the tail latency.
-      "pauses": {{ "every": "{}", "length": {{ "lognormal": {{ "mean": "{}", "cv": {} }} }} }},
-)",
-        readable_percent(costs.pauses.share), cost_text(costs.pauses.every_us()),
-        cost_text(costs.pauses.length_us), CalibratedPauses::kCv);
+    const JsonValue length = json_object({{"mean", cost_setting(costs.pauses.length_us)},
+                                          {"cv", json_number(CalibratedPauses::kCv)}});
+    add("pauses",
+        json_object({{"every", cost_setting(costs.pauses.every_us())},
+                     {"length", json_object({{"lognormal", length}})}}),
+        fmt::format("Stop-the-world pauses take {} of the time and explain the tail latency.",
+                    readable_percent(costs.pauses.share)));
   }
-  return text;
+  if (const CalibratedLog& log = costs.log; log.flush.known) {
+    JsonMembers timings{{"flush", cost_setting(log.flush.us)}};
+    if (log.stall_us > 0) {
+      timings.emplace_back("stall", cost_setting(log.stall_us));
+      timings.emplace_back("stall_every", cost_setting(log.stall_us / CalibratedLog::kStalled));
+    }
+    add("log", json_object(std::move(timings)),
+        "Writes wait for a log flush (group commit); " + confidence_interval_comment(log.flush));
+  }
+  add("service", calibrated_service_times(costs),
+      "Service times, calibrated from " + measurement_files);
+  return json_object(std::move(node));
 }
 
-std::string format_network_section(const CalibratedWork& usual) {
+JsonValue calibrated_network(const CalibratedWork& usual) {
   // Latency must not decrease with distance, so a long round trip also raises `cross_region`.
-  const std::string one_way = cost_text(usual.way_us / 2);
-  const std::string further = usual.way_us / 2 > 0.99 * microseconds(NetworkConfig{}.cross_region)
-                                  ? fmt::format(R"( "cross_region": "{}",)", one_way)
-                                  : "";
-  return fmt::format(
-      R"(    // One-way latency, including all other non-CPU delays; ± {} for the round trip.
-    "network": {{ "same_rack": "0s", "same_zone": "{}", "cross_zone": "{}",{}
-      "jitter": "0s" }})",
-      half_width_text(usual.way_within_us), one_way, one_way, further);
+  const JsonValue one_way = cost_setting(usual.way_us / 2);
+  const bool is_long = usual.way_us / 2 > 0.99 * microseconds(NetworkConfig{}.cross_region);
+  return with_comment(
+      json_object({{"same_rack", json_string("0s")},
+                   {"same_zone", one_way},
+                   {"cross_zone", one_way},
+                   {"cross_region", is_long ? one_way : JsonValue{}},
+                   {"jitter", json_string("0s")}}),
+      fmt::format("One-way latency, including all other non-CPU delays; ± {} for the round trip.",
+                  half_width_text(usual.way_within_us)));
 }
 
 constexpr double kMaxKeys = 1000;  ///< limit of `multi_keys`
@@ -112,26 +116,27 @@ CalibratedCosts with_capped_keys_per_request(CalibratedCosts costs) {
 }
 
 /// The settings of `workload`. Sets `records` to the mean records per request.
-std::string format_workload_section(const CalibratedCosts& costs, double rate, double& records) {
+JsonValue calibrated_workload(const CalibratedCosts& costs, double rate, double& records) {
   const MeasuredMix& mix = costs.mix;
   const double all = mix.get + mix.put + mix.multi_get + mix.multi_put;
   records = 1;
-  std::vector<std::string> shares;
+  JsonMembers shares;
   const auto add = [&](const char* operation, double requests, double its_keys) {
     const double share = std::round(1000 * requests / all) / 1000;
-    if (share > 0) shares.push_back(fmt::format("\"{}\": {:.3g}", operation, share));
+    if (share > 0) shares.emplace_back(operation, json_number(share));
     records += share * (its_keys - 1);
   };
   add("get", mix.get, 1);
   add("put", mix.put, 1);
   add("multi_get", mix.multi_get, mix.keys);
   add("multi_put", mix.multi_put, mix.keys);
-  return fmt::format(R"("arrivals": {{ "rate": "{}/s" }}, "mix": {{ {} }},
-    {}"value_size": "{:.0f}B"{})",
-                     rate, fmt::join(shares, ", "),
-                     records > 1 ? fmt::format("\"multi_keys\": {:.0f}, ", mix.keys) : "",
-                     std::max(1.0, std::round(costs.record_kib * 1024)),
-                     records > 1 && mix.keys_differ ? "  // multi_keys is a mean" : "");
+  const JsonValue keys =
+      with_comment(json_number(std::nearbyint(mix.keys)), mix.keys_differ ? "a mean" : "");
+  const double bytes = std::max(1.0, std::round(costs.record_kib * 1024));
+  return json_object({{"arrivals", json_object({{"rate", json_string(fmt::format("{}/s", rate))}})},
+                      {"mix", json_object(std::move(shares))},
+                      {"multi_keys", records > 1 ? keys : JsonValue{}},
+                      {"value_size", json_string(fmt::format("{:.0f}B", bytes))}});
 }
 
 DataTable calibrated_costs_table(const CalibratedCosts& costs) {
@@ -216,7 +221,7 @@ std::string one_node_config(const CalibratedCosts& calibrated, std::uint32_t cor
   const CalibratedCosts costs = with_capped_keys_per_request(calibrated);
   const bool reads = costs.mix.get + costs.mix.multi_get > 0 && costs.reads.has_cv;
   double records = 1;
-  const std::string workload = format_workload_section(costs, rate, records);
+  const JsonValue workload = calibrated_workload(costs, rate, records);
   // Each record is an event, so runs with multi-key requests get fewer requests.
   double requests = std::clamp(2e6 / records, 20'000.0, 200'000.0);
   // Rare stop-the-world pauses dominate p99, so a stable estimate needs about 2,000 of them.
@@ -228,31 +233,21 @@ std::string one_node_config(const CalibratedCosts& calibrated, std::uint32_t cor
   // Queues reach their steady state after a few hundred requests. A short warm-up lets users
   // shorten the run.
   const double warmup_ms = std::min(10 * run_s, std::ceil(2e6 / rate));
-  return fmt::format(
-      R"({{
-  "name": {},
-  "system": "kv_store",
-  "duration": "{}s", "warmup": "{}ms",
-  "cluster": {{
-    "nodes": 1, "topology": {{ "zones": 1, "racks": 1 }},
-    "node": {{
-      "servers": {},
-{}      // Service times, calibrated from {}
-      "service": {{
-{}      }}
-    }},
-{}
-  }},
-  "store": {{ "replication": {{ "replicas": 1, "read_quorum": 1, "write_quorum": 1 }} }},
-  "workload": {{
-    {}
-  }}
-}}
-)",
-      json_quoted(config_name), run_s, warmup_ms, cores,
-      format_wakeup_and_pause_settings(costs) + format_write_ahead_log_settings(costs.log),
-      measurement_files, format_service_time_settings(costs),
-      format_network_section(reads ? costs.reads : costs.writes), workload);
+  const JsonValue one = json_number(1);
+  const JsonValue replication =
+      json_object({{"replicas", one}, {"read_quorum", one}, {"write_quorum", one}});
+  return format_config(json_object(
+      {{"name", json_string(config_name)},
+       {"system", json_string("kv_store")},
+       {"duration", json_string(fmt::format("{}s", run_s))},
+       {"warmup", json_string(fmt::format("{}ms", warmup_ms))},
+       {"cluster",
+        json_object({{"nodes", one},
+                     {"topology", json_object({{"zones", one}, {"racks", one}})},
+                     {"node", calibrated_node(costs, cores, measurement_files)},
+                     {"network", calibrated_network(reads ? costs.reads : costs.writes)}})},
+       {"store", json_object({{"replication", replication}})},
+       {"workload", workload}}));
 }
 
 SimulatedCosts simulate_node_latency(const CalibratedCosts& costs, std::uint32_t cores, double rate,

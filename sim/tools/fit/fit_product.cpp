@@ -9,6 +9,7 @@
 #include "sim/config/nearest.h"
 #include "sim/engine/error.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/config/config_writer.h"
 
 namespace shardsim {
 
@@ -32,9 +33,8 @@ const DatabaseProduct* product_by_name(const std::string& name) {
 }
 
 const DatabaseProduct& fitted_product(const DatabaseProduct* chosen, const SystemKind& system) {
-  if (chosen == nullptr)
-    return system.name == kTableSystem ? *find_product(kDefaultFittedProduct)
-                                       : database_products().front();
+  if (chosen == nullptr) chosen = find_product(system.tables.product);
+  if (chosen == nullptr) return database_products().front();
   const std::string refused = fmt::format(" {} ", chosen->refused_systems);
   if (refused.find(fmt::format(" {} ", system.name)) == std::string::npos) return *chosen;
   throw UsageError(
@@ -55,21 +55,18 @@ std::uint32_t FittedCluster::replicas() const {
 
 std::string FittedCluster::size_text() const { return format_counted_noun(size_, unit()); }
 
-std::string FittedCluster::settings_text() const {
-  return fmt::format(
-      "{}  \"cluster\": {{ \"{}s\": {} }},\n",
-      product_->is_generic() ? "" : fmt::format("  \"product\": \"{}\",\n", product_->name), unit(),
-      size_);
+JsonValue FittedCluster::product_setting() const {
+  return product_->is_generic() ? JsonValue{} : json_string(std::string{product_->name});
 }
 
-bool FittedCluster::can_express(const std::vector<std::string>& shard_key) const {
-  return shard_key.size() == 1 || product_->keys.why_one_hashed_column.empty();
+JsonValue FittedCluster::cluster_section() const {
+  return json_object({{fmt::format("{}s", unit()), json_number(size_)}});
 }
 
 std::string FittedCluster::describe_omitted_keys(const FileProfile& facts) const {
   std::vector<std::string> omitted;
   for (const std::vector<std::string>& key : facts.shard_keys) {
-    if (!can_express(key)) omitted.push_back(fmt::format("{}", fmt::join(key, " + ")));
+    if (!product_->keys.can_hash(key.size())) omitted.push_back(fmt::format("{}", fmt::join(key, " + ")));
   }
   if (omitted.empty()) return "";
   return fmt::format("{}: {}", fmt::join(omitted, ", "), product_->keys.why_one_hashed_column);

@@ -2,17 +2,12 @@
 
 #include <cstdint>
 #include <string>
-#include <string_view>
-#include <vector>
 
-#include "sim/cluster/products.h"
+#include "sim/cluster/system_fit.h"
 #include "sim/cluster/system_kind.h"
 #include "sim/records/file_profile.h"
 
 namespace shardsim {
-
-/// The product of a fitted table unless --product names one. It can express every candidate key.
-inline constexpr std::string_view kDefaultFittedProduct = "vitess";
 
 /// The product that --product names; null for an empty name. Throws UsageError if it is unknown.
 const DatabaseProduct* product_by_name(const std::string& name);
@@ -36,10 +31,10 @@ class FittedCluster {
   const char* unit() const { return has_replica_sets() ? "shard" : "node"; }
   /// "6 shards" or "6 nodes".
   std::string size_text() const;
-  /// The config's lines for the product and the cluster.
-  std::string settings_text() const;
+  /// The config's `product`; null for a generic store.
+  JsonValue product_setting() const;
+  JsonValue cluster_section() const;
 
-  bool can_express(const std::vector<std::string>& shard_key) const;
   /// Names the candidate keys that the product can't express, and says why. Empty if none.
   std::string describe_omitted_keys(const FileProfile& facts) const;
 

@@ -16,46 +16,43 @@
 #include "sim/engine/error.h"
 #include "sim/records/names.h"
 #include "sim/records/operation_names.h"
-#include "sim/records/table_assumptions.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/fit/config_text.h"
 #include "sim/tools/fit/fit_product.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/run_document.h"
+#include "sim/config/config_writer.h"
 
 namespace shardsim {
 
 namespace {
 
-std::string quoted_rate(double per_second) {
-  return json_quoted(text_of(Rate{round_significant(per_second, 3)}));
+JsonValue rate_setting(double per_second) {
+  return json_string(text_of(Rate{round_significant(per_second, 3)}));
 }
 
-std::string quoted_duration(double ns) {
-  return json_quoted(text_of(Duration{static_cast<std::int64_t>(ns)}));
+JsonValue duration_setting(double ns) {
+  return json_string(text_of(Duration{static_cast<std::int64_t>(ns)}));
 }
 
 /// Keys often identify people, and configs get shared, so keys are numbered unless
 /// `include_key_names` is set.
-std::string format_key_settings(const FileProfile& facts, bool include_key_names) {
+JsonValue fitted_keys(const FileProfile& facts, bool include_key_names) {
   // A steep Zipf law extrapolates to a huge number of keys that are almost never requested.
   const double count = std::round(std::min(facts.keys_in_all, 10 * facts.keys));
-  std::string text = fmt::format("\"keys\": {{ \"count\": {:.0f}, ", count);
-  if (facts.hottest.empty()) {
-    return text + fmt::format("\"distribution\": {{ \"zipf\": {} }} }}",
-                              round_significant(facts.exponent, 4));
-  }
-  std::vector<std::string> keys;
+  JsonValue hottest = json_list();
   for (const FileProfile::HotKey& key : facts.hottest) {
-    const std::string name = include_key_names ? key.name : fmt::format("{}", keys.size() + 1);
-    keys.push_back(fmt::format("{{ \"name\": {}, \"share\": {} }}", json_quoted(name),
-                               round_significant(key.share, 5)));
+    const std::string number = std::to_string(hottest.elements.size() + 1);
+    hottest.elements.push_back(
+        json_object({{"name", json_string(include_key_names ? key.name : number)},
+                     {"share", json_number(round_significant(key.share, 5))}}));
   }
-  return text + fmt::format(
-                    "\"distribution\": {{ \"measured\": {{\n      \"exponent\": {},\n      "
-                    "\"hottest\": [{}\n      ] }} }} }}",
-                    round_significant(facts.tail_exponent, 4), comma_separated_lines(keys, 8));
+  const JsonValue measured = json_object(
+      {{"exponent", json_number(round_significant(facts.tail_exponent, 4))}, {"hottest", hottest}});
+  const JsonValue zipf = json_number(round_significant(facts.exponent, 4));
+  return json_object({{"count", json_number(count)},
+                      {"distribution", facts.hottest.empty() ? json_object({{"zipf", zipf}})
+                                                             : json_object({{"measured", measured}})}});
 }
 
 /// The system's operation for one of the file: that of the same name, or else get or put for a
@@ -70,39 +67,27 @@ std::string equivalent_operation(std::string logged_operation, const SystemKind&
   return has(logged_operation) ? logged_operation : equivalent;
 }
 
-/// The file's operation counts as JSON members; empty unless the system has an equivalent for over
-/// 95% of the rows.
-std::string format_measured_operation_mix(const FileProfile& facts, const SystemKind& system) {
-  std::map<std::string, std::uint64_t> counts;
-  std::uint64_t all = 0;
+/// The file's operation counts; null unless the system has an equivalent for over 95% of the rows.
+JsonValue measured_operation_mix(const FileProfile& facts, const SystemKind& system) {
+  std::map<std::string, double> counts;
+  double all = 0;
   for (const auto& [name, rows] : facts.operations) {
-    counts[equivalent_operation(name, system)] += rows;
-    all += rows;
+    counts[equivalent_operation(name, system)] += static_cast<double>(rows);
+    all += static_cast<double>(rows);
   }
-  std::vector<std::string> members;
+  JsonMembers members;
   for (const auto& [name, rows] : counts) {
-    if (!name.empty()) members.push_back(fmt::format("{}: {}", json_quoted(name), rows));
+    if (!name.empty()) members.emplace_back(name, json_number(rows));
   }
-  return 20 * counts[""] < all ? join_with_commas(members) : "";
+  return 20 * counts[""] < all ? json_object(std::move(members)) : JsonValue{};
 }
 
-std::string format_operation_mix_setting(const FileProfile& facts, const SystemKind& system) {
-  const std::string own = facts.queries.empty() ? format_measured_operation_mix(facts, system)
-                                                : format_query_mix(facts);
-  if (!own.empty()) return ",\n    \"mix\": { " + own + " }";
-  std::vector<std::string> shares;
+JsonValue default_operation_mix(const SystemKind& system) {
+  JsonMembers shares;
   for (const Operation& o : system.operations) {
-    if (o.share > 0)
-      shares.push_back(fmt::format("{}: {}", json_quoted(std::string{o.name}), o.share));
+    if (o.share > 0) shares.emplace_back(o.name, json_number(o.share));
   }
-  if (shares.empty()) return "";
-  return fmt::format(",\n    \"mix\": {{ {} }}  // assumed", fmt::join(shares, ", "));
-}
-
-bool can_replay_operations(const FileProfile& facts, const SystemKind& system) {
-  return facts.kind == FileKind::cache_trace ||
-         (!facts.operation.empty() &&
-          (!facts.queries.empty() || !format_measured_operation_mix(facts, system).empty()));
+  return shares.empty() ? JsonValue{} : with_comment(json_object(std::move(shares)), "assumed");
 }
 
 /// The speedup that compresses the file's time span to `whole`.
@@ -111,38 +96,36 @@ double replay_speedup(const FileProfile& facts, Duration whole) {
          static_cast<double>(whole.count());
 }
 
-std::string format_arrivals_setting(const FileProfile& facts, const FitChoices& choices,
-                                    double rate) {
+JsonValue fitted_arrivals(const FileProfile& facts, const FitChoices& choices, double rate) {
   const FileProfile::Times* times = facts.times ? &*facts.times : nullptr;
   // The speedup of arrivals relative to the file.
   double faster = times != nullptr ? rate / times->busiest.rate() : 1;
-  std::string text = quoted_rate(rate);
+  JsonValue rates = rate_setting(rate);
   if (times != nullptr && choices.whole) {
     const double speed = replay_speedup(facts, *choices.whole);
-    std::vector<std::string> steps;
-    std::string last;
+    std::vector<JsonValue> steps;
     for (const RateStep& step : times->steps) {
       constexpr double kMicrosecond = 1000;
       const double at =
           std::round(static_cast<double>(step.at.count()) / speed / kMicrosecond) * kMicrosecond;
-      const std::string now = quoted_rate(step.rate.per_second * faster);
-      if (now != std::exchange(last, now))
-        steps.push_back(fmt::format("[{}, {}]", quoted_duration(at), now));
+      const JsonValue now = rate_setting(step.rate.per_second * faster);
+      if (steps.empty() || now.text != steps.back().elements[1].text)
+        steps.push_back(json_list({duration_setting(at), now}));
     }
     // A constant rate needs no steps.
-    text = steps.size() == 1 ? last : fmt::format("[{} ]", comma_separated_lines(steps, 6));
+    rates = steps.size() == 1 ? steps[0].elements[1] : json_list(steps);
     faster = speed;
   }
-  if (times == nullptr || !times->bursts) return fmt::format("{{ \"rate\": {} }}", text);
+  if (times == nullptr || !times->bursts) return json_object({{"rate", rates}});
   const auto length = [&](Duration d) {
     const double ns = round_significant(std::trunc(static_cast<double>(d.count()) / faster), 3);
-    return quoted_duration(std::max(1.0, ns));
+    return json_object({{"exponential", duration_setting(std::max(1.0, ns))}});
   };
-  return fmt::format(
-      "{{ \"process\": \"on_off\", \"on\": {{ \"exponential\": {} }}, \"off\": {{ \"exponential\": "
-      "{} }},\n      \"off_ratio\": {}, \"rate\": {} }}",
-      length(times->bursts->on), length(times->bursts->off),
-      round_significant(times->bursts->off_ratio, 3), text);
+  return json_object({{"process", json_string("on_off")},
+                      {"on", length(times->bursts->on)},
+                      {"off", length(times->bursts->off)},
+                      {"off_ratio", json_number(round_significant(times->bursts->off_ratio, 3))},
+                      {"rate", rates}});
 }
 
 std::string data_path_relative_to_config(const FitChoices& choices) {
@@ -153,80 +136,92 @@ std::string data_path_relative_to_config(const FitChoices& choices) {
   return relative.empty() ? file.string() : relative.string();
 }
 
-std::string format_trace_setting(const FileProfile& facts, const SystemKind& system,
-                                 const FitChoices& choices, double rate) {
-  std::string columns;
+/// `has_operations` says whether the system knows the operations in the file's column.
+JsonValue fitted_trace(const FileProfile& facts, const FitChoices& choices, double rate,
+                       bool has_operations) {
+  const auto text_if = [](bool present, const std::string& text) {
+    return present && !text.empty() ? json_string(text) : JsonValue{};
+  };
   const bool has_columns = facts.kind != FileKind::cache_trace;
-  const bool has_operations = has_columns && can_replay_operations(facts, system);
-  if (has_columns) {
-    const bool table = !facts.shard_keys.empty();
-    columns =
-        fmt::format(",\n      \"columns\": {{ \"time\": {}, \"key\": {}", json_quoted(facts.time),
-                    json_quoted(table ? facts.shard_keys[0][0] : facts.key));
-    const auto add = [&](const char* role, const std::string& column) {
-      if (!column.empty()) columns += fmt::format(", \"{}\": {}", role, json_quoted(column));
-    };
-    if (!table) add("value_size", facts.size);
-    if (has_operations) add("operation", facts.operation);
-    add("time_of_day", facts.time_of_day);
-    add("order_id", facts.order_id);
-    columns += " }";
+  const bool is_table = !facts.shard_keys.empty();
+  const JsonValue columns =
+      json_object({{"time", json_string(facts.time)},
+                   {"key", json_string(is_table ? facts.shard_keys[0][0] : facts.key)},
+                   {"value_size", text_if(!is_table, facts.size)},
+                   {"operation", text_if(has_operations, facts.operation)},
+                   {"time_of_day", text_if(true, facts.time_of_day)},
+                   {"order_id", text_if(true, facts.order_id)}});
+  // A few operations may be unknown.
+  const bool has_bad_rows = facts.bad_rows > 0 || (has_columns && has_operations);
+  JsonMembers trace{{"file", json_string(data_path_relative_to_config(choices))},
+                    {"format", text_if(facts.kind == FileKind::web_log, "common_log")},
+                    {"columns", has_columns ? columns : JsonValue{}},
+                    {"bad_rows", text_if(has_bad_rows, "skip")}};
+  if (choices.whole) {
+    trace.emplace_back("speed",
+                       json_number(round_significant(replay_speedup(facts, *choices.whole), 12)));
+  } else {
+    trace.emplace_back("from", json_string("busiest"));
+    trace.emplace_back("peak_rate", rate_setting(rate));
   }
-  const bool some_bad = facts.bad_rows > 0 || has_operations;  // a few operations may be unknown
-  const std::string pace =
-      choices.whole ? fmt::format("\"speed\": {}",
-                                  round_significant(replay_speedup(facts, *choices.whole), 12))
-                    : fmt::format("\"from\": \"busiest\", \"peak_rate\": {}", quoted_rate(rate));
-  return fmt::format("\"trace\": {{ \"file\": {}{}{}{},\n      {} }}",
-                     json_quoted(data_path_relative_to_config(choices)),
-                     facts.kind == FileKind::web_log ? ", \"format\": \"common_log\"" : "", columns,
-                     some_bad ? ", \"bad_rows\": \"skip\"" : "", pace);
-}
-
-/// The section that describes a table, or loads a follower graph or a video catalog; empty for
-/// other files.
-std::string format_dataset_setting(const FileProfile& facts, const SystemKind& system,
-                                   const FitChoices& choices) {
-  if (system.name == kTableSystem) return format_table_section(facts, choices);
-  if (facts.kind != FileKind::followers && facts.kind != FileKind::videos) return "";
-  const char* setting = facts.kind == FileKind::followers ? "graph" : "catalogue";
-  return fmt::format("  \"{}\": {{ \"{}\": {{ \"file\": {} }} }},\n", system.name, setting,
-                     json_quoted(data_path_relative_to_config(choices)));
+  return json_object(std::move(trace));
 }
 
 FittedCluster cluster_for(const SystemKind& system, const FitChoices& choices) {
   return {fitted_product(choices.product, system), choices.nodes};
 }
 
+SystemFit system_part_of_fit(const FileProfile& facts, const SystemKind& system,
+                             const FitChoices& choices) {
+  const FittedCluster cluster = cluster_for(system, choices);
+  if (system.fit == nullptr) return {};
+  return system.fit({.profile = facts,
+                     .product = cluster.product(),
+                     .data_path = data_path_relative_to_config(choices),
+                     .keeps_names = choices.names,
+                     .replays = choices.replay,
+                     .shards = cluster.size(),
+                     .nodes_per_shard = cluster.nodes_per_shard(),
+                     .replicas = cluster.replicas()});
+}
+
+JsonValue fitted_workload(const FileProfile& facts, const SystemKind& system, const SystemFit& own,
+                          const FitChoices& choices, double rate) {
+  JsonValue mix = own.mix.is_null() ? measured_operation_mix(facts, system) : own.mix;
+  const bool has_operations =
+      facts.kind == FileKind::cache_trace || (!facts.operation.empty() && !mix.is_null());
+  if (mix.is_null()) mix = default_operation_mix(system);
+  if (choices.replay) {
+    return json_object({{"trace", fitted_trace(facts, choices, rate, has_operations)},
+                        {"mix", has_operations ? JsonValue{} : mix}});
+  }
+  const bool describes_data = own.section.is_null();
+  return json_object(
+      {{"arrivals", fitted_arrivals(facts, choices, rate)},
+       {"keys", describes_data ? fitted_keys(facts, choices.names) : JsonValue{}},
+       {"value_size", describes_data && facts.sizes ? json_of(facts.sizes->measured) : JsonValue{}},
+       {"mix", mix}});
+}
+
 std::string fitted_config_text(const FileProfile& facts, const SystemKind& system,
                                const FitChoices& choices, double rate) {
-  const std::string name = std::filesystem::path{choices.config}.stem().string();
   const double seconds_of_run =
       choices.whole ? seconds(*choices.whole) : std::clamp(std::round(70'000 / rate), 2.0, 60.0);
   const Duration run{static_cast<std::int64_t>(seconds_of_run * 1e9)};
-  const std::string dataset = format_dataset_setting(facts, system, choices);
-  std::string workload = choices.replay
-                             ? format_trace_setting(facts, system, choices, rate)
-                             : "\"arrivals\": " + format_arrivals_setting(facts, choices, rate);
-  if (!choices.replay && dataset.empty())
-    workload += ",\n    " + format_key_settings(facts, choices.names);
-  if (facts.sizes && !choices.replay && system.name != kTableSystem) {
-    workload += ",\n    \"value_size\": " + compact_json_text(json_of(facts.sizes->measured));
-  }
-  if (!choices.replay || !can_replay_operations(facts, system))
-    workload += format_operation_mix_setting(facts, system);
   const FittedCluster cluster = cluster_for(system, choices);
-  std::string sweep;
-  if (system.name == kTableSystem) {
-    sweep = format_shard_key_sweep(facts, cluster);
-  } else if (!system.tables.compare.empty()) {
-    sweep = fmt::format(",\n  \"sweep\": {{ \"grid\": {} }}", system.tables.compare);
-  }
-  return fmt::format(
-      "{{\n  \"name\": {},\n  \"system\": \"{}\",\n  \"duration\": \"{}\", \"warmup\": \"{}\",\n"
-      "{}{}  \"workload\": {{\n    {}\n  }}{}\n}}\n",
-      json_quoted(name), system.name, text_of(run), text_of(choices.whole ? Duration{0} : run / 10),
-      cluster.settings_text(), dataset, workload, sweep);
+  SystemFit own = system_part_of_fit(facts, system, choices);
+  if (own.sweep.is_null() && !system.tables.compare.empty())
+    own.sweep = json_object({{"grid", parse_json(system.tables.compare, "fit")}});
+  return format_config(
+      json_object({{"name", json_string(std::filesystem::path{choices.config}.stem().string())},
+                   {"system", json_string(std::string{system.name})},
+                   {"duration", json_string(text_of(run))},
+                   {"warmup", json_string(text_of(choices.whole ? Duration{0} : run / 10))},
+                   {"product", cluster.product_setting()},
+                   {"cluster", cluster.cluster_section()},
+                   {std::string{system.name}, own.section},
+                   {"workload", fitted_workload(facts, system, own, choices, rate)},
+                   {"sweep", own.sweep}}));
 }
 
 /// The utilization by which a config's rate is chosen.
@@ -243,7 +238,7 @@ const LoadMeasure& load_measure_for(const DatabaseProduct& product) {
   return product.is_generic() ? kMean : kMax;
 }
 
-/// The utilization at 1 op/s. A table's keys differ widely in cost, so its costliest key counts.
+/// The utilization at 1 op/s; see SystemFit::sweep.
 double probe_utilization_per_op(const FileProfile& facts, const SystemKind& system,
                                 FitChoices choices, const Registries& registries) {
   constexpr double kProbeRate = 1000;  // ops/s
@@ -257,7 +252,8 @@ double probe_utilization_per_op(const FileProfile& facts, const SystemKind& syst
   const ConfigFile config = config_from_text(text, choices.config, {}, registries);
   const auto utilization = load_measure_for(cluster.product()).utilization;
   double highest = 0;
-  for (std::size_t i = 0; i < (system.name == kTableSystem ? config.points.size() : 1); ++i) {
+  const bool has_own_sweep = !system_part_of_fit(facts, system, choices).sweep.is_null();
+  for (std::size_t i = 0; i < (has_own_sweep ? config.points.size() : 1); ++i) {
     const Pilot pilot = estimate_run_cost(*config.known_scenario(i)).pilot;
     highest = std::max(highest, (pilot.*utilization)());
   }
@@ -276,33 +272,10 @@ std::string describe_fitted_product(const DatabaseProduct& product, const FitCho
                      fmt::join(others, ", "));
 }
 
-/// Warns, also with --quiet, if the file is a poor basis for choosing a table's shard key.
-void warn_of_weak_table_evidence(Document& doc, const FileProfile& facts, std::uint32_t nodes) {
-  const auto warn = [&](const std::string& text) {
-    doc.blank_line().warning(text, Verbosity::quiet);
-  };
-  if (facts.time.empty() && facts.operation.empty() && facts.weight.empty()) {
-    warn(
-        "no column has times, operations or request counts, so each row is read as a row of your "
-        "table. If it is a request, --time, --operation and --weight name those columns.");
-  }
-  const auto has_enough_values = [&](const std::vector<std::string>& key) {
-    const auto column = std::ranges::find(facts.profiles, key[0], &FileProfile::Column::name);
-    return key.size() > 1 ||
-           distinct_values_in_table(*column, facts) >= kMinKeyValuesPerNode * nodes;
-  };
-  if (std::ranges::none_of(facts.shard_keys, has_enough_values)) {
-    warn(fmt::format(
-        "no candidate key has {} values per node, so hashing balances the nodes poorly. "
-        "Add a column with more values, such as a user or row id.",
-        kMinKeyValuesPerNode));
-  }
-}
-
 }  // namespace
 
 std::string describe_assumed_operation_mix(const FileProfile& facts, const SystemKind& system) {
-  if (system.name == kTableSystem) return "";
+  if (!facts.queries.empty()) return "";
   std::vector<std::string> mapped;
   std::vector<std::string> unknown;
   for (const auto& [name, rows] : facts.operations) {
@@ -311,7 +284,7 @@ std::string describe_assumed_operation_mix(const FileProfile& facts, const Syste
     if (!equivalent.empty() && split_into_words(equivalent) != split_into_words(name))
       mapped.push_back(name + " is " + equivalent);
   }
-  if (!format_measured_operation_mix(facts, system).empty()) {
+  if (!measured_operation_mix(facts, system).is_null()) {
     if (!unknown.empty()) mapped.push_back(fmt::format("left out: {}", fmt::join(unknown, ", ")));
     return join_with_commas(mapped);
   }
@@ -404,9 +377,13 @@ Document write_fitted_config(const FileProfile& facts, const SystemKind* system,
     throw UsageError(choices.file + message);
   }
   if (system == nullptr) system = *found;
-  const bool config_reads_file =
-      choices.replay || facts.kind == FileKind::followers || facts.kind == FileKind::videos;
-  if (choices.file == "-" && config_reads_file) {
+  const SystemFit own = system_part_of_fit(facts, *system, choices);
+  const bool is_data_set = facts.kind == FileKind::followers || facts.kind == FileKind::videos;
+  if (is_data_set && own.section.is_null()) {
+    throw UsageError(fmt::format("{}: the system {} can't use this kind of file; omit --system",
+                                 choices.file, system->name));
+  }
+  if (choices.file == "-" && (choices.replay || is_data_set)) {
     throw UsageError(
         "-: the config must read the data again, so save standard input to a file first");
   }
@@ -428,7 +405,7 @@ Document write_fitted_config(const FileProfile& facts, const SystemKind* system,
   Document doc = scenario_setup_summary(config, {});
   if (!facts.system_reason.empty()) {
     doc.value("System", fmt::format("{}: {}; {}", system->name, facts.system_reason,
-                                    system->name == kTableSystem
+                                    !facts.profiles.empty()
                                         ? "--system chooses one"
                                         : "--system table compares the file's own columns"));
   }
@@ -437,21 +414,9 @@ Document write_fitted_config(const FileProfile& facts, const SystemKind* system,
   doc.value("Product", describe_fitted_product(product, choices))
       .value("Omitted", cluster.describe_omitted_keys(facts));
   doc.value("Rate", fitted.note).value("Mix", describe_assumed_operation_mix(facts, *system));
-  if (system->name == kTableSystem) {
-    for (const std::string& assumption : describe_table_schema_assumptions(facts))
-      doc.value("Assumed", assumption);
-    warn_of_weak_table_evidence(doc, facts, choices.nodes);
-  } else if (system->name == "orders") {
-    doc.value("Assumed",
-              "a lookup by order id does not know its customer, so sharding by customer makes it a "
-              "scatter-gather. If ids reveal the customer, set orders.order_ids to with_shard");
-  } else if (system->name == "kv_store" && !facts.hottest.empty() &&
-             facts.hottest[0].share * choices.nodes > 1) {
-    doc.blank_line().warning(fmt::format(
-        "one key has {} of the requests, more than a node's share, so no placement balances the "
-        "load. `advise` tries caching and salting; --system table compares splitting and pinning.",
-        format_percent(facts.hottest[0].share)));
-  }
+  for (const std::string& assumption : own.assumptions) doc.value("Assumed", assumption);
+  for (const std::string& warning : own.warnings)
+    doc.blank_line().warning(warning, Verbosity::quiet);
   return doc.blank_line()
       .summary(fmt::format("Wrote {}: system {}, {}{}", choices.config, system->name,
                            cluster.size_text(),

@@ -13,6 +13,7 @@
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/fit/fit_product.h"
 #include "sim/tools/sql/table_section.h"
+#include "sim/config/config_writer.h"
 
 namespace shardsim::sql {
 
@@ -184,15 +185,14 @@ Document write_sql_config(Application& application, const FitChoices& choices,
       choices.rate ? choices.rate->per_second : moderate_rate(cluster, section);
   const std::string rate = choices.rate ? text_of(*choices.rate) : fmt::format("{}/s", per_second);
 
-  JsonValue config = JsonValue::of_object();
-  set_value(config, "/question", JsonValue::of_string("How should these tables be sharded?"));
-  set_value(config, "/system", JsonValue::of_string("table"));
-  if (!cluster.product().is_generic()) set_value(config, "/product", JsonValue::of_string(product));
-  set_value(config, "/duration", JsonValue::of_string(duration_at(per_second)));
-  set_value(config, fmt::format("/cluster/{}s", cluster.unit()),
-            JsonValue::of_number(std::to_string(cluster.size())));
-  set_value(config, "/workload/arrivals/rate", JsonValue::of_string(rate));
-  set_value(config, "/table", section.json);
+  JsonValue config = json_object(
+      {{"question", json_string("How should these tables be sharded?")},
+       {"system", json_string(std::string{kTableSystem})},
+       {"product", cluster.product_setting()},
+       {"duration", json_string(duration_at(per_second))},
+       {"cluster", cluster.cluster_section()},
+       {"workload", json_object({{"arrivals", json_object({{"rate", json_string(rate)}})}})},
+       {"table", section.json}});
   const std::string text = format_config(config);
   // An invalid config is never written. With a plan, loading it does not start the search.
   const JsonValue& tables = *section.json.find("tables");

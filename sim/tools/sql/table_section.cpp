@@ -10,23 +10,15 @@
 
 #include "sim/engine/portable_math.h"
 #include "sim/tools/sql/transaction_model.h"
+#include "sim/config/config_writer.h"
 
 namespace shardsim::sql {
 
 namespace {
 
-using Member = std::pair<std::string, JsonValue>;
-
-JsonValue json_string(std::string text) { return JsonValue::of_string(std::move(text)); }
 JsonValue json_fraction(double value) { return JsonValue::of_number(fmt::format("{:.3g}", value)); }
 JsonValue json_count(double value) {
   return value < 10 ? json_fraction(value) : JsonValue::of_number(fmt::format("{:.0f}", value));
-}
-JsonValue json_array() { return {.kind = JsonValue::Kind::array}; }
-JsonValue json_names(const std::vector<std::string>& names) {
-  JsonValue array = json_array();
-  for (const std::string& name : names) array.elements.push_back(json_string(name));
-  return array;
 }
 JsonValue json_variables(const VariablesByName& variables) {
   JsonValue object = JsonValue::of_object();
@@ -49,7 +41,7 @@ JsonValue distribution_of(const Column& column, bool keeps_values) {
   constexpr double kMinShare = 0.001;
   constexpr double kMinRatioToMean = 1.5;
   const std::vector<FrequentValue>& frequent = column.frequent;
-  JsonValue hottest = json_array();
+  JsonValue hottest = json_list();
   for (const FrequentValue& value : frequent) {
     if (hottest.elements.size() == kMaxListed || value.share < kMinShare ||
         value.share * column.distinct < kMinRatioToMean) {
@@ -185,14 +177,14 @@ class SectionBuilder {
     put(json, "columns", std::move(columns));
     put(json, "primary_key", json_names(table.primary_key.columns));
     put(json, "primary_key_name", json_string(table.primary_key.name));
-    JsonValue unique = json_array();
+    JsonValue unique = json_list();
     for (const UniqueKey& key : table.unique) {
       JsonValue& item = unique.elements.emplace_back();
       put(item, "name", json_string(key.name));
       put(item, "columns", json_names(key.columns));
     }
     put(json, "unique", std::move(unique));
-    JsonValue references = json_array();
+    JsonValue references = json_list();
     for (const ForeignKey& key : table.foreign_keys) {
       JsonValue& item = references.elements.emplace_back();
       put(item, "name", json_string(key.name));
@@ -240,7 +232,7 @@ class SectionBuilder {
     JsonValue json;
     put(json, "sql", json_string(std::move(text)));
     put(json, "calls", json_count(statement.calls_alone));
-    JsonValue accesses = json_array();
+    JsonValue accesses = json_list();
     for (const AccessModel& access : models_[s].accesses) {
       JsonValue& item = accesses.elements.emplace_back();
       put(item, "table", json_string(table_names_[access.table]));
@@ -266,7 +258,7 @@ class SectionBuilder {
                                    std::min(static_cast<double>(step.max_repeats), limit) - mean);
     const double min = std::round(mean - spread);
     const double max = std::clamp(std::round(2 * mean - min), min, limit);
-    JsonValue range = json_array();
+    JsonValue range = json_list();
     if (max > 1) range.elements.push_back(json_count(min));
     if (max > min) range.elements.push_back(json_count(max));
     return range;
@@ -275,7 +267,7 @@ class SectionBuilder {
   void add_transaction(const Transaction& transaction, JsonValue& all) {
     const TransactionModel model = model_transaction(transaction, workload_, catalog_, models_);
     if (model.assumes_returned_value) ++section_.with_assumed_returned_value;
-    JsonValue steps = json_array();
+    JsonValue steps = json_list();
     std::vector<std::string> actions;
     double work = 0;
     for (std::size_t s = 0; s < transaction.steps.size(); ++s) {
@@ -333,49 +325,11 @@ class SectionBuilder {
   TableSection section_;
 };
 
-/// Appends a value at a nesting depth. Small values, and those at the depth of a column or an
-/// access, take one line.
-void append_formatted(const JsonValue& value, std::size_t depth, std::string& text) {
-  constexpr std::size_t kLineDepth = 5;
-  constexpr std::size_t kListedValuesPerLine = 5;
-  if (!value.is_object() && !value.is_array()) {
-    text += compact_json_text(value);
-    return;
-  }
-  const auto is_container = [](const JsonValue& v) { return v.is_object() || v.is_array(); };
-  const bool breaks =
-      depth < kLineDepth && (std::ranges::any_of(value.elements, is_container) ||
-                             std::ranges::any_of(value.members, is_container, &Member::second));
-  const std::size_t size = value.members.size() + value.elements.size();
-  text += value.is_object() ? '{' : '[';
-  for (std::size_t i = 0; i < size; ++i) {
-    if (i > 0) text += ',';
-    const bool wraps =
-        value.is_array() && value.elements[i].is_object() && i % kListedValuesPerLine == 0;
-    if (breaks || wraps) {
-      (text += '\n').append(2 * (std::min(depth, kLineDepth) + 1), ' ');
-    } else if (i > 0 || value.is_object()) {
-      text += ' ';
-    }
-    if (value.is_object()) (text += compact_json_text(json_string(value.members[i].first))) += ": ";
-    append_formatted(value.is_object() ? value.members[i].second : value.elements[i], depth + 1,
-                     text);
-  }
-  if (breaks) (text += '\n').append(2 * depth, ' ');
-  text += value.is_array() ? "]" : breaks ? "}" : " }";
-}
-
 }  // namespace
 
 TableSection build_table_section(const Catalog& catalog, const Workload& workload,
                                  const Inference& inference, bool keeps_values) {
   return SectionBuilder{catalog, workload, inference, keeps_values}.build();
-}
-
-std::string format_config(const JsonValue& config) {
-  std::string text;
-  append_formatted(config, 0, text);
-  return text + '\n';
 }
 
 }  // namespace shardsim::sql

@@ -23,7 +23,4 @@ struct TableSection {
 TableSection build_table_section(const Catalog& catalog, const Workload& workload,
                                  const Inference& inference, bool keeps_values);
 
-/// Formats a config with one column, constraint, access or step per line.
-std::string format_config(const JsonValue& config);
-
 }  // namespace shardsim::sql
