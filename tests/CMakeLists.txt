@@ -136,6 +136,8 @@ foreach(folder IN LISTS folders)
   discover("*Slow.*" slow 900)
 endforeach()
 
+target_compile_definitions(released_test PRIVATE SHARDSIM_ALLOW_OLD_NAMES)
+
 # Tests compare ketama with libmemcached's, and are skipped where that library is missing.
 pkg_check_modules(libmemcached IMPORTED_TARGET libmemcached)
 if(libmemcached_FOUND)

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "sim/cluster/workload.h"
+#include "sim/engine/alias.h"
 #include "sim/scenario/registries.h"
 
 namespace shardsim {
@@ -18,9 +19,7 @@ std::unique_ptr<WorkloadFactory> make_built_in_workload_factory();
 /// profiles.
 std::vector<WorkloadPart> built_in_workload_parts();
 
-// Compatibility aliases.
-inline std::unique_ptr<WorkloadFactory> built_in_workload() {
-  return make_built_in_workload_factory();
-}
+SHARDSIM_ALIAS(inline std::unique_ptr<WorkloadFactory> built_in_workload(),
+               make_built_in_workload_factory())
 
 }  // namespace shardsim

@@ -9,6 +9,7 @@
 #include <unordered_map>
 
 #include "sim/cluster/workload.h"
+#include "sim/engine/alias.h"
 #include "workloads/arrivals.h"
 #include "workloads/key_draw.h"
 #include "workloads/key_space.h"
@@ -122,8 +123,7 @@ std::span<const Preset> ycsb_presets();
 /// The presets as the options of a config field, after a first option "none".
 std::span<const Option> preset_options();
 
-// Compatibility aliases.
-inline std::span<const Preset> presets() { return ycsb_presets(); }
-using Generated = GeneratedWorkload;
+SHARDSIM_ALIAS(inline std::span<const Preset> presets(), ycsb_presets())
+using Generated SHARDSIM_ALIAS_OF(GeneratedWorkload);
 
 }  // namespace shardsim::workloads

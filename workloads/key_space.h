@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "sim/cluster/types.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 #include "workloads/keys_config.h"
 
@@ -94,9 +95,8 @@ class KeySpace {
   /// Returns the number of a key, or nullopt for a key of another key space.
   std::optional<std::uint64_t> number_of(const Key& key) const;
 
-  // Compatibility aliases.
-  std::uint64_t room() const { return max_key_count(); }
-  std::uint64_t number(std::uint64_t i) const { return key_number_of_popularity_rank(i); }
+  SHARDSIM_ALIAS(std::uint64_t room() const, max_key_count())
+  SHARDSIM_ALIAS(std::uint64_t number(std::uint64_t i) const, key_number_of_popularity_rank(i))
 
  private:
   std::uint64_t position_in_key_space(std::uint64_t key_number) const;

@@ -7,6 +7,7 @@
 
 #include "sim/cluster/types.h"
 #include "sim/config/fields.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 
 namespace shardsim::workloads {
@@ -35,11 +36,9 @@ class KeyChanges {
   /// Returns the key that a flash crowd makes hot.
   std::uint64_t flash_key(std::size_t flash_crowd_index) const;
 
-  // Compatibility aliases.
-  bool any() const { return has_flash_crowd_or_drift(); }
-  std::uint64_t key_at(std::uint64_t drawn_key, RequestId request, Time when) const {
-    return apply_flash_crowds_and_drift(drawn_key, request, when);
-  }
+  SHARDSIM_ALIAS(bool any() const, has_flash_crowd_or_drift())
+  SHARDSIM_ALIAS(std::uint64_t key_at(std::uint64_t drawn_key, RequestId request, Time when) const,
+                 apply_flash_crowds_and_drift(drawn_key, request, when))
 
  private:
   std::uint64_t key_after_drift(std::uint64_t drawn_key, Time when) const;
@@ -93,8 +92,7 @@ struct KeysConfig {
   double drift{0};  ///< fraction of the popularity ranks reassigned per minute
   void describe(Fields& settings);
 
-  // Compatibility aliases.
-  static constexpr std::uint64_t kMostKeys = kMaxKeys;
+  static constexpr std::uint64_t kMostKeys SHARDSIM_ALIAS_OF(kMaxKeys);
 };
 
 /// Declares the config fields that are specific to one key distribution.
@@ -103,10 +101,8 @@ void describe_key_distribution_fields(KeysConfig& config, KeyDistribution distri
 
 std::span<const Option> key_distributions();
 
-// Compatibility aliases.
-inline void describe_distribution(KeysConfig& config, KeyDistribution distribution,
-                                  Fields& settings) {
-  describe_key_distribution_fields(config, distribution, settings);
-}
+SHARDSIM_ALIAS(inline void describe_distribution(KeysConfig& config, KeyDistribution distribution,
+                                                 Fields& settings),
+               describe_key_distribution_fields(config, distribution, settings))
 
 }  // namespace shardsim::workloads

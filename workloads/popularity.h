@@ -3,6 +3,7 @@
 #include <functional>
 
 #include "sim/cluster/workload.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim::workloads {
 
@@ -13,7 +14,6 @@ namespace shardsim::workloads {
 Popularity group_keys_by_rank(
     double key_count, const std::function<double(double from, double to)>& share_of_rank_range);
 
-// Compatibility aliases.
-inline constexpr auto& grouped = group_keys_by_rank;
+inline constexpr auto& grouped SHARDSIM_ALIAS_OF(group_keys_by_rank);
 
 }  // namespace shardsim::workloads

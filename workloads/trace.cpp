@@ -103,13 +103,14 @@ void TraceReplay::resolve_speed_and_start() {
   TraceConfig& trace = config_.trace;
   configured_speed_ = trace.speed;
   if (trace.peak_rate.per_second > 0) {
-    const RateProfile::Span peak = summary_.rate.busiest();
+    const RateProfile::Span peak = summary_.rate.busiest_interval();
     trace.speed *=
         trace.peak_rate.per_second * static_cast<double>(peak.length_ns) * 1e-9 / peak.rows;
   }
-  from_ns_ = round_down_to_timestamp_resolution(trace.from == TraceFrom::busiest
-                                                    ? summary_.rate.busiest(replayed_duration_ns())
-                                                    : summary_.first_ns);
+  from_ns_ = round_down_to_timestamp_resolution(
+      trace.from == TraceFrom::busiest
+          ? summary_.rate.busiest_interval_start_ns(replayed_duration_ns())
+          : summary_.first_ns);
 }
 
 std::int64_t TraceReplay::replayed_duration_ns() const {
@@ -222,7 +223,7 @@ bool TraceReplay::next(Request& request) {
   do {
     if (!next_row(row)) return false;
     request.id = RequestId{next_id_};
-    jitter_ns = rounded_ ? rounded_->next(request.id) : 0;
+    jitter_ns = rounded_ ? rounded_->draw_sub_resolution_offset_ns(request.id) : 0;
   } while (loops_ == 0 && round_down_to_timestamp_resolution(row.time_ns) < from_ns_);
   const double loops_ns = static_cast<double>(loops_) * static_cast<double>(loop_period_ns());
   schedule_request_from_row(
@@ -240,7 +241,8 @@ bool TraceReplay::next_in_repeated_segment(Request& request) {
   for (int pass = 0; pass < 2; ++pass) {
     for (TraceRow row; next_row(row);) {
       const std::int64_t offset = round_down_to_timestamp_resolution(row.time_ns) - from_ns_;
-      const std::int64_t jitter_ns = rounded_ ? rounded_->next(request.id) : 0;
+      const std::int64_t jitter_ns =
+          rounded_ ? rounded_->draw_sub_resolution_offset_ns(request.id) : 0;
       if (offset < 0) continue;
       if (offset + jitter_ns >= part_ns) break;
       const double loops_ns = static_cast<double>(loops_) * static_cast<double>(part_ns);

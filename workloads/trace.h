@@ -5,6 +5,7 @@
 #include <string>
 
 #include "sim/cluster/workload.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 #include "workloads/mix.h"
 #include "workloads/trace_reader.h"
@@ -35,9 +36,8 @@ class TimestampSpreader {
   /// Starts again with the first row.
   void rewind();
 
-  // Compatibility aliases.
-  std::int64_t rounded(std::int64_t time_ns) const { return round_down_to_interval(time_ns); }
-  std::int64_t next(RequestId request) { return draw_sub_resolution_offset_ns(request); }
+  SHARDSIM_ALIAS(std::int64_t rounded(std::int64_t time_ns) const, round_down_to_interval(time_ns))
+  SHARDSIM_ALIAS(std::int64_t next(RequestId request), draw_sub_resolution_offset_ns(request))
 
  private:
   std::uint64_t count_rows_sharing_next_timestamp();
@@ -143,8 +143,7 @@ class TraceReplay final : public Workload {
   std::span<const std::uint64_t> last_cells_;
 };
 
-// Compatibility aliases.
-using Replay = TraceReplay;
-using RoundedTimes = TimestampSpreader;
+using Replay SHARDSIM_ALIAS_OF(TraceReplay);
+using RoundedTimes SHARDSIM_ALIAS_OF(TimestampSpreader);
 
 }  // namespace shardsim::workloads

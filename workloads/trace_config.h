@@ -46,7 +46,7 @@ struct TraceConfig {
   void describe(Fields& settings);
 };
 
-// Compatibility aliases.
+// Released programs name these in this namespace.
 using shardsim::TimeUnit;
 using shardsim::unit_ns;
 

@@ -384,7 +384,7 @@ void TraceReader::sort_rows_by_time() {
     bytes.append(row.key).append(row.client).append(row.page);
     sorted->add(row.time_ns, bytes);
   }
-  sorted->finish();
+  sorted->sort_records();
   sorted_ = std::move(sorted);
   sorted_rows_ = std::make_unique<SortedRecords::Reader>(sorted_);
   in_order_ = true;

@@ -11,6 +11,7 @@
 
 #include "sim/cluster/types.h"
 #include "sim/cluster/workload.h"
+#include "sim/engine/alias.h"
 #include "sim/records/number_column.h"
 #include "sim/records/sorted_records.h"
 #include "sim/records/table_reader.h"
@@ -62,7 +63,7 @@ class TraceReader {
   std::span<const std::string_view> fields() const { return fields_; }
   /// The share of the file that has been read.
   double fraction_read() const {
-    return (table_ ? table_->text_reader() : lines_->text()).bytes().fraction_read();
+    return (table_ ? table_->text_reader() : lines_->text()).input_file().fraction_read();
   }
   void rewind();
 
@@ -83,11 +84,10 @@ class TraceReader {
   /// A human-readable description of the file format: "UTF-16, semicolons".
   std::string describe_layout() const;
 
-  // Compatibility aliases.
-  bool in_order() const { return is_in_time_order(); }
-  std::string layout() const { return describe_layout(); }
-  const std::string& problem() const { return last_bad_row_error(); }
-  void sort() { sort_rows_by_time(); }
+  SHARDSIM_ALIAS(bool in_order() const, is_in_time_order())
+  SHARDSIM_ALIAS(std::string layout() const, describe_layout())
+  SHARDSIM_ALIAS(const std::string& problem() const, last_bad_row_error())
+  SHARDSIM_ALIAS(void sort(), sort_rows_by_time())
 
  private:
   struct ColumnIndices {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/cluster/workload.h"
+#include "sim/engine/alias.h"
 #include "workloads/rate_profile.h"
 #include "workloads/trace_reader.h"
 
@@ -46,8 +47,7 @@ struct TraceSummary {
   /// Key popularity over the whole trace; empty if there are more than kMaxTrackedKeys keys.
   Popularity popularity{};
 
-  // Compatibility aliases.
-  static constexpr std::size_t kMostWords = kMaxTrackedKeys;
+  static constexpr std::size_t kMostWords SHARDSIM_ALIAS_OF(kMaxTrackedKeys);
 };
 
 /// Reads `reader` to its end. Throws UsageError if the trace has no valid row, or if it has bad
@@ -55,7 +55,6 @@ struct TraceSummary {
 TraceSummary summarize_trace(TraceReader& reader, const TraceConfig& config,
                              const WorkloadInput& input);
 
-// Compatibility aliases.
-inline constexpr auto& summarise = summarize_trace;
+inline constexpr auto& summarise SHARDSIM_ALIAS_OF(summarize_trace);
 
 }  // namespace shardsim::workloads

@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "sim/cluster/types.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/portable_math.h"
 #include "sim/engine/random.h"
 
@@ -47,10 +48,10 @@ class Zipf {
   std::uint64_t size() const { return count_; }
   double exponent() const { return s_; }
 
-  // Compatibility aliases.
-  static constexpr double kMostExponent = kMaxExponent;
-  double top(double ranks) const { return top_ranks_probability(ranks); }
-  double share(std::uint64_t popularity_rank) const { return probability_of_rank(popularity_rank); }
+  static constexpr double kMostExponent SHARDSIM_ALIAS_OF(kMaxExponent);
+  SHARDSIM_ALIAS(double top(double ranks) const, top_ranks_probability(ranks))
+  SHARDSIM_ALIAS(double share(std::uint64_t popularity_rank) const,
+                 probability_of_rank(popularity_rank))
 
  private:
   bool try_accept_rank(std::uint64_t random_bits, std::uint64_t& rank) const {
@@ -88,9 +89,7 @@ class Zipf {
   double total_;
 };
 
-// Compatibility aliases.
-inline double harmonic(double from, double to, double s) {
-  return generalized_harmonic_sum(from, to, s);
-}
+SHARDSIM_ALIAS(inline double harmonic(double from, double to, double s),
+               generalized_harmonic_sum(from, to, s))
 
 }  // namespace shardsim::workloads

@@ -447,7 +447,7 @@ class AnalyticsModel final : public StoreModel, public WorkloadMapping {
     return AnalyticsConfig::candidate_mitigations(cluster);
   }
   std::unique_ptr<Workload> map_workload(std::unique_ptr<Workload> base_workload,
-                                     const WorkloadInput& input) const override {
+                                         const WorkloadInput& input) const override {
     return std::make_unique<AnalyticsWorkload>(std::move(base_workload), input, config_);
   }
   std::unique_ptr<System> build(const SystemInput& input) const override {
@@ -537,10 +537,10 @@ const SystemKind analytics{
 })",
     .has_settings = true,
     .describe_metrics = [](MetricSink& sink) { describe_analytics_metrics(EventCounts{}, sink); },
-    .tables =
-        {.keys = "client tenant site host visitor session user",
-         .about = "event page url path referrer click pageview",
-         .compare =
-             R"({ "/analytics/partition_by": ["client", "page", "time", "client_and_time"] })"}};
+    .tables = {
+        .keys = "client tenant site host visitor session user",
+        .about = "event page url path referrer click pageview",
+        .compare =
+            R"({ "/analytics/partition_by": ["client", "page", "time", "client_and_time"] })"}};
 
 }  // namespace shardsim

@@ -125,7 +125,8 @@ void AnalyticsConfig::describe_event_settings(Fields& settings) {
 }
 
 void AnalyticsConfig::describe_query_settings(Fields& settings) {
-  settings.role(SettingRole::workload, {"dashboard_rows", "range", "range_events", "top_rows", "batch_events", "batch_groups"});
+  settings.role(SettingRole::workload, {"dashboard_rows", "range", "range_events", "top_rows",
+                                        "batch_events", "batch_groups"});
   settings.field("dashboard_rows", dashboard_rows, "Rows that a `dashboard` query reads.",
                  {1, 1'000'000});
   settings.field(

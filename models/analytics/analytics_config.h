@@ -8,6 +8,7 @@
 #include "sim/cluster/cluster_config.h"
 #include "sim/cluster/system_kind.h"
 #include "sim/config/fields.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -124,20 +125,18 @@ struct AnalyticsConfig {
   /// Candidate mitigations for heavy clients.
   static std::vector<CandidateChange> candidate_mitigations(const ClusterConfig& cluster);
 
-  // Compatibility aliases.
-  static constexpr auto kUsualPartitions = kDefaultPartitions;
-  static constexpr auto kMostPlaces = kMaxPartitionsPerQuery;
-  static constexpr auto kMostPanes = kMaxPanes;
-  static constexpr auto kMostComplete = kMaxComplete;
-  bool chooses() const { return routes_to_least_loaded_partition(); }
-  bool finds_heavy() const { return detects_heavy_clients(); }
-  double heavy_from() const { return heavy_client_share_threshold(); }
-  void suit(const ClusterConfig& cluster) { set_cluster(cluster); }
-  bool by_time() const { return is_partitioned_by_time(); }
-  std::uint32_t panes() const { return panes_per_window(); }
-  static std::vector<CandidateChange> remedies(const ClusterConfig& cluster) {
-    return candidate_mitigations(cluster);
-  }
+  static constexpr auto kUsualPartitions SHARDSIM_ALIAS_OF(kDefaultPartitions);
+  static constexpr auto kMostPlaces SHARDSIM_ALIAS_OF(kMaxPartitionsPerQuery);
+  static constexpr auto kMostPanes SHARDSIM_ALIAS_OF(kMaxPanes);
+  static constexpr auto kMostComplete SHARDSIM_ALIAS_OF(kMaxComplete);
+  SHARDSIM_ALIAS(bool chooses() const, routes_to_least_loaded_partition())
+  SHARDSIM_ALIAS(bool finds_heavy() const, detects_heavy_clients())
+  SHARDSIM_ALIAS(double heavy_from() const, heavy_client_share_threshold())
+  SHARDSIM_ALIAS(void suit(const ClusterConfig& cluster), set_cluster(cluster))
+  SHARDSIM_ALIAS(bool by_time() const, is_partitioned_by_time())
+  SHARDSIM_ALIAS(std::uint32_t panes() const, panes_per_window())
+  SHARDSIM_ALIAS(static std::vector<CandidateChange> remedies(const ClusterConfig& cluster),
+                 candidate_mitigations(cluster))
 
  private:
   void describe_partition_settings(Fields& settings);
@@ -152,7 +151,6 @@ struct AnalyticsConfig {
   std::uint32_t default_partitions_{kDefaultPartitions};
 };
 
-// Compatibility aliases.
-inline constexpr auto& intervals = interval_index;
+inline constexpr auto& intervals SHARDSIM_ALIAS_OF(interval_index);
 
 }  // namespace shardsim

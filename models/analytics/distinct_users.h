@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "models/analytics/analytics_config.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -45,13 +46,12 @@ class DistinctUsers {
   double estimated_count() const;
   double true_count() const;
 
-  // Compatibility aliases.
-  double truly() const { return true_count(); }
-  static Bytes size(const AnalyticsConfig& config, std::uint64_t events) {
-    return user_set_size(config, events);
-  }
-  double counted() const { return estimated_count(); }
-  void add(std::uint32_t partition, std::uint64_t event) { add_event(partition, event); }
+  SHARDSIM_ALIAS(double truly() const, true_count())
+  SHARDSIM_ALIAS(static Bytes size(const AnalyticsConfig& config, std::uint64_t events),
+                 user_set_size(config, events))
+  SHARDSIM_ALIAS(double counted() const, estimated_count())
+  SHARDSIM_ALIAS(void add(std::uint32_t partition, std::uint64_t event),
+                 add_event(partition, event))
 
  private:
   std::vector<HyperLogLog> sketches_;  ///< one sketch per log partition

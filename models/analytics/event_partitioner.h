@@ -9,6 +9,7 @@
 #include "models/mitigations/key_map.h"
 #include "models/store/collections.h"
 #include "sim/cluster/types.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 #include "sim/metrics/heavy_hitters.h"
 
@@ -39,12 +40,10 @@ class LogPartitions {
   }
   static std::uint32_t record_of(const Key& key) { return static_cast<std::uint32_t>(key.hash); }
 
-  // Compatibility aliases.
-  static constexpr auto kMost = kMaxPartitions;
-  std::uint32_t count() const { return partition_count(); }
-  Key key(std::uint32_t partition, std::uint32_t record) const {
-    return log_record_key(partition, record);
-  }
+  static constexpr auto kMost SHARDSIM_ALIAS_OF(kMaxPartitions);
+  SHARDSIM_ALIAS(std::uint32_t count() const, partition_count())
+  SHARDSIM_ALIAS(Key key(std::uint32_t partition, std::uint32_t record) const,
+                 log_record_key(partition, record))
 
  private:
   static constexpr std::uint32_t kBits = 40;
@@ -88,8 +87,7 @@ class EventSource {
       : config_(config), stream_(seed, Purpose::event) {}
   PageEvent page_event_of(const Request& request) const;
 
-  // Compatibility aliases.
-  PageEvent event_of(const Request& request) const { return page_event_of(request); }
+  SHARDSIM_ALIAS(PageEvent event_of(const Request& request) const, page_event_of(request))
 
  private:
   std::uint64_t draw_viewed_page_id(const Request& request) const;
@@ -133,16 +131,14 @@ class EventPartitioner {
   /// The number of heavy clients detected so far.
   std::uint64_t heavy_client_count() const { return heavy_.size(); }
 
-  // Compatibility aliases.
-  void of_client(const PageEvent& event, Time from, Time to, std::vector<std::uint32_t>& into) {
-    append_client_partitions(event, from, to, into);
-  }
-  std::uint32_t send(const PageEvent& event, Time now) { return assign_partition(event, now); }
-  std::uint32_t send_again(const PageEvent& event, std::uint32_t from) {
-    return assign_retry_partition(event, from);
-  }
-  const std::vector<std::uint64_t>& sent() const { return events_per_partition(); }
-  std::uint64_t heavy_clients() const { return heavy_client_count(); }
+  SHARDSIM_ALIAS(void of_client(const PageEvent& event, Time from, Time to,
+                                std::vector<std::uint32_t>& into),
+                 append_client_partitions(event, from, to, into))
+  SHARDSIM_ALIAS(std::uint32_t send(const PageEvent& event, Time now), assign_partition(event, now))
+  SHARDSIM_ALIAS(std::uint32_t send_again(const PageEvent& event, std::uint32_t from),
+                 assign_retry_partition(event, from))
+  SHARDSIM_ALIAS(const std::vector<std::uint64_t>& sent() const, events_per_partition())
+  SHARDSIM_ALIAS(std::uint64_t heavy_clients() const, heavy_client_count())
 
  private:
   std::int64_t time_bucket_index(Time time) const;
@@ -167,8 +163,7 @@ class EventPartitioner {
   std::vector<double> shares_;
 };
 
-// Compatibility aliases.
-using EventPlaces = EventPartitioner;
-inline constexpr auto& spread_of_heavy = heavy_client_partition_count;
+using EventPlaces SHARDSIM_ALIAS_OF(EventPartitioner);
+inline constexpr auto& spread_of_heavy SHARDSIM_ALIAS_OF(heavy_client_partition_count);
 
 }  // namespace shardsim

@@ -11,6 +11,7 @@
 #include "sim/cluster/attempt.h"
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/recent_quantile.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/process.h"
 
 namespace shardsim {
@@ -84,10 +85,9 @@ struct ConsumerContext {
     return AnalyticsConfig::kCount + DistinctUsers::user_set_size(config, event_count);
   }
 
-  // Compatibility aliases.
-  Duration work_of_an_event() const { return service_time_per_event(); }
-  Duration wait_for_late() const { return allowed_lateness(); }
-  Bytes sum_size(std::uint64_t events) const { return window_aggregate_size(events); }
+  SHARDSIM_ALIAS(Duration work_of_an_event() const, service_time_per_event())
+  SHARDSIM_ALIAS(Duration wait_for_late() const, allowed_lateness())
+  SHARDSIM_ALIAS(Bytes sum_size(std::uint64_t events) const, window_aggregate_size(events))
 };
 
 /// Consumes one log partition: aggregates its events and writes each closed window's sum to a
@@ -130,13 +130,11 @@ class alignas(64) PartitionConsumer {
     sums_.collect_unpublished_window_panes(ended_before, first_event_times);
   }
 
-  // Compatibility aliases.
-  static constexpr auto kMostAtOnce = kMaxPollRecords;
-  void unseen(Time ended, std::vector<Time>& times) const {
-    collect_unpublished_window_panes(ended, times);
-  }
-  std::uint64_t first_needed() const { return oldest_needed_offset(); }
-  Duration demand() const { return cpu_demand(); }
+  static constexpr auto kMostAtOnce SHARDSIM_ALIAS_OF(kMaxPollRecords);
+  SHARDSIM_ALIAS(void unseen(Time ended, std::vector<Time>& times) const,
+                 collect_unpublished_window_panes(ended, times))
+  SHARDSIM_ALIAS(std::uint64_t first_needed() const, oldest_needed_offset())
+  SHARDSIM_ALIAS(Duration demand() const, cpu_demand())
 
  private:
   /// A sum that has not been written to its dashboard yet.

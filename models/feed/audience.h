@@ -12,6 +12,7 @@
 #include "models/store/keys.h"
 #include "models/store/shards.h"
 #include "sim/cluster/workload.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -28,8 +29,7 @@ class UserKeys final : public Keys {
     return {.hash = hash, .position = hash_integer(hash)};
   }
 
-  // Compatibility aliases.
-  Key of(std::uint64_t user) const { return key_of_user(user); }
+  SHARDSIM_ALIAS(Key of(std::uint64_t user) const, key_of_user(user))
 
  private:
   std::uint64_t users_;
@@ -79,17 +79,13 @@ class TweetLayout final : public Keys {
     return config_.partition_by == TweetsBy::tweet ? count() : 0;
   }
 
-  // Compatibility aliases.
-  std::uint64_t common(std::uint64_t author, std::uint64_t tweet, Time posted) const {
-    return partition_key(author, tweet, posted);
-  }
-  Key in_place(std::uint64_t id) const { return routing_key_for_partition_key(id); }
-  std::uint64_t recent(std::uint64_t author, std::uint64_t i) const {
-    return recent_tweet_id(author, i);
-  }
-  Key key(std::uint64_t author, std::uint64_t tweet, Time posted) const {
-    return tweet_key(author, tweet, posted);
-  }
+  SHARDSIM_ALIAS(std::uint64_t common(std::uint64_t author, std::uint64_t tweet, Time posted) const,
+                 partition_key(author, tweet, posted))
+  SHARDSIM_ALIAS(Key in_place(std::uint64_t id) const, routing_key_for_partition_key(id))
+  SHARDSIM_ALIAS(std::uint64_t recent(std::uint64_t author, std::uint64_t i) const,
+                 recent_tweet_id(author, i))
+  SHARDSIM_ALIAS(Key key(std::uint64_t author, std::uint64_t tweet, Time posted) const,
+                 tweet_key(author, tweet, posted))
 
  private:
   /// With partitioning by time, the initial tweets span this many time buckets.
@@ -142,14 +138,13 @@ class Audience {
   /// Prefetches the placement lookups for the last two follower groups in `parts`.
   void prefetch_placement_of_last_follower_groups(std::span<const AudiencePart> parts) const;
 
-  // Compatibility aliases.
-  void take_back(std::vector<AudiencePart> parts) { return_buffer_to_pool(std::move(parts)); }
-  void fetch_last_of(std::span<const AudiencePart> parts) const {
-    prefetch_placement_of_last_follower_groups(parts);
-  }
-  std::vector<AudiencePart> of(std::uint64_t user, std::uint64_t followers, std::uint64_t post) {
-    return followers_by_partition(user, followers, post);
-  }
+  SHARDSIM_ALIAS(void take_back(std::vector<AudiencePart> parts),
+                 return_buffer_to_pool(std::move(parts)))
+  SHARDSIM_ALIAS(void fetch_last_of(std::span<const AudiencePart> parts) const,
+                 prefetch_placement_of_last_follower_groups(parts))
+  SHARDSIM_ALIAS(std::vector<AudiencePart> of(std::uint64_t user, std::uint64_t followers,
+                                              std::uint64_t post),
+                 followers_by_partition(user, followers, post))
 
  private:
   /// Up to this mean number of followers per partition, followers are located exactly. Above it, a
@@ -193,14 +188,11 @@ class FanOutRule {
   /// The number of active users. Users numbered below it have a materialized home timeline.
   std::uint64_t active_user_count() const { return active_; }
 
-  // Compatibility aliases.
-  std::uint64_t readers_of(std::uint64_t author) const {
-    return user_number_limit_for_push_delivery(author);
-  }
-  std::uint64_t first_written_to(std::uint64_t reader) const {
-    return first_author_pushing_to_reader(reader);
-  }
-  std::uint64_t active() const { return active_user_count(); }
+  SHARDSIM_ALIAS(std::uint64_t readers_of(std::uint64_t author) const,
+                 user_number_limit_for_push_delivery(author))
+  SHARDSIM_ALIAS(std::uint64_t first_written_to(std::uint64_t reader) const,
+                 first_author_pushing_to_reader(reader))
+  SHARDSIM_ALIAS(std::uint64_t active() const, active_user_count())
 
  private:
   /// A range of consecutively numbered users who have the same request rate.
@@ -222,7 +214,6 @@ class FanOutRule {
   std::vector<Group> groups_{};
 };
 
-// Compatibility aliases.
-using TweetPlaces = TweetLayout;
+using TweetPlaces SHARDSIM_ALIAS_OF(TweetLayout);
 
 }  // namespace shardsim

@@ -16,12 +16,12 @@
 #include "models/store/service.h"
 #include "models/store/store_model.h"
 #include "models/systems.h"
+#include "sim/cluster/system_fit.h"
 #include "sim/cluster/system_report.h"
+#include "sim/config/config_writer.h"
 #include "sim/engine/check.h"
 #include "sim/engine/error.h"
 #include "sim/records/input_file.h"
-#include "sim/cluster/system_fit.h"
-#include "sim/config/config_writer.h"
 
 namespace shardsim {
 
@@ -405,9 +405,10 @@ class FeedModel final : public StoreModel, public WorkloadMapping {
     StoreModel::describe_store(settings, cluster);
     reject_per_key_settings(settings, "feed", "tweets", {});
   }
-  void describe_section(Fields& settings, const ClusterConfig& /*cluster*/) override { settings.add(config_); }
-  std::vector<CandidateChange> section_changes(
-      const ClusterConfig& /*cluster*/) const override {
+  void describe_section(Fields& settings, const ClusterConfig& /*cluster*/) override {
+    settings.add(config_);
+  }
+  std::vector<CandidateChange> section_changes(const ClusterConfig& /*cluster*/) const override {
     return FeedConfig::candidate_mitigations();
   }
   std::string content_hash() const override {
@@ -419,7 +420,7 @@ class FeedModel final : public StoreModel, public WorkloadMapping {
     return load_graph_file(store_.placement_strategy().hash_of_name)->users();
   }
   std::unique_ptr<Workload> map_workload(std::unique_ptr<Workload> base_workload,
-                                     const WorkloadInput& input) const override {
+                                         const WorkloadInput& input) const override {
     auto graph = make_follower_graph(*base_workload, input);
     if (config_.fan_out == FanOut::rates && (base_workload->popularity().groups.empty() ||
                                              (config_.graph.on && !base_workload->key(0)))) {
@@ -540,7 +541,7 @@ std::vector<Problem> FeedModel::validate(const ClusterConfig& cluster) const {
 }
 
 SystemSize FeedModel::size(const ClusterConfig& cluster, const Workload& workload,
-                             Duration duration) const {
+                           Duration duration) const {
   SystemSize all = StoreModel::size(cluster, workload, duration);
   constexpr double kTables = 3;
   all.partitions *= kTables;
@@ -556,7 +557,8 @@ SystemSize FeedModel::size(const ClusterConfig& cluster, const Workload& workloa
 
 SystemFit fit_feed(const FitInput& input) {
   if (input.profile.kind != FileKind::followers) return {};
-  return {.section = json_object({{"graph", json_object({{"file", json_string(input.data_path)}})}})};
+  return {.section =
+              json_object({{"graph", json_object({{"file", json_string(input.data_path)}})}})};
 }
 
 }  // namespace

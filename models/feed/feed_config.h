@@ -6,6 +6,7 @@
 
 #include "sim/cluster/system_kind.h"
 #include "sim/config/fields.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -73,10 +74,9 @@ struct FeedConfig {
   /// Candidate mitigations for celebrities and heavy readers.
   static std::vector<CandidateChange> candidate_mitigations();
 
-  // Compatibility aliases.
-  static constexpr auto kKept = kTimelineLength;
-  static Bytes entries(std::uint64_t n) { return timeline_entries_size(n); }
-  static std::vector<CandidateChange> remedies() { return candidate_mitigations(); }
+  static constexpr auto kKept SHARDSIM_ALIAS_OF(kTimelineLength);
+  SHARDSIM_ALIAS(static Bytes entries(std::uint64_t n), timeline_entries_size(n))
+  SHARDSIM_ALIAS(static std::vector<CandidateChange> remedies(), candidate_mitigations())
 };
 
 }  // namespace shardsim

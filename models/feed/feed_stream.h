@@ -10,6 +10,7 @@
 #include "models/feed/social_graph.h"
 #include "models/store/collections.h"
 #include "sim/cluster/workload.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -43,10 +44,9 @@ class FeedStream final : public DerivedWorkload {
   }
   static std::uint64_t tweet_id_of(const Request& request) { return request.system_payload().hash; }
 
-  // Compatibility aliases.
-  std::optional<std::uint64_t> watched() const { return watched_user(); }
-  static std::uint64_t user(const Request& request) { return user_number_of(request); }
-  static std::uint64_t tweet(const Request& request) { return tweet_id_of(request); }
+  SHARDSIM_ALIAS(std::optional<std::uint64_t> watched() const, watched_user())
+  SHARDSIM_ALIAS(static std::uint64_t user(const Request& request), user_number_of(request))
+  SHARDSIM_ALIAS(static std::uint64_t tweet(const Request& request), tweet_id_of(request))
 
  protected:
   void shape(Request& request) override {

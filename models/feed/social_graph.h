@@ -7,6 +7,7 @@
 
 #include "models/feed/feed_config.h"
 #include "sim/cluster/types.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -57,10 +58,8 @@ std::shared_ptr<const SocialGraph> read_edge_list(const std::string& path,
                                                   NameHash hash_of_name,
                                                   EdgeOrder order = EdgeOrder::follower_first);
 
-// Compatibility aliases.
-inline std::unique_ptr<SocialGraph> make_power_law(const FollowersConfig& config,
-                                                   std::uint64_t users) {
-  return make_power_law_follower_graph(config, users);
-}
+SHARDSIM_ALIAS(inline std::unique_ptr<SocialGraph> make_power_law(const FollowersConfig& config,
+                                                                  std::uint64_t users),
+               make_power_law_follower_graph(config, users))
 
 }  // namespace shardsim

@@ -8,17 +8,17 @@
 #include <utility>
 #include <vector>
 
+#include "models/shard_lists/shard_list.h"
 #include "models/store/collections.h"
 #include "models/store/service.h"
-#include "models/shard_lists/shard_list.h"
 #include "models/store/store_model.h"
 #include "models/systems.h"
+#include "sim/cluster/system_fit.h"
 #include "sim/cluster/workload.h"
+#include "sim/config/readable.h"
 #include "sim/engine/error.h"
 #include "sim/engine/random.h"
 #include "sim/records/input_file.h"
-#include "sim/cluster/system_fit.h"
-#include "sim/config/readable.h"
 
 namespace shardsim {
 
@@ -176,7 +176,7 @@ class KvStoreModel final : public StoreModel, public WorkloadMapping {
                             : std::string{};
   }
   std::unique_ptr<Workload> map_workload(std::unique_ptr<Workload> base_workload,
-                                     const WorkloadInput& input) const override {
+                                         const WorkloadInput& input) const override {
     std::shared_ptr<const ShardList> list = store_.initial_shard_list();
     if (list == nullptr) return base_workload;
     if (!base_workload->key(0)) {
@@ -192,7 +192,7 @@ class KvStoreModel final : public StoreModel, public WorkloadMapping {
     return store_time_sampling_rules(has_faults);
   }
   double predicted_imbalance(const ClusterConfig& cluster, const Workload& workload,
-                       std::uint64_t seed) const override {
+                             std::uint64_t seed) const override {
     const bool unknown = store_.mitigations.has_any_mitigation() || store_.shards.on;
     return unknown ? NAN : estimate_store_imbalance(store_, cluster, workload, seed);
   }

@@ -9,6 +9,7 @@
 
 #include "models/lab/lab_keys.h"
 #include "sim/cluster/placement.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -78,11 +79,9 @@ std::vector<StrategyTally> tally_keys(const LabKeys& keys,
                                       std::span<const EpochsOfStrategy> strategies,
                                       const MembershipFlags& present, const TallyOptions& options);
 
-// Compatibility aliases.
-using Present = MembershipFlags;
-using MovedCopies = MovedReplicas;
-inline std::uint64_t place_of(const Key& key, const Placement& p) {
-  return key_space_position(key, p);
-}
+using Present SHARDSIM_ALIAS_OF(MembershipFlags);
+using MovedCopies SHARDSIM_ALIAS_OF(MovedReplicas);
+SHARDSIM_ALIAS(inline std::uint64_t place_of(const Key& key, const Placement& p),
+               key_space_position(key, p))
 
 }  // namespace shardsim

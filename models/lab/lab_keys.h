@@ -8,6 +8,7 @@
 
 #include "sim/cluster/types.h"
 #include "sim/cluster/workload.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -55,14 +56,11 @@ std::shared_ptr<const LabKeys> read_key_file_cached(const std::string& path,
                                                     const std::string& display_name,
                                                     const std::string& column = "");
 
-// Compatibility aliases.
-inline auto keys_of_file(const std::string& path, const std::string& name,
-                         const std::string& column = "") {
-  return read_key_file(path, name, column);
-}
-inline auto kept_keys_of_file(const std::string& path, const std::string& name,
-                              const std::string& column = "") {
-  return read_key_file_cached(path, name, column);
-}
+SHARDSIM_ALIAS(inline auto keys_of_file(const std::string& path, const std::string& name,
+                                        const std::string& column = ""),
+               read_key_file(path, name, column))
+SHARDSIM_ALIAS(inline auto kept_keys_of_file(const std::string& path, const std::string& name,
+                                             const std::string& column = ""),
+               read_key_file_cached(path, name, column))
 
 }  // namespace shardsim

@@ -9,6 +9,7 @@
 
 #include "models/lab/key_tally.h"
 #include "models/placement/movement.h"
+#include "sim/engine/alias.h"
 #include "sim/metrics/load.h"
 #include "sim/metrics/metric_sink.h"
 
@@ -103,15 +104,13 @@ void emit_placement_metrics(const PlacementsAnswer& answer, MetricSink& sink);
 /// Returns part / whole, or 0 if `whole` is 0.
 double ratio_of(std::uint64_t part, std::uint64_t whole);
 
-// Compatibility aliases.
-inline Evenness evenness(std::span<const double> shares, std::span<const double> weights) {
-  return compute_imbalance_stats(shares, weights);
-}
-inline constexpr auto describe_answer = emit_placement_metrics;
-using OfStrategy = StrategyAnswer;
-using Spreading = ShareDistribution;
-inline void describe_placements(const PlacementsAnswer& answer, MetricSink& sink) {
-  emit_placement_metrics(answer, sink);
-}
+SHARDSIM_ALIAS(inline Evenness evenness(std::span<const double> shares,
+                                        std::span<const double> weights),
+               compute_imbalance_stats(shares, weights))
+inline constexpr auto describe_answer SHARDSIM_ALIAS_OF(emit_placement_metrics);
+using OfStrategy SHARDSIM_ALIAS_OF(StrategyAnswer);
+using Spreading SHARDSIM_ALIAS_OF(ShareDistribution);
+SHARDSIM_ALIAS(inline void describe_placements(const PlacementsAnswer& answer, MetricSink& sink),
+               emit_placement_metrics(answer, sink))
 
 }  // namespace shardsim

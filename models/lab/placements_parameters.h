@@ -8,6 +8,7 @@
 
 #include "sim/cluster/placement.h"
 #include "sim/config/fields.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim::study {
 
@@ -51,8 +52,7 @@ struct PlacementsParameters {
   }
   void describe(Fields& settings);
 
-  // Compatibility aliases.
-  std::size_t leaving() const { return leaving_node_count(); }
+  SHARDSIM_ALIAS(std::size_t leaving() const, leaving_node_count())
 };
 
 Membership members_at_start(const PlacementsParameters& params);
@@ -63,13 +63,11 @@ Membership members_after_leave(const PlacementsParameters& params, std::uint64_t
 /// The members with the new weights of `reweight`.
 Membership members_after_reweight(const PlacementsParameters& params);
 
-// Compatibility aliases.
-inline Membership reweighted(const PlacementsParameters& params) {
-  return members_after_reweight(params);
-}
-inline Membership shrunk(const PlacementsParameters& params, std::uint64_t seed) {
-  return members_after_leave(params, seed);
-}
-inline Membership grown(const PlacementsParameters& params) { return members_after_join(params); }
+SHARDSIM_ALIAS(inline Membership reweighted(const PlacementsParameters& params),
+               members_after_reweight(params))
+SHARDSIM_ALIAS(inline Membership shrunk(const PlacementsParameters& params, std::uint64_t seed),
+               members_after_leave(params, seed))
+SHARDSIM_ALIAS(inline Membership grown(const PlacementsParameters& params),
+               members_after_join(params))
 
 }  // namespace shardsim::study

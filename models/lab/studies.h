@@ -17,7 +17,7 @@ namespace shardsim::study {
 
 namespace shardsim {
 
-// Compatibility aliases.
+// Adapters for studies that define the released function names.
 // They precede StudyOf, which must see them for parameters outside this namespace.
 template <class Parameters>
 auto parameter_errors(const Parameters& params) -> decltype(objections_of(params)) {

@@ -6,6 +6,7 @@
 #include "models/mitigations/key_map.h"
 #include "sim/cluster/types.h"
 #include "sim/config/fields.h"
+#include "sim/engine/alias.h"
 #include "sim/metrics/heavy_hitters.h"
 
 namespace shardsim {
@@ -43,11 +44,10 @@ class HotKeys {
   /// The keys that are hot in the current window.
   const std::vector<Key>& current_hot_keys() const { return keys_; }
 
-  // Compatibility aliases.
-  std::uint64_t found() const { return hot_key_detection_count(); }
-  bool count(const Key& key, Time now) { return record_and_check_hot(key, now); }
-  static constexpr std::uint64_t kFewest = kMinRequests;
-  const std::vector<Key>& keys() const { return current_hot_keys(); }
+  SHARDSIM_ALIAS(std::uint64_t found() const, hot_key_detection_count())
+  SHARDSIM_ALIAS(bool count(const Key& key, Time now), record_and_check_hot(key, now))
+  static constexpr std::uint64_t kFewest SHARDSIM_ALIAS_OF(kMinRequests);
+  SHARDSIM_ALIAS(const std::vector<Key>& keys() const, current_hot_keys())
 
  private:
   void rotate_window(Time now);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/cluster/types.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/memory.h"
 
 namespace shardsim {
@@ -76,18 +77,12 @@ class KeyMap {
     }
   }
 
-  // Compatibility aliases.
-  static double memory(std::size_t expected_key_count) {
-    return memory_bytes_for(expected_key_count);
-  }
+  SHARDSIM_ALIAS(static double memory(std::size_t expected_key_count),
+                 memory_bytes_for(expected_key_count))
   template <class Visit>
-  void each(const Visit& visit) const {
-    for_each_entry(visit);
-  }
+  SHARDSIM_ALIAS(void each(const Visit& visit) const, for_each_entry(visit))
   template <class Visit>
-  void each(const Visit& visit) {
-    for_each_entry(visit);
-  }
+  SHARDSIM_ALIAS(void each(const Visit& visit), for_each_entry(visit))
 
  private:
   struct Slot {

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "models/mitigations/key_map.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -57,9 +58,8 @@ class LruCache {
   }
   std::size_t size() const { return index_.size(); }
 
-  // Compatibility aliases.
-  const Entry* use(const Key& key) { return find_and_touch(key); }
-  static double memory(std::size_t entries) { return memory_bytes_for(entries); }
+  SHARDSIM_ALIAS(const Entry* use(const Key& key), find_and_touch(key))
+  SHARDSIM_ALIAS(static double memory(std::size_t entries), memory_bytes_for(entries))
 
  private:
   static constexpr std::uint32_t kNone = UINT32_MAX;

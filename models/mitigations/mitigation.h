@@ -14,6 +14,7 @@
 #include "sim/cluster/counters.h"
 #include "sim/cluster/system_report.h"
 #include "sim/cluster/workload.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/join.h"
 #include "sim/engine/process.h"
 
@@ -100,8 +101,7 @@ class Mitigation : public RouterStep {
   const MitigationCounters& counters() const { return counters_; }
   const ClientView& client_view_corrections() const { return seen_; }
 
-  // Compatibility aliases.
-  const ClientView& seen() const { return client_view_corrections(); }
+  SHARDSIM_ALIAS(const ClientView& seen() const, client_view_corrections())
 
  protected:
   /// The request's access type. Multi-key requests count as scans, which mitigations forward.
@@ -133,17 +133,13 @@ class Mitigation : public RouterStep {
   ClientView seen_{};
   std::span<const Operation> operations_;
 
-  // Compatibility aliases.
-  void saw_writes(std::int64_t n, const Request& request) {
-    return adjust_client_write_count(n, request);
-  }
-  void saw_reads(std::int64_t n, const Request& request) {
-    return adjust_client_read_count(n, request);
-  }
-  void count_if_stale(std::uint64_t version, const Acknowledged& newest) {
-    count_read_if_stale(version, newest);
-  }
-  Access access(const Request& request) const { return access_type_of(request); }
+  SHARDSIM_ALIAS(void saw_writes(std::int64_t n, const Request& request),
+                 adjust_client_write_count(n, request))
+  SHARDSIM_ALIAS(void saw_reads(std::int64_t n, const Request& request),
+                 adjust_client_read_count(n, request))
+  SHARDSIM_ALIAS(void count_if_stale(std::uint64_t version, const Acknowledged& newest),
+                 count_read_if_stale(version, newest))
+  SHARDSIM_ALIAS(Access access(const Request& request) const, access_type_of(request))
 };
 
 /// A static estimate, from the settings alone, of how a mitigation spreads one key's requests.

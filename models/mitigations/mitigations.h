@@ -9,6 +9,7 @@
 #include "models/mitigations/capacity.h"
 #include "models/mitigations/mitigation.h"
 #include "sim/cluster/counters.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -42,16 +43,14 @@ class MitigationsConfig {
   bool routers_answer_reads() const;
   bool has_mitigation_of_kind(const MitigationKind& kind) const;
 
-  // Compatibility aliases.
-  Treatment spreading(double share) const { return estimate_spreading_over_salted_keys(share); }
-  bool any() const { return has_any_mitigation(); }
-  std::optional<Duration> effects_last() const { return max_effect_duration(); }
-  double memory(std::uint32_t zone_count, double key_count) const {
-    return estimated_memory_bytes(zone_count, key_count);
-  }
-  Treatment treatment(double key_request_share) const {
-    return estimate_hot_key_spreading(key_request_share);
-  }
+  SHARDSIM_ALIAS(Treatment spreading(double share) const,
+                 estimate_spreading_over_salted_keys(share))
+  SHARDSIM_ALIAS(bool any() const, has_any_mitigation())
+  SHARDSIM_ALIAS(std::optional<Duration> effects_last() const, max_effect_duration())
+  SHARDSIM_ALIAS(double memory(std::uint32_t zone_count, double key_count) const,
+                 estimated_memory_bytes(zone_count, key_count))
+  SHARDSIM_ALIAS(Treatment treatment(double key_request_share) const,
+                 estimate_hot_key_spreading(key_request_share))
 
  private:
   friend class Mitigations;
@@ -87,14 +86,11 @@ class Mitigations : public CountedByCluster {
     for (const auto& step : steps_) step->spread(keys, attempt, is_read);
   }
 
-  // Compatibility aliases.
-  RouterStep* first() { return first_router_step(); }
-  static void correct(SystemReport& report, const ClientView& seen) {
-    return apply_client_view_corrections(report, seen);
-  }
-  void spread(std::vector<Key>& keys_to_salt, const Attempt& attempt, bool is_read) {
-    salt_keys_of_multi_key_request(keys_to_salt, attempt, is_read);
-  }
+  SHARDSIM_ALIAS(RouterStep* first(), first_router_step())
+  SHARDSIM_ALIAS(static void correct(SystemReport& report, const ClientView& seen),
+                 apply_client_view_corrections(report, seen))
+  SHARDSIM_ALIAS(void spread(std::vector<Key>& keys_to_salt, const Attempt& attempt, bool is_read),
+                 salt_keys_of_multi_key_request(keys_to_salt, attempt, is_read))
 
  private:
   std::unique_ptr<Capacity> capacity_;

@@ -4,6 +4,7 @@
 
 #include "models/mitigations/hot_keys.h"
 #include "models/mitigations/mitigation.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 
 namespace shardsim {
@@ -21,8 +22,7 @@ struct SaltedSettings {
     return keys == SaltedKeys::all || key_request_share >= hot.share ? salts : 1;
   }
 
-  // Compatibility aliases.
-  double names(double share) const { return salted_key_count(share); }
+  SHARDSIM_ALIAS(double names(double share) const, salted_key_count(share))
 };
 
 /// Base class of mitigations that store a key under several salted keys ("names"). Derives the
@@ -41,11 +41,9 @@ class Salted : public Mitigation {
   /// are far apart both by hash and in key order.
   static Key salted_key(const Key& key, std::uint32_t salt_index, std::uint32_t salt_count);
 
-  // Compatibility aliases.
-  static Key name(const Key& key, std::uint32_t i, std::uint32_t salts) {
-    return salted_key(key, i, salts);
-  }
-  static constexpr std::uint32_t kMostSalts = kMaxSalts;
+  SHARDSIM_ALIAS(static Key name(const Key& key, std::uint32_t i, std::uint32_t salts),
+                 salted_key(key, i, salts))
+  static constexpr std::uint32_t kMostSalts SHARDSIM_ALIAS_OF(kMaxSalts);
 
  protected:
   /// A copy of the attempt for the i-th salted key, with its own random draws.
@@ -71,11 +69,12 @@ class Salted : public Mitigation {
 
   const SaltedSettings settings_;
 
-  // Compatibility aliases.
-  Attempt named(const Attempt& attempt, std::uint32_t i) const { return with_salt(attempt, i); }
-  Attempt at_random(const Attempt& a, std::size_t i = 0) const { return with_random_salt(a, i); }
-  Task<Gathered> ask_all(Attempt a, std::uint32_t first) { return scatter_gather(a, first); }
-  bool treat_as_hot(const Attempt& attempt) { return record_request_and_check_hot(attempt); }
+  SHARDSIM_ALIAS(Attempt named(const Attempt& attempt, std::uint32_t i) const,
+                 with_salt(attempt, i))
+  SHARDSIM_ALIAS(Attempt at_random(const Attempt& a, std::size_t i = 0) const,
+                 with_random_salt(a, i))
+  SHARDSIM_ALIAS(Task<Gathered> ask_all(Attempt a, std::uint32_t first), scatter_gather(a, first))
+  SHARDSIM_ALIAS(bool treat_as_hot(const Attempt& attempt), record_request_and_check_hot(attempt))
 
  private:
   /// Sends the subrequest for one salted key. Avoids the node at which the same subrequest of an

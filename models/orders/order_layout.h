@@ -7,6 +7,7 @@
 #include "models/orders/orders_config.h"
 #include "models/store/collections.h"
 #include "sim/cluster/workload.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -36,10 +37,10 @@ struct Order {
     return {.customer = customer, .id = id, .time = kOpening - 1 - hash_integer(id) % kPast};
   }
 
-  // Compatibility aliases.
-  static Order of(const Request& request) { return from_request(request); }
-  static std::uint64_t time_of(Time t) { return timestamp_at(t); }
-  static Order past(const Key& customer, std::uint64_t i) { return historical_order(customer, i); }
+  SHARDSIM_ALIAS(static Order of(const Request& request), from_request(request))
+  SHARDSIM_ALIAS(static std::uint64_t time_of(Time t), timestamp_at(t))
+  SHARDSIM_ALIAS(static Order past(const Key& customer, std::uint64_t i),
+                 historical_order(customer, i))
 };
 
 /// Maps orders to the keys of a table partitioned by customer, order id or time. Each order has one
@@ -71,8 +72,7 @@ class OrderLayout {
         order.id);
   }
 
-  // Compatibility aliases.
-  OrdersBy by() const { return partitioned_by(); }
+  SHARDSIM_ALIAS(OrdersBy by() const, partitioned_by())
 
  private:
   Collections partition_key_space() const { return Collections{config_->partition_key_bits()}; }

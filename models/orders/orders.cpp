@@ -15,13 +15,13 @@
 #include "models/store/store_model.h"
 #include "models/store/two_phase_commit.h"
 #include "models/systems.h"
+#include "sim/cluster/system_fit.h"
 #include "sim/cluster/system_report.h"
 #include "sim/cluster/workload.h"
 #include "sim/engine/error.h"
 #include "sim/engine/memory.h"
 #include "sim/metrics/metric_sink.h"
 #include "sim/metrics/open_times.h"
-#include "sim/cluster/system_fit.h"
 
 namespace shardsim {
 
@@ -241,7 +241,7 @@ class Orders final : public ServiceByTable<Orders> {
     const auto lacks = [](const OrderTable& t, const Key& order) {
       const Versions& entries = t.table->shards().versions();
       const Versions::Index entry = entries.find(order);
-      return entry == Versions::kAbsent || entries.acknowledged(entry) == Version{};
+      return entry == Versions::kAbsent || entries.newest_acknowledged_version(entry) == Version{};
     };
     const Versions& written = tables_[0].table->shards().versions();
     std::uint64_t n = 0;
@@ -441,7 +441,7 @@ class Orders final : public ServiceByTable<Orders> {
     for (const Key& k : waited_for) ++in_doubt_keys_.add(k);
     ++in_doubt_;
     in_doubt_time_.begin(since);
-    while (!cluster_[coordinator].is_up() && cluster_.left_at(coordinator) == kNever) {
+    while (!cluster_[coordinator].is_up() && cluster_.time_when_node_left(coordinator) == kNever) {
       co_await simulation().until(simulation().now() + kDecisionPollInterval);
     }
     for (const Key& k : waited_for) {
@@ -600,7 +600,9 @@ class OrdersModel final : public StoreModel, public WorkloadMapping {
     StoreModel::describe_store(settings, cluster);
     reject_per_key_settings(settings, "orders", "orders", {.capacity = true});
   }
-  void describe_section(Fields& settings, const ClusterConfig& /*cluster*/) override { settings.add(config_); }
+  void describe_section(Fields& settings, const ClusterConfig& /*cluster*/) override {
+    settings.add(config_);
+  }
   /// Every table is charged for every write, so the primary table (0) stands for all of them.
   CapacityUse capacity_use(std::size_t operation, const Workload& workload) const override {
     CapacityUse use = StoreModel::capacity_use(operation, workload);
@@ -620,7 +622,7 @@ class OrdersModel final : public StoreModel, public WorkloadMapping {
     return OrdersConfig::candidate_mitigations(cluster);
   }
   std::unique_ptr<Workload> map_workload(std::unique_ptr<Workload> base_workload,
-                                     const WorkloadInput& input) const override {
+                                         const WorkloadInput& input) const override {
     return std::make_unique<OrdersWorkload>(std::move(base_workload), input, config_);
   }
   std::unique_ptr<System> build(const SystemInput& input) const override {
@@ -641,7 +643,8 @@ class OrdersModel final : public StoreModel, public WorkloadMapping {
   }
   std::vector<Problem> validate(const ClusterConfig& cluster) const override {
     std::vector<Problem> all = StoreModel::validate(cluster);
-    std::ranges::move(parse_validation_errors(config_.cluster_compatibility_errors(cluster)), std::back_inserter(all));
+    std::ranges::move(parse_validation_errors(config_.cluster_compatibility_errors(cluster)),
+                      std::back_inserter(all));
     return all;
   }
 
@@ -702,7 +705,7 @@ const SystemKind orders{
     .tables = {.keys = "customer buyer account client user email",
                .about = "order cart invoice purchase checkout shop lineitem shipping",
                .compare = R"({ "/orders/partition_by": ["customer", "order", "time"] })"},
-    .database = "postgresql"},
+    .database = "postgresql",
     .fit = &fit_orders};
 
 }  // namespace shardsim

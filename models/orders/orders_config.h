@@ -7,6 +7,7 @@
 #include "sim/cluster/cluster_config.h"
 #include "sim/cluster/system_kind.h"
 #include "sim/config/fields.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -79,19 +80,16 @@ struct OrdersConfig {
   /// Error messages for settings that are incompatible with this cluster.
   std::vector<std::string> cluster_compatibility_errors(const ClusterConfig& cluster) const;
 
-  // Compatibility aliases.
-  static constexpr auto kMostParts = kMaxSalts;
-  std::uint32_t tables_in_step() const { return synchronous_table_count(); }
-  std::uint32_t place_bits() const { return partition_key_bits(); }
-  OrderIndex index(OrdersBy by) const { return index_kind(by); }
-  std::uint32_t tables() const { return table_count(); }
-  std::uint16_t records() const { return records_per_order(); }
-  static std::vector<CandidateChange> remedies(const ClusterConfig& cluster) {
-    return candidate_mitigations(cluster);
-  }
-  std::vector<std::string> objections(const ClusterConfig& cluster) const {
-    return cluster_compatibility_errors(cluster);
-  }
+  static constexpr auto kMostParts SHARDSIM_ALIAS_OF(kMaxSalts);
+  SHARDSIM_ALIAS(std::uint32_t tables_in_step() const, synchronous_table_count())
+  SHARDSIM_ALIAS(std::uint32_t place_bits() const, partition_key_bits())
+  SHARDSIM_ALIAS(OrderIndex index(OrdersBy by) const, index_kind(by))
+  SHARDSIM_ALIAS(std::uint32_t tables() const, table_count())
+  SHARDSIM_ALIAS(std::uint16_t records() const, records_per_order())
+  SHARDSIM_ALIAS(static std::vector<CandidateChange> remedies(const ClusterConfig& cluster),
+                 candidate_mitigations(cluster))
+  SHARDSIM_ALIAS(std::vector<std::string> objections(const ClusterConfig& cluster) const,
+                 cluster_compatibility_errors(cluster))
 
  private:
   void report_unused_settings(Objections& problems) const;

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "sim/cluster/placement.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -15,7 +16,6 @@ namespace shardsim {
 std::vector<std::uint64_t> bounded_load_partition_caps(double epsilon, std::uint32_t partitions,
                                                        const std::vector<Member>& members);
 
-// Compatibility aliases.
-inline constexpr auto& bounded_caps = bounded_load_partition_caps;
+inline constexpr auto& bounded_caps SHARDSIM_ALIAS_OF(bounded_load_partition_caps);
 
 }  // namespace shardsim

@@ -5,6 +5,7 @@
 #include <span>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/engine/check.h"
 #include "sim/engine/random.h"
 
@@ -59,10 +60,8 @@ struct HeadChoices {
 HeadChoices compute_hot_key_choices(const std::vector<double>& hot_key_shares,
                                     std::uint32_t workers, double epsilon);
 
-// Compatibility aliases.
-inline HeadChoices head_choices(const std::vector<double>& head, std::uint32_t workers,
-                                double epsilon) {
-  return compute_hot_key_choices(head, workers, epsilon);
-}
+SHARDSIM_ALIAS(inline HeadChoices head_choices(const std::vector<double>& head,
+                                               std::uint32_t workers, double epsilon),
+               compute_hot_key_choices(head, workers, epsilon))
 
 }  // namespace shardsim

@@ -6,6 +6,7 @@
 
 #include "models/placement/spread.h"
 #include "sim/cluster/placement.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/memory.h"
 #include "sim/engine/random.h"
 
@@ -47,10 +48,9 @@ class EqualPartitions : public Placement {
     return static_cast<std::uint64_t>((((Wide{partition} + 1) << 64) - 1) / partitions);
   }
 
-  // Compatibility aliases.
-  static PlacementSize size_with(std::size_t partitions, const PlacementInput& input) {
-    return estimate_size(partitions, input);
-  }
+  SHARDSIM_ALIAS(static PlacementSize size_with(std::size_t partitions,
+                                                const PlacementInput& input),
+                 estimate_size(partitions, input))
 
  protected:
   explicit EqualPartitions(std::size_t partitions) : partitions_(partitions) {}
@@ -67,12 +67,10 @@ class EqualPartitions : public Placement {
     }
   }
 
-  // Compatibility aliases.
   template <class ChoiceOf>
-  void place(const std::vector<Member>& members, const SpreadRule& rule,
-             const ChoiceOf& choose_replicas) {
-    assign_partition_replicas(members, rule, choose_replicas);
-  }
+  SHARDSIM_ALIAS(void place(const std::vector<Member>& members, const SpreadRule& rule,
+                            const ChoiceOf& choose_replicas),
+                 assign_partition_replicas(members, rule, choose_replicas))
 
  private:
   ReplicaSet replica_set_at(std::size_t partition) const {

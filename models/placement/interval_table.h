@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/cluster/placement.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/memory.h"
 
 namespace shardsim {
@@ -65,9 +66,8 @@ class IntervalTable {
         static_cast<std::int64_t>((words_.capacity() + first_.capacity()) * sizeof(std::uint32_t))};
   }
 
-  // Compatibility aliases.
-  std::uint64_t last(std::size_t row) const { return interval_end(row); }
-  std::size_t rows() const { return interval_count(); }
+  SHARDSIM_ALIAS(std::uint64_t last(std::size_t row) const, interval_end(row))
+  SHARDSIM_ALIAS(std::size_t rows() const, interval_count())
 
  private:
   static constexpr std::uint32_t kLongestScan = 16;

@@ -7,6 +7,7 @@
 
 #include "models/placement/ring_placement.h"
 #include "sim/cluster/placement.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -67,9 +68,9 @@ class MultiProbeRing {
                                                sizeof(std::uint32_t))};
   }
 
-  // Compatibility aliases.
-  std::vector<double> shares(std::size_t members) const { return key_shares_by_member(members); }
-  std::size_t points() const { return ring_point_count(); }
+  SHARDSIM_ALIAS(std::vector<double> shares(std::size_t members) const,
+                 key_shares_by_member(members))
+  SHARDSIM_ALIAS(std::size_t points() const, ring_point_count())
 
  private:
   /// The first hash ring point at or after `ring_position`, wrapping around.
@@ -90,7 +91,6 @@ class MultiProbeRing {
   int shift_;
 };
 
-// Compatibility aliases.
-inline constexpr auto kMostProbes = kMaxProbes;
+inline constexpr auto kMostProbes SHARDSIM_ALIAS_OF(kMaxProbes);
 
 }  // namespace shardsim

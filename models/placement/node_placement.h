@@ -6,6 +6,7 @@
 
 #include "models/placement/spread.h"
 #include "sim/cluster/placement.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -45,10 +46,9 @@ class NodePlacement : public Placement {
     return Bytes{static_cast<std::int64_t>(nodes_.capacity() * sizeof(NodeId))};
   }
 
-  // Compatibility aliases.
-  Bytes memory_of_nodes() const { return node_table_memory(); }
-  Located located(const SpreadRule::Choice& choice) const { return key_location_for(choice); }
-  Located located(std::uint32_t owner_member) const { return key_location_for(owner_member); }
+  SHARDSIM_ALIAS(Bytes memory_of_nodes() const, node_table_memory())
+  SHARDSIM_ALIAS(Located located(const SpreadRule::Choice& choice) const, key_location_for(choice))
+  SHARDSIM_ALIAS(Located located(std::uint32_t owner_member) const, key_location_for(owner_member))
 
  private:
   SpreadRule rule_;

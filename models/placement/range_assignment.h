@@ -7,6 +7,7 @@
 #include "models/placement/rendezvous_hash.h"
 #include "models/placement/spread.h"
 #include "sim/cluster/placement.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -42,7 +43,6 @@ SpreadRule::Choice choose_range_replicas(std::uint32_t owner, std::size_t range,
                                          const SpreadRule& rule,
                                          const RendezvousHash& rendezvous_hash, std::uint64_t seed);
 
-// Compatibility aliases.
-inline constexpr auto& copies_of_range = choose_range_replicas;
+inline constexpr auto& copies_of_range SHARDSIM_ALIAS_OF(choose_range_replicas);
 
 }  // namespace shardsim

@@ -6,6 +6,7 @@
 
 #include "models/placement/spread.h"
 #include "sim/cluster/placement.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -34,14 +35,11 @@ class RendezvousHash {
 
   Bytes memory() const;
 
-  // Compatibility aliases.
-  void complete(std::uint64_t key, SpreadRule::Choice& choice) const {
-    return choose_remaining_replicas(key, choice);
-  }
-  std::uint32_t preferred(std::uint64_t key, std::span<const char> eligible) const {
-    return top_ranked_eligible_member(key, eligible);
-  }
-  std::uint32_t first(std::uint64_t key) const { return top_ranked_member(key); }
+  SHARDSIM_ALIAS(void complete(std::uint64_t key, SpreadRule::Choice& choice) const,
+                 choose_remaining_replicas(key, choice))
+  SHARDSIM_ALIAS(std::uint32_t preferred(std::uint64_t key, std::span<const char> eligible) const,
+                 top_ranked_eligible_member(key, eligible))
+  SHARDSIM_ALIAS(std::uint32_t first(std::uint64_t key) const, top_ranked_member(key))
 
  private:
   bool equal_weights_;
@@ -53,7 +51,6 @@ class RendezvousHash {
 /// exactly, so it is bit-identical on every machine. The relative error is below 1e-14.
 double portable_log(double x);
 
-// Compatibility aliases.
-using Election = RendezvousHash;
+using Election SHARDSIM_ALIAS_OF(RendezvousHash);
 
 }  // namespace shardsim

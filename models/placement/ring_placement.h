@@ -9,6 +9,7 @@
 #include "models/placement/interval_table.h"
 #include "models/placement/spread.h"
 #include "sim/cluster/placement.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -68,7 +69,6 @@ class RingPlacement : public Placement {
   std::size_t tokens_;
 };
 
-// Compatibility aliases.
-inline constexpr auto& objection_to_tokens = validate_virtual_nodes;
+inline constexpr auto& objection_to_tokens SHARDSIM_ALIAS_OF(validate_virtual_nodes);
 
 }  // namespace shardsim

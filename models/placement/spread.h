@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/cluster/placement.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/check.h"
 #include "sim/engine/memory.h"
 #include "sim/engine/random.h"
@@ -111,13 +112,11 @@ class SpreadRule {
     return choice;
   }
 
-  // Compatibility aliases.
-  std::size_t copies() const { return replicas_per_key(); }
-  std::size_t domains() const { return failure_domain_count(); }
+  SHARDSIM_ALIAS(std::size_t copies() const, replicas_per_key())
+  SHARDSIM_ALIAS(std::size_t domains() const, failure_domain_count())
   template <class MemberAt>
-  Choice choose(std::size_t preference_count, const MemberAt& member_at) const {
-    return choose_replicas_by_preference(preference_count, member_at);
-  }
+  SHARDSIM_ALIAS(Choice choose(std::size_t preference_count, const MemberAt& member_at) const,
+                 choose_replicas_by_preference(preference_count, member_at))
 
  private:
   std::size_t copies_;
@@ -168,17 +167,16 @@ void draw_remaining_replicas(std::uint32_t members, SpreadRule::Choice& choice,
   }
 }
 
-// Compatibility aliases.
-inline bool equal_weights(const std::vector<Member>& members) { return has_equal_weights(members); }
+SHARDSIM_ALIAS(inline bool equal_weights(const std::vector<Member>& members),
+               has_equal_weights(members))
 template <class Parameters, class Type>
-using CheckedFactoryOf = PlacementFactoryOf<Parameters, Type>;
-inline constexpr auto& objection_to_weights = validate_equal_weights;
-inline std::uint64_t redraw(std::uint64_t hash, std::uint64_t step) {
-  return hash_for_step(hash, step);
-}
+using CheckedFactoryOf SHARDSIM_ALIAS_OF(PlacementFactoryOf<Parameters, Type>);
+inline constexpr auto& objection_to_weights SHARDSIM_ALIAS_OF(validate_equal_weights);
+SHARDSIM_ALIAS(inline std::uint64_t redraw(std::uint64_t hash, std::uint64_t step),
+               hash_for_step(hash, step))
 template <class Offer>
-void complete_by_draws(std::uint32_t members, SpreadRule::Choice& choice, const Offer& offer) {
-  draw_remaining_replicas(members, choice, offer);
-}
+SHARDSIM_ALIAS(void complete_by_draws(std::uint32_t members, SpreadRule::Choice& choice,
+                                      const Offer& offer),
+               draw_remaining_replicas(members, choice, offer))
 
 }  // namespace shardsim

@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "sim/cluster/types.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -32,14 +33,11 @@ class MoveHistory {
   /// every node's load is back at its initial value.
   double undone_load_transfer_fraction() const;
 
-  // Compatibility aliases.
-  double thrash() const { return undone_load_transfer_fraction(); }
-  void shift(NodeId from, NodeId to, double amount) {
-    return record_load_transfer(from, to, amount);
-  }
-  Verdict record(PartitionId partition, NodeId from, NodeId to, Time now) {
-    return record_and_classify_move(partition, from, to, now);
-  }
+  SHARDSIM_ALIAS(double thrash() const, undone_load_transfer_fraction())
+  SHARDSIM_ALIAS(void shift(NodeId from, NodeId to, double amount),
+                 record_load_transfer(from, to, amount))
+  SHARDSIM_ALIAS(Verdict record(PartitionId partition, NodeId from, NodeId to, Time now),
+                 record_and_classify_move(partition, from, to, now))
 
  private:
   struct Past {

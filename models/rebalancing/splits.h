@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/cluster/placement.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -56,7 +57,6 @@ ResizeResult resize_partitions(std::span<const MeasuredPartition> partitions, co
                                std::span<const std::uint64_t> requested_positions,
                                std::span<const std::uint64_t> stored_positions);
 
-// Compatibility aliases.
-using Resized = ResizeResult;
+using Resized SHARDSIM_ALIAS_OF(ResizeResult);
 
 }  // namespace shardsim

@@ -7,6 +7,7 @@
 
 #include "sim/cluster/listed_topology.h"
 #include "sim/cluster/placement.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -38,8 +39,7 @@ struct ShardList {
   /// A one-line, human-readable summary of the list.
   std::string summary() const;
 
-  // Compatibility aliases.
-  std::vector<std::uint64_t> last_hashes() const { return hash_upper_bounds(); }
+  SHARDSIM_ALIAS(std::vector<std::uint64_t> last_hashes() const, hash_upper_bounds())
 };
 
 /// Parses the output of Elasticsearch's `_cat/shards?v`, CockroachDB's `SHOW RANGES WITH DETAILS`,
@@ -54,10 +54,9 @@ std::vector<Placement::Piece> partitions_from_shard_list(const ShardList& list,
                                                          const Membership& members,
                                                          std::size_t replication_factor);
 
-// Compatibility aliases.
-inline std::vector<Placement::Piece> pieces_of(const ShardList& list, const Membership& members,
-                                               std::size_t copies) {
-  return partitions_from_shard_list(list, members, copies);
-}
+SHARDSIM_ALIAS(inline std::vector<Placement::Piece> pieces_of(const ShardList& list,
+                                                              const Membership& members,
+                                                              std::size_t copies),
+               partitions_from_shard_list(list, members, copies))
 
 }  // namespace shardsim

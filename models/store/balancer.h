@@ -13,6 +13,7 @@
 #include "models/store/rebalance_config.h"
 #include "models/store/table_view.h"
 #include "sim/cluster/placement.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -57,17 +58,16 @@ class Balancer {
   /// MoveHistory::undone_load_transfer_fraction().
   double undone_move_fraction() const { return history_.undone_load_transfer_fraction(); }
 
-  // Compatibility aliases.
-  std::optional<PlannedEpoch> look(bool idle) { return plan_rebalancing(idle); }
-  void note(const std::vector<MoveReason>& flows) { record_placement_strategy_moves(flows); }
-  bool plans() const { return has_planner(); }
-  bool samples() const { return needs_key_samples(); }
-  void sample(const Key& key, PartitionId partition, Duration work) {
-    sample_request(key, partition, work);
-  }
-  std::optional<PlannedEpoch> evaluate(bool idle) { return plan_rebalancing(idle); }
-  PlannedEpoch plan_members(const Membership& next) { return plan_membership_change(next); }
-  double thrash() const { return undone_move_fraction(); }
+  SHARDSIM_ALIAS(std::optional<PlannedEpoch> look(bool idle), plan_rebalancing(idle))
+  SHARDSIM_ALIAS(void note(const std::vector<MoveReason>& flows),
+                 record_placement_strategy_moves(flows))
+  SHARDSIM_ALIAS(bool plans() const, has_planner())
+  SHARDSIM_ALIAS(bool samples() const, needs_key_samples())
+  SHARDSIM_ALIAS(void sample(const Key& key, PartitionId partition, Duration work),
+                 sample_request(key, partition, work))
+  SHARDSIM_ALIAS(std::optional<PlannedEpoch> evaluate(bool idle), plan_rebalancing(idle))
+  SHARDSIM_ALIAS(PlannedEpoch plan_members(const Membership& next), plan_membership_change(next))
+  SHARDSIM_ALIAS(double thrash() const, undone_move_fraction())
 
  private:
   using Partitions = std::vector<MeasuredPartition>;

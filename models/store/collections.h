@@ -4,6 +4,7 @@
 
 #include "models/store/key_scheme.h"
 #include "models/store/keys.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 
 namespace shardsim {
@@ -58,21 +59,17 @@ class Collections {
     return std::uint64_t{1} << (bits_ - 1);
   }
 
-  // Compatibility aliases.
-  constexpr Key in(std::uint64_t partition_key_index, std::uint64_t record) const {
-    return record_key_under_partition_key(partition_key_index, record);
-  }
-  constexpr std::uint64_t anywhere(std::uint64_t common) const {
-    return partition_key_index_of_value(common);
-  }
-  constexpr std::uint64_t first_of_salt(std::uint64_t salt, std::uint64_t salts) const {
-    return first_partition_key_of_salt(salt, salts);
-  }
-  constexpr std::uint64_t salted(std::uint64_t common, std::uint64_t salt,
-                                 std::uint64_t salts) const {
-    return salted_partition_key_index(common, salt, salts);
-  }
-  constexpr std::uint64_t opening() const { return time_prefixed_partition_key_at_start(); }
+  SHARDSIM_ALIAS(constexpr Key in(std::uint64_t partition_key_index, std::uint64_t record) const,
+                 record_key_under_partition_key(partition_key_index, record))
+  SHARDSIM_ALIAS(constexpr std::uint64_t anywhere(std::uint64_t common) const,
+                 partition_key_index_of_value(common))
+  SHARDSIM_ALIAS(constexpr std::uint64_t first_of_salt(std::uint64_t salt, std::uint64_t salts)
+                     const,
+                 first_partition_key_of_salt(salt, salts))
+  SHARDSIM_ALIAS(constexpr std::uint64_t salted(std::uint64_t common, std::uint64_t salt,
+                                                std::uint64_t salts) const,
+                 salted_partition_key_index(common, salt, salts))
+  SHARDSIM_ALIAS(constexpr std::uint64_t opening() const, time_prefixed_partition_key_at_start())
 
  private:
   std::uint32_t bits_;
@@ -95,7 +92,6 @@ class KeysInCollections final : public Keys {
   Collections collections_;
 };
 
-// Compatibility aliases.
-constexpr std::uint64_t spread_bits(std::uint64_t value) { return hash_integer(value); }
+SHARDSIM_ALIAS(constexpr std::uint64_t spread_bits(std::uint64_t value), hash_integer(value))
 
 }  // namespace shardsim

@@ -8,6 +8,7 @@
 #include "sim/cluster/counters.h"
 #include "sim/cluster/system_report.h"
 #include "sim/cluster/types.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -55,17 +56,14 @@ class ConsistencyObserver : public CountedByCluster {
   const ConsistencyCounters& counters() const { return counters_; }
   ConsistencyCounters& counters() { return counters_; }
 
-  // Compatibility aliases.
-  Expected read_begins(const Request& request, Versions::Index record, Time now) const {
-    return min_versions_for_fresh_read(request, record, now);
-  }
-  Duration read_answers(const Request& request, const Key& key, const Expected& expected,
-                        Version found, Time now) {
-    return record_read_staleness(request, key, expected, found, now);
-  }
-  void write_acknowledged(Versions::Index record, Version version, Time now) {
-    record_acknowledged_write(record, version, now);
-  }
+  SHARDSIM_ALIAS(Expected read_begins(const Request& request, Versions::Index record, Time now)
+                     const,
+                 min_versions_for_fresh_read(request, record, now))
+  SHARDSIM_ALIAS(Duration read_answers(const Request& request, const Key& key,
+                                       const Expected& expected, Version found, Time now),
+                 record_read_staleness(request, key, expected, found, now))
+  SHARDSIM_ALIAS(void write_acknowledged(Versions::Index record, Version version, Time now),
+                 record_acknowledged_write(record, version, now))
 
  private:
   std::uint64_t session_and_record_map_key(const Request& request, Versions::Index record) const;

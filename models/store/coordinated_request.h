@@ -4,6 +4,7 @@
 
 #include "sim/cluster/attempt.h"
 #include "sim/cluster/types.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -29,11 +30,9 @@ struct Route {
   PartitionId partition{};
   ReplicaSet replicas{};  ///< nodes that hold the record now, in preference order
 
-  // Compatibility aliases.
-  void look_up() { refresh_replicas(); }
-  bool leads_to(const Table& other, const Key& record) const {
-    return is_for_record(other, record);
-  }
+  SHARDSIM_ALIAS(void look_up(), refresh_replicas())
+  SHARDSIM_ALIAS(bool leads_to(const Table& other, const Key& record) const,
+                 is_for_record(other, record))
 };
 
 /// A request at its coordinator, the node to which the client sent it. A system executes the
@@ -64,11 +63,9 @@ struct CoordinatedRequest {
     return next;
   }
 
-  // Compatibility aliases.
-  DrawKey draws(std::uint16_t replica = 0) const { return random_draw_key(replica); }
-  CoordinatedRequest next_step(std::uint16_t step_record_count = 1) const {
-    return for_next_table_operation(step_record_count);
-  }
+  SHARDSIM_ALIAS(DrawKey draws(std::uint16_t replica = 0) const, random_draw_key(replica))
+  SHARDSIM_ALIAS(CoordinatedRequest next_step(std::uint16_t step_record_count = 1) const,
+                 for_next_table_operation(step_record_count))
 };
 
 /// A write of one record, or of several records in one partition; see Table::put().
@@ -79,9 +76,8 @@ struct Write {
   std::uint16_t records{1};
 };
 
-// Compatibility aliases.
-using Home = Route;
-using Call = CoordinatedRequest;
-using Outcome = Reply;
+using Home SHARDSIM_ALIAS_OF(Route);
+using Call SHARDSIM_ALIAS_OF(CoordinatedRequest);
+using Outcome SHARDSIM_ALIAS_OF(Reply);
 
 }  // namespace shardsim

@@ -161,7 +161,8 @@ Process HintedHandoff::deliver_hints(NodeId holder, NodeId target) {
   Permits& threads = threads_.try_emplace(holder, simulation_, kHintDeliveryThreads).first->second;
   for (;;) {
     co_await simulation_.delay(config.hint_interval);
-    if (cluster_.left_at(target) != kNever) drop_hints(holder, target, counters_.hints_expired);
+    if (cluster_.time_when_node_left(target) != kNever)
+      drop_hints(holder, target, counters_.hints_expired);
     if (holders_[holder.index()].for_target[target].hints.empty()) break;
     co_await threads.take();
     for (;;) {

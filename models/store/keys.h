@@ -11,6 +11,7 @@
 
 #include "sim/cluster/placement.h"
 #include "sim/cluster/workload.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -96,12 +97,10 @@ class KeySample {
     return keys;
   }
 
-  // Compatibility aliases.
   template <class F>
-  void each(std::size_t max_keys, F&& f) const {
-    for_each_key(max_keys, std::forward<F>(f));
-  }
-  std::vector<Key> take(std::size_t max_keys) const { return sampled_keys(max_keys); }
+  SHARDSIM_ALIAS(void each(std::size_t max_keys, F&& f) const,
+                 for_each_key(max_keys, std::forward<F>(f)))
+  SHARDSIM_ALIAS(std::vector<Key> take(std::size_t max_keys) const, sampled_keys(max_keys))
 
  private:
   const Keys& keys_;

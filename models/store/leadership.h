@@ -12,6 +12,7 @@
 #include "models/store/replica_log.h"
 #include "models/store/shards.h"
 #include "sim/cluster/counters.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/process.h"
 #include "sim/engine/random.h"
 
@@ -57,8 +58,7 @@ struct ReplicaGroup {
     return i;
   }
 
-  // Compatibility aliases.
-  std::size_t place_of(NodeId node) const { return index_of(node); }
+  SHARDSIM_ALIAS(std::size_t place_of(NodeId node) const, index_of(node))
 };
 
 /// Tracks each group's leader and simulates terms and elections (Raft, sections 5.2 and 5.4.1).
@@ -149,28 +149,26 @@ class Leadership : public CountedByCluster {
   /// Leader imbalance (max/mean of keys led per node), estimated from a key sample.
   double leader_imbalance() const;
 
-  // Compatibility aliases.
-  bool in_office(const ReplicaGroup& group) const { return has_active_leader(group); }
-  bool hand_back(std::uint32_t replica_group) { return restore_preferred_leader(replica_group); }
-  void refresh() { refresh_replica_groups_for_epoch(); }
-  void learn(const Located& where, NodeId node) { update_cached_leader(where, node); }
-  bool leader(const Located& where, NodeId& node) const { return find_leader(where, node); }
-  std::size_t within_lease(const ReplicaSet& members) const {
-    return count_members_within_leader_lease(members);
-  }
-  Time confirm(std::uint32_t replica_group) { return leadership_confirmation_time(replica_group); }
-  Elected elected(std::uint32_t replica_group) { return await_election(replica_group); }
-  static std::size_t majority(std::size_t members) { return majority_size(members); }
-  double balance() const { return leader_imbalance(); }
-  std::vector<std::uint32_t> lose_disk(NodeId node) { return handle_disk_loss(node); }
-  std::uint32_t find(const Located& partition_location) const {
-    return find_replica_group(partition_location);
-  }
-  std::uint32_t find_or_add(const Located& partition_location) {
-    return find_or_add_replica_group(partition_location);
-  }
-  std::uint32_t size() const { return replica_group_count(); }
-  std::uint32_t generation() const { return placement_epoch_count(); }
+  SHARDSIM_ALIAS(bool in_office(const ReplicaGroup& group) const, has_active_leader(group))
+  SHARDSIM_ALIAS(bool hand_back(std::uint32_t replica_group),
+                 restore_preferred_leader(replica_group))
+  SHARDSIM_ALIAS(void refresh(), refresh_replica_groups_for_epoch())
+  SHARDSIM_ALIAS(void learn(const Located& where, NodeId node), update_cached_leader(where, node))
+  SHARDSIM_ALIAS(bool leader(const Located& where, NodeId& node) const, find_leader(where, node))
+  SHARDSIM_ALIAS(std::size_t within_lease(const ReplicaSet& members) const,
+                 count_members_within_leader_lease(members))
+  SHARDSIM_ALIAS(Time confirm(std::uint32_t replica_group),
+                 leadership_confirmation_time(replica_group))
+  SHARDSIM_ALIAS(Elected elected(std::uint32_t replica_group), await_election(replica_group))
+  SHARDSIM_ALIAS(static std::size_t majority(std::size_t members), majority_size(members))
+  SHARDSIM_ALIAS(double balance() const, leader_imbalance())
+  SHARDSIM_ALIAS(std::vector<std::uint32_t> lose_disk(NodeId node), handle_disk_loss(node))
+  SHARDSIM_ALIAS(std::uint32_t find(const Located& partition_location) const,
+                 find_replica_group(partition_location))
+  SHARDSIM_ALIAS(std::uint32_t find_or_add(const Located& partition_location),
+                 find_or_add_replica_group(partition_location))
+  SHARDSIM_ALIAS(std::uint32_t size() const, replica_group_count())
+  SHARDSIM_ALIAS(std::uint32_t generation() const, placement_epoch_count())
 
  private:
   struct GroupId {

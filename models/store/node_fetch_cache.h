@@ -5,6 +5,7 @@
 
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/types.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -51,14 +52,11 @@ class NodeFetchCache {
                                  cluster_[node].incarnation()};
   }
 
-  // Compatibility aliases.
-  bool on() const { return is_enabled(); }
-  void keep(NodeId node, std::uint64_t hash, Time fetched_at, std::uint64_t newest) {
-    insert_if_absent(node, hash, fetched_at, newest);
-  }
-  void renew(NodeId node, std::uint64_t hash, Time fetched_at, std::uint64_t newest) {
-    insert_or_refresh(node, hash, fetched_at, newest);
-  }
+  SHARDSIM_ALIAS(bool on() const, is_enabled())
+  SHARDSIM_ALIAS(void keep(NodeId node, std::uint64_t hash, Time fetched_at, std::uint64_t newest),
+                 insert_if_absent(node, hash, fetched_at, newest))
+  SHARDSIM_ALIAS(void renew(NodeId node, std::uint64_t hash, Time fetched_at, std::uint64_t newest),
+                 insert_or_refresh(node, hash, fetched_at, newest))
 
  private:
   Slot& slot_of(NodeId node, std::uint64_t hash) {
@@ -73,7 +71,6 @@ class NodeFetchCache {
   std::vector<Slot> slots_;
 };
 
-// Compatibility aliases.
-using Fetched = NodeFetchCache;
+using Fetched SHARDSIM_ALIAS_OF(NodeFetchCache);
 
 }  // namespace shardsim

@@ -6,6 +6,7 @@
 #include "models/store/coordinated_request.h"
 #include "models/store/index_writes.h"
 #include "sim/cluster/counters.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/process.h"
 #include "sim/metrics/open_times.h"
 
@@ -66,20 +67,18 @@ class Outbox : public CountedByCluster {
   std::uint64_t pending_record_count() const { return pending_; }
   /// The delay from a source write to the completion of its derived writes, for finished
   /// deliveries.
-  const Histogram& delivery_lag_histogram() const { return lag_.ended(); }
+  const Histogram& delivery_lag_histogram() const { return lag_.completed_lag_histogram(); }
   /// The lag of all deliveries, with pending ones as censored observations.
   KaplanMeier lag_including_pending() const { return lag_.distribution_at(simulation().now()); }
 
-  // Compatibility aliases.
-  Task<Duration> bring(Attempt* attempt, NodeId node, std::span<const Write> writes) {
-    return deliver_writes_with_retries(attempt, node, writes);
-  }
-  std::uint64_t owed() const { return pending_record_count(); }
-  KaplanMeier lag_of_all() const { return lag_including_pending(); }
-  const Histogram& lag() const { return delivery_lag_histogram(); }
-  Task<Duration> deliver(Attempt* attempt, NodeId node, std::span<const Write> writes) {
-    return deliver_writes_with_retries(attempt, node, writes);
-  }
+  SHARDSIM_ALIAS(Task<Duration> bring(Attempt* attempt, NodeId node, std::span<const Write> writes),
+                 deliver_writes_with_retries(attempt, node, writes))
+  SHARDSIM_ALIAS(std::uint64_t owed() const, pending_record_count())
+  SHARDSIM_ALIAS(KaplanMeier lag_of_all() const, lag_including_pending())
+  SHARDSIM_ALIAS(const Histogram& lag() const, delivery_lag_histogram())
+  SHARDSIM_ALIAS(Task<Duration> deliver(Attempt* attempt, NodeId node,
+                                        std::span<const Write> writes),
+                 deliver_writes_with_retries(attempt, node, writes))
 
  private:
   Time next_poll_time(NodeId node) const;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "models/store/replica_work.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -44,9 +45,8 @@ class ReadRepair final : public ReplicaWork {
     /// Whether the replicas have returned different versions so far.
     bool differs() const { return read_ != nullptr && read_->differs(); }
 
-    // Compatibility aliases.
-    Handle another() const { return new_reference(); }
-    void found(NodeId node, Version version) { record_returned_version(node, version); }
+    SHARDSIM_ALIAS(Handle another() const, new_reference())
+    SHARDSIM_ALIAS(void found(NodeId node, Version version), record_returned_version(node, version))
 
    private:
     friend class ReadRepair;
@@ -69,12 +69,12 @@ class ReadRepair final : public ReplicaWork {
   std::uint64_t mismatched_read_count() const { return reads_that_differed_; }
   std::uint64_t repair_count() const { return repairs_; }
 
-  // Compatibility aliases.
-  using Part = Handle;
-  Task<bool> mend(const Handle* handle) { return repair_stale_replicas(handle); }
-  Handle watch(const ReplicaRequest& request, const Key& key) { return track_read(request, key); }
-  std::uint64_t reads_that_differed() const { return mismatched_read_count(); }
-  std::uint64_t repairs() const { return repair_count(); }
+  using Part SHARDSIM_ALIAS_OF(Handle);
+  SHARDSIM_ALIAS(Task<bool> mend(const Handle* handle), repair_stale_replicas(handle))
+  SHARDSIM_ALIAS(Handle watch(const ReplicaRequest& request, const Key& key),
+                 track_read(request, key))
+  SHARDSIM_ALIAS(std::uint64_t reads_that_differed() const, mismatched_read_count())
+  SHARDSIM_ALIAS(std::uint64_t repairs() const, repair_count())
 
  private:
   struct Answer {

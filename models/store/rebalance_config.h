@@ -10,6 +10,7 @@
 #include "models/rebalancing/planners.h"
 #include "sim/cluster/placement.h"
 #include "sim/config/fields.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -71,8 +72,7 @@ struct RebalanceConfig {
   bool is_periodic() const { return by != BalanceBy::membership || split.on || merge.on; }
   void describe(Fields& settings);
 
-  // Compatibility aliases.
-  bool looks() const { return is_periodic(); }
+  SHARDSIM_ALIAS(bool looks() const, is_periodic())
 };
 
 /// Reports an error in the `store` section if the planner is incompatible with the placement

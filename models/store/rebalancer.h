@@ -14,6 +14,7 @@
 #include "sim/cluster/placement.h"
 #include "sim/cluster/system_report.h"
 #include "sim/cluster/types.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/join.h"
 #include "sim/engine/permits.h"
 #include "sim/engine/process.h"
@@ -85,19 +86,16 @@ class Rebalancer {
 
   const std::vector<RebalanceOperation>& migration_log() const { return log_; }
 
-  // Compatibility aliases.
-  bool heir(const Key& key, Versions::Index record, NodeId node, NodeId& to) {
-    return must_forward_write(key, record, node, to);
-  }
-  bool moving() const { return is_migrating(); }
-  ReplicaSet holders(const Key& key, const ReplicaSet& before) const {
-    return current_replicas(key, before);
-  }
-  void begin(PlannedEpoch planned) { begin_migration(std::move(planned)); }
-  Task<Epoch> move() { return run_migration(); }
-  void interrupt() { interrupt_migration(); }
-  void give_up(NodeId node, bool gone) { set_node_dead(node, gone); }
-  const std::vector<RebalanceOperation>& log() const { return migration_log(); }
+  SHARDSIM_ALIAS(bool heir(const Key& key, Versions::Index record, NodeId node, NodeId& to),
+                 must_forward_write(key, record, node, to))
+  SHARDSIM_ALIAS(bool moving() const, is_migrating())
+  SHARDSIM_ALIAS(ReplicaSet holders(const Key& key, const ReplicaSet& before) const,
+                 current_replicas(key, before))
+  SHARDSIM_ALIAS(void begin(PlannedEpoch planned), begin_migration(std::move(planned)))
+  SHARDSIM_ALIAS(Task<Epoch> move(), run_migration())
+  SHARDSIM_ALIAS(void interrupt(), interrupt_migration())
+  SHARDSIM_ALIAS(void give_up(NodeId node, bool gone), set_node_dead(node, gone))
+  SHARDSIM_ALIAS(const std::vector<RebalanceOperation>& log() const, migration_log())
 
  private:
   /// A record's rank in migration_order_of_key(), and its index.

@@ -8,6 +8,7 @@
 #include "models/store/store_config.h"
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/system_report.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/process.h"
 
 namespace shardsim {
@@ -39,9 +40,8 @@ class Replacements {
   void record_completed_migration(const Membership& new_membership);
   std::optional<ReplacementReport> report() const;
 
-  // Compatibility aliases.
-  bool given_up(NodeId node) const { return is_declared_dead(node); }
-  void moved(const Membership& now) { record_completed_migration(now); }
+  SHARDSIM_ALIAS(bool given_up(NodeId node) const, is_declared_dead(node))
+  SHARDSIM_ALIAS(void moved(const Membership& now), record_completed_migration(now))
 
  private:
   struct Absence {

@@ -9,6 +9,7 @@
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/node_views.h"
 #include "sim/config/fields.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 
 namespace shardsim {
@@ -61,18 +62,16 @@ class ReplicaChoice {
   NodeId choose_preferred_replica(NodeId self, const ReplicaSet& candidates, RandomBits bits,
                                   const NodeViews& views) const;
 
-  // Compatibility aliases.
-  using Places = Indices;
-  static bool watches(std::size_t strategy) { return needs_node_load_estimates(strategy); }
-  bool informed() const { return compares_replica_scores(); }
-  bool coordinator(const Attempt& attempt, const ReplicaSet& replicas, NodeId& chosen) const {
-    return choose_coordinator(attempt, replicas, chosen);
-  }
-  Indices replicas(NodeId self, const DrawKey& draws, const ReplicaSet& replicas, std::size_t count,
-                   const NodeViews& views) const {
-    return choose_read_replicas(self, draws, replicas, count, views);
-  }
-  static std::span<const Option> options() { return replica_policy_options(); }
+  using Places SHARDSIM_ALIAS_OF(Indices);
+  SHARDSIM_ALIAS(static bool watches(std::size_t strategy), needs_node_load_estimates(strategy))
+  SHARDSIM_ALIAS(bool informed() const, compares_replica_scores())
+  SHARDSIM_ALIAS(bool coordinator(const Attempt& attempt, const ReplicaSet& replicas,
+                                  NodeId& chosen) const,
+                 choose_coordinator(attempt, replicas, chosen))
+  SHARDSIM_ALIAS(Indices replicas(NodeId self, const DrawKey& draws, const ReplicaSet& replicas,
+                                  std::size_t count, const NodeViews& views) const,
+                 choose_read_replicas(self, draws, replicas, count, views))
+  SHARDSIM_ALIAS(static std::span<const Option> options(), replica_policy_options())
 
  private:
   template <class Score>

@@ -8,6 +8,7 @@
 #include "sim/cluster/attempt.h"
 #include "sim/cluster/counters.h"
 #include "sim/cluster/row_locks.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/join.h"
 #include "sim/engine/process.h"
 #include "sim/engine/random.h"
@@ -24,7 +25,7 @@ class ReplicaWork : public CountedByCluster {
         network_(shards.cluster().network()),
         simulation_(shards.cluster().simulation()),
         costs_(shards.service_times()),
-        stores_(shards.cluster().storage() != nullptr),
+        stores_(shards.cluster().shared_storage_state() != nullptr),
         has_shard_per_core_(shards.cluster().has_shard_per_core()),
         row_locks_(shards.row_locks()),
         service_(seed, Purpose::service),
@@ -212,52 +213,44 @@ class ReplicaWork : public CountedByCluster {
   void add_storage_read(Node::Job& job, NodeId node, std::uint64_t record, Bytes size);
   void add_storage_write(Node::Job& job, NodeId node, Versions::Index record, Bytes size);
 
-  // Compatibility aliases.
-  bool has_heir(Versions::Index record, NodeId node, NodeId& to) {
-    return find_new_owner(record, node, to);
-  }
-  Task<bool> pass_on(const ReplicaRequest& request, NodeId to, Version version) {
-    return forward_write(request, to, version);
-  }
-  Network::Message send_question(const ReplicaRequest& request, Bytes size, std::uint64_t& back) {
-    return send_request(request, size, back);
-  }
-  static JobContext claiming(JobContext context) { return with_hedge_cancellation(context); }
-  void reads(Node::Job& job, const ReplicaRequest& request, const Key& key) {
-    add_read_io(job, request, key);
-  }
-  void writes(Node::Job& job, const ReplicaRequest& request) { add_write_io(job, request); }
-  void streams(Node::Job& job, NodeId node, Bytes size, bool changes = false) {
-    add_sequential_io(job, node, size, changes);
-  }
-  bool left_while_reading(NodeId node) const { return node_left_cluster_during_disk_read(node); }
-  static Reply joined_reply(const Join<Reply>& quorum) { return merge_quorum_replies(quorum); }
-  static Reply failed(Joined how) { return quorum_failure_reply(how); }
+  SHARDSIM_ALIAS(bool has_heir(Versions::Index record, NodeId node, NodeId& to),
+                 find_new_owner(record, node, to))
+  SHARDSIM_ALIAS(Task<bool> pass_on(const ReplicaRequest& request, NodeId to, Version version),
+                 forward_write(request, to, version))
+  SHARDSIM_ALIAS(Network::Message send_question(const ReplicaRequest& request, Bytes size,
+                                                std::uint64_t& back),
+                 send_request(request, size, back))
+  SHARDSIM_ALIAS(static JobContext claiming(JobContext context), with_hedge_cancellation(context))
+  SHARDSIM_ALIAS(void reads(Node::Job& job, const ReplicaRequest& request, const Key& key),
+                 add_read_io(job, request, key))
+  SHARDSIM_ALIAS(void writes(Node::Job& job, const ReplicaRequest& request),
+                 add_write_io(job, request))
+  SHARDSIM_ALIAS(void streams(Node::Job& job, NodeId node, Bytes size, bool changes = false),
+                 add_sequential_io(job, node, size, changes))
+  SHARDSIM_ALIAS(bool left_while_reading(NodeId node) const,
+                 node_left_cluster_during_disk_read(node))
+  SHARDSIM_ALIAS(static Reply joined_reply(const Join<Reply>& quorum), merge_quorum_replies(quorum))
+  SHARDSIM_ALIAS(static Reply failed(Joined how), quorum_failure_reply(how))
   template <class Observer>
-  std::size_t believed_up(Observer by, const ReplicaSet& replicas) const {
-    return count_believed_up(by, replicas);
-  }
-  RandomBits network_chance(const ReplicaRequest& request,
-                            DrawFor what = DrawFor::operation) const {
-    return network_random_bits(request, what);
-  }
-  Duration work(const Durations& service, const ReplicaRequest& request,
-                DrawFor what = DrawFor::operation) const {
-    return draw_service_time(service, request, what);
-  }
-  Duration work_on(std::uint64_t n, const Durations& service, const ReplicaRequest& request,
-                   DrawFor what = DrawFor::operation) const {
-    return draw_total_service_time(n, service, request, what);
-  }
-  std::uint64_t work_chance(const ReplicaRequest& request, DrawFor what) const {
-    return service_time_random_bits(request, what);
-  }
-  void reads_stored(Node::Job& job, NodeId node, std::uint64_t record, Bytes size) {
-    add_storage_read(job, node, record, size);
-  }
-  void writes_stored(Node::Job& job, NodeId node, Versions::Index record, Bytes size) {
-    add_storage_write(job, node, record, size);
-  }
+  SHARDSIM_ALIAS(std::size_t believed_up(Observer by, const ReplicaSet& replicas) const,
+                 count_believed_up(by, replicas))
+  SHARDSIM_ALIAS(RandomBits network_chance(const ReplicaRequest& request,
+                                           DrawFor what = DrawFor::operation) const,
+                 network_random_bits(request, what))
+  SHARDSIM_ALIAS(Duration work(const Durations& service, const ReplicaRequest& request,
+                               DrawFor what = DrawFor::operation) const,
+                 draw_service_time(service, request, what))
+  SHARDSIM_ALIAS(Duration work_on(std::uint64_t n, const Durations& service,
+                                  const ReplicaRequest& request, DrawFor what = DrawFor::operation)
+                     const,
+                 draw_total_service_time(n, service, request, what))
+  SHARDSIM_ALIAS(std::uint64_t work_chance(const ReplicaRequest& request, DrawFor what) const,
+                 service_time_random_bits(request, what))
+  SHARDSIM_ALIAS(void reads_stored(Node::Job& job, NodeId node, std::uint64_t record, Bytes size),
+                 add_storage_read(job, node, record, size))
+  SHARDSIM_ALIAS(void writes_stored(Node::Job& job, NodeId node, Versions::Index record,
+                                    Bytes size),
+                 add_storage_write(job, node, record, size))
 
  private:
   void add_stream_io(Node::Job& job, NodeId node, Bytes size, bool modifies_data);

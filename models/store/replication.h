@@ -7,6 +7,7 @@
 #include "models/store/consistency_observer.h"
 #include "models/store/replica_work.h"
 #include "models/store/shared_messages.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -55,9 +56,8 @@ class Replication : public ReplicaWork {
   /// Adds the scheme's own counters to the report.
   virtual void report([[maybe_unused]] SystemReport& report) const {}
 
-  // Compatibility aliases.
-  SharedMessages& messages() { return message_batcher(); }
-  const ConsistencyCounters& consistency() const { return consistency_counters(); }
+  SHARDSIM_ALIAS(SharedMessages& messages(), message_batcher())
+  SHARDSIM_ALIAS(const ConsistencyCounters& consistency() const, consistency_counters())
 
  protected:
   /// The node that keeps the record's row lock: its leader, or kNoNode in a scheme without leaders.

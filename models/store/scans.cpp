@@ -139,7 +139,7 @@ void Scans::add_page_io(Node::Job& job, const ReplicaRequest& request, const Sha
         total_size_of_rows(request.size, std::min(end, until) - begin),
         total_size_of_rows(request.size, begin - first));
   }
-  job.accesses(std::min(accesses, Node::Job::kMaxAccesses));
+  job.set_disk_reads(std::min(accesses, Node::Job::kMaxAccesses));
 }
 
 Process Scans::run_scan_subrequest(ReplicaRequest request, Shards::ScanPart part,

@@ -8,6 +8,7 @@
 #include "models/store/replica_work.h"
 #include "models/store/shards.h"
 #include "sim/cluster/node_views.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -47,15 +48,13 @@ class Scans final : public ReplicaWork {
   Task<Reply> scan_at_keys(CoordinatedRequest coordinated, std::span<const Key> seek_keys,
                            std::uint32_t rows, Bytes row_size, ScanLimits limits = {});
 
-  // Compatibility aliases.
-  Task<Reply> range(CoordinatedRequest coordinated, Key first, Key last, std::uint32_t rows,
-                    Bytes row, std::uint32_t max_result_rows = UINT32_MAX) {
-    return scan_range(coordinated, first, last, rows, row, max_result_rows);
-  }
-  Task<Reply> each(CoordinatedRequest coordinated, std::span<const Key> places, std::uint32_t rows,
-                   Bytes row) {
-    return scan_at_keys(coordinated, places, rows, row);
-  }
+  SHARDSIM_ALIAS(Task<Reply> range(CoordinatedRequest coordinated, Key first, Key last,
+                                   std::uint32_t rows, Bytes row,
+                                   std::uint32_t max_result_rows = UINT32_MAX),
+                 scan_range(coordinated, first, last, rows, row, max_result_rows))
+  SHARDSIM_ALIAS(Task<Reply> each(CoordinatedRequest coordinated, std::span<const Key> places,
+                                  std::uint32_t rows, Bytes row),
+                 scan_at_keys(coordinated, places, rows, row))
 
  private:
   Shards::ScanOrigin coordinator_scan_origin(const CoordinatedRequest& coordinated) const;

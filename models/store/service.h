@@ -15,6 +15,7 @@
 #include "sim/cluster/system.h"
 #include "sim/cluster/system_kind.h"
 #include "sim/cluster/workload.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 
 namespace shardsim {
@@ -96,16 +97,13 @@ class Service : public System {
 
   Cluster& cluster_;
 
-  // Compatibility aliases.
-  void use_part(const Table& table, double part) { set_working_set(table, part); }
-  Task<std::uint32_t> put_until_taken(Attempt* attempt, Write write, Duration wait,
-                                      Route* source = nullptr) {
-    return put_with_retries(attempt, write, wait, source);
-  }
-  Task<Reply> all_keys(const CoordinatedRequest& coordinated, Table& table) {
-    return execute_multi_key_request(coordinated, table);
-  }
-  static Attempt follow_up(const Attempt& attempt) { return make_background_attempt(attempt); }
+  SHARDSIM_ALIAS(void use_part(const Table& table, double part), set_working_set(table, part))
+  SHARDSIM_ALIAS(Task<std::uint32_t> put_until_taken(Attempt* attempt, Write write, Duration wait,
+                                                     Route* source = nullptr),
+                 put_with_retries(attempt, write, wait, source))
+  SHARDSIM_ALIAS(Task<Reply> all_keys(const CoordinatedRequest& coordinated, Table& table),
+                 execute_multi_key_request(coordinated, table))
+  SHARDSIM_ALIAS(static Attempt follow_up(const Attempt& attempt), make_background_attempt(attempt))
 
  private:
   friend class Outbox;
@@ -240,14 +238,11 @@ class ServiceByTable : public Service {
   S& self() { return static_cast<S&>(*this); }
 };
 
-// Compatibility aliases.
 template <class S, class Drawn, std::size_t N>
-constexpr std::array<Operation, N> known_of(const OperationOf<S, Drawn> (&table)[N]) {
-  return operation_descriptors_of(table);
-}
-inline double share_of(const Workload& workload, std::span<const Operation> operations,
-                       std::string_view name) {
-  return request_share_of_operation(workload, operations, name);
-}
+SHARDSIM_ALIAS(constexpr auto known_of(const OperationOf<S, Drawn> (&table)[N]),
+               operation_descriptors_of(table))
+SHARDSIM_ALIAS(inline double share_of(const Workload& workload,
+                                      std::span<const Operation> operations, std::string_view name),
+               request_share_of_operation(workload, operations, name))
 
 }  // namespace shardsim

@@ -19,6 +19,7 @@
 #include "models/store/versions.h"
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/placement.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/process.h"
 
 namespace shardsim {
@@ -182,26 +183,22 @@ class Shards {
   /// Whether no migration is in progress.
   bool is_rebalancing_idle() const { return !changing_; }
 
-  // Compatibility aliases.
-  static constexpr double kMostCounted = kMaxCountedKeys;
-  static bool shares_will_do(double keys, double replicas) {
-    return can_estimate_storage_from_hash_ranges(keys, replicas);
-  }
-  bool scan_parts(NodeId self, const Key& first, const Key& last, std::uint32_t rows,
-                  std::vector<ScanPart>& parts) const {
-    return plan_scan_subrequests(self, first, last, rows, parts);
-  }
-  std::uint64_t writes_lost(std::span<const Version> kept_for_others = {}) const {
-    return lost_write_count(kept_for_others);
-  }
-  double without_replica_fraction() const { return unavailable_key_fraction(); }
-  bool idle() const { return is_rebalancing_idle(); }
-  bool closed_loop() const { return has_closed_loop_clients(); }
-  std::vector<HeldCopy> copies_of(const Key& key) const { return replica_versions_of(key); }
-  ServiceConfig& costs() { return service_times(); }
-  TableWork& work() { return work_counters(); }
-  const TableWork& work() const { return work_counters(); }
-  std::uint32_t epoch() const { return membership_epoch_number(); }
+  static constexpr double kMostCounted SHARDSIM_ALIAS_OF(kMaxCountedKeys);
+  SHARDSIM_ALIAS(static bool shares_will_do(double keys, double replicas),
+                 can_estimate_storage_from_hash_ranges(keys, replicas))
+  SHARDSIM_ALIAS(bool scan_parts(NodeId self, const Key& first, const Key& last, std::uint32_t rows,
+                                 std::vector<ScanPart>& parts) const,
+                 plan_scan_subrequests(self, first, last, rows, parts))
+  SHARDSIM_ALIAS(std::uint64_t writes_lost(std::span<const Version> kept_for_others = {}) const,
+                 lost_write_count(kept_for_others))
+  SHARDSIM_ALIAS(double without_replica_fraction() const, unavailable_key_fraction())
+  SHARDSIM_ALIAS(bool idle() const, is_rebalancing_idle())
+  SHARDSIM_ALIAS(bool closed_loop() const, has_closed_loop_clients())
+  SHARDSIM_ALIAS(std::vector<HeldCopy> copies_of(const Key& key) const, replica_versions_of(key))
+  SHARDSIM_ALIAS(ServiceConfig& costs(), service_times())
+  SHARDSIM_ALIAS(TableWork& work(), work_counters())
+  SHARDSIM_ALIAS(const TableWork& work() const, work_counters())
+  SHARDSIM_ALIAS(std::uint32_t epoch() const, membership_epoch_number())
 
  private:
   struct MemberChange {

@@ -99,7 +99,7 @@ void SharedMessages::add_batch_storage_io(const Message& message, Node::Job& job
       storage.write(job, p->record_, p->size_);
     }
   }
-  job.accesses(std::min(accesses, Node::Job::kMaxAccesses));
+  job.set_disk_reads(std::min(accesses, Node::Job::kMaxAccesses));
 }
 
 Process SharedMessages::transmit_batch(Message** created) {

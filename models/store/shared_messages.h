@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "models/store/replica_work.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -48,9 +49,8 @@ class SharedMessages final : public ReplicaWork {
     /// The number of records in the batched message.
     std::uint16_t records() const { return message_->request.records; }
 
-    // Compatibility aliases.
-    Wait job() { return await_job(); }
-    Wait answer(Bytes value) { return await_reply(value); }
+    SHARDSIM_ALIAS(Wait job(), await_job())
+    SHARDSIM_ALIAS(Wait answer(Bytes value), await_reply(value))
 
    private:
     friend class SharedMessages;
@@ -76,15 +76,13 @@ class SharedMessages final : public ReplicaWork {
   Slot reserve_batch_slot(const ReplicaRequest& request, const Key& key,
                           const Durations& service_times, bool replicates = false);
 
-  // Compatibility aliases.
-  using Place = Slot;
-  Slot place(const ReplicaRequest& request, const Key& key, const Durations& cost,
-             bool replicates = false) {
-    return reserve_batch_slot(request, key, cost, replicates);
-  }
-  bool collecting() const { return is_batching(); }
-  void collect() { begin_batch(); }
-  void send() { send_batches(); }
+  using Place SHARDSIM_ALIAS_OF(Slot);
+  SHARDSIM_ALIAS(Slot place(const ReplicaRequest& request, const Key& key, const Durations& cost,
+                            bool replicates = false),
+                 reserve_batch_slot(request, key, cost, replicates))
+  SHARDSIM_ALIAS(bool collecting() const, is_batching())
+  SHARDSIM_ALIAS(void collect(), begin_batch())
+  SHARDSIM_ALIAS(void send(), send_batches())
 
  private:
   struct Message {

@@ -9,14 +9,15 @@
 #include <vector>
 
 #include "models/mitigations/mitigations.h"
+#include "models/shard_lists/shard_list.h"
 #include "models/store/key_scheme.h"
 #include "models/store/limits_config.h"
 #include "models/store/rebalance_config.h"
-#include "models/shard_lists/shard_list.h"
 #include "sim/cluster/cluster_config.h"
 #include "sim/cluster/placement.h"
 #include "sim/cluster/system_kind.h"
 #include "sim/config/fields.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -125,10 +126,9 @@ struct ReplicationConfig {
   RepairConfig repair{};
   bool has_own_scheme{};  ///< whether the config or its product sets `scheme`
 
-  // Compatibility aliases.
-  bool in_copysets() const { return uses_copysets(); }
-  bool majority_commits() const { return commits_on_majority(); }
-  bool leaderless() const { return is_leaderless(); }
+  SHARDSIM_ALIAS(bool in_copysets() const, uses_copysets())
+  SHARDSIM_ALIAS(bool majority_commits() const, commits_on_majority())
+  SHARDSIM_ALIAS(bool leaderless() const, is_leaderless())
 };
 void describe_replication(ReplicationConfig& config, const ClusterConfig& cluster,
                           Fields& settings);
@@ -175,17 +175,14 @@ class StoreConfig {
   /// Whether the config changes the failure detection time, which its failovers do not wait for.
   bool failover_ignores_detector() const { return failover_ignores_detector_; }
 
-  // Compatibility aliases.
-  std::unique_ptr<Placement> place(const PlacementInput& input) const {
-    return build_placement(input);
-  }
-  PlacementSize size(const PlacementInput& input) const { return placement_size(input); }
-  std::shared_ptr<const ShardList> listed() const { return initial_shard_list(); }
-  std::vector<std::string> objections(const ClusterConfig& cluster) const {
-    return validation_errors(cluster);
-  }
-  UnmodelledFaults unmodelled() const { return unsupported_faults(); }
-  const PlacementStrategy& strategy() const { return placement_strategy(); }
+  SHARDSIM_ALIAS(std::unique_ptr<Placement> place(const PlacementInput& input) const,
+                 build_placement(input))
+  SHARDSIM_ALIAS(PlacementSize size(const PlacementInput& input) const, placement_size(input))
+  SHARDSIM_ALIAS(std::shared_ptr<const ShardList> listed() const, initial_shard_list())
+  SHARDSIM_ALIAS(std::vector<std::string> objections(const ClusterConfig& cluster) const,
+                 validation_errors(cluster))
+  SHARDSIM_ALIAS(UnmodelledFaults unmodelled() const, unsupported_faults())
+  SHARDSIM_ALIAS(const PlacementStrategy& strategy() const, placement_strategy())
 
  private:
   std::span<const PlacementStrategy* const> placements_;
@@ -201,16 +198,14 @@ class StoreConfig {
   bool failover_ignores_detector_{};
 };
 
-// Compatibility aliases.
-inline void describe_leaders(LeaderConfig& config, std::uint32_t copies, Fields& settings) {
-  describe_leader_election_settings(config, copies, settings);
-}
-inline void describe_primary(LeaderConfig& config, std::uint32_t copies, Fields& settings) {
-  describe_primary_backup_settings(config, copies, settings);
-}
-inline void describe_repair(RepairConfig& config, std::uint32_t replicas,
-                            std::uint32_t replicas_per_read, Fields& settings) {
-  describe_repair_settings(config, replicas, replicas_per_read, settings);
-}
+SHARDSIM_ALIAS(inline void describe_leaders(LeaderConfig& config, std::uint32_t copies,
+                                            Fields& settings),
+               describe_leader_election_settings(config, copies, settings))
+SHARDSIM_ALIAS(inline void describe_primary(LeaderConfig& config, std::uint32_t copies,
+                                            Fields& settings),
+               describe_primary_backup_settings(config, copies, settings))
+SHARDSIM_ALIAS(inline void describe_repair(RepairConfig& config, std::uint32_t replicas,
+                                           std::uint32_t replicas_per_read, Fields& settings),
+               describe_repair_settings(config, replicas, replicas_per_read, settings))
 
 }  // namespace shardsim

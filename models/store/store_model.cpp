@@ -51,8 +51,9 @@ std::string StoreModel::describe_why_sampling_is_unsafe(bool has_faults) const {
   // Without hints, a recovered node stays stale until later requests repair it, and time sampling
   // skips many of those requests. That matters only if reads can observe the staleness.
   const RepairConfig& repair = replication.repair;
-  const bool reads_notice = repair.read_repair || repair.has_anti_entropy ||
-                            replication.read_quorum + replication.write_quorum <= replication.replicas;
+  const bool reads_notice =
+      repair.read_repair || repair.has_anti_entropy ||
+      replication.read_quorum + replication.write_quorum <= replication.replicas;
   if (has_faults && replication.is_leaderless() && !repair.hinted_handoff && reads_notice) {
     return "later requests repair the writes that a node missed "
            "(/store/replication/hinted_handoff)";
@@ -78,7 +79,7 @@ CapacityUse StoreModel::capacity_use(std::size_t operation, const Workload& work
 }
 
 std::vector<Problem> StoreModel::warnings(const Workload& workload, Duration duration,
-                                            bool migrates_data) const {
+                                          bool migrates_data) const {
   std::vector<Problem> all;
   if (store_.failover_ignores_detector()) {
     const LeaderConfig& leader = store_.replication.leader;
@@ -94,9 +95,8 @@ std::vector<Problem> StoreModel::warnings(const Workload& workload, Duration dur
   for (std::size_t op = 0; op < operations().size(); ++op) {
     uses.push_back(capacity_use(op, workload));
   }
-  std::ranges::move(
-      capacity_warnings(store_.mitigations, workload, operations(), uses, duration),
-      std::back_inserter(all));
+  std::ranges::move(capacity_warnings(store_.mitigations, workload, operations(), uses, duration),
+                    std::back_inserter(all));
   std::ranges::move(limit_warnings(workload), std::back_inserter(all));
   if (named_database_ != nullptr) {
     std::ranges::move(borrowed_default_warnings(*named_database_, store_, migrates_data),
@@ -127,7 +127,7 @@ std::vector<Problem> StoreModel::limit_warnings(const Workload& workload) const 
 }
 
 void StoreModel::reject_per_key_settings(Fields& settings, std::string_view system,
-                                           std::string_view records, Allowed allowed) const {
+                                         std::string_view records, Allowed allowed) const {
   settings.without_effect(
       "key_scheme",
       fmt::format("{} have their own partition key (/{}/partition_by)", records, system));

@@ -12,6 +12,7 @@
 #include "models/store/shards.h"
 #include "models/store/table_view.h"
 #include "sim/cluster/counters.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -145,18 +146,17 @@ class Table : public CountedByCluster {
   const Shards& shards() const { return shards_; }
   const Replication& replication() const { return *replication_; }
 
-  // Compatibility aliases.
-  void expect(const Key& key) const { prefetch(key); }
-  void collect() { begin_batch(); }
-  void send() { send_batches(); }
-  bool choose(const Attempt& attempt, const Route& route, bool reads, NodeId& coordinator) const {
-    return choose_coordinator(attempt, route, reads, coordinator);
-  }
-  void disk_lost(NodeId node) { handle_disk_loss(node); }
-  Task<Reply> scan_each(const CoordinatedRequest& coordinated, std::span<const Key> seek_keys,
-                        std::uint32_t rows, Bytes row_size) {
-    return scan_partitions_of_keys(coordinated, seek_keys, rows, row_size);
-  }
+  SHARDSIM_ALIAS(void expect(const Key& key) const, prefetch(key))
+  SHARDSIM_ALIAS(void collect(), begin_batch())
+  SHARDSIM_ALIAS(void send(), send_batches())
+  SHARDSIM_ALIAS(bool choose(const Attempt& attempt, const Route& route, bool reads,
+                             NodeId& coordinator) const,
+                 choose_coordinator(attempt, route, reads, coordinator))
+  SHARDSIM_ALIAS(void disk_lost(NodeId node), handle_disk_loss(node))
+  SHARDSIM_ALIAS(Task<Reply> scan_each(const CoordinatedRequest& coordinated,
+                                       std::span<const Key> seek_keys, std::uint32_t rows,
+                                       Bytes row_size),
+                 scan_partitions_of_keys(coordinated, seek_keys, rows, row_size))
 
  private:
   /// Resolves an operation's route and counts the request for its partition. Reuses the client's

@@ -15,6 +15,7 @@
 #include "sim/cluster/counters.h"
 #include "sim/cluster/placement.h"
 #include "sim/cluster/system_report.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/memory.h"
 #include "sim/engine/units.h"
 
@@ -32,8 +33,7 @@ struct Epoch {
     return goal ? goal : placement;
   }
 
-  // Compatibility aliases.
-  const std::shared_ptr<const Placement>& made() const { return planned_placement(); }
+  SHARDSIM_ALIAS(const std::shared_ptr<const Placement>& made() const, planned_placement())
 };
 
 /// The next epoch of a table, and the log entry for the migration to it.

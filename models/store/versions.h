@@ -10,6 +10,7 @@
 
 #include "sim/cluster/attempt.h"
 #include "sim/cluster/types.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/memory.h"
 
 namespace shardsim {
@@ -83,13 +84,11 @@ class VersionLog {
     return newest_.size() * sizeof(VersionRecord) + older_.size() * sizeof(*older_.begin());
   }
 
-  // Compatibility aliases.
-  static Index number(const Key& key) { return record_index_of(key); }
-  bool displaces(const Key& key) const { return would_evict_under_replicated(key); }
-  void forget_if_complete(Index record_index, const VersionRecord& record) {
-    prune_if_fully_replicated(record_index, record);
-  }
-  std::size_t bytes() const { return memory_bytes(); }
+  SHARDSIM_ALIAS(static Index number(const Key& key), record_index_of(key))
+  SHARDSIM_ALIAS(bool displaces(const Key& key) const, would_evict_under_replicated(key))
+  SHARDSIM_ALIAS(void forget_if_complete(Index record_index, const VersionRecord& record),
+                 prune_if_fully_replicated(record_index, record))
+  SHARDSIM_ALIAS(std::size_t bytes() const, memory_bytes())
 
  private:
   const VersionRecord& record_evicted_from_ring(Index record_index) const;
@@ -127,8 +126,7 @@ class KeyIndex {
   void prefetch(std::uint64_t hash) const { prefetch_line(&slots_[hash & mask_]); }
   std::size_t memory_bytes() const { return slots_.capacity() * sizeof(Slot); }
 
-  // Compatibility aliases.
-  std::size_t bytes() const { return memory_bytes(); }
+  SHARDSIM_ALIAS(std::size_t bytes() const, memory_bytes())
 
  private:
   static constexpr std::size_t kMaxProbes = 64;
@@ -238,20 +236,17 @@ class Versions {
   /// The memory that all records and indexes take.
   Bytes memory() const;
 
-  // Compatibility aliases.
-  static constexpr std::size_t kMostLogCopies = kMaxLogReplicas;
-  Version held(Index record, NodeId node) const { return version_on_node(record, node); }
-  void withdraw(Index record, Version version, Version previous) {
-    roll_back_write(record, version, previous);
-  }
-  bool withdrawn(Version version) const { return is_rolled_back(version); }
-  bool forgets() const { return is_pruning_enabled(); }
-  void lose(NodeId node) { drop_versions_on_node(node); }
-  void keep_only(Index record, std::span<const NodeId> keep) {
-    keep_versions_only_on(record, keep);
-  }
-  Version acknowledged(Index record) const { return newest_acknowledged_version(record); }
-  Time acknowledged_at(Index record) const { return last_acknowledgment_time(record); }
+  static constexpr std::size_t kMostLogCopies SHARDSIM_ALIAS_OF(kMaxLogReplicas);
+  SHARDSIM_ALIAS(Version held(Index record, NodeId node) const, version_on_node(record, node))
+  SHARDSIM_ALIAS(void withdraw(Index record, Version version, Version previous),
+                 roll_back_write(record, version, previous))
+  SHARDSIM_ALIAS(bool withdrawn(Version version) const, is_rolled_back(version))
+  SHARDSIM_ALIAS(bool forgets() const, is_pruning_enabled())
+  SHARDSIM_ALIAS(void lose(NodeId node), drop_versions_on_node(node))
+  SHARDSIM_ALIAS(void keep_only(Index record, std::span<const NodeId> keep),
+                 keep_versions_only_on(record, keep))
+  SHARDSIM_ALIAS(Version acknowledged(Index record) const, newest_acknowledged_version(record))
+  SHARDSIM_ALIAS(Time acknowledged_at(Index record) const, last_acknowledgment_time(record))
 
  private:
   /// An overflow entry for a holder that does not fit in the VersionRecord.

@@ -14,7 +14,7 @@ ShardedTable::ShardedTable(const StoreConfig& store, std::span<const Operation> 
       plan_(workload_.table_plan()),
       config_(plan_.config()),
       router_(workload_),
-      has_mitigations_(store.mitigations.any()),
+      has_mitigations_(store.mitigations.has_any_mitigation()),
       outbox_(*this, config_.outbox_interval) {
   for (std::size_t i = 0; i < plan_.key_layouts().size(); ++i) {
     const Bytes size = i == 0 ? plan_.row_size_with_local_indexes() : plan_.record_size(i);

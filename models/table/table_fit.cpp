@@ -67,7 +67,7 @@ std::string describe_query_assumptions(const FileProfile::Query& query) {
   const bool insert = query.effect == OperationEffect::insert;
   std::vector<std::string> parts;
   if (query.effect_assumed) parts.emplace_back(insert ? "is an insert" : "is a read");
-  if (query.rows_assumed) 
+  if (query.rows_assumed)
     parts.push_back(fmt::format("returns {:.0f} row{}", query.rows, query.rows == 1 ? "" : "s"));
   for (const auto& [column, share] : query.partly_filled) {
     if (insert) break;
@@ -105,14 +105,14 @@ JsonValue fitted_table_section(const FitInput& input) {
     if (!id.empty()) query.where.push_back(id);
     const std::string assumed = describe_query_assumptions(query);
     queries.members.emplace_back(
-        query.name, with_comment(fitted_query(query), assumed.empty() ? "" : "assumed: " + assumed));
+        query.name,
+        with_comment(fitted_query(query), assumed.empty() ? "" : "assumed: " + assumed));
   }
   if (has_only_inserts(facts)) {
     queries.comment = fmt::format(
         "assumed: no reads. Add yours here and to the mix, such as\n\"lookup\": {}",
-        compact_json_text(fitted_query({.effect = OperationEffect::read,
-                                        .where = facts.shard_keys.back(),
-                                        .rows = 20})));
+        compact_json_text(fitted_query(
+            {.effect = OperationEffect::read, .where = facts.shard_keys.back(), .rows = 20})));
   }
   return json_object(
       {{"rows", with_comment(json_number(assumed_table_rows(facts)), "assumed")},

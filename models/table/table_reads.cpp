@@ -26,7 +26,8 @@ Task<Reply> ShardedTable::read_rows(const CoordinatedRequest& coordinated) {
 Task<Reply> ShardedTable::read_row_with_version(CoordinatedRequest coordinated) {
   const Versions& versions = tables_[0]->shards().versions();
   const Versions::Index record = versions.find(coordinated.request().key);
-  const Version version = record == Versions::kAbsent ? Version{} : versions.acknowledged(record);
+  const Version version =
+      record == Versions::kAbsent ? Version{} : versions.newest_acknowledged_version(record);
   Reply found = co_await read_rows(coordinated);
   found.version = version.value;
   co_return found;

@@ -18,8 +18,8 @@
 #include "models/table/sharded_schema.h"
 #include "models/table/sharded_table.h"
 #include "models/table/table_advice.h"
-#include "models/table/table_workload.h"
 #include "models/table/table_fit.h"
+#include "models/table/table_workload.h"
 
 namespace shardsim {
 
@@ -51,7 +51,7 @@ class ShardedTableModel : public StoreModel, public WorkloadMapping {
   }
 
   std::unique_ptr<Workload> map_workload(std::unique_ptr<Workload> base_workload,
-                                     const WorkloadInput& input) const override {
+                                         const WorkloadInput& input) const override {
     return std::make_unique<TableWorkload>(std::move(base_workload), input, config_,
                                            store_.replication.replicas, table_placement(nodes_));
   }
@@ -68,21 +68,22 @@ class ShardedTableModel : public StoreModel, public WorkloadMapping {
     const std::uint32_t replicas = store_.replication.replicas;
     const std::uint32_t dedicated = config_.pin.values * std::max(config_.pin.nodes, replicas);
     if (config_.pin.nodes > 0 && config_.pin.nodes < replicas) {
-      all.push_back(
-          {.setting = "/table/pin/nodes",
-           .what = fmt::format("{} is less than the replication factor (/store/replication/replicas)",
-                               config_.pin.nodes),
-           .instead = fmt::format("at least {}", replicas)});
+      all.push_back({.setting = "/table/pin/nodes",
+                     .what = fmt::format(
+                         "{} is less than the replication factor (/store/replication/replicas)",
+                         config_.pin.nodes),
+                     .instead = fmt::format("at least {}", replicas)});
     } else if (config_.pin.nodes % nodes_per_shard() != 0) {
       all.push_back(
           {.setting = "/table/pin/nodes",
            .what = fmt::format("{} nodes are not a whole number of shards", config_.pin.nodes),
            .instead = fmt::format("a multiple of {}", nodes_per_shard())});
     } else if (dedicated + replicas > cluster.nodes) {
-      all.push_back({.setting = "/table/pin",
-                     .what = fmt::format("{} dedicated nodes and {} for the other rows need {} "
-                                         "nodes, but there are {} (/cluster/nodes)",
-                                         dedicated, replicas, dedicated + replicas, cluster.nodes)});
+      all.push_back(
+          {.setting = "/table/pin",
+           .what = fmt::format("{} dedicated nodes and {} for the other rows need {} "
+                               "nodes, but there are {} (/cluster/nodes)",
+                               dedicated, replicas, dedicated + replicas, cluster.nodes)});
     }
     return all;
   }
@@ -270,7 +271,7 @@ class ShardedSchemaModel final : public ShardedTableModel, public ShardingPlanne
   }
 
   std::unique_ptr<Workload> map_workload(std::unique_ptr<Workload> base,
-                                     const WorkloadInput& input) const override {
+                                         const WorkloadInput& input) const override {
     if (!schema_) return ShardedTableModel::map_workload(std::move(base), input);
     return std::make_unique<SchemaWorkload>(
         std::move(base), input, *schema_, plan_to_run(*schema_),
@@ -304,8 +305,7 @@ class ShardedSchemaModel final : public ShardedTableModel, public ShardingPlanne
     }
     return search;
   }
-  std::optional<ShardingPlan> sharding_plan(
-      const ClusterConfig& /*cluster*/) const override {
+  std::optional<ShardingPlan> sharding_plan(const ClusterConfig& /*cluster*/) const override {
     if (!schema_ || !schema_->is_valid()) return {};
     return describe_schema_plan(*schema_, plan_to_run(*schema_), plan_target());
   }

@@ -7,6 +7,7 @@
 #include "models/store/table.h"
 #include "models/time_series/time_series_config.h"
 #include "sim/cluster/counters.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/process.h"
 #include "sim/engine/random.h"
 #include "sim/metrics/metric_sink.h"
@@ -65,17 +66,17 @@ class PointMaintenance : public CountedByCluster {
   const Counts& compaction_and_retention_counts() const { return counts_; }
   static void describe_metrics(const Counts& counts, MetricSink& sink);
 
-  // Compatibility aliases.
-  static constexpr auto& work = rewrite_cpu_time;
-  static constexpr auto& rolling_up = roll_up_cpu_time;
-  bool beside(std::uint64_t block) const { return block_has_unmerged_points(block); }
-  bool any_beside() const { return has_unmerged_late_points(); }
-  void start(std::span<const NodeId> nodes) { start_retention_purge(nodes); }
-  void merge(const Key& record, std::uint64_t block) { schedule_block_merge(record, block); }
-  void roll_up(const ReplicaSet& nodes, std::uint64_t points) {
-    queue_points_for_roll_up(nodes, points);
-  }
-  static void describe(const Counts& counts, MetricSink& sink) { describe_metrics(counts, sink); }
+  static constexpr auto& work SHARDSIM_ALIAS_OF(rewrite_cpu_time);
+  static constexpr auto& rolling_up SHARDSIM_ALIAS_OF(roll_up_cpu_time);
+  SHARDSIM_ALIAS(bool beside(std::uint64_t block) const, block_has_unmerged_points(block))
+  SHARDSIM_ALIAS(bool any_beside() const, has_unmerged_late_points())
+  SHARDSIM_ALIAS(void start(std::span<const NodeId> nodes), start_retention_purge(nodes))
+  SHARDSIM_ALIAS(void merge(const Key& record, std::uint64_t block),
+                 schedule_block_merge(record, block))
+  SHARDSIM_ALIAS(void roll_up(const ReplicaSet& nodes, std::uint64_t points),
+                 queue_points_for_roll_up(nodes, points))
+  SHARDSIM_ALIAS(static void describe(const Counts& counts, MetricSink& sink),
+                 describe_metrics(counts, sink))
 
  private:
   /// The bytes that a node rewrites in one time slice.
@@ -111,7 +112,6 @@ class PointMaintenance : public CountedByCluster {
   Counts counts_;
 };
 
-// Compatibility aliases.
-using Upkeep = PointMaintenance;
+using Upkeep SHARDSIM_ALIAS_OF(PointMaintenance);
 
 }  // namespace shardsim

@@ -9,6 +9,7 @@
 #include "models/store/collections.h"
 #include "models/store/keys.h"
 #include "models/time_series/time_series_config.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -68,20 +69,19 @@ class PointLayout {
   }
   KeyScheme scheme() const { return collections_.scheme(); }
 
-  // Compatibility aliases.
-  std::uint64_t place(const Key& device, std::int64_t window, std::uint64_t salt) const {
-    return partition_key(device, window, salt);
-  }
-  std::uint64_t place_in_window(std::int64_t window, std::uint32_t salt) const {
-    return window_partition_key(window, salt);
-  }
-  std::uint32_t places_of_device() const { return partition_keys_per_device(); }
-  std::int64_t window(const Key& device, Duration at) const { return window_index(device, at); }
-  Duration end(const Key& device, std::int64_t window) const {
-    return window_end_time(device, window);
-  }
-  Key any_record(std::uint64_t partition_key_id) const { return routing_key(partition_key_id); }
-  bool shared_by_devices() const { return is_partitioned_by_window_only(); }
+  SHARDSIM_ALIAS(std::uint64_t place(const Key& device, std::int64_t window, std::uint64_t salt)
+                     const,
+                 partition_key(device, window, salt))
+  SHARDSIM_ALIAS(std::uint64_t place_in_window(std::int64_t window, std::uint32_t salt) const,
+                 window_partition_key(window, salt))
+  SHARDSIM_ALIAS(std::uint32_t places_of_device() const, partition_keys_per_device())
+  SHARDSIM_ALIAS(std::int64_t window(const Key& device, Duration at) const,
+                 window_index(device, at))
+  SHARDSIM_ALIAS(Duration end(const Key& device, std::int64_t window) const,
+                 window_end_time(device, window))
+  SHARDSIM_ALIAS(Key any_record(std::uint64_t partition_key_id) const,
+                 routing_key(partition_key_id))
+  SHARDSIM_ALIAS(bool shared_by_devices() const, is_partitioned_by_window_only())
 
  private:
   /// The time that has elapsed in a device's current time window when the run starts.
@@ -152,8 +152,7 @@ class PointsAtStart final : public Keys {
                                                     : config.retention);
   }
 
-  // Compatibility aliases.
-  std::vector<Key> open_window() { return open_next_time_window(); }
+  SHARDSIM_ALIAS(std::vector<Key> open_window(), open_next_time_window())
 
  private:
   std::vector<Key> routing_keys_of_window(std::int64_t window) const {
@@ -172,7 +171,6 @@ class PointsAtStart final : public Keys {
   std::int64_t newest_{};
 };
 
-// Compatibility aliases.
-using PointPlaces = PointLayout;
+using PointPlaces SHARDSIM_ALIAS_OF(PointLayout);
 
 }  // namespace shardsim

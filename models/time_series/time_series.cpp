@@ -378,13 +378,14 @@ class TimeSeriesModel final : public StoreModel, public WorkloadMapping {
       settings.objection("replication/replica_sets", fmt::format("{}; \"any\"", kWhy));
     }
   }
-  void describe_section(Fields& settings, const ClusterConfig& /*cluster*/) override { settings.add(config_); }
-  std::vector<CandidateChange> section_changes(
-      const ClusterConfig& /*cluster*/) const override {
+  void describe_section(Fields& settings, const ClusterConfig& /*cluster*/) override {
+    settings.add(config_);
+  }
+  std::vector<CandidateChange> section_changes(const ClusterConfig& /*cluster*/) const override {
     return TimeSeriesConfig::candidate_mitigations();
   }
   std::unique_ptr<Workload> map_workload(std::unique_ptr<Workload> base_workload,
-                                     const WorkloadInput& input) const override {
+                                         const WorkloadInput& input) const override {
     return std::make_unique<TimeSeriesWorkload>(std::move(base_workload), input, config_);
   }
   std::unique_ptr<System> build(const SystemInput& input) const override {

@@ -79,7 +79,8 @@ constexpr Range<Duration> kTimeSeriesDurationRange{Duration{1'000'000},
 // The preset must come first, since it sets the defaults of the other settings. describe() runs
 // again when a resolved config is written; an unchanged preset is not reapplied then.
 void TimeSeriesConfig::describe(Fields& settings) {
-  settings.role(SettingRole::workload, {"interval", "recent", "dashboard_devices", "history", "across", "late_share", "late_by"});
+  settings.role(SettingRole::workload, {"interval", "recent", "dashboard_devices", "history",
+                                        "across", "late_share", "late_by"});
   const std::size_t before = preset;
   settings.choice(
       "preset", preset, time_series_preset_options(),

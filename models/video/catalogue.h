@@ -11,6 +11,7 @@
 #include "models/video/video_config.h"
 #include "models/video/video_list.h"
 #include "sim/cluster/types.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -35,8 +36,7 @@ class WeightedNumbers {
     return static_cast<double>(cumulative_[number] - before) * 0x1p-64;
   }
 
-  // Compatibility aliases.
-  double share(std::uint32_t number) const { return probability_of(number); }
+  SHARDSIM_ALIAS(double share(std::uint32_t number) const, probability_of(number))
 
  private:
   std::vector<std::uint64_t> cumulative_;  ///< CDF scaled to 2^64, inclusive
@@ -54,8 +54,7 @@ struct Video {
     return {.key = request.key, .rising = request.system_payload().hash != 0};
   }
 
-  // Compatibility aliases.
-  static Video of(const Request& request) { return from_request(request); }
+  SHARDSIM_ALIAS(static Video of(const Request& request), from_request(request))
 };
 
 /// The videos of one creator or tag, which share a partition key (or several, if salted) in a table
@@ -77,10 +76,9 @@ struct VideoGroup {
         Collections{}.salted_partition_key_index(id, salt, places), record);
   }
 
-  // Compatibility aliases.
-  Key place(std::uint32_t i) const { return routing_key(i); }
-  Key record(const Key& video) const { return record_key_of(video); }
-  Key key(std::uint64_t salt, std::uint64_t record) const { return salted_key(salt, record); }
+  SHARDSIM_ALIAS(Key place(std::uint32_t i) const, routing_key(i))
+  SHARDSIM_ALIAS(Key record(const Key& video) const, record_key_of(video))
+  SHARDSIM_ALIAS(Key key(std::uint64_t salt, std::uint64_t record) const, salted_key(salt, record))
 };
 
 /// The query plan for one page of a video list.
@@ -97,11 +95,9 @@ struct Listing {
   /// entries that exist.
   std::uint32_t total_rows_read(const VideoConfig& config, double partition_count) const;
 
-  // Compatibility aliases.
-  double rows_each(const VideoConfig& config) const { return rows_per_partition(config); }
-  std::uint32_t rows(const VideoConfig& config, double places) const {
-    return total_rows_read(config, places);
-  }
+  SHARDSIM_ALIAS(double rows_each(const VideoConfig& config) const, rows_per_partition(config))
+  SHARDSIM_ALIAS(std::uint32_t rows(const VideoConfig& config, double places) const,
+                 total_rows_read(config, places))
 };
 
 /// The creator and tags of each video, either derived from the video's key without being stored, or
@@ -148,30 +144,24 @@ class Catalogue {
   /// The videos imported from the user's catalog file; null if videos are generated.
   const VideoList* imported_videos() const { return list_ ? &*list_ : nullptr; }
 
-  // Compatibility aliases.
-  Listing list_of_both(const Request& request) const {
-    return plan_creator_and_tag_listing(request);
-  }
-  VideoGroup by_creator(const Video& video) const { return videos_of_same_creator(video); }
-  VideoGroup by_tag(std::uint32_t tag) const { return videos_with_tag(tag); }
-  VideoGroup by_creator_and_tag(const Video& video, std::uint32_t tag) const {
-    return creator_videos_with_tag(video, tag);
-  }
-  std::uint32_t tag(const Key& video, std::uint64_t which) const {
-    return pick_tag_from_upload(video, which);
-  }
-  Listing list_of_creator(const Request& request) const { return plan_creator_listing(request); }
-  Listing list_of_tag(const Request& request) const { return plan_tag_listing(request); }
-  Listing list_of_creator_and_tag(const Request& request) const {
-    return plan_creator_and_tag_listing(request);
-  }
-  double mean_tags() const { return mean_tags_per_video(); }
-  double all_tags() const { return video_tag_pair_count(); }
-  double videos() const { return video_count(); }
-  std::pair<std::uint64_t, std::uint64_t> tagged(std::uint64_t i) const {
-    return video_tag_pair(i);
-  }
-  const VideoList* list() const { return imported_videos(); }
+  SHARDSIM_ALIAS(Listing list_of_both(const Request& request) const,
+                 plan_creator_and_tag_listing(request))
+  SHARDSIM_ALIAS(VideoGroup by_creator(const Video& video) const, videos_of_same_creator(video))
+  SHARDSIM_ALIAS(VideoGroup by_tag(std::uint32_t tag) const, videos_with_tag(tag))
+  SHARDSIM_ALIAS(VideoGroup by_creator_and_tag(const Video& video, std::uint32_t tag) const,
+                 creator_videos_with_tag(video, tag))
+  SHARDSIM_ALIAS(std::uint32_t tag(const Key& video, std::uint64_t which) const,
+                 pick_tag_from_upload(video, which))
+  SHARDSIM_ALIAS(Listing list_of_creator(const Request& request) const,
+                 plan_creator_listing(request))
+  SHARDSIM_ALIAS(Listing list_of_tag(const Request& request) const, plan_tag_listing(request))
+  SHARDSIM_ALIAS(Listing list_of_creator_and_tag(const Request& request) const,
+                 plan_creator_and_tag_listing(request))
+  SHARDSIM_ALIAS(double mean_tags() const, mean_tags_per_video())
+  SHARDSIM_ALIAS(double all_tags() const, video_tag_pair_count())
+  SHARDSIM_ALIAS(double videos() const, video_count())
+  SHARDSIM_ALIAS(auto tagged(std::uint64_t i) const, video_tag_pair(i))
+  SHARDSIM_ALIAS(const VideoList* list() const, imported_videos())
 
  private:
   void add_random_tag(Tags& video_tags, std::uint64_t random_bits) const;

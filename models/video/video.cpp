@@ -15,13 +15,13 @@
 #include "models/systems.h"
 #include "models/video/video_indexes.h"
 #include "models/video/video_stream.h"
+#include "sim/cluster/system_fit.h"
 #include "sim/cluster/system_report.h"
 #include "sim/cluster/workload.h"
+#include "sim/config/config_writer.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/open_times.h"
 #include "sim/records/input_file.h"
-#include "sim/cluster/system_fit.h"
-#include "sim/config/config_writer.h"
 
 namespace shardsim {
 
@@ -463,7 +463,9 @@ class VideoModel final : public StoreModel, public WorkloadMapping {
     StoreModel::describe_store(settings, cluster);
     reject_per_key_settings(settings, "video", "videos", {.capacity = true});
   }
-  void describe_section(Fields& settings, const ClusterConfig& /*cluster*/) override { settings.add(config_); }
+  void describe_section(Fields& settings, const ClusterConfig& /*cluster*/) override {
+    settings.add(config_);
+  }
   std::string content_hash() const override {
     return config_.catalogue.on ? hash_of_file(catalog_file_path(), config_.catalogue.file)
                                 : std::string{};
@@ -483,12 +485,11 @@ class VideoModel final : public StoreModel, public WorkloadMapping {
     use.by_workload_key = use.by_workload_key && config_.partition_by == VideosBy::video;
     return use;
   }
-  std::vector<CandidateChange> section_changes(
-      const ClusterConfig& /*cluster*/) const override {
+  std::vector<CandidateChange> section_changes(const ClusterConfig& /*cluster*/) const override {
     return VideoConfig::candidate_mitigations();
   }
   std::unique_ptr<Workload> map_workload(std::unique_ptr<Workload> base_workload,
-                                     const WorkloadInput& input) const override {
+                                         const WorkloadInput& input) const override {
     std::optional<VideoList> list;
     if (config_.catalogue.on) list = read_catalog_file(*base_workload, input.hash_of_name);
     const auto ask = [](const VideoStream& stream, Request& request) {
@@ -531,10 +532,11 @@ class VideoModel final : public StoreModel, public WorkloadMapping {
 };
 
 VideoList VideoModel::read_catalog_file(const Workload& base_workload,
-                                          NameHash hash_of_name) const {
+                                        NameHash hash_of_name) const {
   try {
     VideoList list{catalog_file_path(), config_.catalogue, hash_of_name};
-    const bool listed = share_of(base_workload, video_store.operations, "tag") > 0;
+    const bool listed =
+        request_share_of_operation(base_workload, video_store.operations, "tag") > 0;
     if (list.video_tag_pair_count() == 0 &&
         (listed || config_.has_table_partitioned_by(VideosBy::tag))) {
       throw UsageError(fmt::format("{}: no video has a tag, but {}; fill the column \"{}\"",
@@ -553,7 +555,8 @@ VideoList VideoModel::read_catalog_file(const Workload& base_workload,
 
 SystemFit fit_videos(const FitInput& input) {
   if (input.profile.kind != FileKind::videos) return {};
-  return {.section = json_object({{"catalog", json_object({{"file", json_string(input.data_path)}})}})};
+  return {.section =
+              json_object({{"catalog", json_object({{"file", json_string(input.data_path)}})}})};
 }
 
 }  // namespace

@@ -43,7 +43,8 @@ void VideoConfig::Listed::describe(Fields& settings) {
 }
 
 void VideoConfig::describe(Fields& settings) {
-  settings.role(SettingRole::workload, {"catalog", "rising", "creators", "creator_exponent", "tags", "tag_exponent", "tags_per_video", "next_page"});
+  settings.role(SettingRole::workload, {"catalog", "rising", "creators", "creator_exponent", "tags",
+                                        "tag_exponent", "tags_per_video", "next_page"});
   describe_partition_settings(settings);
   describe_list_settings(settings);
   settings.optional_object(

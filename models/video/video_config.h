@@ -7,6 +7,7 @@
 
 #include "sim/cluster/system_kind.h"
 #include "sim/config/fields.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -111,16 +112,15 @@ struct VideoConfig {
   /// Candidate mitigations for hot tags, creators and videos.
   static std::vector<CandidateChange> candidate_mitigations();
 
-  // Compatibility aliases.
-  static constexpr auto kMostTags = kMaxTags;
-  static constexpr auto kMostParts = kMaxSalts;
-  static constexpr auto kMostRead = kMaxRowsRead;
-  static constexpr auto kMuchUsed = kHotTagShare;
-  bool in_order(VideosBy by) const { return has_table_partitioned_by(by); }
-  bool counted_in_place() const { return counter_is_colocated(); }
-  bool indexed(VideosBy by) const { return has_index_table(by); }
-  bool later(VideosBy by) const { return is_index_asynchronous(by); }
-  static std::vector<CandidateChange> remedies() { return candidate_mitigations(); }
+  static constexpr auto kMostTags SHARDSIM_ALIAS_OF(kMaxTags);
+  static constexpr auto kMostParts SHARDSIM_ALIAS_OF(kMaxSalts);
+  static constexpr auto kMostRead SHARDSIM_ALIAS_OF(kMaxRowsRead);
+  static constexpr auto kMuchUsed SHARDSIM_ALIAS_OF(kHotTagShare);
+  SHARDSIM_ALIAS(bool in_order(VideosBy by) const, has_table_partitioned_by(by))
+  SHARDSIM_ALIAS(bool counted_in_place() const, counter_is_colocated())
+  SHARDSIM_ALIAS(bool indexed(VideosBy by) const, has_index_table(by))
+  SHARDSIM_ALIAS(bool later(VideosBy by) const, is_index_asynchronous(by))
+  SHARDSIM_ALIAS(static std::vector<CandidateChange> remedies(), candidate_mitigations())
 
  private:
   /// The kind of index on `by`, which must not be VideosBy::video.

@@ -115,7 +115,7 @@ void VideoIndexes::mark_writes_completed(const EntryWrites& change) {
 IndexFaults VideoIndexes::count_inconsistencies() const {
   IndexFaults faults;
   std::uint64_t expected_entries = 0;  // existing entries that belong in an index
-  videos_.each([&](std::uint64_t hash, const Changed& video) {
+  videos_.for_each_entry([&](std::uint64_t hash, const Changed& video) {
     const Key key{.hash = hash, .position = 0};
     bool missing = false;
     const auto check_entry = [&](const Key& record, bool existed_before) {

@@ -124,7 +124,7 @@ class CatalogRowReader {
   std::uint64_t line_number() const { return table_.line_number(); }
   /// Extrapolates the file's row count from the length of the first `rows` rows.
   std::uint64_t estimate_total_rows(std::uint64_t rows) const {
-    return std::min(table_.text_reader().bytes().uncompressed_size() / (bytes_ / rows),
+    return std::min(table_.text_reader().input_file().uncompressed_size() / (bytes_ / rows),
                     std::uint64_t{1} << 28);
   }
 

@@ -46,7 +46,7 @@ VideoStream::VideoStream(std::unique_ptr<Workload> videos, const WorkloadInput& 
     return;  // a trace names its videos
   views_ = view_weighted_distribution(*catalogue_.imported_videos());
   popularity_ = popularity_from_view_counts(*views_);
-  const double uploads = share_of(*this, input.operations, "upload");
+  const double uploads = request_share_of_operation(*this, input.operations, "upload");
   const double new_keys = DerivedWorkload::popularity().key_count - DerivedWorkload::key_count();
   if (uploads == 0 || new_keys <= 0) return;
   for (PopularityGroup& group : popularity_.groups) group.share_each *= 1 - uploads;

@@ -8,6 +8,7 @@
 
 #include "models/video/catalogue.h"
 #include "sim/cluster/workload.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -62,11 +63,10 @@ class VideoStream final : public DerivedWorkload {
     request.value_size = VideoConfig::kEntry;
   }
 
-  // Compatibility aliases.
-  void video(Request& request) const { set_video_record_size(request); }
-  void counter(Request& request) const { set_counter_write_size(request); }
-  void counters(Request& request) const { set_counter_read_size(request); }
-  void page(Request& request) const { set_list_page_size(request); }
+  SHARDSIM_ALIAS(void video(Request& request) const, set_video_record_size(request))
+  SHARDSIM_ALIAS(void counter(Request& request) const, set_counter_write_size(request))
+  SHARDSIM_ALIAS(void counters(Request& request) const, set_counter_read_size(request))
+  SHARDSIM_ALIAS(void page(Request& request) const, set_list_page_size(request))
 
  protected:
   void shape(Request& request) override;

@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "sim/cluster/types.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 #include "sim/engine/units.h"
 
@@ -68,8 +69,7 @@ struct JobContext {
   bool claims : 1 {false};      ///< whether starting this job cancels the tied attempt
   std::uint8_t traced : 6 {0};  ///< the request's trace number in the SpanLog; 0 if untraced
 
-  // Compatibility aliases.
-  static constexpr std::uint8_t kMostTraced = kMaxTraced;
+  static constexpr std::uint8_t kMostTraced SHARDSIM_ALIAS_OF(kMaxTraced);
 };
 static_assert(sizeof(JobContext) == 16);
 
@@ -135,9 +135,8 @@ struct Reply {
     return both;
   }
 
-  // Compatibility aliases.
-  bool good() const { return is_success(); }
-  Reply after(const Reply& before) const { return plus_latency_of(before); }
+  SHARDSIM_ALIAS(bool good() const, is_success())
+  SHARDSIM_ALIAS(Reply after(const Reply& before) const, plus_latency_of(before))
 };
 
 class NodeViews;
@@ -194,14 +193,12 @@ struct Attempt {
             .replica = replica_index};
   }
 
-  // Compatibility aliases.
-  static constexpr std::uint32_t kMostParts = kMaxParts;
-  bool picky() const { return has_node_restrictions(); }
-  std::uint16_t name() const { return attempt_id_within_request(); }
-  DrawKey draws(std::uint16_t step = 0, std::uint16_t replica = 0) const {
-    return random_draw_key(step, replica);
-  }
-  std::uint16_t next_step() { return next_table_operation_number(); }
+  static constexpr std::uint32_t kMostParts SHARDSIM_ALIAS_OF(kMaxParts);
+  SHARDSIM_ALIAS(bool picky() const, has_node_restrictions())
+  SHARDSIM_ALIAS(std::uint16_t name() const, attempt_id_within_request())
+  SHARDSIM_ALIAS(DrawKey draws(std::uint16_t step = 0, std::uint16_t replica = 0) const,
+                 random_draw_key(step, replica))
+  SHARDSIM_ALIAS(std::uint16_t next_step(), next_table_operation_number())
 };
 
 /// Breakdown of a request's latency; the parts sum to it exactly.
@@ -223,20 +220,16 @@ struct LatencyParts {
     return all;
   }
 
-  // Compatibility aliases.
-  static LatencyParts of(const Attempt& last_attempt, const Reply& reply) {
-    return from_attempt(last_attempt, reply);
-  }
+  SHARDSIM_ALIAS(static LatencyParts of(const Attempt& last_attempt, const Reply& reply),
+                 from_attempt(last_attempt, reply))
 };
 inline Reply::Parts::operator LatencyParts() const {
   return {
       .network = network, .queue = queue, .service = service, .straggler = straggler, .lock = lock};
 }
 
-// Compatibility aliases.
-using Terms = JobContext;
-constexpr DrawKey draw_for(DrawKey draws, DrawFor purpose) {
-  return random_draw_key_for(draws, purpose);
-}
+using Terms SHARDSIM_ALIAS_OF(JobContext);
+SHARDSIM_ALIAS(constexpr DrawKey draw_for(DrawKey draws, DrawFor purpose),
+               random_draw_key_for(draws, purpose))
 
 }  // namespace shardsim

@@ -5,6 +5,7 @@
 
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/incidents.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/process.h"
 
 namespace shardsim {
@@ -42,8 +43,7 @@ class Autoscaler {
   void start();
   const AutoscalingTally& scaling_statistics() const { return tally_; }
 
-  // Compatibility aliases.
-  const AutoscalingTally& tally() const { return scaling_statistics(); }
+  SHARDSIM_ALIAS(const AutoscalingTally& tally() const, scaling_statistics())
 
  private:
   Process run_autoscaling_loop();

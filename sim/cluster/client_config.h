@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "sim/config/fields.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -62,8 +63,7 @@ struct ClientConfig {
   std::uint32_t zones{1};  ///< the cluster's zone count; not a setting
   void describe(Fields& f);
 
-  // Compatibility aliases.
-  static constexpr std::uint32_t kMostRetries = kMaxRetries;
+  static constexpr std::uint32_t kMostRetries SHARDSIM_ALIAS_OF(kMaxRetries);
 };
 
 }  // namespace shardsim

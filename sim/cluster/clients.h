@@ -16,6 +16,7 @@
 #include "sim/cluster/request_log.h"
 #include "sim/cluster/ties.h"
 #include "sim/cluster/workload.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/join.h"
 #include "sim/engine/process.h"
 #include "sim/engine/random.h"
@@ -58,9 +59,8 @@ class AttemptBudget {
     return true;
   }
 
-  // Compatibility aliases.
-  void request(Time now) { deposit_credit_for_request(now); }
-  bool take(Time now) { return try_withdraw_attempt(now); }
+  SHARDSIM_ALIAS(void request(Time now), deposit_credit_for_request(now))
+  SHARDSIM_ALIAS(bool take(Time now), try_withdraw_attempt(now))
 
  private:
   static constexpr std::int64_t kDeposit = 1'000'000;
@@ -133,17 +133,16 @@ class Hedges {
   /// The failure reason of the race's most recently failed attempt.
   Failure& last_failure_in_race(Race race) { return races_[race.slot].failure; }
 
-  // Compatibility aliases.
-  TimeoutList& most_of(Duration wait) { return timeout_list_for(wait); }
-  void took(Duration latency) { record_latency(latency); }
-  std::optional<Duration> after() const { return hedge_delay(); }
-  void request(ZoneId zone) { deposit_credit_for_request(zone); }
-  bool may_send(ZoneId zone) { return try_withdraw_hedge(zone); }
-  Race open() { return begin_hedged_request(); }
-  void close(Race race) { end_hedged_request(race); }
-  bool over(Race race) const { return has_hedged_request_ended(race); }
-  Runner& runner(Race race, bool hedge) { return primary_or_hedge_attempt(race, hedge); }
-  Failure& failure(Race race) { return last_failure_in_race(race); }
+  SHARDSIM_ALIAS(TimeoutList& most_of(Duration wait), timeout_list_for(wait))
+  SHARDSIM_ALIAS(void took(Duration latency), record_latency(latency))
+  SHARDSIM_ALIAS(std::optional<Duration> after() const, hedge_delay())
+  SHARDSIM_ALIAS(void request(ZoneId zone), deposit_credit_for_request(zone))
+  SHARDSIM_ALIAS(bool may_send(ZoneId zone), try_withdraw_hedge(zone))
+  SHARDSIM_ALIAS(Race open(), begin_hedged_request())
+  SHARDSIM_ALIAS(void close(Race race), end_hedged_request(race))
+  SHARDSIM_ALIAS(bool over(Race race) const, has_hedged_request_ended(race))
+  SHARDSIM_ALIAS(Runner& runner(Race race, bool hedge), primary_or_hedge_attempt(race, hedge))
+  SHARDSIM_ALIAS(Failure& failure(Race race), last_failure_in_race(race))
 
  private:
   struct State {
@@ -202,8 +201,7 @@ class Clients {
   /// retries.
   void enable_tracing(SpanLog& spans) { spans_ = &spans; }
 
-  // Compatibility aliases.
-  void trace(SpanLog& spans) { enable_tracing(spans); }
+  SHARDSIM_ALIAS(void trace(SpanLog& spans), enable_tracing(spans))
 
  private:
   /// Client-side state about nodes and attempts; allocated only if a setting needs it.

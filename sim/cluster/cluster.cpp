@@ -133,9 +133,9 @@ NodeId Cluster::add_node() {
     });
   }
   if (const PausesConfig& pauses = config_.node.pauses; pauses.on) {
-    nodes_.back()->use(RandomPauses{pause_random_, id, pauses.every, pauses.length});
+    nodes_.back()->attach(RandomPauses{pause_random_, id, pauses.every, pauses.length});
   }
-  if (ties_) nodes_.back()->use(*ties_);
+  if (ties_) nodes_.back()->attach(*ties_);
   if (storage_) attach_storage(*nodes_.back());
   if (spans_ != nullptr) nodes_.back()->enable_tracing(*spans_);
   node_faults_.add_node();

@@ -14,6 +14,7 @@
 #include "sim/cluster/ties.h"
 #include "sim/cluster/topology.h"
 #include "sim/cluster/types.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -39,8 +40,7 @@ class FailureDetector {
   /// When a node is marked down if it stays unresponsive from `unresponsive_since` on.
   Time time_when_marked_down(NodeId node, Time unresponsive_since) const;
 
-  // Compatibility aliases.
-  Time suspects(NodeId node, Time since) const { return time_when_marked_down(node, since); }
+  SHARDSIM_ALIAS(Time suspects(NodeId node, Time since) const, time_when_marked_down(node, since))
 
  private:
   Time last_heartbeat(NodeId node, Time before) const;
@@ -165,22 +165,22 @@ class Cluster {
   Member placement_member(NodeId id) const;
   std::uint32_t core_count(NodeId id) const { return nodes_[id.index()]->setup().servers; }
 
-  // Compatibility aliases.
-  bool all_heard() const { return all_nodes_reachable(); }
-  void watch_silence(std::function<void(NodeId)> f) { on_liveness_change(std::move(f)); }
-  void leave(NodeId node) { mark_node_left(node); }
-  DetectionTally detection() const { return failure_detection_tally(); }
-  void use_storage(std::uint64_t seed) { enable_storage_model(seed); }
-  TiedRequests& use_ties(std::uint64_t seed) { return enable_tied_requests(seed); }
-  bool believed_up(NodeId id) const { return is_believed_up(id); }
-  bool believed_up(NodeId by, NodeId id) const { return is_believed_up(by, id); }
-  bool believed_up(ZoneId by, NodeId id) const { return is_believed_up(by, id); }
-  Member member(NodeId id) const { return placement_member(id); }
-  std::uint32_t servers(NodeId id) const { return core_count(id); }
-  void trace(SpanLog& spans) { enable_tracing(spans); }
-  const TiedRequests* ties() const { return tied_requests(); }
-  Time left_at(NodeId node) const { return time_when_node_left(node); }
-  StorageShared* storage() const { return shared_storage_state(); }
+  SHARDSIM_ALIAS(bool all_heard() const, all_nodes_reachable())
+  SHARDSIM_ALIAS(void watch_silence(std::function<void(NodeId)> f),
+                 on_liveness_change(std::move(f)))
+  SHARDSIM_ALIAS(void leave(NodeId node), mark_node_left(node))
+  SHARDSIM_ALIAS(DetectionTally detection() const, failure_detection_tally())
+  SHARDSIM_ALIAS(void use_storage(std::uint64_t seed), enable_storage_model(seed))
+  SHARDSIM_ALIAS(TiedRequests& use_ties(std::uint64_t seed), enable_tied_requests(seed))
+  SHARDSIM_ALIAS(bool believed_up(NodeId id) const, is_believed_up(id))
+  SHARDSIM_ALIAS(bool believed_up(NodeId by, NodeId id) const, is_believed_up(by, id))
+  SHARDSIM_ALIAS(bool believed_up(ZoneId by, NodeId id) const, is_believed_up(by, id))
+  SHARDSIM_ALIAS(Member member(NodeId id) const, placement_member(id))
+  SHARDSIM_ALIAS(std::uint32_t servers(NodeId id) const, core_count(id))
+  SHARDSIM_ALIAS(void trace(SpanLog& spans), enable_tracing(spans))
+  SHARDSIM_ALIAS(const TiedRequests* ties() const, tied_requests())
+  SHARDSIM_ALIAS(Time left_at(NodeId node) const, time_when_node_left(node))
+  SHARDSIM_ALIAS(StorageShared* storage() const, shared_storage_state())
 
  private:
   static constexpr std::uint32_t kNoFault = 0xffffffffu;
@@ -214,7 +214,6 @@ class Cluster {
   std::vector<std::vector<Duration>> core_busy_at_warmup_;  ///< by node and core
 };
 
-// Compatibility aliases.
-using Detector = FailureDetector;
+using Detector SHARDSIM_ALIAS_OF(FailureDetector);
 
 }  // namespace shardsim

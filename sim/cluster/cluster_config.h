@@ -9,6 +9,7 @@
 #include "sim/cluster/node_config.h"
 #include "sim/cluster/products.h"
 #include "sim/config/fields.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -54,16 +55,13 @@ struct ServiceConfig {
   }
   void describe(Fields& f);
 
-  // Compatibility aliases.
-  ServiceConfig of_log() const { return service_times_for_append_only_table(); }
-  const Durations& further(const Durations& first) const {
-    return time_per_additional_record(first);
-  }
-  Duration mean(const Durations& first, double n) const {
-    return mean_batch_service_time(first, n);
-  }
-  Duration reading(Bytes records) const { return read_time_for_size(records); }
-  Duration writing(Bytes record) const { return write_time_for_size(record); }
+  SHARDSIM_ALIAS(ServiceConfig of_log() const, service_times_for_append_only_table())
+  SHARDSIM_ALIAS(const Durations& further(const Durations& first) const,
+                 time_per_additional_record(first))
+  SHARDSIM_ALIAS(Duration mean(const Durations& first, double n) const,
+                 mean_batch_service_time(first, n))
+  SHARDSIM_ALIAS(Duration reading(Bytes records) const, read_time_for_size(records))
+  SHARDSIM_ALIAS(Duration writing(Bytes record) const, write_time_for_size(record))
 
  private:
   static Duration time_for_size(Duration time_per_kib, Bytes size) {
@@ -91,8 +89,7 @@ struct NodeConfig {
   /// Selects an entry of database_presets() and applies its default service times.
   void apply_database_preset(std::size_t preset_index);
 
-  // Compatibility aliases.
-  void run(std::size_t database_number) { apply_database_preset(database_number); }
+  SHARDSIM_ALIAS(void run(std::size_t database_number), apply_database_preset(database_number))
 };
 
 /// Settings for nodes that differ from the others. Entries apply to the nodes with the highest

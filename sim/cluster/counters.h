@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -134,12 +135,11 @@ class RunCounters {
     for (const auto& f : warmup_callbacks_) f();
   }
 
-  // Compatibility aliases.
-  std::vector<LoadCounters> growing() const { return load_dependent_counters(); }
-  void add_since_start(std::function<LoadCounters()> find) {
-    add_without_warmup_reset(std::move(find));
-  }
-  void after_warmup(std::function<void()> callback) { call_when_warmup_ends(std::move(callback)); }
+  SHARDSIM_ALIAS(std::vector<LoadCounters> growing() const, load_dependent_counters())
+  SHARDSIM_ALIAS(void add_since_start(std::function<LoadCounters()> find),
+                 add_without_warmup_reset(std::move(find)))
+  SHARDSIM_ALIAS(void after_warmup(std::function<void()> callback),
+                 call_when_warmup_ends(std::move(callback)))
 
  private:
   std::vector<std::function<LoadCounters()>> growing_;
@@ -166,13 +166,13 @@ class SkippedLoad {
   void reset_counter_baseline(const std::vector<LoadCounters>& counters,
                               double skipped_to_sampled_ratio);
 
-  // Compatibility aliases.
-  void go_on(const std::vector<LoadCounters>& all, double times) { extrapolate(all, times); }
-  void sample_begins(const std::vector<LoadCounters>& counters) { begin_sample(counters); }
-  void sample_ends(const std::vector<LoadCounters>& counters) { end_sample(counters); }
-  void restart(const std::vector<LoadCounters>& counters, double times) {
-    reset_counter_baseline(counters, times);
-  }
+  SHARDSIM_ALIAS(void go_on(const std::vector<LoadCounters>& all, double times),
+                 extrapolate(all, times))
+  SHARDSIM_ALIAS(void sample_begins(const std::vector<LoadCounters>& counters),
+                 begin_sample(counters))
+  SHARDSIM_ALIAS(void sample_ends(const std::vector<LoadCounters>& counters), end_sample(counters))
+  SHARDSIM_ALIAS(void restart(const std::vector<LoadCounters>& counters, double times),
+                 reset_counter_baseline(counters, times))
 
  private:
   using Values = std::vector<std::vector<std::int64_t>>;
@@ -192,10 +192,7 @@ struct CountedByCluster {
   LoadCounters load_counters() { return {}; }
 };
 
-// Compatibility aliases.
 template <class Counters>
-LoadCounters counters_in(Counters& c) {
-  return view_struct_as_load_counters(c);
-}
+SHARDSIM_ALIAS(LoadCounters counters_in(Counters& c), view_struct_as_load_counters(c))
 
 }  // namespace shardsim

@@ -7,6 +7,7 @@
 
 #include "sim/cluster/node_config.h"
 #include "sim/config/fields.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -80,14 +81,12 @@ struct LogCosts {
 /// The database's write-ahead log timings; null if they have not been measured.
 const LogCosts* write_ahead_log_timings_of(const Database& database);
 
-// Compatibility aliases.
-inline std::size_t database_named(std::string_view name) { return database_preset_index(name); }
-inline std::span<const Database> databases() { return database_presets(); }
-inline std::span<const NamedCost> costs_of(const Database& database) {
-  return service_times_of(database);
-}
-inline const LogCosts* log_costs_of(const Database& database) {
-  return write_ahead_log_timings_of(database);
-}
+SHARDSIM_ALIAS(inline std::size_t database_named(std::string_view name),
+               database_preset_index(name))
+SHARDSIM_ALIAS(inline std::span<const Database> databases(), database_presets())
+SHARDSIM_ALIAS(inline std::span<const NamedCost> costs_of(const Database& database),
+               service_times_of(database))
+SHARDSIM_ALIAS(inline const LogCosts* log_costs_of(const Database& database),
+               write_ahead_log_timings_of(database))
 
 }  // namespace shardsim

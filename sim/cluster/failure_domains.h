@@ -8,6 +8,7 @@
 
 #include "sim/cluster/topology.h"
 #include "sim/cluster/types.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -40,8 +41,7 @@ class NodeGroup {
   bool has(NodeId node, RackId rack) const;
   bool has(ZoneId client_zone) const { return zones_[client_zone.index()] != inverted_; }
 
-  // Compatibility aliases.
-  void invert() { replace_with_complement(); }
+  SHARDSIM_ALIAS(void invert(), replace_with_complement())
 
  private:
   std::uint32_t zones_in_region_;
@@ -55,11 +55,10 @@ class NodeGroup {
 /// Builds a group from failure domain names and node numbers, all of which must be valid.
 NodeGroup parse_node_group(const std::vector<std::string>& names, const TopologyConfig& topology);
 
-// Compatibility aliases.
-using Place = FailureDomain;
-inline constexpr auto& place_named = parse_failure_domain;
-inline NodeGroup group_of(const std::vector<std::string>& names, const TopologyConfig& topology) {
-  return parse_node_group(names, topology);
-}
+using Place SHARDSIM_ALIAS_OF(FailureDomain);
+inline constexpr auto& place_named SHARDSIM_ALIAS_OF(parse_failure_domain);
+SHARDSIM_ALIAS(inline NodeGroup group_of(const std::vector<std::string>& names,
+                                         const TopologyConfig& topology),
+               parse_node_group(names, topology))
 
 }  // namespace shardsim

@@ -10,6 +10,7 @@
 #include "sim/cluster/network_faults.h"
 #include "sim/cluster/node.h"
 #include "sim/cluster/topology.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 #include "sim/engine/simulation.h"
 
@@ -84,8 +85,7 @@ class Network : public CountedByCluster {
       return !lost_;
     }
 
-    // Compatibility aliases.
-    void will_wake(const Action* waiter) { prefetch_on_arrival(waiter); }
+    SHARDSIM_ALIAS(void will_wake(const Action* waiter), prefetch_on_arrival(waiter))
 
    private:
     friend class Network;
@@ -207,9 +207,8 @@ class Network : public CountedByCluster {
     cut_ = faults_.has_partition();
   }
 
-  // Compatibility aliases.
-  void tell(SpanLog& spans) { enable_tracing(spans); }
-  bool cut() const { return has_partition(); }
+  SHARDSIM_ALIAS(void tell(SpanLog& spans), enable_tracing(spans))
+  SHARDSIM_ALIAS(bool cut() const, has_partition())
 
  private:
   Message make_message(Node& node, bool to_client, Duration transmission_time,

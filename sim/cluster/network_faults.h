@@ -5,6 +5,7 @@
 
 #include "sim/cluster/failure_domains.h"
 #include "sim/cluster/node.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -25,8 +26,7 @@ struct NetworkEndpoint {
     return client ? group.has(zone) : group.has(node, rack);
   }
 
-  // Compatibility aliases.
-  bool in(const NodeGroup& group) const { return is_in_group(group); }
+  SHARDSIM_ALIAS(bool in(const NodeGroup& group) const, is_in_group(group))
 };
 
 /// The active network faults: partitions between two groups, isolated nodes, and random message
@@ -55,26 +55,20 @@ class NetworkFaults {
   /// overlapping partitions, the earliest counts.
   Time blocked_since(const NetworkEndpoint& from, const NetworkEndpoint& to) const;
 
-  // Compatibility aliases.
-  void lose(FaultId id, double p, std::vector<NodeId> nodes) {
-    begin_packet_loss(id, p, std::move(nodes));
-  }
-  void cut(FaultId cause, NodeGroup from, NodeGroup to, bool one_way, Time now) {
-    begin_partition(cause, std::move(from), std::move(to), one_way, now);
-  }
-  void cut_off(NodeId node, Time now) { isolate_node(node, now); }
-  bool any() const { return can_lose_messages(); }
-  bool cuts() const { return has_partition(); }
-  bool cut_between(const NetworkEndpoint& from, const NetworkEndpoint& to) const {
-    return is_blocked(from, to);
-  }
-  double loss(const NetworkEndpoint& from, const NetworkEndpoint& to) const {
-    return loss_probability(from, to);
-  }
-  Time silent_since(const NetworkEndpoint& from, const NetworkEndpoint& to) const {
-    return blocked_since(from, to);
-  }
-  void end(FaultId cause) { end_fault(cause); }
+  SHARDSIM_ALIAS(void lose(FaultId id, double p, std::vector<NodeId> nodes),
+                 begin_packet_loss(id, p, std::move(nodes)))
+  SHARDSIM_ALIAS(void cut(FaultId cause, NodeGroup from, NodeGroup to, bool one_way, Time now),
+                 begin_partition(cause, std::move(from), std::move(to), one_way, now))
+  SHARDSIM_ALIAS(void cut_off(NodeId node, Time now), isolate_node(node, now))
+  SHARDSIM_ALIAS(bool any() const, can_lose_messages())
+  SHARDSIM_ALIAS(bool cuts() const, has_partition())
+  SHARDSIM_ALIAS(bool cut_between(const NetworkEndpoint& from, const NetworkEndpoint& to) const,
+                 is_blocked(from, to))
+  SHARDSIM_ALIAS(double loss(const NetworkEndpoint& from, const NetworkEndpoint& to) const,
+                 loss_probability(from, to))
+  SHARDSIM_ALIAS(Time silent_since(const NetworkEndpoint& from, const NetworkEndpoint& to) const,
+                 blocked_since(from, to))
+  SHARDSIM_ALIAS(void end(FaultId cause), end_fault(cause))
 
  private:
   struct Cut {
@@ -104,7 +98,6 @@ class NetworkFaults {
   std::vector<CutOff> cut_off_;
 };
 
-// Compatibility aliases.
-using NetworkEnd = NetworkEndpoint;
+using NetworkEnd SHARDSIM_ALIAS_OF(NetworkEndpoint);
 
 }  // namespace shardsim

@@ -12,6 +12,7 @@
 #include "sim/cluster/counters.h"
 #include "sim/cluster/node_config.h"
 #include "sim/cluster/types.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/simulation.h"
 
 namespace shardsim {
@@ -39,9 +40,8 @@ struct Served {
     return {how, waiting, queued + earlier_job.queued, service + earlier_job.service};
   }
 
-  // Compatibility aliases.
-  bool silent() const { return sends_no_reply(); }
-  Served after(const Served& before) const { return plus_times_of(before); }
+  SHARDSIM_ALIAS(bool silent() const, sends_no_reply())
+  SHARDSIM_ALIAS(Served after(const Served& before) const, plus_times_of(before))
 };
 
 class NodeStorage;
@@ -175,17 +175,16 @@ class alignas(64) Node {
     /// The node's queue length when this job completed.
     std::uint32_t queue_length_at_end() const { return waiting_; }
 
-    // Compatibility aliases.
-    static constexpr std::uint32_t kMostAccesses = kMaxAccesses;
-    void waits_for_log() { require_log_flush(); }
-    bool logged() const { return needs_log_flush(); }
-    void stored(bool done, Duration waited) { finish_storage_wait(done, waited); }
-    bool silent() const { return sends_no_reply(); }
-    Duration queued() const { return queue_time(); }
-    Duration service() const { return service_time(); }
-    std::uint32_t waiting() const { return queue_length_at_end(); }
-    void accesses(std::uint32_t n) { set_disk_reads(n); }
-    std::uint32_t accesses() const { return disk_reads(); }
+    static constexpr std::uint32_t kMostAccesses SHARDSIM_ALIAS_OF(kMaxAccesses);
+    SHARDSIM_ALIAS(void waits_for_log(), require_log_flush())
+    SHARDSIM_ALIAS(bool logged() const, needs_log_flush())
+    SHARDSIM_ALIAS(void stored(bool done, Duration waited), finish_storage_wait(done, waited))
+    SHARDSIM_ALIAS(bool silent() const, sends_no_reply())
+    SHARDSIM_ALIAS(Duration queued() const, queue_time())
+    SHARDSIM_ALIAS(Duration service() const, service_time())
+    SHARDSIM_ALIAS(std::uint32_t waiting() const, queue_length_at_end())
+    SHARDSIM_ALIAS(void accesses(std::uint32_t n), set_disk_reads(n))
+    SHARDSIM_ALIAS(std::uint32_t accesses() const, disk_reads())
 
    private:
     friend class Node;
@@ -257,31 +256,25 @@ class alignas(64) Node {
     return reserve_network_interface(receiving_until_, transmission_start, transmission);
   }
 
-  // Compatibility aliases.
-  Job replicate(Duration d, const JobContext* c = nullptr) {
-    return serve_ignoring_queue_limit(d, c);
-  }
-  std::uint32_t life() const { return incarnation(); }
-  void tell(SpanLog& spans) { enable_tracing(spans); }
-  bool keep(Action& message) { return hold_message_if_paused(message); }
-  bool up() const { return is_up(); }
-  void discipline(const QueueConfig& config) { set_queue_discipline(config); }
-  double slowness() const { return slowdown_factor(); }
-  Time send_through(Duration transmission) { return occupy_outbound_interface(transmission); }
-  Time receive_through(Time begun, Duration transmission) {
-    return occupy_inbound_interface(begun, transmission);
-  }
-  void count_sent(Bytes size) { count_sent_message(size); }
-  Job serve_beyond_queue(Duration demand, const JobContext* context = nullptr) {
-    return serve_ignoring_queue_limit(demand, context);
-  }
-  SpanLog* spans() const { return span_log(); }
-  std::uint32_t busy_servers() const { return busy_cores(); }
+  SHARDSIM_ALIAS(Job replicate(Duration d, const JobContext* c = nullptr),
+                 serve_ignoring_queue_limit(d, c))
+  SHARDSIM_ALIAS(std::uint32_t life() const, incarnation())
+  SHARDSIM_ALIAS(void tell(SpanLog& spans), enable_tracing(spans))
+  SHARDSIM_ALIAS(bool keep(Action& message), hold_message_if_paused(message))
+  SHARDSIM_ALIAS(bool up() const, is_up())
+  SHARDSIM_ALIAS(void discipline(const QueueConfig& config), set_queue_discipline(config))
+  SHARDSIM_ALIAS(double slowness() const, slowdown_factor())
+  SHARDSIM_ALIAS(Time send_through(Duration transmission), occupy_outbound_interface(transmission))
+  SHARDSIM_ALIAS(Time receive_through(Time begun, Duration transmission),
+                 occupy_inbound_interface(begun, transmission))
+  SHARDSIM_ALIAS(void count_sent(Bytes size), count_sent_message(size))
+  SHARDSIM_ALIAS(Job serve_beyond_queue(Duration demand, const JobContext* context = nullptr),
+                 serve_ignoring_queue_limit(demand, context))
+  SHARDSIM_ALIAS(SpanLog* spans() const, span_log())
+  SHARDSIM_ALIAS(std::uint32_t busy_servers() const, busy_cores())
   template <class Part>
-  void use(Part&& part) {
-    attach(std::forward<Part>(part));
-  }
-  void restore() { bring_up_at_full_speed(); }
+  SHARDSIM_ALIAS(void use(Part&& part), attach(std::forward<Part>(part)))
+  SHARDSIM_ALIAS(void restore(), bring_up_at_full_speed())
 
  private:
   static Time reserve_network_interface(Time& busy_until, Time earliest_start,

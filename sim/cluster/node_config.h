@@ -3,6 +3,7 @@
 #include <cstdint>
 
 #include "sim/config/fields.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -19,8 +20,7 @@ struct QueueConfig {
   /// Describes the settings as fields of /cluster/node.
   void describe(Fields& f);
 
-  // Compatibility aliases.
-  bool plain() const { return is_plain_fifo(); }
+  SHARDSIM_ALIAS(bool plain() const, is_plain_fifo())
 };
 
 /// What limits concurrent work on one key; see RowLocks and Node::CoreQueues.
@@ -73,8 +73,7 @@ struct StorageConfig {
   /// Describes the settings as fields of /cluster/node.
   void describe(Fields& f);
 
-  // Compatibility aliases.
-  bool any() const { return is_enabled(); }
+  SHARDSIM_ALIAS(bool any() const, is_enabled())
 };
 
 }  // namespace shardsim

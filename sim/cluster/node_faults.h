@@ -6,6 +6,7 @@
 
 #include "sim/cluster/network_faults.h"
 #include "sim/cluster/types.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -25,8 +26,7 @@ struct NodeCondition {
     return (*this)[NodeFault::crash] || (*this)[NodeFault::pause] || (*this)[NodeFault::cut_off];
   }
 
-  // Compatibility aliases.
-  bool silent() const { return is_unresponsive(); }
+  SHARDSIM_ALIAS(bool silent() const, is_unresponsive())
 };
 
 /// How often a kind of fault occurred, and how long it lasted.
@@ -49,15 +49,12 @@ class NodeFaults {
   /// For each NodeFault, how often it occurred up to `now`, and how long it lasted.
   std::array<FaultTally, kNodeFaults> statistics_by_fault_kind(Time now) const;
 
-  // Compatibility aliases.
-  std::array<FaultTally, kNodeFaults> tallies(Time now) const {
-    return statistics_by_fault_kind(now);
-  }
-  void begin(NodeId node, NodeFault fault_kind, FaultId cause, double slowdown_factor, Time now) {
-    begin_fault(node, fault_kind, cause, slowdown_factor, now);
-  }
-  void end(NodeId node, FaultId cause, Time now) { end_fault(node, cause, now); }
-  void end_all(NodeId node, Time now) { end_all_faults(node, now); }
+  SHARDSIM_ALIAS(auto tallies(Time now) const, statistics_by_fault_kind(now))
+  SHARDSIM_ALIAS(void begin(NodeId node, NodeFault fault_kind, FaultId cause,
+                            double slowdown_factor, Time now),
+                 begin_fault(node, fault_kind, cause, slowdown_factor, now))
+  SHARDSIM_ALIAS(void end(NodeId node, FaultId cause, Time now), end_fault(node, cause, now))
+  SHARDSIM_ALIAS(void end_all(NodeId node, Time now), end_all_faults(node, now))
 
  private:
   struct Fault {

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sim/cluster/workload.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -33,11 +34,10 @@ class AccessAgeDistribution {
   /// approximation).
   double lru_miss_ratio(double cached_fraction) const;
 
-  // Compatibility aliases.
-  double older(double uses) const { return access_fraction_older_than(uses); }
-  double age(double older) const { return access_age_tail_quantile(older); }
-  double misses(double fits) const { return lru_miss_ratio(fits); }
-  const std::vector<Point>& points() const { return age_distribution_points(); }
+  SHARDSIM_ALIAS(double older(double uses) const, access_fraction_older_than(uses))
+  SHARDSIM_ALIAS(double age(double older) const, access_age_tail_quantile(older))
+  SHARDSIM_ALIAS(double misses(double fits) const, lru_miss_ratio(fits))
+  SHARDSIM_ALIAS(const std::vector<Point>& points() const, age_distribution_points())
 
  private:
   std::vector<Point> points_;
@@ -71,12 +71,11 @@ class NodeMemory {
   /// Whether all data of the node is in memory.
   bool is_fully_cached() const { return has_all_; }
 
-  // Compatibility aliases.
-  static constexpr std::size_t kMostKnown = kMaxTracked;
-  void hold(double bytes, double share) { set_data_size(bytes, share); }
-  void lose_all() { clear(); }
-  bool use(std::uint64_t record, Bytes size) { return access_record(record, size); }
-  bool has_all() const { return is_fully_cached(); }
+  static constexpr std::size_t kMostKnown SHARDSIM_ALIAS_OF(kMaxTracked);
+  SHARDSIM_ALIAS(void hold(double bytes, double share), set_data_size(bytes, share))
+  SHARDSIM_ALIAS(void lose_all(), clear())
+  SHARDSIM_ALIAS(bool use(std::uint64_t record, Bytes size), access_record(record, size))
+  SHARDSIM_ALIAS(bool has_all() const, is_fully_cached())
 
  private:
   /// Cached bytes last accessed in one time range: from the previous age bucket's `until` to this
@@ -116,7 +115,6 @@ class NodeMemory {
   std::uint64_t untracked_mask_{};  ///< records whose hash has any of these bits are not tracked
 };
 
-// Compatibility aliases.
-using UseAges = AccessAgeDistribution;
+using UseAges SHARDSIM_ALIAS_OF(AccessAgeDistribution);
 
 }  // namespace shardsim

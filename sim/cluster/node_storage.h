@@ -12,6 +12,7 @@
 #include "sim/cluster/node_config.h"
 #include "sim/cluster/node_memory.h"
 #include "sim/cluster/random_pauses.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/permits.h"
 #include "sim/engine/process.h"
 #include "sim/engine/random.h"
@@ -45,11 +46,11 @@ struct StorageShared {
   void set_dataset(const Popularity& popularity, double records, std::function<Data()> count_data);
   void recompute_stored_bytes_per_node();
 
-  // Compatibility aliases.
-  void rest_merges() { pause_compaction(); }
-  void go_on_with_merges(Simulation& simulation) { resume_compaction(simulation); }
-  void know(const Popularity& p, double n, const std::function<Data()>& f) { set_dataset(p, n, f); }
-  void count_again() { recompute_stored_bytes_per_node(); }
+  SHARDSIM_ALIAS(void rest_merges(), pause_compaction())
+  SHARDSIM_ALIAS(void go_on_with_merges(Simulation& simulation), resume_compaction(simulation))
+  SHARDSIM_ALIAS(void know(const Popularity& p, double n, const std::function<Data()>& f),
+                 set_dataset(p, n, f))
+  SHARDSIM_ALIAS(void count_again(), recompute_stored_bytes_per_node())
 };
 
 /// A node's write-ahead log, cache and disk, and their background work: compaction and snapshots.
@@ -92,17 +93,15 @@ class NodeStorage {
   /// when the job's service ends.
   Process finish_job_io(Node::Job* job);
 
-  // Compatibility aliases.
-  std::uint32_t look_up(std::uint64_t record, Bytes size, Bytes before = {}) {
-    return look_up_and_count_disk_reads(record, size, before);
-  }
-  Task<bool> flushed() { return wait_until_durable(); }
-  Process finish(Node::Job* job) { return finish_job_io(job); }
-  void stream(Node::Job& job, Bytes size, bool modifies_data = false) {
-    add_sequential_io(job, size, modifies_data);
-  }
-  void note_write(std::uint64_t record, Bytes size) { record_served_write(record, size); }
-  bool has_log() const { return has_write_ahead_log(); }
+  SHARDSIM_ALIAS(std::uint32_t look_up(std::uint64_t record, Bytes size, Bytes before = {}),
+                 look_up_and_count_disk_reads(record, size, before))
+  SHARDSIM_ALIAS(Task<bool> flushed(), wait_until_durable())
+  SHARDSIM_ALIAS(Process finish(Node::Job* job), finish_job_io(job))
+  SHARDSIM_ALIAS(void stream(Node::Job& job, Bytes size, bool modifies_data = false),
+                 add_sequential_io(job, size, modifies_data))
+  SHARDSIM_ALIAS(void note_write(std::uint64_t record, Bytes size),
+                 record_served_write(record, size))
+  SHARDSIM_ALIAS(bool has_log() const, has_write_ahead_log())
 
  private:
   /// Suspends while the node is paused.

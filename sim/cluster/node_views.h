@@ -8,6 +8,7 @@
 
 #include "sim/cluster/client_config.h"
 #include "sim/cluster/types.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -51,16 +52,14 @@ class NodeViews {
     update_moving_average(v.queue, queue_length, first);
   }
 
-  // Compatibility aliases.
-  void asked(std::size_t observer, NodeId node) { record_request(observer, node); }
-  void given_up(std::size_t observer, NodeId node) { record_abandoned_request(observer, node); }
-  void answered(std::size_t observer, NodeId node, Duration response, Duration service,
-                std::uint32_t queue) {
-    record_reply(observer, node, response, service, queue);
-  }
-  const View& of(std::size_t observer, NodeId node) const {
-    return node_stats_seen_by(observer, node);
-  }
+  SHARDSIM_ALIAS(void asked(std::size_t observer, NodeId node), record_request(observer, node))
+  SHARDSIM_ALIAS(void given_up(std::size_t observer, NodeId node),
+                 record_abandoned_request(observer, node))
+  SHARDSIM_ALIAS(void answered(std::size_t observer, NodeId node, Duration response,
+                               Duration service, std::uint32_t queue),
+                 record_reply(observer, node, response, service, queue))
+  SHARDSIM_ALIAS(const View& of(std::size_t observer, NodeId node) const,
+                 node_stats_seen_by(observer, node))
 
  private:
   // The weight of the newest value in a moving average, as in C3 (NSDI 2015).
@@ -121,13 +120,12 @@ class CircuitBreakers {
   }
   std::uint64_t times_opened() const { return openings_; }
 
-  // Compatibility aliases.
-  bool allows(ZoneId zone, NodeId node, Time now) const { return allows_attempt(zone, node, now); }
-  bool sent(ZoneId zone, NodeId node) { return record_attempt_sent(zone, node); }
-  void ended(ZoneId zone, NodeId node, bool probing, Result result, Time now) {
-    record_attempt_result(zone, node, probing, result, now);
-  }
-  std::uint64_t openings() const { return times_opened(); }
+  SHARDSIM_ALIAS(bool allows(ZoneId zone, NodeId node, Time now) const,
+                 allows_attempt(zone, node, now))
+  SHARDSIM_ALIAS(bool sent(ZoneId zone, NodeId node), record_attempt_sent(zone, node))
+  SHARDSIM_ALIAS(void ended(ZoneId zone, NodeId node, bool probing, Result result, Time now),
+                 record_attempt_result(zone, node, probing, result, now))
+  SHARDSIM_ALIAS(std::uint64_t openings() const, times_opened())
 
  private:
   struct Breaker {

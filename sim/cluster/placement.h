@@ -10,6 +10,7 @@
 
 #include "sim/cluster/types.h"
 #include "sim/config/fields.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -185,7 +186,6 @@ class PlacementFactoryOf final : public PlacementFactory {
   Parameters parameters_{};
 };
 
-// Compatibility aliases.
-using Soon = PrefetchStage;
+using Soon SHARDSIM_ALIAS_OF(PrefetchStage);
 
 }  // namespace shardsim

@@ -5,6 +5,7 @@
 
 #include "sim/cluster/node.h"
 #include "sim/cluster/ties.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -35,11 +36,10 @@ class Node::Discipline {
   /// Ends all waiting jobs as lost.
   void fail_all_queued_jobs(Node& node);
 
-  // Compatibility aliases.
-  bool put(Node& node, Job& job) { return try_enqueue(node, job); }
-  Job* take(Node& node) { return dequeue_next_job(node); }
-  void lose_all(Node& node) { fail_all_queued_jobs(node); }
-  void use(const TiedRequests* ties) { set_tied_requests(ties); }
+  SHARDSIM_ALIAS(bool put(Node& node, Job& job), try_enqueue(node, job))
+  SHARDSIM_ALIAS(Job* take(Node& node), dequeue_next_job(node))
+  SHARDSIM_ALIAS(void lose_all(Node& node), fail_all_queued_jobs(node))
+  SHARDSIM_ALIAS(void use(const TiedRequests* ties), set_tied_requests(ties))
 
  private:
   struct JobList {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/cluster/types.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/distribution.h"
 #include "sim/engine/random.h"
 #include "sim/engine/units.h"
@@ -34,8 +35,7 @@ class RandomPauses {
     return end;
   }
 
-  // Compatibility aliases.
-  Time end_of(Time now, Duration work) { return completion_time(now, work); }
+  SHARDSIM_ALIAS(Time end_of(Time now, Duration work), completion_time(now, work))
 
  private:
   struct Pause {

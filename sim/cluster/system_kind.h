@@ -7,6 +7,7 @@
 
 #include "sim/cluster/system_model.h"
 #include "sim/cluster/system_parts.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -20,8 +21,8 @@ struct SystemFit;
 class MakeSystemModel {
  public:
   using Function = std::unique_ptr<SystemModel> (*)(const SystemContext&);
-  using ReleasedFunction = std::unique_ptr<SystemFactory> (*)(
-      std::span<const PlacementStrategy* const>);
+  using ReleasedFunction =
+      std::unique_ptr<SystemFactory> (*)(std::span<const PlacementStrategy* const>);
 
   constexpr MakeSystemModel() = default;
   // NOLINTBEGIN(google-explicit-constructor): stands for a function pointer
@@ -60,7 +61,8 @@ struct SystemKind {
   MakeSystemModel make;
   /// A short, runnable example config.
   std::string_view example;
-  /// Whether configs may have a section with the system's name; see SystemModel::describe_section().
+  /// Whether configs may have a section with the system's name; see
+  /// SystemModel::describe_section().
   bool has_settings{};
   /// Describes metrics that only this system has, without values. In a result they form an object
   /// with the system's name. Null if there are none; see System::describe_metrics().
@@ -79,8 +81,7 @@ struct SystemKind {
   SystemFit (*fit)(const FitInput& input){};
 };
 
-// Compatibility aliases.
-using Remedy = CandidateChange;
+using Remedy SHARDSIM_ALIAS_OF(CandidateChange);
 
 }  // namespace shardsim
 

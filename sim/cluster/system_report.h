@@ -11,6 +11,7 @@
 
 #include "sim/cluster/counters.h"
 #include "sim/cluster/placement.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -62,11 +63,10 @@ class WriteVisibility {
     return Duration{static_cast<std::int64_t>((4 + (write_age_bucket - 1) % 4) << (width - 3))};
   }
 
-  // Compatibility aliases.
-  static constexpr Duration first_of(std::size_t bucket) { return min_write_age_of_bucket(bucket); }
-  static constexpr std::size_t bucket_of(Duration time_since_write) {
-    return bucket_for_write_age(time_since_write);
-  }
+  SHARDSIM_ALIAS(static constexpr Duration first_of(std::size_t bucket),
+                 min_write_age_of_bucket(bucket))
+  SHARDSIM_ALIAS(static constexpr std::size_t bucket_of(Duration time_since_write),
+                 bucket_for_write_age(time_since_write))
 
  private:
   static constexpr std::size_t kMinBitWidth = 11;  // bit width of 1,024
@@ -212,7 +212,6 @@ struct SystemReport {
   std::uint32_t nodes_per_shard{1};
 };
 
-// Compatibility aliases.
-using Visibility = WriteVisibility;
+using Visibility SHARDSIM_ALIAS_OF(WriteVisibility);
 
 }  // namespace shardsim

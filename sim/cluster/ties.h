@@ -6,6 +6,7 @@
 
 #include "sim/cluster/attempt.h"
 #include "sim/cluster/network.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/process.h"
 
 namespace shardsim {
@@ -44,15 +45,15 @@ class TiedRequests {
   /// How many attempts were canceled before their work began.
   std::uint64_t canceled_attempts() const { return cancelled_; }
 
-  // Compatibility aliases.
-  bool called_off(const JobContext& context) const { return is_canceled(context); }
-  void open(std::uint64_t request, std::uint16_t attempt, JobContext& context) {
-    create_tied_attempt_pair(request, attempt, context);
-  }
-  void sent(const JobContext& context, NodeId node) { record_attempt_sent(context, node); }
-  void end(const JobContext& context) { record_attempt_end(context); }
-  void begun(const JobContext& context, NodeId node) { record_service_start(context, node); }
-  std::uint64_t cancelled() const { return canceled_attempts(); }
+  SHARDSIM_ALIAS(bool called_off(const JobContext& context) const, is_canceled(context))
+  SHARDSIM_ALIAS(void open(std::uint64_t request, std::uint16_t attempt, JobContext& context),
+                 create_tied_attempt_pair(request, attempt, context))
+  SHARDSIM_ALIAS(void sent(const JobContext& context, NodeId node),
+                 record_attempt_sent(context, node))
+  SHARDSIM_ALIAS(void end(const JobContext& context), record_attempt_end(context))
+  SHARDSIM_ALIAS(void begun(const JobContext& context, NodeId node),
+                 record_service_start(context, node))
+  SHARDSIM_ALIAS(std::uint64_t cancelled() const, canceled_attempts())
 
  private:
   static constexpr std::size_t kInitialCapacity = 1024;  // initial capacity of ties_
@@ -82,7 +83,6 @@ class TiedRequests {
   std::uint64_t cancelled_{};
 };
 
-// Compatibility aliases.
-using Ties = TiedRequests;
+using Ties SHARDSIM_ALIAS_OF(TiedRequests);
 
 }  // namespace shardsim

@@ -6,6 +6,7 @@
 
 #include "sim/cluster/cluster_config.h"
 #include "sim/cluster/types.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -44,10 +45,9 @@ class Topology {
     return latency_between(clients_[client_zone.index()], racks_[node_rack.index()]);
   }
 
-  // Compatibility aliases.
-  std::size_t zones() const { return zone_count(); }
-  std::size_t racks() const { return rack_count(); }
-  std::string name_of(RackId rack) const { return rack_path(rack); }
+  SHARDSIM_ALIAS(std::size_t zones() const, zone_count())
+  SHARDSIM_ALIAS(std::size_t racks() const, rack_count())
+  SHARDSIM_ALIAS(std::string name_of(RackId rack) const, rack_path(rack))
 
  private:
   /// A rack's zone and hub. The hub is the nearest of the rack itself, its zone and its region that

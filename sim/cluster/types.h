@@ -5,6 +5,7 @@
 #include <span>
 #include <string_view>
 
+#include "sim/engine/alias.h"
 #include "sim/engine/check.h"
 #include "sim/engine/units.h"
 
@@ -102,9 +103,8 @@ struct Request {
     return Bytes{static_cast<std::int64_t>(bytes + 0.5)};
   }
 
-  // Compatibility aliases.
-  Key& detail() { return system_payload(); }
-  const Key& detail() const { return system_payload(); }
+  SHARDSIM_ALIAS(Key& detail(), system_payload())
+  SHARDSIM_ALIAS(const Key& detail() const, system_payload())
 };
 
 /// One replica of a record on a node.
@@ -126,8 +126,7 @@ std::uint64_t xxhash_of_name(std::string_view name);
 std::uint64_t hash_with_prefix(std::uint64_t short_hash, int short_hash_bits,
                                std::string_view key_name);
 
-// Compatibility aliases.
-inline constexpr auto kMostReplicas = kMaxReplicas;
-inline constexpr auto& hash_below_place = hash_with_prefix;
+inline constexpr auto kMostReplicas SHARDSIM_ALIAS_OF(kMaxReplicas);
+inline constexpr auto& hash_below_place SHARDSIM_ALIAS_OF(hash_with_prefix);
 
 }  // namespace shardsim

@@ -10,6 +10,7 @@
 
 #include "sim/cluster/types.h"
 #include "sim/config/fields.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 #include "sim/records/file_read.h"
 
@@ -42,8 +43,7 @@ struct Popularity {
   /// The share of the requests that go to the `top_key_count` most popular keys.
   double request_share_of_top_keys(double top_key_count) const;
 
-  // Compatibility aliases.
-  double top(double n) const { return request_share_of_top_keys(n); }
+  SHARDSIM_ALIAS(double top(double n) const, request_share_of_top_keys(n))
 };
 
 /// A period of a run with a constant request rate.

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "sim/engine/alias.h"
 #include "sim/tools/compare/compare_measured.h"
 #include "sim/tools/compare/comparison.h"
 
@@ -7,9 +8,9 @@
 
 namespace shardsim {
 
-using MeasuredFigure = LatencyCurves;
-inline constexpr auto& may_be_measured = may_be_measurement_file;
-using JudgedLimit = LimitCheck;
-inline constexpr auto& change_limit = parse_change_limit;
+using MeasuredFigure SHARDSIM_ALIAS_OF(LatencyCurves);
+inline constexpr auto& may_be_measured SHARDSIM_ALIAS_OF(may_be_measurement_file);
+using JudgedLimit SHARDSIM_ALIAS_OF(LimitCheck);
+inline constexpr auto& change_limit SHARDSIM_ALIAS_OF(parse_change_limit);
 
 }  // namespace shardsim

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "sim/engine/alias.h"
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/config/shown_metric.h"
 
@@ -7,13 +8,13 @@
 
 namespace shardsim {
 
-using ReadyConfig = BuiltInScenario;
-inline constexpr auto& ready_configs = built_in_scenarios;
-inline constexpr auto& unpacked = unpack_scenario_to_cache_folder;
+using ReadyConfig SHARDSIM_ALIAS_OF(BuiltInScenario);
+inline constexpr auto& ready_configs SHARDSIM_ALIAS_OF(built_in_scenarios);
+inline constexpr auto& unpacked SHARDSIM_ALIAS_OF(unpack_scenario_to_cache_folder);
 inline std::string config_meant(const std::string& written, const Terminal* notes = nullptr) {
   return resolve_config_path(written, notes);
 }
-inline constexpr auto& unpack_data_for = unpack_data_files_for_rerun;
-inline constexpr auto& shown_metric = column_metric;
+inline constexpr auto& unpack_data_for SHARDSIM_ALIAS_OF(unpack_data_files_for_rerun);
+inline constexpr auto& shown_metric SHARDSIM_ALIAS_OF(column_metric);
 
 }  // namespace shardsim

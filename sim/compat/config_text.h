@@ -20,7 +20,8 @@ inline std::string json_quoted(const std::string& text) {
 }
 
 /// Joins items with commas, in lines of at most 100 characters. Begins with a line break.
-inline std::string comma_separated_lines(const std::vector<std::string>& items, std::size_t indent) {
+inline std::string comma_separated_lines(const std::vector<std::string>& items,
+                                         std::size_t indent) {
   std::string text;
   std::size_t column = 1000;
   for (const std::string& item : items) {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sim/compat/tools.h"
+#include "sim/engine/alias.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/metrics/run_metrics.h"
 #include "sim/scenario/load_curve.h"
@@ -36,7 +37,7 @@ namespace shardsim {
 // Names of the first release. The forwarding headers at its paths include this one; see
 // cmake/moved_headers.cmake.
 
-using Experiment = Scenario;
+using Experiment SHARDSIM_ALIAS_OF(Scenario);
 inline RunResult run_experiment(const Experiment& experiment, const RunOptions& options = {}) {
   return run_scenario(experiment, options);
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "sim/engine/alias.h"
 #include "sim/tools/help/gallery.h"
 #include "sim/tools/help/settings.h"
 
@@ -7,8 +8,8 @@
 
 namespace shardsim {
 
-inline constexpr auto& reference_of = reference_result;
-inline constexpr auto& dotted = dotted_setting_name;
-inline constexpr auto& gallery_rows = published_value_rows;
+inline constexpr auto& reference_of SHARDSIM_ALIAS_OF(reference_result);
+inline constexpr auto& dotted SHARDSIM_ALIAS_OF(dotted_setting_name);
+inline constexpr auto& gallery_rows SHARDSIM_ALIAS_OF(published_value_rows);
 
 }  // namespace shardsim

@@ -5,6 +5,7 @@
 
 #include "sim/compat/stats_names.h"
 #include "sim/compat/sweep_names.h"
+#include "sim/engine/alias.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/runs/stored_results.h"
@@ -22,13 +23,13 @@ inline constexpr const char* kCarried = kMaxThroughput;
 inline constexpr const char* kOverallLatency = kP99;
 inline constexpr const char* kFailedRequests = kErrorRate;
 
-inline constexpr auto& with_point = prefix_label_with_preposition;
-inline constexpr auto& know_metrics = register_metric_declarations;
+inline constexpr auto& with_point SHARDSIM_ALIAS_OF(prefix_label_with_preposition);
+inline constexpr auto& know_metrics SHARDSIM_ALIAS_OF(register_metric_declarations);
 inline constexpr double kUsualFalseAlarm = kDefaultAlpha;
-inline constexpr auto& looks_until = interim_look_sample_sizes;
-inline constexpr auto& all_decided = are_all_comparisons_conclusive;
-using SweepFolder = ResultFolder;
-using SweepProgress = RunnerProgress;
+inline constexpr auto& looks_until SHARDSIM_ALIAS_OF(interim_look_sample_sizes);
+inline constexpr auto& all_decided SHARDSIM_ALIAS_OF(are_all_comparisons_conclusive);
+using SweepFolder SHARDSIM_ALIAS_OF(ResultFolder);
+using SweepProgress SHARDSIM_ALIAS_OF(RunnerProgress);
 
 struct LoadDial : LoadProbe {
   using LoadProbe::LoadProbe;

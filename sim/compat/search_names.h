@@ -1,15 +1,16 @@
 #pragma once
 
+#include "sim/engine/alias.h"
 #include "sim/tools/search/candidate_changes.h"
 
 // Released names of sim/tools/search; see cmake/moved_headers.cmake.
 
 namespace shardsim {
 
-inline constexpr auto& may_remove = can_setting_fix_bottleneck;
-inline constexpr auto& likely_remedies = likely_mitigations;
-inline constexpr auto& usual_values = changes_resetting_settings_to_defaults;
-inline constexpr auto& refuse_study = throw_if_lab_study;
+inline constexpr auto& may_remove SHARDSIM_ALIAS_OF(can_setting_fix_bottleneck);
+inline constexpr auto& likely_remedies SHARDSIM_ALIAS_OF(likely_mitigations);
+inline constexpr auto& usual_values SHARDSIM_ALIAS_OF(changes_resetting_settings_to_defaults);
+inline constexpr auto& refuse_study SHARDSIM_ALIAS_OF(throw_if_lab_study);
 
 struct Remedies : CandidateChanges {
   using CandidateChanges::CandidateChanges;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "sim/engine/alias.h"
 #include "sim/tools/stats/answer_template.h"
 #include "sim/tools/stats/ranking.h"
 #include "sim/tools/stats/slo.h"
@@ -10,12 +11,12 @@
 
 namespace shardsim {
 
-using Demands = RankingCriteria;
-using Figure = Estimate;
-using Wording = AnswerTemplate;
-inline constexpr auto& objective_text = describe_slo_met;
-inline constexpr auto& breach_text = describe_slo_breach;
-inline constexpr auto& chosen_objective = slo_from_option_or_config;
-inline constexpr auto& unmatched_selections = unmatched_expectation_errors;
+using Demands SHARDSIM_ALIAS_OF(RankingCriteria);
+using Figure SHARDSIM_ALIAS_OF(Estimate);
+using Wording SHARDSIM_ALIAS_OF(AnswerTemplate);
+inline constexpr auto& objective_text SHARDSIM_ALIAS_OF(describe_slo_met);
+inline constexpr auto& breach_text SHARDSIM_ALIAS_OF(describe_slo_breach);
+inline constexpr auto& chosen_objective SHARDSIM_ALIAS_OF(slo_from_option_or_config);
+inline constexpr auto& unmatched_selections SHARDSIM_ALIAS_OF(unmatched_expectation_errors);
 
 }  // namespace shardsim

@@ -5,6 +5,7 @@
 #include "models/store/store_model.h"
 #include "sim/cluster/system.h"
 #include "sim/compat/system_factory.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -76,35 +77,28 @@ class StoreFactory : public ModelFactory {
   StoreConfig& store_;
   std::span<const Operation> system_operations_;
 
-  // Compatibility aliases.
-  void refuse_what_knows_keys(Fields& settings, std::string_view system, std::string_view records,
-                              Allowed allowed) const {
-    reject_per_key_settings(settings, system, records, allowed);
-  }
+  SHARDSIM_ALIAS(void refuse_what_knows_keys(Fields& settings, std::string_view system,
+                                             std::string_view records, Allowed allowed) const,
+                 reject_per_key_settings(settings, system, records, allowed))
   /// A template, so that `{}` still selects `Allowed`.
   template <std::convertible_to<bool> Flag = bool>
-  void refuse_what_knows_keys(Fields& settings, std::string_view system, std::string_view records,
-                              Flag planners = false) const {
-    reject_per_key_settings(settings, system, records,
-                            Allowed{.planners = static_cast<bool>(planners)});
-  }
-  SampleRules store_rules(bool faults) const { return store_time_sampling_rules(faults); }
-  std::string store_needs_every_request(bool faults) const {
-    return describe_why_sampling_is_unsafe(faults);
-  }
+  SHARDSIM_ALIAS(void refuse_what_knows_keys(Fields& settings, std::string_view system,
+                                             std::string_view records, Flag planners = false) const,
+                 reject_per_key_settings(settings, system, records,
+                                         Allowed{.planners = static_cast<bool>(planners)}))
+  SHARDSIM_ALIAS(SampleRules store_rules(bool faults) const, store_time_sampling_rules(faults))
+  SHARDSIM_ALIAS(std::string store_needs_every_request(bool faults) const,
+                 describe_why_sampling_is_unsafe(faults))
 
  private:
   Hooks& store_hooks() const { return static_cast<Hooks&>(adapted_model()); }
 };
 
-// Compatibility aliases.
-inline SystemSize size_of(const StoreConfig& store, const ClusterConfig& cluster,
-                          const Workload& workload, Duration duration) {
-  return estimate_store_size(store, cluster, workload, duration);
-}
-inline double skew_of(const StoreConfig& store, const ClusterConfig& cluster,
-                      const Workload& workload, std::uint64_t seed) {
-  return estimate_store_imbalance(store, cluster, workload, seed);
-}
+SHARDSIM_ALIAS(inline SystemSize size_of(const StoreConfig& store, const ClusterConfig& cluster,
+                                         const Workload& workload, Duration duration),
+               estimate_store_size(store, cluster, workload, duration))
+SHARDSIM_ALIAS(inline double skew_of(const StoreConfig& store, const ClusterConfig& cluster,
+                                     const Workload& workload, std::uint64_t seed),
+               estimate_store_imbalance(store, cluster, workload, seed))
 
 }  // namespace shardsim

@@ -282,7 +282,8 @@ class Fields : public Objections {
 
   /// Declares the role of these fields of the current object. Nested fields inherit it unless they
   /// declare another. A setting without a role counts as a design.
-  virtual void role(SettingRole /*role*/, std::initializer_list<std::string_view> /*field_names*/) {}
+  virtual void role(SettingRole /*role*/, std::initializer_list<std::string_view> /*field_names*/) {
+  }
 
   /// Whether the config being read sets the field explicitly, so that other defaults can depend on
   /// it. False for visitors that read no config.

@@ -11,6 +11,7 @@
 #include "sim/config/fields.h"
 #include "sim/config/json_value.h"
 #include "sim/config/quantities.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -74,24 +75,18 @@ Parsed<T> parse_uint_in_range(const JsonValue& json_value, Range<T> range,
   return {.wrong = std::move(p.wrong)};
 }
 
-// Compatibility aliases.
 template <class T>
-constexpr T largest_written() {
-  return max_config_value<T>();
-}
+SHARDSIM_ALIAS(constexpr T largest_written(), max_config_value<T>())
 template <std::unsigned_integral T>
-Parsed<T> whole_in_range(const JsonValue& json_value, Range<T> range,
-                         std::string_view others = {}) {
-  return parse_uint_in_range(json_value, range, others);
-}
+SHARDSIM_ALIAS(Parsed<T> whole_in_range(const JsonValue& json_value, Range<T> range,
+                                        std::string_view others = {}),
+               parse_uint_in_range(json_value, range, others))
 template <class T, class Text>
-std::string allowed(const Range<T>& range, bool too_large, const Text& text) {
-  return allowed_range_text(range, too_large, text);
-}
+SHARDSIM_ALIAS(std::string allowed(const Range<T>& range, bool too_large, const Text& text),
+               allowed_range_text(range, too_large, text))
 template <class T, class Text>
-Parsed<T> in_range(const JsonValue& json_value, Parsed<T> parsed, const Range<T>& range,
-                   const Text& text) {
-  return reject_if_out_of_range(json_value, parsed, range, text);
-}
+SHARDSIM_ALIAS(Parsed<T> in_range(const JsonValue& json_value, Parsed<T> parsed,
+                                  const Range<T>& range, const Text& text),
+               reject_if_out_of_range(json_value, parsed, range, text))
 
 }  // namespace shardsim

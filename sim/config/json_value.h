@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "sim/engine/alias.h"
+
 namespace shardsim {
 
 /// A JSON value with its source location (line or command-line option). Numbers are stored as text,
@@ -21,7 +23,7 @@ struct JsonValue {
   std::vector<std::pair<std::string, JsonValue>> members{};
   std::vector<JsonValue> elements{};  ///< the elements of an array
   int line{};                         ///< 1-based source line; 0 if not from a file
-  std::string origin{};  ///< the option that set the value, such as "--set"; empty if from a file
+  std::string origin{};   ///< the option that set the value, such as "--set"; empty if from a file
   std::string comment{};  ///< written by format_config(); the parser drops comments
 
   static JsonValue of_string(std::string text);
@@ -79,15 +81,13 @@ std::string unescape_pointer_segment(std::string_view segment);
 /// reported.
 JsonValue parse_json(std::string_view text, const std::string& file);
 
-// Compatibility aliases.
-inline constexpr auto kMostJsonDepth = kMaxJsonDepth;
-inline constexpr auto& kind_word = json_type_name;
-inline std::string compact(const JsonValue& value) { return compact_json_text(value); }
-inline std::string pretty(const JsonValue& value) { return pretty_json_text(value); }
-inline std::string source_of(const JsonValue& value, const std::string& file) {
-  return value_origin_text(value, file);
-}
-inline std::string as_pointer(std::string_view path) { return to_json_pointer(path); }
-inline std::string pointer_step(std::string_view key) { return escape_pointer_segment(key); }
+inline constexpr auto kMostJsonDepth SHARDSIM_ALIAS_OF(kMaxJsonDepth);
+inline constexpr auto& kind_word SHARDSIM_ALIAS_OF(json_type_name);
+SHARDSIM_ALIAS(inline std::string compact(const JsonValue& value), compact_json_text(value))
+SHARDSIM_ALIAS(inline std::string pretty(const JsonValue& value), pretty_json_text(value))
+SHARDSIM_ALIAS(inline std::string source_of(const JsonValue& value, const std::string& file),
+               value_origin_text(value, file))
+SHARDSIM_ALIAS(inline std::string as_pointer(std::string_view path), to_json_pointer(path))
+SHARDSIM_ALIAS(inline std::string pointer_step(std::string_view key), escape_pointer_segment(key))
 
 }  // namespace shardsim

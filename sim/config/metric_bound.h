@@ -3,6 +3,8 @@
 #include <optional>
 #include <string_view>
 
+#include "sim/engine/alias.h"
+
 namespace shardsim {
 
 /// The text without leading and trailing spaces and tabs.
@@ -20,7 +22,6 @@ struct MetricBound {
 /// missing or the comparison operator is unknown.
 std::optional<MetricBound> split_metric_bound(std::string_view text);
 
-// Compatibility aliases.
-inline constexpr auto& metric_bound_in = split_metric_bound;
+inline constexpr auto& metric_bound_in SHARDSIM_ALIAS_OF(split_metric_bound);
 
 }  // namespace shardsim

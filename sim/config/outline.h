@@ -10,6 +10,7 @@
 
 #include "sim/config/fields.h"
 #include "sim/config/json_value.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -75,15 +76,11 @@ std::vector<std::string> top_level_field_names(const Fields::Describe& describe)
 /// described structs.
 OutlineNode build_selected_settings_tree(const Fields::Describe& describe);
 
-// Compatibility aliases.
-inline std::vector<std::string> top_names(const Fields::Describe& describe) {
-  return top_level_field_names(describe);
-}
-inline OutlineNode outline_as_chosen(const Fields::Describe& describe) {
-  return build_selected_settings_tree(describe);
-}
-inline OutlineNode outline(const Fields::Describe& describe) {
-  return build_settings_tree(describe);
-}
+SHARDSIM_ALIAS(inline std::vector<std::string> top_names(const Fields::Describe& describe),
+               top_level_field_names(describe))
+SHARDSIM_ALIAS(inline OutlineNode outline_as_chosen(const Fields::Describe& describe),
+               build_selected_settings_tree(describe))
+SHARDSIM_ALIAS(inline OutlineNode outline(const Fields::Describe& describe),
+               build_settings_tree(describe))
 
 }  // namespace shardsim

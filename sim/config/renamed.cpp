@@ -94,7 +94,9 @@ std::string stored_setting_name(std::string pointer) {
   return pointer;
 }
 
-void apply_stored_spellings(JsonValue& resolved_config) { respell_for_storage(resolved_config, ""); }
+void apply_stored_spellings(JsonValue& resolved_config) {
+  respell_for_storage(resolved_config, "");
+}
 
 std::string replace_deprecated_name(std::string pointer, std::span<const Renamed> renames) {
   for (const Renamed& name : renames) {

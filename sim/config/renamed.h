@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/config/json_value.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -31,11 +32,12 @@ struct RenamedValue {
   std::string_view before;
   std::string_view now;
 };
-inline constexpr std::array<RenamedValue, 3> kRenamedValues{
-    {{"/orders", "later", "async"}, {"/video", "later", "async"}, {"/table/indexes", "later", "async"}}};
+inline constexpr std::array<RenamedValue, 3> kRenamedValues{{{"/orders", "later", "async"},
+                                                             {"/video", "later", "async"},
+                                                             {"/table/indexes", "later", "async"}}};
 
-/// Results keep the released spelling of respelled settings and values, in their resolved config and
-/// in the names of their columns, since users' scripts read these.
+/// Results keep the released spelling of respelled settings and values, in their resolved config
+/// and in the names of their columns, since users' scripts read these.
 std::string stored_setting_name(std::string pointer);
 void apply_stored_spellings(JsonValue& resolved_config);
 
@@ -43,8 +45,7 @@ void apply_stored_spellings(JsonValue& resolved_config);
 /// config sets both.
 void apply_setting_renames(JsonValue& config, const std::string& file);
 
-// Compatibility aliases.
-inline constexpr auto& with_present_name = replace_deprecated_name;
-inline constexpr auto& use_present_names = apply_setting_renames;
+inline constexpr auto& with_present_name SHARDSIM_ALIAS_OF(replace_deprecated_name);
+inline constexpr auto& use_present_names SHARDSIM_ALIAS_OF(apply_setting_renames);
 
 }  // namespace shardsim

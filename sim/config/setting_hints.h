@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sim/config/explain.h"
+#include "sim/engine/alias.h"
 
 namespace shardsim {
 
@@ -25,14 +26,11 @@ class SettingHints {
   /// "zipf" can be added.
   void expand_shorthand_settings(JsonValue& config, std::string_view pointer) const;
 
-  // Compatibility aliases.
-  std::string to(std::string_view pointer) const { return hint_for_unknown_key(pointer); }
-  std::string for_value(std::string_view pointer, const JsonValue& value) const {
-    return hint_for_unexpected_scalar(pointer, value);
-  }
-  void write_out(JsonValue& config, std::string_view pointer) const {
-    expand_shorthand_settings(config, pointer);
-  }
+  SHARDSIM_ALIAS(std::string to(std::string_view pointer) const, hint_for_unknown_key(pointer))
+  SHARDSIM_ALIAS(std::string for_value(std::string_view pointer, const JsonValue& value) const,
+                 hint_for_unexpected_scalar(pointer, value))
+  SHARDSIM_ALIAS(void write_out(JsonValue& config, std::string_view pointer) const,
+                 expand_shorthand_settings(config, pointer))
 
  private:
   const FieldRow* find_setting_row(std::string_view pointer) const;
@@ -44,7 +42,6 @@ class SettingHints {
   std::vector<std::string> pointers_;
 };
 
-// Compatibility aliases.
-using Signposts = SettingHints;
+using Signposts SHARDSIM_ALIAS_OF(SettingHints);
 
 }  // namespace shardsim

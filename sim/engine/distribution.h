@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 #include "sim/engine/units.h"
 
@@ -74,11 +75,10 @@ class Distribution {
   /// states the error.
   double draw_sum(std::uint64_t draw_count, std::uint64_t random_bits) const;
 
-  // Compatibility aliases.
-  static constexpr double kMostCv = kMaxCv;
-  static constexpr double kLeastShape = kMinShape;
-  double first() const { return first_parameter(); }
-  double second() const { return second_parameter(); }
+  static constexpr double kMostCv SHARDSIM_ALIAS_OF(kMaxCv);
+  static constexpr double kLeastShape SHARDSIM_ALIAS_OF(kMinShape);
+  SHARDSIM_ALIAS(double first() const, first_parameter())
+  SHARDSIM_ALIAS(double second() const, second_parameter())
 
  private:
   Distribution(Kind kind, double a, double b);
@@ -156,7 +156,7 @@ class Sizes {
   Distribution distribution_;
 };
 
-// Compatibility aliases.
-constexpr std::int64_t rounded_at_most(double v, std::int64_t cap) { return round_capped(v, cap); }
+SHARDSIM_ALIAS(constexpr std::int64_t rounded_at_most(double v, std::int64_t cap),
+               round_capped(v, cap))
 
 }  // namespace shardsim

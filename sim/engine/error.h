@@ -11,6 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "sim/engine/alias.h"
+
 namespace shardsim {
 
 /// A diagnostic (error, warning or note) about a config, a command-line option or a file. Code
@@ -49,8 +51,7 @@ struct Problem {
     return p.text() += right;
   }
 
-  // Compatibility aliases.
-  std::string sentence() const { return problem_and_fix_text(); }
+  SHARDSIM_ALIAS(std::string sentence() const, problem_and_fix_text())
 };
 
 /// Parses a validation error of a system or study, which their interfaces return as a string of the
@@ -95,12 +96,12 @@ class RunError : public std::runtime_error {
   Problem problem_;
 };
 
-// Compatibility aliases.
-inline Problem problem_of_objection(std::string_view text) { return parse_validation_error(text); }
-inline std::vector<Problem> each_once(const std::vector<Problem>& p) { return unique_problems(p); }
-inline std::vector<std::string> texts_of(const std::vector<Problem>& problems) {
-  return problem_messages(problems);
-}
+SHARDSIM_ALIAS(inline Problem problem_of_objection(std::string_view text),
+               parse_validation_error(text))
+SHARDSIM_ALIAS(inline std::vector<Problem> each_once(const std::vector<Problem>& p),
+               unique_problems(p))
+SHARDSIM_ALIAS(inline std::vector<std::string> texts_of(const std::vector<Problem>& problems),
+               problem_messages(problems))
 
 }  // namespace shardsim
 

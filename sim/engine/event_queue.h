@@ -7,6 +7,7 @@
 #include <span>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/engine/memory.h"
 #include "sim/engine/units.h"
 
@@ -70,9 +71,8 @@ class EventQueue {
     }
   }
 
-  // Compatibility aliases.
-  std::span<const Event> first() { return earliest_events(); }
-  void drop_first() { pop_earliest(); }
+  SHARDSIM_ALIAS(std::span<const Event> first(), earliest_events())
+  SHARDSIM_ALIAS(void drop_first(), pop_earliest())
 
  private:
   static constexpr std::uint32_t kNone = 0xffffffffu;

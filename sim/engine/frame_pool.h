@@ -7,6 +7,8 @@
 #include <memory>
 #include <vector>
 
+#include "sim/engine/alias.h"
+
 namespace shardsim {
 
 /// A pool allocator for coroutine frames and the small states that they share. It keeps a free list
@@ -57,10 +59,10 @@ class FramePool {
   std::size_t blocks_in_use() const { return in_use_; }
   std::size_t reserved_bytes() const { return reserved_; }
 
-  // Compatibility aliases.
-  std::size_t in_use() const { return blocks_in_use(); }
-  void destroy_roots() { destroy_detached_processes(); }
-  static void mark_root(std::coroutine_handle<> frame) noexcept { mark_as_root_coroutine(frame); }
+  SHARDSIM_ALIAS(std::size_t in_use() const, blocks_in_use())
+  SHARDSIM_ALIAS(void destroy_roots(), destroy_detached_processes())
+  SHARDSIM_ALIAS(static void mark_root(std::coroutine_handle<> frame) noexcept,
+                 mark_as_root_coroutine(frame))
 
  private:
   // 16 bytes before each block keep the payload aligned.

@@ -5,6 +5,8 @@
 #include <new>
 #include <vector>
 
+#include "sim/engine/alias.h"
+
 namespace shardsim {
 
 /// Allocates memory for large, randomly accessed tables. The TLB holds only a few thousand pages,
@@ -70,12 +72,9 @@ inline void prefetch_coroutine_frame(const void* frame) {
   prefetch_lines(frame, kLines);
 }
 
-// Compatibility aliases.
-inline void reuse_memory() { disable_malloc_trimming(); }
+SHARDSIM_ALIAS(inline void reuse_memory(), disable_malloc_trimming())
 template <class Table>
-void prefetch_end(const Table& table) {
-  prefetch_next_append_slot(table);
-}
-inline void prefetch_frame(const void* frame) { prefetch_coroutine_frame(frame); }
+SHARDSIM_ALIAS(void prefetch_end(const Table& table), prefetch_next_append_slot(table))
+SHARDSIM_ALIAS(inline void prefetch_frame(const void* frame), prefetch_coroutine_frame(frame))
 
 }  // namespace shardsim

@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <limits>
 
+#include "sim/engine/alias.h"
+
 /// Logarithm and exponential that are bit-identical on every machine. libm's results differ between
 /// processors in the last bit, which changes the drawn key rank with 1e9 keys. These functions use
 /// plain double arithmetic without FMA, are accurate to 2 ULP, and take about 10 ns.
@@ -96,8 +98,7 @@ inline double exponential(std::uint64_t random_bits) {
   return (k * (kLn2High + kLn2Low) + c.minus_log) + r * (1 + r * (1.0 / 2 + r * (1.0 / 3)));
 }
 
-// Compatibility aliases.
-inline double log1p_over(double t) { return log1p_divided_by_argument(t); }
-inline double expm1_over(double t) { return expm1_divided_by_argument(t); }
+SHARDSIM_ALIAS(inline double log1p_over(double t), log1p_divided_by_argument(t))
+SHARDSIM_ALIAS(inline double expm1_over(double t), expm1_divided_by_argument(t))
 
 }  // namespace shardsim::portable

@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "sim/engine/alias.h"
 #include "sim/engine/check.h"
 #include "sim/engine/frame_pool.h"
 #include "sim/engine/memory.h"
@@ -42,11 +43,9 @@ struct Pooled {
   static void operator delete(void* memory) noexcept { FramePool::release(memory); }
 };
 
-// Compatibility aliases.
 template <class First, class... Rest>
-FramePool& pool_of(First& first, Rest&... rest) {
-  return frame_pool_of_coroutine_arguments(first, rest...);
-}
+SHARDSIM_ALIAS(FramePool& pool_of(First& first, Rest&... rest),
+               frame_pool_of_coroutine_arguments(first, rest...))
 
 }  // namespace frames
 

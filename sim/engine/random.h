@@ -4,6 +4,7 @@
 #include <cmath>
 #include <cstdint>
 
+#include "sim/engine/alias.h"
 #include "sim/engine/portable_math.h"
 
 namespace shardsim {
@@ -175,11 +176,9 @@ class DrawBitGenerator {
   std::uint64_t drawn_{};
 };
 
-// Compatibility aliases.
-using NumbersOfDraw = DrawBitGenerator;
-inline double unit(std::uint64_t bits) { return uniform_unit_interval(bits); }
-inline std::uint64_t below(std::uint64_t bits, std::uint64_t n) {
-  return uniform_int_below(bits, n);
-}
+using NumbersOfDraw SHARDSIM_ALIAS_OF(DrawBitGenerator);
+SHARDSIM_ALIAS(inline double unit(std::uint64_t bits), uniform_unit_interval(bits))
+SHARDSIM_ALIAS(inline std::uint64_t below(std::uint64_t bits, std::uint64_t n),
+               uniform_int_below(bits, n))
 
 }  // namespace shardsim

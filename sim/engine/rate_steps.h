@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -21,8 +22,7 @@ struct RateSteps {
   std::string file{};
   bool has_schedule() const { return !steps.empty() || !file.empty(); }
 
-  // Compatibility aliases.
-  bool any() const { return has_schedule(); }
+  SHARDSIM_ALIAS(bool any() const, has_schedule())
 };
 
 /// Returns an error message if the steps are invalid, else an empty string.
@@ -31,7 +31,7 @@ std::string validate_rate_steps(const std::vector<RateStep>& steps);
 /// The mean rate over [0, run_duration). Requires steps that pass validate_rate_steps().
 Rate mean_rate(const std::vector<RateStep>& steps, Duration run_duration);
 
-// Compatibility aliases.
-inline std::string objection_to(const std::vector<RateStep>& s) { return validate_rate_steps(s); }
+SHARDSIM_ALIAS(inline std::string objection_to(const std::vector<RateStep>& s),
+               validate_rate_steps(s))
 
 }  // namespace shardsim

@@ -6,6 +6,7 @@
 #include <span>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/engine/event_queue.h"
 #include "sim/engine/frame_pool.h"
 #include "sim/engine/units.h"
@@ -42,8 +43,7 @@ class Timeout {
   }
   bool is_pending() const { return previous_ != nullptr; }
 
-  // Compatibility aliases.
-  bool waiting() const { return is_pending(); }
+  SHARDSIM_ALIAS(bool waiting() const, is_pending())
 
  private:
   friend class TimeoutList;
@@ -145,14 +145,13 @@ class Simulation {
   /// Suspends until `wake_up_time`, which must not be in the past.
   Delay until(Time wake_up_time) { return {*this, wake_up_time}; }
 
-  // Compatibility aliases.
-  bool ending() const { return is_shutting_down(); }
-  std::uint64_t take_sequence() { return reserve_sequence_number(); }
-  std::uint64_t events() const { return executed_event_count(); }
-  std::size_t pending() const { return pending_event_count(); }
-  FramePool& frames() { return coroutine_frame_pool(); }
-  TimeoutList& timeouts(Duration duration) { return timeout_list_for(duration); }
-  std::uint64_t current_sequence() const { return running_event_sequence_number(); }
+  SHARDSIM_ALIAS(bool ending() const, is_shutting_down())
+  SHARDSIM_ALIAS(std::uint64_t take_sequence(), reserve_sequence_number())
+  SHARDSIM_ALIAS(std::uint64_t events() const, executed_event_count())
+  SHARDSIM_ALIAS(std::size_t pending() const, pending_event_count())
+  SHARDSIM_ALIAS(FramePool& frames(), coroutine_frame_pool())
+  SHARDSIM_ALIAS(TimeoutList& timeouts(Duration duration), timeout_list_for(duration))
+  SHARDSIM_ALIAS(std::uint64_t current_sequence() const, running_event_sequence_number())
 
  private:
   // These tags are in the lowest bits of Event::payload, and say what it points to.

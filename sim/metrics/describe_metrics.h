@@ -1,5 +1,6 @@
 #pragma once
 
+#include "sim/engine/alias.h"
 #include "sim/metrics/metric_sink.h"
 #include "sim/metrics/metrics.h"
 #include "sim/metrics/node_loads.h"
@@ -62,15 +63,13 @@ Popularity key_popularity_of(const MetricsInput& input);
 void describe_consistency(const SystemReport& system, MetricSink& sink);
 void describe_repairs(const RepairReport& repairs, MetricSink& sink);
 
-// Compatibility aliases.
-using OperationWords = OperationLabels;
-inline KaplanMeier latencies(const OperationRecord& record, Time end) {
-  return latency_distribution_of(record, end);
-}
-inline OperationRecord all_operations(const Recorder& recorder) {
-  return merged_operation_record(recorder);
-}
-inline double sending_s(const Recorder& recorder) { return measured_sending_duration_s(recorder); }
-inline Popularity popularity_of(const MetricsInput& input) { return key_popularity_of(input); }
+using OperationWords SHARDSIM_ALIAS_OF(OperationLabels);
+SHARDSIM_ALIAS(inline KaplanMeier latencies(const OperationRecord& record, Time end),
+               latency_distribution_of(record, end))
+SHARDSIM_ALIAS(inline OperationRecord all_operations(const Recorder& recorder),
+               merged_operation_record(recorder))
+SHARDSIM_ALIAS(inline double sending_s(const Recorder& recorder),
+               measured_sending_duration_s(recorder))
+SHARDSIM_ALIAS(inline Popularity popularity_of(const MetricsInput& input), key_popularity_of(input))
 
 }  // namespace shardsim

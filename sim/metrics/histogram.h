@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/cluster/attempt.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -42,13 +43,12 @@ constexpr Duration mid_latency_of(std::size_t bucket) {
   return (min_latency_of(bucket) + max_latency_of(bucket)) / 2;
 }
 
-// Compatibility aliases.
-inline constexpr auto kAnOctave = kBucketsPerOctave;
-inline constexpr auto kMostBits = kMaxBits;
-constexpr std::size_t of(Duration d) { return bucket_of(d); }
-constexpr Duration first(std::size_t bucket) { return min_latency_of(bucket); }
-constexpr Duration last(std::size_t bucket) { return max_latency_of(bucket); }
-constexpr Duration middle(std::size_t bucket) { return mid_latency_of(bucket); }
+inline constexpr auto kAnOctave SHARDSIM_ALIAS_OF(kBucketsPerOctave);
+inline constexpr auto kMostBits SHARDSIM_ALIAS_OF(kMaxBits);
+SHARDSIM_ALIAS(constexpr std::size_t of(Duration d), bucket_of(d))
+SHARDSIM_ALIAS(constexpr Duration first(std::size_t bucket), min_latency_of(bucket))
+SHARDSIM_ALIAS(constexpr Duration last(std::size_t bucket), max_latency_of(bucket))
+SHARDSIM_ALIAS(constexpr Duration middle(std::size_t bucket), mid_latency_of(bucket))
 
 }  // namespace latency_buckets
 
@@ -100,8 +100,7 @@ class Histogram {
   /// The non-empty histogram buckets, in ascending order of latency.
   std::vector<Bucket> buckets() const;
 
-  // Compatibility aliases.
-  std::uint64_t at_most(Duration d) const { return count_at_most(d); }
+  SHARDSIM_ALIAS(std::uint64_t at_most(Duration d) const, count_at_most(d))
 
  private:
   __extension__ using Wide = unsigned __int128;

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 #include "sim/metrics/histogram.h"
 #include "sim/metrics/metric_sink.h"
@@ -32,8 +33,7 @@ class InFlightStarts {
   /// thousandth of the run length; work whose age rounds to zero is omitted.
   std::vector<Age> in_flight_ages(Time now) const;
 
-  // Compatibility aliases.
-  std::vector<Age> ages(Time now) const { return in_flight_ages(now); }
+  SHARDSIM_ALIAS(std::vector<Age> ages(Time now) const, in_flight_ages(now))
 
  private:
   static constexpr std::size_t kSpans = 2048;
@@ -78,9 +78,8 @@ class KaplanMeier {
   /// The mean duration in nanoseconds; valid only if max_duration() is finite.
   double mean_ns() const;
 
-  // Compatibility aliases.
-  double never() const { return never_completed_fraction(); }
-  std::optional<Duration> longest() const { return max_duration(); }
+  SHARDSIM_ALIAS(double never() const, never_completed_fraction())
+  SHARDSIM_ALIAS(std::optional<Duration> longest() const, max_duration())
 
  private:
   struct Step {
@@ -114,9 +113,8 @@ class Lag {
   /// The lag distribution at `now`, with in-flight work censored.
   KaplanMeier distribution_at(Time now) const { return {ended_, open_.in_flight_ages(now)}; }
 
-  // Compatibility aliases.
-  KaplanMeier at(Time now) const { return distribution_at(now); }
-  const Histogram& ended() const { return completed_lag_histogram(); }
+  SHARDSIM_ALIAS(KaplanMeier at(Time now) const, distribution_at(now))
+  SHARDSIM_ALIAS(const Histogram& ended() const, completed_lag_histogram())
 
  private:
   Histogram ended_;
@@ -136,7 +134,6 @@ void describe_lag(std::string_view metric_name, const Histogram& lag, std::strin
                   MetricSink& sink, std::string_view completion_label = {},
                   std::string_view background_label = {});
 
-// Compatibility aliases.
-using OpenTimes = InFlightStarts;
+using OpenTimes SHARDSIM_ALIAS_OF(InFlightStarts);
 
 }  // namespace shardsim

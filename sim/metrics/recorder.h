@@ -11,6 +11,7 @@
 #include "sim/cluster/clients.h"
 #include "sim/cluster/counters.h"
 #include "sim/cluster/types.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 #include "sim/metrics/heavy_hitters.h"
 #include "sim/metrics/histogram.h"
@@ -54,12 +55,12 @@ class Heatmap {
   /// Merges columns in pairs, so that each spans twice the time.
   void merge_column_pairs();
 
-  // Compatibility aliases.
-  void complete(const SimulatedPartOf& simulated_part_of) { extrapolate(simulated_part_of); }
-  void halve() { merge_column_pairs(); }
-  Duration width() const { return column_duration(); }
-  std::size_t rows() const { return row_count(); }
-  std::size_t columns() const { return column_count(); }
+  SHARDSIM_ALIAS(void complete(const SimulatedPartOf& simulated_part_of),
+                 extrapolate(simulated_part_of))
+  SHARDSIM_ALIAS(void halve(), merge_column_pairs())
+  SHARDSIM_ALIAS(Duration width() const, column_duration())
+  SHARDSIM_ALIAS(std::size_t rows() const, row_count())
+  SHARDSIM_ALIAS(std::size_t columns() const, column_count())
 
  private:
   void select_column_for_time(Time t);
@@ -247,31 +248,31 @@ class Recorder final : public RequestLog {
   /// The p99 latency of an operation's requests before, during and after a span of the run.
   LatencyAroundRebalance p99_around_rebalance(OperationId operation, Time begun, Time ended) const;
 
-  // Compatibility aliases.
-  void stand_for(Sample all, const SimulatedPartOf& simulated_part_of) {
-    install_extrapolated_totals(std::move(all), simulated_part_of);
-  }
-  void touched(PartitionId partition) { count_partition_request(partition); }
-  void count_rank(std::uint64_t rank) { count_request_by_key_rank(rank); }
-  const HeavyHitters& hitters() const { return hot_key_sketch(); }
-  double mean_in_system() const { return mean_requests_in_system(); }
-  double member_s(NodeId id) const { return node_membership_s(id); }
-  double capacity_s(NodeId id) const { return available_core_seconds(id); }
-  double over_capacity_s(NodeId id) const { return cpu_saturated_s(id); }
-  LatencyAroundRebalance p99_around(OperationId operation, Time begun, Time ended) const {
-    return p99_around_rebalance(operation, begun, ended);
-  }
-  std::span<const std::uint64_t> partitions() const { return requests_by_partition(); }
-  const Ranks& ranks() const { return top_key_request_counts(); }
-  Duration window() const { return measurement_duration(); }
-  std::size_t operations() const { return operation_count(); }
-  std::size_t nodes() const { return node_count(); }
-  void tick(Time now, std::span<const NodeCounters> nodes) { poll_node_counters(now, nodes); }
-  Sample take_sample(Time now) { return end_sample_and_take_counts(now); }
-  Time next_tick(Time now) const { return next_counter_poll_time(now); }
-  void prolong_sample(Time new_end) { extend_current_sample(new_end); }
-  Time end() const { return run_end_time(); }
-  void finish(Time end, std::span<const NodeCounters> nodes) { finish_recording(end, nodes); }
+  SHARDSIM_ALIAS(void stand_for(Sample all, const SimulatedPartOf& simulated_part_of),
+                 install_extrapolated_totals(std::move(all), simulated_part_of))
+  SHARDSIM_ALIAS(void touched(PartitionId partition), count_partition_request(partition))
+  SHARDSIM_ALIAS(void count_rank(std::uint64_t rank), count_request_by_key_rank(rank))
+  SHARDSIM_ALIAS(const HeavyHitters& hitters() const, hot_key_sketch())
+  SHARDSIM_ALIAS(double mean_in_system() const, mean_requests_in_system())
+  SHARDSIM_ALIAS(double member_s(NodeId id) const, node_membership_s(id))
+  SHARDSIM_ALIAS(double capacity_s(NodeId id) const, available_core_seconds(id))
+  SHARDSIM_ALIAS(double over_capacity_s(NodeId id) const, cpu_saturated_s(id))
+  SHARDSIM_ALIAS(LatencyAroundRebalance p99_around(OperationId operation, Time begun, Time ended)
+                     const,
+                 p99_around_rebalance(operation, begun, ended))
+  SHARDSIM_ALIAS(std::span<const std::uint64_t> partitions() const, requests_by_partition())
+  SHARDSIM_ALIAS(const Ranks& ranks() const, top_key_request_counts())
+  SHARDSIM_ALIAS(Duration window() const, measurement_duration())
+  SHARDSIM_ALIAS(std::size_t operations() const, operation_count())
+  SHARDSIM_ALIAS(std::size_t nodes() const, node_count())
+  SHARDSIM_ALIAS(void tick(Time now, std::span<const NodeCounters> nodes),
+                 poll_node_counters(now, nodes))
+  SHARDSIM_ALIAS(Sample take_sample(Time now), end_sample_and_take_counts(now))
+  SHARDSIM_ALIAS(Time next_tick(Time now) const, next_counter_poll_time(now))
+  SHARDSIM_ALIAS(void prolong_sample(Time new_end), extend_current_sample(new_end))
+  SHARDSIM_ALIAS(Time end() const, run_end_time())
+  SHARDSIM_ALIAS(void finish(Time end, std::span<const NodeCounters> nodes),
+                 finish_recording(end, nodes))
 
  private:
   struct WatchedNode {
@@ -309,7 +310,6 @@ class Recorder final : public RequestLog {
   std::uint64_t ended_starts_ns_{};  ///< sum of the intended starts of requests that ended
 };
 
-// Compatibility aliases.
-using AroundMove = LatencyAroundRebalance;
+using AroundMove SHARDSIM_ALIAS_OF(LatencyAroundRebalance);
 
 }  // namespace shardsim

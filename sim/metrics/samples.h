@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/metrics/recorder.h"
 
 namespace shardsim {
@@ -66,17 +67,15 @@ class Samples {
   /// The relative sampling error of the nodes' busy time.
   std::optional<double> busy_time_relative_error() const;
 
-  // Compatibility aliases.
-  using Look = Snapshot;
-  using Chance = ErrorScope;
-  Operations every() const { return all_operation_indexes(); }
-  std::optional<double> busy_error() const { return busy_time_relative_error(); }
-  std::optional<double> failures_error(Operations of) const {
-    return failure_count_relative_error(of);
-  }
-  const Recorder::Sample& all() const { return weighted_sum_of_samples(); }
-  std::uint64_t requests() const { return unweighted_request_count(); }
-  static Counts counts_of(const OperationRecord& record) { return request_counts_of(record); }
+  using Look SHARDSIM_ALIAS_OF(Snapshot);
+  using Chance SHARDSIM_ALIAS_OF(ErrorScope);
+  SHARDSIM_ALIAS(Operations every() const, all_operation_indexes())
+  SHARDSIM_ALIAS(std::optional<double> busy_error() const, busy_time_relative_error())
+  SHARDSIM_ALIAS(std::optional<double> failures_error(Operations of) const,
+                 failure_count_relative_error(of))
+  SHARDSIM_ALIAS(const Recorder::Sample& all() const, weighted_sum_of_samples())
+  SHARDSIM_ALIAS(std::uint64_t requests() const, unweighted_request_count())
+  SHARDSIM_ALIAS(static Counts counts_of(const OperationRecord& record), request_counts_of(record))
 
  private:
   struct WeightedSample {

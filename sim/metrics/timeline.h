@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/cluster/types.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 #include "sim/metrics/histogram.h"
 
@@ -88,31 +89,26 @@ class Timeline {
   /// The time-weighted mean CPU utilization of all nodes in this row.
   std::optional<double> mean_node_utilization(std::size_t row) const;
 
-  // Compatibility aliases.
-  void complete(const SimulatedPartOf& simulated_part_of) { extrapolate(simulated_part_of); }
-  void still_open(OperationId operation, Time start, Duration age, std::uint64_t requests) {
-    record_unfinished_requests(operation, start, age, requests);
-  }
-  void utilisation(Time from, Time to, double largest, double mean) {
-    record_utilization(from, to, largest, mean);
-  }
-  std::optional<double> largest_utilisation(std::size_t row) const {
-    return max_node_utilization(row);
-  }
-  Time next_boundary(Time now) const { return next_interval_boundary(now); }
-  void offered(OperationId operation, Time intended_start) {
-    record_offered(operation, intended_start);
-  }
-  void completed(OperationId operation, Time end, std::size_t bucket) {
-    record_completed(operation, end, bucket);
-  }
-  void failed(OperationId operation, Time end) { record_failed(operation, end); }
-  std::size_t operations() const { return operation_count(); }
-  std::optional<double> mean_utilisation(std::size_t row) const {
-    return mean_node_utilization(row);
-  }
-  std::size_t rows() const { return interval_count(); }
-  Duration interval() const { return interval_duration(); }
+  SHARDSIM_ALIAS(void complete(const SimulatedPartOf& simulated_part_of),
+                 extrapolate(simulated_part_of))
+  SHARDSIM_ALIAS(void still_open(OperationId operation, Time start, Duration age,
+                                 std::uint64_t requests),
+                 record_unfinished_requests(operation, start, age, requests))
+  SHARDSIM_ALIAS(void utilisation(Time from, Time to, double largest, double mean),
+                 record_utilization(from, to, largest, mean))
+  SHARDSIM_ALIAS(std::optional<double> largest_utilisation(std::size_t row) const,
+                 max_node_utilization(row))
+  SHARDSIM_ALIAS(Time next_boundary(Time now) const, next_interval_boundary(now))
+  SHARDSIM_ALIAS(void offered(OperationId operation, Time intended_start),
+                 record_offered(operation, intended_start))
+  SHARDSIM_ALIAS(void completed(OperationId operation, Time end, std::size_t bucket),
+                 record_completed(operation, end, bucket))
+  SHARDSIM_ALIAS(void failed(OperationId operation, Time end), record_failed(operation, end))
+  SHARDSIM_ALIAS(std::size_t operations() const, operation_count())
+  SHARDSIM_ALIAS(std::optional<double> mean_utilisation(std::size_t row) const,
+                 mean_node_utilization(row))
+  SHARDSIM_ALIAS(std::size_t rows() const, interval_count())
+  SHARDSIM_ALIAS(Duration interval() const, interval_duration())
 
  private:
   static constexpr std::size_t kMerged = 8;

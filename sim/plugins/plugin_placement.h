@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/cluster/placement.h"
+#include "sim/engine/alias.h"
 #include "sim/plugins/plugin.h"
 
 namespace shardsim {
@@ -24,8 +25,7 @@ class PluginPlacementStrategy {
   std::vector<ReplicaSet> request_replica_sets(const PlacementInput& input,
                                                std::uint32_t partitions);
 
-  // Compatibility aliases.
-  const PlacementStrategy& entry() const { return registry_entry(); }
+  SHARDSIM_ALIAS(const PlacementStrategy& entry() const, registry_entry())
 
  private:
   Plugin plugin_;

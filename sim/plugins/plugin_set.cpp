@@ -82,7 +82,7 @@ PluginSet::PluginSet(const PluginOptions& options, Registries built_in)
   for (const std::string& text : options.placements) {
     placements_.emplace_back(
         parse_plugin_option(PluginKind::placement, text, options.timeout_s, registries_));
-    registries_.placements.push_back(&placements_.back().entry());
+    registries_.placements.push_back(&placements_.back().registry_entry());
   }
 }
 

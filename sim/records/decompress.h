@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "sim/engine/alias.h"
 #include "sim/records/input_file.h"
 
 namespace shardsim {
@@ -17,10 +18,9 @@ bool is_compressed(std::string_view head);
 std::unique_ptr<ByteSource> make_decompressor(std::unique_ptr<ByteSource> source,
                                               std::string_view head, const std::string& name);
 
-// Compatibility aliases.
-inline std::unique_ptr<ByteSource> decompressed(std::unique_ptr<ByteSource> source,
-                                                std::string_view head, const std::string& name) {
-  return make_decompressor(std::move(source), head, name);
-}
+SHARDSIM_ALIAS(inline std::unique_ptr<ByteSource> decompressed(std::unique_ptr<ByteSource> source,
+                                                               std::string_view head,
+                                                               const std::string& name),
+               make_decompressor(std::move(source), head, name))
 
 }  // namespace shardsim

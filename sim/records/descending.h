@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/engine/memory.h"
 
 namespace shardsim {
@@ -40,10 +41,8 @@ LargeVector<std::uint32_t> indexes_by_descending_key(std::size_t count, const Ke
   return order;
 }
 
-// Compatibility aliases.
 template <class KeyOf>
-LargeVector<std::uint32_t> descending(std::size_t count, const KeyOf& key) {
-  return indexes_by_descending_key(count, key);
-}
+SHARDSIM_ALIAS(LargeVector<std::uint32_t> descending(std::size_t count, const KeyOf& key),
+               indexes_by_descending_key(count, key))
 
 }  // namespace shardsim

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/records/line_reader.h"
 #include "sim/records/record_reader.h"
 #include "sim/records/table_preview.h"
@@ -32,17 +33,15 @@ class EdgeReader {
   /// Approximate length of the last edge's line, in bytes.
   std::size_t last_line_bytes() const;
   /// The size of the file, as it is on disk.
-  std::uint64_t file_size() const { return lines_.text().bytes().size(); }
+  std::uint64_t file_size() const { return lines_.text().input_file().size(); }
   /// The detected encoding and columns and the skipped data, for display; empty for a plain edge
   /// list.
   std::string describe_detected_format() const;
 
-  // Compatibility aliases.
-  static bool has_users(const TablePreview& preview, bool follows) {
-    return has_user_columns(preview, follows);
-  }
-  std::string how_read() const { return describe_detected_format(); }
-  std::size_t line_size() const { return last_line_bytes(); }
+  SHARDSIM_ALIAS(static bool has_users(const TablePreview& preview, bool follows),
+                 has_user_columns(preview, follows))
+  SHARDSIM_ALIAS(std::string how_read() const, describe_detected_format())
+  SHARDSIM_ALIAS(std::size_t line_size() const, last_line_bytes())
 
  private:
   void detect_user_columns(bool followee_comes_first);

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/engine/distribution.h"
 #include "sim/engine/rate_steps.h"
 #include "sim/records/column_roles.h"
@@ -173,8 +174,7 @@ struct FileProfile {
   std::vector<std::vector<std::string>> shard_keys{};  ///< the candidates, the most promising first
 };
 
-// Compatibility aliases.
-using FileFacts = FileProfile;
-using FileQuestion = ProfileRequest;
+using FileFacts SHARDSIM_ALIAS_OF(FileProfile);
+using FileQuestion SHARDSIM_ALIAS_OF(ProfileRequest);
 
 }  // namespace shardsim

@@ -3,6 +3,8 @@
 #include <cstdint>
 #include <string>
 
+#include "sim/engine/alias.h"
+
 namespace shardsim {
 
 /// A one-line summary of how an input file was parsed, for display: its name, separator, row count
@@ -29,14 +31,11 @@ std::string file_read_summary(const std::string& file, const Parts&... parts) {
   return line;
 }
 
-// Compatibility aliases.
 template <class... Parts>
-std::string line_of(const std::string& file, const Parts&... parts) {
-  return file_read_summary(file, parts...);
-}
-inline std::string with_commas(std::uint64_t number) { return format_with_commas(number); }
-inline std::string counted(std::uint64_t number, const std::string& thing) {
-  return format_count_with_noun(number, thing);
-}
+SHARDSIM_ALIAS(std::string line_of(const std::string& file, const Parts&... parts),
+               file_read_summary(file, parts...))
+SHARDSIM_ALIAS(inline std::string with_commas(std::uint64_t number), format_with_commas(number))
+SHARDSIM_ALIAS(inline std::string counted(std::uint64_t number, const std::string& thing),
+               format_count_with_noun(number, thing))
 
 }  // namespace shardsim

@@ -18,9 +18,9 @@
 #include <vector>
 
 #include "sim/config/readable.h"
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/records/decompress.h"
+#include "sim/records/whole_file.h"
 
 namespace shardsim {
 

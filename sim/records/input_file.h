@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/engine/alias.h"
+
 namespace shardsim {
 
 /// An open file descriptor, which the destructor closes.
@@ -57,8 +59,7 @@ class InputFile {
   /// The share of the file's bytes that have been read, from 0 to 1.
   double fraction_read() const;
 
-  // Compatibility aliases.
-  std::uint64_t plain_size() const { return uncompressed_size(); }
+  SHARDSIM_ALIAS(std::uint64_t plain_size() const, uncompressed_size())
 
  private:
   std::string name_;
@@ -78,12 +79,10 @@ bool is_file_missing(const std::string& path);
 /// UsageError where the file can't be read; the message calls the file `name`.
 std::string hash_of_file(const std::string& path, const std::string& name);
 
-// Compatibility aliases.
-inline constexpr auto& nameless_file = anonymous_temp_file;
-using ByteReader = InputFile;
-inline std::string path_from(const std::string& folder, const std::string& file) {
-  return resolve_data_file_path(folder, file);
-}
-inline bool is_missing(const std::string& path) { return is_file_missing(path); }
+inline constexpr auto& nameless_file SHARDSIM_ALIAS_OF(anonymous_temp_file);
+using ByteReader SHARDSIM_ALIAS_OF(InputFile);
+SHARDSIM_ALIAS(inline std::string path_from(const std::string& folder, const std::string& file),
+               resolve_data_file_path(folder, file))
+SHARDSIM_ALIAS(inline bool is_missing(const std::string& path), is_file_missing(path))
 
 }  // namespace shardsim

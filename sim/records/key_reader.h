@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/records/column_roles.h"
 #include "sim/records/line_reader.h"
 #include "sim/records/number_column.h"
@@ -38,7 +39,7 @@ class KeyReader {
   bool next(std::string_view& key, double& weight);
   /// The uncompressed file size in bytes; 0 if unknown.
   std::uint64_t uncompressed_file_bytes() const {
-    return lines_.text().bytes().uncompressed_size();
+    return lines_.text().input_file().uncompressed_size();
   }
   /// The detected encoding, the role of each column and the rows skipped so far, for display; empty
   /// for a plain list.
@@ -46,9 +47,8 @@ class KeyReader {
   /// The rows that were skipped so far because they have no key.
   std::uint64_t keyless_row_count() const { return keyless_rows_; }
 
-  // Compatibility aliases.
-  std::string how_read() const { return describe_detected_format(); }
-  std::uint64_t size() const { return uncompressed_file_bytes(); }
+  SHARDSIM_ALIAS(std::string how_read() const, describe_detected_format())
+  SHARDSIM_ALIAS(std::uint64_t size() const, uncompressed_file_bytes())
 
  private:
   bool read_next_line();

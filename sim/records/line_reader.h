@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/records/text_reader.h"
 
 namespace shardsim {
@@ -50,12 +51,11 @@ class LineReader {
   const std::string& name() const { return text_reader_.name(); }
   const TextReader& text() const { return text_reader_; }
 
-  // Compatibility aliases.
-  static constexpr auto kLongest = kMaxLineBytes;
-  static constexpr auto kEndless = kMaxSkippedBytes;
-  void take_back(TextLine& line) { undo_append(line); }
-  bool extend(TextLine& line) { return append_next_line(line); }
-  void undo_extend(TextLine& line) { undo_append(line); }
+  static constexpr auto kLongest SHARDSIM_ALIAS_OF(kMaxLineBytes);
+  static constexpr auto kEndless SHARDSIM_ALIAS_OF(kMaxSkippedBytes);
+  SHARDSIM_ALIAS(void take_back(TextLine& line), undo_append(line))
+  SHARDSIM_ALIAS(bool extend(TextLine& line), append_next_line(line))
+  SHARDSIM_ALIAS(void undo_extend(TextLine& line), undo_append(line))
 
  private:
   void reset_to_first_line();

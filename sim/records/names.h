@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/engine/memory.h"
 
 namespace shardsim {
@@ -69,10 +70,9 @@ class NameIdTable {
     }
   }
 
-  // Compatibility aliases.
-  void fetch(std::uint64_t hash) const { prefetch_slot(hash); }
-  void fetch_more(std::uint64_t hash) const { prefetch_stored_hash(hash); }
-  void index() { rebuild_hash_table(); }
+  SHARDSIM_ALIAS(void fetch(std::uint64_t hash) const, prefetch_slot(hash))
+  SHARDSIM_ALIAS(void fetch_more(std::uint64_t hash) const, prefetch_stored_hash(hash))
+  SHARDSIM_ALIAS(void index(), rebuild_hash_table())
 
  private:
   /// Rebuilds the hash table with capacity for at least `names` names.
@@ -169,8 +169,8 @@ inline std::vector<std::string> split_into_words(std::string_view name) {
   return words;
 }
 
-// Compatibility aliases.
-inline std::vector<std::string> words_in(std::string_view name) { return split_into_words(name); }
-using NameNumbers = NameIdTable;
+SHARDSIM_ALIAS(inline std::vector<std::string> words_in(std::string_view name),
+               split_into_words(name))
+using NameNumbers SHARDSIM_ALIAS_OF(NameIdTable);
 
 }  // namespace shardsim

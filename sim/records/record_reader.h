@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/records/line_reader.h"
 
 namespace shardsim {
@@ -34,11 +35,10 @@ class RecordReader {
   /// The error message for the last bad row.
   const char* last_row_error() const { return problem_; }
 
-  // Compatibility aliases.
-  void expect(std::size_t fields) { set_expected_field_count(fields); }
-  void set_fields_in_a_row(std::size_t fields) { set_expected_field_count(fields); }
-  std::uint64_t line() const { return line_number(); }
-  const char* problem() const { return last_row_error(); }
+  SHARDSIM_ALIAS(void expect(std::size_t fields), set_expected_field_count(fields))
+  SHARDSIM_ALIAS(void set_fields_in_a_row(std::size_t fields), set_expected_field_count(fields))
+  SHARDSIM_ALIAS(std::uint64_t line() const, line_number())
+  SHARDSIM_ALIAS(const char* problem() const, last_row_error())
 
  private:
   /// Appends lines until all open quotes are closed. Returns false if that fails.
@@ -72,8 +72,7 @@ inline bool is_sql_client_decoration(std::string_view text) {
          (counts && text.find_first_of("0123456789") <= 1);
 }
 
-// Compatibility aliases.
-inline constexpr auto& shown_field = field_excerpt;
-inline constexpr auto& is_of_client = is_sql_client_decoration;
+inline constexpr auto& shown_field SHARDSIM_ALIAS_OF(field_excerpt);
+inline constexpr auto& is_of_client SHARDSIM_ALIAS_OF(is_sql_client_decoration);
 
 }  // namespace shardsim

@@ -8,8 +8,8 @@
 #include <cstring>
 #include <filesystem>
 
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
+#include "sim/records/whole_file.h"
 
 namespace shardsim {
 

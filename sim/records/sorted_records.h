@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "sim/engine/alias.h"
 #include "sim/records/input_file.h"
 
 namespace shardsim {
@@ -33,8 +34,7 @@ class SortedRecords {
     std::size_t at_{};
   };
 
-  // Compatibility aliases.
-  void finish() { sort_records(); }
+  SHARDSIM_ALIAS(void finish(), sort_records())
 
  private:
   /// A temporary file that is written first, and then mapped into memory.

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/records/line_reader.h"
 
 namespace shardsim {
@@ -50,10 +51,9 @@ struct ColumnPreview {
   /// Whether the column name contains one of the space-separated `name_words`.
   bool has_any_word_in_name(std::string_view name_words) const;
 
-  // Compatibility aliases.
-  bool comes_again() const { return has_repeated_values(); }
-  bool has_word(std::string_view words) const { return has_any_word_in_name(words); }
-  bool has_repeats() const { return has_repeated_values(); }
+  SHARDSIM_ALIAS(bool comes_again() const, has_repeated_values())
+  SHARDSIM_ALIAS(bool has_word(std::string_view words) const, has_any_word_in_name(words))
+  SHARDSIM_ALIAS(bool has_repeats() const, has_repeated_values())
 };
 
 /// The layout of a table, as detected from its first rows.
@@ -75,9 +75,8 @@ struct TablePreview {
   /// The names of the columns for a message: "time, customer".
   std::string column_names_text() const;
 
-  // Compatibility aliases.
-  std::size_t named(std::string_view any_of) const { return find_column_named_any_of(any_of); }
-  std::string names_text() const { return column_names_text(); }
+  SHARDSIM_ALIAS(std::size_t named(std::string_view any_of) const, find_column_named_any_of(any_of))
+  SHARDSIM_ALIAS(std::string names_text() const, column_names_text())
 };
 
 /// Detects a table's layout from its first rows. It picks the separator that gives most rows the
@@ -89,10 +88,9 @@ inline bool is_comment_start(std::string_view field) {
   return field.starts_with('%') || field == "#" || field.starts_with("# ");
 }
 
-// Compatibility aliases.
-using ColumnLook = ColumnPreview;
-using TableLook = TablePreview;
-inline constexpr auto& look_at_table = preview_table;
-inline bool begins_comment(std::string_view field) { return is_comment_start(field); }
+using ColumnLook SHARDSIM_ALIAS_OF(ColumnPreview);
+using TableLook SHARDSIM_ALIAS_OF(TablePreview);
+inline constexpr auto& look_at_table SHARDSIM_ALIAS_OF(preview_table);
+SHARDSIM_ALIAS(inline bool begins_comment(std::string_view field), is_comment_start(field))
 
 }  // namespace shardsim

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/records/record_reader.h"
 
 namespace shardsim {
@@ -75,17 +76,16 @@ class TableReader {
   /// The detected format, for display: "UTF-16, semicolons, header on line 3".
   std::string describe_layout() const;
 
-  // Compatibility aliases.
-  std::size_t place(std::size_t wanted) const { return file_column_of(wanted); }
-  bool ask_column(std::size_t index, const std::function<bool(std::string_view)>& visit) const {
-    return scan_column(index, visit);
-  }
-  std::size_t column_index(std::size_t wanted) const { return file_column_of(wanted); }
-  std::string layout() const { return describe_layout(); }
-  std::uint64_t line() const { return line_number(); }
-  const std::string& problem() const { return last_row_error(); }
-  const std::vector<std::string>& columns() const { return column_names(); }
-  const TextReader& text() const { return text_reader(); }
+  SHARDSIM_ALIAS(std::size_t place(std::size_t wanted) const, file_column_of(wanted))
+  SHARDSIM_ALIAS(bool ask_column(std::size_t index,
+                                 const std::function<bool(std::string_view)>& visit) const,
+                 scan_column(index, visit))
+  SHARDSIM_ALIAS(std::size_t column_index(std::size_t wanted) const, file_column_of(wanted))
+  SHARDSIM_ALIAS(std::string layout() const, describe_layout())
+  SHARDSIM_ALIAS(std::uint64_t line() const, line_number())
+  SHARDSIM_ALIAS(const std::string& problem() const, last_row_error())
+  SHARDSIM_ALIAS(const std::vector<std::string>& columns() const, column_names())
+  SHARDSIM_ALIAS(const TextReader& text() const, text_reader())
 
  private:
   void find_header_row();
@@ -120,7 +120,6 @@ class TableReader {
 std::size_t find_column_index(std::span<const std::string> names, std::string_view column,
                               const std::string& error_location);
 
-// Compatibility aliases.
-inline constexpr auto& place_of_column = find_column_index;
+inline constexpr auto& place_of_column SHARDSIM_ALIAS_OF(find_column_index);
 
 }  // namespace shardsim

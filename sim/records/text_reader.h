@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/records/input_file.h"
 #include "sim/records/json_table.h"
 
@@ -32,9 +33,8 @@ class TextReader {
   bool has_synthetic_header() const { return json_ != nullptr; }
   const InputFile& input_file() const { return bytes_; }
 
-  // Compatibility aliases.
-  bool adds_header() const { return has_synthetic_header(); }
-  const InputFile& bytes() const { return input_file(); }
+  SHARDSIM_ALIAS(bool adds_header() const, has_synthetic_header())
+  SHARDSIM_ALIAS(const InputFile& bytes() const, input_file())
 
  private:
   void start_decoding_file();
@@ -61,7 +61,6 @@ class TextReader {
 /// Converts UTF-16 or UTF-32 text to UTF-8, and strips any byte-order mark.
 std::string convert_to_utf8(std::string text);
 
-// Compatibility aliases.
-inline std::string as_utf8(std::string text) { return convert_to_utf8(std::move(text)); }
+SHARDSIM_ALIAS(inline std::string as_utf8(std::string text), convert_to_utf8(std::move(text)))
 
 }  // namespace shardsim

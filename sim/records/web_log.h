@@ -6,6 +6,8 @@
 #include <span>
 #include <string_view>
 
+#include "sim/engine/alias.h"
+
 namespace shardsim::workloads {
 
 /// The columns of a web server's log in the common log format of Apache and NCSA, or in a format
@@ -24,12 +26,9 @@ bool split_web_log_line(std::string_view line, std::span<std::string_view> field
 /// not a time or is before 1970.
 std::optional<std::int64_t> parse_web_log_time_ns(std::string_view text);
 
-// Compatibility aliases.
-inline std::optional<std::int64_t> web_log_time(std::string_view text) {
-  return parse_web_log_time_ns(text);
-}
-inline bool split_web_log(std::string_view line, std::span<std::string_view> fields) {
-  return split_web_log_line(line, fields);
-}
+SHARDSIM_ALIAS(inline std::optional<std::int64_t> web_log_time(std::string_view text),
+               parse_web_log_time_ns(text))
+SHARDSIM_ALIAS(inline bool split_web_log(std::string_view line, std::span<std::string_view> fields),
+               split_web_log_line(line, fields))
 
 }  // namespace shardsim::workloads

@@ -55,7 +55,9 @@ struct LoadCheckInput {
     return sum * per_shard / e.cluster.nodes;
   }
   double replica_count_of_hottest_key() const {
-    return std::min<double>(e.system_properties().replicas * e.system_part<RunEstimates>().hot_key_spread(hottest_key_share()), e.cluster.nodes);
+    return std::min<double>(e.system_properties().replicas *
+                                e.system_part<RunEstimates>().hot_key_spread(hottest_key_share()),
+                            e.cluster.nodes);
   }
 };
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sim/cluster/workload.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/error.h"
 #include "sim/engine/units.h"
 
@@ -32,11 +33,9 @@ class LoadCurve {
   /// The request rate of every time bin, in time order.
   std::vector<RatePeriod> rate_periods() const;
 
-  // Compatibility aliases.
-  std::optional<Overload> next_above(double per_s, Time t) const {
-    return next_period_above_rate(per_s, t);
-  }
-  std::vector<RatePeriod> periods() const { return rate_periods(); }
+  SHARDSIM_ALIAS(std::optional<Overload> next_above(double per_s, Time t) const,
+                 next_period_above_rate(per_s, t))
+  SHARDSIM_ALIAS(std::vector<RatePeriod> periods() const, rate_periods())
 
  private:
   std::size_t bin_index_at(Time t) const;
@@ -89,11 +88,10 @@ struct SaturatingPeak {
 SaturatingPeak worst_saturating_peak(const Scenario& scenario, const std::vector<RatePeriod>& rates,
                                      double max_throughput);
 
-// Compatibility aliases.
-using ForeseenOverload = PredictedOverload;
-inline constexpr auto& foreseen_overload = predict_overload;
-inline Problem overload_problem(const Overload& overload, const OverloadedCluster& cluster) {
-  return overload_exceeds_budget_error(overload, cluster);
-}
+using ForeseenOverload SHARDSIM_ALIAS_OF(PredictedOverload);
+inline constexpr auto& foreseen_overload SHARDSIM_ALIAS_OF(predict_overload);
+SHARDSIM_ALIAS(inline Problem overload_problem(const Overload& overload,
+                                               const OverloadedCluster& cluster),
+               overload_exceeds_budget_error(overload, cluster))
 
 }  // namespace shardsim

@@ -4,6 +4,8 @@
 #include <optional>
 #include <string>
 
+#include "sim/engine/alias.h"
+
 namespace shardsim {
 
 /// Limits the process to the memory that the machine, or the process's control group, has left. An
@@ -22,8 +24,7 @@ double memory_used_bytes();
 /// CPU time that this thread has used, in seconds.
 double cpu_seconds();
 
-// Compatibility aliases.
-inline std::optional<double> memory_left() { return memory_left_bytes(); }
-inline double memory_used() { return memory_used_bytes(); }
+SHARDSIM_ALIAS(inline std::optional<double> memory_left(), memory_left_bytes())
+SHARDSIM_ALIAS(inline double memory_used(), memory_used_bytes())
 
 }  // namespace shardsim

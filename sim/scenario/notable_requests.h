@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/engine/random.h"
 #include "sim/scenario/run_observer.h"
 
@@ -21,8 +22,7 @@ struct EndedRequest {
   std::string key{};  ///< name of the requested key; set only at the end of the run
   Duration latency() const { return end - request.intended_start; }
 
-  // Compatibility aliases.
-  Duration took() const { return latency(); }
+  SHARDSIM_ALIAS(Duration took() const, latency())
 };
 
 /// Selects the requests of a run that are worth tracing: the slowest successful ones and a uniform
@@ -47,9 +47,8 @@ class NotableRequests final : public RunObserver {
   /// also among the slowest are removed.
   std::span<const EndedRequest> random_sample() const { return drawn_; }
 
-  // Compatibility aliases.
-  std::span<const EndedRequest> drawn() const { return random_sample(); }
-  std::span<const EndedRequest> slowest() const { return slowest_requests(); }
+  SHARDSIM_ALIAS(std::span<const EndedRequest> drawn() const, random_sample())
+  SHARDSIM_ALIAS(std::span<const EndedRequest> slowest() const, slowest_requests())
 
  private:
   Count limits_;

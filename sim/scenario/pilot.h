@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 #include "sim/scenario/overload_predictor.h"
 
@@ -52,11 +53,10 @@ struct Pilot {
   double mean_utilization() const { return rate * servers.mean_busy_ns_per_request() * 1e-9; }
   double max_utilization() const { return rate / max_throughput(); }
 
-  // Compatibility aliases.
-  static constexpr auto kMostly = kMaxTimeoutShare;
-  double carried_per_s() const { return max_throughput(); }
-  double mean_busy() const { return mean_utilization(); }
-  double most_busy() const { return max_utilization(); }
+  static constexpr auto kMostly SHARDSIM_ALIAS_OF(kMaxTimeoutShare);
+  SHARDSIM_ALIAS(double carried_per_s() const, max_throughput())
+  SHARDSIM_ALIAS(double mean_busy() const, mean_utilization())
+  SHARDSIM_ALIAS(double most_busy() const, max_utilization())
 };
 
 /// Runs a pilot on the first requests of `workload`, which it consumes. It stops when the max
@@ -76,7 +76,6 @@ Pilot run_pilot(const Scenario& scenario, Workload& workload, PilotGoal goal);
 /// operation without finished requests.
 std::vector<double> unloaded_mean_latencies_s(const Scenario& scenario);
 
-// Compatibility aliases.
-inline constexpr auto& times_without_waiting = unloaded_mean_latencies_s;
+inline constexpr auto& times_without_waiting SHARDSIM_ALIAS_OF(unloaded_mean_latencies_s);
 
 }  // namespace shardsim

@@ -212,8 +212,7 @@ void add_system_warnings(const PlausibilityInput& input, std::vector<Problem>& p
                           std::ranges::any_of(input.e.events, [](const EventConfig& c) {
                             return c.add_nodes || !c.remove.empty();
                           });
-  for (Problem& w :
-       input.e.system_model().warnings(input.workload, input.e.duration, data_moves)) {
+  for (Problem& w : input.e.system_model().warnings(input.workload, input.e.duration, data_moves)) {
     problems.push_back(std::move(w));
   }
   if (const ListedTopology* listed = input.e.system_part<InputFiles>().listed_topology()) {

@@ -7,6 +7,7 @@
 #include "sim/cluster/placement.h"
 #include "sim/cluster/system_kind.h"
 #include "sim/cluster/workload.h"
+#include "sim/engine/alias.h"
 #include "sim/metrics/metric_names.h"
 #include "sim/records/file_profile.h"
 #include "sim/scenario/study.h"
@@ -55,9 +56,7 @@ std::vector<MetricName> metric_names(const Registries& registries);
 /// The JSON Schema of a result's metrics, as text.
 std::string metrics_schema(const Registries& registries);
 
-// Compatibility aliases.
-inline std::vector<MetricName> own_metric_names(const SystemKind& system) {
-  return system_specific_metric_names(system);
-}
+SHARDSIM_ALIAS(inline std::vector<MetricName> own_metric_names(const SystemKind& system),
+               system_specific_metric_names(system))
 
 }  // namespace shardsim

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/cluster/span.h"
+#include "sim/engine/alias.h"
 #include "sim/scenario/notable_requests.h"
 #include "sim/scenario/run.h"
 
@@ -64,8 +65,7 @@ struct LatencySegment {
 /// without a span: a lost message, an election, or a wait for another request's reply.
 std::vector<LatencySegment> latency_segments(const TracedRequest& request);
 
-// Compatibility aliases.
-using Stretch = LatencySegment;
-inline constexpr auto& stretches_of = latency_segments;
+using Stretch SHARDSIM_ALIAS_OF(LatencySegment);
+inline constexpr auto& stretches_of SHARDSIM_ALIAS_OF(latency_segments);
 
 }  // namespace shardsim

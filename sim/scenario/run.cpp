@@ -360,7 +360,8 @@ std::unique_ptr<Workload> build_scenario_workload(const Scenario& scenario) {
       .zones = scenario.cluster.topology.regions * scenario.cluster.topology.zones,
       .hash_of_name = scenario.system_properties().placement->hash_of_name,
       .columns = scenario.system_part<WorkloadMapping>().column_names()};
-  return scenario.system_part<WorkloadMapping>().map_workload(scenario.workload().build(input), input);
+  return scenario.system_part<WorkloadMapping>().map_workload(scenario.workload().build(input),
+                                                              input);
 }
 
 std::vector<NodeProgress> RunProgress::progress_per_node() const {
@@ -404,8 +405,8 @@ std::vector<double> predicted_load_imbalances(Scenario& scenario, std::uint32_t 
   for (std::uint32_t r = 0; r < replications; ++r) {
     scenario.seed = replication_seed(seed, r);
     const std::unique_ptr<Workload> workload = build_scenario_workload(scenario);
-    skews.push_back(
-        scenario.system_part<RunEstimates>().predicted_imbalance(scenario.cluster, *workload, scenario.seed));
+    skews.push_back(scenario.system_part<RunEstimates>().predicted_imbalance(
+        scenario.cluster, *workload, scenario.seed));
     if (!std::isfinite(skews.back())) break;
   }
   scenario.seed = seed;

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "sim/cluster/system_kind.h"
+#include "sim/engine/alias.h"
 #include "sim/scenario/load_curve.h"
 #include "sim/scenario/pilot.h"
 #include "sim/scenario/sample_plan.h"
@@ -44,13 +45,11 @@ double run_overhead_s(Scenario scenario, const RunOptions& options);
 /// estimated use. If that use is small, it blames the backlog of waiting requests instead.
 std::string out_of_memory_message(const Scenario& scenario, const Workload& workload);
 
-// Compatibility aliases.
-inline constexpr auto& whole_run = full_run_cost;
-inline constexpr auto& empty_run_s = run_overhead_s;
-inline constexpr auto& out_of_memory = out_of_memory_message;
-inline RunEstimate estimate(const Scenario& scenario) { return estimate_run_cost(scenario); }
-inline RunEstimate estimate(const Scenario& scenario, Workload& workload) {
-  return estimate_run_cost(scenario, workload);
-}
+inline constexpr auto& whole_run SHARDSIM_ALIAS_OF(full_run_cost);
+inline constexpr auto& empty_run_s SHARDSIM_ALIAS_OF(run_overhead_s);
+inline constexpr auto& out_of_memory SHARDSIM_ALIAS_OF(out_of_memory_message);
+SHARDSIM_ALIAS(inline RunEstimate estimate(const Scenario& scenario), estimate_run_cost(scenario))
+SHARDSIM_ALIAS(inline RunEstimate estimate(const Scenario& scenario, Workload& workload),
+               estimate_run_cost(scenario, workload))
 
 }  // namespace shardsim

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -38,8 +39,7 @@ struct SamplePlan {
   /// the default budget the run just takes longer.
   bool may_fail{};
 
-  // Compatibility aliases.
-  static constexpr auto kLongestLead = kMaxLead;
+  static constexpr auto kLongestLead SHARDSIM_ALIAS_OF(kMaxLead);
 };
 
 /// The events and requests of a run without sampling.
@@ -86,17 +86,16 @@ SamplePlan plan_samples(const Scenario& scenario, const Workload& workload,
 std::size_t sample_count_for_rerun(const SamplePlan& plan, double max_relative_error,
                                    double budget_in_passes);
 
-// Compatibility aliases.
-using WholeRun = FullRunCost;
-inline constexpr auto& part_in_detail = simulated_fraction_of_full_run;
-inline constexpr auto kFewestSamples = kMinPlannedSamples;
-inline constexpr auto kUsualSamples = kFirstPassSamples;
-inline std::size_t samples_needed(const SamplePlan& plan, double error, double affordable) {
-  return sample_count_for_rerun(plan, error, affordable);
-}
-inline double events_in_samples(const Workload& workload, const FullRunCost& full_cost,
-                                const SamplePlan& plan) {
-  return estimated_events_in_samples(workload, full_cost, plan);
-}
+using WholeRun SHARDSIM_ALIAS_OF(FullRunCost);
+inline constexpr auto& part_in_detail SHARDSIM_ALIAS_OF(simulated_fraction_of_full_run);
+inline constexpr auto kFewestSamples SHARDSIM_ALIAS_OF(kMinPlannedSamples);
+inline constexpr auto kUsualSamples SHARDSIM_ALIAS_OF(kFirstPassSamples);
+SHARDSIM_ALIAS(inline std::size_t samples_needed(const SamplePlan& plan, double error,
+                                                 double affordable),
+               sample_count_for_rerun(plan, error, affordable))
+SHARDSIM_ALIAS(inline double events_in_samples(const Workload& workload,
+                                               const FullRunCost& full_cost,
+                                               const SamplePlan& plan),
+               estimated_events_in_samples(workload, full_cost, plan))
 
 }  // namespace shardsim

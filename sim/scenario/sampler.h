@@ -7,6 +7,7 @@
 
 #include "sim/cluster/counters.h"
 #include "sim/cluster/incidents.h"
+#include "sim/engine/alias.h"
 #include "sim/engine/process.h"
 #include "sim/metrics/samples.h"
 #include "sim/scenario/overload_predictor.h"
@@ -70,12 +71,11 @@ class Sampler {
   /// The sampling errors per metric and the sample size, as JSON.
   std::string sampling_errors_json() const;
 
-  // Compatibility aliases.
-  double worst_error() const { return max_relative_error(); }
-  std::string json() const { return sampling_errors_json(); }
-  void measurement_begins() { begin_measurement(); }
-  void report() { report_weighted_totals(); }
-  void end() { end_last_sample(); }
+  SHARDSIM_ALIAS(double worst_error() const, max_relative_error())
+  SHARDSIM_ALIAS(std::string json() const, sampling_errors_json())
+  SHARDSIM_ALIAS(void measurement_begins(), begin_measurement())
+  SHARDSIM_ALIAS(void report(), report_weighted_totals())
+  SHARDSIM_ALIAS(void end(), end_last_sample())
 
  private:
   enum class State : std::uint8_t { resting, leading, sampling, draining };

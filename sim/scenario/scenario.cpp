@@ -135,7 +135,8 @@ void Scenario::set_base_folder(const std::string& folder) {
 }
 
 std::string Scenario::content_hash() const {
-  return is_study() ? study_->content_hash() : workload_->content_hash() + system_part<InputFiles>().content_hash();
+  return is_study() ? study_->content_hash()
+                    : workload_->content_hash() + system_part<InputFiles>().content_hash();
 }
 
 void Scenario::describe_product(Fields& f) {

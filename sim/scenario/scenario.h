@@ -12,6 +12,7 @@
 #include "sim/cluster/system_kind.h"
 #include "sim/config/fields.h"
 #include "sim/config/setting_roles.h"
+#include "sim/engine/alias.h"
 #include "sim/scenario/registries.h"
 
 namespace shardsim {
@@ -102,7 +103,8 @@ class Scenario {
   /// The operations for which there are separate metrics. A study has none.
   std::span<const Operation> operations() const {
     if (is_study()) return {};
-    const std::span<const Operation> configured = system_part<WorkloadMapping>().configured_operations();
+    const std::span<const Operation> configured =
+        system_part<WorkloadMapping>().configured_operations();
     return configured.empty() ? context_->operations : configured;
   }
   /// Sets the config's folder, against which relative paths are resolved.
@@ -110,15 +112,14 @@ class Scenario {
   /// Hash of the names and contents of the input files. It is part of the config's hash.
   std::string content_hash() const;
 
-  // Compatibility aliases.
-  static constexpr auto kUsualDetail = kDefaultMaxEvents;
-  double most_events() const { return simulation_event_budget(); }
-  bool steady() const { return has_static_cluster(); }
-  bool stationary() const { return has_static_cluster_and_placement(); }
-  std::vector<Problem> problems() const { return validation_errors(); }
-  std::vector<std::string> contradictions() const { return validation_error_messages(); }
-  const SystemFactory& store() const { return released_system_factory(); }
-  const SystemFactory& system_factory() const { return released_system_factory(); }
+  static constexpr auto kUsualDetail SHARDSIM_ALIAS_OF(kDefaultMaxEvents);
+  SHARDSIM_ALIAS(double most_events() const, simulation_event_budget())
+  SHARDSIM_ALIAS(bool steady() const, has_static_cluster())
+  SHARDSIM_ALIAS(bool stationary() const, has_static_cluster_and_placement())
+  SHARDSIM_ALIAS(std::vector<Problem> problems() const, validation_errors())
+  SHARDSIM_ALIAS(std::vector<std::string> contradictions() const, validation_error_messages())
+  SHARDSIM_ALIAS(const SystemFactory& store() const, released_system_factory())
+  SHARDSIM_ALIAS(const SystemFactory& system_factory() const, released_system_factory())
 
  private:
   bool is_study() const { return system_ == registries_->systems.size(); }

@@ -3,6 +3,7 @@
 #include <nlohmann/json_fwd.hpp>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/metrics/metric_names.h"
 
 namespace shardsim {
@@ -12,9 +13,7 @@ namespace shardsim {
 /// object are left out, and null becomes an empty cell.
 std::vector<CsvTable> metric_lists_to_csv_tables(const nlohmann::ordered_json& metrics);
 
-// Compatibility aliases.
-inline std::vector<CsvTable> tables_of_lists(const nlohmann::ordered_json& metrics) {
-  return metric_lists_to_csv_tables(metrics);
-}
+SHARDSIM_ALIAS(inline std::vector<CsvTable> tables_of_lists(const nlohmann::ordered_json& metrics),
+               metric_lists_to_csv_tables(metrics))
 
 }  // namespace shardsim

@@ -11,8 +11,8 @@
 #include <string>
 
 #include "sim/config/readable.h"
-#include "sim/records/whole_file.h"
 #include "sim/metrics/metric_path.h"
+#include "sim/records/whole_file.h"
 #include "sim/scenario/version.h"
 #include "sim/tools/output/terminal.h"
 #include "sim/tools/runs/result_file.h"

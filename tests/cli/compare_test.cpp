@@ -10,9 +10,9 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "sim/records/whole_file.h"
 #include "sim/engine/distribution.h"
 #include "sim/engine/random.h"
+#include "sim/records/whole_file.h"
 #include "sim/scenario/version.h"
 #include "sim/tools/compare/comparison.h"
 #include "sim/tools/output/metric_labels.h"

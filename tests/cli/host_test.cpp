@@ -13,8 +13,8 @@
 #include <fstream>
 #include <thread>
 
-#include "sim/records/whole_file.h"
 #include "sim/engine/threads.h"
+#include "sim/records/whole_file.h"
 #include "sim/scenario/machine.h"
 #include "sim/tools/config/program_files.h"
 #include "tests/cli/built_in.h"

@@ -14,8 +14,8 @@
 #include <regex>
 #include <sstream>
 
-#include "sim/records/whole_file.h"
 #include "sim/engine/random.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/output/data_table.h"
 #include "sim/tools/search/capacity.h"
 #include "sim/tools/stats/slo.h"

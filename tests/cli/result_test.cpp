@@ -14,8 +14,8 @@
 #include <optional>
 #include <sstream>
 
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
+#include "sim/records/whole_file.h"
 #include "sim/scenario/version.h"
 #include "sim/tools/runs/result_file.h"
 

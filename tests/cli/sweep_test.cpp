@@ -8,8 +8,8 @@
 #include <fstream>
 #include <sstream>
 
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/sweep/run_sweep.h"
 #include "tests/cli/built_in.h"

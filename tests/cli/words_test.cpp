@@ -12,9 +12,9 @@
 #include <sstream>
 #include <string>
 
-#include "sim/records/whole_file.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/metrics/metrics_json.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/help/glossary.h"
 #include "sim/tools/help/settings.h"
 #include "sim/tools/runs/metric_values.h"

@@ -1,4 +1,5 @@
-// Goal: the ranking knows of every setting whether it is a design, hardware, the workload or a fault.
+// Goal: the ranking knows of every setting whether it is a design, hardware, the workload or a
+// fault.
 #include "sim/config/setting_roles.h"
 
 #include <gtest/gtest.h>

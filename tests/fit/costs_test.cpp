@@ -12,9 +12,9 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/engine/random.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/fit/calibration_steps.h"
 #include "tests/cli/built_in.h"
 

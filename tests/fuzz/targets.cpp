@@ -12,6 +12,7 @@
 #include "models/shard_lists/shard_list.h"
 #include "models/video/video_list.h"
 #include "sim/cluster/failure_domains.h"
+#include "sim/config/config_writer.h"
 #include "sim/config/json_value.h"
 #include "sim/config/metric_bound.h"
 #include "sim/config/quantities.h"
@@ -19,7 +20,6 @@
 #include "sim/plugins/plugin_set.h"
 #include "sim/records/edge_reader.h"
 #include "sim/records/key_reader.h"
-#include "sim/tools/measurements/measurements.h"
 #include "sim/records/number_column.h"
 #include "sim/records/text_reader.h"
 #include "sim/records/time_column.h"
@@ -28,6 +28,7 @@
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/shown_metric.h"
 #include "sim/tools/config/sweep_points.h"
+#include "sim/tools/measurements/measurements.h"
 #include "sim/tools/runs/result_file.h"
 #include "sim/tools/runs/stored_results.h"
 #include "sim/tools/sql/application.h"
@@ -35,7 +36,6 @@
 #include "sim/tools/stats/answer_template.h"
 #include "tests/support/built_in.h"
 #include "workloads/rate_profile.h"
-#include "sim/config/config_writer.h"
 
 namespace shardsim::fuzz {
 

@@ -15,8 +15,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/expectations.h"
 #include "sim/tools/output/metric_text.h"

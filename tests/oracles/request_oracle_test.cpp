@@ -63,8 +63,9 @@ class OneNode final : public System {
     c.network.bandwidth = Bandwidth{0};
     const JsonValue store = parse_json(
         R"({ "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } })", "store");
-    EXPECT_TRUE(
-        read_fields(store, "store", [&](Fields& f) { model_->describe_store(f, c); }).errors.empty());
+    EXPECT_TRUE(read_fields(store, "store", [&](Fields& f) {
+                  model_->describe_store(f, c);
+                }).errors.empty());
     cluster_ = std::make_unique<Cluster>(simulation_, config_);
     store_ = model_->build({simulation_, *cluster_, workload_, 3});
   }

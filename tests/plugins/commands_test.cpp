@@ -11,8 +11,8 @@
 #include <nlohmann/json.hpp>
 #include <thread>
 
-#include "sim/records/whole_file.h"
 #include "sim/plugins/plugin_set.h"
+#include "sim/records/whole_file.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {

@@ -7,8 +7,8 @@
 #include <fstream>
 #include <string>
 
-#include "sim/records/whole_file.h"
 #include "sim/records/csv_text.h"
+#include "sim/records/whole_file.h"
 #include "tests/cli/built_in.h"
 #include "tests/records/forms.h"
 

@@ -15,15 +15,15 @@
 #include <tuple>
 #include <vector>
 
-#include "sim/records/whole_file.h"
+#include "sim/config/renamed.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/metrics/renamed_metrics.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/help/settings.h"
 #include "sim/tools/runs/result_file.h"
 #include "tests/cli/built_in.h"
-#include "sim/config/renamed.h"
 
 namespace shardsim {
 namespace {

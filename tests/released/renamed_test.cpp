@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/metrics/renamed_metrics.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
 #include "tests/cli/built_in.h"
 

@@ -43,8 +43,8 @@ class ForwardingFactory final : public SystemFactory {
 class ReleasedSystemFactory : public testing::Test {
  protected:
   ReleasedSystemFactory() {
-    kind_.make = [](std::span<const PlacementStrategy* const> placements)
-        -> std::unique_ptr<SystemFactory> {
+    kind_.make =
+        [](std::span<const PlacementStrategy* const> placements) -> std::unique_ptr<SystemFactory> {
       return std::make_unique<ForwardingFactory>(placements);
     };
     forwarding_.systems = {&kind_};

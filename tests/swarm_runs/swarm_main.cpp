@@ -12,8 +12,8 @@
 #include <thread>
 #include <vector>
 
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
+#include "sim/records/whole_file.h"
 #include "tests/support/built_in.h"
 #include "tests/swarm_runs/checked_run.h"
 #include "tests/swarm_runs/commands.h"

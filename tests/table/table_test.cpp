@@ -83,7 +83,7 @@ std::string warnings_of(const char* base, const std::string& patch) {
   const Scenario scenario = patched_config(base, patch).scenario(0);
   std::string all;
   for (const Problem& p : scenario.system_model().warnings(*build_scenario_workload(scenario),
-                                                             scenario.duration, false)) {
+                                                           scenario.duration, false)) {
     all += p.text();
   }
   return all;
@@ -299,8 +299,8 @@ TEST(TableReplay, LoggedRequestsMapToSameRowByIdAndToSamePartitionByShardKey) {
                                              {2, {"beta", "18"}},
                                              {1, {"beta", ""}},
                                              {0, {"acme", "3"}}};
-  const auto workload =
-      scenario.system_part<WorkloadMapping>().map_workload(std::make_unique<LoggedCells>(input, lines), input);
+  const auto workload = scenario.system_part<WorkloadMapping>().map_workload(
+      std::make_unique<LoggedCells>(input, lines), input);
   std::vector<Request> r(lines.size());
   for (Request& request : r) workload->next(request);
   EXPECT_EQ(r[1].key, r[0].key) << "the id finds the inserted row";

@@ -402,7 +402,7 @@ FileProfile::Times arrival_statistics(const FileCounts& counts, bool weighted) {
                        .first_ns = rate.first_ns(),
                        .last_ns = rate.last_ns(),
                        .parts = rate.time_intervals(),
-                       .busiest = rate.busiest(),
+                       .busiest = rate.busiest_interval(),
                        .steps = rate.rate_steps()};
   const std::vector<RateProfile::Dispersion> all = rate.dispersion_index_by_window_width();
   if (all.empty() || weighted) return t;

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/records/file_profile.h"
 #include "workloads/trace_config.h"
 
@@ -26,10 +27,8 @@ struct FileLayout {
 /// not name. Throws UsageError if a column is missing or the kind is ambiguous.
 FileLayout detect_file_layout(const ProfileRequest& request);
 
-// Compatibility aliases.
-inline FileLayout find_layout(const ProfileRequest& question) {
-  return detect_file_layout(question);
-}
+SHARDSIM_ALIAS(inline FileLayout find_layout(const ProfileRequest& question),
+               detect_file_layout(question))
 
 }  // namespace shardsim::workloads
 
@@ -38,9 +37,7 @@ namespace shardsim {
 /// Scans a file in constant memory and returns its statistics; see Registries::look_at_file.
 FileProfile profile_data_file(const ProfileRequest& request);
 
-// Compatibility aliases.
-inline FileProfile look_at_file(const ProfileRequest& question) {
-  return profile_data_file(question);
-}
+SHARDSIM_ALIAS(inline FileProfile look_at_file(const ProfileRequest& question),
+               profile_data_file(question))
 
 }  // namespace shardsim

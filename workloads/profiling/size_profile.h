@@ -3,6 +3,7 @@
 #include <array>
 #include <cstdint>
 
+#include "sim/engine/alias.h"
 #include "sim/engine/distribution.h"
 
 namespace shardsim::workloads {
@@ -18,9 +19,8 @@ class SizeProfile {
   /// The sizes as a mixture of at most about 20 uniform distributions, with the same mean.
   Sizes size_distribution() const;
 
-  // Compatibility aliases.
-  Sizes measured() const { return size_distribution(); }
-  std::uint64_t rows() const { return counted_row_count(); }
+  SHARDSIM_ALIAS(Sizes measured() const, size_distribution())
+  SHARDSIM_ALIAS(std::uint64_t rows() const, counted_row_count())
 
  private:
   /// A histogram bucket; its sizes differ by less than a ninth.

@@ -6,8 +6,8 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/cli/run_config.h"
 #include "sim/tools/compare/compare_measured.h"

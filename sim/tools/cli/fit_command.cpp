@@ -7,8 +7,8 @@
 #include <ostream>
 
 #include "sim/config/quantities.h"
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/fit/fit_costs.h"
 #include "sim/tools/fit/fit_product.h"

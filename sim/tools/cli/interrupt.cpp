@@ -10,8 +10,8 @@
 #include <system_error>
 #include <thread>
 
-#include "sim/records/whole_file.h"
 #include "sim/plugins/plugin_process.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/sweep/shared_sweep.h"
 
 namespace shardsim {

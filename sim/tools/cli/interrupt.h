@@ -1,5 +1,7 @@
 #pragma once
 
+#include "sim/engine/alias.h"
+
 namespace shardsim {
 
 /// Makes Ctrl-C and SIGTERM end the process at once, with exit status 130 or 143, after a message
@@ -23,12 +25,10 @@ class GracefulInterrupt {
   /// The exit status for the signal, 130 or 143; 0 if there was none.
   int status() const;
 
-  // Compatibility aliases.
-  bool asked() const { return was_signal_received(); }
+  SHARDSIM_ALIAS(bool asked() const, was_signal_received())
 };
 
-// Compatibility aliases.
-using EndsByItself = GracefulInterrupt;
-inline constexpr auto& end_on_interrupt = exit_on_interrupt;
+using EndsByItself SHARDSIM_ALIAS_OF(GracefulInterrupt);
+inline constexpr auto& end_on_interrupt SHARDSIM_ALIAS_OF(exit_on_interrupt);
 
 }  // namespace shardsim

@@ -13,9 +13,9 @@
 #include <ostream>
 
 #include "sim/config/nearest.h"
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/plugins/plugin_set.h"
+#include "sim/records/whole_file.h"
 #include "sim/scenario/machine.h"
 #include "sim/scenario/version.h"
 #include "sim/tools/cli/commit.h"

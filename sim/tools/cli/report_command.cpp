@@ -3,8 +3,8 @@
 #include <CLI/CLI.hpp>
 #include <filesystem>
 
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/report/report_data.h"
 #include "sim/tools/report/report_page.h"

@@ -11,9 +11,9 @@
 
 #include "sim/config/json_text.h"
 #include "sim/config/readable.h"
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/plugins/plugin_names.h"
+#include "sim/records/whole_file.h"
 #include "sim/scenario/version.h"
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/diagnosis/trace_file.h"

@@ -7,9 +7,9 @@
 #include <ostream>
 
 #include "sim/config/quantities.h"
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/plugins/plugin_names.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/cli/interrupt.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/find_configs.h"

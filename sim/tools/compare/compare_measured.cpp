@@ -98,7 +98,7 @@ class MeasurementMatcher {
   /// multi_get or multi_put if the measured requests had several records.
   std::optional<std::string> matching_operation_json_pointer(const MeasuredSpan& span) const {
     if (span.operation.empty()) return kAllRequests;
-    const std::string single = writes_by_name(span.operation, false) ? "put" : "get";
+    const std::string single = is_write_operation(span.operation, false) ? "put" : "get";
     const bool multi = span.reads.records + span.writes.records > 1.5 * span.requests();
     for (const std::string& name : {span.operation, multi ? "multi_" + single : single, single}) {
       if (runs_[0].json("/metrics/ops").contains(name))

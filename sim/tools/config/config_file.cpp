@@ -6,11 +6,11 @@
 #include <cctype>
 
 #include "sim/config/renamed.h"
-#include "sim/records/whole_file.h"
 #include "sim/engine/check.h"
 #include "sim/engine/error.h"
 #include "sim/records/record_reader.h"
 #include "sim/records/text_reader.h"
+#include "sim/records/whole_file.h"
 #include "sim/scenario/product_defaults.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_reader.h"

@@ -9,6 +9,7 @@
 
 #include "sim/config/json_value.h"
 #include "sim/config/reader.h"
+#include "sim/engine/alias.h"
 #include "sim/scenario/scenario.h"
 #include "sim/tools/config/expectations.h"
 #include "sim/tools/config/sweep_points.h"
@@ -102,14 +103,12 @@ struct ConfigFile {
   /// be rerun after both folders have moved together.
   std::string folder_from(const std::filesystem::path& base_of_relative_path) const;
 
-  // Compatibility aliases.
-  Scenario experiment(std::size_t point) const { return scenario(point); }
-  std::shared_ptr<const Scenario> known_experiment(std::size_t point) const {
-    return known_scenario(point);
-  }
-  std::vector<std::string> named_metrics() const;
-  RankingCriteria demands() const { return ranking_criteria(); }
-  bool recommends() const { return is_seed_count_set_by_ranking(); }
+  SHARDSIM_ALIAS(Scenario experiment(std::size_t point) const, scenario(point))
+  SHARDSIM_ALIAS(std::shared_ptr<const Scenario> known_experiment(std::size_t point) const,
+                 known_scenario(point))
+  SHARDSIM_OLD_NAME("requested_metrics()") std::vector<std::string> named_metrics() const;
+  SHARDSIM_ALIAS(RankingCriteria demands() const, ranking_criteria())
+  SHARDSIM_ALIAS(bool recommends() const, is_seed_count_set_by_ranking())
 };
 
 /// Reads a config or a result file. Throws UsageError with all distinct errors.
@@ -144,8 +143,7 @@ void set_default_config_name(const std::string& file, JsonValue& config);
 /// config omits the setting, of the nearest enclosing section.
 Problem with_source_location(Problem problem, const JsonValue& config, const std::string& file);
 
-// Compatibility aliases.
-inline constexpr auto& located = with_source_location;
-inline constexpr auto& give_default_name = set_default_config_name;
+inline constexpr auto& located SHARDSIM_ALIAS_OF(with_source_location);
+inline constexpr auto& give_default_name SHARDSIM_ALIAS_OF(set_default_config_name);
 
 }  // namespace shardsim

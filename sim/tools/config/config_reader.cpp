@@ -374,7 +374,7 @@ class ConfigReader {
     errors_.list.insert(errors_.list.end(), report.errors.begin(), report.errors.end());
     for (const Problem& p : report.without_effect) unused_[p.setting].push_back(p);
     if (report.errors.empty()) {
-      for (Problem& p : scenario.problems()) {
+      for (Problem& p : scenario.validation_errors()) {
         errors_.list.push_back(with_source_location(std::move(p), config, config_.file));
       }
       apply_input_file_defaults(config, scenario, config_, trace_lengths_);

@@ -10,8 +10,8 @@
 
 #include "sim/config/json_value.h"
 #include "sim/config/nearest.h"
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/output/terminal.h"
 
 namespace shardsim {

@@ -8,6 +8,7 @@
 #include "sim/config/explain.h"
 #include "sim/config/json_value.h"
 #include "sim/config/setting_hints.h"
+#include "sim/engine/alias.h"
 #include "sim/scenario/registries.h"
 #include "sim/scenario/scenario.h"
 
@@ -33,8 +34,7 @@ class KnownSettings {
   /// so that sibling settings keep their values. Throws UsageError if the path crosses a scalar.
   void set(JsonValue& config, const std::string& pointer, const JsonValue& value) const;
 
-  // Compatibility aliases.
-  const SettingHints& signposts() const { return hints_; }
+  SHARDSIM_ALIAS(const SettingHints& signposts() const, hints_)
 
  private:
   void insert_default_operation_mix(JsonValue& config, std::string_view setting_pointer) const;
@@ -56,9 +56,8 @@ class KnownMetrics {
   /// Like validate(), but accepts metrics of operations that the workload lacks.
   std::string validate_name(const std::string& metric) const;
 
-  // Compatibility aliases.
-  std::string objection(const std::string& metric) const { return validate(metric); }
-  std::string unknown(const std::string& metric) const { return validate_name(metric); }
+  SHARDSIM_ALIAS(std::string objection(const std::string& metric) const, validate(metric))
+  SHARDSIM_ALIAS(std::string unknown(const std::string& metric) const, validate_name(metric))
 
  private:
   std::vector<std::string> metrics_;  ///< the JSON pointers of the metrics
@@ -71,7 +70,6 @@ class KnownMetrics {
   std::set<std::string> requested_;
 };
 
-// Compatibility aliases.
-using NamedMetrics = KnownMetrics;
+using NamedMetrics SHARDSIM_ALIAS_OF(KnownMetrics);
 
 }  // namespace shardsim

@@ -11,8 +11,8 @@
 #include <mach-o/dyld.h>
 #endif
 
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
+#include "sim/records/whole_file.h"
 
 namespace shardsim {
 

@@ -246,7 +246,8 @@ void apply_input_file_defaults(JsonValue& point_config, Scenario& scenario,
   try {
     if (value_at(point_config, "/workload/trace") == nullptr) {
       if (value_at(point_config, kKeyCountSetting) != nullptr) return;
-      const std::optional<std::uint64_t> keys = scenario.system_part<InputFiles>().listed_key_count();
+      const std::optional<std::uint64_t> keys =
+          scenario.system_part<InputFiles>().listed_key_count();
       if (!keys) return;
       set_value(changed, kKeyCountSetting, JsonValue::of_number(fmt::format("{}", *keys)));
     } else {
@@ -263,7 +264,7 @@ void apply_input_file_defaults(JsonValue& point_config, Scenario& scenario,
     }
     // The usual default stays if the point would become invalid, as with events beyond the trace.
     ReadScenario read = read_scenario(changed, config.file, config.folder, *config.registries);
-    if (!read.report.errors.empty() || !read.scenario.problems().empty()) return;
+    if (!read.report.errors.empty() || !read.scenario.validation_errors().empty()) return;
     point_config = std::move(changed);
     scenario = std::move(read.scenario);
   } catch (const UsageError&) {  // an unreadable file

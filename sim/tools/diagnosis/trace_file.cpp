@@ -8,8 +8,8 @@
 
 #include "sim/config/json_text.h"
 #include "sim/config/readable.h"
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/output/progress.h"
 
 namespace shardsim {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/tools/measurements/measurements.h"
 #include "sim/scenario/registries.h"
+#include "sim/tools/measurements/measurements.h"
 
 // Calibration turns measurements of a real database into the parameters of one simulated node: mean
 // service times by regression on CPU time, then their variability, pauses, the write-ahead log and

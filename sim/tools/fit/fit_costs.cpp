@@ -7,12 +7,12 @@
 #include <filesystem>
 
 #include "sim/cluster/cluster_config.h"
+#include "sim/config/config_writer.h"
 #include "sim/config/readable.h"
 #include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/runner.h"
-#include "sim/config/config_writer.h"
 
 namespace shardsim {
 
@@ -31,9 +31,9 @@ JsonValue calibrated_service_times(const CalibratedCosts& costs) {
   for (const bool reads : {true, false}) {
     const std::string request = reads ? "get" : "put";
     const auto add = [&](const std::string& setting, const CostEstimate& cost) {
-      service.emplace_back(
-          setting, with_comment(cost_setting(cost.us), cost.known ? confidence_interval_comment(cost)
-                                                                  : "included in " + request));
+      service.emplace_back(setting, with_comment(cost_setting(cost.us),
+                                                 cost.known ? confidence_interval_comment(cost)
+                                                            : "included in " + request));
     };
     // Unmeasured reads get the service times of writes and vice versa, not database defaults.
     const bool measured = (reads ? costs.reads : costs.writes).request.known;
@@ -41,12 +41,11 @@ JsonValue calibrated_service_times(const CalibratedCosts& costs) {
     const JsonValue mean = cost_setting(work.request.us);
     const JsonValue gamma =
         json_object({{"mean", mean}, {"cv", json_number(round_significant(work.cv, 3))}});
-    service.emplace_back(request,
-                         with_comment(work.has_cv ? json_object({{"gamma", gamma}})
-                                                  : json_object({{"exponential", mean}}),
-                                      measured ? confidence_interval_comment(work.request)
-                                      : reads  ? "as put: no reads were measured"
-                                               : "as get: no writes were measured"));
+    service.emplace_back(request, with_comment(work.has_cv ? json_object({{"gamma", gamma}})
+                                                           : json_object({{"exponential", mean}}),
+                                               measured ? confidence_interval_comment(work.request)
+                                               : reads  ? "as put: no reads were measured"
+                                                        : "as get: no writes were measured"));
     if (work.record.known || (reads ? costs.mix.multi_get : costs.mix.multi_put) > 0)
       add("multi_" + request, work.record);
     add(reads ? "read_kib" : "write_kib", work.kib);

@@ -5,9 +5,9 @@
 #include <string>
 
 #include "sim/engine/units.h"
-#include "sim/tools/measurements/measurements.h"
 #include "sim/scenario/registries.h"
 #include "sim/tools/fit/costs.h"
+#include "sim/tools/measurements/measurements.h"
 #include "sim/tools/output/document.h"
 
 namespace shardsim {

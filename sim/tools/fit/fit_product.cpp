@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <charconv>
 
+#include "sim/config/config_writer.h"
 #include "sim/config/nearest.h"
 #include "sim/engine/error.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/config/config_writer.h"
 
 namespace shardsim {
 
@@ -66,7 +66,8 @@ JsonValue FittedCluster::cluster_section() const {
 std::string FittedCluster::describe_omitted_keys(const FileProfile& facts) const {
   std::vector<std::string> omitted;
   for (const std::vector<std::string>& key : facts.shard_keys) {
-    if (!product_->keys.can_hash(key.size())) omitted.push_back(fmt::format("{}", fmt::join(key, " + ")));
+    if (!product_->keys.can_hash(key.size()))
+      omitted.push_back(fmt::format("{}", fmt::join(key, " + ")));
   }
   if (omitted.empty()) return "";
   return fmt::format("{}: {}", fmt::join(omitted, ", "), product_->keys.why_one_hashed_column);

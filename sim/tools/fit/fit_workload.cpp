@@ -10,18 +10,18 @@
 #include <map>
 #include <utility>
 
+#include "sim/config/config_writer.h"
 #include "sim/config/nearest.h"
 #include "sim/config/quantities.h"
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/records/names.h"
 #include "sim/records/operation_names.h"
+#include "sim/records/whole_file.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/fit/fit_product.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/run_document.h"
-#include "sim/config/config_writer.h"
 
 namespace shardsim {
 
@@ -50,9 +50,10 @@ JsonValue fitted_keys(const FileProfile& facts, bool include_key_names) {
   const JsonValue measured = json_object(
       {{"exponent", json_number(round_significant(facts.tail_exponent, 4))}, {"hottest", hottest}});
   const JsonValue zipf = json_number(round_significant(facts.exponent, 4));
-  return json_object({{"count", json_number(count)},
-                      {"distribution", facts.hottest.empty() ? json_object({{"zipf", zipf}})
-                                                             : json_object({{"measured", measured}})}});
+  return json_object(
+      {{"count", json_number(count)},
+       {"distribution", facts.hottest.empty() ? json_object({{"zipf", zipf}})
+                                              : json_object({{"measured", measured}})}});
 }
 
 /// The system's operation for one of the file: that of the same name, or else get or put for a

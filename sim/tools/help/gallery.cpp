@@ -7,10 +7,10 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/metrics/metric_sink.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/help/settings.h"

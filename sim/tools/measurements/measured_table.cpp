@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "sim/engine/error.h"
-#include "sim/tools/measurements/requests_log.h"
 #include "sim/records/names.h"
+#include "sim/tools/measurements/requests_log.h"
 
 namespace shardsim {
 

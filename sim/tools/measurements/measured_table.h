@@ -7,12 +7,13 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/records/column_roles.h"
-#include "sim/tools/measurements/measurements.h"
 #include "sim/records/number_column.h"
 #include "sim/records/skipped_rows.h"
 #include "sim/records/table_reader.h"
 #include "sim/records/time_column.h"
+#include "sim/tools/measurements/measurements.h"
 
 namespace shardsim {
 
@@ -107,24 +108,22 @@ class MeasuredTable {
   /// Describes the assumed latency unit; empty if the column's name states it.
   std::string assumed_latency_unit_note() const;
 
-  // Compatibility aliases.
-  bool statements() const { return is_pg_stat_statements(); }
-  double moment() { return timestamp_s(); }
-  bool has_spans() const { return rows_are_time_intervals(); }
-  double time(Role role, double default_unit_s = 0) const {
-    return duration_s(role, default_unit_s);
-  }
-  double processor_s() const { return cpu_time_s(); }
-  double kib() const { return size_kib(); }
-  bool since_1970() const { return has_unix_timestamps(); }
-  std::string names() const { return column_names_text(); }
-  bool is_total() const { return is_summary_row(); }
-  bool is_measurement() const { return has_latency_or_cpu_columns(); }
-  std::string assumed_unit() const { return assumed_latency_unit_note(); }
-  bool next() { return read_next_row(); }
-  bool has(Role role) const { return has_column(role); }
-  const std::string& name(Role role) const { return column_name(role); }
-  void check_columns() const { throw_if_columns_unusable(); }
+  SHARDSIM_ALIAS(bool statements() const, is_pg_stat_statements())
+  SHARDSIM_ALIAS(double moment(), timestamp_s())
+  SHARDSIM_ALIAS(bool has_spans() const, rows_are_time_intervals())
+  SHARDSIM_ALIAS(double time(Role role, double default_unit_s = 0) const,
+                 duration_s(role, default_unit_s))
+  SHARDSIM_ALIAS(double processor_s() const, cpu_time_s())
+  SHARDSIM_ALIAS(double kib() const, size_kib())
+  SHARDSIM_ALIAS(bool since_1970() const, has_unix_timestamps())
+  SHARDSIM_ALIAS(std::string names() const, column_names_text())
+  SHARDSIM_ALIAS(bool is_total() const, is_summary_row())
+  SHARDSIM_ALIAS(bool is_measurement() const, has_latency_or_cpu_columns())
+  SHARDSIM_ALIAS(std::string assumed_unit() const, assumed_latency_unit_note())
+  SHARDSIM_ALIAS(bool next(), read_next_row())
+  SHARDSIM_ALIAS(bool has(Role role) const, has_column(role))
+  SHARDSIM_ALIAS(const std::string& name(Role role) const, column_name(role))
+  SHARDSIM_ALIAS(void check_columns() const, throw_if_columns_unusable())
 
  private:
   struct Column {

@@ -9,12 +9,12 @@
 #include "sim/engine/error.h"
 #include "sim/records/date_text.h"
 #include "sim/records/line_reader.h"
+#include "sim/records/row_numbers.h"
 #include "sim/tools/measurements/load_generators.h"
 #include "sim/tools/measurements/measured_table.h"
 #include "sim/tools/measurements/measurements.h"
 #include "sim/tools/measurements/requests_log.h"
 #include "sim/tools/measurements/server_counters.h"
-#include "sim/records/row_numbers.h"
 
 namespace shardsim {
 

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/tools/measurements/measurements.h"
 
 namespace shardsim {
@@ -25,8 +26,7 @@ struct RequestsLog {
   /// The index of an operation, which is added if it is new.
   std::uint32_t find_or_add_operation(std::string_view name);
 
-  // Compatibility aliases.
-  std::uint32_t operation(std::string_view name) { return find_or_add_operation(name); }
+  SHARDSIM_ALIAS(std::uint32_t operation(std::string_view name), find_or_add_operation(name))
 };
 
 /// Splits a log into spans of equal length, each with enough requests for a p99. With
@@ -44,9 +44,8 @@ bool has_evenly_spaced_requests(const RequestsLog& log);
 /// unknown.
 bool is_write_operation(std::string_view operation, bool default_answer);
 
-// Compatibility aliases.
-inline constexpr auto& spans_of = split_log_into_time_intervals;
-inline constexpr auto& count_in = add_logged_requests_to_intervals;
-inline constexpr auto& writes_by_name = is_write_operation;
+inline constexpr auto& spans_of SHARDSIM_ALIAS_OF(split_log_into_time_intervals);
+inline constexpr auto& count_in SHARDSIM_ALIAS_OF(add_logged_requests_to_intervals);
+inline constexpr auto& writes_by_name SHARDSIM_ALIAS_OF(is_write_operation);
 
 }  // namespace shardsim

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/output/terminal.h"
 
@@ -59,8 +60,7 @@ class LiveLoad {
   /// The lines that are due since the last call, each with its line break; usually none.
   std::string format_node_load_if_due(const RunProgress& progress);
 
-  // Compatibility aliases.
-  std::string due(const RunProgress& progress) { return format_node_load_if_due(progress); }
+  SHARDSIM_ALIAS(std::string due(const RunProgress& progress), format_node_load_if_due(progress))
 
  private:
   const Terminal& terminal_;

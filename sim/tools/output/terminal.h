@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "sim/engine/alias.h"
 #include "sim/engine/error.h"
 
 namespace shardsim {
@@ -96,7 +97,6 @@ class VisibleText final : public std::ostream {
   Buffer buffer_;
 };
 
-// Compatibility aliases.
-inline constexpr auto& tell = print_message;
+inline constexpr auto& tell SHARDSIM_ALIAS_OF(print_message);
 
 }  // namespace shardsim

@@ -5,8 +5,8 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/config/json_text.h"
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/help/gallery.h"
 #include "sim/tools/help/scenario_list.h"

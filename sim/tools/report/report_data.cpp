@@ -9,10 +9,10 @@
 #include <optional>
 
 #include "sim/config/json_text.h"
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/metric_sink.h"
 #include "sim/metrics/renamed_metrics.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/plan/compared_plans.h"
 #include "sim/tools/report/report_run.h"
@@ -174,8 +174,7 @@ Json side_by_side_section(SectionRuns section, const RankingCriteria& criteria) 
 class ReportReader {
  public:
   explicit ReportReader(const Registries* registries) : registries_(registries) {
-    if (registries != nullptr)
-      default_criteria_.roles = Scenario::setting_roles(*registries);
+    if (registries != nullptr) default_criteria_.roles = Scenario::setting_roles(*registries);
   }
 
   void add(const std::string& path) {

@@ -9,9 +9,9 @@
 #include <memory>
 #include <optional>
 
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/plugins/plugin_process.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/config/program_files.h"
 
 namespace shardsim {

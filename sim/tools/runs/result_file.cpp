@@ -12,10 +12,10 @@
 
 #include "sim/config/explain.h"
 #include "sim/config/json_text.h"
-#include "sim/records/whole_file.h"
-#include "sim/metrics/metric_path.h"
-#include "sim/scenario/version.h"
 #include "sim/config/renamed.h"
+#include "sim/metrics/metric_path.h"
+#include "sim/records/whole_file.h"
+#include "sim/scenario/version.h"
 
 namespace shardsim {
 

@@ -29,8 +29,8 @@ struct RunRecord {
 
   /// Latencies in parts of the run. They give a single run its confidence intervals.
   Batches batches{};
-  /// The imbalance that RunEstimates::predicted_imbalance() predicts for the seeds of the point's runs,
-  /// then for further seeds. It is a control variate, and only the point's first run has it.
+  /// The imbalance that RunEstimates::predicted_imbalance() predicts for the seeds of the point's
+  /// runs, then for further seeds. It is a control variate, and only the point's first run has it.
   std::vector<double> predicted_imbalance{};
   /// Max throughput where further runs measured it: under the run's own seed, then under others.
   std::vector<double> max_throughputs{};

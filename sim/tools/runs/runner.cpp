@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <atomic>
 
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/engine/threads.h"
 #include "sim/plugins/plugin_names.h"
+#include "sim/records/whole_file.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/runs/result_folder.h"

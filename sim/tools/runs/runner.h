@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/scenario/run.h"
 #include "sim/scenario/scenario.h"
 #include "sim/tools/runs/result_file.h"
@@ -159,8 +160,9 @@ class ShortRun {
   ShortRun(const Scenario& scenario, double takes_s);
 
   Scenario shorten(Scenario scenario) const;
-  Scenario of(Scenario scenario) const { return shorten(std::move(scenario)); }  ///< released name
   double takes_s() const { return part_ * whole_s_; }
+
+  SHARDSIM_ALIAS(Scenario of(Scenario scenario) const, shorten(std::move(scenario)))
 
  private:
   double whole_s_;

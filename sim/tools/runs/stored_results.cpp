@@ -10,10 +10,10 @@
 
 #include "sim/config/json_text.h"
 #include "sim/config/json_value.h"
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/metrics/renamed_metrics.h"
+#include "sim/records/whole_file.h"
 #include "sim/scenario/version.h"
 #include "sim/tools/config/program_files.h"
 #include "sim/tools/output/metric_text.h"

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/output/document.h"
 #include "sim/tools/stats/statistics.h"
@@ -72,12 +73,6 @@ BreakevenMap find_crossover_grid(
     const std::function<ConfigFile(std::vector<std::string> set)>& load,
     const BreakevenOptions& options, const std::optional<BreakevenOptions>& second);
 
-// Compatibility aliases.
-inline constexpr auto& breakeven_of = find_crossovers;
-inline constexpr auto& values_along = setting_grid_values;
-inline constexpr auto& setting_option = format_setting_assignment;
-using Turn = Crossover;
-
 /// The output of `breakeven`: the metric at each value, or with two settings the best design.
 Document breakeven_document(const ConfigFile& config, const BreakevenMap& map);
 
@@ -86,5 +81,10 @@ nlohmann::ordered_json breakeven_json(const BreakevenMap& map);
 
 /// The input of format_search_report_file(), with each design and value as a point of a sweep.
 nlohmann::ordered_json breakeven_report(const ConfigFile& config, const BreakevenMap& map);
+
+inline constexpr auto& breakeven_of SHARDSIM_ALIAS_OF(find_crossovers);
+inline constexpr auto& values_along SHARDSIM_ALIAS_OF(setting_grid_values);
+inline constexpr auto& setting_option SHARDSIM_ALIAS_OF(format_setting_assignment);
+using Turn SHARDSIM_ALIAS_OF(Crossover);
 
 }  // namespace shardsim

@@ -107,8 +107,9 @@ CandidateChanges::CandidateChanges(const ConfigFile& config, std::vector<Candida
   const std::string unchanged = resolved_config(*config.first);
   all_ = changes_from_sweep(config);
   swept_ = all_.size();
-  for (const auto& more : {std::move(likely), scenario.system_part<SystemAdvice>().candidate_changes(scenario.cluster),
-                           partitioning_changes(scenario, parse_json(unchanged, file_))}) {
+  for (const auto& more :
+       {std::move(likely), scenario.system_part<SystemAdvice>().candidate_changes(scenario.cluster),
+        partitioning_changes(scenario, parse_json(unchanged, file_))}) {
     all_.insert(all_.end(), more.begin(), more.end());
   }
   for (CandidateChange& r : all_) {

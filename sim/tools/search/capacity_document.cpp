@@ -99,12 +99,11 @@ class CapacityWriter {
         records_[first].predicted_imbalance.push_back(1 / evenness);
       }
     }
-    ranking_ = rank_designs(
-        records_, {.matters = config_.matters,
-                   .rank_by = metric,
-                   .higher_is_better = !options_.rate,
-                   .baseline = config_.baseline,
-                   .roles = Scenario::setting_roles(*config_.registries)});
+    ranking_ = rank_designs(records_, {.matters = config_.matters,
+                                       .rank_by = metric,
+                                       .higher_is_better = !options_.rate,
+                                       .baseline = config_.baseline,
+                                       .roles = Scenario::setting_roles(*config_.registries)});
   }
 
   void write_slo_and_failure_assumptions() {

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/search/capacity.h"
 #include "sim/tools/search/load_probe.h"
@@ -100,8 +101,7 @@ class LimitSearches {
   /// The requests of a full run at this rate.
   double requests_of_full_run(const LimitSearch& search, double rate) const;
 
-  // Compatibility aliases.
-  double takes_s(const LimitSearch& search) const { return estimated_run_cpu_s(search); }
+  SHARDSIM_ALIAS(double takes_s(const LimitSearch& search) const, estimated_run_cpu_s(search))
 
  private:
   RunRecord run_at_next_load(LimitSearch& search, const RunOptions& options) const;

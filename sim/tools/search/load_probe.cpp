@@ -189,7 +189,7 @@ Scenario LoadProbe::scenario(double rate, std::uint32_t nodes, std::uint32_t rep
   set("/cluster/nodes", nodes);
   set("/seed", replication_seed(seed_, replication));
   Scenario scenario = read_valid_scenario(changed, file_, folder_, *registries_);
-  const std::vector<Problem> wrong = scenario.problems();
+  const std::vector<Problem> wrong = scenario.validation_errors();
   if (!wrong.empty()) throw UsageError(wrong);
   return scenario;
 }

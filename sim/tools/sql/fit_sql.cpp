@@ -6,14 +6,14 @@
 #include <algorithm>
 #include <cmath>
 
+#include "sim/config/config_writer.h"
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
-#include "sim/records/whole_file.h"
 #include "sim/engine/error.h"
+#include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/fit/fit_product.h"
 #include "sim/tools/sql/table_section.h"
-#include "sim/config/config_writer.h"
 
 namespace shardsim::sql {
 

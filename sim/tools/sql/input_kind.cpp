@@ -4,8 +4,8 @@
 #include <stdexcept>
 #include <utility>
 
-#include "sim/tools/measurements/measurements.h"
 #include "sim/records/text_reader.h"
+#include "sim/tools/measurements/measurements.h"
 #include "sim/tools/sql/sql_text.h"
 #include "sim/tools/sql/statistics_files.h"
 

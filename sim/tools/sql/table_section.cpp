@@ -8,9 +8,9 @@
 #include <functional>
 #include <set>
 
+#include "sim/config/config_writer.h"
 #include "sim/engine/portable_math.h"
 #include "sim/tools/sql/transaction_model.h"
-#include "sim/config/config_writer.h"
 
 namespace shardsim::sql {
 

@@ -107,8 +107,9 @@ class DesignRanker {
   /// would leave a design alone.
   Groups group_designs_by_workload_and_hardware() {
     const auto compares = [](const auto& group) { return group.second.size() > 1; };
-    Groups groups = group_designs_by_settings(
-        [this](std::string_view s) { return is_condition_(s) || r_.criteria.roles.find(s) == SettingRole::hardware; });
+    Groups groups = group_designs_by_settings([this](std::string_view s) {
+      return is_condition_(s) || r_.criteria.roles.find(s) == SettingRole::hardware;
+    });
     if (std::ranges::all_of(groups, compares)) return groups;
     groups = group_designs_by_settings(is_condition_);
     if (std::ranges::any_of(groups, compares)) return groups;

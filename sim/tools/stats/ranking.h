@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/engine/alias.h"
 #include "sim/scenario/scenario.h"
 #include "sim/tools/config/expectations.h"
 #include "sim/tools/stats/point_runs.h"
@@ -152,9 +153,8 @@ std::vector<std::string_view> workload_setting_pointers(const Registries& regist
 /// The member `ranking` of summary.json and of a report's section.
 nlohmann::ordered_json ranking_json(const Ranking& ranking, const std::vector<std::string>& lines);
 
-// Compatibility aliases.
-inline std::vector<std::string_view> workload_settings_of_systems(const Registries& registries) {
-  return workload_setting_pointers(registries);
-}
+SHARDSIM_ALIAS(
+    inline std::vector<std::string_view> workload_settings_of_systems(const Registries& registries),
+    workload_setting_pointers(registries))
 
 }  // namespace shardsim

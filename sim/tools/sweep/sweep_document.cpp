@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "sim/config/renamed.h"
 #include "sim/tools/config/key_sweep.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/output/table_width.h"
@@ -15,7 +16,6 @@
 #include "sim/tools/stats/reason.h"
 #include "sim/tools/sweep/seed_race.h"
 #include "sim/tools/sweep/sweep_files.h"
-#include "sim/config/renamed.h"
 
 namespace shardsim {
 

@@ -12,6 +12,7 @@
 
 #include "sim/config/json_text.h"
 #include "sim/config/quantities.h"
+#include "sim/config/renamed.h"
 #include "sim/engine/error.h"
 #include "sim/metrics/metric_sink.h"
 #include "sim/records/csv_text.h"
@@ -24,7 +25,6 @@
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/stored_results.h"
 #include "sim/tools/sweep/sweep_document.h"
-#include "sim/config/renamed.h"
 
 namespace shardsim {
 
