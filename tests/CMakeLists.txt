@@ -137,6 +137,9 @@ foreach(folder IN LISTS folders)
 endforeach()
 
 target_compile_definitions(released_test PRIVATE SHARDSIM_ALLOW_OLD_NAMES)
+add_test(NAME released.OldNamesAreErrorsOnlyInOurOwnBuild
+         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/released/check_aliases ${CMAKE_CXX_COMPILER})
+set_tests_properties(released.OldNamesAreErrorsOnlyInOurOwnBuild PROPERTIES LABELS tidy)
 
 # Tests compare ketama with libmemcached's, and are skipped where that library is missing.
 pkg_check_modules(libmemcached IMPORTED_TARGET libmemcached)

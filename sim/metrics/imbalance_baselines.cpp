@@ -32,9 +32,9 @@ class CumulativeKeyLoad {
     for (const PopularityGroup& g : groups) {
       const double n = std::round(g.keys);
       if (!(n > 0) || !(g.share_each > 0)) continue;
-      first_.push_back(keys_);
-      each_.push_back(g.share_each);
-      before_.push_back(total_);
+      keys_before_group_.push_back(keys_);
+      load_per_key_.push_back(g.share_each);
+      load_before_group_.push_back(total_);
       keys_ += n;
       total_ += n * g.share_each;
     }
@@ -42,9 +42,9 @@ class CumulativeKeyLoad {
   double key_count() const { return keys_; }
   double total_load() const { return total_; }
   double load_of_hottest_keys(double hot_key_count) const {
-    const auto next = std::ranges::upper_bound(first_, hot_key_count);
-    const auto g = static_cast<std::size_t>(next - first_.begin()) - 1;
-    return before_[g] + (hot_key_count - first_[g]) * each_[g];
+    const auto next = std::ranges::upper_bound(keys_before_group_, hot_key_count);
+    const auto g = static_cast<std::size_t>(next - keys_before_group_.begin()) - 1;
+    return load_before_group_[g] + (hot_key_count - keys_before_group_[g]) * load_per_key_[g];
   }
   /// The total load of the `cold_key_count` least popular among the `hot_key_count` hottest keys.
   double load_of_coldest_hot_keys(double cold_key_count, double hot_key_count) const {
@@ -54,17 +54,17 @@ class CumulativeKeyLoad {
   /// The cumulative key count at the end of each group that has more than one key.
   std::vector<double> last_ranks_of_popularity_ties() const {
     std::vector<double> e;
-    for (std::size_t g = 0; g < first_.size(); ++g) {
-      const double end = g + 1 < first_.size() ? first_[g + 1] : keys_;
-      if (end > first_[g] + 1) e.push_back(end);
+    for (std::size_t g = 0; g < keys_before_group_.size(); ++g) {
+      const double end = g + 1 < keys_before_group_.size() ? keys_before_group_[g + 1] : keys_;
+      if (end > keys_before_group_[g] + 1) e.push_back(end);
     }
     return e;
   }
 
  private:
-  std::vector<double> first_;
-  std::vector<double> each_;
-  std::vector<double> before_;
+  std::vector<double> keys_before_group_;
+  std::vector<double> load_per_key_;
+  std::vector<double> load_before_group_;
   double keys_{};
   double total_{};
 };

@@ -86,7 +86,7 @@ Recorder::Recorder(const RecorderSetup& setup)
                setup.heatmap_sample),
       hitters_(setup.hitters),
       window_begun_(setup.measure_from == kStart),
-      area_until_(setup.measure_from) {
+      integrated_until_(setup.measure_from) {
   ranks_.percent = static_cast<std::uint64_t>(std::max(1.0, setup.key_count / 100));
 }
 
@@ -105,12 +105,12 @@ void Recorder::resize_node(NodeId node, std::uint32_t servers, double weight) {
 // Advances the time integral of the number of requests in the system (for Little's law) to `t`,
 // then applies `in_flight_change`: +1 for a request that starts, -1 for one that ends.
 inline void Recorder::update_in_flight_integral(Time t, int in_flight_change) {
-  if (t > area_until_) {
-    area_ns_ += static_cast<Wide>(in_system_) * unsigned_ns(t - area_until_);
-    area_until_ = t;
+  if (t > integrated_until_) {
+    time_in_system_ns_ += static_cast<Wide>(in_system_) * unsigned_ns(t - integrated_until_);
+    integrated_until_ = t;
   } else if (in_flight_change > 0) {
     // The client sent this request late, but it counts from its intended start.
-    area_ns_ += unsigned_ns(area_until_ - t);
+    time_in_system_ns_ += unsigned_ns(integrated_until_ - t);
   }
   in_system_ += static_cast<std::uint64_t>(static_cast<std::int64_t>(in_flight_change));
 }
@@ -193,7 +193,7 @@ void Recorder::finish_recording(Time end, std::span<const NodeCounters> nodes) {
   poll_node_counters(end, nodes);
   end_ = end;
   if (setup_.sampled) return;
-  update_in_flight_integral(std::max(end, area_until_), 0);
+  update_in_flight_integral(std::max(end, integrated_until_), 0);
   check_invariants();
   for (std::size_t i = 0; i < operations_.size(); ++i) {
     for (const InFlightStarts::Age& age : operations_[i].open.in_flight_ages(end)) {
@@ -205,17 +205,17 @@ void Recorder::finish_recording(Time end, std::span<const NodeCounters> nodes) {
 
 void Recorder::begin_sample(Time from, Time to) {
   SHARDSIM_CHECK(in_system_ == 0, "a sample begins when all requests of the last one have ended");
-  from_ = area_until_ = from;
+  from_ = integrated_until_ = from;
   to_ = to;
 }
 
 Recorder::Sample Recorder::end_sample_and_take_counts(Time now) {
-  update_in_flight_integral(std::max(now, area_until_), 0);
+  update_in_flight_integral(std::max(now, integrated_until_), 0);
   check_invariants();
   Sample sample{.operations = std::vector<OperationRecord>(operations_.size()),
-                .in_system_ns = static_cast<double>(area_ns_)};
+                .in_system_ns = static_cast<double>(time_in_system_ns_)};
   sample.operations.swap(operations_);
-  area_ns_ = 0;
+  time_in_system_ns_ = 0;
   in_system_ = starts_ns_ = ended_starts_ns_ = 0;
   to_ = from_;
   return sample;
@@ -224,8 +224,8 @@ Recorder::Sample Recorder::end_sample_and_take_counts(Time now) {
 void Recorder::install_extrapolated_totals(Sample weighted_totals,
                                            const SimulatedPartOf& simulated_share_between) {
   operations_ = std::move(weighted_totals.operations);
-  area_ns_ = static_cast<Wide>(weighted_totals.in_system_ns);
-  area_until_ = end_;
+  time_in_system_ns_ = static_cast<Wide>(weighted_totals.in_system_ns);
+  integrated_until_ = end_;
   timeline_.extrapolate(simulated_share_between);
   heatmap_.extrapolate(simulated_share_between);
 }
@@ -246,14 +246,14 @@ void Recorder::check_invariants() const {
   }
   SHARDSIM_CHECK(offered == ended + in_system_, "offered = completed + failed + in flight");
   // Requests that have not ended have been in the system from their start until now.
-  times_ns += in_system_ * unsigned_ns(area_until_) - (starts_ns_ - ended_starts_ns_);
-  SHARDSIM_CHECK(static_cast<std::uint64_t>(area_ns_) == times_ns,
+  times_ns += in_system_ * unsigned_ns(integrated_until_) - (starts_ns_ - ended_starts_ns_);
+  SHARDSIM_CHECK(static_cast<std::uint64_t>(time_in_system_ns_) == times_ns,
                  "Little's law: the area under the requests in the system is the sum of times");
 }
 
 double Recorder::mean_requests_in_system() const {
-  const double span = static_cast<double>((area_until_ - setup_.measure_from).count());
-  return span > 0 ? static_cast<double>(area_ns_) / span : 0;
+  const double span = static_cast<double>((integrated_until_ - setup_.measure_from).count());
+  return span > 0 ? static_cast<double>(time_in_system_ns_) / span : 0;
 }
 
 NodeCounters Recorder::counters(NodeId id) const {

@@ -303,8 +303,8 @@ class Recorder final : public RequestLog {
   Time end_{};
   // State for checking Little's law over the measurement window. Sums of times are modulo 2^64.
   __extension__ using Wide = unsigned __int128;
-  Wide area_ns_{};
-  Time area_until_{};
+  Wide time_in_system_ns_{};
+  Time integrated_until_{};
   std::uint64_t in_system_{};
   std::uint64_t starts_ns_{};        ///< sum of the intended starts of all requests
   std::uint64_t ended_starts_ns_{};  ///< sum of the intended starts of requests that ended

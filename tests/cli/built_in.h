@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/records/whole_file.h"
 #include "sim/tools/cli/main_command.h"
 #include "tests/support/built_in.h"
 
@@ -40,6 +41,7 @@ class InFreshFolder {
     std::filesystem::remove_all(path_);
     std::filesystem::create_directories(path_);
     std::filesystem::current_path(path_);
+    clear_protected_input_files();  // a new file may get the inode of an earlier test's input
   }
   InFreshFolder(const InFreshFolder&) = delete;
   InFreshFolder& operator=(const InFreshFolder&) = delete;

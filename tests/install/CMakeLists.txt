@@ -12,3 +12,7 @@ file(GLOB uses interface/*.cpp)
 add_library(interface OBJECT ${uses})
 set_target_properties(interface PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
 target_link_libraries(interface PRIVATE shardsim::shardsim)
+
+# Users copy the example, so it has no old names.
+target_compile_definitions(consumer PRIVATE SHARDSIM_WARN_OLD_NAMES)
+target_compile_options(consumer PRIVATE -Werror=deprecated-declarations)

@@ -215,7 +215,7 @@ Json rounded_data_movement_json(const Json& change) {
 }
 
 /// The study's settings, which the laboratory below the results starts with.
-Json initial_placement_lab_settings(const Json& strategy, const Json& config) {
+Json laboratory_start_settings(const Json& strategy, const Json& config) {
   const Json lab = config.value("lab", Json::object());
   Json with{{"settings", strategy.at("settings")}};
   for (const char* name : {"keys", "zipf", "replicas", "salt"}) {
@@ -243,7 +243,7 @@ Json placement_chart_data(const Json& strategy, const Json& metrics, const Json&
   }
   for (const char* change : {"add", "remove"})
     placed[change] = rounded_data_movement_json(strategy.at(change));
-  placed["with"] = initial_placement_lab_settings(strategy, config);
+  placed["with"] = laboratory_start_settings(strategy, config);
   return placed;
 }
 
