@@ -138,7 +138,7 @@ TEST(Heatmap, EachRowCoversEquallyManySampledKeysEvenIfKeysAreClustered) {
   for (std::size_t r = 0; r < 10; ++r) {
     EXPECT_EQ(map.column(0)[r], r == 0 || r == 9 ? 101u : 100u) << r;
   }
-  EXPECT_EQ(Heatmap(10, 2, Duration{10}, std::span{sample}.first(3)).rows(), 3u);
+  EXPECT_EQ(Heatmap(10, 2, Duration{10}, std::span{sample}.first(3)).row_count(), 3u);
 }
 
 }  // namespace

@@ -70,7 +70,8 @@ TEST(Election, RendezvousReplicaChoiceMatchesFullRanking) {
       order.push_back(rendezvous_hash.top_ranked_eligible_member(key.hash, eligible));
       eligible[order.back()] = 0;
     }
-    const auto expected = rule.choose(order.size(), [&](std::size_t i) { return order[i]; });
+    const auto expected =
+        rule.choose_replicas_by_preference(order.size(), [&](std::size_t i) { return order[i]; });
     SpreadRule::Choice choice{rule};
     rendezvous_hash.choose_remaining_replicas(key.hash, choice);
     for (std::size_t i = 0; i < 5; ++i) ASSERT_EQ(choice[i], expected[i]) << i;

@@ -51,7 +51,7 @@ class ReleasedSystemFactory : public testing::Test {
   }
   static Scenario scenario_of(const Registries& registries) {
     return config_from_text(R"({"duration": "1s", "store": {"placement": "jump"}})", "c.json",
-                            {.set = {"store.replication.replicas=2"}}, registries)
+                            {.set = {"store.replication.replicas=2"}, .seed = {}}, registries)
         .scenario(0);
   }
   SystemKind kind_{kv_store};

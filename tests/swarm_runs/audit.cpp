@@ -292,7 +292,7 @@ void Audit::check_request_counts(const std::string& metrics) {
 
 void Audit::restore_nodes_and_drain(RunParts& run) {
   for (std::uint32_t i = 0; i < run.cluster.size(); ++i) {
-    if (run.cluster.left_at(NodeId{i}) == kNever) run.cluster.restore(NodeId{i});
+    if (run.cluster.time_when_node_left(NodeId{i}) == kNever) run.cluster.restore(NodeId{i});
   }
   // If anti-entropy rounds outlast their interval, the cluster is idle only for gaps of up to 100
   // ms. Small steps find such a gap.
@@ -455,7 +455,7 @@ void Audit::check_rebalancing(RunParts& run) {
     }
   }
   for (std::uint32_t i = 0; i < run.cluster.size(); ++i) {
-    const bool left = run.cluster.left_at(NodeId{i}) != kNever;
+    const bool left = run.cluster.time_when_node_left(NodeId{i}) != kNever;
     if (left == guarantees_.members.contains(i)) {
       report_violation(
           "moved", fmt::format("node {} {}", i, left ? "left unexpectedly" : "should have left"));

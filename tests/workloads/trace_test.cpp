@@ -351,7 +351,7 @@ TEST(Trace, SortsManyRowsThroughATemporaryFile) {
   constexpr std::int64_t kRows = 3'000'000;
   const auto sorted = std::make_shared<SortedRecords>(false);
   for (std::int64_t i = 0; i < kRows; ++i) sorted->add(i * 7'368'787 % kRows, "k");
-  sorted->finish();
+  sorted->sort_records();
   SortedRecords::Reader reader{sorted};
   std::int64_t number = 0;
   std::string_view bytes;
