@@ -410,7 +410,7 @@ TEST(Sweep, ParsesEachPointsConfigOnceForAllReplications) {
       "c.json", {}, counting);
   readings = 0;
   const SweepResult sweep = execute_sweep(config, {.folder = "results", .jobs = 1});
-  EXPECT_EQ(readings, 2U);  // one for the five runs, and one for the summary's setup
+  EXPECT_EQ(readings, 3U);  // for the five runs, the summary's setup, and the settings' roles
   ASSERT_EQ(sweep.runs.size(), 5U);
   for (std::size_t i = 0; i < sweep.runs.size(); ++i) {
     Scenario alone = config.scenario(i);

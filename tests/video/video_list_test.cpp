@@ -54,7 +54,7 @@ TEST(VideoList, NodeOfACreatorGetsRequestsInProportionToImportedViewCounts) {
   // Videos are partitioned by creator, so Bob's node gets the requests for his only video: three
   // quarters of all.
   const nlohmann::json m = metrics_of("video", R"("partition_by": "creator", "by_video": "in_id",
-                  "catalogue": { "file": "videos.csv" })",
+                  "catalog": { "file": "videos.csv" })",
                                       R"("duration": "4s", "cluster": { "nodes": 20 },
          "store": { "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
          "workload": { "arrivals": { "rate": "5k/s" }, "mix": { "get": 1 } })");
@@ -65,7 +65,7 @@ TEST(VideoList, NodeOfACreatorGetsRequestsInProportionToImportedViewCounts) {
 TEST(VideoList, EditingTheCatalogFileChangesTheScenarioHash) {
   const InFreshFolder folder{"hashed"};
   std::ofstream{"c.json"} << R"({ "system": "video",
-                                  "video": { "catalogue": { "file": "videos.csv" } } })";
+                                  "video": { "catalog": { "file": "videos.csv" } } })";
   const auto hash = [](const std::string& more) {
     std::ofstream{"videos.csv"} << kVideos << more;
     return load_config("c.json", {}, built_in()).scenario(0).content_hash();
@@ -115,10 +115,10 @@ TEST_P(VideoLists, InvalidFilesAreRejectedWithHint) {
   const BadList& bad = GetParam();
   if (bad.file != nullptr) std::ofstream{"v.csv"} << bad.file;
   std::ofstream{"c.json"} << fmt::format(
-      R"({{ "system": "video", "video": {{ "catalogue": {{ {} }} }} }})",
+      R"({{ "system": "video", "video": {{ "catalog": {{ {} }} }} }})",
       bad.file != nullptr ? R"("file": "v.csv")" : bad.video);
   EXPECT_EQ(say({"check", "c.json"}).err,
-            fmt::format("shardsim: error: c.json:1: /video/catalogue/file: {}\n", bad.error));
+            fmt::format("shardsim: error: c.json:1: /video/catalog/file: {}\n", bad.error));
 }
 
 TEST(VideoList, RejectsTagIndexWhenNoVideoHasTags) {
@@ -127,12 +127,12 @@ TEST(VideoList, RejectsTagIndexWhenNoVideoHasTags) {
   const auto error_for = [](const char* video) {
     std::ofstream{"c.json"} << fmt::format(
         R"({{ "system": "video", "workload": {{ "mix": {{ "get": 1, "edit": 1 }} }},
-              "video": {{ {}, "catalogue": {{ "file": "v.csv" }} }} }})",
+              "video": {{ {}, "catalog": {{ "file": "v.csv" }} }} }})",
         video);
     return say({"check", "c.json"}).err;
   };
   constexpr const char* kError =
-      "shardsim: error: c.json:2: /video/catalogue/file: v.csv: no video has a tag, but {}; fill "
+      "shardsim: error: c.json:2: /video/catalog/file: v.csv: no video has a tag, but {}; fill "
       "the column \"tags\"\n";
   EXPECT_EQ(error_for(R"("by_tag": "global")"),
             fmt::format(fmt::runtime(kError), "there is an index by tag (/video/by_tag)"));

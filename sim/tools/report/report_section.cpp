@@ -60,7 +60,7 @@ Json annotated_sweep_points_json(Json points, const std::vector<std::string>& se
   for (Json& point : points) {
     Selection values;
     for (const auto& [setting, value] : point.at("values").items()) {
-      values.emplace_back(setting, json_text(value));
+      values.emplace_back(to_json_pointer(setting), json_text(value));
     }
     if (!point.contains("metrics")) point["metrics"] = Json::object();
     for (auto& [metric, e] : point["metrics"].items()) {
@@ -71,7 +71,8 @@ Json annotated_sweep_points_json(Json points, const std::vector<std::string>& se
     const std::string label = values.empty() ? "" : design_name(values);
     point["label"] = label;
     point["names"] = Json::array();
-    for (const std::string& setting : settings) {
+    for (const std::string& stored_name : settings) {
+      const std::string setting = to_json_pointer(stored_name);
       point["names"].push_back(
           setting == kPointName ? label
                                 : setting_value_label(setting, *selected_value(values, setting)));

@@ -7,6 +7,7 @@
 #include <functional>
 #include <nlohmann/json.hpp>
 
+#include "sim/config/renamed.h"
 #include "sim/tools/stats/comparison_tables.h"
 #include "sim/tools/stats/ranking_summary.h"
 #include "sim/tools/stats/reason.h"
@@ -112,8 +113,10 @@ Decision decide(const Ranking& ranking, const DecisionOptions& options) {
 nlohmann::ordered_json decision_json(const Decision& decision) {
   nlohmann::ordered_json factors = nlohmann::ordered_json::array();
   for (const DesignFactor& f : decision.factors)
-    factors.push_back(
-        {{"setting", f.setting}, {"title", f.title}, {"values", f.values}, {"phrases", f.phrases}});
+    factors.push_back({{"setting", stored_setting_name(f.setting)},
+                       {"title", f.title},
+                       {"values", f.values},
+                       {"phrases", f.phrases}});
   return {{"names", decision.names},
           {"factors", std::move(factors)},
           {"metrics", decision.metrics},
