@@ -32,7 +32,6 @@ inline const std::map<std::string, std::vector<std::string>> kShortened{
     {"combine_first", {"duration=2s", "warmup=500ms"}},
     {"day_of_failures", {"duration=5min", "metrics.interval=1s"}},
     {"decommission", {"duration=9s"}},
-    {"hot_keys", {"duration=2500ms"}},
     {"leader_or_quorum", {"duration=8s"}},
     {"load_balancing", {"duration=10s", "warmup=2s"}},
     {"lookups_and_scans", {"duration=6s"}},
