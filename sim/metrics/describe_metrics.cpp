@@ -69,7 +69,7 @@ void describe_node_replacement(const ReplacementReport& replacement, MetricSink&
   sink.number("at_risk_s", seconds(replacement.at_risk),
               "Time during which data was under-replicated: a node was unresponsive and its "
               "replicas were not all rebuilt yet.");
-  sink.called("the time that data was under-replicated", "at risk");
+  sink.called("the time that data was under-replicated", "at risk", "time under-replicated");
   sink.number("longest_at_risk_s", seconds(replacement.longest),
               "The longest under-replicated time caused by a single node.");
   sink.called("the longest under-replicated time", "longest at risk");

@@ -290,7 +290,7 @@ void describe_rebalance(const MetricsInput& input, MetricSink& sink) {
               "Total duration of all rebalance operations; infinite if an unfinished one has "
               "already lasted longer than every finished one.",
               kLatency);
-  sink.called("the total rebalancing time", "duration");
+  sink.called("the total rebalancing time", "duration", "rebalancing time");
   sink.integer("count", done.size(), "Number of rebalance operations.");
   sink.number("thrash", input.system.thrash,
               "Thrashing (trend-discounted variation): the fraction of the load moved to or from "

@@ -73,6 +73,11 @@ TEST_F(DecisionOf, NameOmitsASettingThatItsDesignsShare) {
             (Texts{"minimal", "threshold, above rate 0", "threshold, above rate 800"}));
 }
 
+TEST_F(DecisionOf, MixOfOneOperationIsNamedAfterIt) {
+  for (const char* mix : {R"({"upload":1})", R"({"tag":1})"}) add({{"/workload/mix", mix}});
+  EXPECT_EQ(decided().names, (Texts{"upload only", "tag only"}));
+}
+
 TEST_F(DecisionOf, ReadOfRReplicasIsNotCalledAQuorum) {
   for (const char* from : {R"("all")", R"("quorum")"})
     add({{"/store/replication/read_from", from}});
@@ -95,6 +100,28 @@ TEST_F(DecisionOf, VerdictCallsAPlanShardingByItsKey) {
   EXPECT_TRUE(decided({.without_tables = true})
                   .verdicts.at(0)
                   .starts_with("Best by max throughput: sharding by custid (200 ops/s), 2.00x"));
+}
+
+TEST_F(DecisionOf, LowerValueWinsByAPercentage) {
+  add({{"/x", R"("a")"}}, {{kP99, 1000}});
+  add({{"/x", R"("b")"}}, {{kP99, 4000}});
+  const std::string verdict = decided({}, {.rank_by = kP99}).verdicts.at(0);
+  EXPECT_TRUE(verdict.starts_with("Best by p99: a, 75.0% lower than b")) << verdict;
+}
+
+TEST_F(DecisionOf, EachConditionShowsItsWinnersValueEvenIfNamesAreLong) {
+  const std::string first(30, 'a');
+  const std::string second(30, 'b');
+  for (const auto& [rate, name, p99] : std::vector<std::tuple<std::string, std::string, double>>{
+           {"1", first, 1000}, {"1", second, 2000}, {"2", first, 4000}, {"2", second, 3000}})
+    add({{"/workload/arrivals/rate", rate}, {"/x", '"' + name + '"'}}, {{kP99, p99}});
+  EXPECT_EQ(screen_of(Document{}.table(decided({}, {.rank_by = kP99}).conditions)),
+            "  condition  best                             value  runner-up\n"
+            "  rate 1     " +
+                first +
+                "  1.00ms     2.00ms\n"
+                "  rate 2     " +
+                second + "  3.00ms     4.00ms\n");
 }
 
 TEST_F(DecisionOf, RankedMetricIsFirstAndRepeatedMetricOnlyVerbose) {

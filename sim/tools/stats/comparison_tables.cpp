@@ -85,6 +85,25 @@ std::string best_design_cell(const Ranking& ranking, const RankedGroup& group,
   return c.result == Contest::Result::tie ? "tie" : "inconclusive";
 }
 
+/// The ranked metric of a design, in parentheses if the design is flagged.
+std::string ranked_value_cell(const Ranking& ranking, std::size_t design) {
+  const std::string value =
+      format_table_value(ranking.metric, ranking.points[design].mean(ranking.metric));
+  return ranking.flags[design] == DesignFlag::none ? value : "(" + value + ")";
+}
+
+/// The width that a table's first columns take in the terminal.
+std::size_t width_of_columns(const DataTable& table, std::size_t count) {
+  std::size_t total = 0;
+  for (std::size_t c = 0; c < count; ++c) {
+    std::size_t width = display_width(table.columns[c].title);
+    for (const std::vector<TableCell>& row : table.rows)
+      width = std::max(width, display_width(cell_text(row[c], false)));
+    total += 2 + width;
+  }
+  return total;
+}
+
 }  // namespace
 
 std::vector<std::size_t> designs_in_display_order(const Ranking& ranking) {
@@ -237,6 +256,7 @@ DataTable conditions_table(const Ranking& ranking, const DesignNames& names) {
   if (groups.size() < 2 || ranking.metric.empty()) return {};
   // The designs that rank best come first, since a narrow terminal drops the last columns.
   std::vector<std::string> designs;
+  std::size_t leading_designs = 2;  // the first of each group, and at least one other
   for (std::size_t rank = 0, found = 1; found > 0; ++rank) {
     found = 0;
     for (const RankedGroup& g : groups) {
@@ -244,6 +264,7 @@ DataTable conditions_table(const Ranking& ranking, const DesignNames& names) {
       append_unique(designs, names.name_in(g, g.order[rank]));
       ++found;
     }
+    if (rank == 0) leading_designs = std::max(leading_designs, designs.size());
   }
   constexpr const char* kConditionTitle = "condition";
   DataTable table{{{kConditionTitle}, {"best"}}, {}, "points.csv", 2};
@@ -255,11 +276,20 @@ DataTable conditions_table(const Ranking& ranking, const DesignNames& names) {
     row[1] = best_design_cell(ranking, g, names);
     for (const std::size_t d : g.order) {
       const auto column = std::ranges::find(designs, names.name_in(g, d)) - designs.begin();
-      const std::string value =
-          format_table_value(ranking.metric, ranking.points[d].mean(ranking.metric));
-      row[2 + static_cast<std::size_t>(column)] =
-          ranking.flags[d] == DesignFlag::none ? value : "(" + value + ")";
+      row[2 + static_cast<std::size_t>(column)] = ranked_value_cell(ranking, d);
     }
+  }
+  constexpr std::size_t kTerminalColumns = 80;
+  if (width_of_columns(table, 2 + std::min(leading_designs, designs.size())) <= kTerminalColumns)
+    return table;
+  // The names are too long for headings, and the table of designs has the other values.
+  table.columns.resize(2);
+  for (const char* title : {"value", "runner-up"})
+    table.columns.push_back({title, Align::right, "", true});
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    table.rows[i].resize(2, std::string{});
+    for (const std::size_t design : std::span{groups[i].order}.first(2))
+      table.rows[i].emplace_back(ranked_value_cell(ranking, design));
   }
   return table;
 }

@@ -44,8 +44,9 @@ std::string conditions_caption(const Ranking& ranking, const std::string& label)
   return fmt::format(
       "Best by {} under each condition{}{}:", label,
       std::ranges::any_of(ranking.flags, is_flagged) ? "; flagged designs in parentheses" : "",
-      std::ranges::any_of(ranking.groups, is_inconclusive) ? "; --set replications=N adds seeds"
-                                                           : "");
+      std::ranges::any_of(ranking.groups, is_inconclusive)
+          ? "; inconclusive gaps are within the noise (--set replications=N adds seeds)"
+          : "");
 }
 
 void add_fan_out_trade_off(Decision& decision, const std::string& text) {

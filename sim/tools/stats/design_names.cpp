@@ -34,7 +34,13 @@ constexpr auto kValueTerms = std::to_array<ValueTerm>({
     {"/feed/fan_out", "read", "fan-out on read"},
     {"/feed/fan_out", "hybrid", "hybrid fan-out"},
     {"/feed/fan_out", "rates", "fan-out by rates"},
+    {"/feed/cache", "0s", "no cache"},
+    {"/video/top_refresh", "0s", "no top-list cache"},
+    {"/video/view_batch", "0s", "no batching"},
     {"/analytics/partition_by", "w_choices", "W-Choices"},
+    {"/store/rebalance/by", "membership", "balance shard count"},
+    {"/store/rebalance/by", "load", "balance load"},
+    {"/store/replication/replica_sets", "any", "any replica set"},
     {"/orders/order_ids", "with_shard", "shard in the order ID"},
 });
 
@@ -48,6 +54,10 @@ constexpr auto kSettingTerms = std::to_array<std::pair<std::string_view, std::st
     {"write_quorum", "W"},
     {"virtual_nodes", "vnodes"},
     {"servers", "cores"},
+    {"active", "active share"},
+    {"batch", "batch size"},
+    {"moves_at_once", "concurrent moves"},
+    {"wait_for_late", "allowed lateness"},
 });
 
 std::string with_spaces_for_underscores(std::string text) {
@@ -137,6 +147,8 @@ SplitValue split_setting_value(const std::string& setting, const std::string& js
   if (!json.starts_with('[') && !json.starts_with('{'))
     return {term_for_value(setting, value_text(json))};
   const JsonValue value = parse_json(json, "value");
+  if (setting == "/workload/mix" && value.members.size() == 1)
+    return {value.members[0].first + " only"};
   SplitValue split;
   if (value.is_object()) split.add_entry(setting, value);
   for (const JsonValue& entry : value.elements) split.add_entry(setting, entry);

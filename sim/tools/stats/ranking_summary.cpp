@@ -20,6 +20,15 @@ namespace {
 constexpr std::size_t kMaxListedDesigns = 4;
 constexpr std::size_t kMaxListedGroups = 12;
 
+/// A ratio below 1 as a percentage: 0.24 ± 0.02 is "76.0 ± 2.0%".
+std::string format_reduction(const Estimate& ratio) {
+  if (ratio.within >= ratio.value && ratio.value + ratio.within < 1)
+    return fmt::format("over {:.0f}%", std::floor(100 * (1 - ratio.value - ratio.within)));
+  constexpr const char* kAnyPercentage = kMaxUtilization;
+  return format_estimate(kAnyPercentage,
+                         {1 - ratio.value, ratio.within, 1 - ratio.high, 1 - ratio.low});
+}
+
 class RankingWriter {
  public:
   RankingWriter(const Ranking& ranking, const DesignNames& names, const RankingWording& wording)
@@ -160,12 +169,11 @@ class RankingWriter {
       return first +
              (group_.order.size() == 1 ? ", the only design" : ", the only design that passes");
     }
-    const bool includes_zero = wording_.below_table && c.ratio.within >= c.ratio.value &&
-                               c.ratio.value + c.ratio.within < 1;
-    const std::string ratio = includes_zero ? "<" + format_value("", c.ratio.value + c.ratio.within)
-                                            : format_estimate("", c.ratio);
-    return fmt::format("{}, {} {}", first, has_ratio ? ratio + "x" : "ahead of",
-                       describe(*c.rival));
+    const std::string margin = !has_ratio ? "ahead of"
+                               : wording_.below_table && c.ratio.value < 1
+                                   ? format_reduction(c.ratio) + " lower than"
+                                   : format_estimate("", c.ratio) + "x";
+    return fmt::format("{}, {} {}", first, margin, describe(*c.rival));
   }
 
   void write_unbounded_designs(const RankedGroup& group) {
