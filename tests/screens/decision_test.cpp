@@ -124,6 +124,25 @@ TEST_F(DecisionOf, EachConditionShowsItsWinnersValueEvenIfNamesAreLong) {
                 second + "  3.00ms     4.00ms\n");
 }
 
+TEST(ScaledMaxThroughput, IntervalIncludesTheErrorOfTheScale) {
+  // All seeds have the bound 1,000 / 0.1, and the most loaded node serves 1,600 requests.
+  const auto half_width = [](double probed) {
+    std::vector<RunRecord> runs;
+    for (std::uint64_t seed = 1; seed <= 3; ++seed) {
+      Numbers metrics{{kOfferedRate, 1000},
+                      {kMaxUtilization, 0.1},
+                      {kImbalance, 2},
+                      {"/metrics/hotspot/node_requests/mean", 800}};
+      if (seed == 1) metrics[kMaxThroughput] = probed;
+      runs.push_back({.seed = seed, .status = RunStatus::ok, .metrics = MetricValues{metrics}});
+    }
+    return mean_of(group_by_point(runs).at(0).series(kMaxThroughput), kDefaultAlpha).within;
+  };
+  EXPECT_NEAR(half_width(10'000), 0, 1e-6);
+  EXPECT_NEAR(half_width(10'300), 300, 1e-6);
+  EXPECT_NEAR(half_width(20'000), 2 * 20'000 / 40.0, 1e-6);
+}
+
 TEST_F(DecisionOf, RankedMetricIsFirstAndRepeatedMetricOnlyVerbose) {
   const std::string same = "/metrics/hotspot/node/hottest/0/load";
   add({{"/x", "1"}}, {{kMaxUtilization, 0.1}, {same, 0.1}});
