@@ -110,7 +110,7 @@ JsonValue fitted_table_section(const FitInput& input) {
   }
   if (has_only_inserts(facts)) {
     queries.comment = fmt::format(
-        "assumed: no reads. Add yours here and to the mix, such as\n\"lookup\": {}",
+        "assumed: no reads. Add yours to queries and mix, such as\n\"lookup\": {}",
         compact_json_text(fitted_query(
             {.effect = OperationEffect::read, .where = facts.shard_keys.back(), .rows = 20})));
   }
