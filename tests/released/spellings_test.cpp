@@ -56,7 +56,7 @@ TEST(Spellings, ReportFindsTheRunsOfARespelledSweptSetting) {
     "sweep": {"grid": {"/cluster/autoscaling/target_utilization": [0.3, 0.5]}}})");
   ASSERT_EQ(say({"run", "c.json", "--out", "out"}).status, 0);
   ASSERT_EQ(say({"report", "out", "--data", "data.json"}).status, 0);
-  const auto data = nlohmann::json::parse(read_entire_file("data.json"));
+  const auto data = nlohmann::json::parse(read_entire_file("data.json")).at("sections").at(0);
   EXPECT_TRUE(data.at("points").at(0).contains("latency_us"));
   EXPECT_EQ(data.at("decision").at("factors").at(0).at("setting"),
             data.at("settings").at(0).at("pointer"));
