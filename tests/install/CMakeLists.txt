@@ -13,6 +13,8 @@ add_library(interface OBJECT ${uses})
 set_target_properties(interface PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
 target_link_libraries(interface PRIVATE shardsim::shardsim)
 
-# Users copy the example, so it has no old names.
-target_compile_definitions(consumer PRIVATE SHARDSIM_WARN_OLD_NAMES)
-target_compile_options(consumer PRIVATE -Werror=deprecated-declarations)
+# Users copy the examples, so they have no old names.
+foreach(example consumer interface)
+  target_compile_definitions(${example} PRIVATE SHARDSIM_WARN_OLD_NAMES)
+  target_compile_options(${example} PRIVATE -Werror=deprecated-declarations)
+endforeach()

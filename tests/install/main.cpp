@@ -62,7 +62,7 @@ int main(int argc, char** argv) {
   Registries registries{.placements = built_in_placements(),
                         .systems = built_in_systems(),
                         .workload_parts = built_in_workload_parts(),
-                        .make_workload = &built_in_workload};
+                        .make_workload = &make_built_in_workload_factory};
   registries.placements.push_back(&dealt);
   registries.systems.push_back(&sessions);
   return run_command(argc, argv, registries);

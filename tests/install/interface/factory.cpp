@@ -4,6 +4,8 @@ namespace factory_example {
 
 using namespace shardsim;
 
-bool has_parts() { return !built_in_workload_parts().empty() && built_in_workload() != nullptr; }
+bool has_parts() {
+  return !built_in_workload_parts().empty() && make_built_in_workload_factory() != nullptr;
+}
 
 }  // namespace factory_example

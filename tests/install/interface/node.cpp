@@ -10,7 +10,7 @@ using namespace shardsim;
 Process customer(Simulation& simulation, Node& node, Time at, Duration work, Histogram& waits) {
   co_await simulation.until(at);
   Node::Job job = node.serve(work);
-  if (co_await job) waits.add(job.queued());
+  if (co_await job) waits.add(job.queue_time());
 }
 
 }  // namespace node_example

@@ -6,7 +6,7 @@ using namespace shardsim;
 
 double toss(std::uint64_t seed, std::uint64_t request) {
   const RandomStream coins{seed, Purpose::test};
-  return unit(coins.bits({.request = request}).a);
+  return uniform_unit_interval(coins.bits({.request = request}).a);
 }
 
 }  // namespace random_example

@@ -15,7 +15,7 @@ std::string metrics() {
   const Registries registries{.placements = built_in_placements(),
                               .systems = built_in_systems(),
                               .workload_parts = built_in_workload_parts(),
-                              .make_workload = &built_in_workload};
+                              .make_workload = &make_built_in_workload_factory};
   Scenario scenario{registries};
   scenario.duration = std::chrono::seconds{1};
   return run_scenario(scenario).metrics;
