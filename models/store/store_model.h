@@ -56,7 +56,7 @@ class StoreModel : public SystemModel, public InputFiles, public RunEstimates, p
  protected:
   /// The operations of this config.
   virtual std::span<const Operation> operations() const { return context_.operations; }
-  /// What /store/limits is checked against; nullopt if the system can't tell.
+  /// The largest and hottest partition key, for checking /store/limits; nullopt if unknown.
   virtual std::optional<PartitionKeyExtremes> partition_key_extremes(
       const Workload& /*workload*/) const {
     return {};

@@ -64,7 +64,7 @@ class SystemModel {
   virtual ~SystemModel() = default;
   /// Declares the section that has the system's name; see SystemKind::has_settings.
   virtual void describe_section(Fields& /*settings*/, const ClusterConfig& /*cluster*/) {}
-  /// Declares the section `store`. A config's sections are read in this order.
+  /// Declares the section `store`. Called after describe_section().
   virtual void describe_store(Fields& settings, const ClusterConfig& cluster) = 0;
   virtual SystemProperties properties() const = 0;
   /// The settings that contradict this cluster.

@@ -41,9 +41,9 @@ Series scale_max_throughput_to_all_seeds(Series first_only,
     if (!std::isfinite(all.values.back()) || run->metrics[kMaxUtilization] > kSaturated)
       return first_only;
   }
-  // If a probe run gave the first value, its ratio to the first run's bound is a factor of all
-  // values, whose error no further seed reduces. A node's load has a relative error of about
-  // 1 / sqrt(its requests); a larger gap is the work that does not grow with the rate.
+  // All values share the sampling error of the first seed's probe run, so more seeds do not reduce
+  // it. It is estimated by the gap between the probe and the first run's own bound, but at most two
+  // standard errors of a node's load; a larger gap comes from rate-independent background work.
   const double value = first_only.values.front();
   const double requests = first["/metrics/hotspot/node_requests/mean"] * first[kImbalance];
   const double max_error = 2 * value / std::sqrt(requests);
