@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "models/placement/jump_hash.h"
-#include "tests/placement/placement_world.h"
+#include "tests/models/placement/placement_world.h"
 
 namespace shardsim {
 namespace {

@@ -20,7 +20,7 @@
 #include "models/placement/registry.h"
 #include "sim/engine/random.h"
 #include "tests/bench/textbook_placements.h"
-#include "tests/placement/placement_world.h"
+#include "tests/models/placement/placement_world.h"
 
 namespace shardsim {
 namespace {

@@ -16,7 +16,7 @@
 
 #include "models/placement/jump_hash.h"
 #include "models/placement/movement.h"
-#include "tests/placement/placement_world.h"
+#include "tests/models/placement/placement_world.h"
 
 namespace shardsim {
 namespace {

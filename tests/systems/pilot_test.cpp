@@ -19,7 +19,7 @@
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
 #include "tests/support/built_in.h"
-#include "tests/swarm_runs/draws.h"
+#include "tests/random/swarm/draws.h"
 
 namespace shardsim {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "tests/lab/lab_run.h"
+#include "tests/oracles/lab/lab_run.h"
 
 namespace shardsim {
 namespace {

@@ -1,0 +1,34 @@
+#include "tests/random/swarm/checked_run.h"
+
+#include "sim/engine/error.h"
+#include "sim/scenario/run.h"
+#include "sim/tools/config/config_file.h"
+#include "tests/random/swarm/audit.h"
+
+namespace shardsim::swarm {
+
+CheckedRun checked_run(const std::string& config_text, const std::string& name, bool run_twice,
+                       const Registries& registries) {
+  CheckedRun result;
+  try {
+    const ConfigFile file = config_from_text(config_text, name, {}, registries);
+    Scenario scenario = file.scenario(0);
+    Audit audit{guarantees_of(scenario, config_text)};
+    // No invariant but determinism involves the random-hash baseline, which takes a sixth of a run.
+    const std::string metrics =
+        run_scenario(scenario, {.observer = &audit, .chance = run_twice}).metrics;
+    result.requests = audit.requests();
+    result.violation = audit.violation();
+    if (!run_twice || result.violation.broken()) return result;
+    if (run_scenario(file.scenario(0)).metrics != metrics) {
+      result.violation = {"deterministic", "a second run of the config gave different metrics"};
+    }
+  } catch (const UsageError& e) {
+    result.violation = {"accepted", std::string{"the config is rejected: "} + e.what()};
+  } catch (const std::exception& e) {
+    result.violation = {"no crash", e.what()};
+  }
+  return result;
+}
+
+}  // namespace shardsim::swarm

@@ -1,0 +1,99 @@
+#include "tests/random/swarm/guarantees.h"
+
+#include <algorithm>
+#include <array>
+
+#include "sim/config/json_value.h"
+#include "sim/config/reader.h"
+#include "sim/engine/check.h"
+#include "sim/scenario/product_defaults.h"
+
+namespace shardsim::swarm {
+
+namespace {
+
+std::uint32_t setting_number(const std::vector<ResolvedValue>& values, std::string_view pointer) {
+  const auto at = std::ranges::find(values, pointer, &ResolvedValue::pointer);
+  SHARDSIM_CHECK(at != values.end(), "the store must have this setting");
+  return static_cast<std::uint32_t>(std::stoul(at->value));
+}
+
+std::string setting_text(const std::vector<ResolvedValue>& values, std::string_view pointer) {
+  const auto at = std::ranges::find(values, pointer, &ResolvedValue::pointer);
+  if (at == values.end() || !at->value.starts_with('"')) return at == values.end() ? "" : at->value;
+  return at->value.substr(1, at->value.size() - 2);
+}
+
+Guarantees::Orders orders_of(const std::vector<ResolvedValue>& values) {
+  const std::string by = setting_text(values, "/orders/partition_by");
+  Guarantees::Orders orders{.tables = 1, .found_by_id = by == "order"};
+  for (const std::string index : {"customer", "order", "time"}) {
+    if (index == by || setting_text(values, "/orders/by_" + index) == "local") continue;
+    ++orders.tables;
+    orders.found_by_id = orders.found_by_id || index == "order";
+  }
+  if (setting_text(values, "/orders/order_ids") == "with_shard") orders.found_by_id = true;
+  return orders;
+}
+
+}  // namespace
+
+Guarantees guarantees_of(Scenario& scenario, const std::string& config) {
+  const ReadReport report = read_fields(with_product_defaults(parse_json(config, "config")),
+                                        "config", [&](Fields& f) { f.add(scenario); });
+  Guarantees p;
+  p.replicas = setting_number(report.values, "/store/replication/replicas");
+  // A leader has every committed write, so leader reads are fresh; follower reads guarantee
+  // nothing.
+  const bool leader = setting_text(report.values, "/store/replication/reads") != "follower";
+  if (setting_text(report.values, "/store/replication/scheme") == "raft") {
+    p.write_quorum = p.replicas / 2 + 1;
+    p.read_quorum = leader ? p.replicas : 0;
+  } else if (setting_text(report.values, "/store/replication/scheme") == "primary_backup") {
+    // A primary does not wait for backups that are marked down, but one of them may become primary
+    // later. So nothing is guaranteed once a node stops.
+    const bool no_node_stops =
+        scenario.faults.empty() && std::ranges::all_of(scenario.events, [](const EventConfig& e) {
+          return e.crash.empty() && e.outage.empty() && e.pause.empty();
+        });
+    p.write_quorum = no_node_stops ? p.replicas : 0;
+    p.read_quorum = leader ? p.write_quorum : 0;
+  } else {
+    p.read_quorum = setting_number(report.values, "/store/replication/read_quorum");
+    p.write_quorum = setting_number(report.values, "/store/replication/write_quorum");
+    p.sloppy = setting_text(report.values, "/store/replication/sloppy_quorum") == "true";
+    // A key that waits for its row lock gets its version later than the request's other keys.
+    p.sequential_versions = scenario.cluster.node.contention.kind != Contention::row_locks;
+  }
+  if (scenario.system().name == "orders") p.orders = orders_of(report.values);
+  const std::string spread = setting_text(report.values, "/store/replication/spread");
+  p.anti_entropy = !setting_text(report.values, "/store/replication/anti_entropy/interval").empty();
+  p.spread = spread == "zone" ? Spread::zone : spread == "rack" ? Spread::rack : Spread::node;
+  for (std::uint32_t i = 0; i < scenario.cluster.nodes; ++i) p.members.insert(i);
+  std::uint32_t next = scenario.cluster.nodes;
+  for (const EventConfig& e : scenario.events) {
+    for (std::uint32_t i = 0; i < e.add_nodes.value_or(0); ++i) p.members.insert(next++);
+    p.changes += e.add_nodes || !e.remove.empty() || e.size.weight ? 1 : 0;
+  }
+  for (const EventConfig& e : scenario.events) {
+    for (const std::uint32_t node : e.remove) p.members.erase(node);
+    if (e.disk == Disk::lost) p.lost_disks += static_cast<std::uint32_t>(e.crash.size());
+  }
+  p.replaces = !setting_text(report.values, "/store/rebalance/replace_after").empty();
+  if (p.replaces) {
+    // A replacement copies from the remaining replicas. So if two nodes are down at once, a write
+    // that only they have is lost. With a write quorum of 1, one node suffices.
+    std::size_t away = 0;
+    for (const EventConfig& e : scenario.events) {
+      away += e.crash.size() + e.pause.size() + e.cut_off.size();
+    }
+    if (away > 1 || p.write_quorum == 1) p.lost_disks += static_cast<std::uint32_t>(away);
+  }
+  p.operations = scenario.operations();
+  constexpr std::array<std::string_view, 3> kTrackedSystems{"kv_store", "orders", "time_series"};
+  p.composite_records =
+      std::ranges::find(kTrackedSystems, scenario.system().name) == kTrackedSystems.end();
+  return p;
+}
+
+}  // namespace shardsim::swarm

@@ -1,0 +1,55 @@
+// Goal: regression tests for bugs that swarm testing has found. Method: each config is the shrunk
+// reproducer of one bug, and its run must pass the audit.
+#include <gtest/gtest.h>
+
+#include "tests/support/built_in.h"
+#include "tests/random/swarm/checked_run.h"
+
+namespace shardsim::swarm {
+namespace {
+
+struct RegressionCase {
+  const char* name;
+  const char* config;
+};
+class FoundBySwarm : public testing::TestWithParam<RegressionCase> {};
+INSTANTIATE_TEST_SUITE_P(Every, FoundBySwarm,
+                         testing::Values(RegressionCase{"ThreeNodesLeaveWhileTheRestAreReplaced",
+                                                        R"({
+          "name": "found", "seed": 6477, "duration": "20380us",
+          "cluster": { "nodes": 6, "failure_detection": "1us" },
+          "store": { "replication": { "replicas": 2 }, "rebalance": { "replace_after": "1081us" } },
+          "events": [ { "remove": [0] }, { "remove": [4] }, { "remove": [2] }, { "crash": [5] },
+                      { "crash": [1, 3] } ] })"},
+                                         RegressionCase{"TheOnlyNodeWithAWriteIsReplaced", R"({
+          "name": "found", "system": "orders", "seed": 1403, "duration": "130457us",
+          "cluster": { "nodes": 5, "failure_detection": "1us" },
+          "store": { "replication": { "write_quorum": 1 }, "rebalance": { "replace_after": "1988us" } },
+          "workload": { "keys": { "count": 10 } },
+          "events": [ { "at": "110539us", "cut_off": [0] },
+                      { "at": "96249us", "partition": { "from": ["1", "2"] }, "for": "122us" } ] })"},
+                                         RegressionCase{"AllSurvivorsAreRemoved", R"({
+          "name": "found", "seed": 1, "duration": "200ms",
+          "cluster": { "nodes": 6, "failure_detection": "1us" },
+          "store": { "replication": { "replicas": 2 }, "rebalance": { "replace_after": "1081us" } },
+          "events": [ { "crash": [1, 3, 5] }, { "at": "190ms", "remove": [0, 2, 4] } ] })"},
+                                         RegressionCase{"RemovedNodesAreStillLeaders", R"({
+          "name": "found", "seed": 5216, "duration": "160432us",
+          "cluster": { "nodes": 11, "failure_detection": "1us" },
+          "store": { "replication": { "replicas": 2, "spread": "node", "scheme": "primary_backup" },
+                     "placement": { "strategy": "dx" },
+                     "rebalance": { "throttle": 25931, "replace_after": "1222us" } },
+          "workload": { "keys": { "count": 1876 }, "value_size": 9 },
+          "events": [ { "at": "1us", "add_nodes": 2 }, { "remove": [0] },
+                      { "at": "33587us", "crash": [8], "for": "2406us" },
+                      { "at": "34298us", "crash": [2], "for": "10829us" },
+                      { "at": "67726us", "crash": [12] } ] })"}),
+                         [](const auto& i) { return i.param.name; });
+
+TEST_P(FoundBySwarm, ConfigsThatOnceFailedRandomTestingPassTheInvariantAudit) {
+  const Violation found = checked_run(GetParam().config, "found", false, built_in()).violation;
+  EXPECT_FALSE(found.broken()) << found.invariant << ": " << found.text;
+}
+
+}  // namespace
+}  // namespace shardsim::swarm

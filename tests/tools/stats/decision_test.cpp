@@ -1,0 +1,254 @@
+// Goal: a ranking is presented with short names, one table, a verdict and its reason. Method: rank
+// runs with made-up metrics; deterministic.
+#include "sim/tools/stats/decision.h"
+
+#include <gtest/gtest.h>
+
+#include "sim/tools/output/metric_labels.h"
+#include "sim/tools/runs/run_document.h"
+#include "tests/tools/stats/stored_screen.h"
+
+namespace shardsim {
+namespace {
+
+using Texts = std::vector<std::string>;
+
+class DecisionOf : public testing::Test {
+ protected:
+  DecisionOf() {
+    register_metric_declarations([] { return metric_names(built_in()); });
+  }
+
+  void add(const Selection& point, const Numbers& metrics = {}, std::uint64_t seed = 1) {
+    Numbers all = metrics;
+    all.try_emplace(kP99, 1000);
+    runs_.push_back(
+        {.point = point, .seed = seed, .status = RunStatus::ok, .metrics = MetricValues{all}});
+  }
+  Decision decided(const DecisionOptions& options = {},
+                   const RankingCriteria& criteria = {}) const {
+    return decide(rank_designs(runs_, criteria), options);
+  }
+  static Texts titles(const DataTable& table) {
+    Texts all;
+    for (const TableColumn& column : table.columns) all.push_back(column.title);
+    return all;
+  }
+
+  /// A design of a table with two queries.
+  void add_shard_key(const std::string& key, double max_throughput, Numbers metrics) {
+    metrics.insert({{kMaxThroughput, max_throughput},
+                    {kOfferedRate, 1000},
+                    {kMaxUtilization, 0.5},
+                    {kImbalance, 1.1},
+                    {"/metrics/hotspot/node/mean", 0.1},
+                    {"/metrics/requests/offered", 100},
+                    {"/metrics/ops/read/offered", 90},
+                    {"/metrics/ops/read/partitions_touched", 1},
+                    {"/metrics/ops/read/latency_us/p99", 1000},
+                    {"/metrics/ops/mentions/offered", 10},
+                    {"/metrics/ops/mentions/partitions_touched", 1},
+                    {"/metrics/ops/mentions/latency_us/p99", 2000}});
+    add({{"/table/shard_key", "[\"" + key + "\"]"}}, metrics);
+  }
+
+ private:
+  std::vector<RunRecord> runs_;
+};
+
+TEST_F(DecisionOf, NameHasAParameterOnlyIfDesignsOfItsKindDifferInIt) {
+  for (const char* mitigations : {"[]", R"([{"kind":"key_copies","salts":16,"hot":{"share":0.1}}])",
+                                  R"([{"kind":"front_cache","entries":10,"ttl":"1s"}])",
+                                  R"([{"kind":"front_cache","entries":99,"ttl":"1s"}])"})
+    add({{"/store/mitigations", mitigations}, {"/store/replication/replicas", "3"}});
+  EXPECT_EQ(decided().names, (Texts{"no mitigation", "hot-key replicas", "front cache, entries 10",
+                                    "front cache, entries 99"}));
+}
+
+TEST_F(DecisionOf, NameOmitsASettingThatItsDesignsShare) {
+  add({{"/planner", R"("minimal")"}});
+  for (const char* rate : {"0", "800"})
+    add({{"/planner", R"("threshold")"}, {"/interval", R"("2s")"}, {"/above_rate", rate}});
+  EXPECT_EQ(decided().names,
+            (Texts{"minimal", "threshold, above rate 0", "threshold, above rate 800"}));
+}
+
+TEST_F(DecisionOf, MixOfOneOperationIsNamedAfterIt) {
+  for (const char* mix : {R"({"upload":1})", R"({"tag":1})"}) add({{"/workload/mix", mix}});
+  EXPECT_EQ(decided().names, (Texts{"upload only", "tag only"}));
+}
+
+TEST_F(DecisionOf, ReadOfRReplicasIsNotCalledAQuorum) {
+  for (const char* from : {R"("all")", R"("quorum")"})
+    add({{"/store/replication/read_from", from}});
+  EXPECT_EQ(decided().names, (Texts{"read all replicas", "read R replicas"}));
+  EXPECT_EQ(decided({.setting = [](std::size_t, const std::string&) { return "1"; }}).names[1],
+            "read one replica");
+}
+
+TEST_F(DecisionOf, WordOfSeveralSettingsIsQualified) {
+  add({{"/video/by_tag", R"("local")"}, {"/video/by_creator", R"("global")"}});
+  add({{"/video/by_tag", R"("global")"}, {"/video/by_creator", R"("local")"}});
+  EXPECT_EQ(decided().names[0], "by tag local, by creator global");
+}
+
+TEST_F(DecisionOf, VerdictCallsAPlanShardingByItsKey) {
+  add({{"/table/plan", R"("by custid")"}}, {{kMaxThroughput, 200}});
+  add({{"/table/plan", R"("by name")"}}, {{kMaxThroughput, 100}});
+  EXPECT_TRUE(decided().verdicts.at(0).starts_with(
+      "Best by max throughput: sharding by custid, 2.00x sharding by name"));
+  EXPECT_TRUE(decided({.without_tables = true})
+                  .verdicts.at(0)
+                  .starts_with("Best by max throughput: sharding by custid (200 ops/s), 2.00x"));
+}
+
+TEST_F(DecisionOf, LowerValueWinsByAPercentage) {
+  add({{"/x", R"("a")"}}, {{kP99, 1000}});
+  add({{"/x", R"("b")"}}, {{kP99, 4000}});
+  const std::string verdict = decided({}, {.rank_by = kP99}).verdicts.at(0);
+  EXPECT_TRUE(verdict.starts_with("Best by p99: a, 75.0% lower than b")) << verdict;
+}
+
+TEST_F(DecisionOf, EachConditionShowsItsWinnersValueEvenIfNamesAreLong) {
+  const std::string first(30, 'a');
+  const std::string second(30, 'b');
+  for (const auto& [rate, name, p99] : std::vector<std::tuple<std::string, std::string, double>>{
+           {"1", first, 1000}, {"1", second, 2000}, {"2", first, 4000}, {"2", second, 3000}})
+    add({{"/workload/arrivals/rate", rate}, {"/x", '"' + name + '"'}}, {{kP99, p99}});
+  EXPECT_EQ(screen_of(Document{}.table(decided({}, {.rank_by = kP99}).conditions)),
+            "  condition  best                             value  runner-up\n"
+            "  rate 1     " +
+                first +
+                "  1.00ms     2.00ms\n"
+                "  rate 2     " +
+                second + "  3.00ms     4.00ms\n");
+}
+
+TEST(ScaledMaxThroughput, IntervalIncludesTheErrorOfTheScale) {
+  // All seeds have the bound 1,000 / 0.1, and the most loaded node serves 1,600 requests.
+  const auto half_width = [](double probed) {
+    std::vector<RunRecord> runs;
+    for (std::uint64_t seed = 1; seed <= 3; ++seed) {
+      Numbers metrics{{kOfferedRate, 1000},
+                      {kMaxUtilization, 0.1},
+                      {kImbalance, 2},
+                      {"/metrics/hotspot/node_requests/mean", 800}};
+      if (seed == 1) metrics[kMaxThroughput] = probed;
+      runs.push_back({.seed = seed, .status = RunStatus::ok, .metrics = MetricValues{metrics}});
+    }
+    return mean_of(group_by_point(runs).at(0).series(kMaxThroughput), kDefaultAlpha).within;
+  };
+  EXPECT_NEAR(half_width(10'000), 0, 1e-6);
+  EXPECT_NEAR(half_width(10'300), 300, 1e-6);
+  EXPECT_NEAR(half_width(20'000), 2 * 20'000 / 40.0, 1e-6);
+}
+
+TEST_F(DecisionOf, RankedMetricIsFirstAndRepeatedMetricOnlyVerbose) {
+  const std::string same = "/metrics/hotspot/node/hottest/0/load";
+  add({{"/x", "1"}}, {{kMaxUtilization, 0.1}, {same, 0.1}});
+  add({{"/x", "2"}}, {{kMaxUtilization, 0.2}, {same, 0.2}});
+  const RankingCriteria criteria{.rank_by = kMaxUtilization};
+  EXPECT_EQ(decided({.show = {kP99, same}}, criteria).metrics, (Texts{kMaxUtilization, kP99}));
+  EXPECT_EQ(decided({.show = {kP99, same}, .verbose = true}, criteria).metrics,
+            (Texts{kMaxUtilization, kP99, same}));
+}
+
+TEST_F(DecisionOf, ShareAndCountOfOneNameGetDistinctHeadings) {
+  EXPECT_EQ(column_headings(Texts{kStaleReads, "/metrics/replication/stale_reads"}),
+            (Texts{"stale reads", "stale reads (count)"}));
+}
+
+TEST_F(DecisionOf, ShardKeysGetAMatrixOfQueriesAReasonAndAFanOutTradeOff) {
+  add_shard_key("workspace", 100,
+                {{kImbalance, 3},
+                 {"/metrics/hotspot/node/hottest/0/id", 12},
+                 {"/metrics/hotspot/storage/hottest/0/id", 12},
+                 {"/metrics/hotspot/storage/hottest/1/share", 0.1},
+                 {"/metrics/table/largest_partition_fraction", 0.17}});
+  add_shard_key("channel", 200, {{"/metrics/ops/mentions/partitions_touched", 16}});
+  const Decision decision = decided();
+  EXPECT_EQ(screen_of(Document{}.table(decision.queries)),
+            "  shards touched, p99  share     channel  workspace\n"
+            "  read                   90%   1  1.00ms  1  1.00ms\n"
+            "  mentions               10%  16  2.00ms  1  2.00ms\n");
+  EXPECT_EQ(titles(decision.designs),
+            (Texts{"shard key", "max throughput", "imbalance", "p99", "max CPU"}));
+  EXPECT_EQ(decision.reason,
+            "Reason: with workspace, node 12 saturates first, at 3.0x the mean load; it stores the "
+            "largest workspace (17.0% of the rows)");
+  EXPECT_EQ(decision.trade_offs,
+            Texts{"Trade-off: with channel, mentions is a scatter-gather over 16 shards"});
+}
+
+TEST_F(DecisionOf, ReasonDoesNotPlaceThePartitionOnANodeThatNeedNotStoreIt) {
+  add_shard_key("workspace", 100,
+                {{kImbalance, 3},
+                 {"/metrics/hotspot/node/hottest/0/id", 12},
+                 {"/metrics/hotspot/storage/hottest/0/id", 12},
+                 {"/metrics/hotspot/storage/hottest/1/share", 0.2},
+                 {"/metrics/table/largest_partition_fraction", 0.17}});
+  add_shard_key("channel", 200, {});
+  EXPECT_EQ(decided().reason,
+            "Reason: with workspace, node 12 saturates first, at 3.0x the mean load");
+}
+
+TEST_F(DecisionOf, ReasonNamesTheQueryThatCostsMoreCpu) {
+  add_shard_key(
+      "user", 50,
+      {{"/metrics/hotspot/node/mean", 0.4}, {"/metrics/ops/read/partitions_touched", 16}});
+  add_shard_key("channel", 200, {});
+  EXPECT_EQ(decided().reason,
+            "Reason: with user, a request takes 4.0x the CPU time; read (90% of the requests) is a "
+            "scatter-gather over 16 shards");
+}
+
+TEST_F(DecisionOf, ReasonForLatencyIsThePartThatDiffersMost) {
+  const std::string parts = "/metrics/requests/latency_parts_us/slowest_1_percent/";
+  add({{"/x", R"("a")"}}, {{parts + "network", 900}, {parts + "queue", 100}});
+  add({{"/x", R"("b")"}}, {{kP99, 9000}, {parts + "network", 1000}, {parts + "queue", 8000}});
+  EXPECT_EQ(decided().reason,
+            "Reason: with b, the slowest 1% of requests spend 8.00ms in queues, against 100us");
+}
+
+TEST_F(DecisionOf, EqualDesignsGetNoReason) {
+  add_shard_key("a", 100, {});
+  add_shard_key("b", 101, {});
+  EXPECT_EQ(decided().reason, "");
+}
+
+TEST_F(DecisionOf, SeveralConditionsGetOneTableInsteadOfALineEach) {
+  add({{"/workload/zipf", "0"}, {"/x", R"("a")"}});
+  add({{"/workload/zipf", "0"}, {"/x", R"("b")"}}, {{kP99, 2000}});
+  add({{"/workload/zipf", "1"}, {"/x", R"("a")"}}, {{kP99, 4000}});
+  add({{"/workload/zipf", "1"}, {"/x", R"("b")"}}, {{kP99, 3000}});
+  const Decision decision = decided();
+  EXPECT_EQ(decision.verdicts, Texts{"Best by p99 under each condition:"});
+  EXPECT_EQ(screen_of(Document{}.table(decision.conditions)),
+            "  condition  best       a       b\n"
+            "  zipf 0     a     1.00ms  2.00ms\n"
+            "  zipf 1     b     4.00ms  3.00ms\n");
+  EXPECT_EQ(decided({.without_tables = true}).verdicts.size(), 2U);
+}
+
+TEST(ScreenText, ValueWhoseIntervalIncludesZeroIsAnUpperBound) {
+  const TableCell cell = NumberCell{kErrorRate, {0.02, 0.03}};
+  EXPECT_EQ(cell_text(cell, false), "<5.00%");
+  EXPECT_EQ(cell_text(cell, true), "2.00 ± 3.00%");
+  EXPECT_EQ(cell_text(NumberCell{kErrorRate, {0.02, 0.01}}, false), "2.00 ± 1.00%");
+}
+
+TEST(ScreenText, NumberStaysOnTheLineOfItsUnitAndInterval) {
+  EXPECT_EQ(wrap_text("up to (54.8k ops/s), or", 12), "up to\n(54.8k ops/s),\nor");
+  EXPECT_EQ(wrap_text("it is 1.93 ± 0.27x more", 12), "it is\n1.93 ± 0.27x\nmore");
+  EXPECT_EQ(wrap_text("moves 2.2 GiB in 2h 36m", 9), "moves\n2.2 GiB\nin 2h 36m");
+  EXPECT_EQ(wrap_text("5 seeds; ± is wide", 8), "5 seeds;\n± is\nwide");
+}
+
+TEST(ScreenText, AssumptionsNameTheDefaultsOfTheHeaderWithoutTheirValues) {
+  EXPECT_EQ(describe_assumptions({"row locks"}, {"cores", "RF", "placement"}),
+            "row locks; default cores, RF and placement");
+  EXPECT_EQ(describe_assumptions({}, {}), "no defaults that decide the result");
+}
+
+}  // namespace
+}  // namespace shardsim
