@@ -28,8 +28,11 @@ class MakeSystemModel {
   // NOLINTBEGIN(google-explicit-constructor): stands for a function pointer
   constexpr MakeSystemModel(std::convertible_to<Function> auto make) : make_(make) {}
   constexpr MakeSystemModel(std::convertible_to<ReleasedFunction> auto make)
-    requires(!std::convertible_to<decltype(make), Function>)
+    requires(!std::convertible_to<decltype(make), Function> &&
+             !std::same_as<decltype(make), MakeSystemModel>)
       : released_(make) {}
+  /// Released programs test, compare, dereference and store `make` as a function pointer.
+  operator ReleasedFunction() const;
   // NOLINTEND(google-explicit-constructor)
 
   std::unique_ptr<SystemModel> create(const SystemContext& context) const;

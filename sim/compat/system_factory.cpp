@@ -1,6 +1,7 @@
 #include "sim/compat/system_factory.h"
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 #include <mutex>
 
@@ -103,7 +104,36 @@ class FactoryModel final : public SystemModel,
   const SystemContext& context_;
 };
 
+/// A function pointer has no state, so each SystemKind::make that is converted to one takes a slot.
+constinit std::array<MakeSystemModel::Function, 64> converted_makers{};
+
+[[gnu::noinline]] std::unique_ptr<SystemFactory> make_in_slot(
+    std::size_t slot, std::span<const PlacementStrategy* const> placements) {
+  return MakeSystemModel{converted_makers[slot]}(placements);
+}
+
+template <std::size_t Slot>
+std::unique_ptr<SystemFactory> slot_function(std::span<const PlacementStrategy* const> placements) {
+  return make_in_slot(Slot, placements);
+}
+
+template <std::size_t... Slots>
+MakeSystemModel::ReleasedFunction function_of_slot(std::size_t slot,
+                                                   std::index_sequence<Slots...>) {
+  return std::array{&slot_function<Slots>...}[slot];
+}
+
 }  // namespace
+
+MakeSystemModel::operator ReleasedFunction() const {
+  if (make_ == nullptr) return released_;
+  static std::mutex mutex;
+  const std::scoped_lock lock{mutex};
+  std::size_t slot = 0;
+  while (converted_makers.at(slot) != nullptr && converted_makers[slot] != make_) ++slot;
+  if (converted_makers[slot] == nullptr) converted_makers[slot] = make_;
+  return function_of_slot(slot, std::make_index_sequence<converted_makers.size()>{});
+}
 
 std::unique_ptr<System> ModelFactory::build(const SystemInput& input) const {
   return model_.build(input);

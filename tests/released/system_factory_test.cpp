@@ -72,5 +72,17 @@ TEST_F(ReleasedSystemFactory, OfAScenarioIsTheUsersOwnOrAViewOfTheModel) {
   EXPECT_EQ(usual.system_factory().remedies(usual.cluster).front().name, "read from a quorum only");
 }
 
+TEST(ReleasedSystemKind, MakeWorksAsAFunctionPointer) {
+  EXPECT_TRUE(kv_store.make != nullptr);
+  EXPECT_TRUE(SystemKind{}.make == nullptr);
+  EXPECT_TRUE(!SystemKind{}.make);
+  EXPECT_TRUE(kv_store.make != built_in_systems().back()->make);
+  std::unique_ptr<SystemFactory> (*const pointer)(std::span<const PlacementStrategy* const>) =
+      kv_store.make;
+  EXPECT_TRUE(pointer == kv_store.make);
+  EXPECT_NE(pointer(built_in().placements), nullptr);
+  EXPECT_NE((*kv_store.make)(built_in().placements), nullptr);
+}
+
 }  // namespace
 }  // namespace shardsim
