@@ -24,10 +24,7 @@ if(PROJECT_IS_TOP_LEVEL)
   if(NOT CMAKE_BUILD_TYPE)
     set(CMAKE_BUILD_TYPE Release CACHE STRING "Kind of build" FORCE)
   endif()
-  find_program(CCACHE ccache)
-  if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-    set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE})
-  endif()
+  include(cmake/ccache.cmake)
 endif()
 
 # Unity builds are the default, also as a subproject, unless the parent sets CMAKE_UNITY_BUILD.
@@ -45,8 +42,6 @@ add_library(shardsim_flags INTERFACE)
 target_compile_options(
   shardsim_flags INTERFACE -Wall -Wextra -Wpedantic -Wconversion -Wshadow -ffp-contract=off
                            $<$<BOOL:${SHARDSIM_WERROR}>:-Werror>
-                           # A timestamp in a precompiled header would cause ccache misses.
-                           $<$<CXX_COMPILER_ID:Clang>:SHELL:-Xclang -fno-pch-timestamp>
                            # Less frequent garbage collection makes g++ faster.
                            $<$<CXX_COMPILER_ID:GNU>:SHELL:--param ggc-min-heapsize=500000>)
 
@@ -139,31 +134,8 @@ foreach(target shardsim_setup shardsim_tools)
 endforeach()
 # Sanitizer builds leave the tools unoptimized to shorten compilation.
 target_compile_options(shardsim_tools PRIVATE $<$<CONFIG:Debug>:-O0>)
-
-# In sanitizer builds, standard library headers take a seventh of the compile time, so they are
-# precompiled. Other builds do not precompile them, so that a missing #include is detected.
-if(PROJECT_IS_TOP_LEVEL AND CMAKE_BUILD_TYPE STREQUAL "Debug")
-  foreach(target shardsim shardsim_setup shardsim_tools)
-    target_precompile_headers(
-      ${target}
-      PRIVATE
-      <algorithm>
-      <chrono>
-      <cmath>
-      <functional>
-      <map>
-      <memory>
-      <optional>
-      <queue>
-      <set>
-      <span>
-      <sstream>
-      <string>
-      <unordered_map>
-      <vector>
-      <fmt/format.h>)
-  endforeach()
-endif()
+# The command line, help and reports spend their time in other units.
+set_unit_options(shardsim_tools cli_0 $<$<NOT:$<CONFIG:Debug>>:-Og>)
 
 include(cmake/profile_guided.cmake)
 include(cmake/moved_headers.cmake)

@@ -1,6 +1,6 @@
-# Builds one GoogleTest program per folder from its *_test.cpp files, and one Google Benchmark program
-# per bench/*_bench.cpp. Files and folders are discovered automatically. Shared helpers are in
-# tests/support/.
+# Builds one GoogleTest program per folder from the *_test.cpp files in it and in its subfolders, and one
+# Google Benchmark program per bench/*_bench.cpp. Files and folders are discovered automatically. Shared
+# helpers are in tests/support/.
 find_package(GTest REQUIRED)
 find_package(rapidcheck REQUIRED)
 find_package(benchmark REQUIRED)
@@ -8,11 +8,9 @@ include(GoogleTest)
 
 # A folder's tests have the label unit, unless the folder is listed here. Suites whose name ends in
 # Slow have the label slow, in any folder. The thread sanitizer runs the tests labeled threads.
-foreach(folder oracles lab gallery)
-  set(label_${folder} oracle)
-endforeach()
-set(label_docs tidy)
-foreach(kind cli determinism tidy threads)
+set(label_oracles oracle)
+set(label_source tidy)
+foreach(kind cli determinism threads)
   set(label_${kind} ${kind})
 endforeach()
 
@@ -22,13 +20,16 @@ option(SHARDSIM_TESTS_TOGETHER
 file(STRINGS not_sanitized.txt not_sanitized REGEX "^[^#]")
 list(JOIN not_sanitized ":" not_sanitized)
 
+add_library(shardsim_test_paths STATIC support/paths.cpp)
+target_include_directories(shardsim_test_paths PRIVATE ${PROJECT_SOURCE_DIR})
+target_compile_features(shardsim_test_paths PRIVATE cxx_std_20)
+target_compile_definitions(shardsim_test_paths PRIVATE SHARDSIM_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
+                                                       SHARDSIM_BINARY="${PROJECT_BINARY_DIR}/shardsim")
+
 add_library(shardsim_test_support INTERFACE)
 target_link_libraries(
   shardsim_test_support INTERFACE shardsim shardsim_flags nlohmann_json::nlohmann_json PkgConfig::zstd
-                                  PkgConfig::xxhash GTest::gtest_main rapidcheck rapidcheck_gtest)
-target_compile_definitions(
-  shardsim_test_support INTERFACE SHARDSIM_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
-                                  SHARDSIM_BINARY="${PROJECT_BINARY_DIR}/shardsim")
+                                  PkgConfig::xxhash GTest::gtest_main rapidcheck rapidcheck_gtest shardsim_test_paths)
 
 # The speed of test code does not matter, and the sanitizers target the library. With less optimization
 # and fewer checks the tests compile in half the time.
@@ -48,16 +49,6 @@ if(SHARDSIM_HAS_WHOLE_ARCHIVE)
                       LINKER:--whole-archive,$<TARGET_FILE:shardsim>,--no-whole-archive)
 endif()
 
-# The headers that most tests include take longer to compile than the tests do, so they are compiled once
-# for all programs.
-file(CONFIGURE OUTPUT precompiled.cpp CONTENT "")
-add_library(shardsim_test_precompiled OBJECT ${CMAKE_CURRENT_BINARY_DIR}/precompiled.cpp)
-set_target_properties(shardsim_test_precompiled PROPERTIES CXX_EXTENSIONS OFF)
-target_link_libraries(shardsim_test_precompiled PRIVATE shardsim_test_support)
-target_precompile_headers(
-  shardsim_test_precompiled PRIVATE <filesystem> <fmt/format.h> <fstream> <gtest/gtest.h> <nlohmann/json.hpp>
-  <rapidcheck/gtest.h> [["sim/scenario/run.h"]] [["tests/support/built_in.h"]])
-
 # Replacements for operator new and delete, linked into the programs that count allocations.
 add_library(shardsim_test_allocations OBJECT support/allocations.cpp)
 set_target_properties(shardsim_test_allocations PROPERTIES CXX_EXTENSIONS OFF)
@@ -68,9 +59,9 @@ foreach(label unit oracle property cli determinism tidy slow threads bench)
   add_custom_target(tests_${label})
 endforeach()
 
-file(GLOB test_files CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */*_test.cpp)
+file(GLOB_RECURSE test_files CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *_test.cpp)
 foreach(file IN LISTS test_files)
-  cmake_path(GET file PARENT_PATH folder)
+  string(REGEX MATCH "^[^/]+" folder ${file})
   list(APPEND folders ${folder})
   list(APPEND files_${folder} ${file})
   file(STRINGS ${file} counts REGEX "^#include \"tests/support/allocations[a-z_]*.h\"" LIMIT_COUNT 1)
@@ -85,9 +76,6 @@ foreach(folder IN LISTS folders)
   add_executable(${test} ${files_${folder}})
   set_target_properties(${test} PROPERTIES CXX_EXTENSIONS OFF)
   target_link_libraries(${test} PRIVATE shardsim_test_support)
-  if(NOT folder STREQUAL "released") # these tests check what each released header declares
-    target_precompile_headers(${test} REUSE_FROM shardsim_test_precompiled)
-  endif()
   compile_together(${test} ${folder} ${files_${folder}})
   if(folder IN_LIST folders_that_count_allocations)
     target_sources(${test} PRIVATE $<TARGET_OBJECTS:shardsim_test_allocations>)
@@ -144,8 +132,8 @@ set_tests_properties(released.OldNamesAreErrorsOnlyInOurOwnBuild PROPERTIES LABE
 # Tests compare ketama with libmemcached's, and are skipped where that library is missing.
 pkg_check_modules(libmemcached IMPORTED_TARGET libmemcached)
 if(libmemcached_FOUND)
-  target_link_libraries(placement_test PRIVATE PkgConfig::libmemcached)
-  target_compile_definitions(placement_test PRIVATE SHARDSIM_HAS_LIBMEMCACHED)
+  target_link_libraries(models_test PRIVATE PkgConfig::libmemcached)
+  target_compile_definitions(models_test PRIVATE SHARDSIM_HAS_LIBMEMCACHED)
 endif()
 
 # The library includes none of the compatibility headers, so this target compiles them.
@@ -157,27 +145,27 @@ add_library(compat_headers OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/c
 target_link_libraries(compat_headers PRIVATE shardsim)
 
 # The fuzz targets: the test replays their corpus, and the preset `fuzz` links them with libFuzzer.
-target_sources(fuzz_test PRIVATE fuzz/targets.cpp)
-set_source_files_properties(fuzz/targets.cpp PROPERTIES UNITY_GROUP fuzz_0)
+target_sources(random_test PRIVATE random/fuzz/targets.cpp)
+set_source_files_properties(random/fuzz/targets.cpp PROPERTIES UNITY_GROUP random_0)
 if(CMAKE_CXX_FLAGS MATCHES "fuzzer-no-link")
-  add_executable(fuzzer fuzz/fuzz_main.cpp fuzz/targets.cpp)
+  add_executable(fuzzer random/fuzz/fuzz_main.cpp random/fuzz/targets.cpp)
   target_link_libraries(fuzzer PRIVATE shardsim shardsim_flags)
   target_link_options(fuzzer PRIVATE -fsanitize=fuzzer)
 endif()
 
 # The swarm test runs random simulations. Its library is shared by the program and its unit tests.
-file(GLOB swarm_files CONFIGURE_DEPENDS swarm_runs/*.cpp)
+file(GLOB swarm_files CONFIGURE_DEPENDS random/swarm/*.cpp)
 list(FILTER swarm_files EXCLUDE REGEX "_(test|main)\\.cpp$")
 add_library(swarm_runs STATIC ${swarm_files})
 set_target_properties(swarm_runs PROPERTIES CXX_EXTENSIONS OFF)
 target_link_libraries(swarm_runs PUBLIC shardsim PRIVATE shardsim_flags)
 target_compile_options(swarm_runs PRIVATE $<IF:$<CONFIG:Debug>,-O0,-O1>)
 compile_together(swarm_runs swarm ${swarm_files})
-add_executable(swarm swarm_runs/swarm_main.cpp)
+add_executable(swarm random/swarm/swarm_main.cpp)
 set_target_properties(swarm PROPERTIES CXX_EXTENSIONS OFF)
 target_link_libraries(swarm PRIVATE swarm_runs shardsim_flags CLI11::CLI11)
 target_compile_options(swarm PRIVATE $<IF:$<CONFIG:Debug>,-O0,-O1>)
-target_link_libraries(swarm_runs_test PRIVATE swarm_runs)
+target_link_libraries(random_test PRIVATE swarm_runs)
 add_dependencies(tests_unit swarm)
 add_dependencies(tests_slow swarm)
 add_test(NAME swarm.Runs50 COMMAND swarm --seeds 50 --jobs 1)
@@ -186,7 +174,7 @@ add_test(NAME swarm.Runs1000 COMMAND swarm --seeds 1000)
 set_tests_properties(swarm.Runs1000 PROPERTIES LABELS slow TIMEOUT 1800 RUN_SERIAL ON)
 add_test(NAME swarm.Commands COMMAND swarm --commands --seeds 12 --jobs 1)
 set_tests_properties(swarm.Commands PROPERTIES LABELS slow TIMEOUT 900)
-add_test(NAME planted.PatchesApply COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/planted/run --check)
+add_test(NAME planted.PatchesApply COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/random/planted/run --check)
 set_tests_properties(planted.PatchesApply PROPERTIES LABELS unit)
 
 # Checks the command's JSON output with Python's parser and schema validator.
@@ -202,8 +190,7 @@ foreach(file IN LISTS bench_files)
   cmake_path(GET file STEM bench)
   add_executable(${bench} ${file})
   set_target_properties(${bench} PROPERTIES CXX_EXTENSIONS OFF)
-  target_link_libraries(${bench} PRIVATE shardsim shardsim_flags benchmark::benchmark)
-  target_compile_definitions(${bench} PRIVATE SHARDSIM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+  target_link_libraries(${bench} PRIVATE shardsim shardsim_flags shardsim_test_paths benchmark::benchmark)
   add_dependencies(tests_bench ${bench})
   # The filter excludes variants that differ from another benchmark only in their parameters.
   add_test(NAME bench.${bench} COMMAND ${bench} --benchmark_min_time=0.001

@@ -20,6 +20,7 @@
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
 #include "tests/bench/quorum_floor.h"
+#include "tests/support/paths.h"
 #include "workloads/factory.h"
 
 namespace shardsim {
@@ -45,7 +46,7 @@ ConfigOverrides shortened_in_smoke_test(ConfigOverrides overrides = {}) {
 }
 
 ConfigFile thousand_nodes() {
-  return load_config(SHARDSIM_SOURCE_DIR "/configs/kv_store/thousand_nodes.json",
+  return load_config(source_path("configs/kv_store/thousand_nodes.json"),
                      shortened_in_smoke_test({.set = {"warmup=0s", "duration=1s"}, .seed = {}}),
                      built_in());
 }

@@ -12,6 +12,7 @@
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
 #include "tests/bench/bare_heap.h"
+#include "tests/support/paths.h"
 #include "workloads/factory.h"
 
 namespace shardsim {
@@ -37,8 +38,8 @@ void measure(benchmark::State& state, const std::string& config, const ConfigOve
              const RunOptions& options) {
   for (auto _ : state) {
     const double begun = floors::processor_s();
-    const ConfigFile file = load_config(SHARDSIM_SOURCE_DIR "/configs/kv_store/" + config + ".json",
-                                        overrides, registries());
+    const ConfigFile file =
+        load_config(source_path("configs/kv_store/") + config + ".json", overrides, registries());
     try {
       benchmark::DoNotOptimize(run_scenario(file.scenario(0), options));
     } catch (const StopAtFirstProgress&) {

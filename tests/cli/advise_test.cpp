@@ -21,6 +21,7 @@
 #include "sim/tools/search/candidate_changes.h"
 #include "sim/tools/stats/slo.h"
 #include "tests/cli/built_in.h"
+#include "tests/support/paths.h"
 
 namespace shardsim {
 namespace {
@@ -327,7 +328,7 @@ struct Search {
 };
 Search search(const Ready& ready) {
   const ConfigFile config = load_config(
-      std::string{SHARDSIM_SOURCE_DIR "/configs/"} + ready.file,
+      source_path("configs/") + ready.file,
       {.set = {std::string{"duration="} + ready.duration, "warmup=200ms"}, .seed = {}}, built_in());
   const AdviseOptions options{.objective =
                                   read_objective({"hotspot.node.max < 0.001"}, "test", built_in())};

@@ -10,6 +10,7 @@
 #include "sim/records/whole_file.h"
 #include "sim/tools/config/find_configs.h"
 #include "tests/cli/built_in.h"
+#include "tests/support/paths.h"
 
 namespace shardsim {
 namespace {
@@ -25,7 +26,7 @@ class EmbeddedConfigs : public testing::Test {
 TEST_F(EmbeddedConfigs, BuiltInScenariosMatchTheSourceTree) {
   std::size_t configs = 0;
   for (const EmbeddedFile& file : embedded_files()) {
-    EXPECT_EQ(file.text, read_entire_file(std::filesystem::path{SHARDSIM_SOURCE_DIR} / file.path));
+    EXPECT_EQ(file.text, read_entire_file(std::filesystem::path{kSourceDir} / file.path));
     if (file.path.starts_with("configs/")) ++configs;
   }
   EXPECT_EQ(configs, built_in_scenarios().size());

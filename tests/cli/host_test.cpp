@@ -18,6 +18,7 @@
 #include "sim/scenario/machine.h"
 #include "sim/tools/config/program_files.h"
 #include "tests/cli/built_in.h"
+#include "tests/support/paths.h"
 
 namespace shardsim {
 namespace {
@@ -69,13 +70,13 @@ TEST(Host, UnlockedTemporaryFileIsRemovedOnlyIfItsWriterHasExited) {
 }
 
 TEST(Host, SourceTreePathIsFixedAtBuildTime) {
-  EXPECT_EQ(source_folder(), SHARDSIM_SOURCE_DIR);
+  EXPECT_EQ(source_folder(), kSourceDir);
   // A copy inside another project takes none of that project's files.
   const InFreshFolder folder{"vendored"};
   write_atomically("report/bundle.js", "");
   write_atomically("results/reference/gallery/copysets.json", "not a reference");
   std::filesystem::create_directories("vendor/bin");
-  std::filesystem::copy_file(SHARDSIM_BINARY, "vendor/bin/shardsim");
+  std::filesystem::copy_file(kBinaryPath, "vendor/bin/shardsim");
   EXPECT_EQ(std::system("cd vendor && bin/shardsim list gallery >listed 2>&1"), 0)
       << read_entire_file("vendor/listed");
 }

@@ -17,6 +17,7 @@
 #include "sim/records/whole_file.h"
 #include "sim/tools/runs/result_file.h"
 #include "tests/cli/built_in.h"
+#include "tests/support/paths.h"
 
 namespace shardsim {
 namespace {
@@ -30,7 +31,7 @@ class RunningCommand {
     if (process_ != 0) return;
     if (out != nullptr && std::freopen(out, "w", stdout) == nullptr) _exit(97);
     if (std::freopen("said", "w", stderr) == nullptr) _exit(98);
-    execl(SHARDSIM_BINARY, "shardsim", command, "config.json", "-j", "1", nullptr);
+    execl(kBinaryPath, "shardsim", command, "config.json", "-j", "1", nullptr);
     _exit(99);
   }
   RunningCommand(const RunningCommand&) = delete;

@@ -13,6 +13,7 @@
 #include <string>
 
 #include "tests/cli/built_in.h"
+#include "tests/support/paths.h"
 #include "tests/support/sanitized.h"
 
 namespace shardsim {
@@ -31,7 +32,7 @@ Ended run_with_memory_limit(const std::string& config) {
     if (setrlimit(RLIMIT_DATA, &little) != 0 || std::freopen("said", "w", stderr) == nullptr) {
       _exit(98);
     }
-    execl(SHARDSIM_BINARY, "shardsim", "run", "config.json", "--quiet", nullptr);
+    execl(kBinaryPath, "shardsim", "run", "config.json", "--quiet", nullptr);
     _exit(99);
   }
   int status = 0;

@@ -20,6 +20,7 @@
 #include "sim/tools/search/capacity.h"
 #include "sim/tools/stats/slo.h"
 #include "tests/cli/built_in.h"
+#include "tests/support/paths.h"
 
 namespace shardsim {
 namespace {
@@ -436,8 +437,7 @@ TEST(RankedRun, OverridingABuiltInScenarioDropsItsExpectations) {
   EXPECT_EQ(by_name.out.find("Expectation"), std::string::npos) << by_name.out;
   EXPECT_EQ(say({"run", "results/which_key_for_orders", "-q"}).status, 0);
   EXPECT_EQ(run("which_key_for_orders", R"(expect=["p99 < 1us"])").status, 3);
-  EXPECT_EQ(run(SHARDSIM_SOURCE_DIR "/configs/orders/which_key_for_orders.json", "seed=1").status,
-            3);
+  EXPECT_EQ(run(source_path("configs/orders/which_key_for_orders.json"), "seed=1").status, 3);
 }
 
 TEST(SingleRun, SummaryStatesSetupAssumptionsAndSloInThirtyLines) {

@@ -19,6 +19,7 @@
 #include "sim/records/whole_file.h"
 #include "sim/tools/sweep/run_sweep.h"
 #include "tests/cli/built_in.h"
+#include "tests/support/paths.h"
 
 namespace shardsim {
 namespace {
@@ -53,7 +54,7 @@ pid_t start_rank(int rank, std::vector<std::string> arguments) {
   std::vector<char*> pointers;
   for (std::string& a : arguments) pointers.push_back(a.data());
   pointers.push_back(nullptr);
-  execv(SHARDSIM_BINARY, pointers.data());
+  execv(kBinaryPath, pointers.data());
   _exit(99);
 }
 

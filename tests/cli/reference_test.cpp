@@ -15,11 +15,12 @@
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/report/report_run.h"
 #include "tests/cli/built_in.h"
+#include "tests/support/paths.h"
 
 namespace shardsim {
 namespace {
 
-const std::string kSource = SHARDSIM_SOURCE_DIR;
+const std::string kSource = kSourceDir;
 
 class Reference : public testing::Test {
  protected:

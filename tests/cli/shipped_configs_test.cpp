@@ -12,6 +12,7 @@
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/sweep/run_sweep.h"
 #include "tests/cli/built_in.h"
+#include "tests/support/paths.h"
 #include "tests/support/scenario_comparisons.h"
 
 namespace shardsim {
@@ -19,8 +20,7 @@ namespace {
 
 std::vector<std::string> shipped() {
   std::vector<std::string> files;
-  for (const auto& entry :
-       std::filesystem::recursive_directory_iterator(SHARDSIM_SOURCE_DIR "/configs")) {
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(source_path("configs"))) {
     const std::string file = entry.path().string();
     if (file.ends_with(".json") && !file.ends_with(".schema.json")) files.push_back(file);
   }
@@ -48,12 +48,12 @@ TEST_P(ShippedConfig, RefersToShippedSchema) {
   ASSERT_NE(schema, nullptr);
   const auto file = std::filesystem::path{GetParam()}.parent_path() / schema->text;
   EXPECT_EQ(std::filesystem::weakly_canonical(file),
-            std::filesystem::canonical(SHARDSIM_SOURCE_DIR "/configs/config.schema.json"));
+            std::filesystem::canonical(source_path("configs/config.schema.json")));
 }
 
 TEST(ShippedSchema, SchemaFileMatchesOutputOfSchemaCommand) {
-  const bool same = read_entire_file(SHARDSIM_SOURCE_DIR "/configs/config.schema.json") ==
-                    say({"schema", "config"}).out;
+  const bool same =
+      read_entire_file(source_path("configs/config.schema.json")) == say({"schema", "config"}).out;
   EXPECT_TRUE(same) << "configs/config.schema.json is stale. To regenerate it:\n"
                        "  ./shardsim schema config > configs/config.schema.json";
 }

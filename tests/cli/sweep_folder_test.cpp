@@ -15,6 +15,7 @@
 #include "sim/records/whole_file.h"
 #include "sim/tools/runs/result_folder.h"
 #include "tests/cli/built_in.h"
+#include "tests/support/paths.h"
 
 namespace shardsim {
 namespace {
@@ -34,7 +35,7 @@ class SweepFolders : public testing::Test {
 /// Runs `shardsim run tiny.json` with a file size limit, which simulates a full disk.
 Spoken on_a_full_disk(const std::string& options, const std::string& blocks = "0") {
   std::FILE* pipe = ::popen(
-      ("ulimit -f " + blocks + "; exec " SHARDSIM_BINARY " run tiny.json " + options + " 2>&1")
+      ("ulimit -f " + blocks + "; exec " + kBinaryPath + " run tiny.json " + options + " 2>&1")
           .c_str(),
       "r");
   Spoken s;

@@ -85,8 +85,7 @@ TEST_F(Words, ExplainDocumentsEverySettingKeyMetricKeyAndEnumValue) {
 std::set<std::string> all_column_titles() {
   std::set<std::string> titles;
   const std::regex column{R"re(\{"([a-z][^"{}\n]*)"(\}|, Align::))re"};
-  for (const auto& file :
-       std::filesystem::recursive_directory_iterator{SHARDSIM_SOURCE_DIR "/sim/tools"}) {
+  for (const auto& file : std::filesystem::recursive_directory_iterator{source_path("sim/tools")}) {
     if (file.path().extension() != ".cpp") continue;
     const std::string text = read_entire_file(file.path());
     if (text.find("DataTable") == std::string::npos) continue;
@@ -296,6 +295,7 @@ TEST_F(Words, CompletionKnowsEveryCommandAndItsOptions) {
   for (const char* command : {
 #define COMMAND(name) #name,
 #include "sim/tools/cli/commands.inc"
+#include "tests/support/paths.h"
 #undef COMMAND
        }) {
     EXPECT_NE(commands.find("\n" + std::string{command} + "\n"), std::string::npos) << command;

@@ -25,12 +25,13 @@
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
 #include "tests/support/built_in.h"
+#include "tests/support/paths.h"
 #include "tests/support/scenario_comparisons.h"
 
 namespace shardsim {
 namespace {
 
-const std::string kFile = SHARDSIM_SOURCE_DIR "/tests/determinism/fingerprints.txt";
+const std::string kFile = source_path("tests/determinism/fingerprints.txt");
 
 std::map<std::string, std::string> stored_fingerprints() {
   std::map<std::string, std::string> all;
@@ -87,8 +88,7 @@ std::map<std::string, std::string> fingerprints(
 std::vector<std::filesystem::path> configs_of_systems() {
   std::vector<std::filesystem::path> files;
   for (const SystemKind* system : built_in().systems) {
-    const std::filesystem::path folder =
-        SHARDSIM_SOURCE_DIR "/configs/" + std::string{system->name};
+    const std::filesystem::path folder = source_path("configs/") + std::string{system->name};
     for (const auto& file : std::filesystem::directory_iterator{folder}) {
       files.push_back(file.path());
     }
@@ -100,8 +100,7 @@ std::vector<std::filesystem::path> configs_of_systems() {
 /// rerun.
 std::vector<std::pair<std::string, ConfigFile>> replicated_studies() {
   std::vector<std::pair<std::string, ConfigFile>> studies;
-  for (const auto& file :
-       std::filesystem::directory_iterator{SHARDSIM_SOURCE_DIR "/configs/gallery"}) {
+  for (const auto& file : std::filesystem::directory_iterator{source_path("configs/gallery")}) {
     if (file.path().extension() != ".json") continue;
     const ConfigFile config = load_config(file.path().string(), {}, built_in());
     if (config.first->study() == nullptr || config.replications == 1) continue;

@@ -12,11 +12,12 @@
 #include "sim/records/whole_file.h"
 #include "sim/scenario/version.h"
 #include "sim/tools/runs/result_file.h"
+#include "tests/support/paths.h"
 
 namespace shardsim {
 namespace {
 
-const std::string kFolder = SHARDSIM_SOURCE_DIR "/tests/determinism/";
+const std::string kFolder = source_path("tests/determinism/");
 
 std::vector<std::pair<int, std::string>> model_versions() {
   std::vector<std::pair<int, std::string>> all;
@@ -45,7 +46,7 @@ TEST(ModelVersion, IsBumpedWhenFingerprintsChange) {
 }
 
 TEST(ModelVersion, IsThatOfTheReferenceResults) {
-  EXPECT_EQ(read_entire_file(SHARDSIM_SOURCE_DIR "/results/reference/model_version"),
+  EXPECT_EQ(read_entire_file(source_path("results/reference/model_version")),
             fmt::format("{}\n", kModelVersion))
       << "Regenerate the reference results with results/reference/make.";
 }

@@ -24,11 +24,12 @@
 #include "sim/tools/help/settings.h"
 #include "sim/tools/runs/result_file.h"
 #include "tests/cli/built_in.h"
+#include "tests/support/paths.h"
 
 namespace shardsim {
 namespace {
 
-const std::filesystem::path kSource{SHARDSIM_SOURCE_DIR};
+const std::filesystem::path kSource{kSourceDir};
 const std::filesystem::path kLists = kSource / "tests/released";
 
 std::vector<std::string> lines_of_file(const std::filesystem::path& file) {

@@ -15,6 +15,7 @@
 #include "sim/scenario/version.h"
 #include "sim/tools/runs/result_file.h"
 #include "tests/cli/built_in.h"
+#include "tests/support/paths.h"
 
 namespace shardsim {
 namespace {
@@ -23,7 +24,7 @@ namespace {
 class EarlierResults : public testing::TestWithParam<const char*> {
  protected:
   EarlierResults() : folder_(fmt::format("results_{}", GetParam())) {
-    const auto from = std::filesystem::path{SHARDSIM_SOURCE_DIR} / "tests/released/results";
+    const auto from = std::filesystem::path{kSourceDir} / "tests/released/results";
     std::filesystem::copy(from / GetParam(), ".", std::filesystem::copy_options::recursive);
     std::filesystem::copy(from / "sweep.json", "sweep.json");
     write_atomically("page/page.html", "{{data}}");
@@ -78,7 +79,7 @@ std::vector<std::string> lacking_columns(const std::string& before, const std::s
 
 TEST(ReleasedResults, AllKeysAndColumnsStillExist) {
   const InFreshFolder folder{"result_names"};
-  const auto from = std::filesystem::path{SHARDSIM_SOURCE_DIR} / "tests/released/results";
+  const auto from = std::filesystem::path{kSourceDir} / "tests/released/results";
   std::filesystem::copy(from / "released", ".", std::filesystem::copy_options::recursive);
   // A rerun of a result has no expectations, so run its config with one added.
   nlohmann::json config = nlohmann::json::parse(read_whole("store.json"))["config"];
@@ -102,7 +103,7 @@ TEST(ReleasedResults, AllKeysAndColumnsStillExist) {
 }
 
 std::filesystem::path stored(const char* name) {
-  return std::filesystem::path{SHARDSIM_SOURCE_DIR} / "tests/released/results" / name;
+  return std::filesystem::path{kSourceDir} / "tests/released/results" / name;
 }
 
 TEST(ReleasedCsvColumns, KeepTheirOrder) {

@@ -11,6 +11,7 @@
 #include "sim/tools/search/capacity.h"
 #include "sim/tools/search/load_probe.h"
 #include "tests/cli/built_in.h"
+#include "tests/support/paths.h"
 #include "tests/systems/system_run.h"
 
 namespace shardsim {
@@ -113,7 +114,7 @@ TEST(CarriedSlow, MaxThroughputMatchesCapacitySearch) {
   for (const char* name : {"/configs/kv_store/hot_keys.json", "/configs/orders/time_range.json"}) {
     ConfigOverrides shorter;
     shorter.set = {"duration=1s", "warmup=0s"};
-    ConfigFile config = load_config(SHARDSIM_SOURCE_DIR + std::string{name}, shorter, built_in());
+    ConfigFile config = load_config(kSourceDir + std::string{name}, shorter, built_in());
     config.points.resize(1);
     config.replications = 1;
     const LoadProbe probe{config, 0};

@@ -18,8 +18,8 @@
 #include "sim/scenario/plausibility.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
-#include "tests/support/built_in.h"
 #include "tests/random/swarm/draws.h"
+#include "tests/support/built_in.h"
 
 namespace shardsim {
 namespace {

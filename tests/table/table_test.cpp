@@ -20,6 +20,7 @@
 #include "sim/tools/config/config_file.h"
 #include "tests/support/allocations_in_run.h"
 #include "tests/support/built_in.h"
+#include "tests/support/paths.h"
 #include "tests/support/uniform_workload.h"
 
 namespace shardsim {
@@ -382,8 +383,7 @@ TEST(TableAgainstOrders, GenericTableMatchesMaxThroughputOfOrdersSystemForEachSh
     ConfigOverrides overrides;
     overrides.set = std::move(settings);
     overrides.set.emplace_back("duration=4s");
-    const ConfigFile config =
-        load_config(std::string{SHARDSIM_SOURCE_DIR "/configs/"} + file, overrides, built_in());
+    const ConfigFile config = load_config(source_path("configs/") + file, overrides, built_in());
     std::vector<double> all;
     for (std::size_t i = 0; i < config.points.size(); i += config.replications) {
       const Numbers numbers = parse_numeric_metrics(run_scenario(config.scenario(i)).metrics);

@@ -14,6 +14,7 @@
 #include "sim/engine/random.h"
 #include "sim/records/line_reader.h"
 #include "sim/records/sorted_records.h"
+#include "tests/support/paths.h"
 #include "tests/workloads/workload_world.h"
 
 namespace shardsim {
@@ -601,7 +602,7 @@ TEST(Trace, ContentHashIsXxh64OfTheFile) {
 }
 
 TEST(Trace, ReplaysTheBundledFlightsData) {
-  const auto w = make(trace_section(SHARDSIM_SOURCE_DIR "/workloads/data/us_flights_2001q1.csv",
+  const auto w = make(trace_section(source_path("workloads/data/us_flights_2001q1.csv"),
                                     R"("columns": { "time": "time_s", "key": "origin" })"));
   EXPECT_EQ(w->key_count(), 220);
   EXPECT_NEAR(w->popularity().request_share_of_top_keys(1), 0.055, 5e-4);

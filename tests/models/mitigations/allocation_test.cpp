@@ -11,7 +11,7 @@
 namespace shardsim {
 namespace {
 
-constexpr const char* kSteady = R"({
+constexpr const char* kMitigatedLoad = R"({
   "name": "steady", "duration": "32s",
   "cluster": { "nodes": 20, "node": { "servers": 4 } },
   "store": { "placement": { "strategy": "ring", "virtual_nodes": 128 },
@@ -30,7 +30,7 @@ constexpr const char* kSteady = R"({
 })";
 
 TEST(MitigationAllocation, RequestsDoNotAllocateOnceEveryKeyIsWritten) {
-  const ConfigFile config = config_from_text(kSteady, "steady", {}, built_in());
+  const ConfigFile config = config_from_text(kMitigatedLoad, "steady", {}, built_in());
   const AllocationsInRun counted = allocations_in_run(config.scenario(0), 5s, 31s);
   EXPECT_GE(counted.requests, 500'000u);
   EXPECT_GT(counted.before, 1'000u) << "the allocation counter works";

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "tests/models/shard_lists/listed_shards.h"
+#include "tests/support/paths.h"
 
 namespace shardsim {
 namespace {
@@ -17,7 +18,7 @@ class ShardListManual : public ListedShards {
  protected:
   /// The first code block after `heading`.
   static std::string code_block_after(const std::string& heading) {
-    std::ifstream file{SHARDSIM_SOURCE_DIR "/docs/shard_lists.md"};
+    std::ifstream file{source_path("docs/shard_lists.md")};
     const std::string page{std::istreambuf_iterator<char>{file}, {}};
     const std::size_t first = page.find('\n', page.find("```", page.find(heading + "\n"))) + 1;
     return page.substr(first, page.find("```", first) - first);

@@ -54,7 +54,7 @@ TEST(Scans, FailFastWhenSomeKeysHaveNoLiveReplica) {
 
 // Every range has replicas in three zones, so any number of nodes in one zone may be down.
 TEST(Scans, CoverEveryKeyOrFailIfAKeyHasNoLiveReplica) {
-  constexpr Spread kSpreads[] = {Spread::node, Spread::zone};
+  constexpr Spread kReplicaSpreads[] = {Spread::node, Spread::zone};
   std::uint32_t refused = 0;
   std::uint32_t answered = 0;
   for (std::uint64_t seed = 1; seed <= 120; ++seed) {
@@ -69,7 +69,7 @@ TEST(Scans, CoverEveryKeyOrFailIfAKeyHasNoLiveReplica) {
     StoreConfig config{placements};
     ChooseMember choose{strategy};
     config.describe(choose, nodes);
-    config.replication = {.replicas = 3, .spread = kSpreads[seed % 2]};
+    config.replication = {.replicas = 3, .spread = kReplicaSpreads[seed % 2]};
     const UniformWorkload workload{{.seed = seed, .keys = 2000}};
     Simulation simulation;
     Cluster cluster{simulation, nodes};

@@ -105,11 +105,12 @@ TEST_P(VersionsOf, RandomOperationsMatchReferenceMap) {
 
 TEST(Versions, SequentialKeysUseAtMost77BytesEach) {
   Versions versions;
-  constexpr std::uint64_t kKeys = 1'000'000;
-  for (std::uint64_t i = 0; i < kKeys; ++i) versions.find_or_add({.hash = i, .position = 0});
-  EXPECT_LE(versions.memory().count, 77 * static_cast<std::int64_t>(kKeys));
-  EXPECT_EQ(versions.find({.hash = kKeys, .position = 0}), Versions::kAbsent);
-  EXPECT_EQ(versions.find({.hash = kKeys - 1, .position = 0}), kKeys - 1);
+  constexpr std::uint64_t kVersionedKeys = 1'000'000;
+  for (std::uint64_t i = 0; i < kVersionedKeys; ++i)
+    versions.find_or_add({.hash = i, .position = 0});
+  EXPECT_LE(versions.memory().count, 77 * static_cast<std::int64_t>(kVersionedKeys));
+  EXPECT_EQ(versions.find({.hash = kVersionedKeys, .position = 0}), Versions::kAbsent);
+  EXPECT_EQ(versions.find({.hash = kVersionedKeys - 1, .position = 0}), kVersionedKeys - 1);
 }
 
 // More writes are in flight than the ring buffer initially has slots. They finish in any order, and

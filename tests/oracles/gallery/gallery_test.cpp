@@ -23,14 +23,14 @@
 #include "sim/tools/report/report_data.h"
 #include "sim/tools/sweep/run_sweep.h"
 #include "tests/cli/built_in.h"
+#include "tests/support/paths.h"
 
 namespace shardsim {
 namespace {
 
 std::vector<std::string> gallery() {
   std::vector<std::string> names;
-  for (const auto& entry :
-       std::filesystem::directory_iterator(SHARDSIM_SOURCE_DIR "/configs/gallery")) {
+  for (const auto& entry : std::filesystem::directory_iterator(source_path("configs/gallery"))) {
     if (entry.path().extension() == ".json") names.push_back(entry.path().stem().string());
   }
   std::ranges::sort(names);
@@ -88,7 +88,7 @@ std::vector<RunRecord> reference_means(const ConfigFile& config, const std::stri
 /// The runs of a gallery scenario, or their means for a replicated lab study.
 std::vector<RunRecord> results_of(const ConfigFile& config) {
   const std::string reference =
-      read_entire_file(SHARDSIM_SOURCE_DIR "/results/reference/gallery/" + config.name + ".json");
+      read_entire_file(source_path("results/reference/gallery/") + config.name + ".json");
   const bool is_study = config.first->study() != nullptr;
   if (is_study && config.replications > 1) {
     if (auto means = reference_means(config, reference); !means.empty()) return means;
@@ -106,7 +106,7 @@ std::vector<RunRecord> results_of(const ConfigFile& config) {
 }
 
 TEST_P(GallerySlow, ScenarioReproducesPublishedValuesAndItsExpectationsCanFail) {
-  const std::string file = SHARDSIM_SOURCE_DIR "/configs/gallery/" + GetParam() + ".json";
+  const std::string file = source_path("configs/gallery/") + GetParam() + ".json";
   const ConfigFile config = load_config(file, {}, built_in());
   EXPECT_FALSE(config.source.empty());
   const std::vector<RunRecord> runs = results_of(config);

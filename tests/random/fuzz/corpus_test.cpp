@@ -10,12 +10,13 @@
 
 #include "sim/records/whole_file.h"
 #include "tests/random/fuzz/targets.h"
+#include "tests/support/paths.h"
 
 namespace shardsim::fuzz {
 namespace {
 
 TEST(FuzzCorpus, SeedsParseAndFormerCrashesDoNotCrash) {
-  const auto corpus = std::filesystem::path{SHARDSIM_SOURCE_DIR} / "tests/random/fuzz/corpus";
+  const auto corpus = std::filesystem::path{kSourceDir} / "tests/random/fuzz/corpus";
   for (const Target& target : targets()) {
     int seeds = 0;
     for (const auto& file : std::filesystem::directory_iterator{corpus / target.name}) {

@@ -1,4 +1,5 @@
-// The libFuzzer entry point. SHARDSIM_FUZZ_TARGET selects the parser; tests/random/fuzz/run sets it.
+// The libFuzzer entry point. SHARDSIM_FUZZ_TARGET selects the parser; tests/random/fuzz/run sets
+// it.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>

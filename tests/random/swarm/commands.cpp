@@ -13,9 +13,9 @@
 #include "sim/records/whole_file.h"
 #include "sim/tools/cli/main_command.h"
 #include "sim/tools/output/terminal.h"
-#include "tests/support/built_in.h"
 #include "tests/random/swarm/isolated.h"
 #include "tests/random/swarm/vocabulary.h"
+#include "tests/support/built_in.h"
 
 namespace shardsim::swarm {
 
@@ -113,7 +113,8 @@ int drive_commands(std::uint64_t first_seed, std::uint64_t seeds, std::size_t jo
         } else {
           ++failed;
           fmt::print(
-              "seed {} breaks {} in {}: {}\n  again: tests/random/swarm/run --commands --seeds 1 --from {}\n",
+              "seed {} breaks {} in {}: {}\n  again: tests/random/swarm/run --commands --seeds 1 "
+              "--from {}\n",
               seed, kCommandNames[i % kCount], (root / std::to_string(i)).string(), ended.said,
               seed);
         }

@@ -2,8 +2,8 @@
 // reproducer of one bug, and its run must pass the audit.
 #include <gtest/gtest.h>
 
-#include "tests/support/built_in.h"
 #include "tests/random/swarm/checked_run.h"
+#include "tests/support/built_in.h"
 
 namespace shardsim::swarm {
 namespace {

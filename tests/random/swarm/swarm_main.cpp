@@ -1,4 +1,5 @@
-// The program behind tests/random/swarm/run: runs and audits random simulations. See --help for options.
+// The program behind tests/random/swarm/run: runs and audits random simulations. See --help for
+// options.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -14,12 +15,12 @@
 
 #include "sim/engine/error.h"
 #include "sim/records/whole_file.h"
-#include "tests/support/built_in.h"
 #include "tests/random/swarm/checked_run.h"
 #include "tests/random/swarm/commands.h"
 #include "tests/random/swarm/isolated.h"
 #include "tests/random/swarm/shrink.h"
 #include "tests/random/swarm/vocabulary.h"
+#include "tests/support/built_in.h"
 
 namespace shardsim::swarm {
 namespace {
@@ -129,7 +130,8 @@ void write_shrunk(const Options& o, std::uint64_t seed, const Violation& broken)
       "// Breaks \"{}\": {}\n// From seed {} by {} smaller runs.\n{}\n", last.invariant, last.text,
       seed, shrunk.tried, pretty_json_text(shrunk.config));
   fmt::print(
-      "  shrunk by {} runs in {:.1f} s to {}\n  there: {}\n  again: tests/random/swarm/run --config {}\n",
+      "  shrunk by {} runs in {:.1f} s to {}\n  there: {}\n  again: tests/random/swarm/run "
+      "--config {}\n",
       shrunk.tried, seconds_since(begun), file, last.text, file);
 }
 
@@ -149,11 +151,12 @@ class Swarm {
         [this] { print_progress(); });
     const double took = seconds_since(begun_);
     for (const auto& [seed, violation] : violations_) {
-      fmt::print("seed {} breaks \"{}\": {}\n  again: tests/random/swarm/run --seeds 1 --from {}{}\n", seed,
-                 violation.invariant, violation.text, seed,
-                 options_.operations == Options{}.operations
-                     ? ""
-                     : fmt::format(" --operations {}", options_.operations));
+      fmt::print(
+          "seed {} breaks \"{}\": {}\n  again: tests/random/swarm/run --seeds 1 --from {}{}\n",
+          seed, violation.invariant, violation.text, seed,
+          options_.operations == Options{}.operations
+              ? ""
+              : fmt::format(" --operations {}", options_.operations));
       std::fflush(stdout);
       if (options_.trials > 0) write_shrunk(options_, seed, violation);
     }

@@ -16,13 +16,13 @@
 #include "sim/metrics/metric_path.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
-#include "tests/support/wrapped_store.h"
 #include "tests/random/swarm/audit.h"
 #include "tests/random/swarm/checked_run.h"
 #include "tests/random/swarm/isolated.h"
 #include "tests/random/swarm/ranges.h"
 #include "tests/random/swarm/shrink.h"
 #include "tests/random/swarm/vocabulary.h"
+#include "tests/support/wrapped_store.h"
 
 namespace shardsim::swarm {
 namespace {

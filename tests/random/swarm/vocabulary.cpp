@@ -10,8 +10,8 @@
 #include "sim/cluster/products.h"
 #include "sim/engine/error.h"
 #include "sim/tools/config/config_file.h"
-#include "tests/support/built_in.h"
 #include "tests/random/swarm/drawn_systems.h"
+#include "tests/support/built_in.h"
 
 namespace shardsim::swarm {
 

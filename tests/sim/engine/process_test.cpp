@@ -17,7 +17,7 @@ namespace {
 
 Time at(std::int64_t ns) { return Time{Duration{ns}}; }
 
-struct Log {
+struct LineLog {
   std::vector<std::pair<Time, std::string>> lines;
 };
 
@@ -210,21 +210,21 @@ RC_GTEST_PROP(Join, QuorumWaitEndsAtTheKthSmallestDelayOrTheTimeOutWhicheverIsFi
 }
 
 struct LoggingAction : Action {
-  explicit LoggingAction(Log& l, Simulation& s, std::string n)
+  explicit LoggingAction(LineLog& l, Simulation& s, std::string n)
       : log(&l), simulation(&s), name(std::move(n)) {
     run = [](Action& a) {
       auto& r = static_cast<LoggingAction&>(a);
       r.log->lines.emplace_back(r.simulation->now(), r.name);
     };
   }
-  Log* log;
+  LineLog* log;
   Simulation* simulation;
   std::string name;
 };
 
 TEST(TimeoutList, FiresInSameOrderAsScheduledEvents) {
   Simulation s;
-  Log log;
+  LineLog log;
   LoggingAction a(log, s, "event before"), b(log, s, "time-out"), c(log, s, "event after"),
       d(log, s, "second");
   Timeout first;

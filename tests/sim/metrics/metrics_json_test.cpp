@@ -21,7 +21,7 @@
 namespace shardsim {
 namespace {
 
-using Json = nlohmann::ordered_json;
+using OrderedJson = nlohmann::ordered_json;
 
 struct Sample {
   Popularity popularity{};
@@ -82,18 +82,18 @@ Sample run(std::size_t nodes, std::uint64_t requests) {
 
 TEST(MetricsJson, ValidatesAgainstSchema) {
   const Sample r = run(10, 20'000);
-  const Json metrics = Json::parse(metrics_json(r.input));
-  const Json schema = Json::parse(metrics_schema());
+  const OrderedJson metrics = OrderedJson::parse(metrics_json(r.input));
+  const OrderedJson schema = OrderedJson::parse(metrics_schema());
   EXPECT_EQ(misfit(schema, metrics), "");
-  Json lacking = metrics;
+  OrderedJson lacking = metrics;
   lacking["ops"]["get"].erase("offered");
   EXPECT_NE(misfit(schema, lacking), "");
-  Json surplus = metrics;
+  OrderedJson surplus = metrics;
   surplus["surplus"] = 1;
   EXPECT_NE(misfit(schema, surplus), "");
 }
 
-void expect_described(const Json& schema, const std::string& at) {
+void expect_described(const OrderedJson& schema, const std::string& at) {
   if (!schema.contains("properties")) return;
   for (const auto& [key, member] : schema.at("properties").items()) {
     EXPECT_TRUE(member.contains("description")) << at << "/" << key;
@@ -106,21 +106,24 @@ void expect_described(const Json& schema, const std::string& at) {
   }
 }
 
-TEST(MetricsSchema, DescribesEveryKey) { expect_described(Json::parse(metrics_schema()), ""); }
+TEST(MetricsSchema, DescribesEveryKey) {
+  expect_described(OrderedJson::parse(metrics_schema()), "");
+}
 
 TEST(MetricsJson, EmptyRunValidatesAgainstSchema) {
   Recorder recorder({.operations = {"get"}, .measure_to = Time{1s}});
   recorder.finish_recording(Time{1s}, {});
   MetricsInput input;
   input.recorder = &recorder;
-  EXPECT_EQ(misfit(Json::parse(metrics_schema()), Json::parse(metrics_json(input))), "");
+  EXPECT_EQ(misfit(OrderedJson::parse(metrics_schema()), OrderedJson::parse(metrics_json(input))),
+            "");
 }
 
 TEST(MetricsJson, OutputSizeStaysBelowAMegabyte) {
   const Sample r = run(10'000, 3'000'000);
   const std::string text = metrics_json(r.input);
   EXPECT_LT(text.size(), 1'000'000u);
-  const Json metrics = Json::parse(text);
+  const OrderedJson metrics = OrderedJson::parse(text);
   EXPECT_EQ(metrics["hotspot"]["node"]["loads_by"], "quantile");
   EXPECT_EQ(metrics["hotspot"]["node"]["loads"].size(), 1000u);
   EXPECT_EQ(metrics["rebalance"]["operations"][0]["largest_flows"].size(), 100u);
@@ -133,26 +136,26 @@ TEST(MetricsJson, IsDeterministic) {
 
 TEST(MetricsJson, RequestCountsAndLatenciesMatchKnownValuesOfSyntheticRun) {
   const Sample r = run(4, 6'000);
-  const Json m = Json::parse(metrics_json(r.input));
+  const OrderedJson m = OrderedJson::parse(metrics_json(r.input));
   EXPECT_EQ(m["requests"]["offered"], 5'000);
   EXPECT_EQ(m["requests"]["in_flight"], 0);
   const auto failed = m["requests"]["failed"]["timeout"].get<int>();
   EXPECT_EQ(m["requests"]["completed"].get<int>() + failed, 5'000);
   // Latencies are uniform over [0, 10 ms). The tolerances are 4.9 standard errors of a mean and of
   // a median.
-  const Json& completed = m["requests"]["latency_us"]["completed"];
+  const OrderedJson& completed = m["requests"]["latency_us"]["completed"];
   EXPECT_NEAR(completed["mean"].get<double>(), 5000, 4.9 * 10'000 / 245);
   EXPECT_NEAR(completed["p50"].get<double>(), 5000, 4.9 * 10'000 / 141 + 40);
   EXPECT_EQ(m["requests"]["latency_parts_us"]["all"]["service"], completed["mean"]);
   EXPECT_EQ(m["requests"]["offered_per_s"], 100);
   // About 2% of the gets fail, and no put does.
-  const Json& get = m["ops"]["get"]["latency_us"];
+  const OrderedJson& get = m["ops"]["get"]["latency_us"];
   EXPECT_GT(get["p50"], get["completed"]["p50"]);
   for (const char* name : {"p99", "p999", "p9999", "max", "mean"}) {
     EXPECT_EQ(get[name], "Infinity") << name;
     EXPECT_LT(get["completed"][name], 10'001) << name;
   }
-  const Json& put = m["ops"]["put"]["latency_us"];
+  const OrderedJson& put = m["ops"]["put"]["latency_us"];
   for (const char* name : {"p50", "p999", "p9999", "max", "mean"}) {
     EXPECT_EQ(put[name], put["completed"][name]) << name;
   }
@@ -170,22 +173,22 @@ TEST(MetricsJson, RequestCountsAndLatenciesMatchKnownValuesOfSyntheticRun) {
 TEST(MetricsJson, UnfinishedRebalanceHasInfiniteDuration) {
   Sample r = run(4, 600);
   const auto durations = [&] {
-    const Json m = Json::parse(metrics_json(r.input))["rebalance"];
+    const OrderedJson m = OrderedJson::parse(metrics_json(r.input))["rebalance"];
     return std::pair{m["duration_s"], m["operations"].back()["duration_s"]};
   };
   // The run ends at 60 s, and the first rebalance took 5 s.
   r.input.system.rebalances.push_back({.cause = "node 4 joined", .start = Time{57s}});
-  EXPECT_EQ(durations(), (std::pair{Json(8), Json("Infinity")}))
+  EXPECT_EQ(durations(), (std::pair{OrderedJson(8), OrderedJson("Infinity")}))
       << "the unfinished rebalance may still take at most 5 s";
   r.input.system.rebalances.back().start = Time{50s};
-  EXPECT_EQ(durations(), (std::pair{Json("Infinity"), Json("Infinity")}));
+  EXPECT_EQ(durations(), (std::pair{OrderedJson("Infinity"), OrderedJson("Infinity")}));
 }
 
 TEST(JsonSink, AbortsOnDuplicateKey) {
   JsonSink good;
   good.object("a", "", [&] { good.integer("n", 1, ""); });
   good.integer("n", 2, "");
-  EXPECT_EQ(Json::parse(good.take())["a"]["n"], 1);
+  EXPECT_EQ(OrderedJson::parse(good.take())["a"]["n"], 1);
   const auto write_twice = [] {
     JsonSink bad;
     bad.integer("moves", 1, "");

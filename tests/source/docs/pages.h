@@ -9,10 +9,11 @@
 #include <vector>
 
 #include "sim/records/whole_file.h"
+#include "tests/support/paths.h"
 
 namespace shardsim::docs {
 
-inline const std::filesystem::path kRoot{SHARDSIM_SOURCE_DIR};
+inline const std::filesystem::path kRoot{kSourceDir};
 
 /// README.md and the pages in docs/, as paths relative to the repository root.
 inline std::vector<std::string> pages() {

@@ -15,6 +15,7 @@
 #include "sim/tools/output/terminal.h"
 #include "tests/cli/built_in.h"
 #include "tests/source/docs/pages.h"
+#include "tests/support/paths.h"
 
 namespace shardsim::docs {
 namespace {
@@ -92,7 +93,7 @@ std::string check_console_block(const std::string& page, const Block& block) {
 /// Checks or regenerates the page's code blocks whose info string is in `marks`.
 void check_console_blocks(const std::string& page, const std::set<std::string>& marks) {
   const InFreshFolder folder{"docs_" + page_test_name(page)};
-  std::filesystem::create_symlink(SHARDSIM_BINARY, "shardsim");
+  std::filesystem::create_symlink(kBinaryPath, "shardsim");
   std::filesystem::create_directory_symlink(kRoot / "configs", "configs");
   std::filesystem::create_directory_symlink(kRoot / "workloads", "workloads");
   setenv("LC_ALL", "C.UTF-8", 1);
@@ -134,7 +135,7 @@ TEST_P(PrintedOutput, OutputQuotedInDocsMatchesActualOutput) {
 // The script docs/pictures draws the images. It takes a minute and needs Node.js.
 TEST(Pictures, AreRedrawnWhenDocsAreRegenerated) {
   if (!regenerating_docs()) GTEST_SKIP();
-  const std::string draw = (kRoot / "docs/pictures").string() + " " + SHARDSIM_BINARY;
+  const std::string draw = (kRoot / "docs/pictures").string() + " " + kBinaryPath;
   EXPECT_EQ(std::system(draw.c_str()), 0);
 }
 

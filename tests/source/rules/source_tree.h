@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "tests/support/paths.h"
+
 namespace shardsim::tidy {
 
 /// A file of the source tree. `path` is relative to the root, with slashes.
@@ -24,7 +26,7 @@ using Complaints = std::vector<std::string>;
 inline std::vector<SourceFile> read_tree(const std::vector<std::string>& folders,
                                          const std::vector<std::string>& endings) {
   namespace fs = std::filesystem;
-  const fs::path root{SHARDSIM_SOURCE_DIR};
+  const fs::path root{kSourceDir};
   std::vector<SourceFile> files;
   for (const std::string& folder : folders) {
     if (!fs::exists(root / folder)) continue;

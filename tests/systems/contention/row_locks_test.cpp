@@ -11,8 +11,8 @@
 #include <utility>
 
 #include "sim/engine/random.h"
-#include "tests/systems/contention/run_metrics_of.h"
 #include "tests/support/allocations_in_run.h"
+#include "tests/systems/contention/run_metrics_of.h"
 
 namespace shardsim::contention_test {
 namespace {

@@ -26,7 +26,8 @@ namespace {
 
 using Json = nlohmann::json;
 
-Json metrics_of(const std::string& feed, const std::string& rest, RunObserver* observer = nullptr) {
+Json feed_metrics(const std::string& feed, const std::string& rest,
+                  RunObserver* observer = nullptr) {
   const std::string text =
       fmt::format(R"({{ "system": "feed", "feed": {{ {} }}, {} }})", feed, rest);
   RunOptions options;
@@ -103,8 +104,8 @@ TEST(Feed, FolloweeLimitCapsWritesToOneTimeline) {
   std::ofstream graph{"graph.csv"};
   for (int user = 1; user <= 1000; ++user) graph << "reader," << user << '\n';
   graph.close();
-  const Json m = metrics_of(R"("graph": { "file": "graph.csv" }, "most_followed": 100)",
-                            R"("duration": "4s", "cluster": { "nodes": 4 },
+  const Json m = feed_metrics(R"("graph": { "file": "graph.csv" }, "most_followed": 100)",
+                              R"("duration": "4s", "cluster": { "nodes": 4 },
       "workload": { "arrivals": { "rate": "1k/s" }, "mix": { "post": 1 },
                     "keys": { "distribution": "uniform" } })")["feed"];
   // The reader gets a tenth of about 4,000 posts. The tolerance of 0.024 is five standard errors
@@ -116,7 +117,7 @@ TEST(Feed, FolloweeLimitCapsWritesToOneTimeline) {
 // 200,000 followers mean 50,000 timeline writes of 1 us on each of four single-core nodes.
 TEST(Feed, ReportsTimeForATrackedUsersPostToReachAllFollowers) {
   const auto watched = [](const std::string& feed) {
-    return metrics_of(feed, R"("duration": "2s", "cluster": { "nodes": 4, "node": { "servers": 1,
+    return feed_metrics(feed, R"("duration": "2s", "cluster": { "nodes": 4, "node": { "servers": 1,
         "service": { "put": "1us", "multi_put": "1us", "write_kib": "0s", "coordinate": "0s" } } },
       "store": { "placement": "modulo",
                  "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
@@ -136,8 +137,8 @@ TEST(Feed, ReportsTimeForATrackedUsersPostToReachAllFollowers) {
 TEST(Feed, UserToTrackCanBeSelectedByNameFromGraphFile) {
   const InFreshFolder folder{"watched"};
   std::ofstream{"graph.txt"} << "ann bob\nann cid\nann dan\nbob ann\ncid bob\ndan bob\n";
-  const Json ann = metrics_of(R"("graph": { "file": "graph.txt" }, "watch": { "name": "ann" })",
-                              R"("duration": "2s", "workload": { "arrivals": { "rate": "100/s" },
+  const Json ann = feed_metrics(R"("graph": { "file": "graph.txt" }, "watch": { "name": "ann" })",
+                                R"("duration": "2s", "workload": { "arrivals": { "rate": "100/s" },
       "mix": { "post": 1 }, "keys": { "count": 1 } })")["feed"]["watched"];
   EXPECT_EQ(ann["followers"], 1);
   EXPECT_EQ(ann["follows"], 3);
@@ -155,7 +156,7 @@ TEST(Feed, TimelinesAreIdenticalUnderEveryFanOutStrategy) {
           R"("graph": {{ "file": "graph.csv" }}, "fan_out": "{}", "partition_by": "{}" {})",
           fan_out, by,
           fan_out == std::string{"hybrid"} ? R"(, "threshold": 20, "cache": "100ms")" : "");
-      const Json m = metrics_of(feed, kSmallWorld, &readers);
+      const Json m = feed_metrics(feed, kSmallWorld, &readers);
       EXPECT_EQ(m["requests"]["failed"]["total"], 0);
       EXPECT_EQ(m["feed"]["posts"], world.authors.size());
       EXPECT_EQ(readers.shown, world.shown);
@@ -207,7 +208,7 @@ TEST(Feed, TimelinesShowNewestPostAtEveryPushPullThreshold) {
                               R"("rates", "reads_per_post": 5)", R"("read")"}) {
     SCOPED_TRACE(fan_out);
     TimelineChecker checker{*graph};
-    const Json m = metrics_of(file + fan_out, rest, &checker);
+    const Json m = feed_metrics(file + fan_out, rest, &checker);
     EXPECT_GT(checker.posts, 500u);
     EXPECT_GT(checker.reads, 1000u);
     EXPECT_LT(m["feed"]["deliveries"], all);
@@ -222,7 +223,7 @@ TEST(Feed, InactiveUsersGetNoWritesButSeeTheSamePosts) {
   const auto graph = read_edge_list("graph.csv", "graph.csv", &xxhash_of_name);
   Readers readers;
   const Json m =
-      metrics_of(R"("graph": { "file": "graph.csv" }, "active": 0.3)", kSmallWorld, &readers);
+      feed_metrics(R"("graph": { "file": "graph.csv" }, "active": 0.3)", kSmallWorld, &readers);
   EXPECT_EQ(readers.shown, world.shown);
   std::uint64_t deliveries = 0;
   for (const std::uint64_t author : world.authors) {
@@ -237,8 +238,8 @@ TEST(Feed, InactiveUsersGetNoWritesButSeeTheSamePosts) {
 TEST(Feed, FanOutSendsOneMessagePerPartition) {
   const InFreshFolder folder{"messages"};
   const SmallWorld world;
-  const Json m = metrics_of(R"("graph": { "file": "graph.csv" })", kSmallWorld);
-  const Json singly = metrics_of(R"("graph": { "file": "graph.csv" }, "batch": 1)", kSmallWorld);
+  const Json m = feed_metrics(R"("graph": { "file": "graph.csv" })", kSmallWorld);
+  const Json singly = feed_metrics(R"("graph": { "file": "graph.csv" }, "batch": 1)", kSmallWorld);
 
   // Compute the timeline partitions independently, from the placement strategy.
   PlacementInput input;
@@ -280,7 +281,7 @@ TEST(Feed, DeliveriesEqualFollowerCountsInPowerLawGraph) {
     std::unique_ptr<SocialGraph> graph{make_power_law_follower_graph({2.276, 0.2}, 100'000)};
     std::uint64_t followers{};
   } authors;
-  const Json m = metrics_of(
+  const Json m = feed_metrics(
       R"("followers": { "exponent": 2.276, "most": 0.2 })",
       R"("duration": "20s", "cluster": { "nodes": 10, "node": { "service": { "put": "1us" } } },
     "store": { "placement": { "strategy": "modulo" } },
@@ -312,7 +313,7 @@ INSTANTIATE_TEST_SUITE_P(
     [](const auto& i) { return i.param.name; });
 
 TEST_P(TweetLayouts, RequestsTouchExpectedNumberOfPartitions) {
-  const Json m = metrics_of(
+  const Json m = feed_metrics(
       GetParam().feed,
       R"("duration": "1s", "cluster": { "nodes": 10, "node": { "service": { "put": "1us" } } },
     "workload": { "arrivals": { "rate": "2k/s" }, "keys": { "count": "10k" },
@@ -342,15 +343,15 @@ Json run_feed_with_faults(std::uint64_t seed, const std::string& feed) {
   if (below(2) == 0) events += R"(, { "at": "1s", "remove": [7] })";
   const char* scheme = below(2) == 0 ? "leaderless" : "raft";
   const char* strategy = below(2) == 0 ? "ring" : "modulo";
-  return metrics_of(feed,
-                    fmt::format(R"("seed": {}, "duration": "40s",
+  return feed_metrics(feed,
+                      fmt::format(R"("seed": {}, "duration": "40s",
     "cluster": {{ "nodes": 8, "network": {{ "loss": {} }} }}, "events": [ {} ],
     "store": {{ "replication": {{ "scheme": "{}" }}, "placement": {{ "strategy": "{}" }} }},
     "clients": {{ "timeout": "300ms", "retries": 2 }},
     "workload": {{ "arrivals": {{ "process": "on_off", "rate": "60/s", "on": "1s", "off": "100s",
                                   "off_ratio": 0 }},
                    "keys": {{ "count": 50 }}, "mix": {{ "post": 0.8, "home": 0.2 }} }})",
-                                seed, below(2) == 0 ? "0" : "0.01", events, scheme, strategy));
+                                  seed, below(2) == 0 ? "0" : "0.01", events, scheme, strategy));
 }
 
 TEST(Feed, AcknowledgedPostsReachAllFollowersDespiteFaults) {
@@ -382,7 +383,7 @@ TEST(Feed, AcknowledgedPostsReachAllFollowersDespiteFaults) {
 }
 
 TEST(Feed, DeliversPostsDespiteUndetectedNodeFailure) {
-  const Json m = metrics_of(R"("fan_out": "write")", R"("duration": "6s", "warmup": "0s",
+  const Json m = feed_metrics(R"("fan_out": "write")", R"("duration": "6s", "warmup": "0s",
       "cluster": { "nodes": 6, "failure_detection": "1h" },
       "events": [{ "at": "100ms", "crash": [2], "for": "1h" }],
       "workload": { "keys": { "count": 1000 }, "mix": { "post": 1 },

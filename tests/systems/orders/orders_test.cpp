@@ -21,7 +21,7 @@ namespace {
 
 using Json = nlohmann::json;
 
-Json metrics_of(const std::string& orders, const std::string& rest) {
+Json orders_metrics(const std::string& orders, const std::string& rest) {
   const std::string text =
       fmt::format(R"({{ "system": "orders", "orders": {{ {} }}, {} }})", orders, rest);
   return Json::parse(
@@ -56,7 +56,7 @@ INSTANTIATE_TEST_SUITE_P(
     [](const auto& i) { return i.param.name; });
 
 TEST_P(OrderLayouts, RequestsTouchExpectedNumberOfPartitions) {
-  const Json m = metrics_of(GetParam().orders, kLightLoad);
+  const Json m = orders_metrics(GetParam().orders, kLightLoad);
   const auto touched = [&](const char* op) {
     return m["ops"][op]["partitions_touched"].get<double>();
   };
@@ -77,8 +77,8 @@ TEST(Orders, ReplayedCsvTraceReachesAllIndexes) {
   }
   // The last order is placed two seconds before the end, so the outbox has time to empty.
   const Json m =
-      metrics_of(R"("partition_by": "customer", "by_order": "global", "by_time": "later")",
-                 R"("duration": "4s", "cluster": { "nodes": 6 },
+      orders_metrics(R"("partition_by": "customer", "by_order": "global", "by_time": "later")",
+                     R"("duration": "4s", "cluster": { "nodes": 6 },
          "workload": { "trace": { "file": "orders.csv", "speed": 1000,
                                   "columns": { "time": "time", "key": "customer" } },
                        "mix": { "place": 1 } })");
@@ -102,7 +102,8 @@ class RandomFaultRun {
     }
     if (below(2) == 0) events += fmt::format(R"(, {{ "at": "{}ms", "add_nodes": 2 }})", below(900));
     if (below(2) == 0) events += R"(, { "at": "1s", "remove": [7] })";
-    return metrics_of(orders, fmt::format(R"("seed": {}, "duration": "8s",
+    return orders_metrics(orders,
+                          fmt::format(R"("seed": {}, "duration": "8s",
       "cluster": {{ "nodes": 8, "network": {{ "cross_zone": "500us" }} }},
       "store": {{ "replication": {{ "scheme": "{}" }} }}, "events": [ {} ],
       "clients": {{ "timeout": "300ms", "retries": 2 }},
@@ -110,7 +111,7 @@ class RandomFaultRun {
                                     "off_ratio": 0 }},
                      "keys": {{ "count": "1k", "distribution": {{ "zipf": 1.1 }} }},
                      "mix": {{ "place": 0.7, "update": 0.2, "list": 0.1 }} }})",
-                                          seed_, below(2) == 0 ? "leaderless" : "raft", events));
+                                      seed_, below(2) == 0 ? "leaderless" : "raft", events));
   }
 
  private:
@@ -169,7 +170,7 @@ TEST(Orders, TransactionsStayInDoubtUntilCoordinatorRecovers) {
 // costs 142 us plus a 117 us flush, and no message.
 TEST(Orders, TwoPhaseCommitAddsFiveWritesToLatency) {
   const auto mean = [](const std::string& orders) {
-    return metrics_of(orders, R"("duration": "10s", "cluster": { "nodes": 8,
+    return orders_metrics(orders, R"("duration": "10s", "cluster": { "nodes": 8,
         "node": { "database": "postgresql", "log": { "stall": "0s" } } },
       "store": { "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
       "workload": { "arrivals": { "process": "closed_loop", "clients": 1 }, "mix": { "place": 1 } })")
@@ -185,8 +186,9 @@ TEST(Orders, TwoPhaseCommitAddsFiveWritesToLatency) {
 // A partition provides 1,000 write units per second, and all index entries have the same customer.
 TEST(Orders, HotIndexPartitionLimitsWriteThroughput) {
   for (const char* index : {"global", "later"}) {
-    const Json m = metrics_of(fmt::format(R"("partition_by": "order", "by_customer": "{}")", index),
-                              R"("duration": "5s", "warmup": "2s", "clients": { "retries": 0 },
+    const Json m =
+        orders_metrics(fmt::format(R"("partition_by": "order", "by_customer": "{}")", index),
+                       R"("duration": "5s", "warmup": "2s", "clients": { "retries": 0 },
            "store": { "capacity": { "write_units": "40k/s", "partitions": 40 } },
            "workload": { "arrivals": { "rate": "2k/s" }, "mix": { "place": 1 },
                          "keys": { "count": 1 } })");
@@ -200,8 +202,8 @@ TEST(Orders, LineItemsAddCpuTimeButNoNetworkMessages) {
       "node": { "service": { "coordinate": "0s", "put": "200us", "multi_put": "200us",
                              "write_kib": "0s" } } },
     "workload": { "arrivals": { "rate": "1k/s" }, "mix": { "place": 1 } })";
-  const Json alone = metrics_of(R"("lines": 0)", places);
-  const Json lines = metrics_of(R"("lines": 4)", places);
+  const Json alone = orders_metrics(R"("lines": 0)", places);
+  const Json lines = orders_metrics(R"("lines": 4)", places);
   // The only difference is the orders still in flight at the end.
   EXPECT_NEAR(lines["network"]["messages"].get<double>(),
               alone["network"]["messages"].get<double>(), 10);
@@ -248,7 +250,7 @@ TEST(Orders, ListingOrdersOfASplitCustomerReadsAllItsPartitions) {
   const char* busy = R"("duration": "6s", "warmup": "3s", "cluster": { "nodes": 20 },
     "workload": { "arrivals": { "rate": "2k/s" }, "mix": { "place": 0.5, "list": 0.5 },
                   "keys": { "count": "10k", "distribution": { "zipf": 1.2 } } })";
-  const Json m = metrics_of(R"("split": { "customers": 3, "into": 8, "share": 0.02 })", busy);
+  const Json m = orders_metrics(R"("split": { "customers": 3, "into": 8, "share": 0.02 })", busy);
   EXPECT_EQ(m["orders"]["split_customers"], 3);
   // By Zipf's law with exponent 1.2 over 10,000 customers, the first three have 0.21, 0.09 and 0.06
   // of the requests.

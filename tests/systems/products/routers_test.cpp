@@ -4,8 +4,8 @@
 // probability below 1e-4.
 #include <gtest/gtest.h>
 
-#include "tests/systems/products/product_runs.h"
 #include "tests/support/allocations_in_run.h"
+#include "tests/systems/products/product_runs.h"
 
 namespace shardsim::products_test {
 namespace {

@@ -19,8 +19,8 @@ namespace {
 
 using Json = nlohmann::json;
 
-Json metrics_of(const std::string& video, const std::string& rest) {
-  return shardsim::metrics_of("video", video, rest);
+Json video_metrics(const std::string& video, const std::string& rest) {
+  return metrics_of("video", video, rest);
 }
 
 /// Expected partitions touched per operation on ten nodes, with ten tags per video. Tags are
@@ -64,8 +64,8 @@ INSTANTIATE_TEST_SUITE_P(
     [](const auto& i) { return i.param.name; });
 
 TEST_P(VideoPlaces, RequestsTouchExpectedNumberOfPartitions) {
-  const Json m = metrics_of(fmt::format(R"("tag_exponent": 0, {})", GetParam().video),
-                            R"("duration": "1s", "cluster": { "nodes": 10 },
+  const Json m = video_metrics(fmt::format(R"("tag_exponent": 0, {})", GetParam().video),
+                               R"("duration": "1s", "cluster": { "nodes": 10 },
       "workload": { "arrivals": { "rate": "2k/s" }, "keys": { "count": "10M", "distribution": "uniform" },
                     "mix": { "get": 1, "upload": 1, "edit": 1, "creator": 1, "tag": 1,
                              "creator_tag": 1 } })");
@@ -91,11 +91,11 @@ TEST_P(VideoPlaces, RequestsTouchExpectedNumberOfPartitions) {
 // jobs, and a global one q + 1 + t. The global index causes fewer if q > t / (P - 1), here 10 / 24.
 TEST(Video, GlobalVersusLocalIndexCrossoverMatchesClosedForm) {
   const auto jobs = [](const char* index, double q) {
-    const Json m = metrics_of(fmt::format(R"("by_tag": "{}")", index),
-                              fmt::format(R"("duration": "4s", "cluster": {{ "nodes": 25 }},
+    const Json m = video_metrics(fmt::format(R"("by_tag": "{}")", index),
+                                 fmt::format(R"("duration": "4s", "cluster": {{ "nodes": 25 }},
         "store": {{ "replication": {{ "replicas": 1, "read_quorum": 1, "write_quorum": 1 }} }},
         "workload": {{ "arrivals": {{ "rate": "2k/s" }}, "mix": {{ "upload": 1, "tag": {} }} }})",
-                                          q));
+                                             q));
     const double uploads = m["ops"]["upload"]["completed"].get<double>();
     const double lists = m["ops"]["tag"]["completed"].get<double>();
     const double measured = m["hotspot"]["node_requests"]["mean"].get<double>() * 25;
@@ -112,13 +112,13 @@ TEST(Video, GlobalVersusLocalIndexCrossoverMatchesClosedForm) {
 // probability 1 - 0.99^n. Here slow requests time out, and nothing else fails.
 TEST(Video, ScatterGatherStragglerRateMatchesClosedForm) {
   for (const int n : {10, 69, 300}) {
-    const Json m = metrics_of(R"("by_tag": "local")", fmt::format(R"("duration": "20s",
+    const Json m = video_metrics(R"("by_tag": "local")", fmt::format(R"("duration": "20s",
       "cluster": {{ "nodes": {},
         "node": {{ "servers": 64, "service": {{ "scan": {{ "mixture": [
             {{ "share": 0.99, "of": "1ms" }}, {{ "share": 0.01, "of": "100ms" }} ] }} }} }} }},
       "workload": {{ "arrivals": {{ "rate": "200/s" }}, "mix": {{ "tag": 1 }} }},
       "clients": {{ "timeout": "50ms", "retries": 0 }})",
-                                                                  n));
+                                                                     n));
     const double all = m["ops"]["tag"]["offered"].get<double>();
     const double slow = m["ops"]["tag"]["failed"]["total"].get<double>() / all;
     const double expected = 1 - std::pow(0.99, n);
@@ -145,7 +145,7 @@ Json run_video_with_faults(const std::string& video, std::uint64_t seed) {
                         any(6), 100 + any(900));
   if (any(2) == 0) events += fmt::format(R"(, {{ "at": "{}ms", "add_nodes": 2 }})", any(900));
   if (any(2) == 0) events += R"(, { "at": "1s", "remove": [7] })";
-  return metrics_of(video, fmt::format(R"("seed": {}, "duration": "12s",
+  return video_metrics(video, fmt::format(R"("seed": {}, "duration": "12s",
     "cluster": {{ "nodes": 8 }},
     "store": {{ "replication": {{ "scheme": "{}" }} }}, "events": [ {} ],
     "clients": {{ "timeout": "300ms", "retries": 2 }},
@@ -153,7 +153,7 @@ Json run_video_with_faults(const std::string& video, std::uint64_t seed) {
                                   "off_ratio": 0 }},
                    "keys": {{ "count": 100, "distribution": {{ "zipf": 1.1 }} }},
                    "mix": {{ "upload": 0.2, "edit": 0.5, "view": 0.3 }} }})",
-                                       seed, any(2) == 0 ? "leaderless" : "raft", events));
+                                          seed, any(2) == 0 ? "leaderless" : "raft", events));
 }
 
 TEST(Video, IndexesConvergeToCurrentTagsDespiteFaults) {
@@ -196,8 +196,8 @@ TEST(Video, BatchedViewsAreAllCountedInFewWrites) {
     "workload": { "arrivals": { "process": "on_off", "rate": "5k/s", "on": "2s", "off": "100s",
                                 "off_ratio": 0 },
                   "keys": { "count": 5 }, "mix": { "view": 1 } })";
-  const Json each = metrics_of("", storm);
-  const Json added = metrics_of(R"("view_batch": "1s")", storm);
+  const Json each = video_metrics("", storm);
+  const Json added = video_metrics(R"("view_batch": "1s")", storm);
   EXPECT_EQ(each["video"]["views_counted"], each["ops"]["view"]["completed"]);
   EXPECT_EQ(added["video"]["views_counted"], added["ops"]["view"]["completed"]);
   EXPECT_EQ(added["video"]["views_lost"], 0);
@@ -208,7 +208,7 @@ TEST(Video, BatchedViewsAreAllCountedInFewWrites) {
 // The entries under a video's ten tags are written once per view, or once per batch of views.
 TEST(Video, VideoViewUpdatesTheIndexEntryOfEachOfItsTags) {
   const auto run = [](const char* video) {
-    return metrics_of(video, R"("duration": "4s", "cluster": { "nodes": 10 },
+    return video_metrics(video, R"("duration": "4s", "cluster": { "nodes": 10 },
       "store": { "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },
       "workload": { "arrivals": { "process": "on_off", "rate": "10/s", "on": "1s", "off": "99s",
                                   "off_ratio": 0 },
@@ -245,12 +245,12 @@ TEST(Video, CrashLosesAtMostOneBatchOfViews) {
     crashes += fmt::format(R"({}{{ "at": "{}ms", "crash": [{}], "for": "100ms" }})",
                            i > 0 ? ", " : "", 500 + 437 * i, i);
   }
-  const Json m = metrics_of(R"("view_batch": "200ms")", fmt::format(R"("duration": "8s",
+  const Json m = video_metrics(R"("view_batch": "200ms")", fmt::format(R"("duration": "8s",
     "cluster": {{ "nodes": 10 }}, "events": [ {} ],
     "workload": {{ "arrivals": {{ "process": "on_off", "rate": "100/s", "on": "5s", "off": "95s",
                                   "off_ratio": 0 }},
                    "keys": {{ "count": 1000 }}, "mix": {{ "view": 1 }} }})",
-                                                                    crashes));
+                                                                       crashes));
   const double lost = m["video"]["views_lost"].get<double>();
   EXPECT_GT(lost, 0);
   EXPECT_LE(lost, kCrashes * (40 + 6 * std::sqrt(40)));
@@ -259,7 +259,7 @@ TEST(Video, CrashLosesAtMostOneBatchOfViews) {
 }
 
 TEST(Video, TrendingCreatorGetsConfiguredShareOfRequests) {
-  const Json m = metrics_of(
+  const Json m = video_metrics(
       R"("partition_by": "creator", "by_video": "in_id", "creators": 1000000,
          "creator_exponent": 0, "rising": { "at": "0s", "over": "0s", "share": 0.3 })",
       R"("duration": "4s", "cluster": { "nodes": 20 },

@@ -12,6 +12,7 @@
 #include "sim/config/json_value.h"
 #include "sim/config/reader.h"
 #include "sim/records/whole_file.h"
+#include "tests/support/paths.h"
 
 namespace shardsim::plan_tests {
 
@@ -52,7 +53,7 @@ inline Json patched(Json base, const std::string& patch) {
 }
 
 inline Json scenario_table(const std::string& name) {
-  const std::string text = read_entire_file(SHARDSIM_SOURCE_DIR "/configs/table/" + name + ".json");
+  const std::string text = read_entire_file(source_path("configs/table/") + name + ".json");
   return Json::parse(text, nullptr, true, true)["table"];
 }
 

@@ -6,8 +6,8 @@
 
 #include <cmath>
 
-#include "tests/table/schema/shop.h"
 #include "tests/support/allocations_in_run.h"
+#include "tests/table/schema/shop.h"
 
 namespace shardsim::schema_test {
 namespace {

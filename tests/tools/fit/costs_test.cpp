@@ -17,6 +17,7 @@
 #include "sim/records/whole_file.h"
 #include "sim/tools/fit/calibration_steps.h"
 #include "tests/cli/built_in.h"
+#include "tests/support/paths.h"
 
 namespace shardsim {
 namespace {
@@ -369,7 +370,7 @@ double one_more_us(const std::vector<MeasuredSpan>& spans, const std::string& op
 // load. CPU time per request mostly differs by under 5% between two measurements of a load. The
 // cost per record is a difference of two operations, and has the uncertainty of both.
 TEST(FitCosts, CalibratedServiceTimesMatchMarginalCpuTimeOfRecordedRedis) {
-  const std::string file = SHARDSIM_SOURCE_DIR "/tests/reality/measured/redis.csv";
+  const std::string file = source_path("tests/reality/measured/redis.csv");
   const std::vector<MeasuredSpan> spans = read_measurements({.files = {file}});
   const CalibratedCosts costs = calibrate_costs(spans, 1, "redis", built_in());
   const double get_us = one_more_us(spans, "get");
@@ -391,7 +392,7 @@ TEST(FitCosts, CalibratedServiceTimesMatchMarginalCpuTimeOfRecordedRedis) {
 TEST(FitCostsSlow, PredictsTailLatencyOfRecordedDatabases) {
   std::vector<double> factors;
   for (const std::string name : {"redis", "postgresql", "memcached", "redis_log", "etcd"}) {
-    const std::string file = SHARDSIM_SOURCE_DIR "/tests/reality/measured/" + name + ".csv";
+    const std::string file = source_path("tests/reality/measured/") + name + ".csv";
     std::vector<MeasuredSpan> spans = read_measurements({.files = {file}});
     std::erase_if(spans, [](const MeasuredSpan& s) { return s.processor_s > 0.8 * s.seconds; });
     const CalibratedCosts costs = calibrate_costs(spans, 1, name, built_in());

@@ -15,6 +15,7 @@
 #include "sim/records/whole_file.h"
 #include "sim/tools/output/terminal.h"
 #include "tests/cli/built_in.h"
+#include "tests/support/paths.h"
 
 namespace shardsim {
 namespace {
@@ -22,7 +23,7 @@ namespace {
 class PlanCommands : public testing::Test {
  protected:
   PlanCommands() {
-    std::filesystem::copy_file(SHARDSIM_SOURCE_DIR "/tests/tools/plan/shop.json", "shop.json");
+    std::filesystem::copy_file(source_path("tests/tools/plan/shop.json"), "shop.json");
   }
 
   static Spoken succeed(std::vector<std::string> arguments) {

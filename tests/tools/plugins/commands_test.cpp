@@ -14,6 +14,7 @@
 #include "sim/plugins/plugin_set.h"
 #include "sim/records/whole_file.h"
 #include "tests/cli/built_in.h"
+#include "tests/support/paths.h"
 
 namespace shardsim {
 namespace {
@@ -92,7 +93,7 @@ class PluginCommand : public testing::Test {
     write_plugin(script);
     const pid_t child = ::fork();
     if (child == 0) {
-      ::execl(SHARDSIM_BINARY, "shardsim", "run", "c.json", "-j1", "-q", "--planner",
+      ::execl(kBinaryPath, "shardsim", "run", "c.json", "-j1", "-q", "--planner",
               "mine=sh plugin.sh", nullptr);
       ::_exit(127);
     }

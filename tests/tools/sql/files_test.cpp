@@ -1,6 +1,7 @@
 // Goal: `fit` recognizes exports and logs by content, counts their calls once, finds their
 // transactions, and names what it can't read. Method: small files in each format, and the shipped
 // sample. Nothing is random.
+#include "tests/support/paths.h"
 #include "tests/tools/sql/sql_support.h"
 
 namespace shardsim::sql_support {
@@ -70,8 +71,7 @@ TEST_F(Exports, SampleGivesTheSameConfigInAnyOrder) {
   std::vector<std::string> files;
   for (const char* name :
        {"schema.sql", "statements.csv", "columns.csv", "tables.csv", "postgresql.log"})
-    files.push_back(
-        read_entire_file(std::string{SHARDSIM_SOURCE_DIR "/workloads/data/invoicing/"} + name));
+    files.push_back(read_entire_file(source_path("workloads/data/invoicing/") + name));
   EXPECT_TRUE(shows(fit(files), {"100% of 7,340 calls", "5 tables, 7 statements, 1 transaction"}));
   const std::string first = read_entire_file("app.json");
   std::ranges::reverse(files);
@@ -142,8 +142,8 @@ TEST_F(Logs, InterleavedSessionsAreSeparatedUnderCommonPrefixes) {
 
 TEST_F(Logs, CsvlogAndJsonlogAreRead) {
   for (const char* name : {"csv", "json"}) {
-    const std::string log = read_entire_file(
-        std::string{SHARDSIM_SOURCE_DIR "/tests/random/fuzz/corpus/postgres_log/"} + name);
+    const std::string log =
+        read_entire_file(source_path("tests/random/fuzz/corpus/postgres_log/") + name);
     EXPECT_TRUE(shows(fit({log}), {fmt::format("PostgreSQL {}log, 1 statement", name)}));
   }
 }

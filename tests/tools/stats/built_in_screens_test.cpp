@@ -12,6 +12,7 @@
 
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/output/metric_labels.h"
+#include "tests/support/paths.h"
 #include "tests/tools/stats/stored_screen.h"
 
 namespace shardsim {
@@ -66,7 +67,7 @@ void save_screen_if_requested(const std::string& config_path, const std::string&
 class BuiltInScreens : public testing::Test {
  protected:
   BuiltInScreens() {
-    setenv("SHARDSIM_CONFIGS", SHARDSIM_SOURCE_DIR "/configs", 1);
+    setenv("SHARDSIM_CONFIGS", source_path("configs").c_str(), 1);
     register_metric_declarations([] { return metric_names(built_in()); });
   }
   ~BuiltInScreens() override { unsetenv("SHARDSIM_CONFIGS"); }

@@ -1,0 +1,11 @@
+# Compiles through ccache where it is installed. No path of the checkout enters an object file or its hash,
+# so checkouts share the cache. Headers are not precompiled, since a precompiled header contains such paths.
+find_program(CCACHE ccache)
+if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
+  set(CMAKE_CXX_COMPILER_LAUNCHER
+      env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1
+      # The sanitizers' ignore list is hashed by content instead of by path.
+      CCACHE_IGNOREOPTIONS=-fsanitize-ignorelist=* CCACHE_EXTRAFILES=${PROJECT_SOURCE_DIR}/cmake/sanitizer_ignores.txt
+      ${CCACHE})
+endif()
+add_compile_options(-ffile-prefix-map=${PROJECT_SOURCE_DIR}/=)
