@@ -22,11 +22,18 @@ import { waits } from './waits.js';
 import { waterfalls } from './waterfall.js';
 import { winners } from './winners.js';
 
-export function figuresOf(section) {
-  return allOf(section).map((f) => ({
+export function figuresOf(section, withRepeats = false) {
+  return allOf(section, withRepeats).map((f) => ({
     ...f,
     id: f.id.toLowerCase().replace(/[^a-z0-9]+/g, '_'),
   }));
+}
+
+/** The figures of the page, then those that it omits as repeats. Users' scripts name the files of both. */
+export function figureFilesOf(section) {
+  const shown = figuresOf(section);
+  const all = figuresOf({ ...section, metrics: section.allMetrics }, true);
+  return [...shown, ...all.filter(({ id }) => !shown.some((f) => f.id === id))];
 }
 
 /** Of more strategies than these, nobody would compare the drawings of each node. */
@@ -40,7 +47,7 @@ const isCountOfErrorRate = ({ pointer }, { metrics, ranking }) =>
   pointer !== ranking?.metric &&
   metrics.some((m) => m.pointer === '/metrics/requests/latency_us/never_fraction');
 
-function allOf(whole) {
+function allOf(whole, withRepeats) {
   const { sorted, told } = metricsByAnswer(whole);
   const read = { ...whole, metrics: sorted };
   const points = listed(read);
@@ -60,12 +67,12 @@ function allOf(whole) {
   const load = loadCurves(section);
   // Under more load than it carries, all that a cluster has is busy: only latencies tell designs apart.
   const isChartedBesideLoad = ({ pointer }) => pointer === read.ranking?.metric && !/latency_us|carried/.test(pointer);
-  const charted = section.metrics.filter((m) => !isCountOfErrorRate(m, section));
+  const charted = section.metrics.filter((m) => withRepeats || !isCountOfErrorRate(m, section));
   const metrics = load.length > 0 && !section.load ? charted.filter(isChartedBesideLoad) : charted;
   const close = closely(section);
   // The chart of the data moved also marks the ideal, so it replaces the plain bars of that metric.
   const moved = moves(close).map((f) => ({ ...f, note: `${f.note} ${close.shown}`.trim() }));
-  const replacesBars = moved[0]?.rows.length === section.points.length && !section.along;
+  const replacesBars = !withRepeats && moved[0]?.rows.length === section.points.length && !section.along;
   const plain = section.along ? curves({ ...section, metrics }) : comparisons({ ...section, metrics });
   const compared = plain.map((f) => (f.metric === dataMoved && replacesBars ? moved[0] : f));
   // The first figure has a row of its own, and the others share rows. If their number is odd, the
@@ -81,7 +88,7 @@ function allOf(whole) {
     ...waterfalls(section),
     ...winners(section),
     ...compared.filter((f) => !isFirst(f)),
-    ...(plain.some((f) => f.metric === dataMoved) ? [] : moved),
+    ...(!withRepeats && plain.some((f) => f.metric === dataMoved) ? [] : moved),
     ...[timeline, heatMap, percentiles, waits, (some) => nodeLoads(some)]
       .flatMap((figures) => figures(close))
       .map((f) => ({ ...f, note: `${f.note} ${close.shown}`.trim() })),

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { compile } from 'vega-lite';
 import { View, parse, textMetrics } from 'vega';
-import { figuresOf, wholeDrawing, wholeSpec } from './figures.js';
+import { figureFilesOf, figuresOf, wholeDrawing, wholeSpec } from './figures.js';
 import { markdownOf } from './markdown.js';
 import { recordOf } from './record.js';
 import { readableSection } from './series.js';
@@ -55,7 +55,7 @@ async function write(figure, name) {
 const { sections } = JSON.parse(await text(process.stdin));
 const records = [];
 for (const section of sections.map(readableSection)) {
-  const figures = figuresOf(section);
+  const figures = link === undefined ? figureFilesOf(section) : figuresOf(section);
   const files = figures.map((figure) => fileNameOf(section, figure));
   for (const [i, figure] of figures.entries()) {
     if (link === undefined || i === 0) await write(figure, files[i]);

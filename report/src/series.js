@@ -84,7 +84,7 @@ export function readableSection(section) {
       ]),
     ),
   }));
-  return { ...section, points, metrics: distinctMetrics(section) };
+  return { ...section, points, metrics: distinctMetrics(section), allMetrics: section.metrics };
 }
 
 /** A legend above the figure, with as many texts in a row as there is room for. */

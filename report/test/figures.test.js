@@ -1,11 +1,13 @@
 // Goal: figures say what their results say, in words and marks that a reader can't take for something
 // else. Method: small sections as `report` writes them, and what the figures make of them.
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { comparisons } from '../src/comparison.js';
 import { curves } from '../src/curves.js';
 import { arranged, closely, looksOf } from '../src/designs.js';
-import { figuresOf } from '../src/figures.js';
+import { figureFilesOf, figuresOf } from '../src/figures.js';
 import { keyRing } from '../src/key_ring.js';
 import { loadCurves } from '../src/load.js';
 import { moves } from '../src/moves.js';
@@ -299,4 +301,16 @@ test('a bar that is higher than the axis is broken', () => {
       'stroke-dasharray',
     );
   assert.deepEqual([even(1), even(0.4)], [true, false]); // an even share of 50% is beyond the axis
+});
+
+// Each line has a release, one of its reference results, and the figures that it wrote for that result.
+test('--figures writes every file that a release wrote for the same result', (t) => {
+  for (const line of readFileSync('../../tests/released/figures.txt', 'utf8').trim().split('\n')) {
+    const [release, scenario, ...released] = line.split(' ');
+    const stored = spawnSync('git', ['show', `${release}:results/reference/${scenario}.json`]);
+    if (stored.status !== 0) return t.skip(`this checkout lacks the commit ${release}`);
+    const figures = JSON.parse(stored.stdout).sections.map(readableSection).flatMap(figureFilesOf);
+    const missing = released.filter((id) => !figures.some((f) => f.id === id));
+    assert.deepEqual(missing, [], `${release} ${scenario}`);
+  }
 });
