@@ -7,7 +7,10 @@ find_package(benchmark REQUIRED)
 include(GoogleTest)
 
 # A folder's tests have the label unit, unless the folder is listed here. Suites whose name ends in
-# Slow have the label slow, in any folder. The thread sanitizer runs the tests labeled threads.
+# Slow, and the tests in slow.txt, have the label slow. The thread sanitizer runs the tests labeled threads.
+file(STRINGS slow.txt slow REGEX "^[^#]")
+list(JOIN slow ":" slow)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS slow.txt not_sanitized.txt)
 set(label_oracles oracle)
 set(label_source tidy)
 foreach(kind cli determinism threads)
@@ -107,7 +110,7 @@ foreach(folder IN LISTS folders)
     continue()
   endif()
   function(discover filter label timeout_s)
-    string(MAKE_C_IDENTIFIER "${test} ${filter}" list)
+    string(MAKE_C_IDENTIFIER "${test} ${label}" list)
     gtest_discover_tests(
       ${test}
       WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
@@ -120,8 +123,8 @@ foreach(folder IN LISTS folders)
       PROPERTIES LABELS ${label} TIMEOUT ${timeout_s}
                  ENVIRONMENT_MODIFICATION ${rapidcheck})
   endfunction()
-  discover("-*Slow.*" ${label} 300)
-  discover("*Slow.*" slow 900)
+  discover("-*Slow.*:${slow}" ${label} 300)
+  discover("*Slow.*:${slow}" slow 900)
 endforeach()
 
 target_compile_definitions(released_test PRIVATE SHARDSIM_ALLOW_OLD_NAMES)
@@ -168,8 +171,8 @@ target_compile_options(swarm PRIVATE $<IF:$<CONFIG:Debug>,-O0,-O1>)
 target_link_libraries(random_test PRIVATE swarm_runs)
 add_dependencies(tests_unit swarm)
 add_dependencies(tests_slow swarm)
-add_test(NAME swarm.Runs50 COMMAND swarm --seeds 50 --jobs 1)
-set_tests_properties(swarm.Runs50 PROPERTIES LABELS unit TIMEOUT 300)
+add_test(NAME swarm.Runs20 COMMAND swarm --seeds 20 --jobs 1)
+set_tests_properties(swarm.Runs20 PROPERTIES LABELS unit TIMEOUT 300)
 add_test(NAME swarm.Runs1000 COMMAND swarm --seeds 1000)
 set_tests_properties(swarm.Runs1000 PROPERTIES LABELS slow TIMEOUT 1800 RUN_SERIAL ON)
 add_test(NAME swarm.Commands COMMAND swarm --commands --seeds 12 --jobs 1)

@@ -167,11 +167,11 @@ TEST(FingerprintSlow, ResultsOfEveryBuiltInScenarioMatchStoredHashesAndExpectati
   EXPECT_EQ(found, stored_fingerprints());
 }
 
-// Sanitizer builds are slow, so they set SHARDSIM_EVERY_NTH_CONFIG to run fewer configs.
-TEST(Fingerprint, OfEveryFourthScenarioMatchesStoredHash) {
+// Every twelfth scenario runs, unless SHARDSIM_EVERY_NTH_CONFIG gives another number.
+TEST(Fingerprint, OfSomeScenariosMatchesStoredHash) {
   const char* const nth = std::getenv("SHARDSIM_EVERY_NTH_CONFIG");
   const std::map<std::string, std::string> found =
-      fingerprints_of_every_nth(nth == nullptr ? 4 : std::stoul(nth), Comparisons::ignored);
+      fingerprints_of_every_nth(nth == nullptr ? 12 : std::stoul(nth), Comparisons::ignored);
   std::map<std::string, std::string> expected = stored_fingerprints();
   std::erase_if(expected, [&](const auto& e) { return !found.contains(e.first); });
   EXPECT_EQ(found, expected);
