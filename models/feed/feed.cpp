@@ -138,6 +138,8 @@ class Feed final : public ServiceByTable<Feed> {
     Delivery delivery{};
     /// Follower groups that still await their fan-out message.
     std::vector<AudiencePart> remaining{};
+    bool is_interleaved{};  ///< whether the messages are too many to be sent at once
+    std::uint64_t messages_sent{};
   };
 
   /// Pushes a post to the home timelines of its author's first `follower_count` followers. The
@@ -158,6 +160,7 @@ class Feed final : public ServiceByTable<Feed> {
     }
     if (streams == 0) co_return;  // the `most_followed` cap dropped every follower
     counts_.record_fan_out_start(post.delivery);
+    post.is_interleaved = streams > kMaxInFlightPerPost;
     streams = std::min(streams, kMaxInFlightPerPost);
     Join<char> all{simulation(), streams};
     for (std::size_t i = 0; i < streams; ++i) run_fan_out_worker(&post, all.branch());
@@ -173,6 +176,12 @@ class Feed final : public ServiceByTable<Feed> {
   /// draws repeat after 32,000 messages per post.
   Process run_fan_out_worker(PostToDeliver* post, Join<char>::Branch done) {
     while (!post->remaining.empty()) {
+      if (post->is_interleaved) {
+        // Adjacent partitions often share a node, so in their order all streams would wait for it.
+        const std::uint64_t bits = mix64(post->attempt.request.id.value, ++post->messages_sent);
+        std::swap(post->remaining[uniform_int_below(bits, post->remaining.size())],
+                  post->remaining.back());
+      }
       AudiencePart& to = post->remaining.back();
       const std::uint64_t n = std::min<std::uint64_t>(config_.batch, to.followers);
       const Write write{&timelines_, to.key, FeedConfig::timeline_entries_size(n),
