@@ -47,7 +47,10 @@ Task<Reply> Scans::scan_range(CoordinatedRequest coordinated, Key first_key, Key
   }
   // Count now: another scan may reuse parts_ during the wait.
   std::uint32_t seeks = 0;
-  for (const Shards::ScanPart& part : parts_) seeks += part.places;
+  for (Shards::ScanPart& part : parts_) {
+    part.places *= limits.seeks;
+    seeks += part.places;
+  }
   Join<Reply> answers{simulation_, parts_.size()};
   send_scan_subrequests(coordinated, row_size, limits, answers);
   const Joined how = co_await answers.first();

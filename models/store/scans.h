@@ -18,6 +18,7 @@ struct ScanLimits {
   std::uint32_t rows_returned{UINT32_MAX};
   double groups_per_row{1};  ///< the result rows into which each row read is aggregated
   bool is_point_read{};      ///< each subrequest looks for one row, at the cost of a get
+  std::uint32_t seeks{1};    ///< in each partition of a range scan, such as one per time window
 
   /// The result rows of a subrequest that reads `rows` rows.
   std::uint32_t result_rows(std::uint32_t rows) const;

@@ -273,14 +273,17 @@ class TimeSeries final : public ServiceByTable<TimeSeries> {
   /// Reads the points of all devices.
   Task<Reply> aggregate_all_devices(CoordinatedRequest coordinated) {
     const Request& r = coordinated.request();
+    const std::int64_t last = layout_.window_index(r.key, send_time_since_run_start(r));
+    const std::int64_t first = layout_.window_index(
+        r.key, send_time_since_run_start(r) - config_.clamp_to_retention(config_.across));
     if (config_.partition_by != PointsBy::window) {
-      return points_.scan_all(coordinated, r.rows, r.value_size);
+      const std::int64_t windows = config_.is_partitioned_by_window() ? last - first + 1 : 1;
+      return points_.scan_all(coordinated, r.rows, r.value_size,
+                              ScanLimits{.seeks = static_cast<std::uint32_t>(
+                                             std::min<std::int64_t>(windows, UINT16_MAX))});
     }
     scan_partition_keys_.clear();
-    const std::int64_t last = layout_.window_index(r.key, send_time_since_run_start(r));
-    for (std::int64_t w = layout_.window_index(
-             r.key, send_time_since_run_start(r) - config_.clamp_to_retention(config_.across));
-         w <= last; ++w) {
+    for (std::int64_t w = first; w <= last; ++w) {
       for (std::uint32_t s = 0; s < config_.salts; ++s)
         scan_partition_keys_.push_back(layout_.window_partition_key(w, s));
     }
@@ -396,6 +399,7 @@ class TimeSeriesModel final : public StoreModel, public WorkloadMapping {
     SampleRules rules = store_time_sampling_rules(has_faults);
     if (!config_.has_sealed_blocks()) {
       rules.needs_all = "expired points are purged continuously (/time_series/blocks)";
+      rules.effects_last = 1s;  // long enough for a growing lag of the purge to show
     }
     if (config_.late_share > 0) {
       rules.needs_all = "late points are merged later (/time_series/late_share)";

@@ -346,5 +346,21 @@ TEST_P(WrongTimeSeries, InvalidSettingsAreRejectedWithHint) {
   EXPECT_EQ(said.status, 2);
 }
 
+// A range of 10 days starts and ends mid-window.
+TEST(TimeSeries, QueryAcrossDevicesSeeksOncePerWindow) {
+  const auto service_us = [](const char* window) {
+    return metrics_of("time_series",
+                      fmt::format(
+                          R"("partition_by": "device_and_window", "across": "10d", "window": "{}")",
+                          window),
+                      R"("duration": "1s", "store": { "replication": { "replicas": 1 } },
+        "cluster": { "nodes": 1, "node": { "service": { "multi_scan": "10us" } } },
+        "workload": { "arrivals": { "rate": 20 }, "keys": { "count": 1 }, "mix": { "across": 1 } })")
+        ["requests"]["latency_parts_us"]["all"]["service"]
+            .get<double>();
+  };
+  EXPECT_NEAR(service_us("1h") - service_us("1d"), (241 - 11) * 10, 20);
+}
+
 }  // namespace
 }  // namespace shardsim
