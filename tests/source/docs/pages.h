@@ -68,7 +68,7 @@ inline std::string collapse_whitespace(std::string_view text) {
 inline bool regenerating_docs() { return std::getenv("SHARDSIM_WRITE_DOCS") != nullptr; }
 inline constexpr const char* kRegenerateHint =
     "\nRegenerate the page and review the diff:\n"
-    "  SHARDSIM_WRITE_DOCS=1 build/release/tests/docs_test\n";
+    "  SHARDSIM_WRITE_DOCS=1 build/release/tests/source_test\n";
 
 inline void write_page(const std::string& page, const std::string& text) {
   std::ofstream{kRoot / page} << text;
