@@ -185,6 +185,9 @@ if(TARGET shardsim_cli)
   add_test(NAME cli.CheckJson COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cli/check_json
                                       $<TARGET_FILE:shardsim_cli>)
   set_tests_properties(cli.CheckJson PROPERTIES LABELS slow TIMEOUT 300)
+  add_test(NAME oracles.MaxThroughputHoldsInLongRuns COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/reality/max_throughput.py
+                                                             $<TARGET_FILE:shardsim_cli> --seeds 0 1 2 3 4 6 7 11)
+  set_tests_properties(oracles.MaxThroughputHoldsInLongRuns PROPERTIES LABELS slow TIMEOUT 600)
 endif()
 
 # Benchmarks measure only when run manually. As a smoke test, ctest runs each one once.

@@ -161,9 +161,21 @@ std::uint64_t GeneratedWorkload::next_inserted_key_index() {
   return newest_;
 }
 
+std::vector<RequestClass> GeneratedWorkload::request_classes() const {
+  std::vector<RequestClass> classes;
+  for (const double share : operation_shares())
+    classes.push_back({OperationId{static_cast<std::uint8_t>(classes.size())}, share});
+  return classes;
+}
+
 void GeneratedWorkload::draw(Request& request) {
+  draw_of_class(request,
+                mix_.draw(operation_stream_.bits({.request = request.id.value}).a).index());
+}
+
+void GeneratedWorkload::draw_of_class(Request& request, std::size_t request_class) {
   const DrawKey draw_key{.request = request.id.value};
-  request.operation = mix_.draw(operation_stream_.bits(draw_key).a);
+  request.operation = OperationId{static_cast<std::uint8_t>(request_class)};
   inserted_ = request.operation == insert_op_;
   if (inserted_) {
     drawn_ = {next_inserted_key_index(), 0};

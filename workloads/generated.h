@@ -50,6 +50,8 @@ class GeneratedWorkload final : public Workload {
   std::uint32_t closed_loop_clients() const override;
   Duration think_time(RequestId request) const override;
   void draw(Request& request) override;
+  std::vector<RequestClass> request_classes() const override;
+  void draw_of_class(Request& request, std::size_t request_class) override;
   std::optional<std::uint64_t> last_rank() const override;
   const Popularity& popularity() const override { return popularity_; }
   bool hottest_key_is_newest() const override;

@@ -470,6 +470,7 @@ class AnalyticsModel final : public StoreModel, public WorkloadMapping {
       rules.effects_last = std::max(config_.cache, open);
     }
     if (config_.counting == Counting::combined) rules.rhythm = config_.pane;
+    if (config_.detects_heavy_clients()) rules.adapts_in = EventPartitioner::kHeavyClientInterval;
     if (config_.distinct != Distinct::none) {
       rules.needs_all = "distinct users are counted over the whole run (/analytics/distinct)";
     }

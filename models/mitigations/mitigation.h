@@ -166,6 +166,10 @@ class MitigationFactory {
   /// How long a request can affect later ones. nullopt if the mitigation's state depends on all
   /// requests, so that the run can't be sampled. See SampleRules.
   virtual std::optional<Duration> effects_last() const { return {}; }
+  /// See SampleRules::adapts_in. By default, state that depends on all requests takes a second.
+  virtual Duration adapts_in() const {
+    return effects_last() ? Duration{0} : Duration{1'000'000'000};
+  }
   /// Estimates how the mitigation spreads the requests of a key with this fraction of the traffic.
   virtual Treatment treatment(double key_request_share) const {
     static_cast<void>(key_request_share);
@@ -200,6 +204,12 @@ class MitigationFactoryOf final : public MitigationFactory {
     } else {
       return MitigationFactory::memory(zone_count, key_count);
     }
+  }
+  Duration adapts_in() const override {
+    if constexpr (requires { settings_.hot.window; }) {
+      if (!effects_last()) return settings_.hot.window;
+    }
+    return MitigationFactory::adapts_in();
   }
   std::optional<Duration> effects_last() const override {
     if constexpr (requires { Type::effects_last(settings_); }) {

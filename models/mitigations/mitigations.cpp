@@ -95,6 +95,13 @@ std::optional<Duration> MitigationsConfig::max_effect_duration() const {
   return longest;
 }
 
+Duration MitigationsConfig::max_adaptation_time() const {
+  Duration longest{0};
+  for (std::size_t i = 0; i < chosen_.size(); ++i)
+    longest = std::max(longest, factories_[i].factory->adapts_in());
+  return longest;
+}
+
 double MitigationsConfig::estimated_memory_bytes(std::uint32_t zone_count, double key_count) const {
   double bytes = 0;
   for (std::size_t i = 0; i < chosen_.size(); ++i)

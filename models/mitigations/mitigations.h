@@ -30,6 +30,8 @@ class MitigationsConfig {
   bool has_any_mitigation() const { return !chosen_.empty(); }
   bool limits_capacity() const { return has_capacity_; }
   const CapacityConfig& capacity() const { return capacity_; }
+  /// The maximum of MitigationFactory::adapts_in().
+  Duration max_adaptation_time() const;
   /// The maximum of MitigationFactory::effects_last(); nullopt if any mitigation returns nullopt.
   std::optional<Duration> max_effect_duration() const;
   /// Estimated memory use of all mitigations, in bytes.

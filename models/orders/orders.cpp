@@ -630,8 +630,11 @@ class OrdersModel final : public StoreModel, public WorkloadMapping {
   }
   SampleRules sample_rules(bool has_faults) const override {
     SampleRules rules = store_time_sampling_rules(has_faults);
-    rules.effects_last = config_.outbox_interval;
+    for (const OrdersBy by : {OrdersBy::customer, OrdersBy::order, OrdersBy::time}) {
+      if (config_.index_kind(by) != OrderIndex::local) rules.effects_last = config_.outbox_interval;
+    }
     if (config_.split.on) {
+      rules.adapts_in = config_.split.window;
       rules.needs_all = "large customers are detected from their orders (/orders/split)";
     }
     if (config_.partition_by == OrdersBy::time ||

@@ -70,8 +70,9 @@ class StoreModel : public SystemModel, public InputFiles, public RunEstimates, p
   virtual CapacityUse capacity_use(std::size_t operation, const Workload& workload) const;
   /// When the store lets a long run be simulated in samples; a system adds its own rules.
   SampleRules store_time_sampling_rules(bool has_faults) const {
-    return {describe_why_sampling_is_unsafe(has_faults),
-            store_.mitigations.max_effect_duration().value_or(Duration{0})};
+    return {.needs_all = describe_why_sampling_is_unsafe(has_faults),
+            .effects_last = store_.mitigations.max_effect_duration().value_or(Duration{0}),
+            .adapts_in = store_.mitigations.max_adaptation_time()};
   }
   struct Allowed {
     bool planners{};

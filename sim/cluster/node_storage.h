@@ -83,6 +83,8 @@ class NodeStorage {
   /// deletes that data.
   void add_sequential_io(Node::Job& job, Bytes size, bool modifies_data = false);
 
+  /// The CPU time of the compactions that are due.
+  Duration compaction_backlog() const { return to_merge_; }
   bool has_write_ahead_log() const { return config_.has_log; }
   /// Records a write whose service has already finished; see wait_until_durable().
   void record_served_write(std::uint64_t record, Bytes size);

@@ -86,6 +86,8 @@ struct SampleRules {
   /// The period of batch work that covers all earlier requests; 0 if there is none. Samples include
   /// such batches at the same rate as the rest of the run.
   Duration rhythm{};
+  /// How long after the start the system needs to adapt to the load, as by detecting hot keys.
+  Duration adapts_in{};
 };
 
 /// What can be estimated before a run, for `check`, sampling and warnings.

@@ -29,6 +29,12 @@ struct Operation : Option {
   bool several{};  ///< whether it is a multi-key operation
 };
 
+/// Requests that take similar work: those of an operation, or of one statement of a schema.
+struct RequestClass {
+  OperationId operation{};
+  double share{};  ///< of all requests
+};
+
 /// A group of equally popular keys: each of the `keys` keys gets `share_each` of the requests.
 struct PopularityGroup {
   double share_each{};
@@ -103,6 +109,12 @@ class Workload {
   /// For closed loops: fills in the request that a client sends; its id and intended_start are set
   /// already.
   virtual void draw(Request& request) = 0;
+  /// The classes that draw_of_class() can draw; empty if the workload cannot choose, as in a trace.
+  virtual std::vector<RequestClass> request_classes() const { return {}; }
+  /// The index of a request's class in request_classes().
+  virtual std::size_t class_of(const Request& request) const { return request.operation.index(); }
+  /// Like draw(), but for a request of this class.
+  virtual void draw_of_class(Request& request, std::size_t /*request_class*/) { draw(request); }
   /// The popularity rank of the last request's key: 0 for the most popular one; nullopt if it is
   /// unknown. A new key has the rank key_count().
   virtual std::optional<std::uint64_t> last_rank() const { return {}; }
@@ -180,6 +192,12 @@ class DerivedWorkload : public Workload {
   }
   void draw(Request& request) override {
     base_->draw(request);
+    shape(request);
+  }
+  std::vector<RequestClass> request_classes() const override { return base_->request_classes(); }
+  std::size_t class_of(const Request& request) const override { return base_->class_of(request); }
+  void draw_of_class(Request& request, std::size_t request_class) override {
+    base_->draw_of_class(request, request_class);
     shape(request);
   }
   std::string_view needs_every_request() const override { return base_->needs_every_request(); }

@@ -12,6 +12,7 @@
 #include "sim/tools/config/config_reader.h"
 #include "sim/tools/config/warnings.h"
 #include "sim/tools/search/candidate_changes.h"
+#include "sim/tools/search/limit_search.h"
 #include "sim/tools/stats/ranking.h"
 
 namespace shardsim {
@@ -96,6 +97,17 @@ std::string csv_change_name(const std::string& name) {
   const std::string number = name.substr(begin, name.find(' ', begin) - begin);
   const auto found = released.find(std::string{name}.replace(begin, number.size(), "{}"));
   return found == released.end() ? name : fmt::format(fmt::runtime(found->second), number);
+}
+
+double search_max_throughput(const LoadProbe& probe, std::uint32_t replication) {
+  return measure_max_throughput(probe, replication).rate;
+}
+double extrapolate_max_throughput(const LoadProbe& probe, const MetricValues& /*own_run*/) {
+  return search_max_throughput(probe);
+}
+double extrapolate_max_throughput(const LoadProbe& probe, std::uint32_t replication,
+                                  double /*first_seed_max_throughput*/) {
+  return search_max_throughput(probe, replication);
 }
 
 }  // namespace shardsim

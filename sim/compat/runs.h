@@ -220,10 +220,8 @@ inline double measured(const Expectation& part, const Numbers& numbers) {
   return measured_slo_metric_value(part, MetricValues{numbers});
 }
 inline BusiestPart busiest_part(const Numbers& run) { return busiest_part(MetricValues{run}); }
-inline double find_carried(const LoadProbe& probe, const Numbers& run) {
-  const double rate =
-      probe.is_stationary() ? extrapolate_max_throughput(probe, MetricValues{run}) : NAN;
-  return std::isnan(rate) ? search_max_throughput(probe) : rate;
+inline double find_carried(const LoadProbe& probe, const Numbers& /*run*/) {
+  return search_max_throughput(probe);
 }
 
 // Stored results.

@@ -318,6 +318,11 @@ std::vector<Problem> load_warnings(const Scenario& scenario, const Workload& wor
   return found;
 }
 
+bool predicts_lasting_overload(const Problem& warning) {
+  return warning.what.find(" would need ") != std::string::npos &&
+         !warning.setting.starts_with("/events");
+}
+
 std::optional<Problem> hot_key_imbalance_note(const Scenario& scenario, const Workload& workload,
                                               const Pilot& pilot) {
   const LoadCheckInput p{scenario, workload, pilot};

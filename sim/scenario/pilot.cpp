@@ -7,11 +7,10 @@
 
 #include "sim/cluster/clients.h"
 #include "sim/cluster/cluster.h"
-#include "sim/cluster/node_storage.h"
-#include "sim/cluster/routers.h"
 #include "sim/cluster/row_locks.h"
 #include "sim/cluster/system.h"
 #include "sim/scenario/machine.h"
+#include "sim/scenario/resources.h"
 #include "sim/scenario/run.h"
 #include "sim/scenario/sample_plan.h"
 #include "sim/scenario/scenario.h"
@@ -20,8 +19,6 @@ namespace shardsim {
 
 namespace {
 
-// Factor by which a pilot run multiplies each node's cores and disk queue depth.
-constexpr std::uint32_t kPilotOverprovisioning = 1024;
 // With fewer requests, the measured utilization of a node would be too noisy.
 constexpr double kMinPilotRequests = 5000;
 constexpr double kMinPilotRequestsPerNode = 500;
@@ -52,22 +49,6 @@ bool can_clients_overflow_queues(const Scenario& scenario, const Workload& workl
          std::uint64_t{scenario.cluster.nodes} * scenario.cluster.node.queue;
 }
 
-ClusterConfig overprovisioned_cluster_config(ClusterConfig c) {
-  c.node.servers *= kPilotOverprovisioning;
-  c.node.contention.overprovisioning = kPilotOverprovisioning;
-  c.node.storage.places *= kPilotOverprovisioning;
-  for (NodeClassConfig& of : c.classes) {
-    if (of.servers) *of.servers *= kPilotOverprovisioning;
-  }
-  c.routers.count.reset();
-  c.network.bandwidth = Bandwidth{};
-  // With this many cores, every job would pay a wake-up, and a pause would count as busy time on
-  // every core.
-  c.node.wake = Duration{0};
-  c.node.pauses.on = false;
-  return c;
-}
-
 class PilotRequestLog final : public RequestLog {
  public:
   PilotRequestLog(Simulation& of, std::size_t operations)
@@ -95,14 +76,9 @@ struct PilotSnapshot {
   Time at{};
   double requests{};
   double events{};
-  NodeWork::Busy servers{};
-  NodeWork::Busy disks{};
-  NodeWork::Busy interfaces{};
-  NodeWork::Busy consumers{};
-  double jobs{};  ///< jobs started on all nodes
-  NodeWork::Busy cores{};
+  ResourceTimes busy{};
+  double jobs{};                                 ///< jobs started on all nodes
   std::shared_ptr<const LockHoldTimes> locks{};  ///< null without row locks
-  NodeWork::Busy routers{};
 };
 
 NodeWork node_work_between(const NodeWork::Busy& busy_ns_before,
@@ -146,7 +122,8 @@ class PilotRun {
     clients_.start(end);
     // Each step doubles the simulated time, so the cost of the first requests, with cold caches and
     // no adaptation, has little weight in the result.
-    std::vector<PilotSnapshot> snapshots{PilotSnapshot{.consumers = log_consumer_demand_ns()}};
+    std::vector<PilotSnapshot> snapshots(1);
+    snapshots[0].busy[ResourceKind::consumer] = snapshot().busy[ResourceKind::consumer];
     bool surged = false;
     for (Duration length{1000};; length *= 2) {
       const Time until = std::min(end, kStart + length);
@@ -211,8 +188,9 @@ class PilotRun {
   bool is_clearly_unsaturated(const PilotSnapshot& from, const PilotSnapshot& to) const {
     constexpr double kMinFinishedShare = 0.8;  // the rest of the work may still be on its way
     const double finished = std::accumulate(log_.ended.begin(), log_.ended.end(), 0.0);
-    if (to.requests < kMinPilotRequests || finished < kMinFinishedShare * to.requests ||
-        !to.cores.empty() || to.locks || !to.disks.empty() || !to.consumers.empty())
+    if (to.requests < kMinPilotRequests || finished < kMinFinishedShare * to.requests || to.locks ||
+        !to.busy[ResourceKind::core].empty() || !to.busy[ResourceKind::disk].empty() ||
+        !to.busy[ResourceKind::consumer].empty())
       return false;
     const Pilot pilot = measure_between_snapshots(from, to);
     const double jobs_of_busiest_node =
@@ -229,43 +207,15 @@ class PilotRun {
     return snapshot();
   }
 
-  NodeWork::Busy log_consumer_demand_ns() const {
-    NodeWork::Busy all;
-    for (const Duration d : system_->log_consumer_cpu_demand())
-      all.push_back(static_cast<double>(d.count()));
-    return all;
-  }
-
   PilotSnapshot snapshot() const {
     PilotSnapshot now{.at = simulation_.now(),
                       .requests = log_.sent,
                       .events = static_cast<double>(simulation_.executed_event_count()),
-                      .consumers = log_consumer_demand_ns()};
-    const double bits_per_ns = scenario_.cluster.network.bandwidth.bits_per_second * 1e-9;
-    const StorageShared* storage = cluster_.shared_storage_state();
-    for (std::uint32_t i = 0; i < cluster_.size(); ++i) {
-      const Node& node = cluster_[NodeId{i}];
-      const NodeCounters counters = node.counters();
-      const double servers = node.setup().servers / (real_capacity_ ? 1.0 : kPilotOverprovisioning);
-      now.servers.push_back(static_cast<double>(counters.busy_ns) / servers);
-      for (const Duration busy : node.core_busy_times())
-        now.cores.push_back(static_cast<double>(busy.count()));
-      now.jobs += static_cast<double>(counters.jobs);
-      if (storage != nullptr && i < storage->disk_busy.size()) {
-        now.disks.push_back(static_cast<double>(storage->disk_busy[i].count()) /
-                            scenario_.cluster.node.storage.places);
-      }
-      if (bits_per_ns > 0) {
-        now.interfaces.push_back(8 * static_cast<double>(counters.bytes) / bits_per_ns);
-      }
-    }
+                      .busy = busy_times_of(cluster_, *system_, scenario_.cluster)};
+    for (std::uint32_t i = 0; i < cluster_.size(); ++i)
+      now.jobs += static_cast<double>(cluster_[NodeId{i}].counters().jobs);
     if (const RowLocks* locks = cluster_.row_locks())
       now.locks = std::make_shared<LockHoldTimes>(locks->hold_times());
-    const RoutersConfig& tier = scenario_.cluster.routers;
-    if (const Routers* routers = cluster_.routers(); routers != nullptr && tier.count) {
-      now.routers = {static_cast<double>(routers->report().busy.count()) / *tier.count /
-                     tier.cores};
-    }
     return now;
   }
 
@@ -274,18 +224,21 @@ class PilotRun {
     Pilot t;
     if (!(requests > 0)) return t;
     t.events_of_request = (b.events - a.events) / requests;
-    t.servers = node_work_between(a.servers, b.servers, requests);
-    t.disks = node_work_between(a.disks, b.disks, requests);
-    t.interfaces = node_work_between(a.interfaces, b.interfaces, requests);
-    t.cores = node_work_between(a.cores, b.cores, requests);
-    t.routers = node_work_between(a.routers, b.routers, requests);
+    const auto work = [&](ResourceKind kind) {
+      return node_work_between(a.busy[kind], b.busy[kind], requests);
+    };
+    t.servers = work(ResourceKind::cpu);
+    t.disks = work(ResourceKind::disk);
+    t.interfaces = work(ResourceKind::outbound);
+    t.cores = work(ResourceKind::core);
+    t.routers = work(ResourceKind::routers);
     if (b.locks) {
       const Duration held = (a.locks ? b.locks->since(*a.locks) : *b.locks).hottest_row_hold_time();
       t.hottest_lock.add({static_cast<double>(held.count())}, requests);
     }
-    if (!b.consumers.empty() && a.consumers.size() == b.consumers.size()) {
-      t.consumers = node_work_between(a.consumers, b.consumers, requests);
-    }
+    if (const std::size_t consumers = b.busy[ResourceKind::consumer].size();
+        consumers > 0 && consumers == a.busy[ResourceKind::consumer].size())
+      t.consumers = work(ResourceKind::consumer);
     const double jobs_per_node = std::max(1.0, b.jobs - a.jobs) / scenario_.cluster.nodes;
     const double seconds_per_job =
         t.servers.mean_busy_ns_per_request() * 1e-9 * requests / jobs_per_node;

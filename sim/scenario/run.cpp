@@ -92,6 +92,7 @@ class ScenarioRun {
   RunResult execute() {
     const auto begun = std::chrono::steady_clock::now();
     for (std::uint32_t i = 0; i < cluster_.size(); ++i) register_node_with_recorder(NodeId{i});
+    if (options_.aged_workload) age_workload(scenario_, *workload_);
     system_->start();
     if (options_.observer != nullptr) options_.observer->begun(components_for_observer());
     incidents_.start();
@@ -113,7 +114,8 @@ class ScenarioRun {
                            .requests = sampler_ ? sampler_->samples().unweighted_request_count()
                                                 : offered_request_count(),
                            .cluster = &cluster_,
-                           .events = simulation_.executed_event_count()});
+                           .events = simulation_.executed_event_count(),
+                           .system = system_.get()});
       }
     }
     simulation_.run_until(end_);

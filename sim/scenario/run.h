@@ -16,6 +16,7 @@
 namespace shardsim {
 
 class Cluster;
+class System;
 
 /// A node's state and cumulative CPU time, for progress displays.
 struct NodeProgress {
@@ -36,6 +37,7 @@ struct RunProgress {
   /// The completed fraction of the work, set where it differs from the fraction of simulated time:
   /// a sampled run skips time and may restart with more samples.
   std::optional<double> work{};
+  const System* system{};  ///< null in a study
   /// The completed fraction of the run, from 0 to 1.
   double completed_fraction() const {
     if (work) return *work;
@@ -61,6 +63,9 @@ struct RunOptions {
   bool chance{true};
   /// Whether to compute the stored data per node, which takes up to half a second.
   bool stored{true};
+  /// Whether the workload starts as if it had run for a while, so that a short run resembles the
+  /// end of a long one.
+  bool aged_workload{false};
 };
 
 /// Whether a run computes this metric (a JSON pointer) only if RunOptions::chance is set.

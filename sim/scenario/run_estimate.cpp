@@ -16,7 +16,6 @@ namespace {
 
 // Time and memory costs for run estimates, measured on a typical machine.
 constexpr double kRunOverheadSeconds = 0.02;
-constexpr double kSecondsPerEvent = 140e-9;
 constexpr double kRunOverheadBytes = 1.1e7;
 constexpr double kBytesPerSimulatedNode = 1'300;
 constexpr double kBytesPerWrittenKey = 100;
@@ -128,7 +127,7 @@ RunEstimate estimate_run_cost(const Scenario& scenario, Workload& workload, Pilo
     r.pilot.events_of_request = kEventsPerTypicalRequest;
     r.pilot.build_s =
         scenario.cluster.nodes * kBuildSecondsPerNode + size.partitions * kBuildSecondsPerPartition;
-    r.pilot.each_event_s = kSecondsPerEvent;
+    r.pilot.each_event_s = kReferenceSecondsPerEvent;
   }
   const Pilot& t = r.pilot;
   const double run_s = seconds(scenario.duration);
@@ -158,7 +157,7 @@ RunEstimate estimate_run_cost(const Scenario& scenario, Workload& workload, Pilo
   }
   r.takes_s =
       t.build_s + r.events * t.each_event_s * (r.mean_utilisation > 1 ? kOverloadSlowdown : 1);
-  r.reference_s = kRunOverheadSeconds + r.events * kSecondsPerEvent;
+  r.reference_s = kRunOverheadSeconds + r.events * kReferenceSecondsPerEvent;
 
   const double written =
       std::min(r.requests * write_request_fraction(scenario, workload), workload.key_count()) +

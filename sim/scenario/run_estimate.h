@@ -12,6 +12,9 @@
 
 namespace shardsim {
 
+/// The CPU time of a simulated event on a typical machine.
+inline constexpr double kReferenceSecondsPerEvent = 140e-9;
+
 /// A run's time and memory, estimated from a pilot run to within a factor of two.
 struct RunEstimate {
   Pilot pilot{};

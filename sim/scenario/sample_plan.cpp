@@ -251,6 +251,33 @@ Duration relaxation_time(const Scenario& scenario, const SampleRules& rules) {
                   rules.effects_last * 3 / 2);
 }
 
+Duration time_to_adapt(const Scenario& scenario, const SampleRules& rules) {
+  const bool adapts = rules.adapts_in < std::max<Duration>(scenario.duration, 2s);
+  return adapts ? rules.adapts_in * 11 / 10 : Duration{0};
+}
+
+void age_workload(const Scenario& scenario, Workload& workload) {
+  constexpr std::uint64_t kRequests = 100'000;
+  constexpr std::uint64_t kFirstUnusedId = std::uint64_t{1} << 40;
+  const std::vector<RequestClass> classes = workload.request_classes();
+  const auto inserts = [&](const RequestClass& c) {
+    return c.share > 0 && scenario.operations()[c.operation.index()].new_key;
+  };
+  if (classes.empty() || std::ranges::any_of(classes, inserts) ||
+      sample_rules(scenario, workload).needs_all.empty())
+    return;
+  for (std::uint64_t i = 0; i < kRequests; ++i) {
+    Request request{.id = RequestId{kFirstUnusedId + i}, .intended_start = kStart};
+    workload.draw(request);
+  }
+}
+
+bool has_occasional_stalls(const NodeConfig& node) {
+  const StorageConfig& storage = node.storage;
+  return node.pauses.on || (storage.has_log && storage.stall > Duration{0}) || storage.compacts ||
+         storage.takes_snapshots;
+}
+
 double estimated_events_in_samples(const Workload& workload, const FullRunCost& full_cost,
                                    const SamplePlan& plan) {
   double requests = 0;

@@ -60,6 +60,16 @@ bool is_time_invariant(const Scenario& scenario, const Workload& workload);
 /// saturated.
 Duration relaxation_time(const Scenario& scenario, const SampleRules& rules);
 
+/// When the system has adapted to the load; 0 if that takes longer than both the run and 2 s.
+Duration time_to_adapt(const Scenario& scenario, const SampleRules& rules);
+
+/// Draws and discards requests if later ones depend on them, as reads of recent orders do. Leaves
+/// traces alone, and workloads that insert keys, whose key space has room only for the run's own.
+void age_workload(const Scenario& scenario, Workload& workload);
+
+/// Whether nodes stall or work in bursts, which may be too rare for a short run.
+bool has_occasional_stalls(const NodeConfig& node);
+
 /// Estimated number of events in a plan's samples, including their lead-ins.
 double estimated_events_in_samples(const Workload& workload, const FullRunCost& full_cost,
                                    const SamplePlan& plan);

@@ -9,7 +9,7 @@
 
 #include "sim/records/whole_file.h"
 #include "sim/tools/search/capacity.h"
-#include "sim/tools/search/load_probe.h"
+#include "sim/tools/search/limit_search.h"
 #include "tests/cli/built_in.h"
 #include "tests/support/paths.h"
 #include "tests/systems/system_run.h"
@@ -38,13 +38,9 @@ MetricValues run_of(const std::string& config) {
       run_scenario(config_from_text(config, "c.json", {}, built_in()).scenario(0)).metrics)};
 }
 
-/// The max throughput as a sweep determines it: by extrapolation in a steady state, and otherwise
-/// by a search.
 double max_throughput_of(const std::string& config) {
   const ConfigFile file = config_from_text(config, "c.json", {}, built_in());
-  const LoadProbe probe{file, 0};
-  return probe.is_stationary() ? extrapolate_max_throughput(probe, run_of(config))
-                               : search_max_throughput(probe);
+  return measure_max_throughput({file, 0}, 0).rate;
 }
 
 // Throughput and utilization are measured on the same requests, so their ratio varies only by those
@@ -118,7 +114,8 @@ TEST(CarriedSlow, MaxThroughputMatchesCapacitySearch) {
     config.points.resize(1);
     config.replications = 1;
     const LoadProbe probe{config, 0};
-    const double extrapolated = extrapolate_max_throughput(probe, probe.run(probe.rate()).metrics);
+    const double extrapolated =
+        probe.run(probe.bound(probe.rough_demand()) / 2).metrics[kMaxThroughput];
     const double limit =
         capacities(config, {.seeds = 1, .explain = false}).points.at(0).limit.value;
     EXPECT_NEAR(extrapolated, limit, 0.1 * limit) << name;

@@ -25,6 +25,7 @@
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/runs/stored_results.h"
+#include "sim/tools/sweep/refuted_warnings.h"
 #include "sim/tools/sweep/shared_sweep.h"
 #include "sim/tools/sweep/sweep_document.h"
 #include "sim/tools/sweep/sweep_files.h"
@@ -147,6 +148,8 @@ class ConfigRun {
                       .batches = finished.batches()});
       measure_max_throughput_if_requested(config_, 0, runs[0]);
       finished.carried_per_s = runs[0].max_throughputs;
+      finished.throughput = runs[0].throughput;
+      warnings_ = without_refuted_warnings(std::move(warnings_), runs);
       finished.doubts = to_doubts(warnings_);
       if (scenario.study() == nullptr)
         finished.setup = json_text(setup_json(config_, runs[0].metrics));
@@ -253,6 +256,7 @@ class ConfigRun {
       print_message(terminal_, "error: " + sweep.error);
       status = kRunFailed;
     }
+    warnings_ = without_refuted_warnings(std::move(warnings_), sweep.runs);
     const RankedSweep ranked{config_, sweep};
     std::string where = sweep.error.empty() ? "Results: " + (folder / "").string() : kNotWritten;
     const auto cached = std::ranges::count_if(sweep.runs, &RunRecord::cached);

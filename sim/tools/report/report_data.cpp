@@ -17,6 +17,7 @@
 #include "sim/tools/plan/compared_plans.h"
 #include "sim/tools/report/report_run.h"
 #include "sim/tools/report/report_section.h"
+#include "sim/tools/runs/measured_throughput.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/stored_results.h"
 #include "sim/tools/stats/decision.h"
@@ -43,6 +44,7 @@ struct SectionRuns {
       run.max_throughputs.push_back(number_of_json(rate).value_or(NAN));
     }
     if (!run.max_throughputs.empty()) run.metrics.set(kMaxThroughput, run.max_throughputs[0]);
+    run.throughput = measured_throughput_in(*result.json);
     if (const double errors = run_error_rate(run.metrics); !std::isnan(errors)) {
       run.metrics.set(kErrorRate, errors);
     }
@@ -56,7 +58,13 @@ struct SectionRuns {
     for (const Json& verdict : summary.at("expect")) {
       expected.push_back(current_metric_name(verdict.at("metric").get<std::string>()));
     }
-    summary["compared"] = compared_json(runs, compared_metrics(expected, runs), kDefaultAlpha);
+    const std::vector<PointRuns> points = group_by_point(runs);
+    std::vector<std::string> metrics;
+    for (const std::string& metric : compared_metrics(expected, runs)) {
+      append_unique(metrics, of_serving_nodes(points, metric));
+      append_unique(metrics, metric);  // the name of its chart is released
+    }
+    summary["compared"] = compared_json(runs, metrics, kDefaultAlpha);
   }
 
   /// Adds the ranking that `run` would print, and the metrics that it cites to `compared`. Returns
@@ -153,6 +161,9 @@ Json side_by_side_section(SectionRuns section, const RankingCriteria& criteria) 
   std::vector<std::string> files;
   for (const RunRecord& run : section.runs) files.push_back(run.file);
   const std::vector<std::string> names = unique_file_stems(files);
+  for (RunRecord& run : section.runs) {  // a single run only estimates its max throughput
+    if (run.max_throughputs.empty()) run.throughput = std::make_shared<const MeasuredThroughput>();
+  }
   group_results_into_sweep_points(section, names, criteria);
   section.add_sweep_point_comparison();
   if (files.size() > 1) {

@@ -16,6 +16,7 @@
 #include "sim/metrics/metric_path.h"
 #include "sim/records/whole_file.h"
 #include "sim/scenario/version.h"
+#include "sim/tools/runs/measured_throughput.h"
 
 namespace shardsim {
 
@@ -87,6 +88,13 @@ constexpr std::string_view kResultSchema =
   "carried_per_s": {"type": "array", "items": {"type": ["number", "null"]},
     "description": "Max throughput in ops/s, if additional runs measured it: under the run's own )"
     R"(seed, then under further seeds."},
+  "max_throughput": {"type": "object", "description": "What the first of carried_per_s rests on.",
+    "properties": {
+    "basis": {"enum": ["estimate", "confirmed", "searched"]},
+    "bottleneck": {"type": "string", "description": "The resource with the highest demand."},
+    "standard_error": {"type": "number", "description": "Of that demand, relative to it."},
+    "demand_s": {"type": "object", "description":
+      "By resource: the max and mean utilization that one request per second causes."}}},
   "expect": {"type": "array", "items": {"type": "object",
     "required": ["text", "passed", "metric", "measured", "bound"], "properties": {
     "text": {"type": "string", "description": "The measured value and the bound, in words."},
@@ -201,12 +209,15 @@ std::string result_text(const Result& r) {
       "\"name\": {},\n"
       "\"question\": {},\n\"seed\": {},\n\"config_hash\": \"{}\",\n"
       "\"metrics_hash\": \"{}\",\n\"config\": {},\n\"metrics\": {},\n"
-      "{}{}\"expect\": {},\n{}\"doubts\": {},\n\"run\": {}\n}}\n",
+      "{}{}{}\"expect\": {},\n{}\"doubts\": {},\n\"run\": {}\n}}\n",
       kVersion, kModelVersion, json_text(Json(r.name)), json_text(Json(r.question)), r.seed,
       r.config_hash, hash_of_text(r.metrics.text()), r.config, r.metrics.text(),
       r.sampling.empty() ? "" : fmt::format("\"sampling\": {},\n", r.sampling),
       max_throughputs.empty() ? ""
                               : fmt::format("\"carried_per_s\": {},\n", json_text(max_throughputs)),
+      r.throughput
+          ? fmt::format("\"max_throughput\": {},\n", measured_throughput_json(*r.throughput))
+          : "",
       json_text(verdicts),
       r.answer.empty() ? "" : fmt::format("\"answer\": {},\n", json_text(Json(r.answer))),
       warnings_json(to_warnings(r.doubts)), json_text(run));

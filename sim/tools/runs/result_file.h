@@ -17,6 +17,8 @@
 
 namespace shardsim {
 
+struct MeasuredThroughput;
+
 /// The content of a result file. For a given config and seed, the file is bit-identical on every
 /// machine, except for its member `run`.
 struct Result {
@@ -50,6 +52,7 @@ struct Result {
   /// Tables that `--csv` writes into a folder; they are not in the result file.
   std::vector<CsvTable> tables{};
   std::string setup{};  ///< setup_json() as text; empty for a sweep point
+  std::shared_ptr<const MeasuredThroughput> throughput{};  ///< see RunRecord
 };
 
 /// The config of a scenario as JSON text, with a value for every setting.

@@ -11,6 +11,7 @@
 #include "sim/tools/output/charts.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/plan/plan_choices.h"
+#include "sim/tools/runs/measured_throughput.h"
 #include "sim/tools/stats/broken_limits.h"
 #include "sim/tools/stats/slo.h"
 
@@ -193,11 +194,12 @@ class RunFormatter {
     const double limit = measured ? result_.carried_per_s[0] : m_[kMaxThroughput];
     if (std::isfinite(limit)) {
       const BusiestPart bottleneck = throughput_bottleneck(m_);
-      doc_.value(
-          "Max throughput",
-          format_rate(limit) + (!bottleneck.setting.empty() ? ", limited by " + bottleneck.phrase()
-                                : measured                  ? ""
-                                                            : ", extrapolated from utilization"));
+      const bool is_estimate =
+          !measured ||
+          (result_.throughput && result_.throughput->basis == MeasuredThroughput::Basis::estimate);
+      doc_.value("Max throughput",
+                 format_rate(limit) + (is_estimate ? " (estimate)" : "") +
+                     (bottleneck.setting.empty() ? "" : ", limited by " + bottleneck.phrase()));
     } else if (measured) {
       doc_.value("Max throughput", "none: requests fail at any rate");
     } else if (!options_.capacity.empty()) {

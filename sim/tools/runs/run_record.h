@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <exception>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -9,6 +10,8 @@
 #include "sim/tools/runs/metric_values.h"
 
 namespace shardsim {
+
+struct MeasuredThroughput;
 
 enum class RunStatus : std::uint8_t {
   not_run,
@@ -49,6 +52,8 @@ struct RunRecord {
   std::exception_ptr exception{};  ///< the UsageError or RunError behind `error`, if any
   /// By metric: the Series::bias of runs whose length was chosen. Only a point's first run has it.
   Numbers short_run_bias{};
+  /// What the first of `max_throughputs` rests on; may be null.
+  std::shared_ptr<const MeasuredThroughput> throughput{};
 
   bool has_metrics() const { return status == RunStatus::ok || status == RunStatus::not_saved; }
 };

@@ -79,6 +79,7 @@ class StoredRuns {
     record.wall_s = result.wall_s;
     finalize_record_and_drop_unused_metrics(run, record);
     result.carried_per_s = record.max_throughputs;
+    result.throughput = record.throughput;
     result.config_folder = config_.folder_from(store_.folder);
     if (store_.owner != nullptr) {
       store_.owner->write(file, result_text(result));

@@ -17,6 +17,7 @@
 #include "sim/scenario/version.h"
 #include "sim/tools/config/program_files.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/measured_throughput.h"
 #include "sim/tools/runs/metric_values.h"
 
 namespace shardsim {
@@ -190,7 +191,8 @@ RunRecord load_cached_run(const std::filesystem::path& file,
                   .requests = facts.value("requests", 0.0),
                   .wall_s = facts.value("wall_s", 0.0),
                   .config_hash = all.at("config_hash").get<std::string>(),
-                  .cached = true};
+                  .cached = true,
+                  .throughput = measured_throughput_in(all)};
     for (const Json& rate : all.value("carried_per_s", Json::array())) {
       run.max_throughputs.push_back(number_of_json(rate).value_or(NAN));
     }

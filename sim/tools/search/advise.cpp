@@ -15,7 +15,6 @@
 #include "sim/tools/search/candidate_changes.h"
 #include "sim/tools/search/limit_search.h"
 #include "sim/tools/search/load_probe.h"
-#include "sim/tools/search/short_probe.h"
 #include "sim/tools/stats/broken_limits.h"
 #include "sim/tools/stats/slo.h"
 
@@ -34,27 +33,15 @@ double log_of_slo_ratio(double metric_to_slo_ratio) {
   return std::log(std::max(metric_to_slo_ratio, 1e-4));
 }
 
-/// Adds max throughput to the run of a stationary config that could not extrapolate it.
-void add_measured_max_throughput(const ConfigFile& config, std::uint32_t seed, RunRecord& run) {
-  constexpr double kProbeRequests = 100'000;
-  if (!std::isnan(run.metrics[kMaxThroughput]) || !config.first->has_static_cluster_and_placement())
-    return;
-  const LoadProbe probe{config, 0};
-  const bool steady = config.first->has_steady_state();
-  run.requests += kProbeRequests * (steady ? 1 : kRunsPerSearch);
-  const double rate = steady ? extrapolate_max_throughput_quickly(probe, run.metrics, seed) : NAN;
-  run.metrics.set(kMaxThroughput, std::isnan(rate) ? search_max_throughput(probe, seed) : rate);
-}
-
-/// Runs a trial that is judged by max throughput, which a short probe can measure.
-RunRecord run_trial_for_max_throughput(const ConfigFile& config, Scenario scenario,
-                                       std::uint32_t seed, const RunOptions& options) {
-  const std::unique_ptr<Workload> workload = build_scenario_workload(scenario);
-  const double memory_s = load_memory_s(scenario, *workload);
-  RunRecord record = simulate_short_probe_first(
-      std::move(scenario), workload->mean_rate().per_second, memory_s, options, {});
-  add_measured_max_throughput(config, seed, record);
-  return record;
+/// Replaces the estimate in a trial's run by the measured max throughput. `name` identifies the
+/// trial.
+void add_measured_max_throughput(ThroughputMeter& meter, const std::string& name,
+                                 const ConfigFile& config, std::uint32_t seed,
+                                 const RunOptions& options, RunRecord& run) {
+  if (!config.first->has_static_cluster_and_placement() || config.points[0].closed_loop) return;
+  const MeasuredThroughput measured = meter.measure(name, LoadProbe{config, 0}, seed, options);
+  run.requests += measured.requests;
+  run.metrics.set(kMaxThroughput, measured.rate);
 }
 
 /// Runs and ranks the trials of advise_on(). The first run of a trial guides the search; its runs
@@ -72,6 +59,7 @@ struct ChangeTrials {
   const AdviseOptions& options;
   const ShortRun& length;
   Runner& runner;
+  ThroughputMeter& meter;
   std::map<ChangeSet, std::vector<Run>> runs{};
   std::set<ChangeSet> tried{};       ///< those in `runs`, and those that are invalid or failed
   double min_first_usage{HUGE_VAL};  ///< first-run SLO usage of the best trial reported so far
@@ -211,15 +199,17 @@ struct ChangeTrials {
     for (const ChangeSet& set : sets) {
       const auto known = static_cast<std::uint32_t>(runs.contains(set) ? runs.at(set).size() : 0);
       for (std::uint32_t seed = std::max(first, known); seed <= last; ++seed) {
-        const auto run = [&, seed](const RunOptions& run_options) {
+        std::string name = fmt::format("{}", fmt::join(set, "+"));
+        const auto run = [&, name, seed](const RunOptions& run_options) {
           const ConfigFile config = *changes.config_with_changes(set);
           Scenario scenario = length.shorten(config.scenario(0));
           scenario.seed = replication_seed(scenario.seed, seed);
-          return advice.goal == AdviceGoal::max_throughput
-                     ? run_trial_for_max_throughput(config, std::move(scenario), seed, run_options)
-                     : simulate(scenario, run_options, metrics);
+          RunRecord record = simulate(scenario, run_options, metrics);
+          if (std::ranges::count(metrics, kMaxThroughput) > 0)
+            add_measured_max_throughput(meter, name, config, seed, run_options, record);
+          return record;
         };
-        requests.push_back({fmt::format("{}", fmt::join(set, "+")), seed, run});
+        requests.push_back({name, seed, run});
         set_of_request.push_back(&set);
       }
     }
@@ -475,13 +465,15 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
   for (const Expectation& part : options.objective) names.push_back(part.metric);
   // The first run of the unchanged config keeps all its metrics, for the diagnosis.
   std::optional<RunMetrics> metrics;
+  ThroughputMeter meter;
   const auto run_first = [&](RunOptions run) {
     run.chance = std::ranges::any_of(names, is_random_baseline_metric);
     const RunResult result = run_scenario(length.shorten(config.scenario(0)), run);
     RunRecord record{.status = RunStatus::ok,
                      .metrics = MetricValues{metrics.emplace(result.metrics), names},
                      .requests = static_cast<double>(result.requests)};
-    if (advice.goal == AdviceGoal::max_throughput) add_measured_max_throughput(config, 0, record);
+    if (advice.goal == AdviceGoal::max_throughput || std::ranges::count(names, kMaxThroughput) > 0)
+      add_measured_max_throughput(meter, "", config, 0, run, record);
     return record;
   };
   const RunRecord* first = runner.run({{.id = "", .replication = 0, .run = run_first}}).front();
@@ -496,7 +488,7 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
 
   const CandidateChanges changes{config, likely_mitigations(config, advice.why, *metrics)};
   advice.swept = changes.sweep_change_count();
-  ConfigChangeSearch advisor{{changes, advice, options, length, runner}};
+  ConfigChangeSearch advisor{{changes, advice, options, length, runner, meter}};
   advice.end = advisor.search_best_changes();
   advice.runs = runner.runs();
   advice.requests = runner.requests();

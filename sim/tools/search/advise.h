@@ -67,7 +67,7 @@ enum class AdviceEnd : std::uint8_t {
   stopped,  ///< AdviseOptions::stop returned true
 };
 
-/// What trials are judged by. Without an SLO it is max throughput where a run can extrapolate that,
+/// What trials are judged by. Without an SLO it is max throughput in a steady state,
 /// the max utilization of CPUs and log consumers where there is no steady state, and throughput in
 /// a closed loop. The objective is then an error rate below 0.1%, followed by bounds on those
 /// metrics for 30% headroom.

@@ -11,6 +11,7 @@
 #include "sim/engine/error.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/runner.h"
+#include "sim/tools/search/limit_search.h"
 
 namespace shardsim {
 
@@ -52,11 +53,18 @@ class CrossoverSearch {
                                                        const std::vector<std::size_t>& points) {
     const ConfigFile config =
         load_(format_setting_assignment(options_, value)).repeated(options_.seeds);
+    ThroughputMeter meter;
     std::vector<RunRequest> wanted;
     for (const std::size_t p : points) {
       for (std::uint32_t seed = 0; seed < options_.seeds; ++seed) {
-        const auto run = [&, index = p * options_.seeds + seed](const RunOptions& options) {
-          return simulate(config.scenario(index), options, {options_.metric});
+        const auto run = [&, first = p * options_.seeds, seed](const RunOptions& options) {
+          if (options_.metric != kMaxThroughput)
+            return simulate(config.scenario(first + seed), options, {options_.metric});
+          RunRecord record{.status = RunStatus::ok};
+          record.metrics.set(
+              kMaxThroughput,
+              meter.measure(std::to_string(first), {config, first}, seed, options).rate);
+          return record;
         };
         wanted.push_back({fmt::format("{} {}", value, p), seed, run});
       }

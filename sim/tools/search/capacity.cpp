@@ -20,13 +20,6 @@ namespace shardsim {
 
 namespace {
 
-/// The CPU time budget of all runs together, in seconds: half a minute on two cores.
-constexpr double kCapacityBudgetS = 50;
-/// The number of runs per design and seed that the budget allows for in a search with an SLO.
-constexpr double kRunsPerSloSearch = 10;
-/// The number of full runs that a search typically costs, with or without an SLO.
-constexpr double kFullRunsPerSearch = 4;
-
 /// Throws UsageError if no node would survive the failure.
 void validate_failure_to_survive(const Spare& spare, const ClusterConfig& cluster) {
   if (spare.nodes >= cluster.nodes) {
@@ -64,7 +57,6 @@ class CapacitySearch {
       : config_(config),
         options_(options),
         rate_(options.rate ? options.rate->per_second : 0),
-        runs_(options.objective.empty() ? kRunsPerSearch : kRunsPerSloSearch),
         runner_(
             {.jobs = options.jobs, .progress = adapt_fraction_done_callback(options.progress)}) {
     for (std::size_t i = 0; i < config.points.size(); i += config.replications) {
@@ -84,8 +76,7 @@ class CapacitySearch {
                           e.system_properties().replicas, closed_loop});
     }
     const double searches = static_cast<double>(designs_.size()) * options.seeds;
-    runner_.plan_runs((searches + (options.explain ? options.seeds + 4 : 0)) * runs_);
-    run_takes_s_ = kCapacityBudgetS / (searches * runs_);
+    runner_.plan_runs(searches + (options.explain ? 2.0 * options.seeds + 12 : 0));
   }
 
   Capacities find_capacity_of_each_design() {
@@ -109,13 +100,9 @@ class CapacitySearch {
     const Design& best = designs_[all.best];
     const SustainedLoad& result = all.points[all.best];
     // An explanatory search (one node down, other cluster sizes, service time sensitivity) starts
-    // only while events are left in the budget. The main search is charged its typical cost, so
-    // that what is reported does not depend on how quickly it converged.
+    // only while events are left in the budget.
     constexpr double kEventBudget = 1e8;
-    const double max_events = runner_.events() + kEventBudget - typical_search_events(firsts);
-    const auto cheap = [&] { return runner_.events() < max_events; };
-    constexpr double kShortRunS = 0.2;
-    run_takes_s_ = std::min(run_takes_s_, kShortRunS);
+    const auto cheap = [&] { return runner_.events() < kEventBudget; };
     const bool all_up = !options_.spare.any() && best.probe.is_stationary();
     if (cheap() && all_up) all.one_down = find_cluster_size_surviving_node_failure(best, result);
     // Cluster size and service times hardly matter where routers or a quota set the limit.
@@ -152,28 +139,16 @@ class CapacitySearch {
     return design.probe.predicted_inverse_imbalance_per_seed();
   }
 
-  /// The typical events of the searches of all designs and seeds, given those of the first seed.
-  double typical_search_events(const Searches& finished) {
-    const LimitSearches searches{options_.objective, run_takes_s_, runner_};
-    double events = 0;
-    for (const LimitSearch& s : finished) {
-      const double rate = s.rate > 0 ? s.rate : (s.holds ? s.holds : s.breaks)->load;
-      events += searches.requests_of_full_run(s, rate) * s.dial->events_per_request();
-    }
-    return options_.seeds * kFullRunsPerSearch * events;
-  }
-
   /// Reports the estimated wall time if it exceeds 30 s, and returns whether it does.
   bool announce_duration_if_long(const Searches& first_seed_searches) {
-    const LimitSearches searches{options_.objective, run_takes_s_, runner_};
     double wall_s = 0;
     for (const LimitSearch& s : first_seed_searches) {
-      // With the bottleneck bound, only the first seed needs more than one run.
-      const double runs = !s.dial->is_stationary() ? options_.seeds * runs_
-                          : options_.objective.empty() && !options_.rate
-                              ? options_.seeds + 2
-                              : options_.seeds * kFullRunsPerSearch;
-      wall_s += runs * searches.estimated_run_cpu_s(s);
+      const LoadProbe& probe = *s.test.probe;
+      // If the bound is confirmed, only the first seed needs more than its demand.
+      const bool has_bound = probe.is_stationary() && options_.objective.empty() &&
+                             !options_.rate && !options_.spare.any();
+      wall_s += (has_bound ? options_.seeds + 2 : options_.seeds * kRunsPerSearch) *
+                s.test.cpu_s_of_run(options_.rate ? rate_ : probe.bound(probe.rough_demand()));
     }
     wall_s /= static_cast<double>(effective_thread_count(options_.jobs));
     constexpr double kLongS = 30;
@@ -192,49 +167,37 @@ class CapacitySearch {
     return result.values.empty() ? found : selection_text(result.values) + ": " + found;
   }
 
-  void run_capacity_searches(Searches& searches) {
-    LimitSearches{options_.objective, run_takes_s_, runner_}.run(searches);
-  }
-
-  /// Starts a search for max throughput from what the finished search of a similar design has
-  /// found. `expected_limit` is in requests/s.
-  static void start_search_from(const LimitSearch& similar, double expected_limit,
-                                LimitSearch& search) {
-    constexpr double kSmallStep = 1.03;
-    search.step = kSmallStep;
-    search.short_probes = similar.short_probes;
-    if (similar.confirms_bottleneck_bound()) {
-      search.confirmed_by = &similar;
-      search.next = kBoundUtilization * expected_limit;
-      return;
+  void run_capacity_searches(std::span<LimitSearch> searches) {
+    std::vector<RunRequest> requests;
+    for (LimitSearch& search : searches) {
+      const auto run = [&search](const RunOptions& options) {
+        const double before = search.test.events;
+        search.run(options);
+        const RequestDemand& demand = search.found.demand;
+        return RunRecord{
+            .status = RunStatus::ok,
+            .events = search.test.events - before + demand.requests * demand.events_per_request};
+      };
+      requests.push_back({.id = std::to_string(runner_.runs() + requests.size()), .run = run});
     }
-    search.stage = LimitSearch::Stage::bracket;
-    search.next = expected_limit;
-    if (!similar.holds || !search.dial->is_stationary()) return;
-    search.expected_utilization = similar.holds->utilization * similar.holds->scale;
-    search.next /= std::sqrt(kSmallStep);  // the next step up then brackets the expected limit
+    for (const RunRecord* record : runner_.run(requests)) {
+      if (!record->error.empty()) throw_error(*record);
+    }
   }
 
   /// Repeats the first seed's finished search under the other seeds, as copies of
-  /// `search_template`. Each starts at the first seed's limit, scaled by its own predicted
-  /// `evenness`. If the first seed has confirmed the bottleneck bound, one run below the limit
-  /// suffices for each.
+  /// `search_template`.
   Searches repeat_search_with_other_seeds(const LimitSearch& first,
-                                          const LimitSearch& search_template, std::uint32_t seeds,
-                                          const std::vector<double>& evenness) {
+                                          const LimitSearch& search_template, std::uint32_t seeds) {
     Searches all{first};
-    const bool found = first.holds && (first.breaks || search_template.rate > 0);
-    for (std::uint32_t seed = 1; found && seed < seeds; ++seed) {
+    for (std::uint32_t seed = 1; !std::isnan(first.limit()) && seed < seeds; ++seed) {
       LimitSearch& s = all.emplace_back(search_template);
-      s.seed = seed;
-      s.next = first.holds->load;
+      s.test.seed = seed;
+      s.similar = first.found;
+      s.next = first.limit();
       s.step = 1;
-      if (s.rate > 0) continue;
-      const double factor = seed < evenness.size() ? evenness[seed] / evenness[0] : 1;
-      start_search_from(first.confirmed_by != nullptr ? *first.confirmed_by : first,
-                        factor * first.holds->load, s);
     }
-    run_capacity_searches(all);
+    run_capacity_searches(std::span{all}.subspan(1));
     return all;
   }
 
@@ -244,14 +207,14 @@ class CapacitySearch {
         design.probe.nodes_per_shard());
   }
   LimitSearch make_capacity_search(const Design& design, const Spare& spare, double rate) const {
-    LimitSearch s{.design = fmt::format("{}", design.point), .dial = &design.probe, .spare = spare};
-    s.rate = rate;
-    s.nodes = rate > 0 ? min_cluster_size(design, spare) : design.probe.nodes();
-    return s;
+    return {.test = {.probe = &design.probe, .slo = options_.objective, .spare = spare},
+            .nodes = rate > 0 ? min_cluster_size(design, spare) : design.probe.nodes(),
+            .rate = rate};
   }
 
   LimitSearch make_first_seed_capacity_search(const Design& design) const {
     LimitSearch like = make_capacity_search(design, options_.spare, rate_);
+    if (!options_.rate) return like;
     // With an even load, this many nodes would be fully utilized.
     const double fewest =
         std::min<double>(design.probe.max_nodes(),
@@ -259,15 +222,9 @@ class CapacitySearch {
                              rate_ / design.probe.saturation_rate_per_s() * design.probe.nodes(),
                              design.probe.nodes_per_shard()));
     constexpr double kMinUtilization = 0.03;
-    like.most_nodes = std::ceil(std::max<double>(fewest, like.nodes) / kMinUtilization);
-    like.most_nodes = std::max<double>(like.most_nodes, design.probe.nodes());  // known to be valid
-    constexpr double kTypicalEvenness = 0.7;
-    const double evenness = design.evenness.empty() ? kTypicalEvenness : design.evenness[0];
-    const double expected_limit = design.probe.is_stationary()
-                                      ? design.probe.estimated_max_throughput()
-                                      : evenness * design.probe.saturation_rate_per_s();
-    like.next =
-        options_.rate ? std::max<double>(fewest, like.nodes) : kBoundUtilization * expected_limit;
+    like.max_nodes = std::ceil(std::max<double>(fewest, like.nodes) / kMinUtilization);
+    like.max_nodes = std::max<double>(like.max_nodes, design.probe.nodes());  // known to be valid
+    like.next = std::max<double>(fewest, like.nodes);
     return like;
   }
 
@@ -278,15 +235,17 @@ class CapacitySearch {
     c.values = config_.points[design.point].values;
     c.nodes_per_shard = design.probe.nodes_per_shard();
     Searches seeds = repeat_search_with_other_seeds(first, make_first_seed_capacity_search(design),
-                                                    options_.seeds, design.evenness);
-    const auto without = std::ranges::find_if(
-        seeds, [this](const LimitSearch& s) { return !s.holds || (!s.breaks && !options_.rate); });
+                                                    options_.seeds);
+    const auto without =
+        std::ranges::find_if(seeds, [](const LimitSearch& s) { return std::isnan(s.limit()); });
     if (without != seeds.end()) {
       c.error = describe_why_capacity_search_failed(*without);
       return c;
     }
-    for (const LimitSearch& s : seeds) c.limits.values.push_back(s.holds->load);
+    for (const LimitSearch& s : seeds) c.limits.values.push_back(s.limit());
     if (!options_.rate) c.limits.foreseen = design.evenness;
+    c.is_estimate =
+        !can_run_confirm(options_.rate ? design.probe.rough_demand() : first.found.demand);
     c.limit = mean_of(c.limits, kDefaultAlpha);
     if (options_.rate) c.nodes = min_nodes_for_all_seeds(seeds);
     if (options_.rate && c.nodes == 0) {
@@ -303,17 +262,23 @@ class CapacitySearch {
     const auto n = static_cast<double>(seeds.size());
     double bottleneck = 0;
     for (const LimitSearch& s : seeds) {
-      const MetricValues& run = *s.holds->metrics;
-      const double scale = s.holds->scale;
-      result.hottest_utilisation += std::min(scale * run[kMaxUtilization], 1.0) / n;
+      // A seed that needed no run of its own has the first seed's, scaled to its limit.
+      const LoadOutcome& passed = s.passed ? *s.passed : *seeds[0].passed;
+      const MetricValues& run = *passed.metrics;
+      const double scale = s.limit() / passed.load;
+      const bool is_bound = !options_.rate && s.found.basis != MeasuredThroughput::Basis::searched;
+      const double utilization = is_bound
+                                     ? s.limit() * s.found.demand.resources[ResourceKind::cpu].max_s
+                                     : scale * run[kMaxUtilization];
+      result.hottest_utilisation += std::min(utilization, 1.0) / n;
       result.mean_utilisation += scale * run["/metrics/hotspot/node/mean"] / n;
       result.live_utilization += scale * run[kMeanUtilization] / n;
       bottleneck += throughput_bottleneck(run).busy / n;
-      if (!result.breaks_first.empty() || !s.breaks) continue;
-      result.breaks_first = s.breaks->breaks;
-      result.limited_by_config = s.breaks->invalid;
+      if (!result.breaks_first.empty() || !s.failed) continue;
+      result.breaks_first = s.failed->failure;
+      result.limited_by_config = s.failed->invalid;
     }
-    result.metrics = *seeds[0].holds->metrics;
+    result.metrics = *seeds[0].passed->metrics;
     result.broken_limits = describe_broken_limits(result.metrics);
     if (options_.rate) {
       result.headroom = std::max(0.0, 1 / bottleneck - 1);
@@ -346,16 +311,15 @@ class CapacitySearch {
     constexpr int kTries = 6;
     for (int i = 0; i < kTries; ++i) {
       double largest = 0;
-      for (const LimitSearch& s : seeds) largest = std::max(largest, s.holds ? s.holds->load : 0);
+      for (const LimitSearch& s : seeds) largest = std::max(largest, s.passed ? s.passed->load : 0);
       bool all = true;
       for (LimitSearch& s : seeds) {
-        if (s.holds && s.holds->load == largest) continue;
+        if (s.passed && s.passed->load == largest) continue;
         all = false;
         s.next = largest;
-        s.holds.reset();
-        const double smaller = largest - s.dial->nodes_per_shard();
-        if (!s.breaks || s.breaks->load < smaller)
-          s.breaks = LoadOutcome{.load = smaller, .beyond = 1};
+        s.passed.reset();
+        const double smaller = largest - s.test.probe->nodes_per_shard();
+        if (!s.failed || s.failed->load < smaller) s.failed = LoadOutcome{.load = smaller};
         s.step = 1;
       }
       if (all) return static_cast<std::uint32_t>(largest);
@@ -366,22 +330,23 @@ class CapacitySearch {
 
   std::string describe_why_capacity_search_failed(const LimitSearch& search) const {
     const bool has_slo = !options_.objective.empty();
-    if (search.holds) return has_slo ? "every rate tried meets the SLO" : "no rate tried saturates";
+    if (search.passed)
+      return has_slo ? "every rate tried meets the SLO" : "no rate tried saturates";
     const std::string size =
-        format_cluster_size(search.breaks->load, search.dial->nodes_per_shard());
-    if (const auto& limit = search.breaks->cluster_wide; limit && options_.rate) {
+        format_cluster_size(search.failed->load, search.test.probe->nodes_per_shard());
+    if (const auto& limit = search.failed->cluster_wide; limit && options_.rate) {
       return fmt::format("{} is the limit, not the nodes: it is saturated at {} with {}; see {}",
                          limit->phrase(), format_rate(rate_), size, limit->setting);
     }
-    if (options_.rate && search.breaks->load >= search.dial->max_nodes()) {
-      return fmt::format("with {}, {}; a larger cluster needs more {}", size, search.breaks->breaks,
-                         kSlotsSetting);
+    if (options_.rate && search.failed->load >= search.test.probe->max_nodes()) {
+      return fmt::format("with {}, {}; a larger cluster needs more {}", size,
+                         search.failed->failure, kSlotsSetting);
     }
     const std::string load =
-        options_.rate ? "with " + size : "at " + format_rate(search.breaks->load);
-    if (has_slo) return fmt::format("the SLO is missed even {}: {}", load, search.breaks->breaks);
+        options_.rate ? "with " + size : "at " + format_rate(search.failed->load);
+    if (has_slo) return fmt::format("the SLO is missed even {}: {}", load, search.failed->failure);
     return fmt::format(
-        "even {}, {}{}", load, search.breaks->breaks,
+        "even {}, {}{}", load, search.failed->failure,
         options_.spare.any() ? ", because too few replicas are up (/store/replication)" : "");
   }
 
@@ -413,18 +378,18 @@ class CapacitySearch {
     for (std::uint32_t seed = 0; seed < options_.seeds; ++seed) {
       LimitSearch& s = seeds.emplace_back(make_capacity_search(
           design, {.nodes = 1}, options_.rate ? rate_ : result.limits.values[seed]));
-      s.seed = seed;
+      s.test.seed = seed;
       // The size must suffice under every seed, so none smaller than the first seed's is tried.
       s.nodes =
-          std::max(s.nodes, seed == 0 ? now : static_cast<std::uint32_t>(seeds[0].holds->load));
+          std::max(s.nodes, seed == 0 ? now : static_cast<std::uint32_t>(seeds[0].passed->load));
       s.next = s.nodes;
-      s.most_nodes = 2.0 * now + design.probe.nodes_per_shard();
+      s.max_nodes = 2.0 * now + design.probe.nodes_per_shard();
       if (seed > 0) continue;
       run_capacity_searches(seeds);
-      if (!s.holds) return {};
+      if (!s.passed) return {};
     }
     run_capacity_searches(seeds);
-    if (!std::ranges::all_of(seeds, [](const auto& s) { return s.holds.has_value(); })) return {};
+    if (!std::ranges::all_of(seeds, [](const auto& s) { return s.passed.has_value(); })) return {};
     const std::uint32_t nodes = min_nodes_for_all_seeds(seeds);
     if (nodes == 0) return {};
     return OneDown{.nodes = nodes, .more = nodes - now};
@@ -443,18 +408,14 @@ class CapacitySearch {
     for (std::uint32_t nodes = current_nodes; nodes <= largest; nodes += unit) {
       LimitSearch like = make_capacity_search(design, options_.spare, 0);
       like.nodes = nodes;
-      like.next = all.empty()
-                      ? 0.5 * design.probe.saturation_rate_per_s() * nodes / design.probe.nodes()
-                      : all.back().rate_per_s;
+      if (!options_.rate) like.similar = searched.found;
       Searches first{like};
-      if (!options_.rate && searched.holds)
-        start_search_from(searched, all.empty() ? searched.holds->load : like.next, first[0]);
       run_capacity_searches(first);
       double sum = 0;
       for (const LimitSearch& s :
-           repeat_search_with_other_seeds(first[0], like, std::min(kSeeds, options_.seeds), {})) {
-        if (!s.holds || !s.breaks) return {};
-        sum += s.holds->load;
+           repeat_search_with_other_seeds(first[0], like, std::min(kSeeds, options_.seeds))) {
+        if (std::isnan(s.limit())) return {};
+        sum += s.limit();
       }
       const double rate = sum / std::min(kSeeds, options_.seeds);
       const double more = all.empty() ? 0 : rate / all.front().rate_per_s - 1;
@@ -496,16 +457,13 @@ class CapacitySearch {
       }
       probes.emplace_back(changed, config_.file, config_.folder, *config_.registries);
       LimitSearch& s = searches.emplace_back(make_capacity_search(design, options_.spare, 0));
-      s.design += fmt::format(" cost {}", i);
-      s.dial = &probes.back();
-      start_search_from(first, first.holds ? first.holds->load : 0, s);
+      s.test.probe = &probes.back();
+      s.similar = first.found;
     }
     run_capacity_searches(searches);
-    const double before = searches[0].holds ? searches[0].holds->load : HUGE_VAL;
-    for (std::size_t i = 0; i < costs.size(); ++i) {
-      costs[i].if_twice = searches[i + 1].holds ? searches[i + 1].holds->load / before : 1;
-    }
-    std::erase_if(costs, [](const CostEffect& cost) { return cost.if_twice >= kRelevantFactor; });
+    for (std::size_t i = 0; i < costs.size(); ++i)
+      costs[i].if_twice = searches[i + 1].limit() / searches[0].limit();
+    std::erase_if(costs, [](const CostEffect& cost) { return !(cost.if_twice < kRelevantFactor); });
     std::ranges::sort(costs, {}, &CostEffect::if_twice);
     return costs;
   }
@@ -513,10 +471,8 @@ class CapacitySearch {
   const ConfigFile& config_;
   const CapacityOptions& options_;
   double rate_;  ///< the rate to size the cluster for; 0 in a search for max throughput
-  double runs_;  ///< the typical number of runs per search
   Runner runner_;
   std::vector<Design> designs_;
-  double run_takes_s_{};  ///< the CPU time budget of a run
 };
 
 }  // namespace

@@ -30,8 +30,7 @@ struct Spare {
 };
 
 struct CapacityOptions {
-  /// The SLO. Without one, the error rate must be at most 0.1%, and no node, network interface,
-  /// disk, consumer, router tier or quota may be saturated.
+  /// The SLO. Without one, the error rate must be at most 0.1%, and no queue or backlog may grow.
   std::vector<Expectation> objective{};
   std::optional<Rate> rate{};  ///< if set, search for the fewest nodes that sustain this rate
   std::uint32_t seeds{5};
@@ -68,6 +67,7 @@ struct SustainedLoad {
   MetricValues metrics{};   ///< metrics of the first seed's run at the limit
   std::uint32_t nodes_per_shard{1};          ///< see SystemProperties
   std::vector<std::string> broken_limits{};  ///< see describe_broken_limits()
+  bool is_estimate{};  ///< expensive requests are too rare for a run to confirm the limit
 
   double imbalance() const { return hottest_utilisation / live_utilization; }
 };
@@ -114,8 +114,7 @@ struct Capacities {
 /// Finds each point's max throughput or, with CapacityOptions::rate, the fewest nodes that sustain
 /// the rate, but at least the replication factor.
 ///
-/// Each seed has its own search; see LimitSearch::Stage. If the first seed confirms its bottleneck
-/// bound, the other seeds take theirs from one run. The result is the mean rate, with the
+/// Each seed has its own search; see LimitSearch. The result is the mean rate, with the
 /// predicted imbalance as a control variate, or the fewest nodes that suffice under every seed.
 ///
 /// Throws UsageError if the request rate cannot be changed (see LoadProbe), or if no node would

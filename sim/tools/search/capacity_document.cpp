@@ -6,6 +6,7 @@
 
 #include "sim/config/readable.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/measured_throughput.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/search/capacity.h"
 #include "sim/tools/search/cluster_size.h"
@@ -52,6 +53,8 @@ class CapacityWriter {
       const std::string design = has_multiple_designs() ? " for " + design_name(c.values) : "";
       doc_.summary("No result" + design + ": " + c.error);
     }
+    if (std::ranges::any_of(found_.points, &SustainedLoad::is_estimate))
+      doc_.summary("Estimate: expensive requests are too rare for a run to confirm the limit");
     if (any_limit) options_.rate ? write_min_cluster_size() : write_max_throughput();
     for (const SustainedLoad& c : found_.points) {
       if (c.broken_limits.empty()) continue;
@@ -93,6 +96,8 @@ class CapacityWriter {
         if (!c.error.empty()) continue;
         const double shift = options_.rate ? c.nodes - c.limit.value : 0;
         records_.back().metrics.set(metric, c.limits.values[seed] + shift);
+        if (c.is_estimate)
+          records_.back().throughput = std::make_shared<const MeasuredThroughput>();
         if (has_multiple_designs()) copy_limit_metrics(c.metrics, records_.back().metrics);
       }
       for (const double evenness : c.limits.foreseen) {
@@ -108,8 +113,9 @@ class CapacityWriter {
 
   void write_slo_and_failure_assumptions() {
     const std::string slo = slo_list_text(options_.objective);
-    doc_.text("SLO: " +
-              (slo.empty() ? "none, so the limit is saturation or an error rate of 0.1%" : slo));
+    doc_.text("SLO: " + (slo.empty()
+                             ? "none, so the limit is a growing queue or an error rate of 0.1%"
+                             : slo));
     if (options_.spare.any()) {
       doc_.text(fmt::format(
           "Failure: permanent and worst-case, among the {}{}",
@@ -327,7 +333,7 @@ class CapacityWriter {
   const Capacities& found_;
   const CapacityOptions& options_;
   const bool has_events_{!config_.first->has_static_cluster_and_placement()};
-  /// See LimitSearches::make_run_scenario().
+  /// See LoadTest::spare.
   const bool drops_events_{options_.spare.any() && options_.objective.empty()};
   std::vector<RunRecord> records_;  ///< one record per design and seed; `ranking_` points into them
   Ranking ranking_;

@@ -111,6 +111,7 @@ Json capacity_json(const ConfigFile& config, const Capacities& found,
     design["live_utilisation"] = json_of_number(c.live_utilization);
     design["even_load_nodes"] = c.error.empty() ? Json(c.even_load_nodes) : Json();
     design["headroom"] = json_of_number(c.headroom);
+    if (c.is_estimate) design["estimate"] = true;
     if (c.nodes_per_shard > 1) design["nodes_per_shard"] = c.nodes_per_shard;
     if (const auto cores = c.metrics.find(kRouterCores))
       design["router_cores"] = json_of_number(*cores);

@@ -9,14 +9,12 @@
 
 #include "sim/config/quantities.h"
 #include "sim/engine/error.h"
+#include "sim/scenario/load_curve.h"
 #include "sim/scenario/run.h"
 #include "sim/scenario/run_estimate.h"
-#include "sim/tools/plan/plan_choices.h"
+#include "sim/scenario/sample_plan.h"
 #include "sim/tools/runs/result_file.h"
 #include "sim/tools/runs/runner.h"
-#include "sim/tools/search/limit_search.h"
-#include "sim/tools/search/short_probe.h"
-#include "sim/tools/stats/slo.h"
 
 namespace shardsim {
 
@@ -33,9 +31,8 @@ Scenario read_valid_scenario(const JsonValue& config, const std::string& file,
   return std::move(scenario);
 }
 
-/// A probe's warm-up can be shorter than a mitigation's detection window, and the undetected hot
-/// key would then pass for the limit. Where the hot keys never change, the window's length does not
-/// affect the steady state, so it is cut to 10,000 requests.
+/// A warm-up lasts for a mitigation's detection window. Where the hot keys never change, the
+/// window's length does not affect the steady state, so it is cut to 30,000 requests.
 void shorten_hot_key_detection(JsonValue& config, double rate) {
   const JsonValue* flash = value_at(config, "/workload/keys/flash");
   const JsonValue* drift = value_at(config, "/workload/keys/drift");
@@ -45,7 +42,7 @@ void shorten_hot_key_detection(JsonValue& config, double rate) {
     return;
   }
   const Duration enough =
-      std::chrono::milliseconds{static_cast<std::int64_t>(std::ceil(1e7 / rate))};
+      std::chrono::milliseconds{static_cast<std::int64_t>(std::ceil(3e7 / rate))};
   for (std::size_t i = 0; i < mitigations->elements.size(); ++i) {
     const std::string setting = fmt::format("/store/mitigations/{}/hot/window", i);
     const JsonValue* window = value_at(config, setting);
@@ -54,52 +51,31 @@ void shorten_hot_key_detection(JsonValue& config, double rate) {
   }
 }
 
-/// The bottleneck utilization from which max throughput is extrapolated most accurately.
-constexpr double kTargetUtilization = 0.6;
-/// The CPU time of each run of a search, as `capacity` spends it on two designs.
-constexpr double kSearchRunS = 0.8;
+/// A load test may take this multiple of RequestDemand::max_events.
+constexpr double kTestEventsFactor = 2;
 
-/// The request rate of the next probe run, after max throughput could not be extrapolated from a
-/// run at `rate`.
-double next_probe_rate(const LoadProbe& probe, double rate, const MetricValues& run) {
-  // Factor by which the request rate is cut after an overloaded run, whose backlog is unknown. It
-  // gives a utilization of 20% to 80% if the overload was up to 2.6x.
-  constexpr double kAfterOverload = 0.3;
-  constexpr double kAfterErrors = 0.6;
-  const double busy = throughput_bottleneck(run).busy;
-  if (!(busy > 0)) return kTargetUtilization * probe.saturation_rate_per_s();
-  const double utilization = std::max(busy, 0.001);
-  const double target = rate * kTargetUtilization / utilization;
-  if (utilization > 0.9)
-    return std::min(target, std::min(rate, probe.saturation_rate_per_s()) * kAfterOverload);
-  return run[kErrorRate] > kUsualFailures ? std::min(target, rate * kAfterErrors) : target;
+double affordable_requests(const RequestDemand& demand) {
+  return kTestEventsFactor * demand.max_events / demand.events_per_request;
 }
 
-double probe_max_throughput_from(const LoadProbe& probe, double starting_rate,
-                                 std::uint32_t replication,
-                                 decltype(&LoadProbe::run) run_probe = &LoadProbe::run) {
-  constexpr int kMaxProbes = 4;
-  for (int i = 0; i < kMaxProbes; ++i) {
-    const MetricValues run = (probe.*run_probe)(starting_rate, replication).metrics;
-    if (!std::isnan(run[kMaxThroughput])) return run[kMaxThroughput];
-    starting_rate = next_probe_rate(probe, starting_rate, run);
+double peak_rate_until(std::span<const RatePeriod> rates, Duration end) {
+  double peak = 0;
+  for (const RatePeriod& period : rates) {
+    if (period.from < kStart + end) peak = std::max(peak, period.per_s);
   }
-  return NAN;
-}
-
-LimitSearch make_saturation_search(const LoadProbe& probe, std::uint32_t replication) {
-  return {.design = "",
-          .dial = &probe,
-          .seed = replication,
-          .nodes = probe.nodes(),
-          .next = 0.6 * probe.saturation_rate_per_s()};
+  return peak;
 }
 
 }  // namespace
 
-struct LoadProbe::LazyPilot {
+bool can_run_confirm(const RequestDemand& demand) {
+  constexpr double kMaxLoadError = 0.05;
+  return demand.rare_variance <= kMaxLoadError * kMaxLoadError * affordable_requests(demand);
+}
+
+struct LoadProbe::LazyDemand {
   std::mutex mutex;
-  std::optional<PilotEstimates> estimates;
+  std::optional<RequestDemand> demand;
 };
 
 LoadProbe::LoadProbe(const ConfigFile& config, std::size_t point)
@@ -110,7 +86,7 @@ LoadProbe::LoadProbe(const JsonValue& config, const std::string& file, const std
     : file_(file),
       folder_(folder),
       registries_(&registries),
-      pilot_(std::make_shared<LazyPilot>()) {
+      rough_(std::make_shared<LazyDemand>()) {
   Scenario scenario = read_valid_scenario(config, file, folder, registries);
   if (scenario.study() != nullptr)
     throw UsageError(file + ": a lab study has no requests, so it has no max throughput");
@@ -139,26 +115,72 @@ LoadProbe::LoadProbe(const JsonValue& config, const std::string& file, const std
     repeat_after_s_ = seconds(parse_duration(*own).value.value_or(Duration{0}));
     if (!steady_ && workload->length()) repeat_after_s_ = sending_s_;
   }
-  memory_s_ = shardsim::load_memory_s(scenario, *workload);
+  const SampleRules rules = sample_rules(scenario, *workload);
+  cold_start_ = rules.adapts_in > Duration{0} || rules.effects_last > Duration{0};
+  if (!trace_ && rate_ > 0) {
+    // scenario() replaces a schedule of rates by a constant, but keeps bursts and daily cycles.
+    const JsonValue* process = value_at(resolved_, "/workload/arrivals/process");
+    if (process != nullptr && (process->text == "on_off" || process->text == "diurnal")) {
+      rates_ = offered_rates(*build_scenario_workload(this->scenario(rate_, nodes_, 0)),
+                             scenario.duration);
+      peak_to_mean_ = peak_rate_until(rates_, scenario.duration) / rate_;
+    }
+  }
+  varies_ = !rates_.empty() || workload->popularity().groups.empty() ||
+            has_occasional_stalls(scenario.cluster.node);
 }
 
-const LoadProbe::PilotEstimates& LoadProbe::pilot() const {
-  const std::lock_guard lock{pilot_->mutex};
-  if (pilot_->estimates) return *pilot_->estimates;
-  const Scenario scenario = read_valid_scenario(resolved_, file_, folder_, *registries_);
-  const std::unique_ptr<Workload> workload = build_scenario_workload(scenario);
-  const RunEstimate e = estimate_run_cost(scenario, *workload);
-  const double saturation_rate =
-      e.mean_utilisation > 0 ? workload->mean_rate().per_second / e.mean_utilisation : 0;
-  if (!(saturation_rate > 0)) {
-    throw UsageError(
-        file_ + ": all service times are zero, so throughput is unlimited (/cluster/node/service)");
+RequestDemand LoadProbe::unthrottled_demand(double rate, std::uint32_t nodes,
+                                            std::uint32_t replication, double precision,
+                                            const RequestDemand* similar) const {
+  constexpr int kMaxTries = 5;
+  for (int tries = 1;; ++tries) {
+    Scenario measured = scenario(rate, nodes, replication);
+    if (trace_ && steady_)
+      measured.duration = Duration{std::llround(1e9 * arrival_duration_s(rate))};
+    RequestDemand demand = measure_demand(measured, precision, similar);
+    demand.rate = rate;
+    if (!demand.throttled || tries == kMaxTries) return demand;
+    rate = std::min(rate, bound(demand)) / 3;
   }
-  const double requests = std::max(e.requests, 1.0);
-  return pilot_->estimates.emplace(PilotEstimates{.saturation_rate = saturation_rate,
-                                                  .max_throughput = e.pilot.max_throughput(),
-                                                  .request_cpu_s = e.reference_s / requests,
-                                                  .request_events = e.events / requests});
+}
+
+RequestDemand LoadProbe::demand(std::uint32_t nodes, std::uint32_t replication,
+                                const RequestDemand* similar) const {
+  if (similar != nullptr)
+    return unthrottled_demand(similar->rate, nodes, replication, kDemandPrecision, similar);
+  // Caches, batches and background work make the demand depend on the rate.
+  constexpr double kUtilization = 0.8;
+  const RequestDemand rough = rough_demand(nodes);
+  return unthrottled_demand(kUtilization * bound(rough), nodes, replication, kDemandPrecision,
+                            &rough);
+}
+
+const RequestDemand& LoadProbe::rough_demand() const {
+  constexpr double kRoughPrecision = 0.05;
+  const std::lock_guard lock{rough_->mutex};
+  if (!rough_->demand)
+    rough_->demand = unthrottled_demand(rate_, nodes_, 0, kRoughPrecision, nullptr);
+  if (rough_->demand->resources[ResourceKind::cpu].mean_s > 0) return *rough_->demand;
+  throw UsageError(
+      file_ + ": all service times are zero, so throughput is unlimited (/cluster/node/service)");
+}
+
+RequestDemand LoadProbe::rough_demand(std::uint32_t nodes) const {
+  RequestDemand scaled = rough_demand();
+  const double size = static_cast<double>(nodes) / nodes_;
+  for (const ResourceKind kind : {ResourceKind::cpu, ResourceKind::core, ResourceKind::disk,
+                                  ResourceKind::outbound, ResourceKind::inbound}) {
+    scaled.resources[kind].max_s /= size;
+    scaled.resources[kind].mean_s /= size;
+  }
+  scaled.variance *= size;
+  scaled.max_events = std::max(scaled.max_events, max_events_for_queues(nodes));
+  return scaled;
+}
+
+double LoadProbe::simulator_cpu_s_per_request() const {
+  return rough_demand().events_per_request * kReferenceSecondsPerEvent;
 }
 
 std::vector<double> LoadProbe::predicted_inverse_imbalance_per_seed(std::uint32_t seeds) const {
@@ -194,78 +216,67 @@ Scenario LoadProbe::scenario(double rate, std::uint32_t nodes, std::uint32_t rep
   return scenario;
 }
 
-Scenario LoadProbe::scenario_of_run(double rate, std::uint32_t replication) const {
-  Scenario scenario = this->scenario(rate, nodes_, replication);
-  if (steady_) {
-    // Two measured seconds cover once-a-second background work, such as flushing counters. In the
-    // warmup second, systems detect hot keys.
-    constexpr double kRequests = 50'000;
-    // A call on several tables can have dozens of subrequests, so that fewer calls measure the
-    // utilization as well.
-    constexpr double kMinCalls = 4'000;
-    constexpr double kCpuS = 0.12;
-    const double requests =
-        has_several_tables(resolved_)
-            ? std::clamp(kCpuS / simulator_cpu_s_per_request(), kMinCalls, kRequests)
-            : kRequests;
-    const double warmup = std::min(1.0, requests / rate);
-    const double whole = warmup + std::max(requests / rate, std::min(2.0, 2 * requests / rate));
-    const double max_s = arrival_duration_s(rate);
-    const auto duration = [&](double s) {
-      return Duration{static_cast<std::int64_t>(s * std::min(1.0, max_s / whole) * 1e9)};
-    };
-    const ProbeLength configured = ProbeLength::of(scenario);
-    scenario.warmup = duration(warmup);
-    scenario.duration = duration(whole);
-    if (is_limited_to_config_) {
-      ProbeLength{std::min(warmup, configured.warmup_s),
-                  std::min(whole - warmup, configured.measured_s * rate_ / rate)}
-          .apply_to(scenario);
-    }
-    scenario.detail = Fields::kAll;  // spares the pilot run that decides on sampling
+void LoadProbe::set_length_of_test(Scenario& scenario, double rate, const RequestDemand& demand,
+                                   const LoadTestShape& shape) const {
+  constexpr double kMinRequests = 10'000;  // ten errors at the error bound
+  constexpr double kTailRequests = 100'000;
+  constexpr double kLatencies = 10;
+  // Random arrivals add 1 to the variance of the bottleneck's load.
+  const double variance =
+      1 + demand.variance + (can_run_confirm(demand) ? demand.rare_variance : 0);
+  const double requests = std::max(kMinRequests, variance / (kDemandPrecision * kDemandPrecision));
+  const SampleRules rules = scenario.system_part<RunEstimates>().sample_rules(false);
+  double memory_s = seconds(std::max(rules.effects_last, rules.rhythm));
+  if (scenario.cluster.network.loss > 0)
+    memory_s =
+        std::max(memory_s, seconds(scenario.clients.timeout) * (scenario.clients.retries + 1));
+  const double configured_s = std::max(sending_s_, 10.0);
+  const double adapted_s = seconds(time_to_adapt(scenario, rules));
+  // Far below the bound, the bottleneck's load need not be precise.
+  double measured_s =
+      std::max({requests / std::max(rate, bound(demand) / 2),
+                std::min((shape.measures_tail ? kTailRequests : kMinRequests) / rate, configured_s),
+                kLatencies * demand.latency_s, 2 * memory_s, adapted_s, varies_ ? sending_s_ : 0});
+  const double affordable_s = affordable_requests(demand) / (rate * peak_to_mean_);
+  measured_s = shape.length_factor * std::min(measured_s, affordable_s);
+  const double failover_s = shape.has_failover && scenario.system_properties().has_leaders ? 1 : 0;
+  const double settled_s = std::max({2 * demand.latency_s, 1.1 * memory_s, failover_s});
+  double warmup_s = std::max({measured_s / 8, std::min(settled_s, affordable_s), adapted_s});
+  warmup_s += shape.extra_warmup * (warmup_s + measured_s);
+  if (!rates_.empty()) warmup_s = adapted_s;  // a warm-up could skip the only burst
+  if (trace_ && warmup_s + measured_s > arrival_duration_s(rate)) {
+    warmup_s = shape.has_failover ? arrival_duration_s(rate) / 4 : 0;
+    measured_s = arrival_duration_s(rate) - warmup_s;
   }
-  return scenario;
+  scenario.warmup = Duration{std::llround(warmup_s * 1e9)};
+  scenario.duration = Duration{std::llround((warmup_s + measured_s) * 1e9)};
+  scenario.detail = Fields::kAll;  // spares the pilot run that decides on sampling
+}
+
+Scenario LoadProbe::scenario_of_test(double rate, std::uint32_t nodes, std::uint32_t replication,
+                                     const RequestDemand& demand,
+                                     const LoadTestShape& shape) const {
+  const auto at_rate = [&](double offered) {
+    Scenario test = scenario(offered, nodes, replication);
+    if (shape.drops_events) {
+      test.events.clear();
+      test.faults.clear();
+      test.cluster.autoscaling.on = false;
+    }
+    if (test.has_static_cluster_and_placement()) set_length_of_test(test, rate, demand, shape);
+    return test;
+  };
+  Scenario test = at_rate(rate);
+  // A test that ends before the config's peak gets as high a peak of its own.
+  const double peak = peak_rate_until(rates_, test.duration);
+  if (peak > 0) return at_rate(rate * peak_to_mean_ * rate_ / peak);
+  return test;
 }
 
 RunRecord LoadProbe::run(double rate, std::uint32_t replication) const {
-  return simulate(scenario_of_run(rate, replication), {});
-}
-
-RunRecord LoadProbe::run_for_utilization(double rate, std::uint32_t replication) const {
-  return simulate_short_probe_first(scenario_of_run(rate, replication), rate, memory_s_, {}, {});
-}
-
-double search_max_throughput(const LoadProbe& probe, std::uint32_t replication) {
-  Runner runner{{.jobs = 1}};
-  const std::vector<Expectation> no_slo;
-  std::vector<LimitSearch> search{make_saturation_search(probe, replication)};
-  LimitSearches{no_slo, kSearchRunS, runner}.run(search);
-  return search[0].holds && search[0].breaks ? search[0].holds->load : NAN;
-}
-
-double estimate_throughput_search_cpu_s(const LoadProbe& probe) {
-  Runner runner{{}};
-  const std::vector<Expectation> no_slo;
-  return kRunsPerSearch * LimitSearches{no_slo, kSearchRunS, runner}.estimated_run_cpu_s(
-                              make_saturation_search(probe, 0));
-}
-
-double extrapolate_max_throughput(const LoadProbe& probe, const MetricValues& own_run) {
-  if (!std::isnan(own_run[kMaxThroughput])) return own_run[kMaxThroughput];
-  return probe_max_throughput_from(probe, next_probe_rate(probe, probe.rate(), own_run), 0);
-}
-
-double extrapolate_max_throughput(const LoadProbe& probe, std::uint32_t replication,
-                                  double first_seed_max_throughput) {
-  return probe_max_throughput_from(probe, first_seed_max_throughput * kTargetUtilization,
-                                   replication);
-}
-
-double extrapolate_max_throughput_quickly(const LoadProbe& probe, const MetricValues& own_run,
-                                          std::uint32_t replication) {
-  if (!std::isnan(own_run[kMaxThroughput])) return own_run[kMaxThroughput];
-  return probe_max_throughput_from(probe, next_probe_rate(probe, probe.rate(), own_run),
-                                   replication, &LoadProbe::run_for_utilization);
+  return simulate(
+      scenario_of_test(rate, nodes_, replication, rough_demand(), {.measures_tail = true}),
+      {.aged_workload = steady_});
 }
 
 }  // namespace shardsim

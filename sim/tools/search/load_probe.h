@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/config/json_value.h"
+#include "sim/scenario/demand.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/runs/run_record.h"
@@ -14,6 +15,18 @@
 namespace shardsim {
 
 inline constexpr const char* kSlotsSetting = "/store/placement/slots";
+
+/// How a run of a search differs from a plain one.
+struct LoadTestShape {
+  double length_factor{1};
+  double extra_warmup{};  ///< as a multiple of the usual length
+  bool measures_tail{};   ///< it needs enough requests for a latency percentile
+  bool has_failover{};    ///< nodes fail at its start
+  bool drops_events{};    ///< it has none of the config's events, faults and autoscaling
+};
+
+/// Whether a run of affordable length draws enough rare, expensive requests to confirm a bound.
+bool can_run_confirm(const RequestDemand& demand);
 
 /// Runs one sweep point of a config at any request rate and cluster size. A trace's rate is changed
 /// through its replay speed.
@@ -26,10 +39,21 @@ class LoadProbe {
             const Registries& registries);
 
   double rate() const { return rate_; }  ///< the configured mean rate, in requests/s
-  /// The estimated rate at 100% mean CPU utilization. Throws UsageError if requests need no CPU.
-  double saturation_rate_per_s() const { return pilot().saturation_rate; }
-  /// The estimated rate at which the first resource saturates.
-  double estimated_max_throughput() const { return pilot().max_throughput; }
+  /// The demand near saturation, to kDemandPrecision. `similar` is an earlier result of this
+  /// function, whose rate is used again; may be null.
+  RequestDemand demand(std::uint32_t nodes, std::uint32_t replication,
+                       const RequestDemand* similar) const;
+  /// The first seed's demand at the configured rate, to about 5%. It is measured on the first call,
+  /// from any thread. Throws UsageError if requests need no CPU.
+  const RequestDemand& rough_demand() const;
+  /// The same, scaled to another cluster size.
+  RequestDemand rough_demand(std::uint32_t nodes) const;
+  /// The mean rate whose peak saturates the bottleneck.
+  double bound(const RequestDemand& of) const { return of.bound() / peak_to_mean_; }
+  /// The estimated rate at 100% mean CPU utilization.
+  double saturation_rate_per_s() const {
+    return 1 / rough_demand().resources[ResourceKind::cpu].mean_s;
+  }
   std::uint32_t nodes() const { return nodes_; }
   /// Cluster sizes are multiples of this; see SystemProperties.
   std::uint32_t nodes_per_shard() const { return nodes_per_shard_; }
@@ -37,38 +61,33 @@ class LoadProbe {
   double max_nodes() const { return max_nodes_; }
   const TopologyConfig& topology() const { return topology_; }
   bool is_trace_replay() const { return trace_; }
-  bool is_stationary() const { return steady_; }      ///< see Scenario::stationary()
-  double load_memory_s() const { return memory_s_; }  ///< see shardsim::load_memory_s()
+  bool is_stationary() const { return steady_; }  ///< see Scenario::stationary()
+  /// Whether early requests cost more, as before caches fill or hot keys are detected.
+  bool has_cold_start() const { return cold_start_; }
   /// 1 / the predicted imbalance of each seed, which is proportional to its max throughput.
   std::vector<double> predicted_inverse_imbalance_per_seed(
       std::uint32_t seeds = kSkewPredictions) const;
   /// How long requests arrive at this rate: as configured, but a faster trace ends sooner.
   double arrival_duration_s(double rate) const { return sending_s_ * (trace_ ? rate_ / rate : 1); }
   /// The estimated CPU time to simulate one request on a reference machine.
-  double simulator_cpu_s_per_request() const { return pilot().request_cpu_s; }
-  double events_per_request() const { return pilot().request_events; }
+  double simulator_cpu_s_per_request() const;
   /// Builds the scenario for this request rate, cluster size and seed. Throws UsageError if the
   /// config is invalid with this number of nodes.
   Scenario scenario(double rate, std::uint32_t nodes, std::uint32_t replication) const;
-  /// A short run with the configured nodes. A config with events, faults or autoscaling runs for
-  /// its whole duration, because they have fixed times.
+  /// The same with the length of a load test, which follows from `demand`. A config with events,
+  /// faults or a planner keeps its length, because they have fixed times.
+  Scenario scenario_of_test(double rate, std::uint32_t nodes, std::uint32_t replication,
+                            const RequestDemand& demand, const LoadTestShape& shape) const;
+  /// A run with the configured nodes that is long enough for latency percentiles.
   RunRecord run(double rate, std::uint32_t replication = 0) const;
-  /// Limits run() to the config's own warm-up and number of measured requests.
-  void shorten_runs_to_config() { is_limited_to_config_ = true; }
-  /// Like run(), but a short probe where that is adequate; see short_probe.h.
-  RunRecord run_for_utilization(double rate, std::uint32_t replication) const;
 
  private:
-  struct PilotEstimates {
-    double saturation_rate{};
-    double max_throughput{};
-    double request_cpu_s{};
-    double request_events{};
-  };
-  struct LazyPilot;
-  /// Runs the pilot on the first call, from any thread. It costs as much as a run at another rate.
-  const PilotEstimates& pilot() const;
-  Scenario scenario_of_run(double rate, std::uint32_t replication) const;
+  struct LazyDemand;
+  /// Measures at this rate, or at a lower one if a quota refuses requests.
+  RequestDemand unthrottled_demand(double rate, std::uint32_t nodes, std::uint32_t replication,
+                                   double precision, const RequestDemand* similar) const;
+  void set_length_of_test(Scenario& scenario, double rate, const RequestDemand& demand,
+                          const LoadTestShape& shape) const;
 
   std::string file_;
   std::string folder_;
@@ -85,31 +104,18 @@ class LoadProbe {
   /// Length of the looped trace section at the configured rate; 0 for none.
   double repeat_after_s_{};
   double rate_{};
-  double memory_s_{};
-  std::shared_ptr<LazyPilot> pilot_;
+  std::vector<RatePeriod> rates_;  ///< of a generated workload whose rate varies; otherwise empty
+  double peak_to_mean_{1};
+  std::shared_ptr<LazyDemand> rough_;
   bool steady_{};
-  bool is_limited_to_config_{};
+  bool varies_{};  ///< the load or the nodes' speed changes over time, so runs should be long
+  bool cold_start_{};
 };
 
-/// Searches for max throughput as `capacity` does, under one seed, in the caller's thread. NaN if
-/// requests fail at any rate.
+// The released forms of measure_max_throughput(); in sim/compat.
 double search_max_throughput(const LoadProbe& probe, std::uint32_t replication = 0);
-
-/// The estimated CPU time of search_max_throughput(), in seconds.
-double estimate_throughput_search_cpu_s(const LoadProbe& probe);
-
-/// Extrapolates from the metrics of the point's own run. If its utilization was too low or too
-/// high for that, short runs at other rates follow. NaN if requests fail in those too, as
-/// under bursty load; then only a search can tell.
 double extrapolate_max_throughput(const LoadProbe& probe, const MetricValues& own_run);
-
-/// Extrapolates max throughput under another seed, given its value under the first seed.
 double extrapolate_max_throughput(const LoadProbe& probe, std::uint32_t replication,
                                   double first_seed_max_throughput);
-
-/// Extrapolates as from the point's own run, but that run has the seed of `replication`, and any
-/// further runs are short probes where those are adequate.
-double extrapolate_max_throughput_quickly(const LoadProbe& probe, const MetricValues& own_run,
-                                          std::uint32_t replication);
 
 }  // namespace shardsim

@@ -153,7 +153,8 @@ std::vector<std::string> comparison_metrics(const Ranking& ranking,
   constexpr double kRepeatTolerance = 0.02;
   std::vector<std::string> wanted;
   const auto want = [&](const std::vector<std::string>& metrics) {
-    for (const std::string& metric : metrics) append_unique(wanted, metric);
+    for (const std::string& metric : metrics)
+      append_unique(wanted, of_serving_nodes(ranking.points, metric));
   };
   if (!ranking.metric.empty()) wanted.push_back(ranking.metric);
   want(options.show);
@@ -200,9 +201,12 @@ DataTable designs_table(const Ranking& ranking, const DesignNames& names,
   for (const DesignFlag flag : ranking.flags) flags.emplace_back(disqualification_label(flag));
   if (!std::ranges::all_of(flags, &std::string::empty)) add_column({"flag"}, flags);
   table.key_columns = std::max<std::size_t>(table.columns.size(), 1);
-  const std::vector<std::string> headings = column_headings(metrics, seeds);
-  for (std::size_t m = 0; m < metrics.size(); ++m)
+  std::vector<std::string> headings = column_headings(metrics, seeds);
+  for (std::size_t m = 0; m < metrics.size(); ++m) {
+    const auto is_estimate = [&](const PointRuns& p) { return is_unconfirmed(p, metrics[m]); };
+    if (std::ranges::any_of(ranking.points, is_estimate)) headings[m].insert(0, "est. ");
     add_column({headings[m], Align::right, "", m > 0}, metric_column_cells(ranking, metrics[m]));
+  }
   return table;
 }
 

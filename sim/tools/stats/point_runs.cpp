@@ -6,6 +6,7 @@
 
 #include "sim/tools/config/shown_metric.h"
 #include "sim/tools/output/metric_labels.h"
+#include "sim/tools/runs/measured_throughput.h"
 
 namespace shardsim {
 
@@ -21,34 +22,6 @@ bool is_determined_by_placement(std::string_view metric) {
     return metric == "max_over_mean" || metric == "max" || metric == "hottest/0/load";
   }
   return false;
-}
-
-/// The max throughput under each seed, if only the first run has it and a node's CPU limits it: it
-/// is inversely proportional to the max utilization per request. Otherwise `first_only`.
-Series scale_max_throughput_to_all_seeds(Series first_only,
-                                         std::span<const RunRecord* const> runs) {
-  const MetricValues& first = runs.front()->metrics;
-  if (!first.find(kMaxThroughput) || throughput_bottleneck(first).busy > first[kMaxUtilization])
-    return first_only;
-  const auto bound = [](const MetricValues& run) {
-    return run[kOfferedRate] / run[kMaxUtilization];
-  };
-  Series all;
-  for (const RunRecord* run : runs) {
-    all.values.push_back(first_only.values.front() * (bound(run->metrics) / bound(first)));
-    all.seeds.push_back(run->seed);
-    // A saturated node hides a part of its demand.
-    if (!std::isfinite(all.values.back()) || run->metrics[kMaxUtilization] > kSaturated)
-      return first_only;
-  }
-  // All values share the sampling error of the first seed's probe run, so more seeds do not reduce
-  // it. It is estimated by the gap between the probe and the first run's own bound, but at most two
-  // standard errors of a node's load; a larger gap comes from rate-independent background work.
-  const double value = first_only.values.front();
-  const double requests = first["/metrics/hotspot/node_requests/mean"] * first[kImbalance];
-  const double max_error = 2 * value / std::sqrt(requests);
-  all.bias = std::fmin(std::abs(value - bound(first)), max_error);
-  return all;
 }
 
 }  // namespace
@@ -70,8 +43,6 @@ Series PointRuns::series(const std::string& metric_name) const {
   }
   const std::vector<double>& measured = runs.front()->max_throughputs;
   if (s.values.size() == 1 && metric == kMaxThroughput && !measured.empty()) s.values = measured;
-  if (s.values.size() == 1 && metric == kMaxThroughput && runs.size() > 1)
-    s = scale_max_throughput_to_all_seeds(std::move(s), runs);
   if (s.values.size() > 1 && is_determined_by_placement(metric))
     s.foreseen = runs.front()->predicted_imbalance;
   if (s.values.size() > 1 && metric == kMaxThroughput) {
@@ -85,6 +56,20 @@ Series PointRuns::series(const std::string& metric_name) const {
     s.batches = found->second;
   }
   return s;
+}
+
+bool is_unconfirmed(const PointRuns& point, const std::string& metric) {
+  return metric == kMaxThroughput && std::ranges::any_of(point.runs, [](const RunRecord* run) {
+           return run->throughput && run->throughput->basis == MeasuredThroughput::Basis::estimate;
+         });
+}
+
+std::string of_serving_nodes(std::span<const PointRuns> points, const std::string& metric) {
+  const auto differs = [&](const PointRuns& p) {
+    return std::abs(p.mean(metric) - p.mean(kImbalance)) > 0;
+  };
+  const bool is_of_all_nodes = metric == "/metrics/hotspot/node/max_over_mean";
+  return is_of_all_nodes && std::ranges::any_of(points, differs) ? kImbalance : metric;
 }
 
 std::vector<PointRuns> group_by_point(std::span<const RunRecord> runs) {

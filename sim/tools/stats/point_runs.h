@@ -23,6 +23,12 @@ struct PointRuns {
   }
 };
 
+/// Whether the metric is a max throughput that no run has confirmed.
+bool is_unconfirmed(const PointRuns& point, const std::string& metric);
+
+/// Replaces the imbalance of all nodes by that of the serving nodes, if they differ at some point.
+std::string of_serving_nodes(std::span<const PointRuns> points, const std::string& metric);
+
 /// Groups the runs that have metrics by sweep point, in order of first appearance. The result
 /// points into `runs`.
 std::vector<PointRuns> group_by_point(std::span<const RunRecord> runs);

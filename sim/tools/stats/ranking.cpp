@@ -179,6 +179,12 @@ class DesignRanker {
       c.result = l == Lead::uncertain ? Contest::Result::inconclusive : Contest::Result::tie;
       if (l == Lead::uncertain) c.rival = d;
     }
+    // An estimate is an upper bound: it can put a design behind, but not ahead.
+    if (c.rival && is_unconfirmed(r_.points[order[0]], metric)) {
+      c.result = Contest::Result::inconclusive;
+      if (c.leaders.size() == 1) c.leaders.push_back(*c.rival);
+      c.settled = true;
+    }
     if (c.rival) {
       Series a = r_.points[order[0]].series(metric);
       a.batches.clear();  // they say nothing about other seeds
@@ -320,6 +326,8 @@ class DesignRanker {
     if (!all_have_metric(rivals, metric)) return {};
     const std::size_t better = sorted_by(rivals, metric).front();
     const std::size_t than = sorted_by(leaders, metric).back();
+    if (is_unconfirmed(r_.points[better], metric) || is_unconfirmed(r_.points[than], metric))
+      return {};
     if (metric == kLargestPartitionBytes && mean(than, metric) < kHarmlessPartitionBytes) return {};
     // A metric measured under only one of several seeds cannot show a significant trade-off.
     const std::size_t seeds = r_.points[leaders[0]].runs.size();

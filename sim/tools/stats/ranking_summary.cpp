@@ -8,6 +8,7 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
+#include "sim/tools/output/data_table.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/stats/broken_limits.h"
 #include "sim/tools/stats/slo.h"
@@ -64,7 +65,11 @@ class RankingWriter {
 
   std::string format_metric_mean(std::size_t design, const std::string& metric) {
     append_unique(out_.metrics, metric);
-    return format_table_value(metric, r_.points[design].mean(metric));
+    const Estimate mean = mean_of(r_.points[design].series(metric), r_.alpha);
+    // The table has an upper bound where the interval includes zero.
+    std::string cell = cell_text(NumberCell{metric, mean}, false);
+    if (wording_.below_table && cell.starts_with('<')) return cell;
+    return format_table_value(metric, mean.value);
   }
 
   std::string format_design_with_value(std::size_t design, const std::string& metric) {
@@ -230,6 +235,9 @@ class RankingWriter {
     } else if (c.result == Contest::Result::tie) {
       add_line(fmt::format("Tie by {}, within {}: {}{}", label_, describe_tie_margin(c),
                            format_designs_with_values(c.leaders, c.metric), caveat));
+    } else if (is_unconfirmed(first, c.metric)) {
+      add_line(fmt::format("No winner by {}, which no run has confirmed; estimates: {}", label_,
+                           format_designs_with_values(c.leaders, c.metric)));
     } else {
       add_line(fmt::format("Inconclusive by {} with {}: {}; {}", label_,
                            format_counted_noun(static_cast<double>(seeds), "seed"),

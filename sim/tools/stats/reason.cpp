@@ -11,6 +11,7 @@
 #include "sim/config/json_value.h"
 #include "sim/tools/config/shown_metric.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/runs/measured_throughput.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {
@@ -19,6 +20,9 @@ namespace {
 
 /// A ratio below this explains nothing.
 constexpr double kMinExplainingRatio = 1.1;
+
+/// Below this utilization, a resource causes little queueing.
+constexpr double kQueueingUtilization = 0.8;
 
 constexpr const char* kMeanCpuOfAllNodes = "/metrics/hotspot/node/mean";
 constexpr const char* kMeanRequestsPerNode = "/metrics/hotspot/node_requests/mean";
@@ -29,8 +33,6 @@ constexpr const char* kHottestPartitionShare = "/metrics/hotspot/partition/hotte
 constexpr const char* kMaxStorageNodeId = "/metrics/hotspot/storage/hottest/0/id";
 constexpr const char* kSecondMaxStorageShare = "/metrics/hotspot/storage/hottest/1/share";
 constexpr const char* kLargestPartitionShare = "/metrics/table/largest_partition_fraction";
-constexpr const char* kScatterGatherShare = "/metrics/table/calls/scatter_gather_fraction";
-constexpr const char* kDistributedShare = "/metrics/table/calls/distributed_fraction";
 constexpr const char* kCacheHitRatio = "/metrics/mitigations/front_cache/hit_ratio";
 constexpr const char* kMinDataMoved = "/metrics/rebalance/least_over_all";
 
@@ -62,7 +64,9 @@ std::string statement_about(const std::string& design, const std::string& statem
                      statement);
 }
 
-std::string format_as_factor(double ratio) { return fmt::format("{:.1f}x", ratio); }
+std::string format_as_factor(double ratio) {
+  return fmt::format("{:.{}f}x", ratio, ratio < 0.95 ? 2 : 1);
+}
 
 std::string describe_fan_out(double shards, double otherwise) {
   return otherwise < 1.5 ? fmt::format("is a scatter-gather over {} shards", format_fan_out(shards))
@@ -84,9 +88,13 @@ class LossExplainer {
     if (is_error_rate(metric) || metric.find("/failed/") != std::string::npos ||
         (metric == kGoodput && fails_more))
       return explain_errors();
-    if (metric == kMaxThroughput || metric == kGoodput) return explain_saturation();
-    if (metric == kMaxUtilization) return explain_cpu("has");
-    if (metric == kMeanCpuOfAllNodes || metric == kMeanUtilization) return cause_of_extra_work();
+    if (metric == kMaxThroughput && loser_.runs[0]->throughput && winner_.runs[0]->throughput)
+      return explain_max_throughput();
+    if (metric == kMaxThroughput) return {};
+    if (metric == kGoodput) return explain_closed_loop();
+    if (metric == kMaxUtilization) return explain_max_cpu();
+    if (metric == kMeanCpuOfAllNodes || metric == kMeanUtilization)
+      return cause_of_extra_work(ResourceKind::cpu);
     if (metric.starts_with("/metrics/hotspot/") && metric.ends_with("/max_over_mean"))
       return metric.find("/storage/") == std::string::npos ? cause_of_imbalance() : "";
     if (metric == kDataMoved) return explain_data_moved();
@@ -107,10 +115,6 @@ class LossExplainer {
     return known ? loser->second / winner->second : 1;
   }
 
-  double cpu_per_request_ratio() const {
-    return ratio(kMeanCpuOfAllNodes) * cores_ratio() / ratio(kOfferedRate);
-  }
-
   static double value_in(const RunRecord* run, const char* metric) {
     return run->metrics.find(metric).value_or(NAN);
   }
@@ -121,13 +125,6 @@ class LossExplainer {
     return test(loser_.runs[0]) && std::ranges::all_of(loser_.runs, [&](const RunRecord* run) {
              return std::isnan(value_in(run, kMaxLoadNodeId)) || test(run);
            });
-  }
-
-  /// A node has a number only if it is the most loaded under every seed.
-  std::string most_loaded_node() const {
-    const double id = value_in(loser_.runs[0], kMaxLoadNodeId);
-    const auto is_same = [&](const RunRecord* r) { return value_in(r, kMaxLoadNodeId) == id; };
-    return holds_in_loser_runs(is_same) ? fmt::format("node {:.0f}", id) : "one node";
   }
 
   /// Whether the most loaded node also stores the most data, and no other has room for the largest
@@ -164,68 +161,129 @@ class LossExplainer {
     return {};
   }
 
-  /// The winner's cache, the kind of call or the query that adds the most fan-out, or else the
-  /// number of requests that reach the nodes.
-  std::string cause_of_extra_work() const {
-    constexpr double kMinExtraShare = 0.05;
-    if (const double hits = winner_.mean(kCacheHitRatio);
-        hits >= kMinExtraShare && !(loser_.mean(kCacheHitRatio) > 0))
-      return fmt::format("the winner's cache keeps {} of the reads off the nodes",
-                         format_request_share(hits));
-    for (const auto& [metric, kind] : {NamedPhrase{kScatterGatherShare, "scatter-gather"},
-                                       NamedPhrase{kDistributedShare, "distributed"}}) {
-      if (!(loser_.mean(metric) >= winner_.mean(metric) + kMinExtraShare)) continue;
-      return fmt::format("{} of the calls are {}, against {}", format_percent(loser_.mean(metric)),
-                         kind, format_percent(winner_.mean(metric)));
+  /// The mean of a value over the seeds under which a design's max throughput was measured.
+  template <class Value>
+  static double mean_over_measurements(const PointRuns& design, const Value& value) {
+    Series series;
+    for (const RunRecord* run : design.runs) {
+      if (run->throughput) series.values.push_back(value(*run->throughput));
     }
+    return mean_of(series, 1).value;
+  }
+
+  static double mean_demand_s(const PointRuns& design, ResourceKind kind) {
+    return mean_over_measurements(
+        design, [kind](const MeasuredThroughput& m) { return m.demand.resources[kind].mean_s; });
+  }
+
+  /// The operation that accounts for most of the difference in the demand for a resource; empty if
+  /// none does.
+  std::string costlier_operation(ResourceKind kind) const {
+    if (!loser_.runs[0]->throughput || !winner_.runs[0]->throughput) return {};
+    const auto& cheaper = winner_.runs[0]->throughput->demand.resources[kind].by_operation_s;
+    double largest =
+        std::abs(mean_demand_s(loser_, kind) * cores_ratio() - mean_demand_s(winner_, kind)) / 2;
     std::string cause;
-    // The further shards per request must account for half of the further CPU time.
-    double max_extra = std::fmax(kMinExplainingRatio - 1, (cpu_per_request_ratio() - 1) / 2);
-    for (const std::string& operation : operations_by_frequency(r_)) {
+    for (const auto& [name, demand_s] :
+         loser_.runs[0]->throughput->demand.resources[kind].by_operation_s) {
+      const double extra =
+          demand_s * cores_ratio() - (cheaper.contains(name) ? cheaper.at(name) : 0);
+      if (!(extra > largest)) continue;
+      largest = extra;
+      const std::string operation = "/metrics/ops/" + escape_pointer_segment(name);
+      const double share = share_of_requests(loser_, operation);
       const double shards = loser_.mean(operation + "/partitions_touched");
       const double otherwise = winner_.mean(operation + "/partitions_touched");
-      const double share = share_of_requests(loser_, operation);
-      if (!(shards >= 2 * otherwise && share * (shards - otherwise) > max_extra)) continue;
-      max_extra = share * (shards - otherwise);
-      cause = fmt::format("{} ({} of the requests) {}", operation_display_name(operation),
-                          format_request_share(share), describe_fan_out(shards, otherwise));
+      cause = fmt::format(
+          "most of the extra work is {}{}{}", name,
+          share > 0 ? fmt::format(" ({} of the requests)", format_request_share(share)) : "",
+          shards >= otherwise + 1 ? ", which " + describe_fan_out(shards, otherwise) : "");
     }
+    return cause;
+  }
+
+  /// The winner's cache, an operation, or else the number of requests that reach the nodes.
+  std::string cause_of_extra_work(ResourceKind kind) const {
+    if (const double hits = winner_.mean(kCacheHitRatio);
+        hits > 0 && !(loser_.mean(kCacheHitRatio) > 0))
+      return fmt::format("the winner's cache keeps {} of the reads off the nodes",
+                         format_request_share(hits));
+    std::string cause = costlier_operation(kind);
     const double requests = ratio(kMeanRequestsPerNode) / ratio(kOfferedRate);
     if (!cause.empty() || cores_ratio() != 1 || !(requests >= kMinExplainingRatio)) return cause;
     return fmt::format("the nodes receive {} as many requests", format_as_factor(requests));
   }
 
-  /// `verb` goes between the most loaded node and its load.
-  std::string explain_cpu(std::string_view verb) const {
-    const double imbalance = ratio(kImbalance);
-    const double work = cpu_per_request_ratio();
-    if (imbalance >= kMinExplainingRatio && !(work > imbalance)) {
-      const std::string load = fmt::format("{} {} {} the mean load", most_loaded_node(), verb,
-                                           format_as_factor(loser_.mean(kImbalance)));
-      std::string cause = cause_of_imbalance();
-      if (most_loaded_node_stores_largest_partition())
-        cause = "it" + without_prefix(cause, "the most loaded node");
-      return joined_clauses(load, "; ", cause);
-    }
-    if (!(work >= kMinExplainingRatio)) return {};
-    return joined_clauses(fmt::format("a request takes {} the CPU time", format_as_factor(work)),
-                          "; ", cause_of_extra_work());
+  /// Splits the ratio of the demands on a resource's most loaded instance into factors, and names
+  /// the cause of the largest. `mean_ratio` is the ratio of the mean demands.
+  std::string explain_demand(const ResourceDescription& resource, double max_ratio,
+                             double mean_ratio) const {
+    const bool is_cpu = resource.kind == ResourceKind::cpu || resource.kind == ResourceKind::core;
+    const bool is_per_key =
+        resource.kind == ResourceKind::row_lock || resource.kind == ResourceKind::key_rate;
+    const double cores = is_cpu ? cores_ratio() : 1;
+    const double work = mean_ratio * cores;
+    const double imbalance = max_ratio / mean_ratio;
+    std::string factors;
+    const auto add = [&factors](double factor, std::string_view what) {
+      if (!std::isfinite(factor) || format_as_factor(factor) == format_as_factor(1)) return;
+      factors = joined_clauses(factors, " and ",
+                               fmt::format("{} the {}", format_as_factor(factor), what));
+    };
+    add(work, fmt::format("{} per request", resource.work));
+    add(imbalance, "imbalance");
+    add(cores, "cores");
+    if (factors.empty() || max_ratio * cores < kMinExplainingRatio) return factors;
+    return joined_clauses(
+        factors, "; ",
+        is_per_key || imbalance > work ? cause_of_imbalance() : cause_of_extra_work(resource.kind));
   }
 
-  std::string explain_saturation() const {
+  /// Max throughput is the load that a design sustains on a resource, divided by its demand. So the
+  /// factors of the demand and the ratio of those loads multiply to the lead.
+  std::string explain_max_throughput() const {
+    const ResourceDescription& resource = loser_.runs[0]->throughput->demand.bottleneck();
+    const auto load_at_limit = [&](const MeasuredThroughput& m) {
+      return m.rate * m.demand.resources[resource.kind].max_s;
+    };
+    const double loser_load = mean_over_measurements(loser_, load_at_limit);
+    const double winner_load = mean_over_measurements(winner_, load_at_limit);
+    if (!(loser_load > 0)) return {};
+    std::string text = fmt::format("{} is the bottleneck", resource.bottleneck);
+    if (!(winner_load > 0)) return text;
+    text = joined_clauses(text, ", with ",
+                          explain_demand(resource, loser_load / winner_load / ratio(kMaxThroughput),
+                                         mean_demand_s(loser_, resource.kind) /
+                                             mean_demand_s(winner_, resource.kind)));
+    if (format_as_factor(winner_load / loser_load) == format_as_factor(1)) return text;
+    if (std::max(winner_load, loser_load) > kMinExplainingRatio) {
+      return fmt::format("{}; the other {} is work that is merged or moved away under load", text,
+                         format_as_factor(winner_load / loser_load));
+    }
+    return fmt::format("{}; it reaches its limit at {:.0f}% load there, and the winner at {:.0f}%",
+                       text, 100 * loser_load, 100 * winner_load);
+  }
+
+  std::string explain_max_cpu() const {
+    const std::string factors =
+        explain_demand(kResourceKinds.front(), ratio(kMaxUtilization) / ratio(kOfferedRate),
+                       ratio(kMeanUtilization) / ratio(kOfferedRate));
+    return factors.empty() ? "" : "the nodes have " + factors;
+  }
+
+  /// Clients that saturate nothing are limited by their latency.
+  std::string explain_closed_loop() const {
     const BusiestPart limit = throughput_bottleneck(loser_.runs[0]->metrics);
-    if (limit.name == "node") return explain_cpu("saturates first, at");
+    if (limit.busy < kQueueingUtilization) return explain_latency("/metrics/requests", false);
+    if (limit.name == "node") return explain_max_cpu();
     const bool is_per_key =
         limit.name == "core" || limit.name == "row lock" || limit.name == "rate limit per key";
-    return joined_clauses(limit.phrase() + " saturates first", "; ",
-                          is_per_key                    ? cause_of_imbalance()
-                          : limit.name == "router tier" ? cause_of_extra_work()
-                                                        : "");
+    return joined_clauses(limit.phrase() + " is the bottleneck", "; ",
+                          is_per_key ? cause_of_imbalance() : "");
   }
 
   /// The resource behind queueing and timeouts, if one is busy enough to cause them.
   std::string describe_overload() const {
-    constexpr double kQueueingUtilization = 0.8;
     const BusiestPart busiest = busiest_part(loser_.runs[0]->metrics);
     if (busiest.busy < kQueueingUtilization) return {};
     const std::string state = busiest.busy > kSaturated
@@ -347,10 +405,10 @@ std::string fan_out_trade_off(const Ranking& ranking, const RankedGroup& group,
 
 std::vector<std::string> reason_metrics(std::span<const std::string> operations,
                                         const std::string& ranked_metric) {
-  std::vector<std::string> all{kMeanCpuOfAllNodes,  kMeanRequestsPerNode,   kMaxLoadNodeId,
-                               kMaxLoadNodeShare,   kHottestKeyShare,       kHottestPartitionShare,
-                               kMaxStorageNodeId,   kSecondMaxStorageShare, kLargestPartitionShare,
-                               kScatterGatherShare, kDistributedShare,      kCacheHitRatio};
+  std::vector<std::string> all{kMeanCpuOfAllNodes, kMeanRequestsPerNode,   kMaxLoadNodeId,
+                               kMaxLoadNodeShare,  kHottestKeyShare,       kHottestPartitionShare,
+                               kMaxStorageNodeId,  kSecondMaxStorageShare, kLargestPartitionShare,
+                               kMeanUtilization,   kCacheHitRatio};
   for (const NamedPhrase& kind : kFailurePhrases)
     all.push_back(fmt::format("/metrics/requests/failed/{}", kind.first));
   for (const std::string& name : operations)
@@ -359,6 +417,7 @@ std::vector<std::string> reason_metrics(std::span<const std::string> operations,
   for (const NamedPhrase& part : kLatencyPartPhrases) {
     all.push_back(
         fmt::format("/metrics/requests/latency_parts_us/slowest_1_percent/{}", part.first));
+    all.push_back(fmt::format("/metrics/requests/latency_parts_us/all/{}", part.first));
     if (ranked_metric.find("/latency_us/") == std::string::npos) continue;
     all.push_back(fmt::format(
         "/metrics/{}/latency_parts_us/{}/{}", operation.empty() ? "requests" : "ops/" + operation,

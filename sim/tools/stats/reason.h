@@ -10,8 +10,8 @@
 // Why a design lost, from the metrics of its runs. The best design is compared with the best one
 // that is clearly behind it, in the metric that put that one behind:
 //
-//   load (throughput, CPU, imbalance)  the resource that saturates first; for CPU, the imbalance
-//                                      and the CPU time per request, whose product limits it
+//   load (throughput, CPU, imbalance)  the bottleneck, and the factors of its demand: the work per
+//                                      request and the imbalance
 //   latency                            the part of the latency that differs the most
 //   errors                             the most frequent kind of failure
 //   data moved                         the excess over the least that has to move

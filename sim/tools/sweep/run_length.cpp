@@ -57,13 +57,6 @@ double smallest_tail_share(const ConfigFile& config) {
   return share;
 }
 
-/// Whether nodes stall or work in bursts, which may be too rare for a short run.
-bool has_occasional_stalls(const NodeConfig& node) {
-  const StorageConfig& storage = node.storage;
-  return node.pauses.on || (storage.has_log && storage.stall > Duration{0}) || storage.compacts ||
-         storage.takes_snapshots;
-}
-
 /// How long a saturated resource takes to reach its longest wait; 0 if none is near saturation.
 double queue_filling_time_s(const Scenario& scenario, const Pilot& pilot) {
   if (pilot.max_utilization() < kNearSaturation) return 0;

@@ -14,8 +14,10 @@
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/plan/schema_cost.h"
 #include "sim/tools/runs/result_folder.h"
-#include "sim/tools/search/load_probe.h"
+#include "sim/tools/search/limit_search.h"
 #include "sim/tools/stats/broken_limits.h"
+#include "sim/tools/stats/slo.h"
+#include "sim/tools/sweep/refuted_warnings.h"
 #include "sim/tools/sweep/seed_race.h"
 #include "sim/tools/sweep/sweep_document.h"
 #include "sim/tools/sweep/sweep_files.h"
@@ -31,34 +33,51 @@ bool is_max_throughput_requested(const ConfigFile& config) {
   return std::ranges::count(config.requested_metrics(), kMaxThroughput) > 0;
 }
 
-/// With `has_chosen_length`, a run at another rate measures no more requests than the run itself.
-void measure_max_throughput(const ConfigFile& config, std::size_t run, std::uint32_t seeds,
-                            bool named, bool has_chosen_length, RunRecord& record) {
-  const std::optional<double> own = record.metrics.find(kMaxThroughput);
-  if (!own || config.points[run].closed_loop) return;  // a study has no load either
+/// Whether the run served a rate above a predicted limit without errors. Either the prediction is
+/// wrong, or the run is too short for its queues to fill.
+bool is_served_above(const RunRecord& record, double limit) {
+  return record.metrics[kOfferedRate] > limit && record.metrics[kErrorRate] <= kUsualFailures;
+}
+
+enum class ThroughputNeed : std::uint8_t {
+  column,   ///< an estimate will do
+  ranking,  ///< it must be confirmed, but is not worth runs of a config's full length
+  named,
+};
+
+/// Measures the max throughput of a run's point under `seeds` seeds, beginning with the run's own,
+/// unless a stored result has it.
+void add_max_throughput(ThroughputMeter& meter, const ConfigFile& config, std::size_t run,
+                        std::uint32_t seeds, ThroughputNeed need, RunRecord& record) {
+  const Point& point = config.points[run];
+  if (!record.metrics.find(kMaxThroughput) || point.closed_loop) return;  // as in a study
   std::vector<double>& values = record.max_throughputs;
+  record.max_throughput_skipped = !point.stationary && need != ThroughputNeed::named;
+  const auto suffices = [&](const MeasuredThroughput& known) {
+    return known.basis != MeasuredThroughput::Basis::estimate ||
+           (need == ThroughputNeed::column && !is_served_above(record, known.rate));
+  };
+  if (record.max_throughput_skipped || !record.throughput || !suffices(*record.throughput)) {
+    values.clear();
+    record.throughput.reset();
+  }
+  if (record.max_throughput_skipped) return;
   try {
-    if (config.points[run].stationary && values.size() < seeds && (std::isnan(*own) || seeds > 1)) {
-      LoadProbe probe{config, run};
-      if (has_chosen_length) probe.shorten_runs_to_config();
-      // The point's config has the seed of its replication. The errors of short probes average out
-      // over the further seeds.
-      values = {config.points[run].replication == 0
-                    ? extrapolate_max_throughput(probe, record.metrics)
-                    : extrapolate_max_throughput_quickly(probe, record.metrics, 0)};
-      for (std::uint32_t seed = 1; seed < seeds && !std::isnan(values[0]); ++seed) {
-        values.push_back(extrapolate_max_throughput(probe, seed, values[0]));
-      }
-    }
-    if (!config.points[run].stationary && !named) values.clear();  // left by an earlier sweep
-    if (std::isnan(values.empty() ? *own : values[0])) {
-      record.max_throughput_skipped = !named;
-      if (named) values = {search_max_throughput(LoadProbe{config, run})};
+    const std::string design = std::to_string(run / config.replications);
+    while (values.size() < (point.stationary ? seeds : 1)) {
+      const LoadProbe probe{config, run - point.replication};
+      const auto seed = static_cast<std::uint32_t>(point.replication + values.size());
+      MeasuredThroughput measured;
+      if (need == ThroughputNeed::column) measured = meter.estimate(design, probe, seed);
+      if (!suffices(measured)) measured = meter.measure(design, probe, seed);
+      values.push_back(measured.rate);
+      if (!record.throughput)
+        record.throughput = std::make_shared<const MeasuredThroughput>(std::move(measured));
     }
   } catch (const UsageError&) {  // the rate cannot be changed; the run's own result stands
   } catch (const PluginError&) {
     throw;
-  } catch (const RunError&) {  // a probe ran out of memory; the run's own result stands
+  } catch (const RunError&) {  // a load test ran out of memory; the run's own result stands
   }
   if (!values.empty()) record.metrics.set(kMaxThroughput, values.front());
 }
@@ -85,27 +104,27 @@ std::vector<std::string> metrics_to_keep_in_memory(const ConfigFile& config) {
 }
 
 ResultStore make_result_store(const ConfigFile& config, const SweepOptions& options,
-                              ResultFolder* owner) {
+                              ResultFolder* owner, ThroughputMeter& meter) {
   const bool named = is_max_throughput_requested(config);
   const bool compares = config.points.size() > config.replications;
-  const bool ranked = named || config.is_seed_count_set_by_ranking() || config.rank_by.empty();
+  const ThroughputNeed need = named                    ? ThroughputNeed::named
+                              : config.rank_by.empty() ? ThroughputNeed::ranking
+                                                       : ThroughputNeed::column;
   std::vector<std::string> keep = metrics_to_keep_in_memory(config);
   // To save memory, only the first seeds keep what explains a ranking.
   std::vector<std::string> explaining = decision_metrics(config);
   std::erase_if(explaining, [&](const std::string& m) { return std::ranges::count(keep, m) > 0; });
   keep.insert(keep.end(), explaining.begin(), explaining.end());
-  const auto complete = [=, &config, &options](std::size_t run, RunRecord& record) {
+  const auto complete = [=, &config, &options, &meter](std::size_t run, RunRecord& record) {
     if (config.points[run].replication >= kMinReplications) {
       for (const std::string& metric : explaining) record.metrics.erase(metric);
     }
     if (!compares && !named) return;
-    if (const std::uint32_t seed = config.points[run].replication; ranked || seed == 0) {
-      measure_max_throughput(config, run, seed == 0 ? options.carried_seeds : 1, named,
-                             options.run_length.has_value(), record);
-    } else {
-      // Only some runs yield max throughput without further runs, so their mean would be biased.
-      // PointRuns::series() scales that of the first run instead.
+    const std::uint32_t seed = config.points[run].replication;
+    if (need == ThroughputNeed::column && seed >= kMinReplications) {
       record.metrics.erase(kMaxThroughput);
+    } else {
+      add_max_throughput(meter, config, run, seed == 0 ? options.carried_seeds : 1, need, record);
     }
   };
   return {.folder = options.folder,
@@ -120,13 +139,13 @@ ResultStore make_result_store(const ConfigFile& config, const SweepOptions& opti
 }
 
 /// Plans and executes the runs of a part, by default all. `folder` is null if it is shared.
-std::vector<RunRecord> execute_runs(Runner& runner, const ConfigFile& config,
-                                    const SweepOptions& options, ResultFolder* folder,
-                                    const SweepPart& part = {}) {
+std::vector<RunRecord> execute_runs(Runner& runner, ThroughputMeter& meter,
+                                    const ConfigFile& config, const SweepOptions& options,
+                                    ResultFolder* folder, const SweepPart& part = {}) {
   std::vector<std::size_t> runs;
   for (std::size_t i = part.number - 1; i < config.points.size(); i += part.of) runs.push_back(i);
   runner.plan_runs(static_cast<double>(runs.size()));
-  return runner.run(config, runs, make_result_store(config, options, folder));
+  return runner.run(config, runs, make_result_store(config, options, folder, meter));
 }
 
 void check_expectations_and_write_summary(const ConfigFile& config, SweepResult& sweep,
@@ -134,8 +153,9 @@ void check_expectations_and_write_summary(const ConfigFile& config, SweepResult&
   sweep.verdicts = check_expectations(config.expectations, sweep.runs, sweep.alpha);
   try {
     const RankedSweep ranked{config, sweep};
-    folder.finish(index_csv(config, sweep), per_design_csv(ranked),
-                  summary_json(ranked, to_warnings(options.doubts)));
+    folder.finish(
+        index_csv(config, sweep), per_design_csv(ranked),
+        summary_json(ranked, without_refuted_warnings(to_warnings(options.doubts), sweep.runs)));
   } catch (const RunError& e) {
     sweep.error = e.what();
   }
@@ -179,11 +199,9 @@ class GrowingSweep {
 
   /// Returns nullopt, and writes no summary, if the sweep must start over with longer runs.
   std::optional<SweepResult> run() {
-    sweep_.runs = execute_runs(runner_, config_, options_, &folder_);
+    sweep_.runs = execute_runs(runner_, meter_, config_, options_, &folder_);
     pass_requests_ = simulated_requests(config_, sweep_.runs);
-    const std::vector<std::uint32_t> looks =
-        planned_seeds(points_, pass_requests_ + schema_overhead_in_requests(config_),
-                      sweep_.run_length.has_value(), options_.budget);
+    const std::vector<std::uint32_t> looks = plan_looks();
     const auto is_ok = [](const RunRecord& run) { return run.status == RunStatus::ok; };
     if (looks.back() > 1 && std::ranges::all_of(sweep_.runs, is_ok)) {
       if (options_.so_far && config_.is_seed_count_set_by_ranking())
@@ -199,6 +217,19 @@ class GrowingSweep {
   }
 
  private:
+  /// A search for max throughput counts against the budget, but leaves the fewest seeds.
+  std::vector<std::uint32_t> plan_looks() const {
+    double requests = pass_requests_ + schema_overhead_in_requests(config_);
+    const bool has_fewest_seeds =
+        sweep_.run_length || max_replications(points_, requests, options_.budget) > 1;
+    for (const RunRecord& run : sweep_.runs) {
+      if (!run.throughput || run.throughput->basis != MeasuredThroughput::Basis::searched) continue;
+      if (config_.rank_by.empty() || is_max_throughput_requested(config_))
+        requests += run.throughput->requests;
+    }
+    return planned_seeds(points_, requests, has_fewest_seeds, options_.budget);
+  }
+
   /// Returns false if longer runs are needed.
   bool add_seeds_until_settled(std::span<const std::uint32_t> looks) {
     const ConfigFile all = config_.repeated(looks.back());
@@ -247,7 +278,7 @@ class GrowingSweep {
         missing.push_back(run);
     }
     std::vector<RunRecord> records =
-        runner_.run(all, missing, make_result_store(all, options_, &folder_));
+        runner_.run(all, missing, make_result_store(all, options_, &folder_, meter_));
     for (std::size_t i = 0; i < missing.size(); ++i)
       sweep_.runs[missing[i]] = std::move(records[i]);
   }
@@ -275,6 +306,7 @@ class GrowingSweep {
   const std::size_t points_{config_.points.size()};
   ResultFolder folder_{options_.folder, {}};
   Runner runner_{{.jobs = options_.jobs, .progress = options_.progress}};
+  ThroughputMeter meter_;
   SweepResult sweep_;
   double pass_requests_{};  ///< of one run of every point
   std::vector<ShortRunError> errors_;
@@ -284,8 +316,19 @@ class GrowingSweep {
 
 void measure_max_throughput_if_requested(const ConfigFile& config, std::size_t run,
                                          RunRecord& record) {
-  if (is_max_throughput_requested(config))
-    measure_max_throughput(config, run, 1, true, false, record);
+  ThroughputMeter meter;
+  if (is_max_throughput_requested(config)) {
+    add_max_throughput(meter, config, run, 1, ThroughputNeed::named, record);
+    return;
+  }
+  if (!config.points[run].stationary || config.points[run].closed_loop) return;
+  // The run's own estimate may lack rare requests, and a saturated run without errors leaves open
+  // whether its queues grow.
+  const bool is_open =
+      std::isnan(record.metrics[kMaxThroughput])
+          ? busiest_part(record.metrics).busy > kConfirmBelow && is_served_above(record, 0)
+          : has_rare_requests(*config.known_scenario(run));
+  if (is_open) add_max_throughput(meter, config, run, 1, ThroughputNeed::column, record);
 }
 
 double estimate_throughput_search_cpu_s(const ConfigFile& config, std::size_t run) {
@@ -294,7 +337,9 @@ double estimate_throughput_search_cpu_s(const ConfigFile& config, std::size_t ru
     return 0;
   }
   try {
-    return estimate_throughput_search_cpu_s(LoadProbe{config, run});
+    const LoadProbe probe{config, run};
+    return kRunsPerSearch *
+           LoadTest{.probe = &probe}.cpu_s_of_run(probe.bound(probe.rough_demand()));
   } catch (const UsageError&) {  // the rate cannot be changed, so there is no search
     return 0;
   } catch (const PluginError&) {  // the run itself reports it
@@ -320,7 +365,8 @@ std::vector<std::uint32_t> planned_seeds(std::size_t points, double requests, bo
 SweepResult execute_sweep(const ConfigFile& config, const SweepOptions& options) {
   ResultFolder folder{options.folder, {}};
   Runner runner{{.jobs = options.jobs, .progress = options.progress}};
-  SweepResult sweep{execute_runs(runner, config, options, &folder)};
+  ThroughputMeter meter;
+  SweepResult sweep{execute_runs(runner, meter, config, options, &folder)};
   if (options.merge) throw_if_results_missing(sweep, options);
   check_expectations_and_write_summary(config, sweep, options, folder);
   return sweep;
@@ -330,7 +376,8 @@ std::vector<RunRecord> execute_sweep_shard(const ConfigFile& config, const Sweep
                                            const SweepOptions& options) {
   check_writable(options.folder / "index.csv");
   Runner runner{{.jobs = options.jobs, .progress = options.progress}};
-  return execute_runs(runner, config, options, nullptr, part);
+  ThroughputMeter meter;
+  return execute_runs(runner, meter, config, options, nullptr, part);
 }
 
 SweepResult execute_sweep_until_settled(ConfigFile& config, const SweepOptions& given) {

@@ -38,7 +38,7 @@ struct SweepOptions {
   /// The progress of the first run alone, from any thread; may be empty.
   std::function<void(const RunProgress&)> first_run{};
   std::vector<Doubt> doubts{};  ///< the config's warnings, for `summary.json`
-  /// Under how many seeds max throughput is extrapolated if each point runs only once.
+  /// Under how many seeds max throughput is measured if each point runs only once.
   std::uint32_t carried_seeds{1};
   /// Receives the summary after one run of each point, if more runs follow; may be empty.
   std::function<void(const std::string&)> so_far{};
@@ -83,8 +83,8 @@ struct SweepPart {
 std::vector<RunRecord> execute_sweep_shard(const ConfigFile& config, const SweepPart& part,
                                            const SweepOptions& options);
 
-/// Completes the max throughput of a single run if the config names that metric: by extrapolation
-/// if the run is stationary, and by a search otherwise.
+/// Measures the max throughput of a single run if the config names that metric, or if the run's own
+/// metrics could mislead.
 void measure_max_throughput_if_requested(const ConfigFile& config, std::size_t run,
                                          RunRecord& record);
 

@@ -16,28 +16,19 @@ RunRequest request_shorter_run(const ConfigFile& config, std::size_t run, RunLen
           }};
 }
 
-double change_in_shorter_run(const std::string& metric, const MetricValues& run,
-                             const MetricValues& shorter) {
-  const double value = run.find(metric).value_or(NAN);
-  const double change = shorter.find(metric).value_or(NAN) - value;
-  if (metric != kMaxThroughput || !std::isnan(change)) return change;
-  // Max throughput came from as many requests at another rate, so it has the relative error of the
-  // max utilization.
-  return value * (run[kMaxUtilization] / shorter[kMaxUtilization] - 1);
-}
-
 ShortRunError compare_with_shorter_runs(std::span<const RunRecord> runs,
                                         std::span<const RunRecord* const> shorter_runs) {
   ShortRunError error;
   for (const auto& entry : runs.front().metrics.numbers()) {
     const std::string& metric = entry.first;
-    if (!is_independent_of_run_length(metric)) continue;
+    // Max throughput has its own runs.
+    if (!is_independent_of_run_length(metric) || metric == kMaxThroughput) continue;
     double pairs = 0;
     double sum = 0;
     double squares = 0;
     for (std::size_t i = 0; i < runs.size(); ++i) {
-      const double change =
-          change_in_shorter_run(metric, runs[i].metrics, shorter_runs[i]->metrics);
+      const double change = shorter_runs[i]->metrics.find(metric).value_or(NAN) -
+                            runs[i].metrics.find(metric).value_or(NAN);
       if (!std::isfinite(change)) continue;
       pairs += 1;
       sum += change;

@@ -143,6 +143,16 @@ Document designs_document(const RankedSweep& ranked, const Decision& decision, V
                    TableIn::csv);
 }
 
+/// Says so if the designs are ranked by an unconfirmed max throughput.
+Document estimate_note(const Ranking& ranking) {
+  const auto is_estimate = [](const PointRuns& p) { return is_unconfirmed(p, kMaxThroughput); };
+  if (ranking.metric != kMaxThroughput || std::ranges::none_of(ranking.points, is_estimate))
+    return {};
+  return Document{}.note(
+      "Max throughput is an upper estimate, because expensive requests are too rare for a run to "
+      "confirm it.");
+}
+
 std::string table_legend_text(const RankedSweep& ranked) {
   const Ranking& ranking = ranked.ranking;
   const std::uint32_t seeds = ranked.config.replications;
@@ -277,6 +287,7 @@ Document sweep_document(const RankedSweep& ranked, const std::vector<ConfigWarni
   doc.blank_line()
       .append(designs_document(ranked, shown, level))
       .note(table_legend_text(ranked))
+      .append(estimate_note(ranked.ranking))
       .note("Values that share a letter do not differ significantly.", Verbosity::verbose)
       .append(trace_quality_notes(max_of("/metrics/workload/spread_over_s"),
                                   max_of("/metrics/workload/bad_rows")));

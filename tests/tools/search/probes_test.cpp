@@ -1,4 +1,4 @@
-// Goal: the shortcuts of the searches apply only where they are sound, and `capacity`, sweeps and
+// Goal: demand and max throughput are measured correctly, and `capacity`, sweeps and
 // `advise` agree on max throughput. Method: closed forms for one server, and comparisons between
 // the commands. Seeds are fixed, so there are no false positives.
 #include <fmt/format.h>
@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "sim/records/whole_file.h"
-#include "sim/scenario/overload_watch.h"
+#include "sim/scenario/growth_watch.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/search/advise.h"
 #include "sim/tools/search/limit_search.h"
@@ -33,85 +33,98 @@ ConfigFile fast_server_with(const std::vector<std::string>& settings = {}) {
                           "c.json", {.set = settings, .seed = {}}, built_in());
 }
 
-struct SearchCost {
-  double limit{};
-  bool confirmed{};
-  std::size_t runs{};
-};
+using Basis = MeasuredThroughput::Basis;
 
-SearchCost search_from_half_load(const ConfigFile& config, const std::vector<std::string>& slo) {
-  const LoadProbe probe{config, 0};
-  const std::vector<Expectation> objective = read_objective(slo, "test", built_in());
-  Runner runner{{.jobs = 1}};
-  std::vector<LimitSearch> one{{.design = "", .dial = &probe, .nodes = 1, .next = 50'000}};
-  LimitSearches{objective, 0.1, runner}.run(one);
-  return {one[0].holds->load, one[0].confirms_bottleneck_bound(), runner.runs()};
+MeasuredThroughput max_throughput_with(const std::vector<std::string>& settings) {
+  return measure_max_throughput({fast_server_with(settings), 0}, 0);
 }
 
-TEST(BottleneckBound, IsConfirmedByOneRunOnEitherSide) {
-  const SearchCost found = search_from_half_load(fast_server_with(), {});
-  EXPECT_TRUE(found.confirmed);
-  EXPECT_NEAR(found.limit, 99'000, 2'000);
-  EXPECT_EQ(found.runs, 4U) << "half load is too low for the bound";
+/// Scans in 5 requests per million, each of 10 s, on top of the gets of 10 us: 60 us per request.
+const std::vector<std::string> kRareScans{"workload.mix.scan=0.000005",
+                                          "cluster.node.service.scan=10s",
+                                          "cluster.node.service.scan_row=0s",
+                                          "cluster.node.cores=8",
+                                          "clients.timeout=60s",
+                                          "duration=100ms"};
+
+// The margins are three standard errors.
+TEST(RequestDemand, IsTheMeanServiceTimeWithItsStandardError) {
+  const RequestDemand demand = measure_demand(*fast_server_with().first, 0.005);
+  EXPECT_EQ(demand.bottleneck().kind, ResourceKind::cpu);
+  EXPECT_NEAR(demand.bound(), 100'000, 1'500);
+  EXPECT_NEAR(demand.variance, 1, 0.6) << "that of an exponential distribution";
+  EXPECT_LE(demand.standard_error, 0.005);
+}
+
+TEST(RequestDemand, IncludesAnOperationThatARunWouldNotDraw) {
+  const RequestDemand demand =
+      measure_demand(*fast_server_with(kRareScans).first, kDemandPrecision);
+  EXPECT_NEAR(demand.bound(), 8 / 60e-6, 0.01 * 8 / 60e-6);
+  EXPECT_NEAR(demand.resources[ResourceKind::cpu].by_operation_s.at("scan"), 50e-6 / 8, 1e-8);
+}
+
+TEST(MaxThroughput, IsTheBoundIfARunOnEitherSideConfirmsIt) {
+  const MeasuredThroughput found = max_throughput_with({});
+  EXPECT_EQ(found.basis, Basis::confirmed);
+  EXPECT_NEAR(found.rate, 100'000, 3 * kDemandPrecision * 100'000);
 }
 
 // With room for 20 waiting requests, 0.1% are rejected at a utilization of 78%.
-TEST(BottleneckBound, IsRejectedIfErrorsSetInBeforeSaturation) {
-  const SearchCost found =
-      search_from_half_load(fast_server_with({"cluster.node.queue=20", "clients.retries=0"}), {});
-  EXPECT_FALSE(found.confirmed);
-  EXPECT_NEAR(found.limit, 78'000, 4'000);
+TEST(MaxThroughput, IsSearchedForIfErrorsSetInBeforeSaturation) {
+  const MeasuredThroughput found =
+      max_throughput_with({"cluster.node.queue=20", "clients.retries=0"});
+  EXPECT_EQ(found.basis, Basis::searched);
+  EXPECT_NEAR(found.rate, 78'000, 4'000);
 }
 
-TEST(LatencyCurve, SearchFindsTheSloLimitOfOneServerInAFewRuns) {
-  const SearchCost found = search_from_half_load(fast_server_with(), {"ops.get.p99 < 200us"});
-  EXPECT_NEAR(found.limit, 100'000 - std::log(100) / 200e-6, 3'000);
-  EXPECT_LE(found.runs, 7U);
+TEST(MaxThroughput, OfADailyCycleIsSetByItsPeak) {
+  EXPECT_NEAR(max_throughput_with({"workload.arrivals.process=diurnal", "duration=24h"}).rate,
+              100'000 / 1.5, 3 * kDemandPrecision * 100'000 / 1.5);
 }
 
-// The SLO ratio is 0.4 + 0.1 / (1 - utilization), which is 1 at a utilization of 5/6.
-TEST(LatencyCurve, InterpolationFollowsTheQueueingDelay) {
-  const LoadOutcome passed{.load = 600, .utilization = 0.6, .slo_ratio = 0.65};
-  const LoadOutcome failed{.load = 900, .utilization = 0.9, .slo_ratio = 1.4};
-  EXPECT_NEAR(interpolate_slo_limit(passed, failed), 833, 8);
+TEST(MaxThroughput, ThatNoRunCanConfirmNamesNoWinner) {
+  const InFreshFolder folder{"unconfirmed"};
+  write_atomically("c.json", compact_json_text(fast_server_with(kRareScans).points[0].config));
+  const Spoken said = say({"sweep", "c.json", "--over", "cluster.node.service.scan=10s,40s", "-q"});
+  EXPECT_TRUE(said.out.starts_with("No winner by max throughput")) << said.out << said.err;
 }
 
-TEST(OverloadWatch, ReportsPlainOverloadButNotANearlySaturatedNode) {
-  const auto is_reported = [](const char* rate) {
-    OverloadWatch watch{10ms, 50ms};
-    bool reported = false;
-    run_scenario(*fast_server_with({rate}).first,
-                 {.progress = [&](const RunProgress& p) { reported |= watch.is_overloaded(p); }});
-    return reported;
+// The hot node is always busy, but its queue holds at most one read per key and zone.
+TEST(MaxThroughput, WithCoalescingExceedsTheRateThatKeepsANodeBusy) {
+  const InFreshFolder folder{"busy_node"};
+  write_atomically("c.json", R"({ "duration": "3s", "warmup": "1s",
+    "cluster": { "nodes": 16, "node": { "cores": 1, "service": { "get": { "exponential": "2ms" } } } },
+    "store": { "replication": { "replicas": 1 }, "mitigations": ["coalescing"] },
+    "workload": { "arrivals": { "rate": "12k/s" }, "mix": { "get": 1 },
+                  "keys": { "count": "5k", "distribution": { "zipf": 1.3 } } } })");
+  const auto result = nlohmann::json::parse(say({"run", "c.json", "--json"}).out);
+  EXPECT_GT(result["metrics"]["hotspot"]["node"]["max"], kSaturated);
+  EXPECT_GT(result["carried_per_s"][0], 12'000);
+  EXPECT_EQ(result["doubts"].size(), 0U) << "the run refutes the predicted overload";
+}
+
+TEST(SloSearch, FindsTheLimitOfOneServer) {
+  const LoadProbe probe{fast_server_with(), 0};
+  const std::vector<Expectation> slo = read_objective({"ops.get.p99 < 200us"}, "test", built_in());
+  LimitSearch search{.test = {.probe = &probe, .slo = slo}, .nodes = 1};
+  search.run({});
+  EXPECT_NEAR(search.limit(), 100'000 - std::log(100) / 200e-6, 3'000);
+}
+
+TEST(GrowthWatch, ReportsASlightOverloadButNotANearlySaturatedNode) {
+  const auto grows = [](const char* rate, const char* queue) {
+    const ConfigFile config = fast_server_with({rate, queue});
+    GrowthWatch watch{*config.first};
+    run_scenario(*config.first, {.progress = [&](const RunProgress& p) { watch.observe(p); }});
+    return !watch.what_grows().empty();
   };
-  EXPECT_FALSE(is_reported("workload.arrivals.rate=99k/s"));
-  EXPECT_TRUE(is_reported("workload.arrivals.rate=125k/s"));
-}
-
-TEST(ShortProbe, IsRuledOutIfTheLoadDependsOnTime) {
-  EXPECT_EQ((LoadProbe{fast_server_with(), 0}.load_memory_s()), 0);
-  for (const char* setting :
-       {"workload.arrivals.process=on_off", "workload.arrivals.process=diurnal",
-        "cluster.node.pauses={}", R"(events=[{"at": "100ms", "slow": [0], "factor": 2}])"}) {
-    EXPECT_EQ((LoadProbe{fast_server_with({setting}), 0}.load_memory_s()), HUGE_VAL) << setting;
+  for (const char* queue : {"cluster.node.queue=500", "cluster.node.queue=100000"}) {
+    EXPECT_FALSE(grows("workload.arrivals.rate=97k/s", queue)) << queue;
+    EXPECT_TRUE(grows("workload.arrivals.rate=104k/s", queue)) << queue;
   }
 }
 
-// The most loaded of 60 evenly loaded nodes is the one with the largest sampling error.
-TEST(ShortProbe, IsInadequateForALargeEvenlyLoadedCluster) {
-  const auto is_adequate = [](const char* distribution) {
-    const ConfigFile config =
-        fast_server_with({"cluster.nodes=60", "store.placement.strategy=modulo",
-                          "workload.keys.count=1M", "workload.arrivals.rate=80k/s", distribution});
-    return is_short_probe_adequate(simulate(*config.first, {}).metrics,
-                                   ProbeLength::of(*config.first));
-  };
-  EXPECT_FALSE(is_adequate("workload.keys.distribution=uniform"));
-  EXPECT_TRUE(is_adequate(R"(workload.keys.distribution={"zipf": 0.99})"));
-}
-
-/// The placement of a few hot keys, and so max throughput, differs much between seeds. The load is
-/// too low to extrapolate from.
+/// The placement of a few hot keys, and so max throughput, differs much between seeds.
 constexpr const char* kLightlyLoadedHotKeys = R"({ "duration": "1s", "warmup": "100ms",
     "cluster": { "nodes": 4 }, "rank_by": "p99", "replications": 4,
     "store": { "replication": { "replicas": 1, "read_quorum": 1, "write_quorum": 1 } },

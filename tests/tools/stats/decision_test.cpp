@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "sim/tools/output/metric_labels.h"
+#include "sim/tools/runs/measured_throughput.h"
 #include "sim/tools/runs/run_document.h"
 #include "tests/tools/stats/stored_screen.h"
 
@@ -35,7 +36,7 @@ class DecisionOf : public testing::Test {
     return all;
   }
 
-  /// A design of a table with two queries.
+  /// A design of a table with two queries, whose CPU time is all spent on `read`.
   void add_shard_key(const std::string& key, double max_throughput, Numbers metrics) {
     metrics.insert({{kMaxThroughput, max_throughput},
                     {kOfferedRate, 1000},
@@ -50,6 +51,10 @@ class DecisionOf : public testing::Test {
                     {"/metrics/ops/mentions/partitions_touched", 1},
                     {"/metrics/ops/mentions/latency_us/p99", 2000}});
     add({{"/table/shard_key", "[\"" + key + "\"]"}}, metrics);
+    MeasuredThroughput measured{max_throughput, MeasuredThroughput::Basis::confirmed};
+    const double mean_s = 1 / max_throughput / metrics[kImbalance];
+    measured.demand.resources[ResourceKind::cpu] = {1 / max_throughput, mean_s, {{"read", mean_s}}};
+    runs_.back().throughput = std::make_shared<const MeasuredThroughput>(measured);
   }
 
  private:
@@ -124,25 +129,6 @@ TEST_F(DecisionOf, EachConditionShowsItsWinnersValueEvenIfNamesAreLong) {
                 second + "  3.00ms     4.00ms\n");
 }
 
-TEST(ScaledMaxThroughput, IntervalIncludesTheErrorOfTheScale) {
-  // All seeds have the bound 1,000 / 0.1, and the most loaded node serves 1,600 requests.
-  const auto half_width = [](double probed) {
-    std::vector<RunRecord> runs;
-    for (std::uint64_t seed = 1; seed <= 3; ++seed) {
-      Numbers metrics{{kOfferedRate, 1000},
-                      {kMaxUtilization, 0.1},
-                      {kImbalance, 2},
-                      {"/metrics/hotspot/node_requests/mean", 800}};
-      if (seed == 1) metrics[kMaxThroughput] = probed;
-      runs.push_back({.seed = seed, .status = RunStatus::ok, .metrics = MetricValues{metrics}});
-    }
-    return mean_of(group_by_point(runs).at(0).series(kMaxThroughput), kDefaultAlpha).within;
-  };
-  EXPECT_NEAR(half_width(10'000), 0, 1e-6);
-  EXPECT_NEAR(half_width(10'300), 300, 1e-6);
-  EXPECT_NEAR(half_width(20'000), 2 * 20'000 / 40.0, 1e-6);
-}
-
 TEST_F(DecisionOf, RankedMetricIsFirstAndRepeatedMetricOnlyVerbose) {
   const std::string same = "/metrics/hotspot/node/hottest/0/load";
   add({{"/x", "1"}}, {{kMaxUtilization, 0.1}, {same, 0.1}});
@@ -174,7 +160,8 @@ TEST_F(DecisionOf, ShardKeysGetAMatrixOfQueriesAReasonAndAFanOutTradeOff) {
   EXPECT_EQ(titles(decision.designs),
             (Texts{"shard key", "max throughput", "imbalance", "p99", "max CPU"}));
   EXPECT_EQ(decision.reason,
-            "Reason: with workspace, node 12 saturates first, at 3.0x the mean load; it stores the "
+            "Reason: with workspace, the most loaded node is the bottleneck, with 0.73x the CPU "
+            "time per request and 2.7x the imbalance; the most loaded node stores the "
             "largest workspace (17.0% of the rows)");
   EXPECT_EQ(decision.trade_offs,
             Texts{"Trade-off: with channel, mentions is a scatter-gather over 16 shards"});
@@ -189,7 +176,8 @@ TEST_F(DecisionOf, ReasonDoesNotPlaceThePartitionOnANodeThatNeedNotStoreIt) {
                  {"/metrics/table/largest_partition_fraction", 0.17}});
   add_shard_key("channel", 200, {});
   EXPECT_EQ(decided().reason,
-            "Reason: with workspace, node 12 saturates first, at 3.0x the mean load");
+            "Reason: with workspace, the most loaded node is the bottleneck, with 0.73x the CPU "
+            "time per request and 2.7x the imbalance");
 }
 
 TEST_F(DecisionOf, ReasonNamesTheQueryThatCostsMoreCpu) {
@@ -198,7 +186,8 @@ TEST_F(DecisionOf, ReasonNamesTheQueryThatCostsMoreCpu) {
       {{"/metrics/hotspot/node/mean", 0.4}, {"/metrics/ops/read/partitions_touched", 16}});
   add_shard_key("channel", 200, {});
   EXPECT_EQ(decided().reason,
-            "Reason: with user, a request takes 4.0x the CPU time; read (90% of the requests) is a "
+            "Reason: with user, the most loaded node is the bottleneck, with 4.0x the CPU time per "
+            "request; most of the extra work is read (90% of the requests), which is a "
             "scatter-gather over 16 shards");
 }
 

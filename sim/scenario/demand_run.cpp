@@ -1,0 +1,159 @@
+#include "sim/scenario/demand_run.h"
+
+#include <algorithm>
+
+#include "sim/cluster/row_locks.h"
+#include "sim/cluster/system_report.h"
+#include "sim/scenario/run.h"
+#include "sim/scenario/sample_plan.h"
+
+namespace shardsim {
+
+namespace {
+
+constexpr Duration kDemandRunTimeout = std::chrono::hours{1};
+constexpr Time kEndOfDemandRun = kStart + std::chrono::hours{24 * 365};
+
+ClusterConfig cluster_of_demand_run(const ClusterConfig& real) {
+  // Inbound traffic is counted as transmission time, so the bandwidth must stay finite.
+  constexpr double kBandwidthFactor = 64;
+  ClusterConfig config = overprovisioned_cluster_config(real);
+  config.network.bandwidth.bits_per_second =
+      kBandwidthFactor * real.network.bandwidth.bits_per_second;
+  config.network.loss = 0;
+  return config;
+}
+
+}  // namespace
+
+/// The workload as the clients of a DemandRun see it.
+class DemandRun::RequestSource final : public DerivedWorkload {
+ public:
+  RequestSource(std::unique_ptr<Workload> workload, const DemandRun& run)
+      : DerivedWorkload(std::move(workload), {}, ""), run_(run) {}
+
+  bool next(Request& request) override {
+    exhausted = !(chosen_class ? next_of_class(request) : next_of_mix(request));
+    drawn += exhausted ? 0 : 1;
+    return !exhausted;
+  }
+
+  std::span<const std::size_t> omitted{};
+  Time end{kEndOfDemandRun};
+  std::optional<std::size_t> chosen_class{};
+  double max_drawn{};
+  double max_events{};
+  double drawn{};
+  bool exhausted{};
+
+ protected:
+  void shape(Request& /*request*/) override {}
+
+ private:
+  bool next_of_mix(Request& request) {
+    while (DerivedWorkload::next(request) && request.intended_start < end) {
+      if (omitted.empty() || !std::ranges::binary_search(omitted, class_of(request))) return true;
+    }
+    return false;
+  }
+  bool next_of_class(Request& request) {
+    if (drawn >= max_drawn || run_.events() > max_events) return false;
+    // The gap grows with the requests in flight, so that slow ones cannot occupy all cores.
+    const auto in_flight = static_cast<std::int64_t>(run_.unfinished());
+    last_start_ = std::max(last_start_, run_.simulation_.now()) + 100us * (1 + in_flight);
+    request = {.id = RequestId{static_cast<std::uint64_t>(drawn)}, .intended_start = last_start_};
+    draw_of_class(request, *chosen_class);
+    return true;
+  }
+
+  const DemandRun& run_;
+  Time last_start_{};
+};
+
+DemandRun::DemandRun(const Scenario& scenario)
+    : scenario_(scenario),
+      cluster_config_(cluster_of_demand_run(scenario.cluster)),
+      client_config_(scenario.clients),
+      cluster_(simulation_, cluster_config_, scenario.seed),
+      latencies_(scenario.operations().size()) {
+  std::unique_ptr<Workload> workload = build_scenario_workload(scenario);
+  workload_ = workload.get();
+  source_ = std::make_unique<RequestSource>(std::move(workload), *this);
+  if (workload_->length()) source_->end = kStart + scenario.duration;
+  system_ = scenario.system_model().build({simulation_, cluster_, *workload_, scenario.seed, true});
+  client_config_.timeout = kDemandRunTimeout;
+  client_config_.retries = 0;
+  client_config_.hedge.cancel = false;
+  clients_.emplace(simulation_, *system_, *source_, client_config_, scenario.seed,
+                   static_cast<RequestLog&>(*this));
+  age_workload(scenario, *workload_);
+  system_->start();
+}
+
+DemandRun::~DemandRun() = default;
+
+void DemandRun::start_mix(std::span<const std::size_t> omitted_classes) {
+  source_->omitted = omitted_classes;
+  clients_->start(kNever);
+}
+
+bool DemandRun::has_more_requests() const { return !source_->exhausted || sent_ < source_->drawn; }
+
+bool DemandRun::send_mix(double count) {
+  if (!has_more_requests()) return false;
+  pause_after_ = sent_ + count;
+  simulation_.run_until(kEndOfDemandRun);
+  return true;
+}
+
+double DemandRun::send_class(std::size_t request_class, double count, double max_events) {
+  source_->chosen_class = request_class;
+  source_->max_drawn = sent_ + count;
+  source_->max_events = events() + max_events;
+  std::ranges::fill(latencies_, Latencies{});
+  clients_->start(kNever);
+  simulation_.run_until(kEndOfDemandRun);
+  return slowest_latency_s();
+}
+
+void DemandRun::end_warmup() {
+  system_->begin_measurement();
+  cluster_.counters().end_warmup();
+}
+
+Duration DemandRun::hottest_lock_time() const {
+  const RowLocks* locks = cluster_.row_locks();
+  return locks != nullptr ? locks->hottest_lock_hold_time() : Duration{0};
+}
+
+CapacityCounters DemandRun::capacity_counters() const {
+  SystemReport report;
+  report.wants_storage = false;
+  system_->report(report);
+  return report.capacity;
+}
+
+double DemandRun::slowest_latency_s() const {
+  double slowest = 0;
+  for (const Latencies& l : latencies_)
+    slowest = std::max(slowest, l.sum_s / std::max(l.count, 1.0));
+  return slowest;
+}
+
+void DemandRun::offered(const Request& /*request*/) {
+  ++sent_;
+  ++unfinished_;
+  if (!source_->chosen_class && (sent_ >= pause_after_ || !has_more_requests())) simulation_.stop();
+}
+
+void DemandRun::finished(const Attempt& last_attempt, const Reply& reply, Time end) {
+  if (reply.is_success()) {
+    Latencies& latencies = latencies_[last_attempt.request.operation.index()];
+    ++latencies.count;
+    latencies.sum_s += seconds(end - last_attempt.request.intended_start);
+  }
+  --unfinished_;
+  if (source_->chosen_class && !has_more_requests() && unfinished_ == 0) simulation_.stop();
+}
+
+}  // namespace shardsim

@@ -1,0 +1,57 @@
+#include "sim/scenario/resources.h"
+
+#include "sim/cluster/cluster.h"
+#include "sim/cluster/node_storage.h"
+#include "sim/cluster/routers.h"
+#include "sim/cluster/system.h"
+
+namespace shardsim {
+
+ClusterConfig overprovisioned_cluster_config(ClusterConfig config) {
+  constexpr std::uint32_t kFactor = 1024;
+  config.node.servers *= kFactor;
+  config.node.contention.overprovisioning = kFactor;
+  config.node.storage.places *= kFactor;
+  for (NodeClassConfig& node_class : config.classes) {
+    if (node_class.servers) *node_class.servers *= kFactor;
+  }
+  config.routers.count.reset();
+  config.network.bandwidth = Bandwidth{};
+  // With this many cores, every job would pay a wake-up, and a pause would count as busy time on
+  // every core.
+  config.node.wake = Duration{0};
+  config.node.pauses.on = false;
+  return config;
+}
+
+ResourceTimes busy_times_of(const Cluster& cluster, const System& system,
+                            const ClusterConfig& real) {
+  ResourceTimes busy;
+  const auto add = [&busy](ResourceKind kind, std::int64_t work, double capacity = 1) {
+    busy[kind].push_back(static_cast<double>(work) / capacity);
+  };
+  const double overprovisioning = cluster.config().node.contention.overprovisioning;
+  const double bits_per_s = real.network.bandwidth.bits_per_second;
+  const double simulated_bits_per_s = cluster.config().network.bandwidth.bits_per_second;
+  const StorageShared* storage = cluster.shared_storage_state();
+  for (std::uint32_t i = 0; i < cluster.size(); ++i) {
+    const Node& node = cluster[NodeId{i}];
+    const NodeCounters counters = node.counters();
+    add(ResourceKind::cpu, counters.busy_ns, node.setup().servers / overprovisioning);
+    for (const Duration time : node.core_busy_times()) add(ResourceKind::core, time.count());
+    if (storage != nullptr && i < storage->disk_busy.size())
+      add(ResourceKind::disk, storage->disk_busy[i].count(), real.node.storage.places);
+    if (bits_per_s > 0) add(ResourceKind::outbound, counters.bytes, bits_per_s * 1e-9 / 8);
+    if (simulated_bits_per_s > 0)
+      add(ResourceKind::inbound, counters.receiving_ns, bits_per_s / simulated_bits_per_s);
+  }
+  if (const Routers* routers = cluster.routers(); routers != nullptr && real.routers.count) {
+    add(ResourceKind::routers, routers->report().busy.count(),
+        static_cast<double>(*real.routers.count) * real.routers.cores);
+  }
+  for (const Duration time : system.log_consumer_cpu_demand())
+    add(ResourceKind::consumer, time.count());
+  return busy;
+}
+
+}  // namespace shardsim

@@ -1,0 +1,32 @@
+#pragma once
+
+#include <cmath>
+#include <cstdint>
+#include <memory>
+#include <nlohmann/json_fwd.hpp>
+#include <string>
+
+#include "sim/scenario/demand.h"
+
+namespace shardsim {
+
+/// The max throughput of a design under one seed, and what it rests on.
+struct MeasuredThroughput {
+  enum class Basis : std::uint8_t {
+    estimate,   ///< the bound from the demand, which no run has confirmed
+    confirmed,  ///< that bound, confirmed by a run on either side under the design's first seed
+    searched,   ///< a rate between a passing and a failing run under this seed
+  };
+  double rate{NAN};  ///< in requests/s; NaN if all rates fail, or none does
+  Basis basis{};
+  RequestDemand demand{};
+  double requests{};  ///< simulated for it
+};
+
+/// The member `max_throughput` of a result file, as JSON text. It has what rankings need.
+std::string measured_throughput_json(const MeasuredThroughput& measured);
+/// Reads that member from a result; null if it has none.
+std::shared_ptr<const MeasuredThroughput> measured_throughput_in(
+    const nlohmann::ordered_json& result);
+
+}  // namespace shardsim

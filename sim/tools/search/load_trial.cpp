@@ -1,0 +1,186 @@
+#include "sim/tools/search/load_trial.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sim/scenario/growth_watch.h"
+#include "sim/tools/runs/runner.h"
+#include "sim/tools/stats/slo.h"
+
+namespace shardsim {
+
+namespace {
+
+/// The most loaded nodes hold the hottest keys, whose other replicas take over their load.
+constexpr std::size_t kFailureCandidates = 4;
+constexpr std::size_t kListedNodes = 10;
+
+std::string id_of_loaded_node(std::size_t rank) {
+  return fmt::format("/metrics/hotspot/node/hottest/{}/id", rank);
+}
+
+/// The runs of a LoadTest at one rate and cluster size.
+struct LoadTrial {
+  LoadTest& test;
+  double rate;
+  std::uint32_t nodes;
+  const RequestDemand& demand;
+  const RunOptions& options;
+
+  Scenario make_scenario(const LoadTest::Down& down, LoadTestShape shape) const {
+    shape.measures_tail = !test.slo.empty();
+    shape.has_failover = test.spare.any();
+    shape.drops_events = test.slo.empty() && test.spare.any();
+    Scenario scenario = test.probe->scenario_of_test(rate, nodes, test.seed, demand, shape);
+    if (down.nodes.empty() && down.zone.empty()) return scenario;
+    EventConfig& crash = scenario.events.emplace_back();
+    crash.crash = down.nodes;
+    if (!down.zone.empty()) crash.outage.push_back(down.zone);
+    scenario.cluster.detector = DetectorKind::timeout;
+    scenario.cluster.failure_detection = std::chrono::milliseconds{1};
+    return scenario;
+  }
+
+  MetricValues run_and_count(const Scenario& scenario, GrowthWatch* watch = nullptr) const {
+    std::vector<std::string> metrics;
+    for (const Expectation& part : test.slo) metrics.push_back(part.metric);
+    for (std::size_t i = 0; i < kListedNodes; ++i) metrics.push_back(id_of_loaded_node(i));
+    RunOptions watched = options;
+    watched.aged_workload = test.probe->is_stationary();
+    watched.progress = [&](const RunProgress& progress) {
+      if (options.progress) options.progress(progress);
+      if (watch != nullptr) watch->observe(progress);
+    };
+    RunRecord record = simulate(scenario, watched, metrics);
+    test.requests += std::floor(record.events / demand.events_per_request);  // with the warm-up
+    test.events += record.events;
+    return std::move(record.metrics);
+  }
+
+  /// Chooses the failure that causes the highest utilization: one of the largest zones, or greedily
+  /// one of the most loaded nodes after another.
+  LoadTest::Down find_worst_case_failure() const {
+    using Down = LoadTest::Down;
+    constexpr double kTrialLength = 0.25;
+    const auto run = [&](const Down& down) {
+      return run_and_count(make_scenario(down, {.length_factor = kTrialLength}));
+    };
+    std::vector<Down> candidates;
+    const auto worst = [&] {
+      if (candidates.size() == 1) return candidates.front();
+      std::vector<double> busy;
+      for (const Down& down : candidates) busy.push_back(busiest_part(run(down)).busy);
+      return *(candidates.begin() + (std::ranges::max_element(busy) - busy.begin()));
+    };
+    if (test.spare.zone) {
+      // Nodes are assigned to zones round-robin, so the first zones are the largest.
+      const TopologyConfig& topology = test.probe->topology();
+      const std::uint32_t zones = topology.regions * topology.zones;
+      for (std::uint32_t z = 0; z < (nodes % zones == 0 ? zones : nodes % zones); ++z) {
+        candidates.push_back(
+            {.zone = fmt::format("region{}/zone{}", z / topology.zones, z % topology.zones)});
+      }
+      return worst();
+    }
+    Down down;
+    while (down.nodes.size() < test.spare.nodes) {
+      const MetricValues now = run(down);
+      candidates.clear();
+      for (std::size_t i = 0; i < kListedNodes && candidates.size() < kFailureCandidates; ++i) {
+        const std::optional<double> id = now.find(id_of_loaded_node(i));
+        if (!id || std::ranges::count(down.nodes, static_cast<std::uint32_t>(*id)) > 0) continue;
+        candidates.emplace_back(down).nodes.push_back(static_cast<std::uint32_t>(*id));
+      }
+      if (candidates.empty()) break;  // all requests fail, so no node has load
+      down = worst();
+    }
+    return down;
+  }
+};
+
+/// The queues of disks, network interfaces, row locks and routers are not observed. They count as
+/// growing if the resource is never idle, as does the debt of a quota.
+std::string describe_growth(const GrowthWatch& watch, MetricValues run) {
+  const bool has_core_queues = run[kMaxCoreUtilization] > run[kMaxUtilization];
+  for (const char* observed : {kMaxUtilization, kMaxCoreUtilization, kMaxConsumerUtilization})
+    run.set(observed, 0);
+  if (const BusiestPart other = throughput_bottleneck(run); other.busy > kSaturated)
+    return other.phrase() + " is saturated";
+  return watch.what_grows(has_core_queues ? "core" : "node");
+}
+
+LoadOutcome judge_against_slo(const LoadTest& test, MetricValues run) {
+  const bool events_fail = test.unavoidable && *test.unavoidable > kUsualFailures / 10;
+  // The number of requests that an event hits is random, so the error rate at low load may be
+  // exceeded by half, but by no more than two percentage points.
+  const double allowance =
+      events_fail ? std::min(1.5 * *test.unavoidable, *test.unavoidable + 0.02) : 0;
+  const Expectation error_bound{.metric = kFailedShare, .at_most = kUsualFailures + allowance};
+  LoadOutcome outcome{.slo_ratio = 0};
+  for (const Expectation& part : test.slo.empty() ? std::span{&error_bound, 1} : test.slo) {
+    const double ratio = slo_value_to_bound_ratio(part, run);
+    if (ratio <= outcome.slo_ratio) continue;
+    outcome.slo_ratio = ratio;
+    if (ratio <= 1) continue;
+    outcome.failure = events_fail        ? "the error rate clearly exceeds that at low load"
+                      : test.slo.empty() ? "the error rate exceeds 0.1%"
+                      : part.metric == kFailedShare ? "more than " + describe_slo_breach(part)
+                                                    : describe_slo_breach(part);
+  }
+  outcome.metrics = std::make_shared<const MetricValues>(std::move(run));
+  return outcome;
+}
+
+}  // namespace
+
+bool LoadTest::growth_fails() const {
+  return slo.empty() || std::ranges::any_of(slo, [](const Expectation& part) {
+           return part.metric.find("/latency_us/") != std::string::npos;
+         });
+}
+
+LoadOutcome LoadTest::run(double rate, std::uint32_t nodes, const RequestDemand& demand,
+                          const RunOptions& options) {
+  if (!can_run_confirm(demand) && growth_fails() && rate > probe->bound(demand))
+    return {rate, fmt::format("{} is saturated", demand.bottleneck().bottleneck)};
+  const LoadTrial trial{*this, rate, nodes, demand, options};
+  if (!down.contains(nodes)) down[nodes] = trial.find_worst_case_failure();
+  if (slo.empty() && !spare.any() && !probe->is_stationary() && !unavoidable) {
+    constexpr double kLowLoad = 0.2;
+    const double low_rate = kLowLoad * probe->bound(probe->rough_demand());
+    unavoidable = trial.run_and_count(probe->scenario(low_rate, probe->nodes(), seed))[kErrorRate];
+  }
+  constexpr int kMaxRepeats = 2;
+  LoadTestShape shape;
+  for (int repeat = 0;; ++repeat) {
+    const Scenario scenario = trial.make_scenario(down[nodes], shape);
+    GrowthWatch watch{scenario};
+    LoadOutcome outcome = judge_against_slo(*this, trial.run_and_count(scenario, &watch));
+    outcome.load = rate;
+    const std::string growth = growth_fails() ? describe_growth(watch, *outcome.metrics) : "";
+    // The errors of a cold start, before caches fill or hot keys are detected, set no limit.
+    const bool is_undecided =
+        outcome.passes()
+            ? repeats_saturated_runs && (*outcome.metrics)[kMaxUtilization] > kSaturated
+            : probe->has_cold_start() && watch.is_draining();
+    if (growth.empty() && is_undecided && probe->is_stationary() && repeat < kMaxRepeats) {
+      double& longer = outcome.passes() ? shape.length_factor : shape.extra_warmup;
+      longer = std::max(1.0, 3 * longer);
+      continue;
+    }
+    if (!growth.empty()) outcome.failure = growth;
+    const BusiestPart shared = cluster_wide_bottleneck(*outcome.metrics);
+    if (!outcome.passes() && shared.busy > kSaturated) outcome.cluster_wide = shared;
+    return outcome;
+  }
+}
+
+double LoadTest::cpu_s_of_run(double rate) const {
+  LoadTest unused = *this;
+  const Scenario scenario =
+      LoadTrial{unused, rate, probe->nodes(), probe->rough_demand(), {}}.make_scenario({}, {});
+  return rate * seconds(scenario.duration) * probe->simulator_cpu_s_per_request();
+}
+
+}  // namespace shardsim

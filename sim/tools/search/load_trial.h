@@ -1,0 +1,56 @@
+#pragma once
+
+#include <cmath>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "sim/tools/search/capacity.h"
+#include "sim/tools/search/load_probe.h"
+
+namespace shardsim {
+
+struct LoadOutcome {
+  double load{};          ///< requests/s, or the number of nodes in a search for the cluster size
+  std::string failure{};  ///< such as "the most loaded node is saturated"; empty if the run passed
+  double slo_ratio{HUGE_VAL};                     ///< value / bound of the worst SLO part
+  std::shared_ptr<const MetricValues> metrics{};  ///< null if nothing ran
+  bool invalid{};                                 ///< the config is invalid with so few nodes
+  /// The saturated resource or quota of the whole cluster, if the run fails and there is one.
+  std::optional<BusiestPart> cluster_wide{};
+  bool passes() const { return failure.empty(); }
+};
+
+/// Decides by a run whether a design sustains a rate under one seed: it meets the SLO, or else the
+/// error bound, and no queue or backlog grows.
+struct LoadTest {
+  const LoadProbe* probe{};
+  std::uint32_t seed{};  ///< the replication number
+  std::span<const Expectation> slo{};
+  Spare spare{};  ///< with a spare and no SLO, the config's own events and faults are dropped
+  /// Repeat a passing run for longer if a node was saturated, to detect a slighter overload.
+  bool repeats_saturated_runs{};
+
+  struct Down {
+    std::vector<std::uint32_t> nodes{};
+    std::string zone{};
+  };
+  std::map<std::uint32_t, Down> down{};  ///< the worst-case failure for each cluster size so far
+  std::optional<double> unavoidable{};   ///< the error rate that events cause even at low load
+  double requests{};                     ///< simulated so far
+  double events{};
+
+  /// `demand` sets the length of the run. Throws UsageError if the config is invalid.
+  LoadOutcome run(double rate, std::uint32_t nodes, const RequestDemand& demand,
+                  const RunOptions& options);
+  /// False for an SLO that bounds no latency.
+  bool growth_fails() const;
+  /// The estimated CPU time of one run at this rate, on a reference machine.
+  double cpu_s_of_run(double rate) const;
+};
+
+}  // namespace shardsim

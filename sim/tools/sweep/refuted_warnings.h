@@ -1,0 +1,16 @@
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "sim/tools/config/warnings.h"
+#include "sim/tools/runs/run_record.h"
+
+namespace shardsim {
+
+/// Drops each prediction of overload that the first run of its point refutes: the run is within the
+/// error bound, and either has idle time everywhere or is below its measured max throughput.
+std::vector<ConfigWarning> without_refuted_warnings(std::vector<ConfigWarning> warnings,
+                                                    std::span<const RunRecord> runs);
+
+}  // namespace shardsim
