@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "models/table/table_plan.h"
+#include "models/table/routing/table_plan.h"
 #include "sim/cluster/products.h"
 #include "sim/cluster/system_kind.h"
 #include "sim/engine/error.h"

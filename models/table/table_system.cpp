@@ -13,13 +13,13 @@
 
 #include "models/store/store_model.h"
 #include "models/systems.h"
-#include "models/table/key_extremes.h"
-#include "models/table/plan_description.h"
-#include "models/table/sharded_schema.h"
-#include "models/table/sharded_table.h"
+#include "models/table/execution/sharded_schema.h"
+#include "models/table/execution/sharded_table.h"
+#include "models/table/execution/table_workload.h"
+#include "models/table/plan_search/plan_description.h"
+#include "models/table/routing/key_extremes.h"
 #include "models/table/table_advice.h"
 #include "models/table/table_fit.h"
-#include "models/table/table_workload.h"
 
 namespace shardsim {
 

@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
-#include "models/table/key_extremes.h"
-#include "models/table/table_workload.h"
+#include "models/table/execution/table_workload.h"
+#include "models/table/routing/key_extremes.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
 #include "tests/support/allocations_in_run.h"

@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "models/table/table_workload.h"
+#include "models/table/execution/table_workload.h"
 #include "sim/metrics/metric_path.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"

@@ -1,6 +1,6 @@
 // Goal: calls are routed as their filters and joins allow, and their expected reach and load equal
 // closed forms. Method: one call at a time on a fixed schema; nothing is random.
-#include "models/table/call_routing.h"
+#include "models/table/routing/call_routing.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "models/table/plan_score.h"
+#include "models/table/plan_search/plan_score.h"
 #include "tests/table/plan_search/schemas.h"
 
 namespace shardsim::plan_tests {

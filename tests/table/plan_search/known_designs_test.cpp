@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "models/table/plan_description.h"
-#include "models/table/plan_score.h"
+#include "models/table/plan_search/plan_description.h"
+#include "models/table/plan_search/plan_score.h"
 #include "tests/table/plan_search/schemas.h"
 
 namespace shardsim::plan_tests {

@@ -1,6 +1,6 @@
 // Goal: the description of a plan has each table's role, each call's reach, and the work that the
 // plan needs. Method: variations of one schema under a fixed plan; nothing is random.
-#include "models/table/plan_description.h"
+#include "models/table/plan_search/plan_description.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

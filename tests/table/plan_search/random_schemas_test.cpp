@@ -11,9 +11,9 @@
 #include <string>
 #include <vector>
 
-#include "models/table/plan_description.h"
-#include "models/table/plan_score.h"
-#include "models/table/plan_space.h"
+#include "models/table/plan_search/plan_description.h"
+#include "models/table/plan_search/plan_score.h"
+#include "models/table/plan_search/plan_space.h"
 #include "tests/table/plan_search/schemas.h"
 
 namespace shardsim::plan_tests {

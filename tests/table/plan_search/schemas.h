@@ -8,7 +8,7 @@
 #include <stdexcept>
 #include <string>
 
-#include "models/table/plan_search.h"
+#include "models/table/plan_search/plan_search.h"
 #include "sim/config/json_value.h"
 #include "sim/config/reader.h"
 #include "sim/records/whole_file.h"

@@ -1,0 +1,135 @@
+#include "models/table/plan_search/plan_description.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <map>
+
+#include "models/table/plan_search/plan_work.h"
+#include "models/table/routing/call_routing.h"
+
+namespace shardsim {
+
+namespace {
+
+/// By key domain: the family's number, in descending order of size.
+std::map<std::size_t, std::size_t> number_plan_families(const Schema& schema,
+                                                        const SchemaPlan& plan) {
+  std::map<std::size_t, double> bytes;
+  for (std::size_t t = 0; t < plan.size(); ++t) {
+    if (plan[t].role != TableRole::distributed) continue;
+    bytes[schema.key_domain(plan, t)] += schema.tables()[t].bytes();
+  }
+  std::vector<std::size_t> domains;
+  for (const auto& entry : bytes) domains.push_back(entry.first);
+  std::ranges::stable_sort(domains, std::greater{}, [&](std::size_t d) { return bytes[d]; });
+  std::map<std::size_t, std::size_t> numbers;
+  for (const std::size_t domain : domains) numbers.emplace(domain, numbers.size());
+  return numbers;
+}
+
+std::vector<std::string> names_of_schema_columns(const SchemaTable& table,
+                                                 const std::vector<std::size_t>& columns) {
+  std::vector<std::string> names;
+  for (const std::size_t c : columns) names.push_back(table.column_name(c));
+  return names;
+}
+
+/// A column that is yet to be added has the name of its source, prefixed by the source's table
+/// while a table between the two has another column of that name.
+std::string planned_shard_key_name(const Schema& schema, const SchemaPlan& plan,
+                                   std::size_t table) {
+  const std::size_t owner = schema.key_owner(plan, table);
+  const SchemaTable& source = schema.tables()[owner];
+  const std::string& prefix =
+      source.config.identifier.empty() ? source.name : source.config.identifier.back();
+  std::string name = source.column_name(plan[owner].key_column);
+  for (std::size_t t = table; t != owner;) {
+    const SchemaTable& own = schema.tables()[t];
+    if (std::ranges::count(own.config.columns.names, name) == 0) {
+      t = own.foreign_keys[plan[t].through].table;
+    } else {
+      name = fmt::format("{}_{}", prefix, name);
+      t = table;
+    }
+  }
+  return name;
+}
+
+PlannedTable describe_planned_table(const Schema& schema, const SchemaPlan& plan,
+                                    std::size_t index) {
+  const SchemaTable& table = schema.tables()[index];
+  const SchemaTableConfig& config = table.config;
+  PlannedTable result{.name = table.name,
+                      .identifier = config.identifier,
+                      .rows = static_cast<double>(config.rows),
+                      .bytes = table.bytes(),
+                      .role = plan[index].role};
+  if (result.identifier.empty()) result.identifier = {table.name};
+  if (result.role == TableRole::distributed) {
+    const std::size_t owner = schema.key_owner(plan, index);
+    result.shard_key = planned_shard_key_name(schema, plan, index);
+    result.shard_key_type =
+        schema.tables()[owner].config.columns.items[plan[owner].key_column].type;
+    if (owner != index) result.key_through = plan[index].through;
+    result.lookup_columns = names_of_schema_columns(table, plan[index].lookups);
+  }
+  const auto add_constraint = [&](const std::string& name, const std::vector<std::string>& columns,
+                                  bool is_primary_key) {
+    const bool holds =
+        result.role != TableRole::distributed || std::ranges::count(columns, result.shard_key) > 0;
+    result.unique_constraints.push_back({name, columns, is_primary_key, holds});
+  };
+  if (!config.primary_key.empty())
+    add_constraint(config.primary_key_name, config.primary_key, true);
+  for (const UniqueConstraintConfig& u : config.unique) add_constraint(u.name, u.columns, false);
+  for (std::size_t k = 0; k < table.foreign_keys.size(); ++k) {
+    const SchemaForeignKey& key = table.foreign_keys[k];
+    result.foreign_keys.push_back(
+        {config.foreign_keys[k].name, config.foreign_keys[k].columns, key.table,
+         names_of_schema_columns(schema.tables()[key.table], key.referenced),
+         config.foreign_keys[k].inferred});
+  }
+  return result;
+}
+
+/// The text of the call's statements; empty unless all have one.
+std::string sql_of_schema_call(const Schema& schema, const SchemaCall& call) {
+  std::string sql;
+  for (const SchemaStep& step : call.steps) {
+    const std::string& own = schema.config().statements.items[step.statement].sql;
+    if (own.empty()) return {};
+    if (!sql.empty()) sql += sql.ends_with(';') ? " " : "; ";
+    sql += own;
+  }
+  return sql;
+}
+
+}  // namespace
+
+ShardingPlan describe_schema_plan(const Schema& schema, const SchemaPlan& plan,
+                                  const PlanTarget& target) {
+  ShardingPlan result;
+  const std::map<std::size_t, std::size_t> families = number_plan_families(schema, plan);
+  for (std::size_t t = 0; t < plan.size(); ++t) {
+    PlannedTable& table = result.tables.emplace_back(describe_planned_table(schema, plan, t));
+    if (table.role == TableRole::distributed)
+      table.family = families.at(schema.key_domain(plan, t));
+  }
+  std::vector<CallRoute> routes;
+  for (const SchemaCall& call : schema.calls()) {
+    const CallRoute& route = routes.emplace_back(route_call(schema, plan, call));
+    const CallShares reach = expected_reach(schema, plan, call, route, target.shards);
+    result.calls.push_back({call.name, sql_of_schema_call(schema, call), call.share, reach,
+                            std::ranges::any_of(route.steps, &StepRoute::has_cross_shard_join)});
+    result.reach.single_shard += call.share * reach.single_shard;
+    result.reach.scatter_gather += call.share * reach.scatter_gather;
+    result.reach.distributed += call.share * reach.distributed;
+  }
+  result.work = plan_work_list(schema, plan, target, result.tables, routes);
+  result.search_rule = plan_search_rule(target);
+  return result;
+}
+
+}  // namespace shardsim

@@ -1,0 +1,28 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+#include "models/table/plan_search/plan_search.h"
+#include "models/table/routing/call_routing.h"
+
+// The score of a sharding plan: the expected number of requests per call on the most loaded shard.
+// That shard is taken to hold the most frequent value of every key, and the single-shard tables.
+// The score is therefore a sum over the calls.
+
+namespace shardsim {
+
+/// The share of a key's requests on the shard that has its most frequent value, if all shards have
+/// equally many values.
+double hottest_shard_share(const KeyDomain& domain, std::uint32_t shards);
+
+/// The subrequests of one execution of the step with this index, without its commit.
+double step_load(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,
+                 const CallRoute& route, std::size_t step, const PlanTarget& target);
+/// The subrequests of all steps, and two requests per participant of a two-phase commit.
+double call_load(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,
+                 const PlanTarget& target);
+/// The mean of call_load(). Lower is better.
+double plan_score(const Schema& schema, const SchemaPlan& plan, const PlanTarget& target);
+
+}  // namespace shardsim

@@ -1,0 +1,60 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <vector>
+
+#include "models/table/schema/schema.h"
+
+// Routes a call under a sharding plan from its structure alone. The plan search scores these
+// routes, and the simulation executes them.
+
+namespace shardsim {
+
+/// How the router finds the shards of a fragment, in the order in which it prefers them.
+enum class FragmentRoute : std::uint8_t {
+  any_shard,   ///< it reads only reference tables
+  home_shard,  ///< its tables are on the single shard
+  key,         ///< one value of the shard key is known, or an insert generates it
+  lookup,      ///< a lookup index tells the shard of one value
+  key_list,    ///< an IN list, a multi-row insert or an earlier fragment gives several key values
+  scatter,     ///< scatter-gather
+  all_shards,  ///< it writes a reference table
+};
+
+/// The tables of a statement that the shards join without the router. A statement with several
+/// fragments that read is a cross-shard join: the router runs them in turn.
+struct Fragment {
+  /// Indexes into SchemaStep::accesses. The first determines the route.
+  std::vector<std::size_t> accesses{};
+  FragmentRoute route{};
+  std::size_t key{};                    ///< index into CallRoute::keys
+  std::uint32_t key_values{1};          ///< how many there are, for `key_list`
+  std::size_t lookup_column{kNoIndex};  ///< of the first access, for `lookup`
+};
+
+/// A shard key value of a call. Fragments with the same one are on the same shard.
+struct CallKey {
+  std::size_t domain{kNoIndex};    ///< kNoIndex for tables that are not distributed
+  std::size_t variable{kNoIndex};  ///< the variable that has the value, if any
+  bool is_shared{};                ///< whether it keeps its value in all repetitions of a step
+};
+
+struct StepRoute {
+  std::vector<Fragment> fragments{};  ///< in the order of execution
+  bool has_cross_shard_join{};
+};
+
+struct CallRoute {
+  std::vector<StepRoute> steps{};
+  std::vector<CallKey> keys{};
+};
+
+CallRoute route_call(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call);
+
+/// The expected reach of a call if the values of each key are spread evenly over `shards`. Reading
+/// a lookup index or a reference table adds no shard, whereas writing one does.
+CallShares expected_reach(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,
+                          const CallRoute& route, std::uint32_t shards);
+
+}  // namespace shardsim
