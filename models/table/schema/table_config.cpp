@@ -14,9 +14,6 @@ namespace shardsim {
 
 namespace {
 
-constexpr Range<Duration> kTableTimeSpans{std::chrono::milliseconds{1},
-                                          std::chrono::hours{24 * 366 * 50}};
-
 /// The relative JSON pointer of a field of a named column or query.
 std::string named_setting_path(std::string_view section, const std::string& name,
                                std::string_view field = {}) {

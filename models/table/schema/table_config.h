@@ -19,6 +19,9 @@ namespace shardsim {
 
 // Settings of the table system, which models one table with the user's own columns and queries.
 
+inline constexpr Range<Duration> kTableTimeSpans{std::chrono::milliseconds{1},
+                                                 std::chrono::hours{24 * 366 * 50}};
+
 enum class ColumnKind : std::uint8_t { values, unique, growing, time };
 
 struct ColumnConfig {

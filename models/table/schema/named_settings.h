@@ -1,0 +1,39 @@
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/config/fields.h"
+
+namespace shardsim {
+
+/// Config objects under names that the user chooses, in the order of the config.
+template <class Settings>
+struct NamedSettings {
+  std::vector<std::string> names{};
+  std::vector<Settings> items{};
+
+  std::size_t size() const { return items.size(); }
+};
+
+template <class Settings, class Describe>
+void describe_named(Fields& settings, std::string_view name, NamedSettings<Settings>& named,
+                    std::string_view short_form, std::string_view help, const Describe& describe) {
+  settings.named_objects(
+      name, named.names, short_form, help, [&](std::size_t n) { named.items.assign(n, {}); },
+      [&](std::size_t i, Fields& inner) {
+        Settings blank;
+        describe(i < named.size() ? named.items[i] : blank, inner);
+      });
+}
+
+template <class Settings>
+void describe_named(Fields& settings, std::string_view name, NamedSettings<Settings>& named,
+                    std::string_view short_form, std::string_view help) {
+  describe_named(settings, name, named, short_form, help,
+                 [](Settings& item, Fields& inner) { inner.add(item); });
+}
+
+}  // namespace shardsim
