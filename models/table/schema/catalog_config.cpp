@@ -2,11 +2,91 @@
 
 #include <fmt/format.h>
 
+#include <array>
+
 namespace shardsim {
+
+namespace {
+
+/// Declares settings that few of a schema's thousands of objects have. The reader sees only those
+/// that an object sets, so that results do not repeat their defaults.
+class SparseFields {
+ public:
+  /// `is_reading` tells the reader from the visitors that list all settings.
+  SparseFields(Fields& settings, bool is_reading) : settings_(settings), is_reading_(is_reading) {}
+
+  template <class Value, class... Limits>
+  void field(std::string_view name, Value& value, std::string_view help, Limits... range) const {
+    if (!is_reading_ || settings_.sets(name)) settings_.field(name, value, help, range...);
+  }
+  template <class Enum>
+  void choice(std::string_view name, Enum& value, std::span<const Option> options,
+              std::string_view help) const {
+    if (!is_reading_ || settings_.sets(name)) settings_.choice(name, value, options, help);
+  }
+
+ private:
+  Fields& settings_;
+  bool is_reading_;
+};
+
+constexpr std::array<Option, 3> kDeferralOptions{{{"none", "NOT DEFERRABLE"},
+                                                  {"deferrable", "DEFERRABLE INITIALLY IMMEDIATE"},
+                                                  {"deferred", "DEFERRABLE INITIALLY DEFERRED"}}};
+
+void describe_nulls(const SparseFields& sparse, bool& nullable, double& null_share) {
+  sparse.field("nullable", nullable, "The schema allows NULL in this column.");
+  sparse.field("null_share", null_share, "The fraction of the rows that have NULL.",
+               Range<double>{0, 1});
+}
+
+void describe_definitions(const SparseFields& sparse, SchemaTableConfig& table) {
+  sparse.field("partitioned_by", table.partitioned_by, "The columns of the table's PARTITION BY.");
+  sparse.field("views", table.views, "The views that depend on the table.");
+  sparse.field("indexes", table.indexes,
+               "The SQL of the other indexes, and of the partitions' own unique indexes.");
+  sparse.field("constraints", table.constraints,
+               "The SQL of exclusion constraints, and of the partitions' own keys.");
+  sparse.field("triggers", table.triggers, "The SQL of the table's triggers and rules.");
+  sparse.field("policies", table.policies, "The SQL of its row-level security policies.");
+}
+
+void describe_sql_clauses(const SparseFields& sparse, AccessConfig& access) {
+  static constexpr std::array<Option, 5> kLocks{{{"none", "no locking clause"},
+                                                 {"key_share", "FOR KEY SHARE"},
+                                                 {"share", "FOR SHARE"},
+                                                 {"no_key_update", "FOR NO KEY UPDATE"},
+                                                 {"update", "FOR UPDATE"}}};
+  static constexpr std::array<Option, 3> kJoins{
+      {{"inner", "no outer join, or the preserved side of one"},
+       {"left", "the nullable side of a LEFT or RIGHT JOIN"},
+       {"full", "a side of a FULL JOIN"}}};
+  sparse.field("alias", access.alias, "The table's alias in the SQL.");
+  sparse.field("delete", access.deletes, "In the SQL, this update is a DELETE.");
+  sparse.field("set", access.set, "The columns that the SQL assigns with SET.");
+  sparse.choice("lock", access.lock, kLocks,
+                "The SQL's locking clause. Only `update: true` locks.");
+  sparse.choice("join", access.join, kJoins, "How the SQL joins this table.");
+  sparse.field("subquery", access.subquery,
+               "Which of the `subqueries` has this table, from 1. 0: the main query.");
+  sparse.field("grouped_by", access.grouped_by, "This table's columns in the SQL's GROUP BY.");
+  sparse.field("other_filters", access.other_filters,
+               "The SQL has conditions on this table besides `where` and `in`.");
+}
+
+}  // namespace
+
+void ColumnDefinitionConfig::describe(Fields& settings) {
+  settings.field("type", type, "The column's SQL type.");
+  describe_nulls({settings, settings.sets("type")}, nullable, null_share);
+}
 
 void UniqueConstraintConfig::describe(Fields& settings) {
   settings.field("name", name, "The constraint's name in the database.");
   settings.field("columns", columns, "The columns whose values no two rows share.");
+  const SparseFields sparse{settings, settings.sets("columns")};
+  sparse.choice("deferral", deferral, kDeferralOptions, "When the constraint is checked.");
+  sparse.field("sql", sql, "Its definition, if it is an index or has further clauses.");
 }
 
 void ForeignKeyConfig::describe(Fields& settings) {
@@ -15,6 +95,16 @@ void ForeignKeyConfig::describe(Fields& settings) {
   settings.field("table", table, "The referenced table.");
   settings.field("references", references, "The referenced columns. Default: the primary key.");
   settings.field("inferred", inferred, "Joins imply the relation, but no constraint declares it.");
+  static constexpr std::array<Option, 5> kActions{{{"no_action", "NO ACTION"},
+                                                   {"restrict", "RESTRICT"},
+                                                   {"cascade", "CASCADE"},
+                                                   {"set_null", "SET NULL"},
+                                                   {"set_default", "SET DEFAULT"}}};
+  const SparseFields sparse{settings, settings.sets("columns")};
+  sparse.choice("on_delete", on_delete, kActions, "Its ON DELETE action, which is not simulated.");
+  sparse.choice("on_update", on_update, kActions, "Its ON UPDATE action, which is not simulated.");
+  sparse.choice("deferral", deferral, kDeferralOptions, "When the constraint is checked.");
+  sparse.field("sql", sql, "Its definition, if it has further clauses, such as MATCH FULL.");
 }
 
 void SchemaTableConfig::describe(Fields& settings) {
@@ -23,20 +113,34 @@ void SchemaTableConfig::describe(Fields& settings) {
                  "name here.");
   settings.field("rows", rows, "Number of rows.", {1, TableConfig::kMaxTableRows});
   settings.field("row_size", row_size, "Size of a row.", {Bytes{1}, Bytes{1'000'000'000}});
-  describe_named(settings, "columns", columns, "kind",
-                 "The columns that statements, constraints and the plan refer to.",
-                 [this](SchemaColumnConfig& column, Fields& inner) {
-                   column.values.describe(inner, rows);
-                   inner.field("type", column.type, "The column's SQL type, for generated DDL.");
-                   if (column.values.distinct <= rows) return;
-                   inner.objection("distinct",
-                                   fmt::format("{} distinct values in {} rows; at most as many",
-                                               column.values.distinct, rows));
-                 });
+  describe_named(
+      settings, "columns", columns, "kind",
+      "The columns that statements, constraints and the plan refer to.",
+      [this](SchemaColumnConfig& column, Fields& inner) {
+        column.values.describe(inner, rows);
+        inner.field("type", column.type, "The column's SQL type, for generated DDL.");
+        const SparseFields sparse{inner, inner.sets("kind") || inner.sets("distinct")};
+        describe_nulls(sparse, column.nullable, column.null_share);
+        sparse.field("key", column.key,
+                     "A name for the column's values. Columns with the same one can be the shard "
+                     "key of one family, even without a foreign key.");
+        sparse.field("type_column", column.type_column,
+                     "For a polymorphic reference: the column that names the referenced table.");
+        if (column.values.distinct <= rows) return;
+        inner.objection("distinct", fmt::format("{} distinct values in {} rows; at most as many",
+                                                column.values.distinct, rows));
+      });
   settings.field("primary_key", primary_key, "The columns of the primary key.");
   settings.field("primary_key_name", primary_key_name, "That constraint's name in the database.");
   settings.field("unique", unique, "Unique constraints.");
   settings.field("foreign_keys", foreign_keys, "References to other tables.");
+  describe_named(settings, "other_columns", other_columns, "type", "The table's other columns.");
+  const SparseFields sparse{settings, settings.sets("rows")};
+  sparse.field("size_unknown", size_unknown,
+               "`rows` is a guess, so the plan search does not count the table as small.");
+  sparse.choice("primary_key_deferral", primary_key_deferral, kDeferralOptions,
+                "When the primary key is checked.");
+  describe_definitions(sparse, *this);
 }
 
 void VariableConfig::describe(Fields& settings) {
@@ -78,12 +182,34 @@ void AccessConfig::describe(Fields& settings) {
                  {0, TableConfig::kMaxTableRows});
   settings.field("group_by", group_by, "The columns of this table by which an aggregate groups.");
   if (!aggregate) settings.without_effect("group_by", "this is no aggregate (./aggregate)");
+  const SparseFields sparse{settings, settings.sets("table")};
+  sparse.field("upsert", upsert,
+               "The insert updates and locks the row with its `conflict` values.");
+  sparse.field("conflict", conflict, "The columns of the insert's ON CONFLICT target.");
+  sparse.field("skip_locked", skip_locked, "The update skips locked rows, so it never waits.");
+  describe_sql_clauses(sparse, *this);
+  if (upsert && !insert) settings.objection("upsert", "an upsert is an insert; set ./insert too");
   if (insert && update) {
     settings.objection("update", "this is an insert or an update, not both (./insert)");
   } else if ((insert || update) && aggregate) {
     settings.objection("aggregate", "only a read aggregates; list the table again for the read");
   }
   if (in.empty()) settings.without_effect("list_length", "there is no IN list (./in)");
+}
+
+void SubqueryConfig::describe(Fields& settings) {
+  static constexpr std::array<Option, 7> kKinds{
+      {{"from", "in FROM, or the source of an INSERT"},
+       {"lateral", "in FROM, with LATERAL"},
+       {"cte", "a common table expression"},
+       {"view", "the query of a view"},
+       {"set_operand", "a side of UNION, INTERSECT or EXCEPT"},
+       {"semi_join", "a condition with EXISTS or IN"},
+       {"expression", "in any other expression"}}};
+  settings.choice("kind", kind, kKinds, "Where the subquery is.");
+  const SparseFields sparse{settings, settings.sets("kind")};
+  sparse.field("parent", parent, "The subquery that contains it, from 1. 0: the main query.");
+  sparse.field("correlated", correlated, "It refers to columns of an enclosing query.");
 }
 
 void StatementConfig::describe(Fields& settings) {
@@ -93,6 +219,19 @@ void StatementConfig::describe(Fields& settings) {
                  "0 if a transaction has it.",
                  kCallCounts);
   settings.field("tables", tables, "The tables that the statement reads or writes.");
+  static constexpr std::array<Option, 5> kKinds{
+      {{"by_tables", "a SELECT, INSERT or UPDATE, as its `tables` show"},
+       {"upsert", "INSERT with ON CONFLICT DO UPDATE"},
+       {"delete", "DELETE"},
+       {"merge", "MERGE"},
+       {"copy", "COPY"}}};
+  const SparseFields sparse{settings, settings.sets("tables")};
+  sparse.choice("kind", kind, kKinds, "The SQL command.");
+  sparse.field("offset", offset, "The SQL's mean OFFSET, which the tables' `rows` include.",
+               Range<double>{0, 1e18});
+  sparse.field("subqueries", subqueries, "The SQL's subqueries.");
+  sparse.field("approximated", approximated,
+               "The constructs of the SQL whose effect `tables` does not express.");
 }
 
 }  // namespace shardsim
