@@ -10,6 +10,7 @@
 #include "sim/engine/error.h"
 #include "sim/records/column_roles.h"
 #include "sim/records/operation_names.h"
+#include "sim/records/row_numbers.h"
 #include "sim/records/web_log.h"
 #include "workloads/mix.h"
 
@@ -48,6 +49,25 @@ std::vector<std::string> configured_column_names(const TraceColumns& columns) {
                                  columns.order_id,   columns.time_of_day, columns.weight};
   std::erase(names, "");
   return names;
+}
+
+/// The keys of Twitter's traces may contain commas, so a row's surplus fields count as its key. If
+/// they start with a time in all rows, another column precedes the timestamp.
+void check_no_column_before_timestamp(LineReader& lines) {
+  TextLine first;
+  const bool has_surplus_fields =
+      lines.next(first) && std::ranges::count(first.text(), ',') >= std::ssize(kTwitterColumns);
+  lines.rewind();
+  if (!has_surplus_fields) return;
+  const TablePreview preview = preview_table(lines);
+  if (preview.columns.size() <= kTwitterColumns.size()) return;
+  const ColumnPreview& second = preview.columns[1];
+  if (!second.rises && !(second.numbers && starts_with_row_numbers(preview))) return;
+  throw UsageError(fmt::format(
+      "{}: the rows have {} columns and Twitter's cache traces 7; the first is an extra column, "
+      "such as a row number. Remove it, or add a header and name the columns "
+      "(/workload/trace/columns)",
+      lines.name(), preview.columns.size()));
 }
 
 }  // namespace
@@ -94,6 +114,7 @@ void TraceReader::build_operation_aliases(std::span<const Operation> operations)
 void TraceReader::open_trace_file() {
   if (!config_.has_columns && !is_web_log()) {
     lines_ = std::make_unique<LineReader>(path_, config_.file);
+    check_no_column_before_timestamp(*lines_);
     columns_ = {.time = 0, .key = 1, .operation = 5, .value_size = 3, .client = 4};
     times_.infer_format_from("0");  // force numeric timestamps, even for values like 20240301
     return;

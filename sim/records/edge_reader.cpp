@@ -85,7 +85,8 @@ bool EdgeReader::has_user_columns(const TablePreview& preview, bool require_dire
 EdgeReader::EdgeReader(const std::string& path, const std::string& name, bool followed_first)
     : lines_(path, name),
       preview_(preview_table(lines_)),
-      rows_(lines_, preview_.words || preview_.columns.size() < 2 ? ' ' : preview_.separator) {
+      rows_(lines_, preview_.words || preview_.columns.size() < 2 ? ' ' : preview_.separator,
+            preview_.printed) {
   detect_user_columns(followed_first);
 }
 

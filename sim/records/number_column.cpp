@@ -80,9 +80,12 @@ NumberColumn::Outcome NumberColumn::read(std::string_view text, double& number) 
     number = static_cast<double>(plain);
     return Outcome::number;
   }
-  if (text.find_first_of("eE") != text.npos) {  // 1.2E+03
-    const auto [after, wrong] = parse_double(text.data(), end, number);
-    const bool good = wrong == std::errc{} && after == end && number >= 0 && number <= 9e15 &&
+  if (text.find_first_of("eE") != text.npos) {  // 1.2E+03 or 1,2E+03
+    std::array<char, 48> digits{};
+    if (text.size() > digits.size()) return Outcome::wrong;
+    const char* const last = std::ranges::replace_copy(text, digits.data(), ',', '.').out;
+    const auto [after, wrong] = parse_double(digits.data(), last, number);
+    const bool good = wrong == std::errc{} && after == last && number >= 0 && number <= 9e15 &&
                       (!counts_ || number == std::floor(number));
     return good ? Outcome::number : Outcome::wrong;
   }

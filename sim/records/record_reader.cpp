@@ -28,9 +28,56 @@ char* closing_quote(char* opening, char* end) {
   return nullptr;
 }
 
+/// The bars of a line, without SQL's operator " || ".
+std::size_t count_separating_bars(std::string_view text) {
+  auto count = static_cast<std::size_t>(std::ranges::count(text, '|'));
+  for (std::size_t at = text.find(" ||"); at != text.npos; at = text.find(" ||", at + 1))
+    count -= 2;
+  return count;
+}
+
 }  // namespace
 
+RecordReader::Found RecordReader::next_printed_row() {
+  if (!read_printed_row(lines_, *printed_, printed_cells_, line_)) return Found::end;
+  fields_.assign(printed_cells_.begin(), printed_cells_.end());
+  if (fields_.empty()) fields_.emplace_back();
+  if (!line_.too_long) return Found::row;
+  problem_ = "the row is longer than 1 MiB";
+  return Found::bad_row;
+}
+
+bool RecordReader::has_unquoted_free_text() const {
+  const std::string_view text = line_.text();
+  return free_text_ && separator_ == '|' && expected_ > 1 && !text.starts_with('"') &&
+         text.find("|\"") == text.npos && count_separating_bars(text) >= *free_text_ &&
+         !is_sql_client_decoration(text);
+}
+
+void RecordReader::split_around_free_text() {
+  const bool is_last_field = *free_text_ + 1 == expected_;
+  std::size_t bars = count_separating_bars(line_.text());
+  std::size_t further_lines = 0;
+  for (; is_last_field || bars + 1 < expected_; ++further_lines) {
+    const std::size_t size = line_.size;
+    if (!lines_.append_next_line(line_)) break;
+    const std::string_view next = line_.text().substr(line_.text().find('\n', size) + 1);
+    const std::size_t own_bars = count_separating_bars(next);
+    if (is_last_field && (own_bars >= *free_text_ || is_sql_client_decoration(next))) break;
+    bars += own_bars;
+  }
+  lines_.undo_append(line_);
+  for (; further_lines > 0; --further_lines) lines_.append_next_line(line_);
+  split_fields();
+  if (fields_.size() <= expected_) return;
+  const auto first = fields_.begin() + static_cast<std::ptrdiff_t>(*free_text_);
+  const auto last = first + static_cast<std::ptrdiff_t>(fields_.size() - expected_);
+  *first = {first->data(), last->data() + last->size()};
+  fields_.erase(first + 1, last + 1);
+}
+
 RecordReader::Found RecordReader::next() {
+  if (printed_) return next_printed_row();
   while (lines_.next(line_)) {
     fields_.clear();
     if (line_.too_long) {
@@ -47,7 +94,9 @@ RecordReader::Found RecordReader::next() {
       if (fields_.empty()) continue;
       return Found::row;
     }
-    if (std::memchr(line_.first, '"', line_.size) == nullptr) {
+    if (has_unquoted_free_text()) {
+      split_around_free_text();
+    } else if (std::memchr(line_.first, '"', line_.size) == nullptr) {
       split_fields();
     } else if (read_until_quotes_close()) {
       split_quoted_fields();

@@ -1,13 +1,16 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "sim/engine/alias.h"
 #include "sim/records/line_reader.h"
+#include "sim/records/printed_table.h"
 
 namespace shardsim {
 
@@ -20,7 +23,9 @@ namespace shardsim {
 /// neither line breaks in fields nor headers discovered at run time.
 class RecordReader {
  public:
-  RecordReader(LineReader& lines, char separator) : lines_(lines), separator_(separator) {}
+  /// A `printed` layout replaces the separator, and its header is the first row.
+  RecordReader(LineReader& lines, char separator, std::optional<PrintedLayout> printed = {})
+      : lines_(lines), separator_(separator), printed_(std::move(printed)) {}
 
   enum class Found : std::uint8_t { row, bad_row, end };
   /// Reads the next row. After a bad row, parsing resumes at the line after the row's first line.
@@ -32,6 +37,9 @@ class RecordReader {
   /// Sets the expected number of fields per row. A multi-line quoted field that yields a different
   /// number is treated as an unclosed quote.
   void set_expected_field_count(std::size_t fields) { expected_ = fields; }
+  /// psql's unaligned format quotes nothing. If bars separate the fields, surplus bars and lines
+  /// belong to this one. Needs the expected number of fields.
+  void set_free_text_field(std::optional<std::size_t> field) { free_text_ = field; }
   /// The error message for the last bad row.
   const char* last_row_error() const { return problem_; }
 
@@ -41,6 +49,9 @@ class RecordReader {
   SHARDSIM_ALIAS(const char* problem() const, last_row_error())
 
  private:
+  Found next_printed_row();
+  bool has_unquoted_free_text() const;
+  void split_around_free_text();
   /// Appends lines until all open quotes are closed. Returns false if that fails.
   bool read_until_quotes_close();
   void split_fields();
@@ -49,6 +60,9 @@ class RecordReader {
 
   LineReader& lines_;
   char separator_;
+  std::optional<PrintedLayout> printed_;
+  std::vector<std::string> printed_cells_;
+  std::optional<std::size_t> free_text_;
   std::size_t expected_{};
   TextLine line_{};
   std::vector<std::string_view> fields_;
@@ -61,16 +75,6 @@ std::string_view trimmed_field(std::string_view field);
 bool is_missing_value(std::string_view field);
 /// The beginning of a field for a message: at most 40 bytes, with control characters replaced.
 std::string field_excerpt(std::string_view field);
-
-/// Whether a line is decoration that a SQL client prints around a result set: a horizontal rule, a
-/// row count or a query time.
-inline bool is_sql_client_decoration(std::string_view text) {
-  text = trimmed_field(text);
-  const bool counts =
-      text.ends_with(" row)") || text.ends_with(" rows)") || text.find(" in set (") != text.npos;
-  return text.starts_with("---") || text.starts_with("+--") || text.starts_with("Time: ") ||
-         (counts && text.find_first_of("0123456789") <= 1);
-}
 
 inline constexpr auto& shown_field SHARDSIM_ALIAS_OF(field_excerpt);
 inline constexpr auto& is_of_client SHARDSIM_ALIAS_OF(is_sql_client_decoration);

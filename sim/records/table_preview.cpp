@@ -47,9 +47,10 @@ struct RowSample {
   double modal_share{};  ///< the share of rows with that number of fields
 };
 
-RowSample read_row_sample(LineReader& lines, char separator) {
+RowSample read_row_sample(LineReader& lines, char separator,
+                          const std::optional<PrintedLayout>& printed = {}) {
   lines.rewind();
-  RecordReader reader{lines, separator};
+  RecordReader reader{lines, separator, printed};
   RowSample sample{.separator = separator};
   std::size_t overwide_rows = 0;
   while (sample.rows.size() < kTablePreviewRows && overwide_rows < kMaxOverwidePreviewRows) {
@@ -160,12 +161,15 @@ std::string TablePreview::column_names_text() const {
 }
 
 TablePreview preview_table(LineReader& lines) {
-  const RowSample sample = sample_with_best_separator(lines);
+  const std::optional<PrintedLayout> printed = detect_printed_layout(lines);
+  const RowSample sample =
+      printed ? read_row_sample(lines, '|', printed) : sample_with_best_separator(lines);
   const RowSample in_words = read_row_sample(lines, ' ');
   lines.rewind();
-  TablePreview preview{
-      .separator = sample.separator,
-      .words = in_words.width == sample.width && in_words.modal_share >= sample.modal_share};
+  TablePreview preview{.separator = sample.separator,
+                       .words = !printed && in_words.width == sample.width &&
+                                in_words.modal_share >= sample.modal_share,
+                       .printed = printed};
   const auto first = std::ranges::find_if(sample.rows, [&](const RowSample::Row& row) {
     return row.fields.size() >= sample.width && 2 * row.filled > sample.width;
   });
@@ -179,6 +183,14 @@ TablePreview preview_table(LineReader& lines) {
     // pandas writes an unnamed index as the first column.
     preview.names = preview.names && (!name.empty() || (i == 0 && sample.width > 1)) &&
                     !try_parse_number_field(name, number) && !is_date_field(name);
+  }
+  for (auto row = sample.rows.begin(); row != first && !preview.names; ++row) {
+    const auto is_value = [](const std::string& field) {
+      double number = 0;
+      return try_parse_number_field(field, number) || is_date_field(field);
+    };
+    if (row->filled > 1 && std::ranges::none_of(row->fields, is_value))
+      preview.short_header_fields = row->filled;
   }
   for (auto row = preview.names ? first + 1 : first; row != sample.rows.end(); ++row) {
     // Concatenated files repeat their header.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -9,6 +10,7 @@
 
 #include "sim/engine/alias.h"
 #include "sim/records/line_reader.h"
+#include "sim/records/printed_table.h"
 
 namespace shardsim {
 
@@ -67,6 +69,9 @@ struct TablePreview {
   /// Whether the first row is certainly a header, because a column below it has numbers or dates.
   bool header{};
   std::vector<ColumnPreview> columns{};
+  std::optional<PrintedLayout> printed{};
+  /// The fields of a row of names that precedes the first row but is too short; 0 if there is none.
+  std::size_t short_header_fields{};
 
   /// Index of the first column whose name contains one of `name_words`; `columns.size()` if none
   /// does.

@@ -68,10 +68,15 @@ std::size_t find_column_index(std::span<const std::string> names, std::string_vi
 
 TableReader::TableReader(const std::string& path, const std::string& name, std::string thing,
                          std::vector<std::string> wanted)
+    : TableReader(path, name, std::move(thing), std::move(wanted), nullptr) {}
+
+TableReader::TableReader(const std::string& path, const std::string& name, std::string thing,
+                         std::vector<std::string> wanted, HeaderScore score)
     : path_(path),
       name_(name),
       thing_(std::move(thing)),
       wanted_(std::move(wanted)),
+      score_(score),
       lines_(std::make_unique<LineReader>(path, name)) {
   find_header_row();
   rewind();
@@ -88,6 +93,40 @@ const std::string* TableReader::locate_requested_columns() {
   return nullptr;
 }
 
+void TableReader::set_free_text_column(std::size_t column_index) {
+  free_text_column_ = column_index;
+  records_->set_free_text_field(column_index);
+}
+
+void TableReader::take_header(const RecordReader& rows) {
+  header_line_ = rows.line_number();
+  columns_.clear();
+  for (const std::string_view field : rows.fields()) columns_.emplace_back(trimmed_field(field));
+  while (!columns_.empty() && columns_.back().empty()) columns_.pop_back();
+}
+
+bool TableReader::find_header_by_score() {
+  int best_score = 0;
+  std::vector<std::string> names;
+  for (const char separator : {',', ';', '\t', '|'}) {
+    lines_->rewind();
+    RecordReader rows{*lines_, separator};
+    for (int i = 0; i < kMaxHeaderSearchRows; ++i) {
+      const Found found = rows.next();
+      if (found == Found::end) break;
+      if (found != Found::row) continue;
+      names.clear();
+      for (const std::string_view field : rows.fields()) names.emplace_back(trimmed_field(field));
+      const int score = score_(names);
+      if (score <= best_score) continue;
+      best_score = score;
+      separator_ = separator;
+      take_header(rows);
+    }
+  }
+  return best_score > 0;
+}
+
 bool TableReader::find_header_with_separator(char separator, bool skip_first) {
   if (wanted_.empty()) return false;
   separator_ = separator;
@@ -98,10 +137,7 @@ bool TableReader::find_header_with_separator(char separator, bool skip_first) {
     const Found found = rows.next();
     if (found == Found::end) break;
     if (found != Found::row) continue;
-    header_line_ = rows.line_number();
-    columns_.clear();
-    for (const std::string_view field : rows.fields()) columns_.emplace_back(trimmed_field(field));
-    while (!columns_.empty() && columns_.back().empty()) columns_.pop_back();
+    take_header(rows);
     if (locate_requested_columns() == nullptr) return true;
   }
   return false;
@@ -113,9 +149,14 @@ void TableReader::find_header_row() {
     throw UsageError(fmt::format("{}: the {} is empty: not even a header", name_, thing_));
   }
   const char named = declared_excel_separator(first);
+  printed_ = detect_printed_layout(*lines_);
+  if (!printed_ && score_ != nullptr && !lines_->text().has_synthetic_header() &&
+      find_header_by_score() && locate_requested_columns() == nullptr) {
+    return;
+  }
   for (const auto& [separator, word] : kSeparators) {
     // Title lines contain spaces too, so a space is the separator only if rows have no other.
-    if (separator == ' ' || (named != '\0' && named != separator)) continue;
+    if (printed_ || separator == ' ' || (named != '\0' && named != separator)) continue;
     if (find_header_with_separator(separator, named != '\0')) return;
   }
   const TablePreview preview = preview_table(*lines_);
@@ -134,7 +175,7 @@ void TableReader::find_header_row() {
 
 void TableReader::rewind() {
   lines_->rewind();
-  if (!records_) records_ = std::make_unique<RecordReader>(*lines_, separator_);
+  if (!records_) records_ = std::make_unique<RecordReader>(*lines_, separator_, printed_);
   records_->set_expected_field_count(0);
   while (records_->next() != Found::end && records_->line_number() < header_line_) {
   }
@@ -193,7 +234,8 @@ void TableReader::throw_ambiguous_value(std::size_t column_index, const std::str
 
 bool TableReader::scan_column(std::size_t column_index,
                               const std::function<bool(std::string_view)>& on_field) const {
-  TableReader all{path_, name_, thing_, wanted_};
+  TableReader all{path_, name_, thing_, wanted_, score_};
+  if (free_text_column_) all.set_free_text_column(*free_text_column_);
   for (Found found = all.next(); found != Found::end; found = all.next()) {
     if (found == Found::row && !on_field(trimmed_field(all.fields()[column_index]))) return true;
   }

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -23,7 +24,7 @@ namespace shardsim {
 /// also determines the separator: comma, semicolon, tab, pipe or space. Column names match
 /// regardless of case and spaces. Blank rows, repeated headers and comments (rows that start with #
 /// or % and have a different number of fields) are skipped. Fields beyond the header's columns must
-/// be empty.
+/// be empty. A table that a SQL client printed is read by its PrintedLayout.
 class TableReader {
  public:
   /// In messages, `name` is the file's name and `thing` its kind, such as "trace". Throws
@@ -31,6 +32,17 @@ class TableReader {
   /// is detected by preview_table().
   TableReader(const std::string& path, const std::string& name, std::string thing,
               std::vector<std::string> wanted);
+  /// How well a row would serve as the header; 0 if not at all.
+  using HeaderScore = int (*)(std::span<const std::string> names);
+  /// For columns that have several possible names. The header is the first row with the highest
+  /// score, or that of preview_table() if none scores.
+  TableReader(const std::string& path, const std::string& name, std::string thing,
+              std::vector<std::string> wanted, HeaderScore score);
+
+  /// See RecordReader::set_free_text_field().
+  void set_free_text_column(std::size_t column_index);
+  bool is_printed() const { return printed_.has_value(); }
+  std::uint64_t header_line() const { return header_line_; }
 
   using Found = RecordReader::Found;
   Found next();
@@ -89,6 +101,8 @@ class TableReader {
 
  private:
   void find_header_row();
+  bool find_header_by_score();
+  void take_header(const RecordReader& rows);
   /// Looks for a row with all wanted columns under this separator. `skip_first` skips a "sep="
   /// line.
   bool find_header_with_separator(char separator, bool skip_first);
@@ -103,6 +117,9 @@ class TableReader {
   std::string name_;
   std::string thing_;
   std::vector<std::string> wanted_;
+  HeaderScore score_;
+  std::optional<PrintedLayout> printed_;
+  std::optional<std::size_t> free_text_column_;
   std::unique_ptr<LineReader> lines_;
   std::unique_ptr<RecordReader> records_;
   char separator_{','};

@@ -139,6 +139,8 @@ void detect_table_or_list_layout(const ProfileRequest& request, LineReader& line
   if (preview.columns.empty())
     throw UsageError(fmt::format("{}: the file has no rows", request.file));
   check_column_limit(request, preview);
+  if (preview.separator != ' ' && !is_twitter_cache_trace(preview))
+    check_header_width(request, preview);
   if (!preview.names) check_no_row_numbers(request, preview);
   if (is_twitter_cache_trace(preview)) {
     layout.kind = FileKind::cache_trace;

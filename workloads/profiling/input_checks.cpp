@@ -24,6 +24,13 @@ void check_column_limit(const ProfileRequest& request, const TablePreview& previ
       format_with_commas(kMaxProfiledColumns)));
 }
 
+void check_header_width(const ProfileRequest& request, const TablePreview& preview) {
+  if (preview.short_header_fields == 0) return;
+  throw UsageError(fmt::format(
+      "{}:{}: the rows have {} columns and the header {}; name every column in the header",
+      request.file, preview.line, preview.columns.size(), preview.short_header_fields));
+}
+
 void check_no_row_numbers(const ProfileRequest& request, const TablePreview& preview) {
   if (!starts_with_row_numbers(preview)) return;
   throw UsageError(fmt::format(

@@ -14,6 +14,9 @@ namespace shardsim::workloads {
 /// Refuses more columns than a PostgreSQL table can have.
 void check_column_limit(const ProfileRequest& request, const TablePreview& preview);
 
+/// Refuses a table whose header has fewer columns than most of its rows.
+void check_header_width(const ProfileRequest& request, const TablePreview& preview);
+
 /// Refuses a file without a header whose first column numbers the rows, since every headerless
 /// format would read that column as a time, weight or user.
 void check_no_row_numbers(const ProfileRequest& request, const TablePreview& preview);
