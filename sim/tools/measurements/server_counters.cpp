@@ -23,7 +23,7 @@ bool accesses_stored_data(std::string_view operation) {
       "replconf echo time memory monitor multi exec watch unwatch script function acl "};
   static constexpr std::string_view kStatements{
       " begin commit end rollback start set savepoint release show discard deallocate close listen "
-      "reset "};
+      "reset vacuum analyze reindex checkpoint create alter drop "};
   const std::size_t end = std::min(operation.find_first_of(" |;"), operation.size());
   std::string first{" "};
   for (const char c : operation.substr(0, end)) first += static_cast<char>(std::tolower(c));
@@ -186,7 +186,7 @@ std::vector<CounterSnapshot> read_pg_stat_statements(MeasuredTable& table,
     const char* const cause = std::isnan(time + calls + busy_s) ? "no time or counter"
                               : nested                          ? "nested in another statement"
                               : !accesses_stored_data(statement)
-                                  ? "transaction control or monitoring"
+                                  ? "transaction control, maintenance or monitoring"
                                   : nullptr;
     if (cause != nullptr) {
       table.skip_row(cause);
