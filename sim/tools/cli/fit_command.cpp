@@ -35,7 +35,8 @@ struct FitArguments : OutputFlags {
   void add_options(CLI::App& command) {
     add_required_argument(
         command, "file", files,
-        "A PostgreSQL schema, its statements, statistics and log, in any order; or a query or "
+        "A PostgreSQL schema, its statements, statistics and log, in any order or as a folder; or "
+        "a query or "
         "event log as a table or JSON, an access log, a key list, a follower graph or a video "
         "catalog; or one or more files with measurements of your database");
     add_value_option(command, "-o,--out", out, "PATH",
@@ -83,7 +84,10 @@ struct FitArguments : OutputFlags {
 
 /// The default name of the fitted config: "orders.json" for "data/orders.csv.gz".
 std::string default_output_config_path(const std::string& data_file) {
-  std::filesystem::path name = std::filesystem::path{data_file}.filename();
+  std::error_code error;
+  std::filesystem::path name{data_file};
+  if (std::filesystem::is_directory(name, error)) name = std::filesystem::canonical(name, error);
+  name = name.filename();
   if (name.extension() == ".gz" || name.extension() == ".zst") name = name.stem();
   return (data_file == "-" || name.stem().empty() ? "file" : name.stem().string()) + ".json";
 }
@@ -150,7 +154,15 @@ std::vector<sql::Input> recognize_sql_inputs(const FitArguments& arguments) {
     return {};
   }
   std::vector<sql::Input> inputs;
-  for (const std::string& file : arguments.files) inputs.push_back(sql::recognize_input(file));
+  for (const std::string& file : arguments.files) {
+    const std::vector<sql::Input> own = sql::recognize_inputs(file);
+    const auto is_other = [](const sql::Input& input) {
+      return input.is_in_folder && (input.kind == sql::Input::Kind::unknown || !input.is_certain);
+    };
+    if (arguments.files.size() == 1 && std::ranges::all_of(own, is_other))
+      throw UsageError(file + ": is a folder without SQL exports; name the file to fit");
+    inputs.insert(inputs.end(), own.begin(), own.end());
+  }
   const bool reads_rows =
       arguments.workload.replay || !arguments.whole.empty() ||
       !(c.time + c.time_of_day + c.weight + c.size + c.operation + c.order_id).empty();
@@ -172,6 +184,10 @@ int fit_config_to_sql(const Session& session, const FitArguments& arguments,
   choices.product = product_by_name(arguments.product);
   choices.rate = parse_positive_option(arguments.rate, "--rate", &parse_rate);
   if (choices.nodes == 0) throw UsageError("--nodes: must be above 0");
+  for (const sql::Input& input : inputs) {
+    if (input.kind != sql::Input::Kind::unknown)
+      protect_input_file(std::filesystem::path{input.path});
+  }
   choices.config = checked_output_config_path(arguments);
   ProgressBar progress{session.terminal, arguments.quiet};
   sql::Application application{inputs, choices.names,

@@ -42,7 +42,13 @@ class Application {
   std::string read_statistics(const Input& input);
   std::string read_statement_table(const Input& input);
   std::string read_log(const Input& input, const Progress& progress);
-  void warn_of_malformed_rows(const Input& input, const ExportTable& table);
+  void warn(const Input& input, const std::string& text) {
+    warnings_.push_back(input.path + ": " + text);
+  }
+  void warn_of_skipped_rows(const Input& input, const SkippedRows& skipped);
+  /// Throws UsageError if more rows were skipped than `used`.
+  void check_skipped_rows(const Input& input, const SkippedRows& skipped, std::size_t used);
+  void warn_of_tenancy();
 
   std::vector<Input> inputs_;
   Catalog catalog_;
@@ -54,5 +60,7 @@ class Application {
 
 /// "1 table", "12,400 calls".
 std::string counted(double count, std::string_view noun);
+/// "a, b, c and 4 more".
+std::string first_names(const std::vector<std::string>& names);
 
 }  // namespace shardsim::sql

@@ -1,10 +1,8 @@
 #include "sim/tools/sql/catalog.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 
 #include "sim/engine/error.h"
 #include "sim/tools/sql/sql_text.h"
@@ -13,60 +11,32 @@ namespace shardsim::sql {
 
 namespace {
 
-/// The SQL text of a type, with the usual names instead of the parser's internal ones.
-std::string type_text(Node type) {
-  static constexpr std::array<std::pair<std::string_view, std::string_view>, 13> kUsualNames{
-      {{"int2", "smallint"},
-       {"int4", "integer"},
-       {"int8", "bigint"},
-       {"smallserial", "smallint"},
-       {"serial", "integer"},
-       {"bigserial", "bigint"},
-       {"serial2", "smallint"},
-       {"serial4", "integer"},
-       {"serial8", "bigint"},
-       {"bool", "boolean"},
-       {"float4", "real"},
-       {"float8", "double precision"},
-       {"bpchar", "char"}}};
-  std::vector<std::string> parts = type["names"].names();
-  std::erase(parts, "pg_catalog");
-  for (std::string& part : parts) {
-    if (part.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") == part.npos) continue;
-    std::string quoted = "\"";
-    for (const char c : part) quoted.append(c == '"' ? 2 : 1, c);
-    part = quoted + '"';
-  }
-  std::string text = fmt::format("{}", fmt::join(parts, "."));
-  for (const auto& [internal, usual] : kUsualNames) {
-    if (text == internal) text = usual;
-  }
-  std::vector<std::string> modifiers;
-  for (const Node modifier : type["typmods"].items()) {
-    const Node integer = modifier["A_Const"]["ival"];
-    if (integer) modifiers.push_back(integer["ival"] ? integer["ival"].text() : "0");
-  }
-  if (!modifiers.empty() && text != "interval")
-    text += fmt::format("({})", fmt::join(modifiers, ","));
-  return type["arrayBounds"] ? text + "[]" : text;
-}
-
-bool calls_nextval(Node expression) {
-  return expression["FuncCall"]["funcname"].last_name() == "nextval";
-}
-
-void collect_column_names(Node expression, std::set<std::string>& names) {
-  if (const Node column = expression["ColumnRef"]) names.insert(column["fields"].last_name());
-  for (const Node child : expression.children()) collect_column_names(child, names);
-}
-
 bool has_each_column_once(const Table& table, const std::vector<std::string>& columns) {
   return !columns.empty() && std::ranges::all_of(columns, [&](const std::string& column) {
     return table.find_column(column) != nullptr && std::ranges::count(columns, column) == 1;
   });
 }
 
+/// Keeps the SQL of a constraint or index for which the table has no other place.
+void keep_definition(Table& table, const std::string& sql) {
+  if (!sql.empty())
+    (Lexer{sql}.next().is("create") ? table.indexes : table.constraints).push_back(sql);
+}
+
 }  // namespace
+
+std::string identifier_stem(const std::string& column) {
+  for (const std::string_view suffix : {"_id", "_ID", "Id", "ID", "_uuid", "_key", "_no"}) {
+    if (column.ends_with(suffix)) return column.substr(0, column.size() - suffix.size());
+  }
+  return "";
+}
+
+bool Table::is_identifier(const std::string& column) const {
+  return column == "id" || !identifier_stem(column).empty() || is_unique(column) ||
+         foreign_key_with(column) != nullptr ||
+         (!primary_key.columns.empty() && primary_key.columns[0] == column);
+}
 
 const Column* Table::find_column(const std::string& column) const {
   const auto at = std::ranges::find(columns, column, &Column::name);
@@ -154,10 +124,6 @@ std::size_t Catalog::enum_size(const std::string& type) const {
   return at == enum_sizes_.end() ? 0 : at->second;
 }
 
-std::size_t Catalog::table_of(Node range) {
-  return find_or_add(range["schemaname"].text(), range["relname"].text());
-}
-
 std::size_t Catalog::declare(const std::string& schema, const std::string& name) {
   std::size_t t = find_or_add(schema, name);
   if (tables_[t].is_declared && tables_[t].schema != schema) {  // a namesake in another schema
@@ -173,135 +139,73 @@ void Catalog::set_parent(std::size_t partition, std::size_t parent) {
   if (root_of(parent) != root_of(partition)) tables_[partition].parent = parent;
 }
 
-void Catalog::add_column(std::size_t table, Node definition) {
-  const std::string& name = definition["colname"].text();
-  Column& column = tables_[table].find_or_add_column(name);
-  column.type = type_text(definition["typeName"]);
-  column.has_sequence = definition["typeName"]["names"].last_name().find("serial") != name.npos;
-  for (const Node constraint : definition["constraints"].items()) {
-    add_constraint(table, constraint["Constraint"], name);
-  }
+const Routine* Catalog::routine(const std::string& name) const {
+  const auto at = routines_.find(name);
+  return at == routines_.end() ? nullptr : &at->second;
 }
 
-/// `column` is empty for a table constraint.
-void Catalog::add_constraint(std::size_t table, Node constraint, const std::string& column) {
-  const std::string& kind = constraint["contype"].text();
-  const std::string& name = constraint["conname"].text();
-  const auto columns = [&](std::string_view field) {
-    return column.empty() ? constraint[field].names() : std::vector{column};
-  };
-  Table& own = tables_[table];
-  if (kind == "CONSTR_PRIMARY" || kind == "CONSTR_UNIQUE") {
-    UniqueKey key{name, columns("keys")};
-    const auto index =
-        std::ranges::find(own.unique, constraint["indexname"].text(), &UniqueKey::name);
-    if (constraint["indexname"] && index != own.unique.end()) {
-      key.columns = index->columns;
-      own.unique.erase(index);
-    }
-    (kind == "CONSTR_PRIMARY" ? own.primary_key : own.unique.emplace_back()) = std::move(key);
-  } else if (kind == "CONSTR_FOREIGN") {
-    own.foreign_keys.push_back({name, columns("fk_attrs"), table_of(constraint["pktable"]),
-                                constraint["pk_attrs"].names()});
-  } else if (!column.empty() &&
-             (kind == "CONSTR_IDENTITY" || calls_nextval(constraint["raw_expr"]))) {
-    own.find_or_add_column(column).has_sequence = true;
-  }
+void Catalog::add_routine(const std::string& name, Routine routine, std::set<std::string> words) {
+  Routine& own = routines_[name];
+  own.may_access_tables = own.may_access_tables || routine.may_access_tables;
+  own.callees.merge(routine.callees);
+  routine_words_.merge(words);
 }
 
-void Catalog::create_table(Node statement) {
-  if (statement["relation"]["relpersistence"].text() == "t") return;
-  const std::size_t t = declare(statement["relation"]);
-  const auto copy_columns = [&](Node range) {
-    const std::vector<Column> columns = tables_[table_of(range)].columns;
-    for (const Column& column : columns) tables_[t].find_or_add_column(column.name) = column;
-  };
-  const std::vector<Node> parents = statement["inhRelations"].items();
-  for (const Node parent : parents) copy_columns(parent["RangeVar"]);
-  const std::size_t inherited = tables_[t].columns.size();
-  for (const Node element : statement["tableElts"].items()) {
-    if (element["ColumnDef"]) add_column(t, element["ColumnDef"]);
-    if (element["Constraint"]) add_constraint(t, element["Constraint"], "");
-    if (element["TableLikeClause"]) copy_columns(element["TableLikeClause"]["relation"]);
+std::vector<std::string> Catalog::schemas_with(const std::string& name) const {
+  std::vector<std::string> schemas;
+  const auto named = tables_by_name_.find(name);
+  if (named == tables_by_name_.end()) return schemas;
+  for (const std::size_t t : named->second) {
+    if (tables_[t].is_declared) schemas.push_back(tables_[t].schema);
   }
-  // A child without columns of its own is partitioning by inheritance.
-  if (parents.size() == 1 && (statement["partbound"] || tables_[t].columns.size() == inherited))
-    set_parent(t, table_of(parents[0]["RangeVar"]));
+  return schemas;
 }
 
-void Catalog::alter_table(Node statement) {
-  const Node range = statement["relation"];
-  const std::size_t t = find(range["schemaname"].text(), range["relname"].text());
-  if (t == kNone || statement["objtype"].text() != "OBJECT_TABLE") return;
-  for (const Node item : statement["cmds"].items()) {
-    const Node command = item["AlterTableCmd"];
-    const std::string& kind = command["subtype"].text();
-    const std::string& name = command["name"].text();
-    const Node definition = command["def"];
-    Table& table = tables_[t];
-    if (kind == "AT_AddColumn") {
-      add_column(t, definition["ColumnDef"]);
-    } else if (kind == "AT_AddConstraint") {
-      add_constraint(t, definition["Constraint"], "");
-    } else if (kind == "AT_AddIdentity" ||
-               (kind == "AT_ColumnDefault" && calls_nextval(definition))) {
-      table.find_or_add_column(name).has_sequence = true;
-    } else if (kind == "AT_AttachPartition") {
-      set_parent(table_of(definition["PartitionCmd"]["name"]), t);
-    } else if (kind == "AT_DropColumn") {
-      std::erase_if(table.columns, [&](const Column& column) { return column.name == name; });
-    } else if (kind == "AT_DropConstraint") {
-      std::erase_if(table.unique, [&](const UniqueKey& key) { return key.name == name; });
-      std::erase_if(table.foreign_keys, [&](const ForeignKey& key) { return key.name == name; });
-    }
-  }
+std::vector<ForeignKey> Catalog::cascading_keys(std::size_t table) const {
+  const auto at = cascading_keys_.find(table);
+  return at == cascading_keys_.end() ? std::vector<ForeignKey>{} : at->second;
 }
 
-void Catalog::create_unique_index(Node statement) {
-  UniqueKey key{statement["idxname"].text()};
-  bool is_expressible = !statement["whereClause"];
-  for (const Node item : statement["indexParams"].items()) {
-    // If lower(email) is unique, so is email.
+/// A dump repeats the parent's keys for each partition; only the others are kept.
+void Catalog::adopt_definitions_of_partition(std::size_t partition) {
+  const Table& own = tables_[partition];
+  Table& root = tables_[root_of(partition)];
+  for (const UniqueKey* key : own.unique_keys()) {
+    if (std::ranges::count(root.unique_keys(), key->columns, &UniqueKey::columns) == 0)
+      keep_definition(root, key->sql);
+  }
+  for (const ForeignKey& key : own.foreign_keys) {
+    if (std::ranges::count(root.foreign_keys, key.columns, &ForeignKey::columns) == 0)
+      keep_definition(root, key.sql);
+  }
+  for (const std::string& sql : own.constraints) keep_definition(root, sql);
+  for (const std::string& sql : own.indexes) {
+    if (tokens_of(sql)[1].is("unique")) keep_definition(root, sql);
+  }
+  root.triggers.insert(root.triggers.end(), own.triggers.begin(), own.triggers.end());
+  root.views.insert(own.views.begin(), own.views.end());
+}
+
+void Catalog::find_tenant_schemas() {
+  std::map<std::pair<std::string, std::set<std::string>>, std::vector<std::string>>
+      schemas_by_shape;
+  for (const Table& table : tables_) {
+    if (!table.is_declared || table.parent != kNone || table.schema.empty() ||
+        table.schema == "public")
+      continue;
     std::set<std::string> columns;
-    if (item["IndexElem"]["name"]) columns.insert(item["IndexElem"]["name"].text());
-    collect_column_names(item["IndexElem"]["expr"], columns);
-    is_expressible = is_expressible && columns.size() == 1;
-    key.columns.insert(key.columns.end(), columns.begin(), columns.end());
+    for (const Column& column : table.columns) columns.insert(column.name);
+    schemas_by_shape[{table.name, std::move(columns)}].push_back(table.schema);
   }
-  Table& table = tables_[table_of(statement["relation"])];
-  if (is_expressible) table.unique.push_back(std::move(key));
-  if (!is_expressible && table.parent == kNone) ++omitted_unique_indexes_;
-}
-
-std::string Catalog::apply_ddl(std::string_view statement) {
-  Lexer lexer{statement};
-  const Token verb = lexer.next();
-  Token object = lexer.next();
-  while (object.is_any_of(" or replace unlogged global local materialized recursive "))
-    object = lexer.next();
-  if (verb.is("create") && object.is_any_of(" function procedure ")) {
-    Token name;
-    for (Token t = lexer.next(); t.kind != Token::Kind::end && !t.is("("); t = lexer.next())
-      name = t;
-    routines_.insert(name.kind == Token::Kind::word ? lower_case(name.text) : name.unquoted());
-    return "";
+  std::map<std::string, int> balances;  // repeated tables minus the others
+  for (const auto& entry : schemas_by_shape) {
+    for (const std::string& schema : entry.second)
+      balances[schema] += entry.second.size() > 1 ? 1 : -1;
   }
-  if (!(verb.is("create") && object.is_any_of(" table unique view type ")) &&
-      !(verb.is("alter") && object.is("table"))) {
-    return "";
+  for (const auto& [schema, balance] : balances) {
+    if (balance > 0) tenant_schemas_.insert(schema);
   }
-  ParsedStatement parsed = parse_statement(std::string{statement});
-  const Node root = parsed.root();
-  if (root["CreateStmt"]) create_table(root["CreateStmt"]);
-  if (root["CreateTableAsStmt"]) declare(root["CreateTableAsStmt"]["into"]["rel"]);
-  if (root["AlterTableStmt"]) alter_table(root["AlterTableStmt"]);
-  if (root["IndexStmt"]) create_unique_index(root["IndexStmt"]);
-  if (const Node type = root["CreateEnumStmt"])
-    enum_sizes_[type["typeName"].last_name()] = type["vals"].items().size();
-  if (!root["ViewStmt"]) return parsed.error;
-  const std::string name = root["ViewStmt"]["view"]["relname"].text();
-  views_[name] = std::move(parsed);
-  return "";
+  if (tenant_schemas_.size() == 1) tenant_schemas_.clear();
 }
 
 void Catalog::finish_schema() {
@@ -309,8 +213,14 @@ void Catalog::finish_schema() {
     if (!has_each_column_once(table, table.primary_key.columns)) table.primary_key = {};
     std::set<std::vector<std::string>> seen{table.primary_key.columns};
     std::erase_if(table.unique, [&](const UniqueKey& key) {
-      return !has_each_column_once(table, key.columns) || !seen.insert(key.columns).second;
+      if (has_each_column_once(table, key.columns) && seen.insert(key.columns).second) return false;
+      keep_definition(table, key.sql);
+      return true;
     });
+    for (const std::string& column : table.primary_key.columns)
+      table.find_or_add_column(column).is_nullable = false;
+    names_.insert(table.name);
+    for (const Column& column : table.columns) names_.insert(column.name);
   }
   for (Table& table : tables_) {
     for (ForeignKey& key : table.foreign_keys) {
@@ -319,12 +229,28 @@ void Catalog::finish_schema() {
     }
     std::set<std::pair<std::size_t, std::vector<std::string>>> seen;
     std::erase_if(table.foreign_keys, [&](const ForeignKey& key) {
-      return key.columns.size() != key.references.size() ||
-             !has_each_column_once(table, key.columns) ||
-             !has_each_column_once(tables_[key.table], key.references) ||
-             !seen.emplace(key.table, key.columns).second;
+      const bool is_unusable = key.columns.size() != key.references.size() ||
+                               !has_each_column_once(table, key.columns) ||
+                               !has_each_column_once(tables_[key.table], key.references) ||
+                               !seen.emplace(key.table, key.columns).second;
+      if (is_unusable) keep_definition(table, key.sql);
+      return is_unusable;
     });
+    for (const ForeignKey& key : table.foreign_keys) {
+      if (!key.on_delete.empty() || !key.on_update.empty())
+        cascading_keys_[key.table].push_back(key);
+    }
   }
+  for (std::size_t t = 0; t < tables_.size(); ++t) {
+    if (tables_[t].parent != kNone) adopt_definitions_of_partition(t);
+  }
+  for (auto& entry : routines_) {
+    for (const std::string& callee : entry.second.callees) {
+      if (callee != entry.first && routines_.contains(callee))
+        entry.second.may_access_tables = true;
+    }
+  }
+  find_tenant_schemas();
 }
 
 }  // namespace shardsim::sql

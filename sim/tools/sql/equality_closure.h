@@ -1,51 +1,67 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
+#include <set>
 #include <string>
+#include <tuple>
+#include <utility>
 #include <vector>
 
-#include "sim/tools/sql/translation.h"
+#include "sim/tools/sql/bound_statement.h"
 
 namespace shardsim::sql {
 
-/// The elements of the closure that an expression stands for: none if it is opaque, and several for
-/// a column of a UNION.
-using Terms = std::vector<std::size_t>;
-
-/// The accesses that a condition restricts. That of an outer join does not restrict the preserved
-/// side, and that of a scalar subquery does not restrict the outer query.
-struct Restricted {
-  std::size_t first{};
-  std::size_t end{kNone};
-};
-
-/// The columns and parameters of a statement, in classes of equal value.
+/// The columns and parameters of a statement, and which of them restricts which. A config's
+/// variable holds in both directions, so terms share one only where that restricts no table further
+/// than the SQL does.
 class EqualityClosure {
  public:
-  Terms column(std::size_t access, const std::string& name);
-  Terms parameter(ParameterUse use);
-  /// Joins the classes, if a restricted access is involved. Returns false if a side is opaque.
-  bool equate(const Terms& left, const Terms& right, Restricted restricted);
+  enum class Link : std::uint8_t {
+    condition,
+    output,     ///< from a subquery's expression to its column
+    branch,     ///< from a column of a set operation to that of one side
+    full_join,  ///< restricts neither side, but the shards can join on it
+  };
 
-  /// kNone for a parameter.
-  std::size_t access_of(std::size_t term) const { return elements_[term].access; }
-  const std::string& column_of(std::size_t term) const { return elements_[term].column; }
-  /// Makes each class with several elements a variable of the translation.
-  void bind_variables(Translation& translation);
+  EqualityClosure(BoundStatement& statement, const Catalog& catalog)
+      : statement_(statement), catalog_(catalog) {}
+
+  /// The term of a column or value, and whether it is new.
+  std::pair<std::size_t, bool> term_of(const Expression& expression);
+  /// Only those rows matter in which `to` has a value of `from`.
+  void restrict(std::size_t to, std::size_t from, Link link) { edges_.push_back({from, to, link}); }
+  /// Adds the variables, bindings and approximations to the statement's translation.
+  void bind_variables();
 
  private:
-  struct Element {
-    std::size_t set{};  ///< the next element toward the representative of its class
-    std::size_t access{kNone};
-    std::string column{};
-    ParameterUse parameter{};
+  enum class Values : std::uint8_t { any, list, one };
+  struct Term {
+    Expression expression{};
+    std::size_t set{};  ///< the next term toward the representative of its class
+    Values values{};
   };
-  std::size_t set_of(std::size_t element);
+  struct Edge {
+    std::size_t from{};
+    std::size_t to{};
+    Link link{};
+  };
+  /// The filters that reach a source: the names of identifier columns, and "" for any column.
+  using Filters = std::set<std::string>;
 
-  std::vector<Element> elements_;
-  std::map<ColumnName, std::size_t> columns_;  ///< by access and column
-  std::map<std::size_t, std::size_t> parameters_;
+  std::size_t set_of(std::size_t term);
+  /// Null unless the term is a column of a table.
+  TableAccess* access_of(std::size_t term);
+  void propagate_values();
+  std::vector<Filters> filters_by_source();
+  bool can_share_variable(const Edge& edge, const std::vector<Filters>& filters);
+
+  BoundStatement& statement_;
+  const Catalog& catalog_;
+  std::vector<Term> terms_;
+  std::vector<Edge> edges_;
+  std::map<std::tuple<std::size_t, std::size_t, std::string>, std::size_t> term_by_identity_;
 };
 
 }  // namespace shardsim::sql

@@ -27,33 +27,50 @@ std::string how_many(std::size_t count, std::string_view noun) {
 
 /// The application's calls, without those that are left out.
 struct Coverage {
+  struct Group {
+    double calls{};
+    std::vector<const Statement*> statements{};  ///< the most frequent first
+  };
+  Group understood{};
+  Group approximated{};
+  Group not_understood{};
   double calls{};
-  double understood_calls{};
-  std::size_t understood{};
-  std::vector<const Statement*> not_understood{};  ///< the most frequent first
+  double modeled_calls{};
+  double calls_of_any_tenant{};
+  std::size_t statements{};
+  bool has_nested{};
 
   explicit Coverage(const Workload& workload) {
     for (const Statement& statement : workload.statements()) {
+      has_nested = has_nested || statement.is_nested;
       if (statement.calls == 0) continue;
+      const Translation& translation = statement.translation;
+      const bool is_approximated = translation.outcome == Translation::Outcome::omitted ||
+                                   !translation.approximations.empty();
+      Group& group = is_approximated          ? approximated
+                     : statement.is_modeled() ? understood
+                                              : not_understood;
+      group.calls += statement.calls;
+      group.statements.push_back(&statement);
       calls += statement.calls;
-      if (!statement.is_understood()) {
-        not_understood.push_back(&statement);
-        continue;
-      }
-      understood_calls += statement.calls;
-      ++understood;
+      ++statements;
+      if (statement.is_modeled()) modeled_calls += statement.calls;
+      if (translation.outcome == Translation::Outcome::any_tenant)
+        calls_of_any_tenant += statement.calls;
     }
-    std::ranges::stable_sort(not_understood, std::greater{}, &Statement::calls);
+    for (Group* group : {&approximated, &not_understood})
+      std::ranges::stable_sort(group->statements, std::greater{}, &Statement::calls);
   }
 
   /// Rounded down, so that 100% means all.
-  std::string understood_percent() const {
-    return fmt::format("{:g}%", std::floor(understood_calls / calls * 1000) / 10);
+  std::string percent(double part) const {
+    return fmt::format("{:g}%", std::floor(part / calls * 1000) / 10);
   }
 };
 
 void check_coverage(const Application& application, const Coverage& coverage) {
-  if (coverage.calls == 0) {
+  constexpr double kMaxShareOfAnyTenant = 0.1;
+  if (coverage.modeled_calls + coverage.not_understood.calls == 0) {
     throw UsageError(fmt::format(
         "{}, so no config was written: a sharding plan depends on the queries. Add a "
         "pg_stat_statements export, a log with log_statement = 'all', or a .sql file of queries",
@@ -61,15 +78,38 @@ void check_coverage(const Application& application, const Coverage& coverage) {
             ? "the files have a schema but no queries on it"
             : "the files have no queries on an application's tables"));
   }
-  if (2 * coverage.understood_calls >= coverage.calls) return;
-  const Translation& largest = coverage.not_understood[0]->translation;
+  if (coverage.calls_of_any_tenant > kMaxShareOfAnyTenant * coverage.calls) {
+    throw UsageError(
+        fmt::format("the database has a schema per tenant, and {} of the calls leave the schema to "
+                    "search_path, so no config was written. Shard such a database by schema, as "
+                    "with citus.enable_schema_based_sharding. To see how its tenants balance, fit "
+                    "a CSV file with the columns tenant and requests; to shard within one tenant, "
+                    "dump it with pg_dump --schema",
+                    coverage.percent(coverage.calls_of_any_tenant)));
+  }
+  if (coverage.modeled_calls >= coverage.not_understood.calls) return;
+  const Translation& largest = coverage.not_understood.statements[0]->translation;
   throw UsageError(fmt::format(
-      "only {} of the calls were understood, and a plan needs at least half, so no config was "
+      "only {} of the calls were understood or approximated, and a plan needs at least half, so no "
+      "config was "
       "written. The largest statement that was not: {}{}",
-      coverage.understood_percent(), largest.reason,
-      largest.outcome == Translation::Outcome::routine_call
+      coverage.percent(coverage.modeled_calls), largest.reason,
+      largest.outcome == Translation::Outcome::routine_call && !coverage.has_nested
           ? ". With pg_stat_statements.track = all, the export shows the statements within routines"
           : ". Check that the files are of one PostgreSQL database and that no text is cut off"));
+}
+
+void list_largest(const Coverage::Group& group, const char* label, double all_calls,
+                  Document& doc) {
+  constexpr std::size_t kShownStatements = 5;
+  constexpr std::size_t kShownWidth = 70;
+  for (std::size_t i = 0; i < std::min(kShownStatements, group.statements.size()); ++i) {
+    const Statement& statement = *group.statements[i];
+    doc.value(label, fmt::format("{}: {} ({}{})", readable_percent(statement.calls / all_calls),
+                                 truncate_to_width(statement.stored.text, kShownWidth, false),
+                                 statement.translation.reason,
+                                 fmt::join(statement.translation.approximations, "; ")));
+  }
 }
 
 Document describe_assumptions(const Application& application, const Inference& inference,
@@ -90,19 +130,39 @@ Document describe_assumptions(const Application& application, const Inference& i
   assume(inference.foreign_keys_by_join, "foreign key", "inferred from joins to a unique key", "");
   assume(inference.foreign_keys_by_name, "foreign key", "inferred from names, as user_id for users",
          "");
+  assume(inference.shared_keys.size(), "key",
+         "columns of one name and type hold the same values: " + first_names(inference.shared_keys),
+         "");
+  assume(inference.polymorphic_columns.size(), "column",
+         "polymorphic, so no foreign key: " + first_names(inference.polymorphic_columns), "");
+  const auto has_policy = [](const Table& table) {
+    return table.has_row_security && !table.policies.empty();
+  };
+  assume(
+      static_cast<std::size_t>(std::ranges::count_if(application.catalog().tables(), has_policy)),
+      "table",
+      "the row-level security policies filter every statement, and the router knows their values",
+      "");
+  assume(inference.empty_tables, "empty table",
+         fmt::format("size unknown, simulated with about {}",
+                     counted(inference.rows_of_empty_table, "row")),
+         "");
   assume(inference.tables_without_size, "table",
          fmt::format("{} of {} bytes", counted(kAssumedTableRows, "row"), kAssumedRowBytes),
          is_mysql ? "the output of vt dbinfo" : "the table sizes");
-  assume(inference.columns_without_statistics, "column", "default number of values",
-         is_mysql ? "" : "an export of pg_stats");
+  assume(
+      inference.columns_without_statistics, "column", "default number of values",
+      is_mysql || application.has(Input::Kind::column_statistics) ? "" : "an export of pg_stats");
   assume(section.with_assumed_rows, "statement", "estimated rows per call",
          is_mysql ? "" : "pg_stat_statements with its column rows");
+  assume(section.with_assumed_selectivity, "aggregate",
+         "a tenth of the rows pass the filters other than equalities", "");
+  assume(section.with_assumed_list_length, "statement", "estimated length of a list",
+         is_mysql ? "" : "a statement log");
   assume(section.with_assumed_equal_parameters, "statement",
          "id columns of the same name get the same value", is_mysql ? "" : "a statement log");
   assume(section.with_assumed_returned_value, "transaction",
          "a key that one step returns is the one that a later step uses", "");
-  assume(application.catalog().omitted_unique_indexes(), "unique key",
-         "partial or on an expression of several columns, so not checked against the plan", "");
   assume(application.workload().dissolved_transactions(), "logged transaction",
          "too long or too rare to keep, so the statements run singly", "");
   if (section.json.find("transactions") == nullptr && !application.has(Input::Kind::log)) {
@@ -134,27 +194,27 @@ std::string duration_at(double rate) {
 
 Document describe_sql_inputs(const Application& application) {
   const Coverage coverage{application.workload()};
-  constexpr std::size_t kShownStatements = 5;
-  constexpr std::size_t kShownWidth = 70;
   Document doc;
   for (const std::string& warning : application.warnings()) doc.warning(warning, Verbosity::quiet);
   for (const auto& [path, content] : application.files()) doc.value("Read", path + ": " + content);
   if (coverage.calls > 0) {
-    doc.value(
-        "Understood",
-        fmt::format("{} of {}; {} of {}", coverage.understood_percent(),
-                    counted(coverage.calls, "call"),
-                    format_with_thousands_separators(static_cast<double>(coverage.understood), 1),
-                    how_many(coverage.understood + coverage.not_understood.size(), "statement")),
-        Verbosity::quiet);
+    const Coverage::Group& approximated = coverage.approximated;
+    const std::string rest =
+        approximated.statements.empty()
+            ? ""
+            : fmt::format("; {} of the calls approximated ({})",
+                          readable_percent(approximated.calls / coverage.calls),
+                          how_many(approximated.statements.size(), "statement"));
+    doc.value("Understood",
+              fmt::format("{} of {}; {} of {}{}", coverage.percent(coverage.understood.calls),
+                          counted(coverage.calls, "call"),
+                          format_with_thousands_separators(
+                              static_cast<double>(coverage.understood.statements.size()), 1),
+                          how_many(coverage.statements, "statement"), rest),
+              Verbosity::quiet);
   }
-  for (std::size_t i = 0; i < std::min(kShownStatements, coverage.not_understood.size()); ++i) {
-    const Statement& statement = *coverage.not_understood[i];
-    doc.value("Not understood",
-              fmt::format("{}: {} ({})", readable_percent(statement.calls / coverage.calls),
-                          truncate_to_width(statement.text, kShownWidth, false),
-                          statement.translation.reason));
-  }
+  list_largest(coverage.approximated, "Approximated", coverage.calls, doc);
+  list_largest(coverage.not_understood, "Not understood", coverage.calls, doc);
   std::vector<std::string> left_out;
   for (const auto& [category, calls] : application.workload().left_out()) {
     left_out.push_back(fmt::format("{} ({})", category, counted(calls, "call")));
@@ -209,7 +269,7 @@ Document write_sql_config(Application& application, const FitChoices& choices,
   doc.blank_line()
       .summary(fmt::format(
           "Wrote {}: {}, {}, {}", choices.config, how_many(tables.members.size(), "table"),
-          how_many(coverage.understood, "statement"),
+          how_many(section.json.find("statements")->members.size(), "statement"),
           how_many(transactions == nullptr ? 0 : transactions->members.size(), "transaction")))
       .verbatim("  shardsim run " + path + "  # ranks sharding plans");
   if (product == "citus" || product == "vitess") {

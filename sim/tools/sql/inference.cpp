@@ -5,6 +5,8 @@
 #include <functional>
 #include <vector>
 
+#include "sim/tools/sql/shared_keys.h"
+
 namespace shardsim::sql {
 
 namespace {
@@ -14,7 +16,7 @@ class CatalogCompleter {
   CatalogCompleter(Catalog& catalog, const Workload& workload)
       : catalog_(catalog), tables_(catalog.tables()) {
     for (const Statement& statement : workload.statements()) {
-      if (statement.is_understood() && statement.calls > 0) statements_.push_back(&statement);
+      if (statement.is_modeled() && statement.calls > 0) statements_.push_back(&statement);
     }
     std::ranges::stable_sort(statements_, std::greater{}, &Statement::calls);
   }
@@ -22,9 +24,14 @@ class CatalogCompleter {
   Inference complete() {
     find_used_columns();
     assume_primary_keys();
+    find_polymorphic_columns();
     for (const Statement* statement : statements_) infer_from_joins(statement->translation);
+    drop_contradicted_keys();
     infer_from_names();
     add_constrained_columns();
+    find_shared_keys(catalog_, result_);
+    count_values_of_shared_keys();
+    result_.rows_of_empty_table = median_rows();
     for (const auto& entry : result_.used_columns) complete_size(tables_[entry.first]);
     // Keys come first, since their references have at most as many values.
     for (const bool wants_references : {false, true}) {
@@ -45,12 +52,19 @@ class CatalogCompleter {
     }
     for (const Statement* statement : statements_) {
       const Translation& translation = statement->translation;
+      for (const Variable& variable : translation.variables) {
+        for (const ParameterUse& use : variable.parameters) {
+          if (use.is_of_session) result_.session_values.insert(use.expression);
+        }
+      }
       for (const TableAccess& access : translation.accesses) {
         std::set<std::string>& used = result_.used_columns[access.table];
         for (const Binding& binding : access.bindings) {
           tables_[access.table].find_or_add_column(binding.column);
           if (access.kind != TableAccess::Kind::insert) used.insert(binding.column);
         }
+        for (const std::string& column : access.conflict)
+          used.insert(tables_[access.table].find_or_add_column(column).name);
         for (const std::string& column : access.returned) {
           if (column != "*") tables_[access.table].find_or_add_column(column);
         }
@@ -67,6 +81,45 @@ class CatalogCompleter {
     }
   }
 
+  /// Rails and Laravel pair x_id with x_type, and Django object_id with content_type_id.
+  void find_polymorphic_columns() {
+    for (const auto& entry : result_.used_columns) {
+      Table& table = tables_[entry.first];
+      for (Column& column : table.columns) {
+        const std::string stem =
+            column.name == "object_pk" ? "object" : identifier_stem(column.name);
+        if (stem.empty() || table.foreign_key_with(column.name) != nullptr ||
+            table.is_unique(column.name) || table_named_by(table, column.name) != kNone)
+          continue;
+        for (const char* ending :
+             {"_type", "Type", "_kind", "_table", "_class", "_model", "_type_id"}) {
+          if (table.find_column(stem + ending) != nullptr) column.type_column = stem + ending;
+        }
+        if (stem.ends_with("object")) {
+          const std::string django = stem.substr(0, stem.rfind("object")) + "content_type_id";
+          if (table.find_column(django) != nullptr) column.type_column = django;
+        }
+        if (!column.type_column.empty())
+          result_.polymorphic_columns.push_back(table.name + '.' + column.name);
+      }
+    }
+  }
+
+  /// A column that is joined to the own IDs of two tables is polymorphic, whatever its name.
+  void drop_contradicted_keys() {
+    for (const auto& entry : joined_ids_) {
+      const ColumnName& column = entry.first;
+      if (entry.second.size() < 2) continue;
+      Table& table = tables_[column.first];
+      const std::size_t dropped = std::erase_if(table.foreign_keys, [&](const ForeignKey& key) {
+        return key.is_inferred && key.columns == std::vector{column.second};
+      });
+      result_.foreign_keys_by_join -= dropped;
+      if (dropped > 0 && table_named_by(table, column.second) == kNone)
+        result_.polymorphic_columns.push_back(table.name + '.' + column.second);
+    }
+  }
+
   /// Whether the reference is new, and does not make a table's own id a reference.
   bool add_inferred_key(std::size_t child, const std::vector<std::string>& columns,
                         std::size_t parent, const std::vector<std::string>& references) {
@@ -74,7 +127,11 @@ class CatalogCompleter {
     const auto has_key = [&](const std::string& c) { return table.foreign_key_with(c) != nullptr; };
     const bool is_own_id = std::ranges::is_permutation(columns, table.primary_key.columns) &&
                            (columns == references || columns.back() == "id");
-    if (is_own_id || std::ranges::all_of(columns, has_key) ||
+    const auto is_polymorphic = [&](const std::string& c) {
+      return !table.find_column(c)->type_column.empty();
+    };
+    if (is_own_id || std::ranges::any_of(columns, is_polymorphic) ||
+        std::ranges::all_of(columns, has_key) ||
         catalog_.referenced_key({parent, references.back()}) == ColumnName{child, columns.back()}) {
       return false;
     }
@@ -108,6 +165,9 @@ class CatalogCompleter {
               columns.size() == 1 && tables_[child.table].is_unique(columns[0]);
           if (columns.empty() || (is_unique_too && key != &tables_[parent.table].primary_key))
             continue;
+          if (key->columns == std::vector<std::string>{"id"})
+            joined_ids_[{child.table, columns[0]}].insert(
+                catalog_.referenced_key({parent.table, "id"}));
           if (add_inferred_key(child.table, columns, parent.table, key->columns))
             ++result_.foreign_keys_by_join;
         }
@@ -164,12 +224,61 @@ class CatalogCompleter {
     }
   }
 
+  /// The number of values that the files state or imply; 0 if they don't.
+  double measured_values(const Table& table, const Column& column) const {
+    if (table.is_unique(column.name) && table.rows >= 1) return table.rows;
+    if (column.distinct != 0)
+      return column.distinct > 0 ? column.distinct : -column.distinct * table.rows;
+    const ForeignKey* reference = table.foreign_key_with(column.name);
+    const bool is_counted = reference != nullptr && reference->columns.size() == 1 &&
+                            !tables_[reference->table].is_size_unknown;
+    return is_counted ? tables_[reference->table].rows : 0;
+  }
+
+  void count_values_of_shared_keys() {
+    for (const auto& entry : result_.used_columns) {
+      for (const Column& column : tables_[entry.first].columns) {
+        const double values =
+            column.key.empty() ? 0 : measured_values(tables_[entry.first], column);
+        if (values > 0) key_values_[column.key] = std::max(key_values_[column.key], values);
+      }
+    }
+  }
+
+  double median_rows() const {
+    constexpr double kMinRows = 1000;  // fewer would make the updates of a drained queue contend
+    std::vector<double> rows;
+    for (const auto& entry : result_.used_columns) {
+      if (tables_[entry.first].rows >= 1) rows.push_back(tables_[entry.first].rows);
+    }
+    std::ranges::sort(rows);
+    return rows.empty() ? kAssumedTableRows : std::max(kMinRows, rows[(rows.size() - 1) / 2]);
+  }
+
+  /// With one row for each value of a key, the table has no more rows than that key has values.
+  double rows_of_empty_table(const Table& table) const {
+    for (const Column& column : table.columns) {
+      if (!table.is_unique(column.name)) continue;
+      const double values = key_values_.contains(column.key) ? key_values_.at(column.key)
+                                                             : measured_values(table, column);
+      if (values >= 1) return std::min(values, result_.rows_of_empty_table);
+    }
+    return result_.rows_of_empty_table;
+  }
+
   void complete_size(Table& table) {
     // Below this, the fixed pages of a table hide the size of its rows.
     constexpr double kMinTellingBytes = 128 * 1024;
     constexpr double kMaxRows = 1e12;
     constexpr double kMaxRowBytes = 1e9;
-    if (table.rows < 1 && table.bytes >= kMinTellingBytes) {
+    if (table.rows < 1 && table.has_row_count) {
+      table.rows = std::max(rows_of_empty_table(table),
+                            table.bytes < kMinTellingBytes ? 0 : table.bytes / kAssumedRowBytes);
+      table.bytes = 0;
+      table.has_row_count = false;
+      table.is_size_unknown = true;
+      ++result_.empty_tables;
+    } else if (table.rows < 1 && table.bytes > 0) {
       table.rows = table.bytes / kAssumedRowBytes;
     } else if (!table.has_row_count && table.bytes == 0) {
       table.rows = kAssumedTableRows;
@@ -187,14 +296,11 @@ class CatalogCompleter {
       const double distinct = tables_[parent].find_column(name)->distinct;
       return distinct > 0 ? distinct : tables_[parent].rows;
     }
+    if (key_values_.contains(column.key)) return key_values_.at(column.key);
     if (column.type == "boolean") return 2;
     if (const std::size_t labels = catalog_.enum_size(column.type))
       return static_cast<double>(labels);
-    const std::string name = lower_case(column.name);
-    for (const char* ending : {"status", "state", "type", "kind", "role"}) {
-      if (name.ends_with(ending)) return kAssumedCategories;
-    }
-    return kAssumedDistinctValues;
+    return is_category_name(column.name) ? kAssumedCategories : kAssumedDistinctValues;
   }
 
   void complete_distinct(std::size_t t, Column& column) {
@@ -205,7 +311,7 @@ class CatalogCompleter {
       column.distinct *= -table.rows;
     } else if (column.distinct == 0) {
       column.distinct = assumed_distinct(t, column);
-      ++result_.columns_without_statistics;
+      if (!table.is_size_unknown) ++result_.columns_without_statistics;
     }
     const ForeignKey* reference = table.foreign_key_with(column.name);
     if (reference != nullptr && tables_[reference->table].has_row_count)
@@ -216,6 +322,8 @@ class CatalogCompleter {
   Catalog& catalog_;
   std::deque<Table>& tables_;
   std::vector<const Statement*> statements_;  ///< the most frequent first
+  std::map<ColumnName, std::set<ColumnName>> joined_ids_;
+  std::map<std::string, double> key_values_;
   Inference result_;
 };
 

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "sim/tools/sql/workload.h"
 
@@ -24,6 +25,11 @@ struct Inference {
   std::size_t foreign_keys_by_name{};
   std::size_t tables_without_size{};
   std::size_t columns_without_statistics{};
+  std::size_t empty_tables{};
+  double rows_of_empty_table{};
+  std::vector<std::string> shared_keys{};          ///< the most widespread first
+  std::vector<std::string> polymorphic_columns{};  ///< as table.column
+  std::set<std::string> session_values{};          ///< the expressions that policies compare with
 };
 
 /// Afterwards each used table has its `rows` and `bytes`, and each used column a positive

@@ -1,13 +1,17 @@
 #include "sim/tools/sql/input_kind.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <filesystem>
 #include <stdexcept>
 #include <utility>
 
 #include "sim/records/text_reader.h"
 #include "sim/tools/measurements/measurements.h"
-#include "sim/tools/sql/sql_text.h"
-#include "sim/tools/sql/statistics_files.h"
+#include "sim/tools/sql/export_file.h"
+#include "sim/tools/sql/privacy.h"
+#include "sim/tools/sql/script_splitter.h"
 
 namespace shardsim::sql {
 
@@ -92,24 +96,43 @@ std::string advice_for_other_log(std::string_view head) {
 }
 
 bool is_mysql_dump(std::string_view head) {
-  return head.starts_with("-- MySQL dump") || head.starts_with("-- MariaDB dump") ||
-         head.starts_with("-- phpMyAdmin") || has_text(head, "\n/*!40") ||
-         has_text(head, ") ENGINE=") || has_text(head, ") ENGINE = ") ||
-         has_text(head, "CREATE TABLE `") || has_text(head, " AUTO_INCREMENT");
+  bool is_mysql = head.starts_with("-- MySQL dump") || head.starts_with("-- MariaDB dump") ||
+                  head.starts_with("-- phpMyAdmin") || has_text(head, "\n/*!40");
+  const ScriptSink look = [&](std::string_view statement, std::uint64_t) {
+    if (!Lexer{statement}.next().is("create")) return;
+    const std::vector<Token> tokens = tokens_of(statement);
+    for (std::size_t i = 2; tokens[1].is("table") && i + 1 < tokens.size(); ++i) {
+      is_mysql = is_mysql || tokens[i].text.starts_with('`') ||
+                 (tokens[i].is("auto_increment") && !tokens[i - 1].expects_operand()) ||
+                 (tokens[i - 1].is(")") && tokens[i].is("engine") && tokens[i + 1].is("="));
+    }
+  };
+  split_script_start(head, look, head.starts_with('#') ? Dialect::mysql : Dialect::postgres);
+  return is_mysql;
 }
 
-bool is_script(std::string_view head) {
+Dialect dialect_of_script(std::string_view head) {
+  DialectEvidence evidence;
+  split_script_start(head,
+                     [&](std::string_view statement, std::uint64_t) { evidence.add(statement); });
+  return evidence.dialect();
+}
+
+bool is_script(std::string_view head, Dialect dialect) {
   if (has_text(head.substr(0, 200), "-- PostgreSQL database ")) return true;
   bool is_first = true;
   bool starts_like_script = false;
   bool has_table_or_query = false;
-  split_statements(std::string{head} + "\n;", [&](std::string_view statement) {
+  const ScriptSink look = [&](std::string_view statement, std::uint64_t) {
     if (std::exchange(is_first, false)) starts_like_script = starts_like_statement(statement);
     Lexer lexer{statement};
-    const bool creates = lexer.next().is("create") &&
-                         lexer.next().is_any_of(" table unlogged type or function extension ");
+    const bool creates =
+        lexer.next().is("create") &&
+        lexer.next().is_any_of(
+            " table unlogged type or function extension policy trigger view index unique ");
     has_table_or_query = has_table_or_query || creates || looks_like_query(statement);
-  });
+  };
+  split_script_start(head, look, dialect);
   return starts_like_script && has_table_or_query;
 }
 
@@ -123,78 +146,132 @@ bool is_query_list(std::string_view head) {
          std::ranges::count_if(lines, looks_like_query) > 1;
 }
 
-/// The column in which most cells are statements.
-std::size_t find_query_column(ExportTable& table) {
-  std::vector<std::size_t> statements(table.header().size());
-  std::vector<std::size_t> filled(statements.size());
-  std::vector<bool> has_query(statements.size());
-  Row row;
-  for (std::size_t rows = 0; rows < kSampledRows && table.next(row); ++rows) {
-    for (std::size_t c = 0; c < row.size(); ++c) {
-      if (!row[c].empty() && !row[c].starts_with('<')) ++filled[c];
-      if (!starts_like_statement(row[c])) continue;
-      ++statements[c];
-      has_query[c] = has_query[c] || looks_like_query(row[c]);
+/// Finds the column in which most cells are statements, and their dialect.
+void find_query_column(ExportFile& file, Input& input) {
+  struct Cells {
+    std::size_t filled{};
+    std::size_t statements{};
+    bool has_query{};
+    DialectEvidence evidence{};
+  };
+  const std::vector<std::string>& names = file.reader().column_names();
+  std::vector<Cells> columns(names.size());
+  for (std::size_t rows = 0; rows < kSampledRows && file.next(); ++rows) {
+    for (std::size_t c = 0; c < columns.size(); ++c) {
+      const std::string_view cell = trimmed(file.reader().fields()[c]);
+      if (!cell.empty() && !cell.starts_with('<')) ++columns[c].filled;
+      if (!starts_like_statement(cell)) continue;
+      ++columns[c].statements;
+      columns[c].has_query =
+          columns[c].has_query || looks_like_query(cell) ||
+          (Lexer{cell}.next().is("copy") && has_text(lower_case(cell), " from "));
+      columns[c].evidence.add(cell);
     }
   }
-  if (table.column({"queryid"}) != kNone && table.column({"query"}) != kNone)
-    return table.column({"query"});
-  for (std::size_t c = 0; c < statements.size(); ++c) {
-    if (has_query[c] && 2 * statements[c] > filled[c]) return c;
+  for (std::size_t c = columns.size(); c-- > 0;) {
+    const bool is_named =
+        file.has(ExportColumn::query) && names[c] == file.name_of(ExportColumn::query);
+    const bool is_of_extension = is_named && file.has(ExportColumn::query_id) &&
+                                 lower_case(file.name_of(ExportColumn::query_id)) == "queryid";
+    if (!is_of_extension &&
+        !(columns[c].has_query && (is_named || 2 * columns[c].statements > columns[c].filled)))
+      continue;
+    input.query_column = c;
+    input.dialect = is_of_extension ? Dialect::postgres : columns[c].evidence.dialect();
+    if (is_named) return;
   }
-  return kNone;
 }
 
 /// Whether a table of statements was made for calibrating costs: it has a latency for each
 /// request, or repeated snapshots of pg_stat_statements.
 bool measures_costs(const std::string& path) {
-  ExportTable table{path};
-  if (calls_column(table) == kNone) return is_measurement(path);
-  if (table.column({"total_exec_time", "total_time"}) == kNone) return false;
-  Row first;
-  table.next(first);
-  const std::size_t named_time = table.column({"now", "time", "timestamp", "ts", "time_s"});
+  ExportFile file{path};
+  if (!file.has(ExportColumn::calls)) return is_measurement(path);
+  if (!file.has(ExportColumn::total_time) || !file.next()) return false;
+  const std::vector<std::string>& names = file.reader().column_names();
+  const std::vector<std::string> first{file.reader().fields().begin(),
+                                       file.reader().fields().end()};
   const auto is_snapshot_time = [&](std::size_t c) {
     const bool is_date = first[c].find_first_not_of("0123456789") == 4 && first[c][4] == '-';
-    return c == named_time || (is_date && !table.header()[c].ends_with("_since"));
+    return (file.has(ExportColumn::snapshot_time) &&
+            names[c] == file.name_of(ExportColumn::snapshot_time)) ||
+           (is_date && !lower_case(names[c]).ends_with("since"));
   };
-  for (Row row; table.next(row);) {
-    for (std::size_t c = 0; c < row.size(); ++c) {
-      if (is_snapshot_time(c) && row[c] != first[c]) return true;
+  while (file.next()) {
+    for (std::size_t c = 0; c < names.size(); ++c) {
+      if (is_snapshot_time(c) && file.reader().fields()[c] != first[c]) return true;
     }
   }
   return false;
 }
 
-void recognize_table(Input& input) {
-  ExportTable table{input.path};
-  if (table.header().size() > Catalog::kMaxColumns) return;
-  if (has_column_statistics(table)) {
-    input.kind = InputKind::column_statistics;
-    return;
+/// Quotes no cell, since the first row may be data.
+std::string why_table_is_unknown(const ExportFile& file, std::string_view head) {
+  if (has_text(head, "<table")) return "it is HTML; export it with psql --csv";
+  if (has_text(head, "* Record 1") || has_text(head, "\nquery|") || has_text(head, "\nrelname|") ||
+      has_text(head, "\nattname|"))
+    return "it has psql's expanded records without borders; export it with psql --csv";
+  const std::uint64_t line = std::max<std::uint64_t>(file.reader().header_line(), 1);
+  if (file.has(ExportColumn::query)) {
+    return fmt::format(
+        "the column \"{}\" has no queries{}", file.name_of(ExportColumn::query),
+        file.skipped().count() == 0 ? "" : "; skipped " + file.skipped().describe_by_cause()[0]);
   }
-  input.query_column = find_query_column(table);
-  if (input.query_column == kNone) {
-    if (!has_table_sizes(table)) return;
-    input.kind = InputKind::table_sizes;
-    input.is_certain = table.column({"n_live_tup", "reltuples"}) != kNone;
-  } else if (!starts_like_statement(table.header()[input.query_column])) {
-    input.kind = InputKind::statement_table;
-    input.is_certain = !measures_costs(input.path);
-  } else {
+  return fmt::format("line {} was taken for its header, and lacks {}", line,
+                     !file.has(ExportColumn::table) ? "a column named query, relname or tablename"
+                     : file.has(ExportColumn::column)
+                         ? "n_distinct"
+                         : "attname, n_live_tup, reltuples or pg_table_size");
+}
+
+Input recognize_table(const std::string& path, std::string_view head) {
+  Input input{path};
+  ExportFile file{path};
+  const std::vector<std::string>& names = file.reader().column_names();
+  if (file.has_column_statistics()) return {path, InputKind::column_statistics};
+  if (names.size() <= Catalog::kMaxColumns) find_query_column(file, input);
+  if (input.query_column != kNone && starts_like_statement(names[input.query_column])) {
     input.kind = InputKind::unsupported;
     input.advice = "a table of statements without a header. Export it with one: CSV HEADER";
+  } else if (input.query_column != kNone) {
+    input.kind = InputKind::statement_table;
+    input.is_certain = !measures_costs(path);
+  } else if (file.has_table_sizes()) {
+    input.kind = InputKind::table_sizes;
+    input.is_certain = file.has(ExportColumn::estimated_rows) ||
+                       (file.has(ExportColumn::table_rows) &&
+                        lower_case(file.name_of(ExportColumn::table_rows)) == "n_live_tup");
+  } else {
+    input.advice = fmt::format("{}: not a schema, statements, statistics or a PostgreSQL log: {}",
+                               path, why_table_is_unknown(file, head));
   }
+  return input;
+}
+
+/// Whether the text that looks like a script is a catalog query with its result, as from psql -e.
+bool is_echoed_export(const std::string& path, std::string_view head) {
+  constexpr std::size_t kMaxEchoBytes = 4096;
+  if (head.starts_with("--\n") || !has_text(lower_case(head.substr(0, kMaxEchoBytes)), "pg_"))
+    return false;
+  ExportFile file{path};
+  if ((!file.has(ExportColumn::query) && !file.has(ExportColumn::table)) || !file.next() ||
+      file.skipped().count() > 0)
+    return false;
+  return file.reader().is_printed() ||
+         std::ranges::any_of(file.reader().fields(),
+                             [](std::string_view cell) { return plain_number(cell).has_value(); });
 }
 
 void recognize_text(Input& input) {
   const std::string head = read_head(input.path);
   const std::string_view start = trimmed(head).substr(0, 100);
   const bool starts_like_script =
-      start.starts_with("--") || start.starts_with("/*") || start.starts_with('\\') ||
+      start.starts_with("# ") || start.starts_with("--") || start.starts_with("/*") ||
+      start.starts_with('\\') ||
       (starts_like_statement(start) && start.find_first_of(" \n;") < start.find_first_of(",\t|"));
+  if (starts_like_script) input.dialect = dialect_of_script(head);
   input.advice = advice_for_other_log(head);
-  if ((starts_like_script || start.starts_with("# ")) && is_mysql_dump(head)) {
+  if (starts_like_script && is_mysql_dump(head)) {
     input.advice =
         "a MySQL dump, and only PostgreSQL's dialect is parsed. Give fit the JSON output of "
         "Vitess' "
@@ -207,23 +284,22 @@ void recognize_text(Input& input) {
   } else if (start.starts_with('{') && has_text(start, "\"fileType\"") &&
              has_text(start, "\"dbinfo\"")) {
     input.kind = InputKind::vt_dbinfo;
-  } else if (starts_like_script && is_script(head)) {
+  } else if (start.starts_with('{') && has_text(head, "\"system\"") &&
+             has_text(head, "\"tables\"")) {
+    input.advice = input.path + ": this is a config or a result, not an export";
+  } else if (starts_like_script && is_script(head, input.dialect) &&
+             !is_echoed_export(input.path, head)) {
     input.kind = is_query_list(head) ? InputKind::query_list : InputKind::script;
   } else if (const std::optional<LogFormat> format = detect_log_format(head)) {
     input.kind = InputKind::log;
     input.log_format = *format;
+    input.dialect = Dialect::postgres;
   } else {
-    recognize_table(input);
+    input = recognize_table(input.path, head);
   }
 }
 
 }  // namespace
-
-std::size_t calls_column(const ExportTable& table) {
-  return table.column({"calls", "count", "count_star", "executions", "execution_count",
-                       "exec_count", "total_calls", "ncalls", "num_calls", "call_count",
-                       "frequency", "weight", "cnt", "n"});
-}
 
 Input recognize_input(const std::string& path) {
   Input input{path};
@@ -241,6 +317,24 @@ Input recognize_input(const std::string& path) {
     input = {.path = path, .advice = error.what()};
   }
   return input;
+}
+
+std::vector<Input> recognize_inputs(const std::string& file_or_folder) {
+  std::error_code error;
+  const std::filesystem::directory_iterator entries{file_or_folder, error};
+  if (error) return {recognize_input(file_or_folder)};
+  std::vector<Input> inputs;
+  for (const std::filesystem::directory_entry& entry : entries) {
+    const std::string path = entry.path().string();
+    if (entry.path().filename().string().starts_with('.')) continue;
+    if (entry.path().filename() == "export.psql") continue;
+    inputs.push_back(entry.is_regular_file(error)
+                         ? recognize_input(path)
+                         : Input{.path = path, .advice = path + ": not a regular file"});
+    inputs.back().is_in_folder = true;
+  }
+  std::ranges::sort(inputs, {}, &Input::path);
+  return inputs;
 }
 
 }  // namespace shardsim::sql

@@ -3,10 +3,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "sim/tools/sql/catalog.h"
-#include "sim/tools/sql/export_table.h"
 #include "sim/tools/sql/postgres_log.h"
+#include "sim/tools/sql/sql_text.h"
 
 namespace shardsim::sql {
 
@@ -32,12 +33,14 @@ struct Input {
   bool is_certain{true};
   std::size_t query_column{kNone};  ///< of a statement table
   LogFormat log_format{};
+  Dialect dialect{};
+  bool is_in_folder{};   ///< the user named its folder, which may hold other files too
   std::string advice{};  ///< what an unsupported or unreadable file is, and what to do
 };
 
 Input recognize_input(const std::string& path);
 
-/// The column with each statement's number of calls; kNone if there is none.
-std::size_t calls_column(const ExportTable& table);
+/// Those of a folder that are not hidden, by name; or else the file itself.
+std::vector<Input> recognize_inputs(const std::string& file_or_folder);
 
 }  // namespace shardsim::sql

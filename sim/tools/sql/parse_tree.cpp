@@ -2,10 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "sim/tools/sql/privacy.h"
 #include "sim/tools/sql/sql_text.h"
 
 #ifdef SHARDSIM_HAS_PG_QUERY
@@ -39,6 +41,7 @@ class TreeBuilder {
   bool start_array(std::size_t) { return open(JsonValue::Kind::array); }
   bool end_object() { return end_array(); }
   bool end_array() {
+    if (numbers_ > 0) open_.back()->text = std::to_string(std::exchange(numbers_, 0));
     open_.pop_back();
     return true;
   }
@@ -53,11 +56,11 @@ class TreeBuilder {
   }
   bool add(JsonValue value) {
     // `vt keys` lists a line for every call. Only those of failed queries are needed, as a count.
-    constexpr std::size_t kMaxListedNumbers = 1000;
-    const bool is_unused =
-        !open_.empty() && value.is_number() &&
-        (open_.back()->elements.size() == kMaxListedNumbers || key_ == "location");
-    if (!is_unused) next_value() = std::move(value);
+    if (value.is_number() && !open_.empty() && open_.back()->is_array()) {
+      ++numbers_;
+    } else if (!value.is_number() || !key_.ends_with("location")) {
+      next_value() = std::move(value);
+    }
     return true;
   }
   bool open(JsonValue::Kind kind) {
@@ -70,6 +73,7 @@ class TreeBuilder {
   JsonValue& root_;
   std::vector<JsonValue*> open_;
   std::string key_;
+  std::size_t numbers_{};
 };
 
 void find_nodes(Node expression, std::string_view type, std::vector<Node>& found) {
@@ -91,6 +95,14 @@ std::vector<Node> nodes_of_type(Node expression, std::string_view type) {
   std::vector<Node> found;
   find_nodes(expression, type, found);
   return found;
+}
+
+std::set<std::string> columns_of_key(Node element) {
+  std::set<std::string> columns;
+  if (element["name"]) columns.insert(element["name"].text());
+  for (const Node column : nodes_of_type(element["expr"], "ColumnRef"))
+    columns.insert(column["fields"].last_name());
+  return columns;
 }
 
 const std::string& Node::text() const {
@@ -122,6 +134,19 @@ std::string Node::last_name() const {
   return all.empty() ? "" : all.back()["String"]["sval"].text();
 }
 
+std::vector<std::string_view> Node::member_names() const {
+  std::vector<std::string_view> names;
+  if (value_ == nullptr) return names;
+  for (const auto& member : value_->members) names.emplace_back(member.first);
+  return names;
+}
+
+std::string_view Node::type() const {
+  if (value_ == nullptr || value_->members.size() != 1) return {};
+  const std::string& name = value_->members[0].first;
+  return name[0] >= 'A' && name[0] <= 'Z' ? name : std::string_view{};
+}
+
 std::optional<JsonValue> parse_nested_json(std::string_view text) {
   JsonValue root;
   TreeBuilder builder{root};
@@ -136,18 +161,56 @@ Node ParsedStatement::root() const {
 
 #ifdef SHARDSIM_HAS_PG_QUERY
 
+namespace {
+
+/// The parser quotes the text near an error, which may be part of a literal.
+std::string without_quoted_text(std::string_view message) {
+  const std::size_t quote = message.find_first_of("\"'");
+  if (quote == message.npos) return std::string{message};
+  const Token token = Lexer{message, quote + 1}.next();
+  if (is_common_keyword(token) && quote + token.text.size() + 2 == message.size())
+    return std::string{message};
+  return std::string{trimmed(message.substr(0, std::min(quote, message.find(" at or near"))))};
+}
+
+/// Names the subquery that starts at a 1-based character position.
+void insert_alias(std::string& text, int position) {
+  std::size_t offset = 0;
+  for (int count = 0; offset < text.size(); ++offset) {
+    if ((static_cast<unsigned char>(text[offset]) & 0xc0) != 0x80) ++count;
+    if (count == position) break;
+  }
+  Lexer lexer{text, offset};
+  int depth = 0;
+  for (Token token = lexer.next(); token.kind != Token::Kind::end; token = lexer.next()) {
+    depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
+    if (depth == 0) break;
+  }
+  text.insert(lexer.offset(), " unnamed_subquery ");
+}
+
+}  // namespace
+
 bool has_sql_parser() { return true; }
 
 ParsedStatement parse_statement(const std::string& text) {
+  constexpr int kMaxInsertedAliases = 20;
   // The library writes its tree recursively, without a limit of its own.
   ParsedStatement parsed{.error = exceeded_limit(text)};
   if (!parsed.error.empty()) return parsed;
-  const PgQueryParseResult result = pg_query_parse(text.c_str());
+  std::string completed = text;
+  PgQueryParseResult result = pg_query_parse(text.c_str());
+  // The alias is optional from PostgreSQL 16 on.
+  for (int i = 0; i < kMaxInsertedAliases && result.error != nullptr &&
+                  std::string_view{result.error->message}.ends_with("must have an alias");
+       ++i) {
+    insert_alias(completed, result.error->cursorpos);
+    pg_query_free_parse_result(result);
+    result = pg_query_parse(completed.c_str());
+  }
   if (result.error != nullptr) {
-    const std::string_view message = result.error->message;
-    const bool quotes_literal = message.find('\'') != message.npos;
     parsed.error = fmt::format("{} (PostgreSQL {} grammar)",
-                               quotes_literal ? "syntax error" : message, PG_MAJORVERSION);
+                               without_quoted_text(result.error->message), PG_MAJORVERSION);
   } else if (std::optional<JsonValue> tree = parse_nested_json(result.parse_tree)) {
     parsed.tree = std::move(*tree);
   } else {

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,6 +34,12 @@ class Node {
   std::vector<std::string> names() const;
   /// The last of names(); empty if there is none.
   std::string last_name() const;
+  /// The names of an object's members.
+  std::vector<std::string_view> member_names() const;
+  /// "A_Expr" for {"A_Expr": …}; empty for other values.
+  std::string_view type() const;
+  /// Equal for equal trees.
+  std::string identity() const { return value_ == nullptr ? "" : compact_json_text(*value_); }
 
  private:
   const JsonValue* value_{};
@@ -41,8 +48,11 @@ class Node {
 Node without_casts(Node expression);
 /// The nodes of a type in an expression, but not within its subqueries.
 std::vector<Node> nodes_of_type(Node expression, std::string_view type);
+/// The columns in an `IndexElem` or a `PartitionElem`.
+std::set<std::string> columns_of_key(Node element);
 
-/// Parses JSON that may be nested deeper than a config. Nullopt if it is invalid or too deep.
+/// Parses JSON that may be nested deeper than a config. Nullopt if it is invalid or too deep. Of an
+/// array of numbers, only their count is kept, as its `text`.
 std::optional<JsonValue> parse_nested_json(std::string_view text);
 
 /// Whether this build includes libpg_query.
@@ -56,7 +66,7 @@ struct ParsedStatement {
   Node root() const;
 };
 
-/// Parses one statement. Requires has_sql_parser().
+/// Parses one statement, in which subqueries need no alias. Requires has_sql_parser().
 ParsedStatement parse_statement(const std::string& text);
 
 }  // namespace shardsim::sql

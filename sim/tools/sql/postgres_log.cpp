@@ -1,86 +1,18 @@
 #include "sim/tools/sql/postgres_log.h"
 
 #include <algorithm>
+#include <array>
+#include <utility>
 
-#include "sim/records/line_reader.h"
-#include "sim/tools/sql/export_table.h"
+#include "sim/engine/error.h"
+#include "sim/records/table_reader.h"
+#include "sim/tools/sql/log_lines.h"
 #include "sim/tools/sql/parse_tree.h"
 #include "sim/tools/sql/sql_text.h"
 
 namespace shardsim::sql {
 
 namespace {
-
-constexpr std::string_view kDigits = "0123456789";
-
-/// A message of the server, in any format.
-struct LogEntry {
-  std::string session{};
-  std::string database{};
-  std::string message{};
-  std::string detail{};
-};
-
-bool consume(std::string_view& text, std::string_view prefix) {
-  const bool has_prefix = text.starts_with(prefix);
-  if (has_prefix) text.remove_prefix(prefix.size());
-  return has_prefix;
-}
-
-bool skip_past(std::string_view& text, std::string_view marker) {
-  const std::size_t at = text.find(marker);
-  if (at != text.npos) text.remove_prefix(at + marker.size());
-  return at != text.npos;
-}
-
-/// A line of a text log, divided at its severity.
-struct LogLine {
-  std::string_view prefix{};
-  std::string_view severity{};  ///< empty if the line continues a message
-  std::string_view message{};
-};
-
-LogLine divide_log_line(std::string_view line) {
-  constexpr std::size_t kMaxPrefixBytes = 500;
-  if (line.starts_with('\t')) return {};
-  for (std::size_t colon = line.find(": "); colon < kMaxPrefixBytes;
-       colon = line.find(": ", colon + 1)) {
-    for (const std::string_view severity :
-         {"LOG", "DETAIL", "ERROR", "STATEMENT", "HINT", "CONTEXT", "WARNING", "NOTICE", "FATAL",
-          "PANIC", "INFO", "DEBUG", "LOCATION", "QUERY"}) {
-      if (!line.substr(0, colon).ends_with(severity)) continue;
-      return {line.substr(0, colon - severity.size()), severity, trimmed(line.substr(colon + 1))};
-    }
-  }
-  return {};
-}
-
-/// Finds %p as "[123]" or "pid=123", or else %c, such as "5f3a1b2c.1a2b".
-std::string_view session_in_prefix(std::string_view prefix) {
-  for (const std::string_view marker : {"[", "pid="}) {
-    for (std::string_view rest = prefix; skip_past(rest, marker);) {
-      const std::size_t size = std::min(rest.find_first_not_of(kDigits), rest.size());
-      if (size > 0 && (marker != "[" || rest.substr(size).starts_with(']')))
-        return rest.substr(0, size);
-    }
-  }
-  constexpr std::string_view kHexDigits = "0123456789abcdef";
-  constexpr std::size_t kTimeDigits = 8;
-  for (std::size_t dot = prefix.find('.', kTimeDigits); dot != prefix.npos;
-       dot = prefix.find('.', dot + 1)) {
-    const std::size_t start = prefix.find_last_not_of(kHexDigits, dot - 1) + 1;
-    if (dot - start == kTimeDigits)
-      return prefix.substr(start, prefix.find_first_not_of(kHexDigits, dot + 1) - start);
-  }
-  return {};
-}
-
-/// Finds %d as "db=name" or "user@name".
-std::string_view database_in_prefix(std::string_view prefix) {
-  if (!skip_past(prefix, "db=") && !skip_past(prefix, "database=") && !skip_past(prefix, "@"))
-    return {};
-  return prefix.substr(0, prefix.find_first_of(" ,:"));
-}
 
 /// The values in "parameters: $1 = '7', $2 = NULL".
 std::vector<std::string> logged_parameters(std::string_view detail) {
@@ -108,102 +40,223 @@ std::optional<LoggedQuery> query_of_entry(const LogEntry& entry) {
   // EXECUTE counts as a call of the statement that it names, and PREPARE does not.
   if (std::string_view prepared = entry.detail; consume(prepared, "prepare: ")) {
     text = prepared;
-  } else if (Lexer{text}.next().is("prepare")) {
+  } else if (Lexer lexer{text}; lexer.next().is("prepare") && !lexer.next().is("transaction")) {
     return std::nullopt;
   }
   query.parameters = logged_parameters(entry.detail);
+  query.line = entry.line;
   return query;
 }
 
-using EntrySink = std::function<void(const LogEntry&)>;
+constexpr std::string_view kSeverityMember = "\"error_severity\"";
 
-void read_text_entries(LineReader& lines, const EntrySink& sink) {
-  LogEntry entry;
-  std::string* continued = nullptr;
-  for (TextLine line; lines.next(line);) {
-    const LogLine parts = divide_log_line(line.text());
-    if (parts.severity.empty()) {
-      // Other programs write to the same stream; their lines tend to start with a time.
-      const bool is_foreign = line.size > 0 && kDigits.find(line.first[0]) != kDigits.npos;
-      if (is_foreign) continued = nullptr;
-      if (continued != nullptr && continued->size() < kMaxStatementBytes)
-        (*continued += '\n') += line.text();
-    } else if (parts.severity == "DETAIL" && session_in_prefix(parts.prefix) == entry.session) {
-      entry.detail = parts.message;
-      continued = &entry.detail;
-    } else if (parts.severity == "LOG") {
-      sink(entry);
-      entry.session = session_in_prefix(parts.prefix);
-      entry.database = database_in_prefix(parts.prefix);
-      entry.message = parts.message;
-      entry.detail.clear();
-      continued = &entry.message;
+bool has_logged_statement(std::string_view text) {
+  return std::ranges::any_of(std::array{"LOG:  statement: ", "LOG:  execute ", "LOG:  duration: "},
+                             [&](const char* label) { return text.find(label) != text.npos; });
+}
+
+/// The entry of jsonlog, or of csvlog's columns as CloudNativePG wraps them.
+LogEntry entry_of_fields(std::uint64_t line, const std::function<std::string(const char*)>& field) {
+  if (field("error_severity") != "LOG") return {};
+  const auto either = [&](const char* a, const char* b) { return field(field(a).empty() ? b : a); };
+  return {line,
+          std::string{timestamp_in(either("log_time", "timestamp"))},
+          either("session_id", "pid"),
+          either("dbname", "database_name"),
+          field("message"),
+          field("detail")};
+}
+
+class LogReader {
+ public:
+  LogReader(const std::string& path, const std::function<void(const LoggedQuery&)>& sink,
+            const std::function<void(double)>& progress)
+      : path_(path), sink_(sink), progress_(progress) {}
+
+  LogFaults read(LogFormat format) {
+    if (format == LogFormat::wrapped) {
+      read_wrapped();
+    } else if (format == LogFormat::csv) {
+      read_csv();
     } else {
-      sink(entry);
-      entry.message.clear();
-      continued = nullptr;
+      read_lines(format == LogFormat::json);
+    }
+    assembler_.flush();
+    faults_.is_newest_first = descents_ > 2 * ascents_ + 1;
+    if (faults_.is_newest_first && joins_records_) {
+      throw UsageError(path_ +
+                       ": the log is sorted newest first, so the lines of its statements are "
+                       "reversed; export it in ascending order of time");
+    }
+    return std::move(faults_);
+  }
+
+ private:
+  void take(const LogEntry& entry) {
+    const std::optional<LoggedQuery> query = query_of_entry(entry);
+    if (!query) return;
+    if (!last_time_.empty() && entry.time != last_time_)
+      ++(entry.time < last_time_ ? descents_ : ascents_);
+    last_time_ = entry.time;
+    sink_(*query);
+  }
+
+  void show_progress(const TextReader& text) {
+    constexpr std::size_t kRecordsPerUpdate = 4096;
+    if (progress_ && ++records_ % kRecordsPerUpdate == 0)
+      progress_(text.input_file().fraction_read());
+  }
+
+  void add_json_line(std::string_view line, std::uint64_t number) {
+    const std::size_t start = line.find('{');
+    if (start == line.npos) return;
+    const std::optional<JsonValue> json = parse_nested_json(line.substr(start));
+    if (!json) return faults_.skipped.add("invalid JSON", number);
+    Node entry{&*json};
+    for (const Node member : entry.children()) {
+      if (member["error_severity"]) entry = member;
+    }
+    take(entry_of_fields(number, [&](const char* name) { return entry[name].text(); }));
+  }
+
+  void read_lines(bool is_json) {
+    LineReader lines{path_, path_, TextReader::Json::as_text};
+    for (TextLine line; lines.next(line); show_progress(lines.text())) {
+      if (line.too_long) {
+        faults_.skipped.add("longer than 1 MiB", line.number);
+        assembler_.flush();
+      } else if (is_json) {
+        add_json_line(line.text(), line.number);
+      } else if (assembler_.add_line(line.text(), line.number, "")) {
+        joins_records_ = true;
+      }
     }
   }
-  sink(entry);
-}
 
-void read_csv_entries(LineReader& lines, const EntrySink& sink) {
-  enum Field : std::uint8_t { database = 2, session = 5, severity = 11, message = 13, detail = 14 };
-  for (Row row; read_csv_record(lines, ',', row);) {
-    if (row.size() <= detail || row[severity] != "LOG") continue;
-    sink({std::move(row[session]), std::move(row[database]), std::move(row[message]),
-          std::move(row[detail])});
+  void read_csv() {
+    enum Field : std::uint8_t {
+      time = 0,
+      database = 2,
+      session = 5,
+      severity = 11,
+      message = 13,
+      detail = 14
+    };
+    LineReader lines{path_, path_, TextReader::Json::as_text};
+    RecordReader rows{lines, ','};
+    for (auto found = rows.next(); found != RecordReader::Found::end; found = rows.next()) {
+      const auto cell = [&](Field field) { return std::string{rows.fields()[field]}; };
+      if (found == RecordReader::Found::bad_row) {
+        faults_.skipped.add(rows.last_row_error(), rows.line_number());
+      } else if (rows.fields().size() <= detail) {
+        faults_.skipped.add("too few columns for csvlog", rows.line_number());
+      } else if (cell(severity) == "LOG") {
+        take({rows.line_number(), cell(time), cell(session), cell(database), cell(message),
+              cell(detail)});
+      }
+      show_progress(lines.text());
+    }
   }
-}
 
-void read_json_entries(LineReader& lines, const EntrySink& sink) {
-  for (TextLine line; lines.next(line);) {
-    const std::optional<JsonValue> json = parse_nested_json(line.text());
-    const Node entry = json ? Node{&*json} : Node{};
-    if (entry["error_severity"].text() != "LOG") continue;
-    sink({entry[entry["session_id"] ? "session_id" : "pid"].text(), entry["dbname"].text(),
-          entry["message"].text(), entry["detail"].text()});
+  void add_wrapped_text(std::string_view text, std::uint64_t number, std::string_view time) {
+    if (text.starts_with('{')) return add_json_line(text, number);
+    for (bool is_first = true; !text.empty(); is_first = false) {
+      const std::string_view line = text.substr(0, text.find('\n'));
+      if (assembler_.add_line(line, number, time) && is_first) joins_records_ = true;
+      text.remove_prefix(std::min(text.size(), line.size() + 1));
+    }
   }
-}
+
+  /// The log is in the first column that has one of its messages, or in columns of its own.
+  void read_wrapped() {
+    TableReader table{path_, path_, "log", {}};
+    const std::vector<std::string>& names = table.column_names();
+    const auto cell = [&](const std::string& name) {
+      const auto column = static_cast<std::size_t>(std::ranges::find(names, name) - names.begin());
+      return column < names.size() ? std::string{table.fields()[column]} : "";
+    };
+    const auto severity = std::ranges::find_if(
+        names, [](const std::string& name) { return name.ends_with("error_severity"); });
+    std::optional<std::size_t> text_column;
+    for (auto found = table.next(); found != TableReader::Found::end; found = table.next()) {
+      show_progress(table.text_reader());
+      if (found == TableReader::Found::bad_row) {
+        faults_.skipped.add(table.last_row_error(), table.line_number());
+        continue;
+      }
+      if (severity != names.end()) {
+        const std::string parent = severity->substr(0, severity->rfind('.') + 1);
+        take(entry_of_fields(table.line_number(),
+                             [&](const char* name) { return cell(parent + name); }));
+        continue;
+      }
+      for (std::size_t c = 0; c < names.size() && !text_column; ++c) {
+        const std::string_view text = table.fields()[c];
+        if (divide_log_line(text).severity == "LOG" || text.find(kSeverityMember) != text.npos)
+          text_column = c;
+      }
+      if (text_column)
+        add_wrapped_text(table.fields()[*text_column], table.line_number(),
+                         timestamp_in(cell("timestamp")));
+    }
+  }
+
+  const std::string& path_;
+  const std::function<void(const LoggedQuery&)>& sink_;
+  const std::function<void(double)>& progress_;
+  LogFaults faults_;
+  EntrySink take_{[this](const LogEntry& entry) { take(entry); }};
+  MessageAssembler assembler_{take_, faults_.skipped};
+  std::string last_time_;
+  std::size_t records_{};
+  std::size_t ascents_{};
+  std::size_t descents_{};
+  bool joins_records_{};
+};
 
 }  // namespace
 
 std::optional<LogFormat> detect_log_format(std::string_view head) {
-  const std::string_view first = head.substr(0, head.find('\n'));
-  if (first.starts_with('{')) {
-    return first.find("\"error_severity\"") != first.npos ? std::optional{LogFormat::json}
-                                                          : std::nullopt;
+  const auto line_at = [&](std::size_t at) {
+    const std::string_view rest = head.substr(head.rfind('\n', at) + 1);
+    return rest.substr(0, rest.find('\n'));
+  };
+  const bool is_json = JsonTable::looks_like_json(head);
+  if (const std::size_t at = head.find(kSeverityMember); at != head.npos) {
+    const std::string_view line = trimmed(line_at(at));
+    if (line.ends_with('}') && !line.ends_with("]}") && line.find('{') < line.find('"'))
+      return LogFormat::json;
+  }
+  if (is_json) {
+    const bool has_log =
+        head.find("LOG:  ") != head.npos || head.find("\"error_severity") != head.npos;
+    return has_log ? std::optional{LogFormat::wrapped} : std::nullopt;
   }
   constexpr std::ptrdiff_t kCsvFieldsBeforeMessage = 13;
+  std::string_view first = head.substr(0, head.find('\n'));
+  consume(first, "\"");
   const bool starts_csv_entry = first.starts_with("log_time,user_name,database_name,") ||
-                                (first.find_first_not_of(kDigits) == 4 && first[4] == '-' &&
+                                (first.find_first_not_of("0123456789") == 4 && first[4] == '-' &&
                                  std::ranges::count(first, ',') >= kCsvFieldsBeforeMessage);
   if (starts_csv_entry && head.find(",LOG,00000,") != head.npos) return LogFormat::csv;
-  // A table may quote log lines in its cells.
-  for (std::size_t at = head.find("LOG:  "); at != head.npos; at = head.find("LOG:  ", at + 1)) {
-    const std::string_view line = head.substr(head.rfind('\n', at) + 1);
-    const LogLine parts = divide_log_line(line.substr(0, line.find('\n')));
-    if (parts.severity == "LOG" && parts.prefix.find('"') == parts.prefix.npos)
-      return LogFormat::text;
-    if (line.size() > head.size() - at + 1000) break;  // no prefix is that long
+  const bool has_header =
+      first.find(',') != first.npos && first.find_first_of(" \t:") == first.npos;
+  if (has_header && has_logged_statement(head)) return LogFormat::wrapped;
+  for (std::size_t at = head.find("LOG:  "); at != head.npos;
+       at = head.find("LOG:  ", head.find('\n', at))) {
+    const LogLine parts = divide_log_line(line_at(at));
+    if (parts.severity != "LOG") continue;
+    // After an odd number of quotes, the message is a cell of a table.
+    if (std::ranges::count(parts.prefix, '"') % 2 == 0) return LogFormat::text;
+    if (has_logged_statement(line_at(at))) return LogFormat::wrapped;
   }
   return std::nullopt;
 }
 
-void read_postgres_log(const std::string& path, LogFormat format,
-                       const std::function<void(const LoggedQuery&)>& sink,
-                       const std::function<void(double)>& progress) {
-  constexpr std::size_t kEntriesPerUpdate = 4096;
-  LineReader lines{path, path, TextReader::Json::as_text};
-  std::size_t entries = 0;
-  const EntrySink take = [&](const LogEntry& entry) {
-    if (const std::optional<LoggedQuery> query = query_of_entry(entry)) sink(*query);
-    if (progress && ++entries % kEntriesPerUpdate == 0)
-      progress(lines.text().input_file().fraction_read());
-  };
-  if (format == LogFormat::text) read_text_entries(lines, take);
-  if (format == LogFormat::csv) read_csv_entries(lines, take);
-  if (format == LogFormat::json) read_json_entries(lines, take);
+LogFaults read_postgres_log(const std::string& path, LogFormat format,
+                            const std::function<void(const LoggedQuery&)>& sink,
+                            const std::function<void(double)>& progress) {
+  return LogReader{path, sink, progress}.read(format);
 }
 
 }  // namespace shardsim::sql

@@ -7,10 +7,12 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/records/skipped_rows.h"
+
 namespace shardsim::sql {
 
-/// The values of log_destination.
-enum class LogFormat : std::uint8_t { text, csv, json };
+/// The values of log_destination, and a JSON or CSV table in which a collector wrapped the log.
+enum class LogFormat : std::uint8_t { text, csv, json, wrapped };
 
 /// The format of a PostgreSQL server log that starts with `head`; nullopt for other files.
 std::optional<LogFormat> detect_log_format(std::string_view head);
@@ -22,11 +24,18 @@ struct LoggedQuery {
   std::string_view text{};
   std::vector<std::string> parameters{};
   bool has_duration{};  ///< logged by log_min_duration_statement
+  std::uint64_t line{};
+};
+
+struct LogFaults {
+  SkippedRows skipped{};
+  bool is_newest_first{};
 };
 
 /// Streams the queries of a log. `progress` receives the share of the file that has been read.
-void read_postgres_log(const std::string& path, LogFormat format,
-                       const std::function<void(const LoggedQuery&)>& sink,
-                       const std::function<void(double)>& progress = {});
+/// Throws UsageError if the lines of its statements are in reverse order.
+LogFaults read_postgres_log(const std::string& path, LogFormat format,
+                            const std::function<void(const LoggedQuery&)>& sink,
+                            const std::function<void(double)>& progress = {});
 
 }  // namespace shardsim::sql

@@ -3,11 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
-#include <map>
+#include <cmath>
 
-#include "sim/engine/error.h"
-#include "sim/records/text_reader.h"
+#include "sim/config/parse_double.h"
 
 namespace shardsim::sql {
 
@@ -22,244 +20,6 @@ bool starts_name(char c) {
   return (lower >= 'a' && lower <= 'z') || c == '_' || static_cast<unsigned char>(c) >= 0x80;
 }
 
-/// Whether an operand must follow the token. Only there are "?" a placeholder and "-" a sign.
-bool expects_operand(const Token& token) {
-  if (token.kind == TokenKind::symbol) return !token.is(")") && !token.is("]");
-  return token.is_any_of(" select limit offset and or like ilike between when then else interval ");
-}
-
-/// A token of a statement that is being normalized.
-struct Piece {
-  Token token{};
-  bool is_argument{};
-  bool is_dropped{};
-  std::uint32_t length{1};
-};
-
-class Normalizer {
- public:
-  Normalizer(std::string_view statement, std::span<const std::string> bound) : bound_(bound) {
-    Lexer lexer{statement};
-    std::size_t depth = 0;
-    pieces_.reserve(64);
-    for (Token token = lexer.next(); token.kind != TokenKind::end; token = lexer.next()) {
-      if (token.is("(") || token.is("[")) ++depth;
-      if ((token.is(")") || token.is("]")) && depth > 0) --depth;
-      if (depth > kMaxNesting || pieces_.size() > kMaxPieces) {
-        result_.refusal = exceeded_limit(statement);
-        break;
-      }
-      append(token);
-    }
-  }
-
-  NormalizedStatement finish() {
-    for (std::size_t i = 0; i + 2 < pieces_.size() && result_.refusal.empty(); ++i) {
-      if (pieces_[i].is_dropped || pieces_[i].token.kind != TokenKind::word) continue;
-      const Token& word = pieces_[i].token;
-      const Token& next = pieces_[i + 1].token;
-      if ((word.is("in") && next.is("(")) || (word.is("array") && next.is("["))) {
-        collapse_list(i + 2, false);
-      } else if (word.is("values") && next.is("(")) {
-        collapse_list(i + 1, true);
-      }
-    }
-    std::size_t count = 0;
-    for (const Piece& piece : pieces_) {
-      if (piece.is_dropped) continue;
-      if (++count > kMaxStatementTokens) {
-        result_.refusal = fmt::format("it has more than {} tokens", kMaxStatementTokens);
-        break;
-      }
-      write(piece);
-    }
-    return std::move(result_);
-  }
-
- private:
-  /// Bounds the memory for lists that are collapsed later.
-  static constexpr std::size_t kMaxPieces = 1'000'000;
-
-  const Token& before(std::size_t distance) const {
-    static constexpr Token kNone{};
-    return distance <= pieces_.size() ? pieces_[pieces_.size() - distance].token : kNone;
-  }
-
-  void append(Token token) {
-    if (token.follows_ellipsis) {
-      const auto last = std::find_if(pieces_.rbegin(), pieces_.rend(),
-                                     [](const Piece& piece) { return piece.is_argument; });
-      if (last != pieces_.rend()) last->length = kAssumedListLength;
-    }
-    bool is_argument = token.kind == TokenKind::string || token.kind == TokenKind::placeholder;
-    if (token.kind == TokenKind::number) {
-      // The grammar allows no parameter as the length or precision of these types.
-      is_argument =
-          !before(1).is("(") || !before(2).is_any_of(
-                                    " varchar char character varying time timestamp interval "
-                                    "float second current_timestamp localtimestamp ");
-      if (before(1).is("-") && !token.follows_space && expects_operand(before(2))) {
-        token.text = {before(1).text.data(), token.text.size() + 1};
-        token.follows_space = before(1).follows_space;
-        pieces_.pop_back();
-      }
-    } else if (token.is("true") || token.is("false") || token.is("null")) {
-      is_argument = !before(1).is("is") && !before(1).is("not") && !before(1).is(".");
-    }
-    pieces_.push_back({token, is_argument});
-  }
-
-  std::string value_of(const Token& token) const {
-    if (token.is("null") || token.text == "?" || token.text == "%s") return "";
-    if (token.kind != TokenKind::placeholder || !token.text.starts_with('$'))
-      return token.unquoted();
-    std::size_t number = 0;
-    std::from_chars(token.text.data() + 1, token.text.data() + token.text.size(), number);
-    return number >= 1 && number <= bound_.size() ? bound_[number - 1] : "";
-  }
-
-  bool have_same_value(const Token& a, const Token& b) const {
-    if (a.text == b.text) return a.text != "?" && a.text != "%s";
-    const std::string value = value_of(a);
-    return !value.empty() && value == value_of(b);
-  }
-
-  /// The end of the list item, or of the parenthesized row, that starts at `first`.
-  std::size_t item_end(std::size_t first, bool is_row) const {
-    std::size_t depth = 0;
-    for (std::size_t i = first; i < pieces_.size(); ++i) {
-      const Token& token = pieces_[i].token;
-      const bool closes = token.is(")") || token.is("]");
-      if (token.is("select")) return first;
-      if (depth == 0 && (closes || token.is(","))) return i;
-      if (token.is("(") || token.is("[")) ++depth;
-      if (closes && --depth == 0 && is_row) return i + 1;
-    }
-    return first;
-  }
-
-  /// Drops the following items that differ from the first only in their arguments.
-  void collapse_list(std::size_t first, bool has_rows) {
-    const std::size_t size = item_end(first, has_rows) - first;
-    const auto is_alike = [](const Piece& a, const Piece& b) {
-      return a.is_argument ? b.is_argument : a.token.text == b.token.text;
-    };
-    const std::span<Piece> all{pieces_};
-    const std::span<Piece> kept = all.subspan(first, size);
-    std::uint32_t items = 1;
-    std::vector<bool> varies(size, !has_rows);
-    for (std::size_t comma = first + size; size > 0 && comma + size < all.size();
-         comma += size + 1) {
-      const std::span<Piece> item = all.subspan(comma + 1, size);
-      if (!all[comma].token.is(",") || !std::ranges::equal(kept, item, is_alike) ||
-          item_end(comma + 1, has_rows) != comma + 1 + size) {
-        break;
-      }
-      ++items;
-      all[comma].is_dropped = true;
-      for (std::size_t i = 0; i < size; ++i) {
-        item[i].is_dropped = true;
-        if (kept[i].is_argument && !varies[i])
-          varies[i] = !have_same_value(kept[i].token, item[i].token);
-      }
-    }
-    for (std::size_t i = 0; i < size; ++i) {
-      if (varies[i]) kept[i].length = std::max(kept[i].length, items);
-    }
-    if (has_rows) result_.value_rows = std::max(result_.value_rows, items);
-  }
-
-  std::size_t parameter_number(const Piece& piece) {
-    const Token& token = piece.token;
-    if (token.kind == TokenKind::placeholder && token.text != "?" && token.text != "%s") {
-      const auto [at, is_new] = numbers_.try_emplace(token.text, result_.arguments.size() + 1);
-      if (!is_new) return at->second;
-    }
-    result_.arguments.push_back(
-        {value_of(token), piece.length,
-         token.kind == TokenKind::placeholder && !token.text.starts_with('$')});
-    return result_.arguments.size();
-  }
-
-  void write(const Piece& piece) {
-    const Token& token = piece.token;
-    std::string& text = result_.text;
-    if (!text.empty() && (token.follows_space || (piece.is_argument && starts_name(text.back()))))
-      text += ' ';
-    const std::size_t start = text.size();
-    if (piece.is_argument) {
-      (text += '$') += std::to_string(parameter_number(piece));
-    } else if (token.text.starts_with('`')) {
-      text += '"';
-      for (const char c : token.unquoted()) text.append(c == '"' ? 2 : 1, c);
-      text += '"';
-    } else {
-      text += token.text;
-    }
-    for (std::size_t i = start; i < text.size(); ++i) {
-      result_.key += token.kind == TokenKind::word ? lower_case_letter(text[i]) : text[i];
-    }
-    result_.key += ' ';
-  }
-
-  std::span<const std::string> bound_;
-  std::vector<Piece> pieces_;
-  std::map<std::string_view, std::size_t> numbers_;  ///< by placeholder
-  NormalizedStatement result_;
-};
-
-/// Splits a script that arrives in blocks.
-class ScriptSplitter {
- public:
-  explicit ScriptSplitter(const StatementSink& sink) : sink_(sink) {}
-
-  /// Passes on the complete statements of `text`, and returns how many bytes they have.
-  std::size_t split(std::string_view text, bool is_last) {
-    std::size_t done = 0;
-    for (;;) {
-      const std::size_t end =
-          is_in_copy_data_ ? skip_copy_line(text, done) : take_statement(text, done, is_last);
-      if (end == done) return done;
-      done = end;
-    }
-  }
-
- private:
-  std::size_t skip_copy_line(std::string_view text, std::size_t from) {
-    const std::size_t end = text.find('\n', from);
-    if (end == text.npos) return from;
-    is_in_copy_data_ = trimmed(text.substr(from, end - from)) != "\\.";
-    return end + 1;
-  }
-
-  std::size_t take_statement(std::string_view text, std::size_t from, bool is_last) {
-    Lexer lexer{text, from};
-    const Token first = lexer.next();
-    if (first.kind == TokenKind::end) return from;
-    const auto start = static_cast<std::size_t>(first.text.data() - text.data());
-    std::size_t open_blocks = 0;  // BEGIN ATOMIC, and CASE within it
-    Token previous;
-    for (Token token = first;; previous = token, token = lexer.next()) {
-      if (token.kind == TokenKind::end && !is_last) return from;
-      if (previous.is("begin") && token.is("atomic")) ++open_blocks;
-      if (open_blocks > 0 && token.is("case")) ++open_blocks;
-      if (open_blocks > 0 && token.is("end")) --open_blocks;
-      if (token.kind != TokenKind::end && !token.is("\\") && (!token.is(";") || open_blocks > 0))
-        continue;
-      std::size_t end = lexer.offset();
-      const std::size_t size = end - token.text.size() - start;
-      if (token.is("\\")) end = text.find('\n', end);
-      if (end == text.npos && !is_last) return from;
-      if (size > 0) sink_(text.substr(start, size));
-      is_in_copy_data_ = first.is("copy") && previous.is("stdin");
-      return std::min(end, text.size());
-    }
-  }
-
-  const StatementSink& sink_;
-  bool is_in_copy_data_{};
-};
-
 }  // namespace
 
 bool Token::is_any_of(std::string_view keywords) const {
@@ -270,6 +30,13 @@ bool Token::is_any_of(std::string_view keywords) const {
   }
   return false;
 }
+
+bool Token::expects_operand() const {
+  if (kind == Kind::symbol) return !is(")") && !is("]");
+  return is_any_of(" select where limit offset and or like ilike between when then else interval ");
+}
+
+std::string Token::name() const { return kind == Kind::word ? lower_case(text) : unquoted(); }
 
 std::string Token::unquoted() const {
   if (kind != Kind::quoted_name && kind != Kind::string) return std::string{text};
@@ -291,8 +58,10 @@ void Lexer::skip_space_and_comments(Token& token) {
   while (at_ < text_.size()) {
     if (is_space(peek())) {
       ++at_;
-    } else if (peek() == '-' && peek(1) == '-') {
-      at_ = std::min(text_.find('\n', at_), text_.size());
+    } else if (is_at_no_break_space()) {
+      at_ += 2;
+    } else if ((peek() == '-' && peek(1) == '-') || (is_mysql_ && peek() == '#')) {
+      at_ = std::min(text_.find_first_of("\r\n", at_), text_.size());
     } else if (peek() == '/' && peek(1) == '*') {
       if (text_.substr(at_).starts_with("/*, ... */")) token.follows_ellipsis = true;
       std::size_t depth = 0;
@@ -320,7 +89,8 @@ void Lexer::skip_quoted(bool has_backslash_escapes) {
 }
 
 void Lexer::skip_name() {
-  while (starts_name(peek()) || is_digit(peek()) || peek() == '$') ++at_;
+  while ((starts_name(peek()) || is_digit(peek()) || peek() == '$') && !is_at_no_break_space())
+    ++at_;
 }
 
 bool Lexer::skip_dollar_quoted() {
@@ -340,7 +110,7 @@ bool Lexer::skip_placeholder() {
     for (++at_; is_digit(peek());) ++at_;
     return true;
   }
-  if ((c != '?' && c != ':' && c != '%' && c != '@') || !expects_operand(previous_)) return false;
+  if ((c != '?' && c != ':' && c != '%' && c != '@') || !previous_.expects_operand()) return false;
   if (previous_.is("@") || (c == '@' && previous_.is("<"))) return false;  // operators @? and <@
   if (c == '?' || (c == '%' && peek(1) == 's')) {
     at_ += c == '?' ? 1 : 2;
@@ -361,22 +131,22 @@ bool Lexer::skip_placeholder() {
 Token::Kind Lexer::skip_token() {
   const char c = peek();
   if (c == '\'' || c == '"' || c == '`') {
-    skip_quoted(false);
-    return c == '\'' ? TokenKind::string : TokenKind::quoted_name;
+    skip_quoted(is_mysql_ && c != '`');
+    return c == '\'' || (is_mysql_ && c == '"') ? TokenKind::string : TokenKind::quoted_name;
   }
   if (starts_name(c)) {
     const char prefix = lower_case_letter(c);
     const bool is_unicode = prefix == 'u' && peek(1) == '&' && peek(2) == '\'';
     if (is_unicode || (peek(1) == '\'' && std::string_view{"ebxn"}.find(prefix) != text_.npos)) {
       at_ += is_unicode ? 2 : 1;
-      skip_quoted(prefix == 'e');
+      skip_quoted(prefix == 'e' || is_mysql_);
       return TokenKind::string;
     }
     skip_name();
     return TokenKind::word;
   }
   if (is_digit(c) || (c == '.' && is_digit(peek(1)))) {
-    while (is_digit(peek()) || peek() == '.' || starts_name(peek())) {
+    while (is_digit(peek()) || peek() == '.' || (starts_name(peek()) && !is_at_no_break_space())) {
       const bool has_sign = lower_case_letter(peek()) == 'e' && (peek(1) == '-' || peek(1) == '+');
       at_ += has_sign ? 2 : 1;
     }
@@ -409,8 +179,48 @@ std::string_view trimmed(std::string_view text) {
   return text;
 }
 
-NormalizedStatement normalize(std::string_view statement, std::span<const std::string> bound) {
-  return Normalizer{statement, bound}.finish();
+bool consume(std::string_view& text, std::string_view prefix) {
+  const bool has_prefix = text.starts_with(prefix);
+  if (has_prefix) text.remove_prefix(prefix.size());
+  return has_prefix;
+}
+
+bool skip_past(std::string_view& text, std::string_view marker) {
+  const std::size_t at = text.find(marker);
+  if (at != text.npos) text.remove_prefix(at + marker.size());
+  return at != text.npos;
+}
+
+std::vector<Token> tokens_of(std::string_view text) {
+  std::vector<Token> tokens;
+  Lexer lexer{text};
+  for (Token t = lexer.next(); t.kind != TokenKind::end && tokens.size() < kMaxStatementTokens;
+       t = lexer.next()) {
+    tokens.push_back(t);
+  }
+  tokens.resize(tokens.size() + 2);
+  return tokens;
+}
+
+bool is_listed(std::string_view name, std::string_view list) {
+  return name.find(' ') == name.npos && list.find(fmt::format(" {} ", name)) != list.npos;
+}
+
+std::optional<double> plain_number(std::string_view text) {
+  constexpr double kMaxMagnitude = 1e18;
+  text = trimmed(text);
+  double value = 0;
+  const char* const end = text.data() + text.size();
+  const auto [stop, error] = parse_double(text.data(), end, value);
+  if (error != std::errc{} || stop != end || !(std::abs(value) < kMaxMagnitude))
+    return std::nullopt;
+  return value;
+}
+
+std::string in_quotes(std::string_view text, char quote) {
+  std::string result(1, quote);
+  for (const char c : text) result.append(c == quote ? 2 : 1, c);
+  return result + quote;
 }
 
 std::string exceeded_limit(std::string_view statement) {
@@ -450,35 +260,6 @@ bool starts_like_statement(std::string_view text) {
       "reset show discard create alter drop comment grant revoke truncate lock copy explain "
       "analyze analyse vacuum reindex cluster refresh checkpoint listen unlisten notify load "
       "security reassign import use ");
-}
-
-void split_statements(std::string_view text, const StatementSink& sink) {
-  if (text.find(';') == text.npos) return sink(text);
-  ScriptSplitter{sink}.split(text, true);
-}
-
-void split_script_file(const std::string& path, const StatementSink& sink) {
-  constexpr std::size_t kBlockBytes = std::size_t{1} << 20;
-  TextReader reader{path, path, TextReader::Json::as_text};
-  ScriptSplitter splitter{sink};
-  std::string text;
-  for (bool is_last = false; !is_last;) {
-    std::size_t size = text.size();
-    text.resize(size + kBlockBytes);
-    while (!is_last && text.size() - size >= 8) {
-      const std::size_t read = reader.read(text.data() + size, text.size() - size);
-      is_last = read == 0;
-      size += read;
-    }
-    text.resize(size);
-    text.erase(0, splitter.split(text, is_last));
-    if (text.size() > kMaxStatementBytes) {
-      throw UsageError(
-          fmt::format("{}: a statement has no end within {} MiB; look for an unclosed quote, or "
-                      "dump without data (pg_dump --schema-only)",
-                      path, kMaxStatementBytes >> 20));
-    }
-  }
 }
 
 }  // namespace shardsim::sql

@@ -2,8 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <functional>
-#include <span>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,6 +15,9 @@ namespace shardsim::sql {
 inline char lower_case_letter(char c) {
   return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
 }
+
+/// In MySQL's, strings have backslash escapes and either quote, and # starts a comment.
+enum class Dialect : std::uint8_t { postgres, mysql };
 
 struct Token {
   enum class Kind : std::uint8_t { end, word, quoted_name, string, number, placeholder, symbol };
@@ -37,12 +39,18 @@ struct Token {
   bool is_any_of(std::string_view keywords) const;
   /// A name or a literal without its quotes.
   std::string unquoted() const;
+  bool is_name() const { return kind == Kind::word || kind == Kind::quoted_name; }
+  /// A name as the catalog has it: in lower case, unless it is quoted.
+  std::string name() const;
+  /// Whether an operand must follow. Only there are "?" a placeholder and "-" a sign.
+  bool expects_operand() const;
 };
 
 /// Skips comments. An unterminated string, name or comment extends to the end of the text.
 class Lexer {
  public:
-  explicit Lexer(std::string_view text, std::size_t offset = 0) : text_(text), at_(offset) {}
+  explicit Lexer(std::string_view text, std::size_t offset = 0, Dialect dialect = Dialect::postgres)
+      : text_(text), at_(offset), is_mysql_(dialect == Dialect::mysql) {}
   Token next();
   std::size_t offset() const { return at_; }
 
@@ -50,6 +58,8 @@ class Lexer {
   char peek(std::size_t ahead = 0) const {
     return at_ + ahead < text_.size() ? text_[at_ + ahead] : '\0';
   }
+  /// Text that was pasted from a document has these.
+  bool is_at_no_break_space() const { return peek() == '\xc2' && peek(1) == '\xa0'; }
   void skip_space_and_comments(Token& token);
   void skip_quoted(bool has_backslash_escapes);
   void skip_name();
@@ -59,36 +69,28 @@ class Lexer {
 
   std::string_view text_;
   std::size_t at_;
+  bool is_mysql_;
   Token previous_{};
 };
 
+/// At most kMaxStatementTokens, followed by two end tokens for looking ahead.
+std::vector<Token> tokens_of(std::string_view text);
+/// Whether the name is in a list such as " count sum ".
+bool is_listed(std::string_view name, std::string_view list);
+/// A finite number in SQL's or JSON's notation; nullopt for other text.
+std::optional<double> plain_number(std::string_view text);
+/// `text` between two `quote` characters, which it may contain.
+std::string in_quotes(std::string_view text, char quote);
 std::string lower_case(std::string_view text);
 std::string_view trimmed(std::string_view text);
-
-/// A literal or a placeholder of a statement.
-struct Argument {
-  std::string value{};         ///< empty if it is unknown or NULL
-  std::uint32_t length{1};     ///< how many values it stands for in a collapsed list
-  bool is_placeholder_name{};  ///< `value` is a name such as :user, which stands for any value
-};
-
-/// A statement whose literals and placeholders are numbered $1, $2, … in order of appearance. A
-/// list of like items (IN, ARRAY, VALUES) is collapsed to its first one.
-struct NormalizedStatement {
-  std::string text{};  ///< without comments and line breaks
-  std::string key{};   ///< equal for statements that differ only in spacing and keyword case
-  std::vector<Argument> arguments{};
-  std::uint32_t value_rows{1};  ///< the rows of a collapsed VALUES list
-  std::string refusal{};        ///< the limit that the statement exceeds; `text` is then its start
-};
+/// Removes `prefix` if the text starts with it.
+bool consume(std::string_view& text, std::string_view prefix);
+/// Removes all up to the end of the first `marker`, if there is one.
+bool skip_past(std::string_view& text, std::string_view marker);
 
 inline constexpr std::size_t kMaxNesting = 100;
 inline constexpr std::size_t kMaxStatementTokens = 20'000;
 inline constexpr std::size_t kMaxStatementBytes = std::size_t{16} << 20;
-inline constexpr std::uint32_t kAssumedListLength = 10;
-
-/// `bound` has the values of $1, $2, … if they are known.
-NormalizedStatement normalize(std::string_view statement, std::span<const std::string> bound = {});
 
 /// The limit on nesting or length that the statement exceeds; empty if none.
 std::string exceeded_limit(std::string_view statement);
@@ -97,13 +99,5 @@ std::string exceeded_limit(std::string_view statement);
 bool looks_like_query(std::string_view text);
 /// Whether the text starts with a keyword that begins a statement.
 bool starts_like_statement(std::string_view text);
-
-using StatementSink = std::function<void(std::string_view statement)>;
-
-/// Splits a text at semicolons.
-void split_statements(std::string_view text, const StatementSink& sink);
-/// Streams a psql script or a dump, without its backslash commands and COPY data. Throws UsageError
-/// for a statement above kMaxStatementBytes.
-void split_script_file(const std::string& path, const StatementSink& sink);
 
 }  // namespace shardsim::sql

@@ -2,15 +2,14 @@
 
 #include <algorithm>
 #include <cmath>
-#include <map>
+
+#include "sim/tools/sql/access_rows.h"
 
 namespace shardsim::sql {
 
 namespace {
 
-constexpr double kMaxListLength = 5000;
-constexpr double kMaxAccessRows = 1e7;
-constexpr double kAssumedSelectivity = 0.1;
+constexpr double kAssumedListLength = 10;
 
 class StatementModeler {
  public:
@@ -20,7 +19,7 @@ class StatementModeler {
         catalog_(catalog),
         inference_(inference),
         lengths_(translation_.variables.size()) {
-    model_.parameter_count = statement.parameters.size();
+    model_.parameter_count = statement.stored.last_number;
     model_.variable_names.resize(lengths_.size());
   }
 
@@ -28,7 +27,7 @@ class StatementModeler {
     for (std::size_t v = 0; v < lengths_.size(); ++v) name_variable(v);
     merge_equal_parameters();
     for (const TableAccess& access : translation_.accesses) add_access(access);
-    estimate_rows();
+    estimate_access_rows(statement_, catalog_, model_);
     for (std::string& name : model_.variable_names) {
       const auto has_name = [&](const AccessModel& access) {
         return std::ranges::count(access.where, name, &VariablesByName::value_type::second) > 0;
@@ -44,18 +43,21 @@ class StatementModeler {
   /// An array of unique keys has about as many values as the result has rows.
   double assumed_list_length(const std::vector<ColumnName>& columns) const {
     const bool has_key = translation_.accesses.size() == 1 &&
-                         !translation_.accesses[0].is_aggregated && !columns.empty() &&
+                         !translation_.blocks[0].reads_all_rows && !columns.empty() &&
                          catalog_.tables()[columns[0].first].is_unique(columns[0].second);
     return has_key ? std::max(2.0, statement_.result_rows.value_or(kAssumedListLength))
                    : kAssumedListLength;
   }
 
-  double length_of(const ParameterUse& use, double assumed_for_list) const {
-    const double assumed = use.is_list ? assumed_for_list : 1;
-    const bool is_known = use.index < statement_.parameters.size();
-    const double length =
-        is_known ? statement_.parameters[use.index].length.value_or(assumed) : assumed;
-    return std::clamp(std::round(length), 1.0, kMaxListLength);
+  std::string parameter_name(const ParameterUse& use) {
+    const std::vector<std::size_t>& numbers = statement_.stored.numbers;
+    if (use.is_of_session) {
+      const auto number = std::distance(inference_.session_values.begin(),
+                                        inference_.session_values.find(use.expression));
+      return std::string{kSessionParameter} + (number == 0 ? "" : std::to_string(number + 1));
+    }
+    if (!use.expression.empty() || use.index >= numbers.size()) return model_.new_parameter();
+    return '$' + std::to_string(numbers[use.index]);
   }
 
   /// Of a variable's parameters, the one with the fewest values restricts it most.
@@ -63,12 +65,22 @@ class StatementModeler {
     const std::vector<ParameterUse>& uses = translation_.variables[v].parameters;
     const std::vector<ColumnName> columns = statement_.columns_of(v);
     const double assumed = assumed_list_length(columns);
-    const auto best =
-        std::ranges::min_element(uses, {}, [&](auto use) { return length_of(use, assumed); });
-    if (best != uses.end()) lengths_[v] = length_of(*best, assumed);
+    std::size_t best = 0;
+    for (std::size_t u = 0; u < uses.size(); ++u) {
+      const Statement::Values& values = statement_.values[v][u];
+      const double length =
+          std::clamp(std::round(values.length.value_or(values.has_open_lists ? assumed : 1)), 1.0,
+                     kMaxListLength);
+      if (u > 0 && (length > lengths_[v] || (length == lengths_[v] && !uses[u].is_of_session)))
+        continue;
+      best = u;
+      lengths_[v] = length;
+    }
+    if (lengths_[v] > 1 && statement_.values[v][best].length.weight == 0)
+      model_.assumes_list_length = true;
     std::string& name = model_.variable_names[v];
     if (lengths_[v] == 1) {
-      name = best->index == kNone ? model_.new_parameter() : '$' + std::to_string(best->index + 1);
+      name = parameter_name(uses[best]);
     } else if (columns.size() > 1) {
       // A join is named after its longest column: user_id rather than id.
       std::string column =
@@ -101,10 +113,7 @@ class StatementModeler {
   }
 
   bool has_values(std::size_t variable) const {
-    return std::ranges::any_of(translation_.variables[variable].parameters, [this](auto use) {
-      return use.index < statement_.parameters.size() &&
-             statement_.parameters[use.index].has_values;
-    });
+    return std::ranges::any_of(statement_.values[variable], &Statement::Values::are_known);
   }
 
   /// Unless a log shows their values, the rows of one INSERT share their first foreign key.
@@ -112,10 +121,12 @@ class StatementModeler {
     const bool has_several_rows = std::round(statement_.value_rows.value_or(1)) > 1;
     bool has_parent = false;
     for (const Binding& binding : access.bindings) {
+      model.rows = std::max(model.rows, lengths_[binding.variable]);
       if (!inference_.used_columns.at(access.table).contains(binding.column)) continue;
       std::string& name = model_.variable_names[binding.variable];
       const bool is_parameter = lengths_[binding.variable] > 0;
-      if (has_several_rows && is_parameter && !has_values(binding.variable)) {
+      if (has_several_rows && is_parameter && !name.starts_with(kSessionParameter) &&
+          !has_values(binding.variable)) {
         if (has_parent || table_of(model).foreign_key_with(binding.column) == nullptr) continue;
         has_parent = true;
         if (name.empty()) name = model_.new_parameter();
@@ -127,6 +138,7 @@ class StatementModeler {
   void add_access(const TableAccess& access) {
     AccessModel& model = model_.accesses.emplace_back(AccessModel{access.table, access.kind});
     if (access.kind == TableAccess::Kind::insert) return bind_inserted_rows(access, model);
+    model.has_other_filters = access.has_other_filters;
     const auto distinct = [&](const std::string& c) {
       return table_of(model).find_column(c)->distinct;
     };
@@ -134,93 +146,12 @@ class StatementModeler {
       const std::string& name = model_.variable_names[binding.variable];
       if (!name.empty()) model.where.emplace_back(binding.column, name);
       // Of several lists, the one on the finest column is kept.
+      if (lengths_[binding.variable] > 1 && !model.in.empty()) model.has_other_filters = true;
       if (lengths_[binding.variable] > 1 &&
           (model.in.empty() || distinct(binding.column) > distinct(model.in))) {
         model.in = binding.column;
         model.list_length = lengths_[binding.variable];
       }
-    }
-  }
-
-  /// The rows that match. Columns are independent, except that of several references the finest
-  /// implies the others, as a user implies the tenant. `values` has the known join variables.
-  double matching_rows(const AccessModel& access,
-                       const std::map<std::string, double>& values) const {
-    std::map<std::string, double> fixed;  // the number of values, by column
-    for (const auto& [column, variable] : access.where) {
-      if (variable.starts_with('$')) fixed[column] = 1;
-      if (const auto at = values.find(variable); at != values.end()) fixed[column] = at->second;
-    }
-    if (!access.in.empty()) fixed.try_emplace(access.in, access.list_length);
-    const Table& table = table_of(access);
-    double rows = table.rows;
-    double finest_reference = 1;
-    double max_values = 1;
-    for (const auto& [column, count] : fixed) {
-      const double share = std::min(1.0, count / table.find_column(column)->distinct);
-      const bool is_reference = table.foreign_key_with(column) != nullptr &&
-                                std::ranges::count(table.primary_key.columns, column) == 0;
-      if (is_reference) finest_reference = std::min(finest_reference, share);
-      if (!is_reference) rows *= share;
-      max_values = std::max(max_values, count);
-    }
-    for (const UniqueKey* key : table.unique_keys()) {
-      if (std::ranges::all_of(key->columns, [&](auto& column) { return fixed.contains(column); }))
-        return std::min(max_values, table.rows);
-    }
-    return std::max(rows * finest_reference, 1.0);
-  }
-
-  /// Joins the tables in the order of their matching rows, as a query planner would.
-  void estimate_matching_rows() {
-    std::vector<AccessModel*> open;
-    for (AccessModel& access : model_.accesses) {
-      if (access.kind != TableAccess::Kind::insert) open.push_back(&access);
-    }
-    std::map<std::string, double> values;
-    while (!open.empty()) {
-      for (AccessModel* access : open) access->rows = matching_rows(*access, values);
-      const auto best = std::ranges::min_element(open, {}, &AccessModel::rows);
-      for (const auto& [column, variable] : (*best)->where) {
-        if (!variable.starts_with('$')) values.try_emplace(variable, (*best)->rows);
-      }
-      open.erase(best);
-    }
-  }
-
-  /// The measured rows, or else the LIMIT, bound every table. An aggregate reads all matching rows
-  /// of its largest table.
-  void estimate_rows() {
-    estimate_matching_rows();
-    std::vector<AccessModel>& accesses = model_.accesses;
-    const auto largest = std::ranges::max_element(accesses, {}, &AccessModel::rows);
-    const TableAccess& source = *(translation_.accesses.begin() + (largest - accesses.begin()));
-    const bool is_measured = statement_.result_rows.weight > 0;
-    const double limit =
-        translation_.has_limit ? statement_.limit.value_or(kAssumedLimit) : kMaxUnmeasuredRows;
-    const double result = std::max(1.0, statement_.result_rows.value_or(limit));
-    const bool aggregates =
-        source.is_aggregated && largest->kind == TableAccess::Kind::read && largest->rows > 1;
-    model_.assumes_rows = !is_measured && largest->rows > 1;
-    const double selected = std::min(largest->rows, result);
-    const double selectivity = source.has_other_filters ? kAssumedSelectivity : 1;
-    const double aggregated = std::max(1.0, largest->rows * selectivity);
-    for (AccessModel& access : accesses) {
-      if (access.kind == TableAccess::Kind::insert) {
-        const double supplied = accesses.size() > 1 ? selected : statement_.value_rows.value_or(1);
-        access.rows = std::min(is_measured ? result : supplied, kMaxListLength);
-      } else if (&access != &*largest) {
-        access.rows =
-            std::min(access.rows, aggregates ? std::min(aggregated, kMaxListLength) : result);
-      } else if (aggregates) {
-        access.is_aggregate = true;
-        access.selectivity = selectivity;
-        access.rows = is_measured ? result : 1;
-      } else {
-        access.rows = is_measured ? std::min(result, table_of(access).rows) : selected;
-      }
-      access.rows = std::clamp(std::round(access.rows), 1.0, kMaxAccessRows);
-      access.rows_read = access.is_aggregate ? aggregated : access.rows;
     }
   }
 

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -11,8 +12,8 @@
 
 namespace shardsim::sql {
 
-inline constexpr double kAssumedLimit = 20;
-inline constexpr double kMaxUnmeasuredRows = 100;
+/// Starts the name of a parameter that a policy reads, and that all steps of a transaction share.
+inline constexpr std::string_view kSessionParameter = "$session";
 
 /// Pairs of a column or parameter and its variable.
 using VariablesByName = std::vector<std::pair<std::string, std::string>>;
@@ -28,6 +29,7 @@ struct AccessModel {
   double rows_read{1};  ///< differs from `rows` for an aggregate
   bool is_aggregate{};
   double selectivity{1};
+  bool has_other_filters{};
 };
 
 struct StatementModel {
@@ -36,6 +38,8 @@ struct StatementModel {
   std::size_t parameter_count{};
   bool assumes_equal_parameters{};
   bool assumes_rows{};
+  bool assumes_selectivity{};
+  bool assumes_list_length{};
 
   std::string new_parameter() { return '$' + std::to_string(++parameter_count); }
 };

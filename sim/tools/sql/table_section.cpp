@@ -4,22 +4,21 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <functional>
 #include <set>
 
 #include "sim/config/config_writer.h"
-#include "sim/engine/portable_math.h"
+#include "sim/tools/sql/json_members.h"
+#include "sim/tools/sql/key_skew.h"
+#include "sim/tools/sql/table_json.h"
 #include "sim/tools/sql/transaction_model.h"
 
 namespace shardsim::sql {
 
 namespace {
 
-JsonValue json_fraction(double value) { return JsonValue::of_number(fmt::format("{:.3g}", value)); }
-JsonValue json_count(double value) {
-  return value < 10 ? json_fraction(value) : JsonValue::of_number(fmt::format("{:.0f}", value));
-}
 JsonValue json_variables(const VariablesByName& variables) {
   JsonValue object = JsonValue::of_object();
   for (const auto& [name, variable] : variables)
@@ -27,67 +26,45 @@ JsonValue json_variables(const VariablesByName& variables) {
   return object;
 }
 
-/// Adds a member, unless it is an empty text, list or object.
-void put(JsonValue& object, std::string name, JsonValue value) {
-  object.kind = JsonValue::Kind::object;
-  if (value.is_bool() || !value.text.empty() || !value.members.empty() || !value.elements.empty())
-    object.members.emplace_back(std::move(name), std::move(value));
-}
-
-/// Lists the values that are clearly above the mean; the others follow the slope of the rest of
-/// the statistics. Null for a uniform column.
-JsonValue distribution_of(const Column& column, bool keeps_values) {
-  constexpr std::size_t kMaxListed = 10;
-  constexpr double kMinShare = 0.001;
-  constexpr double kMinRatioToMean = 1.5;
-  const std::vector<FrequentValue>& frequent = column.frequent;
-  JsonValue hottest = json_list();
-  for (const FrequentValue& value : frequent) {
-    if (hottest.elements.size() == kMaxListed || value.share < kMinShare ||
-        value.share * column.distinct < kMinRatioToMean) {
-      break;
-    }
-    JsonValue& listed = hottest.elements.emplace_back();
-    if (keeps_values) put(listed, "name", json_string(value.name));
-    // Rounded down, so that the shares add up to at most 1.
-    put(listed, "share",
-        JsonValue::of_number(fmt::format("{}", std::floor(value.share * 1e5) / 1e5)));
-  }
-  if (hottest.elements.empty()) return {};
-  double exponent = 0;
-  if (hottest.elements.size() == kMaxListed && frequent.size() >= 2 * kMaxListed) {
-    exponent = portable::log(frequent[kMaxListed - 1].share / frequent.back().share) /
-               portable::log(static_cast<double>(frequent.size()) / kMaxListed);
-  }
-  JsonValue measured;
-  put(measured, "exponent", json_fraction(std::min(std::round(exponent * 100) / 100, 10.0)));
-  put(measured, "hottest", std::move(hottest));
-  JsonValue distribution;
-  put(distribution, "measured", std::move(measured));
-  return distribution;
-}
-
-/// Makes names unique by numbering the repeats.
-class UniqueNames {
- public:
-  std::string add(const std::string& base) {
-    std::string name = base;
-    for (int& n = next_number_.try_emplace(base, 2).first->second; !taken_.insert(name).second; ++n)
-      name = fmt::format("{}_{}", base, n);
-    return name;
-  }
-
- private:
-  std::set<std::string> taken_;
-  std::map<std::string, int> next_number_;
-};
-
 /// Letters, digits and underscores, since such names become parts of metric paths.
 std::string plain_name(const std::string& text) {
   constexpr std::size_t kMaxSize = 56;
   std::string name = lower_case(text.substr(0, kMaxSize));
   for (char& c : name) c = (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') ? c : '_';
   return name;
+}
+
+/// Lists the subqueries that have a table. `numbers` receives their 1-based positions, by block.
+JsonValue subqueries_json(const Translation& translation, std::vector<double>& numbers) {
+  constexpr std::array kKinds{"from",        "lateral",   "cte",       "view",
+                              "set_operand", "semi_join", "expression"};
+  std::set<std::size_t> listed;
+  for (const TableAccess& access : translation.accesses) {
+    for (std::size_t b = access.block; b > 0; b = translation.blocks[b].parent) listed.insert(b);
+  }
+  numbers.assign(translation.blocks.size(), 0);
+  JsonValue list = json_list();
+  for (const std::size_t b : listed) {
+    const QueryBlock& block = translation.blocks[b];
+    JsonValue& item = list.elements.emplace_back();
+    numbers[b] = static_cast<double>(list.elements.size());
+    put(item, "kind", json_string(kKinds.at(static_cast<std::size_t>(block.kind))));
+    if (block.parent > 0) put(item, "parent", json_count(numbers[block.parent]));
+    put_flag(item, "correlated", block.is_correlated);
+  }
+  return list;
+}
+
+void put_clauses(JsonValue& item, const TableAccess& access) {
+  put_flag(item, "delete", access.deletes);
+  put_flag(item, "upsert", access.is_upsert);
+  put(item, "conflict", json_names(access.conflict));
+  put(item, "set", json_names(access.assigned));
+  put(item, "lock", json_string(access.lock));
+  put_flag(item, "skip_locked", access.skips_locked);
+  put(item, "grouped_by", json_names(access.grouped_by));
+  put(item, "join", json_string(access.join));
+  put(item, "alias", json_string(access.alias));
 }
 
 class SectionBuilder {
@@ -104,7 +81,7 @@ class SectionBuilder {
     const std::deque<Statement>& statements = workload_.statements();
     std::vector<std::size_t> order;
     for (std::size_t s = 0; s < statements.size(); ++s) {
-      if (statements[s].is_understood() && statements[s].calls > 0) order.push_back(s);
+      if (statements[s].is_modeled() && statements[s].calls > 0) order.push_back(s);
     }
     std::ranges::stable_sort(order, std::greater{},
                              [&](std::size_t s) { return statements[s].calls; });
@@ -114,17 +91,20 @@ class SectionBuilder {
       statement_names_[s] = call_names_.add(statement_name(statements[s], model));
       if (model.assumes_rows) ++section_.with_assumed_rows;
       if (model.assumes_equal_parameters) ++section_.with_assumed_equal_parameters;
+      if (model.assumes_selectivity) ++section_.with_assumed_selectivity;
+      if (model.assumes_list_length) ++section_.with_assumed_list_length;
       work_.add(work_of(model), statements[s].calls_alone);
     }
     JsonValue transactions = all_transactions();  // adds to the models
     JsonValue tables;
     for (const auto& [t, columns] : inference_.used_columns)
-      put(tables, table_names_[t], table(t, columns));
+      put(tables, table_names_[t], table_json(catalog_, t, columns, table_names_, keeps_values_));
     JsonValue listed;
     for (const std::size_t s : order) put(listed, statement_names_[s], statement(s));
     put(section_.json, "tables", std::move(tables));
     put(section_.json, "statements", std::move(listed));
     put(section_.json, "transactions", std::move(transactions));
+    state_skew_once_per_key(section_.json);
     section_.accesses_per_call = work_.value_or(1);
     return std::move(section_);
   }
@@ -148,54 +128,6 @@ class SectionBuilder {
       table_names_[entry.first] =
           names.add(is_clear ? table.name : table.schema + '.' + table.name);
     }
-  }
-
-  JsonValue column(const Table& table, const Column& column) const {
-    JsonValue json;
-    JsonValue distribution = distribution_of(column, keeps_values_);
-    if (table.is_unique(column.name)) {
-      put(json, "kind",
-          json_string(column.has_sequence && distribution.is_null() ? "growing" : "unique"));
-    } else {
-      put(json, "distinct", json_count(column.distinct));
-    }
-    put(json, "type", json_string(column.type));
-    put(json, "distribution", std::move(distribution));
-    return json;
-  }
-
-  JsonValue table(std::size_t t, const std::set<std::string>& used) {
-    const Table& table = catalog_.tables()[t];
-    JsonValue json;
-    if (!table.schema.empty()) put(json, "identifier", json_names({table.schema, table.name}));
-    put(json, "rows", json_count(table.rows));
-    put(json, "row_size", json_string(fmt::format("{:.0f}B", table.bytes / table.rows)));
-    JsonValue columns;
-    for (const Column& own : table.columns) {
-      if (used.contains(own.name)) put(columns, own.name, column(table, own));
-    }
-    put(json, "columns", std::move(columns));
-    put(json, "primary_key", json_names(table.primary_key.columns));
-    put(json, "primary_key_name", json_string(table.primary_key.name));
-    JsonValue unique = json_list();
-    for (const UniqueKey& key : table.unique) {
-      JsonValue& item = unique.elements.emplace_back();
-      put(item, "name", json_string(key.name));
-      put(item, "columns", json_names(key.columns));
-    }
-    put(json, "unique", std::move(unique));
-    JsonValue references = json_list();
-    for (const ForeignKey& key : table.foreign_keys) {
-      JsonValue& item = references.elements.emplace_back();
-      put(item, "name", json_string(key.name));
-      put(item, "columns", json_names(key.columns));
-      put(item, "table", json_string(table_names_[key.table]));
-      if (key.references != catalog_.tables()[key.table].primary_key.columns)
-        put(item, "references", json_names(key.references));
-      if (key.is_inferred) put(item, "inferred", JsonValue::of_bool(true));
-    }
-    put(json, "foreign_keys", std::move(references));
-    return json;
   }
 
   /// Such as select_tickets_by_id: the verb, the first table, and the finest filtered column.
@@ -224,16 +156,22 @@ class SectionBuilder {
   }
 
   JsonValue statement(std::size_t s) {
-    constexpr std::size_t kMaxShownBytes = 1000;
     const Statement& statement = workload_.statements()[s];
-    std::string text = statement.text;
-    if (text.size() > kMaxShownBytes)
-      text = text.substr(0, text.rfind(' ', kMaxShownBytes)) + " ...";
+    const Translation& translation = statement.translation;
+    const auto is_main_upsert = [](const TableAccess& a) { return a.is_upsert && a.block == 0; };
+    std::vector<double> subquery_numbers;
+    JsonValue subqueries = subqueries_json(translation, subquery_numbers);
     JsonValue json;
-    put(json, "sql", json_string(std::move(text)));
+    put(json, "sql", json_string(statement.stored.text));
+    if (is_listed(translation.verb, " delete merge copy ")) {
+      put(json, "kind", json_string(translation.verb));
+    } else if (std::ranges::any_of(translation.accesses, is_main_upsert)) {
+      put(json, "kind", json_string("upsert"));
+    }
     put(json, "calls", json_count(statement.calls_alone));
     JsonValue accesses = json_list();
     for (const AccessModel& access : models_[s].accesses) {
+      const TableAccess& source = translation.accesses[accesses.elements.size()];
       JsonValue& item = accesses.elements.emplace_back();
       put(item, "table", json_string(table_names_[access.table]));
       if (access.kind == TableAccess::Kind::insert) put(item, "insert", JsonValue::of_bool(true));
@@ -245,8 +183,16 @@ class SectionBuilder {
       if (access.rows > 1) put(item, "rows", json_count(access.rows));
       if (access.is_aggregate) put(item, "aggregate", JsonValue::of_bool(true));
       if (access.selectivity < 1) put(item, "selectivity", json_fraction(access.selectivity));
+      put_flag(item, "other_filters", access.has_other_filters);
+      put_clauses(item, source);
+      if (source.block > 0) put(item, "subquery", json_count(subquery_numbers[source.block]));
     }
     put(json, "tables", std::move(accesses));
+    if (const double offset = statement.value_of(translation.blocks[0].offset, 0); offset > 0)
+      put(json, "offset", json_count(offset));
+    put(json, "subqueries", std::move(subqueries));
+    put(json, "approximated",
+        json_names({translation.approximations.begin(), translation.approximations.end()}));
     return json;
   }
 

@@ -15,6 +15,8 @@ struct TableSection {
   double accesses_per_call{};
   // How many statements or transactions rest on each assumption.
   std::size_t with_assumed_rows{};
+  std::size_t with_assumed_selectivity{};
+  std::size_t with_assumed_list_length{};
   std::size_t with_assumed_equal_parameters{};
   std::size_t with_assumed_returned_value{};
 };

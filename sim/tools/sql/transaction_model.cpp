@@ -49,6 +49,7 @@ class TransactionModeler {
   }
 
   std::string shared_name(std::size_t step, const std::string& parameter) const {
+    if (parameter.starts_with(kSessionParameter)) return parameter;
     for (const auto& [own, shared] : result_.parameters[step]) {
       if (own == parameter) return shared;
     }
@@ -60,7 +61,7 @@ class TransactionModeler {
 
   std::string new_name(const std::string& column) {
     const bool is_numbered = column.find_first_not_of("0123456789") == column.npos;
-    const std::string base = (is_numbered ? "$_" : "$") + column;
+    const std::string base = (is_numbered || column == "session" ? "$_" : "$") + column;
     std::string name = base;
     for (int n = 2; !names_.insert(name).second; ++n) name = base + '_' + std::to_string(n);
     return name;

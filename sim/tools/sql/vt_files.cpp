@@ -7,7 +7,7 @@
 
 #include "sim/engine/error.h"
 #include "sim/records/text_reader.h"
-#include "sim/tools/sql/export_table.h"
+#include "sim/tools/sql/privacy.h"
 
 namespace shardsim::sql {
 
@@ -30,22 +30,20 @@ JsonValue read_vt_json(const std::string& path) {
   return std::move(*json);
 }
 
-std::vector<Token> tokens_of(std::string_view text) {
-  std::vector<Token> tokens;
-  Lexer lexer{text};
-  for (Token t = lexer.next(); t.kind != Token::Kind::end; t = lexer.next()) tokens.push_back(t);
-  return tokens;
-}
-
-/// Translates an entry of `vt keys`. It lists each table once, so a self-join is one access.
+/// Translates an entry of `vt keys` from its predicates, for SQL that the parser rejects. It lists
+/// each table once, so a self-join is one access.
 class VtQuery {
  public:
   VtQuery(Node query, const NormalizedStatement& statement, Catalog& catalog)
       : query_(query), tokens_(tokens_of(statement.text)), catalog_(catalog) {}
 
   Translation translate_query() {
+    result_.blocks.emplace_back();
     result_.verb = lower_case(query_["statementType"].text());
-    if (result_.verb == "replace") result_.verb = "insert";
+    if (result_.verb == "replace") {
+      result_.verb = "insert";
+      result_.approximations.insert("REPLACE");
+    }
     const bool inserts = result_.verb == "insert";
     if (!inserts && result_.verb != "select" && result_.verb != "update" &&
         result_.verb != "delete")
@@ -64,9 +62,13 @@ class VtQuery {
     if (result_.accesses.size() > Translation::kMaxAccesses)
       return {Translation::Outcome::not_understood, "it has too many tables"};
     read_clauses();
+    result_.approximations.insert(
+        "SQL that was not parsed, so only the predicates that vt lists count");
     if (result_.verb != "select")
       result_.accesses[0].kind = inserts ? TableAccess::Kind::insert : TableAccess::Kind::update;
+    result_.accesses[0].deletes = result_.verb == "delete";
     if (inserts && target != kNone) bind_inserted_values(target + 1);
+    if (result_.accesses[0].is_upsert) find_conflict_target(result_.accesses[0]);
     return std::move(result_);
   }
 
@@ -126,14 +128,27 @@ class VtQuery {
     }
   }
 
+  /// ON DUPLICATE KEY applies to any unique key whose columns the insert supplies.
+  void find_conflict_target(TableAccess& access) const {
+    const auto is_supplied = [&](const std::string& column) {
+      return std::ranges::count(access.bindings, column, &Binding::column) > 0;
+    };
+    for (const UniqueKey* key : catalog_.tables()[access.table].unique_keys()) {
+      if (access.conflict.empty() && std::ranges::all_of(key->columns, is_supplied))
+        access.conflict = key->columns;
+    }
+  }
+
   void read_clauses() {
     for (std::size_t i = 0; i + 1 < tokens_.size(); ++i) {
       const bool aggregates = (tokens_[i].is_any_of(" count sum avg ") && tokens_[i + 1].is("(")) ||
                               (tokens_[i].is("group") && tokens_[i + 1].is("by"));
       const bool locks = tokens_[i].is("for") && tokens_[i + 1].is("update");
-      result_.has_limit = result_.has_limit || tokens_[i].is("limit");
+      if (tokens_[i].is("limit")) result_.blocks[0].limit.is_present = true;
+      if (aggregates) result_.blocks[0].reads_all_rows = true;
+      if (tokens_[i].is("duplicate") && result_.verb == "insert")
+        result_.accesses[0].is_upsert = true;
       for (TableAccess& access : result_.accesses) {
-        if (aggregates) access.is_aggregated = true;
         if (locks) access.kind = TableAccess::Kind::update;
       }
     }
@@ -173,19 +188,28 @@ std::size_t read_vt_keys(const std::string& path, Catalog& catalog, Workload& wo
   const JsonValue json = read_vt_json(path);
   const std::vector<Node> queries = Node{&json}["queries"].items();
   for (const Node query : queries) {
-    const NormalizedStatement statement = normalize(query["queryStructure"].text());
+    const std::string text = with_standard_strings(query["queryStructure"].text()).value_or("");
+    const NormalizedStatement statement = normalize(text);
+    Translation translation = VtQuery{query, statement, catalog}.translate_query();
+    if (translation.outcome == Translation::Outcome::modeled) {
+      Translation parsed = translate(statement, catalog, {.folds_column_names = true});
+      if (parsed.outcome == Translation::Outcome::modeled) translation = std::move(parsed);
+    }
+    if (text.empty())
+      translation = {Translation::Outcome::unparsed,
+                     "its text is missing, or has names in double quotes"};
     Workload::Count count{.calls =
-                              std::max(cell_number(query["usageCount"].text()).value_or(1), 0.0)};
+                              std::max(plain_number(query["usageCount"].text()).value_or(1), 0.0)};
     if (query["statementType"].text() == "SELECT")
-      count.rows = cell_number(query["rowsSent"].text());
-    workload.add_translated(statement, VtQuery{query, statement, catalog}.translate_query(), count);
+      count.rows = plain_number(query["rowsSent"].text());
+    workload.add_translated(text, std::move(translation), count);
   }
   const std::vector<Node> failures = Node{&json}["failed"].items();
   for (const Node failure : failures) {
-    const std::size_t lines = std::max<std::size_t>(failure["lineNumbers"].items().size(), 1);
-    workload.add_translated(normalize(failure["query"].text()),
-                            {Translation::Outcome::not_understood, "vt could not analyze it"},
-                            {.calls = static_cast<double>(lines)});
+    workload.add_translated(
+        with_standard_strings(failure["query"].text()).value_or(""),
+        {Translation::Outcome::unparsed, "vt could not analyze it"},
+        {.calls = std::max(plain_number(failure["lineNumbers"].text()).value_or(1), 1.0)});
   }
   return queries.size() + failures.size();
 }
@@ -195,11 +219,12 @@ std::size_t read_vt_dbinfo(const std::string& path, Catalog& catalog) {
   const std::vector<Node> tables = Node{&json}["tables"].items();
   for (const Node entry : tables) {
     Table& table = catalog.tables()[catalog.declare("", entry["name"].text())];
-    const std::optional<double> rows = cell_number(entry["rows"].text());
+    const std::optional<double> rows = plain_number(entry["rows"].text());
     table.has_row_count = rows.has_value();
     table.rows = rows.value_or(0);
     for (const Node item : entry["columns"].items()) {
       Column& column = table.find_or_add_column(lower_case(item["name"].text()));
+      column.is_nullable = item["isNullable"].is_true();
       column.has_sequence = item["extra"].text().starts_with("auto_increment");
       if (item["type"].text().find_first_not_of("abcdefghijklmnopqrstuvwxyz") == std::string::npos)
         column.type = item["type"].text();

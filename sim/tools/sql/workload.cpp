@@ -5,7 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/tools/sql/export_table.h"
+#include "sim/tools/sql/privacy.h"
+#include "sim/tools/sql/script_splitter.h"
 
 namespace shardsim::sql {
 
@@ -51,8 +52,7 @@ std::vector<std::size_t> choose_slots(const Statement& statement, const Catalog&
   const std::vector<Variable>& variables = statement.translation.variables;
   for (const bool wants_key : {true, false}) {
     for (std::size_t v = 0; v < variables.size() && slots.size() < kMaxSlotsPerStatement; ++v) {
-      const std::vector<ParameterUse>& uses = variables[v].parameters;
-      if (uses.empty() || uses[0].is_list || uses[0].index >= statement.parameters.size()) continue;
+      if (statement.argument_of(v) == kNone) continue;
       const std::vector<ColumnName> columns = statement.columns_of(v);
       const auto is_key = [&](const ColumnName& column) { return is_likely_key(catalog, column); };
       if (!columns.empty() && std::ranges::any_of(columns, is_key) == wants_key) slots.push_back(v);
@@ -61,37 +61,28 @@ std::vector<std::size_t> choose_slots(const Statement& statement, const Catalog&
   return slots;
 }
 
-/// The number of values in a list or in an array such as {1,2,3}.
-double argument_length(const Argument& argument, bool is_array) {
-  if (!is_array || argument.length > 1 || !argument.value.starts_with('{')) return argument.length;
-  return static_cast<double>(std::ranges::count(argument.value, ',') + 1);
+/// PostgreSQL records the expressions and assignments of PL/pgSQL without SELECT.
+std::string expression_as_query(std::string_view text) {
+  const std::size_t assignment = text.find(":=");
+  if (assignment < text.find_first_of("('\"$")) text.remove_prefix(assignment + 2);
+  return "SELECT " + std::string{text};
 }
 
 }  // namespace
 
-std::vector<ColumnName> Statement::columns_of(std::size_t variable) const {
-  std::vector<ColumnName> columns;
-  for (const TableAccess& access : translation.accesses) {
-    for (const Binding& binding : access.bindings) {
-      if (binding.variable == variable) columns.emplace_back(access.table, binding.column);
-    }
-  }
-  return columns;
-}
-
 std::size_t Workload::add_without_text(const std::string& text, StatementOutcome outcome,
                                        const std::string& reason) {
   // No normalized key starts with a space.
-  const auto [at, is_new] = statement_by_key_.try_emplace(' ' + reason, statements_.size());
-  if (is_new) statements_.push_back({text, {outcome, reason}});
+  const auto [at, is_new] = statement_by_key_.try_emplace(' ' + text + reason, statements_.size());
+  if (is_new) statements_.push_back({{text}, {outcome, reason}});
   return at->second;
 }
 
-std::size_t Workload::find_or_add(const NormalizedStatement& normalized,
-                                  std::optional<Translation> given) {
+std::size_t Workload::find_or_add(std::string_view text, const NormalizedStatement& normalized,
+                                  const Count& count, std::optional<Translation> given) {
   if (const auto at = statement_by_key_.find(normalized.key); at != statement_by_key_.end())
     return at->second;
-  if (understood_statements_ == kMaxStatements || statements_.size() >= kMaxDistinctTexts ||
+  if (modeled_statements_ == kMaxStatements || statements_.size() >= kMaxDistinctTexts ||
       text_bytes_ > kMaxTextBytes) {
     return add_without_text("(further statements)", StatementOutcome::not_understood,
                             fmt::format("the limit is {} distinct statements in {} MiB",
@@ -99,12 +90,26 @@ std::size_t Workload::find_or_add(const NormalizedStatement& normalized,
   }
   const std::size_t index = statements_.size();
   statement_by_key_.emplace(normalized.key, index);
-  text_bytes_ += normalized.text.size() + normalized.key.size();
-  Statement& statement = statements_.emplace_back(
-      Statement{normalized.text, given ? std::move(*given) : translate(normalized, catalog_)});
-  if (!statement.is_understood()) return index;
-  ++understood_statements_;
-  statement.parameters.resize(normalized.arguments.size());
+  Statement& statement = statements_.emplace_back();
+  Translation& translation = statement.translation;
+  const NameTest is_known = [this](const std::string& name) { return catalog_.has_name(name); };
+  translation = given ? std::move(*given) : translate(normalized, catalog_, {count.is_nested});
+  if (translation.outcome != StatementOutcome::left_out) {
+    if (std::string reason = why_literals_are_ambiguous(text, is_server_log_, is_known);
+        !reason.empty())
+      translation = {StatementOutcome::unparsed, std::move(reason)};
+  }
+  if (translation.outcome == StatementOutcome::unparsed) {
+    statement.stored.text = outline_of(text, is_known);
+    if (count.line > 0)
+      translation.reason = fmt::format("{}:{}: {}", path_, count.line, translation.reason);
+  } else if (translation.outcome != StatementOutcome::left_out) {
+    statement.stored = stored_statement(text);
+  }
+  statement.is_nested = translation.has_routine_variable;
+  text_bytes_ += statement.stored.text.size() + normalized.key.size();
+  if (!statement.is_modeled()) return index;
+  ++modeled_statements_;
   statement.slots = choose_slots(statement, catalog_);
   counters_by_slot_.resize(statements_.size());
   for (const std::size_t variable : statement.slots) {
@@ -117,44 +122,62 @@ std::size_t Workload::find_or_add(const NormalizedStatement& normalized,
   return index;
 }
 
-std::size_t Workload::observe(const NormalizedStatement& normalized, double calls,
-                              std::optional<Translation> given) {
-  const std::size_t index = find_or_add(normalized, std::move(given));
-  Statement& statement = statements_[index];
-  if (!statement.is_understood()) return index;
-  const std::vector<Argument>& arguments = normalized.arguments;
-  const std::size_t count = std::min(arguments.size(), statement.parameters.size());
-  statement.value_rows.add(normalized.value_rows, calls);
-  for (const Variable& variable : statement.translation.variables) {
-    for (const ParameterUse& use : variable.parameters) {
-      if (use.index >= count) continue;
-      const Argument& argument = arguments[use.index];
-      Statement::Parameter& parameter = statement.parameters[use.index];
-      parameter.has_values = parameter.has_values || !argument.value.empty();
-      const double length = argument_length(argument, use.is_list);
-      if (!use.is_list || length > 1 || argument.value.starts_with('{'))
-        parameter.length.add(length, calls);
-    }
+std::size_t Workload::observe(std::string_view text, const Count& count,
+                              std::span<const std::string> bound, NormalizedStatement& normalized) {
+  const std::optional<std::string> converted =
+      dialect_ == Dialect::mysql ? with_standard_strings(text) : std::nullopt;
+  if (dialect_ == Dialect::mysql && !converted) {
+    return add_without_text("statements of " + path_, StatementOutcome::unparsed,
+                            "in MySQL, text in double quotes may be a name or a string; use "
+                            "backticks and single quotes");
   }
-  if (const std::size_t limit = statement.translation.limit_parameter; limit < count) {
-    if (const auto rows = cell_number(arguments[limit].value)) statement.limit.add(*rows, calls);
-  }
+  if (converted) text = *converted;
+  if (const std::size_t utility = find_utility(text); utility != kNone) return utility;
+  normalized = normalize(text, bound);
+  const std::size_t index = find_or_add(text, normalized, count);
+  statements_[index].add_arguments(normalized, count.calls);
   return index;
 }
 
+void Workload::begin_file(const std::string& path, Dialect dialect, bool is_server_log) {
+  is_server_log_ = is_server_log;
+  path_ = path;
+  dialect_ = dialect;
+  file_ = {};
+  sessions_.clear();
+  sessions_after_commit_.clear();
+  transactions_before_file_ = transactions_;
+}
+
+void Workload::discard_transactions_of_file() {
+  transactions_ = transactions_before_file_;
+  std::erase_if(transaction_by_steps_,
+                [this](const auto& entry) { return entry.second >= transactions_.size(); });
+}
+
+void Workload::add_skipped_lines(std::uint64_t lines) {
+  if (lines == 0) return;
+  Statement& own =
+      statements_[add_without_text("skipped lines of " + path_, StatementOutcome::omitted,
+                                   "each counts as one call, but may stand for more")];
+  add_calls(is_server_log_ ? own.logged : own.counted, "", static_cast<double>(lines));
+}
+
 std::size_t Workload::find_utility(std::string_view text) {
-  const Token first = Lexer{text}.next();
+  Lexer lexer{text};
+  const Token first = lexer.next();
   if (first.kind == Token::Kind::end || first.is(";"))
     return add_without_text("", StatementOutcome::left_out, "statements without a table");
   if (first.is("<"))
     return add_without_text("<insufficient privilege>", StatementOutcome::not_understood,
                             "the export needs the role pg_read_all_stats");
+  if (first.is_any_of(" begin start commit end rollback abort savepoint release ") ||
+      (first.is("prepare") && lexer.next().is("transaction")))
+    return add_without_text("", StatementOutcome::left_out, "transaction control");
   if (first.is("(") || first.is_any_of(" select insert update delete merge with table values call "
-                                       "do prepare declare execute ")) {
+                                       "do prepare declare execute copy lock truncate refresh ")) {
     return kNone;
   }
-  if (first.is_any_of(" begin start commit end rollback abort savepoint release "))
-    return add_without_text("", StatementOutcome::left_out, "transaction control");
   return starts_like_statement(text)
              ? add_without_text("", StatementOutcome::left_out, "DDL and utility statements")
              : kNone;
@@ -168,35 +191,44 @@ void Workload::add_count(std::size_t statement, const Count& count) {
 }
 
 void Workload::add_counted(std::string_view text, const Count& calls) {
-  split_statements(text, [&](std::string_view statement) {
-    const std::size_t utility = find_utility(statement);
-    add_count(utility != kNone ? utility : observe(normalize(statement), calls.calls), calls);
-  });
+  // With track = all, the query of such a command has a second row with the command's text.
+  if (calls.is_nested && Lexer{text}.next().is_any_of(" declare copy "))
+    return add_count(
+        add_without_text("", StatementOutcome::left_out, "second rows of cursors and COPY"), calls);
+  const auto add = [&](std::string_view statement) {
+    NormalizedStatement normalized;
+    add_count(observe(statement, calls, {}, normalized), calls);
+  };
+  if (calls.is_nested && !starts_like_statement(text) && !text.starts_with('<'))
+    return add(expression_as_query(text));
+  split_statements(text, add, dialect_);
 }
 
-void Workload::add_translated(const NormalizedStatement& statement, Translation translation,
-                              const Count& calls) {
-  add_count(observe(statement, calls.calls, std::move(translation)), calls);
+void Workload::add_translated(std::string_view text, Translation translation, const Count& calls) {
+  const NormalizedStatement normalized = normalize(text);
+  const std::size_t index = find_or_add(text, normalized, calls, std::move(translation));
+  statements_[index].add_arguments(normalized, calls.calls);
+  add_count(index, calls);
 }
 
 void Workload::add_logged(const LoggedQuery& query) {
-  split_statements(query.text, [&](std::string_view text) { log_statement(query, text); });
+  split_statements(
+      query.text, [&](std::string_view text) { log_statement(query, text); }, dialect_);
 }
 
 void Workload::log_statement(const LoggedQuery& query, std::string_view text) {
-  if (const std::size_t utility = find_utility(text); utility != kNone) {
-    add_calls(statements_[utility].logged, query.database, 1);
-    return control_transaction(query, text);
-  }
-  const NormalizedStatement normalized = normalize(text, query.parameters);
-  const std::size_t index = observe(normalized, 1);
+  NormalizedStatement normalized;
+  const std::size_t index = observe(text, {.line = query.line}, query.parameters, normalized);
   Statement& statement = statements_[index];
   add_calls(statement.logged, query.database, 1);
-  if (!statement.is_understood()) return;
+  if (!statement.is_modeled()) return control_transaction(query, text);
+  const auto reads = [](const TableAccess& a) {
+    return a.kind == TableAccess::Kind::read || !a.lock.empty();
+  };
+  ++(std::ranges::all_of(statement.translation.accesses, reads) ? file_.reads : file_.writes);
   Execution execution{index};
   for (std::size_t slot = 0; slot < statement.slots.size(); ++slot) {
-    const Variable& variable = statement.translation.variables[statement.slots[slot]];
-    const Argument& argument = normalized.arguments[variable.parameters[0].index];
+    const Argument& argument = normalized.arguments[statement.argument_of(statement.slots[slot])];
     const ValueHash value = argument.length == 1 ? hash_of_value(argument.value) : 0;
     execution.values.push_back(value);
     if (value == 0 || argument.is_placeholder_name) continue;
@@ -221,16 +253,27 @@ void Workload::control_transaction(const LoggedQuery& query, std::string_view te
   Lexer lexer{text};
   const Token first = lexer.next();
   Token next = lexer.next();
+  const bool prepares = first.is("prepare") && next.is("transaction");
   if (next.is("work") || next.is("transaction")) next = lexer.next();
   bool begins = first.is("begin") || first.is("start");
-  if (first.is_any_of(" commit end rollback abort ") && !next.is("to")) {
+  if (prepares ||
+      (first.is_any_of(" commit end rollback abort ") && !next.is_any_of(" to prepared "))) {
+    if (sessions_after_commit_.size() == kMaxOpenTransactions) sessions_after_commit_.clear();
+    // A session's first transaction may have begun before the log.
+    const bool is_first = sessions_after_commit_.emplace(query.session).second;
     const auto session = sessions_.find(query.session);
-    if (session == sessions_.end()) return;
+    ++file_.boundaries;
+    if (session == sessions_.end()) {
+      if (!is_first && first.is_any_of(" commit end ")) ++file_.unpaired_commits;
+      return;
+    }
     record_transaction(query.database, session->second);
     sessions_.erase(session);
     begins = next.is("and") && lexer.next().is("chain");
   }
   if (!begins) return;
+  ++file_.boundaries;
+  if (sessions_.contains(query.session)) ++file_.unpaired_begins;
   // Sessions that ended without a COMMIT would accumulate.
   if (sessions_.size() == kMaxOpenTransactions) sessions_.clear();
   sessions_[std::string{query.session}] = {};
@@ -286,7 +329,7 @@ std::string Workload::main_database(CallsByDatabase Statement::*source) const {
     if (statement.translation.outcome == StatementOutcome::left_out) continue;
     for (const auto& [database, calls] : statement.*source) {
       if (database.empty()) continue;
-      (statement.is_understood() ? totals[database].first : totals[database].second) += calls;
+      (statement.is_modeled() ? totals[database].first : totals[database].second) += calls;
     }
   }
   const auto best = std::ranges::max_element(totals, {}, [](const auto& t) { return t.second; });
@@ -325,9 +368,10 @@ void Workload::finish() {
   const std::string database = main_database(source);
   const std::string log_database = main_database(&Statement::logged);
   const bool shows_routines = std::ranges::any_of(statements_, [&](const Statement& s) {
-    return s.is_nested && s.is_understood() && calls_in(s.counted, database) > 0;
+    return s.is_nested && s.is_modeled() && calls_in(s.counted, database) > 0;
   });
   for (Statement& statement : statements_) {
+    statement.note_approximations(catalog_);
     const Translation& translation = statement.translation;
     double all = 0;
     for (const auto& entry : statement.*source) all += entry.second;
@@ -339,7 +383,7 @@ void Workload::finish() {
     left_out_["other databases"] += all - statement.calls;
     if (translation.outcome == StatementOutcome::routine_call && shows_routines)
       left_out_["routines whose statements are counted"] += std::exchange(statement.calls, 0);
-    if (statement.counted.empty() && is_counted && statement.is_understood())
+    if (statement.counted.empty() && is_counted && statement.is_modeled())
       left_out_["statements that only a log or script has"] +=
           calls_in(statement.logged, log_database);
   }

@@ -5,60 +5,18 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <unordered_map>
 #include <vector>
 
 #include "sim/tools/sql/postgres_log.h"
-#include "sim/tools/sql/translation.h"
+#include "sim/tools/sql/statement.h"
 #include "sim/tools/sql/value_samples.h"
 
 namespace shardsim::sql {
-
-/// A weighted mean.
-struct Mean {
-  double sum{};
-  double weight{};
-
-  void add(double value, double own_weight) {
-    sum += value * own_weight;
-    weight += own_weight;
-  }
-  double value_or(double fallback) const { return weight > 0 ? sum / weight : fallback; }
-};
-
-using CallsByDatabase = std::map<std::string, double, std::less<>>;
-
-/// A distinct statement, and what the files say about its calls.
-struct Statement {
-  struct Parameter {
-    Mean length{};  ///< of the list or array that it stands for
-    bool has_values{};
-  };
-
-  std::string text{};
-  Translation translation{};
-  std::vector<Parameter> parameters{};
-  Mean result_rows{};
-  Mean value_rows{};
-  Mean limit{};
-  /// The variables whose values are compared, which are those most likely to be keys.
-  std::vector<std::size_t> slots{};
-  ValueMatches matches{};
-
-  CallsByDatabase counted{};  ///< by a table of statements
-  CallsByDatabase logged{};   ///< by a log or a script
-  bool is_nested{};           ///< a routine runs it
-
-  // Set by Workload::finish().
-  double calls{};
-  double calls_alone{};  ///< outside of transactions
-
-  bool is_understood() const { return translation.outcome == Translation::Outcome::understood; }
-  /// The columns that equal a variable.
-  std::vector<ColumnName> columns_of(std::size_t variable) const;
-};
 
 /// The logged transactions that consist of the same statements.
 struct Transaction {
@@ -91,17 +49,30 @@ class Workload {
     double calls{1};
     std::optional<double> rows{};  ///< of all calls
     bool is_nested{};
+    std::uint64_t line{};
+  };
+
+  /// What the statements of a log or script show about it.
+  struct FileFacts {
+    std::size_t reads{};
+    std::size_t writes{};
+    std::size_t boundaries{};  ///< of transactions
+    std::size_t unpaired_begins{};
+    std::size_t unpaired_commits{};
   };
 
   /// `keeps_values` allows frequent values to reach the catalog.
   Workload(Catalog& catalog, bool keeps_values) : catalog_(catalog), keeps_values_(keeps_values) {}
 
+  /// Also ends the transactions that the previous file left open.
+  void begin_file(const std::string& path, Dialect dialect, bool is_server_log);
   void add_counted(std::string_view text, const Count& calls);
-  void add_translated(const NormalizedStatement& statement, Translation translation,
-                      const Count& calls);
+  void add_translated(std::string_view text, Translation translation, const Count& calls);
   void add_logged(const LoggedQuery& query);
-  /// Ends the transactions that a log or script leaves open.
-  void end_sessions() { sessions_.clear(); }
+  /// Each line that could not be read counts as one call.
+  void add_skipped_lines(std::uint64_t lines);
+  const FileFacts& file_facts() const { return file_; }
+  void discard_transactions_of_file();
   /// Keeps the database with the most understood calls, computes the calls, and adds the value
   /// frequencies to the catalog.
   void finish();
@@ -123,12 +94,13 @@ class Workload {
     bool is_too_long{};
   };
 
-  std::size_t find_or_add(const NormalizedStatement& normalized, std::optional<Translation> given);
+  std::size_t find_or_add(std::string_view text, const NormalizedStatement& normalized,
+                          const Count& count, std::optional<Translation> given = {});
   std::size_t add_without_text(const std::string& text, Translation::Outcome outcome,
                                const std::string& reason);
   /// Records the arguments of calls, and returns the statement's index.
-  std::size_t observe(const NormalizedStatement& normalized, double calls,
-                      std::optional<Translation> given = {});
+  std::size_t observe(std::string_view text, const Count& count, std::span<const std::string> bound,
+                      NormalizedStatement& normalized);
   /// The index of the statement that stands for all utility statements; kNone for other text.
   std::size_t find_utility(std::string_view text);
   void add_count(std::size_t statement, const Count& count);
@@ -140,9 +112,15 @@ class Workload {
 
   Catalog& catalog_;
   bool keeps_values_;
+  std::string path_;
+  Dialect dialect_{};
+  bool is_server_log_{};
+  FileFacts file_;
+  std::deque<Transaction> transactions_before_file_;
+  std::set<std::string, std::less<>> sessions_after_commit_;
   std::deque<Statement> statements_;
   std::unordered_map<std::string, std::size_t> statement_by_key_;
-  std::size_t understood_statements_{};
+  std::size_t modeled_statements_{};
   std::size_t text_bytes_{};
   std::deque<Transaction> transactions_;
   std::map<std::pair<std::string, std::vector<std::size_t>>, std::size_t> transaction_by_steps_;

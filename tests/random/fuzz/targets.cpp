@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <fstream>
 #include <functional>
+#include <stdexcept>
 #include <string>
 
 #include "models/shard_lists/shard_list.h"
@@ -32,6 +33,9 @@
 #include "sim/tools/runs/result_file.h"
 #include "sim/tools/runs/stored_results.h"
 #include "sim/tools/sql/application.h"
+#include "sim/tools/sql/privacy.h"
+#include "sim/tools/sql/script_splitter.h"
+#include "sim/tools/sql/table_elements.h"
 #include "sim/tools/sql/table_section.h"
 #include "sim/tools/stats/answer_template.h"
 #include "tests/support/built_in.h"
@@ -169,10 +173,30 @@ void parse_result(std::string_view input) {
   load_results(TemporaryFile{input}.path());
 }
 
-/// Splits a dump or a script. This needs no SQL parser.
+/// Splits what a client sent, and removes its literals. This needs no SQL parser.
+void parse_sql_statements(std::string_view input) {
+  const sql::NameTest is_known = [](const std::string& name) { return name == "t"; };
+  sql::DialectEvidence evidence;
+  evidence.add(input);
+  const auto remove_literals = [&](std::string_view statement) {
+    const sql::NormalizedStatement normalized = sql::normalize(statement);
+    if (normalized.refusal.empty() &&
+        sql::stored_statement(statement).numbers.size() != normalized.arguments.size())
+      throw std::logic_error("the stored statement has other arguments");
+    sql::with_standard_strings(statement);
+    sql::why_literals_are_ambiguous(statement, false, is_known);
+    sql::outline_of(statement, is_known);
+  };
+  sql::split_statements(input, remove_literals, evidence.dialect());
+}
+
+/// Splits a dump or a script.
 void parse_sql_script(std::string_view input) {
   sql::split_script_file(TemporaryFile{input}.path(),
-                         [](std::string_view statement) { sql::normalize(statement); });
+                         [](std::string_view statement, std::uint64_t) {
+                           sql::stored_definition(statement);
+                           sql::split_table_elements(statement);
+                         });
 }
 
 void parse_postgres_log(std::string_view input) {
@@ -200,6 +224,7 @@ constexpr std::array kTargets{Target{"table", &parse_table},
                               Target{"rate_table", &parse_rate_table},
                               Target{"shard_list", &parse_shard_list},
                               Target{"measurements", &parse_measurements},
+                              Target{"sql_statements", &parse_sql_statements},
                               Target{"sql_script", &parse_sql_script},
                               Target{"postgres_log", &parse_postgres_log},
                               Target{"sql_input", &parse_sql_input},
