@@ -62,6 +62,7 @@ set(setup_sources ${sources})
 set(tool_sources ${sources})
 set(setup_patterns "^sim/(config|plugins|scenario)/" "_config\\.cpp$"
                    "^sim/cluster/(databases|products)" "^models/table/(plan_search/plan_(description|work)|table_(advice|fit))"
+                   "^models/table/schema/(schema|key_domains|row_estimate)"
                    "^models/store/(borrowed_defaults|capacity_check|store_model)" "^models/shard_lists/"
                    "^sim/records/whole_file")
 list(JOIN setup_patterns "|" setup_patterns)

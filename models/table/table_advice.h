@@ -1,42 +1,24 @@
 #pragma once
 
-#include <algorithm>
-#include <cstdint>
-#include <string>
-#include <vector>
-
-#include "models/table/routing/table_plan.h"
+#include "models/table/execution/table_workload.h"
 #include "sim/cluster/products.h"
-#include "sim/cluster/system_kind.h"
 #include "sim/engine/error.h"
 
 namespace shardsim {
 
-/// What the advice needs to know about the cluster and the store.
-struct TableDeployment {
-  std::uint32_t nodes{1};
-  std::uint32_t replicas{1};
-  bool range_placement{};
-  std::uint32_t nodes_per_shard{1};
-
-  /// The number of nodes, or of dedicated replica sets, over which keys are spread.
-  std::uint32_t shards() const { return std::max(nodes / nodes_per_shard, 1u); }
-};
-
 /// Warns of a shard key or global index with too few values or one that only grows, and notes a
-/// partition key that is too large to balance. `has_inserts` says whether the workload inserts
-/// rows.
-std::vector<Problem> shard_key_warnings(const TablePlan& plan, const TableDeployment& deployment,
-                                        bool has_inserts);
+/// partition key that is too large to balance. The keys that the plan search compares are exempt.
+std::vector<Problem> shard_key_warnings(const TableWorkload& workload);
 
-/// An error message for each key of the table that the product can't express.
-std::vector<std::string> product_key_objections(const TableConfig& config,
-                                                const DatabaseProduct& product,
-                                                bool range_placement);
+/// The keys that the product can't express, and the values that can't be split or pinned.
+std::vector<Problem> shard_key_errors(const Schema& schema, const PlanTarget& target,
+                                      const DatabaseProduct& product);
 
-/// Candidate changes for `advise`: the shard keys and global indexes that cover the queries, and
-/// splitting or pinning the values that are too large for one node.
-std::vector<CandidateChange> shard_key_candidates(const TablePlan& plan,
-                                                  const TableDeployment& deployment);
+/// For `advise`: the shard keys and global indexes that cover the queries of a single table.
+std::vector<CandidateChange> shard_key_candidates(const TableConfig& config, const Schema& schema,
+                                                  const SchemaPlan& plan, const PlanTarget& target);
+/// For `advise`: splitting or pinning the values that are too large for one shard.
+void add_large_value_candidates(const Schema& schema, const SchemaPlan& plan,
+                                const PlanTarget& target, std::vector<CandidateChange>& candidates);
 
 }  // namespace shardsim

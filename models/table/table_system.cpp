@@ -1,6 +1,4 @@
 // The table system's model and registry entry.
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <iterator>
@@ -13,11 +11,9 @@
 
 #include "models/store/store_model.h"
 #include "models/systems.h"
-#include "models/table/execution/sharded_schema.h"
-#include "models/table/execution/sharded_table.h"
-#include "models/table/execution/table_workload.h"
+#include "models/table/execution/call_executor.h"
+#include "models/table/execution/key_extremes.h"
 #include "models/table/plan_search/plan_description.h"
-#include "models/table/routing/key_extremes.h"
 #include "models/table/table_advice.h"
 #include "models/table/table_fit.h"
 
@@ -25,16 +21,34 @@ namespace shardsim {
 
 namespace {
 
-/// The model of a single table.
-class ShardedTableModel : public StoreModel, public WorkloadMapping {
+/// Whether a statement outside of a transaction is atomic across shards. Sources: Citus 11.0
+/// changelog (always two-phase commit); CockroachDB manual, Transactions; against: MongoDB manual,
+/// Atomicity and Transactions; vtgate's default transaction mode MULTI (best-effort commit).
+bool has_atomic_statements(const DatabaseProduct& product) {
+  return product.name == "citus" || product.name == "cockroachdb";
+}
+
+class TableSystemModel final : public StoreModel, public WorkloadMapping, public ShardingPlanner {
  public:
-  explicit ShardedTableModel(const SystemContext& context) : StoreModel(context) {
-    declare_operation_per_query();
+  explicit TableSystemModel(const SystemContext& context) : StoreModel(context) {
+    Objections none;
+    config_.is_single_table = true;
+    resolve_schema(none);
   }
 
   void describe_section(Fields& settings, const ClusterConfig& /*cluster*/) override {
-    settings.add(config_);
-    if (settings.sets("queries")) declare_operation_per_query();
+    if (settings.sets("tables") || settings.sets("statements")) config_ = {};
+    settings.only_where(config_.is_single_table, "a single table",
+                        [this](Fields& here) { here.add(single_table_); });
+    settings.only_where(!config_.is_single_table, "several tables",
+                        [this](Fields& here) { config_.describe(here); });
+    config_.describe_common(settings);
+    // Only the config reader sets anything. Other visitors leave the schema, which may be in use.
+    constexpr std::array kSchemaSettings{"tables",  "statements", "rows",     "row_size", "columns",
+                                         "queries", "shard_key",  "sort_key", "indexes",  "keys"};
+    if (std::ranges::any_of(kSchemaSettings, [&](const char* name) { return settings.sets(name); }))
+      resolve_schema(settings);
+    config_.report_unused_settings(settings);
   }
   void describe_store(Fields& settings, const ClusterConfig& cluster) override {
     StoreModel::describe_store(settings, cluster);
@@ -43,92 +57,52 @@ class ShardedTableModel : public StoreModel, public WorkloadMapping {
     check_store_settings(settings);
   }
   std::span<const Operation> configured_operations() const override { return operations_; }
-  std::span<const std::string> column_names() const override { return config_.column_names; }
+  std::span<const std::string> column_names() const override { return single_table_.column_names; }
   void report_unused_workload_settings(Objections& workload) const override {
-    workload.without_effect("keys", "the table has its own rows and columns (/table)");
-    workload.without_effect("value_size", "the table has its own row size (/table/row_size)");
-    workload.without_effect("scan_length", "each query has its own row count (/table/queries)");
+    workload.without_effect("keys", "a table has its own rows and columns (/table)");
+    workload.without_effect("value_size", "a table has its own row size (/table)");
+    workload.without_effect("scan_length", "each query has its own row count (/table)");
+    if (config_.is_single_table) return;
+    workload.without_effect("mix", "each statement has its own calls (/table/statements)");
   }
 
-  std::unique_ptr<Workload> map_workload(std::unique_ptr<Workload> base_workload,
+  std::unique_ptr<Workload> map_workload(std::unique_ptr<Workload> base,
                                          const WorkloadInput& input) const override {
-    return std::make_unique<TableWorkload>(std::move(base_workload), input, config_,
-                                           store_.replication.replicas, table_placement(nodes_));
+    return std::make_unique<TableWorkload>(std::move(base), input, *schema_, plan_to_run(),
+                                           plan_target(nodes_));
   }
   std::unique_ptr<System> build(const SystemInput& input) const override {
-    return std::make_unique<ShardedTable>(store_, operations_, input);
+    return std::make_unique<CallExecutor>(store_, operations_, input);
   }
 
   std::vector<Problem> validate(const ClusterConfig& cluster) const override {
     std::vector<Problem> all = StoreModel::validate(cluster);
-    std::ranges::move(parse_validation_errors(
-                          product_key_objections(config_, *cluster.product, has_range_placement())),
+    if (!schema_->is_valid()) return all;
+    std::ranges::move(shard_key_errors(*schema_, plan_target(cluster.nodes), *cluster.product),
                       std::back_inserter(all));
-    if (!config_.pin.on) return all;
-    const std::uint32_t replicas = store_.replication.replicas;
-    const std::uint32_t dedicated = config_.pin.values * std::max(config_.pin.nodes, replicas);
-    if (config_.pin.nodes > 0 && config_.pin.nodes < replicas) {
-      all.push_back({.setting = "/table/pin/nodes",
-                     .what = fmt::format(
-                         "{} is less than the replication factor (/store/replication/replicas)",
-                         config_.pin.nodes),
-                     .instead = fmt::format("at least {}", replicas)});
-    } else if (config_.pin.nodes % nodes_per_shard() != 0) {
-      all.push_back(
-          {.setting = "/table/pin/nodes",
-           .what = fmt::format("{} nodes are not a whole number of shards", config_.pin.nodes),
-           .instead = fmt::format("a multiple of {}", nodes_per_shard())});
-    } else if (dedicated + replicas > cluster.nodes) {
-      all.push_back(
-          {.setting = "/table/pin",
-           .what = fmt::format("{} dedicated nodes and {} for the other rows need {} "
-                               "nodes, but there are {} (/cluster/nodes)",
-                               dedicated, replicas, dedicated + replicas, cluster.nodes)});
-    }
     return all;
   }
   std::vector<Problem> warnings(const Workload& workload, Duration duration,
                                 bool migrates_data) const override {
     std::vector<Problem> all = StoreModel::warnings(workload, duration, migrates_data);
-    const std::vector<double> shares = workload.operation_shares();
-    bool has_inserts = false;
-    for (std::size_t op = 0; op < shares.size(); ++op) {
-      has_inserts = has_inserts || (config_.queries[op].insert && shares[op] > 0);
-    }
-    std::ranges::move(shard_key_warnings(table_plan_of(workload),
-                                         table_deployment_for_node_count(nodes_), has_inserts),
-                      std::back_inserter(all));
-    // The table's settings are read before the placement, so TableConfig::check() can't tell.
-    if (config_.time_bucket != TableConfig{}.time_bucket && has_only_ordered_time(workload)) {
-      all.push_back({Problem::Kind::warning, "/table/time_bucket",
-                     "it changes nothing here: range placement (/store/placement) orders the time "
-                     "column",
-                     "remove it"});
-    }
+    std::ranges::move(shard_key_warnings(mapped(workload)), std::back_inserter(all));
     return all;
   }
   SampleRules sample_rules(bool has_faults) const override {
     SampleRules rules = store_time_sampling_rules(has_faults);
-    const std::vector<TableKey> keys = config_.keys();
-    if (keys.size() > 1) {
+    if (has_faults && has_several_tables())
+      rules.needs_all = "a fault may affect any transaction (/events, /faults)";
+    if (global_index_count() > 0) {
       rules.effects_last = std::max(rules.effects_last, config_.outbox_interval);
       if (has_faults) rules.needs_all = "a fault may delay any index write (/events, /faults)";
     }
-    for (const TableKey& key : keys) {
-      const auto grows = [this](const std::string& name) {
-        return config_.column_config_by_name(name).is_monotonic();
-      };
-      if (std::ranges::any_of(key.partition, grows) ||
-          (has_range_placement() && std::ranges::any_of(key.sort, grows))) {
-        rules.needs_all = "a key grows with each insert (/table/shard_key, /table/indexes)";
-      }
-    }
+    if (has_moving_insert_position()) rules.needs_all = "a key grows with each insert (/table)";
     return rules;
   }
   SystemSize size(const ClusterConfig& cluster, const Workload& workload,
                   Duration duration) const override {
     SystemSize all = StoreModel::size(cluster, workload, duration);
-    const auto tables = static_cast<double>(config_.partition_keys().size());
+    const auto tables = static_cast<double>(1 + global_index_count());
     all.partitions *= tables;
     all.keys_looked_up *= tables;
     all.flows *= tables;
@@ -136,67 +110,120 @@ class ShardedTableModel : public StoreModel, public WorkloadMapping {
     return all;
   }
 
+  bool has_several_tables() const override { return !config_.is_single_table; }
+  PlanSearch search_plans(const ClusterConfig& /*cluster*/) const override {
+    if (!schema_->is_valid() || schema_->configured_plan()) return {};
+    return {other_plans(""), plan_search_rule(search_target())};
+  }
+  std::optional<ShardingPlan> sharding_plan(const ClusterConfig& /*cluster*/) const override {
+    if (config_.is_single_table || !schema_->is_valid()) return {};
+    return describe_schema_plan(*schema_, plan_to_run(), search_target());
+  }
+
  protected:
   CapacityUse capacity_use(std::size_t operation, const Workload& workload) const override {
-    CapacityUse use = StoreModel::capacity_use(operation, workload);
-    use.read_table = table_plan_of(workload).query_plan(operation).layout;
-    use.accesses = std::max(config_.queries[operation].written_rows(), 1u);
-    use.by_workload_key = false;
-    return use;
+    const PreparedCall& call = mapped(workload).calls()[operation];
+    const PreparedFragment& first = call.steps[0].fragments[0];
+    const double rows =
+        call.rows_written > 0
+            ? 1 / call.rows_written
+            : mapped(workload).mean_rows_of(OperationId{static_cast<std::uint8_t>(operation)});
+    return {
+        .size = Bytes{round_capped(static_cast<double>(call.value_size.count) * rows,
+                                   Sizes::kLargest.count)},
+        .accesses = std::max(call.rows_written, 1.0),
+        .read_table = call.steps[0].accesses[first.accesses[0]].records[first.by_key.key].store};
   }
   std::optional<PartitionKeyExtremes> partition_key_extremes(
       const Workload& workload) const override {
-    return table_key_extremes(table_plan_of(workload), workload.operation_shares());
+    return table_key_extremes(mapped(workload));
   }
   std::vector<CandidateChange> section_changes(const ClusterConfig& cluster) const override {
-    return shard_key_candidates(
-        TablePlan{config_, store_.replication.replicas, 0, table_placement(cluster.nodes)},
-        table_deployment_for_node_count(cluster.nodes));
+    const SchemaPlan plan = plan_to_run();
+    const PlanTarget target = plan_target(cluster.nodes);
+    std::vector<CandidateChange> all =
+        config_.is_single_table ? shard_key_candidates(single_table_, *schema_, plan, target)
+                                : other_plans("the tables whose key changes have to move once");
+    add_large_value_candidates(*schema_, plan, target, all);
+    return all;
   }
   std::span<const Operation> operations() const override { return operations_; }
 
-  void declare_operations(std::vector<Operation> declared) { operations_ = std::move(declared); }
-  std::uint32_t nodes_per_shard() const { return store_.replication.nodes_per_shard(); }
-  std::uint32_t configured_nodes() const { return nodes_; }
-  const DatabaseProduct& product() const { return *product_; }
-
  private:
-  static const TablePlan& table_plan_of(const Workload& workload) {
-    return dynamic_cast<const TableWorkload&>(workload).table_plan();
-  }
-  TableDeployment table_deployment_for_node_count(std::uint32_t node_count) const {
-    return {.nodes = node_count,
-            .replicas = store_.replication.replicas,
-            .range_placement = has_range_placement(),
-            .nodes_per_shard = nodes_per_shard()};
-  }
-  bool has_range_placement() const { return store_.placement_strategy().name == "range"; }
-  TablePlacement table_placement(std::uint32_t node_count) const {
-    return {.keeps_order = has_range_placement(),
-            .always_hashes = !product_->keys.why_no_ordered_key.empty(),
-            .shards = table_deployment_for_node_count(node_count).shards(),
-            .nodes_per_shard = nodes_per_shard()};
-  }
-  /// Whether the time column is in the partition part of a key, but hashed in none.
-  bool has_only_ordered_time(const Workload& workload) const {
-    const auto has_time = [this](const auto& key) { return config_.has_time_column_in(key); };
-    const auto hashes_time = [](const KeyLayout& key) {
-      return key.time_column_index().has_value();
-    };
-    return std::ranges::any_of(config_.partition_keys(), has_time) &&
-           std::ranges::none_of(table_plan_of(workload).key_layouts(), hashes_time);
+  static const TableWorkload& mapped(const Workload& workload) {
+    return dynamic_cast<const TableWorkload&>(workload);
   }
 
-  void declare_operation_per_query() {
-    operations_.clear();
-    for (std::size_t i = 0; i < config_.queries.size(); ++i) {
-      const QueryConfig& query = config_.queries[i];
-      operations_.push_back({{config_.query_names[i], "a query of /table/queries"},
-                             query.read_write_or_scan_access(),
-                             1 / static_cast<double>(config_.queries.size()),
-                             false,
-                             query.update});
+  void resolve_schema(Objections& problems) {
+    if (config_.is_single_table) config_.set_single_table(single_table_);
+    schema_ = std::make_unique<Schema>(config_, problems);
+    if (schema_->is_valid()) {
+      operations_ = operations_of_schema(*schema_);
+      return;
     }
+    operations_.clear();  // the names avoid further errors about /workload/mix
+    for (const std::string& name : single_table_.query_names)
+      operations_.push_back({{name, ""}, Access::write, 1});
+  }
+  SchemaPlan plan_to_run() const {
+    if (const std::optional<SchemaPlan>& plan = schema_->configured_plan()) return *plan;
+    return search_schema_plans(*schema_, search_target()).front().plan;
+  }
+  /// Stands in for plan_to_run() where a search would take too long.
+  SchemaPlan configured_or_naive_plan() const {
+    return schema_->configured_plan().value_or(schema_->naive_plan());
+  }
+  std::vector<CandidateChange> other_plans(const char* price) const {
+    std::vector<CandidateChange> changes;
+    for (const NamedPlan& found : search_schema_plans(*schema_, search_target())) {
+      if (found.plan == schema_->configured_plan()) continue;
+      changes.push_back(
+          {found.name, {{"/table/plan", plan_setting_json(*schema_, found.plan)}}, price});
+    }
+    return changes;
+  }
+  PlanTarget plan_target(std::uint32_t nodes) const {
+    const std::uint32_t shards = std::max(nodes / store_.replication.nodes_per_shard(), 1u);
+    return {.shards = shards,
+            .scatter_subrequests = shards,
+            .has_lookup_indexes = product_->keys.why_no_lookup_index.empty(),
+            .has_atomic_statements = has_atomic_statements(*product_),
+            .keeps_order = store_.placement_strategy().name == "range",
+            .always_hashes = !product_->keys.why_no_ordered_key.empty(),
+            .nodes = nodes,
+            .replicas = store_.replication.replicas,
+            .nodes_per_shard = store_.replication.nodes_per_shard()};
+  }
+  /// plan_target() with the subrequests of a scatter-gather, which only scores need.
+  PlanTarget search_target() const {
+    PlanTarget target = plan_target(nodes_);
+    if (store_.subrequests != Subrequests::per_partition) return target;
+    PlacementInput input;
+    input.replicas = store_.replication.replicas;
+    for (std::uint32_t node = 0; node < nodes_; ++node)
+      input.membership.members.push_back({.node = NodeId{node}});
+    target.scatter_subrequests =
+        static_cast<std::uint32_t>(store_.placement_size(input).partitions);
+    return target;
+  }
+  std::size_t global_index_count() const {
+    std::size_t count = 0;
+    for (const TableAssignment& table : configured_or_naive_plan()) count += table.indexes.size();
+    return count;
+  }
+  /// Whether a key has a growing column, other than a hashed ID.
+  bool has_moving_insert_position() const {
+    const SchemaPlan plan = configured_or_naive_plan();
+    for (std::size_t t = 0; t < plan.size(); ++t) {
+      for (std::size_t k = plan[t].through == kNoIndex ? 0 : 1; k <= plan[t].indexes.size(); ++k) {
+        const KeyShape key{schema_->tables()[t], plan[t], k, plan_target(nodes_)};
+        for (std::size_t i = 0; i < key.columns.size(); ++i) {
+          const SchemaColumn& column = schema_->tables()[t].columns[key.columns[i]];
+          if (column.is_monotonic() && (!column.is_unique || i >= key.hashed_columns)) return true;
+        }
+      }
+    }
+    return false;
   }
 
   void check_store_settings(Fields& settings) const {
@@ -211,152 +238,30 @@ class ShardedTableModel : public StoreModel, public WorkloadMapping {
           R"(a planner would move rows to the dedicated nodes (/table/pin); use "minimal")");
     }
     const bool copies = store_.mitigations.has_mitigation_of_kind(mitigation::key_copies);
-    const bool has_global_index =
-        std::ranges::any_of(config_.indexes, &TableIndexConfig::is_global);
-    if ((copies || store_.mitigations.has_mitigation_of_kind(mitigation::salting)) &&
-        (has_global_index || config_.pin.on)) {
+    if (!schema_->is_valid() ||
+        !(copies || store_.mitigations.has_mitigation_of_kind(mitigation::salting)))
+      return;
+    const auto has_several_accesses = [](const SchemaCall& call) {
+      return call.is_transaction || call.steps[0].accesses.size() > 1;
+    };
+    if (global_index_count() > 0 || config_.pin.on ||
+        std::ranges::any_of(schema_->calls(), has_several_accesses)) {
       settings.objection(
           "mitigations",
-          "salting and key_copies store a row under several keys, which global indexes "
-          "(/table/indexes) and pinned values (/table/pin) don't follow; use /table/split");
-    } else if (copies && std::ranges::none_of(config_.queries, &QueryConfig::insert)) {
+          "salting and key_copies store a row under several keys, which joins, transactions, "
+          "global indexes and pinned values (/table/pin) don't follow; use /table/split");
+    } else if (copies && std::ranges::count(operations_, Access::write, &Operation::access) == 0) {
       settings.objection("mitigations",
-                         "key_copies creates its copies with an insert; add one to /table/queries");
+                         "key_copies creates its copies with an insert; add one to /table");
     }
   }
 
-  TableConfig config_;
-  std::vector<Operation> operations_;  ///< one per query; the names point into config_
+  TableConfig single_table_;
+  SchemaConfig config_;
+  std::unique_ptr<Schema> schema_;
+  std::vector<Operation> operations_;
   std::uint32_t nodes_{1};
   const DatabaseProduct* product_{&database_products().front()};
-};
-
-/// Adds the settings for several tables. A config without them has a single table.
-class ShardedSchemaModel final : public ShardedTableModel, public ShardingPlanner {
- public:
-  using ShardedTableModel::ShardedTableModel;
-
-  void describe_section(Fields& settings, const ClusterConfig& cluster) override {
-    const bool is_read_now = settings.sets("tables") || settings.sets("statements");
-    const bool has_tables = is_read_now || schema_.has_value();
-    settings.only_where(!has_tables, "a single table",
-                        [&](Fields& here) { ShardedTableModel::describe_section(here, cluster); });
-    settings.only_where(has_tables, "several tables",
-                        [this](Fields& here) { schema_config_.describe(here); });
-    if (is_read_now && schema_.emplace(schema_config_, settings).is_valid()) {
-      declare_operations(operations_of_schema(*schema_));
-    }
-  }
-  void describe_store(Fields& settings, const ClusterConfig& cluster) override {
-    ShardedTableModel::describe_store(settings, cluster);
-    if (!schema_) return;
-    if (store_.mitigations.has_any_mitigation()) {
-      settings.objection("mitigations",
-                         "mitigations act on the keys of a single table, not on /table/tables");
-    }
-    if (store_.mitigations.limits_capacity()) {
-      settings.objection("capacity",
-                         "capacity limits act on the keys of a single table, not on /table/tables");
-    }
-  }
-  void report_unused_workload_settings(Objections& workload) const override {
-    if (!schema_) return ShardedTableModel::report_unused_workload_settings(workload);
-    for (const char* setting : {"keys", "value_size"}) {
-      workload.without_effect(setting, "the tables have their own rows (/table/tables)");
-    }
-    for (const char* setting : {"mix", "scan_length"}) {
-      workload.without_effect(setting,
-                              "each statement has its own calls and rows (/table/statements)");
-    }
-  }
-
-  std::unique_ptr<Workload> map_workload(std::unique_ptr<Workload> base,
-                                         const WorkloadInput& input) const override {
-    if (!schema_) return ShardedTableModel::map_workload(std::move(base), input);
-    return std::make_unique<SchemaWorkload>(
-        std::move(base), input, *schema_, plan_to_run(*schema_),
-        std::max(configured_nodes() / store_.replication.replicas, 1u));
-  }
-  std::unique_ptr<System> build(const SystemInput& input) const override {
-    if (!schema_) return ShardedTableModel::build(input);
-    return std::make_unique<ShardedSchema>(store_, operations(), input);
-  }
-  std::vector<Problem> warnings(const Workload& workload, Duration duration,
-                                bool migrates_data) const override {
-    // NOLINTNEXTLINE(bugprone-parent-virtual-call): the single table's warnings don't apply
-    return schema_ ? StoreModel::warnings(workload, duration, migrates_data)
-                   : ShardedTableModel::warnings(workload, duration, migrates_data);
-  }
-  SampleRules sample_rules(bool has_faults) const override {
-    if (!schema_) return ShardedTableModel::sample_rules(has_faults);
-    SampleRules rules = store_time_sampling_rules(has_faults);
-    if (has_faults) rules.needs_all = "a fault may affect any transaction (/events, /faults)";
-    return rules;
-  }
-
-  bool has_several_tables() const override { return schema_.has_value(); }
-  PlanSearch search_plans(const ClusterConfig& /*cluster*/) const override {
-    if (!schema_ || !schema_->is_valid() || schema_->configured_plan()) return {};
-    const PlanTarget target = plan_target();
-    PlanSearch search{.rule = plan_search_rule(target)};
-    for (const NamedPlan& found : search_schema_plans(*schema_, target)) {
-      search.plans.push_back(
-          {found.name, {{"/table/plan", plan_setting_json(*schema_, found.plan)}}});
-    }
-    return search;
-  }
-  std::optional<ShardingPlan> sharding_plan(const ClusterConfig& /*cluster*/) const override {
-    if (!schema_ || !schema_->is_valid()) return {};
-    return describe_schema_plan(*schema_, plan_to_run(*schema_), plan_target());
-  }
-
- protected:
-  CapacityUse capacity_use(std::size_t operation, const Workload& workload) const override {
-    return schema_ ? CapacityUse{} : ShardedTableModel::capacity_use(operation, workload);
-  }
-  std::optional<PartitionKeyExtremes> partition_key_extremes(
-      const Workload& workload) const override {
-    if (!schema_) return ShardedTableModel::partition_key_extremes(workload);
-    const SchemaRows& rows = dynamic_cast<const SchemaWorkload&>(workload).rows();
-    return PartitionKeyExtremes{.largest_bytes = rows.largest_partition_bytes(),
-                                .table_bytes = rows.bytes()};
-  }
-  std::vector<CandidateChange> section_changes(const ClusterConfig& cluster) const override {
-    if (!schema_) return ShardedTableModel::section_changes(cluster);
-    std::vector<CandidateChange> changes;
-    for (const NamedPlan& found : search_schema_plans(*schema_, plan_target())) {
-      if (found.plan == schema_->configured_plan()) continue;
-      changes.push_back({found.name,
-                         {{"/table/plan", plan_setting_json(*schema_, found.plan)}},
-                         "the tables whose key changes have to move once"});
-    }
-    return changes;
-  }
-
- private:
-  SchemaPlan plan_to_run(const Schema& schema) const {
-    if (const std::optional<SchemaPlan>& plan = schema.configured_plan()) return *plan;
-    return search_schema_plans(schema, plan_target()).front().plan;
-  }
-  PlanTarget plan_target() const {
-    const std::uint32_t shards = std::max(configured_nodes() / nodes_per_shard(), 1u);
-    PlanTarget target{.shards = shards,
-                      .scatter_subrequests = shards,
-                      .has_lookup_indexes = product().keys.why_no_lookup_index.empty()};
-    if (store_.subrequests == Subrequests::per_partition) {
-      PlacementInput input;
-      input.replicas = store_.replication.replicas;
-      for (std::uint32_t node = 0; node < configured_nodes(); ++node) {
-        input.membership.members.push_back({.node = NodeId{node}});
-      }
-      target.scatter_subrequests =
-          static_cast<std::uint32_t>(store_.placement_size(input).partitions);
-    }
-    return target;
-  }
-
-  SchemaConfig schema_config_;
-  std::optional<Schema> schema_;  ///< present if the config has several tables
 };
 
 constexpr std::array<Operation, 2> kDefaultTableQueries{
@@ -385,7 +290,7 @@ const SystemKind table_store{
         "Kleppmann, Designing data-intensive applications, O'Reilly 2017, chapter 6; Pavlo, Curino "
         "and Zdonik, Skew-aware automatic database partitioning, SIGMOD 2012",
     .operations = kDefaultTableQueries,
-    .make = &make_system_model<ShardedSchemaModel>,
+    .make = &make_system_model<TableSystemModel>,
     .example = R"({
   "name": "my_table",
   "system": "table",
@@ -402,7 +307,7 @@ const SystemKind table_store{
   "workload": { "arrivals": { "rate": "5k/s" }, "mix": { "insert": 0.1, "get": 0.7, "list": 0.2 } }
 })",
     .has_settings = true,
-    .describe_metrics = &ShardedTable::describe_blank_metrics,
+    .describe_metrics = [](MetricSink& sink) { describe_table_metrics({}, {}, sink); },
     .tables = {.product = kDefaultFittedProduct},
     .database = "postgresql",
     .shown_metrics = kShardKeyMetrics,

@@ -56,6 +56,14 @@ struct PlannedTable {
   std::vector<std::string> lookup_columns{};
   std::vector<PlannedConstraint> unique_constraints{};  ///< including the primary key
   std::vector<PlannedForeignKey> foreign_keys{};
+  std::vector<std::string> further_key_columns{};  ///< of a compound key, after `shard_key`
+
+  /// "tenant", or "(tenant, day)".
+  std::string key_text() const {
+    std::string text = shard_key;
+    for (const std::string& column : further_key_columns) text += ", " + column;
+    return further_key_columns.empty() ? text : "(" + text + ")";
+  }
 };
 
 /// A transaction, or a statement that runs on its own.
@@ -82,6 +90,8 @@ struct ShardingPlan {
   CallShares reach{};                  ///< of all calls
   std::vector<WorkItem> work{};        ///< by kind, the most important first
   std::string search_rule{};           ///< see PlanSearch::rule
+  /// JSON pointers of the settings that place rows too, but that `tables` does not describe.
+  std::vector<std::string> further_settings{};
 };
 
 struct PlanSearch {

@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "models/table/execution/key_extremes.h"
 #include "models/table/execution/table_workload.h"
-#include "models/table/routing/key_extremes.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
 #include "tests/support/allocations_in_run.h"
@@ -191,8 +191,7 @@ PartitionKeyExtremes extremes_of(const std::string& query, const std::string& ta
   const ConfigFile config = event_config(query, table);
   const Scenario scenario = config.scenario(0);
   const auto workload = build_scenario_workload(scenario);
-  return table_key_extremes(dynamic_cast<const TableWorkload&>(*workload).table_plan(),
-                            workload->operation_shares());
+  return table_key_extremes(dynamic_cast<const TableWorkload&>(*workload));
 }
 
 TEST(TableKeyExtremes, EqualTheirClosedForms) {

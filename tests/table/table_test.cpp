@@ -243,7 +243,7 @@ TEST(TableColumns, ZipfSharesEqualTheirExactValues) {
 TEST(TableColumns, NestedColumnValuesStayUniformAndAlmostAllHaveOneParentValue) {
   const Scenario scenario = patched_config(kChat, "{}").scenario(0);
   const auto workload = build_scenario_workload(scenario);
-  const RowModel& rows = dynamic_cast<const TableWorkload&>(*workload).table_plan().row_model();
+  const RowModel& rows = dynamic_cast<const TableWorkload&>(*workload).calls()[0].lead().rows;
   constexpr std::uint64_t kRows = 500'000;
   std::set<std::pair<std::uint64_t, std::uint64_t>> pairs;
   std::map<std::uint64_t, double> channel_rows;

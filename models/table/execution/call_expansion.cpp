@@ -1,217 +1,332 @@
 #include "models/table/execution/call_expansion.h"
 
-#include <algorithm>
 #include <utility>
 
-#include "sim/engine/random.h"
+#include "models/store/collections.h"
 
 namespace shardsim {
 
 namespace {
 
-/// The independent draws of a call.
-enum class CallDraw : std::uint64_t { repeats, variable, is_remote, instance };
-
-std::uint64_t draw_of_call(std::uint64_t bits, CallDraw what, std::uint64_t which,
-                           std::uint64_t repetition) {
-  return mix64(mix64(mix64(bits, static_cast<std::uint64_t>(what)), which), repetition);
-}
-
 std::uint32_t rounded_row_count(double rows) {
-  return static_cast<std::uint32_t>(std::clamp<double>(rows + 0.5, 1, UINT32_MAX));
+  return static_cast<std::uint32_t>(std::clamp<double>(rows + 0.5, 0, UINT32_MAX));
 }
 
-/// The most keys over which rows are spread that a lookup or a scatter-gather finds.
+/// The most keys over which the rows of an update are spread if it does not know their keys.
 constexpr std::uint32_t kMaxKeysOfUnroutedRows = 64;
 
 }  // namespace
 
-std::uint64_t CallExpansion::bits_of(const Instance& at) const {
-  return mix64(draw_of_call(bits_, CallDraw::instance, at.step, at.repetition), at.fragment);
-}
-
-ColumnValue CallExpansion::value_of_variable(std::size_t variable, std::uint32_t repetition) const {
-  const SchemaVariable& v = plan_.call.variables[variable];
-  const std::uint64_t bits =
-      draw_of_call(bits_, CallDraw::variable, variable, v.is_shared ? 0 : repetition);
-  if (v.remote_of == kNoIndex) return rows_.draw_value(v.domain, bits);
-  const ColumnValue usual =
-      rows_.draw_value(v.domain, draw_of_call(bits_, CallDraw::variable, v.remote_of, 0));
-  const double chance =
-      uniform_unit_interval(draw_of_call(bits_, CallDraw::is_remote, variable, repetition));
-  if (chance >= v.remote_probability) return usual;
-  // Skip the usual value's interval.
-  const double quantile = uniform_unit_interval(bits) * (1 - usual.share);
-  return rows_.distribution_of(v.domain).value_at_quantile(
-      quantile < usual.begin ? quantile : quantile + usual.share);
-}
-
-std::uint64_t CallExpansion::row_of(const Instance& at, std::size_t access) const {
-  const AccessIdentity& identity = plan_.steps[at.step].identities[access];
-  if (identity.is_random) return mix64(bits_of(at), HashStream::scatter, access);
-  std::uint64_t row = hash_integer(access_of(at, access).table);
-  for (const std::size_t variable : identity.variables) {
-    row = mix64(row, value_of_variable(variable, at.repetition).id);
+std::uint64_t CallExpansion::summarize(const PreparedCall& call, const CallDraws& draws,
+                                       Request& request) {
+  rows_.begin_call(call, draws);
+  rows_.begin_step(0, 0);
+  const PreparedFragment& fragment = call.steps[0].fragments[0];
+  const PreparedAccess& first = first_of(fragment);
+  const CallRows::Row& row = rows_.row(fragment.accesses[0]);
+  request.key = first.records[0].key_of(row, row.identity);
+  if (first.identity == RowIdentity::result) request.key.hash = row.identity;
+  double rows = call.rows_written > 0 ? 1 : call.rows_read;
+  if (call.access == Access::scan) {
+    const ShardRead read = read_of(fragment);
+    rows += std::min(read.rows, read.limits.rows_read) - fragment.mean_rows;
   }
-  return row;
+  request.rows = std::max(rounded_row_count(rows), 1u);
+  if (call.starts_at_request_key) return request.key.position;
+  if (fragment.route == FragmentRoute::any_shard || fragment.route >= FragmentRoute::scatter) {
+    return tables_.stores()[0].any_position(hash_integer(draws.request));
+  }
+  const KeyLayout& layout = first.records[fragment.by_key.key].layout;
+  KeyLayout::Values values = layout.key_values_of(row);
+  if (const TimeBuckets buckets = time_buckets(fragment, request.intended_start);
+      buckets.are_read_in_turn) {
+    values[layout.shape().bucket] = buckets.numbers.last;
+  }
+  return layout.partition_key_position(values, layout.salt_index_of_row(row, values));
 }
 
-ColumnValue CallExpansion::draw_key_value(const Instance& at) const {
-  const Fragment& fragment = fragment_of(at);
-  const CallKey& key = plan_.route.keys[fragment.key];
-  if (key.domain == kNoIndex) return {};
-  if (key.variable != kNoIndex) return value_of_variable(key.variable, at.repetition);
-  // A row has one key value, however often it is asked for.
-  const std::size_t first = fragment.accesses[0];
-  const bool is_one_row = plan_.steps[at.step].identities[first].is_unique;
-  return rows_.draw_value(key.domain, is_one_row ? hash_integer(row_of(at, first)) : bits_of(at));
-}
-
-std::uint64_t CallExpansion::position_of(const Instance& at, const ColumnValue& key_value) const {
-  const Fragment& fragment = fragment_of(at);
-  if (fragment.route == FragmentRoute::home_shard) return rows_.home_position();
-  const std::size_t domain = plan_.route.keys[fragment.key].domain;
-  return domain == kNoIndex ? bits_of(at) : rows_.position_of(domain, key_value.id);
-}
-
-Key CallExpansion::lookup_entry_of(const Instance& at, std::size_t access,
-                                   std::size_t column) const {
-  const SchemaAccess& own = access_of(at, access);
-  const ColumnBinding* binding = own.binding_of(column);
-  const std::uint64_t value = binding != nullptr && !own.config->insert
-                                  ? value_of_variable(binding->variable, at.repetition).id
-                                  : bits_of(at);
-  return SchemaRows::record_key(0, mix64(mix64(rows_.position_of(own.table, 0), column), value));
-}
-
-std::uint64_t CallExpansion::first_position() const {
-  const Instance first;
-  const Fragment& fragment = fragment_of(first);
-  if (fragment.route == FragmentRoute::scatter) return bits_of(first);
-  if (fragment.route != FragmentRoute::lookup) return position_of(first, draw_key_value(first));
-  return lookup_entry_of(first, fragment.accesses[0], fragment.lookup_column).position;
-}
-
-void CallExpansion::expand(ExpandedCall& out) const {
-  out.reads.clear();
-  out.keys.clear();
-  out.writes.clear();
-  out.reference_writes.clear();
-  out.locks.clear();
-  out.shared_key_values.assign(plan_.route.keys.size(), std::nullopt);
-  // Steps with the same range of repeats run equally often, as the statements of one loop do.
-  const std::uint64_t repeats_bits = draw_of_call(bits_, CallDraw::repeats, 0, 0);
-  for (Instance at; at.step < plan_.call.steps.size(); ++at.step) {
-    const SchemaStep& step = plan_.call.steps[at.step];
+void CallExpansion::expand(const PreparedCall& call, const CallDraws& draws, const Request& request,
+                           std::span<Table* const> stores, ExpandedCall& out) {
+  request_ = &request;
+  stores_ = stores;
+  out_ = &out;
+  const auto clear = [](auto&... lists) { (lists.clear(), ...); };
+  clear(out.reads, out.keys, out.intervals, out.writes, out.reference_writes, out.index_writes,
+        out.locks);
+  rows_.begin_call(call, draws);
+  for (std::size_t s = 0; s < call.steps.size(); ++s) {
+    const SchemaStep& step = call.call.steps[s];
+    // Steps with the same range of repeats run equally often, as the statements of one loop do.
     const std::uint64_t repeats =
-        step.min_repeats + uniform_int_below(repeats_bits, step.max_repeats - step.min_repeats + 1);
-    const std::size_t fragments = plan_.route.steps[at.step].fragments.size();
-    for (at.repetition = 0; at.repetition < repeats; ++at.repetition) {
-      for (at.fragment = 0; at.fragment < fragments; ++at.fragment) add_fragment(at, out);
+        step.min_repeats + uniform_int_below(draws.bits, step.max_repeats - step.min_repeats + 1);
+    is_first_fragment_ = s == 0;
+    for (std::uint32_t repetition = 0; repetition < repeats; ++repetition) {
+      rows_.begin_step(s, repetition);
+      for (const PreparedFragment& fragment : call.steps[s].fragments) {
+        add_reads(fragment, !call.call.is_transaction);
+        for (const std::size_t a : fragment.accesses) {
+          if (step.accesses[a].writes()) add_writes(fragment, a);
+        }
+        is_first_fragment_ = false;
+      }
     }
   }
+  if (out.locks.size() <= 1) return;
   std::ranges::sort(out.locks, {}, &Key::hash);
   out.locks.erase(std::ranges::unique(out.locks).begin(), out.locks.end());
 }
 
-void CallExpansion::add_fragment(const Instance& at, ExpandedCall& out) const {
-  const Fragment& fragment = fragment_of(at);
-  const CallKey& call_key = plan_.route.keys[fragment.key];
-  const std::size_t first = fragment.accesses[0];
-  std::optional<ColumnValue>& shared = out.shared_key_values[fragment.key];
-  const ColumnValue value = shared ? *shared : draw_key_value(at);
-  if (call_key.is_shared) shared = value;
-
-  const std::uint32_t first_rows = access_of(at, first).config->rows;
-  std::uint32_t key_count = fragment.key_values;
-  if (fragment.route == FragmentRoute::lookup) {
-    out.reads.push_back({.first_key = static_cast<std::uint32_t>(out.keys.size()),
-                         .key_count = 1,
-                         .limits = {.is_point_read = true},
-                         .row_size = TableConfig::kIndexEntry,
-                         .reaches_shard = false});
-    out.keys.push_back(lookup_entry_of(at, first, fragment.lookup_column));
-  }
-  if (fragment.route == FragmentRoute::lookup || fragment.route == FragmentRoute::scatter) {
-    const bool is_one_row = plan_.steps[at.step].identities[first].is_unique;
-    key_count = is_one_row ? 1 : std::min(first_rows, kMaxKeysOfUnroutedRows);
-  }
-  const auto first_key = static_cast<std::uint32_t>(out.keys.size());
-  const std::uint64_t row = row_of(at, first);
-  out.keys.push_back(SchemaRows::record_key(row, position_of(at, value)));
-  for (std::uint32_t i = 1; i < key_count; ++i) {
-    const std::uint64_t bits = mix64(bits_of(at), HashStream::further_key, i);
-    out.keys.push_back(
-        SchemaRows::record_key(row, position_of(at, rows_.draw_value(call_key.domain, bits))));
-  }
-
-  const auto writes = [&](std::size_t access) { return access_of(at, access).writes(); };
-  for (const std::size_t access : fragment.accesses) {
-    if (writes(access)) add_writes(at, access, std::span{out.keys}.subspan(first_key), out);
-  }
-  // A write that knows its shards and is the whole call is sent with its commit.
-  if (!plan_.call.is_transaction && fragment.route != FragmentRoute::scatter &&
-      std::ranges::all_of(fragment.accesses, writes)) {
-    return;
-  }
-  ShardRead& read = out.reads.emplace_back(read_of(at, value));
-  read.first_key = first_key;
-  read.key_count = fragment.route == FragmentRoute::scatter ? 0 : key_count;
+Key CallExpansion::key_of_row(const PreparedFragment& fragment, const RecordSet& set,
+                              std::uint32_t index) {
+  if (is_first_fragment_ && index == 0 && &set == first_of(fragment).records.data())
+    return request_->key;
+  const CallRows::Row row = rows_.row(fragment.accesses[0], index);
+  return set.key_of(row, row.identity);
 }
 
-ShardRead CallExpansion::read_of(const Instance& at, const ColumnValue& key_value) const {
-  const Fragment& fragment = fragment_of(at);
-  const FragmentRows& rows = plan_.steps[at.step].rows[at.fragment];
-  const std::size_t domain = plan_.route.keys[fragment.key].domain;
-  ShardRead read{.tables = static_cast<std::uint16_t>(fragment.accesses.size()),
-                 .rows = rows.limit,
-                 .row_size = rows.row_size,
-                 .reaches_shard = fragment.route != FragmentRoute::any_shard};
-  if (rows.groups > 0) {
-    const double size_of_key =
-        rows.grows_with_key && fragment.key_values == 1
-            ? key_value.share * static_cast<double>(rows_.distribution_of(domain).size())
-            : 1;
-    read.rows = rounded_row_count(rows.limit + rows.aggregated * size_of_key);
-    read.limits.rows_returned = rows.groups;
-  } else if (fragment.route == FragmentRoute::scatter) {
-    read.rows = rounded_row_count(rows.matching);
-    read.limits = {.rows_read = rows.limit, .is_point_read = rows.limit == read.tables};
-  } else {
-    read.limits.is_point_read = rows.limit <= read.tables * fragment.key_values;
+Duration CallExpansion::time_range(const PreparedFragment& fragment) const {
+  const Duration history = tables_.schema().config().history;
+  return std::min(first_of(fragment).config.last.value_or(history), history);
+}
+
+/// The single bucket 0 if the key hashes no time column.
+CallExpansion::TimeBuckets CallExpansion::time_buckets(const PreparedFragment& fragment, Time now) {
+  const PreparedAccess& first = first_of(fragment);
+  if (first.records[fragment.by_key.key].layout.shape().bucket == kNoIndex) return {};
+  const auto bucket_before = [&](Duration age) {
+    return first.rows.time_bucket_at(now - kStart - age);
+  };
+  const std::optional<Duration>& last = first.config.last;
+  const Interval all{bucket_before(last.value_or(now - kStart + time_range(fragment))),
+                     bucket_before({})};
+  if (!fragment.by_key.walks_buckets) return {all};
+  // Matching rows are spread evenly over time.
+  const double needed =
+      std::min(first.config.rows / rows_.matching_rows(fragment.accesses[0]), 1.0);
+  const Duration span{
+      static_cast<std::int64_t>(needed * static_cast<double>(time_range(fragment).count()))};
+  const std::uint64_t oldest = needed < 1 ? bucket_before(span) : all.first;
+  if (last && oldest <= all.first) return {all};
+  return {{oldest, all.last}, true};
+}
+
+ShardRead CallExpansion::read_of(const PreparedFragment& fragment) {
+  const PreparedAccess& first = first_of(fragment);
+  ShardRead read{.records = first.records.data(),
+                 .tables = static_cast<std::uint16_t>(fragment.accesses.size()),
+                 .rows = fragment.limit,
+                 .row_size = fragment.row_size};
+  if (fragment.aggregate == kNoIndex) {
+    // The values from an earlier fragment ask for no more rows than the join needs.
+    if (fragment.values == first.access.list_length()) {
+      read.rows = rounded_row_count(rows_.matching_rows(fragment.accesses[0]) * fragment.limit /
+                                    first.config.rows);
+    }
+    read.limits = {
+        .rows_read = fragment.limit,
+        .is_point_read = fragment.is_point_read && (fragment.values == 1 || fragment.only_writes)};
+    return read;
   }
+  double rows = fragment.limit;
+  for (const std::size_t a : fragment.accesses) {
+    if (rows_.step().accesses[a].config.aggregate) rows += rows_.matching_rows(a);
+  }
+  read.rows = rounded_row_count(rows);
+  const PreparedAccess& grouped = rows_.step().accesses[fragment.aggregate];
+  const double groups = std::min<double>(grouped.access.estimate.groups, read.rows);
+  // Unless the groups are pushed down, every shard may have a part of every group, and none can
+  // tell which groups are in the result.
+  read.limits =
+      fragment.is_pushed_down
+          ? ScanLimits{.rows_returned = grouped.config.rows, .groups_per_row = groups / read.rows}
+          : ScanLimits{.rows_returned = static_cast<std::uint32_t>(groups)};
   return read;
 }
 
-/// The access's rows are divided among `keys`.
-void CallExpansion::add_writes(const Instance& at, std::size_t access, std::span<const Key> keys,
-                               ExpandedCall& out) const {
-  const SchemaAccess& own = access_of(at, access);
-  const Bytes row_size = rows_.schema().tables()[own.table].config.row_size;
-  const std::uint64_t row = row_of(at, access);
-  const auto write_of = [&](std::uint64_t position, std::size_t parts) {
-    const auto records =
-        std::clamp<std::size_t>(own.config->rows / parts, 1, QueryConfig::kMaxBatchRows);
-    return Write{nullptr, SchemaRows::record_key(row, position),
-                 Bytes{row_size.count * static_cast<std::int64_t>(records)},
-                 static_cast<std::uint16_t>(records)};
-  };
-  if (fragment_of(at).route == FragmentRoute::all_shards) {
-    out.reference_writes.push_back(write_of(rows_.home_position(), 1));
-    if (own.config->update) out.locks.push_back(out.reference_writes.back().key);
-    return;
+void CallExpansion::add_reads(const PreparedFragment& fragment, bool is_whole_call) {
+  if (fragment.route == FragmentRoute::scatter) return out_->reads.push_back(read_of(fragment));
+  const PreparedAccess& first = first_of(fragment);
+  const RecordSet& set = first.records[fragment.by_key.key];
+  const bool is_index = fragment.by_key.key > 0;
+  const bool knows_keys =
+      fragment.has_whole_keys &&
+      (fragment.knows_salt ||
+       set.layout.salt_count(set.layout.key_values_of(rows_.row(fragment.accesses[0]))) == 1);
+  // A write that is the whole call is sent with its commit as soon as its shards are known.
+  const bool reads_rows = !is_whole_call || !fragment.only_writes;
+  if (!reads_rows && knows_keys && !is_index) return;
+  const ShardRead of_rows = read_of(fragment);
+  const bool fetches_rows = is_index && (!set.holds_rows || of_rows.tables > 1);
+  ShardRead read = of_rows;
+  read.records = &set;
+  if (fetches_rows) {
+    read.tables = 1;
+    read.row_size = set.record_size;
+    read.limits = {.rows_read = read.limits.rows_read, .is_point_read = read.limits.is_point_read};
   }
-  for (const Key& key : keys) {
-    out.writes.push_back(write_of(key.position, keys.size()));
-    if (own.config->update) out.locks.push_back(out.writes.back().key);
+  if (knows_keys && (fragment.is_point_read || first.config.insert)) {
+    add_read_at_rows(fragment, read, fragment.values);
+  } else if (knows_keys && (fragment.values == 1 || fragment.by_key.prefix == 0 ||
+                            set.layout.shape().is_lookup)) {
+    add_read_at_rows(fragment, read, 1);
+  } else {
+    add_routed_reads(fragment, read);
   }
-  if (!own.config->insert) return;
-  for (const std::size_t column : rows_.plan()[own.table].lookups) {
-    const std::uint64_t entry = lookup_entry_of(at, access, column).position;
-    for (std::uint32_t i = 0; i < std::min(own.config->rows, kMaxKeysOfUnroutedRows); ++i) {
-      out.writes.push_back(
-          {nullptr, SchemaRows::record_key(0, mix64(entry, i)), TableConfig::kIndexEntry});
+  if (!fetches_rows || !reads_rows) return;
+  read = of_rows;
+  read.rows = std::min(read.rows, read.limits.rows_read);
+  const bool has_key_per_value =
+      fragment.is_point_read || first.is_unique() || set.layout.shape().is_lookup;
+  add_read_at_rows(fragment, read,
+                   has_key_per_value ? fragment.values : std::min(read.rows, kMaxSeeks));
+}
+
+void CallExpansion::add_read_at_rows(const PreparedFragment& fragment, ShardRead read,
+                                     std::uint32_t count) {
+  const bool is_lookup = read.records->layout.shape().is_lookup;
+  read.kind =
+      fragment.is_point_read || is_lookup ? ShardRead::Kind::get : ShardRead::Kind::scan_at_keys;
+  read.first = out_->keys.size();
+  read.count = is_lookup ? 1 : count;
+  for (std::uint32_t i = 0; i < read.count; ++i) {
+    Key& key = out_->keys.emplace_back(key_of_row(fragment, *read.records, i));
+    if (read.records->copies == 0) continue;
+    const std::uint64_t bits =
+        is_first_fragment_ ? request_->id.value : rows_.bits(fragment.accesses[0]);
+    key = record_key_at(tables_.stores()[0].any_position(hash_integer(bits)), key.hash);
+  }
+  out_->reads.push_back(read);
+}
+
+void CallExpansion::add_routed_reads(const PreparedFragment& fragment, const ShardRead& read) {
+  const TimeBuckets buckets = time_buckets(fragment, request_->intended_start);
+  if (!add_read_in_buckets(fragment, read, buckets.numbers)) return out_->reads.push_back(read);
+  ShardRead part = out_->reads.back();
+  if (!buckets.are_read_in_turn) return;
+  out_->reads.pop_back();
+  part.is_bucket_in_turn = true;
+  // Each older bucket is asked for the rows that are still missing.
+  const std::uint32_t limit = read.limits.rows_read;
+  std::uint32_t found = 0;
+  for (std::uint64_t bucket = buckets.numbers.last + 1; bucket-- > buckets.numbers.first;) {
+    const Duration age =
+        request_->intended_start - kStart - first_of(fragment).rows.start_of_time_bucket(bucket);
+    const std::uint32_t total =
+        rounded_row_count(read.rows * std::min(seconds(age) / seconds(time_range(fragment)), 1.0));
+    part.rows = total - found;
+    part.limits = {.rows_read = limit - std::min(found, limit)};
+    add_read_in_buckets(fragment, part, {bucket, bucket});
+    found = total;
+  }
+}
+
+bool CallExpansion::add_read_in_buckets(const PreparedFragment& fragment, ShardRead read,
+                                        Interval buckets) {
+  const KeyLayout& layout = read.records->layout;
+  const bool is_prefix = fragment.by_key.prefix < layout.shape().columns.size();
+  seeks_.clear();
+  for (std::uint32_t i = 0; i < fragment.values; ++i) {
+    const CallRows::Row row = rows_.row(fragment.accesses[0], i);
+    KeyLayout::Values values = layout.key_values_of(row);
+    const std::size_t before = seeks_.size();
+    for (std::uint64_t bucket = buckets.first; bucket <= buckets.last; ++bucket) {
+      if (layout.shape().bucket != kNoIndex) values[layout.shape().bucket] = bucket;
+      add_seeks(fragment, row, values);
+      if (seeks_.size() - before > kMaxSeeks) return false;
     }
+  }
+  // The values of a list may repeat, or lie outside the key; a pinned value has one interval.
+  if (seeks_.size() > 1 && (fragment.values > 1 || is_prefix)) {
+    const auto bounds = [](const Interval& seek) { return std::pair{seek.first, seek.last}; };
+    std::ranges::sort(seeks_, {}, bounds);
+    seeks_.erase(std::ranges::unique(seeks_, {}, bounds).begin(), seeks_.end());
+  }
+  if (seeks_.size() > std::max(kMaxSeeks, fragment.values)) return false;
+  read.kind = is_prefix ? ShardRead::Kind::scan_intervals : ShardRead::Kind::scan_at_keys;
+  read.first = is_prefix ? out_->intervals.size() : out_->keys.size();
+  read.count = seeks_.size();
+  for (const Interval& seek : seeks_) {
+    is_prefix ? out_->intervals.push_back(seek) : out_->keys.push_back(record_key_at(seek.first));
+  }
+  out_->reads.push_back(read);
+  return true;
+}
+
+void CallExpansion::add_seeks(const PreparedFragment& fragment, const TableRow& row,
+                              KeyLayout::Values values) {
+  const KeyRoute& route = fragment.by_key;
+  const KeyLayout& layout = first_of(fragment).records[route.key].layout;
+  const ColumnList& columns = layout.shape().columns;
+  for (std::uint64_t combination = 0; combination < route.combinations; ++combination) {
+    std::uint64_t digits = combination;
+    for (const std::size_t i : route.enumerated) {
+      values[i] = digits % layout.rows().column(columns[i]).distinct;
+      digits /= layout.rows().column(columns[i]).distinct;
+    }
+    const std::uint32_t salts = fragment.knows_salt ? 1 : layout.salt_count(values);
+    for (std::uint32_t i = 0; i < salts; ++i) {
+      const std::uint32_t salt = fragment.knows_salt ? layout.salt_index_of_row(row, values) : i;
+      if (route.prefix < columns.size()) {
+        seeks_.push_back(layout.positions_with_prefix(values, route.prefix, salt, route.window));
+      } else {
+        const std::uint64_t position = layout.partition_key_position(values, salt);
+        seeks_.push_back({position, position});
+      }
+    }
+  }
+}
+
+Write CallExpansion::write_of(const PreparedAccess& access, const Request& request, Table* store,
+                              const Key& key, std::uint32_t count) const {
+  const std::uint32_t entries =
+      access.config.insert ? tables_.plan()[access.access.table].local_indexes : 0;
+  const double row =
+      static_cast<double>(access.records[0].record_size.count) * double{request.update_share};
+  const std::int64_t size =
+      static_cast<std::int64_t>(row + 0.5) + TableConfig::kIndexEntry.count * entries;
+  return {store, key, Bytes{size * count}, static_cast<std::uint16_t>(count * (1 + entries))};
+}
+
+/// The access's rows are divided among the keys of the fragment's first rows.
+void CallExpansion::add_writes(const PreparedFragment& fragment, std::size_t access) {
+  const PreparedAccess& own = rows_.step().accesses[access];
+  const PreparedAccess& first = first_of(fragment);
+  const std::uint32_t rows = std::min(own.config.rows, QueryConfig::kMaxBatchRows);
+  std::uint32_t keys = std::max(fragment.by_key.values, std::min(fragment.values, rows));
+  if (first.access.adds_rows() && first.records[0].copies == 0) {
+    keys = std::max(keys, rows);
+  } else if (!fragment.has_whole_keys || !fragment.knows_salt || fragment.by_key.key > 0) {
+    keys = std::max(keys, std::min(first.config.rows, kMaxKeysOfUnroutedRows));
+  }
+  const std::uint32_t rows_per_key = std::clamp(own.config.rows / keys, 1u, rows);
+  for (std::uint32_t i = 0; i < keys; ++i) {
+    Key key = key_of_row(fragment, first.records[0], i);
+    if (&own != &first)
+      key = record_key_at(key.position, rows_.row(access, i).identity ^ own.records[0].tag);
+    (own.records[0].copies > 0 ? out_->reference_writes : out_->writes)
+        .push_back(write_of(own, *request_, stores_[0], key, rows_per_key));
+    if (!own.access.adds_rows() && !own.config.skip_locked) out_->locks.push_back(key);
+  }
+  for (std::uint32_t i = 0; i < rows && own.records.size() > 1; ++i) add_index_writes(access, i);
+}
+
+/// An update changes no indexed column, so it writes only the indexes that hold the row.
+void CallExpansion::add_index_writes(std::size_t access, std::uint32_t row_index) {
+  const PreparedAccess& own = rows_.step().accesses[access];
+  const CallRows::Row row = rows_.row(access, row_index);
+  DueIndexWrites<RowIndexWrites>* due = nullptr;
+  for (std::size_t k = 1; k < own.records.size(); ++k) {
+    const RecordSet& set = own.records[k];
+    if (!own.config.insert && !set.holds_rows) continue;
+    Write entry{stores_[set.store], set.key_of(row, row.identity), set.record_size};
+    if (!own.config.insert) entry = write_of(own, *request_, entry.table, entry.key, 1);
+    if (set.store == 0) {
+      out_->writes.push_back(entry);
+      continue;
+    }
+    if (due == nullptr) due = &out_->index_writes.emplace_back();
+    const bool is_async = tables_.plan()[own.access.table].indexes[k - 1].is_async;
+    (is_async ? due->later : due->now).add(entry.table, entry.key, entry.size);
   }
 }
 

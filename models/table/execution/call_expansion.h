@@ -1,86 +1,94 @@
 #pragma once
 
-#include <cstddef>
-#include <cstdint>
-#include <optional>
-#include <span>
-#include <vector>
-
-#include "models/store/coordinated_request.h"
+#include "models/store/index_writes.h"
 #include "models/store/scans.h"
-#include "models/table/execution/schema_rows.h"
-#include "models/table/routing/call_plan.h"
+#include "models/table/execution/call_rows.h"
 
 namespace shardsim {
 
+using RowIndexWrites = IndexWrites<TableConfig::kMaxIndexes>;
+
 /// One round trip from the router to the shards.
 struct ShardRead {
-  std::uint32_t first_key{};  ///< index into ExpandedCall::keys
-  std::uint32_t key_count{};  ///< 0 for a scatter-gather
-  std::uint16_t tables{1};    ///< how many each shard joins
-  std::uint32_t rows{1};      ///< that match, on all shards together
+  enum class Kind : std::uint8_t { get, scan_at_keys, scan_intervals, scatter };
+  Kind kind{Kind::scatter};
+  const RecordSet* records{};
+  std::size_t first{};  ///< index into ExpandedCall::keys, or into its `intervals`
+  std::size_t count{};
+  std::uint16_t tables{1};  ///< how many each shard joins
+  std::uint32_t rows{1};    ///< that match, on all shards together
   ScanLimits limits{};
   Bytes row_size{};
-  /// False for a lookup index or a reference table, whose shard does not count as reached.
-  bool reaches_shard{true};
+  bool is_bucket_in_turn{};
 };
 
 /// What one call reads and writes. The vectors keep their memory from call to call.
 struct ExpandedCall {
   std::vector<ShardRead> reads{};  ///< in the order of execution
   std::vector<Key> keys{};
-  std::vector<Write> writes{};  ///< without their table
-  /// Writes to reference tables. Each key has only a hash, since it goes to every shard.
-  std::vector<Write> reference_writes{};
+  std::vector<Interval> intervals{};
+  std::vector<Write> writes{};            ///< to the first store
+  std::vector<Write> reference_writes{};  ///< each is yet to be copied to every shard
+  std::vector<DueIndexWrites<RowIndexWrites>> index_writes{};  ///< by row
   std::vector<Key> locks{};  ///< the updated rows, in ascending order
-  std::vector<std::optional<ColumnValue>> shared_key_values{};  ///< by CallRoute::keys
 
   std::span<const Key> keys_of(const ShardRead& read) const {
-    return std::span{keys}.subspan(read.first_key, read.key_count);
+    if (read.kind > ShardRead::Kind::scan_at_keys) return {};
+    return std::span{keys}.subspan(read.first, read.count);
   }
 };
 
-/// Draws the parameters of one call, and from them the records that it reads and writes. All draws
-/// follow from `random_bits`, so every plan sees the same parameters. It knows no nodes.
+/// Applies a call's routes to its rows, which gives the records that it reads and writes. It sends
+/// nothing and knows no nodes.
 class CallExpansion {
  public:
-  CallExpansion(const SchemaRows& rows, const CallPlan& plan, std::uint64_t random_bits)
-      : rows_(rows), plan_(plan), bits_(random_bits) {}
+  /// A read that would need more seeks, and more than it has values, becomes a scatter-gather.
+  static constexpr std::uint32_t kMaxSeeks = 256;
 
-  /// The position at which the call starts; a random one if it starts on any shard or on all.
-  std::uint64_t first_position() const;
-  void expand(ExpandedCall& out) const;
+  explicit CallExpansion(const StoredTables& tables) : tables_(tables), rows_(tables) {}
+
+  /// Sets the request's `key` to the call's first row or result, and its `rows` to those that it
+  /// reads. Returns the position at which the call starts.
+  std::uint64_t summarize(const PreparedCall& call, const CallDraws& draws, Request& request);
+  /// Takes the first row's key from the request, since a mitigation may have salted it.
+  void expand(const PreparedCall& call, const CallDraws& draws, const Request& request,
+              std::span<Table* const> stores, ExpandedCall& out);
+  /// The write of `count` rows under one key, with their local index entries.
+  Write write_of(const PreparedAccess& access, const Request& request, Table* store, const Key& key,
+                 std::uint32_t count) const;
 
  private:
-  /// One fragment in one repetition of its step.
-  struct Instance {
-    std::size_t step{};
-    std::size_t fragment{};
-    std::uint32_t repetition{};
+  struct TimeBuckets {
+    Interval numbers{};
+    bool are_read_in_turn{};  ///< the newest first
   };
-  const Fragment& fragment_of(const Instance& at) const {
-    return plan_.route.steps[at.step].fragments[at.fragment];
-  }
-  const SchemaAccess& access_of(const Instance& at, std::size_t access) const {
-    return plan_.call.steps[at.step].accesses[access];
-  }
-  /// Random bits that belong to the instance alone.
-  std::uint64_t bits_of(const Instance& at) const;
-  ColumnValue value_of_variable(std::size_t variable, std::uint32_t repetition) const;
-  /// A hash that is equal for two accesses to the same rows.
-  std::uint64_t row_of(const Instance& at, std::size_t access) const;
-  ColumnValue draw_key_value(const Instance& at) const;
-  std::uint64_t position_of(const Instance& at, const ColumnValue& key_value) const;
-  Key lookup_entry_of(const Instance& at, std::size_t access, std::size_t column) const;
 
-  void add_fragment(const Instance& at, ExpandedCall& out) const;
-  ShardRead read_of(const Instance& at, const ColumnValue& key_value) const;
-  void add_writes(const Instance& at, std::size_t access, std::span<const Key> keys,
-                  ExpandedCall& out) const;
+  const PreparedAccess& first_of(const PreparedFragment& fragment) const {
+    return rows_.step().accesses[fragment.accesses[0]];
+  }
+  Key key_of_row(const PreparedFragment& fragment, const RecordSet& set, std::uint32_t index);
+  Duration time_range(const PreparedFragment& fragment) const;
+  TimeBuckets time_buckets(const PreparedFragment& fragment, Time now);
+  /// The fragment as a scatter-gather on its tables.
+  ShardRead read_of(const PreparedFragment& fragment);
 
-  const SchemaRows& rows_;
-  const CallPlan& plan_;
-  std::uint64_t bits_;
+  void add_reads(const PreparedFragment& fragment, bool is_whole_call);
+  void add_read_at_rows(const PreparedFragment& fragment, ShardRead read, std::uint32_t count);
+  void add_routed_reads(const PreparedFragment& fragment, const ShardRead& read);
+  /// Adds nothing and returns false if there are too many seeks.
+  bool add_read_in_buckets(const PreparedFragment& fragment, ShardRead read, Interval buckets);
+  void add_seeks(const PreparedFragment& fragment, const TableRow& row, KeyLayout::Values values);
+  void add_writes(const PreparedFragment& fragment, std::size_t access);
+  void add_index_writes(std::size_t access, std::uint32_t row_index);
+
+  const StoredTables& tables_;
+  CallRows rows_;
+  std::vector<Interval> seeks_;  ///< a whole key is an interval of one position
+  // The state of expand().
+  const Request* request_{};
+  std::span<Table* const> stores_;
+  ExpandedCall* out_{};
+  bool is_first_fragment_{};
 };
 
 }  // namespace shardsim

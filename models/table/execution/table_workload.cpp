@@ -2,79 +2,122 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <cmath>
-#include <span>
+#include <map>
 #include <utility>
 
 #include "models/store/collections.h"
-#include "models/table/routing/pinned_placement.h"
+#include "sim/engine/error.h"
 
 namespace shardsim {
 
-std::optional<Key> InitialRows::key(std::uint64_t key_index) const {
-  return TableWorkload::record_key(
-      key_index, plan_.key_layouts()[layout_].partition_key_position_of({.number = key_index}));
+namespace {
+
+std::size_t operation_of_call(std::size_t call) {
+  return std::min(call, TableConfig::kMaxQueries - 1);
 }
 
-std::vector<std::uint64_t> InitialRows::sorted_positions() const {
-  constexpr std::uint64_t kSampledRows = 65'536;
-  const KeyLayout& layout = plan_.key_layouts()[layout_];
-  if (sorted_positions_.empty() && !layout.has_random_key_per_row()) {
-    const std::uint64_t rows = plan_.config().rows;
-    const std::uint64_t sampled = std::min(rows, kSampledRows);
-    for (std::uint64_t i = 0; i < sampled; ++i) {
-      sorted_positions_.push_back(layout.partition_key_position_of({.number = i * rows / sampled}));
+bool is_lone_update(const SchemaCall& call) {
+  return !call.is_transaction && call.steps[0].accesses[0].config->update;
+}
+
+}  // namespace
+
+std::vector<Operation> operations_of_schema(const Schema& schema) {
+  const std::vector<SchemaCall>& calls = schema.calls();
+  std::vector<Operation> operations;
+  for (std::size_t c = 0; c < calls.size(); ++c) {
+    const Access access = access_of_call(calls[c]);
+    if (operation_of_call(c) == operations.size()) {
+      const char* meaning = schema.config().is_single_table ? "a query of /table/queries"
+                                                            : "a statement or a transaction";
+      operations.push_back(
+          {{calls[c].name, meaning}, access, calls[c].share, false, is_lone_update(calls[c])});
+      continue;
     }
-    std::ranges::sort(sorted_positions_);
+    Operation& rest = operations.back();
+    const auto only_reads = [](Access a) { return a == Access::read || a == Access::scan; };
+    if (rest.access != access) {
+      rest.access =
+          only_reads(rest.access) && only_reads(access) ? Access::scan : Access::read_and_write;
+    }
+    rest.share += calls[c].share;
   }
-  return sorted_positions_;
-}
-
-double InitialRows::partition_keys() const {
-  // The shares of the hash space say nothing about dedicated nodes.
-  return plan_.key_layouts()[layout_].has_random_key_per_row() && !plan_.config().pin.on ? count()
-                                                                                         : 0;
-}
-
-// Indexes have no pinned keys, so they stay off the dedicated nodes.
-std::unique_ptr<Placement> InitialRows::build_placement(const PlacementInput& input,
-                                                        const BuildPlacement& strategy) const {
-  const KeyLayout& table = plan_.key_layouts()[0];
-  if (table.pinned_shard_key_value_count() == 0) return strategy(input);
-  return std::make_unique<PinnedPlacement>(table.pinned_shard_key_value_count(),
-                                           table.nodes_per_pinned_value(), input, strategy);
+  if (calls.size() > operations.size()) {
+    // The name must differ from those of the other operations.
+    static constexpr std::string_view kNames =
+        "other_______________________________________________________________";
+    std::string_view name = kNames.substr(0, 5);
+    while (std::ranges::count(operations.begin(), operations.end() - 1, name, &Option::name) > 0) {
+      name = kNames.substr(0, name.size() + 1);
+    }
+    operations.back().name = name;
+    operations.back().meaning = "the less frequent statements and transactions";
+  }
+  return operations;
 }
 
 TableWorkload::TableWorkload(std::unique_ptr<Workload> base, const WorkloadInput& input,
-                             const TableConfig& config, std::uint32_t replicas,
-                             const TablePlacement& placement)
+                             const Schema& schema, SchemaPlan plan, const PlanTarget& target)
     : DerivedWorkload(std::move(base), input, "row"),
-      plan_(config, replicas, input.seed, placement),
-      popularity_(row_popularity()),
-      stream_(input.seed, Purpose::row) {
-  for (std::size_t i = 0; i < plan_.key_layouts().size(); ++i) initial_rows_.emplace_back(plan_, i);
-}
-
-/// Rows are equally popular, except to the queries that fix a unique column with a distribution. Of
-/// several such columns, the one with the most popular row counts.
-Popularity TableWorkload::row_popularity() const {
-  const TableConfig& config = plan_.config();
-  const auto rows = static_cast<double>(config.rows);
-  const std::vector<double> shares = operation_shares();
-  Popularity result{.groups = {{.share_each = 1 / rows, .keys = rows}}, .key_count = rows};
-  for (std::size_t column = 0; column < config.columns.size(); ++column) {
-    double requests = 0;
-    for (std::size_t op = 0; op < shares.size(); ++op) {
-      if (plan_.query_plan(op).id_column == column && config.queries[op].recent == 0) {
-        requests += shares[op];
+      tables_(schema, std::move(plan), target, input.seed),
+      stream_(input.seed, Purpose::row),
+      update_share_(static_cast<float>(DerivedWorkload::update_share())) {
+  const bool is_single_table = schema.config().is_single_table;
+  if (!is_single_table && DerivedWorkload::length()) {
+    throw UsageError("/workload/trace", "a trace can't be replayed on several tables",
+                     "give each statement's `calls` (/table/statements)");
+  }
+  std::vector<double> growth(schema.tables().size());
+  double total = 0;
+  for (const SchemaCall& call : schema.calls()) {
+    total += call.share;
+    if (!is_single_table) cumulative_shares_.push_back(total);
+    for (const SchemaStep& step : call.steps) {
+      for (const SchemaAccess& a : step.accesses) {
+        if (a.adds_rows()) growth[a.table] += call.share * step.mean_repeats() * a.config->rows;
       }
     }
-    const ValueDistribution& distribution = plan_.row_model().column_value_distribution(column);
-    std::vector<PopularityGroup> groups = distribution.popularity_groups();
-    if (distribution.size() < config.rows) {
-      groups.push_back({.keys = static_cast<double>(config.rows - distribution.size())});
-    }
+  }
+  for (const SchemaCall& call : schema.calls()) calls_.emplace_back(tables_, call, growth);
+  popularity_ = row_popularity();
+  for (std::size_t c = 0; is_single_table && c < schema.domains().size(); ++c) {
+    const auto& listed = schema.domains()[c].distribution.hottest;
+    for (std::size_t rank = listed.size(); rank-- > 0;)
+      listed_ranks_.add({.hash = mix64(listed[rank].cell_hash(), c)}) = rank;
+  }
+}
+
+std::vector<double> TableWorkload::call_shares() const {
+  if (cumulative_shares_.empty()) return DerivedWorkload::operation_shares();
+  std::vector<double> shares;
+  for (const PreparedCall& own : calls_) shares.push_back(own.call.share);
+  return shares;
+}
+
+std::vector<double> TableWorkload::operation_shares() const {
+  std::vector<double> shares = call_shares();
+  for (; shares.size() > TableConfig::kMaxQueries; shares.pop_back())
+    shares[TableConfig::kMaxQueries - 1] += shares.back();
+  return shares;
+}
+
+/// Rows are equally popular, except to the calls that start with a skewed unique column. Of several
+/// such columns, the one with the most popular row counts.
+Popularity TableWorkload::row_popularity() const {
+  const double rows = tables_.stores()[0].count();
+  const std::vector<double> shares = call_shares();
+  std::map<std::pair<std::size_t, std::size_t>, double> by_column;
+  for (std::size_t c = 0; c < shares.size(); ++c) {
+    const PreparedAccess& lead = calls_[c].lead();
+    if (lead.popular_column != kNoIndex)
+      by_column[{lead.access.table, lead.rows.table().domains[lead.popular_column]}] += shares[c];
+  }
+  Popularity result{.groups = {{.share_each = 1 / rows, .keys = rows}}, .key_count = rows};
+  for (const auto& [column, requests] : by_column) {
+    const ValueDistribution& values = tables_.distribution(column.second);
+    std::vector<PopularityGroup> groups = values.popularity_groups();
+    const double others = rows - static_cast<double>(values.size());
+    if (others > 0) groups.push_back({.keys = others});
     for (PopularityGroup& g : groups)
       g.share_each = requests * g.share_each + (1 - requests) / rows;
     if (groups[0].share_each > result.groups[0].share_each) result.groups = std::move(groups);
@@ -82,189 +125,118 @@ Popularity TableWorkload::row_popularity() const {
   return result;
 }
 
-std::uint64_t TableWorkload::rows_eligible_for_query(const QueryConfig& query) const {
-  const RowModel& rows = plan_.row_model();
-  if (query.recent > 0) return std::min(query.recent, rows.row_count());
-  return query.last ? rows.rows_in_last(*query.last) : rows.row_count();
+std::size_t TableWorkload::choose_call(const Request& request) const {
+  if (cumulative_shares_.empty()) return request.operation.index();
+  const double quantile =
+      uniform_unit_interval(stream_.bits({.request = request.id.value, .replica = 1}).a);
+  return static_cast<std::size_t>(
+      std::upper_bound(cumulative_shares_.begin(), cumulative_shares_.end() - 1, quantile) -
+      cumulative_shares_.begin());
 }
 
-std::uint64_t TableWorkload::draw_row_number(const Request& request) {
-  const QueryConfig& query = plan_.config().queries[request.operation.index()];
-  RowModel& rows = plan_.row_model();
-  if (!query.insert) {
-    return choose_existing_row(request.operation.index(),
-                               stream_.bits({.request = request.id.value}).a, rows.row_count());
+void TableWorkload::fill_request(Request& request, std::size_t call_index) {
+  const PreparedCall& call = calls_[call_index];
+  const PreparedAccess& lead = call.lead();
+  const bool inserts = lead.access.adds_rows();
+  const Key id{.hash = keep_replayed_cells(request.id)};
+  const ReplayedRow* known = id.hash == 0 || inserts ? nullptr : replayed_rows_.find(id);
+  std::uint64_t row = lead.rows.row_count();
+  if (known != nullptr) {
+    row = known->number;
+  } else if (!inserts) {
+    row = id.hash != 0
+              ? uniform_int_below(id.hash, lead.rows.initial_rows())
+              : choose_existing_row(lead, stream_.bits({.request = request.id.value}).a, row);
   }
-  const std::uint64_t first = rows.row_count();
-  for (std::uint32_t i = 0; i < query.rows; ++i) rows.insert_row(request.intended_start);
-  return first;
+  for (const auto& [table, count] : call.inserted_rows)
+    tables_.rows(table).insert_rows(request.intended_start, count);
+  request.operation = OperationId{static_cast<std::uint8_t>(operation_of_call(call_index))};
+  request.value_size = call.value_size;
+  request.update_share = update_share_ != 1 && is_lone_update(call.call) ? update_share_ : 1;
+  request.system_payload().hash = (std::uint64_t{call_index} << kRowBits) | row;
+  request.system_payload().position = expansion_.summarize(call, draws_of(request), request);
+  if (known != nullptr && lead.identity == RowIdentity::number) request.key = known->key;
+  if (id.hash != 0 && inserts) replayed_rows_.add(id) = {row, request.key};
 }
 
-std::uint64_t TableWorkload::choose_existing_row(std::size_t operation, std::uint64_t bits,
-                                                 std::uint64_t row_count) const {
-  const QueryConfig& query = plan_.config().queries[operation];
-  const RowModel& rows = plan_.row_model();
-  const std::size_t id = plan_.query_plan(operation).id_column;
-  if (id == RowModel::kNoColumn || query.recent > 0 ||
-      plan_.config().columns[id].distribution.kind == ValueDistributionConfig::Kind::uniform) {
-    return row_count - 1 -
-           uniform_int_below(bits, std::min(rows_eligible_for_query(query), row_count));
-  }
-  // A multiplier that is a prime above the row count scatters the ranks over the initial rows
-  // without collisions.
-  constexpr std::uint64_t kPrime = (std::uint64_t{1} << 61) - 1;
-  __extension__ using Uint128 = unsigned __int128;
-  const std::uint64_t rank =
-      rows.column_value_distribution(id).value_at_quantile(uniform_unit_interval(bits)).id;
-  return static_cast<std::uint64_t>((Uint128{rank} * kPrime + rows.column_seed(id)) %
-                                    plan_.config().rows);
+CallDraws TableWorkload::draws_of(const Request& request) const {
+  const std::uint64_t id = request.id.value;
+  CallDraws draws{id, stream_.bits({.request = id}).b, lead_row_of(request)};
+  draws.is_replayed = !kept_cells_.empty() && newest_request_ - id < kKeptRequests;
+  if (draws.is_replayed) draws.replayed = replayed_values(draws);
+  return draws;
 }
 
-const std::uint64_t* TableWorkload::store_trace_row_cell_hashes(RequestId request) {
+std::uint64_t TableWorkload::keep_replayed_cells(RequestId request) {
   const std::span<const std::uint64_t> cells = last_row_cell_hashes();
-  if (cells.empty()) return nullptr;
+  if (cells.empty()) return 0;
   const std::size_t at = request.value % kKeptRequests * cells.size();
   if (kept_cells_.size() <= at) kept_cells_.resize(at + cells.size());
   std::ranges::copy(cells, &kept_cells_[at]);
   newest_request_ = request.value;
-  return &kept_cells_[at];
-}
-
-TableRow TableWorkload::target_row_of_request(const Request& request) const {
-  TableRow row{.number = request.system_payload().hash};
-  if (!kept_cells_.empty() && newest_request_ - request.id.value < kKeptRequests) {
-    row.cells = &kept_cells_[request.id.value % kKeptRequests * plan_.config().columns.size()];
-  }
-  return row;
-}
-
-TableRow TableWorkload::result_row(const Request& request, std::uint32_t row_index) const {
-  const std::size_t op = request.operation.index();
-  if (row_index < plan_.config().queries[op].list_length()) return batch_row(request, row_index);
-  TableRow row = target_row_of_request(request);
-  row.match = row.number;
-  row.matched_columns = plan_.query_plan(op).matched_columns;
-  if (row.matched_columns == 0) row.cells = nullptr;
-  row.number = plan_.row_model().row_count() - 1 -
-               uniform_int_below(mix64(request.key.hash, HashStream::further_key, row_index),
-                                 rows_eligible_for_query(plan_.config().queries[op]));
-  return row;
-}
-
-TableRow TableWorkload::batch_row(const Request& request, std::uint32_t row_index) const {
-  TableRow row = target_row_of_request(request);
-  if (row_index == 0) return row;
-  const std::size_t op = request.operation.index();
-  row.match = row.number;
-  row.matched_columns = plan_.query_plan(op).matched_columns;
-  if (row.matched_columns == 0) row.cells = nullptr;
-  if (plan_.config().queries[op].insert) {
-    row.number += row_index;
-    return row;
-  }
-  // The list must not change with the rows that are inserted while the request is in flight.
-  const std::uint64_t row_count = std::max(plan_.config().rows, row.match + 1);
-  const std::uint64_t bits = stream_.bits({.request = request.id.value}).b;
-  row.number = choose_existing_row(op, mix64(bits, HashStream::further_key, row_index), row_count);
-  return row;
-}
-
-double TableWorkload::matching_rows(const Request& request) const {
-  const std::size_t op = request.operation.index();
-  const QueryConfig& query = plan_.config().queries[op];
-  double rows = 0;
-  for (std::uint32_t i = 0; i < query.list_length(); ++i) {
-    rows += plan_.matching_rows(op, batch_row(request, i));
-  }
-  // The shares of replayed values are unknown, so a replayed read finds all rows that it asks for.
-  const bool is_replayed = target_row_of_request(request).cells != nullptr;
-  return is_replayed && !query.is_aggregate() ? std::max<double>(rows, query.row_limit()) : rows;
-}
-
-double TableWorkload::mean_rows_of(OperationId scan) const {
-  const QueryConfig& query = plan_.config().queries[scan.index()];
-  if (!query.is_aggregate()) return query.row_limit();
-  constexpr std::uint64_t kSampledRows = 1024;
-  double rows = 0;
-  for (std::uint64_t i = 0; i < kSampledRows; ++i) {
-    rows += plan_.matching_rows(scan.index(), {.number = i * plan_.config().rows / kSampledRows});
-  }
-  return rows / kSampledRows * query.list_length();
-}
-
-std::uint64_t TableWorkload::row_id_cell_hash(const std::uint64_t* cells) const {
-  const std::vector<ColumnConfig>& columns = plan_.config().columns;
-  for (std::size_t i = 0; cells != nullptr && i < columns.size(); ++i) {
-    if (cells[i] != 0 && columns[i].has_unique_values()) return mix64(cells[i], i);
+  for (std::size_t c = 0; c < cells.size(); ++c) {
+    if (cells[c] != 0 && tables_.rows(0).column(c).is_unique) return mix64(cells[c], c);
   }
   return 0;
 }
 
-std::uint64_t TableWorkload::choose_target_row(const Request& request, TableRow& row) {
-  const KeyLayout& layout = plan_.key_layouts()[0];
-  row.cells = store_trace_row_cell_hashes(request.id);
-  const Key id{.hash = row_id_cell_hash(row.cells)};
-  if (id.hash == 0 || plan_.config().queries[request.operation.index()].insert) {
-    row.number = draw_row_number(request);
-    const std::uint64_t position = layout.partition_key_position_of(row);
-    if (id.hash != 0) replayed_rows_.add(id) = {row.number, position};
-    return position;
+std::span<const GivenValue> TableWorkload::replayed_values(const CallDraws& draws) const {
+  const RowModel& rows = calls_[0].lead().rows;
+  const std::size_t columns = rows.table().columns.size();
+  replayed_values_.clear();
+  for (std::size_t c = 0; c < columns; ++c) {
+    const std::uint64_t cell = kept_cells_[draws.request % kKeptRequests * columns + c];
+    if (cell == 0 || rows.column(c).kind != ColumnKind::values) continue;
+    const std::uint64_t* rank = listed_ranks_.find({.hash = mix64(cell, c)});
+    ColumnValue value = rank != nullptr
+                            ? rows.column(c).distribution->value_at_popularity_rank(*rank)
+                            : rows.column_value_of_row({draws.lead_row, 0, replayed_values_}, c);
+    if (rank == nullptr) value.id = cell | (std::uint64_t{1} << 63);  // above every rank
+    replayed_values_.push_back({c, value});
   }
-  if (const ReplayedRow* inserted = replayed_rows_.find(id)) {
-    row.number = inserted->number;
-    return inserted->position;
-  }
-  row.number = uniform_int_below(id.hash, plan_.config().rows);
-  return layout.partition_key_position_of(row);
+  return replayed_values_;
 }
 
-void TableWorkload::shape(Request& request) {
-  TableRow row;
-  const std::uint64_t position = choose_target_row(request, row);
-  const std::size_t layout = plan_.query_plan(request.operation.index()).layout;
-  request.key = record_key(row.number, position);
-  request.system_payload() = {
-      .hash = row.number,
-      .position =
-          layout == 0 ? position : plan_.key_layouts()[layout].partition_key_position_of(row)};
-  const QueryConfig& query = plan_.config().queries[request.operation.index()];
-  request.value_size = Bytes{plan_.config().row_size.count * std::max(query.written_rows(), 1u)};
-  request.rows = 1;
-  if (query.read_write_or_scan_access() == Access::scan) set_multi_row_read_size(request, row);
-}
-
-/// Identifies the result by the query's values, so that a repeated read finds it in a node's
-/// memory, and limits it to the expected number of matching rows.
-void TableWorkload::set_multi_row_read_size(Request& request, const TableRow& row) const {
-  const std::size_t op = request.operation.index();
-  const QueryPlan& plan = plan_.query_plan(op);
-  request.key.hash = hash_integer(op);
-  for (const RowModel::SelectivityFactor& factor : plan.selectivity_factors) {
-    request.key.hash = hash_integer(request.key.hash ^
-                                    plan_.row_model().column_value_of_row(row, factor.column).id);
+/// Large values are asked for more often, so an aggregate reads more than the mean of its estimate.
+double TableWorkload::mean_rows_of(OperationId scan) const {
+  constexpr std::uint64_t kSampledRows = 1024;
+  const PreparedCall& call = calls_[scan.index()];
+  if (call.steps[0].fragments[0].aggregate == kNoIndex) return call.rows_read;
+  CallExpansion expansion{tables_};
+  double rows = 0;
+  for (std::uint64_t i = 0; i < kSampledRows; ++i) {
+    Request request;
+    const std::uint64_t row =
+        choose_existing_row(call.lead(), hash_integer(i), call.lead().rows.initial_rows());
+    expansion.summarize(call, {.bits = hash_integer(~i), .lead_row = row}, request);
+    rows += request.rows;
   }
-  const QueryConfig& query = plan_.config().queries[op];
-  // The row determines where a range lies.
-  if (!query.range.empty()) request.key.hash = hash_integer(request.key.hash ^ row.number);
-  request.rows = static_cast<std::uint32_t>(std::min<double>(
-      matching_rows(request) + 0.5, query.is_aggregate() ? UINT32_MAX : query.row_limit()));
+  return rows / kSampledRows;
 }
 
 std::string TableWorkload::name_of(const Key& key) const {
   constexpr std::uint64_t kNamedValues = 100;
-  const KeyLayout& layout = plan_.key_layouts()[0];
-  const std::size_t column = layout.shard_key_column_indexes()[0];
-  const ColumnConfig& c = plan_.config().columns[column];
   std::string hash = fmt::format("key {:08x}", key.hash >> 32);
-  const std::uint64_t values =
-      c.kind == ColumnKind::values ? plan_.row_model().initial_distinct_value_count(column) : 0;
-  for (std::uint64_t rank = 0; rank < std::min(values, kNamedValues); ++rank) {
-    const Interval positions = layout.key_range_with_prefix(rank);
-    if (key.position < positions.first || key.position > positions.last) continue;
-    const auto& listed = c.distribution.hottest;
-    const bool named = rank < listed.size() && !listed[rank].name.empty();
-    return fmt::format("{} {}, {}", plan_.config().column_names[column],
-                       named ? listed[rank].name : std::to_string(rank + 1), hash);
+  if (key.position == tables_.reference_position()) return "the reference tables, " + hash;
+  for (std::size_t t = 0; t < tables_.plan().size(); ++t) {
+    const KeyLayout& layout = tables_.records(t)[0].layout;
+    const std::size_t c = tables_.plan()[t].key_column;
+    if (c == kNoIndex && key.position == layout.space().fixed_position)
+      return "the single-shard tables, " + hash;
+    if (c == kNoIndex) continue;
+    const RowModel::Column& column = layout.rows().column(c);
+    if (column.kind != ColumnKind::values && column.domain->members == 1) continue;
+    for (std::uint64_t rank = 0; rank < std::min(column.distribution->size(), kNamedValues);
+         ++rank) {
+      const Interval positions = layout.key_range_with_prefix(rank);
+      if (key.position < positions.first || key.position > positions.last) continue;
+      const SchemaTable& table = layout.rows().table();
+      const auto& listed = column.domain->distribution.hottest;
+      const bool is_named = rank < listed.size() && !listed[rank].name.empty();
+      return fmt::format(
+          "{}{} {}, {}", tables_.schema().config().is_single_table ? "" : table.name + ".",
+          table.column_name(c), is_named ? listed[rank].name : std::to_string(rank + 1), hash);
+    }
   }
   return hash;
 }

@@ -73,12 +73,15 @@ PlannedTable describe_planned_table(const Schema& schema, const SchemaPlan& plan
     result.shard_key_type =
         schema.tables()[owner].config.columns.items[plan[owner].key_column].type;
     if (owner != index) result.key_through = plan[index].through;
+    result.further_key_columns = names_of_schema_columns(table, plan[index].further_key_columns);
     result.lookup_columns = names_of_schema_columns(table, plan[index].lookups);
   }
   const auto add_constraint = [&](const std::string& name, const std::vector<std::string>& columns,
                                   bool is_primary_key) {
+    const auto has = [&](const std::string& c) { return std::ranges::count(columns, c) > 0; };
     const bool holds =
-        result.role != TableRole::distributed || std::ranges::count(columns, result.shard_key) > 0;
+        result.role != TableRole::distributed ||
+        (has(result.shard_key) && std::ranges::all_of(result.further_key_columns, has));
     result.unique_constraints.push_back({name, columns, is_primary_key, holds});
   };
   if (!config.primary_key.empty())
@@ -116,10 +119,16 @@ ShardingPlan describe_schema_plan(const Schema& schema, const SchemaPlan& plan,
     PlannedTable& table = result.tables.emplace_back(describe_planned_table(schema, plan, t));
     if (table.role == TableRole::distributed)
       table.family = families.at(schema.key_domain(plan, t));
+    const std::string path = "/table/" + schema.plan_path(t);
+    if (!plan[t].sort_key.empty()) result.further_settings.push_back(path + "sort_key");
+    if (plan[t].indexes.size() + plan[t].local_indexes > 0)
+      result.further_settings.push_back(path + "indexes");
   }
+  if (schema.config().split.on) result.further_settings.emplace_back("/table/split");
+  if (schema.config().pin.on) result.further_settings.emplace_back("/table/pin");
   std::vector<CallRoute> routes;
   for (const SchemaCall& call : schema.calls()) {
-    const CallRoute& route = routes.emplace_back(route_call(schema, plan, call));
+    const CallRoute& route = routes.emplace_back(route_call(schema, plan, call, target));
     const CallShares reach = expected_reach(schema, plan, call, route, target.shards);
     result.calls.push_back({call.name, sql_of_schema_call(schema, call), call.share, reach,
                             std::ranges::any_of(route.steps, &StepRoute::has_cross_shard_join)});

@@ -122,8 +122,10 @@ double step_load(const Schema& schema, const SchemaPlan& plan, const SchemaCall&
 
 double call_load(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,
                  const PlanTarget& target) {
-  const CallRoute route = route_call(schema, plan, call);
-  double load = two_phase_commit_load(schema, plan, call, route, target.shards);
+  const CallRoute route = route_call(schema, plan, call, target);
+  double load = is_atomic_call(plan, call, target)
+                    ? two_phase_commit_load(schema, plan, call, route, target.shards)
+                    : 0;
   for (std::size_t s = 0; s < call.steps.size(); ++s) {
     load += call.steps[s].mean_repeats() * step_load(schema, plan, call, route, s, target);
   }

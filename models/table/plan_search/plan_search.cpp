@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "models/table/plan_search/plan_optimizer.h"
+#include "models/table/schema/key_domains.h"
 #include "sim/config/json_value.h"
 
 namespace shardsim {
@@ -150,26 +151,6 @@ std::vector<PlanCandidate> select_plan_candidates(const Schema& schema,
   std::vector<PlanCandidate> selected;
   for (const std::size_t i : chosen) selected.push_back(all[i]);
   return selected;
-}
-
-/// The most common name of the domain's columns, the shortest among equals. "id" says nothing, so
-/// it is the last resort and is qualified by its table.
-std::string key_domain_name(const Schema& schema, std::size_t domain) {
-  std::map<std::string, int> counts;
-  std::string qualified;
-  for (const SchemaTable& table : schema.tables()) {
-    for (std::size_t c = 0; c < table.domains.size(); ++c) {
-      if (table.domains[c] != domain) continue;
-      if (table.column_name(c) != "id") ++counts[table.column_name(c)];
-      if (qualified.empty()) qualified = fmt::format("{}.{}", table.name, table.column_name(c));
-    }
-  }
-  if (counts.empty()) return qualified;
-  return std::ranges::min_element(counts, {},
-                                  [](const auto& entry) {
-                                    return std::pair{-entry.second, entry.first.size()};
-                                  })
-      ->first;
 }
 
 /// The plan's key domains, the one with the most table accesses first.

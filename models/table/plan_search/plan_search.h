@@ -4,17 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "models/table/schema/schema.h"
+#include "models/table/routing/key_route.h"
 
 namespace shardsim {
-
-/// The cluster for which plans are scored.
-struct PlanTarget {
-  std::uint32_t shards{1};
-  /// The subrequests of a scatter-gather: `shards`, or the partitions if each gets its own.
-  std::uint32_t scatter_subrequests{1};
-  bool has_lookup_indexes{true};  ///< whether the product can route by a lookup index
-};
 
 struct NamedPlan {
   std::string name{};  ///< short and unique within a search: "by organization_id"

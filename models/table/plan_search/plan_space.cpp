@@ -11,6 +11,10 @@ namespace shardsim {
 
 namespace {
 
+bool has_nulls(const SchemaTable& table, std::size_t column) {
+  return table.config.columns.items[column].null_share > 0;
+}
+
 /// Whether a plan can name the foreign key, and the key identifies one row of another table.
 bool can_supply_shard_key(const Schema& schema, std::size_t table, std::size_t index) {
   const std::vector<SchemaForeignKey>& keys = schema.tables()[table].foreign_keys;
@@ -18,7 +22,8 @@ bool can_supply_shard_key(const Schema& schema, std::size_t table, std::size_t i
   for (std::size_t i = 0; i < index; ++i) {
     if (keys[i].columns[0] == key.columns[0]) return false;
   }
-  return key.table != table &&
+  const auto is_null = [&](std::size_t c) { return has_nulls(schema.tables()[table], c); };
+  return key.table != table && std::ranges::none_of(key.columns, is_null) &&
          std::ranges::any_of(schema.tables()[key.table].unique_keys, [&](const auto& unique) {
            return std::ranges::is_permutation(unique, key.referenced);
          });
@@ -98,6 +103,7 @@ void PlanSpace::find_small_tables() {
   std::map<double, double> bytes_by_size;  // tables of equal size are all small, or none is
   double total = 0;
   for (const SchemaTable& table : schema_.tables()) {
+    if (table.config.size_unknown) continue;
     bytes_by_size[table.bytes()] += table.bytes();
     total += table.bytes();
   }
@@ -108,7 +114,7 @@ void PlanSpace::find_small_tables() {
     if (sum <= kMaxSmallTablesShare * total && size <= kMaxSmallTableBytes) limit = size;
   }
   for (std::size_t t = 0; t < is_small_.size(); ++t) {
-    is_small_[t] = schema_.tables()[t].bytes() <= limit;
+    is_small_[t] = schema_.tables()[t].bytes() <= limit && !schema_.tables()[t].config.size_unknown;
   }
 }
 
@@ -120,7 +126,8 @@ void PlanSpace::find_placements(const PlanTarget& target) {
     std::vector<TableAssignment>& own = placements_[t];
     if (naive[t].role == TableRole::distributed) own.push_back(naive[t]);
     for (std::size_t c = 0; c < table.domains.size(); ++c) {
-      if (is_used[t][c] && c != naive[t].key_column &&
+      const bool is_key = is_used[t][c] || !table.config.columns.items[c].key.empty();
+      if (is_key && !has_nulls(table, c) && c != naive[t].key_column &&
           schema_.domains()[table.domains[c]].values >= target.shards) {
         own.push_back({.role = TableRole::distributed, .key_column = c});
       }

@@ -80,7 +80,7 @@ class WorkListBuilder {
     return schema_.config().statements.names[step.statement];
   }
   std::string qualified_key(std::size_t table) const {
-    return fmt::format("{}.{}", tables_[table].name, tables_[table].shard_key);
+    return fmt::format("{}.{}", tables_[table].name, tables_[table].key_text());
   }
 
   void add_missing_key_columns() {
@@ -144,7 +144,7 @@ class WorkListBuilder {
     std::vector<std::string> keys;
     for (const std::size_t t : with_surrogate_key) {
       names.push_back(tables_[t].name);
-      add_work_text_once(keys, tables_[t].shard_key);
+      add_work_text_once(keys, tables_[t].key_text());
     }
     items_.push_back(
         {WorkItem::Kind::unique_constraint, work_name_list(names),
@@ -170,7 +170,7 @@ class WorkListBuilder {
       return fmt::format("make the plan's lookup index on {} unique", constraint.columns[0]);
     }
     return fmt::format("add {} to it if uniqueness per {} is enough; otherwise enforce it with {}",
-                       table.shard_key, table.shard_key,
+                       table.key_text(), table.key_text(),
                        target_.has_lookup_indexes
                            ? "a unique lookup index"
                            : "a separate table distributed by " + constraint.columns[0]);
@@ -299,7 +299,7 @@ class WorkListBuilder {
 
   bool runs_on_one_shard(const FixedStatement& fixed) const {
     const std::vector<Fragment> fragments =
-        route_call(schema_, fixed.plan, fixed.call).steps[0].fragments;
+        route_call(schema_, fixed.plan, fixed.call, target_).steps[0].fragments;
     return fragments.size() == 1 && fragments[0].route <= FragmentRoute::lookup;
   }
 
@@ -315,7 +315,8 @@ class WorkListBuilder {
         if (!can_have_lookup_index(table, plan_[access.table], b.column)) continue;
         SchemaPlan indexed = plan_;
         indexed[access.table].lookups.push_back(b.column);
-        if (scatters(route_call(schema_, indexed, alone).steps[0]) >= scatters(route)) continue;
+        if (scatters(route_call(schema_, indexed, alone, target_).steps[0]) >= scatters(route))
+          continue;
         const std::string& column = table.column_name(b.column);
         return target_.has_lookup_indexes
                    ? fmt::format("; or add a lookup index on {}.{}", table.name, column)

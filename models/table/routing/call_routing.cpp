@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <span>
 #include <tuple>
 #include <utility>
 
@@ -16,8 +17,9 @@ namespace {
 /// variable, and those that identify one row or take their key from it.
 class KeyEqualities {
  public:
-  KeyEqualities(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call)
-      : schema_(schema), plan_(plan), home_(sets_.add(call.variables.size() + 1)) {
+  KeyEqualities(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,
+                const PlanTarget& target)
+      : schema_(schema), plan_(plan), target_(target), home_(sets_.add(call.variables.size() + 1)) {
     home_ += call.variables.size();
   }
 
@@ -31,6 +33,12 @@ class KeyEqualities {
     if (assignment.through != kNoIndex) {
       const SchemaForeignKey& parent = table.foreign_keys[assignment.through];
       join_with_row(key, access, parent.columns, parent.table, parent.referenced);
+    } else if (target_.keeps_order ? !assignment.has_simple_key()
+                                   : !assignment.further_key_columns.empty()) {
+      // Equal compound keys name one row of an imaginary table for each number of hashed columns.
+      const KeyShape shape{table, assignment, 0, target_};
+      join_with_row(key, access, shape.columns, plan_.size() + shape.hashed_columns,
+                    {0, 1, 2, 3, 4, 5, 6, 7});
     } else if (const ColumnBinding* binding = access.binding_of(assignment.key_column)) {
       sets_.join(key, binding->variable);
     }
@@ -62,6 +70,7 @@ class KeyEqualities {
 
   const Schema& schema_;
   const SchemaPlan& plan_;
+  const PlanTarget& target_;
   DisjointSets sets_;
   std::size_t home_;  ///< the element of all single-shard tables
   std::map<RowName, std::size_t> rows_;
@@ -71,12 +80,16 @@ class KeyEqualities {
 class StatementRouter {
  public:
   StatementRouter(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,
-                  const SchemaStep& step)
-      : schema_(schema), plan_(plan), step_(step), known_values_(call.variables.size()) {
+                  const SchemaStep& step, const PlanTarget& target)
+      : schema_(schema),
+        plan_(plan),
+        target_(target),
+        step_(step),
+        known_values_(call.variables.size()) {
     for (std::size_t v = 0; v < call.variables.size(); ++v) {
       known_values_[v] = call.variables[v].is_parameter ? 1 : 0;
     }
-    KeyEqualities equal{schema, plan, call};
+    KeyEqualities equal{schema, plan, call, target};
     std::vector<std::size_t> keys;
     for (const SchemaAccess& access : step.accesses) keys.push_back(equal.add(access));
     std::map<std::size_t, std::size_t> group_of_set;
@@ -112,40 +125,43 @@ class StatementRouter {
     return access.list_column == column ? access.config->list_length : 0;
   }
 
-  static Fragment by_key_values(std::size_t access, std::uint32_t values) {
-    return {.accesses = {access},
-            .route = values == 1 ? FragmentRoute::key : FragmentRoute::key_list,
-            .key_values = std::min(values, QueryConfig::kMaxBatchRows)};
-  }
-
   Fragment route_of_access(std::size_t index) const {
     if (role_of(index) == TableRole::single_shard) return {{index}, FragmentRoute::home_shard};
     const SchemaAccess& access = step_.accesses[index];
+    const auto known = [&](std::size_t column) { return known_values(access, column); };
+    const std::optional<KeyRoute> route =
+        inserts(index) ? route_of_insert(access)
+                       : best_key_route(schema_.tables()[access.table], plan_[access.table], access,
+                                        known, target_);
+    if (!route) return {{index}, FragmentRoute::scatter};
+    // A range on the first column has its share of the shards.
+    const double ranges =
+        route->prefix == 0 ? std::ceil(route->window.fraction * target_.shards) : 1;
+    const auto values = static_cast<std::uint32_t>(
+        std::min<double>(ranges * route->values * route->combinations, QueryConfig::kMaxBatchRows));
+    const FragmentRoute by_shard_key = values == 1 ? FragmentRoute::key : FragmentRoute::key_list;
+    return {{index}, route->key > 0 ? FragmentRoute::lookup : by_shard_key, 0, values, *route};
+  }
+
+  /// The application supplies a missing key column; rows with one parent then share it.
+  KeyRoute route_of_insert(const SchemaAccess& access) const {
+    const SchemaTable& table = schema_.tables()[access.table];
     const TableAssignment& assignment = plan_[access.table];
-    const bool has_key = assignment.through == kNoIndex;
-    if (const std::uint32_t values = has_key ? known_values(access, assignment.key_column) : 0) {
-      return by_key_values(index, values);
+    KeyShape key{table, assignment, 0, target_};
+    if (assignment.through != kNoIndex)
+      key.columns[0] = table.foreign_keys[assignment.through].columns[0];
+    std::uint32_t values = 1;
+    for (const std::size_t column : key.columns) {
+      const std::uint32_t known = known_values(access, column);
+      values = std::max(values, known > 0 ? known : access.config->rows);
     }
-    if (access.config->insert) {
-      // The application supplies a missing key column; rows with one parent then share it.
-      const std::uint32_t parents =
-          has_key ? 0
-                  : known_values(
-                        access,
-                        schema_.tables()[access.table].foreign_keys[assignment.through].columns[0]);
-      return by_key_values(index, parents > 0 ? parents : access.config->rows);
-    }
-    for (const std::size_t column : assignment.lookups) {
-      if (known_values(access, column) != 1) continue;
-      return {.accesses = {index}, .route = FragmentRoute::lookup, .lookup_column = column};
-    }
-    return {{index}, FragmentRoute::scatter};
+    return {.prefix = key.columns.size(), .values = std::min(values, QueryConfig::kMaxBatchRows)};
   }
 
   /// An insert learns its shard from the rows that it is co-located with, not they from it.
   Fragment route_of_group(const std::vector<std::size_t>& group) const {
     Fragment best = route_of_access(group[0]);
-    for (const std::size_t access : group) {
+    for (const std::size_t access : std::span{group}.subspan(1)) {
       Fragment own = route_of_access(access);
       if (is_better(own, best)) best = std::move(own);
     }
@@ -170,32 +186,15 @@ class StatementRouter {
     }
     groups_.erase(best_group);
     for (const std::size_t a : best.accesses) {
-      const std::uint32_t rows = fetched_rows(step_.accesses[a]);
+      const auto rows = static_cast<std::uint32_t>(
+          std::clamp<double>(step_.accesses[a].fetched_rows() + 0.5, step_.accesses[a].config->rows,
+                             QueryConfig::kMaxRows));
       for (const ColumnBinding& binding : step_.accesses[a].bindings) {
         std::uint32_t& values = known_values_[binding.variable];
         if (values == 0) values = rows;
       }
     }
     return best;
-  }
-
-  /// The rows that the router joins with later fragments. For an aggregate these are all matching
-  /// rows, not its groups.
-  std::uint32_t fetched_rows(const SchemaAccess& access) const {
-    if (!access.config->aggregate) return access.config->rows;
-    const SchemaTable& table = schema_.tables()[access.table];
-    double rows = static_cast<double>(table.config.rows) * access.config->selectivity;
-    const auto filter_by = [&](std::size_t column) {
-      const double values = known_values(access, column);
-      if (values == 0) return;
-      rows *= std::min(values / static_cast<double>(table.distinct_values(column)), 1.0);
-    };
-    for (const ColumnBinding& binding : access.bindings) {
-      if (binding.column != access.list_column) filter_by(binding.column);
-    }
-    if (access.list_column != kNoIndex) filter_by(access.list_column);
-    return std::max(access.config->rows, static_cast<std::uint32_t>(
-                                             std::min<double>(rows + 0.5, QueryConfig::kMaxRows)));
   }
 
   /// The first fragment joins the reference tables on its shards.
@@ -213,6 +212,7 @@ class StatementRouter {
 
   const Schema& schema_;
   const SchemaPlan& plan_;
+  const PlanTarget& target_;
   const SchemaStep& step_;
   std::vector<std::uint32_t> known_values_;       ///< by variable; see known_values()
   std::vector<std::vector<std::size_t>> groups_;  ///< co-located accesses that have no route yet
@@ -234,8 +234,8 @@ bool has_shared_row(const Schema& schema, const SchemaPlan& plan, const SchemaCa
 }
 
 void identify_call_keys(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,
-                        CallRoute& route) {
-  KeyEqualities equal{schema, plan, call};
+                        const PlanTarget& target, CallRoute& route) {
+  KeyEqualities equal{schema, plan, call, target};
   std::vector<std::vector<std::size_t>> elements;  // by step and access
   for (const SchemaStep& step : call.steps) {
     std::vector<std::size_t>& own = elements.emplace_back();
@@ -327,13 +327,22 @@ double single_shard_probability(const Schema& schema, const SchemaPlan& plan,
 
 }  // namespace
 
-CallRoute route_call(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call) {
+CallRoute route_call(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,
+                     const PlanTarget& target) {
   CallRoute route;
   for (const SchemaStep& step : call.steps) {
-    route.steps.push_back(StatementRouter{schema, plan, call, step}.route());
+    route.steps.push_back(StatementRouter{schema, plan, call, step, target}.route());
   }
-  identify_call_keys(schema, plan, call, route);
+  identify_call_keys(schema, plan, call, target, route);
   return route;
+}
+
+bool is_atomic_call(const SchemaPlan& plan, const SchemaCall& call, const PlanTarget& target) {
+  const std::vector<SchemaAccess>& accesses = call.steps[0].accesses;
+  const TableAssignment& first = plan[accesses[0].table];
+  return target.has_atomic_statements || call.is_transaction || accesses.size() > 1 ||
+         first.role == TableRole::reference ||
+         (accesses[0].config->insert && !first.lookups.empty());
 }
 
 CallShares expected_reach(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "models/table/schema/schema.h"
+#include "models/table/routing/key_route.h"
 
 // Routes a call under a sharding plan from its structure alone. The plan search scores these
 // routes, and the simulation executes them.
@@ -16,8 +16,8 @@ enum class FragmentRoute : std::uint8_t {
   any_shard,   ///< it reads only reference tables
   home_shard,  ///< its tables are on the single shard
   key,         ///< one value of the shard key is known, or an insert generates it
-  lookup,      ///< a lookup index tells the shard of one value
-  key_list,    ///< an IN list, a multi-row insert or an earlier fragment gives several key values
+  lookup,      ///< a lookup index or a global index is read first
+  key_list,    ///< several key values: of a list, a range, an insert or an earlier fragment
   scatter,     ///< scatter-gather
   all_shards,  ///< it writes a reference table
 };
@@ -28,9 +28,9 @@ struct Fragment {
   /// Indexes into SchemaStep::accesses. The first determines the route.
   std::vector<std::size_t> accesses{};
   FragmentRoute route{};
-  std::size_t key{};                    ///< index into CallRoute::keys
-  std::uint32_t key_values{1};          ///< how many there are, for `key_list`
-  std::size_t lookup_column{kNoIndex};  ///< of the first access, for `lookup`
+  std::size_t key{};            ///< index into CallRoute::keys
+  std::uint32_t key_values{1};  ///< how many there are, for `key_list`
+  KeyRoute by_key{};            ///< of the first access, for `key`, `lookup` and `key_list`
 };
 
 /// A shard key value of a call. Fragments with the same one are on the same shard.
@@ -50,7 +50,12 @@ struct CallRoute {
   std::vector<CallKey> keys{};
 };
 
-CallRoute route_call(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call);
+CallRoute route_call(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,
+                     const PlanTarget& target);
+
+/// Whether the call's writes commit together. Only one statement on one table, without
+/// copies or lookup entries, may do without.
+bool is_atomic_call(const SchemaPlan& plan, const SchemaCall& call, const PlanTarget& target);
 
 /// The expected reach of a call if the values of each key are spread evenly over `shards`. Reading
 /// a lookup index or a reference table adds no shard, whereas writing one does.

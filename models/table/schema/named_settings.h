@@ -16,6 +16,10 @@ struct NamedSettings {
   std::vector<Settings> items{};
 
   std::size_t size() const { return items.size(); }
+  void add(const std::string& name, const Settings& item) {
+    names.push_back(name);
+    items.push_back(item);
+  }
 };
 
 template <class Settings, class Describe>

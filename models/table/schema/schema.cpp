@@ -1,6 +1,7 @@
 #include "models/table/schema/schema.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cctype>
@@ -9,7 +10,8 @@
 #include <unordered_map>
 #include <utility>
 
-#include "models/table/schema/disjoint_sets.h"
+#include "models/table/schema/key_domains.h"
+#include "models/table/schema/row_estimate.h"
 #include "sim/config/json_value.h"
 #include "sim/config/nearest.h"
 
@@ -77,17 +79,23 @@ class SchemaResolver {
   std::size_t find_column(std::size_t table, const std::string& name, const std::string& path) {
     const NameIndex& columns = column_names_[table];
     if (const auto at = columns.indexes.find(name); at != columns.indexes.end()) return at->second;
-    object(path, fmt::format(R"("{}" has no column "{}"{})", config_.tables.names[table], name,
-                             did_you_mean(name, columns.names)));
+    const std::string problem =
+        config_.is_single_table
+            ? fmt::format(R"(there is no column "{}"; one of "{}")", name,
+                          fmt::join(columns.names, "\", \""))
+            : fmt::format(R"("{}" has no column "{}")", config_.tables.names[table], name);
+    object(path, problem + did_you_mean(name, columns.names));
     return kNoIndex;
   }
   std::vector<std::size_t> find_columns(std::size_t table, const std::vector<std::string>& names,
                                         const std::string& path) {
     std::vector<std::size_t> columns;
     for (const std::string& name : names) {
-      const std::size_t column = find_column(table, name, path);
+      const std::string at =
+          config_.is_single_table ? fmt::format("{}/{}", path, columns.size()) : path;
+      const std::size_t column = find_column(table, name, at);
       if (column != kNoIndex && std::ranges::count(columns, column) > 0) {
-        object(path, fmt::format(R"("{}" is listed twice)", name));
+        object(at, fmt::format(R"("{}" is listed twice)", name));
       }
       columns.push_back(column);
     }
@@ -100,6 +108,11 @@ class SchemaResolver {
   }
 
   void check_counts() {
+    if (config_.is_single_table) {  // TableConfig::check() reports its counts
+      schema_.is_valid_ =
+          config_.statements.size() > 0 && config_.tables.items[0].columns.size() > 0;
+      return;
+    }
     check_count("tables", "tables", config_.tables.size(), 1, SchemaConfig::kMaxTables);
     check_count("statements", "statements", config_.statements.size(), 1,
                 SchemaConfig::kMaxStatements);
@@ -122,9 +135,40 @@ class SchemaResolver {
       const SchemaTableConfig& config = config_.tables.items[t];
       check_count(path + "/columns", "columns", config.columns.size(), 0,
                   SchemaConfig::kMaxColumnsPerTable);
+      resolve_columns(t, config_.is_single_table ? "columns" : path + "/columns");
       resolve_unique_keys(t, path);
       for (std::size_t i = 0; i < config.foreign_keys.size(); ++i) {
         resolve_foreign_key(t, config.foreign_keys[i], fmt::format("{}/foreign_keys/{}", path, i));
+      }
+    }
+  }
+
+  void resolve_columns(std::size_t t, const std::string& path) {
+    SchemaTable& table = schema_.tables_[t];
+    for (const SchemaColumnConfig& column : table.config.columns.items) {
+      const ColumnConfig& c = column.values;
+      table.columns.push_back(
+          {c.kind, c.distinct > 0 ? c.distinct : table.config.rows, c.has_unique_values()});
+    }
+    for (std::size_t c = 0; c < table.columns.size(); ++c) {
+      const std::string& name = table.config.columns.items[c].values.within;
+      if (name.empty()) continue;
+      const std::string at = path_below(path, table.column_name(c)) + "/within";
+      const std::size_t parent = find_column(t, name, at);
+      if (parent == kNoIndex) continue;
+      if (table.columns[parent].kind != ColumnKind::values) {
+        object(at,
+               fmt::format(R"("{}" is a unique, growing or time column, which contains no other)",
+                           name));
+      } else if (table.columns[parent].distinct > table.columns[c].distinct) {
+        object(at,
+               fmt::format(R"({} values can't lie within the {} values of "{}"; the containing )"
+                           "column has fewer values",
+                           table.columns[c].distinct, table.columns[parent].distinct, name));
+      } else if (has_column(table.with_ancestors({parent}), c)) {
+        object(at, fmt::format(R"("{}" would lie within itself)", table.column_name(c)));
+      } else {
+        table.columns[c].parent = parent;
       }
     }
   }
@@ -172,7 +216,9 @@ class SchemaResolver {
       check_count(path, "tables", tables.size(), 1, SchemaConfig::kMaxTablesPerStatement);
       SchemaStep& step = statements_.emplace_back(SchemaStep{.statement = s});
       for (std::size_t i = 0; i < tables.size(); ++i) {
-        step.accesses.push_back(resolve_access(tables[i], fmt::format("{}/{}", path, i)));
+        step.accesses.push_back(resolve_access(
+            tables[i], config_.is_single_table ? path_below("queries", config_.statements.names[s])
+                                               : fmt::format("{}/{}", path, i)));
       }
     }
   }
@@ -188,6 +234,24 @@ class SchemaResolver {
       access.bindings.push_back({.column = c});
     }
     if (!config.in.empty()) access.list_column = find_column(access.table, config.in, path + "/in");
+    access.group_by = find_columns(access.table, config.group_by, path + "/group_by");
+    access.conflict = find_columns(access.table, config.conflict, path + "/conflict");
+    const auto is_bound = [&](const std::string& name) {
+      return std::ranges::count(config.where.names, name) > 0;
+    };
+    if (!config.upsert || !std::ranges::all_of(config.conflict, is_bound)) access.conflict.clear();
+    for (const std::size_t c : find_columns(access.table, config.range.names, path + "/range")) {
+      access.ranges.push_back({c, config.range.items[access.ranges.size()]});
+    }
+    if (!config.last) return access;
+    const std::vector<SchemaColumn>& columns = schema_.tables_[access.table].columns;
+    const auto time = std::ranges::find(columns, ColumnKind::time, &SchemaColumn::kind);
+    if (time == columns.end()) {
+      object(path + "/last", R"(a time range needs a time column, as "created": "time")");
+    }
+    access.ranges.push_back({static_cast<std::size_t>(time - columns.begin()),
+                             std::min(seconds(*config.last) / seconds(config_.history), 1.0),
+                             true});
     return access;
   }
 
@@ -302,68 +366,9 @@ class SchemaResolver {
   }
 
   void find_domains() {
-    std::vector<std::size_t> first_column;  // by table, among the columns of all tables
-    DisjointSets equal;
-    for (const SchemaTable& table : schema_.tables_) {
-      first_column.push_back(equal.add(table.config.columns.size()));
-    }
-    for (std::size_t t = 0; t < first_column.size(); ++t) {
-      for (const SchemaForeignKey& key : schema_.tables_[t].foreign_keys) {
-        for (std::size_t i = 0; i < key.columns.size(); ++i) {
-          equal.join(first_column[t] + key.columns[i], first_column[key.table] + key.referenced[i]);
-        }
-      }
-    }
-    std::vector<std::size_t> first_variable;  // by call
-    for (const SchemaCall& call : schema_.calls_) {
-      const std::size_t first = first_variable.emplace_back(equal.add(call.variables.size()));
-      for (const SchemaStep& step : call.steps) {
-        for (const SchemaAccess& access : step.accesses) {
-          for (const ColumnBinding& b : access.bindings) {
-            equal.join(first_column[access.table] + b.column, first + b.variable);
-          }
-        }
-      }
-      for (std::size_t v = 0; v < call.variables.size(); ++v) {
-        const std::size_t usual = call.variables[v].remote_of;
-        if (usual != kNoIndex) equal.join(first + v, first + usual);
-      }
-    }
-    std::unordered_map<std::size_t, std::size_t> domain_of_set;
-    const auto domain_of = [&](std::size_t element) {
-      return domain_of_set.try_emplace(equal.set_of(element), domain_of_set.size()).first->second;
-    };
-    for (std::size_t t = 0; t < first_column.size(); ++t) {
-      for (std::size_t c = 0; c < schema_.tables_[t].config.columns.size(); ++c) {
-        schema_.tables_[t].domains.push_back(domain_of(first_column[t] + c));
-      }
-    }
-    for (std::size_t c = 0; c < first_variable.size(); ++c) {
-      std::size_t element = first_variable[c];
-      for (SchemaVariable& v : schema_.calls_[c].variables) v.domain = domain_of(element++);
-    }
-    describe_domains(domain_of_set.size());
-  }
-
-  void describe_domains(std::size_t count) {
-    schema_.domains_.resize(count);
-    std::vector<std::uint64_t> rows_of_skewed_column(count);
-    for (const SchemaTable& table : schema_.tables_) {
-      for (std::size_t c = 0; c < table.domains.size(); ++c) {
-        KeyDomain& domain = schema_.domains_[table.domains[c]];
-        const ValueDistributionConfig& own = table.config.columns.items[c].values.distribution;
-        domain.values = std::max(domain.values, table.distinct_values(c));
-        if (own.kind == ValueDistributionConfig::Kind::uniform ||
-            table.config.rows <= rows_of_skewed_column[table.domains[c]]) {
-          continue;
-        }
-        rows_of_skewed_column[table.domains[c]] = table.config.rows;
-        domain.distribution = own;
-      }
-    }
-    for (KeyDomain& domain : schema_.domains_) {
-      domain.top_share =
-          ValueDistribution{domain.distribution, domain.values}.value_at_popularity_rank(0).share;
+    schema_.domains_ = find_key_domains(config_, schema_.tables_, schema_.calls_, problems_);
+    for (SchemaCall& call : schema_.calls_) {
+      for (SchemaStep& step : call.steps) estimate_rows(schema_, call.variables, step);
     }
   }
 
@@ -373,7 +378,9 @@ class SchemaResolver {
     for (std::size_t i = 0; i < config_.plan.size(); ++i) {
       const std::string path = path_below("plan", config_.plan.names[i]);
       const std::size_t table = find(table_names_, config_.plan.names[i], "table", path);
-      if (table != kNoIndex) assign_table(table, config_.plan.items[i], path, plan[table]);
+      if (table == kNoIndex) continue;
+      assign_table(table, config_.plan.items[i], path, plan[table]);
+      assign_sort_key_and_indexes(table, config_.plan.items[i], plan[table]);
     }
     for (std::size_t t = 0; t < plan.size() && schema_.is_valid_; ++t) check_key_ancestry(plan, t);
     schema_.configured_plan_ = std::move(plan);
@@ -397,6 +404,12 @@ class SchemaResolver {
       assignment = {.through = static_cast<std::size_t>(key - keys.begin())};
     } else if (!config.shard_key.empty()) {
       assignment.key_column = find_column(table, config.shard_key, path + "/shard_key");
+    } else if (!config.compound_key.empty() || config_.is_single_table) {
+      const ColumnList key =
+          find_key(table, config.compound_key,
+                   config_.is_single_table ? "shard_key" : path + "/compound_key");
+      if (key.empty()) return;
+      assignment = {.key_column = key[0], .further_key_columns = {key.begin() + 1, key.end()}};
     } else if (assignment.key_column == kNoIndex) {
       object(path, "the table has no primary key; name its `shard_key`");
     }
@@ -413,12 +426,59 @@ class SchemaResolver {
     }
   }
 
+  ColumnList find_key(std::size_t table, const std::vector<std::string>& names,
+                      const std::string& path) {
+    if (names.empty() || names.size() > TableConfig::kMaxKeyColumns) {
+      object(path, fmt::format("the key has {} columns; 1 to {}", names.size(),
+                               TableConfig::kMaxKeyColumns));
+    }
+    return find_columns(table, names, path);
+  }
+
+  ColumnList find_sort_key(std::size_t t, const std::vector<std::string>& names,
+                           const ColumnList& partition, const std::string& path) {
+    ColumnList key = names.empty() ? ColumnList{} : find_key(t, names, path);
+    for (const std::size_t c : key) {
+      if (c == kNoIndex || !has_column(partition, c)) continue;
+      if (schema_.tables_[t].columns[c].kind == ColumnKind::time) continue;  // orders a bucket
+      object(path, fmt::format(R"("{}" is in the key's partition part already; remove it here)",
+                               schema_.tables_[t].column_name(c)));
+    }
+    return key;
+  }
+
+  void assign_sort_key_and_indexes(std::size_t table, const TablePlanConfig& config,
+                                   TableAssignment& assignment) {
+    const std::string path = schema_.plan_path(table);
+    ColumnList key = assignment.further_key_columns;
+    key.push_back(assignment.key_column);
+    assignment.sort_key = find_sort_key(table, config.sort_key, key, path + "sort_key");
+    check_count(path + "indexes", "indexes", config.indexes.size(), 0, TableConfig::kMaxIndexes);
+    for (std::size_t i = 0; i < config.indexes.size(); ++i) {
+      const TableIndexConfig& index = config.indexes[i];
+      const std::string at = fmt::format("{}indexes/{}", path, i);
+      key = find_key(table, index.columns, at + "/columns");
+      const ColumnList sort_key = find_sort_key(table, index.sort_key, key, at + "/sort_key");
+      if (index.kind == TableIndexKind::local) {
+        ++assignment.local_indexes;
+      } else {
+        assignment.indexes.push_back(
+            {key, sort_key, index.kind == TableIndexKind::async, index.covering, i});
+      }
+    }
+  }
+
   void check_key_ancestry(const SchemaPlan& plan, std::size_t table) {
     const std::string path = path_below("plan", config_.tables.names[table]) + "/through";
     std::size_t at = table;
     for (std::size_t hops = 0; plan[at].through != kNoIndex; ++hops) {
       at = schema_.tables_[at].foreign_keys[plan[at].through].table;
       if (hops == plan.size()) return object(path, "the references form a cycle");
+      if (!plan[at].has_simple_key() || !plan[table].has_simple_key()) {
+        return object(path,
+                      "it takes a key of one column, without `sort_key`; list the key's columns in "
+                      "both tables");
+      }
       if (plan[at].role != TableRole::distributed) {
         return object(path, fmt::format(R"("{}" is not distributed, so it has no shard key)",
                                         config_.tables.names[at]));
@@ -435,9 +495,13 @@ class SchemaResolver {
   std::vector<SchemaStep> statements_;
 };
 
-std::uint64_t SchemaTable::distinct_values(std::size_t column) const {
-  const std::uint64_t distinct = config.columns.items[column].values.distinct;
-  return distinct > 0 ? distinct : config.rows;
+ColumnList SchemaTable::with_ancestors(ColumnList list) const {
+  for (std::size_t i = 0; i < list.size(); ++i) {
+    const std::size_t parent = list[i] < columns.size() ? columns[list[i]].parent : kNoIndex;
+    if (parent != kNoIndex && !has_column(list, parent)) list.push_back(parent);
+  }
+  std::ranges::sort(list);
+  return list;
 }
 
 const ColumnBinding* SchemaAccess::binding_of(std::size_t column) const {
@@ -479,6 +543,10 @@ std::size_t Schema::key_owner(const SchemaPlan& plan, std::size_t table) const {
 std::size_t Schema::key_domain(const SchemaPlan& plan, std::size_t table) const {
   const std::size_t owner = key_owner(plan, table);
   return tables_[owner].domains[plan[owner].key_column];
+}
+
+std::string Schema::plan_path(std::size_t table) const {
+  return config_.is_single_table ? "" : path_below("plan", tables_[table].name) + "/";
 }
 
 }  // namespace shardsim

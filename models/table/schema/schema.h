@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -15,13 +16,33 @@ namespace shardsim {
 
 inline constexpr std::size_t kNoIndex = SIZE_MAX;
 
+using ColumnList = std::vector<std::size_t>;
+
+inline bool has_column(const ColumnList& list, std::size_t column) {
+  return std::ranges::find(list, column) != list.end();
+}
+inline bool has_columns(const ColumnList& list, const ColumnList& columns) {
+  return std::ranges::all_of(columns, [&](std::size_t c) { return has_column(list, c); });
+}
+
 /// The values that several columns share because foreign keys or variables equate them. Tables
 /// whose shard keys have one domain are co-located.
 struct KeyDomain {
   std::uint64_t values{1};  ///< the highest distinct count of its columns
-  /// That of the column in the largest table that has a skewed one; otherwise uniform.
+  /// From SchemaConfig::keys, or else from the largest table that has a skewed column.
   ValueDistributionConfig distribution{};
-  double top_share{1};  ///< of the most frequent value
+  double top_share{1};    ///< of the most frequent value
+  std::size_t members{};  ///< its columns and remote parameters
+  bool is_ordered{};  ///< whether its values ascend with time; never if they are ranked by share
+};
+
+struct SchemaColumn {
+  ColumnKind kind{};
+  std::uint64_t distinct{};
+  bool is_unique{};              ///< whether its value is the row's number
+  std::size_t parent{kNoIndex};  ///< the column that it lies within
+
+  bool is_monotonic() const { return kind == ColumnKind::growing || kind == ColumnKind::time; }
 };
 
 struct SchemaForeignKey {
@@ -33,6 +54,7 @@ struct SchemaForeignKey {
 struct SchemaTable {
   const std::string& name;
   const SchemaTableConfig& config;
+  std::vector<SchemaColumn> columns{};
   std::vector<std::size_t> domains{};  ///< by column: index into Schema::domains()
   /// The primary key if there is one, then `config.unique`, then the other columns of kind unique.
   std::vector<std::vector<std::size_t>> unique_keys{};
@@ -42,7 +64,8 @@ struct SchemaTable {
     return static_cast<double>(config.rows) * static_cast<double>(config.row_size.count);
   }
   const std::string& column_name(std::size_t column) const { return config.columns.names[column]; }
-  std::uint64_t distinct_values(std::size_t column) const;
+  /// `list` and every column that contains one of its columns, in ascending order.
+  ColumnList with_ancestors(ColumnList list) const;
 };
 
 /// A column that equals a variable of its call.
@@ -52,12 +75,45 @@ struct ColumnBinding {
   bool is_filter{};        ///< false if the statement only returns the value
 };
 
+struct ColumnRange {
+  std::size_t column{kNoIndex};
+  double fraction{1};  ///< of the rows
+  bool is_newest{};    ///< whether the range ends at the newest value, or surrounds the row's
+};
+
+/// A factor of the share of the rows that match a row in several columns.
+struct SelectivityFactor {
+  std::size_t column{};
+  std::size_t given{kNoIndex};  ///< the ancestor on which the share is conditional
+};
+
+/// The rows that pass the filters of an access, under any plan; see estimate_rows().
+struct RowEstimate {
+  ColumnList filtered{};    ///< the columns whose values are known when the table is read
+  ColumnList unique_key{};  ///< one among `filtered`; empty if there is none
+  /// Each value of the IN list matches `rows` times the share of its values in `factors`.
+  std::vector<SelectivityFactor> factors{};
+  double rows{1};
+  double mean{1};    ///< for the whole list, if all values had equal shares
+  double groups{1};  ///< of an aggregate; an upper bound
+  /// An aggregated access that supplies the values of a join, so that the rows grow with its rows.
+  std::size_t grows_with{kNoIndex};
+};
+
 struct SchemaAccess {
   const AccessConfig* config{};
   std::size_t table{};
   std::vector<ColumnBinding> bindings{};
   std::size_t list_column{kNoIndex};
+  std::vector<ColumnRange> ranges{};
+  ColumnList group_by{};
+  ColumnList conflict{};  ///< of an upsert, if `where` binds all its columns
+  RowEstimate estimate{};
 
+  std::uint32_t list_length() const { return list_column == kNoIndex ? 1 : config->list_length; }
+  /// The rows that take part in a join: for an aggregate all that match, not its groups.
+  double fetched_rows() const { return config->aggregate ? estimate.mean : config->rows; }
+  bool adds_rows() const { return config->insert && conflict.empty(); }
   bool writes() const { return config->insert || config->update; }
   /// Null if the access does not bind the column.
   const ColumnBinding* binding_of(std::size_t column) const;
@@ -67,6 +123,7 @@ struct SchemaAccess {
 struct SchemaStep {
   std::size_t statement{};
   std::vector<SchemaAccess> accesses{};
+  std::vector<std::size_t> join_order{};  ///< of the accesses, whatever the plan
   std::uint32_t min_repeats{1};
   std::uint32_t max_repeats{1};
 
@@ -91,6 +148,16 @@ struct SchemaCall {
   std::vector<SchemaVariable> variables{};
 };
 
+struct GlobalIndex {
+  ColumnList columns{};
+  ColumnList sort_key{};
+  bool is_async{};
+  bool is_covering{};
+  std::size_t number{};  ///< among all `indexes` of the table's config
+
+  bool operator==(const GlobalIndex&) const = default;
+};
+
 struct TableAssignment {
   TableRole role{TableRole::single_shard};
   // A distributed table has one of these two.
@@ -99,7 +166,13 @@ struct TableAssignment {
   /// distributed, and such references form no cycle.
   std::size_t through{kNoIndex};
   std::vector<std::size_t> lookups{};  ///< columns with a lookup index
+  // The plan search sets none of the following.
+  ColumnList further_key_columns{};  ///< of a compound key, after `key_column`
+  ColumnList sort_key{};
+  std::vector<GlobalIndex> indexes{};
+  std::uint32_t local_indexes{};
 
+  bool has_simple_key() const { return further_key_columns.empty() && sort_key.empty(); }
   bool operator==(const TableAssignment&) const = default;
 };
 using SchemaPlan = std::vector<TableAssignment>;  ///< by table
@@ -131,6 +204,8 @@ class Schema {
   std::size_t key_owner(const SchemaPlan& plan, std::size_t table) const;
   /// The domain of a distributed table's shard key, which identifies its family.
   std::size_t key_domain(const SchemaPlan& plan, std::size_t table) const;
+  /// The path below /table of the settings of a table's key; empty, or with a final slash.
+  std::string plan_path(std::size_t table) const;
 
  private:
   friend class SchemaResolver;

@@ -1,10 +1,37 @@
 #include "models/table/schema/schema_config.h"
 
-#include <fmt/format.h>
-
+#include <algorithm>
 #include <array>
 
 namespace shardsim {
+
+namespace {
+
+AccessConfig access_of_query(const QueryConfig& query) {
+  AccessConfig access;
+  access.table = "table";
+  access.insert = query.insert;
+  access.update = query.update;
+  access.rows = query.aggregate && query.group_by.empty() ? 1 : query.rows;
+  for (const std::string& column : query.where) access.where.add(column, {"$" + column});
+  if (query.insert) return access;
+  access.aggregate = query.is_aggregate();
+  access.group_by = query.group_by;
+  access.last = query.last;
+  access.recent = query.recent;
+  for (const auto& [column, fraction] : query.range) access.range.add(column, fraction);
+  for (const auto& [column, values] : query.in) {
+    access.in = column;
+    access.list_length =
+        static_cast<std::uint32_t>(std::clamp<double>(values, 1, QueryConfig::kMaxBatchRows));
+    if (access.aggregate) continue;
+    access.rows = static_cast<std::uint32_t>(
+        std::clamp<double>(query.rows * values, 1, QueryConfig::kMaxRows));
+  }
+  return access;
+}
+
+}  // namespace
 
 void StepConfig::describe(Fields& settings) {
   settings.field("statement", statement, "The statement's name.");
@@ -45,7 +72,12 @@ void TablePlanConfig::describe(Fields& settings) {
                "Instead of `shard_key`: the first column of a foreign key. The table gets the "
                "shard key of the referenced row as a new column.");
     here.field("lookups", lookups, "Columns with a lookup index, which tells a value's shard.");
-    if (!shard_key.empty() && !through.empty()) {
+    here.field("compound_key", compound_key, "Instead of `shard_key`: up to four columns.");
+    here.field("sort_key", sort_key, "The columns that order the rows of one shard key value.");
+    here.field("indexes", indexes, "Secondary indexes.");
+    if (!compound_key.empty() && !(shard_key.empty() && through.empty())) {
+      here.objection("compound_key", "it replaces `shard_key` and `through`; keep one");
+    } else if (!shard_key.empty() && !through.empty()) {
       here.objection("through", "the table has a shard key of its own (./shard_key); keep one");
     }
   });
@@ -61,6 +93,97 @@ void SchemaConfig::describe(Fields& settings) {
                  "Lists of statements that share parameters and commit together.");
   describe_named(settings, "plan", plan, "role",
                  "The sharding plan, by table. Default: the best plans are searched and compared.");
+}
+
+void SchemaConfig::set_single_table(const TableConfig& single) {
+  is_single_table = true;
+  SchemaTableConfig table{.rows = single.rows, .row_size = single.row_size};
+  for (std::size_t c = 0; c < single.columns.size(); ++c) {
+    table.columns.add(single.column_names[c], {.values = single.columns[c]});
+  }
+  tables = {{"table"}, {table}};
+  statements = {};
+  for (std::size_t q = 0; q < single.queries.size(); ++q) {
+    statements.add(single.query_names[q], {.tables = {access_of_query(single.queries[q])}});
+  }
+  plan = {};
+  plan.add(
+      "table",
+      {.compound_key = single.shard_key, .sort_key = single.sort_key, .indexes = single.indexes});
+}
+
+void KeySkewConfig::describe(Fields& settings) {
+  if (settings.sets("distribution")) has_distribution = true;
+  settings.only_where(has_distribution, "a key with its own distribution", [this](Fields& here) {
+    distribution.describe(here, TableConfig::kMaxTableRows);
+  });
+  settings.field("scale_largest", distribution.scale_largest,
+                 "Multiplies the rows and requests of the largest value, relative to the others.",
+                 {1, 1e9});
+}
+
+void SchemaConfig::describe_common(Fields& settings) {
+  static constexpr std::string_view kKeyHelp =
+      "The key, named as in /table/keys. Default: the shard key whose largest value has the most "
+      "data.";
+  settings.role(SettingRole::workload, {"history", "keys"});
+  describe_named(
+      settings, "keys", keys, "",
+      "The skew of a key in all tables, under a column's `key`, its name, or TABLE.COLUMN.");
+  settings.field("history", history, "Age of the oldest row when the run begins.", kTableTimeSpans);
+  settings.field("time_bucket", time_bucket,
+                 "Where a key hashes the time column, it is rounded to buckets of this length.",
+                 kTableTimeSpans);
+  settings.field("outbox_interval", outbox_interval,
+                 "Polling interval of the outbox that feeds asynchronous indexes.",
+                 {Duration{1'000'000}, Duration{3'600'000'000'000}});
+  settings.optional_object(
+      "split", split.on,
+      "Salt the largest values of the shard key's first column, such as the largest tenants.",
+      [this](Fields& s) {
+        s.field("values", split.values, "Number of values to split.", {1, 1'000'000});
+        s.field("key", split.key, kKeyHelp);
+        s.field("into", split_into, "Partition keys (salts) per split value.",
+                {2, TableConfig::kMaxSalts});
+      });
+  settings.optional_object(
+      "pin", pin.on,
+      "Give the largest values of the shard key's first column nodes of their own, out of "
+      "/cluster/nodes.",
+      [this](Fields& p) {
+        p.field("values", pin.values, "Number of values to pin.",
+                {1, TableConfig::kMaxPinnedValues});
+        p.field("key", pin.key, kKeyHelp);
+        p.field("nodes", nodes_per_pinned_value,
+                "Dedicated nodes per pinned value. 0: the replication factor.",
+                {0, TableConfig::kMaxNodesPerPinnedValue});
+      });
+}
+
+void SchemaConfig::report_unused_settings(Objections& problems) const {
+  std::vector<std::string> times;
+  for (const SchemaTableConfig& table : tables.items) {
+    for (std::size_t c = 0; c < table.columns.size(); ++c) {
+      if (table.columns.items[c].values.kind == ColumnKind::time)
+        times.push_back(table.columns.names[c]);
+    }
+  }
+  const auto has_time = [&](const std::vector<std::string>& key) {
+    return std::ranges::find_first_of(key, times) != key.end();
+  };
+  bool has_buckets = false;
+  bool has_global_index = false;
+  for (const TablePlanConfig& table : plan.items) {
+    has_buckets |= has_time(table.compound_key) || has_time({table.shard_key});
+    for (const TableIndexConfig& index : table.indexes) {
+      if (index.kind == TableIndexKind::local) continue;
+      has_global_index = true;
+      has_buckets |= has_time(index.columns);
+    }
+  }
+  if (!has_buckets) problems.without_effect("time_bucket", "no key hashes the time column");
+  if (times.empty()) problems.without_effect("history", "there is no time column");
+  if (!has_global_index) problems.without_effect("outbox_interval", "there is no global index");
 }
 
 }  // namespace shardsim

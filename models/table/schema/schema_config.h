@@ -2,15 +2,11 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "models/table/schema/catalog_config.h"
 #include "sim/cluster/sharding_plan.h"
-
-// The settings of the table system for several tables: the schema, its statements and transactions,
-// and the sharding plan.
 
 namespace shardsim {
 
@@ -40,9 +36,27 @@ struct TablePlanConfig {
   std::string shard_key{};
   std::string through{};
   std::vector<std::string> lookups{};
+  std::vector<std::string> compound_key{};
+  std::vector<std::string> sort_key{};
+  std::vector<TableIndexConfig> indexes{};
   void describe(Fields& settings);
 };
 
+/// The skew of all columns of a key domain.
+struct KeySkewConfig {
+  bool has_distribution{};  ///< otherwise a column has it
+  ValueDistributionConfig distribution{};
+  void describe(Fields& settings);
+};
+
+/// Selects the largest values of a shard key.
+struct LargeValuesConfig {
+  bool on{};
+  std::uint32_t values{1};
+  std::string key{};  ///< empty: the shard key whose largest value has the most data
+};
+
+/// The `table` section of a config. Schema's constructor checks its settings against each other.
 struct SchemaConfig {
   static constexpr std::size_t kMaxTables = 2000;
   static constexpr std::size_t kMaxColumnsPerTable = 1600;  ///< as in PostgreSQL
@@ -56,8 +70,25 @@ struct SchemaConfig {
   NamedSettings<TransactionConfig> transactions{};
   NamedSettings<TablePlanConfig> plan{};  ///< by table; empty if the plan is to be searched
 
-  /// Declares the settings. Schema's constructor checks them against each other.
+  NamedSettings<KeySkewConfig> keys{};
+  Duration history{std::chrono::hours{30 * 24}};
+  Duration time_bucket{std::chrono::hours{24}};
+  Duration outbox_interval{100'000'000};
+  LargeValuesConfig split{};
+  std::uint32_t split_into{8};
+  LargeValuesConfig pin{};
+  std::uint32_t nodes_per_pinned_value{};  ///< 0: the replication factor
+  /// Whether the user wrote a TableConfig. Its settings have other paths, its calls follow
+  /// /workload/mix, and its `rows` are upper limits.
+  bool is_single_table{};
+
+  /// Declares the tables, statements, transactions and plan.
   void describe(Fields& settings);
+  /// Fills these four from the short form.
+  void set_single_table(const TableConfig& single);
+  /// Declares the other settings, which both forms have.
+  void describe_common(Fields& settings);
+  void report_unused_settings(Objections& problems) const;
 };
 
 }  // namespace shardsim

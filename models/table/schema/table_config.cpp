@@ -1,14 +1,12 @@
 #include "models/table/schema/table_config.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
 #include <cmath>
 
 #include "sim/config/json_value.h"
-#include "sim/config/nearest.h"
 
 namespace shardsim {
 
@@ -48,18 +46,6 @@ void ColumnConfig::describe(Fields& settings, std::uint64_t rows) {
   if (kind == ColumnKind::values && distinct == 0) {
     settings.objection("distinct", R"(give the number of distinct values, or "kind": "unique")");
   }
-}
-
-std::uint32_t QueryConfig::row_limit() const {
-  if (is_aggregate()) return rows;
-  return static_cast<std::uint32_t>(
-      std::min<std::uint64_t>(std::uint64_t{rows} * list_length(), kMaxRows));
-}
-
-Access QueryConfig::read_write_or_scan_access() const {
-  if (insert) return Access::write;
-  if (update) return Access::read_and_write;
-  return rows > 1 || !in.empty() || is_aggregate() ? Access::scan : Access::read;
 }
 
 void QueryConfig::describe(Fields& settings, std::span<const Option> columns) {
@@ -142,48 +128,22 @@ void TableIndexConfig::describe(Fields& settings) {
       "covering", covering,
       "A global index holds a copy of each row. Otherwise a query reads the index, then the "
       "rows from the table.");
-  if (is_global()) return;
+  if (kind != TableIndexKind::local) return;
   for (const char* field : {"covering", "sort_key"}) {
     settings.without_effect(field, "a local index is next to its rows (./kind)");
   }
 }
 
-std::size_t TableConfig::column_index(std::string_view name) const {
-  return static_cast<std::size_t>(std::ranges::find(column_names, name) - column_names.begin());
-}
-
-std::vector<TableKey> TableConfig::keys() const {
-  std::vector<TableKey> all{{shard_key, sort_key, "/table/shard_key", "/table/sort_key"}};
-  for (std::size_t i = 0; i < indexes.size(); ++i) {
-    if (!indexes[i].is_global()) continue;
-    all.push_back({indexes[i].columns, indexes[i].sort_key,
-                   fmt::format("/table/indexes/{}/columns", i),
-                   fmt::format("/table/indexes/{}/sort_key", i)});
-  }
-  return all;
-}
-
-std::vector<std::vector<std::string>> TableConfig::partition_keys() const {
-  std::vector<std::vector<std::string>> all;
-  for (const TableKey& key : keys()) all.push_back(key.partition);
-  return all;
-}
-
-bool TableConfig::has_time_column_in(const std::vector<std::string>& key) const {
-  return std::ranges::any_of(key, [this](const std::string& name) {
-    return column_config_by_name(name).kind == ColumnKind::time;
-  });
-}
-
-bool TableConfig::has_index(TableIndexKind kind) const {
-  return std::ranges::find(indexes, kind, &TableIndexConfig::kind) != indexes.end();
+ColumnConfig TableConfig::column_named(std::string_view name) const {
+  const auto at = std::ranges::find(column_names, name);
+  return at == column_names.end() ? ColumnConfig{}
+                                  : *(columns.begin() + (at - column_names.begin()));
 }
 
 void TableConfig::describe(Fields& settings) {
-  settings.role(SettingRole::workload, {"rows", "row_size", "history", "columns", "queries"});
+  settings.role(SettingRole::workload, {"rows", "row_size", "columns", "queries"});
   settings.field("rows", rows, "Number of rows when the run begins.", {1, kMaxTableRows});
   settings.field("row_size", row_size, "Size of a row.", {Bytes{1}, Bytes{1'000'000'000}});
-  settings.field("history", history, "Age of the oldest row when the run begins.", kTableTimeSpans);
   settings.named_objects(
       "columns", column_names, "kind",
       "The columns that queries, keys and indexes refer to. The default is a unique \"id\".",
@@ -219,111 +179,21 @@ void TableConfig::describe(Fields& settings) {
   settings.field("sort_key", sort_key,
                  "The columns that order the rows of one shard key value. Under range placement, "
                  "the shard key is then hashed, and a range can end between its rows.");
-  settings.field("time_bucket", time_bucket,
-                 "Where a key hashes the time column, it is rounded to buckets of this length.",
-                 kTableTimeSpans);
   settings.field("indexes", indexes, "Secondary indexes.");
-  settings.field("outbox_interval", outbox_interval,
-                 "Polling interval of the outbox that feeds asynchronous indexes.",
-                 {Duration{1'000'000}, Duration{3'600'000'000'000}});
-  settings.optional_object(
-      "split", split.on,
-      "Salt the largest values of the shard key's first column, such as the largest tenants.",
-      [this](Fields& s) {
-        s.field("values", split.values, "Number of values to split.", {1, 1'000'000});
-        s.field("into", split.into, "Partition keys (salts) per split value.", {2, kMaxSalts});
-      });
-  settings.optional_object(
-      "pin", pin.on,
-      "Give the largest values of the shard key's first column nodes of their own, out of "
-      "/cluster/nodes.",
-      [this](Fields& p) {
-        p.field("values", pin.values, "Number of values to pin.", {1, kMaxPinnedValues});
-        p.field("nodes", pin.nodes, "Dedicated nodes per pinned value. 0: the replication factor.",
-                {0, kMaxNodesPerPinnedValue});
-      });
 }
 
 void TableConfig::check(Objections& problems) const {
-  if (!check_setting_list_lengths(problems)) return;
-  check_columns(problems);
-  check_queries(problems);
-  bool keys_are_valid = check_key_columns("shard_key", shard_key, problems);
-  check_sort_key("sort_key", shard_key, sort_key, problems);
-  for (std::size_t i = 0; i < indexes.size(); ++i) {
-    check_sort_key(fmt::format("indexes/{}/sort_key", i), indexes[i].columns, indexes[i].sort_key,
-                   problems);
-    keys_are_valid &=
-        check_key_columns(fmt::format("indexes/{}/columns", i), indexes[i].columns, problems);
-  }
-  if (!keys_are_valid) return;
-  if (split.on) check_hot_value_count_setting("split", split.values, problems);
-  if (pin.on) check_hot_value_count_setting("pin", pin.values, problems);
-  report_unused_settings(problems);
-}
-
-bool TableConfig::check_setting_list_lengths(Objections& problems) const {
-  bool valid = true;
-  const auto check_count = [&](const char* setting, std::size_t n, std::size_t min,
+  const auto check_names = [&](const char* setting, const std::vector<std::string>& names,
                                std::size_t max) {
-    if (n >= min && n <= max) return;
-    problems.objection(setting, fmt::format("there are {} {}; {} to {}", n, setting, min, max));
-    valid = false;
-  };
-  check_count("columns", columns.size(), 1, kMaxColumns);
-  check_count("queries", queries.size(), 1, kMaxQueries);
-  check_count("indexes", indexes.size(), 0, kMaxIndexes);
-  if (std::ranges::count(column_names, "") > 0) problems.objection("columns", "a name is empty");
-  if (std::ranges::count(query_names, "") > 0) problems.objection("queries", "a name is empty");
-  return valid;
-}
-
-bool TableConfig::check_column_name(const std::string& setting, const std::string& name,
-                                    Objections& problems) const {
-  if (column_index(name) < columns.size()) return true;
-  problems.objection(
-      setting, fmt::format(R"(there is no column "{}"; one of "{}"{})", name,
-                           fmt::join(column_names, "\", \""), did_you_mean(name, column_names)));
-  return false;
-}
-
-bool TableConfig::check_column_list(const std::string& setting,
-                                    const std::vector<std::string>& names,
-                                    Objections& problems) const {
-  bool valid = true;
-  for (auto name = names.begin(); name != names.end(); ++name) {
-    const std::string at = fmt::format("{}/{}", setting, name - names.begin());
-    valid &= check_column_name(at, *name, problems);
-    if (std::find(names.begin(), name, *name) != name) {
-      problems.objection(at, fmt::format("\"{}\" is listed twice", *name));
+    if (names.empty() || names.size() > max) {
+      problems.objection(setting,
+                         fmt::format("there are {} {}; 1 to {}", names.size(), setting, max));
     }
-  }
-  return valid;
-}
-
-bool TableConfig::check_key_columns(const std::string& setting, const std::vector<std::string>& key,
-                                    Objections& problems) const {
-  if (!key.empty() && key.size() <= kMaxKeyColumns)
-    return check_column_list(setting, key, problems);
-  problems.objection(setting,
-                     fmt::format("the key has {} columns; 1 to {}", key.size(), kMaxKeyColumns));
-  return false;
-}
-
-void TableConfig::check_sort_key(const std::string& setting,
-                                 const std::vector<std::string>& partition,
-                                 const std::vector<std::string>& sort, Objections& problems) const {
-  if (sort.empty() || !check_key_columns(setting, sort, problems)) return;
-  for (const std::string& name : sort) {
-    // Time orders the rows of one bucket.
-    if (std::ranges::count(partition, name) == 0 || has_time_column_in({name})) continue;
-    problems.objection(
-        setting,
-        fmt::format("\"{}\" is in the key's partition part already; remove it here", name));
-  }
-}
-
-void TableConfig::check_columns(Objections& problems) const {
+    if (std::ranges::count(names, "") > 0) problems.objection(setting, "a name is empty");
+  };
+  check_names("columns", column_names, kMaxColumns);
+  check_names("queries", query_names, kMaxQueries);
+  for (std::size_t i = 0; i < queries.size(); ++i) check_query_filters(i, problems);
   const std::string* time_column = nullptr;
   for (std::size_t i = 0; i < columns.size(); ++i) {
     const std::string& name = column_names[i];
@@ -332,7 +202,6 @@ void TableConfig::check_columns(Objections& problems) const {
                          fmt::format("{} distinct values in {} rows (./rows); at most as many",
                                      columns[i].distinct, rows));
     }
-    if (!columns[i].within.empty()) check_parent_column(i, problems);
     if (columns[i].kind != ColumnKind::time) continue;
     if (time_column != nullptr) {
       problems.objection(
@@ -343,60 +212,17 @@ void TableConfig::check_columns(Objections& problems) const {
   }
 }
 
-void TableConfig::check_parent_column(std::size_t child, Objections& problems) const {
-  const std::string setting = named_setting_path("columns", column_names[child], "within");
-  const std::string& name = columns[child].within;
-  if (!check_column_name(setting, name, problems)) return;
-  const ColumnConfig& parent = column_config_by_name(name);
-  if (parent.kind != ColumnKind::values) {
-    problems.objection(
-        setting,
-        fmt::format("\"{}\" is a unique, growing or time column, which contains no other", name));
-  } else if (parent.distinct > columns[child].distinct) {
-    problems.objection(setting, fmt::format("{} values can't lie within the {} values of \"{}\"; "
-                                            "the containing column has fewer values",
-                                            columns[child].distinct, parent.distinct, name));
-  }
-  std::size_t ancestor = child;
-  for (std::size_t step = 0; step < columns.size() && ancestor < columns.size(); ++step) {
-    ancestor = column_index(columns[ancestor].within);
-    if (ancestor != child) continue;
-    problems.objection(setting, fmt::format("\"{}\" would lie within itself", column_names[child]));
-    return;
-  }
-}
-
-void TableConfig::check_queries(Objections& problems) const {
-  for (std::size_t i = 0; i < queries.size(); ++i) {
-    const std::string where = named_setting_path("queries", query_names[i], "where");
-    if (check_column_list(where, queries[i].where, problems) &&
-        has_time_column_in(queries[i].where)) {
-      problems.objection(where,
-                         R"(a query can't fix the time column; give a range, as "last": "1h")");
-    }
-    if (queries[i].last && !has_time_column_in(column_names)) {
-      problems.objection(named_setting_path("queries", query_names[i], "last"),
-                         R"(a time range needs a time column (./columns), as "created": "time")");
-    }
-    const std::string group_by = named_setting_path("queries", query_names[i], "group_by");
-    if (check_column_list(group_by, queries[i].group_by, problems) &&
-        has_time_column_in(queries[i].group_by)) {
-      problems.objection(group_by,
-                         "each row has its own time; group by a period such as "
-                         R"("day": { "kind": "growing", "distinct": 30 })");
-    }
-    check_query_filters(i, problems);
-  }
-}
-
 void TableConfig::check_query_filters(std::size_t query_index, Objections& problems) const {
   const QueryConfig& query = queries[query_index];
   const auto object = [&](std::string_view field, const std::string& name, std::string_view what) {
     problems.objection(named_setting_path("queries", query_names[query_index], field),
                        fmt::format("\"{}\" {}", name, what));
   };
+  const auto is_time = [this](const std::string& name) {
+    return column_named(name).kind == ColumnKind::time;
+  };
   const auto check_filter = [&](std::string_view field, const std::string& name) {
-    if (has_time_column_in({name})) {
+    if (is_time(name)) {
       object(field, name, R"(is the time column; give its range as "last": "1h")");
     } else if (std::ranges::count(query.where, name) > 0 ||
                (field == "in" && query.range.contains(name))) {
@@ -406,44 +232,25 @@ void TableConfig::check_query_filters(std::size_t query_index, Objections& probl
   for (const auto& [name, fraction] : query.range) check_filter("range", name);
   for (const auto& [name, values] : query.in) {
     check_filter("in", name);
-    const std::uint64_t distinct = column_config_by_name(name).distinct;
+    const std::uint64_t distinct = column_named(name).distinct;
     if (distinct > 0 && values > static_cast<double>(distinct)) {
       object("in", name, fmt::format("has only {} values; shorten the list", distinct));
     }
   }
-  if (!query.insert || query.rows == 1) return;
+  if (std::ranges::any_of(query.where, is_time)) {
+    problems.objection(named_setting_path("queries", query_names[query_index], "where"),
+                       R"(a query can't fix the time column; give a range, as "last": "1h")");
+  }
+  for (const std::string& name : query.group_by) {
+    if (!is_time(name)) continue;
+    object("group_by", name,
+           "differs in every row; group by a period such as "
+           R"("day": { "kind": "growing", "distinct": 30 })");
+  }
   for (const std::string& name : query.where) {
-    if (column_index(name) < columns.size() && column_config_by_name(name).has_unique_values()) {
+    if (query.insert && query.rows > 1 && column_named(name).has_unique_values()) {
       object("where", name, "differs in every row; list only the columns that the rows share");
     }
-  }
-}
-
-void TableConfig::check_hot_value_count_setting(std::string_view setting, std::uint32_t values,
-                                                Objections& problems) const {
-  const ColumnConfig& first = column_config_by_name(shard_key.front());
-  if (first.kind != ColumnKind::values) {
-    problems.objection(setting,
-                       fmt::format("the shard key starts with the unique, growing or time "
-                                   "column \"{}\" (./shard_key), which has no large values",
-                                   shard_key.front()));
-  } else if (values > first.distinct) {
-    problems.objection(fmt::format("{}/values", setting),
-                       fmt::format("\"{}\" has only {} values", shard_key.front(), first.distinct));
-  }
-}
-
-void TableConfig::report_unused_settings(Objections& problems) const {
-  const auto has_time = [this](const auto& key) { return has_time_column_in(key); };
-  if (std::ranges::none_of(partition_keys(), has_time)) {
-    problems.without_effect("time_bucket",
-                            "no key hashes the time column (./shard_key, ./indexes)");
-  }
-  if (!has_time(column_names)) {
-    problems.without_effect("history", "there is no time column (./columns)");
-  }
-  if (!has_index(TableIndexKind::async) && !has_index(TableIndexKind::global)) {
-    problems.without_effect("outbox_interval", "there is no global index (./indexes)");
   }
 }
 

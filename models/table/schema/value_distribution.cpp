@@ -100,8 +100,15 @@ ValueDistribution::ValueDistribution(const ValueDistributionConfig& config, std:
     append_zipf_tail(groups_.size(), config.kind == Kind::uniform ? 0 : config.exponent,
                      1 - listed);
   }
+  if (config.scale_largest != 1 && groups_[0].count > 1) {
+    groups_.push_back({1, groups_[0].count - 1, 0, groups_[0].share_each});
+    groups_[0].count = 1;
+  }
+  const double total = 1 + (config.scale_largest - 1) * groups_[0].share_each;
+  groups_[0].share_each *= config.scale_largest;
   double begin = 0;
   for (Group& g : groups_) {
+    g.share_each /= total;
     g.begin = begin;
     begin += g.count * g.share_each;
   }

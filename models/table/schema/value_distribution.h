@@ -27,7 +27,9 @@ struct ValueDistributionConfig {
   Kind kind{Kind::uniform};
   double exponent{0.99};  ///< Zipf exponent; if `measured`, of the unlisted values
   std::vector<Listed> hottest{};
+  double scale_largest{1};  ///< multiplies the size of the largest value, relative to the others
 
+  bool is_skewed() const { return kind != Kind::uniform || scale_largest != 1; }
   /// Declares the setting "distribution" of a column with `values` values.
   void describe(Fields& settings, std::uint64_t values);
 };

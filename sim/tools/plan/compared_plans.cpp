@@ -44,7 +44,7 @@ Json planned_table_json(const ShardingPlan& plan, const PlannedTable& table) {
             {"bytes", table.bytes},
             {"role", kRoles.at(static_cast<std::size_t>(table.role))}};
   if (table.role != TableRole::distributed) return json;
-  json["shard_key"] = table.shard_key;
+  json["shard_key"] = table.key_text();
   json["family"] = table.family;
   if (table.key_through)
     json["key_from"] = plan.tables[table.foreign_keys[*table.key_through].table].name;

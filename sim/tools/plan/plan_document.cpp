@@ -50,7 +50,7 @@ class PlanWriter {
   }
 
   static std::string describe_shard_key(const PlannedTable& table) {
-    std::string text = table.shard_key;
+    std::string text = table.key_text();
     if (table.key_through) text += " (to add)";
     if (!table.lookup_columns.empty()) text += "; lookup " + join_with_commas(table.lookup_columns);
     return text;

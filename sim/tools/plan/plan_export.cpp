@@ -22,6 +22,16 @@ void require_several_tables(const ConfigFile& config, std::string_view format) {
 
 void print_plan_in_format(const Terminal& terminal, const ConfigFile& config,
                           const ChosenPlan& chosen, std::string_view format) {
+  for (const PlannedTable& table : chosen.plan.tables) {
+    if (table.further_key_columns.empty()) continue;
+    throw UsageError(kPlanSetting,
+                     fmt::format("--format {} can't write the compound key {} of {}", format,
+                                 table.key_text(), table.name),
+                     "give it a `shard_key` of one column");
+  }
+  for (const std::string& setting : chosen.plan.further_settings) {
+    print_message(terminal, fmt::format("warning: --format {} leaves out {}", format, setting));
+  }
   const std::string title =
       fmt::format("the plan{} of {}{}", chosen.name.empty() ? "" : " \"" + chosen.name + "\"",
                   config.name, chosen.reason.empty() ? "" : " (" + chosen.reason + ")");

@@ -32,7 +32,7 @@ RoutedCall routed_call(const std::string& patch, const PlanTarget& target = kVit
   const TestSchema schema{table};
   const SchemaPlan& plan = *schema->configured_plan();
   const SchemaCall& call = *std::ranges::find(schema->calls(), "c", &SchemaCall::name);
-  RoutedCall result{.route = route_call(*schema, plan, call)};
+  RoutedCall result{.route = route_call(*schema, plan, call, target)};
   for (const StepRoute& step : result.route.steps) {
     for (const Fragment& fragment : step.fragments) result.routes.push_back(fragment.route);
   }

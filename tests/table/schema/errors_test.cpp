@@ -40,7 +40,15 @@ TEST(SchemaErrors, EachMistakeIsNamedAtItsSetting) {
       {"table.plan.items.through=id", R"(no foreign key of the table starts with "id")"},
       {R"(table.plan.accounts={ "lookups": ["plan_id"] })", R"(can't route by "plan_id")"},
       {"table.plan.orders=reference", R"("orders" is not distributed)"},
-      {R"(store.mitigations=["coalescing"])", "mitigations act on the keys of a single table"}};
+      {R"(store.mitigations=["salting"])", "which joins, transactions"},
+      {R"(table.plan.orders={ "compound_key": ["account_id", "id"] })",
+       "it takes a key of one column"},
+      {R"(table.plan.orders.compound_key=["id"])", "keep one"},
+      {R"(table.plan.orders.sort_key=["account_id"])", "partition part already"},
+      {"table.statements.login.tables.0.last=1h", "needs a time column"},
+      {"table.keys.tenant.scale_largest=3", R"(there is no key or column "tenant")"},
+      {"table.pin.key=id", R"(write "TABLE.id")"},
+      {"table.pin.values=4", "need 5 nodes"}};
   for (const auto& [setting, message] : mistakes) {
     const std::string errors = errors_of(kShop, {kOnlyTransfers, setting});
     EXPECT_TRUE(contains(errors, message)) << setting << "\n" << errors;

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -8,30 +7,35 @@
 #include <span>
 #include <vector>
 
+#include "models/store/outbox.h"
 #include "models/store/service.h"
-#include "models/table/execution/schema_workload.h"
 #include "models/table/execution/table_metrics.h"
+#include "models/table/execution/table_workload.h"
 #include "sim/cluster/row_locks.h"
 
 namespace shardsim {
 
-/// The table system with several tables. CallExpansion decides which records a call reads and
-/// writes; this class executes it: it locks the updated rows, runs the reads in turn, and commits
-/// the writes, in one phase on one shard and in two phases on several.
-class ShardedSchema final : public Service {
+/// The table system. CallExpansion decides which records a call reads and writes; this class
+/// executes it: it locks the updated rows, runs the reads in turn, commits the writes, and then
+/// writes the global indexes.
+class CallExecutor final : public Service {
  public:
-  ShardedSchema(const StoreConfig& store, std::span<const Operation> operations,
-                const SystemInput& input);
+  CallExecutor(const StoreConfig& store, std::span<const Operation> operations,
+               const SystemInput& input);
 
   void report(SystemReport& report) const override;
   void describe_metrics(MetricSink& sink) const override;
 
  protected:
-  Route home(const Request& request) override { return {tables_[0], request.key}; }
+  Route home(const Request& request) override;
   Task<Reply> perform(CoordinatedRequest coordinated) override;
+  bool charges_capacity_by_request_key() const override { return false; }
+  void written_by(const Request& request, std::vector<Write>& writes) const override;
 
  private:
   struct CallState {
+    CallState();
+
     ExpandedCall call{};
     std::deque<RowLock> locks{};
     std::size_t primary_writes{};  ///< the first of `call.writes`, which go to the primary shard
@@ -42,30 +46,41 @@ class ShardedSchema final : public Service {
 
   /// Depends on the position alone, also while a migration moves its records one by one.
   std::uint32_t shard_of(const Key& key) const {
-    return tables_[0]->shards().route(SchemaRows::record_key(0, key.position)).replicas[0].value;
+    return tables_[0]->shards().route(record_key_at(key.position)).replicas[0].value;
   }
   /// One position on each shard.
   const std::vector<std::uint64_t>& positions_on_all_shards();
   /// Copies the writes of reference tables to every shard, merges the writes to one partition key,
   /// and puts those of the first write's shard in front.
-  void arrange_writes(CallState& state);
-  std::uint32_t count_shards_reached(const ExpandedCall& call);
-  void count_call(const Request& request, const CallState& state, std::uint32_t shards);
+  void arrange_writes(CallState& state, const Key& request_key);
+  /// The number of nodes, or of partitions if each gets its own subrequest, that hold `keys`.
+  std::uint32_t count_subrequests(const Table& table, std::span<const Key> keys);
+  /// The keys of the rows that a call reads and writes, without most repeated positions.
+  std::span<const Key> row_keys(const ExpandedCall& call);
+  void count_call(const PreparedCall& prepared, const CallState& state);
 
   /// Whether a call has succeeded so far, and its coordinator is still in this incarnation.
   bool may_continue(const Reply& so_far, const CoordinatedRequest& coordinated,
                     std::uint32_t incarnation) const {
     return so_far.is_success() && cluster_[coordinated.coordinator].incarnation() == incarnation;
   }
+  std::uint64_t acknowledged_version(const Key& key) const;
+  Task<Reply> execute(CoordinatedRequest coordinated);
+  Task<Reply> take_locks(CoordinatedRequest coordinated, CallState* state);
   Task<Reply> read_from_shards(const CoordinatedRequest& coordinated, const ExpandedCall& call,
                                const ShardRead& read);
   Task<Reply> write_to_shards(const CoordinatedRequest& coordinated, std::span<const Write> writes);
   Task<Reply> commit(const CoordinatedRequest& coordinated, const CallState& state);
   Task<Reply> commit_in_two_phases(CoordinatedRequest coordinated, const CallState* state);
+  /// Puts the synchronous entries of the global indexes into batch_; false if there are none.
+  bool collect_index_writes(const ExpandedCall& call);
+  void deliver_from_outbox(const CoordinatedRequest& coordinated, const RowIndexWrites& writes);
 
-  const SchemaWorkload& workload_;
-  /// One store table has the rows of all tables; see SchemaRows.
-  std::array<Table*, 1> tables_;
+  const TableWorkload& workload_;
+  std::vector<Table*> tables_;  ///< by StoredTables::stores()
+  Outbox outbox_;
+  bool has_mitigations_;
+  bool counts_calls_;
   /// States that no call uses. Calls share its ownership, since their frames may outlive the
   /// system.
   std::shared_ptr<CallStatePool> idle_states_ = std::make_shared<CallStatePool>();
@@ -73,6 +88,8 @@ class ShardedSchema final : public Service {
   std::uint32_t shard_positions_epoch_{UINT32_MAX};
   CallCounts counts_;
   // Scratch buffers, reused so that requests do not allocate. A task reads them before it suspends.
+  mutable CallExpansion expansion_;
+  mutable ExpandedCall admitted_;
   std::vector<Write> batch_;
   std::vector<Key> seek_keys_;
   std::vector<std::uint32_t> shard_ids_;

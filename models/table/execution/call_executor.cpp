@@ -1,0 +1,405 @@
+#include "models/table/execution/call_executor.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "models/store/two_phase_commit.h"
+#include "models/table/execution/record_batch.h"
+#include "models/table/routing/pinned_placement.h"
+#include "sim/cluster/system_report.h"
+
+namespace shardsim {
+
+namespace {
+
+bool is_first_attempt_of_call(const Attempt& attempt) {
+  return attempt.number == 0 && !attempt.context.second;
+}
+
+}  // namespace
+
+/// Has room for most statements, so that a state does not grow with each new kind that it serves.
+CallExecutor::CallState::CallState() {
+  call.reads.reserve(4);
+  call.keys.reserve(16);
+  call.intervals.reserve(8);
+}
+
+/// Lends a CallState to a call. Its end releases the call's row locks.
+class CallExecutor::CallStateLease {
+ public:
+  explicit CallStateLease(std::shared_ptr<CallStatePool> pool) : pool_(std::move(pool)) {
+    if (pool_->empty()) pool_->push_back(std::make_unique<CallState>());
+    state_ = std::move(pool_->back());
+    pool_->pop_back();
+  }
+  CallStateLease(const CallStateLease&) = delete;
+  CallStateLease& operator=(const CallStateLease&) = delete;
+  ~CallStateLease() {
+    for (RowLock& lock : state_->locks) lock.release();
+    pool_->push_back(std::move(state_));
+  }
+
+  CallState& operator*() const { return *state_; }
+
+ private:
+  std::shared_ptr<CallStatePool> pool_;
+  std::unique_ptr<CallState> state_;
+};
+
+/// The writes travel with the prepare, and the primary's with its commit.
+struct CallExecutor::Commit final : DistributedTransaction {
+  Commit(CallExecutor* of, const CoordinatedRequest& request, const CallState* call_state)
+      : system(of), coordinated(request), state(call_state) {}
+
+  CallExecutor* system;
+  CoordinatedRequest coordinated;
+  const CallState* state;
+
+  std::span<const Write> all_writes() const { return state->call.writes; }
+  static Write commit_record_beside(const Write& write) {
+    return {write.table, record_key_at(write.key.position, UINT64_MAX), kCommitRecordSize};
+  }
+
+  Task<Reply> record_state() override {
+    const Write record = commit_record_beside(all_writes()[0]);
+    return record.table->put(coordinated, record.key, record.size);
+  }
+  Task<Reply> prepare_others() override {
+    return system->write_to_shards(coordinated, all_writes().subspan(state->primary_writes));
+  }
+  Task<Reply> commit_primary() override {
+    return system->write_to_shards(coordinated, all_writes().first(state->primary_writes));
+  }
+  Task<Reply> send_decision_to_others() override {
+    std::vector<Write>& records = system->batch_;
+    records.clear();
+    for (const Write& write : all_writes().subspan(state->primary_writes)) {
+      if (records.empty() || system->shard_of(write.key) != system->shard_of(records.back().key)) {
+        records.push_back(commit_record_beside(write));
+      }
+    }
+    return system->write_to_shards(coordinated, records);
+  }
+  void on_in_doubt() override { ++system->counts_.in_doubt; }
+};
+
+CallExecutor::CallExecutor(const StoreConfig& store, std::span<const Operation> operations,
+                           const SystemInput& input)
+    : Service(input, store, operations),
+      workload_(dynamic_cast<const TableWorkload&>(input.workload)),
+      outbox_(*this, workload_.tables().schema().config().outbox_interval),
+      has_mitigations_(store.mitigations.has_any_mitigation()),
+      counts_calls_(!workload_.tables().schema().config().is_single_table),
+      expansion_(workload_.tables()) {
+  for (const InitialRecords& records : workload_.tables().stores()) {
+    tables_.push_back(&add_table(records, records.mean_record_size(), KeyLayout::scheme()));
+  }
+  cluster_.counters().add_without_warmup_reset(
+      [this] { return view_struct_as_load_counters(counts_); });
+  cluster_.counters().call_when_warmup_ends([this] { counts_ = {}; });
+}
+
+void CallExecutor::report(SystemReport& report) const {
+  Service::report(report);
+  report.diverted = true;  // requests are placed by their partition key, not by their row
+}
+
+void CallExecutor::describe_metrics(MetricSink& sink) const {
+  const StoredTables::Sizes sizes = workload_.tables().sizes_of_store(0);
+  describe_table_metrics({.partition_keys = sizes.partition_keys,
+                          .largest_share = sizes.largest_partition_bytes / sizes.bytes,
+                          .bytes = sizes.bytes,
+                          .index_backlog = outbox_.pending_record_count(),
+                          .calls = counts_calls_ ? std::optional{counts_} : std::nullopt},
+                         outbox_.lag_including_pending(), sink);
+}
+
+Route CallExecutor::home(const Request& request) {
+  const PreparedCall& call = workload_.call_of(request);
+  if (call.starts_at_request_key) return {tables_[0], request.key};
+  const PreparedFragment& first = call.steps[0].fragments[0];
+  const RecordSet& set = call.steps[0].accesses[first.accesses[0]].records[first.by_key.key];
+  return {tables_[set.store],
+          record_key_at(request.system_payload().position, TableWorkload::lead_row_of(request))};
+}
+
+void CallExecutor::written_by(const Request& request, std::vector<Write>& writes) const {
+  expansion_.expand(workload_.call_of(request), workload_.draws_of(request), request, tables_,
+                    admitted_);
+  const auto add = [&](std::span<const Write> more) {
+    writes.insert(writes.end(), more.begin(), more.end());
+  };
+  add(admitted_.writes);
+  add(admitted_.reference_writes);
+  for (const DueIndexWrites<RowIndexWrites>& due : admitted_.index_writes) {
+    add(due.now.pending_writes());
+    add(due.later.pending_writes());
+  }
+}
+
+/// Where replica sets overlap, a position counts for all nodes that have it.
+const std::vector<std::uint64_t>& CallExecutor::positions_on_all_shards() {
+  constexpr std::uint64_t kProbesPerNode = 64;
+  const Shards& shards = tables_[0]->shards();
+  if (shard_positions_epoch_ == shards.membership_epoch_number()) return shard_positions_;
+  shard_positions_epoch_ = shards.membership_epoch_number();
+  shard_positions_.clear();
+  std::vector<bool> is_covered(cluster_.size());
+  const auto probe = [&](std::uint64_t position) {
+    const ReplicaSet replicas = shards.route(record_key_at(position)).replicas;
+    if (is_covered[replicas[0].index()]) return;
+    for (const NodeId node : replicas) is_covered[node.index()] = true;
+    shard_positions_.push_back(position);
+  };
+  const InitialRecords& records = workload_.tables().stores()[0];
+  probe(workload_.tables().reference_position());
+  for (std::uint32_t i = 0;
+       i < records.pinned.pinned_values * records.pinned.nodes_per_pinned_value; ++i) {
+    probe(PinnedPlacement::key_position_in_dedicated_partition(i, 0));
+  }
+  for (std::uint64_t i = 0; i < kProbesPerNode * is_covered.size(); ++i) {
+    probe(records.any_position(mix64(i, HashStream::scatter)));
+  }
+  return shard_positions_;
+}
+
+void CallExecutor::arrange_writes(CallState& state, const Key& request_key) {
+  std::vector<Write>& writes = state.call.writes;
+  for (const Write& write : state.call.reference_writes) {
+    for (const std::uint64_t position : positions_on_all_shards()) {
+      writes.push_back(write);
+      if (position != write.key.position)
+        writes.back().key = record_key_at(position, write.key.hash);
+    }
+  }
+  const std::uint32_t primary = shard_of(writes[0].key);
+  // Merged rows have the version of the first, and a cache asks for that of the request's key.
+  std::ranges::sort(writes, {}, [&](const Write& w) {
+    return std::tuple{w.key.position, w.key != request_key, w.key.hash};
+  });
+  std::size_t merged = 0;
+  for (const Write& write : std::span{writes}.subspan(1)) {
+    Write& last = writes[merged];
+    if (write.key.position != last.key.position ||
+        last.records + write.records > int{QueryConfig::kMaxBatchRows}) {
+      writes[++merged] = write;
+    } else {
+      last.size += write.size;
+      last.records = static_cast<std::uint16_t>(last.records + write.records);
+    }
+  }
+  writes.resize(merged + 1);
+  std::ranges::sort(writes, {}, [&](const Write& write) {
+    const std::uint32_t shard = shard_of(write.key);
+    return std::tuple{shard != primary, shard, write.key.hash, write.records};
+  });
+  state.primary_writes = static_cast<std::size_t>(std::ranges::count_if(
+      writes, [&](const Write& write) { return shard_of(write.key) == primary; }));
+}
+
+std::uint32_t CallExecutor::count_subrequests(const Table& table, std::span<const Key> keys) {
+  if (keys.size() <= 1) return 1;
+  shard_ids_.clear();
+  for (const Key& key : keys) {
+    const Located at = table.shards().route(record_key_at(key.position));
+    shard_ids_.push_back(table.shards().subrequest_id(at.partition, at.replicas));
+  }
+  std::ranges::sort(shard_ids_);
+  return static_cast<std::uint32_t>(std::ranges::unique(shard_ids_).begin() - shard_ids_.begin());
+}
+
+std::span<const Key> CallExecutor::row_keys(const ExpandedCall& call) {
+  seek_keys_.clear();
+  const auto add = [this](const Key& key) {
+    if (seek_keys_.empty() || seek_keys_.back().position != key.position) seek_keys_.push_back(key);
+  };
+  for (const ShardRead& read : call.reads) {
+    if (!read.records->holds_rows || read.records->store > 0 || read.records->copies > 0) continue;
+    std::ranges::for_each(call.keys_of(read), add);
+    if (read.kind != ShardRead::Kind::scan_intervals) continue;
+    for (const Interval& interval : std::span{call.intervals}.subspan(read.first, read.count)) {
+      for (const std::uint64_t end : {interval.first, interval.last}) add({.position = end});
+    }
+  }
+  for (const Write& write : call.writes) add(write.key);
+  return seek_keys_;
+}
+
+void CallExecutor::count_call(const PreparedCall& prepared, const CallState& state) {
+  const std::span<const Key> keys = row_keys(state.call);
+  const auto differ = [this](const Key& a, const Key& b) { return shard_of(a) != shard_of(b); };
+  if (std::ranges::count(state.call.reads, ShardRead::Kind::scatter, &ShardRead::kind) > 0 &&
+      positions_on_all_shards().size() > 1) {
+    ++counts_.scatter_gather;
+  } else if (std::ranges::adjacent_find(keys, differ) != keys.end()) {
+    ++counts_.distributed;
+  }
+  if (state.primary_writes < state.call.writes.size()) ++counts_.two_phase_commits;
+  if (prepared.has_cross_shard_join) ++counts_.cross_shard_joins;
+}
+
+std::uint64_t CallExecutor::acknowledged_version(const Key& key) const {
+  const Versions& versions = tables_[0]->shards().versions();
+  const Versions::Index record = versions.find(key);
+  return record == Versions::kAbsent ? 0 : versions.newest_acknowledged_version(record).value;
+}
+
+Task<Reply> CallExecutor::perform(CoordinatedRequest coordinated) {
+  const Request& r = coordinated.request();
+  const PreparedCall& call = workload_.call_of(r);
+  if (counts_calls_ && is_first_attempt_of_call(*coordinated.attempt)) ++counts_.all;
+  if (!call.is_one_operation) return execute(coordinated);
+  if (call.access == Access::read) return tables_[0]->get(coordinated, r.key, r.value_size);
+  if (call.access == Access::scan)
+    return tables_[0]->scan_partitions_of_keys(coordinated, {&r.key, 1}, r.rows, r.value_size);
+  const Write write = expansion_.write_of(call.lead(), r, tables_[0], r.key, 1);
+  return write_to_shards(coordinated, {&write, 1});
+}
+
+Task<Reply> CallExecutor::execute(CoordinatedRequest coordinated) {
+  const CallStateLease lease{idle_states_};
+  CallState& state = *lease;
+  const ExpandedCall& call = state.call;
+  Request& request = coordinated.attempt->request;
+  const PreparedCall& prepared = workload_.call_of(request);
+  expansion_.expand(prepared, workload_.draws_of(request), request, tables_, state.call);
+  state.primary_writes = call.writes.size();
+  if (prepared.is_atomic && (call.writes.size() > 1 || !call.reference_writes.empty()))
+    arrange_writes(state, request.key);
+  if (counts_calls_ && is_first_attempt_of_call(*coordinated.attempt)) count_call(prepared, state);
+  // Only a get of the row returns its version, which a cache needs to count stale hits.
+  const bool lacks_version =
+      has_mitigations_ && prepared.access == Access::read &&
+      (call.reads.back().kind != ShardRead::Kind::get || call.keys.back() != request.key);
+  const std::uint64_t version = lacks_version ? acknowledged_version(request.key) : 0;
+
+  // The partitions of the rows count once, however many statements read and write them.
+  std::uint32_t of_rows = prepared.steps[0].fragments.size() > 1 || prepared.call.is_transaction ||
+                                  state.primary_writes < call.writes.size()
+                              ? count_subrequests(*tables_[0], row_keys(call))
+                              : 1;
+  std::uint32_t of_buckets = 0;
+  std::uint32_t of_indexes = 0;
+  const std::uint32_t incarnation = cluster_[coordinated.coordinator].incarnation();
+  Reply all;
+  // Other writes take their locks at their shards.
+  if (prepared.is_atomic && cluster_.row_locks() != nullptr && !call.writes.empty() &&
+      (!call.reads.empty() || call.locks.size() > 1 || call.writes.size() > 1)) {
+    all = co_await take_locks(coordinated, &state);
+  }
+  for (const ShardRead& read : call.reads) {
+    if (!may_continue(all, coordinated, incarnation)) break;
+    all = (co_await read_from_shards(coordinated, call, read)).plus_latency_of(all);
+    const std::uint32_t sent =
+        read.kind == ShardRead::Kind::scan_at_keys
+            ? count_subrequests(*tables_[read.records->store], call.keys_of(read))
+            : all.partitions_touched;
+    if (!read.records->holds_rows) {
+      of_indexes += sent;
+    } else {
+      of_buckets += read.is_bucket_in_turn ? sent : 0;
+      of_rows = std::max({of_rows, of_buckets, sent});
+    }
+  }
+  if (!call.writes.empty() && may_continue(all, coordinated, incarnation)) {
+    all = (co_await commit(coordinated, state)).plus_latency_of(all);
+    if (state.primary_writes == call.writes.size())
+      of_rows = std::max(of_rows, all.partitions_touched);
+    if (!all.is_success()) co_return all;
+    if (collect_index_writes(call)) {
+      all = (co_await write_to_shards(coordinated, batch_)).plus_latency_of(all);
+      of_indexes += all.partitions_touched;
+    }
+    for (const DueIndexWrites<RowIndexWrites>& due : call.index_writes) {
+      if (!may_continue(all, coordinated, incarnation)) deliver_from_outbox(coordinated, due.now);
+      deliver_from_outbox(coordinated, due.later);
+    }
+  }
+  // The request is charged for the rows that it reads, but an aggregate's reply has only groups.
+  request.rows = static_cast<std::uint32_t>(std::min<double>(request.rows, prepared.result_rows));
+  if (lacks_version) all.version = version;
+  all.partitions_touched = of_rows + of_indexes;
+  co_return all;
+}
+
+/// The ascending order rules out deadlock.
+Task<Reply> CallExecutor::take_locks(CoordinatedRequest coordinated, CallState* state) {
+  const std::uint32_t incarnation = cluster_[coordinated.coordinator].incarnation();
+  const std::vector<Key>& keys = state->call.locks;
+  while (state->locks.size() < keys.size()) state->locks.emplace_back();
+  Reply all;
+  for (std::size_t i = 0; i < keys.size() && may_continue(all, coordinated, incarnation); ++i) {
+    coordinated.attempt->holds_transaction_lock = false;
+    all = (co_await tables_[0]->lock_for_transaction(state->locks[i], coordinated, keys[i]))
+              .plus_latency_of(all);
+  }
+  coordinated.attempt->holds_transaction_lock = true;
+  co_return all;
+}
+
+Task<Reply> CallExecutor::read_from_shards(const CoordinatedRequest& coordinated,
+                                           const ExpandedCall& call, const ShardRead& read) {
+  Table& table = *tables_[read.records->store];
+  if (read.kind == ShardRead::Kind::scatter)
+    return table.scan_all(coordinated, read.rows, read.row_size, read.limits);
+  if (read.kind == ShardRead::Kind::scan_intervals) {
+    return table.scan_intervals(coordinated,
+                                std::span{call.intervals}.subspan(read.first, read.count),
+                                read.rows, read.row_size, read.limits);
+  }
+  std::span<const Key> keys = call.keys_of(read);
+  if (read.kind == ShardRead::Kind::get) {
+    const Bytes size{read.row_size.count * read.tables};
+    if (keys.size() == 1) return table.get(coordinated, keys[0], size, read.tables);
+    batch_.clear();
+    for (const Key& key : keys) batch_.push_back({&table, key, size, read.tables});
+    coordinated.attempt->rows_received += static_cast<std::uint32_t>(keys.size() * read.tables);
+    return run_record_batch(cluster_, coordinated, Access::read, tables_, batch_);
+  }
+  if (read.tables > 1) {
+    seek_keys_.clear();
+    for (const Key& key : keys) seek_keys_.insert(seek_keys_.end(), read.tables, key);
+    keys = seek_keys_;
+  }
+  return table.scan_partitions_of_keys(coordinated, keys, read.rows, read.row_size, read.limits);
+}
+
+Task<Reply> CallExecutor::write_to_shards(const CoordinatedRequest& coordinated,
+                                          std::span<const Write> writes) {
+  if (writes.size() > 1) {
+    return run_record_batch(cluster_, coordinated, Access::write, tables_, writes);
+  }
+  return writes[0].table->put(coordinated, writes[0].key, writes[0].size, writes[0].records);
+}
+
+Task<Reply> CallExecutor::commit(const CoordinatedRequest& coordinated, const CallState& state) {
+  if (state.primary_writes == state.call.writes.size()) {
+    return write_to_shards(coordinated, state.call.writes);
+  }
+  return commit_in_two_phases(coordinated, &state);
+}
+
+Task<Reply> CallExecutor::commit_in_two_phases(CoordinatedRequest coordinated,
+                                               const CallState* state) {
+  Commit transaction{this, coordinated, state};
+  co_return co_await run_two_phase_commit(cluster_, coordinated.coordinator, transaction);
+}
+
+bool CallExecutor::collect_index_writes(const ExpandedCall& call) {
+  batch_.clear();
+  for (const DueIndexWrites<RowIndexWrites>& due : call.index_writes) {
+    for (const Write& entry : due.now.pending_writes()) batch_.push_back(entry);
+  }
+  return !batch_.empty();
+}
+
+void CallExecutor::deliver_from_outbox(const CoordinatedRequest& coordinated,
+                                       const RowIndexWrites& writes) {
+  if (writes.n == 0) return;
+  outbox_.deliver_in_background(*coordinated.attempt, coordinated.coordinator, writes);
+  // The next delivery copies the attempt too, and needs other random draws.
+  for (std::uint32_t i = 0; i < writes.n; ++i) coordinated.attempt->next_table_operation_number();
+}
+
+}  // namespace shardsim
