@@ -1,0 +1,94 @@
+#pragma once
+
+#include "models/store/index_writes.h"
+#include "models/store/scans.h"
+#include "models/table/execution/call_rows.h"
+
+namespace shardsim {
+
+using RowIndexWrites = IndexWrites<TableConfig::kMaxIndexes>;
+
+/// One round trip from the router to the shards.
+struct ShardRead {
+  enum class Kind : std::uint8_t { get, scan_at_keys, scan_intervals, scatter };
+  Kind kind{Kind::scatter};
+  const RecordSet* records{};
+  std::size_t first{};  ///< index into ExpandedCall::keys, or into its `intervals`
+  std::size_t count{};
+  std::uint16_t tables{1};  ///< how many each shard joins
+  std::uint32_t rows{1};    ///< that match, on all shards together
+  ScanLimits limits{};
+  Bytes row_size{};
+  bool is_bucket_in_turn{};
+};
+
+/// What one call reads and writes. The vectors keep their memory from call to call.
+struct ExpandedCall {
+  std::vector<ShardRead> reads{};  ///< in the order of execution
+  std::vector<Key> keys{};
+  std::vector<Interval> intervals{};
+  std::vector<Write> writes{};            ///< to the first store
+  std::vector<Write> reference_writes{};  ///< each is yet to be copied to every shard
+  std::vector<DueIndexWrites<RowIndexWrites>> index_writes{};  ///< by row
+  std::vector<Key> locks{};  ///< the updated rows, in ascending order
+
+  std::span<const Key> keys_of(const ShardRead& read) const {
+    if (read.kind > ShardRead::Kind::scan_at_keys) return {};
+    return std::span{keys}.subspan(read.first, read.count);
+  }
+};
+
+/// Applies a call's routes to its rows, which gives the records that it reads and writes. It sends
+/// nothing and knows no nodes.
+class CallExpansion {
+ public:
+  /// A read that would need more seeks, and more than it has values, becomes a scatter-gather.
+  static constexpr std::uint32_t kMaxSeeks = 256;
+
+  explicit CallExpansion(const StoredTables& tables) : tables_(tables), rows_(tables) {}
+
+  /// Sets the request's `key` to the call's first row or result, and its `rows` to those that it
+  /// reads. Returns the position at which the call starts.
+  std::uint64_t summarize(const PreparedCall& call, const CallDraws& draws, Request& request);
+  /// Takes the first row's key from the request, since a mitigation may have salted it.
+  void expand(const PreparedCall& call, const CallDraws& draws, const Request& request,
+              std::span<Table* const> stores, ExpandedCall& out);
+  /// The write of `count` rows under one key, with their local index entries.
+  Write write_of(const PreparedAccess& access, const Request& request, Table* store, const Key& key,
+                 std::uint32_t count) const;
+
+ private:
+  struct TimeBuckets {
+    Interval numbers{};
+    bool are_read_in_turn{};  ///< the newest first
+  };
+
+  const PreparedAccess& first_of(const PreparedFragment& fragment) const {
+    return rows_.step().accesses[fragment.accesses[0]];
+  }
+  Key key_of_row(const PreparedFragment& fragment, const RecordSet& set, std::uint32_t index);
+  Duration time_range(const PreparedFragment& fragment) const;
+  TimeBuckets time_buckets(const PreparedFragment& fragment, Time now);
+  /// The fragment as a scatter-gather on its tables.
+  ShardRead read_of(const PreparedFragment& fragment);
+
+  void add_reads(const PreparedFragment& fragment, bool is_whole_call);
+  void add_read_at_rows(const PreparedFragment& fragment, ShardRead read, std::uint32_t count);
+  void add_routed_reads(const PreparedFragment& fragment, const ShardRead& read);
+  /// Adds nothing and returns false if there are too many seeks.
+  bool add_read_in_buckets(const PreparedFragment& fragment, ShardRead read, Interval buckets);
+  void add_seeks(const PreparedFragment& fragment, const TableRow& row, KeyLayout::Values values);
+  void add_writes(const PreparedFragment& fragment, std::size_t access);
+  void add_index_writes(std::size_t access, std::uint32_t row_index);
+
+  const StoredTables& tables_;
+  CallRows rows_;
+  std::vector<Interval> seeks_;  ///< a whole key is an interval of one position
+  // The state of expand().
+  const Request* request_{};
+  std::span<Table* const> stores_;
+  ExpandedCall* out_{};
+  bool is_first_fragment_{};
+};
+
+}  // namespace shardsim
