@@ -101,6 +101,21 @@ std::vector<double> TableWorkload::operation_shares() const {
   return shares;
 }
 
+std::vector<RequestClass> TableWorkload::request_classes() const {
+  if (cumulative_shares_.empty()) return DerivedWorkload::request_classes();
+  std::vector<RequestClass> classes;
+  for (const double share : call_shares())
+    classes.push_back(
+        {OperationId{static_cast<std::uint8_t>(operation_of_call(classes.size()))}, share});
+  return classes;
+}
+
+void TableWorkload::draw_of_class(Request& request, std::size_t request_class) {
+  forced_call_ = request_class;
+  DerivedWorkload::draw_of_class(request, operation_of_call(request_class));
+  forced_call_.reset();
+}
+
 /// Rows are equally popular, except to the calls that start with a skewed unique column. Of several
 /// such columns, the one with the most popular row counts.
 Popularity TableWorkload::row_popularity() const {

@@ -51,9 +51,15 @@ class TableWorkload final : public DerivedWorkload {
   Bytes mean_value_size() const override { return tables_.stores()[0].mean_record_size(); }
   std::vector<double> operation_shares() const override;
   double mean_rows_of(OperationId scan) const override;
+  /// Each call is a class, also if it shares its operation with others.
+  std::vector<RequestClass> request_classes() const override;
+  std::size_t class_of(const Request& request) const override { return choose_call(request); }
+  void draw_of_class(Request& request, std::size_t request_class) override;
 
  protected:
-  void shape(Request& request) override { fill_request(request, choose_call(request)); }
+  void shape(Request& request) override {
+    fill_request(request, forced_call_ ? *forced_call_ : choose_call(request));
+  }
 
  private:
   /// A row that a replayed insert with a unique id has added.
@@ -81,8 +87,9 @@ class TableWorkload final : public DerivedWorkload {
   Popularity popularity_;
   RandomStream stream_;
   float update_share_;
-  std::vector<std::uint64_t> kept_cells_;  ///< ring buffer of kKeptRequests rows, by request id
-  std::uint64_t newest_request_{};         ///< id of the last request in kept_cells_
+  std::optional<std::size_t> forced_call_;  ///< set during draw_of_class()
+  std::vector<std::uint64_t> kept_cells_;   ///< ring buffer of kKeptRequests rows, by request id
+  std::uint64_t newest_request_{};          ///< id of the last request in kept_cells_
   KeyMap<ReplayedRow> replayed_rows_;
   KeyMap<std::uint64_t> listed_ranks_;  ///< by the hash of a column and a cell
   mutable std::vector<GivenValue> replayed_values_;
