@@ -53,7 +53,9 @@ std::vector<EqualityClosure::Filters> EqualityClosure::filters_by_source() {
   std::vector<Filters> filters(statement_.sources.size());
   for (std::size_t t = 0; t < terms_.size(); ++t) {
     const TableAccess* access = access_of(t);
-    if (access == nullptr || terms_[t].values == Values::any) continue;
+    if (access == nullptr || access->kind == TableAccess::Kind::insert ||
+        terms_[t].values == Values::any)
+      continue;
     const Expression& column = terms_[t].expression;
     filters[column.source].insert("");
     if (catalog_.tables()[access->table].is_identifier(column.column))

@@ -168,9 +168,9 @@ std::string_view ExportFile::text(ExportColumn column) const {
   return cell;
 }
 
-std::string ExportFile::query() const {
+std::string ExportFile::as_query(std::string_view cell) const {
   std::string query;
-  for (std::string_view rest = text(ExportColumn::query); !rest.empty();) {
+  for (std::string_view rest = cell; !rest.empty();) {
     const bool is_escaped = reader_.separator() == '\t' && rest[0] == '\\';
     // DBeaver prints a line break as a pilcrow.
     if (is_escaped ? consume(rest, "\\n") : reader_.is_printed() && consume(rest, "¶")) {

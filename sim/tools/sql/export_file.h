@@ -58,7 +58,8 @@ class ExportFile {
   /// Empty if there is no such column.
   std::string_view text(ExportColumn column) const;
   /// The query, without the escapes of COPY's text format.
-  std::string query() const;
+  std::string query() const { return as_query(text(ExportColumn::query)); }
+  std::string as_query(std::string_view cell) const;
   /// Nullopt unless the cell is t, true, 1, f, false or the like.
   std::optional<bool> flag(ExportColumn column) const;
   /// Applies a unit of pg_size_pretty(). Nullopt if the cell is empty or, as skipped() then tells,

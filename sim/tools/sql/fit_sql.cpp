@@ -190,6 +190,18 @@ std::string duration_at(double rate) {
   return fmt::format("{}s", std::min(std::ceil(kMinCalls / rate), kMaxSeconds));
 }
 
+/// With a plan, loading the config does not start the search. Nothing refers to `other_columns`,
+/// which would take much of the memory.
+std::string text_to_validate(JsonValue config) {
+  JsonMembers& tables = config.find("table")->find("tables")->members;
+  for (auto& table : tables)
+    std::erase_if(table.second.members,
+                  [](const auto& member) { return member.first == "other_columns"; });
+  set_value(config, "/table/plan/" + escape_pointer_segment(tables[0].first),
+            JsonValue::of_string("single_shard"));
+  return format_config(config);
+}
+
 }  // namespace
 
 Document describe_sql_inputs(const Application& application) {
@@ -234,7 +246,7 @@ Document write_sql_config(Application& application, const FitChoices& choices,
                     "pg_dump --schema or --table",
                     how_many(inference.used_columns.size(), "table"), kMaxConfigTables));
   }
-  const TableSection section =
+  TableSection section =
       build_table_section(application.catalog(), application.workload(), inference, choices.names);
   const DatabaseProduct* const by_files =
       find_product(application.has(Input::Kind::vt_keys) ? "vitess" : "citus");
@@ -245,22 +257,7 @@ Document write_sql_config(Application& application, const FitChoices& choices,
       choices.rate ? choices.rate->per_second : moderate_rate(cluster, section);
   const std::string rate = choices.rate ? text_of(*choices.rate) : fmt::format("{}/s", per_second);
 
-  JsonValue config = json_object(
-      {{"question", json_string("How should these tables be sharded?")},
-       {"system", json_string(std::string{kTableSystem})},
-       {"product", cluster.product_setting()},
-       {"duration", json_string(duration_at(per_second))},
-       {"cluster", cluster.cluster_section()},
-       {"workload", json_object({{"arrivals", json_object({{"rate", json_string(rate)}})}})},
-       {"table", section.json}});
-  const std::string text = format_config(config);
-  // An invalid config is never written. With a plan, loading it does not start the search.
   const JsonValue& tables = *section.json.find("tables");
-  set_value(config, "/table/plan/" + escape_pointer_segment(tables.members[0].first),
-            JsonValue::of_string("single_shard"));
-  config_from_text(format_config(config), choices.config, {}, registries);
-  write_atomically(choices.config, text);
-
   const JsonValue* transactions = section.json.find("transactions");
   Document doc = describe_assumptions(application, inference, section);
   doc.value("Cluster", fmt::format("product {}, {}, {} (--product, --nodes, --rate)", product,
@@ -276,6 +273,20 @@ Document write_sql_config(Application& application, const FitChoices& choices,
     doc.verbatim(fmt::format("  shardsim run {} --format {}  # prints the best plan's {}", path,
                              product, product == "citus" ? "DDL" : "VSchema"));
   }
+
+  JsonValue config = json_object(
+      {{"question", json_string("How should these tables be sharded?")},
+       {"system", json_string(std::string{kTableSystem})},
+       {"product", cluster.product_setting()},
+       {"duration", json_string(duration_at(per_second))},
+       {"cluster", cluster.cluster_section()},
+       {"workload", json_object({{"arrivals", json_object({{"rate", json_string(rate)}})}})}});
+  config.members.emplace_back("table", std::move(section.json));
+  const std::string text = format_config(config);
+  // An invalid config is never written.
+  const std::string checked = text_to_validate(std::move(config));
+  config_from_text(checked, choices.config, {}, registries);
+  write_atomically(choices.config, text);
   return doc;
 }
 

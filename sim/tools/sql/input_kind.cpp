@@ -158,7 +158,7 @@ void find_query_column(ExportFile& file, Input& input) {
   std::vector<Cells> columns(names.size());
   for (std::size_t rows = 0; rows < kSampledRows && file.next(); ++rows) {
     for (std::size_t c = 0; c < columns.size(); ++c) {
-      const std::string_view cell = trimmed(file.reader().fields()[c]);
+      const std::string cell = file.as_query(trimmed(file.reader().fields()[c]));
       if (!cell.empty() && !cell.starts_with('<')) ++columns[c].filled;
       if (!starts_like_statement(cell)) continue;
       ++columns[c].statements;

@@ -89,8 +89,12 @@ void Statement::note_approximations(const Catalog& catalog) {
   const auto note_if = [this](bool applies, const char* construct) {
     if (applies) translation.approximations.insert(construct);
   };
-  for (const QueryBlock& block : translation.blocks)
+  for (const QueryBlock& block : translation.blocks) {
     note_if(value_of(block.offset, -1) < 0, "an OFFSET whose value only a log shows");
+    note_if(value_of(block.limit, -1) < 0 && !block.is_correlated && block.parent != kNone &&
+                translation.blocks[block.parent].reads_all_rows,
+            "a LIMIT below an aggregate whose value only a log shows");
+  }
   for (const TableAccess& access : translation.accesses) {
     const Table& table = catalog.tables()[access.table];
     std::size_t lists = 0;

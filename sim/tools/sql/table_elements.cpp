@@ -59,12 +59,11 @@ std::string parsable_clauses(std::string_view element,
   std::string kept;
   for (std::size_t first = 0; first < clauses.size() && first < kMaxClauses; ++first) {
     // "CONSTRAINT name" and "FOREIGN KEY (…)" parse only with the next clause.
-    std::string longer = kept + std::string{clauses[first]};
+    const std::string longer = kept + std::string{clauses[first]};
     if (parses(longer)) {
       kept = longer;
-    } else if (first + 1 < clauses.size() && parses(longer += clauses[first + 1])) {
-      kept = longer;
-      ++first;
+    } else if (first + 1 < clauses.size() && parses(longer + std::string{clauses[first + 1]})) {
+      kept = longer + std::string{clauses[++first]};
     } else if (first == 0) {
       const std::vector<Token> words = tokens_of(element);
       kept = fmt::format("{} {} ", words[0].text, words[1].text);  // a column and its type
