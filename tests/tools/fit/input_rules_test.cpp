@@ -216,5 +216,20 @@ TEST(CandidateKeys, WarningSaysIfNoKeyHasEnoughValues) {
   EXPECT_EQ(fitted_shard_keys(), R"([["logger"]])");
 }
 
+TEST(SurplusColumns, HeaderNarrowerThanItsRowsIsNamed) {
+  const InFreshFolder folder{"narrow_header"};
+  const std::string log = fit_support::table_text(
+      "time,shop,city", 20, [](int i) { return fmt::format("{},s,c,web", i); });
+  EXPECT_TRUE(fit_support::shows(fit_support::fit_text(log), {"4 columns and the header 3"}));
+}
+
+TEST(SurplusColumns, RowNumberBeforeACacheTraceIsRefused) {
+  const InFreshFolder folder{"numbered_trace"};
+  std::ofstream{"t.csv"} << fit_support::table_text(
+      "", 6, [](int i) { return fmt::format("{},{},k,1,9,1,get,0", i, i / 2); });
+  std::ofstream{"t.json"} << R"({"system": "kv_store", "workload": {"trace": {"file": "t.csv"}}})";
+  EXPECT_TRUE(fit_support::shows(fit_support::screen_of({"check", "t.json"}), {"extra column"}));
+}
+
 }  // namespace
 }  // namespace shardsim::fit_support

@@ -22,6 +22,19 @@ TEST_F(Exports, EveryOutputFormatOfPsqlGivesTheSameStatement) {
         "-[ RECORD 1 ]---\ncalls | 30\nquery | SELECT a || b -- c  +\n      | FROM t WHERE id = "
         "$1\n"
         "rows  | 60\n",
+        "Top statements,\ncalls,query,rows\n30,SELECT a || b FROM t WHERE id = $1,60\n",
+        "sep=;\ncalls;query;rows\n3,0E+01;SELECT a || b FROM t WHERE id = $1;60,0\n",
+        "select * from pg_stat_statements\ncalls|rows|query\n30|60|SELECT a || b\nFROM t WHERE id "
+        "= $1\n(1 row)\n",
+        "Timing is on.\n"
+        "┌───────┬──────┬──────────────────────┐\n"
+        "│ calls │ rows │        query         │\n"
+        "├───────┼──────┼──────────────────────┤\n"
+        "│    30 │   60 │ SELECT a || b       ↵│\n"
+        "│       │      │ FROM t WHERE id = $1 │\n"
+        "└───────┴──────┴──────────────────────┘\n"
+        "(1 row)\n\nTime: 1 ms\n",
+        "|calls|rows|query|\n|---|---|---|\n|30|60|SELECT a \\|\\| b FROM t WHERE id = $1|\n",
         R"([{"calls": 30, "query": "SELECT a || b\nFROM t WHERE id = $1", "rows": 60}])"}) {
     EXPECT_TRUE(shows(fit({text}), {"100% of 30 calls"})) << text;
     EXPECT_EQ(at("/statements"),
@@ -29,6 +42,26 @@ TEST_F(Exports, EveryOutputFormatOfPsqlGivesTheSameStatement) {
               "[{table:t,where:{id:$1},rows:2}]}}")
         << text;
   }
+}
+
+TEST_F(Exports, NumbersFollowTheirColumnOrAreRefused) {
+  EXPECT_TRUE(shows(fit({"calls;query\n48.200;SELECT * FROM t WHERE a = 1\n",
+                         "tablename;attname;n_distinct\nt;a;-0,12\n"}),
+                    {"48,200 calls"}));
+  EXPECT_EQ(at("/tables/t/columns/a/distinct"), "120000");
+  EXPECT_TRUE(shows(fit({"calls;query\n48.000;SELECT * FROM t\n"}), {"file0:2", "48 or 48000"}));
+}
+
+TEST_F(Exports, SkippedRowIsNamedAndApproximated) {
+  EXPECT_TRUE(shows(fit({"calls,query\n3,SELECT * FROM t\n9,SELECT" + std::string(1U << 20U, ' ')}),
+                    {"1 MiB: line 3", "75% of 4 calls", "skipped lines of file0"}));
+}
+
+TEST_F(Exports, FolderIsReadWithoutItsOtherFiles) {
+  std::filesystem::copy(source_path("workloads/data/invoicing"), "shop");
+  std::ofstream{"shop/README"} << "Exports of the shop\n";
+  EXPECT_TRUE(shows(fit_support::screen_of({"fit", "shop/"}),
+                    {"left out shop/README", "Wrote shop.json: 5 tables"}));
 }
 
 TEST_F(Exports, NoiseIsLeftOutAndCounted) {
@@ -48,7 +81,7 @@ TEST_F(Exports, FitStopsBelowHalfUnlessRoutinesShowTheirStatements) {
       "toplevel,calls,query\nt,51,SELECT place_order($1)\nt,49,SELECT * FROM t\n";
   EXPECT_TRUE(shows(fit({top}), {"only 49% of the calls", "pg_stat_statements.track = all"}));
   EXPECT_FALSE(wrote_config());
-  EXPECT_TRUE(shows(fit({top + "f,51,INSERT INTO t VALUES ($1)\n"}), {"100% of 100 calls"}));
+  EXPECT_TRUE(shows(fit({top + "f,51,INSERT INTO t (a) VALUES ($1)\n"}), {"100% of 100 calls"}));
 }
 
 TEST_F(Exports, RepeatedSnapshotsAndNamedColumnsKeepTheirOtherMeaning) {
@@ -101,7 +134,7 @@ TEST(OtherDatabases, VtKeysGivesJoinsFiltersAndCalls) {
     {"queryStructure": "SELECT * FROM `a` JOIN `b` ON `a`.`id` = `b`.`a` WHERE `a`.`id` = :id", "usageCount": 9,
      "tableNames": ["a", "b"], "joinPredicates": ["a.id = b.a"], "filterColumns": ["a.id =", "b.n gt"],
      "statementType": "SELECT"}], "failed": [{"query": "oops", "lineNumbers": [3]}]})");
-  EXPECT_TRUE(shows(screen, {"90% of 10 calls", "product vitess"}));
+  EXPECT_TRUE(shows(screen, {"of 10 calls", "Not understood 10.0%", "product vitess"}));
   const nlohmann::json tables =
       fit_support::fitted_json()["table"]["statements"]["select_a_by_id"]["tables"];
   EXPECT_EQ(tables[0]["where"]["id"], tables[1]["where"]["a"]);
@@ -134,10 +167,49 @@ TEST_F(Logs, InterleavedSessionsAreSeparatedUnderCommonPrefixes) {
     add(11, "STATEMENT:  SELECT * FROM failed");
     EXPECT_TRUE(shows(fit({kShop, log}), {"100% of 4 calls"})) << prefix;
     EXPECT_EQ(at("/transactions/update_orders_and_delete_items"),
-              "{calls:2,steps:[{statement:update_orders_by_id,parameters:{$2:$id}},"
+              "{calls:2,steps:[{statement:update_orders_by_id,parameters:{$1:$id}},"
               "{statement:delete_items_by_order_id,parameters:{$1:$id}}]}")
         << prefix;
   }
+}
+
+TEST_F(Logs, StatementKeepsItsLinesUnderACollectorsPrefixOrWrapper) {
+  for (const char* form :
+       {"2026-01-05T10:00:00.1Z [7] {}\n2026-01-05T10:00:00.25Z \t{}\n",
+        "db-1  | [7] {}\ndb-1  | \t{}\n",
+        "Jan 05 10:00:00 db docker[3]: UTC [7] {}\nJan 05 10:00:00 db docker[3]:         {}\n",
+        "db postgres[7]: [5-1] {}\ndb postgres[8]: [2-1] LOG:  checkpoint\ndb postgres[7]: [5-2] "
+        "#011{}\n",
+        "db postgres[7]: [5] {}#012#011{}\n",
+        "app[postgres.7]: [RED] [5-1]  pid=\"7\" {}\napp[postgres.7]: [RED] [5-2]   {}\n",
+        "{{\"log\": \"[7] {}\\n\"}}\n{{\"log\": \"\\t{}\\n\"}}\n",
+        "[\n{{\n\"textPayload\": \"[7] {}\\n\\t{}\"\n}}\n]\n",
+        "timestamp,message\n1,\"[7] {}\n\t{}\"\n"}) {
+    EXPECT_EQ(accesses(fmt::format(fmt::runtime(form), "LOG:  statement: SELECT * FROM orders",
+                                   "WHERE id = 1")),
+              "orders{id:$1}")
+        << form;
+  }
+}
+
+TEST_F(Logs, StrayLineAfterAStatementIsReported) {
+  EXPECT_TRUE(shows(fit({logged(1, "SELECT * FROM t") + "17 other: WHERE id = 1\n"}),
+                    {"line 2", "Approximated"}));
+}
+
+TEST_F(Logs, SampledLogGivesNoTransactions) {
+  const std::string start = logged(1, "BEGIN; DELETE FROM a; DELETE FROM b");
+  EXPECT_TRUE(shows(fit({start + logged(1, "COMMIT")}), {"has no reads", "1 transaction"}));
+  EXPECT_TRUE(shows(fit({start + start + logged(1, "COMMIT")}), {"sampled", "0 transactions"}));
+}
+
+TEST_F(Logs, ReversedLinesAreRefused) {
+  std::string log;
+  for (int second = 9; second > 0; --second)
+    log += fmt::format(
+        "\tWHERE id = 1\n2026-01-05 10:00:0{} [7] LOG:  statement: SELECT * FROM t\n", second);
+  EXPECT_TRUE(shows(fit({log}), {"newest first"}));
+  EXPECT_FALSE(wrote_config());
 }
 
 TEST_F(Logs, CsvlogAndJsonlogAreRead) {

@@ -14,7 +14,7 @@ TEST_F(Statements, EqualitiesAreClosedOverWhereOnAndUsing) {
                      "u.shop_id = o.shop_id WHERE 7 = o.shop_id"),
             "orders{user_id:user_id,shop_id:$1} users{id:user_id,shop_id:$1}");
   EXPECT_EQ(accesses("SELECT 1 FROM orders JOIN users USING (shop_id) WHERE shop_id = $1::int8"),
-            "orders{shop_id:$2} users{shop_id:$2}");
+            "orders{shop_id:$1} users{shop_id:$1}");
   EXPECT_EQ(accesses("SELECT * FROM items WHERE (order_id, sku) = (?, ?)"),
             "items{order_id:$1,sku:$2}");
 }
@@ -46,7 +46,7 @@ TEST_F(Statements, ListsAndArraysHaveTheirLength) {
 TEST_F(Statements, SubqueriesCommonTablesAndViewsAreJoins) {
   EXPECT_EQ(
       accesses("SELECT * FROM items WHERE order_id IN (SELECT id FROM orders WHERE shop_id = 1)"),
-      "items{order_id:order_id} orders{shop_id:$1,id:order_id}");
+      "items{order_id:order_id} orders{id:order_id,shop_id:$1}");
   EXPECT_EQ(accesses("SELECT * FROM orders o WHERE id = 1 AND NOT EXISTS (SELECT FROM items "
                      "WHERE order_id = o.id)"),
             "orders{id:$1} items{order_id:$1}");
@@ -94,7 +94,7 @@ TEST_F(Statements, LiteralsAndCommentsNeverReachTheConfig) {
   for (int i = 0; i < 200; ++i) {
     log += logged(1,
                   "SELECT /* secret */ $q$secret$q$, E'\\'secret', -98765.4, x::varchar(9) FROM "
-                  "users WHERE email = 'secret' AND since > interval 'secret' -- secret");
+                  "users WHERE email = 'secret' AND id > interval 'secret' -- secret");
   }
   const std::string statistics =
       "tablename,attname,n_distinct,most_common_vals,most_common_freqs\n"
@@ -103,10 +103,94 @@ TEST_F(Statements, LiteralsAndCommentsNeverReachTheConfig) {
   for (const char* literal : {"secret", "98765"})
     EXPECT_EQ(read_entire_file("app.json").find(literal), std::string::npos);
   fit({kShop, log, statistics}, {"--names"});
-  EXPECT_EQ(at("/tables/users/columns/shop_id/distribution/measured/hottest"),
-            "[{name:secret,share:0.3}]");
+  EXPECT_EQ(at("/keys/shop_id/distribution/measured/hottest"), "[{name:secret,share:0.3}]");
   EXPECT_EQ(at("/tables/users/columns/email/distribution/measured/hottest"),
             "[{name:secret,share:1}]");
+}
+
+TEST_F(Statements, TextOfAnotherDialectLeaksNoLiteral) {
+  for (const std::string statement :
+       {R"(SELECT * FROM `users` WHERE `email` = "secret")",
+        R"(SELECT * FROM users WHERE email IN ("secret"))",
+        R"(SELECT * FROM gone WHERE a = concat("secret", b))",
+        R"(UPDATE users SET email = 'it\'s', a = 'secret')",
+        R"(UPDATE users SET email = 'a\' secret \'b')", "SELECT * FROM users WHERE id = 1 # secret",
+        "SELECT * FROM users WHERE email = “a secret”",
+        "SELECT * FROM users WHERE email = \"secret",
+        "COPY users FROM stdin WITH (FORMAT csv);\n1,secret\n\\.\n",
+        "\\copy users from stdin\nsecret\n\\.\n",
+        "ALTER TABLE users ADD a text NEWER DEFAULT 'secret'",
+        "CREATE VIEW v AS SELECT 1 $$secret$$"}) {
+    for (const std::string schema : {"", kShop}) {
+      const std::string screen =
+          fit({schema + "SELECT * FROM users; SELECT id FROM users;\n" + statement});
+      ASSERT_TRUE(wrote_config()) << screen;
+      EXPECT_EQ((screen + read_entire_file("app.json")).find("secret"), std::string::npos)
+          << statement;
+    }
+  }
+}
+
+TEST_F(Statements, MysqlStatementsFitWithAWarning) {
+  EXPECT_TRUE(shows(fit({R"(SELECT * FROM `t` WHERE a = "x;" AND b = 'it\'s';)"}),
+                    {"MySQL's dialect", "100% of 1 call"}));
+}
+
+TEST_F(Statements, StoredSqlChangesOnlyDataLiterals) {
+  fit(
+      {"SELECT a::numeric(10,2), 7 FROM t WHERE b IN (5, 6) AND c = $2 GROUP BY 1, 2 ORDER BY 2 "
+       "DESC, 3 + a LIMIT $1"});
+  const JsonValue all = config();
+  EXPECT_EQ(value_at(all, "/table/statements")->members[0].second.find("sql")->text,
+            "SELECT a::numeric(10,2), $3 FROM t WHERE b IN ($4, $5) AND c = $2 GROUP BY 1, 2 ORDER "
+            "BY 2 DESC, $6 + a LIMIT $1");
+}
+
+TEST_F(Statements, UpsertKeepsItsConflictTargetAndAssignments) {
+  fit({kShop,
+       "INSERT INTO shops VALUES (1, 'a') ON CONFLICT (id) DO UPDATE SET name = excluded.name"});
+  EXPECT_EQ(at("/statements/insert_shops/tables"),
+            "[{table:shops,insert:true,where:{id:$1},upsert:true,conflict:[id],set:[name]}]");
+}
+
+TEST_F(Statements, RowsIncludeTheOffsetAndFollowAnInnerLimit) {
+  fit({kShop,
+       "SELECT * FROM orders LIMIT 10 OFFSET 100000; SELECT count(*) FROM (SELECT FROM users LIMIT "
+       "500) u;"});
+  EXPECT_EQ(at("/statements/select_orders/tables/0/rows"), "100010");
+  EXPECT_EQ(at("/statements/select_users/tables"), "[{table:users,rows:500,subquery:1}]");
+}
+
+TEST_F(Statements, UpdateOfAClaimedRowSkipsLockedRowsToo) {
+  fit({kShop,
+       "UPDATE orders SET total = 0 WHERE id = (SELECT id FROM orders LIMIT 1 FOR UPDATE SKIP "
+       "LOCKED)"});
+  EXPECT_EQ(at("/statements/update_orders/tables/0/skip_locked"), "true");
+}
+
+TEST_F(Statements, UpdateWithOtherFiltersPicksAmongTheMatchingRows) {
+  fit({"UPDATE t SET a = 0 WHERE tenant = 1 AND lower(nick) = 'a'"});
+  EXPECT_EQ(at("/statements/update_t_by_tenant/tables/0/selectivity"), "0.1");
+}
+
+TEST_F(Statements, CopyInsertsItsRows) {
+  fit({kShop, "calls,rows,query\n10,1000,COPY items FROM STDIN WITH (DELIMITER ';')\n"});
+  EXPECT_EQ(at("/statements/copy_items/tables"), "[{table:items,insert:true,rows:100}]");
+}
+
+TEST_F(Statements, VariablesOfRoutinesAreParameters) {
+  for (const std::string query : {"SELECT * FROM orders WHERE shop_id = p_shop",
+                                  "n := (SELECT total FROM orders WHERE shop_id = NEW.shop_id)"}) {
+    for (const char* schema : {kShop, ""})
+      EXPECT_EQ(accesses("queryid,toplevel,calls,query\n1,f,1," + query, schema),
+                "orders{shop_id:$1}");
+  }
+}
+
+TEST_F(Statements, TableAndAdvisoryLocksAreApproximated) {
+  EXPECT_TRUE(shows(
+      fit({"SELECT * FROM t; LOCK t; LOCK t IN ACCESS SHARE MODE; SELECT pg_advisory_lock(1);"}),
+      {"33.3% of 3 calls", "whole table", "advisory lock", "Wrote"}));
 }
 
 TEST_F(Statements, DeepNestingAndLongChainsAreRefused) {
@@ -133,7 +217,8 @@ TEST_F(Schemas, PartitionsCountAsTheirParent) {
        "MB\napp,new,3072,3072 kB\n"});
   EXPECT_EQ(at("/tables"),
             "{events:{identifier:[app,events],rows:4096,row_size:1024B,columns:"
-            "{tenant:{distinct:4096,type:integer}}}}");
+            "{tenant:{distinct:4096,type:integer,nullable:true}},other_columns:{at:{type:date,"
+            "nullable:true}},partitioned_by:[at]}}");
 }
 
 TEST_F(Schemas, QuotedNamesKeepTheirCaseAndNamesakesTheirSchema) {

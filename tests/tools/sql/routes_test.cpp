@@ -1,0 +1,75 @@
+// Goal: a statement gets the route that its SQL implies, and `fit` names what it approximates.
+// Method: each case of routes.txt is fitted and routed under one plan. Nothing is random.
+#include <map>
+
+#include "models/table/routing/call_routing.h"
+#include "tests/support/paths.h"
+#include "tests/table/plan_search/schemas.h"
+#include "tests/tools/sql/sql_support.h"
+
+namespace shardsim::sql_support {
+namespace {
+
+using SqlRoutes = SqlFit;
+using RouteCase = std::map<std::string, std::string>;
+
+constexpr const char* kRouteSchema = R"(
+CREATE TABLE shops (id int PRIMARY KEY, name text, seen timestamptz);
+CREATE TABLE buyers (id int PRIMARY KEY, name text);
+CREATE TABLE skus (id int PRIMARY KEY, name text, sold int);
+CREATE TABLE settings (id int PRIMARY KEY, name text);
+CREATE TABLE orders (id serial PRIMARY KEY, shop_id int NOT NULL REFERENCES shops,
+  buyer_id int REFERENCES buyers, parent_id int,
+  code text UNIQUE, status text, total int, seen timestamptz);
+CREATE TABLE lines (id serial PRIMARY KEY, shop_id int NOT NULL REFERENCES shops,
+  order_id int REFERENCES orders, sku_id int REFERENCES skus, qty int);
+CREATE TABLE notes (id serial PRIMARY KEY, order_id int NOT NULL REFERENCES orders, body text);
+)";
+constexpr const char* kRoutePlan = R"({
+  "shops": {"shard_key": "id"}, "buyers": {"shard_key": "id"}, "skus": "reference",
+  "settings": "single_shard", "orders": {"shard_key": "shop_id"}, "lines": {"shard_key": "shop_id"},
+  "notes": {"through": "order_id"}})";
+
+std::vector<RouteCase> read_route_cases() {
+  std::vector<RouteCase> cases;
+  std::ifstream file{source_path("tests/tools/sql/routes.txt")};
+  for (std::string line; std::getline(file, line);) {
+    if (line.empty() || line[0] == '#') continue;
+    if (line.starts_with("case")) cases.emplace_back();
+    const std::size_t bar = line.find(" | ");
+    cases.back()[line.substr(0, bar)] = line.substr(bar + 3);
+  }
+  return cases;
+}
+
+std::string route_of_fitted_call() {
+  auto table = plan_tests::Json::parse(read_entire_file("app.json"))["table"];
+  table["plan"] = plan_tests::Json::parse(kRoutePlan);
+  const plan_tests::TestSchema schema{table};
+  const SchemaPlan& plan = *schema->configured_plan();
+  const SchemaCall& call = schema->calls()[0];
+  const CallRoute route = route_call(*schema, plan, call, plan_tests::kCitus);
+  const CallShares reach = expected_reach(*schema, plan, call, route, plan_tests::kCitus.shards);
+  const std::string name = reach.scatter_gather > 0 ? "scatter_gather"
+                           : reach.distributed > 0  ? "distributed"
+                                                    : "single_shard";
+  return name +
+         (std::ranges::any_of(route.steps, &StepRoute::has_cross_shard_join) ? " + join" : "");
+}
+
+TEST_F(SqlRoutes, EachCaseHasItsRouteAndApproximation) {
+  std::vector<RouteCase> cases = read_route_cases();
+  ASSERT_GT(cases.size(), 100U);
+  for (RouteCase& own : cases) {
+    SCOPED_TRACE(own["case"]);
+    const std::string screen = fit({kRouteSchema, own["sql"]});
+    ASSERT_TRUE(wrote_config()) << screen;
+    EXPECT_EQ(route_of_fitted_call(), own["route"]);
+    EXPECT_TRUE(
+        shows(screen, {own["approximated"].empty() ? "Understood 100%" : "Approximated 100%",
+                       own["approximated"]}));
+  }
+}
+
+}  // namespace
+}  // namespace shardsim::sql_support
