@@ -8,7 +8,7 @@
 #include <string>
 
 #include "models/table/schema/key_domains.h"
-#include "sim/config/json_value.h"
+#include "sim/config/config_writer.h"
 #include "sim/config/readable.h"
 
 namespace shardsim {
@@ -25,10 +25,7 @@ std::string join_key_columns(const std::vector<std::string>& key) {
 }
 
 std::string key_columns_as_json(const std::vector<std::string>& key) {
-  std::vector<std::string> quoted;
-  for (const std::string& name : key)
-    quoted.push_back(compact_json_text(JsonValue::of_string(name)));
-  return fmt::format("[{}]", fmt::join(quoted, ", "));
+  return compact_json_text(json_names(key));
 }
 
 /// The JSON pointer of the partition part or the sort part of a key; see KeyShape.
@@ -48,10 +45,8 @@ void add_partition_key_warnings(const StoredTables& tables, std::size_t table, s
   const PlanTarget& target = tables.target();
   const KeyLayout& layout = tables.records(table)[index].layout;
   const std::string setting = setting_of_key(tables.schema(), tables.plan(), table, index, false);
-  std::vector<std::string> names;
-  for (const std::size_t c : layout.shape().columns)
-    names.push_back(layout.rows().table().column_name(c));
-  const std::string key = join_key_columns(names);
+  const SchemaTable& own = layout.rows().table();
+  const std::string key = join_key_columns(own.column_names(layout.shape().columns));
   const auto warn = [&](std::string what, std::string instead) {
     problems.push_back({Problem::Kind::warning, setting, std::move(what), std::move(instead)});
   };
@@ -94,8 +89,9 @@ std::vector<std::vector<std::string>> candidate_keys_for_query(const TableConfig
   for (const std::string& name : all) keys.push_back({name});
   if (all.size() > 1 && all.size() <= TableConfig::kMaxKeyColumns) keys.push_back(all);
   if (query.last && all.size() < TableConfig::kMaxKeyColumns) {
-    const auto time = std::ranges::find(config.columns, ColumnKind::time, &ColumnConfig::kind);
-    all.push_back(config.column_names[static_cast<std::size_t>(time - config.columns.begin())]);
+    for (const std::string& name : config.columns.names) {
+      if (config.columns.find(name)->kind == ColumnKind::time) all.push_back(name);
+    }
     keys.push_back(all);
   }
   return keys;
@@ -108,7 +104,7 @@ CandidateChange shard_key_change(const TableConfig& config, const std::vector<st
                          "nearly all data has to move once"};
   std::vector<std::string> sort = config.sort_key;
   const auto is_repeated = [&](const std::string& name) {
-    return std::ranges::count(key, name) > 0 && config.column_named(name).kind != ColumnKind::time;
+    return std::ranges::count(key, name) > 0 && config.columns.find(name)->kind != ColumnKind::time;
   };
   if (std::erase_if(sort, is_repeated) > 0) {
     change.settings.emplace_back("/table/sort_key", key_columns_as_json(sort));
@@ -285,7 +281,7 @@ std::vector<CandidateChange> shard_key_candidates(const TableConfig& config, con
   };
   for (std::size_t op = 0; op < config.queries.size(); ++op) {
     const std::vector<std::vector<std::string>> keys =
-        candidate_keys_for_query(config, config.queries[op]);
+        candidate_keys_for_query(config, config.queries.items[op]);
     for (const std::vector<std::string>& key : keys) {
       if (key != config.shard_key) add(shard_key_change(config, key));
     }

@@ -21,8 +21,8 @@ namespace shardsim {
 
 namespace {
 
-/// Whether a statement outside of a transaction is atomic across shards. Sources: Citus 11.0
-/// changelog (always two-phase commit); CockroachDB manual, Transactions; against: MongoDB manual,
+/// Whether a statement outside of a transaction is atomic across shards. Sources: Citus pull
+/// request 5380 (always 2PC); CockroachDB manual, Transactions; against: MongoDB manual,
 /// Atomicity and Transactions; vtgate's default transaction mode MULTI (best-effort commit).
 bool has_atomic_statements(const DatabaseProduct& product) {
   return product.name == "citus" || product.name == "cockroachdb";
@@ -57,7 +57,7 @@ class TableSystemModel final : public StoreModel, public WorkloadMapping, public
     check_store_settings(settings);
   }
   std::span<const Operation> configured_operations() const override { return operations_; }
-  std::span<const std::string> column_names() const override { return single_table_.column_names; }
+  std::span<const std::string> column_names() const override { return single_table_.columns.names; }
   void report_unused_workload_settings(Objections& workload) const override {
     workload.without_effect("keys", "a table has its own rows and columns (/table)");
     workload.without_effect("value_size", "a table has its own row size (/table)");
@@ -123,16 +123,14 @@ class TableSystemModel final : public StoreModel, public WorkloadMapping, public
  protected:
   CapacityUse capacity_use(std::size_t operation, const Workload& workload) const override {
     const PreparedCall& call = mapped(workload).calls()[operation];
-    const PreparedFragment& first = call.steps[0].fragments[0];
     const double rows =
         call.rows_written > 0
             ? 1 / call.rows_written
             : mapped(workload).mean_rows_of(OperationId{static_cast<std::uint8_t>(operation)});
-    return {
-        .size = Bytes{round_capped(static_cast<double>(call.value_size.count) * rows,
-                                   Sizes::kLargest.count)},
-        .accesses = std::max(call.rows_written, 1.0),
-        .read_table = call.steps[0].accesses[first.accesses[0]].records[first.by_key.key].store};
+    return {.size = Bytes{round_capped(static_cast<double>(call.value_size.count) * rows,
+                                       Sizes::kLargest.count)},
+            .accesses = std::max(call.rows_written, 1.0),
+            .read_table = call.start_store};
   }
   std::optional<PartitionKeyExtremes> partition_key_extremes(
       const Workload& workload) const override {
@@ -162,7 +160,7 @@ class TableSystemModel final : public StoreModel, public WorkloadMapping, public
       return;
     }
     operations_.clear();  // the names avoid further errors about /workload/mix
-    for (const std::string& name : single_table_.query_names)
+    for (const std::string& name : single_table_.queries.names)
       operations_.push_back({{name, ""}, Access::write, 1});
   }
   SchemaPlan plan_to_run() const {

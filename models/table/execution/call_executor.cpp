@@ -4,19 +4,9 @@
 #include <utility>
 
 #include "models/store/two_phase_commit.h"
-#include "models/table/execution/record_batch.h"
 #include "models/table/routing/pinned_placement.h"
-#include "sim/cluster/system_report.h"
 
 namespace shardsim {
-
-namespace {
-
-bool is_first_attempt_of_call(const Attempt& attempt) {
-  return attempt.number == 0 && !attempt.context.second;
-}
-
-}  // namespace
 
 /// Has room for most statements, so that a state does not grow with each new kind that it serves.
 CallExecutor::CallState::CallState() {
@@ -100,11 +90,6 @@ CallExecutor::CallExecutor(const StoreConfig& store, std::span<const Operation> 
   cluster_.counters().call_when_warmup_ends([this] { counts_ = {}; });
 }
 
-void CallExecutor::report(SystemReport& report) const {
-  Service::report(report);
-  report.diverted = true;  // requests are placed by their partition key, not by their row
-}
-
 void CallExecutor::describe_metrics(MetricSink& sink) const {
   const StoredTables::Sizes sizes = workload_.tables().sizes_of_store(0);
   describe_table_metrics({.partition_keys = sizes.partition_keys,
@@ -118,9 +103,7 @@ void CallExecutor::describe_metrics(MetricSink& sink) const {
 Route CallExecutor::home(const Request& request) {
   const PreparedCall& call = workload_.call_of(request);
   if (call.starts_at_request_key) return {tables_[0], request.key};
-  const PreparedFragment& first = call.steps[0].fragments[0];
-  const RecordSet& set = call.steps[0].accesses[first.accesses[0]].records[first.by_key.key];
-  return {tables_[set.store],
+  return {tables_[call.start_store],
           record_key_at(request.system_payload().position, TableWorkload::lead_row_of(request))};
 }
 
@@ -248,13 +231,24 @@ std::uint64_t CallExecutor::acknowledged_version(const Key& key) const {
 Task<Reply> CallExecutor::perform(CoordinatedRequest coordinated) {
   const Request& r = coordinated.request();
   const PreparedCall& call = workload_.call_of(r);
-  if (counts_calls_ && is_first_attempt_of_call(*coordinated.attempt)) ++counts_.all;
+  if (is_counted(*coordinated.attempt)) ++counts_.all;
+  if (call.is_get_by_index && !has_mitigations_) return get_by_index(coordinated, &call);
   if (!call.is_one_operation) return execute(coordinated);
   if (call.access == Access::read) return tables_[0]->get(coordinated, r.key, r.value_size);
   if (call.access == Access::scan)
     return tables_[0]->scan_partitions_of_keys(coordinated, {&r.key, 1}, r.rows, r.value_size);
   const Write write = expansion_.write_of(call.lead(), r, tables_[0], r.key, 1);
   return write_to_shards(coordinated, {&write, 1});
+}
+
+Task<Reply> CallExecutor::get_by_index(CoordinatedRequest coordinated, const PreparedCall* call) {
+  const RecordSet& index = call->lead().records[call->steps[0].fragments[0].by_key.key];
+  const Route& start = *coordinated.route;
+  const Reply entry = co_await start.table->get(coordinated, start.key, index.record_size);
+  if (index.holds_rows || !entry.is_success()) co_return entry;
+  const Reply row =
+      co_await tables_[0]->get(coordinated, coordinated.request().key, call->value_size);
+  co_return merge_index_and_record_replies(entry, row);
 }
 
 Task<Reply> CallExecutor::execute(CoordinatedRequest coordinated) {
@@ -267,7 +261,7 @@ Task<Reply> CallExecutor::execute(CoordinatedRequest coordinated) {
   state.primary_writes = call.writes.size();
   if (prepared.is_atomic && (call.writes.size() > 1 || !call.reference_writes.empty()))
     arrange_writes(state, request.key);
-  if (counts_calls_ && is_first_attempt_of_call(*coordinated.attempt)) count_call(prepared, state);
+  if (is_counted(*coordinated.attempt)) count_call(prepared, state);
   // Only a get of the row returns its version, which a cache needs to count stale hits.
   const bool lacks_version =
       has_mitigations_ && prepared.access == Access::read &&
@@ -355,7 +349,7 @@ Task<Reply> CallExecutor::read_from_shards(const CoordinatedRequest& coordinated
     batch_.clear();
     for (const Key& key : keys) batch_.push_back({&table, key, size, read.tables});
     coordinated.attempt->rows_received += static_cast<std::uint32_t>(keys.size() * read.tables);
-    return run_record_batch(cluster_, coordinated, Access::read, tables_, batch_);
+    return run_batch(coordinated, Access::read, batch_);
   }
   if (read.tables > 1) {
     seek_keys_.clear();
@@ -368,9 +362,41 @@ Task<Reply> CallExecutor::read_from_shards(const CoordinatedRequest& coordinated
 Task<Reply> CallExecutor::write_to_shards(const CoordinatedRequest& coordinated,
                                           std::span<const Write> writes) {
   if (writes.size() > 1) {
-    return run_record_batch(cluster_, coordinated, Access::write, tables_, writes);
+    return run_batch(coordinated, Access::write, writes);
   }
   return writes[0].table->put(coordinated, writes[0].key, writes[0].size, writes[0].records);
+}
+
+Process CallExecutor::access_record(CoordinatedRequest coordinated, Access access, Write record,
+                                    Join<Reply>::Branch done) {
+  Reply reply;
+  if (access == Access::write) {
+    reply = co_await record.table->put(coordinated, record.key, record.size, record.records);
+  } else {
+    reply = co_await record.table->get(coordinated, record.key, record.size, record.records);
+  }
+  // Report failures too: the attempt must stay alive until every record has finished.
+  done.answer(reply);
+}
+
+Task<Reply> CallExecutor::run_batch(CoordinatedRequest coordinated, Access access,
+                                    std::span<const Write> records) {
+  Join<Reply> all{simulation(), records.size()};
+  const std::uint32_t sent_before = coordinated.attempt->subrequests;
+  for (Table* table : tables_) table->begin_batch();
+  for (const Write& record : records) {
+    access_record(coordinated, access, record, all.branch());
+  }
+  const std::uint32_t subrequests = coordinated.attempt->subrequests - sent_before;
+  for (Table* table : tables_) table->send_batches();
+  co_await all.first();
+  Reply slowest = all.answers().back();
+  slowest.partitions_touched = subrequests;
+  for (const Reply& one : all.answers()) {
+    // A timeout takes precedence over other failures: the client gets no reply at all.
+    if (!one.is_success() && !slowest.sends_no_reply()) slowest.failure = one.failure;
+  }
+  co_return slowest;
 }
 
 Task<Reply> CallExecutor::commit(const CoordinatedRequest& coordinated, const CallState& state) {

@@ -12,6 +12,7 @@
 #include "models/table/execution/table_metrics.h"
 #include "models/table/execution/table_workload.h"
 #include "sim/cluster/row_locks.h"
+#include "sim/cluster/system_report.h"
 
 namespace shardsim {
 
@@ -23,7 +24,10 @@ class CallExecutor final : public Service {
   CallExecutor(const StoreConfig& store, std::span<const Operation> operations,
                const SystemInput& input);
 
-  void report(SystemReport& report) const override;
+  void report(SystemReport& report) const override {
+    Service::report(report);
+    report.diverted = true;  // requests are placed by their partition key, not by their row
+  }
   void describe_metrics(MetricSink& sink) const override;
 
  protected:
@@ -57,6 +61,9 @@ class CallExecutor final : public Service {
   std::uint32_t count_subrequests(const Table& table, std::span<const Key> keys);
   /// The keys of the rows that a call reads and writes, without most repeated positions.
   std::span<const Key> row_keys(const ExpandedCall& call);
+  bool is_counted(const Attempt& attempt) const {
+    return counts_calls_ && attempt.number == 0 && !attempt.context.second;
+  }
   void count_call(const PreparedCall& prepared, const CallState& state);
 
   /// Whether a call has succeeded so far, and its coordinator is still in this incarnation.
@@ -65,11 +72,18 @@ class CallExecutor final : public Service {
     return so_far.is_success() && cluster_[coordinated.coordinator].incarnation() == incarnation;
   }
   std::uint64_t acknowledged_version(const Key& key) const;
+  Task<Reply> get_by_index(CoordinatedRequest coordinated, const PreparedCall* call);
   Task<Reply> execute(CoordinatedRequest coordinated);
   Task<Reply> take_locks(CoordinatedRequest coordinated, CallState* state);
   Task<Reply> read_from_shards(const CoordinatedRequest& coordinated, const ExpandedCall& call,
                                const ShardRead& read);
   Task<Reply> write_to_shards(const CoordinatedRequest& coordinated, std::span<const Write> writes);
+  /// Sends one subrequest per table and node or partition, and counts them in the reply, which is
+  /// the slowest and fails if any fails. `records` is read before the task suspends.
+  Task<Reply> run_batch(CoordinatedRequest coordinated, Access access,
+                        std::span<const Write> records);
+  Process access_record(CoordinatedRequest coordinated, Access access, Write record,
+                        Join<Reply>::Branch done);
   Task<Reply> commit(const CoordinatedRequest& coordinated, const CallState& state);
   Task<Reply> commit_in_two_phases(CoordinatedRequest coordinated, const CallState* state);
   /// Puts the synchronous entries of the global indexes into batch_; false if there are none.

@@ -260,8 +260,8 @@ void CallExpansion::add_seeks(const PreparedFragment& fragment, const TableRow& 
   for (std::uint64_t combination = 0; combination < route.combinations; ++combination) {
     std::uint64_t digits = combination;
     for (const std::size_t i : route.enumerated) {
-      values[i] = digits % layout.rows().column(columns[i]).distinct;
-      digits /= layout.rows().column(columns[i]).distinct;
+      values[i] = digits % layout.rows().column(columns[i]).domain->values;
+      digits /= layout.rows().column(columns[i]).domain->values;
     }
     const std::uint32_t salts = fragment.knows_salt ? 1 : layout.salt_count(values);
     for (std::uint32_t i = 0; i < salts; ++i) {

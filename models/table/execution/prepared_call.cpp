@@ -78,7 +78,10 @@ PreparedFragment prepare_fragment(PreparedStep& step, const Fragment& routed) {
   const KeyShape& key = set.layout.shape();
   const bool inserts = first.config.insert;
   const std::size_t tables = own.accesses.size();
-  own.values = std::max(own.by_key.values, first.access.list_length());
+  // A list beside a whole unique key selects no further rows.
+  const bool lists_rows =
+      !first.is_unique() || has_column(first.access.estimate.unique_key, first.access.list_column);
+  own.values = std::max(own.by_key.values, lists_rows ? first.access.list_length() : 1);
   own.only_writes =
       std::ranges::all_of(own.accesses, [&](auto a) { return step.accesses[a].access.writes(); });
   own.has_whole_keys = own.by_key.prefix == key.columns.size() && own.by_key.enumerated.empty() &&
@@ -168,10 +171,14 @@ PreparedCall::PreparedCall(const StoredTables& tables, const SchemaCall& of_call
   starts_at_request_key = first.by_key.key == 0 && !first.by_key.walks_buckets &&
                           first.route != FragmentRoute::any_shard &&
                           first.route < FragmentRoute::scatter;
-  is_one_operation = !call.is_transaction && steps[0].accesses.size() == 1 &&
-                     starts_at_request_key && first.has_whole_keys && first.knows_salt &&
-                     lead().access.list_column == kNoIndex && first.aggregate == kNoIndex &&
+  const bool has_one_key = !call.is_transaction && steps[0].accesses.size() == 1 &&
+                           first.has_whole_keys && first.knows_salt &&
+                           lead().access.list_column == kNoIndex && first.aggregate == kNoIndex;
+  start_store = steps[0].accesses[first.accesses[0]].records[first.by_key.key].store;
+  is_one_operation = has_one_key && starts_at_request_key &&
                      (rows_written == 0 || (rows_written == 1 && lead().records.size() == 1));
+  is_get_by_index = has_one_key && start_store > 0 && access == Access::read &&
+                    lead().identity == RowIdentity::number;
 }
 
 }  // namespace shardsim

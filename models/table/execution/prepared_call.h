@@ -65,7 +65,10 @@ struct PreparedCall {
   std::vector<CallKey> keys{};
   bool has_cross_shard_join{};
   bool starts_at_request_key{};
+  std::size_t start_store{};
+  // The request has all keys of these calls, so they need no expansion.
   bool is_one_operation{};  ///< a single get, put or scan at Request::key
+  bool is_get_by_index{};   ///< of one row, by a global index
   // Means over all steps.
   std::vector<std::pair<std::size_t, std::uint64_t>> inserted_rows{};  ///< with their table
   double rows_read{};

@@ -29,13 +29,6 @@ std::map<std::size_t, std::size_t> number_plan_families(const Schema& schema,
   return numbers;
 }
 
-std::vector<std::string> names_of_schema_columns(const SchemaTable& table,
-                                                 const std::vector<std::size_t>& columns) {
-  std::vector<std::string> names;
-  for (const std::size_t c : columns) names.push_back(table.column_name(c));
-  return names;
-}
-
 /// A column that is yet to be added has the name of its source, prefixed by the source's table
 /// while a table between the two has another column of that name.
 std::string planned_shard_key_name(const Schema& schema, const SchemaPlan& plan,
@@ -73,8 +66,8 @@ PlannedTable describe_planned_table(const Schema& schema, const SchemaPlan& plan
     result.shard_key_type =
         schema.tables()[owner].config.columns.items[plan[owner].key_column].type;
     if (owner != index) result.key_through = plan[index].through;
-    result.further_key_columns = names_of_schema_columns(table, plan[index].further_key_columns);
-    result.lookup_columns = names_of_schema_columns(table, plan[index].lookups);
+    result.further_key_columns = table.column_names(plan[index].further_key_columns);
+    result.lookup_columns = table.column_names(plan[index].lookups);
   }
   const auto add_constraint = [&](const std::string& name, const std::vector<std::string>& columns,
                                   bool is_primary_key) {
@@ -91,8 +84,7 @@ PlannedTable describe_planned_table(const Schema& schema, const SchemaPlan& plan
     const SchemaForeignKey& key = table.foreign_keys[k];
     result.foreign_keys.push_back(
         {config.foreign_keys[k].name, config.foreign_keys[k].columns, key.table,
-         names_of_schema_columns(schema.tables()[key.table], key.referenced),
-         config.foreign_keys[k].inferred});
+         schema.tables()[key.table].column_names(key.referenced), config.foreign_keys[k].inferred});
   }
   return result;
 }

@@ -8,6 +8,7 @@
 #include <tuple>
 
 #include "models/table/plan_search/plan_score.h"
+#include "sim/engine/random.h"
 
 namespace shardsim {
 
@@ -20,14 +21,6 @@ constexpr std::uint64_t kMaxPlanWorkPerDescent = 8'000'000;
 constexpr std::uint64_t kMaxPlanWorkForPerturbing = 1'000'000;
 constexpr double kMaxEnumeratedLookups = 2'000'000;
 constexpr int kMaxTiePasses = 16;
-
-/// SplitMix64's finalizer, applied to a running hash. Exchanging the arguments changes the result.
-std::uint64_t extend_plan_hash(std::uint64_t hash, std::uint64_t value) {
-  hash = (hash + 1) * 0x9e3779b97f4a7c15U + value;
-  hash = (hash ^ (hash >> 30)) * 0xbf58476d1ce4e5b9U;
-  hash = (hash ^ (hash >> 27)) * 0x94d049bb133111ebU;
-  return hash ^ (hash >> 31);
-}
 
 /// By table: an index into PlanSpace::placements().
 using PlacementGroup = std::map<std::size_t, std::size_t>;
@@ -129,19 +122,19 @@ ScoredPlan PlanOptimizer::current() const {
 
 void PlanOptimizer::update_table_hash(std::size_t table) {
   const TableAssignment& own = plan_[table];
-  std::uint64_t hash = extend_plan_hash(0, static_cast<std::uint64_t>(own.role));
+  std::uint64_t hash = mix64(1, static_cast<std::uint64_t>(own.role));
   if (own.role == TableRole::distributed) {
     for (const std::size_t part : {own.key_column, own.through, schema_.key_domain(plan_, table)}) {
-      hash = extend_plan_hash(hash, part);
+      hash = mix64(hash, part);
     }
-    for (const std::size_t column : own.lookups) hash = extend_plan_hash(hash, column);
+    for (const std::size_t column : own.lookups) hash = mix64(hash, column);
   }
   table_hashes_[table] = hash;
 }
 
 double PlanOptimizer::memoized_load(std::size_t call) {
-  std::uint64_t hash = extend_plan_hash(0, call);
-  for (const std::size_t t : tables_of_call_[call]) hash = extend_plan_hash(hash, table_hashes_[t]);
+  std::uint64_t hash = mix64(1, call);
+  for (const std::size_t t : tables_of_call_[call]) hash = mix64(hash, table_hashes_[t]);
   ++work_;
   const auto [at, is_new] = memo_.try_emplace(hash);
   if (is_new) {

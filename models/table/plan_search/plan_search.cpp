@@ -9,7 +9,7 @@
 
 #include "models/table/plan_search/plan_optimizer.h"
 #include "models/table/schema/key_domains.h"
-#include "sim/config/json_value.h"
+#include "sim/config/config_writer.h"
 
 namespace shardsim {
 
@@ -221,20 +221,17 @@ std::string plan_setting_json(const Schema& schema, const SchemaPlan& plan) {
   JsonValue all = JsonValue::of_object();
   for (std::size_t t = 0; t < plan.size(); ++t) {
     const SchemaTable& table = schema.tables()[t];
-    const auto name_of = [&](std::size_t c) { return JsonValue::of_string(table.column_name(c)); };
+    const auto name_of = [&](std::size_t c) { return json_string(table.column_name(c)); };
     JsonValue own = JsonValue::of_object();
     if (plan[t].role != TableRole::distributed) {
-      own =
-          JsonValue::of_string(plan[t].role == TableRole::reference ? "reference" : "single_shard");
+      own = json_string(plan[t].role == TableRole::reference ? "reference" : "single_shard");
     } else if (plan[t].through != kNoIndex) {
       own.members.emplace_back("through", name_of(table.foreign_keys[plan[t].through].columns[0]));
     } else {
       own.members.emplace_back("shard_key", name_of(plan[t].key_column));
     }
     if (!plan[t].lookups.empty()) {
-      JsonValue lookups{.kind = JsonValue::Kind::array};
-      for (const std::size_t c : plan[t].lookups) lookups.elements.push_back(name_of(c));
-      own.members.emplace_back("lookups", std::move(lookups));
+      own.members.emplace_back("lookups", json_names(table.column_names(plan[t].lookups)));
     }
     all.members.emplace_back(table.name, std::move(own));
   }

@@ -42,7 +42,7 @@ class KeyEqualities {
     } else if (const ColumnBinding* binding = access.binding_of(assignment.key_column)) {
       sets_.join(key, binding->variable);
     }
-    for (const std::vector<std::size_t>& columns : table.unique_keys) {
+    for (const ColumnList& columns : table.unique_keys) {
       join_with_row(key, access, columns, access.table, columns);
     }
     return key;
@@ -55,9 +55,8 @@ class KeyEqualities {
 
   /// Equates `key` with that of the row of `table` whose `row_columns` equal the access's
   /// `columns`.
-  void join_with_row(std::size_t key, const SchemaAccess& access,
-                     const std::vector<std::size_t>& columns, std::size_t table,
-                     const std::vector<std::size_t>& row_columns) {
+  void join_with_row(std::size_t key, const SchemaAccess& access, const ColumnList& columns,
+                     std::size_t table, const ColumnList& row_columns) {
     RowName row{table, {}};
     for (std::size_t i = 0; i < columns.size(); ++i) {
       const ColumnBinding* binding = access.binding_of(columns[i]);
@@ -131,8 +130,7 @@ class StatementRouter {
     const auto known = [&](std::size_t column) { return known_values(access, column); };
     const std::optional<KeyRoute> route =
         inserts(index) ? route_of_insert(access)
-                       : best_key_route(schema_.tables()[access.table], plan_[access.table], access,
-                                        known, target_);
+                       : best_key_route(schema_, plan_[access.table], access, known, target_);
     if (!route) return {{index}, FragmentRoute::scatter};
     // A range on the first column has its share of the shards.
     const double ranges =
@@ -221,7 +219,7 @@ class StatementRouter {
 /// Whether all repetitions of its step access the same row, or the children of the same row.
 bool has_shared_row(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,
                     const SchemaAccess& access) {
-  const auto are_shared = [&](const std::vector<std::size_t>& columns) {
+  const auto are_shared = [&](const ColumnList& columns) {
     return std::ranges::all_of(columns, [&](std::size_t column) {
       const ColumnBinding* binding = access.binding_of(column);
       return binding != nullptr && call.variables[binding->variable].is_shared;

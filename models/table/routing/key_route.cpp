@@ -8,9 +8,10 @@ namespace shardsim {
 namespace {
 
 // A router knows only the values in the statement: a channel does not tell it the workspace.
-std::optional<KeyRoute> route_by_key(const SchemaTable& table, const KeyShape& key,
+std::optional<KeyRoute> route_by_key(const Schema& schema, const KeyShape& key,
                                      const SchemaAccess& access, const KnownValueCount& known,
                                      std::uint32_t shards) {
+  const SchemaTable& table = schema.tables()[access.table];
   const AccessConfig& config = *access.config;
   const std::size_t hashed = key.hashed_columns;
   const bool is_unfiltered = access.estimate.filtered.empty() && config.range.size() == 0;
@@ -24,6 +25,7 @@ std::optional<KeyRoute> route_by_key(const SchemaTable& table, const KeyShape& k
   std::size_t covered = 0;  // the leading columns that equality or `last` narrows
   for (std::size_t i = 0; i < key.columns.size(); ++i) {
     const SchemaColumn& column = table.columns[key.columns[i]];
+    const std::uint64_t distinct = schema.domains()[table.domains[key.columns[i]]].values;
     const auto window = std::ranges::find(access.ranges, key.columns[i], &ColumnRange::column);
     const std::uint32_t values = known(key.columns[i]);
     if (covered == i && (values > 0 || (window != access.ranges.end() && window->is_newest)))
@@ -38,9 +40,9 @@ std::optional<KeyRoute> route_by_key(const SchemaTable& table, const KeyShape& k
       route.window = *window;
       ++route.filtered_columns;
       return route;
-    } else if (column.kind == ColumnKind::values && route.combinations * column.distinct < shards) {
+    } else if (column.kind == ColumnKind::values && route.combinations * distinct < shards) {
       route.enumerated.push_back(i);
-      route.combinations *= static_cast<std::uint32_t>(column.distinct);
+      route.combinations *= static_cast<std::uint32_t>(distinct);
       is_filtered = false;
     } else {
       break;
@@ -76,15 +78,15 @@ KeyShape::KeyShape(const SchemaTable& table, const TableAssignment& assignment, 
   }
 }
 
-std::optional<KeyRoute> best_key_route(const SchemaTable& table, const TableAssignment& assignment,
+std::optional<KeyRoute> best_key_route(const Schema& schema, const TableAssignment& assignment,
                                        const SchemaAccess& access, const KnownValueCount& known,
                                        const PlanTarget& target) {
   std::optional<KeyRoute> best;
   const std::size_t last_key = assignment.indexes.size() + assignment.lookups.size();
   for (std::size_t k = assignment.through == kNoIndex ? 0 : 1; k <= last_key; ++k) {
-    const KeyShape key{table, assignment, k, target};
+    const KeyShape key{schema.tables()[access.table], assignment, k, target};
     if (key.is_lookup && known(key.columns[0]) != 1) continue;
-    std::optional<KeyRoute> route = route_by_key(table, key, access, known, target.shards);
+    std::optional<KeyRoute> route = route_by_key(schema, key, access, known, target.shards);
     // Enumerating an index finds nothing unless a filter narrows it.
     if (!route || (k > 0 && route->filtered_columns == 0)) continue;
     route->key = k;

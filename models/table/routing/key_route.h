@@ -56,7 +56,7 @@ using KnownValueCount = std::function<std::uint32_t(std::size_t column)>;
 
 /// The route by the first key whose partition part the filters cover, or else by the key in which
 /// they narrow the most columns; nullopt for a scatter-gather.
-std::optional<KeyRoute> best_key_route(const SchemaTable& table, const TableAssignment& assignment,
+std::optional<KeyRoute> best_key_route(const Schema& schema, const TableAssignment& assignment,
                                        const SchemaAccess& access, const KnownValueCount& known,
                                        const PlanTarget& target);
 

@@ -7,7 +7,6 @@
 #include <unordered_map>
 
 #include "models/table/schema/disjoint_sets.h"
-#include "sim/config/json_value.h"
 
 namespace shardsim {
 
@@ -87,7 +86,7 @@ std::vector<std::string> apply_key_settings(const SchemaConfig& config,
   std::vector<std::string> sources(domains.size());
   std::vector<std::string> paths(domains.size());
   for (std::size_t k = 0; k < config.keys.size(); ++k) {
-    const std::string path = "keys/" + escape_pointer_segment(config.keys.names[k]);
+    const std::string path = path_below("keys", config.keys.names[k]);
     const KeySkewConfig& key = config.keys.items[k];
     const std::size_t d = find_named_key(tables, config.keys.names[k], path, problems);
     if (d == kNoIndex) continue;
@@ -145,10 +144,8 @@ std::vector<KeyDomain> find_key_domains(const SchemaConfig& config,
   std::ranges::stable_sort(skewed, std::greater{}, [](auto s) { return s.first->config.rows; });
   for (const auto& [table, c] : skewed) {
     const std::size_t d = table->domains[c];
-    const std::string path = fmt::format(
-        "{}columns/{}/distribution",
-        config.is_single_table ? "" : "tables/" + escape_pointer_segment(table->name) + "/",
-        escape_pointer_segment(table->column_name(c)));
+    const std::string owner = config.is_single_table ? "" : path_below("tables", table->name) + "/";
+    const std::string path = path_below(owner + "columns", table->column_name(c)) + "/distribution";
     if (!sources[d].empty()) {
       problems.without_effect(path, "the skew of this key is set by ./" + sources[d]);
       continue;

@@ -1,13 +1,19 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "sim/config/fields.h"
+#include "sim/config/json_value.h"
 
 namespace shardsim {
+
+inline std::string path_below(const std::string& parent, const std::string& name) {
+  return parent + "/" + escape_pointer_segment(name);
+}
 
 /// Config objects under names that the user chooses, in the order of the config.
 template <class Settings>
@@ -16,6 +22,11 @@ struct NamedSettings {
   std::vector<Settings> items{};
 
   std::size_t size() const { return items.size(); }
+  /// Null if there is none with this name.
+  const Settings* find(std::string_view name) const {
+    const auto at = std::ranges::find(names, name);
+    return at == names.end() ? nullptr : items.data() + (at - names.begin());
+  }
   void add(const std::string& name, const Settings& item) {
     names.push_back(name);
     items.push_back(item);

@@ -12,16 +12,11 @@
 
 #include "models/table/schema/key_domains.h"
 #include "models/table/schema/row_estimate.h"
-#include "sim/config/json_value.h"
 #include "sim/config/nearest.h"
 
 namespace shardsim {
 
 namespace {
-
-std::string path_below(std::string_view parent, const std::string& name) {
-  return fmt::format("{}/{}", parent, escape_pointer_segment(name));
-}
 
 bool is_parameter_name(std::string_view name) { return name.starts_with('$'); }
 
@@ -87,9 +82,9 @@ class SchemaResolver {
     object(path, problem + did_you_mean(name, columns.names));
     return kNoIndex;
   }
-  std::vector<std::size_t> find_columns(std::size_t table, const std::vector<std::string>& names,
-                                        const std::string& path) {
-    std::vector<std::size_t> columns;
+  ColumnList find_columns(std::size_t table, const std::vector<std::string>& names,
+                          const std::string& path) {
+    ColumnList columns;
     for (const std::string& name : names) {
       const std::string at =
           config_.is_single_table ? fmt::format("{}/{}", path, columns.size()) : path;
@@ -175,7 +170,7 @@ class SchemaResolver {
 
   void resolve_unique_keys(std::size_t table, const std::string& path) {
     const SchemaTableConfig& config = config_.tables.items[table];
-    std::vector<std::vector<std::size_t>>& keys = schema_.tables_[table].unique_keys;
+    std::vector<ColumnList>& keys = schema_.tables_[table].unique_keys;
     if (!config.primary_key.empty()) {
       keys.push_back(find_columns(table, config.primary_key, path + "/primary_key"));
     }
@@ -185,7 +180,7 @@ class SchemaResolver {
       keys.push_back(find_columns(table, config.unique[i].columns, at + "/columns"));
     }
     for (std::size_t c = 0; c < config.columns.size(); ++c) {
-      const std::vector<std::size_t> key{c};
+      const ColumnList key{c};
       if (config.columns.items[c].values.has_unique_values() && std::ranges::count(keys, key) == 0)
         keys.push_back(key);
     }
@@ -237,7 +232,7 @@ class SchemaResolver {
     access.group_by = find_columns(access.table, config.group_by, path + "/group_by");
     access.conflict = find_columns(access.table, config.conflict, path + "/conflict");
     const auto is_bound = [&](const std::string& name) {
-      return std::ranges::count(config.where.names, name) > 0;
+      return config.where.find(name) != nullptr;
     };
     if (!config.upsert || !std::ranges::all_of(config.conflict, is_bound)) access.conflict.clear();
     for (const std::size_t c : find_columns(access.table, config.range.names, path + "/range")) {
@@ -319,11 +314,7 @@ class SchemaResolver {
   void add_step(SchemaCall& call, std::size_t statement, const StepConfig& config,
                 VariableIndex& variables) const {
     const auto variable_of = [&](std::string name) {
-      const auto renamed = std::ranges::find(config.parameters.names, name);
-      if (renamed != config.parameters.names.end()) {
-        name = (config.parameters.items.begin() + (renamed - config.parameters.names.begin()))
-                   ->variable;
-      }
+      if (const VariableConfig* renamed = config.parameters.find(name)) name = renamed->variable;
       const bool is_shared = is_shared_parameter_name(name);
       const auto [at, is_new] = variables.try_emplace(
           {name, is_shared ? kNoIndex : call.steps.size()}, call.variables.size());
@@ -512,9 +503,7 @@ const ColumnBinding* SchemaAccess::binding_of(std::size_t column) const {
 bool can_have_lookup_index(const SchemaTable& table, const TableAssignment& placement,
                            std::size_t column) {
   if (placement.role != TableRole::distributed || column == placement.key_column) return false;
-  const auto is_column = [&](const std::vector<std::size_t>& key) {
-    return key.size() == 1 && key[0] == column;
-  };
+  const auto is_column = [&](const ColumnList& key) { return key.size() == 1 && key[0] == column; };
   return std::ranges::any_of(table.unique_keys, is_column) ||
          (placement.through != kNoIndex &&
           is_column(table.foreign_keys[placement.through].columns));

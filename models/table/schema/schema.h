@@ -46,9 +46,9 @@ struct SchemaColumn {
 };
 
 struct SchemaForeignKey {
-  std::vector<std::size_t> columns{};
+  ColumnList columns{};
   std::size_t table{};
-  std::vector<std::size_t> referenced{};  ///< one for each of `columns`
+  ColumnList referenced{};  ///< one for each of `columns`
 };
 
 struct SchemaTable {
@@ -57,13 +57,18 @@ struct SchemaTable {
   std::vector<SchemaColumn> columns{};
   std::vector<std::size_t> domains{};  ///< by column: index into Schema::domains()
   /// The primary key if there is one, then `config.unique`, then the other columns of kind unique.
-  std::vector<std::vector<std::size_t>> unique_keys{};
+  std::vector<ColumnList> unique_keys{};
   std::vector<SchemaForeignKey> foreign_keys{};
 
   double bytes() const {
     return static_cast<double>(config.rows) * static_cast<double>(config.row_size.count);
   }
   const std::string& column_name(std::size_t column) const { return config.columns.names[column]; }
+  std::vector<std::string> column_names(const ColumnList& list) const {
+    std::vector<std::string> names;
+    for (const std::size_t c : list) names.push_back(column_name(c));
+    return names;
+  }
   /// `list` and every column that contains one of its columns, in ascending order.
   ColumnList with_ancestors(ColumnList list) const;
 };
@@ -165,7 +170,7 @@ struct TableAssignment {
   /// The foreign key whose parent row supplies the shard key, which the table lacks. The parent is
   /// distributed, and such references form no cycle.
   std::size_t through{kNoIndex};
-  std::vector<std::size_t> lookups{};  ///< columns with a lookup index
+  ColumnList lookups{};  ///< columns with a lookup index
   // The plan search sets none of the following.
   ColumnList further_key_columns{};  ///< of a compound key, after `key_column`
   ColumnList sort_key{};

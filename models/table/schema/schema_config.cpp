@@ -99,12 +99,12 @@ void SchemaConfig::set_single_table(const TableConfig& single) {
   is_single_table = true;
   SchemaTableConfig table{.rows = single.rows, .row_size = single.row_size};
   for (std::size_t c = 0; c < single.columns.size(); ++c) {
-    table.columns.add(single.column_names[c], {.values = single.columns[c]});
+    table.columns.add(single.columns.names[c], {.values = single.columns.items[c]});
   }
   tables = {{"table"}, {table}};
   statements = {};
   for (std::size_t q = 0; q < single.queries.size(); ++q) {
-    statements.add(single.query_names[q], {.tables = {access_of_query(single.queries[q])}});
+    statements.add(single.queries.names[q], {.tables = {access_of_query(single.queries.items[q])}});
   }
   plan = {};
   plan.add(

@@ -6,20 +6,7 @@
 #include <array>
 #include <cmath>
 
-#include "sim/config/json_value.h"
-
 namespace shardsim {
-
-namespace {
-
-/// The relative JSON pointer of a field of a named column or query.
-std::string named_setting_path(std::string_view section, const std::string& name,
-                               std::string_view field = {}) {
-  return fmt::format("{}/{}{}{}", section, escape_pointer_segment(name), field.empty() ? "" : "/",
-                     field);
-}
-
-}  // namespace
 
 void ColumnConfig::describe(Fields& settings, std::uint64_t rows) {
   static constexpr std::array<Option, 4> kKinds{
@@ -48,10 +35,12 @@ void ColumnConfig::describe(Fields& settings, std::uint64_t rows) {
   }
 }
 
-void QueryConfig::describe(Fields& settings, std::span<const Option> columns) {
+void QueryConfig::describe(Fields& settings, const NamedSettings<ColumnConfig>& columns) {
+  std::vector<Option> names;
+  for (const std::string& name : columns.names) names.push_back({name, "a column"});
   // The schema and `explain` list no column names, since these are the user's own.
   const auto names_for = [&](std::string_view setting) {
-    return settings.sets(setting) ? columns : std::span<const Option>{};
+    return settings.sets(setting) ? std::span<const Option>{names} : std::span<const Option>{};
   };
   settings.field("insert", insert, "The query inserts rows.");
   settings.field("update", update,
@@ -77,6 +66,8 @@ void QueryConfig::describe(Fields& settings, std::span<const Option> columns) {
   settings.field("recent", recent,
                  "The query is about one of this many newest rows. 0: about any row.",
                  {0, TableConfig::kMaxTableRows});
+  check(settings);
+  check_filters(columns, settings);
 }
 
 void QueryConfig::check(Objections& problems) const {
@@ -99,13 +90,13 @@ void QueryConfig::check(Objections& problems) const {
   for (const auto& [column, values] : in) {
     if (values >= 1 && values <= kMaxBatchRows && values == std::floor(values)) continue;
     problems.objection(
-        named_setting_path("in", column),
+        path_below("in", column),
         fmt::format("the list has {} values; a whole number from 1 to {}", values, kMaxBatchRows));
   }
   for (const auto& [column, fraction] : range) {
     if (fraction > 0 && fraction <= 1) continue;
     problems.objection(
-        named_setting_path("range", column),
+        path_below("range", column),
         fmt::format("{} is not a fraction of the rows; above 0, at most 1", fraction));
   }
   if (!insert) return;
@@ -113,6 +104,34 @@ void QueryConfig::check(Objections& problems) const {
     problems.without_effect(field, "an insert has a value for every column (./insert)");
   }
   if (rows == 1) problems.without_effect("where", "the insert has only one row (./rows)");
+}
+
+void QueryConfig::check_filters(const NamedSettings<ColumnConfig>& columns,
+                                Objections& problems) const {
+  for (std::size_t c = 0; c < columns.size(); ++c) {
+    const std::string& name = columns.names[c];
+    const ColumnConfig& column = columns.items[c];
+    const auto refuse = [&](bool is_wrong, const char* field, std::string_view what) {
+      if (is_wrong) problems.objection(field, fmt::format("\"{}\" {}", name, what));
+    };
+    const bool is_time = column.kind == ColumnKind::time;
+    const bool is_fixed = std::ranges::count(where, name) > 0;
+    const std::size_t others = in.count(name) + range.count(name);
+    const char* const other = in.contains(name) ? "in" : "range";
+    refuse(is_time && is_fixed, "where",
+           R"(needs a range, as "last": "1h"; a query can't fix the time column)");
+    refuse(is_time && others > 0, other, R"(is the time column; give its range as "last": "1h")");
+    refuse(others > (is_fixed ? 0 : 1), other,
+           "has two filters; keep it in one of `where`, `in` and `range`");
+    refuse(in.contains(name) && column.distinct > 0 &&
+               in.at(name) > static_cast<double>(column.distinct),
+           "in", fmt::format("has only {} values; shorten the list", column.distinct));
+    refuse(is_time && std::ranges::count(group_by, name) > 0, "group_by",
+           "differs in every row; group by a period such as "
+           R"("day": { "kind": "growing", "distinct": 30 })");
+    refuse(insert && rows > 1 && is_fixed && column.has_unique_values(), "where",
+           "differs in every row; list only the columns that the rows share");
+  }
 }
 
 void TableIndexConfig::describe(Fields& settings) {
@@ -134,41 +153,23 @@ void TableIndexConfig::describe(Fields& settings) {
   }
 }
 
-ColumnConfig TableConfig::column_named(std::string_view name) const {
-  const auto at = std::ranges::find(column_names, name);
-  return at == column_names.end() ? ColumnConfig{}
-                                  : *(columns.begin() + (at - column_names.begin()));
-}
-
 void TableConfig::describe(Fields& settings) {
   settings.role(SettingRole::workload, {"rows", "row_size", "columns", "queries"});
   settings.field("rows", rows, "Number of rows when the run begins.", {1, kMaxTableRows});
   settings.field("row_size", row_size, "Size of a row.", {Bytes{1}, Bytes{1'000'000'000}});
-  settings.named_objects(
-      "columns", column_names, "kind",
+  describe_named(
+      settings, "columns", columns, "kind",
       "The columns that queries, keys and indexes refer to. The default is a unique \"id\".",
-      [this](std::size_t n) { columns.assign(n, {}); },
-      [this](std::size_t i, Fields& inner) {
-        ColumnConfig blank;
-        (i < columns.size() ? columns[i] : blank).describe(inner, rows);
-      });
-  settings.named_objects(
-      "queries", query_names, "",
+      [this](ColumnConfig& column, Fields& inner) { column.describe(inner, rows); });
+  describe_named(
+      settings, "queries", queries, "",
       "The queries, which are the operations of /workload/mix. The default is \"get\" by id and "
       "\"insert\".",
-      [this](std::size_t n) { queries.assign(n, {}); },
-      [this](std::size_t i, Fields& inner) {
-        QueryConfig blank;
-        QueryConfig& query = i < queries.size() ? queries[i] : blank;
-        std::vector<Option> names;
-        for (const std::string& name : column_names) names.push_back({name, "a column"});
-        query.describe(inner, names);
-        query.check(inner);
-      });
-  if (settings.sets("columns") && !column_names.empty()) {
-    shard_key = {column_names.front()};
+      [this](QueryConfig& query, Fields& inner) { query.describe(inner, columns); });
+  if (settings.sets("columns") && !columns.names.empty()) {
+    shard_key = {columns.names.front()};
     if (!settings.sets("queries")) {
-      queries.front().where = shard_key;  // avoids a second error about the default query
+      queries.items.front().where = shard_key;  // avoids a second error about the default query
       settings.objection(
           "queries",
           R"(list the queries, such as { "add": { "insert": true }, "find": { "where": [COLUMN] } })");
@@ -191,66 +192,23 @@ void TableConfig::check(Objections& problems) const {
     }
     if (std::ranges::count(names, "") > 0) problems.objection(setting, "a name is empty");
   };
-  check_names("columns", column_names, kMaxColumns);
-  check_names("queries", query_names, kMaxQueries);
-  for (std::size_t i = 0; i < queries.size(); ++i) check_query_filters(i, problems);
+  check_names("columns", columns.names, kMaxColumns);
+  check_names("queries", queries.names, kMaxQueries);
   const std::string* time_column = nullptr;
   for (std::size_t i = 0; i < columns.size(); ++i) {
-    const std::string& name = column_names[i];
-    if (columns[i].distinct > rows) {
-      problems.objection(named_setting_path("columns", name, "distinct"),
+    const std::string& name = columns.names[i];
+    if (columns.items[i].distinct > rows) {
+      problems.objection(path_below("columns", name) + "/distinct",
                          fmt::format("{} distinct values in {} rows (./rows); at most as many",
-                                     columns[i].distinct, rows));
+                                     columns.items[i].distinct, rows));
     }
-    if (columns[i].kind != ColumnKind::time) continue;
+    if (columns.items[i].kind != ColumnKind::time) continue;
     if (time_column != nullptr) {
       problems.objection(
-          named_setting_path("columns", name),
+          path_below("columns", name),
           fmt::format(R"("{}" is the time column already; make this one "growing")", *time_column));
     }
     time_column = &name;
-  }
-}
-
-void TableConfig::check_query_filters(std::size_t query_index, Objections& problems) const {
-  const QueryConfig& query = queries[query_index];
-  const auto object = [&](std::string_view field, const std::string& name, std::string_view what) {
-    problems.objection(named_setting_path("queries", query_names[query_index], field),
-                       fmt::format("\"{}\" {}", name, what));
-  };
-  const auto is_time = [this](const std::string& name) {
-    return column_named(name).kind == ColumnKind::time;
-  };
-  const auto check_filter = [&](std::string_view field, const std::string& name) {
-    if (is_time(name)) {
-      object(field, name, R"(is the time column; give its range as "last": "1h")");
-    } else if (std::ranges::count(query.where, name) > 0 ||
-               (field == "in" && query.range.contains(name))) {
-      object(field, name, "has two filters; keep it in one of `where`, `in` and `range`");
-    }
-  };
-  for (const auto& [name, fraction] : query.range) check_filter("range", name);
-  for (const auto& [name, values] : query.in) {
-    check_filter("in", name);
-    const std::uint64_t distinct = column_named(name).distinct;
-    if (distinct > 0 && values > static_cast<double>(distinct)) {
-      object("in", name, fmt::format("has only {} values; shorten the list", distinct));
-    }
-  }
-  if (std::ranges::any_of(query.where, is_time)) {
-    problems.objection(named_setting_path("queries", query_names[query_index], "where"),
-                       R"(a query can't fix the time column; give a range, as "last": "1h")");
-  }
-  for (const std::string& name : query.group_by) {
-    if (!is_time(name)) continue;
-    object("group_by", name,
-           "differs in every row; group by a period such as "
-           R"("day": { "kind": "growing", "distinct": 30 })");
-  }
-  for (const std::string& name : query.where) {
-    if (query.insert && query.rows > 1 && column_named(name).has_unique_values()) {
-      object("where", name, "differs in every row; list only the columns that the rows share");
-    }
   }
 }
 

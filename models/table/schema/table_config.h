@@ -6,11 +6,10 @@
 #include <functional>
 #include <map>
 #include <optional>
-#include <span>
 #include <string>
-#include <string_view>
 #include <vector>
 
+#include "models/table/schema/named_settings.h"
 #include "models/table/schema/value_distribution.h"
 #include "sim/cluster/workload.h"
 #include "sim/config/fields.h"
@@ -55,9 +54,9 @@ struct QueryConfig {
   std::vector<std::string> group_by{};
 
   bool is_aggregate() const { return aggregate || !group_by.empty(); }
-  /// `columns` names the table's columns.
-  void describe(Fields& settings, std::span<const Option> columns = {});
+  void describe(Fields& settings, const NamedSettings<ColumnConfig>& columns);
   void check(Objections& problems) const;
+  void check_filters(const NamedSettings<ColumnConfig>& columns, Objections& problems) const;
 };
 
 enum class TableIndexKind : std::uint8_t { global, async, local };
@@ -86,10 +85,8 @@ struct TableConfig {
 
   std::uint64_t rows{100'000'000};
   Bytes row_size{1000};
-  std::vector<std::string> column_names{"id"};
-  std::vector<ColumnConfig> columns{{.kind = ColumnKind::unique}};
-  std::vector<std::string> query_names{"get", "insert"};
-  std::vector<QueryConfig> queries{{.where = {"id"}}, {.insert = true}};
+  NamedSettings<ColumnConfig> columns{{"id"}, {{.kind = ColumnKind::unique}}};
+  NamedSettings<QueryConfig> queries{{"get", "insert"}, {{.where = {"id"}}, {.insert = true}}};
   std::vector<std::string> shard_key{"id"};
   std::vector<std::string> sort_key{};
   std::vector<TableIndexConfig> indexes{};
@@ -97,11 +94,6 @@ struct TableConfig {
   void describe(Fields& settings);
   /// Reports what only this form forbids. Schema's constructor checks the rest.
   void check(Objections& problems) const;
-  /// A default column if there is none with this name.
-  ColumnConfig column_named(std::string_view name) const;
-
- private:
-  void check_query_filters(std::size_t query_index, Objections& problems) const;
 };
 
 }  // namespace shardsim

@@ -67,6 +67,13 @@ TEST(CallRouting, OtherFilterScattersToEveryShardOrPartition) {
   EXPECT_EQ(routed_statement(by_email, "{}", kCitus).load, 4);
 }
 
+TEST(CallRouting, TableWithFewValuesOfALargeKeyStillScatters) {
+  EXPECT_EQ(routed_call(R"({"tables": {"users": {"columns": {"organization_id": {"distinct": 1}}}},
+    "statements": {"c": {"tables": [{"table": "users"}]}}})")
+                .routes,
+            Routes{scatter});
+}
+
 TEST(CallRouting, ReturnedShardKeyDoesNotRouteItsOwnStatement) {
   EXPECT_EQ(routed_statement(R"({"table": "users", "returns": {"organization_id": "$o"}})").routes,
             Routes{scatter});

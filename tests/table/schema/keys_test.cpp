@@ -21,6 +21,16 @@ TEST(SchemaSkew, OneSettingScalesTheLargestTenantInAllTables) {
   EXPECT_NEAR(uniform[kLargestShare], kShareOfOrdersAndItems / 2, 1e-6);
 }
 
+TEST(SchemaSkew, OverriddenDistributionGetsAWarningThatNamesTheOneInEffect) {
+  const std::string setting = "/table/tables/orders/columns/account_id/distribution";
+  ConfigOverrides overrides;
+  overrides.set = {kLatestOrders, kLargeAccount, setting + R"(={ "zipf": 2 })"};
+  const ConfigFile config = config_from_text(kShop, "c.json", overrides, built_in());
+  ASSERT_EQ(config.without_effect.size(), 1u);
+  EXPECT_EQ(config.without_effect[0].setting, setting);
+  EXPECT_TRUE(contains(config.without_effect[0].what, "/table/keys/account_id/distribution"));
+}
+
 TEST(SchemaLargeTenant, PinningMovesItsWholeFamilyToANodeOfItsOwn) {
   const Metrics m{kShop, {"table.transactions.checkout.calls=1", kLargeAccount, "table.pin={}"}};
   EXPECT_NEAR(m["/hotspot/storage/loads/3"] / (200 * 81e6), 0.3 * kShareOfOrdersAndItems, 0.008);
@@ -112,6 +122,13 @@ TEST(SchemaWrites, ProductDecidesWhetherOneStatementCommitsInTwoPhases) {
     EXPECT_EQ(m["/table/calls/two_phase_commit_fraction"],
               product == "citus" ? m["/table/calls/distributed_fraction"] : 0);
   }
+}
+
+TEST(SchemaReads, ListBesideAUniqueKeyReadsOneRow) {
+  const Metrics m{kShop,
+                  {"cluster.node.service.multi_get=10us", R"(table.statements.one={ "tables": [
+    { "table": "accounts", "where": { "id": "$1" }, "in": "plan_id", "list_length": 3 }] })"}};
+  EXPECT_NEAR(m["/requests/latency_us/mean"], 450, 1e-6);
 }
 
 // An account has 20 orders with 3 items each.

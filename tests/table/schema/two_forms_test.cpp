@@ -78,8 +78,8 @@ FormJson as_schema(FormJson config) {
   return config;
 }
 
-TEST(TwoConfigForms, OneQueryHasTheSameRouteAndMetrics) {
-  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+void compare_forms_with_one_query(std::uint64_t first_seed, std::uint64_t last_seed) {
+  for (std::uint64_t seed = first_seed; seed <= last_seed; ++seed) {
     const FormJson config = random_single_table(seed, 1);
     SCOPED_TRACE(config.dump());
     const Metrics table{config.dump(), {}};
@@ -90,6 +90,12 @@ TEST(TwoConfigForms, OneQueryHasTheSameRouteAndMetrics) {
       EXPECT_EQ(table[metric], schema[metric]) << metric;
     }
   }
+}
+
+TEST(TwoConfigForms, OneQueryHasTheSameRouteAndMetrics) { compare_forms_with_one_query(1, 10); }
+
+TEST(TwoConfigFormsSlow, OneQueryHasTheSameRouteAndMetrics) {
+  compare_forms_with_one_query(11, 70);
 }
 
 // A run has 6,000 requests, whose latency has a standard deviation below its mean.
