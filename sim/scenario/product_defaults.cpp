@@ -71,18 +71,31 @@ class ProductDefaults {
     set_value(config_, kPlacementSection, std::move(object));
   }
 
+  /// Whether this list of the single table, or of a table in a schema's plan, has such an element.
+  template <class Test>
+  bool some_table_lists(std::string_view list, const Test& test) const {
+    const auto lists = [&](const JsonValue& table) {
+      const JsonValue* found = value_at(table, list);
+      return found != nullptr && std::ranges::any_of(found->elements, test);
+    };
+    const JsonValue* single = value_at(config_, "/table");
+    const JsonValue* plan = value_at(config_, "/table/plan");
+    return (single != nullptr && lists(*single)) ||
+           (plan != nullptr && std::ranges::any_of(plan->members, [&](const auto& table) {
+              return lists(table.second);
+            }));
+  }
+
   bool has_local_index() const {
-    const JsonValue* indexes = value_at(config_, "/table/indexes");
-    return indexes != nullptr && std::ranges::any_of(indexes->elements, [](const JsonValue& index) {
-             return text_at(index, "/kind") == "local";
-           });
+    return some_table_lists(
+        "/indexes", [](const JsonValue& index) { return text_at(index, "/kind") == "local"; });
   }
 
   bool is_in_scope(FactScope scope) const {
     if (scope == FactScope::always) return true;
     if (scope == FactScope::with_local_index) return has_local_index();
-    const JsonValue* sort_key = value_at(config_, "/table/sort_key");
-    const bool can_split = sort_key != nullptr && !sort_key->elements.empty() && !has_local_index();
+    const bool can_split =
+        some_table_lists("/sort_key", [](const JsonValue&) { return true; }) && !has_local_index();
     return can_split == (scope == FactScope::with_sort_key);
   }
 

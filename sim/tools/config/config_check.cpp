@@ -26,12 +26,14 @@ void estimate_run_time_and_memory(const ConfigFile& config, const std::vector<Ru
       config.runs() > 1 && points.front().reference_s < 1 && points.front().pilot.build_s < 0.1;
   const double overhead_s = short_runs ? run_overhead_s(config.scenario(0), {}) : 0;
   ConfigCost& cost = *check.cost;
+  const SchemaCost schema = schema_cost(config);
   std::vector<double> seconds;
   std::vector<double> bytes;
   for (const RunEstimate& point : points) {
     const double search_s = estimate_throughput_search_cpu_s(config, seconds.size());
-    seconds.insert(seconds.end(), config.replications, point.takes_s + overhead_s + search_s);
-    bytes.insert(bytes.end(), config.replications, point.memory_bytes);
+    seconds.insert(seconds.end(), config.replications,
+                   point.takes_s + overhead_s + search_s + schema.cpu_s_per_run);
+    bytes.insert(bytes.end(), config.replications, point.memory_bytes + schema.bytes_per_thread);
     cost.events += config.replications * point.events;
   }
   cost.cores = std::min<std::size_t>(effective_thread_count(0), seconds.size());
@@ -41,7 +43,9 @@ void estimate_run_time_and_memory(const ConfigFile& config, const std::vector<Ru
                 std::max(total_s / static_cast<double>(cost.cores), std::ranges::max(seconds));
   std::ranges::sort(bytes, std::greater{});
   bytes.resize(cost.cores);
-  cost.memory_bytes = std::accumulate(bytes.begin(), bytes.end(), 0.0);
+  cost.memory_bytes =
+      std::accumulate(bytes.begin(), bytes.end(),
+                      static_cast<double>(check.runs * check.max_passes) * schema.bytes_per_run);
 }
 
 /// Adds the events that a pilot run does not simulate.

@@ -24,4 +24,14 @@ double schema_overhead_in_requests(const ConfigFile& config) {
   return points * (kRequestsPerProbe + kRequestsPerValue * count_json_values(first));
 }
 
+SchemaCost schema_cost(const ConfigFile& config) {
+  const JsonValue& first = config.points.front().config;
+  if (!has_several_tables(first)) return {};
+  // Measured on schemas of 200 and 500 tables.
+  constexpr SchemaCost kPerValue{20e-6, 300, 2500};
+  const double values = count_json_values(first);
+  return {values * kPerValue.cpu_s_per_run, values * kPerValue.bytes_per_run,
+          values * kPerValue.bytes_per_thread};
+}
+
 }  // namespace shardsim

@@ -13,6 +13,7 @@
 #include "sim/scenario/run.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/scenario/sample_plan.h"
+#include "sim/tools/plan/plan_choices.h"
 #include "sim/tools/runs/result_file.h"
 #include "sim/tools/runs/runner.h"
 
@@ -95,6 +96,8 @@ LoadProbe::LoadProbe(const JsonValue& config, const std::string& file, const std
   steady_ = scenario.has_static_cluster_and_placement();
   topology_ = scenario.cluster.topology;
   resolved_ = resolved_settings(scenario, file);
+  // Every run reads these settings again, and with its defaults a schema is several times as large.
+  if (has_several_tables(config)) set_value(resolved_, "/table", *value_at(config, "/table"));
   nodes_per_shard_ = scenario.system_properties().nodes_per_shard;
   if (const JsonValue* slots = value_at(resolved_, kSlotsSetting);
       slots != nullptr && slots->is_number())

@@ -286,7 +286,7 @@ class LossExplainer {
   std::string describe_overload() const {
     const BusiestPart busiest = busiest_part(loser_.runs[0]->metrics);
     if (busiest.busy < kQueueingUtilization) return {};
-    const std::string state = busiest.busy > kSaturated
+    const std::string state = busiest.busy > kSaturated && loser_.mean(kErrorRate) > 0
                                   ? "saturated"
                                   : fmt::format("at {:.0f}% utilization", 100 * busiest.busy);
     return joined_clauses(fmt::format("{} is {}", busiest.phrase(), state), "; ",
