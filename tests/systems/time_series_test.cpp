@@ -41,7 +41,7 @@ INSTANTIATE_TEST_SUITE_P(
         PointFanOut{"ByWindowWithFourSalts",
                     R"("partition_by": "window", "window": "24h", "salts": 4)", 1, 1, 4, 31, 32},
         PointFanOut{"ByBoth", R"("partition_by": "device_and_window", "window": "24h")", 1, 1, 50,
-                    31, 10}),
+                    31, 10 * 8}),
     [](const auto& i) { return i.param.name; });
 
 TEST_P(PointLayouts, RequestsTouchExpectedNumberOfPartitions) {

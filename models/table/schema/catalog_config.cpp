@@ -66,7 +66,7 @@ void describe_sql_clauses(const SparseFields& sparse, AccessConfig& access) {
   sparse.field("set", access.set, "The columns that the SQL assigns with SET.");
   sparse.choice("lock", access.lock, kLocks,
                 "The SQL's locking clause. Only `update: true` locks.");
-  sparse.choice("join", access.join, kJoins, "How the SQL joins this table.");
+  sparse.choice("join_kind", access.join, kJoins, "How the SQL joins this table.");
   sparse.field("subquery", access.subquery,
                "Which of the `subqueries` has this table, from 1. 0: the main query.");
   sparse.field("grouped_by", access.grouped_by, "This table's columns in the SQL's GROUP BY.");

@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "sim/config/quantities.h"
+#include "sim/config/renamed.h"
 #include "sim/engine/error.h"
 #include "sim/scenario/load_curve.h"
 #include "sim/scenario/run.h"
@@ -30,6 +31,19 @@ Scenario read_valid_scenario(const JsonValue& config, const std::string& file,
   auto [scenario, report] = read_scenario(config, file, folder, registries);
   if (!report.errors.empty()) throw UsageError(report.errors);
   return std::move(scenario);
+}
+
+/// The resolved settings, except that a schema stays as given: every run reads it again, and with
+/// its defaults it is several times as large.
+JsonValue settings_to_vary(Scenario& scenario, const JsonValue& config, const std::string& file) {
+  if (!has_several_tables(config)) return resolved_settings(scenario, file);
+  std::string text = resolved_config(scenario);
+  const std::string_view schema = member_text(text, "table").value();
+  text.replace(static_cast<std::size_t>(schema.data() - text.data()), schema.size(), "{}");
+  JsonValue settings = parse_json(text, file);
+  apply_setting_renames(settings, file);
+  set_value(settings, "/table", *value_at(config, "/table"));
+  return settings;
 }
 
 /// A warm-up lasts for a mitigation's detection window. Where the hot keys never change, the
@@ -95,9 +109,7 @@ LoadProbe::LoadProbe(const JsonValue& config, const std::string& file, const std
   nodes_ = scenario.cluster.nodes;
   steady_ = scenario.has_static_cluster_and_placement();
   topology_ = scenario.cluster.topology;
-  resolved_ = resolved_settings(scenario, file);
-  // Every run reads these settings again, and with its defaults a schema is several times as large.
-  if (has_several_tables(config)) set_value(resolved_, "/table", *value_at(config, "/table"));
+  resolved_ = settings_to_vary(scenario, config, file);
   nodes_per_shard_ = scenario.system_properties().nodes_per_shard;
   if (const JsonValue* slots = value_at(resolved_, kSlotsSetting);
       slots != nullptr && slots->is_number())

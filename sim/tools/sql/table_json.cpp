@@ -1,5 +1,7 @@
 #include "sim/tools/sql/table_json.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cmath>
 

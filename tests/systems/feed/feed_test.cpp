@@ -475,14 +475,14 @@ TEST(Feed, LargePostIsDeliveredAsFastUnderAnyOrderOfPartitions) {
   const auto delivery_us = [](const char* strategy) {
     const Json lag = feed_metrics(
         R"("fan_out": "write", "followers": { "most": 0.2 }, "watch": { "rank": 1, "posts_at": "0s" })",
-        fmt::format(R"("duration": "10s", "cluster": {{ "nodes": 8 }},
+        fmt::format(R"("duration": "30s", "cluster": {{ "nodes": 8 }},
         "store": {{ "placement": {{ "strategy": "{}" }}, "replication": {{ "replicas": 1 }} }},
         "workload": {{ "arrivals": {{ "rate": 5 }}, "keys": {{ "count": "10M" }}, "mix": {{ "post": 1 }} }})",
                     strategy));
     return lag["feed"]["watched"]["to_all_us"].get<double>();
   };
-  EXPECT_LT(delivery_us("slots"), 1.5 * delivery_us("ring"));
-  EXPECT_LT(delivery_us("modulo"), 1.5 * delivery_us("ring"));
+  EXPECT_LT(delivery_us("slots"), 1.1 * delivery_us("ring"));
+  EXPECT_LT(delivery_us("modulo"), 1.1 * delivery_us("ring"));
 }
 
 }  // namespace
