@@ -40,7 +40,9 @@ void PointMaintenance::start_retention_purge(std::span<const NodeId> nodes) {
   if (config_.has_sealed_blocks()) return;
   const Cluster& cluster = points_.shards().cluster();
   for (const NodeId node : nodes) {
-    const std::uint32_t parts = cluster.core_count(node);
+    // With one worker per overprovisioned core, none would be due within a short run.
+    const std::uint32_t parts =
+        cluster.core_count(node) / cluster.config().node.contention.overprovisioning;
     for (std::uint32_t part = 0; part < parts; ++part) purge_expired_points(node, part, parts);
   }
 }

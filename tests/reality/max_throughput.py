@@ -131,7 +131,7 @@ class Checker:
         for file in sorted(CONFIGS.glob(f"{pattern}.json")):
             if not any(word in file.read_text() for word in changing):
                 for design, result in self.results(file, "--rank-by", "max_throughput", "--set", "replications=1",
-                                                   "--set", "warmup=0s", "--set", "duration=100ms"):
+                                                   "--set", "warmup=0s", "--set", "duration=2s"):
                     yield f"{file.stem} {design}", result
 
 

@@ -8,26 +8,37 @@ namespace shardsim {
 
 namespace {
 
-/// Declares settings that few of a schema's thousands of objects have. The reader sees only those
-/// that an object sets, so that results do not repeat their defaults.
+/// Declares settings that few of a schema's thousands of objects have, and whose default is empty
+/// or zero. Omitting them where they are unset keeps results small.
 class SparseFields {
  public:
-  /// `is_reading` tells the reader from the visitors that list all settings.
-  SparseFields(Fields& settings, bool is_reading) : settings_(settings), is_reading_(is_reading) {}
+  /// `omits_unset` must be false for the blank object from which all settings are listed.
+  SparseFields(Fields& settings, bool omits_unset)
+      : settings_(settings), omits_unset_(omits_unset) {}
 
   template <class Value, class... Limits>
   void field(std::string_view name, Value& value, std::string_view help, Limits... range) const {
-    if (!is_reading_ || settings_.sets(name)) settings_.field(name, value, help, range...);
+    if (is_declared(name, value)) settings_.field(name, value, help, range...);
   }
   template <class Enum>
   void choice(std::string_view name, Enum& value, std::span<const Option> options,
               std::string_view help) const {
-    if (!is_reading_ || settings_.sets(name)) settings_.choice(name, value, options, help);
+    if (is_declared(name, value)) settings_.choice(name, value, options, help);
   }
 
  private:
+  template <class Value>
+  bool is_declared(std::string_view name, const Value& value) const {
+    if (!omits_unset_ || settings_.sets(name)) return true;
+    if constexpr (requires { value.empty(); }) {
+      return !value.empty();
+    } else {
+      return value != Value{};
+    }
+  }
+
   Fields& settings_;
-  bool is_reading_;
+  bool omits_unset_;
 };
 
 constexpr std::array<Option, 3> kDeferralOptions{{{"none", "NOT DEFERRABLE"},
@@ -182,7 +193,7 @@ void AccessConfig::describe(Fields& settings) {
                  {0, TableConfig::kMaxTableRows});
   settings.field("group_by", group_by, "The columns of this table by which an aggregate groups.");
   if (!aggregate) settings.without_effect("group_by", "this is no aggregate (./aggregate)");
-  const SparseFields sparse{settings, settings.sets("table")};
+  const SparseFields sparse{settings, !table.empty()};
   sparse.field("upsert", upsert,
                "The insert updates and locks the row with its `conflict` values.");
   sparse.field("conflict", conflict, "The columns of the insert's ON CONFLICT target.");
@@ -225,7 +236,7 @@ void StatementConfig::describe(Fields& settings) {
        {"delete", "DELETE"},
        {"merge", "MERGE"},
        {"copy", "COPY"}}};
-  const SparseFields sparse{settings, settings.sets("tables")};
+  const SparseFields sparse{settings, !tables.empty()};
   sparse.choice("kind", kind, kKinds, "The SQL command.");
   sparse.field("offset", offset, "The SQL's mean OFFSET, which the tables' `rows` include.",
                Range<double>{0, 1e18});

@@ -141,7 +141,10 @@ LoadProbe::LoadProbe(const JsonValue& config, const std::string& file, const std
       peak_to_mean_ = peak_rate_until(rates_, scenario.duration) / rate_;
     }
   }
-  varies_ = !rates_.empty() || workload->popularity().groups.empty() ||
+  // State that depends on all earlier requests, as in time windows, has no declared time scale.
+  const bool has_long_memory =
+      !cold_start_ && !scenario.system_part<RunEstimates>().sample_rules(false).needs_all.empty();
+  varies_ = has_long_memory || !rates_.empty() || workload->popularity().groups.empty() ||
             has_occasional_stalls(scenario.cluster.node);
 }
 

@@ -326,8 +326,6 @@ class DesignRanker {
     if (!all_have_metric(rivals, metric)) return {};
     const std::size_t better = sorted_by(rivals, metric).front();
     const std::size_t than = sorted_by(leaders, metric).back();
-    if (is_unconfirmed(r_.points[better], metric) || is_unconfirmed(r_.points[than], metric))
-      return {};
     if (metric == kLargestPartitionBytes && mean(than, metric) < kHarmlessPartitionBytes) return {};
     // A metric measured under only one of several seeds cannot show a significant trade-off.
     const std::size_t seeds = r_.points[leaders[0]].runs.size();

@@ -251,10 +251,13 @@ class RankingWriter {
     for (const TradeOff& t : group.trade_offs) {
       const bool of_winner =
           group.comparison_that_decided_winner().result == Contest::Result::winner;
-      advantages[t.better].push_back(fmt::format(
-          "{} {} ({} against {}{})", r_.higher_is_better(t.metric) ? "higher" : "lower",
-          metric_label(t.metric), format_metric_mean(t.better, t.metric),
-          format_metric_mean(t.than, t.metric), of_winner ? "" : " with " + design_label(t.than)));
+      const bool is_estimate = is_unconfirmed(r_.points[t.better], t.metric) ||
+                               is_unconfirmed(r_.points[t.than], t.metric);
+      advantages[t.better].push_back(
+          fmt::format("{} {} ({} against {}{})", r_.higher_is_better(t.metric) ? "higher" : "lower",
+                      (is_estimate ? "est. " : "") + metric_label(t.metric),
+                      format_metric_mean(t.better, t.metric), format_metric_mean(t.than, t.metric),
+                      of_winner ? "" : " with " + design_label(t.than)));
     }
     for (const auto& [design, texts] : advantages) {
       items.push_back(fmt::format("{} has {}", design_label(design), fmt::join(texts, ", ")));
