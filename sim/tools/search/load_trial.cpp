@@ -164,7 +164,11 @@ LoadOutcome LoadTest::run(double rate, std::uint32_t nodes, const RequestDemand&
         outcome.passes()
             ? repeats_saturated_runs && (*outcome.metrics)[kMaxUtilization] > kSaturated
             : probe->has_cold_start() && watch.is_draining();
-    if (growth.empty() && is_undecided && probe->is_stationary() && repeat < kMaxRepeats) {
+    // Well above the bound, requests get cheaper as a queue grows, so it may level off.
+    constexpr double kAboveBound = 1.2;
+    const bool may_level_off = outcome.passes() && rate > kAboveBound * probe->bound(demand);
+    if ((growth.empty() ? is_undecided : may_level_off) && probe->is_stationary() &&
+        repeat < kMaxRepeats) {
       double& longer = outcome.passes() ? shape.length_factor : shape.extra_warmup;
       longer = std::max(1.0, 3 * longer);
       continue;
