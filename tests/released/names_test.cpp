@@ -118,8 +118,9 @@ TEST(ReleasedConfigs, AreAccepted) {
   for (const std::string& line : lines_of_file(kLists / "configs.txt")) {
     const auto [hash, path] = split_first_word(line);
     // The first release's version of a config is in configs/, later ones in second/ to fifth/.
-    const std::array places{kSource / path, kLists / path, kLists / "second" / path,
-                            kLists / "third" / path, kLists / "fourth" / path, kLists / "fifth" / path};
+    const std::array places{kSource / path,           kLists / path,
+                            kLists / "second" / path, kLists / "third" / path,
+                            kLists / "fourth" / path, kLists / "fifth" / path};
     const auto* const text = std::ranges::find_if(places, [&](const std::filesystem::path& file) {
       std::error_code unknown;
       return std::filesystem::is_regular_file(file, unknown) &&

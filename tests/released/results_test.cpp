@@ -128,7 +128,8 @@ TEST(ReleasedSweepFolders, RerunProducesTheSameSweepPoints) {
     for (const auto& p : summary["points"]) all.push_back({p["file"], p["values"], p["seed"]});
     return all;
   };
-  for (const char* sweep : {"released/sweep", "7c5b7a2/sweep", "c4addbc/sweep", "2cbf60eb/schema"}) {
+  for (const char* sweep :
+       {"released/sweep", "7c5b7a2/sweep", "c4addbc/sweep", "2cbf60eb/schema"}) {
     const Spoken first = say({"run", stored(sweep), "--out", "first", "-q"});
     EXPECT_EQ(first.status, 0) << sweep << first.err << first.out;
     EXPECT_EQ(points("first"), points(stored(sweep))) << sweep;
@@ -145,7 +146,8 @@ TEST(ReleasedSchemaSweep, KeepsItsKeysAndColumnsAndOpensInAReport) {
   const std::vector<std::string> none;
   EXPECT_EQ(lacking_members(sweep / "summary.json", "now/summary.json"), none);
   for (const std::string table : {"index.csv", "points.csv"})
-    EXPECT_EQ(lacking_columns(read_whole(sweep / table), read_whole("now/" + table)), none) << table;
+    EXPECT_EQ(lacking_columns(read_whole(sweep / table), read_whole("now/" + table)), none)
+        << table;
   ASSERT_EQ(say({"report", sweep, "--data", "data.json"}).status, 0);
   const auto section = nlohmann::json::parse(read_whole("data.json"))["sections"][0];
   EXPECT_EQ(section["points"].size(), 2U);
