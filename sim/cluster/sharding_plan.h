@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/cluster/planned_table.h"
 #include "sim/cluster/system_kind.h"
 
 // What a system with several tables tells the tools about its sharding plan. All names are the
@@ -13,57 +14,11 @@
 
 namespace shardsim {
 
-enum class TableRole : std::uint8_t {
-  distributed,   ///< partitioned by a shard key
-  reference,     ///< whole on every shard
-  single_shard,  ///< whole on one shard
-};
-
 /// How calls divide by the shards that they reach; the three add up to 1.
 struct CallShares {
   double single_shard{};
   double scatter_gather{};  ///< a statement goes to every shard to find its rows
   double distributed{};     ///< no scatter-gather, but rows on several shards
-};
-
-struct PlannedConstraint {
-  std::string name{};  ///< empty if unknown
-  std::vector<std::string> columns{};
-  bool is_primary_key{};
-  bool holds{};  ///< whether a single shard can enforce it under the plan
-};
-
-struct PlannedForeignKey {
-  std::string name{};  ///< empty if unknown
-  std::vector<std::string> columns{};
-  std::size_t table{};  ///< index into ShardingPlan::tables
-  std::vector<std::string> referenced_columns{};
-  bool is_inferred{};  ///< whether only joins imply it, and the database has no such constraint
-};
-
-struct PlannedTable {
-  std::string name{};
-  std::vector<std::string> identifier{};  ///< the parts of its qualified SQL name
-  double rows{};
-  double bytes{};
-  TableRole role{};
-  // The rest of the placement applies to a distributed table.
-  std::string shard_key{};
-  std::string shard_key_type{};  ///< SQL type; empty if unknown
-  std::size_t family{};          ///< co-located tables have the same number; 0 is the largest
-  /// If the table lacks the shard key column: the index of the foreign key that leads to its value.
-  std::optional<std::size_t> key_through{};
-  std::vector<std::string> lookup_columns{};
-  std::vector<PlannedConstraint> unique_constraints{};  ///< including the primary key
-  std::vector<PlannedForeignKey> foreign_keys{};
-  std::vector<std::string> further_key_columns{};  ///< of a compound key, after `shard_key`
-
-  /// "tenant", or "(tenant, day)".
-  std::string key_text() const {
-    std::string text = shard_key;
-    for (const std::string& column : further_key_columns) text += ", " + column;
-    return further_key_columns.empty() ? text : "(" + text + ")";
-  }
 };
 
 /// A transaction, or a statement that runs on its own.
@@ -75,13 +30,28 @@ struct PlannedCall {
   bool has_cross_shard_join{};
 };
 
+struct ListedStatement {
+  std::string name{};
+  std::string sql{};  ///< empty if unknown
+};
+
 /// A change to the schema or the application that a plan needs or would gain from.
 struct WorkItem {
-  enum class Kind : std::uint8_t { missing_key_column, unique_constraint, expensive_statement };
+  /// In the order of the work list: what breaks comes before what is only slow.
+  enum class Kind : std::uint8_t {
+    refused_statement,  ///< no listed change makes the product run it
+    missing_key_column,
+    statement_change,  ///< the product refuses the statements without it
+    unique_constraint,
+    lost_guarantee,  ///< any other: a foreign key, a trigger, atomicity
+    tenant_filter,   ///< the statements run without it, but on every shard
+    expensive_statement,
+  };
   Kind kind{};
-  std::string subject{};  ///< the table or statement
+  std::string subject{};  ///< the tables or statements
   std::string problem{};
   std::string fix{};
+  std::vector<ListedStatement> statements{};  ///< those to change, the most expensive first
 };
 
 struct ShardingPlan {

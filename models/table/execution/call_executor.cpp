@@ -81,6 +81,7 @@ CallExecutor::CallExecutor(const StoreConfig& store, std::span<const Operation> 
       outbox_(*this, workload_.tables().schema().config().outbox_interval),
       has_mitigations_(store.mitigations.has_any_mitigation()),
       counts_calls_(!workload_.tables().schema().config().is_single_table),
+      commits_in_two_phases_(workload_.tables().target().commits_in_two_phases),
       expansion_(workload_.tables()) {
   for (const InitialRecords& records : workload_.tables().stores()) {
     tables_.push_back(&add_table(records, records.mean_record_size(), KeyLayout::scheme()));
@@ -92,11 +93,15 @@ CallExecutor::CallExecutor(const StoreConfig& store, std::span<const Operation> 
 
 void CallExecutor::describe_metrics(MetricSink& sink) const {
   const StoredTables::Sizes sizes = workload_.tables().sizes_of_store(0);
+  double refused_share = 0;
+  for (const PreparedCall& call : workload_.calls())
+    refused_share += call.is_refused ? call.call.share : 0;
   describe_table_metrics({.partition_keys = sizes.partition_keys,
                           .largest_share = sizes.largest_partition_bytes / sizes.bytes,
                           .bytes = sizes.bytes,
                           .index_backlog = outbox_.pending_record_count(),
-                          .calls = counts_calls_ ? std::optional{counts_} : std::nullopt},
+                          .calls = counts_calls_ ? std::optional{counts_} : std::nullopt,
+                          .refused_share = refused_share},
                          outbox_.lag_including_pending(), sink);
 }
 
@@ -218,7 +223,8 @@ void CallExecutor::count_call(const PreparedCall& prepared, const CallState& sta
   } else if (std::ranges::adjacent_find(keys, differ) != keys.end()) {
     ++counts_.distributed;
   }
-  if (state.primary_writes < state.call.writes.size()) ++counts_.two_phase_commits;
+  if (commits_in_two_phases_ && state.primary_writes < state.call.writes.size())
+    ++counts_.two_phase_commits;
   if (prepared.has_cross_shard_join) ++counts_.cross_shard_joins;
 }
 
@@ -403,7 +409,24 @@ Task<Reply> CallExecutor::commit(const CoordinatedRequest& coordinated, const Ca
   if (state.primary_writes == state.call.writes.size()) {
     return write_to_shards(coordinated, state.call.writes);
   }
-  return commit_in_two_phases(coordinated, &state);
+  return commits_in_two_phases_ ? commit_in_two_phases(coordinated, &state)
+                                : commit_shard_by_shard(coordinated, &state);
+}
+
+/// As commitNormal() of Vitess (go/vt/vtgate/tx_conn.go): a failure leaves the earlier shards
+/// committed.
+Task<Reply> CallExecutor::commit_shard_by_shard(CoordinatedRequest coordinated,
+                                                const CallState* state) {
+  const std::uint32_t incarnation = cluster_[coordinated.coordinator].incarnation();
+  std::span<const Write> rest = state->call.writes;
+  Reply all;
+  while (!rest.empty() && may_continue(all, coordinated, incarnation)) {
+    std::size_t count = 1;
+    while (count < rest.size() && shard_of(rest[count].key) == shard_of(rest[0].key)) ++count;
+    all = (co_await write_to_shards(coordinated, rest.first(count))).plus_latency_of(all);
+    rest = rest.subspan(count);
+  }
+  co_return all;
 }
 
 Task<Reply> CallExecutor::commit_in_two_phases(CoordinatedRequest coordinated,

@@ -86,6 +86,7 @@ class CallExecutor final : public Service {
                         Join<Reply>::Branch done);
   Task<Reply> commit(const CoordinatedRequest& coordinated, const CallState& state);
   Task<Reply> commit_in_two_phases(CoordinatedRequest coordinated, const CallState* state);
+  Task<Reply> commit_shard_by_shard(CoordinatedRequest coordinated, const CallState* state);
   /// Puts the synchronous entries of the global indexes into batch_; false if there are none.
   bool collect_index_writes(const ExpandedCall& call);
   void deliver_from_outbox(const CoordinatedRequest& coordinated, const RowIndexWrites& writes);
@@ -95,6 +96,7 @@ class CallExecutor final : public Service {
   Outbox outbox_;
   bool has_mitigations_;
   bool counts_calls_;
+  bool commits_in_two_phases_;
   /// States that no call uses. Calls share its ownership, since their frames may outlive the
   /// system.
   std::shared_ptr<CallStatePool> idle_states_ = std::make_shared<CallStatePool>();

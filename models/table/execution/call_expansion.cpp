@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "models/store/collections.h"
+#include "models/store/two_phase_commit.h"
 
 namespace shardsim {
 
@@ -307,7 +308,16 @@ void CallExpansion::add_writes(const PreparedFragment& fragment, std::size_t acc
         .push_back(write_of(own, *request_, stores_[0], key, rows_per_key));
     if (!own.access.adds_rows() && !own.config.skip_locked) out_->locks.push_back(key);
   }
+  if (fragment.locks_table && own.config.update) add_table_lock(fragment, own);
   for (std::uint32_t i = 0; i < rows && own.records.size() > 1; ++i) add_index_writes(access, i);
+}
+
+/// A scatter-gather update opens a transaction on every shard, so all take part in its commit.
+void CallExpansion::add_table_lock(const PreparedFragment& fragment, const PreparedAccess& access) {
+  const Key lock = record_key_at(tables_.reference_position(), ~access.records[0].tag);
+  out_->locks.push_back(lock);
+  if (fragment.route == FragmentRoute::scatter)
+    out_->reference_writes.push_back({stores_[0], lock, kCommitRecordSize});
 }
 
 /// An update changes no indexed column, so it writes only the indexes that hold the row.

@@ -30,7 +30,7 @@ struct ExpandedCall {
   std::vector<Write> writes{};            ///< to the first store
   std::vector<Write> reference_writes{};  ///< each is yet to be copied to every shard
   std::vector<DueIndexWrites<RowIndexWrites>> index_writes{};  ///< by row
-  std::vector<Key> locks{};  ///< the updated rows, in ascending order
+  std::vector<Key> locks{};  ///< the updated rows and the locked tables, in ascending order
 
   std::span<const Key> keys_of(const ShardRead& read) const {
     if (read.kind > ShardRead::Kind::scan_at_keys) return {};
@@ -79,6 +79,7 @@ class CallExpansion {
   bool add_read_in_buckets(const PreparedFragment& fragment, ShardRead read, Interval buckets);
   void add_seeks(const PreparedFragment& fragment, const TableRow& row, KeyLayout::Values values);
   void add_writes(const PreparedFragment& fragment, std::size_t access);
+  void add_table_lock(const PreparedFragment& fragment, const PreparedAccess& access);
   void add_index_writes(std::size_t access, std::uint32_t row_index);
 
   const StoredTables& tables_;

@@ -95,7 +95,7 @@ PreparedFragment prepare_fragment(PreparedStep& step, const Fragment& routed) {
                         (own.values == 1 && first.access.list_column == kNoIndex)));
   // One value from a join routes like a parameter, and a lookup index leads to one key.
   for (const std::size_t c : first.records[0].layout.shape().columns) {
-    const bool is_bound = first.access.binding_of(c) != nullptr || inserts;
+    const bool is_bound = first.access.binding_of(c) != nullptr || inserts || own.is_given_key;
     if (key.is_lookup || (own.route == FragmentRoute::key && own.has_whole_keys && is_bound))
       first.equal_columns.push_back(c);
   }
@@ -156,6 +156,7 @@ PreparedCall::PreparedCall(const StoredTables& tables, const SchemaCall& of_call
       is_atomic(is_atomic_call(tables.plan(), call, tables.target())) {
   const CallRoute route = route_call(tables.schema(), tables.plan(), call, tables.target());
   keys = route.keys;
+  is_refused = route.is_refused;
   for (std::size_t s = 0; s < call.steps.size(); ++s) {
     PreparedStep& step = steps.emplace_back();
     for (const SchemaAccess& own : call.steps[s].accesses) {

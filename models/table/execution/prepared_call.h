@@ -64,6 +64,7 @@ struct PreparedCall {
   std::vector<PreparedStep> steps{};
   std::vector<CallKey> keys{};
   bool has_cross_shard_join{};
+  bool is_refused{};  ///< see CallRoute
   bool starts_at_request_key{};
   std::size_t start_store{};
   // The request has all keys of these calls, so they need no expansion.

@@ -4,7 +4,7 @@ namespace shardsim {
 
 namespace {
 
-void describe_call_counts(const CallCounts& counts, MetricSink& sink) {
+void describe_call_counts(const CallCounts& counts, double refused_share, MetricSink& sink) {
   const auto fraction = [&](std::uint64_t calls) {
     return counts.all == 0 ? kUnknown
                            : static_cast<double>(calls) / static_cast<double>(counts.all);
@@ -23,7 +23,7 @@ void describe_call_counts(const CallCounts& counts, MetricSink& sink) {
               "Calls without a scatter-gather whose rows are on several shards.", kFraction);
   sink.called("the share of distributed calls", "", "distributed");
   sink.number("two_phase_commit_fraction", fraction(counts.two_phase_commits),
-              "Calls that write to several shards, and so commit in two phases.", kFraction);
+              "Calls that write to several shards and commit in two phases.", kFraction);
   sink.called("the share of calls with a two-phase commit", "", "two-phase commits");
   sink.number("cross_shard_join_fraction", fraction(counts.cross_shard_joins),
               "Calls with a join for which the router fetches the rows.", kFraction);
@@ -31,6 +31,11 @@ void describe_call_counts(const CallCounts& counts, MetricSink& sink) {
   sink.integer("in_doubt", counts.in_doubt,
                "Two-phase commits whose coordinator crashed before it sent the decision.");
   sink.called("the number of transactions in doubt", "", "transactions in doubt");
+  sink.number("refused_fraction", refused_share,
+              "Calls that the product refuses even after the changes of the work list. They are "
+              "simulated as if the application did the work of the router.",
+              kFraction);
+  sink.called("the share of refused calls", "", "refused");
 }
 
 }  // namespace
@@ -57,7 +62,10 @@ void describe_table_metrics(const TableMetrics& metrics, const KaplanMeier& lag,
   sink.object_if(metrics.calls.has_value(), "calls",
                  "Present only for several tables. A call is a transaction, or a statement that "
                  "runs on its own.",
-                 [&] { describe_call_counts(metrics.calls.value_or(CallCounts{}), sink); });
+                 [&] {
+                   describe_call_counts(metrics.calls.value_or(CallCounts{}), metrics.refused_share,
+                                        sink);
+                 });
 }
 
 }  // namespace shardsim

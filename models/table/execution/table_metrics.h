@@ -25,6 +25,7 @@ struct TableMetrics {
   double bytes{kUnknown};
   std::uint64_t index_backlog{};
   std::optional<CallCounts> calls{};  ///< only for several tables
+  double refused_share{};             ///< of the calls, by their shares in the config
 };
 
 void describe_table_metrics(const TableMetrics& metrics, const KaplanMeier& lag, MetricSink& sink);

@@ -10,8 +10,10 @@
 #include <string>
 #include <utility>
 
+#include "models/table/plan_search/constraint_work.h"
 #include "models/table/plan_search/plan_score.h"
 #include "models/table/plan_search/plan_space.h"
+#include "models/table/plan_search/work_text.h"
 #include "sim/config/readable.h"
 
 namespace shardsim {
@@ -19,23 +21,6 @@ namespace shardsim {
 namespace {
 
 constexpr std::size_t kMaxExpensiveStatements = 10;
-constexpr std::size_t kMaxNamesInWorkItem = 5;
-
-void add_work_text_once(std::vector<std::string>& texts, std::string text) {
-  if (std::ranges::count(texts, text) == 0) texts.push_back(std::move(text));
-}
-
-/// "a", "a and b", "a, b, c, d, e and 7 more".
-std::string work_name_list(std::vector<std::string> names) {
-  if (names.size() == 1) return names[0];
-  std::string last = names.back();
-  if (names.size() > kMaxNamesInWorkItem + 1) {
-    last = fmt::format("{} more", names.size() - kMaxNamesInWorkItem);
-    names.resize(kMaxNamesInWorkItem + 1);
-  }
-  names.pop_back();
-  return fmt::format("{} and {}", fmt::join(names, ", "), last);
-}
 
 class WorkListBuilder {
  public:
@@ -54,7 +39,8 @@ class WorkListBuilder {
 
   std::vector<WorkItem> build() {
     add_missing_key_columns();
-    add_unique_constraints();
+    for (WorkItem& item : constraint_work_list(schema_, plan_, target_, tables_))
+      items_.push_back(std::move(item));
     add_expensive_statements();
     return std::move(items_);
   }
@@ -121,59 +107,6 @@ class WorkListBuilder {
                         fmt::format("lacks the shard key column {}", table.shard_key),
                         std::move(fix)});
     }
-  }
-
-  void add_unique_constraints() {
-    std::vector<std::size_t> with_surrogate_key;
-    for (const std::size_t t : largest_first_) {
-      for (const PlannedConstraint& constraint : tables_[t].unique_constraints) {
-        if (constraint.holds) continue;
-        if (constraint.is_primary_key && constraint.columns.size() == 1) {
-          with_surrogate_key.push_back(t);
-          continue;
-        }
-        items_.push_back({WorkItem::Kind::unique_constraint, tables_[t].name,
-                          fmt::format("{} ({}) cannot hold across shards",
-                                      constraint.is_primary_key ? "PRIMARY KEY" : "UNIQUE",
-                                      fmt::join(constraint.columns, ", ")),
-                          unique_constraint_fix(tables_[t], constraint)});
-      }
-    }
-    if (with_surrogate_key.empty()) return;
-    std::vector<std::string> names;
-    std::vector<std::string> keys;
-    for (const std::size_t t : with_surrogate_key) {
-      names.push_back(tables_[t].name);
-      add_work_text_once(keys, tables_[t].key_text());
-    }
-    items_.push_back(
-        {WorkItem::Kind::unique_constraint, work_name_list(names),
-         "the primary key lacks the shard key, so no shard can enforce it",
-         fmt::format("add {} to the primary key and to the foreign keys that refer to it, and "
-                     "generate values that are unique across shards",
-                     keys.size() == 1 ? keys[0] : "the shard key")});
-  }
-
-  std::string unique_constraint_fix(const PlannedTable& table,
-                                    const PlannedConstraint& constraint) const {
-    const auto has_column = [&](const std::string& column) {
-      return std::ranges::count(constraint.columns, column) > 0;
-    };
-    if (table.key_through) {
-      const std::vector<std::string>& parent = table.foreign_keys[*table.key_through].columns;
-      if (std::ranges::all_of(parent, has_column)) {
-        return fmt::format("add {} to it; it stays as strict, since {} determines {}",
-                           table.shard_key, fmt::join(parent, ", "), table.shard_key);
-      }
-    }
-    if (constraint.columns.size() == 1 && std::ranges::any_of(table.lookup_columns, has_column)) {
-      return fmt::format("make the plan's lookup index on {} unique", constraint.columns[0]);
-    }
-    return fmt::format("add {} to it if uniqueness per {} is enough; otherwise enforce it with {}",
-                       table.key_text(), table.key_text(),
-                       target_.has_lookup_indexes
-                           ? "a unique lookup index"
-                           : "a separate table distributed by " + constraint.columns[0]);
   }
 
   void add_expensive_statements() {

@@ -31,6 +31,8 @@ struct Fragment {
   std::size_t key{};            ///< index into CallRoute::keys
   std::uint32_t key_values{1};  ///< how many there are, for `key_list`
   KeyRoute by_key{};            ///< of the first access, for `key`, `lookup` and `key_list`
+  bool is_given_key{};          ///< whether a StatementChange supplies the key of the first access
+  bool locks_table{};  ///< whether its updates wait for every other such fragment of their table
 };
 
 /// A shard key value of a call. Fragments with the same one are on the same shard.
@@ -48,6 +50,7 @@ struct StepRoute {
 struct CallRoute {
   std::vector<StepRoute> steps{};
   std::vector<CallKey> keys{};
+  bool is_refused{};  ///< whether the product refuses a statement even after its changes
 };
 
 CallRoute route_call(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,

@@ -18,6 +18,8 @@ struct PlanTarget {
   std::uint32_t nodes{1};
   std::uint32_t replicas{1};
   std::uint32_t nodes_per_shard{1};
+  bool commits_in_two_phases{true};  ///< otherwise the shards of a call commit one by one
+  bool has_global_indexes{};         ///< whether every index and unique constraint spans all shards
 };
 
 /// The columns that place the records of a table or index: first the hashed ones, then the ordered

@@ -1,18 +1,15 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "models/table/schema/named_settings.h"
 #include "models/table/schema/table_config.h"
 
-// The settings that describe an application: its tables and its statements.
+// The settings that describe an application's tables.
 
 namespace shardsim {
-
-inline constexpr Range<double> kCallCounts{0, 1e18};
 
 /// What the database's catalog says about a column.
 struct ColumnDefinitionConfig {
@@ -74,72 +71,6 @@ struct SchemaTableConfig {
   std::vector<std::string> constraints{};
   std::vector<std::string> triggers{};
   std::vector<std::string> policies{};
-  void describe(Fields& settings);
-};
-
-/// A name for a value. One that starts with `$` is a parameter, which the client supplies; any
-/// other joins the columns that have it.
-struct VariableConfig {
-  std::string variable{};
-  void describe(Fields& settings);
-};
-
-enum class SqlJoinKind : std::uint8_t { inner, left, full };
-enum class SqlLockStrength : std::uint8_t { none, key_share, share, no_key_update, update };
-
-/// One table of a statement.
-struct AccessConfig {
-  std::string table{};
-  bool insert{};
-  bool update{};
-  NamedSettings<VariableConfig> where{};    ///< by column
-  NamedSettings<VariableConfig> returns{};  ///< by column
-  std::string in{};                         ///< the column with an IN list; may be empty
-  std::uint32_t list_length{10};
-  std::uint32_t rows{1};
-  bool aggregate{};
-  double selectivity{1};
-  NamedSettings<double> range{};  ///< by column: the fraction of the rows that it selects
-  std::optional<Duration> last{};
-  std::uint64_t recent{};
-  std::vector<std::string> group_by{};
-  bool upsert{};
-  std::vector<std::string> conflict{};
-  bool skip_locked{};
-
-  // These describe the SQL, and do not affect the simulation.
-  std::string alias{};
-  bool deletes{};
-  std::vector<std::string> set{};
-  SqlLockStrength lock{};
-  SqlJoinKind join{};
-  std::uint32_t subquery{};  ///< 1-based index into StatementConfig::subqueries; 0: the main query
-  std::vector<std::string> grouped_by{};
-  bool other_filters{};
-
-  void describe(Fields& settings);
-};
-
-struct SubqueryConfig {
-  enum class Kind : std::uint8_t { from, lateral, cte, view, set_operand, semi_join, expression };
-  Kind kind{};
-  std::uint32_t parent{};  ///< as AccessConfig::subquery
-  bool correlated{};
-  void describe(Fields& settings);
-};
-
-struct StatementConfig {
-  std::string sql{};
-  std::optional<double> calls{};  ///< outside of transactions
-  std::vector<AccessConfig> tables{};
-
-  // These describe the SQL, and do not affect the simulation.
-  enum class Kind : std::uint8_t { by_tables, upsert, deletion, merge, copy };
-  Kind kind{};
-  double offset{};
-  std::vector<SubqueryConfig> subqueries{};
-  std::vector<std::string> approximated{};
-
   void describe(Fields& settings);
 };
 

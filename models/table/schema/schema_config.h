@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "models/table/schema/catalog_config.h"
+#include "models/table/schema/statement_config.h"
 #include "sim/cluster/sharding_plan.h"
 
 namespace shardsim {

@@ -53,7 +53,9 @@ Json planned_table_json(const ShardingPlan& plan, const PlannedTable& table) {
 }
 
 Json sharding_plan_json(const std::string& name, const ShardingPlan& plan, bool is_chosen) {
-  constexpr std::array kKinds{"missing_key_column", "unique_constraint", "expensive_statement"};
+  constexpr std::array kKinds{"refused_statement",  "missing_key_column", "statement_change",
+                              "unique_constraint",  "lost_guarantee",     "tenant_filter",
+                              "expensive_statement"};
   Json tables = Json::array();
   for (const PlannedTable& table : plan.tables) tables.push_back(planned_table_json(plan, table));
   Json calls = Json::array();

@@ -137,8 +137,10 @@ class PlanWriter {
 
   void write_work() {
     constexpr std::size_t kMaxItemsOfKind = 3;
-    constexpr std::array kNouns{"tables that lack their shard key",
-                                "unique constraints that cannot hold", "expensive statements"};
+    constexpr std::array kNouns{"refused statements",    "tables that lack their shard key",
+                                "changes to statements", "unique constraints that cannot hold",
+                                "lost guarantees",       "filters to add",
+                                "expensive statements"};
     if (plan_.work.empty()) {
       doc_.blank_line().text("Work to do: none");
       return;

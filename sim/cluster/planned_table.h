@@ -1,0 +1,59 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+// A table under a sharding plan, as the tools see it. All names are the user's own text.
+
+namespace shardsim {
+
+enum class TableRole : std::uint8_t {
+  distributed,   ///< partitioned by a shard key
+  reference,     ///< whole on every shard
+  single_shard,  ///< whole on one shard
+};
+
+struct PlannedConstraint {
+  std::string name{};  ///< empty if unknown
+  std::vector<std::string> columns{};
+  bool is_primary_key{};
+  bool holds{};  ///< whether a single shard can enforce it under the plan
+};
+
+struct PlannedForeignKey {
+  std::string name{};  ///< empty if unknown
+  std::vector<std::string> columns{};
+  std::size_t table{};  ///< index into ShardingPlan::tables
+  std::vector<std::string> referenced_columns{};
+  bool is_inferred{};  ///< whether only joins imply it, and the database has no such constraint
+};
+
+struct PlannedTable {
+  std::string name{};
+  std::vector<std::string> identifier{};  ///< the parts of its qualified SQL name
+  double rows{};
+  double bytes{};
+  TableRole role{};
+  // The rest of the placement applies to a distributed table.
+  std::string shard_key{};
+  std::string shard_key_type{};  ///< SQL type; empty if unknown
+  std::size_t family{};          ///< co-located tables have the same number; 0 is the largest
+  /// If the table lacks the shard key column: the index of the foreign key that leads to its value.
+  std::optional<std::size_t> key_through{};
+  std::vector<std::string> lookup_columns{};
+  std::vector<PlannedConstraint> unique_constraints{};  ///< including the primary key
+  std::vector<PlannedForeignKey> foreign_keys{};
+  std::vector<std::string> further_key_columns{};  ///< of a compound key, after `shard_key`
+
+  /// "tenant", or "(tenant, day)".
+  std::string key_text() const {
+    std::string text = shard_key;
+    for (const std::string& column : further_key_columns) text += ", " + column;
+    return further_key_columns.empty() ? text : "(" + text + ")";
+  }
+};
+
+}  // namespace shardsim
