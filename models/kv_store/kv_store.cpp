@@ -218,9 +218,11 @@ class KvStoreModel final : public StoreModel, public WorkloadMapping {
           hottest * shares[op] * (operation.several ? workload.mean_keys() : 1) / spread.names;
       const Access access = operation.access;
       const bool is_cached = access == Access::read && store_.mitigations.routers_answer_reads();
-      if (access != Access::write && !is_cached) keys.read_share += share * spread.reads;
+      const double rows = access == Access::scan ? workload.mean_rows() : 1;
+      if (access != Access::write && !is_cached)
+        keys.read_share += share * spread.reads * store_.limits.reads_of(record * rows);
       if (access == Access::write || access == Access::read_and_write)
-        keys.write_share += share * spread.writes;
+        keys.write_share += share * spread.writes * store_.limits.writes_of(record);
     }
     return keys;
   }

@@ -1,3 +1,5 @@
+#include <algorithm>
+#include <cmath>
 #include <cstdint>
 #include <vector>
 
@@ -13,35 +15,114 @@ namespace shardsim::placement {
 namespace {
 
 struct RangeParameters {
+  static constexpr std::uint32_t kMaxRanges = 1u << 24;
   std::uint32_t partitions{4096};
+  Bytes partition_size{};
+  std::uint32_t load_splits_per_core{};
 
   void describe(Fields& settings) {
     settings.field(
         "partitions", partitions,
         "Number of key ranges, independent of cluster size; nodes beyond this count get no "
         "primary replicas.",
-        {1, 1u << 24});
+        {1, kMaxRanges});
+    settings.field("partition_size", partition_size,
+                   "Replaces `partitions`: the initial data is cut into ranges of at most this "
+                   "size, equally many for each shard. 0: off.");
+    settings.field("load_splits_per_core", load_splits_per_core,
+                   "The run starts after load-based splits: there are at least this many ranges "
+                   "per core, and hot ranges are cut into equal shares of the requests. 0: off.",
+                   {0, 1000});
+    if (partition_size.count > 0)
+      settings.without_effect("partitions", "the size of the data decides (./partition_size)");
+  }
+  bool needs_request_sample() const { return load_splits_per_core > 0; }
+  /// The number of ranges with equal shares of the requests that would need no further split.
+  double ranges_for_load(const InitialTable& table) const {
+    return static_cast<double>(table.cores) * load_splits_per_core;
+  }
+  /// The number of ranges with equally many keys.
+  std::uint64_t range_count(const InitialTable& table) const {
+    double count = partitions;
+    if (partition_size.count > 0 && table.bytes > 0) {
+      const double per_shard = table.bytes / table.shards;
+      count = table.shards * std::ceil(per_shard / static_cast<double>(partition_size.count));
+    }
+    return static_cast<std::uint64_t>(
+        std::min<double>(std::max(count, ranges_for_load(table)), kMaxRanges));
   }
 };
+
+/// Key ranges in ascending order, and which of them result from a split by load.
+struct LoadSplitRanges {
+  std::vector<std::uint64_t> lasts{};
+  std::vector<bool> is_hot{};
+};
+
+/// Cuts each range into as many parts with equal load as it has shares of 1 / `shares` of the
+/// `requested` positions, rounded. No cut divides the requests for one position.
+LoadSplitRanges split_ranges_by_load(const std::vector<std::uint64_t>& lasts,
+                                     const std::vector<std::uint64_t>& requested, double shares) {
+  // Fewer sampled requests can't tell a hot range from chance.
+  constexpr double kMinRequestsPerShare = 16;
+  const double per_share =
+      std::max(static_cast<double>(requested.size()) / std::max(shares, 1.0), kMinRequestsPerShare);
+  LoadSplitRanges all;
+  auto from = requested.begin();
+  for (const std::uint64_t last : lasts) {
+    const auto to = std::upper_bound(from, requested.end(), last);
+    const std::int64_t parts = std::llround(static_cast<double>(to - from) / per_share);
+    for (std::int64_t i = 1; i < parts; ++i) {
+      const std::uint64_t next = from[(to - from) * i / parts];
+      if (next > *from && (all.lasts.empty() || next - 1 > all.lasts.back()))
+        all.lasts.push_back(next - 1);
+    }
+    all.lasts.push_back(last);
+    all.is_hot.resize(all.lasts.size(), parts > 1);
+    from = to;
+  }
+  return all;
+}
+
+/// The owner of each range. The hot ranges are divided evenly, and so are the others.
+std::vector<std::uint32_t> assign_hot_and_cold_ranges(const std::vector<bool>& is_hot,
+                                                      const std::vector<Member>& members,
+                                                      const RendezvousHash& hash,
+                                                      std::uint64_t seed) {
+  std::vector<std::uint32_t> owners(is_hot.size());
+  for (const bool hot : {false, true}) {
+    const auto count = static_cast<std::size_t>(std::count(is_hot.begin(), is_hot.end(), hot));
+    if (count == 0) continue;
+    const std::vector<std::uint32_t> own = assign_ranges(count, members, hash, seed);
+    for (std::size_t range = 0, next = 0; range < owners.size(); ++range) {
+      if (is_hot[range] == hot) owners[range] = own[next++];
+    }
+  }
+  return owners;
+}
 
 /// Contiguous ranges of the key order, as tables are pre-split in HBase, TiKV or CockroachDB: scans
 /// touch few partitions, and adjacent hot keys share a partition.
 ///
 /// The ranges are cut at quantiles of the sample of positions, or evenly if there is no sample, so
-/// that every range has equally many keys. The cuts stay the same when nodes change.
-/// assign_ranges() places primary replicas. Secondary replicas are chosen by rendezvous hashing, so
-/// a join moves data only to the new node. A lookup takes O(1) if positions are spread evenly, else
-/// up to O(log partitions). With replication, building takes O(ranges * members). Source: Chang et
-/// al. (Bigtable), OSDI 2006, section 5.2 and after it HBase, TiKV, CockroachDB.
+/// that every range has equally many keys, unless it is split by load. The cuts stay the same when
+/// nodes change. assign_ranges() places primary replicas. Secondary replicas are chosen by
+/// rendezvous hashing, so a join moves data only to the new node. A lookup takes O(1) if positions
+/// are spread evenly, else up to O(log partitions). With replication, building takes O(ranges *
+/// members). Source: Chang et al. (Bigtable), OSDI 2006, section 5.2 and after it HBase, TiKV,
+/// CockroachDB.
 class KeyRangePlacement final : public Placement {
  public:
   KeyRangePlacement(const RangeParameters& params, const PlacementInput& input) {
     const std::vector<Member> members = ordered_members(input);
     const SpreadRule rule{members, input.replicas, input.spread};
     const RendezvousHash rendezvous_hash{members, input.seed};
-    const std::vector<std::uint64_t> lasts =
-        compute_range_upper_bounds(params.partitions, input.sorted_positions);
-    const auto owners = assign_ranges(lasts.size(), members, rendezvous_hash, input.seed);
+    const LoadSplitRanges ranges = split_ranges_by_load(
+        compute_range_upper_bounds(params.range_count(input.initial), input.sorted_positions),
+        input.initial.requested_positions, params.ranges_for_load(input.initial));
+    const std::vector<std::uint64_t>& lasts = ranges.lasts;
+    const auto owners =
+        assign_hot_and_cold_ranges(ranges.is_hot, members, rendezvous_hash, input.seed);
     std::vector<NodeId> nodes;
     nodes.reserve(lasts.size() * rule.replicas_per_key());
     for (std::size_t range = 0; range < lasts.size(); ++range) {

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "models/placement/allocated_tokens.h"
 #include "models/placement/equal_partitions.h"
 #include "models/placement/range_assignment.h"
 #include "models/placement/registry.h"
@@ -73,32 +74,36 @@ namespace shardsim::placement {
 
 namespace {
 
-enum class Tokens : std::uint8_t { random, random_equal_partitions, equal_partitions };
+enum class Tokens : std::uint8_t { random, random_equal_partitions, equal_partitions, allocated };
 
 struct RingParameters {
   Tokens tokens{Tokens::random};
   std::uint32_t virtual_nodes{128};
   std::uint32_t partitions{4096};
 
+  bool arcs_are_partitions() const {
+    return tokens == Tokens::random || tokens == Tokens::allocated;
+  }
   void describe(Fields& settings);
 };
 void RingParameters::describe(Fields& settings) {
-  static constexpr std::array<Option, 3> kTokens{
+  static constexpr std::array<Option, 4> kTokens{
       {{"random", "random tokens per node; the arcs between tokens are the partitions"},
        {"random_equal_partitions",
         "random tokens per node; each equal partition goes to the next tokens clockwise"},
-       {"equal_partitions", "one token per equal partition, distributed evenly over the nodes"}}};
-  settings.choice("tokens", tokens, kTokens,
-                  "How the ring is partitioned and assigned: Dynamo's strategies 1, 2 and 3.");
+       {"equal_partitions", "one token per equal partition, distributed evenly over the nodes"},
+       {"allocated", "tokens chosen for balance, as in Cassandra 4; the arcs are the partitions"}}};
+  settings.choice(
+      "tokens", tokens, kTokens,
+      "How the ring is partitioned and assigned. The first three are Dynamo's strategies.");
   settings.field(
       "virtual_nodes", virtual_nodes,
       "Virtual nodes (vnodes, ring tokens) per node of weight 1; scales with node weight.",
       {1, 65536});
   settings.field("partitions", partitions,
                  "Number of equal hash ranges, independent of cluster size.", {1, 1u << 24});
-  if (tokens == Tokens::random) {
-    settings.without_effect("partitions",
-                            "with random tokens the arcs are the partitions (./tokens)");
+  if (arcs_are_partitions()) {
+    settings.without_effect("partitions", "the arcs between tokens are the partitions (./tokens)");
   }
   if (tokens == Tokens::equal_partitions) {
     settings.without_effect("virtual_nodes", "equal partitions are assigned by weight (./tokens)");
@@ -135,6 +140,8 @@ class RingFactory final : public PlacementFactory {
         return ring_of_random_tokens(p.virtual_nodes, p.partitions, input);
       case Tokens::equal_partitions:
         return ring_of_equal_shares(p.partitions, input);
+      case Tokens::allocated:
+        return ring_of_allocated_tokens(p.virtual_nodes, input);
       case Tokens::random:
         break;
     }
@@ -145,7 +152,7 @@ class RingFactory final : public PlacementFactory {
     return validate_virtual_nodes(parameters_.virtual_nodes, input);
   }
   std::optional<PlacementSize> size(const PlacementInput& input) const override {
-    if (parameters_.tokens == Tokens::random) return {};
+    if (parameters_.arcs_are_partitions()) return {};
     return EqualPartitions::estimate_size(parameters_.partitions, input);
   }
   static std::unique_ptr<PlacementFactory> make() { return std::make_unique<RingFactory>(); }

@@ -43,6 +43,32 @@ NodeId LeaderBased::row_lock_node(const Key& key) {
   return leader;  // during an election, the last leader
 }
 
+bool LeaderBased::covers_all_partitions() {
+  if (simulation_.now() < coverage_.valid_until) return coverage_.is_full;
+  leadership_.refresh_replica_groups_for_epoch();
+  std::vector<Located>& groups = coverage_.groups;
+  if (groups.empty() || coverage_.generation != leadership_.placement_epoch_count()) {
+    coverage_.generation = leadership_.placement_epoch_count();
+    groups.clear();
+    std::vector<bool> is_listed(cluster_.size());  // by primary of a dedicated replica set
+    for (std::uint32_t p = 0; p < shards_.placement().partitions(); ++p) {
+      const ReplicaSet replicas = shards_.placement().replicas_of(PartitionId{p});
+      if (replicas.empty() || is_listed[replicas[0].index()]) continue;
+      is_listed[replicas[0].index()] = config_.nodes_per_shard() > 1 || replicas.size() == 1;
+      groups.push_back({PartitionId{p}, replicas});
+    }
+  }
+  coverage_.valid_until = simulation_.now() + config_.leader.heartbeat;
+  coverage_.is_full = true;
+  for (const Located& group : groups) {
+    NodeId leader;
+    if (leadership_.find_leader(group, leader) || cluster_.is_believed_up(leader)) continue;
+    coverage_.is_full = false;
+    leadership_.begin_election(leadership_.find_or_add_replica_group(group));
+  }
+  return coverage_.is_full;
+}
+
 // Request handling.
 
 std::uint16_t LeaderBased::random_draw_index(std::uint16_t try_number, const ReplicaSet& members,

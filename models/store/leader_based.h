@@ -35,6 +35,8 @@ class LeaderBased final : public Replication {
 
   Task<Reply> get(CoordinatedRequest coordinated, Route route, Bytes size) override;
   Task<Reply> put(CoordinatedRequest coordinated, Route route, Bytes size) override;
+  /// Starts the elections that are due. The answer may be one heartbeat old.
+  bool covers_all_partitions() override;
   void disk_lost(NodeId node) override;
 
   void report(SystemReport& report) const override;
@@ -136,6 +138,13 @@ class LeaderBased final : public Replication {
   std::uint64_t last_write_{};
   std::uint64_t transfers_{};
   std::uint64_t redirects_{};
+  /// The state of covers_all_partitions().
+  struct Coverage {
+    std::vector<Located> groups{};  ///< one location of each replication group
+    std::uint32_t generation{};     ///< of `groups`
+    Time valid_until{};
+    bool is_full{};
+  } coverage_{};
 };
 
 }  // namespace shardsim

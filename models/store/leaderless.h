@@ -16,7 +16,7 @@ namespace shardsim {
 /// request. A read returns the newest version among read_quorum replies; a write goes to all
 /// replicas and waits for write_quorum acknowledgments. Read repair, hinted handoff and
 /// anti-entropy update replicas that missed writes.
-class Leaderless final : public Replication {
+class Leaderless : public Replication {
  public:
   Leaderless(Shards& shards, std::uint64_t seed);
 
@@ -33,7 +33,7 @@ class Leaderless final : public Replication {
   bool recovering() const override { return handoff_.has_deliverable_hints(); }
   void report(SystemReport& report) const override;
 
- private:
+ protected:
   /// The number of nodes that can serve a key: replicas not marked down plus, with sloppy quorums,
   /// fallback nodes.
   std::size_t reachable_replica_count(NodeId coordinator, const Key& key,

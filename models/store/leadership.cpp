@@ -209,7 +209,10 @@ Process Leadership::run_election(std::uint32_t replica_group) {
 Leadership::ElectionState Leadership::initial_election_state(const ReplicaGroup& group,
                                                              Time timers_start) const {
   ElectionState election;
-  const Time lost = std::max(timers_start, group.hopeless_at);
+  Time lost = std::max(timers_start, group.hopeless_at);
+  if (const Duration rest = config_.leader.lease - config_.leader.election_timeout_min;
+      rest > 0ns && group.lost_at != kNever)
+    lost = std::max(lost, group.lost_at + rest);
   for (std::size_t m = 0; m < group.members.size(); ++m) {
     election.term[m] = election.voted[m] = group.term;
     election.timer[m] = lost + election_timeout(group, m, group.term + 1);

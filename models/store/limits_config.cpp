@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <string>
 #include <string_view>
 
@@ -28,7 +29,16 @@ const char* remedy_for_exceeded_limit(Limit which) {
   return "salt the key, or use a finer partition key";
 }
 
+double started_limit_units(double bytes, Bytes unit) {
+  return unit.count == 0 ? 1 : std::max(1.0, std::ceil(bytes / static_cast<double>(unit.count)));
+}
+
 }  // namespace
+
+double LimitsConfig::reads_of(double bytes) const { return started_limit_units(bytes, read_unit); }
+double LimitsConfig::writes_of(double bytes) const {
+  return started_limit_units(bytes, write_unit);
+}
 
 void LimitsConfig::describe(Fields& settings) {
   constexpr Range<Rate> kAnyRate{Rate{0}, Rate{1e12}};
@@ -43,6 +53,15 @@ void LimitsConfig::describe(Fields& settings) {
                  "Hard limit on the reads per second of one partition key. 0: none.", kAnyRate);
   settings.field("key_writes", key_writes,
                  "Hard limit on the writes per second of one partition key. 0: none.", kAnyRate);
+  settings.field("read_unit", read_unit,
+                 "A read counts toward key_reads once for each started unit of this size that it "
+                 "reads, over all its rows. 0: once.");
+  settings.field("write_unit", write_unit,
+                 "A written row counts toward key_writes once for each started unit of this size. "
+                 "0: once.");
+  settings.field("after_splits", after_splits,
+                 "Where a table's partition key can split by sort key, key_reads and key_writes "
+                 "apply to each sort key. Otherwise they apply to all together.");
   settings.field("enforced", enforced,
                  "A design that breaks a limit is flagged and ranked last. Otherwise it only gets "
                  "a warning.");

@@ -12,8 +12,8 @@ namespace shardsim {
 /// one key.
 struct PartitionKeyExtremes {
   double largest_bytes{};
-  /// The reads and writes of the hottest partition key, per client request. A read of several rows
-  /// is one read, and each written row is one write.
+  /// The reads and writes of the hottest partition key, per client request, in the units of
+  /// LimitsConfig::reads_of() and writes_of().
   double read_share{};
   double write_share{};
   double table_bytes{};  ///< all records, without replicas
@@ -28,8 +28,15 @@ struct LimitsConfig {
   Rate key_writes{0};
   bool enforced{true};
   Rate key_rate_limit{0};
+  Bytes read_unit{};
+  Bytes write_unit{};
+  bool after_splits{true};  ///< whether the rates of a partition key's sort keys count separately
 
   void describe(Fields& settings);
+  /// What one read of `bytes`, in any number of rows, counts toward `key_reads`.
+  double reads_of(double bytes) const;
+  /// What the write of one row of `bytes` counts toward `key_writes`.
+  double writes_of(double bytes) const;
   bool has_checked_limit() const { return !usage({}, Rate{0}, 0).empty(); }
   /// The design's value for each limit that is set. `replicas_per_node` is the replication factor
   /// divided by the number of nodes.

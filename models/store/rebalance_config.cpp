@@ -142,6 +142,9 @@ void RebalanceConfig::describe(Fields& settings) {
       "moves_at_once", moves_at_once,
       "Max nodes (or dedicated replica sets) that stream data concurrently, and max replica moves "
       "planned per interval; 0: no limit.");
+  settings.field("one_move_per_shard", one_move_per_shard,
+                 "No more shards send data at a time than there are shards that receive it, as in "
+                 "MongoDB.");
   settings.field("cool_down", cool_down,
                  "Minimum time before a partition that moved may move again.");
   settings.field("repeat_window", repeat_window,

@@ -62,6 +62,7 @@ struct RebalanceConfig {
   std::shared_ptr<const PlannerChoices> choices{};
   std::uint32_t batch{};    ///< records per call of a migration tool; 0: data is streamed
   bool has_own_throttle{};  ///< whether the config or its product sets the speed of migration
+  bool one_move_per_shard{};
 
   /// Offers these plug-ins after the built-in planners. They must outlive this object.
   void set_plugins(std::span<const Plugin* const> plugins);

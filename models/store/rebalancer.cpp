@@ -191,8 +191,13 @@ std::size_t Rebalancer::max_concurrent_senders() const {
   for (std::size_t i = 0; i < assignments_.size(); ++i) {
     senders += i == 0 || assignments_[i].sender != assignments_[i - 1].sender ? 1 : 0;
   }
-  const std::size_t limit =
-      std::size_t{config_.moves_at_once} * table_.config.replication.nodes_per_shard();
+  const std::size_t nodes_per_shard = table_.config.replication.nodes_per_shard();
+  if (config_.one_move_per_shard) {
+    std::set<std::size_t> recipients;
+    for (const Flow& flow : flows_) recipients.insert(flow.destination.index() / nodes_per_shard);
+    senders = std::min(senders, recipients.size() * nodes_per_shard);
+  }
+  const std::size_t limit = config_.moves_at_once * nodes_per_shard;
   return limit == 0 ? senders : std::min(senders, limit);
 }
 

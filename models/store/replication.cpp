@@ -3,6 +3,7 @@
 #include "models/store/leader_based.h"
 #include "models/store/leaderless.h"
 #include "models/store/replica_work.h"
+#include "models/store/speculative_retry.h"
 #include "sim/cluster/node_storage.h"
 #include "sim/cluster/node_views.h"
 
@@ -26,6 +27,10 @@ Replication::Replication(Shards& shards, std::uint64_t seed)
 std::unique_ptr<Replication> make_replication(Shards& shards, std::uint64_t seed) {
   if (!shards.config().replication.is_leaderless())
     return std::make_unique<LeaderBased>(shards, seed);
+  const ReplicationConfig& config = shards.config().replication;
+  if (config.speculative_retry > 0 && config.read_from == ReadFrom::quorum &&
+      config.read_quorum < config.replicas)
+    return std::make_unique<SpeculatingLeaderless>(shards, seed);
   return std::make_unique<Leaderless>(shards, seed);
 }
 

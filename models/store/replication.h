@@ -43,6 +43,9 @@ class Replication : public ReplicaWork {
   /// The node that leads the record's replica group, or led it last; kNoNode without leaders.
   NodeId leader_of(const Key& key) { return row_lock_node(key); }
 
+  /// False while some partition's leader is marked down and has no successor.
+  virtual bool covers_all_partitions() { return true; }
+
   /// Called when a node has lost its disk, including its hints.
   virtual void disk_lost(NodeId node) { static_cast<void>(node); }
   /// The newest version of each record held in hinted-handoff hints; empty if the scheme has no

@@ -180,7 +180,8 @@ bool Shards::plan_scan_per_partition_key(const ScanOrigin& origin, const Key& fi
 bool Shards::plan_scatter_gather(const ScanOrigin& origin, std::uint32_t rows,
                                  std::vector<ScanPart>& parts) const {
   // Some strategies choose replicas per key; their partitions can't be addressed.
-  if (has_subrequest_per_partition() && !now_.placement->replicas_of(PartitionId{0}).empty()) {
+  if (config_.subrequests == Subrequests::per_partition &&
+      !now_.placement->replicas_of(PartitionId{0}).empty()) {
     return plan_scan_of_each_partition(origin, rows, parts);
   }
   const FullScan& plan = full_scan_plan(origin.coordinator);

@@ -74,7 +74,10 @@ Service::Service(const SystemInput& input, const StoreConfig& config,
                    input.seed),
       capacity_(mitigations_.capacity()),
       has_shard_per_core_(cluster_.has_shard_per_core()),
-      routers_(cluster_.routers()) {
+      routers_(cluster_.routers()),
+      has_sending_options_(routers_ != nullptr ||
+                           (!input.steady && (config.connection_resets ||
+                                              config.replication.leader.full_coverage))) {
   if (config.limits.key_rate_limit.per_second > 0)
     key_rate_limiter_ = std::make_unique<KeyRateLimiter>(config.limits.key_rate_limit);
   cluster_.enable_storage_model(input.seed);
@@ -134,11 +137,8 @@ void Service::Path::serve(const Attempt& attempt, Join<Reply>::Branch client) {
 NodeId Service::send_attempt(const Attempt& attempt, Join<Reply>::Branch client) {
   Route route = home(attempt.request);
   route.refresh_replicas();
-  if (routers_ != nullptr) [[unlikely]] {
-    const NodeId router = routers_->choose(attempt);
-    simulate_attempt(attempt, route, router, std::move(client));
-    return router;
-  }
+  if (has_sending_options_) [[unlikely]]
+    return send_attempt_with_options(attempt, route, std::move(client));
   const bool reads = access_of(attempt.request) == Access::read;
   NodeId coordinator{kNoNode};
   if (route.table->choose_coordinator(attempt, route, reads, coordinator)) {
@@ -147,6 +147,49 @@ NodeId Service::send_attempt(const Attempt& attempt, Join<Reply>::Branch client)
     client.answer(Reply{.failure = Failure::unavailable});
   }
   return coordinator;
+}
+
+NodeId Service::send_attempt_with_options(const Attempt& attempt, const Route& route,
+                                          Join<Reply>::Branch client) {
+  NodeId coordinator{kNoNode};
+  if (config_.replication.leader.full_coverage && !cluster_.all_nodes_reachable() &&
+      !route.table->covers_all_partitions()) {
+    client.answer(Reply{.failure = Failure::unavailable});
+  } else if (routers_ != nullptr) {
+    coordinator = routers_->choose(attempt);
+    simulate_attempt(attempt, route, coordinator, std::move(client));
+  } else {
+    send_until_connected(attempt, route, &coordinator, std::move(client));
+  }
+  return coordinator;
+}
+
+Process Service::send_until_connected(Attempt attempt, Route route, NodeId* first_coordinator,
+                                      Join<Reply>::Branch client) {
+  const bool reads = access_of(attempt.request) == Access::read;
+  for (std::size_t tries = 0; tries <= route.replicas.size(); ++tries) {
+    NodeId coordinator{kNoNode};
+    if (!route.table->choose_coordinator(attempt, route, reads, coordinator)) break;
+    if (tries == 0) *first_coordinator = coordinator;
+    const Time sent = simulation().now();
+    Join<Reply> reply{simulation(), 1};
+    simulate_attempt(attempt, route, coordinator, reply.branch());
+    if (const Joined how = co_await reply.first(); how == Joined::reached)
+      co_return client.answer(reply.answers()[0]);
+    const auto has_reset = [&](NodeId node) {
+      return cluster_.condition(node)[NodeFault::crash] &&
+             (node == coordinator || cluster_.down_since(node) >= sent);
+    };
+    if (!config_.connection_resets || simulation().now() >= attempt.context.deadline ||
+        !(has_reset(coordinator) || std::ranges::any_of(route.replicas, has_reset)))
+      co_return;
+    if (has_reset(coordinator)) {
+      if (!attempt.context.second) attempt.avoid = attempt.failed;
+      attempt.failed = coordinator;
+    }
+    route.refresh_replicas();
+  }
+  client.answer(Reply{.failure = Failure::unavailable});
 }
 
 // Thousands of these coroutine frames are alive at once, and g++ stores every local variable in the
@@ -468,7 +511,36 @@ Task<std::uint32_t> Service::put_with_retries(Attempt* attempt, Write write,
 
 // Startup and membership changes.
 
+void Service::place_tables_by_requests() {
+  const auto needs_sample = [](const auto& table) {
+    return table->shards().needs_request_sample();
+  };
+  if (!input_.copy_workload || !std::ranges::all_of(tables_, needs_sample)) return;
+  constexpr std::uint64_t kSampledRequests = 1u << 14;
+  const std::unique_ptr<Workload> workload = input_.copy_workload();
+  std::vector<std::vector<std::uint64_t>> positions(tables_.size());
+  for (std::uint64_t i = 0; i < kSampledRequests; ++i) {
+    Request request{.id = RequestId{i}};
+    if (workload->closed_loop_clients() > 0) {
+      workload->draw(request);
+    } else if (!workload->next(request)) {
+      break;
+    }
+    // Splitting at keys that do not exist yet would spread sequential inserts.
+    const Operation& operation = operations_[request.operation.index()];
+    if (operation.new_key || (operation.access == Access::write && !operation.updates)) continue;
+    const Route route = home(request);
+    const auto table = std::ranges::find(tables_, route.table, &std::unique_ptr<Table>::get);
+    positions[static_cast<std::size_t>(table - tables_.begin())].push_back(
+        route.table->shards().partition_key(route.key).position);
+  }
+  for (std::size_t t = 0; t < tables_.size(); ++t) {
+    if (!positions[t].empty()) tables_[t]->shards().place_by_requests(std::move(positions[t]));
+  }
+}
+
 void Service::start() {
+  place_tables_by_requests();
   if (StorageShared* storage = cluster_.shared_storage_state()) {
     storage->set_dataset(input_.workload.popularity(), input_.workload.key_count(),
                          [this] { return working_set_bytes_by_node(); });

@@ -135,6 +135,14 @@ class Service : public System {
   /// Chooses a live replica of `source` to send a derived write; false if there is none.
   bool choose_replica_to_send_write(const Attempt& attempt, Route& source, NodeId& from) const;
   NodeId send_attempt(const Attempt& attempt, Join<Reply>::Branch client);
+  /// send_attempt() with routers, connection resets or required full coverage.
+  NodeId send_attempt_with_options(const Attempt& attempt, const Route& route,
+                                   Join<Reply>::Branch client);
+  /// Sends the attempt to a replica, and again whenever a crash has reset its connection. Sets
+  /// `first_coordinator` before it suspends.
+  Process send_until_connected(Attempt attempt, Route route, NodeId* first_coordinator,
+                               Join<Reply>::Branch client);
+  void place_tables_by_requests();
   /// Simulates one attempt end to end: request message, coordinator queue, perform(), and reply
   /// message.
   Process simulate_attempt(Attempt attempt, Route route, NodeId coordinator,
@@ -177,6 +185,7 @@ class Service : public System {
   std::vector<Write> written_;  ///< output of written_by(); reused to avoid allocation
   const bool has_shard_per_core_;
   Routers* const routers_;                            ///< null without a router tier
+  const bool has_sending_options_;                    ///< see send_attempt_with_options()
   std::unique_ptr<KeyRateLimiter> key_rate_limiter_;  ///< null without a rate limit per key
 };
 

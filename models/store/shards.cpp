@@ -50,6 +50,8 @@ Shards::Shards(const TableSetup& setup)
       keys_(setup.keys),
       key_scheme_(setup.scheme.with_hash_seed(setup.seed)),
       created_(make_created_partitions()),
+      initial_(config_.initial_table(cluster_.config(),
+                                     keys_.count() * static_cast<double>(setup.record_size.count))),
       versions_(replica_count_if_log_prunable(setup)),
       rebalancer_(table_view(), versions_, work_, setup.seed),
       balancer_(table_view(), setup.seed),
@@ -82,7 +84,16 @@ PlacementInput Shards::placement_input(const Membership& membership) const {
           .spread = config_.replication.spread,
           .seed = setup_.seed,
           .sorted_positions = setup_.keys.sorted_positions(),
-          .previous = key_scheme_.unwrap_placement(now_.planned_placement()).get()};
+          .previous = key_scheme_.unwrap_placement(now_.planned_placement()).get(),
+          .initial = initial_};
+}
+
+void Shards::place_by_requests(std::vector<std::uint64_t> positions) {
+  std::ranges::sort(positions);
+  initial_.requested_positions = std::move(positions);
+  PlacementInput input = placement_input(now_.membership);
+  input.previous = nullptr;
+  install_epoch({now_.membership, build_placement(input)});
 }
 
 std::shared_ptr<const Placement> Shards::build_placement(const PlacementInput& input) const {
@@ -126,6 +137,7 @@ std::shared_ptr<const Placement> Shards::initial_placement(const PlacementInput&
       like->setup_.keys.even_partitions() != setup_.keys.even_partitions()) {
     return build_placement(input);
   }
+  initial_ = like->initial_;  // so that later epochs keep the shared boundaries
   return key_scheme_.adapt_placement_to_record_keys(
       like->key_scheme_.unwrap_placement(like->now_.placement));
 }

@@ -67,6 +67,12 @@ class Shards {
       return location;
     return {location.partition, rebalancer_.current_replicas(key, location.replicas)};
   }
+  /// Whether the strategy places the table by a sample of its requests.
+  bool needs_request_sample() const {
+    return created_ == nullptr && !config_.shards.on && config_.placement_needs_request_sample();
+  }
+  /// Builds the first placement anew for requests to these positions. Call before start().
+  void place_by_requests(std::vector<std::uint64_t> positions);
   std::uint32_t membership_epoch_number() const { return now_.membership.epoch; }
   /// The key by which the record is placed: its partition key if composite, else the key itself.
   Key partition_key(const Key& key) const {
@@ -87,9 +93,7 @@ class Shards {
   std::uint32_t subrequest_id(PartitionId partition, const ReplicaSet& replicas) const {
     return has_subrequest_per_partition() ? partition.value : replicas[0].value;
   }
-  bool has_subrequest_per_partition() const {
-    return config_.subrequests == Subrequests::per_partition;
-  }
+  bool has_subrequest_per_partition() const { return config_.subrequests != Subrequests::per_node; }
 
   /// plan_scan_subrequests() plans a scan of [first, last]. It selects for each key range involved
   /// a replica that the coordinator has not marked down, and fills the empty `parts` with one
@@ -266,6 +270,7 @@ class Shards {
   KeySample keys_;
   KeyScheme key_scheme_;
   std::unique_ptr<CreatedPartitions> created_;  ///< time-based partitions, or null
+  InitialTable initial_;
   Epoch now_;
   /// The placement's key ranges; empty unless the placement preserves key order.
   std::vector<Placement::Piece> ranges_;

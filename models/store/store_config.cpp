@@ -40,6 +40,10 @@ void describe_leader_election_settings(LeaderConfig& config, std::uint32_t repli
       "heartbeat", config.heartbeat,
       "Heartbeat interval of an idle leader, and its retry interval for an unresponsive follower.",
       {Duration{1'000'000}, Duration{3'600'000'000'000}});
+  settings.field("lease", config.lease,
+                 "How long a failed leader's lease lasts. Election timeouts start late enough that "
+                 "no successor serves before then.",
+                 {Duration{0}, Duration{3'600'000'000'000}});
   settings.choice("reads", config.reads, kReads, "Which replicas serve reads.");
   settings.field("max_staleness", config.max_staleness, "Max staleness of a follower read.",
                  {Duration{1'000'000}, Duration{3'600'000'000'000}});
@@ -63,6 +67,7 @@ void describe_leader_election_settings(LeaderConfig& config, std::uint32_t repli
   }
   if (replication_factor == 1) {
     settings.without_effect("failover", "the replication factor is 1 (./replicas)");
+    settings.without_effect("lease", "the replication factor is 1 (./replicas)");
     settings.without_effect("reads", "the replication factor is 1 (./replicas)");
     settings.without_effect("return_leaders_every", "the replication factor is 1 (./replicas)");
   }
@@ -88,6 +93,9 @@ void describe_primary_backup_settings(LeaderConfig& config, std::uint32_t replic
       "With synchronous commits, writes block while fewer backups than this are up. 0: the "
       "primary continues alone. PostgreSQL with a synchronous standby: 1.",
       {0, static_cast<std::uint32_t>(kMaxReplicas) - 1});
+  settings.field("full_coverage", config.full_coverage,
+                 "All requests fail while any partition's primary is marked down and has no "
+                 "successor, as in Redis Cluster.");
   if (config.commit == PrimaryCommit::none || replication_factor == 1) {
     settings.without_effect("min_sync_backups",
                             "no commit waits for a backup (./commit, ./replicas)");
@@ -177,6 +185,16 @@ void describe_quorums(ReplicationConfig& config, Fields& settings) {
       "replica_choice", config.replica_choice, ReplicaChoice::replica_policy_options(),
       "Replica selection: how a client picks its coordinator, and how the coordinator picks "
       "replicas for scans and, if read_from is \"quorum\", for reads.");
+  settings.field("speculative_retry", config.speculative_retry,
+                 "A read that takes longer than this quantile of recent reads asks one more "
+                 "replica, as in Cassandra. 0: never.",
+                 {0, 0.999});
+  if (config.speculative_retry > 0 && config.speculative_retry < 0.5)
+    settings.objection("speculative_retry", "most reads would be repeated; at least 0.5, or 0");
+  if (config.read_from == ReadFrom::all || config.read_quorum >= config.replicas) {
+    settings.without_effect("speculative_retry",
+                            "a read already contacts all replicas (./read_from, ./read_quorum)");
+  }
   describe_repair_settings(config.repair, config.replicas,
                            config.read_from == ReadFrom::all
                                ? config.replicas
@@ -395,6 +413,7 @@ StoreConfig::StoreConfig(std::span<const PlacementStrategy* const> placements)
 }
 
 void StoreConfig::describe(Fields& settings, const ClusterConfig& cluster) {
+  cores_per_node_ = cluster.node.servers;
   settings.family("placement", "strategy", strategy_, options_, "How keys are assigned to nodes.",
                   [this](std::size_t chosen) -> Fields::Describe {
                     strategy_ = chosen;
@@ -454,11 +473,18 @@ void StoreConfig::describe(Fields& settings, const ClusterConfig& cluster) {
   settings.field("scan_page", scan_page,
                  "Page size of a scan, in rows; a node serves other queued work between pages.",
                  {1, 1'000'000'000});
-  static constexpr std::array<Option, 2> kSubrequests{
+  static constexpr std::array<Option, 3> kSubrequests{
       {{"per_node", "one subrequest per node, however many partitions it has"},
-       {"per_partition", "one subrequest per partition, as Citus runs one task per shard"}}};
+       {"per_partition", "one subrequest per partition, as Citus runs one task per shard"},
+       {"batch_per_partition",
+        "per partition for a batch, as in Redis Cluster; per node for a scatter-gather"}}};
   settings.choice("subrequests", subrequests, kSubrequests,
                   "How a scatter-gather or a batch is divided.");
+  settings.field("connection_resets", connection_resets,
+                 "A crash resets the node's connections, and their requests go to another replica "
+                 "at once. Otherwise they time out, as after a power loss.");
+  if (cluster.routers.is_on())
+    settings.without_effect("connection_resets", "clients see only routers (/cluster/routers)");
   settings.field("limits", limits, "Limits on the size and request rate of a partition key.");
   settings.field("rebalance", rebalance, "When and how data is rebalanced between nodes.");
   if (shards.on) {
@@ -495,6 +521,12 @@ std::unique_ptr<Placement> StoreConfig::build_placement(const PlacementInput& in
   }
   if (!replication.uses_copysets()) return placement_->build(input);
   return place_in_copysets(*placement_, input, replication.scatter_width);
+}
+
+InitialTable StoreConfig::initial_table(const ClusterConfig& cluster, double bytes) const {
+  const std::uint32_t shard_count = std::max(cluster.nodes / replication.nodes_per_shard(), 1u);
+  return {
+      .bytes = bytes, .shards = shard_count, .cores = std::uint64_t{shard_count} * cores_per_node_};
 }
 
 PlacementSize StoreConfig::placement_size(const PlacementInput& input) const {

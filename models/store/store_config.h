@@ -47,6 +47,8 @@ struct LeaderConfig {
   bool has_own_failover{};                              ///< whether the config sets `failover`
   bool has_product_detector{};  ///< whether a product supplies /cluster/failure_detection
   std::uint32_t min_sync_backups{};
+  Duration lease{};      ///< how long a failed leader's lease delays its successor
+  bool full_coverage{};  ///< whether all requests fail while any partition has no leader
 };
 
 /// Declares the settings shared by `raft` and `primary_backup`.
@@ -94,7 +96,7 @@ enum class ReplicationScheme : std::uint8_t { leaderless, raft, primary_backup }
 enum class ReplicaSets : std::uint8_t { any, copysets, dedicated };
 
 /// Whether a scatter-gather or batch sends one subrequest to each node or to each partition.
-enum class Subrequests : std::uint8_t { per_node, per_partition };
+enum class Subrequests : std::uint8_t { per_node, per_partition, batch_per_partition };
 
 /// The `replication` settings. The quorums are for leaderless replication (Dynamo, SOSP 2007,
 /// section 4.5).
@@ -124,7 +126,8 @@ struct ReplicationConfig {
     return replicas > 1 && (is_leaderless() || leader.reads == LeaderReads::follower);
   }
   RepairConfig repair{};
-  bool has_own_scheme{};  ///< whether the config or its product sets `scheme`
+  bool has_own_scheme{};       ///< whether the config or its product sets `scheme`
+  double speculative_retry{};  ///< quantile of the read latency; 0: off
 
   SHARDSIM_ALIAS(bool in_copysets() const, uses_copysets())
   SHARDSIM_ALIAS(bool majority_commits() const, commits_on_majority())
@@ -144,6 +147,9 @@ class StoreConfig {
   /// The partition count and memory of build_placement(input). Builds the placement only if the
   /// strategy can't predict them.
   PlacementSize placement_size(const PlacementInput& input) const;
+  bool placement_needs_request_sample() const { return placement_->needs_request_sample(); }
+  /// PlacementInput::initial, without a request sample, for a table of `bytes`.
+  InitialTable initial_table(const ClusterConfig& cluster, double bytes) const;
   const PlacementStrategy& placement_strategy() const { return *placements_[strategy_]; }
   KeySchemeConfig key_scheme{};
   ReplicationConfig replication{};
@@ -152,6 +158,7 @@ class StoreConfig {
   MitigationsConfig mitigations{};
   Subrequests subrequests{Subrequests::per_node};
   LimitsConfig limits{};
+  bool connection_resets{};
 
   /// The file that lists the shards of an existing cluster.
   struct ShardsConfig {
@@ -196,6 +203,7 @@ class StoreConfig {
   const ProductBehavior* listed_product_{};
   const ProductBehavior* named_product_{};  ///< database from which `replication` took defaults
   bool failover_ignores_detector_{};
+  std::uint32_t cores_per_node_{1};  ///< as configured; a pilot run has more
 };
 
 SHARDSIM_ALIAS(inline void describe_leaders(LeaderConfig& config, std::uint32_t copies,

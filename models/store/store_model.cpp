@@ -219,6 +219,8 @@ PlacementInput scaled_placement_input(std::uint32_t nodes, const StoreConfig& st
                        .spread = store.replication.spread,
                        .seed = seed,
                        .sorted_positions = workload.sorted_positions()};
+  input.initial = store.initial_table(
+      cluster, workload.key_count() * static_cast<double>(workload.mean_value_size().count));
   const std::uint32_t zones = cluster.topology.regions * cluster.topology.zones;
   for (std::uint32_t i = 0; i < nodes; ++i) {
     const std::uint32_t zone = i % zones;

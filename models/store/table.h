@@ -133,6 +133,7 @@ class Table : public CountedByCluster {
   }
 
   NodeId leader_of(const Key& key) { return replication_->leader_of(key); }
+  bool covers_all_partitions() { return replication_->covers_all_partitions(); }
 
   void start();
   void change_membership(std::span<const NodeId> joined, std::span<const NodeId> leaving) {

@@ -288,8 +288,8 @@ std::vector<CandidateChange> shard_key_candidates(const TableConfig& config, con
     const CallRoute route = route_call(schema, plan, schema.calls()[op], target);
     if (keys.empty() || route.steps[0].fragments[0].by_key.covers_partition_part) continue;
     add({"global index on " + join_key_columns(keys.back()),
-         {{"/table/indexes/-",
-           fmt::format(R"({{ "columns": {} }})", key_columns_as_json(keys.back()))}}});
+         {{"/table/indexes/-", fmt::format(R"({{ "columns": {}, "kind": "global" }})",
+                                           key_columns_as_json(keys.back()))}}});
   }
   return all;
 }

@@ -134,7 +134,7 @@ class TableSystemModel final : public StoreModel, public WorkloadMapping, public
   }
   std::optional<PartitionKeyExtremes> partition_key_extremes(
       const Workload& workload) const override {
-    return table_key_extremes(mapped(workload));
+    return table_key_extremes(mapped(workload), store_.limits);
   }
   std::vector<CandidateChange> section_changes(const ClusterConfig& cluster) const override {
     const SchemaPlan plan = plan_to_run();

@@ -34,6 +34,17 @@ struct Membership {
 /// there are enough of them.
 enum class Spread : std::uint8_t { node, rack, zone };
 
+/// A table and its cluster when the run begins, for strategies that size their partitions by them.
+/// The same in every epoch.
+struct InitialTable {
+  double bytes{};          ///< without replicas; 0 if unknown
+  std::uint32_t shards{};  ///< nodes, or dedicated replica sets
+  std::uint64_t cores{};   ///< of one node per shard
+  /// A sample of the positions that requests address, in ascending order. Empty unless the factory
+  /// asks for it.
+  std::vector<std::uint64_t> requested_positions{};
+};
+
 /// What a placement is built from, besides the parameters of its strategy.
 struct PlacementInput {
   Membership membership;
@@ -48,6 +59,7 @@ struct PlacementInput {
   std::vector<std::uint64_t> sorted_positions;
   /// The placement of the epoch before, by the same strategy; null in the first epoch.
   const Placement* previous{};
+  InitialTable initial{};
 };
 
 /// How far ahead a prefetch is: for the request after the next, or for the next request.
@@ -135,6 +147,8 @@ class PlacementFactory {
   virtual std::optional<PlacementSize> size([[maybe_unused]] const PlacementInput& input) const {
     return {};
   }
+  /// Whether build() uses InitialTable::requested_positions.
+  virtual bool needs_request_sample() const { return false; }
 };
 
 /// Registry entry of a placement strategy, used by `list`, `explain`, the schema and configs.
@@ -178,6 +192,13 @@ class PlacementFactoryOf final : public PlacementFactory {
       return Type::size(parameters_, input);
     } else {
       return {};
+    }
+  }
+  bool needs_request_sample() const override {
+    if constexpr (requires { parameters_.needs_request_sample(); }) {
+      return parameters_.needs_request_sample();
+    } else {
+      return false;
     }
   }
   static std::unique_ptr<PlacementFactory> make() { return std::make_unique<PlacementFactoryOf>(); }

@@ -2,101 +2,52 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
+#include <iterator>
 #include <vector>
+
+#include "sim/cluster/products_common.h"
 
 namespace shardsim {
 
+namespace product_facts {
+
 namespace {
 
-constexpr std::string_view kProductDatabase = "/cluster/node/database";
-constexpr std::string_view kProductNodes = "/cluster/nodes";
-constexpr std::string_view kProductStrategy = "/store/placement/strategy";
-constexpr std::string_view kProductSlots = "/store/placement/slots";
-constexpr std::string_view kProductScheme = "/store/replication/scheme";
-constexpr std::string_view kProductReplicas = "/store/replication/replicas";
-constexpr std::string_view kProductReplicaSets = "/store/replication/replica_sets";
-constexpr std::string_view kProductReads = "/store/replication/reads";
-constexpr std::string_view kProductSubrequests = "/store/subrequests";
-constexpr std::string_view kProductThrottle = "/store/rebalance/throttle";
-constexpr std::string_view kRouterPerRequest = "/cluster/routers/per_request";
-constexpr std::string_view kRouterPerShard = "/cluster/routers/per_shard";
-constexpr std::string_view kRouterPerRow = "/cluster/routers/per_row";
-
-constexpr std::string_view kAssumedFact = "Assumed.";
-constexpr std::string_view kOwnServiceTimes =
-    "The preset's service times, contention and failover; see its sources.";
 constexpr std::string_view kAssumedQuorum =
     "Assumed: consistency level QUORUM. Some drivers default to LOCAL_ONE; see "
     "/store/replication/consistency.";
-constexpr std::string_view kBorrowedFromMongos = "Borrowed: measured on MongoDB's router.";
-constexpr std::string_view kMongosPerRequest = R"("330us")";
-constexpr std::string_view kMongosPerShard = R"("260us")";
-constexpr std::string_view kMongosPerRow = R"("2.4us")";
+constexpr FactFormula kMajorityOfReplicas{
+    "a majority of the replicas",
+    [](const ClusterSizes& sizes) -> std::uint64_t { return sizes.replicas / 2 + 1; }};
+constexpr FactFormula kTenReplicasPerCore{
+    "the power of two with at least 10 replicas per core", [](const ClusterSizes& sizes) {
+      constexpr std::uint64_t kMaxPartitions = 1u << 24;
+      return std::min(std::bit_ceil(10 * sizes.nodes * sizes.cores_per_node / sizes.replicas),
+                      kMaxPartitions);
+    }};
+constexpr FactCondition kUnlessRangeCountIsSet{.unless_set = "/store/placement/partitions"};
 
-constexpr auto kCitusFacts = std::to_array<ProductFact>({
-    {kProductDatabase, R"("postgresql")",
-     "Workers are PostgreSQL servers. Service times are measured on PostgreSQL without Citus."},
-    {kProductNodes, ProductFact::kFourShards, kAssumedFact},
-    {kProductStrategy, R"("slots")",
-     "A table is hashed into a fixed number of shards (Citus manual, create_distributed_table)."},
-    {kProductSlots, "32", "citus.shard_count (Citus manual, Configuration Reference)."},
-    {kProductSubrequests, R"("per_partition")",
-     "A multi-shard query runs one task per shard (Citus manual, Concepts)."},
-    {kProductScheme, R"("primary_backup")",
-     "Streaming replication of whole workers (Citus manual, Cluster Management)."},
-    {kProductReplicaSets, R"("dedicated")", "Each worker has standbys of its own (same page)."},
-    {kProductReplicas, "3", "Assumed: a primary and two standbys."},
-    {"/store/replication/commit", R"("all")",
-     "Patroni replicates Citus synchronously (Patroni manual, Citus support). It waits for a "
-     "quorum of the standbys; the model waits for all that are up."},
-    {"/store/replication/min_sync_backups", "0", "Assumed: a primary without standbys continues."},
-    {kProductReads, R"("leader")", "citus.use_secondary_nodes is never (Configuration Reference)."},
-    {"/cluster/failure_detection", R"("30s")", "ttl (Patroni manual, Dynamic Configuration)."},
-    {"/store/rebalance/moves_at_once", "1",
-     "The shards of a co-location group move one at a time (Cluster Management)."},
-    {kRouterPerRequest, R"("110us")",
-     "Half of 220 µs per insert, an upper bound from 9,000 inserts/s on a coordinator with two "
-     "cores (Citus manual, Query Performance Tuning). The split is assumed."},
-    {kRouterPerShard, R"("110us")", "The other half."},
-    {kRouterPerRow, kMongosPerRow, kBorrowedFromMongos},
-});
-
-constexpr auto kVitessFacts = std::to_array<ProductFact>({
-    {kProductDatabase, R"("postgresql")", "Borrowed: there are no measurements of MySQL."},
-    {kProductNodes, ProductFact::kFourShards, kAssumedFact},
-    {kProductStrategy, R"("slots")",
-     "A shard is a range of hashed keyspace IDs (Vitess manual, Sharding)."},
-    {kProductSubrequests, R"("per_node")",
-     "A query without a vindex goes to every shard (Vitess manual, Vindexes)."},
-    {kProductScheme, R"("primary_backup")", "MySQL replication (Vitess manual, Replication)."},
-    {kProductReplicaSets, R"("dedicated")",
-     "A shard is a primary with replica tablets (same page)."},
-    {kProductReplicas, "3", "Semi-sync needs three tablets per shard (same page)."},
-    {"/store/replication/commit", R"("all")",
-     "Semi-sync is recommended, although the default policy is asynchronous (Durability Policy). "
-     "It waits for one replica; the model waits for all that are up."},
-    {kProductReads, R"("leader")", "vtgate's --default_tablet_type is PRIMARY."},
-    {"/cluster/failure_detection", R"("6s")",
-     "VTOrc's --instance-poll-time of 5 s plus its --recovery-poll-duration of 1 s."},
-    {"/store/limits/recommended_node_size", R"("250GB")",
-     "250 GB per MySQL server (Vitess manual, Scalability Philosophy)."},
-    {kRouterPerRequest, R"("165us")",
-     "Half of vtgate's third of one core per 1,000 queries/s, a provisioning rule (Vitess manual, "
-     "Planning). The split is assumed."},
-    {kRouterPerShard, R"("165us")", "The other half."},
-    {kRouterPerRow, kMongosPerRow, kBorrowedFromMongos},
-});
-
+constexpr FactCondition kMongoCompoundKey{"with a sort key",
+                                          [](const KeyTraits& keys) { return keys.has_sort_key; }};
+constexpr FactCondition kMongoPlainKey{"without a sort key",
+                                       [](const KeyTraits& keys) { return !keys.has_sort_key; }};
 constexpr std::string_view kMeasuredMongos = "Measured on mongos; see docs/reality.md.";
 constexpr auto kMongoFacts = std::to_array<ProductFact>({
     {kProductDatabase, R"("mongodb")", kOwnServiceTimes},
-    {kProductNodes, ProductFact::kFourShards, kAssumedFact},
+    {kProductNodes, kFourShards, kAssumedFact},
     {kProductStrategy, R"("slots")",
      "A hashed key starts with equal hash ranges on the shards (MongoDB manual, Hashed Sharding).",
-     FactScope::without_sort_key},
+     kMongoPlainKey},
     {kProductStrategy, R"("range")",
      "Chunks of a compound hashed key are ranges of the hash and the further fields (same page).",
-     FactScope::with_sort_key},
+     kMongoCompoundKey},
+    {"/store/placement/partition_size", R"("128MB")",
+     "The range size (MongoDB manual, Data Partitioning with Chunks).", kUnlessRangeCountIsSet},
+    {kKindOfEachIndex, R"("local")", "Each shard indexes its own documents."},
+    {kKindOfEachPlannedIndex, R"("local")", "The same, in a plan."},
+    {"/store/rebalance/one_move_per_shard", "true",
+     "A shard takes part in one migration at a time (MongoDB manual, Sharded Cluster Balancer)."},
     {kProductSubrequests, R"("per_node")",
      "mongos opens one cursor per shard, whatever the number of chunks (MongoDB manual, mongos)."},
     {kProductScheme, R"("raft")",
@@ -115,18 +66,29 @@ constexpr auto kMongoFacts = std::to_array<ProductFact>({
     {kRouterPerRow, kMongosPerRow, kMeasuredMongos},
 });
 
+constexpr std::string_view kSpeculativeRetry = "/store/replication/speculative_retry";
+constexpr std::string_view kConnectionResets = "/store/connection_resets";
+constexpr std::string_view kDriverTriesNextNode =
+    "A driver that loses its connection tries the next node (Java driver manual, Retries).";
 constexpr auto kCassandraFacts = std::to_array<ProductFact>({
     {kProductDatabase, R"("cassandra")", "Rules of thumb and borrowed values, not measured."},
-    {kProductStrategy, R"("ring")",
-     "A token ring. Cassandra allocates tokens for balance; the model draws them at random."},
+    {kProductStrategy, R"("ring")", "A token ring (Cassandra manual, Dynamo)."},
+    {"/store/placement/tokens", R"("allocated")",
+     "allocate_tokens_for_local_replication_factor is 3 (conf/cassandra.yaml)."},
     {"/store/placement/virtual_nodes", "16", "num_tokens (conf/cassandra.yaml)."},
     {kProductSubrequests, R"("per_node")",
      "A scan merges adjacent token ranges with common replicas (ReplicaPlanMerger.java); the model "
      "merges all ranges of a node. The service times charge a batch per partition key."},
     {kProductScheme, R"("leaderless")", "Any replica coordinates, and waits for a quorum."},
     {kProductReplicas, "3", "Cassandra manual, Production recommendations."},
-    {"/store/replication/read_quorum", ProductFact::kMajority, kAssumedQuorum},
-    {"/store/replication/write_quorum", ProductFact::kMajority, kAssumedQuorum},
+    {"/store/replication/read_quorum", kMajorityOfReplicas, kAssumedQuorum},
+    {"/store/replication/write_quorum", kMajorityOfReplicas, kAssumedQuorum},
+    {kSpeculativeRetry, "0.99", "speculative_retry is 99PERCENTILE (CQL manual, CREATE TABLE)."},
+    {"/cluster/detector",
+     R"("phi_accrual")",
+     "phi_convict_threshold is 8 (conf/cassandra.yaml).",
+     {.unless_set = "/cluster/failure_detection"}},
+    {kConnectionResets, "true", kDriverTriesNextNode},
     {kProductThrottle, R"("24MiB")", "stream_throughput_outbound (Config.java)."},
     {"/store/limits/recommended_partition_size", R"("100MB")",
      "Cassandra manual, Data Modeling, Introduction."},
@@ -136,33 +98,43 @@ constexpr auto kScyllaFacts = std::to_array<ProductFact>({
     {kProductDatabase, R"("scylladb")", "Rules of thumb from ScyllaDB's benchmarks, not measured."},
     {kProductStrategy, R"("slots")",
      "Tablets are equal token ranges (ScyllaDB manual, Data Distribution with Tablets)."},
-    {kProductSlots, ProductFact::kTenReplicasPerCore,
-     "tablets_initial_scale_factor (db/config.cc)."},
+    {kProductSlots, kTenReplicasPerCore, "tablets_initial_scale_factor (db/config.cc)."},
     {kProductSubrequests, R"("per_partition")",
      "A scan does not merge the ranges of tablets (service/storage_proxy.cc)."},
     {kProductScheme, R"("leaderless")", "As in Cassandra."},
     {kProductReplicas, "3", "As in the manual's examples."},
-    {"/store/replication/read_quorum", ProductFact::kMajority, kAssumedQuorum},
-    {"/store/replication/write_quorum", ProductFact::kMajority, kAssumedQuorum},
+    {"/store/replication/read_quorum", kMajorityOfReplicas, kAssumedQuorum},
+    {"/store/replication/write_quorum", kMajorityOfReplicas, kAssumedQuorum},
+    {kSpeculativeRetry, "0.99",
+     "speculative_retry is 99PERCENTILE (ScyllaDB manual, CREATE TABLE)."},
+    {kConnectionResets, "true", kDriverTriesNextNode},
+    {kProductThrottle, R"("10GB")",
+     "No throttle: stream_io_throughput_mb_per_sec is 0 (db/config.cc)."},
     {"/store/limits/recommended_partition_size", R"("1000MB")",
      "compaction_large_partition_warning_threshold_mb (db/config.cc)."},
 });
 
+constexpr FactCondition kDynamoSplitsKeys{
+    "with a sort key and no local index",
+    [](const KeyTraits& keys) { return keys.has_sort_key && !keys.has_local_index; }};
+constexpr FactCondition kDynamoKeepsKeysWhole{
+    "without a sort key, or with a local index",
+    [](const KeyTraits& keys) { return !kDynamoSplitsKeys.holds(keys); }};
+constexpr FactCondition kDynamoLocalIndex{
+    "with a local index", [](const KeyTraits& keys) { return keys.has_local_index; }};
 constexpr std::string_view kDynamoPartitions =
     "Assumed: DynamoDB chooses the number of partitions from size and throughput.";
 constexpr auto kDynamoFacts = std::to_array<ProductFact>({
     {kProductDatabase, R"("cassandra")", "Borrowed: DynamoDB's servers can't be measured."},
     {kProductStrategy, R"("slots")",
      "The partition key is hashed (DynamoDB Developer Guide, Partitions and data distribution).",
-     FactScope::without_sort_key},
-    {kProductSlots, ProductFact::kTenReplicasPerCore, kDynamoPartitions,
-     FactScope::without_sort_key},
+     kDynamoKeepsKeysWhole},
+    {kProductSlots, kTenReplicasPerCore, kDynamoPartitions, kDynamoKeepsKeysWhole},
     {kProductStrategy, R"("range")",
      "A table without a local secondary index can split a partition key by sort key (Developer "
      "Guide, Local Secondary Indexes).",
-     FactScope::with_sort_key},
-    {"/store/placement/partitions", ProductFact::kTenReplicasPerCore, kDynamoPartitions,
-     FactScope::with_sort_key},
+     kDynamoSplitsKeys},
+    {"/store/placement/partitions", kTenReplicasPerCore, kDynamoPartitions, kDynamoSplitsKeys},
     {kProductSubrequests, R"("per_partition")",
      "A Scan reads each partition (Developer Guide, Working with scans); the model's scan is a "
      "parallel one."},
@@ -179,9 +151,17 @@ constexpr auto kDynamoFacts = std::to_array<ProductFact>({
      "Guide, Best practices for designing and using partition keys)."},
     {"/store/limits/key_writes", R"("1000/s")",
      "1,000 write units per partition, as writes of up to 1 KB (same page)."},
+    {"/store/limits/read_unit", R"("4KiB")",
+     "A Query pays for the total size of its items, in units of 4 KB (Developer Guide, Read and "
+     "write operations)."},
+    {"/store/limits/write_unit", R"("1KiB")",
+     "A write pays for each 1 KB of its item (same page)."},
+    {"/store/limits/after_splits", "false",
+     "The items of a partition key start in one partition, which throttles them until it has been "
+     "split (AWS Database Blog, Scaling DynamoDB, part 2)."},
     {"/store/limits/partition_size", R"("10GB")",
      "The limit on an item collection (Developer Guide, Local Secondary Indexes).",
-     FactScope::with_local_index},
+     kDynamoLocalIndex},
     {kRouterPerRequest, kMongosPerRequest, kBorrowedFromMongos},
     {kRouterPerShard, kMongosPerShard, kBorrowedFromMongos},
     {kRouterPerRow, kMongosPerRow, kBorrowedFromMongos},
@@ -191,28 +171,38 @@ constexpr auto kCockroachFacts = std::to_array<ProductFact>({
     {kProductDatabase, R"("cockroachdb")", "From CockroachDB's own cost model, not measured."},
     {kProductStrategy, R"("range")",
      "Ranges of the primary key (CockroachDB manual, Distribution Layer)."},
-    {"/store/placement/partitions", "4096", "Assumed: 2 TiB in ranges of 512 MiB."},
+    {"/store/placement/partition_size", R"("512MiB")",
+     "range_max_bytes (CockroachDB manual, Replication Controls).", kUnlessRangeCountIsSet},
+    {"/store/placement/load_splits_per_core", "2",
+     "A range splits above half a core: kv.range_split.load_cpu_threshold is 500 ms (CockroachDB "
+     "manual, Load-Based Splitting).",
+     kUnlessRangeCountIsSet},
     {kProductSubrequests, R"("per_node")",
      "DistSQL groups a scan's ranges by node (PartitionSpans in its physical planner)."},
     {kProductScheme, R"("raft")", "CockroachDB manual, Replication Layer."},
     {kProductReplicas, "3", "num_replicas (CockroachDB manual, Replication Controls)."},
     {kProductReads, R"("leader")", "The leaseholder serves reads (Replication Layer)."},
+    {"/store/replication/lease", R"("6s")", "defaultRangeLeaseDuration (pkg/base/config.go)."},
+    {kConnectionResets, "true",
+     "A gateway whose RPC fails tries the range's next replica (Distribution Layer)."},
     {kProductThrottle, R"("32MiB")", "kv.snapshot_rebalance.max_rate."},
 });
 
 constexpr auto kRedisFacts = std::to_array<ProductFact>({
     {kProductDatabase, R"("redis")", kOwnServiceTimes},
     {"/cluster/node/servers", "1", "A node is one single-threaded process."},
-    {kProductNodes, ProductFact::kFourShards, kAssumedFact},
+    {kProductNodes, kFourShards, kAssumedFact},
     {kProductStrategy, R"("slots")", "Redis cluster specification."},
     {kProductSlots, "16384", "Redis cluster specification."},
-    {kProductSubrequests, R"("per_node")",
-     "Assumed: clients split a batch by slot, and pipeline the commands for one node."},
+    {kProductSubrequests, R"("batch_per_partition")",
+     "The keys of one command must be in one slot (same source); SCAN goes to each master."},
+    {"/cluster/node/queue", "10000", "Assumed: one waiting command for each of maxclients."},
     {kProductScheme, R"("primary_backup")", "Redis cluster specification."},
     {kProductReplicaSets, R"("dedicated")", "A replica has all slots of one master (same source)."},
     {kProductReplicas, "2", "One replica per master is recommended (Scale with Redis Cluster)."},
     {"/store/replication/commit", R"("none")", "Replication is asynchronous (same page)."},
     {kProductReads, R"("leader")", "Replicas serve reads only after READONLY (specification)."},
+    {"/store/replication/full_coverage", "true", "cluster-require-full-coverage (redis.conf)."},
     {"/store/rebalance/moves_at_once", "1",
      "redis-cli moves one slot at a time (clusterManagerMoveSlot in redis-cli.c)."},
     {"/store/rebalance/batch", "10", "CLUSTER_MANAGER_MIGRATE_PIPELINE (redis-cli.c)."},
@@ -220,29 +210,10 @@ constexpr auto kRedisFacts = std::to_array<ProductFact>({
     {"/store/limits/partition_size", R"("512MB")", "The largest string (Redis manual, Strings)."},
 });
 
-constexpr std::string_view kLogSystem = "analytics";
-constexpr std::string_view kIsNoLog = "it is no event log with consumers";
-constexpr std::string_view kAlwaysHashed = "always hashes the partition key";
-constexpr std::string_view kHasOnlyLocalIndexes = "keeps every index on the shard of its rows";
-constexpr std::string_view kKeepsPartitionWhole = "never splits the rows of one partition key";
+constexpr DatabaseProduct kGenericProduct{
+    .name = "generic", .summary = "a Dynamo-style store: a ring, leaderless quorums, no limits"};
 
-constexpr auto kProducts = std::to_array<DatabaseProduct>({
-    {.name = "generic", .summary = "a Dynamo-style store: a ring, leaderless quorums, no limits"},
-    {.name = "citus",
-     .summary = "Citus: PostgreSQL workers behind a coordinator",
-     .facts = kCitusFacts,
-     .keys = {.why_one_hashed_column = "distributes a table by one column",
-              .why_no_ordered_key = kAlwaysHashed,
-              .why_no_split_by_sort_key = kKeepsPartitionWhole,
-              .why_no_lookup_index = kHasOnlyLocalIndexes},
-     .own_database = "postgresql",
-     .refused_systems = kLogSystem,
-     .why_refused = kIsNoLog},
-    {.name = "vitess",
-     .summary = "Vitess: MySQL shards behind vtgate",
-     .facts = kVitessFacts,
-     .refused_systems = kLogSystem,
-     .why_refused = kIsNoLog},
+constexpr auto kOtherProducts = std::to_array<DatabaseProduct>({
     {.name = "mongodb",
      .summary = "MongoDB: replica sets behind mongos",
      .facts = kMongoFacts,
@@ -289,25 +260,38 @@ constexpr auto kProducts = std::to_array<DatabaseProduct>({
 
 }  // namespace
 
-std::span<const DatabaseProduct> database_products() { return kProducts; }
+}  // namespace product_facts
+
+std::span<const DatabaseProduct> database_products() {
+  static const std::vector<DatabaseProduct> products = [] {
+    std::vector<DatabaseProduct> all{product_facts::kGenericProduct};
+    std::ranges::copy(product_facts::sharded_sql_products(), std::back_inserter(all));
+    std::ranges::copy(product_facts::kOtherProducts, std::back_inserter(all));
+    return all;
+  }();
+  return products;
+}
 
 std::span<const Option> product_options() {
   static const std::vector<Option> options = [] {
     std::vector<Option> all;
-    for (const DatabaseProduct& product : kProducts) all.push_back({product.name, product.summary});
+    for (const DatabaseProduct& product : database_products())
+      all.push_back({product.name, product.summary});
     return all;
   }();
   return options;
 }
 
 const DatabaseProduct* find_product(std::string_view name) {
-  const auto found = std::ranges::find(kProducts, name, &DatabaseProduct::name);
-  return found == kProducts.end() ? nullptr : &*found;
+  const std::span<const DatabaseProduct> all = database_products();
+  const auto found = std::ranges::find(all, name, &DatabaseProduct::name);
+  return found == all.end() ? nullptr : &*found;
 }
 
 const DatabaseProduct* product_of_database(std::string_view database) {
-  const auto found = std::ranges::find(kProducts, database, &DatabaseProduct::own_database);
-  return database.empty() || found == kProducts.end() ? nullptr : &*found;
+  const std::span<const DatabaseProduct> all = database_products();
+  const auto found = std::ranges::find(all, database, &DatabaseProduct::own_database);
+  return database.empty() || found == all.end() ? nullptr : &*found;
 }
 
 }  // namespace shardsim

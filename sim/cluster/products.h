@@ -9,26 +9,47 @@
 
 namespace shardsim {
 
-/// The configs to which a ProductFact applies.
-enum class FactScope : std::uint8_t {
-  always,
-  with_sort_key,     ///< a table whose partition keys the product can split by sort key
-  without_sort_key,  ///< every other config
-  with_local_index,  ///< a table with a local index
+/// What a config says about its keys, for a FactCondition.
+struct KeyTraits {
+  bool has_sort_key{};
+  bool has_local_index{};
+};
+
+/// The configs to which a ProductFact applies; by default all.
+struct FactCondition {
+  std::string_view text{};  ///< for `explain`: "with a sort key"
+  bool (*holds)(const KeyTraits&){};
+  /// The JSON pointer of an alternative setting. A config that sets it does not get the fact.
+  std::string_view unless_set{};
+};
+
+/// The sizes of a config, for a FactFormula.
+struct ClusterSizes {
+  std::uint64_t nodes{};
+  std::uint64_t cores_per_node{};
+  std::uint64_t replicas{};
+};
+
+/// A count that depends on the size of the cluster.
+struct FactFormula {
+  std::string_view text{};  ///< for `explain`: "a majority of the replicas"
+  std::uint64_t (*compute)(const ClusterSizes&){};
 };
 
 /// The default that a product gives to one setting.
 struct ProductFact {
-  // Values that depend on the cluster.
-  static constexpr std::string_view kMajority = "a majority of the replicas";
-  static constexpr std::string_view kFourShards = "4 shards";
-  static constexpr std::string_view kTenReplicasPerCore =
-      "the power of two with at least 10 replicas per core";
+  constexpr ProductFact(std::string_view pointer, std::string_view json, std::string_view cited,
+                        FactCondition when = {})
+      : setting(pointer), value(json), source(cited), condition(when) {}
+  constexpr ProductFact(std::string_view pointer, FactFormula count, std::string_view cited,
+                        FactCondition when = {})
+      : setting(pointer), value(count.text), source(cited), condition(when), formula(count) {}
 
-  std::string_view setting;  ///< JSON pointer
-  std::string_view value;    ///< JSON text, or one of the constants above
+  std::string_view setting;  ///< JSON pointer; "*" stands for each existing element or member
+  std::string_view value;    ///< JSON text, or the text of `formula`
   std::string_view source;   ///< where the product documents it, or why it is assumed
-  FactScope scope{FactScope::always};
+  FactCondition condition;
+  FactFormula formula{};  ///< computes the value, if it is no constant
 };
 
 /// The shard keys that a product can express. A reason is empty if the product has no such rule.

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -35,6 +36,8 @@ struct SystemInput {
   const Workload& workload;
   std::uint64_t seed{};
   bool steady{};  ///< true if no node fails, joins or leaves, and copies_of() is unused
+  /// Makes a workload equal to `workload`, whose requests the system may consume. May be empty.
+  std::function<std::unique_ptr<Workload>()> copy_workload{};
 };
 
 /// Faults that a system does not model, each with the reason; empty if it models them.

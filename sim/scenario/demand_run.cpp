@@ -80,7 +80,9 @@ DemandRun::DemandRun(const Scenario& scenario)
   workload_ = workload.get();
   source_ = std::make_unique<RequestSource>(std::move(workload), *this);
   if (workload_->length()) source_->end = kStart + scenario.duration;
-  system_ = scenario.system_model().build({simulation_, cluster_, *workload_, scenario.seed, true});
+  system_ =
+      scenario.system_model().build({simulation_, cluster_, *workload_, scenario.seed, true,
+                                     [&scenario] { return build_scenario_workload(scenario); }});
   client_config_.timeout = kDemandRunTimeout;
   client_config_.retries = 0;
   client_config_.hedge.cancel = false;

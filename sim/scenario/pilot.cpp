@@ -101,8 +101,9 @@ class PilotRun {
                                        : overprovisioned_cluster_config(scenario.cluster)),
         cluster_(simulation_, cluster_config_),
         log_(simulation_, scenario.operations().size()),
-        system_(
-            scenario.system_model().build({simulation_, cluster_, workload, scenario.seed, true})),
+        system_(scenario.system_model().build(
+            {simulation_, cluster_, workload, scenario.seed, true,
+             [&scenario] { return build_scenario_workload(scenario); }})),
         clients_(simulation_, *system_, workload, pilot_client_config(scenario.clients, timeout),
                  scenario.seed, log_) {}
 

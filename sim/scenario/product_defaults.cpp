@@ -1,10 +1,11 @@
 #include "sim/scenario/product_defaults.h"
 
 #include <algorithm>
-#include <bit>
 #include <cstdint>
+#include <iterator>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "sim/cluster/cluster_config.h"
 #include "sim/cluster/products.h"
@@ -38,6 +39,26 @@ void set_default_value(JsonValue& config, std::string_view pointer, JsonValue va
   set_value(config, pointer, std::move(value));
 }
 
+/// The pointers that `pattern` names, where "*" stands for each existing element or member.
+std::vector<std::string> expand_wildcards(const JsonValue& config, const std::string& pattern) {
+  const std::size_t star = pattern.find("/*/");
+  if (star == std::string::npos) return {pattern};
+  const JsonValue* parent = value_at(config, pattern.substr(0, star));
+  if (parent == nullptr) return {};
+  std::vector<std::string> children;
+  for (std::size_t i = 0; i < parent->elements.size(); ++i) children.push_back(std::to_string(i));
+  for (const auto& [name, value] : parent->members) {
+    // Such a name can't be a step of a pattern.
+    if (name.find_first_of("*/~") == std::string::npos) children.push_back(name);
+  }
+  std::vector<std::string> all;
+  for (const std::string& child : children) {
+    std::ranges::move(expand_wildcards(config, std::string{pattern}.replace(star + 1, 1, child)),
+                      std::back_inserter(all));
+  }
+  return all;
+}
+
 class ProductDefaults {
  public:
   ProductDefaults(JsonValue& config, const DatabaseProduct& product)
@@ -55,8 +76,9 @@ class ProductDefaults {
 
   void apply_within(std::string_view section) {
     for (const ProductFact& fact : product_.facts) {
-      if (is_within(fact.setting, section) && applies(fact))
-        set_default_value(config_, fact.setting, value_of(fact), product_.name);
+      if (!is_within(fact.setting, section) || !applies(fact)) continue;
+      for (const std::string& pointer : expand_wildcards(config_, std::string{fact.setting}))
+        set_default_value(config_, pointer, value_of(fact), product_.name);
     }
   }
 
@@ -86,26 +108,21 @@ class ProductDefaults {
             }));
   }
 
-  bool has_local_index() const {
-    return some_table_lists(
-        "/indexes", [](const JsonValue& index) { return text_at(index, "/kind") == "local"; });
-  }
-
-  bool is_in_scope(FactScope scope) const {
-    if (scope == FactScope::always) return true;
-    if (scope == FactScope::with_local_index) return has_local_index();
-    const bool can_split =
-        some_table_lists("/sort_key", [](const JsonValue&) { return true; }) && !has_local_index();
-    return can_split == (scope == FactScope::with_sort_key);
+  KeyTraits key_traits() const {
+    const auto is_local = [](const JsonValue& index) { return text_at(index, "/kind") == "local"; };
+    return {.has_sort_key = some_table_lists("/sort_key", [](const JsonValue&) { return true; }),
+            .has_local_index = some_table_lists("/indexes", is_local)};
   }
 
   bool applies(const ProductFact& fact) const {
-    if (!is_in_scope(fact.scope)) return false;
+    const FactCondition& condition = fact.condition;
+    if (condition.holds != nullptr && !condition.holds(key_traits())) return false;
+    if (!condition.unless_set.empty() && value_at(config_, condition.unless_set) != nullptr)
+      return false;
     // A shard list gives the nodes, the placement and the replicas, and with them the quorums.
     const bool is_layout = is_within(fact.setting, kPlacementSection) ||
                            fact.setting == kNodesPointer || fact.setting == kReplicasPointer ||
-                           fact.setting == kReplicaSetsPointer ||
-                           fact.value == ProductFact::kMajority;
+                           fact.setting == kReplicaSetsPointer || fact.setting.ends_with("_quorum");
     return !is_layout || value_at(config_, "/store/shards") == nullptr;
   }
 
@@ -121,12 +138,10 @@ class ProductDefaults {
     const std::uint64_t replicas = count_at(kReplicasPointer, 1);
     const std::uint64_t nodes = count_at(kNodesPointer, usual.nodes);
     const auto number = [](std::uint64_t n) { return JsonValue::of_number(std::to_string(n)); };
-    if (fact.value == ProductFact::kMajority) return number(replicas / 2 + 1);
-    if (fact.value == ProductFact::kFourShards) return number(4 * replicas);
-    if (fact.value == ProductFact::kTenReplicasPerCore) {
-      constexpr std::uint64_t kMaxPartitions = 1u << 24;
-      const std::uint64_t cores = nodes * count_at("/cluster/node/servers", usual.node.servers);
-      return number(std::min(std::bit_ceil(10 * cores / replicas), kMaxPartitions));
+    if (fact.formula.compute != nullptr) {
+      const std::uint64_t cores = count_at("/cluster/node/servers", usual.node.servers);
+      return number(
+          fact.formula.compute({.nodes = nodes, .cores_per_node = cores, .replicas = replicas}));
     }
     JsonValue value = parse_json(fact.value, std::string{product_.name});
     if (fact.setting != "/store/placement/slots") return value;

@@ -63,7 +63,8 @@ class ScenarioRun {
         recorder_(make_recorder_setup()),
         system_(scenario.system_model().build(
             {simulation_, cluster_, *workload_, scenario.seed,
-             scenario.has_static_cluster() && options.observer == nullptr})),
+             scenario.has_static_cluster() && options.observer == nullptr,
+             [&scenario] { return build_scenario_workload(scenario); }})),
         tee_(recorder_, options.observer),
         incidents_(cluster_, *system_,
                    {.events = scenario.events,

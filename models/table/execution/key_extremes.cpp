@@ -6,6 +6,17 @@ namespace shardsim {
 
 namespace {
 
+/// How many leading columns of a key share one limit on their reads and writes.
+std::size_t columns_under_one_limit(const KeyShape& key, const LimitsConfig& limits) {
+  return limits.after_splits ? key.columns.size() : key.partition_columns;
+}
+
+ColumnList limited_key_columns(const KeyShape& key, const LimitsConfig& limits) {
+  ColumnList columns = key.columns;
+  columns.resize(std::min(columns.size(), columns_under_one_limit(key, limits)));
+  return columns;
+}
+
 /// The share of an access's rows that have the hottest combination of values in `columns`.
 /// `per_salt` says whether a request addresses only one salt.
 double hottest_share_of_rows(const PreparedAccess& own, const KeyLayout& layout,
@@ -42,52 +53,63 @@ double hottest_share_of_rows(const PreparedAccess& own, const KeyLayout& layout,
 }
 
 /// The share of a fragment's executions that read the hottest key of the layout that routes it.
-double hottest_share_of_routed_reads(const PreparedAccess& first,
-                                     const PreparedFragment& fragment) {
+double hottest_share_of_routed_reads(const PreparedAccess& first, const PreparedFragment& fragment,
+                                     const LimitsConfig& limits) {
   const KeyRoute& route = fragment.by_key;
   const KeyLayout& layout = first.records[route.key].layout;
   // Every request reads all enumerated values and the newest time bucket.
   ColumnList columns;
-  for (std::size_t i = 0; i < route.prefix; ++i) {
+  const std::size_t limited = columns_under_one_limit(layout.shape(), limits);
+  for (std::size_t i = 0; i < std::min(route.prefix, limited); ++i) {
     if (i != layout.shape().bucket && !has_column(route.enumerated, i))
       columns.push_back(layout.shape().columns[i]);
   }
-  const double share = hottest_share_of_rows(first, layout, columns, fragment.knows_salt) *
-                       (route.window.is_newest ? 1 : route.window.fraction);
+  const double share =
+      hottest_share_of_rows(first, layout, columns, fragment.knows_salt) *
+      (route.window.is_newest || route.prefix >= limited ? 1 : route.window.fraction);
   return std::min(share * route.values, 1.0);
 }
 
 /// The share of an access's executions that fetch a row of the hottest key after an index read.
-double hottest_share_of_fetches(const PreparedAccess& own) {
+double hottest_share_of_fetches(const PreparedAccess& own, const LimitsConfig& limits) {
   const KeyLayout& table = own.records[0].layout;
-  const double share = hottest_share_of_rows(own, table, table.shape().columns, true);
+  const ColumnList key = limited_key_columns(table.shape(), limits);
+  const double share = hottest_share_of_rows(own, table, key, true);
   if (has_columns(own.equal_columns, table.shape().columns)) return share;
   return std::min(share * std::min(own.access.estimate.mean, own.access.fetched_rows()), 1.0);
 }
 
-void add_hottest_shares(const PreparedStep& step, double executions,
+void add_hottest_shares(const PreparedStep& step, double executions, const LimitsConfig& limits,
                         std::map<std::size_t, PartitionKeyExtremes>& families) {
   for (const PreparedAccess& own : step.accesses) {
     for (const RecordSet& set : own.records) {
       if (set.copies > 0 || !(own.config.insert || (own.config.update && set.holds_rows))) continue;
       families[set.family].write_share +=
           executions * own.config.rows *
-          hottest_share_of_rows(own, set.layout, set.layout.shape().columns, true);
+          limits.writes_of(static_cast<double>(set.record_size.count)) *
+          hottest_share_of_rows(own, set.layout, limited_key_columns(set.layout.shape(), limits),
+                                true);
     }
   }
   for (const PreparedFragment& fragment : step.fragments) {
     const PreparedAccess& first = step.accesses[fragment.accesses[0]];
     const RecordSet& set = first.records[fragment.by_key.key];
     if (first.config.insert || set.copies > 0 || fragment.route == FragmentRoute::scatter) continue;
-    families[set.family].read_share += executions * hottest_share_of_routed_reads(first, fragment);
+    const double rows_per_key = std::max(fragment.mean_rows / fragment.by_key.values, 1.0);
+    families[set.family].read_share +=
+        executions * hottest_share_of_routed_reads(first, fragment, limits) *
+        limits.reads_of(rows_per_key * static_cast<double>(set.record_size.count));
     if (set.holds_rows) continue;
-    families[first.records[0].family].read_share += executions * hottest_share_of_fetches(first);
+    const RecordSet& rows = first.records[0];
+    families[rows.family].read_share +=
+        executions * hottest_share_of_fetches(first, limits) *
+        limits.reads_of(static_cast<double>(rows.record_size.count));
   }
 }
 
 }  // namespace
 
-PartitionKeyExtremes table_key_extremes(const TableWorkload& workload) {
+PartitionKeyExtremes table_key_extremes(const TableWorkload& workload, const LimitsConfig& limits) {
   PartitionKeyExtremes all;
   for (std::size_t store = 0; store < workload.tables().stores().size(); ++store) {
     const StoredTables::Sizes sizes = workload.tables().sizes_of_store(store);
@@ -99,7 +121,8 @@ PartitionKeyExtremes table_key_extremes(const TableWorkload& workload) {
   for (std::size_t c = 0; c < shares.size(); ++c) {
     const PreparedCall& call = workload.calls()[c];
     for (std::size_t s = 0; s < call.steps.size() && shares[c] > 0; ++s) {
-      add_hottest_shares(call.steps[s], shares[c] * call.call.steps[s].mean_repeats(), families);
+      add_hottest_shares(call.steps[s], shares[c] * call.call.steps[s].mean_repeats(), limits,
+                         families);
     }
   }
   for (const auto& [family, own] : families) {

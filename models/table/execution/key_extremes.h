@@ -8,6 +8,6 @@ namespace shardsim {
 /// The largest and the hottest partition key of all tables and indexes, from closed forms. The
 /// shares are upper bounds, since they assume that the same key of a family is the hottest for all
 /// statements. A scatter-gather and a reference table address no key, and are not counted.
-PartitionKeyExtremes table_key_extremes(const TableWorkload& workload);
+PartitionKeyExtremes table_key_extremes(const TableWorkload& workload, const LimitsConfig& limits);
 
 }  // namespace shardsim

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <array>
 #include <string>
 #include <vector>
 
@@ -29,15 +28,15 @@ std::string describe_product_rules(const DatabaseProduct& product) {
 }  // namespace
 
 Explanation explain_product(const DatabaseProduct& product) {
-  constexpr std::array kScopes{"", ", with a sort key", ", without a sort key",
-                               ", with a local index"};
   Explanation explanation{std::string{product.name}, "product", std::string{product.summary},
                           describe_product_rules(product)};
   for (const ProductFact& fact : product.facts) {
+    std::string value{fact.value};
+    if (!fact.condition.text.empty()) value += fmt::format(", {}", fact.condition.text);
+    if (!fact.condition.unless_set.empty())
+      value += fmt::format(", unless {} is set", fact.condition.unless_set);
     explanation.settings.push_back(
-        {std::string{fact.setting},
-         fmt::format("{}{}", fact.value, kScopes[static_cast<std::size_t>(fact.scope)]), "", "",
-         std::string{fact.source}});
+        {std::string{fact.setting}, value, "", "", std::string{fact.source}});
   }
   return explanation;
 }

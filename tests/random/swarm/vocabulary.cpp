@@ -205,6 +205,7 @@ bool use_product(Plan& p, Draws& d) {
   // Elections of many seconds would not end within the run.
   p.set("/store/replication/election_timeout_min", "\"150ms\"");
   p.set("/store/replication/election_timeout_max", "\"300ms\"");
+  p.set("/store/replication/lease", "\"200ms\"");
   if (std::ranges::count(product.facts, "\"dedicated\"", &ProductFact::value) > 0)
     p.use_replica_sets();
   return true;

@@ -39,8 +39,12 @@ TEST(ProductFacts, EachHasASourceAndTakesEffectWithoutWarning) {
     EXPECT_TRUE(config_from_text(config, "c.json", {}, built_in()).without_effect.empty());
     for (const ProductFact& fact : product.facts) {
       EXPECT_FALSE(fact.source.empty()) << product.name << fact.setting;
-      if (fact.scope != FactScope::always && fact.scope != FactScope::without_sort_key) continue;
-      EXPECT_NE(resolved(config, std::string{fact.setting}.c_str()), "")
+      if (fact.condition.holds != nullptr && !fact.condition.holds({})) continue;
+      if (fact.setting.starts_with("/table/")) continue;
+      const Settings ranges{"store.placement=range"};
+      EXPECT_NE(resolved(config, std::string{fact.setting}.c_str(),
+                         fact.setting == "/store/placement/partition_size" ? ranges : Settings{}),
+                "")
           << product.name << fact.setting;
     }
   }

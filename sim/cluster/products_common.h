@@ -1,0 +1,52 @@
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+
+#include "sim/cluster/products.h"
+
+// The vocabulary of the files that list products' facts.
+
+namespace shardsim::product_facts {
+
+inline constexpr std::string_view kProductDatabase = "/cluster/node/database";
+inline constexpr std::string_view kProductNodes = "/cluster/nodes";
+inline constexpr std::string_view kProductStrategy = "/store/placement/strategy";
+inline constexpr std::string_view kProductSlots = "/store/placement/slots";
+inline constexpr std::string_view kProductScheme = "/store/replication/scheme";
+inline constexpr std::string_view kProductReplicas = "/store/replication/replicas";
+inline constexpr std::string_view kProductReplicaSets = "/store/replication/replica_sets";
+inline constexpr std::string_view kProductReads = "/store/replication/reads";
+inline constexpr std::string_view kProductSubrequests = "/store/subrequests";
+inline constexpr std::string_view kProductThrottle = "/store/rebalance/throttle";
+inline constexpr std::string_view kRouterPerRequest = "/cluster/routers/per_request";
+inline constexpr std::string_view kRouterPerShard = "/cluster/routers/per_shard";
+inline constexpr std::string_view kRouterPerRow = "/cluster/routers/per_row";
+
+inline constexpr std::string_view kAssumedFact = "Assumed.";
+inline constexpr std::string_view kOwnServiceTimes =
+    "The preset's service times, contention and failover; see its sources.";
+inline constexpr std::string_view kBorrowedFromMongos = "Borrowed: measured on MongoDB's router.";
+inline constexpr std::string_view kMongosPerRequest = R"("330us")";
+inline constexpr std::string_view kMongosPerShard = R"("260us")";
+inline constexpr std::string_view kMongosPerRow = R"("2.4us")";
+
+inline constexpr std::string_view kLogSystem = "analytics";
+inline constexpr std::string_view kIsNoLog = "it is no event log with consumers";
+inline constexpr std::string_view kAlwaysHashed = "always hashes the partition key";
+inline constexpr std::string_view kHasOnlyLocalIndexes =
+    "keeps every index on the shard of its rows";
+inline constexpr std::string_view kKeepsPartitionWhole =
+    "never splits the rows of one partition key";
+
+inline constexpr std::string_view kKindOfEachIndex = "/table/indexes/*/kind";
+inline constexpr std::string_view kKindOfEachPlannedIndex = "/table/plan/*/indexes/*/kind";
+
+inline constexpr FactFormula kFourShards{
+    "4 shards", [](const ClusterSizes& sizes) -> std::uint64_t { return 4 * sizes.replicas; }};
+
+/// The products that shard a SQL server, in the order in which they are listed.
+std::span<const DatabaseProduct> sharded_sql_products();
+
+}  // namespace shardsim::product_facts
