@@ -1,12 +1,37 @@
 #include "models/table/schema/statement_config.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
 #include <array>
+#include <string_view>
 
 #include "models/table/schema/sparse_fields.h"
 
 namespace shardsim {
 
 namespace {
+
+/// By SqlFeature.
+constexpr auto kSqlFeatureNames = std::to_array<std::string_view>(
+    {"recursive_cte", "grouping_sets", "current_setting", "subquery_in_values", "volatile_function",
+     "stable_function_of_column", "function_in_case", "function_in_upsert",
+     "function_in_returning"});
+
+/// The products' rules follow these numbers outward.
+void check_subquery_numbers(const StatementConfig& statement, Fields& settings) {
+  for (std::size_t i = 0; i < statement.subqueries.size(); ++i) {
+    if (statement.subqueries[i].parent > i)
+      settings.objection(fmt::format("subqueries/{}/parent", i), "name an earlier subquery, or 0");
+  }
+  for (std::size_t i = 0; i < statement.tables.size(); ++i) {
+    if (statement.tables[i].subquery <= statement.subqueries.size()) continue;
+    settings.objection(
+        fmt::format("tables/{}/subquery", i),
+        fmt::format("the statement has {} `subqueries`", statement.subqueries.size()));
+  }
+}
 
 void describe_sql_clauses(const SparseFields& sparse, AccessConfig& access) {
   static constexpr std::array<Option, 5> kLocks{{{"none", "no locking clause"},
@@ -21,6 +46,11 @@ void describe_sql_clauses(const SparseFields& sparse, AccessConfig& access) {
   sparse.field("alias", access.alias, "The table's alias in the SQL.");
   sparse.field("delete", access.deletes, "In the SQL, this update is a DELETE.");
   sparse.field("set", access.set, "The columns that the SQL assigns with SET.");
+  sparse.field("set_unchanged", access.set_unchanged,
+               "Those of `set` that get the value that they have.");
+  sparse.field("correlated_on", access.correlated_on,
+               "The columns of `where` that a subquery with a limit or an aggregate only gets from "
+               "its outer query.");
   sparse.choice("lock", access.lock, kLocks,
                 "The SQL's locking clause. Only `update: true` locks.");
   sparse.choice("join_kind", access.join, kJoins, "How the SQL joins this table.");
@@ -122,6 +152,24 @@ void StatementConfig::describe(Fields& settings) {
   sparse.field("subqueries", subqueries, "The SQL's subqueries.");
   sparse.field("approximated", approximated,
                "The constructs of the SQL whose effect `tables` does not express.");
+  sparse.field("features", features,
+               "The constructs of the SQL that a product may refuse, such as \"recursive_cte\".");
+  if (settings.sets("knows_tenant")) overrides_tenant_rule = true;
+  if (overrides_tenant_rule || tables.empty()) {
+    settings.field("knows_tenant", knows_tenant,
+                   "Whether the application can add the tenant to this statement. Default: if it "
+                   "filters on a primary or foreign key of the tenant's family.");
+  }
+  for (const std::string& name : features) {
+    if (std::ranges::count(kSqlFeatureNames, name) > 0) continue;
+    settings.objection("features", fmt::format(R"(there is no feature "{}"; one of {})", name,
+                                               fmt::join(kSqlFeatureNames, ", ")));
+  }
+  check_subquery_numbers(*this, settings);
+}
+
+bool StatementConfig::has_feature(SqlFeature feature) const {
+  return std::ranges::count(features, kSqlFeatureNames.at(static_cast<std::size_t>(feature))) > 0;
 }
 
 }  // namespace shardsim

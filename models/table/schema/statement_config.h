@@ -44,10 +44,12 @@ struct AccessConfig {
   std::vector<std::string> conflict{};
   bool skip_locked{};
 
-  // These describe the SQL, and do not affect the simulation.
+  // These describe the SQL for the products' rules.
   std::string alias{};
   bool deletes{};
   std::vector<std::string> set{};
+  std::vector<std::string> set_unchanged{};
+  std::vector<std::string> correlated_on{};
   SqlLockStrength lock{};
   SqlJoinKind join{};
   std::uint32_t subquery{};  ///< 1-based index into StatementConfig::subqueries; 0: the main query
@@ -65,18 +67,35 @@ struct SubqueryConfig {
   void describe(Fields& settings);
 };
 
+/// A construct of a statement's SQL that its tables do not show, and that a product may refuse.
+enum class SqlFeature : std::uint8_t {
+  recursive_cte,
+  grouping_sets,
+  current_setting,
+  subquery_in_values,
+  volatile_function,
+  stable_function_of_column,
+  function_in_case,
+  function_in_upsert,
+  function_in_returning,
+};
+
 struct StatementConfig {
   std::string sql{};
   std::optional<double> calls{};  ///< outside of transactions
   std::vector<AccessConfig> tables{};
+  bool overrides_tenant_rule{};  ///< whether `knows_tenant` is set
+  bool knows_tenant{};
 
-  // These describe the SQL, and do not affect the simulation.
+  // These describe the SQL for the products' rules.
   enum class Kind : std::uint8_t { by_tables, upsert, deletion, merge, copy };
   Kind kind{};
   double offset{};
   std::vector<SubqueryConfig> subqueries{};
   std::vector<std::string> approximated{};
+  std::vector<std::string> features{};  ///< the names of values of SqlFeature
 
+  bool has_feature(SqlFeature feature) const;
   void describe(Fields& settings);
 };
 

@@ -144,6 +144,7 @@ bool Binder::bind_call(Node call, Scope& scope, std::vector<Expression>& columns
   const std::string name = call["funcname"].last_name();
   const FunctionKind kind = kind_of_function(name);
   if (kind == FunctionKind::advisory_lock) approximate(kAdvisoryLock);
+  if (name == "current_setting") result().features.insert(name);
   if (name.starts_with("pg_sleep")) approximate("the function " + name);
   if (may_access_tables(name)) {
     approximate("the function " + name);
@@ -188,6 +189,7 @@ bool Binder::bind_parts(Node node, Scope& scope, std::vector<Expression>& column
                              !node[type]["subselect"]["SelectStmt"]["fromClause"];
     return bind_parts(tested, scope, columns) && is_constant;
   }
+  if (type == "GroupingSet") result().features.insert("grouping_sets");
   bool is_constant = type.empty() || is_listed(type, kComputingNodes);
   if (!is_constant) approximate(construct_name(type));
   for (const Node child : node.children())

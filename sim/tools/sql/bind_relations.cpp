@@ -67,6 +67,7 @@ Binder::Relation Binder::use_common_table(Scope& definition, Scope& scope) {
   };
   if (definition.is_being_bound) {
     approximate("a recursive CTE");
+    result().features.insert("recursive_cte");
     query = open_block(nullptr, scope.block, BlockKind::cte).block;
   } else if (std::ranges::any_of(bound_.sources, is_sibling) ||
              (!is_first_use && mode == "CTEMaterializeNever")) {

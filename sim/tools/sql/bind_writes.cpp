@@ -39,6 +39,7 @@ void Binder::bind_write(Node statement, std::string_view command, Scope& scope) 
   bind_outputs(returning ? returning["exprs"] : statement["returningList"], scope);
   if (statement["onConflictClause"]) bind_conflict(statement["onConflictClause"], target, scope);
   note_side_effects(target, command);
+  note_features_of_write(statement, target);
 }
 
 void Binder::bind_inserted_rows(Node insert, std::size_t target, Scope& scope) {
@@ -102,8 +103,19 @@ void Binder::bind_assignments(Node targets, std::size_t target, Scope& scope) {
     if (std::ranges::count(assigned, name) == 0) assigned.push_back(name);
     // In SET (a, b) = (…), each column repeats the source.
     const Node shared = item["ResTarget"]["val"]["MultiAssignRef"];
-    if (!shared || shared["colno"].text() == "1")
-      bind_expression(shared ? shared["source"] : item["ResTarget"]["val"], scope);
+    if (shared) {
+      if (shared["colno"].text() == "1") bind_expression(shared["source"], scope);
+      continue;
+    }
+    const Node written = item["ResTarget"]["val"];
+    const Expression value = bind_expression(written, scope);
+    const std::vector<std::string> reference = written["ColumnRef"]["fields"].names();
+    if (value.is_same_column({Expression::Kind::column, target, name}) ||
+        reference == std::vector<std::string>{"excluded", name}) {
+      access_of(target).unchanged.push_back(name);
+    } else if (value.is_value() && value.value.expression.empty()) {
+      access_of(target).assigned_arguments.emplace_back(name, value.value.index);
+    }
   }
 }
 

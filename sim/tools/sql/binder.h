@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/tools/sql/bound_statement.h"
+#include "sim/tools/sql/built_in_functions.h"
 
 namespace shardsim::sql {
 
@@ -113,6 +114,12 @@ class Binder {
   void bind_merge(Node merge, std::size_t target, Scope& scope);
   void bind_copy(Node copy, Scope& scope);
   void note_side_effects(std::size_t target, std::string_view command);
+
+  // bind_features.cpp
+  Volatility volatility_of(Node node, std::size_t target);
+  /// Returns the highest volatility in the expression, without its subqueries.
+  Volatility note_functions(Node node, std::size_t target, bool is_in_update);
+  void note_features_of_write(Node statement, std::size_t target);
 
   // bind_expressions.cpp
   Expression unlisted_column(std::size_t source, const std::string& name);

@@ -44,4 +44,27 @@ FunctionKind kind_of_function(const std::string& name) {
   return is_plain ? FunctionKind::plain : FunctionKind::unknown;
 }
 
+Volatility volatility_of_function(const std::string& name, std::size_t arguments,
+                                  bool has_timestamptz_argument) {
+  if (name.starts_with("uuid_generate_v1") ||
+      kind_of_function(name) == FunctionKind::advisory_lock ||
+      is_listed(name,
+                " random nextval setval currval lastval clock_timestamp timeofday gen_random_uuid "
+                "gen_random_bytes gen_salt uuid_generate_v4 uuidv4 uuidv7 set_config ")) {
+    return Volatility::changing;
+  }
+  const bool is_stable =
+      is_listed(name,
+                " now statement_timestamp transaction_timestamp current_setting txid_current "
+                "pg_current_xact_id concat concat_ws format to_char to_date to_number to_json "
+                "to_jsonb row_to_json array_to_json json_build_object json_build_array "
+                "jsonb_build_object jsonb_build_array array_to_string unaccent convert_from "
+                "convert_to ") ||
+      (name == "to_timestamp" && arguments == 2) ||
+      (arguments == 1 &&
+       (name == "age" || name == "to_tsvector" || name.ends_with("to_tsquery"))) ||
+      (has_timestamptz_argument && is_listed(name, " date date_trunc date_part extract "));
+  return is_stable ? Volatility::stable : Volatility::immutable;
+}
+
 }  // namespace shardsim::sql

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <string>
 
@@ -15,5 +16,11 @@ enum class FunctionKind : std::uint8_t {
   advisory_lock
 };
 FunctionKind kind_of_function(const std::string& name);
+
+/// PostgreSQL's IMMUTABLE, STABLE and VOLATILE.
+enum class Volatility : std::uint8_t { immutable, stable, changing };
+/// As in pg_proc; a function that is not listed counts as immutable.
+Volatility volatility_of_function(const std::string& name, std::size_t arguments,
+                                  bool has_timestamptz_argument);
 
 }  // namespace shardsim::sql

@@ -145,7 +145,10 @@ const Routine* Catalog::routine(const std::string& name) const {
 }
 
 void Catalog::add_routine(const std::string& name, Routine routine, std::set<std::string> words) {
+  const bool is_first = !routines_.contains(name);
   Routine& own = routines_[name];
+  own.is_stable = (is_first || own.is_stable) && (routine.is_stable || routine.is_immutable);
+  own.is_immutable = (is_first || own.is_immutable) && routine.is_immutable;
   own.may_access_tables = own.may_access_tables || routine.may_access_tables;
   own.callees.merge(routine.callees);
   routine_words_.merge(words);

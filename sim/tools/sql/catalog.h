@@ -70,6 +70,8 @@ struct Policy {
 struct Routine {
   bool may_access_tables{};
   std::set<std::string> callees{};
+  bool is_immutable{};  ///< as declared; a routine is volatile by default
+  bool is_stable{};
 };
 
 struct Table {

@@ -83,6 +83,8 @@ void read_routine(Lexer lexer, Catalog& catalog) {
   };
   for (Token token = lexer.next(); token.kind != Token::Kind::end; token = lexer.next()) {
     if (token.kind != Token::Kind::string || !previous.is("as")) {
+      routine.is_immutable |= token.is("immutable");
+      routine.is_stable |= token.is("stable");
       read_word(token);
       continue;
     }

@@ -268,6 +268,34 @@ class FilterPushdown {
       apply(join.condition, restrictable, preserved[j].left && preserved[j].right);
     }
     for (const Expression& condition : query.conditions) apply(condition, restrictable_[block]);
+    note_correlated_columns(block);
+  }
+
+  /// PostgreSQL can't merge a subquery with a limit or an aggregate into its outer query, so it
+  /// derives no constant for a column that only the correlation filters.
+  void note_correlated_columns(std::size_t block) {
+    const QueryBlock& own = result_.blocks[block];
+    if (!own.is_correlated || own.kind == QueryBlock::Kind::semi_join ||
+        !(own.limit.is_present || own.reads_all_rows))
+      return;
+    const Expression all{.kind = Expression::Kind::all_of,
+                         .operands = statement_.queries[block].conditions};
+    const std::vector<Equality> equalities = implied_equalities(all);
+    const auto note = [&](const Expression& inner, const Expression& outer) {
+      const auto has_value = [&](const Equality& e) {
+        return e.first.is_same_column(inner) && e.second.is_value();
+      };
+      TableAccess* access = access_of(inner.source);
+      if (access != nullptr && statement_.sources[inner.source].block == block &&
+          statement_.sources[outer.source].block < block &&
+          std::ranges::none_of(equalities, has_value))
+        access->correlated_on.push_back(inner.column);
+    };
+    for (const auto& [left, right] : equalities) {
+      if (!right.is_column()) continue;
+      note(left, right);
+      note(right, left);
+    }
   }
 
   void note_returned(const Expression& output) {

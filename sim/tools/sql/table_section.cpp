@@ -60,6 +60,8 @@ void put_clauses(JsonValue& item, const TableAccess& access) {
   put_flag(item, "upsert", access.is_upsert);
   put(item, "conflict", json_names(access.conflict));
   put(item, "set", json_names(access.assigned));
+  put(item, "set_unchanged", json_names(access.unchanged));
+  put(item, "correlated_on", json_names(access.correlated_on));
   put(item, "lock", json_string(access.lock));
   put_flag(item, "skip_locked", access.skips_locked);
   put(item, "grouped_by", json_names(access.grouped_by));
@@ -191,6 +193,7 @@ class SectionBuilder {
     if (const double offset = statement.value_of(translation.blocks[0].offset, 0); offset > 0)
       put(json, "offset", json_count(offset));
     put(json, "subqueries", std::move(subqueries));
+    put(json, "features", json_names({translation.features.begin(), translation.features.end()}));
     put(json, "approximated",
         json_names({translation.approximations.begin(), translation.approximations.end()}));
     return json;

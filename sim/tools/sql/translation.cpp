@@ -1,5 +1,7 @@
 #include "sim/tools/sql/translation.h"
 
+#include <algorithm>
+
 #include "sim/tools/sql/binder.h"
 #include "sim/tools/sql/filter_pushdown.h"
 
@@ -17,6 +19,26 @@ std::string without_copy_options(const std::string& text) {
       return text.substr(0, lexer.offset()) + " STDIN";
   }
   return text;
+}
+
+/// An ORM that saves all columns sets a key to the value by which it filters.
+void find_unchanged_columns(const NormalizedStatement& statement, Translation& translation) {
+  const auto are_equal = [&all = statement.arguments](std::size_t a, std::size_t b) {
+    return a < all.size() && b < all.size() &&
+           (a == b || (!all[a].value.empty() && all[a].value == all[b].value));
+  };
+  for (TableAccess& access : translation.accesses) {
+    for (const auto& assigned : access.assigned_arguments) {
+      const auto binding = std::ranges::find(access.bindings, assigned.first, &Binding::column);
+      if (binding == access.bindings.end()) continue;
+      const auto is_same = [&](const ParameterUse& use) {
+        return use.expression.empty() && !use.may_be_list && !use.is_list &&
+               are_equal(use.index, assigned.second);
+      };
+      if (std::ranges::any_of(translation.variables[binding->variable].parameters, is_same))
+        access.unchanged.push_back(assigned.first);
+    }
+  }
 }
 
 }  // namespace
@@ -50,7 +72,9 @@ Translation translate(const NormalizedStatement& statement, Catalog& catalog,
     return {Outcome::unparsed, parsed.error};
   }
   try {
-    return push_down_filters(Binder{catalog, options}.bind(parsed.root()), catalog);
+    Translation result = push_down_filters(Binder{catalog, options}.bind(parsed.root()), catalog);
+    find_unchanged_columns(statement, result);
+    return result;
   } catch (const Untranslatable& end) {
     return {end.outcome, end.reason};
   }

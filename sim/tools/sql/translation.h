@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/tools/sql/catalog.h"
@@ -73,6 +74,10 @@ struct TableAccess {
   bool deletes{};
   bool is_upsert{};
   std::vector<std::string> assigned{};
+  std::vector<std::string> unchanged{};  ///< those of `assigned` that keep their value
+  /// Those that get a plain parameter, with its index into NormalizedStatement::arguments.
+  std::vector<std::pair<std::string, std::size_t>> assigned_arguments{};
+  std::vector<std::string> correlated_on{};  ///< as in a config
   std::vector<std::string> conflict{};
   std::vector<std::string> grouped_by{};
 };
@@ -97,7 +102,8 @@ struct Translation {
   std::vector<Variable> variables{};
   /// The constructs whose effect on routing, locks or rows the other members don't express.
   std::set<std::string> approximations{};
-  std::size_t unlike_value_rows{};  ///< the rows of an INSERT's VALUES that were not collapsed
+  std::set<std::string> features{};  ///< as in a config
+  std::size_t unlike_value_rows{};   ///< the rows of an INSERT's VALUES that were not collapsed
   bool has_routine_variable{};
 };
 
