@@ -21,13 +21,6 @@ namespace shardsim {
 
 namespace {
 
-/// Whether a statement outside of a transaction is atomic across shards. Sources: Citus pull
-/// request 5380 (always 2PC); CockroachDB manual, Transactions; against: MongoDB manual,
-/// Atomicity and Transactions; vtgate's default transaction mode MULTI (best-effort commit).
-bool has_atomic_statements(const DatabaseProduct& product) {
-  return product.name == "citus" || product.name == "cockroachdb";
-}
-
 class TableSystemModel final : public StoreModel, public WorkloadMapping, public ShardingPlanner {
  public:
   explicit TableSystemModel(const SystemContext& context) : StoreModel(context) {
@@ -182,15 +175,26 @@ class TableSystemModel final : public StoreModel, public WorkloadMapping, public
   }
   PlanTarget plan_target(std::uint32_t nodes) const {
     const std::uint32_t shards = std::max(nodes / store_.replication.nodes_per_shard(), 1u);
+    const ProductRules& rules = rules_of_product(product_->name);
+    const bool is_changed = config_.sql == SimulatedSql::by_plan
+                                ? !schema_->configured_plan()
+                                : config_.sql == SimulatedSql::changed;
     return {.shards = shards,
             .scatter_subrequests = shards,
-            .has_lookup_indexes = product_->keys.why_no_lookup_index.empty(),
-            .has_atomic_statements = has_atomic_statements(*product_),
+            .has_lookup_indexes =
+                product_->keys.why_no_lookup_index.empty() && !rules.has_global_indexes,
+            .has_atomic_statements = rules.has_atomic_statements,
             .keeps_order = store_.placement_strategy().name == "range",
             .always_hashes = !product_->keys.why_no_ordered_key.empty(),
             .nodes = nodes,
             .replicas = store_.replication.replicas,
-            .nodes_per_shard = store_.replication.nodes_per_shard()};
+            .nodes_per_shard = store_.replication.nodes_per_shard(),
+            .commits_in_two_phases = config_.commit == CommitProtocol::of_product
+                                         ? rules.commits_in_two_phases
+                                         : config_.commit == CommitProtocol::two_phase,
+            .has_global_indexes = rules.has_global_indexes,
+            .changes_statements = is_changed && !config_.is_single_table,
+            .rules = &rules};
   }
   /// plan_target() with the subrequests of a scatter-gather, which only scores need.
   PlanTarget search_target() const {

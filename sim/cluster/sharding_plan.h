@@ -62,6 +62,12 @@ struct ShardingPlan {
   std::string search_rule{};           ///< see PlanSearch::rule
   /// JSON pointers of the settings that place rows too, but that `tables` does not describe.
   std::vector<std::string> further_settings{};
+  bool is_changed{};  ///< whether `calls` and `reach` describe the statements after their changes
+  std::size_t changed_statements{};  ///< that the work list edits, without those to rewrite
+  double refused_share{};            ///< of the calls, even after the changes
+  CallShares unchanged_reach{};
+  double unchanged_refused_share{};
+  std::vector<std::string> assumptions{};  ///< sentences
 };
 
 struct PlanSearch {

@@ -1,10 +1,13 @@
 #include "models/table/plan_search/plan_description.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "models/table/plan_search/plan_work.h"
 #include "models/table/plan_search/planned_tables.h"
-#include "models/table/routing/call_routing.h"
+#include "models/table/routing/call_reach.h"
+#include "models/table/routing/tenant_rule.h"
 
 namespace shardsim {
 
@@ -22,6 +25,31 @@ std::string sql_of_schema_call(const Schema& schema, const SchemaCall& call) {
   return sql;
 }
 
+void add_call_shares(CallShares& sum, const CallShares& own, double weight) {
+  sum.single_shard += weight * own.single_shard;
+  sum.scatter_gather += weight * own.scatter_gather;
+  sum.distributed += weight * own.distributed;
+}
+
+std::vector<std::string> plan_assumptions(const Schema& schema, const PlanReview& review) {
+  std::vector<std::string> all;
+  const auto adds_key = [](const StatementReview& own) {
+    return std::ranges::any_of(own.changes, [](const NeededChange& needed) {
+      return needed.change <= StatementChange::join_on_key;
+    });
+  };
+  if (std::ranges::any_of(review.statements, adds_key)) all.emplace_back(kTenantAssumption);
+  const std::size_t written = schema.config().plan.size();
+  if (written > 0 && written < schema.tables().size()) {
+    all.push_back(
+        fmt::format("The plan lists {} of {} tables, so the others are distributed by "
+                    "their primary keys. To search for them, list those in "
+                    "table.search.tables instead.",
+                    written, schema.tables().size()));
+  }
+  return all;
+}
+
 }  // namespace
 
 ShardingPlan describe_schema_plan(const Schema& schema, const SchemaPlan& plan,
@@ -35,17 +63,25 @@ ShardingPlan describe_schema_plan(const Schema& schema, const SchemaPlan& plan,
   }
   if (schema.config().split.on) result.further_settings.emplace_back("/table/split");
   if (schema.config().pin.on) result.further_settings.emplace_back("/table/pin");
-  std::vector<CallRoute> routes;
-  for (const SchemaCall& call : schema.calls()) {
-    const CallRoute& route = routes.emplace_back(route_call(schema, plan, call, target));
+  const PlanReview review = review_plan(schema, plan, target);
+  for (std::size_t c = 0; c < schema.calls().size(); ++c) {
+    const SchemaCall& call = schema.calls()[c];
+    const CallRoute& unchanged = review.unchanged_routes[c];
+    const CallRoute& route = target.changes_statements ? review.routes[c] : unchanged;
     const CallShares reach = expected_reach(schema, plan, call, route, target.shards);
     result.calls.push_back({call.name, sql_of_schema_call(schema, call), call.share, reach,
                             std::ranges::any_of(route.steps, &StepRoute::has_cross_shard_join)});
-    result.reach.single_shard += call.share * reach.single_shard;
-    result.reach.scatter_gather += call.share * reach.scatter_gather;
-    result.reach.distributed += call.share * reach.distributed;
+    add_call_shares(result.reach, reach, call.share);
+    add_call_shares(result.unchanged_reach,
+                    expected_reach(schema, plan, call, unchanged, target.shards), call.share);
   }
-  result.work = plan_work_list(schema, plan, target, result.tables, routes);
+  result.work = plan_work_list(schema, plan, target, result.tables, review);
+  result.is_changed = target.changes_statements;
+  result.changed_statements = static_cast<std::size_t>(std::ranges::count_if(
+      review.statements, [](const StatementReview& own) { return !own.changes.empty(); }));
+  result.refused_share = review.refused_share;
+  result.unchanged_refused_share = review.unchanged_refused_share;
+  result.assumptions = plan_assumptions(schema, review);
   result.search_rule = plan_search_rule(target);
   return result;
 }

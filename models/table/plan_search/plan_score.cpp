@@ -123,13 +123,16 @@ double step_load(const Schema& schema, const SchemaPlan& plan, const SchemaCall&
 double call_load(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,
                  const PlanTarget& target) {
   const CallRoute route = route_call(schema, plan, call, target);
-  double load = is_atomic_call(plan, call, target)
+  double load = target.commits_in_two_phases && is_atomic_call(plan, call, target)
                     ? two_phase_commit_load(schema, plan, call, route, target.shards)
                     : 0;
   for (std::size_t s = 0; s < call.steps.size(); ++s) {
     load += call.steps[s].mean_repeats() * step_load(schema, plan, call, route, s, target);
   }
-  return load;
+  const bool locks_table = std::ranges::any_of(route.steps, [](const StepRoute& step) {
+    return std::ranges::any_of(step.fragments, &Fragment::locks_table);
+  });
+  return load + (locks_table ? kTableLockLoad : 0) + (route.is_refused ? kRefusedCallLoad : 0);
 }
 
 double plan_score(const Schema& schema, const SchemaPlan& plan, const PlanTarget& target) {

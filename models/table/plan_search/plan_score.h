@@ -12,6 +12,11 @@
 
 namespace shardsim {
 
+/// A table lock is held for about as long as a shard needs for this many requests.
+inline constexpr double kTableLockLoad = 100;
+/// So high that the search gives up much throughput to make even a rare call run.
+inline constexpr double kRefusedCallLoad = 1000;
+
 /// The share of a key's requests on the shard that has its most frequent value, if all shards have
 /// equally many values.
 double hottest_shard_share(const KeyDomain& domain, std::uint32_t shards);
@@ -19,7 +24,8 @@ double hottest_shard_share(const KeyDomain& domain, std::uint32_t shards);
 /// The subrequests of one execution of the step with this index, without its commit.
 double step_load(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,
                  const CallRoute& route, std::size_t step, const PlanTarget& target);
-/// The subrequests of all steps, and two requests per participant of a two-phase commit.
+/// The subrequests of all steps, two requests per participant of a two-phase commit, and the
+/// penalties for a table lock and a refusal.
 double call_load(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,
                  const PlanTarget& target);
 /// The mean of call_load(). Lower is better.

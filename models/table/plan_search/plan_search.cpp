@@ -51,7 +51,9 @@ SchemaPlan starting_plan(const PlanSpace& space, std::size_t key, bool uses_main
     });
     if (family[t] || main_family[t]) {
       plan[t] = family[t] ? *family[t] : *main_family[t];
-    } else if (space.is_small(t)) {
+    } else if (placements.size() == 1) {
+      plan[t] = placements[0];
+    } else if (std::ranges::count(placements, TableRole::reference, &TableAssignment::role) > 0) {
       plan[t].role = TableRole::reference;
     } else if (other_key != placements.end()) {
       plan[t] = *other_key;
@@ -64,9 +66,8 @@ SchemaPlan starting_plan(const PlanSpace& space, std::size_t key, bool uses_main
 
 /// For each leading key, the best plan with its whole family and the local optimum next to it, each
 /// without and with lookup indexes. The best first; among equals, the first found.
-std::vector<PlanCandidate> find_plan_candidates(const Schema& schema, const PlanTarget& target,
+std::vector<PlanCandidate> find_plan_candidates(const PlanSpace& space, const PlanTarget& target,
                                                 bool may_enumerate) {
-  const PlanSpace space{schema, target};
   PlanOptimizer optimizer{space, target};
   std::vector<std::pair<std::size_t, SchemaPlan>> starts;
   std::vector<std::size_t> keys = space.leading_keys();
@@ -80,6 +81,7 @@ std::vector<PlanCandidate> find_plan_candidates(const Schema& schema, const Plan
       }
     }
   }
+  if (starts.empty()) starts.emplace_back(kNoIndex, space.naive_plan());
   std::vector<PlanCandidate> found;
   const auto add = [&](ScoredPlan scored, PlanOptimizer::Constraints constraints) {
     const auto is_same = [&](const PlanCandidate& c) { return c.scored.plan == scored.plan; };
@@ -170,10 +172,12 @@ std::vector<std::size_t> plan_keys_by_use(const Schema& schema, const SchemaPlan
   return keys;
 }
 
-std::string plan_candidate_name(const Schema& schema, const PlanCandidate& candidate) {
+std::string plan_candidate_name(const PlanSpace& space, const PlanCandidate& candidate) {
+  const Schema& schema = space.schema();
   const SchemaPlan& plan = candidate.scored.plan;
   std::vector<std::size_t> keys = plan_keys_by_use(schema, plan);
-  if (keys.size() > 1 && plan == schema.naive_plan()) return kNaivePlanName;
+  if (keys.size() > 1 && plan == space.naive_plan() && schema.chosen_key() == kNoIndex)
+    return kNaivePlanName;
   if (keys.empty()) return "unsharded";
   if (candidate.whole_family == keys[0]) keys.resize(1);
   // A family that is not the most used one still names the plan that was built around it.
@@ -197,24 +201,28 @@ std::vector<NamedPlan> search_schema_plans(const Schema& schema, const PlanTarge
     }
     plans.push_back({std::move(unique), plan});
   };
-  for (const PlanCandidate& candidate : select_plan_candidates(
-           schema, find_plan_candidates(schema, with_several_shards(target), true))) {
-    add(plan_candidate_name(schema, candidate), candidate.scored.plan);
+  const PlanTarget scored = with_several_shards(target);
+  const PlanSpace space{schema, scored};
+  for (const PlanCandidate& candidate :
+       select_plan_candidates(schema, find_plan_candidates(space, scored, true))) {
+    add(plan_candidate_name(space, candidate), candidate.scored.plan);
   }
-  add(kNaivePlanName, schema.naive_plan());
+  if (schema.chosen_key() == kNoIndex) add(kNaivePlanName, space.naive_plan());
   return plans;
 }
 
 SchemaPlan best_plan_by_local_search(const Schema& schema, const PlanTarget& target) {
-  return find_plan_candidates(schema, with_several_shards(target), false)[0].scored.plan;
+  const PlanTarget scored = with_several_shards(target);
+  return find_plan_candidates({schema, scored}, scored, false)[0].scored.plan;
 }
 
 std::string plan_search_rule(const PlanTarget& target) {
   return fmt::format(
-      "Plans are scored by the requests per call on the most loaded of {} shards, counting "
-      "subrequests, two-phase commits and each key's most frequent value. Up to {} of the best "
+      "Plans are scored by the load on the most loaded {}, with refusals and table locks. Up to {} "
       "that differ substantially are simulated, and the plan by primary key.",
-      with_several_shards(target).shards, kMaxSearchedPlans);
+      target.shards > 1 ? fmt::format("of {} shards", target.shards)
+                        : "shard, as if there were two",
+      kMaxSearchedPlans);
 }
 
 std::string plan_setting_json(const Schema& schema, const SchemaPlan& plan) {
@@ -233,6 +241,13 @@ std::string plan_setting_json(const Schema& schema, const SchemaPlan& plan) {
     if (!plan[t].lookups.empty()) {
       own.members.emplace_back("lookups", json_names(table.column_names(plan[t].lookups)));
     }
+    JsonValue indexes{.kind = JsonValue::Kind::array};
+    for (const GlobalIndex& index : plan[t].indexes) {
+      JsonValue& item = indexes.elements.emplace_back(JsonValue::of_object());
+      item.members.emplace_back("columns", json_names(table.column_names(index.columns)));
+      item.members.emplace_back("kind", json_string("global"));
+    }
+    if (!indexes.elements.empty()) own.members.emplace_back("indexes", std::move(indexes));
     all.members.emplace_back(table.name, std::move(own));
   }
   return compact_json_text(all);

@@ -14,7 +14,7 @@ struct NamedPlan {
 };
 
 /// Up to five plans that differ substantially, in the order of plan_score(), then the naive plan
-/// unless it is one of them. Deterministic.
+/// unless it is one of them or the user has chosen a key. Deterministic.
 std::vector<NamedPlan> search_schema_plans(const Schema& schema, const PlanTarget& target);
 /// The best plan that the search finds without enumerating, as it does for a large schema.
 SchemaPlan best_plan_by_local_search(const Schema& schema, const PlanTarget& target);

@@ -4,8 +4,11 @@
 #include <functional>
 #include <map>
 #include <numeric>
-#include <set>
 #include <utility>
+
+#include "models/table/plan_search/global_indexes.h"
+#include "models/table/plan_search/key_use.h"
+#include "models/table/routing/tenant_rule.h"
 
 namespace shardsim {
 
@@ -54,25 +57,10 @@ std::vector<std::vector<bool>> columns_in_keys_or_calls(const Schema& schema) {
   return is_used;
 }
 
-/// By domain: the share of the calls that supply a value of it.
-std::vector<double> filter_shares_of_domains(const Schema& schema) {
-  std::vector<double> shares(schema.domains().size());
-  for (const SchemaCall& call : schema.calls()) {
-    std::set<std::size_t> filtered;
-    for (const SchemaStep& step : call.steps) {
-      for (const SchemaAccess& access : step.accesses) {
-        const std::vector<std::size_t>& domains = schema.tables()[access.table].domains;
-        for (const ColumnBinding& b : access.bindings) {
-          if (b.is_filter && call.variables[b.variable].is_parameter) {
-            filtered.insert(domains[b.column]);
-          }
-        }
-        if (access.list_column != kNoIndex) filtered.insert(domains[access.list_column]);
-      }
-    }
-    for (const std::size_t domain : filtered) shares[domain] += call.share;
-  }
-  return shares;
+SchemaPlan plan_of_family(const PlanSpace::Family& family) {
+  SchemaPlan plan;
+  for (const auto& placement : family) plan.push_back(placement.value_or(TableAssignment{}));
+  return plan;
 }
 
 }  // namespace
@@ -97,6 +85,8 @@ PlanSpace::PlanSpace(const Schema& schema, const PlanTarget& target)
   find_placements(target);
   if (target.has_lookup_indexes) find_filtered_columns();
   find_leading_keys(target);
+  apply_chosen_key();
+  find_finer_keys(target);
 }
 
 void PlanSpace::find_small_tables() {
@@ -120,15 +110,17 @@ void PlanSpace::find_small_tables() {
 
 void PlanSpace::find_placements(const PlanTarget& target) {
   const std::vector<std::vector<bool>> is_used = columns_in_keys_or_calls(schema_);
-  const SchemaPlan naive = schema_.naive_plan();
+  SchemaPlan& naive = naive_plan_ = schema_.naive_plan();
   for (std::size_t t = 0; t < placements_.size(); ++t) {
     const SchemaTable& table = schema_.tables()[t];
     std::vector<TableAssignment>& own = placements_[t];
     if (naive[t].role == TableRole::distributed) own.push_back(naive[t]);
     for (std::size_t c = 0; c < table.domains.size(); ++c) {
       const bool is_key = is_used[t][c] || !table.config.columns.items[c].key.empty();
-      if (is_key && !has_nulls(table, c) && c != naive[t].key_column &&
-          schema_.domains()[table.domains[c]].values >= target.shards) {
+      const bool is_candidate =
+          table.domains[c] == schema_.chosen_key() ||
+          (is_key && schema_.domains()[table.domains[c]].values >= target.shards);
+      if (is_candidate && !has_nulls(table, c) && c != naive[t].key_column) {
         own.push_back({.role = TableRole::distributed, .key_column = c});
       }
     }
@@ -136,10 +128,21 @@ void PlanSpace::find_placements(const PlanTarget& target) {
     for (std::size_t k = 0; k < table.foreign_keys.size(); ++k) {
       if (!can_supply_shard_key(schema_, t, k)) continue;
       own.push_back({.role = TableRole::distributed, .through = k});
-      children_[table.foreign_keys[k].table].push_back(t);
     }
-    if (is_small_[t]) own.push_back({.role = TableRole::reference});
+    if (is_small_[t] && table.config.partitioned_by.empty())
+      own.push_back({.role = TableRole::reference});
     if (is_small_[t] || !has_key_column) own.push_back({.role = TableRole::single_shard});
+    if (const std::optional<TableAssignment>& fixed = schema_.fixed_tables()[t])
+      own = {naive[t] = *fixed};
+  }
+  const NeededGlobalIndexes indexes{schema_, target};
+  for (std::size_t t = 0; t < placements_.size(); ++t) {
+    indexes.add_to(t, naive[t]);
+    for (TableAssignment& placement : placements_[t]) {
+      indexes.add_to(t, placement);
+      if (placement.through != kNoIndex)
+        children_[schema_.tables()[t].foreign_keys[placement.through].table].push_back(t);
+    }
   }
 }
 
@@ -162,24 +165,75 @@ void PlanSpace::find_filtered_columns() {
 }
 
 void PlanSpace::find_leading_keys(const PlanTarget& target) {
-  const std::vector<double> shares = filter_shares_of_domains(schema_);
-  std::vector<std::size_t> domains(shares.size());
+  const std::vector<KeyUse> uses = measure_key_use(schema_);
+  std::vector<std::size_t> domains(uses.size());
   std::iota(domains.begin(), domains.end(), 0);
-  std::ranges::stable_sort(domains, std::greater{}, [&](std::size_t d) { return shares[d]; });
+  std::ranges::stable_sort(domains, std::greater{}, [&](std::size_t d) { return uses[d].any; });
+  std::size_t main_key = schema_.chosen_key();
+  double main_share = 0;
   for (const std::size_t domain : domains) {
-    // The main key needs no minimum share, so that a schema with many tables has one.
-    const double min_share = leading_keys_.empty() ? 0 : kMinLeadingKeyShare;
-    if (shares[domain] <= min_share || leading_keys_.size() == kMaxLeadingKeys) break;
-    if (schema_.domains()[domain].values < target.shards) continue;
+    if (uses[domain].any == 0 || schema_.chosen_key() != kNoIndex) break;
+    // The first key needs no minimum share, so that a schema with many tables has one.
+    const bool leads = leading_keys_.empty() || uses[domain].any > kMinLeadingKeyShare;
+    const bool is_known = target.changes_statements && uses[domain].as_reference >= kMinTenantShare;
+    if (!(leads || is_known) || schema_.domains()[domain].values < target.shards) continue;
     const Family family = family_of(domain);
     bool has_large_table = false;
     for (std::size_t t = 0; t < family.size(); ++t) has_large_table |= family[t] && !is_small_[t];
     if (!has_large_table) continue;
-    for (std::size_t t = 0; t < family.size() && leading_keys_.empty(); ++t) {
-      belongs_to_main_key_[t] = family[t].has_value();
-    }
-    leading_keys_.push_back(domain);
+    if (leads) leading_keys_.push_back(domain);
+    const double share =
+        is_known ? share_of_calls_with_tenant(schema_, plan_of_family(family)) : uses[domain].any;
+    if (share <= main_share) continue;
+    main_key = domain;
+    main_share = share;
   }
+  if (main_key == kNoIndex) return;
+  std::erase(leading_keys_, main_key);
+  leading_keys_.insert(leading_keys_.begin(), main_key);
+  leading_keys_.resize(std::min(leading_keys_.size(), kMaxLeadingKeys));
+  const Family family = family_of(main_key);
+  for (std::size_t t = 0; t < family.size(); ++t)
+    belongs_to_main_key_[t] = family[t] && !schema_.fixed_tables()[t];
+}
+
+void PlanSpace::apply_chosen_key() {
+  const Family family = family_of(schema_.chosen_key());
+  for (std::size_t t = 0; t < family.size(); ++t) {
+    if (family[t]) placements_[t] = {naive_plan_[t] = *family[t]};
+  }
+}
+
+/// A finer key is the table's own ID or that of a parent in the family. It routes no statement that
+/// the tenant does not route, and only spreads the largest tenants.
+void PlanSpace::find_finer_keys(const PlanTarget& target) {
+  finer_keys_.resize(placements_.size());
+  if (!target.changes_statements || leading_keys_.empty()) return;
+  const KeyDomain& main_key = schema_.domains()[leading_keys_[0]];
+  if (!main_key.is_tenant || main_key.top_share * target.shards > kDominantValueLoad) return;
+  const SchemaPlan family = plan_of_family(family_of(leading_keys_[0]));
+  const auto lacks_tenant = [&](std::size_t call) {
+    return std::ranges::any_of(schema_.calls()[call].steps, [&](const SchemaStep& step) {
+      const StatementConfig& statement = schema_.config().statements.items[step.statement];
+      return statement.overrides_tenant_rule && !statement.knows_tenant;
+    });
+  };
+  for (std::size_t t = 0; t < family.size(); ++t) {
+    if (!belongs_to_main_key_[t] || std::ranges::any_of(calls_[t], lacks_tenant)) continue;
+    const SchemaTable& table = schema_.tables()[t];
+    ColumnList& finer = finer_keys_[t];
+    if (table.config.primary_key.size() == 1) finer.push_back(table.unique_keys[0][0]);
+    for (std::size_t k = 0; k < table.foreign_keys.size(); ++k) {
+      if (shares_tenant_with_parent(schema_, family, t, k))
+        finer.insert(finer.end(), table.foreign_keys[k].columns.begin(),
+                     table.foreign_keys[k].columns.end());
+    }
+    std::erase_if(finer, [&](std::size_t c) { return table.domains[c] == leading_keys_[0]; });
+  }
+}
+
+bool PlanSpace::has_finer_key(std::size_t table, const TableAssignment& placement) const {
+  return has_column(finer_keys_[table], placement.key_column);
 }
 
 std::vector<std::size_t> PlanSpace::lookup_columns(std::size_t table,
@@ -230,19 +284,26 @@ bool PlanSpace::has_valid_key(const SchemaPlan& plan, std::size_t table) const {
     owner = schema_.tables()[owner].foreign_keys[plan[owner].through].table;
   }
   return plan[owner].role == TableRole::distributed &&
-         std::ranges::count(schema_.tables()[table].domains, schema_.key_domain(plan, owner)) == 0;
+         (schema_.fixed_tables()[table] ||
+          std::ranges::count(schema_.tables()[table].domains, schema_.key_domain(plan, owner)) ==
+              0);
 }
 
 bool PlanSpace::allows(const SchemaPlan& plan) const {
   bool uses_main_key = false;
   bool omits_member = false;
+  bool uses_references = false;
+  bool uses_finer_key = false;
   for (std::size_t t = 0; t < plan.size(); ++t) {
     if (!has_valid_key(plan, t)) return false;
     if (!belongs_to_main_key_[t]) continue;
     omits_member |= plan[t].role != TableRole::distributed;
-    uses_main_key |= is_main_key(t, plan[t]);
+    uses_finer_key |= has_finer_key(t, plan[t]);
+    if (!is_main_key(t, plan[t])) continue;
+    uses_main_key = true;
+    uses_references |= !schema_.tables()[t].columns[plan[t].key_column].is_unique;
   }
-  return !(uses_main_key && omits_member);
+  return !(uses_main_key && omits_member) && !(uses_references && uses_finer_key);
 }
 
 bool PlanSpace::is_main_key(std::size_t table, const TableAssignment& placement) const {
@@ -255,13 +316,14 @@ void PlanSpace::repair_around(SchemaPlan& plan, std::size_t table) const {
     return belongs_to_main_key_[t] && plan[t].role != TableRole::distributed;
   };
   const bool uses_main_key = is_main_key(table, plan[table]);
-  const bool avoids_main_key = omits_member(table);
+  const bool avoids_main_key = omits_member(table) || has_finer_key(table, plan[table]);
   for (std::size_t t = 0; t < plan.size(); ++t) {
-    const bool conflicts = (uses_main_key && omits_member(t)) ||
+    const bool conflicts = (uses_main_key && (omits_member(t) || has_finer_key(t, plan[t]))) ||
                            (avoids_main_key && is_main_key(t, plan[t])) || !has_valid_key(plan, t);
     if (t == table || !conflicts) continue;
     const auto other = std::ranges::find_if(placements_[t], [&](const TableAssignment& p) {
-      return p.through == kNoIndex && !(avoids_main_key && is_main_key(t, p));
+      return p.through == kNoIndex && !(avoids_main_key && is_main_key(t, p)) &&
+             !(uses_main_key && has_finer_key(t, p));
     });
     if (other != placements_[t].end()) plan[t] = *other;
   }

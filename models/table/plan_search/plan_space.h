@@ -19,6 +19,10 @@ class PlanSpace {
   static constexpr std::size_t kMaxKeyHops = 8;
   static constexpr std::size_t kMaxLeadingKeys = 5;
   static constexpr double kMinLeadingKeyShare = 0.1;  ///< of the calls
+  /// A key is known to the application if this share of the calls filters on references to it.
+  static constexpr double kMinTenantShare = 0.02;
+  /// A key is dominated by its largest value if that has this many times a shard's even share.
+  static constexpr double kDominantValueLoad = 2;
 
   /// By table: its placement in a family; nullopt if it cannot join that family.
   using Family = std::vector<std::optional<TableAssignment>>;
@@ -40,10 +44,12 @@ class PlanSpace {
   const std::vector<std::size_t>& calls_of(std::size_t table) const { return calls_[table]; }
 
   /// The key domains that the most calls filter on, among those whose family has a table that is
-  /// not small. The first is the main key.
+  /// not small. The first is the main key, which the most calls have after their changes.
   const std::vector<std::size_t>& leading_keys() const { return leading_keys_; }
   /// The tables with a column of the domain, and all that refer to them directly or indirectly.
   Family family_of(std::size_t domain) const;
+  /// Schema::naive_plan(), but with the tables that the user has fixed.
+  const SchemaPlan& naive_plan() const { return naive_plan_; }
   bool belongs_to_main_key(std::size_t table) const { return belongs_to_main_key_[table]; }
 
   /// False if the table is distributed through foreign keys that lead to no shard key within
@@ -51,6 +57,8 @@ class PlanSpace {
   bool has_valid_key(const SchemaPlan& plan, std::size_t table) const;
   /// Whether all tables have valid keys and, if any is distributed by the main key, all that belong
   /// to that key are distributed. Such tables grow with the key's values, however small they are.
+  /// If rows are distributed by references to it, none takes a finer key, unless one value
+  /// dominates or a statement can't be given the key.
   bool allows(const SchemaPlan& plan) const;
   /// Moves the tables that conflict with this table's assignment to a key column of their own. The
   /// plan may still not be allowed.
@@ -62,6 +70,9 @@ class PlanSpace {
   void find_placements(const PlanTarget& target);
   void find_filtered_columns();
   void find_leading_keys(const PlanTarget& target);
+  void apply_chosen_key();
+  void find_finer_keys(const PlanTarget& target);
+  bool has_finer_key(std::size_t table, const TableAssignment& placement) const;
 
   const Schema& schema_;
   // By table.
@@ -70,8 +81,10 @@ class PlanSpace {
   std::vector<std::vector<std::size_t>> calls_;
   std::vector<std::vector<std::size_t>> filtered_columns_;  ///< the most frequent first
   std::vector<bool> is_small_;
-  std::vector<bool> belongs_to_main_key_;
+  std::vector<bool> belongs_to_main_key_;  ///< false if its placement is fixed
+  std::vector<ColumnList> finer_keys_;     ///< that it may not take beside the main key
 
+  SchemaPlan naive_plan_;
   std::vector<std::size_t> leading_keys_;
 };
 

@@ -7,6 +7,8 @@
 #include <tuple>
 #include <utility>
 
+#include "models/table/routing/statement_support.h"
+#include "models/table/routing/tenant_rule.h"
 #include "models/table/schema/disjoint_sets.h"
 
 namespace shardsim {
@@ -14,16 +16,50 @@ namespace shardsim {
 namespace {
 
 /// Finds the accesses that provably have the same shard key value: those whose key equals one
-/// variable, and those that identify one row or take their key from it.
+/// variable, and those that identify one row or take their key from it. Changed statements also
+/// have the equalities of the tenant rule.
 class KeyEqualities {
  public:
   KeyEqualities(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,
                 const PlanTarget& target)
-      : schema_(schema), plan_(plan), target_(target), home_(sets_.add(call.variables.size() + 1)) {
+      : schema_(schema),
+        plan_(plan),
+        call_(call),
+        target_(target),
+        home_(sets_.add(call.variables.size() + 1)) {
     home_ += call.variables.size();
   }
 
-  /// Returns an element for the access's key value. Element i stands for variable i.
+  /// Returns an element for the key value of each access. Element i stands for variable i.
+  std::vector<std::size_t> add_step(const SchemaStep& step, const std::vector<bool>& is_given) {
+    std::vector<std::size_t> keys;
+    for (const SchemaAccess& access : step.accesses) {
+      const std::size_t key = keys.emplace_back(add(access));
+      if (target_.changes_statements && has_tenant_key(schema_, plan_, access.table))
+        add_tenant(access, key, is_given[keys.size() - 1]);
+    }
+    return keys;
+  }
+  /// The accesses that are given a tenant get the first that the client names, unless one of them
+  /// has a named tenant already.
+  void identify_given_tenants() {
+    for (const auto& [domain, tenant] : tenants_) {
+      if (tenant.given == kNoIndex || tenant.named.empty()) continue;
+      const std::size_t set = set_of(tenant.given);
+      if (std::ranges::none_of(tenant.named, [&](std::size_t v) { return set_of(v) == set; }))
+        sets_.join(tenant.given, tenant.named[0]);
+    }
+  }
+  std::size_t set_of(std::size_t element) { return sets_.set_of(element); }
+
+ private:
+  struct Tenant {
+    std::size_t given{kNoIndex};       ///< the element of the accesses that are given it
+    std::vector<std::size_t> named{};  ///< the parameters that are shard key values
+  };
+  /// A table, and pairs of a column and its variable.
+  using RowName = std::pair<std::size_t, std::vector<std::pair<std::size_t, std::size_t>>>;
+
   std::size_t add(const SchemaAccess& access) {
     const TableAssignment& assignment = plan_[access.table];
     if (assignment.role == TableRole::single_shard) return home_;
@@ -47,11 +83,24 @@ class KeyEqualities {
     }
     return key;
   }
-  std::size_t set_of(std::size_t element) { return sets_.set_of(element); }
 
- private:
-  /// A table, and pairs of a column and its variable.
-  using RowName = std::pair<std::size_t, std::vector<std::pair<std::size_t, std::size_t>>>;
+  void add_tenant(const SchemaAccess& access, std::size_t key, bool is_given) {
+    const std::vector<SchemaForeignKey>& parents = schema_.tables()[access.table].foreign_keys;
+    for (std::size_t k = 0; k < parents.size(); ++k) {
+      if (access.binding_of(parents[k].columns[0]) != nullptr &&
+          shares_tenant_with_parent(schema_, plan_, access.table, k))
+        join_with_row(key, access, parents[k].columns, parents[k].table, parents[k].referenced);
+    }
+    Tenant& tenant = tenants_[schema_.key_domain(plan_, access.table)];
+    if (is_given) {
+      if (tenant.given == kNoIndex) tenant.given = key;
+      sets_.join(key, tenant.given);
+    } else if (const ColumnBinding* binding = access.binding_of(plan_[access.table].key_column)) {
+      const SchemaVariable& variable = call_.variables[binding->variable];
+      if (variable.is_parameter && variable.remote_of == kNoIndex)
+        tenant.named.push_back(binding->variable);
+    }
+  }
 
   /// Equates `key` with that of the row of `table` whose `row_columns` equal the access's
   /// `columns`.
@@ -69,28 +118,32 @@ class KeyEqualities {
 
   const Schema& schema_;
   const SchemaPlan& plan_;
+  const SchemaCall& call_;
   const PlanTarget& target_;
   DisjointSets sets_;
   std::size_t home_;  ///< the element of all single-shard tables
   std::map<RowName, std::size_t> rows_;
+  std::map<std::size_t, Tenant> tenants_;  ///< by key domain
 };
 
 /// Divides a statement into fragments, and orders them so that each has its best route.
 class StatementRouter {
  public:
   StatementRouter(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,
-                  const SchemaStep& step, const PlanTarget& target)
+                  const SchemaStep& step, const PlanTarget& target,
+                  const std::vector<bool>& is_given)
       : schema_(schema),
         plan_(plan),
         target_(target),
         step_(step),
+        is_given_(is_given),
         known_values_(call.variables.size()) {
     for (std::size_t v = 0; v < call.variables.size(); ++v) {
       known_values_[v] = call.variables[v].is_parameter ? 1 : 0;
     }
     KeyEqualities equal{schema, plan, call, target};
-    std::vector<std::size_t> keys;
-    for (const SchemaAccess& access : step.accesses) keys.push_back(equal.add(access));
+    const std::vector<std::size_t> keys = equal.add_step(step, is_given);
+    equal.identify_given_tenants();
     std::map<std::size_t, std::size_t> group_of_set;
     for (std::size_t a = 0; a < keys.size(); ++a) {
       if (role_of(a) == TableRole::reference) continue;
@@ -108,6 +161,13 @@ class StatementRouter {
           return !std::ranges::all_of(fragment.accesses, [this](auto a) { return inserts(a); });
         }) > 1;
     add_reference_tables(result.fragments);
+    for (Fragment& fragment : result.fragments) {
+      fragment.locks_table = target_.rules->locks_tables &&
+                             fragment.route >= FragmentRoute::scatter &&
+                             std::ranges::any_of(fragment.accesses, [this](auto a) {
+                               return step_.accesses[a].writes() && !step_.accesses[a].adds_rows();
+                             });
+    }
     return result;
   }
 
@@ -126,6 +186,12 @@ class StatementRouter {
 
   Fragment route_of_access(std::size_t index) const {
     if (role_of(index) == TableRole::single_shard) return {{index}, FragmentRoute::home_shard};
+    if (is_given_[index]) {
+      return {.accesses = {index},
+              .route = FragmentRoute::key,
+              .by_key = {.prefix = 1, .filtered_columns = 1, .covers_partition_part = true},
+              .is_given_key = true};
+    }
     const SchemaAccess& access = step_.accesses[index];
     const auto known = [&](std::size_t column) { return known_values(access, column); };
     const std::optional<KeyRoute> route =
@@ -166,11 +232,24 @@ class StatementRouter {
     for (const std::size_t access : group) {
       if (access != best.accesses[0]) best.accesses.push_back(access);
     }
-    return best;
+    const auto hides_key = [this](std::size_t a) { return has_key_only_from_outer_query(a); };
+    if (target_.rules->routes_through_subqueries || best.route != FragmentRoute::key ||
+        std::ranges::none_of(group, hides_key))
+      return best;
+    // The change repeats the filter within the subquery.
+    best.is_given_key = true;
+    return target_.changes_statements ? best : Fragment{best.accesses, FragmentRoute::scatter};
+  }
+  bool has_key_only_from_outer_query(std::size_t index) const {
+    const SchemaAccess& access = step_.accesses[index];
+    const std::size_t key = plan_[access.table].key_column;
+    return key != kNoIndex &&
+           std::ranges::count(access.config->correlated_on,
+                              schema_.tables()[access.table].column_name(key)) > 0;
   }
   bool is_better(const Fragment& a, const Fragment& b) const {
-    return std::tuple{inserts(a.accesses[0]), a.route, a.key_values} <
-           std::tuple{inserts(b.accesses[0]), b.route, b.key_values};
+    return std::tuple{inserts(a.accesses[0]), a.route, a.key_values, a.is_given_key} <
+           std::tuple{inserts(b.accesses[0]), b.route, b.key_values, b.is_given_key};
   }
 
   Fragment take_best_group() {
@@ -212,6 +291,7 @@ class StatementRouter {
   const SchemaPlan& plan_;
   const PlanTarget& target_;
   const SchemaStep& step_;
+  const std::vector<bool>& is_given_;             ///< see accesses_given_tenant()
   std::vector<std::uint32_t> known_values_;       ///< by variable; see known_values()
   std::vector<std::vector<std::size_t>> groups_;  ///< co-located accesses that have no route yet
 };
@@ -232,13 +312,13 @@ bool has_shared_row(const Schema& schema, const SchemaPlan& plan, const SchemaCa
 }
 
 void identify_call_keys(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,
-                        const PlanTarget& target, CallRoute& route) {
+                        const PlanTarget& target, const std::vector<std::vector<bool>>& is_given,
+                        CallRoute& route) {
   KeyEqualities equal{schema, plan, call, target};
   std::vector<std::vector<std::size_t>> elements;  // by step and access
-  for (const SchemaStep& step : call.steps) {
-    std::vector<std::size_t>& own = elements.emplace_back();
-    for (const SchemaAccess& access : step.accesses) own.push_back(equal.add(access));
-  }
+  for (std::size_t s = 0; s < call.steps.size(); ++s)
+    elements.push_back(equal.add_step(call.steps[s], is_given[s]));
+  equal.identify_given_tenants();
   std::map<std::size_t, std::size_t> key_of_set;
   for (std::size_t s = 0; s < call.steps.size(); ++s) {
     for (Fragment& fragment : route.steps[s].fragments) {
@@ -252,7 +332,7 @@ void identify_call_keys(const Schema& schema, const SchemaPlan& plan, const Sche
         key.domain = schema.key_domain(plan, access.table);
       }
       key.is_shared = key.is_shared || fragment.route == FragmentRoute::home_shard ||
-                      has_shared_row(schema, plan, call, access);
+                      fragment.is_given_key || has_shared_row(schema, plan, call, access);
     }
   }
   for (std::size_t v = 0; v < call.variables.size(); ++v) {
@@ -264,74 +344,28 @@ void identify_call_keys(const Schema& schema, const SchemaPlan& plan, const Sche
   }
 }
 
-/// base^count for a whole number, by multiplication, which is bit-identical on every machine.
-double probability_of_all(double base, double count) {
-  double result = 1;
-  for (auto n = static_cast<std::uint64_t>(count); n > 0; n /= 2, base *= base) {
-    if (n % 2 == 1) result *= base;
-  }
-  return result;
-}
-
-double step_repeats_at_quantile(const SchemaStep& step, double quantile) {
-  return step.min_repeats + std::floor(quantile * (step.max_repeats - step.min_repeats + 1));
-}
-
-/// The probability that a call without scatter-gather stays on one shard, if its repeated steps
-/// run for this quantile of their range.
-double single_shard_probability(const Schema& schema, const SchemaPlan& plan,
-                                const SchemaCall& call, const CallRoute& route, double shards,
-                                double quantile) {
-  std::vector<double> values(route.keys.size());  // how many each key takes
-  double independent_keys = 0;
-  for (std::size_t s = 0; s < call.steps.size(); ++s) {
-    const SchemaStep& step = call.steps[s];
-    const double repeats = step_repeats_at_quantile(step, quantile);
-    for (const Fragment& fragment : route.steps[s].fragments) {
-      if (fragment.route == FragmentRoute::any_shard || repeats == 0) continue;
-      if (fragment.route == FragmentRoute::all_shards) return 0;
-      const double draws = route.keys[fragment.key].is_shared ? 1 : repeats;
-      values[fragment.key] = std::max(values[fragment.key], draws * fragment.key_values);
-      for (const std::size_t a : fragment.accesses) {
-        const SchemaAccess& access = step.accesses[a];
-        if (!access.config->insert) continue;
-        independent_keys +=
-            repeats * access.config->rows * static_cast<double>(plan[access.table].lookups.size());
-      }
-    }
-  }
-  const auto is_key_value = [&](std::size_t variable) {
-    return std::ranges::count(route.keys, variable, &CallKey::variable) > 0;
-  };
-  double all_local = 1;
-  for (std::size_t k = 0; k < values.size(); ++k) {
-    const CallKey& key = route.keys[k];
-    const std::size_t usual =
-        key.variable == kNoIndex ? kNoIndex : call.variables[key.variable].remote_of;
-    if (usual == kNoIndex || values[k] == 0) {
-      independent_keys += values[k];
-      continue;
-    }
-    // Of the other values, those on the usual value's shard are still local.
-    const auto count = static_cast<double>(schema.domains()[key.domain].values);
-    const double elsewhere = count > 1 ? std::min((1 - 1 / shards) * count / (count - 1), 1.0) : 0;
-    const bool has_usual_value = is_key_value(usual);
-    independent_keys += has_usual_value ? 0 : 1;
-    all_local *= probability_of_all(1 - call.variables[key.variable].remote_probability * elsewhere,
-                                    values[k] - (has_usual_value ? 0 : 1));
-  }
-  return all_local * probability_of_all(1 / shards, std::max(independent_keys - 1, 0.0));
-}
-
 }  // namespace
 
 CallRoute route_call(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,
                      const PlanTarget& target) {
   CallRoute route;
+  std::vector<std::vector<bool>> is_given;  // by step and access
   for (const SchemaStep& step : call.steps) {
-    route.steps.push_back(StatementRouter{schema, plan, call, step, target}.route());
+    is_given.push_back(target.changes_statements ? accesses_given_tenant(schema, plan, call, step)
+                                                 : std::vector<bool>(step.accesses.size()));
+    route.steps.push_back(
+        StatementRouter{schema, plan, call, step, target, is_given.back()}.route());
+    if (target.rules->statements.empty()) continue;
+    for (const FeatureUse& use :
+         find_statement_features(schema, plan, call, step, route.steps.back()))
+      route.is_refused |= is_refused_without_fix(*target.rules, use.feature);
   }
-  identify_call_keys(schema, plan, call, target, route);
+  identify_call_keys(schema, plan, call, target, is_given, route);
+  if (route.is_refused && !target.changes_statements) {
+    PlanTarget changed = target;
+    changed.changes_statements = true;
+    route.is_refused = route_call(schema, plan, call, changed).is_refused;
+  }
   return route;
 }
 
@@ -341,34 +375,6 @@ bool is_atomic_call(const SchemaPlan& plan, const SchemaCall& call, const PlanTa
   return target.has_atomic_statements || call.is_transaction || accesses.size() > 1 ||
          first.role == TableRole::reference ||
          (accesses[0].config->insert && !first.lookups.empty());
-}
-
-CallShares expected_reach(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,
-                          const CallRoute& route, std::uint32_t shards) {
-  if (shards <= 1) return {.single_shard = 1};
-  std::uint32_t quantiles = 1;
-  for (const SchemaStep& step : call.steps) {
-    quantiles = std::max(quantiles, step.max_repeats - step.min_repeats + 1);
-  }
-  CallShares reach;
-  for (std::uint32_t i = 0; i < quantiles; ++i) {
-    const double quantile = (i + 0.5) / quantiles;
-    bool scatters = false;
-    for (std::size_t s = 0; s < call.steps.size(); ++s) {
-      scatters |= step_repeats_at_quantile(call.steps[s], quantile) > 0 &&
-                  std::ranges::count(route.steps[s].fragments, FragmentRoute::scatter,
-                                     &Fragment::route) > 0;
-    }
-    if (scatters) {
-      reach.scatter_gather += 1;
-      continue;
-    }
-    const double single = single_shard_probability(schema, plan, call, route, shards, quantile);
-    reach.single_shard += single;
-    reach.distributed += 1 - single;
-  }
-  return {reach.single_shard / quantiles, reach.scatter_gather / quantiles,
-          reach.distributed / quantiles};
 }
 
 }  // namespace shardsim

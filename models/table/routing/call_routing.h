@@ -60,9 +60,4 @@ CallRoute route_call(const Schema& schema, const SchemaPlan& plan, const SchemaC
 /// copies or lookup entries, may do without.
 bool is_atomic_call(const SchemaPlan& plan, const SchemaCall& call, const PlanTarget& target);
 
-/// The expected reach of a call if the values of each key are spread evenly over `shards`. Reading
-/// a lookup index or a reference table adds no shard, whereas writing one does.
-CallShares expected_reach(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,
-                          const CallRoute& route, std::uint32_t shards);
-
 }  // namespace shardsim

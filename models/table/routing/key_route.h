@@ -2,6 +2,7 @@
 
 #include <functional>
 
+#include "models/table/routing/product_rules.h"
 #include "models/table/schema/schema.h"
 
 namespace shardsim {
@@ -20,6 +21,8 @@ struct PlanTarget {
   std::uint32_t nodes_per_shard{1};
   bool commits_in_two_phases{true};  ///< otherwise the shards of a call commit one by one
   bool has_global_indexes{};         ///< whether every index and unique constraint spans all shards
+  bool changes_statements{};         ///< whether statements are routed after their StatementChange
+  const ProductRules* rules{&rules_of_product({})};
 };
 
 /// The columns that place the records of a table or index: first the hashed ones, then the ordered

@@ -67,18 +67,6 @@ std::size_t number_key_domains(std::vector<SchemaTable>& tables, std::vector<Sch
   return domain_of_set.size();
 }
 
-/// kNoIndex, with an error at `path`, unless the name stands for one domain.
-std::size_t find_named_key(const std::vector<SchemaTable>& tables, const std::string& name,
-                           const std::string& path, Objections& problems) {
-  const std::vector<std::size_t> found = key_domains_named(tables, name);
-  if (found.size() == 1) return found[0];
-  problems.objection(
-      path, found.empty()
-                ? fmt::format(R"(there is no key or column "{}")", name)
-                : fmt::format(R"(unrelated columns are called "{0}"; write "TABLE.{0}")", name));
-  return kNoIndex;
-}
-
 /// Applies SchemaConfig::keys. Returns, by domain, the setting that has its distribution, if any.
 std::vector<std::string> apply_key_settings(const SchemaConfig& config,
                                             const std::vector<SchemaTable>& tables,
@@ -121,6 +109,17 @@ std::vector<std::size_t> key_domains_named(const std::vector<SchemaTable>& table
   return {found.begin(), found.end()};
 }
 
+std::size_t find_named_key(const std::vector<SchemaTable>& tables, const std::string& name,
+                           const std::string& path, Objections& problems) {
+  const std::vector<std::size_t> found = key_domains_named(tables, name);
+  if (found.size() == 1) return found[0];
+  problems.objection(
+      path, found.empty()
+                ? fmt::format(R"(there is no key or column "{}")", name)
+                : fmt::format(R"(unrelated columns are called "{0}"; write "TABLE.{0}")", name));
+  return kNoIndex;
+}
+
 std::vector<KeyDomain> find_key_domains(const SchemaConfig& config,
                                         std::vector<SchemaTable>& tables,
                                         std::vector<SchemaCall>& calls, Objections& problems) {
@@ -131,7 +130,12 @@ std::vector<KeyDomain> find_key_domains(const SchemaConfig& config,
       KeyDomain& domain = domains[table.domains[c]];
       domain.values = std::max(domain.values, table.columns[c].distinct);
       domain.is_ordered |= table.columns[c].is_monotonic();
+      const std::string& name = table.column_name(c);
+      const bool is_reference =
+          !table.columns[c].is_unique && (name.ends_with("_id") || name.ends_with("Id"));
       ++domain.members;
+      domain.is_tenant |=
+          domain.members > 1 || is_reference || !table.config.columns.items[c].key.empty();
       if (table.config.columns.items[c].values.distribution.is_skewed())
         skewed.emplace_back(&table, c);
     }

@@ -7,6 +7,7 @@
 #include <cctype>
 #include <map>
 #include <string_view>
+#include <tuple>
 #include <unordered_map>
 #include <utility>
 
@@ -41,7 +42,8 @@ class SchemaResolver {
   void resolve() {
     for (const auto stage : {&SchemaResolver::check_counts, &SchemaResolver::resolve_tables,
                              &SchemaResolver::resolve_statements, &SchemaResolver::resolve_calls,
-                             &SchemaResolver::find_domains, &SchemaResolver::resolve_plan}) {
+                             &SchemaResolver::find_domains, &SchemaResolver::resolve_search,
+                             &SchemaResolver::resolve_plan}) {
       if (schema_.is_valid_) (this->*stage)();
     }
   }
@@ -363,6 +365,32 @@ class SchemaResolver {
     }
   }
 
+  void resolve_search() {
+    const PlanSearchConfig& search = config_.search;
+    if (!search.key.empty()) {
+      schema_.chosen_key_ = find_named_key(schema_.tables_, search.key, "search/key", problems_);
+      if (schema_.chosen_key_ == kNoIndex) schema_.is_valid_ = false;
+      if (schema_.is_valid_) schema_.domains_[schema_.chosen_key_].is_tenant = true;
+    }
+    schema_.fixed_tables_.resize(schema_.tables_.size());
+    SchemaPlan plan = schema_.naive_plan();
+    for (std::size_t i = 0; i < search.tables.size(); ++i) {
+      const std::string path = path_below("search/tables", search.tables.names[i]);
+      const TablePlanConfig& own = search.tables.items[i];
+      const std::size_t table = find(table_names_, search.tables.names[i], "table", path);
+      if (table == kNoIndex) continue;
+      if (own.lookups.size() + own.compound_key.size() + own.sort_key.size() + own.indexes.size() >
+          0)
+        object(
+            path,
+            "only a role, `shard_key` or `through` can be fixed; write the others in /table/plan");
+      assign_table(table, own, path, plan[table]);
+      schema_.fixed_tables_[table] = plan[table];
+    }
+    for (std::size_t t = 0; t < plan.size() && schema_.is_valid_; ++t)
+      check_key_ancestry(plan, t, "search/tables");
+  }
+
   void resolve_plan() {
     if (config_.plan.size() == 0) return;
     SchemaPlan plan = schema_.naive_plan();
@@ -373,7 +401,16 @@ class SchemaResolver {
       assign_table(table, config_.plan.items[i], path, plan[table]);
       assign_sort_key_and_indexes(table, config_.plan.items[i], plan[table]);
     }
-    for (std::size_t t = 0; t < plan.size() && schema_.is_valid_; ++t) check_key_ancestry(plan, t);
+    for (std::size_t t = 0; t < plan.size() && schema_.is_valid_; ++t)
+      check_key_ancestry(plan, t, "plan");
+    for (std::size_t t = 0; t < plan.size() && schema_.is_valid_; ++t) {
+      const std::optional<TableAssignment>& fixed = schema_.fixed_tables_[t];
+      if (!fixed || std::tie(fixed->role, fixed->key_column, fixed->through) ==
+                        std::tie(plan[t].role, plan[t].key_column, plan[t].through))
+        continue;
+      problems_.without_effect(path_below("search/tables", config_.tables.names[t]),
+                               "the plan is written out (/table/plan)");
+    }
     schema_.configured_plan_ = std::move(plan);
   }
 
@@ -459,8 +496,8 @@ class SchemaResolver {
     }
   }
 
-  void check_key_ancestry(const SchemaPlan& plan, std::size_t table) {
-    const std::string path = path_below("plan", config_.tables.names[table]) + "/through";
+  void check_key_ancestry(const SchemaPlan& plan, std::size_t table, const std::string& section) {
+    const std::string path = path_below(section, config_.tables.names[table]) + "/through";
     std::size_t at = table;
     for (std::size_t hops = 0; plan[at].through != kNoIndex; ++hops) {
       at = schema_.tables_[at].foreign_keys[plan[at].through].table;

@@ -34,6 +34,9 @@ struct KeyDomain {
   double top_share{1};    ///< of the most frequent value
   std::size_t members{};  ///< its columns and remote parameters
   bool is_ordered{};  ///< whether its values ascend with time; never if they are ranked by share
+  /// Whether its values name something that rows belong to: several columns have it, or one has a
+  /// `key` or a name such as `org_id`. An email address or a status is no tenant.
+  bool is_tenant{};
 };
 
 struct SchemaColumn {
@@ -203,6 +206,10 @@ class Schema {
 
   /// The config's plan; nullopt if it has none. Tables that it omits are as in naive_plan().
   const std::optional<SchemaPlan>& configured_plan() const { return configured_plan_; }
+  /// The domain that PlanSearchConfig::key names; kNoIndex if it names none.
+  std::size_t chosen_key() const { return chosen_key_; }
+  /// By table: its placement in PlanSearchConfig::tables.
+  const std::vector<std::optional<TableAssignment>>& fixed_tables() const { return fixed_tables_; }
   /// Every table by the first column of its primary key; one without it stays on a single shard.
   SchemaPlan naive_plan() const;
   /// The table that has the shard key column of a distributed table: itself, or an ancestor.
@@ -221,6 +228,8 @@ class Schema {
   std::vector<KeyDomain> domains_;
   std::vector<SchemaCall> calls_;
   std::optional<SchemaPlan> configured_plan_;
+  std::size_t chosen_key_{kNoIndex};
+  std::vector<std::optional<TableAssignment>> fixed_tables_;
 };
 
 }  // namespace shardsim

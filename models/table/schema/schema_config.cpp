@@ -83,6 +83,14 @@ void TablePlanConfig::describe(Fields& settings) {
   });
 }
 
+void PlanSearchConfig::describe(Fields& settings) {
+  settings.field("key", key,
+                 "The shard key of every table that has it or refers to one that does, named as in "
+                 "/table/keys.");
+  describe_named(settings, "tables", tables, "role",
+                 "The tables whose role or key is fixed, written as in /table/plan.");
+}
+
 void SchemaConfig::describe(Fields& settings) {
   settings.role(SettingRole::workload, {"tables", "statements", "transactions"});
   describe_named(settings, "tables", tables, "",
@@ -93,6 +101,17 @@ void SchemaConfig::describe(Fields& settings) {
                  "Lists of statements that share parameters and commit together.");
   describe_named(settings, "plan", plan, "role",
                  "The sharding plan, by table. Default: the best plans are searched and compared.");
+  settings.object("search", "Steers the plan search.", [this](Fields& s) { search.describe(s); });
+  static constexpr std::array<Option, 3> kSql{
+      {{"by_plan", "changed under a searched plan, and unchanged under a written one"},
+       {"changed", "after the changes of the plan's work list"},
+       {"unchanged", "as it is, even where the product refuses it"}}};
+  settings.choice("sql", sql, kSql, "Which form of the statements is simulated.");
+  static constexpr std::array<Option, 3> kCommits{
+      {{"of_product", "one by one on Vitess, and otherwise in two phases"},
+       {"two_phase", "atomically, by two-phase commit"},
+       {"one_by_one", "each shard in turn, which is not atomic"}}};
+  settings.choice("commit", commit, kCommits, "How a call commits on several shards.");
 }
 
 void SchemaConfig::set_single_table(const TableConfig& single) {

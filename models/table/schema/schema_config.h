@@ -57,6 +57,16 @@ struct LargeValuesConfig {
   std::string key{};  ///< empty: the shard key whose largest value has the most data
 };
 
+/// What the user decides for the plan search.
+struct PlanSearchConfig {
+  std::string key{};                        ///< empty: the search compares keys
+  NamedSettings<TablePlanConfig> tables{};  ///< whose placement is fixed
+  void describe(Fields& settings);
+};
+
+enum class SimulatedSql : std::uint8_t { by_plan, changed, unchanged };
+enum class CommitProtocol : std::uint8_t { of_product, two_phase, one_by_one };
+
 /// The `table` section of a config. Schema's constructor checks its settings against each other.
 struct SchemaConfig {
   static constexpr std::size_t kMaxTables = 2000;
@@ -70,6 +80,9 @@ struct SchemaConfig {
   NamedSettings<StatementConfig> statements{};
   NamedSettings<TransactionConfig> transactions{};
   NamedSettings<TablePlanConfig> plan{};  ///< by table; empty if the plan is to be searched
+  PlanSearchConfig search{};
+  SimulatedSql sql{};
+  CommitProtocol commit{};
 
   NamedSettings<KeySkewConfig> keys{};
   Duration history{std::chrono::hours{30 * 24}};
@@ -83,9 +96,9 @@ struct SchemaConfig {
   /// /workload/mix, and its `rows` are upper limits.
   bool is_single_table{};
 
-  /// Declares the tables, statements, transactions and plan.
+  /// Declares the tables, statements and transactions, and the settings of their plan.
   void describe(Fields& settings);
-  /// Fills these four from the short form.
+  /// Fills these from the short form.
   void set_single_table(const TableConfig& single);
   /// Declares the other settings, which both forms have.
   void describe_common(Fields& settings);

@@ -15,6 +15,12 @@ struct RankedSweep;
 /// The plan that a run uses; nullopt unless it has several tables.
 std::optional<ShardingPlan> sharding_plan_of(const Scenario& scenario);
 
+/// The same for a design of a sweep.
+std::optional<ShardingPlan> sharding_plan_of_design(const RankedSweep& ranked, std::size_t design);
+
+/// The most plans of a sweep whose routes and changes are reported.
+inline constexpr std::size_t kMaxDescribedPlans = 12;
+
 /// The plan that `run` describes, and whose DDL it prints.
 struct ChosenPlan {
   std::string name{};    ///< of its design; empty for a single run
@@ -23,8 +29,9 @@ struct ChosenPlan {
   bool is_searched{};
 };
 
-/// The plan of the winner in the ranking's first group. Of several leaders it is the first in the
-/// sweep, which is the best by routing. Nullopt unless that design has several tables and a result.
+/// The plan of the winner in the ranking's first group. Of several leaders it has the fewest
+/// families, then lost constraints, then statements to change. Nullopt unless that design has
+/// several tables and a result.
 std::optional<ChosenPlan> choose_plan(const RankedSweep& ranked);
 
 /// The member `sharding` of summary.json: the plans of the ranking's first group, the best first.

@@ -45,6 +45,11 @@ std::vector<PlanChoice> PlanChoices::resolve(JsonValue& run_config, const Select
   const JsonValue* plan = value_at(run_config, kPlanSetting);
   const bool is_name = plan != nullptr && plan->is_string();
   if (plan != nullptr && !is_name && !(plan->is_object() && plan->members.empty())) return {};
+  const JsonValue* sql = value_at(run_config, kSqlSetting);
+  if (sql == nullptr || sql->text == "by_plan") {
+    set_value(run_config, kSqlSetting, JsonValue::of_string("changed"));
+    plan = value_at(run_config, kPlanSetting);
+  }
   Selection inputs = values;
   std::erase_if(inputs, [](const auto& value) { return !affects_plan_search(value.first); });
   const auto [entry, is_new] = searches_.try_emplace(inputs);
@@ -58,7 +63,7 @@ std::vector<PlanChoice> PlanChoices::resolve(JsonValue& run_config, const Select
     for (const PlanChoice& choice : found) names.push_back("\"" + choice.name + "\"");
     ConfigErrors{config_.file, errors_}.add(
         *plan, kPlanSetting, "the search found no plan called " + compact_json_text(*plan),
-        "one of " + join_with_commas(names));
+        "one of " + join_with_commas(names) + "; /table/search/key asks for another key");
   }
   set_value(run_config, kPlanSetting,
             named == found.end() ? JsonValue::of_object() : named->setting);

@@ -14,6 +14,7 @@
 namespace shardsim {
 
 inline constexpr const char* kPlanSetting = "/table/plan";
+inline constexpr const char* kSqlSetting = "/table/sql";
 
 inline constexpr const char* kSingleShardCalls = "/metrics/table/calls/single_shard_fraction";
 inline constexpr const char* kScatterGatherCalls = "/metrics/table/calls/scatter_gather_fraction";
@@ -41,7 +42,7 @@ class PlanChoices {
 
   /// Returns the plans to compare if `run_config` has several tables and no plan. If it has the
   /// name of a plan, replaces the name by the plan. Points share a search unless their `values`
-  /// differ in the schema, the product or the number of nodes.
+  /// differ in the schema, the product or the number of nodes. Searched plans run the changed SQL.
   std::vector<PlanChoice> resolve(JsonValue& run_config, const Selection& values);
 
   /// Replaces a plan that a sweep writes out in full by a name: "written plan 2".

@@ -24,19 +24,35 @@ std::string format_plan_list_item(const std::string& text, const Terminal& termi
   return "  - " + wrap_text(text, terminal.width, 4).substr(4) + "\n";
 }
 
+/// Unless it is `whole`, the SQL takes one line, and loses the middle, where a select list is.
+std::string format_listed_sql(std::string sql, const Terminal& terminal, bool whole) {
+  constexpr std::size_t kIndent = 6;
+  constexpr std::size_t kMinRoom = 40;
+  const std::size_t room = std::max(terminal.width, kIndent + kMinRoom) - kIndent;
+  if (!whole && sql.size() > room) {
+    const std::string gap = " ... ";
+    // Cutting at spaces keeps UTF-8 characters whole.
+    const std::size_t head = sql.rfind(' ', room / 3);
+    const std::size_t tail = sql.find(' ', sql.size() - (room - room / 3 - gap.size()));
+    if (head != std::string::npos)
+      sql = sql.substr(0, head) + gap + (tail == std::string::npos ? "" : sql.substr(tail + 1));
+  }
+  return wrap_text(sql, terminal.width, kIndent) + "\n";
+}
+
 class PlanWriter {
  public:
   PlanWriter(const ChosenPlan& chosen, Verbosity level)
       : chosen_(chosen), plan_(chosen.plan), is_verbose_(level == Verbosity::verbose) {}
 
   Document write() && {
-    if (chosen_.is_searched && !plan_.search_rule.empty())
-      doc_.blank_line().text("Search: " + plan_.search_rule);
+    if (chosen_.is_searched && is_verbose_) doc_.blank_line().text("Search: " + plan_.search_rule);
     doc_.heading(chosen_.name.empty() ? "Plan" : "Plan: " + chosen_.name);
     if (!chosen_.reason.empty()) doc_.note("(" + chosen_.reason + ")");
     write_roles();
     write_cross_shard_joins();
     write_work();
+    write_assumptions();
     if (is_abridged_) doc_.note("--verbose lists all");
     return std::move(doc_);
   }
@@ -121,22 +137,43 @@ class PlanWriter {
       names.push_back(call.name);
       share += call.share;
     }
-    if (names.empty()) {
-      doc_.note("Cross-shard joins: none");
-      return;
-    }
+    if (names.empty()) return;
     if (const std::size_t all = names.size(), count = listed(all, kMaxJoins); count < all) {
       names.resize(count);
       names.push_back(fmt::format("and {} more", all - count));
     }
-    doc_.note(
-        fmt::format("Cross-shard joins, for which the router fetches the rows: {} ({} of the "
-                    "calls)",
-                    join_with_commas(names), format_percent(share)));
+    doc_.note(fmt::format("Cross-shard joins: {} ({} of the calls)", join_with_commas(names),
+                          format_percent(share)));
+  }
+
+  /// The text of a list item, or the SQL of a statement below it.
+  struct WorkLine {
+    std::string text{};
+    bool is_sql{};
+  };
+
+  void add_work_item(const WorkItem& item, std::vector<WorkLine>& lines) {
+    constexpr std::size_t kMaxStatementsOfItem = 1;
+    const auto has_sql = [](const ListedStatement& s) { return !s.sql.empty(); };
+    const bool lists_sql = std::ranges::any_of(item.statements, has_sql);
+    const bool is_group = item.statements.size() > 2 &&
+                          item.kind != WorkItem::Kind::missing_key_column &&
+                          item.kind != WorkItem::Kind::lost_guarantee;
+    lines.push_back({fmt::format(
+        "{}: {}{}{}",
+        is_group && lists_sql ? fmt::format("{} statements", item.statements.size()) : item.subject,
+        item.problem, item.fix.empty() ? "" : "; ", item.fix)});
+    if (!lists_sql) return;
+    const std::size_t count = listed(item.statements.size(), kMaxStatementsOfItem);
+    for (const ListedStatement& statement : std::span{item.statements}.first(count)) {
+      lines.push_back({is_verbose_ || statement.sql.empty() ? statement.name + ": " + statement.sql
+                                                            : statement.sql,
+                       true});
+    }
   }
 
   void write_work() {
-    constexpr std::size_t kMaxItemsOfKind = 3;
+    constexpr std::size_t kMaxItemsOfKind = 2;
     constexpr std::array kNouns{"refused statements",    "tables that lack their shard key",
                                 "changes to statements", "unique constraints that cannot hold",
                                 "lost guarantees",       "filters to add",
@@ -147,22 +184,34 @@ class PlanWriter {
     }
     std::map<WorkItem::Kind, std::vector<const WorkItem*>> by_kind;
     for (const WorkItem& item : plan_.work) by_kind[item.kind].push_back(&item);
-    std::vector<std::string> lines;
+    std::vector<WorkLine> lines;
     for (const auto& [kind, items] : by_kind) {
       const std::size_t count = listed(items.size(), kMaxItemsOfKind);
-      for (const WorkItem* item : std::span{items}.first(count)) {
-        lines.push_back(fmt::format("{}: {}{}{}", item->subject, item->problem,
-                                    item->fix.empty() ? "" : "; ", item->fix));
-      }
+      for (const WorkItem* item : std::span{items}.first(count)) add_work_item(*item, lines);
       if (count == items.size()) continue;
-      lines.push_back(fmt::format("and {} more {}", items.size() - count,
-                                  kNouns.at(static_cast<std::size_t>(kind))));
+      lines.push_back({fmt::format("and {} more {}", items.size() - count,
+                                   kNouns.at(static_cast<std::size_t>(kind)))});
     }
-    doc_.heading("Work to do").chart([lines = std::move(lines)](const Terminal& terminal) {
-      std::string text;
-      for (const std::string& line : lines) text += format_plan_list_item(line, terminal);
-      return text;
-    });
+    doc_.heading("Work to do")
+        .chart([lines = std::move(lines), whole = is_verbose_](const Terminal& terminal) {
+          std::string text;
+          for (const WorkLine& line : lines) {
+            text += line.is_sql ? format_listed_sql(line.text, terminal, whole)
+                                : format_plan_list_item(line.text, terminal);
+          }
+          return text;
+        });
+  }
+
+  void write_assumptions() {
+    for (const std::string& assumption : plan_.assumptions) doc_.note("Assumed: " + assumption);
+    if (plan_.is_changed || plan_.changed_statements == 0) return;
+    doc_.note(
+        fmt::format("The SQL was simulated as it is{}; --set table.sql=changed applies the changes",
+                    plan_.unchanged_refused_share > 0
+                        ? fmt::format(", although {} of the calls are refused",
+                                      format_percent(plan_.unchanged_refused_share))
+                        : ""));
   }
 
   const ChosenPlan& chosen_;

@@ -14,6 +14,8 @@ namespace shardsim {
 
 namespace {
 
+constexpr const char* kRefusedCalls = "/metrics/table/calls/refused_fraction";
+
 std::string limit_metric_path(const LimitKind& kind, std::string_view member) {
   return fmt::format("/metrics/limits/{}/{}", kind.name, member);
 }
@@ -54,8 +56,11 @@ std::vector<std::string> limit_metrics() {
     paths.push_back(limit_metric_path(kind, "value"));
     paths.push_back(limit_metric_path(kind, "limit"));
   }
+  paths.emplace_back(kRefusedCalls);
   return paths;
 }
+
+double refused_share(const PointRuns& point) { return std::fmax(point.mean(kRefusedCalls), 0); }
 
 std::vector<std::string> describe_broken_limits(const MetricValues& run) {
   return broken_limit_texts([&](const std::string& path) { return run.find(path).value_or(NAN); });

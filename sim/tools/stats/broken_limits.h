@@ -17,4 +17,7 @@ std::vector<std::string> describe_broken_limits(const MetricValues& run);
 /// The same for the mean over the runs of a sweep point.
 std::vector<std::string> describe_broken_limits(const PointRuns& point);
 
+/// The share of a schema's calls that the product refuses; limit_metrics() includes it.
+double refused_share(const PointRuns& point);
+
 }  // namespace shardsim

@@ -254,6 +254,15 @@ class DesignRanker {
       return !baseline.empty() && selection_matches_sweep_point(baseline, r_.points[d].values);
     });
     flag(DesignFlag::breaks_limit, [&](std::size_t d) { return breaks_limit(d); });
+    // If the product refuses calls under every plan, those with about the fewest still compete.
+    constexpr double kRefusedShareMargin = 0.01;
+    double fewest_refused = 1;
+    for (const std::size_t d : designs)
+      fewest_refused = std::fmin(fewest_refused, refused_share(r_.points[d]));
+    flag(DesignFlag::refused_calls, [&](std::size_t d) {
+      return refused_share(r_.points[d]) >
+             (fewest_refused > 0 ? fewest_refused + kRefusedShareMargin : 0);
+    });
     flag(DesignFlag::misses_slo,
          [&](std::size_t d) { return !meets_slo(r_.criteria.objective, r_.points[d]); });
     if (!designs.empty() && !r_.conditions_only && r_.metric != r_.error_metric &&
@@ -370,8 +379,8 @@ class DesignRanker {
 }  // namespace
 
 std::string_view disqualification_label(DesignFlag flag) {
-  constexpr std::array<std::string_view, 6> kFlagTexts{"",           "no value", "more errors",
-                                                       "misses SLO", "baseline", "breaks limit"};
+  constexpr std::array<std::string_view, 7> kFlagTexts{
+      "", "no value", "more errors", "misses SLO", "baseline", "breaks limit", "refused calls"};
   return kFlagTexts[static_cast<std::size_t>(flag)];
 }
 

@@ -55,7 +55,8 @@ enum class DesignFlag : std::uint8_t {
   more_errors,
   misses_slo,
   baseline,
-  breaks_limit
+  breaks_limit,
+  refused_calls
 };
 /// The label of a disqualification, such as "misses SLO"; empty for `none`.
 std::string_view disqualification_label(DesignFlag flag);

@@ -125,6 +125,18 @@ class RankingWriter {
                          })));
   }
 
+  void write_refused_calls(const RankedGroup& group) {
+    Designs refused = group.order;
+    std::erase_if(refused, [&](std::size_t d) { return refused_share(r_.points[d]) == 0; });
+    if (refused.empty()) return;
+    add_line(fmt::format("Calls refused{}: {}",
+                         refused.size() == group.order.size() ? " under all" : "",
+                         format_design_list(refused, [&](std::size_t d) {
+                           return fmt::format("{} ({})", design_label(d),
+                                              format_percent(refused_share(r_.points[d])));
+                         })));
+  }
+
   void write_disqualified_designs(const RankedGroup& group) {
     const auto missed = [&](std::size_t d) {
       return fmt::format("{} ({})", design_label(d), describe_slo_status(d));
@@ -148,6 +160,7 @@ class RankingWriter {
       add_line("SLO met by all: " + slo_list_text(r_.criteria.objective));
     }
     write_broken_limits(group);
+    write_refused_calls(group);
     if (const Designs d = designs_disqualified_for(group, DesignFlag::more_errors); !d.empty()) {
       add_line(fmt::format("More {}, so ranked last: {}", metric_label(r_.error_metric),
                            format_designs_with_values(d, r_.error_metric)));

@@ -9,6 +9,7 @@
 #include "sim/tools/config/key_sweep.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/output/table_width.h"
+#include "sim/tools/plan/plan_changes.h"
 #include "sim/tools/plan/plan_choices.h"
 #include "sim/tools/plan/plan_document.h"
 #include "sim/tools/runs/run_document.h"
@@ -292,7 +293,8 @@ Document sweep_document(const RankedSweep& ranked, const std::vector<ConfigWarni
       .append(trace_quality_notes(max_of("/metrics/workload/spread_over_s"),
                                   max_of("/metrics/workload/bad_rows")));
   if (const std::optional<ChosenPlan> chosen = choose_plan(ranked))
-    doc.append(plan_document(*chosen, level));
+    doc.append(level == Verbosity::quiet ? Document{} : plan_changes_document(ranked))
+        .append(plan_document(*chosen, level));
   doc.append(warnings_and_files_document(of_runs, files));
   if (const auto w = std::ranges::find_if(warnings, is_key_sweep_warning); w != warnings.end()) {
     doc.warning(fmt::format("{}: {}", w->setting, w->problem_and_fix_text()), Verbosity::quiet);

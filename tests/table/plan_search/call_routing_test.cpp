@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "models/table/plan_search/plan_score.h"
+#include "models/table/routing/call_reach.h"
 #include "tests/table/plan_search/schemas.h"
 
 namespace shardsim::plan_tests {

@@ -30,13 +30,6 @@ Lines work_lines(const ShardingPlan& plan, WorkItem::Kind kind) {
   return lines;
 }
 
-/// The work item of a statement on these tables that is half of the calls.
-std::string work_for_statement(const std::string& tables, const std::string& plan = "{}") {
-  const std::string patch = fmt::format(
-      R"({{"plan": {}, "statements": {{"s": {{"calls": 28766, "tables": [{}]}}}}}})", plan, tables);
-  return work_lines(described_helpdesk(patch), WorkItem::Kind::expensive_statement).at(0);
-}
-
 TEST(PlanDescription, HasRolesKeysAndConstraints) {
   const std::vector<PlannedTable> tables = described_helpdesk().tables;
   const PlannedTable& comments = tables.at(0);
@@ -71,54 +64,11 @@ TEST(PlanDescription, LoginIsTheOnlyScatterGatherOfTheHelpdesk) {
   EXPECT_EQ(plan.calls.back().sql, "SELECT id FROM users WHERE email = $1");
 }
 
-TEST(WorkList, NamesTheMissingColumnWithItsInsertsAndJoins) {
-  EXPECT_EQ(work_lines(described_helpdesk(), WorkItem::Kind::missing_key_column),
-            Lines{"comments: lacks the shard key column organization_id: add organization_id and "
-                  "backfill it from tickets through ticket_id; supply it in the INSERT of "
-                  "add_comment; add it to the join in thread"});
-}
-
 TEST(WorkList, GroupsSurrogatePrimaryKeysAndListsOtherConstraintsAlone) {
   const Lines lines = work_lines(described_helpdesk(), WorkItem::Kind::unique_constraint);
   ASSERT_EQ(lines.size(), 2U);
   EXPECT_TRUE(lines[0].starts_with("users: UNIQUE (email) cannot hold across shards")) << lines[0];
   EXPECT_TRUE(lines[1].starts_with("comments, tickets and users: the primary key")) << lines[1];
-}
-
-TEST(WorkList, OffersALookupIndexOnlyIfTheProductHasThem) {
-  const std::string start =
-      "login: scatter-gather on users in 2.79% of the calls: filter on users.organization_id, "
-      "which makes it single-shard; or ";
-  EXPECT_EQ(work_lines(described_helpdesk("{}", kVitess), WorkItem::Kind::expensive_statement),
-            Lines{start + "add a lookup index on users.email"});
-  EXPECT_EQ(work_lines(described_helpdesk(), WorkItem::Kind::expensive_statement),
-            Lines{start + "first read organization_id from a new table distributed by email"});
-}
-
-TEST(WorkList, NamesTheJoinConditionThatMakesAJoinLocal) {
-  const std::string line = work_for_statement(R"(
-    {"table": "tickets", "where": {"organization_id": "$1", "assignee_id": "u"}, "rows": 9},
-    {"table": "users", "where": {"id": "u"}})");
-  EXPECT_TRUE(
-      line.ends_with("add the join condition users.organization_id = "
-                     "tickets.organization_id if it always holds, which makes it "
-                     "single-shard"))
-      << line;
-}
-
-TEST(WorkList, FiltersOnAColumnThatIsYetToBeAdded) {
-  const std::string line = work_for_statement(R"({"table": "comments"})");
-  EXPECT_TRUE(line.ends_with("filter on comments.organization_id, which makes it single-shard"))
-      << line;
-}
-
-TEST(WorkList, PromisesNoSingleShardForAJoinOfTwoFamilies) {
-  const std::string line = work_for_statement(
-      R"({"table": "tickets", "where": {"assignee_id": "u"}}, {"table": "users", "where": {"id": "u"}})",
-      R"({"users": {"shard_key": "id"}})");
-  EXPECT_EQ(line.find("single-shard"), std::string::npos) << line;
-  EXPECT_NE(line.find("copy the columns that it needs from users into tickets"), std::string::npos)
-      << line;
 }
 
 }  // namespace

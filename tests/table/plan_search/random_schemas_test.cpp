@@ -117,7 +117,7 @@ void compare_with_enumeration(std::uint64_t cases, std::size_t tables) {
   double worst = 1;
   for (std::uint64_t seed = 1; seed <= cases; ++seed) {
     const TestSchema schema{RandomSchema{seed}.make(tables, 2 * tables)};
-    const PlanTarget& target = seed % 2 == 0 ? kCitus : kVitess;
+    const PlanTarget target = target_of_product(seed % 2 == 0 ? "citus" : "vitess", seed % 4 < 2);
     const PlanSpace space{*schema, target};
     SchemaPlan plan(tables);
     const double best = enumerated_score(space, target, plan);

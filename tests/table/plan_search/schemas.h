@@ -18,9 +18,22 @@ namespace shardsim::plan_tests {
 
 using Json = nlohmann::ordered_json;
 
-inline constexpr PlanTarget kCitus{
-    .shards = 8, .scatter_subrequests = 32, .has_lookup_indexes = false};
-inline constexpr PlanTarget kVitess{.shards = 8, .scatter_subrequests = 8};
+// These route the SQL as it is, and have no product's rules.
+inline const PlanTarget kCitus{.shards = 8, .scatter_subrequests = 32, .has_lookup_indexes = false};
+inline const PlanTarget kVitess{.shards = 8, .scatter_subrequests = 8};
+
+/// Eight shards under a product's rules, as the search sees them unless `changes_statements` is
+/// false.
+inline PlanTarget target_of_product(const std::string& product, bool changes_statements = true) {
+  PlanTarget target = product == "citus" ? kCitus : kVitess;
+  target.rules = &rules_of_product(product);
+  target.has_atomic_statements = target.rules->has_atomic_statements;
+  target.commits_in_two_phases = target.rules->commits_in_two_phases;
+  target.has_global_indexes = target.rules->has_global_indexes;
+  target.has_lookup_indexes = product == "vitess";
+  target.changes_statements = changes_statements;
+  return target;
+}
 
 /// The schema of a config's `table` section.
 class TestSchema {

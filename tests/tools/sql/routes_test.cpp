@@ -1,8 +1,9 @@
-// Goal: a statement gets the route that its SQL implies, and `fit` names what it approximates.
+// Goal: a statement gets the route that its SQL implies, `fit` names what it approximates,
+// and the rules refuse what a real Citus refused.
 // Method: each case of routes.txt is fitted and routed under one plan. Nothing is random.
 #include <map>
 
-#include "models/table/routing/call_routing.h"
+#include "models/table/plan_search/plan_description.h"
 #include "tests/support/paths.h"
 #include "tests/table/plan_search/schemas.h"
 #include "tests/tools/sql/sql_support.h"
@@ -42,19 +43,20 @@ std::vector<RouteCase> read_route_cases() {
   return cases;
 }
 
-std::string route_of_fitted_call() {
+ShardingPlan fitted_plan_on_citus() {
   auto table = plan_tests::Json::parse(read_entire_file("app.json"))["table"];
   table["plan"] = plan_tests::Json::parse(kRoutePlan);
   const plan_tests::TestSchema schema{table};
-  const SchemaPlan& plan = *schema->configured_plan();
-  const SchemaCall& call = schema->calls()[0];
-  const CallRoute route = route_call(*schema, plan, call, plan_tests::kCitus);
-  const CallShares reach = expected_reach(*schema, plan, call, route, plan_tests::kCitus.shards);
-  const std::string name = reach.scatter_gather > 0 ? "scatter_gather"
-                           : reach.distributed > 0  ? "distributed"
-                                                    : "single_shard";
-  return name +
-         (std::ranges::any_of(route.steps, &StepRoute::has_cross_shard_join) ? " + join" : "");
+  return describe_schema_plan(*schema, *schema->configured_plan(),
+                              plan_tests::target_of_product("citus", false));
+}
+
+std::string route_of_fitted_call() {
+  const PlannedCall call = fitted_plan_on_citus().calls.at(0);
+  const std::string name = call.reach.scatter_gather > 0 ? "scatter_gather"
+                           : call.reach.distributed > 0  ? "distributed"
+                                                         : "single_shard";
+  return name + (call.has_cross_shard_join ? " + join" : "");
 }
 
 TEST_F(SqlRoutes, EachCaseHasItsRouteAndApproximation) {
@@ -69,6 +71,28 @@ TEST_F(SqlRoutes, EachCaseHasItsRouteAndApproximation) {
         shows(screen, {own["approximated"].empty() ? "Understood 100%" : "Approximated 100%",
                        own["approximated"]}));
   }
+}
+
+TEST_F(SqlRoutes, RefusalsAreThoseOfARealCitusAndEachHasAWorkItem) {
+  std::size_t recorded = 0;
+  for (RouteCase& own : read_route_cases()) {
+    if (own["citus"].empty()) continue;
+    ++recorded;
+    SCOPED_TRACE(own["case"]);
+    fit({kRouteSchema, own["sql"]});
+    const ShardingPlan plan = fitted_plan_on_citus();
+    const bool is_refused = own["citus"].starts_with("ERROR");
+    EXPECT_EQ(plan.unchanged_refused_share > 0, is_refused) << own["citus"];
+    const auto must_be_done = [](const WorkItem& item) {
+      return item.kind <= WorkItem::Kind::statement_change && !item.statements.empty();
+    };
+    EXPECT_EQ(std::ranges::any_of(plan.work, must_be_done), is_refused);
+    if (is_refused) continue;
+    EXPECT_EQ(plan.reach.scatter_gather > 0 || plan.calls[0].has_cross_shard_join,
+              own["citus"].find("32") != std::string::npos || own["route"].ends_with("join"))
+        << own["citus"];
+  }
+  EXPECT_GE(recorded, 66U);
 }
 
 }  // namespace

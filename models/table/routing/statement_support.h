@@ -1,0 +1,29 @@
+#pragma once
+
+#include <cstddef>
+#include <vector>
+
+#include "models/table/routing/call_routing.h"
+#include "models/table/routing/product_rules.h"
+
+namespace shardsim {
+
+/// A feature of a statement, and the accesses that have it.
+struct FeatureUse {
+  StatementFeature feature{};
+  std::size_t access{};
+  std::size_t other_access{kNoIndex};  ///< of a join
+};
+
+/// The features of a statement under this route, whatever the product makes of them.
+std::vector<FeatureUse> find_statement_features(const Schema& schema, const SchemaPlan& plan,
+                                                const SchemaCall& call, const SchemaStep& step,
+                                                const StepRoute& route);
+
+/// Whether the product refuses the feature, and no StatementChange removes it.
+inline bool is_refused_without_fix(const ProductRules& rules, StatementFeature feature) {
+  const StatementRule* rule = rules.rule_for(feature);
+  return rule != nullptr && rule->change == StatementChange::none;
+}
+
+}  // namespace shardsim
