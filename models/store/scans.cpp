@@ -27,8 +27,9 @@ Scans::Scans(Shards& shards, std::uint64_t seed)
       records_latencies_(uses_all_replicas_ && ReplicaChoice::needs_node_load_estimates(
                                                    shards.config().replication.replica_choice)) {}
 
-Shards::ScanOrigin Scans::coordinator_scan_origin(const CoordinatedRequest& coordinated) const {
-  if (!uses_all_replicas_) return {.coordinator = coordinated.coordinator};
+Shards::ScanOrigin Scans::coordinator_scan_origin(const CoordinatedRequest& coordinated,
+                                                  const ScanLimits& limits) const {
+  if (!uses_all_replicas_ || limits.reads_primary) return {.coordinator = coordinated.coordinator};
   // A keyed hash is enough here, and much cheaper than a draw that most scans would not use.
   const DrawKey key = coordinated.random_draw_key();
   return {.coordinator = coordinated.coordinator,
@@ -41,8 +42,8 @@ Shards::ScanOrigin Scans::coordinator_scan_origin(const CoordinatedRequest& coor
 Task<Reply> Scans::scan_range(CoordinatedRequest coordinated, Key first_key, Key last_key,
                               std::uint32_t rows, Bytes row_size, ScanLimits limits) {
   parts_.clear();
-  if (!shards_.plan_scan_subrequests(coordinator_scan_origin(coordinated), first_key, last_key,
-                                     rows, parts_)) {
+  if (!shards_.plan_scan_subrequests(coordinator_scan_origin(coordinated, limits), first_key,
+                                     last_key, rows, parts_)) {
     co_return Reply{.failure = Failure::unavailable};
   }
   // Count now: another scan may reuse parts_ during the wait.
@@ -61,7 +62,8 @@ Task<Reply> Scans::scan_range(CoordinatedRequest coordinated, Key first_key, Key
 Task<Reply> Scans::scan_intervals(CoordinatedRequest coordinated, std::span<const Interval> ranges,
                                   std::uint32_t rows, Bytes row_size, ScanLimits limits) {
   parts_.clear();
-  if (!shards_.plan_multi_range_scan(coordinator_scan_origin(coordinated), ranges, rows, parts_)) {
+  if (!shards_.plan_multi_range_scan(coordinator_scan_origin(coordinated, limits), ranges, rows,
+                                     parts_)) {
     co_return Reply{.failure = Failure::unavailable};
   }
   const auto parts = static_cast<std::uint32_t>(parts_.size());
@@ -75,7 +77,7 @@ Task<Reply> Scans::scan_intervals(CoordinatedRequest coordinated, std::span<cons
 Task<Reply> Scans::scan_at_keys(CoordinatedRequest coordinated, std::span<const Key> seek_keys,
                                 std::uint32_t rows, Bytes row_size, ScanLimits limits) {
   parts_.clear();
-  if (!shards_.plan_multi_seek_scan(coordinator_scan_origin(coordinated), seek_keys, rows,
+  if (!shards_.plan_multi_seek_scan(coordinator_scan_origin(coordinated, limits), seek_keys, rows,
                                     parts_)) {
     co_return Reply{.failure = Failure::unavailable};
   }
@@ -88,6 +90,18 @@ Task<Reply> Scans::scan_at_keys(CoordinatedRequest coordinated, std::span<const 
                                static_cast<std::uint32_t>(touched), how, answers);
 }
 
+Duration Scans::draw_known_cost(const ReplicaRequest& request, const ScanLimits& limits,
+                                double rows) const {
+  const ScanCost& cost = *limits.cost;
+  const auto parts = static_cast<double>(parts_.size());
+  const double mean_s = cost.per_subrequest_s + cost.shared_s / parts +
+                        cost.per_row_s * std::min<double>(rows / parts, limits.rows_read);
+  const Distribution& get = costs_.get.nanoseconds();
+  const double drawn = get.draw(service_time_random_bits(request, DrawFor::operation));
+  const double variation = get.mean() > 0 ? drawn / get.mean() : 1;
+  return Duration{round_capped(1e9 * mean_s * variation, Durations::kLongest.count())};
+}
+
 void Scans::send_scan_subrequests(const CoordinatedRequest& coordinated, Bytes row_size,
                                   const ScanLimits& limits, Join<Reply>& answers) {
   // The request's key identifies the scanned rows in a replica's memory, so a repeated scan hits
@@ -96,16 +110,22 @@ void Scans::send_scan_subrequests(const CoordinatedRequest& coordinated, Bytes r
       coordinated, row_size, static_cast<Versions::Index>(coordinated.request().key.hash));
   request.context = with_hedge_cancellation(request.context);
   coordinated.attempt->subrequests += static_cast<std::uint32_t>(parts_.size());
+  double rows = 0;
+  if (limits.cost != nullptr) [[unlikely]] {
+    for (const Shards::ScanPart& part : parts_) rows += part.rows;
+  }
   for (Shards::ScanPart& part : parts_) {
+    const Duration known_cost =
+        limits.cost != nullptr ? draw_known_cost(request, limits, rows) : Duration{-1};
     part.rows = std::min(part.rows, limits.rows_read);
     part.is_point_read = limits.is_point_read;
     const std::uint32_t result_rows = limits.result_rows(part.rows);
     coordinated.attempt->rows_received += result_rows;
     request.to = part.node;
     if (records_latencies_) [[unlikely]] {
-      run_timed_scan_subrequest(request, part, result_rows, answers.branch());
+      run_timed_scan_subrequest(request, part, result_rows, known_cost, answers.branch());
     } else {
-      run_scan_subrequest(request, part, result_rows, answers.branch());
+      run_scan_subrequest(request, part, result_rows, known_cost, answers.branch());
     }
     ++request.draws.replica;
   }
@@ -146,7 +166,8 @@ void Scans::add_page_io(Node::Job& job, const ReplicaRequest& request, const Sha
 }
 
 Process Scans::run_scan_subrequest(ReplicaRequest request, Shards::ScanPart part,
-                                   std::uint32_t result_rows, Join<Reply>::Branch all) {
+                                   std::uint32_t result_rows, Duration known_cost,
+                                   Join<Reply>::Branch all) {
   const RandomBits bits = network_random_bits(request);
   const Time sent = simulation_.now();
   Network::Message hop = network_.send(request.from, request.to, kHeader, bits.a, &request.context);
@@ -158,9 +179,15 @@ Process Scans::run_scan_subrequest(ReplicaRequest request, Shards::ScanPart part
   std::uint64_t rows_bits = service_time_random_bits(request, DrawFor::scanned_row);
   Reply reply;
   for (std::uint32_t left = part.rows;;) {
-    const std::uint32_t page = std::min(left, shards_.config().scan_page);
-    if (!part.is_point_read) demand += costs_.scan_row.draw_sum(page, rows_bits);
-    demand += costs_.read_time_for_size(request.size) * std::int64_t{page};
+    std::uint32_t page = std::min(left, shards_.config().scan_page);
+    if (known_cost >= Duration{0}) [[unlikely]] {
+      // Only disk reads need pages.
+      if (!stores_) page = left;
+      demand = left == part.rows ? known_cost : Duration{0};
+    } else {
+      if (!part.is_point_read) demand += costs_.scan_row.draw_sum(page, rows_bits);
+      demand += costs_.read_time_for_size(request.size) * std::int64_t{page};
+    }
     Node::Job job = cluster_[request.to].serve(demand, &request.context);
     job.pin_to_core(part.core);
     if (stores_) [[unlikely]]
@@ -187,9 +214,10 @@ Process Scans::run_scan_subrequest(ReplicaRequest request, Shards::ScanPart part
 }
 
 Process Scans::run_timed_scan_subrequest(ReplicaRequest request, Shards::ScanPart part,
-                                         std::uint32_t result_rows, Join<Reply>::Branch all) {
+                                         std::uint32_t result_rows, Duration known_cost,
+                                         Join<Reply>::Branch all) {
   Join<Reply> answer{simulation_, 1};
-  run_scan_subrequest(request, part, result_rows, answer.branch());
+  run_scan_subrequest(request, part, result_rows, known_cost, answer.branch());
   co_await record_latency_and_forward_reply(&views_, &request, &answer, &all);
 }
 

@@ -12,6 +12,14 @@
 
 namespace shardsim {
 
+/// The mean CPU time of a scan whose cost is known. Each subrequest reads an equal share of the
+/// rows, and its time varies as that of a get does.
+struct ScanCost {
+  double per_subrequest_s{};
+  double per_row_s{};
+  double shared_s{};  ///< divided among the subrequests
+};
+
 /// Limits on each subrequest of a scan, as a top-N query or an aggregate has them.
 struct ScanLimits {
   std::uint32_t rows_read{UINT32_MAX};  ///< the subrequest stops after this many rows of its share
@@ -19,6 +27,9 @@ struct ScanLimits {
   double groups_per_row{1};  ///< the result rows into which each row read is aggregated
   bool is_point_read{};      ///< each subrequest looks for one row, at the cost of a get
   std::uint32_t seeks{1};    ///< in each partition of a range scan, such as one per time window
+  bool reads_primary{};      ///< even if any replica may serve reads
+  /// Replaces the service times; may be null. It is read before the task suspends.
+  const ScanCost* cost{};
 
   /// The result rows of a subrequest that reads `rows` rows.
   std::uint32_t result_rows(std::uint32_t rows) const;
@@ -58,7 +69,8 @@ class Scans final : public ReplicaWork {
                  scan_at_keys(coordinated, places, rows, row))
 
  private:
-  Shards::ScanOrigin coordinator_scan_origin(const CoordinatedRequest& coordinated) const;
+  Shards::ScanOrigin coordinator_scan_origin(const CoordinatedRequest& coordinated,
+                                             const ScanLimits& limits) const;
   void send_scan_subrequests(const CoordinatedRequest& coordinated, Bytes row_size,
                              const ScanLimits& limits, Join<Reply>& answers);
   Reply merge_scan_replies(Bytes result_size, std::uint32_t part_count, Joined join_outcome,
@@ -67,12 +79,18 @@ class Scans final : public ReplicaWork {
   /// with one lookup per seek position that the page covers.
   void add_page_io(Node::Job& job, const ReplicaRequest& request, const Shards::ScanPart& part,
                    std::uint32_t first_row, std::uint32_t page_row_count);
+  /// The CPU time of one subrequest with a ScanCost.
+  Duration draw_known_cost(const ReplicaRequest& request, const ScanLimits& limits,
+                           double rows) const;
+  /// `known_cost` is negative if the service times apply.
   Process run_scan_subrequest(ReplicaRequest request, Shards::ScanPart part,
-                              std::uint32_t result_rows, Join<Reply>::Branch all);
+                              std::uint32_t result_rows, Duration known_cost,
+                              Join<Reply>::Branch all);
   /// run_scan_subrequest() that also records the replica's response time, for adaptive replica
   /// selection.
   Process run_timed_scan_subrequest(ReplicaRequest request, Shards::ScanPart part,
-                                    std::uint32_t result_rows, Join<Reply>::Branch all);
+                                    std::uint32_t result_rows, Duration known_cost,
+                                    Join<Reply>::Branch all);
 
   RandomStream route_;
   ReplicaChoice choice_;

@@ -14,6 +14,7 @@
 #include "models/table/execution/call_executor.h"
 #include "models/table/execution/key_extremes.h"
 #include "models/table/plan_search/plan_description.h"
+#include "models/table/schema/scaled_schema.h"
 #include "models/table/table_advice.h"
 #include "models/table/table_fit.h"
 
@@ -148,6 +149,10 @@ class TableSystemModel final : public StoreModel, public WorkloadMapping, public
   void resolve_schema(Objections& problems) {
     if (config_.is_single_table) config_.set_single_table(single_table_);
     schema_ = std::make_unique<Schema>(config_, problems);
+    if (schema_->is_valid() && config_.deployment.scale > 1) {
+      scaled_config_ = scaled_schema_config(*schema_, problems);
+      schema_ = std::make_unique<Schema>(scaled_config_, problems);
+    }
     if (schema_->is_valid()) {
       operations_ = operations_of_schema(*schema_);
       return;
@@ -260,6 +265,7 @@ class TableSystemModel final : public StoreModel, public WorkloadMapping, public
 
   TableConfig single_table_;
   SchemaConfig config_;
+  SchemaConfig scaled_config_;  ///< that of schema_, if /table/scale is above 1
   std::unique_ptr<Schema> schema_;
   std::vector<Operation> operations_;
   std::uint32_t nodes_{1};

@@ -271,6 +271,20 @@ class SchemaResolver {
     double total = 0;
     for (const SchemaCall& call : calls) total += call.share;
     for (SchemaCall& call : calls) call.share /= total;
+    average_measured_costs();
+  }
+
+  void average_measured_costs() {
+    double executions = 0;
+    for (const SchemaCall& call : schema_.calls_) {
+      for (const SchemaStep& step : call.steps) {
+        const StatementCostConfig& cost = config_.statements.items[step.statement].cost;
+        if (!cost.is_measured) continue;
+        executions += call.share * step.mean_repeats();
+        schema_.mean_measured_cost_s_ += call.share * step.mean_repeats() * cost.total_s();
+      }
+    }
+    if (executions > 0) schema_.mean_measured_cost_s_ /= executions;
   }
 
   SchemaCall resolve_transaction(std::size_t index) {

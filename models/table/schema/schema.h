@@ -203,6 +203,8 @@ class Schema {
   const std::vector<KeyDomain>& domains() const { return domains_; }
   /// The most frequent first.
   const std::vector<SchemaCall>& calls() const { return calls_; }
+  /// The mean of StatementCostConfig::total_s() over the executions that have one; 0 if none has.
+  double mean_measured_cost_s() const { return mean_measured_cost_s_; }
 
   /// The config's plan; nullopt if it has none. Tables that it omits are as in naive_plan().
   const std::optional<SchemaPlan>& configured_plan() const { return configured_plan_; }
@@ -227,6 +229,7 @@ class Schema {
   std::vector<SchemaTable> tables_;
   std::vector<KeyDomain> domains_;
   std::vector<SchemaCall> calls_;
+  double mean_measured_cost_s_{};
   std::optional<SchemaPlan> configured_plan_;
   std::size_t chosen_key_{kNoIndex};
   std::vector<std::optional<TableAssignment>> fixed_tables_;

@@ -112,6 +112,7 @@ void SchemaConfig::describe(Fields& settings) {
        {"two_phase", "atomically, by two-phase commit"},
        {"one_by_one", "each shard in turn, which is not atomic"}}};
   settings.choice("commit", commit, kCommits, "How a call commits on several shards.");
+  settings.add(deployment);
 }
 
 void SchemaConfig::set_single_table(const TableConfig& single) {

@@ -83,6 +83,7 @@ struct SchemaConfig {
   PlanSearchConfig search{};
   SimulatedSql sql{};
   CommitProtocol commit{};
+  DeploymentConfig deployment{};
 
   NamedSettings<KeySkewConfig> keys{};
   Duration history{std::chrono::hours{30 * 24}};

@@ -139,6 +139,7 @@ void StatementConfig::describe(Fields& settings) {
                  "0 if a transaction has it.",
                  kCallCounts);
   settings.field("tables", tables, "The tables that the statement reads or writes.");
+  cost.describe(settings, !tables.empty());
   static constexpr std::array<Option, 5> kKinds{
       {{"by_tables", "a SELECT, INSERT or UPDATE, as its `tables` show"},
        {"upsert", "INSERT with ON CONFLICT DO UPDATE"},

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "models/table/schema/named_settings.h"
+#include "models/table/schema/statement_cost.h"
 #include "models/table/schema/table_config.h"
 
 // The settings that describe an application's statements.
@@ -86,6 +87,7 @@ struct StatementConfig {
   std::vector<AccessConfig> tables{};
   bool overrides_tenant_rule{};  ///< whether `knows_tenant` is set
   bool knows_tenant{};
+  StatementCostConfig cost{};
 
   // These describe the SQL for the products' rules.
   enum class Kind : std::uint8_t { by_tables, upsert, deletion, merge, copy };

@@ -84,7 +84,7 @@ void ValueDistributionConfig::describe(Fields& settings, std::uint64_t values) {
 }
 
 ValueDistribution::ValueDistribution(const ValueDistributionConfig& config, std::uint64_t values)
-    : size_(values) {
+    : size_(std::max<std::uint64_t>(values / config.copies, 1)) {
   using Kind = ValueDistributionConfig::Kind;
   double listed = 0;
   if (config.kind == Kind::measured) {
@@ -100,8 +100,14 @@ ValueDistribution::ValueDistribution(const ValueDistributionConfig& config, std:
     append_zipf_tail(groups_.size(), config.kind == Kind::uniform ? 0 : config.exponent,
                      1 - listed);
   }
+  size_ *= config.copies;
+  for (Group& g : groups_) {
+    g.first_rank *= config.copies;
+    g.count *= config.copies;
+    g.share_each /= config.copies;
+  }
   if (config.scale_largest != 1 && groups_[0].count > 1) {
-    groups_.push_back({1, groups_[0].count - 1, 0, groups_[0].share_each});
+    groups_.insert(groups_.begin() + 1, {1, groups_[0].count - 1, 0, groups_[0].share_each});
     groups_[0].count = 1;
   }
   const double total = 1 + (config.scale_largest - 1) * groups_[0].share_each;

@@ -28,6 +28,8 @@ struct ValueDistributionConfig {
   double exponent{0.99};  ///< Zipf exponent; if `measured`, of the unlisted values
   std::vector<Listed> hottest{};
   double scale_largest{1};  ///< multiplies the size of the largest value, relative to the others
+  /// The shares describe 1 / copies of the values, and each stands for this many equal ones.
+  std::uint32_t copies{1};
 
   bool is_skewed() const { return kind != Kind::uniform || scale_largest != 1; }
   /// Declares the setting "distribution" of a column with `values` values.
