@@ -51,20 +51,30 @@ struct CallExecutor::Commit final : DistributedTransaction {
     return {write.table, record_key_at(write.key.position, UINT64_MAX), kCommitRecordSize};
   }
 
+  bool is_decided_by_router() const {
+    return system->prices_ && system->prices_->router_decides_commit;
+  }
+  std::span<const Write> prepared_writes() const {
+    return all_writes().subspan(is_decided_by_router() ? 0 : state->primary_writes);
+  }
+  static Task<Reply> nothing() { co_return Reply{}; }
+
   Task<Reply> record_state() override {
+    if (is_decided_by_router()) return nothing();
     const Write record = commit_record_beside(all_writes()[0]);
     return record.table->put(coordinated, record.key, record.size);
   }
   Task<Reply> prepare_others() override {
-    return system->write_to_shards(coordinated, all_writes().subspan(state->primary_writes));
+    return system->write_to_shards(coordinated, prepared_writes());
   }
   Task<Reply> commit_primary() override {
+    if (is_decided_by_router()) return nothing();
     return system->write_to_shards(coordinated, all_writes().first(state->primary_writes));
   }
   Task<Reply> send_decision_to_others() override {
     std::vector<Write>& records = system->batch_;
     records.clear();
-    for (const Write& write : all_writes().subspan(state->primary_writes)) {
+    for (const Write& write : prepared_writes()) {
       if (records.empty() || system->shard_of(write.key) != system->shard_of(records.back().key)) {
         records.push_back(commit_record_beside(write));
       }
@@ -82,9 +92,15 @@ CallExecutor::CallExecutor(const StoreConfig& store, std::span<const Operation> 
       has_mitigations_(store.mitigations.has_any_mitigation()),
       counts_calls_(!workload_.tables().schema().config().is_single_table),
       commits_in_two_phases_(workload_.tables().target().commits_in_two_phases),
-      expansion_(workload_.tables()) {
+      price_random_(input.seed, Purpose::service),
+      expansion_(workload_.tables(),
+                 has_call_prices(workload_.tables().schema(), cluster_.config())) {
   for (const InitialRecords& records : workload_.tables().stores()) {
     tables_.push_back(&add_table(records, records.mean_record_size(), KeyLayout::scheme()));
+  }
+  if (has_call_prices(workload_.tables().schema(), cluster_.config())) {
+    prices_ = price_calls(workload_, cluster_.config(), tables_);
+    charge_puts_as_commits();
   }
   cluster_.counters().add_without_warmup_reset(
       [this] { return view_struct_as_load_counters(counts_); });
@@ -238,6 +254,10 @@ Task<Reply> CallExecutor::perform(CoordinatedRequest coordinated) {
   const Request& r = coordinated.request();
   const PreparedCall& call = workload_.call_of(r);
   if (is_counted(*coordinated.attempt)) ++counts_.all;
+  if (prices_) {
+    coordinated.coordinator = node_of_session(coordinated, call);
+    return execute(coordinated);
+  }
   if (call.is_get_by_index && !has_mitigations_) return get_by_index(coordinated, &call);
   if (!call.is_one_operation) return execute(coordinated);
   if (call.access == Access::read) return tables_[0]->get(coordinated, r.key, r.value_size);
@@ -268,10 +288,13 @@ Task<Reply> CallExecutor::execute(CoordinatedRequest coordinated) {
   if (prepared.is_atomic && (call.writes.size() > 1 || !call.reference_writes.empty()))
     arrange_writes(state, request.key);
   if (is_counted(*coordinated.attempt)) count_call(prepared, state);
+  state.is_transaction = prepared.call.is_transaction || state.primary_writes < call.writes.size();
+  state.reached_shards.clear();
+  state.at_router_s = 0;
   // Only a get of the row returns its version, which a cache needs to count stale hits.
-  const bool lacks_version =
-      has_mitigations_ && prepared.access == Access::read &&
-      (call.reads.back().kind != ShardRead::Kind::get || call.keys.back() != request.key);
+  const bool lacks_version = has_mitigations_ && prepared.access == Access::read &&
+                             (prices_ || call.reads.back().kind != ShardRead::Kind::get ||
+                              call.keys.back() != request.key);
   const std::uint64_t version = lacks_version ? acknowledged_version(request.key) : 0;
 
   // The partitions of the rows count once, however many statements read and write them.
@@ -290,9 +313,12 @@ Task<Reply> CallExecutor::execute(CoordinatedRequest coordinated) {
   }
   for (const ShardRead& read : call.reads) {
     if (!may_continue(all, coordinated, incarnation)) break;
-    all = (co_await read_from_shards(coordinated, call, read)).plus_latency_of(all);
+    if (prices_ && read_at_router(prepared, state, read)) continue;
+    Task<Reply> reading = prices_ ? read_at_price(coordinated, prepared, state, read)
+                                  : read_from_shards(coordinated, call, read);
+    all = (co_await reading).plus_latency_of(all);
     const std::uint32_t sent =
-        read.kind == ShardRead::Kind::scan_at_keys
+        read.kind == ShardRead::Kind::scan_at_keys || (prices_ && read.kind == ShardRead::Kind::get)
             ? count_subrequests(*tables_[read.records->store], call.keys_of(read))
             : all.partitions_touched;
     if (!read.records->holds_rows) {
@@ -302,8 +328,14 @@ Task<Reply> CallExecutor::execute(CoordinatedRequest coordinated) {
       of_rows = std::max({of_rows, of_buckets, sent});
     }
   }
+  if (prices_ && cluster_[coordinated.coordinator].incarnation() == incarnation)
+    all = co_await finish_statements(coordinated, &state, all);
   if (!call.writes.empty() && may_continue(all, coordinated, incarnation)) {
+    // A cache needs the version of each key.
+    if (prices_ && prepared.is_atomic && !has_mitigations_) merge_writes_by_shard(state);
     all = (co_await commit(coordinated, state)).plus_latency_of(all);
+    if (prices_ && prices_->router_decides_commit)
+      coordinated.attempt->subrequests = 0;  // paid for
     if (state.primary_writes == call.writes.size())
       of_rows = std::max(of_rows, all.partitions_touched);
     if (!all.is_success()) co_return all;
@@ -316,6 +348,9 @@ Task<Reply> CallExecutor::execute(CoordinatedRequest coordinated) {
       deliver_from_outbox(coordinated, due.later);
     }
   }
+  // Service watches only the node to which the client sent the call.
+  if (prices_ && cluster_[coordinated.coordinator].incarnation() != incarnation)
+    all.failure = Failure::timeout;
   // The request is charged for the rows that it reads, but an aggregate's reply has only groups.
   request.rows = static_cast<std::uint32_t>(std::min<double>(request.rows, prepared.result_rows));
   if (lacks_version) all.version = version;
@@ -396,13 +431,18 @@ Task<Reply> CallExecutor::run_batch(CoordinatedRequest coordinated, Access acces
   const std::uint32_t subrequests = coordinated.attempt->subrequests - sent_before;
   for (Table* table : tables_) table->send_batches();
   co_await all.first();
-  Reply slowest = all.answers().back();
+  Reply slowest = slowest_of(all);
   slowest.partitions_touched = subrequests;
+  co_return slowest;
+}
+
+Reply CallExecutor::slowest_of(const Join<Reply>& all) {
+  Reply slowest = all.answers().back();
   for (const Reply& one : all.answers()) {
     // A timeout takes precedence over other failures: the client gets no reply at all.
     if (!one.is_success() && !slowest.sends_no_reply()) slowest.failure = one.failure;
   }
-  co_return slowest;
+  return slowest;
 }
 
 Task<Reply> CallExecutor::commit(const CoordinatedRequest& coordinated, const CallState& state) {

@@ -4,11 +4,13 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
+#include <optional>
 #include <span>
 #include <vector>
 
 #include "models/store/outbox.h"
 #include "models/store/service.h"
+#include "models/table/execution/call_pricing.h"
 #include "models/table/execution/table_metrics.h"
 #include "models/table/execution/table_workload.h"
 #include "sim/cluster/row_locks.h"
@@ -18,7 +20,8 @@ namespace shardsim {
 
 /// The table system. CallExpansion decides which records a call reads and writes; this class
 /// executes it: it locks the updated rows, runs the reads in turn, commits the writes, and then
-/// writes the global indexes.
+/// writes the global indexes. With CallPrices, the statements take their own CPU time, each read
+/// goes to one replica, and a write to the store is only a commit.
 class CallExecutor final : public Service {
  public:
   CallExecutor(const StoreConfig& store, std::span<const Operation> operations,
@@ -43,6 +46,15 @@ class CallExecutor final : public Service {
     ExpandedCall call{};
     std::deque<RowLock> locks{};
     std::size_t primary_writes{};  ///< the first of `call.writes`, which go to the primary shard
+    // Only for priced calls.
+    bool is_transaction{};                        ///< also an implicit one over several shards
+    std::vector<std::uint32_t> reached_shards{};  ///< in ascending order
+    double at_router_s{};                         ///< of the fragments that have run there
+    ScanCost scan_cost{};
+  };
+  struct NodeJob {
+    NodeId node{};
+    double time_s{};
   };
   using CallStatePool = std::vector<std::unique_ptr<CallState>>;
   class CallStateLease;
@@ -90,6 +102,31 @@ class CallExecutor final : public Service {
   /// Puts the synchronous entries of the global indexes into batch_; false if there are none.
   bool collect_index_writes(const ExpandedCall& call);
   void deliver_from_outbox(const CoordinatedRequest& coordinated, const RowIndexWrites& writes);
+  /// The last reply, which fails if any has.
+  static Reply slowest_of(const Join<Reply>& all);
+
+  // In priced_calls.cpp.
+  void charge_puts_as_commits();
+  const std::vector<StepPrice>& prices_of(const PreparedCall& call) const;
+  NodeId primary_at(const Key& key);
+  /// The node that runs the client's statements or routes them.
+  NodeId node_of_session(const CoordinatedRequest& coordinated, const PreparedCall& call);
+  /// Returns the overhead at those shards of `keys` that are new to the call. No keys: all shards.
+  double reach_shards(CallState& state, std::span<const Key> keys);
+  /// Does nothing and returns false unless the router has the tables.
+  bool read_at_router(const PreparedCall& call, CallState& state, const ShardRead& read);
+  Task<Reply> read_at_price(const CoordinatedRequest& coordinated, const PreparedCall& call,
+                            CallState& state, const ShardRead& read);
+  void add_jobs_of_write(const PreparedCall& call, CallState& state, const UnreadWrite& write);
+  Process run_job(CoordinatedRequest coordinated, NodeId node, Duration cpu_time,
+                  Join<Reply>::Branch done);
+  /// Runs jobs_ in parallel.
+  Task<Reply> run_jobs(CoordinatedRequest coordinated);
+  double router_time_s(const PreparedCall& call, const CallState& state,
+                       const Attempt& attempt) const;
+  void merge_writes_by_shard(CallState& state) const;
+  /// Runs the unread writes, and then all of the router's work.
+  Task<Reply> finish_statements(CoordinatedRequest coordinated, CallState* state, Reply so_far);
 
   const TableWorkload& workload_;
   std::vector<Table*> tables_;  ///< by StoredTables::stores()
@@ -103,12 +140,15 @@ class CallExecutor final : public Service {
   std::vector<std::uint64_t> shard_positions_;
   std::uint32_t shard_positions_epoch_{UINT32_MAX};
   CallCounts counts_;
+  std::optional<CallPrices> prices_;
+  RandomStream price_random_;
   // Scratch buffers, reused so that requests do not allocate. A task reads them before it suspends.
   mutable CallExpansion expansion_;
   mutable ExpandedCall admitted_;
   std::vector<Write> batch_;
   std::vector<Key> seek_keys_;
   std::vector<std::uint32_t> shard_ids_;
+  std::vector<NodeJob> jobs_;
 };
 
 }  // namespace shardsim

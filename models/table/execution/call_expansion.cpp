@@ -53,21 +53,25 @@ void CallExpansion::expand(const PreparedCall& call, const CallDraws& draws, con
   out_ = &out;
   const auto clear = [](auto&... lists) { (lists.clear(), ...); };
   clear(out.reads, out.keys, out.intervals, out.writes, out.reference_writes, out.index_writes,
-        out.locks);
+        out.locks, out.unread_writes, out.repeats);
   rows_.begin_call(call, draws);
   for (std::size_t s = 0; s < call.steps.size(); ++s) {
     const SchemaStep& step = call.call.steps[s];
     // Steps with the same range of repeats run equally often, as the statements of one loop do.
     const std::uint64_t repeats =
         step.min_repeats + uniform_int_below(draws.bits, step.max_repeats - step.min_repeats + 1);
+    if (is_priced_) out.repeats.push_back(static_cast<std::uint32_t>(repeats));
     is_first_fragment_ = s == 0;
     for (std::uint32_t repetition = 0; repetition < repeats; ++repetition) {
       rows_.begin_step(s, repetition);
       for (const PreparedFragment& fragment : call.steps[s].fragments) {
+        const std::size_t first_read = out.reads.size();
+        const std::size_t first_write = out.writes.size();
         add_reads(fragment, !call.call.is_transaction);
         for (const std::size_t a : fragment.accesses) {
           if (step.accesses[a].writes()) add_writes(fragment, a);
         }
+        if (is_priced_) attribute_work(fragment, s, first_read, first_write);
         is_first_fragment_ = false;
       }
     }
@@ -75,6 +79,25 @@ void CallExpansion::expand(const PreparedCall& call, const CallDraws& draws, con
   if (out.locks.size() <= 1) return;
   std::ranges::sort(out.locks, {}, &Key::hash);
   out.locks.erase(std::ranges::unique(out.locks).begin(), out.locks.end());
+}
+
+void CallExpansion::attribute_work(const PreparedFragment& fragment, std::size_t step,
+                                   std::size_t first_read, std::size_t first_write) {
+  const FragmentIndex index{static_cast<std::uint16_t>(step),
+                            static_cast<std::uint16_t>(&fragment - rows_.step().fragments.data())};
+  if (fragment.route == FragmentRoute::all_shards) {
+    out_->reads.resize(first_read);
+    return out_->unread_writes.push_back({index});
+  }
+  bool reads_rows = false;
+  for (ShardRead& read : std::span{out_->reads}.subspan(first_read)) {
+    read.fragment = index;
+    reads_rows = reads_rows || read.records->holds_rows;
+  }
+  if (reads_rows || first_write == out_->writes.size()) return;
+  out_->unread_writes.push_back({index, out_->keys.size(), out_->writes.size() - first_write});
+  for (const Write& write : std::span{out_->writes}.subspan(first_write))
+    out_->keys.push_back(write.key);
 }
 
 Key CallExpansion::key_of_row(const PreparedFragment& fragment, const RecordSet& set,

@@ -8,6 +8,12 @@ namespace shardsim {
 
 using RowIndexWrites = IndexWrites<TableConfig::kMaxIndexes>;
 
+/// Indexes into PreparedCall::steps and PreparedStep::fragments.
+struct FragmentIndex {
+  std::uint16_t step{};
+  std::uint16_t fragment{};
+};
+
 /// One round trip from the router to the shards.
 struct ShardRead {
   enum class Kind : std::uint8_t { get, scan_at_keys, scan_intervals, scatter };
@@ -20,6 +26,14 @@ struct ShardRead {
   ScanLimits limits{};
   Bytes row_size{};
   bool is_bucket_in_turn{};
+  FragmentIndex fragment{};  ///< only for priced calls
+};
+
+/// A fragment that writes, and for which no ShardRead stands.
+struct UnreadWrite {
+  FragmentIndex fragment{};
+  std::size_t first{};  ///< index into ExpandedCall::keys
+  std::size_t count{};  ///< 0: it runs on every shard
 };
 
 /// What one call reads and writes. The vectors keep their memory from call to call.
@@ -31,6 +45,9 @@ struct ExpandedCall {
   std::vector<Write> reference_writes{};  ///< each is yet to be copied to every shard
   std::vector<DueIndexWrites<RowIndexWrites>> index_writes{};  ///< by row
   std::vector<Key> locks{};  ///< the updated rows and the locked tables, in ascending order
+  // Only for priced calls.
+  std::vector<UnreadWrite> unread_writes{};
+  std::vector<std::uint32_t> repeats{};  ///< by step
 
   std::span<const Key> keys_of(const ShardRead& read) const {
     if (read.kind > ShardRead::Kind::scan_at_keys) return {};
@@ -45,7 +62,9 @@ class CallExpansion {
   /// A read that would need more seeks, and more than it has values, becomes a scatter-gather.
   static constexpr std::uint32_t kMaxSeeks = 256;
 
-  explicit CallExpansion(const StoredTables& tables) : tables_(tables), rows_(tables) {}
+  /// `is_priced`: the result tells the fragment behind all work; see CallPrices.
+  explicit CallExpansion(const StoredTables& tables, bool is_priced = false)
+      : tables_(tables), rows_(tables), is_priced_(is_priced) {}
 
   /// Sets the request's `key` to the call's first row or result, and its `rows` to those that it
   /// reads. Returns the position at which the call starts.
@@ -81,9 +100,13 @@ class CallExpansion {
   void add_writes(const PreparedFragment& fragment, std::size_t access);
   void add_table_lock(const PreparedFragment& fragment, const PreparedAccess& access);
   void add_index_writes(std::size_t access, std::uint32_t row_index);
+  /// Assigns the reads and writes from these indexes on to the fragment.
+  void attribute_work(const PreparedFragment& fragment, std::size_t step, std::size_t first_read,
+                      std::size_t first_write);
 
   const StoredTables& tables_;
   CallRows rows_;
+  bool is_priced_;
   std::vector<Interval> seeks_;  ///< a whole key is an interval of one position
   // The state of expand().
   const Request* request_{};

@@ -30,6 +30,35 @@ double inserted_lookup_entries(const SchemaPlan& plan, const SchemaStep& step) {
   return entries;
 }
 
+/// What a fragment's subrequests and rows cost, in units of the schema's mean subrequest.
+struct FragmentWeights {
+  double subrequest{1};
+  double rows{};  ///< all that it reads on one server
+};
+
+FragmentWeights weights_of_fragment(const Schema& schema, const SchemaStep& step,
+                                    const Fragment& fragment) {
+  constexpr double kSubrequestOverheadS = 150e-6;  // about that of a task in Citus
+  if (schema.mean_measured_cost_s() == 0) return {};
+  const StatementCostConfig& cost = schema.config().statements.items[step.statement].cost;
+  const double unit_s = kSubrequestOverheadS + schema.mean_measured_cost_s();
+  double all_rows = 0;
+  double own_rows = 0;
+  for (const SchemaAccess& access : step.accesses) all_rows += access.fetched_rows();
+  for (const std::size_t a : fragment.accesses) own_rows += step.accesses[a].fetched_rows();
+  const double tables =
+      static_cast<double>(fragment.accesses.size()) / static_cast<double>(step.accesses.size());
+  return {(kSubrequestOverheadS + tables * seconds(cost.per_subrequest + cost.planning)) / unit_s,
+          all_rows > 0 ? own_rows / all_rows * seconds(cost.for_rows) / unit_s : 0};
+}
+
+/// How often a scatter-gather reads the rows that one server would: each subrequest reads up to the
+/// limit.
+double scatter_read_amplification(const SchemaAccess& first, const PlanTarget& target) {
+  const double subrequests = std::max(target.scatter_subrequests, target.shards);
+  return std::clamp(first.estimate.mean / first.fetched_rows(), 1.0, subrequests);
+}
+
 /// A call commits in two phases if it writes on several shards.
 double two_phase_commit_load(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,
                              const CallRoute& route, std::uint32_t shards) {
@@ -92,28 +121,34 @@ double step_load(const Schema& schema, const SchemaPlan& plan, const SchemaCall&
   const auto batched = [&](double share, double values) {
     return scatter * (1 - all_draws_miss(share / scatter, values));
   };
-  double load = batched(even_share, inserted_lookup_entries(plan, call.steps[step]));
+  const SchemaStep& own = call.steps[step];
+  double load = batched(even_share, inserted_lookup_entries(plan, own));
   for (const Fragment& fragment : route.steps[step].fragments) {
     const double share = hottest_share_of_call_key(schema, route.keys[fragment.key], target.shards);
+    const FragmentWeights weights = weights_of_fragment(schema, own, fragment);
+    const auto add = [&](double subrequests, double row_share) {
+      load += subrequests * weights.subrequest + row_share * weights.rows;
+    };
     switch (fragment.route) {
       case FragmentRoute::any_shard:
-        load += even_share;
+        add(even_share, even_share);
         break;
       case FragmentRoute::home_shard:
       case FragmentRoute::all_shards:
-        load += 1;
+        add(1, 1);
         break;
       case FragmentRoute::key:
-        load += share;
+        add(share, share);
         break;
       case FragmentRoute::lookup:
-        load += even_share + share;
+        add(even_share + share, share);
         break;
       case FragmentRoute::key_list:
-        load += batched(share, fragment.key_values);
+        add(batched(share, fragment.key_values), share);
         break;
       case FragmentRoute::scatter:
-        load += scatter;
+        add(scatter,
+            even_share * scatter_read_amplification(own.accesses[fragment.accesses[0]], target));
         break;
     }
   }

@@ -21,7 +21,8 @@ inline constexpr double kRefusedCallLoad = 1000;
 /// equally many values.
 double hottest_shard_share(const KeyDomain& domain, std::uint32_t shards);
 
-/// The subrequests of one execution of the step with this index, without its commit.
+/// The subrequests of one execution of the step with this index, without its commit. Measured
+/// costs weight them, so that the mean statement has about 1.
 double step_load(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,
                  const CallRoute& route, std::size_t step, const PlanTarget& target);
 /// The subrequests of all steps, two requests per participant of a two-phase commit, and the

@@ -1,0 +1,233 @@
+#include "models/table/execution/call_pricing.h"
+
+#include <algorithm>
+
+namespace shardsim {
+
+namespace {
+
+/// CPU times as multiples of a prepared single-row read on plain PostgreSQL.
+struct SqlOverheads {
+  // At a shard.
+  double subrequest{};
+  double joined_table{};  ///< in each subrequest, for each table but the first
+  double shard_of_call{};
+  double shard_of_transaction{};
+  // At the router, beyond /cluster/routers.
+  double router_statement{};  ///< in place of per_request, for each statement but the first
+  double router_join{};       ///< in addition to planning the statement
+  double router_transaction{};
+  double router_commit{};
+  double router_two_phase_commit{};
+  double router_participant{};
+};
+
+// Measured with single statements on PostgreSQL 15 and Citus 13.2, on one machine, where that read
+// took 59 µs; see docs/reality.md.
+constexpr SqlOverheads kPlainSqlOverheads{.subrequest = 0.7, .shard_of_transaction = 1.1};
+constexpr SqlOverheads kCitusSqlOverheads{.subrequest = 1.9,
+                                          .joined_table = 1.2,
+                                          .shard_of_call = 1.2,
+                                          .shard_of_transaction = 3.5,
+                                          .router_statement = 2.5,
+                                          .router_join = 1.4,
+                                          .router_transaction = 4.3,
+                                          .router_commit = 2.9,
+                                          .router_two_phase_commit = 9.7,
+                                          .router_participant = 2.4};
+constexpr double kReadsPerParse = 0.4;
+constexpr double kReadsPerPlannedTable = 0.76;
+
+class CallPricer {
+ public:
+  CallPricer(const TableWorkload& workload, const ClusterConfig& cluster,
+             std::span<Table* const> stores)
+      : workload_(workload),
+        schema_(workload.tables().schema()),
+        cluster_(cluster),
+        service_(cluster.node.service),
+        stores_(stores),
+        is_citus_(cluster.product->name == "citus"),
+        overheads_(is_citus_ ? kCitusSqlOverheads : kPlainSqlOverheads),
+        factor_(schema_.config().deployment.costs.factor) {
+    const bool is_postgres = database_presets()[cluster.node.database].name == "postgresql";
+    const CostUnitsConfig units =
+        is_postgres ? schema_.config().deployment.costs : CostUnitsConfig{};
+    const Duration get = service_.get.mean();
+    const Duration put = service_.put.mean();
+    read_s_ = factor_ * seconds(units.read.value_or(get));
+    commit_s_ = factor_ * seconds(units.commit.value_or(std::max(put - get, put / 2)));
+    // The router settings of Citus are multiples of the default read too.
+    const Duration default_get =
+        ServiceConfig{database_presets()[cluster.node.database].service}.get.mean();
+    router_factor_ = is_citus_ && units.read ? read_s_ / seconds(default_get) : factor_;
+    for (const PreparedCall& call : workload.calls()) {
+      for (const PreparedStep& step : call.steps) {
+        for (const PreparedFragment& fragment : step.fragments)
+          has_work_for_shards_ = has_work_for_shards_ || !has_tables_at_router(fragment);
+      }
+    }
+  }
+
+  CallPrices price() {
+    const RoutersConfig& routers = cluster_.routers;
+    CallPrices prices{
+        .index_read = {read_s_ * overheads_.subrequest + scaled(service_.multi_get),
+                       scaled(service_.scan_row)},
+        .shard_of_call_s = read_s_ * overheads_.shard_of_call,
+        .shard_of_transaction_s = read_s_ * overheads_.shard_of_transaction,
+        .commit_s = commit_s_,
+        .router_call_s = router_factor_ * seconds(routers.per_request) - router_statement_s(),
+        .router_subrequest_s = router_factor_ * seconds(routers.per_shard),
+        .router_row_s = router_factor_ * seconds(routers.per_row),
+        .router_transaction_s = read_s_ * overheads_.router_transaction,
+        .router_commit_s = read_s_ * overheads_.router_commit,
+        .router_two_phase_commit_s = read_s_ * overheads_.router_two_phase_commit,
+        .router_participant_s = read_s_ * overheads_.router_participant,
+        .router_decides_commit = is_citus_,
+        .any_shard_routes = is_citus_ && !routers.is_on()};
+    for (const PreparedCall& call : workload_.calls()) {
+      const RowsByFragment rows = mean_rows_read(call);
+      std::vector<StepPrice>& steps = prices.steps.emplace_back();
+      for (std::size_t s = 0; s < call.steps.size(); ++s)
+        steps.push_back(price_step(call.steps[s], cost_of(call, s), rows[s]));
+    }
+    return prices;
+  }
+
+ private:
+  using RowsByFragment = std::vector<std::vector<double>>;  ///< by step
+
+  double scaled(const Durations& time) const { return factor_ * seconds(time.mean()); }
+  const StatementCostConfig& cost_of(const PreparedCall& call, std::size_t step) const {
+    return schema_.config().statements.items[call.call.steps[step].statement].cost;
+  }
+  double router_statement_s() const {
+    return is_citus_ ? read_s_ * overheads_.router_statement
+                     : router_factor_ * seconds(cluster_.routers.per_request);
+  }
+  /// Citus keeps the reference tables on every node, and the other undistributed ones on the
+  /// coordinator. Without that, the home shard stands for it.
+  bool has_tables_at_router(const PreparedFragment& fragment) const {
+    return is_citus_ && (fragment.route == FragmentRoute::any_shard ||
+                         (fragment.route == FragmentRoute::home_shard && cluster_.routers.is_on()));
+  }
+
+  /// The rows of a measured aggregate depend on its values, and large values are asked for more
+  /// often. Their mean is therefore sampled, more precisely the more time the call takes.
+  RowsByFragment mean_rows_read(const PreparedCall& call) const {
+    RowsByFragment rows;
+    double aggregating_s = 0;
+    for (std::size_t s = 0; s < call.steps.size(); ++s) {
+      std::vector<double>& own = rows.emplace_back();
+      for (const PreparedFragment& fragment : call.steps[s].fragments) {
+        own.push_back(fragment.aggregate == kNoIndex ? fragment.limit : fragment.mean_rows);
+        if (fragment.aggregate != kNoIndex) aggregating_s += seconds(cost_of(call, s).for_rows);
+      }
+    }
+    if (aggregating_s == 0) return rows;
+    const double time_share = call.call.share * aggregating_s / schema_.mean_measured_cost_s();
+    const auto samples = static_cast<std::uint64_t>(std::clamp(2e4 * time_share, 16.0, 1e4));
+    RowsByFragment reads = rows;
+    for (std::vector<double>& counts : reads) std::ranges::fill(counts, 0);
+    CallExpansion expansion{workload_.tables(), true};
+    ExpandedCall expanded;
+    for (std::uint64_t i = 0; i < samples; ++i) {
+      const CallDraws draws{.bits = hash_integer(~i),
+                            .lead_row = choose_existing_row(call.lead(), hash_integer(i),
+                                                            call.lead().rows.initial_rows())};
+      Request request;
+      expansion.summarize(call, draws, request);
+      expansion.expand(call, draws, request, stores_, expanded);
+      for (const ShardRead& read : expanded.reads) {
+        const FragmentIndex at = read.fragment;
+        if (!read.records->holds_rows ||
+            call.steps[at.step].fragments[at.fragment].aggregate == kNoIndex)
+          continue;
+        double& mean = rows[at.step][at.fragment];
+        mean += (read.rows - mean) / ++reads[at.step][at.fragment];
+      }
+    }
+    return rows;
+  }
+
+  /// The execution time of a fragment without a measured cost.
+  FragmentPrice estimate_execution(const PreparedFragment& fragment) const {
+    const bool looks_up_each_row = fragment.is_point_read && fragment.values > 1;
+    return {scaled(fragment.is_point_read ? service_.multi_get : service_.multi_scan) *
+                static_cast<double>(fragment.accesses.size()),
+            scaled(looks_up_each_row ? service_.multi_get : service_.scan_row) +
+                (fragment.only_writes ? scaled(service_.multi_put) : 0)};
+  }
+
+  StepPrice price_step(const PreparedStep& step, const StatementCostConfig& cost,
+                       std::span<const double> rows_read) const {
+    const auto tables = static_cast<double>(step.accesses.size());
+    const double planning_s = cost.is_measured ? factor_ * seconds(cost.planning)
+                                               : read_s_ * kReadsPerPlannedTable * tables;
+    const double planned = cost.is_measured ? cost.planned : 0;
+    double all_rows = 0;
+    for (const PreparedFragment& fragment : step.fragments) all_rows += fragment.mean_rows;
+    StepPrice price;
+    bool is_local = true;
+    for (const PreparedFragment& fragment : step.fragments) {
+      const auto own_tables = static_cast<double>(fragment.accesses.size());
+      FragmentPrice own = estimate_execution(fragment);
+      if (cost.is_measured) {
+        own = {factor_ * seconds(cost.per_subrequest) * own_tables / tables,
+               factor_ * seconds(cost.for_rows) * fragment.mean_rows / all_rows /
+                   std::max(rows_read[price.fragments.size()], 1.0)};
+      }
+      own.runs_at_router = has_work_for_shards_ && has_tables_at_router(fragment);
+      is_local = is_local && own.runs_at_router && fragment.route == FragmentRoute::home_shard;
+      if (is_citus_ && !own.runs_at_router) {
+        own.per_subrequest_s +=
+            planning_s * own_tables / tables +
+            read_s_ * (overheads_.subrequest + overheads_.joined_table * (own_tables - 1));
+      } else {
+        own.per_subrequest_s +=
+            planned * (planning_s * own_tables / tables + read_s_ * kReadsPerParse) +
+            (own.runs_at_router ? 0 : read_s_ * overheads_.subrequest);
+      }
+      price.fragments.push_back(own);
+    }
+    // Citus skips PostgreSQL's planner only for a statement on one table ("fast path").
+    const double join_s =
+        is_citus_ && tables > 1 ? planning_s + read_s_ * overheads_.router_join : 0;
+    price.at_router_s =
+        is_local ? read_s_ * kPlainSqlOverheads.subrequest : router_statement_s() + join_s;
+    return price;
+  }
+
+  const TableWorkload& workload_;
+  const Schema& schema_;
+  const ClusterConfig& cluster_;
+  const ServiceConfig& service_;
+  std::span<Table* const> stores_;
+  bool is_citus_;
+  const SqlOverheads& overheads_;
+  double factor_;
+  double read_s_{};
+  double commit_s_{};
+  double router_factor_{};
+  /// If not, the shards stand for the router, since idle ones would have no max throughput.
+  bool has_work_for_shards_{};
+};
+
+}  // namespace
+
+bool has_call_prices(const Schema& schema, const ClusterConfig& cluster) {
+  const SchemaConfig& config = schema.config();
+  const auto is_measured = [](const StatementConfig& s) { return s.cost.is_measured; };
+  return !config.is_single_table &&
+         (cluster.product->name == "citus" || cluster.product->name == "postgresql" ||
+          !config.deployment.costs.is_default() ||
+          std::ranges::any_of(config.statements.items, is_measured));
+}
+
+CallPrices price_calls(const TableWorkload& workload, const ClusterConfig& cluster,
+                       std::span<Table* const> stores) {
+  return CallPricer{workload, cluster, stores}.price();
+}
+
+}  // namespace shardsim
