@@ -57,10 +57,9 @@ struct CallExecutor::Commit final : DistributedTransaction {
   std::span<const Write> prepared_writes() const {
     return all_writes().subspan(is_decided_by_router() ? 0 : state->primary_writes);
   }
-  static Task<Reply> nothing() { co_return Reply{}; }
 
   Task<Reply> record_state() override {
-    if (is_decided_by_router()) return nothing();
+    if (is_decided_by_router()) return system->skip_step();
     const Write record = commit_record_beside(all_writes()[0]);
     return record.table->put(coordinated, record.key, record.size);
   }
@@ -68,7 +67,7 @@ struct CallExecutor::Commit final : DistributedTransaction {
     return system->write_to_shards(coordinated, prepared_writes());
   }
   Task<Reply> commit_primary() override {
-    if (is_decided_by_router()) return nothing();
+    if (is_decided_by_router()) return system->skip_step();
     return system->write_to_shards(coordinated, all_writes().first(state->primary_writes));
   }
   Task<Reply> send_decision_to_others() override {
@@ -468,6 +467,8 @@ Task<Reply> CallExecutor::commit_shard_by_shard(CoordinatedRequest coordinated,
   }
   co_return all;
 }
+
+Task<Reply> CallExecutor::skip_step() { co_return Reply{}; }
 
 Task<Reply> CallExecutor::commit_in_two_phases(CoordinatedRequest coordinated,
                                                const CallState* state) {

@@ -97,6 +97,7 @@ class CallExecutor final : public Service {
   Process access_record(CoordinatedRequest coordinated, Access access, Write record,
                         Join<Reply>::Branch done);
   Task<Reply> commit(const CoordinatedRequest& coordinated, const CallState& state);
+  Task<Reply> skip_step();
   Task<Reply> commit_in_two_phases(CoordinatedRequest coordinated, const CallState* state);
   Task<Reply> commit_shard_by_shard(CoordinatedRequest coordinated, const CallState* state);
   /// Puts the synchronous entries of the global indexes into batch_; false if there are none.

@@ -4,6 +4,7 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <filesystem>
+#include <initializer_list>
 #include <ostream>
 
 #include "sim/config/quantities.h"
@@ -29,10 +30,16 @@ struct FitArguments : OutputFlags {
   std::string product;
   std::string rate;
   std::string whole;
+  std::string cpu;
+  std::string growth;
+  const CLI::App* parsed{};
   bool overwrite{false};
   bool costs{false};
 
+  bool is_given(const char* option) const { return parsed->count(option) > 0; }
+
   void add_options(CLI::App& command) {
+    parsed = &command;
     add_required_argument(
         command, "file", files,
         "A PostgreSQL schema, its statements, statistics and log, in any order or as a folder; or "
@@ -76,7 +83,11 @@ struct FitArguments : OutputFlags {
     add_value_option(command, "--latency", measured.latency, "COLUMN",
                      "The latency column, for --costs");
     add_value_option(command, "--cores", measured.cores, "N",
-                     "Cores available to the measured server [1]");
+                     "Cores of the measured server [4 for SQL, otherwise 1]");
+    add_value_option(command, "--cpu", cpu, "PERCENT",
+                     "For SQL: that server's CPU utilization, to which the costs are scaled");
+    add_value_option(command, "--growth", growth, "GROWTH",
+                     "For SQL: how fast the load grows, such as 2x/year");
     command.add_flag("--writes", measured.writes,
                      "Count measured requests of unknown type as writes");
   }
@@ -105,6 +116,15 @@ std::string checked_output_config_path(const FitArguments& arguments) {
   return config;
 }
 
+void warn_of_unused_options(const Session& session, const FitArguments& arguments,
+                            std::initializer_list<const char*> options, std::string_view input) {
+  for (const char* option : options) {
+    if (arguments.is_given(option))
+      print_message(session.terminal,
+                    fmt::format("warning: {} has no effect on {}", option, input));
+  }
+}
+
 bool has_cost_calibration_option(const FitArguments& arguments) {
   return arguments.costs || arguments.measured.writes || !arguments.measured.latency.empty();
 }
@@ -122,6 +142,10 @@ int calibrate_config_from_measurements(const Session& session, const FitArgument
         "--product: calibration models one server; leave it out, and copy the calibrated `node` "
         "section into a config that names the product");
   }
+  warn_of_unused_options(session, arguments,
+                         {"--cpu", "--growth", "--nodes", "--system", "--key", "--weight",
+                          "--order-id", "--time-of-day", "--whole", "--replay", "--names"},
+                         "the calibration of one server from measurements");
   // Assigned one by one: g++ 12 mishandles exceptions within a braced initializer.
   CostChoices choices{.cores = arguments.measured.cores, .quiet = arguments.quiet};
   choices.config = checked_output_config_path(arguments);
@@ -184,6 +208,15 @@ int fit_config_to_sql(const Session& session, const FitArguments& arguments,
   choices.product = product_by_name(arguments.product);
   choices.rate = parse_positive_option(arguments.rate, "--rate", &parse_rate);
   if (choices.nodes == 0) throw UsageError("--nodes: must be above 0");
+  constexpr std::uint32_t kMaxCores = 2048;
+  sql::TodaysServer server;
+  server.utilization = sql::parse_cpu_option(arguments.cpu);
+  server.growth_per_year = sql::parse_growth_option(arguments.growth);
+  if (arguments.is_given("--cores")) server.cores = arguments.measured.cores;
+  if (server.cores && (*server.cores == 0 || *server.cores > kMaxCores))
+    throw UsageError(fmt::format("--cores: must be 1 to {}", kMaxCores));
+  if (server.utilization && !server.cores)
+    throw UsageError("--cpu: add --cores, the number of cores that are this busy");
   for (const sql::Input& input : inputs) {
     if (input.kind != sql::Input::Kind::unknown)
       protect_input_file(std::filesystem::path{input.path});
@@ -195,7 +228,7 @@ int fit_config_to_sql(const Session& session, const FitArguments& arguments,
   progress.clear();
   Document document = sql::describe_sql_inputs(application);
   try {
-    document.append(sql::write_sql_config(application, choices, session.registries));
+    document.append(sql::write_sql_config(application, choices, server, session.registries));
   } catch (const UsageError&) {
     print_document(session, document, arguments.verbosity());  // it explains the error
     session.terminal.out << std::flush;
@@ -210,6 +243,8 @@ int run_fit_command(const Session& session, const FitArguments& arguments) {
     return fit_config_to_sql(session, arguments, inputs);
   if (should_calibrate_costs(arguments))
     return calibrate_config_from_measurements(session, arguments);
+  warn_of_unused_options(session, arguments, {"--cores", "--cpu", "--growth"},
+                         "a log of requests; it is for the exports of a database");
   const Registries& registries = session.registries;
   if (registries.look_at_file == nullptr) throw UsageError("fit: this program can't read files");
   const SystemKind* system = system_by_name(arguments.columns.system, registries);
@@ -260,6 +295,7 @@ constinit const Command commands::fit{
     .summary = "Fit a config to your trace, log or database measurements",
     .examples = R"(Examples:
   shardsim fit schema.sql statements.csv -o app.json    find a sharding plan
+  shardsim fit exports/ --cores 32 --cpu 60% --growth 2x/year
   shardsim fit queries.csv                       compare its columns as shard keys
   shardsim fit queries.csv --product mongodb --nodes 8
   shardsim fit orders.csv --system table --replay

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <nlohmann/json.hpp>
 #include <ostream>
 #include <set>
@@ -18,8 +19,10 @@
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/diagnosis/trace_file.h"
 #include "sim/tools/output/progress.h"
+#include "sim/tools/plan/plan_choices.h"
 #include "sim/tools/plan/plan_document.h"
 #include "sim/tools/plan/plan_export.h"
+#include "sim/tools/plan/scaling_options.h"
 #include "sim/tools/plan/schema_cost.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/run_document.h"
@@ -208,6 +211,8 @@ class ConfigRun {
       check_writable(std::filesystem::path{arguments_.csv} / "operations.csv");
     if (!arguments_.fresh && (!arguments_.quiet || arguments_.merge))
       warn_if_model_version_differs(folder);
+    const nlohmann::ordered_json stored_options =
+        arguments_.fresh ? nullptr : stored_scaling_options(folder);
     SweepResult sweep;
     const bool shared = is_shared_between_tasks();
     std::optional<SharedSweep> task;  // its marker tells late tasks that there is a coordinator
@@ -265,8 +270,18 @@ class ConfigRun {
       where += fmt::format(" ({} of {} runs were cached; --fresh reruns them)", cached,
                            std::ssize(sweep.runs) - skipped);
     }
+    const nlohmann::ordered_json options =
+        sweep.error.empty() ? scaling_options_of(ranked, folder, stored_options) : nullptr;
+    std::string summary;
+    if (arguments_.json || !options.is_null()) summary = summary_json(ranked, warnings_);
+    if (!options.is_null()) {
+      auto json = nlohmann::ordered_json::parse(summary);
+      json["sharding"]["today"] = options;
+      summary = json_text(json, 1) + "\n";
+      write_atomically(folder / "summary.json", summary);
+    }
     if (arguments_.json) {
-      terminal_.out << summary_json(ranked, warnings_);
+      terminal_.out << summary;
     } else if (!arguments_.plan_format.empty()) {
       // A ranking with failed runs may name the wrong plan.
       const std::optional<ChosenPlan> chosen = choose_plan(ranked);
@@ -275,12 +290,41 @@ class ConfigRun {
         print_plan_in_format(terminal_, config_, *chosen, arguments_.plan_format);
     } else {
       const Document files = Document{}.verbatim(where).verbatim(traced);
-      print_document(
-          session_,
-          sweep_document(ranked, warnings_, files, equivalent_capacity_command_line(), verbosity_),
-          verbosity_);
+      Document doc =
+          sweep_document(ranked, warnings_, files, equivalent_capacity_command_line(), verbosity_);
+      if (!options.is_null()) doc.append(scaling_options_document(options));
+      print_document(session_, doc, verbosity_);
     }
     return status == kGood ? exit_status_for_verdicts(sweep.verdicts) : status;
+  }
+
+  /// The member `sharding.today` that an earlier run left in the folder; null if there is none.
+  nlohmann::ordered_json stored_scaling_options(const std::filesystem::path& folder) const {
+    if (!has_several_tables(config_.points.front().config)) return nullptr;
+    const auto summary =
+        nlohmann::ordered_json::parse(std::ifstream{folder / "summary.json"}, nullptr, false);
+    const auto member = "/sharding/today"_json_pointer;
+    return summary.is_object() && summary.contains(member) ? summary[member] : nullptr;
+  }
+
+  /// Measures them unless `stored` is of the same plan. Null if they do not apply or are not shown.
+  nlohmann::ordered_json scaling_options_of(const RankedSweep& ranked,
+                                            const std::filesystem::path& folder,
+                                            const nlohmann::ordered_json& stored) const {
+    const std::string id = scaling_options_id(ranked);
+    if (id.empty()) return nullptr;
+    if (stored.is_object() && stored.contains("id") && stored["id"] == id) return stored;
+    if (!arguments_.plan_format.empty() || arguments_.merge) return nullptr;
+    try {
+      nlohmann::ordered_json options =
+          scaling_options_json(measure_scaling_options(ranked, folder.string()));
+      options["id"] = id;
+      return options;
+    } catch (const UsageError& e) {
+      print_message(terminal_,
+                    fmt::format("warning: no comparison with today's server: {}", e.what()));
+      return nullptr;
+    }
   }
 
   /// Runs one part of a sweep, for --shard.

@@ -40,19 +40,6 @@ std::array<std::size_t, 3> complexity_of_plan(const ShardingPlan& plan) {
   return {families, lost, plan.changed_statements};
 }
 
-/// Among equally simple leaders it is the first in the sweep, which is the best by routing.
-std::size_t design_of_chosen_plan(const RankedSweep& ranked) {
-  const RankedGroup& group = ranked.ranking.groups.front();
-  const std::vector<std::size_t>& leaders = group.comparison_that_decided_winner().leaders;
-  if (leaders.size() <= 1) return leaders.empty() ? group.order.front() : leaders[0];
-  std::vector<std::pair<std::array<std::size_t, 3>, std::size_t>> ranks;
-  for (const std::size_t design : leaders) {
-    const std::optional<ShardingPlan> plan = sharding_plan_of_design(ranked, design);
-    ranks.emplace_back(plan ? complexity_of_plan(*plan) : std::array<std::size_t, 3>{}, design);
-  }
-  return std::ranges::min(ranks).second;
-}
-
 Json call_shares_json(const CallShares& shares) {
   return {{"single_shard", shares.single_shard},
           {"scatter_gather", shares.scatter_gather},
@@ -131,6 +118,19 @@ std::optional<ShardingPlan> sharding_plan_of_design(const RankedSweep& ranked, s
   if (!has_several_tables(point.config)) return {};
   const auto index = static_cast<std::size_t>(&point - ranked.config.points.data());
   return sharding_plan_of(*ranked.config.known_scenario(index));
+}
+
+/// Among equally simple leaders it is the first in the sweep, which is the best by routing.
+std::size_t design_of_chosen_plan(const RankedSweep& ranked) {
+  const RankedGroup& group = ranked.ranking.groups.front();
+  const std::vector<std::size_t>& leaders = group.comparison_that_decided_winner().leaders;
+  if (leaders.size() <= 1) return leaders.empty() ? group.order.front() : leaders[0];
+  std::vector<std::pair<std::array<std::size_t, 3>, std::size_t>> ranks;
+  for (const std::size_t design : leaders) {
+    const std::optional<ShardingPlan> plan = sharding_plan_of_design(ranked, design);
+    ranks.emplace_back(plan ? complexity_of_plan(*plan) : std::array<std::size_t, 3>{}, design);
+  }
+  return std::ranges::min(ranks).second;
 }
 
 std::optional<ChosenPlan> choose_plan(const RankedSweep& ranked) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <map>
 #include <span>
 #include <sstream>
@@ -238,7 +239,8 @@ std::string plan_row_label(const DataTable& table, const std::vector<TableCell>&
 }  // namespace
 
 std::string format_plan_comparison(const DataTable& table, std::size_t label_columns,
-                                   const Terminal& terminal, bool verbose) {
+                                   const Terminal& terminal, bool verbose,
+                                   std::span<const double> router_cores) {
   constexpr std::array kTitles{"max ops/s", "p99", "imbalance", "single", "scatter", "distrib."};
   constexpr std::size_t kP99Column = 1;
   constexpr std::size_t kImbalanceColumn = 2;
@@ -246,6 +248,7 @@ std::string format_plan_comparison(const DataTable& table, std::size_t label_col
   const std::string title = table.key_columns == 1 ? table.columns[0].title : "design";
   DataTable numbers{.all_rows_in = table.all_rows_in};
   for (const char* name : kTitles) numbers.columns.push_back({name, Align::right});
+  if (!router_cores.empty()) numbers.columns.push_back({"routers", Align::right});
   DataTable further{.columns = {{title}}, .all_rows_in = table.all_rows_in};
   const std::size_t first_further = label_columns + kTitles.size();
   for (const TableColumn& column : std::span{table.columns}.subspan(first_further))
@@ -261,6 +264,11 @@ std::string format_plan_comparison(const DataTable& table, std::size_t label_col
                                    ? cell_text(cell, false)
                                    : format_table_value(number.metric, number.value.value);
       cells.emplace_back(text.substr(0, text.find(" ops/s")));
+    }
+    if (!router_cores.empty()) {
+      const double cores = router_cores[numbers.rows.size() - 1];
+      cells.emplace_back(std::isnan(cores) ? "-"
+                                           : fmt::format("{:.{}f}", cores, cores < 10 ? 1 : 0));
     }
     further.rows.push_back({labels.back()});
     for (const TableCell& cell : std::span{row}.subspan(first_further))
@@ -307,11 +315,12 @@ std::string format_plan_comparison(const DataTable& table, std::size_t label_col
                  : wrap_text(label, terminal.width, kGap) + "\n";
     text += std::string(indent + kGap - (fits ? width : 0), ' ') + lines[i] + "\n";
   }
-  text += wrap_text(
-              "single, scatter, distrib.: the shares of calls that are single-shard, "
-              "scatter-gather and distributed",
-              terminal.width, kGap) +
-          "\n";
+  text +=
+      wrap_text(fmt::format("single, scatter, distrib.: the shares of calls that are single-shard, "
+                            "scatter-gather and distributed{}",
+                            router_cores.empty() ? "" : "; routers: their cores at that rate"),
+                terminal.width, kGap) +
+      "\n";
   return further.columns.size() == 1 ? text : text + "\n" + terminal_table(further, terminal);
 }
 

@@ -53,6 +53,24 @@ void for_each_statement(const Input& input, const ScriptSink& sink) {
   }
 }
 
+/// The times of the current row; empty if it has no execution time.
+Statement::Times read_statement_times(ExportFile& file, double calls) {
+  const auto number = [&](ExportColumn column) { return file.optional_number(column).value_or(0); };
+  std::optional<double> total_ms = file.optional_number(ExportColumn::total_time);
+  if (const auto mean_ms = file.optional_number(ExportColumn::mean_time); mean_ms && !total_ms)
+    total_ms = *mean_ms * calls;
+  if (!total_ms || calls == 0) return {};
+  const double io_ms = file.has(ExportColumn::io_time)
+                           ? number(ExportColumn::io_time)
+                           : number(ExportColumn::read_time) + number(ExportColumn::write_time);
+  const double planning_ms = number(ExportColumn::planning_time);
+  const double plans = file.has(ExportColumn::plans) ? number(ExportColumn::plans) : calls;
+  return {.execution_ms = {*total_ms, calls},
+          .io_ms = {io_ms, calls},
+          .planning_ms = planning_ms > 0 && plans > 0 ? Mean{planning_ms, plans} : Mean{},
+          .fastest_ms = file.optional_number(ExportColumn::min_time)};
+}
+
 std::size_t declared_tables(const Catalog& catalog) {
   return static_cast<std::size_t>(std::ranges::count_if(
       catalog.tables(), [](const Table& t) { return t.is_declared && t.parent == kNone; }));
@@ -231,6 +249,8 @@ std::string Application::read_statement_table(const Input& input) {
     return is_listed(lower_case(trimmed(cell)), " total sum ");
   };
   std::size_t statements = 0;
+  std::size_t without_time = 0;
+  double period_s = 0;
   while (file.next()) {
     const std::string query = file.query();
     if (is_missing_value(query) || is_total(query)) {
@@ -246,6 +266,9 @@ std::string Application::read_statement_table(const Input& input) {
     count.rows = file.number(ExportColumn::result_rows);
     count.is_nested = !file.flag(ExportColumn::top_level).value_or(true);
     count.line = file.reader().line_number();
+    count.times = read_statement_times(file, count.calls);
+    if (count.times.execution_ms.weight < count.calls) ++without_time;
+    period_s = std::max(period_s, file.optional_number(ExportColumn::period).value_or(0));
     workload_.add_counted(query, count);
     ++statements;
   }
@@ -254,6 +277,9 @@ std::string Application::read_statement_table(const Input& input) {
   if (!has_counts && file.reader().column_names().size() > 1)
     warn(input, "no column is named calls or count, so each row counts as one call");
   has_calls_ = has_calls_ || has_counts;
+  if (without_time > 0 && (file.has(ExportColumn::total_time) || file.has(ExportColumn::mean_time)))
+    warn(input, counted_items(without_time, "row") + " without a time in milliseconds");
+  if (period_s > 0) period_s_ = std::max(period_s, period_s_.value_or(0));
   const bool is_extension = file.has(ExportColumn::query_id) || file.has(ExportColumn::total_time);
   return fmt::format("{}, {}{}", is_extension ? "pg_stat_statements" : "table of SQL",
                      counted_items(statements, "statement"),

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -29,6 +30,8 @@ class Application {
   bool has(Input::Kind kind) const;
   /// Whether a file tells how often statements run, as a script does not.
   bool has_calls() const { return has_calls_; }
+  /// The time over which the calls were counted, if an export has it.
+  std::optional<double> period_s() const { return period_s_; }
 
  private:
   /// What the first pass over a script found.
@@ -56,6 +59,7 @@ class Application {
   std::vector<std::pair<std::string, std::string>> files_;
   std::vector<std::string> warnings_;
   bool has_calls_{};
+  std::optional<double> period_s_;
 };
 
 /// "1 table", "12,400 calls".

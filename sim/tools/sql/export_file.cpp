@@ -4,10 +4,12 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <cmath>
 #include <span>
 #include <utility>
 
+#include "sim/engine/error.h"
 #include "sim/tools/sql/sql_text.h"
 
 namespace shardsim::sql {
@@ -17,7 +19,7 @@ namespace {
 using ExportIndexes = std::map<ExportColumn, std::size_t>;
 
 /// By ExportColumn, the preferred name first, without underscores.
-constexpr std::array<std::string_view, 19> kExportColumnNames{
+constexpr std::array<std::string_view, 27> kExportColumnNames{
     " query sql statement querytext sqltext digesttext ",
     " calls count countstar executions executioncount execcount totalcalls ncalls numcalls "
     "callcount frequency weight cnt n ",
@@ -25,7 +27,15 @@ constexpr std::array<std::string_view, 19> kExportColumnNames{
     " datname dbid database dbname db ",
     " toplevel ",
     " queryid ",
-    " totalexectime totaltime ",
+    " totalexectime totaltime totalexectimems totaltimems totalms ",
+    " meanexectime meantime meanexectimems meantimems meanms ",
+    " minexectime mintime ",
+    " plans ",
+    " totalplantime ",
+    " iotime ",
+    " sharedblkreadtime blkreadtime ",
+    " sharedblkwritetime blkwritetime ",
+    " periods ",
     " now time timestamp ts times ",
     " schemaname tableschema nspname schema ",
     " relname tablename table relation name ",
@@ -123,6 +133,7 @@ ExportFile::ExportFile(const std::string& path)
   for (const auto& entry : indexes_) {
     parsers_[entry.first].expects_counts =
         entry.first != ExportColumn::null_share &&
+        (entry.first < ExportColumn::total_time || entry.first > ExportColumn::period) &&
         !is_listed(lower_case(name_of(entry.first)), " frequency weight ");
   }
 }
@@ -201,6 +212,24 @@ std::optional<double> ExportFile::number(ExportColumn column) {
   if (outcome == NumberColumn::Outcome::number && std::abs(value) < kMaxMagnitude) return value;
   skip_row(fmt::format("no number in \"{}\"", name_of(column)));
   return std::nullopt;
+}
+
+std::optional<double> ExportFile::optional_number(ExportColumn column) {
+  constexpr double kMaxMagnitude = 1e18;
+  const std::string_view cell = text(column);
+  if (is_missing_value(cell)) return std::nullopt;
+  // A time often has three decimals, which are no thousands.
+  double value = 0;
+  const char* const end = cell.data() + cell.size();
+  try {
+    if (std::from_chars(cell.data(), end, value).ptr != end &&
+        reader_.read_field(parsers_[column], indexes_[column], value) !=
+            NumberColumn::Outcome::number)
+      return std::nullopt;
+  } catch (const UsageError&) {  // the decimal mark is ambiguous
+    return std::nullopt;
+  }
+  return value >= 0 && value < kMaxMagnitude ? std::optional{value} : std::nullopt;
 }
 
 }  // namespace shardsim::sql

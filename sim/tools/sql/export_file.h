@@ -22,6 +22,14 @@ enum class ExportColumn : std::uint8_t {
   top_level,
   query_id,
   total_time,
+  mean_time,
+  min_time,
+  plans,
+  planning_time,
+  io_time,
+  read_time,
+  write_time,
+  period,
   snapshot_time,
   schema,
   table,
@@ -65,6 +73,8 @@ class ExportFile {
   /// Applies a unit of pg_size_pretty(). Nullopt if the cell is empty or, as skipped() then tells,
   /// no number. Throws UsageError if no row shows which mark is the decimal one.
   std::optional<double> number(ExportColumn column);
+  /// A number that the row can do without. Nullopt if the cell is empty, negative or no number.
+  std::optional<double> optional_number(ExportColumn column);
   void skip_row(std::string_view cause);
   const SkippedRows& skipped() const { return skipped_; }
 

@@ -13,6 +13,8 @@
 #include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/fit/fit_product.h"
+#include "sim/tools/output/metric_text.h"
+#include "sim/tools/sql/json_members.h"
 #include "sim/tools/sql/table_section.h"
 
 namespace shardsim::sql {
@@ -173,21 +175,127 @@ Document describe_assumptions(const Application& application, const Inference& i
   return doc;
 }
 
+// Measured on the machine on which the overheads of Citus were; see docs/reality.md.
+constexpr const char* kAssumedReadTime = "59us";
+constexpr const char* kAssumedCommitTime = "370us";
+
+Document describe_costs(const StatementCosts& costs) {
+  Document doc;
+  if (costs.measured == 0) {
+    return doc.value("Assumed",
+                     "default costs, so only the ratios between plans mean something; add "
+                     "pg_stat_statements with its column total_exec_time");
+  }
+  doc.value(
+      "Costs",
+      fmt::format("measured for {}{}; {} of their time is for {}",
+                  how_many(costs.measured, "statement"),
+                  costs.unmeasured == 0 ? "" : fmt::format(", estimated for {}", costs.unmeasured),
+                  readable_percent(costs.costliest_cpu_s / costs.cpu_s), costs.costliest));
+  doc.value("Assumed", costs.io_wait_s > 0
+                           ? fmt::format("execution time is CPU time, except for the {} that waits "
+                                         "for I/O; disks are not simulated",
+                                         readable_percent(costs.io_wait_s / costs.execution_s))
+                           : "execution time is CPU time; with track_io_timing, I/O is subtracted");
+  if (costs.with_lock_waits > 0) {
+    doc.value(
+        "Assumed",
+        fmt::format("{}: the time above {:g}x the fastest execution, or {:g}us, per row waits for "
+                    "locks, which are simulated ({} of all time)",
+                    how_many(costs.with_lock_waits, "statement"), kLockingLimitFactor,
+                    kLockingLimitUs, readable_percent(costs.lock_wait_s / costs.execution_s)));
+  }
+  if (costs.with_assumed_planning > 0) {
+    doc.value(
+        "Assumed",
+        fmt::format(
+            "every call is planned, in {:g}us per table; set pg_stat_statements.track_planning",
+            kAssumedPlanningUsPerTable));
+  }
+  return doc;
+}
+
 /// A rate that leaves a well-sharded cluster far from saturation, and simulates quickly.
 double moderate_rate(const FittedCluster& cluster, const TableSection& section) {
-  constexpr double kAccessesPerShardAndSecond = 2000;
+  constexpr double kAccessS = 2e-3;  // leaves room for scatter-gathers and row locks
   constexpr double kMaxRate = 20'000;
-  const double rate = std::clamp(
-      kAccessesPerShardAndSecond * cluster.size() / section.accesses_per_call, 10.0, kMaxRate);
-  const double step = rate >= 1000 ? 100 : 10;
-  return std::round(rate / step) * step;
+  const double call_s = kAccessS * section.accesses_per_call + section.costs.cpu_s / section.calls;
+  return round_significant(std::min(cluster.size() / call_s, kMaxRate), 2);
+}
+
+/// The rate of today's server: --rate, or that of the export.
+std::optional<double> known_rate(const Application& application, const TableSection& section,
+                                 const FitChoices& choices) {
+  if (choices.rate) return choices.rate->per_second;
+  if (!application.period_s()) return {};
+  return round_significant(section.calls / *application.period_s(), 3);
 }
 
 /// Long enough for a few thousand calls.
 std::string duration_at(double rate) {
   constexpr double kMinCalls = 5000;
-  constexpr double kMaxSeconds = 60;
+  constexpr double kMaxCalls = 20'000;
+  constexpr double kMaxSeconds = 3600;
+  if (rate > kMaxCalls)
+    return fmt::format("{}ms", std::max(std::ceil(1e3 * kMaxCalls / rate), 100.0));
   return fmt::format("{}s", std::min(std::ceil(kMinCalls / rate), kMaxSeconds));
+}
+
+/// Adds the settings `costs` and `today` in front of the tables.
+void add_todays_server(JsonValue& table, const TodaysServer& server, std::optional<double> rate,
+                       bool has_times) {
+  JsonValue costs = JsonValue::of_object();
+  if (has_times) {
+    put(costs, "read", json_string(kAssumedReadTime));
+    put(costs, "commit", json_string(kAssumedCommitTime));
+  }
+  if (server.utilization) put(costs, "factor", json_number(1));
+  JsonValue today = JsonValue::of_object();
+  if (server.cores) put(today, "cores", json_number(*server.cores));
+  if (rate) put(today, "calls_per_s", json_number(*rate));
+  if (rate && server.growth_per_year)
+    put(today, "growth_per_year", json_number(round_significant(*server.growth_per_year, 6)));
+  if (!costs.members.empty())
+    table.members.emplace(table.members.begin(), "costs", std::move(costs));
+  if (!today.members.empty())
+    table.members.emplace(table.members.begin(), "today", std::move(today));
+}
+
+Document describe_todays_server(const Application& application, const TableSection& section,
+                                const FitChoices& choices, const TodaysServer& server,
+                                std::optional<double> rate, double factor) {
+  constexpr double kStagingBytes = 1e9;
+  constexpr double kPlausibleFactor = 4;
+  Document doc;
+  if (section.bytes > 0 && section.bytes < kStagingBytes) {
+    doc.value("Assumed",
+              fmt::format("{} is the production size; if not, run with --set table.scale=N",
+                          readable_bytes(section.bytes)));
+  }
+  const std::string load =
+      !rate
+          ? "load unknown"
+          : format_rate(*rate) +
+                (choices.rate ? ""
+                              : fmt::format(" on average over the export's {}",
+                                            readable_seconds(application.period_s().value_or(0))));
+  const std::string cores = server.cores ? how_many(*server.cores, "core")
+                                         : how_many(NodeConfig{}.servers, "core") + " assumed";
+  doc.value("Today", server.utilization
+                         ? fmt::format("{}, {} busy at {}, so all costs are scaled by {:.3g}",
+                                       cores, readable_percent(*server.utilization), load, factor)
+                         : fmt::format("{}, {}; not calibrated (--cores, --cpu, --rate, --growth)",
+                                       cores, load));
+  if (section.costs.measured > 0 && (factor > kPlausibleFactor || factor < 1 / kPlausibleFactor)) {
+    doc.warning(fmt::format("--cpu: the measured times give {:.3g}x this utilization; check that "
+                            "--cores, --cpu and the rate are of the same server and period",
+                            1 / factor),
+                Verbosity::quiet);
+  }
+  if (server.growth_per_year && !rate)
+    doc.warning("--growth has no effect, because today's load is unknown; add --rate",
+                Verbosity::quiet);
+  return doc;
 }
 
 /// With a plan, loading the config does not start the search. Nothing refers to `other_columns`,
@@ -236,7 +344,7 @@ Document describe_sql_inputs(const Application& application) {
 }
 
 Document write_sql_config(Application& application, const FitChoices& choices,
-                          const Registries& registries) {
+                          const TodaysServer& server, const Registries& registries) {
   const Coverage coverage{application.workload()};
   check_coverage(application, coverage);
   const Inference inference = complete_catalog(application.catalog(), application.workload());
@@ -253,27 +361,26 @@ Document write_sql_config(Application& application, const FitChoices& choices,
   const FittedCluster cluster{choices.product != nullptr ? *choices.product : *by_files,
                               choices.nodes};
   const std::string product{cluster.product().name};
-  const double per_second =
-      choices.rate ? choices.rate->per_second : moderate_rate(cluster, section);
+  const std::optional<double> todays_rate = known_rate(application, section, choices);
+  if (server.utilization && !todays_rate) {
+    throw UsageError(
+        "--cpu: the export does not say over which period it counted the calls, so add --rate with "
+        "the calls per second at this utilization; a transaction is one call");
+  }
+  const double per_second = todays_rate.value_or(moderate_rate(cluster, section));
   const std::string rate = choices.rate ? text_of(*choices.rate) : fmt::format("{}/s", per_second);
 
-  const JsonValue& tables = *section.json.find("tables");
-  const JsonValue* transactions = section.json.find("transactions");
+  const auto count_of = [&](const char* list, std::string_view noun) {
+    const JsonValue* items = section.json.find(list);
+    return how_many(items == nullptr ? 0 : items->members.size(), noun);
+  };
+  const std::string contents =
+      fmt::format("{}, {}, {}", count_of("tables", "table"), count_of("statements", "statement"),
+                  count_of("transactions", "transaction"));
   Document doc = describe_assumptions(application, inference, section);
-  doc.value("Cluster", fmt::format("product {}, {}, {} (--product, --nodes, --rate)", product,
-                                   cluster.size_text(), rate));
-  const std::string path = quote_for_shell(choices.config);
-  doc.blank_line()
-      .summary(fmt::format(
-          "Wrote {}: {}, {}, {}", choices.config, how_many(tables.members.size(), "table"),
-          how_many(section.json.find("statements")->members.size(), "statement"),
-          how_many(transactions == nullptr ? 0 : transactions->members.size(), "transaction")))
-      .verbatim("  shardsim run " + path + "  # ranks sharding plans");
-  if (product == "citus" || product == "vitess") {
-    doc.verbatim(fmt::format("  shardsim run {} --format {}  # prints the best plan's {}", path,
-                             product, product == "citus" ? "DDL" : "VSchema"));
-  }
+  doc.append(describe_costs(section.costs));
 
+  add_todays_server(section.json, server, todays_rate, section.costs.measured > 0);
   JsonValue config = json_object(
       {{"question", json_string("How should these tables be sharded?")},
        {"system", json_string(std::string{kTableSystem})},
@@ -281,12 +388,31 @@ Document write_sql_config(Application& application, const FitChoices& choices,
        {"duration", json_string(duration_at(per_second))},
        {"cluster", cluster.cluster_section()},
        {"workload", json_object({{"arrivals", json_object({{"rate", json_string(rate)}})}})}});
+  if (server.cores) set_value(config, "/cluster/node/cores", json_number(*server.cores));
   config.members.emplace_back("table", std::move(section.json));
-  const std::string text = format_config(config);
   // An invalid config is never written.
-  const std::string checked = text_to_validate(std::move(config));
-  config_from_text(checked, choices.config, {}, registries);
-  write_atomically(choices.config, text);
+  const ConfigFile checked =
+      config_from_text(text_to_validate(config), choices.config, {}, registries);
+  double factor = 1;
+  if (server.utilization) {
+    factor = round_significant(
+        calibrate_cost_factor(checked, server.cores.value(), *server.utilization), 3);
+    set_value(config, "/table/costs/factor", json_number(factor));
+  }
+  write_atomically(choices.config, format_config(config));
+
+  doc.append(describe_todays_server(application, section, choices, server, todays_rate, factor));
+  doc.value("Cluster", fmt::format("product {}, {}, {} (--product, --nodes, --rate)", product,
+                                   cluster.size_text(), rate));
+  const std::string path = quote_for_shell(choices.config);
+  doc.blank_line()
+      .summary(fmt::format("Wrote {}: {}", choices.config, contents))
+      .verbatim("  shardsim run " + path +
+                (product == "postgresql" ? "" : "  # ranks sharding plans"));
+  if (product == "citus" || product == "vitess") {
+    doc.verbatim(fmt::format("  shardsim run {} --format {}  # prints the best plan's {}", path,
+                             product, product == "citus" ? "DDL" : "VSchema"));
+  }
   return doc;
 }
 

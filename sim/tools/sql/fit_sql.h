@@ -2,6 +2,7 @@
 
 #include "sim/tools/fit/fit_workload.h"
 #include "sim/tools/sql/application.h"
+#include "sim/tools/sql/todays_server.h"
 
 namespace shardsim::sql {
 
@@ -11,6 +12,6 @@ Document describe_sql_inputs(const Application& application);
 /// Writes the config, and returns its assumptions and the commands to run next. Throws UsageError
 /// if there are no queries, or if less than half of the calls were understood.
 Document write_sql_config(Application& application, const FitChoices& choices,
-                          const Registries& registries);
+                          const TodaysServer& server, const Registries& registries);
 
 }  // namespace shardsim::sql

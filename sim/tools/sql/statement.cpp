@@ -42,6 +42,15 @@ bool is_list(const Statement::Values& values) { return std::round(values.length.
 
 }  // namespace
 
+void Statement::Times::add(const Times& other) {
+  for (Mean Times::*mean : {&Times::execution_ms, &Times::io_ms, &Times::planning_ms}) {
+    (this->*mean).sum += (other.*mean).sum;
+    (this->*mean).weight += (other.*mean).weight;
+  }
+  if (other.fastest_ms)
+    fastest_ms = std::min(*other.fastest_ms, fastest_ms.value_or(*other.fastest_ms));
+}
+
 std::vector<ColumnName> Statement::columns_of(std::size_t variable) const {
   std::vector<ColumnName> columns;
   for (const TableAccess& access : translation.accesses) {

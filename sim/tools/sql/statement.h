@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -35,12 +36,23 @@ struct Statement {
     bool are_known{};
   };
 
+  /// As pg_stat_statements has them, with waits.
+  struct Times {
+    Mean execution_ms{};  ///< weighted by calls
+    Mean io_ms{};         ///< a part of it
+    Mean planning_ms{};   ///< weighted by plans
+    std::optional<double> fastest_ms{};
+
+    void add(const Times& other);
+  };
+
   StoredStatement stored{};  ///< only an outline if it was not parsed
   Translation translation{};
   std::vector<std::vector<Values>> values{};  ///< by variable and use
   std::map<std::size_t, Mean> row_counts{};   ///< by parameter of LIMIT or OFFSET
   Mean result_rows{};
   Mean value_rows{};
+  Times times{};
   /// The variables whose values are compared, which are those most likely to be keys.
   std::vector<std::size_t> slots{};
   ValueMatches matches{};

@@ -87,6 +87,8 @@ class SectionBuilder {
     }
     std::ranges::stable_sort(order, std::greater{},
                              [&](std::size_t s) { return statements[s].calls; });
+    section_.costs = StatementCosts{std::ranges::any_of(
+        order, [&](std::size_t s) { return statements[s].times.planning_ms.weight > 0; })};
     for (const std::size_t s : order) {
       const StatementModel& model = models_[s] =
           model_statement(statements[s], catalog_, inference_);
@@ -108,6 +110,9 @@ class SectionBuilder {
     put(section_.json, "transactions", std::move(transactions));
     state_skew_once_per_key(section_.json);
     section_.accesses_per_call = work_.value_or(1);
+    section_.calls = work_.weight;
+    for (const auto& entry : inference_.used_columns)
+      section_.bytes += catalog_.tables()[entry.first].bytes;
     return std::move(section_);
   }
 
@@ -171,6 +176,7 @@ class SectionBuilder {
       put(json, "kind", json_string("upsert"));
     }
     put(json, "calls", json_count(statement.calls_alone));
+    put(json, "cost", section_.costs.add(statement_names_[s], statement, models_[s], catalog_));
     JsonValue accesses = json_list();
     for (const AccessModel& access : models_[s].accesses) {
       const TableAccess& source = translation.accesses[accesses.elements.size()];

@@ -5,6 +5,7 @@
 
 #include "sim/config/json_value.h"
 #include "sim/tools/sql/inference.h"
+#include "sim/tools/sql/statement_costs.h"
 
 namespace shardsim::sql {
 
@@ -13,6 +14,9 @@ struct TableSection {
   JsonValue json{};
   /// The mean work of a call, in units of a single-row access.
   double accesses_per_call{};
+  double calls{};  ///< of transactions, and of statements outside of them
+  double bytes{};  ///< of all tables
+  StatementCosts costs{};
   // How many statements or transactions rest on each assumption.
   std::size_t with_assumed_rows{};
   std::size_t with_assumed_selectivity{};

@@ -187,6 +187,7 @@ void Workload::add_count(std::size_t statement, const Count& count) {
   Statement& own = statements_[statement];
   add_calls(own.counted, count.database, count.calls);
   own.is_nested = own.is_nested || count.is_nested;
+  own.times.add(count.times);
   if (count.rows && count.calls > 0) own.result_rows.add(*count.rows / count.calls, count.calls);
 }
 

@@ -50,6 +50,7 @@ class Workload {
     std::optional<double> rows{};  ///< of all calls
     bool is_nested{};
     std::uint64_t line{};
+    Statement::Times times{};
   };
 
   /// What the statements of a log or script show about it.

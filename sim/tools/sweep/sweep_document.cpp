@@ -102,9 +102,18 @@ Document sharding_plans_document(const RankedSweep& ranked, Verbosity level) {
     plans.columns.erase(plans.columns.begin() + at);
     for (std::vector<TableCell>& row : plans.rows) row.erase(row.begin() + at);
   }
-  return doc.chart([plans = std::move(plans), labels, level](const Terminal& terminal) {
-    return format_plan_comparison(plans, labels, terminal, level == Verbosity::verbose);
-  });
+  std::vector<double> router_cores;
+  for (const std::size_t d : designs_in_display_order(ranked.ranking)) {
+    const PointRuns& point = ranked.ranking.points[d];
+    router_cores.push_back(point.mean(kRouterCores) / point.mean(kOfferedRate) *
+                           point.mean(kMaxThroughput));
+  }
+  if (std::ranges::count(metrics, kRouterCores) == 0) router_cores.clear();
+  return doc.chart(
+      [plans = std::move(plans), labels, level, router_cores](const Terminal& terminal) {
+        return format_plan_comparison(plans, labels, terminal, level == Verbosity::verbose,
+                                      router_cores);
+      });
 }
 
 /// A table, and a note on those of its first `important` columns that the terminal has no room for.
