@@ -30,7 +30,8 @@ class TableSystemModel final : public StoreModel, public WorkloadMapping, public
     resolve_schema(none);
   }
 
-  void describe_section(Fields& settings, const ClusterConfig& /*cluster*/) override {
+  void describe_section(Fields& settings, const ClusterConfig& cluster) override {
+    product_ = cluster.product;
     if (settings.sets("tables") || settings.sets("statements")) config_ = {};
     settings.only_where(config_.is_single_table, "a single table",
                         [this](Fields& here) { here.add(single_table_); });
@@ -43,6 +44,7 @@ class TableSystemModel final : public StoreModel, public WorkloadMapping, public
     if (std::ranges::any_of(kSchemaSettings, [&](const char* name) { return settings.sets(name); }))
       resolve_schema(settings);
     config_.report_unused_settings(settings);
+    if (is_unsharded_schema()) settings.without_effect("plan", "postgresql has one primary");
   }
   void describe_store(Fields& settings, const ClusterConfig& cluster) override {
     StoreModel::describe_store(settings, cluster);
@@ -106,11 +108,11 @@ class TableSystemModel final : public StoreModel, public WorkloadMapping, public
 
   bool has_several_tables() const override { return !config_.is_single_table; }
   PlanSearch search_plans(const ClusterConfig& /*cluster*/) const override {
-    if (!schema_->is_valid() || schema_->configured_plan()) return {};
+    if (!schema_->is_valid() || schema_->configured_plan() || is_unsharded_schema()) return {};
     return {other_plans(""), plan_search_rule(search_target())};
   }
   std::optional<ShardingPlan> sharding_plan(const ClusterConfig& /*cluster*/) const override {
-    if (config_.is_single_table || !schema_->is_valid()) return {};
+    if (config_.is_single_table || !schema_->is_valid() || is_unsharded_schema()) return {};
     return describe_schema_plan(*schema_, plan_to_run(), search_target());
   }
 
@@ -161,7 +163,11 @@ class TableSystemModel final : public StoreModel, public WorkloadMapping, public
     for (const std::string& name : single_table_.queries.names)
       operations_.push_back({{name, ""}, Access::write, 1});
   }
+  bool is_unsharded_schema() const {
+    return !config_.is_single_table && product_->name == "postgresql";
+  }
   SchemaPlan plan_to_run() const {
+    if (is_unsharded_schema()) return SchemaPlan(schema_->tables().size());
     if (const std::optional<SchemaPlan>& plan = schema_->configured_plan()) return *plan;
     return search_schema_plans(*schema_, search_target()).front().plan;
   }
@@ -171,6 +177,7 @@ class TableSystemModel final : public StoreModel, public WorkloadMapping, public
   }
   std::vector<CandidateChange> other_plans(const char* price) const {
     std::vector<CandidateChange> changes;
+    if (is_unsharded_schema()) return changes;
     for (const NamedPlan& found : search_schema_plans(*schema_, search_target())) {
       if (found.plan == schema_->configured_plan()) continue;
       changes.push_back(

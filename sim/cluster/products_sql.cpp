@@ -30,11 +30,10 @@ constexpr auto kCitusFacts = std::to_array<ProductFact>({
      "The shards of a co-location group move one at a time (Cluster Management)."},
     {kKindOfEachIndex, R"("local")", "CREATE INDEX builds an index on each shard."},
     {kKindOfEachPlannedIndex, R"("local")", "The same, in a plan."},
-    {kRouterPerRequest, R"("110us")",
-     "Half of 220 µs per insert, an upper bound from 9,000 inserts/s on a coordinator with two "
-     "cores (Citus manual, Query Performance Tuning). The split is assumed."},
-    {kRouterPerShard, R"("110us")", "The other half."},
-    {kRouterPerRow, kMongosPerRow, kBorrowedFromMongos},
+    {kRouterPerRequest, R"("118us")",
+     "Measured on Citus 13.2: 3.1 times a read on plain PostgreSQL; see docs/reality.md."},
+    {kRouterPerShard, R"("33us")", "Measured likewise: 0.9 reads for each task."},
+    {kRouterPerRow, R"("1.1us")", "Measured likewise."},
 });
 
 constexpr auto kVitessFacts = std::to_array<ProductFact>({
@@ -63,6 +62,27 @@ constexpr auto kVitessFacts = std::to_array<ProductFact>({
     {kRouterPerRow, kMongosPerRow, kBorrowedFromMongos},
 });
 
+constexpr FactFormula kOneShard{
+    "one node per replica",
+    [](const ClusterSizes& sizes) -> std::uint64_t { return sizes.replicas; }};
+constexpr std::string_view kHasOnePrimary = "One primary has all data.";
+constexpr auto kPostgresFacts = std::to_array<ProductFact>({
+    {kProductDatabase, R"("postgresql")", kOwnServiceTimes},
+    {kProductNodes, kOneShard, kHasOnePrimary},
+    {kProductStrategy, R"("slots")", kHasOnePrimary},
+    {kProductSlots, "1", kHasOnePrimary},
+    {kProductSubrequests, R"("per_node")", kHasOnePrimary},
+    {kProductScheme, R"("primary_backup")", "PostgreSQL manual, Streaming Replication."},
+    {kProductReplicaSets, R"("dedicated")", "A standby copies the whole server (same page)."},
+    {kProductReplicas, "1", "Assumed: no standby."},
+    {"/store/replication/commit", R"("all")", "Assumed: standbys are synchronous, as for citus."},
+    {"/store/replication/min_sync_backups", "0", "Assumed: a primary without standbys continues."},
+    {kProductReads, R"("leader")",
+     "Assumed. With follower, the standbys are read replicas (PostgreSQL manual, Hot Standby)."},
+    {kKindOfEachIndex, R"("local")", kHasOnePrimary},
+    {kKindOfEachPlannedIndex, R"("local")", kHasOnePrimary},
+});
+
 constexpr auto kShardedSqlProducts = std::to_array<DatabaseProduct>({
     {.name = "citus",
      .summary = "Citus: PostgreSQL workers behind a coordinator",
@@ -77,6 +97,12 @@ constexpr auto kShardedSqlProducts = std::to_array<DatabaseProduct>({
     {.name = "vitess",
      .summary = "Vitess: MySQL shards behind vtgate",
      .facts = kVitessFacts,
+     .refused_systems = kLogSystem,
+     .why_refused = kIsNoLog},
+    {.name = "postgresql",
+     .summary = "PostgreSQL: one unsharded primary, with optional standbys or read replicas",
+     .facts = kPostgresFacts,
+     .own_database = "postgresql",
      .refused_systems = kLogSystem,
      .why_refused = kIsNoLog},
 });

@@ -331,7 +331,7 @@ void CallExpansion::add_writes(const PreparedFragment& fragment, std::size_t acc
         .push_back(write_of(own, *request_, stores_[0], key, rows_per_key));
     if (!own.access.adds_rows() && !own.config.skip_locked) out_->locks.push_back(key);
   }
-  if (fragment.locks_table && own.config.update) add_table_lock(fragment, own);
+  if (fragment.locks_table && !own.access.adds_rows()) add_table_lock(fragment, own);
   for (std::uint32_t i = 0; i < rows && own.records.size() > 1; ++i) add_index_writes(access, i);
 }
 

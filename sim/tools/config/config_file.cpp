@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "sim/config/quantities.h"
 #include "sim/config/renamed.h"
 #include "sim/engine/check.h"
 #include "sim/engine/error.h"
@@ -85,6 +86,15 @@ ReadScenario read_scenario(const JsonValue& config, const std::string& file,
       with_product_defaults(config), file, [&](Fields& f) { f.add(scenario); }, hints);
   // The config's own settings may have replaced the part of the product that a default belongs to.
   std::erase_if(report.without_effect, [](const Problem& p) { return is_product_origin(p.place); });
+  const JsonValue* nodes = value_at(config, "/cluster/nodes");
+  if (nodes != nullptr && scenario.cluster.product->name == "postgresql" &&
+      parse_count(*nodes).value != scenario.cluster.nodes) {
+    report.without_effect.push_back(
+        with_source_location({Problem::Kind::warning, "/cluster/nodes",
+                              "has no effect, because postgresql has one primary",
+                              "/store/replication/replicas adds standbys"},
+                             config, file));
+  }
   // Only the first reading tells which product printed a shard list.
   const ProductBehavior* listed = report.errors.empty() && scenario.study() == nullptr
                                       ? scenario.system_part<InputFiles>().listed_product()
