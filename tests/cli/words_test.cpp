@@ -19,6 +19,7 @@
 #include "sim/tools/help/settings.h"
 #include "sim/tools/runs/metric_values.h"
 #include "tests/cli/built_in.h"
+#include "tests/support/paths.h"
 
 namespace shardsim {
 namespace {
@@ -107,6 +108,15 @@ std::set<std::string> all_column_titles() {
     }
   }
   return titles;
+}
+
+TEST_F(Words, ExplainPrintsASettingOfSeveralAlternativesOnce) {
+  for (const char* query : {"workload.arrivals.rate", "arrivals", "rate"}) {
+    const std::string out = say({"explain", query}).out;
+    const std::size_t first = out.find("workload.arrivals.rate: ");
+    EXPECT_NE(first, std::string::npos) << out;
+    EXPECT_EQ(first, out.rfind("workload.arrivals.rate: ")) << out;
+  }
 }
 
 TEST_F(Words, ExplainKnowsEveryColumnTitle) {
@@ -295,7 +305,6 @@ TEST_F(Words, CompletionKnowsEveryCommandAndItsOptions) {
   for (const char* command : {
 #define COMMAND(name) #name,
 #include "sim/tools/cli/commands.inc"
-#include "tests/support/paths.h"
 #undef COMMAND
        }) {
     EXPECT_NE(commands.find("\n" + std::string{command} + "\n"), std::string::npos) << command;

@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "sim/tools/help/explainer.h"
@@ -22,16 +23,29 @@ void explain_operations(const std::vector<Operation>& operations, Document& doc)
   doc.blank_line().table(std::move(table));
 }
 
+std::string accepted_values_text(const FieldRow& r) {
+  return r.type + (r.range.empty() ? "" : ", " + r.range) +
+         (r.default_value.empty() ? "" : ", default " + r.default_value);
+}
+
+/// An entry for each setting. If alternatives, such as arrival processes or studies, declare it
+/// differently, it lists their variants.
 void explain_settings(const Explanation& e, Document& doc) {
-  for (const FieldRow& r : e.settings) {
-    doc.text(fmt::format("{}: {}{}{}", dotted_setting_name(r.pointer), r.type,
-                         r.range.empty() ? "" : ", " + r.range,
-                         r.default_value.empty() ? "" : ", default " + r.default_value));
-    if (r.meaning != e.summary) doc.note(r.meaning);
-    if (e.settings.size() > 1) continue;
-    for (const auto& [value, meaning] : r.options) {
-      doc.note(fmt::format("\"{}\": {}", value, meaning));
+  std::vector<FieldRow> rows = e.settings;
+  while (!rows.empty()) {
+    const FieldRow first = rows.front();
+    doc.text(dotted_setting_name(first.pointer) + ": " + accepted_values_text(first));
+    if (first.meaning != e.summary) doc.note(first.meaning);
+    for (const FieldRow& r : std::span{rows}.subspan(1)) {
+      if (r.pointer != first.pointer) continue;
+      doc.note(fmt::format("Or, depending on other settings: {}. {}", accepted_values_text(r),
+                           first.meaning.starts_with(r.meaning) ? "" : r.meaning));
     }
+    std::erase_if(rows, [&](const FieldRow& r) { return r.pointer == first.pointer; });
+    if (std::ranges::count(e.settings, first.pointer, &FieldRow::pointer) < std::ssize(e.settings))
+      continue;
+    for (const auto& [value, meaning] : first.options)
+      doc.note(fmt::format("\"{}\": {}", value, meaning));
   }
 }
 

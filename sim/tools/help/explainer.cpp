@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <boost/algorithm/string/case_conv.hpp>
 #include <cctype>
 #include <functional>
@@ -27,6 +28,15 @@ namespace {
 std::vector<FieldRow> setting_rows_under_path(std::vector<FieldRow> rows,
                                               const std::string& pointer) {
   std::erase_if(rows, [&](const FieldRow& r) { return !r.pointer.starts_with(pointer + "/"); });
+  return rows;
+}
+
+/// Alternatives, such as arrival processes, may declare a setting alike; one row stands for all.
+std::vector<FieldRow> distinct_setting_rows(std::vector<FieldRow> rows) {
+  std::set<std::array<std::string, 5>> seen;
+  std::erase_if(rows, [&](const FieldRow& r) {
+    return !seen.insert({r.pointer, r.type, r.range, r.default_value, r.meaning}).second;
+  });
   return rows;
 }
 
@@ -187,7 +197,7 @@ Explanation search_descriptions(const std::string& query, std::span<const FieldR
 
 Explainer::Explainer(const Registries& registries)
     : registries_(registries),
-      rows_(setting_rows(registries)),
+      rows_(distinct_setting_rows(setting_rows(registries))),
       metrics_(metric_names(registries)) {}
 
 std::vector<Explanation> Explainer::explain(const std::string& query) const {
@@ -305,21 +315,20 @@ void Explainer::add_lab_study_explanations(const std::string& name, Explanations
 }
 
 bool Explainer::add_setting_explanation(const std::string& name, Explanations& found) const {
-  const std::size_t before = found.size();
   const std::string pointer = to_json_pointer(name);
-  for (const FieldRow& r : rows_) {
-    if (r.pointer != pointer) continue;
-    auto members = setting_rows_under_path(rows_, pointer + "/#");  // of a list's elements
-    if (members.empty()) members = setting_rows_under_path(rows_, pointer + "/<name>");
-    if (members.empty()) members = setting_rows_under_path(rows_, pointer);
-    if (members.empty()) members.push_back(r);
-    const auto depth = [](const FieldRow& m) { return std::ranges::count(m.pointer, '/'); };
-    const auto min_depth = depth(std::ranges::min(members, {}, depth));
-    std::erase_if(members, [&](const FieldRow& m) { return depth(m) > min_depth; });
-    if (pointer == "/workload/mix") members = {default_operation_mix_row(r, registries_)};
-    found.push_back({pointer, "setting", r.meaning, {}, {}, std::move(members)});
-  }
-  return found.size() > before;
+  std::vector<FieldRow> own = rows_;
+  std::erase_if(own, [&](const FieldRow& r) { return r.pointer != pointer; });
+  if (own.empty()) return false;
+  auto members = setting_rows_under_path(rows_, pointer + "/#");  // of a list's elements
+  if (members.empty()) members = setting_rows_under_path(rows_, pointer + "/<name>");
+  if (members.empty()) members = setting_rows_under_path(rows_, pointer);
+  if (members.empty()) members = own;
+  const auto depth = [](const FieldRow& m) { return std::ranges::count(m.pointer, '/'); };
+  const auto min_depth = depth(std::ranges::min(members, {}, depth));
+  std::erase_if(members, [&](const FieldRow& m) { return depth(m) > min_depth; });
+  if (pointer == "/workload/mix") members = {default_operation_mix_row(own[0], registries_)};
+  found.push_back({pointer, "setting", own[0].meaning, {}, {}, std::move(members)});
+  return true;
 }
 
 void Explainer::explain_settings_ending_in_name(const std::string& name,
@@ -327,15 +336,10 @@ void Explainer::explain_settings_ending_in_name(const std::string& name,
   const std::string suffix = to_json_pointer(name);
   std::vector<FieldRow> rows;
   std::string last_object;
-  // Alternatives, such as placement strategies, may declare the same setting; it is shown once.
   for (const FieldRow& r : rows_) {
     if (!r.pointer.ends_with(suffix) && !r.pointer.starts_with(suffix + "/")) continue;
-    const auto same = [&](const FieldRow& o) {
-      return o.pointer == r.pointer && o.range == r.range && o.meaning == r.meaning &&
-             o.default_value == r.default_value;
-    };
     if (setting_rows_under_path(rows_, r.pointer).empty()) {
-      if (std::ranges::none_of(rows, same)) rows.push_back(r);
+      rows.push_back(r);
     } else if (std::exchange(last_object, r.pointer) != r.pointer) {
       add_setting_explanation(r.pointer, found);
     }
