@@ -154,6 +154,7 @@ class ConfigRun {
       finished.throughput = runs[0].throughput;
       warnings_ = without_refuted_warnings(std::move(warnings_), runs);
       finished.doubts = to_doubts(warnings_);
+      finished.question = config_.question;
       if (scenario.study() == nullptr)
         finished.setup = json_text(setup_json(config_, runs[0].metrics));
       finished.expect = check_expectations(config_.expectations, runs);

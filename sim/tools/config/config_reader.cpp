@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <map>
 #include <set>
@@ -400,9 +401,25 @@ class ConfigReader {
     if (config_.first == nullptr) {
       const JsonValue* name = root.find("name");
       config_.name = name == nullptr ? scenario.name : name->text;
-      config_.question = scenario.question;
+      if (!may_be_outdated_question(scenario.question)) config_.question = scenario.question;
       config_.first = std::make_shared<Scenario>(std::move(scenario));
     }
+  }
+
+  /// Whether the command line may have changed what the question says. A built-in question
+  /// describes its scenario, and any other may do so if it has a number.
+  bool may_be_outdated_question(const std::string& question) const {
+    const auto is_harmless = [](const auto& value) {
+      return std::ranges::any_of(
+          std::array{"/seed", "/replications", "/duration", "/warmup", "/rank_by", "/show",
+                     "/expect", "/objective", "/matters", "/name", "/accept", "/detail",
+                     "/metrics"},
+          [&](const char* setting) { return is_within(value.first, setting); });
+    };
+    const auto is_question = [](const auto& value) { return value.first == "/question"; };
+    return (options_.built_in || question.find_first_of("0123456789") != std::string::npos) &&
+           !std::ranges::all_of(overrides_, is_harmless) &&
+           std::ranges::none_of(overrides_, is_question);
   }
 
   /// Warns of settings that have no effect at any point. The config of a result has every setting,
