@@ -53,6 +53,7 @@ struct PlacementResults {
     std::string metric;  ///< the metric group: "add", "remove" or "reweight"
     std::string action;  ///< the summary label: "Add 1 node"
     std::string title;   ///< the table title: "10 to 11 nodes"
+    bool of_one_node{};  ///< one node joins or leaves, so ideally 1/n of the data moves
   };
 
   explicit PlacementResults(const Result& result);
@@ -87,7 +88,8 @@ PlacementResults::PlacementResults(const Result& result) : metrics(result.metric
     changes.push_back({change,
                        (after > before ? "Add " : "Remove ") +
                            format_counted_noun(std::abs(after - before), "node"),
-                       fmt::format("{:.0f} to {}", before, format_counted_noun(after, "node"))});
+                       fmt::format("{:.0f} to {}", before, format_counted_noun(after, "node")),
+                       std::abs(after - before) == 1});
   }
   if (!settings.value("reweight", Json{}).empty()) {
     changes.push_back({"reweight", "Reweight", "new weights"});
@@ -183,13 +185,13 @@ void add_data_movement_tables(Document& doc, const PlacementResults& results,
                               const PlacementResults::Change& change) {
   const std::string group = "/" + change.metric + "/";
   const bool weights = change.metric == "reweight";
-  add_study_table(
-      doc, strategy_table(results, change.title, group,
-                          {{"data moved", "keys_moved_fraction", &format_percent},
-                           {weights ? "ideal" : "ideal (1/n)", "least_fraction", &format_percent},
-                           {weights ? "between other nodes" : "between existing nodes",
-                            "moved_between_survivors_fraction", &format_percent, true},
-                           {"imbalance", "max_over_mean", &format_as_multiple}}));
+  add_study_table(doc, strategy_table(results, change.title, group,
+                                      {{"data moved", "keys_moved_fraction", &format_percent},
+                                       {change.of_one_node ? "ideal (1/n)" : "ideal",
+                                        "least_fraction", &format_percent},
+                                       {weights ? "between other nodes" : "between existing nodes",
+                                        "moved_between_survivors_fraction", &format_percent, true},
+                                       {"imbalance", "max_over_mean", &format_as_multiple}}));
   add_study_table(doc,
                   strategy_table(results, change.title, group,
                                  {{"hash space moved", "exact_moved_fraction", &format_percent},
