@@ -66,7 +66,7 @@ TEST(Shown, SweepTableShowsFractionOfRunsMeetingAConditionAndWorstValue) {
   const auto table = rows_of(s.out);
   ASSERT_EQ(table.size(), 3U) << s.out;
   EXPECT_EQ(table[0], (std::vector<std::string>{"name", "runs with unavailable > 100", "\"get p50",
-                                                " worst of 12 runs\""}));
+                                                " worst of 12 runs\"", "servers"}));
   EXPECT_EQ(table[1][0], "one server");
 
   const auto index = rows_of(read_entire_file("results/c/index.csv"));

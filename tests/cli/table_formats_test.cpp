@@ -52,6 +52,15 @@ TEST(TableFormats, CsvHeadersStayBackwardCompatible) {
   EXPECT_TRUE(sweep.out.starts_with("nodes,carries,all p99,node max\n3,")) << sweep.out;
 }
 
+TEST(TableFormats, CsvOfNamedDesignsHasEverySweptSetting) {
+  const InFreshFolder folder{"formats_named"};
+  write_atomically("c.json", R"({"duration": "10ms", "show": ["ops.get.p99"], "sweep": {"list": [
+      {"name": "short", "/cluster/node/queue": 10}, {"name": "long", "/cluster/node/queue": 99}]}})");
+  const Spoken s =
+      say({"sweep", "c.json", "--over", "workload.arrivals.rate=1k/s,2k/s", "--format", "csv"});
+  EXPECT_TRUE(s.out.starts_with("name,rate,get p99,queue\n")) << s.out << s.err;
+}
+
 TEST(TableFormats, MaxThroughputCsvDoesNotTruncateDesignLabels) {
   const InFreshFolder folder{"formats_capacity"};
   write_named_sweep(2);

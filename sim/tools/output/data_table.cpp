@@ -9,6 +9,7 @@
 #include <span>
 
 #include "sim/records/csv_text.h"
+#include "sim/tools/output/common_unit.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/output/table_width.h"
 #include "sim/tools/output/terminal.h"
@@ -167,6 +168,10 @@ std::string latex_escaped(const std::string& text) {
                                   {"`", "\\textasciigrave{}"},
                                   {"--", "-{}-{}"},  // otherwise they become one dash
                                   {"±", "$\\pm$"},
+                                  {"×", "$\\times$"},
+                                  {"∞", "$\\infty$"},
+                                  {"µ", "$\\mu$"},
+                                  {"[", "{[}"},  // otherwise an argument of the previous row's end
                                   {"\n", " "}});
 }
 
@@ -222,11 +227,40 @@ struct TableRowFormat {
   }
 };
 
+constexpr TableRowFormat kLatexRow{"", " & ", " \\\\", &latex_escaped};
+
+/// The end of the columns that share a group with column `first`.
+std::size_t end_of_column_group(const DataTable& table, std::size_t first) {
+  const std::string& group = table.columns[first].group;
+  std::size_t end = first + 1;
+  while (!group.empty() && end < table.columns.size() && table.columns[end].group == group) ++end;
+  return end;
+}
+
+/// Replaces the cells of some columns by texts in one unit, and returns that unit.
+std::string extract_common_unit(DataTable& table, std::size_t first, std::size_t end,
+                                bool letters) {
+  std::vector<TableCell> cells;
+  for (const std::vector<TableCell>& row : table.rows)
+    std::ranges::copy(std::span{row}.subspan(first, end - first), std::back_inserter(cells));
+  const UnitlessCells unitless = without_common_unit(cells);
+  for (std::size_t i = 0; i < cells.size(); ++i) {
+    const auto* number = std::get_if<NumberCell>(&cells[i]);
+    table.rows[i / (end - first)][first + i % (end - first)] =
+        unitless.texts[i] + (letters && number ? significance_letters_suffix(*number) : "");
+  }
+  return unitless.unit;
+}
+
 }  // namespace
 
 std::string cell_text(const TableCell& cell, bool verbose) {
   const auto* number = std::get_if<NumberCell>(&cell);
   if (number == nullptr) return std::get<std::string>(cell);
+  if (number->mean_only) {
+    const std::string mean = format_table_value(number->metric, number->value.value);
+    return number->in_parentheses ? "(" + mean + ")" : mean;
+  }
   if (std::string bound = upper_bound_text(*number); !verbose && !bound.empty()) return bound;
   const Estimate& e = number->value;
   const bool interval = verbose || number->always_interval || e.within > 0.1 * std::abs(e.value);
@@ -266,11 +300,37 @@ std::string markdown_table(const DataTable& table, bool verbose) {
 }
 
 std::string latex_table(const DataTable& table, bool verbose) {
-  constexpr TableRowFormat kSyntax{"", " & ", " \\\\", &latex_escaped};
-  std::string text = "\\begin{tabular}{";
-  for (const TableColumn& c : table.columns) text += c.align == Align::right ? 'r' : 'l';
-  return text + "}\n\\toprule\n" + kSyntax.format_header(table) + "\\midrule\n" +
-         kSyntax.format_body(table, verbose) + "\\bottomrule\n\\end{tabular}\n";
+  DataTable plain = table;
+  for (std::size_t i = 0; i < table.fixed_order.size(); ++i)
+    plain.rows[i] = table.rows[table.fixed_order[i]];
+  for (std::vector<TableCell>& row : plain.rows) row.resize(table.columns.size());
+  std::string alignments;
+  for (const TableColumn& c : table.columns) alignments += c.align == Align::right ? 'r' : 'l';
+  std::vector<std::string> groups;
+  std::string group_rules;
+  std::vector<std::string> units(table.columns.size());
+  for (std::size_t first = 0, end = 0; first < table.columns.size(); first = end) {
+    end = end_of_column_group(table, first);
+    const TableColumn& column = table.columns[first];
+    std::string unit;
+    if (column.align == Align::right) unit = extract_common_unit(plain, first, end, verbose);
+    unit = unit.empty() || unit == column.title ? "" : "(" + unit + ")";
+    if (column.group.empty()) {
+      groups.emplace_back();
+      units[first] = unit;
+      continue;
+    }
+    groups.push_back(fmt::format("\\multicolumn{{{}}}{{c}}{{{}}}", end - first,
+                                 latex_escaped(column.group + (unit.empty() ? "" : " " + unit))));
+    group_rules += fmt::format("\\cmidrule(l){{{}-{}}}", first + 1, end);
+  }
+  std::string header = kLatexRow.format_header(table);
+  if (!group_rules.empty())
+    header.insert(0, fmt::format("{} \\\\\n{}\n", fmt::join(groups, " & "), group_rules));
+  if (!std::ranges::all_of(units, &std::string::empty)) header += kLatexRow.format_row(units);
+  return fmt::format(
+      "\\begin{{tabular}}{{{}}}\n\\toprule\n{}\\midrule\n{}\\bottomrule\n\\end{{tabular}}\n",
+      alignments, header, kLatexRow.format_body(plain, false));
 }
 
 std::string csv_table(const DataTable& table) {

@@ -18,6 +18,8 @@ struct NumberCell {
   std::string letters{};  ///< see significance_letters(); shown in CSV and with --verbose
   /// Without --verbose, an interval is shown only if this is set or if it exceeds 10% of the value.
   bool always_interval{true};
+  bool in_parentheses{};  ///< marks the value of a flagged design
+  bool mean_only{};       ///< only LaTeX shows the interval
 };
 
 using TableCell = std::variant<std::string, NumberCell>;
@@ -29,6 +31,8 @@ struct TableColumn {
   Align align{Align::left};
   std::string csv_title{};  ///< the released CSV header, if it differs from the title
   bool optional{};          ///< the terminal drops the column rather than fold the table
+  /// A heading that LaTeX sets above adjacent columns of one quantity, with their common unit.
+  std::string group{};
 };
 
 /// A table of typed cells. A row may have fewer cells than the table has columns.
@@ -38,9 +42,11 @@ struct DataTable {
   /// The file that has all rows. If it is set, the terminal shows only the first 40.
   std::string all_rows_in{};
   std::size_t key_columns{1};  ///< the first columns, which identify a row
+  /// The indices of the rows in the order for LaTeX, if `rows` are in another.
+  std::vector<std::size_t> fixed_order{};
 };
 
-/// A cell as the terminal, Markdown and LaTeX show it.
+/// A cell as the terminal and Markdown show it.
 std::string cell_text(const TableCell& cell, bool verbose);
 
 /// Fits a table to the terminal's width: it drops optional columns, shortens the longest labels,
@@ -48,7 +54,8 @@ std::string cell_text(const TableCell& cell, bool verbose);
 std::string terminal_table(const DataTable& table, const Terminal& terminal, std::size_t indent = 2,
                            bool verbose = false);
 std::string markdown_table(const DataTable& table, bool verbose = false);
-/// Formats a table as LaTeX, which needs the package booktabs.
+/// Formats a table as LaTeX, which needs the package booktabs. Units are in the header, and
+/// every known interval is shown. `verbose` adds the significance letters.
 std::string latex_table(const DataTable& table, bool verbose = false);
 std::string csv_table(const DataTable& table);
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 #include <set>
 #include <utility>
 
@@ -86,10 +87,11 @@ std::string best_design_cell(const Ranking& ranking, const RankedGroup& group,
 }
 
 /// The ranked metric of a design, in parentheses if the design is flagged.
-std::string ranked_value_cell(const Ranking& ranking, std::size_t design) {
-  const std::string value =
-      format_table_value(ranking.metric, ranking.points[design].mean(ranking.metric));
-  return ranking.flags[design] == DesignFlag::none ? value : "(" + value + ")";
+NumberCell ranked_value_cell(const Ranking& ranking, std::size_t design) {
+  return {.metric = ranking.metric,
+          .value = mean_of(ranking.points[design].series(ranking.metric), ranking.alpha),
+          .in_parentheses = ranking.flags[design] != DesignFlag::none,
+          .mean_only = true};
 }
 
 /// The width that a table's first columns take in the terminal.
@@ -120,6 +122,14 @@ std::vector<std::size_t> designs_in_display_order(const Ranking& ranking) {
     all.insert(all.end(), order.begin(), order.end());
   }
   return all;
+}
+
+std::vector<std::size_t> rows_in_sweep_order(const Ranking& ranking) {
+  const std::vector<std::size_t> designs = designs_in_display_order(ranking);
+  std::vector<std::size_t> rows(designs.size());
+  std::iota(rows.begin(), rows.end(), std::size_t{0});
+  std::ranges::sort(rows, {}, [&](std::size_t row) { return designs[row]; });
+  return rows;
 }
 
 std::string ranked_metric_heading(const std::string& metric,
@@ -188,15 +198,18 @@ std::vector<std::string> comparison_metrics(const Ranking& ranking,
 }
 
 DataTable designs_table(const Ranking& ranking, const DesignNames& names,
-                        const std::vector<std::string>& metrics, std::size_t seeds) {
+                        const std::vector<std::string>& metrics, std::size_t seeds, bool verbose) {
   const std::vector<std::size_t> order = designs_in_display_order(ranking);
-  DataTable table{.all_rows_in = "points.csv"};
+  DataTable table{.all_rows_in = "points.csv", .fixed_order = rows_in_sweep_order(ranking)};
   table.rows.resize(order.size());
   const auto add_column = [&](TableColumn column, const auto& cells) {
     table.columns.push_back(std::move(column));
     for (std::size_t i = 0; i < order.size(); ++i) table.rows[i].emplace_back(cells[order[i]]);
   };
   for (const DesignFactor& factor : names.factors()) add_column({factor.title}, factor.values);
+  for (const DesignFactor& factor : names.implied_factors()) {
+    if (verbose) add_column({factor.title}, factor.values);
+  }
   std::vector<std::string> flags;
   for (const DesignFlag flag : ranking.flags) flags.emplace_back(disqualification_label(flag));
   if (!std::ranges::all_of(flags, &std::string::empty)) add_column({"flag"}, flags);
@@ -227,7 +240,7 @@ DataTable queries_table(const Ranking& ranking, const DesignNames& names,
   constexpr std::size_t kMaxWidthOfTwoNames = 46;
   const std::vector<std::size_t> order = designs_in_display_order(ranking);
   if (display_width(names.name(order[0]) + names.name(order[1])) > kMaxWidthOfTwoNames) return {};
-  constexpr const char* kQueriesTitle = "shards touched, p99";
+  constexpr const char* kQueriesTitle = "fan-out, p99";
   constexpr const char* kShareTitle = "share";
   DataTable table{{{kQueriesTitle}, {kShareTitle, Align::right}}};
   for (const std::string& operation : operations) {
@@ -272,7 +285,9 @@ DataTable conditions_table(const Ranking& ranking, const DesignNames& names) {
   }
   constexpr const char* kConditionTitle = "condition";
   DataTable table{{{kConditionTitle}, {"best"}}, {}, "points.csv", 2};
-  for (const std::string& name : designs) table.columns.push_back({name, Align::right, "", true});
+  const std::string label = metric_label(ranking.metric);
+  for (const std::string& name : designs)
+    table.columns.push_back({name, Align::right, "", true, label});
   for (const RankedGroup& g : groups) {
     const std::string conditions = names.conditions_name(g);
     std::vector<TableCell>& row = table.rows.emplace_back(table.columns.size(), std::string{"-"});
@@ -289,7 +304,7 @@ DataTable conditions_table(const Ranking& ranking, const DesignNames& names) {
   // The names are too long for headings, and the table of designs has the other values.
   table.columns.resize(2);
   for (const char* title : {"value", "runner-up"})
-    table.columns.push_back({title, Align::right, "", true});
+    table.columns.push_back({title, Align::right, "", true, label});
   for (std::size_t i = 0; i < groups.size(); ++i) {
     table.rows[i].resize(2, std::string{});
     for (const std::size_t design : std::span{groups[i].order}.first(2))

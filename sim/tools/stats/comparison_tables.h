@@ -29,8 +29,13 @@ std::vector<std::string> comparison_metrics(const Ranking& ranking,
                                             const std::vector<std::string>& cited,
                                             const DecisionOptions& options, bool has_queries_table);
 
+/// `verbose` adds the settings that the designs' names stand for.
 DataTable designs_table(const Ranking& ranking, const DesignNames& names,
-                        const std::vector<std::string>& metrics, std::size_t seeds);
+                        const std::vector<std::string>& metrics, std::size_t seeds,
+                        bool verbose = false);
+
+/// DataTable::fixed_order for rows in designs_in_display_order(): the order of the sweep.
+std::vector<std::size_t> rows_in_sweep_order(const Ranking& ranking);
 
 /// The fan-out and p99 of each query. It has no rows unless there are several queries and one
 /// condition, and the designs differ in their key or `show` names these metrics of several queries.

@@ -9,6 +9,7 @@
 
 #include "sim/config/renamed.h"
 #include "sim/tools/stats/comparison_tables.h"
+#include "sim/tools/stats/main_effect.h"
 #include "sim/tools/stats/ranking_summary.h"
 #include "sim/tools/stats/reason.h"
 
@@ -91,7 +92,8 @@ Decision decide(const Ranking& ranking, const DecisionOptions& options) {
     decision.conditions = conditions_table(ranking, names);
     decision.metrics =
         comparison_metrics(ranking, written.metrics, options, !decision.queries.rows.empty());
-    decision.designs = designs_table(ranking, names, decision.metrics, options.seeds);
+    decision.designs =
+        designs_table(ranking, names, decision.metrics, options.seeds, options.verbose);
   }
   const bool has_conditions = !decision.conditions.rows.empty();
   if (has_conditions) decision.verdicts.push_back(conditions_caption(ranking, label));
@@ -105,6 +107,7 @@ Decision decide(const Ranking& ranking, const DecisionOptions& options) {
                                                                          : decision.trade_offs)
         .push_back(line.text);
   }
+  decision.main_effects = main_effect_lines(ranking, names, label);
   decision.reason = reason_of_clearest_group(ranking, names);
   if (!decision.queries.rows.empty())
     add_fan_out_trade_off(decision, fan_out_trade_off(ranking, ranking.groups[0], names));
@@ -127,7 +130,8 @@ nlohmann::ordered_json decision_json(const Decision& decision) {
           {"caveats", decision.caveats},
           {"verdicts", decision.verdicts},
           {"reason", decision.reason},
-          {"trade_offs", decision.trade_offs}};
+          {"trade_offs", decision.trade_offs},
+          {"main_effects", decision.main_effects}};
 }
 
 }  // namespace shardsim

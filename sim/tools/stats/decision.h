@@ -38,6 +38,7 @@ struct Decision {
   std::vector<std::string> verdicts{};  ///< with `conditions`, the first is that table's caption
   std::string reason{};                 ///< "Reason: …"; see reason.h
   std::vector<std::string> trade_offs{};
+  std::vector<std::string> main_effects{};  ///< "Main effect: …"; see main_effect.h
 };
 
 Decision decide(const Ranking& ranking, const DecisionOptions& options = {});

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <map>
 #include <set>
 #include <string_view>
 #include <tuple>
@@ -276,16 +277,43 @@ void qualify_ambiguous_words(std::vector<DesignFactor>& factors) {
 
 }  // namespace
 
+std::vector<std::string> distinguishing_settings(std::span<const Selection> points) {
+  std::vector<std::string> settings;
+  for (const Selection& point : points) {
+    for (const auto& entry : point) append_unique(settings, entry.first);
+  }
+  if (std::ranges::count(settings, kPointName) == 0) return settings;
+  const auto text_of_setting = [](const Selection& point, std::string_view setting) {
+    const std::string* json = selected_value(point, setting);
+    return json == nullptr ? std::string{} : *json;
+  };
+  std::erase_if(settings, [&](const std::string& setting) {
+    std::map<std::string, std::string> by_name;
+    return std::ranges::all_of(points, [&](const Selection& point) {
+      const std::string value = text_of_setting(point, setting);
+      return by_name.try_emplace(text_of_setting(point, kPointName), value).first->second == value;
+    });
+  });
+  settings.emplace(settings.begin(), kPointName);
+  return settings;
+}
+
 DesignNames::DesignNames(const Ranking& ranking, const SettingOfDesign& unswept)
     : ranking_(ranking) {
-  std::vector<std::string> settings;
+  std::vector<Selection> points;
+  std::vector<std::string> swept;
   for (const PointRuns& point : ranking.points) {
-    for (const auto& entry : point.values) append_unique(settings, entry.first);
+    points.push_back(point.values);
+    for (const auto& entry : point.values) append_unique(swept, entry.first);
   }
-  // A point's name replaces its settings, which are in the CSV files.
-  if (std::ranges::count(settings, kPointName) > 0) settings = {std::string{kPointName}};
+  const std::vector<std::string> settings = distinguishing_settings(points);
 
   const FactorBuilder builder{ranking, unswept};
+  for (const std::string& setting : swept) {
+    if (std::ranges::count(settings, setting) == 0)
+      implied_factors_.push_back(builder.build(setting));
+  }
+  qualify_ambiguous_titles(implied_factors_);
   for (const std::string& setting : settings) {
     DesignFactor factor = builder.build(setting);
     // Settings of one name that always have the same value are one factor.
@@ -336,8 +364,8 @@ std::string DesignNames::shared_prefix(const RankedGroup& group) const {
 
 std::string DesignNames::name_in(const RankedGroup& group, std::size_t design) const {
   const std::string prefix = shared_prefix(group);
-  return name(design, group.conditions)
-      .substr(prefix.empty() ? 0 : prefix.size() + kGroupNameSeparator.size());
+  const std::string whole = name(design, group.conditions);
+  return prefix.empty() ? whole : without_prefix(whole, prefix + std::string{kGroupNameSeparator});
 }
 
 std::string DesignNames::noun_in(const RankedGroup& group, std::size_t design) const {
@@ -364,12 +392,17 @@ std::string DesignNames::contrast_in(const RankedGroup& group, std::size_t desig
 
 std::string DesignNames::conditions_name(const RankedGroup& group) const {
   if (group.conditions.empty()) return {};
-  if (std::string prefix = shared_prefix(group); !prefix.empty()) return prefix;
+  const auto is_condition = [&](const DesignFactor& f) {
+    return selected_value(group.conditions, f.setting) != nullptr;
+  };
   std::vector<std::string> parts;
+  if (std::string prefix = shared_prefix(group); !prefix.empty()) {
+    parts.push_back(std::move(prefix));
+  } else if (released_ || std::ranges::any_of(implied_factors_, is_condition)) {
+    return design_name(group.conditions);
+  }
   for (const DesignFactor& f : factors_) {
-    if (!released_ && !group.order.empty() &&
-        selected_value(group.conditions, f.setting) != nullptr)
-      append_unique(parts, f.phrases[group.order[0]]);
+    if (!group.order.empty() && is_condition(f)) append_unique(parts, f.phrases[group.order[0]]);
   }
   return parts.empty() ? design_name(group.conditions) : join_with_commas(parts);
 }

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <functional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,10 @@ struct DesignFactor {
   std::vector<std::string> phrases;  ///< its part of a name: "salts 16"; empty if not swept there
 };
 
+/// The swept settings that tables need: all of them or, if points have names, the name and the
+/// settings in which points of one name differ.
+std::vector<std::string> distinguishing_settings(std::span<const Selection> points);
+
 /// Names the designs of a ranking, to which it refers.
 class DesignNames {
  public:
@@ -32,6 +37,8 @@ class DesignNames {
   static DesignNames released(const Ranking& ranking);
 
   const std::vector<DesignFactor>& factors() const { return factors_; }
+  /// The swept settings that the points' own names stand for.
+  const std::vector<DesignFactor>& implied_factors() const { return implied_factors_; }
   /// A design's name without the values in `conditions`: "ring, read one replica".
   std::string name(std::size_t design, const Selection& conditions = {}) const;
   /// A design's name among those of its group.
@@ -49,6 +56,7 @@ class DesignNames {
 
   const Ranking& ranking_;
   std::vector<DesignFactor> factors_;
+  std::vector<DesignFactor> implied_factors_;
   bool released_{};
 };
 

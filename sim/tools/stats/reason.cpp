@@ -68,10 +68,12 @@ std::string format_as_factor(double ratio) {
   return fmt::format("{:.{}f}x", ratio, ratio < 0.95 ? 2 : 1);
 }
 
-std::string describe_fan_out(double shards, double otherwise) {
-  return otherwise < 1.5 ? fmt::format("is a scatter-gather over {} shards", format_fan_out(shards))
-                         : fmt::format("touches {} shards instead of {}", format_fan_out(shards),
-                                       format_fan_out(otherwise));
+/// The metric counts partitions, of which a shard may have several.
+std::string describe_fan_out(double fan_out, double otherwise) {
+  return otherwise < 1.5
+             ? fmt::format("is a scatter-gather with fan-out {}", format_fan_out(fan_out))
+             : fmt::format("has fan-out {} instead of {}", format_fan_out(fan_out),
+                           format_fan_out(otherwise));
 }
 
 /// Explains in which way one design is worse than another.

@@ -24,7 +24,7 @@ namespace shardsim {
 std::string reason_for_ranking(const Ranking& ranking, const RankedGroup& group,
                                const DesignNames& names);
 
-/// "with channel, mentions is a scatter-gather over 16 shards", for the query that the group's
+/// "with channel, mentions is a scatter-gather with fan-out 16", for the query that the group's
 /// winner serves worst; empty if another design would not spare it most of these shards.
 std::string fan_out_trade_off(const Ranking& ranking, const RankedGroup& group,
                               const DesignNames& names);

@@ -22,28 +22,34 @@ namespace shardsim {
 
 namespace {
 
-/// The columns of settings, then those of `metrics`, with the rows in the order of the points.
+/// The distinguishing settings, then `metrics`, with the rows in the order of the points. CSV ends
+/// with the settings that the points' names stand for.
 DataTable sweep_points_table(const RankedSweep& ranked, const std::vector<std::string>& metrics,
                              bool csv) {
   const ConfigFile& config = ranked.config;
-  std::vector<std::string> settings = config.swept_settings();
-  // A point's name replaces its settings, which are in the CSV files.
-  if (std::ranges::count(settings, kPointName) > 0) settings = {std::string{kPointName}};
-  DataTable table{.all_rows_in = "points.csv",
-                  .key_columns = std::max<std::size_t>(settings.size(), 1)};
+  std::vector<Selection> points;
+  for (const Point& point : config.points) points.push_back(point.values);
+  std::vector<std::string> settings = distinguishing_settings(points);
+  const std::size_t keys = settings.size();
+  for (const std::string& setting : config.swept_settings()) {
+    if (csv) append_unique(settings, setting);
+  }
+  DataTable table{.all_rows_in = "points.csv", .key_columns = std::max<std::size_t>(keys, 1)};
+  table.rows.resize(ranked.ranking.points.size());
   std::vector<std::string> named = settings;
   if (csv) std::ranges::transform(settings, named.begin(), &stored_setting_name);
-  for (const std::string& title : setting_titles(named)) table.columns.push_back({title});
-  for (std::size_t i = 0; i < ranked.ranking.points.size(); ++i) {
-    std::vector<TableCell>& row = table.rows.emplace_back();
-    for (const std::string& setting : settings) {
+  const std::vector<std::string> setting_headings = setting_titles(named);
+  const auto add_setting_column = [&](std::size_t s) {
+    table.columns.push_back({setting_headings[s]});
+    for (std::size_t i = 0; i < table.rows.size(); ++i) {
       const std::optional<JsonValue> given =
-          setting_value(ranked.sweep_point_of_design(i), setting);
+          setting_value(ranked.sweep_point_of_design(i), settings[s]);
       const std::string json = given ? compact_json_text(*given) : "";
-      const std::string value = csv ? value_text(json) : setting_value_label(setting, json);
-      row.emplace_back(value.empty() ? "-" : value);
+      const std::string value = csv ? value_text(json) : setting_value_label(settings[s], json);
+      table.rows[i].emplace_back(value.empty() ? "-" : value);
     }
-  }
+  };
+  for (std::size_t s = 0; s < keys; ++s) add_setting_column(s);
   const std::vector<std::string> headings = column_headings(metrics, config.replications);
   const std::vector<std::string> titles = column_titles(metrics, config.replications);
   for (std::size_t m = 0; m < metrics.size(); ++m) {
@@ -51,6 +57,7 @@ DataTable sweep_points_table(const RankedSweep& ranked, const std::vector<std::s
     std::vector<TableCell> cells = metric_column_cells(ranked.ranking, metrics[m]);
     for (std::size_t i = 0; i < cells.size(); ++i) table.rows[i].push_back(std::move(cells[i]));
   }
+  for (std::size_t s = keys; s < settings.size(); ++s) add_setting_column(s);
   return table;
 }
 
@@ -86,6 +93,7 @@ DataTable ranked_plans_table(const RankedSweep& ranked, const std::vector<std::s
   for (const std::size_t d : designs_in_display_order(ranking))
     rows.push_back(std::move(table.rows[d]));
   table.rows = std::move(rows);
+  table.fixed_order = rows_in_sweep_order(ranking);
   return table;
 }
 
@@ -199,10 +207,11 @@ void add_conclusion_line(Document& doc, const std::string& line, Verbosity level
   });
 }
 
-/// The last lines: the caveats, the verdict, its reason, the trade-offs and the config's answer.
+/// The last lines: caveats, main effects, the verdict, its reason, trade-offs and the answer.
 Document conclusion_document(const Decision& decision, const std::string& answer, Verbosity level) {
   Document doc;
   for (const std::string& line : decision.caveats) add_conclusion_line(doc, line, level);
+  for (const std::string& line : decision.main_effects) add_conclusion_line(doc, line, level);
   for (const std::string& line : decision.verdicts) {
     add_conclusion_line(doc, line, level);
     if (&line == decision.verdicts.data() && !decision.conditions.rows.empty())

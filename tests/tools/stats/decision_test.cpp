@@ -107,6 +107,53 @@ TEST_F(DecisionOf, VerdictCallsAPlanShardingByItsKey) {
                   .starts_with("Best by max throughput: sharding by custid (200 ops/s), 2.00x"));
 }
 
+TEST_F(DecisionOf, SettingSweptBesideNamesHasAColumnAndImpliedOnesOnlyIfVerbose) {
+  for (const char* rate : {R"("1k/s")", R"("2k/s")"}) {
+    add({{"/name", R"("few")"}, {"/cluster/nodes", "3"}, {"/workload/arrivals/rate", rate}});
+    add({{"/name", R"("many")"}, {"/cluster/nodes", "6"}, {"/workload/arrivals/rate", rate}});
+  }
+  EXPECT_EQ(titles(decided().designs), (Texts{"design", "rate", "p99"}));
+  EXPECT_EQ(titles(decided({.verbose = true}).designs), (Texts{"design", "rate", "nodes", "p99"}));
+  EXPECT_EQ(decided().names[3], "many, rate 2k/s");
+}
+
+TEST_F(DecisionOf, MainEffectOfClusterSizeIsGivenAtBothEndsOfTheSkew) {
+  for (const auto& [zipf, gain] : {std::pair{"0.6", 3.7}, {"0.9", 2.0}, {"1.2", 1.3}}) {
+    const Selection::value_type skew{"/workload/keys/distribution/zipf", zipf};
+    add({skew, {"/cluster/nodes", "16"}}, {{kMaxThroughput, 1000 * gain}});
+    add({skew, {"/cluster/nodes", "4"}}, {{kMaxThroughput, 1000}});
+  }
+  EXPECT_EQ(decided().main_effects,
+            Texts{"Main effect: 4x the nodes (4 to 16) give 3.70x the max throughput at zipf 0.6, "
+                  "and 1.30x at zipf 1.2"});
+}
+
+TEST_F(DecisionOf, MainEffectOfSkewIsARangeOverOtherSettings) {
+  for (const auto& [strategy, rest] : {std::pair{R"("ring")", 400.0}, {R"("jump")", 500.0}}) {
+    const Selection::value_type design{"/store/placement/strategy", strategy};
+    add({design, {"/workload/keys/distribution/zipf", "0.6"}}, {{kMaxThroughput, 1000}});
+    add({design, {"/workload/keys/distribution/zipf", "1.2"}}, {{kMaxThroughput, rest}});
+  }
+  EXPECT_EQ(decided().main_effects,
+            Texts{"Main effect: zipf 1.2 instead of 0.6 gives 0.400x to 0.500x the max throughput, "
+                  "depending on strategy"});
+}
+
+TEST_F(DecisionOf, SizeThatChangesWithAnotherSettingHasNoMainEffect) {
+  add({{"/cluster/nodes", "4"}, {"/store/replication/replicas", "1"}}, {{kMaxThroughput, 1000}});
+  add({{"/cluster/nodes", "8"}, {"/store/replication/replicas", "3"}}, {{kMaxThroughput, 900}});
+  EXPECT_EQ(decided().main_effects, Texts{});
+}
+
+TEST_F(DecisionOf, LatexKeepsTheOrderOfTheSweepWhicheverDesignWins) {
+  add({{"/store/placement/strategy", R"("ring")"}}, {{kP99, 12'000}});
+  add({{"/store/placement/strategy", R"("jump")"}}, {{kP99, 900}});
+  EXPECT_NE(latex_table(decided().designs)
+                .find("p99 \\\\\n & (ms) \\\\\n\\midrule\nring & 12.00 \\\\\njump & 0.90 \\\\\n"),
+            std::string::npos)
+      << latex_table(decided().designs);
+}
+
 TEST_F(DecisionOf, LowerValueWinsByAPercentage) {
   add({{"/x", R"("a")"}}, {{kP99, 1000}});
   add({{"/x", R"("b")"}}, {{kP99, 4000}});
@@ -154,9 +201,9 @@ TEST_F(DecisionOf, ShardKeysGetAMatrixOfQueriesAReasonAndAFanOutTradeOff) {
   add_shard_key("channel", 200, {{"/metrics/ops/mentions/partitions_touched", 16}});
   const Decision decision = decided();
   EXPECT_EQ(screen_of(Document{}.table(decision.queries)),
-            "  shards touched, p99  share     channel  workspace\n"
-            "  read                   90%   1  1.00ms  1  1.00ms\n"
-            "  mentions               10%  16  2.00ms  1  2.00ms\n");
+            "  fan-out, p99  share     channel  workspace\n"
+            "  read            90%   1  1.00ms  1  1.00ms\n"
+            "  mentions        10%  16  2.00ms  1  2.00ms\n");
   EXPECT_EQ(titles(decision.designs),
             (Texts{"shard key", "max throughput", "imbalance", "p99", "max CPU"}));
   EXPECT_EQ(decision.reason,
@@ -164,7 +211,7 @@ TEST_F(DecisionOf, ShardKeysGetAMatrixOfQueriesAReasonAndAFanOutTradeOff) {
             "time per request and 2.7x the imbalance; the most loaded node stores the "
             "largest workspace (17.0% of the rows)");
   EXPECT_EQ(decision.trade_offs,
-            Texts{"Trade-off: with channel, mentions is a scatter-gather over 16 shards"});
+            Texts{"Trade-off: with channel, mentions is a scatter-gather with fan-out 16"});
 }
 
 TEST_F(DecisionOf, ReasonDoesNotPlaceThePartitionOnANodeThatNeedNotStoreIt) {
@@ -188,7 +235,7 @@ TEST_F(DecisionOf, ReasonNamesTheQueryThatCostsMoreCpu) {
   EXPECT_EQ(decided().reason,
             "Reason: with user, the most loaded node is the bottleneck, with 4.0x the CPU time per "
             "request; most of the extra work is read (90% of the requests), which is a "
-            "scatter-gather over 16 shards");
+            "scatter-gather with fan-out 16");
 }
 
 TEST_F(DecisionOf, ReasonForLatencyIsThePartThatDiffersMost) {
