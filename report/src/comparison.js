@@ -47,7 +47,7 @@ function noteOf(rows) {
   const [least, most] = [sorted[0], sorted.at(-1)];
   const figure = (row) => row.text.slice(0, row.text.length - row.letters.length).trim();
   if (least === most) return `${figure(least)}.`;
-  if (least.alike) return 'No significant difference.';
+  if (least.alike && most.value - least.value <= 0.1 * most.value) return 'No significant difference.';
   return `Lowest ${withPoint(least.point)}: ${figure(least)}. Highest ${withPoint(most.point)}: ${figure(most)}.`;
 }
 

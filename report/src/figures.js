@@ -6,7 +6,7 @@
 // of marks (svg.js). sim/tools/report/report_data.cpp writes the data.
 import { comparisons } from './comparison.js';
 import { curves } from './curves.js';
-import { arranged, closely, listed } from './designs.js';
+import { arranged, closely, distinct, listed } from './designs.js';
 import { heatMap } from './heat.js';
 import { loadCurves } from './load.js';
 import { moves } from './moves.js';
@@ -14,24 +14,37 @@ import { nodeLoads } from './nodes.js';
 import { percentiles } from './percentiles.js';
 import { placements } from './placements.js';
 import { configOf, wrapped } from './style.js';
-import { metricsByAnswer } from './subject.js';
+import { equalMetrics, metricsByAnswer } from './subject.js';
 import { strategies } from './strategies.js';
 import { drawing, mark, placed as putAt, sheet } from './svg.js';
+import { sweepFigure } from './sweep_chart.js';
 import { timeline } from './timeline.js';
 import { waits } from './waits.js';
 import { waterfalls } from './waterfall.js';
 import { winners } from './winners.js';
 
 export function figuresOf(section, withRepeats = false) {
-  return allOf(section, withRepeats).map((f) => ({
+  const chosen = (section.chosen ?? []).map(sweepFigure);
+  // The record has a sentence for a metric that is equal for all designs.
+  const omitted = [...chosen.map((f) => f.metric), ...(withRepeats ? [] : equalMetrics(section).map((m) => m.pointer))];
+  const others = allOf(section, withRepeats).filter((f) => !omitted.includes(f.metric));
+  return [...chosen, ...others.map((f) => compacted(f, section))].map((f) => ({
     ...f,
     id: f.id.toLowerCase().replace(/[^a-z0-9]+/g, '_'),
   }));
 }
 
+/** With --narrow, a figure that would stack its panels has them side by side. */
+function compacted(figure, { compact }) {
+  const chart = compact?.find(({ metric }) => metric === figure.metric);
+  const hasPanels = chart && distinct(figure.rows.map((row) => row.conditions)).length > 1;
+  return hasPanels ? { ...sweepFigure(chart), id: figure.id } : figure;
+}
+
 /** The figures of the page, then those that it omits as repeats. Users' scripts name the files of both. */
 export function figureFilesOf(section) {
   const shown = figuresOf(section);
+  if (section.chosen) return shown.slice(0, section.chosen.length);
   const all = figuresOf({ ...section, metrics: section.allMetrics }, true);
   return [...shown, ...all.filter(({ id }) => !shown.some((f) => f.id === id))];
 }

@@ -62,7 +62,7 @@ function fitting(ticks, at) {
   });
 }
 
-function shapeOf(shape, x, y, size = 3.6) {
+export function shapeOf(shape, x, y, size = 3.6) {
   const s = size;
   const paths = {
     circle: `M${x - s} ${y}a${s} ${s} 0 1 0 ${2 * s} 0a${s} ${s} 0 1 0 ${-2 * s} 0z`,

@@ -27,7 +27,7 @@ function reportOf({ sections, left_out = [] }) {
   // Several questions may be about one config, and each link needs a target of its own.
   const questions = sections.map((s, i) => {
     if (sections.findIndex(({ name }) => name === s.name) < i) made[i].made.id += `_${i + 1}`;
-    return element('a', { href: `#${encodeURIComponent(made[i].made.id)}` }, s.question || s.name);
+    return element('a', { href: `#${encodeURIComponent(made[i].made.id)}` }, s.title ?? (s.question || s.name));
   });
   return {
     title: sections.map((s) => s.name).join(', '),

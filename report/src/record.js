@@ -1,8 +1,10 @@
+// @ts-check
 // The decision record that a section opens with, as data: section.js shows it on the page, and
 // markdown.js writes it. Its words and tables are the terminal's (`decision`, from
 // sim/tools/stats/decision.h). Lab studies, searches and data of earlier releases have no
 // `decision`; their record is made of the ranking's summary and the points.
-import { metricsByAnswer } from './subject.js';
+/** @import { Decision, Fact, Figure, Metric, Section, Table, TerminalTable } from './types.js' */
+import { equalMetrics, metricsByAnswer } from './subject.js';
 import { labelOf, textOf, wordsOf } from './units.js';
 
 const maxRows = 12;
@@ -11,36 +13,47 @@ const maxColumns = 7;
 
 const verdictLabels =
   /^(Best by|Tie by|Inconclusive|No winner|No cluster size|Identical|Smallest cluster|Fewest nodes|Max throughput|Range of|Same |Summary)/;
-const isVerdict = (line) => verdictLabels.test(line.replace(/^\[.*?\] /, ''));
+const isVerdict = (/** @type {string} */ line) => verdictLabels.test(line.replace(/^\[.*?\] /, ''));
 
-/** Splits "Trade-off: ring has …" into a label and a text. The label is empty if there is none. */
+/**
+ * Splits "Trade-off: ring has …" into a label and a text. The label is empty if there is none.
+ * @param {string} line @returns {Fact}
+ */
 function factOf(line) {
   const [, group = '', label, text] = /^(\[.*?\] )?([^:()]{1,40}(?: \([^()]*\))?): (.*)$/s.exec(line) ?? [];
   return label ? { label, text: group + text } : { label: '', text: line };
 }
 
-/** The verdicts, the lines that support them, and the config's own answer if it has one. */
-function statementsOf({ answer, ranking, decision }) {
+/** The verdicts, the lines that support them, and the config's own answer if it has one. @param {Section} section */
+function statementsOf({ answer, ranking, decision, sharding }) {
   const summary = ranking?.summary ?? [];
   const authored = summary.length > 0 && answer?.includes(summary[0]) ? '' : (answer ?? '');
   const lines = decision
     ? [decision.reason, ...decision.trade_offs, ...decision.caveats].filter(Boolean)
     : summary.filter((line) => !isVerdict(line));
-  const verdicts = decision?.verdicts.map((line) => line.replace(/(;.*)?:$/, ' (see the table)$1')) ?? summary.filter(isVerdict);
+  const verdicts = [
+    ...(sharding?.today ? [sharding.today.verdict] : []),
+    ...(decision?.main_effects ?? []),
+    ...(decision?.verdicts.map((line) => line.replace(/(;.*)?:$/, ' (see the table)$1')) ?? summary.filter(isVerdict)),
+  ];
   if (verdicts.length > 0) return { verdicts, lines, authored };
   if (authored) return { verdicts: [authored], lines, authored: '' };
   return { verdicts: lines.slice(0, 1), lines: lines.slice(1), authored };
 }
 
+/** @param {Section} section @returns {Fact[]} */
 function setupOf({ setup = {} }) {
   return [
     { label: setup.of ? `Simulated (${setup.of})` : 'Simulated', text: setup.simulated },
     { label: 'Assumed', text: setup.assumed },
     { label: 'Failure', text: setup.failure },
-  ].filter(({ text }) => text);
+  ].flatMap(({ label, text }) => (text ? [{ label, text }] : []));
 }
 
-/** The points, the best first, with these metrics: { caption, columns, rows }. */
+/**
+ * The points, the best first, with these metrics.
+ * @param {Section} section @param {Metric[]} metrics @param {string} caption @returns {Table}
+ */
 export function resultsTable({ settings, points }, metrics, caption) {
   const flagged = points.some((p) => p.standing?.flag);
   const ranked = [...points].sort((a, b) => (a.standing?.position ?? 0) - (b.standing?.position ?? 0));
@@ -63,8 +76,12 @@ export function resultsTable({ settings, points }, metrics, caption) {
   };
 }
 
-/** The terminal's tables. That of the conditions sums up that of the designs, and replaces it. */
+/**
+ * The terminal's tables. That of the conditions sums up that of the designs, and replaces it.
+ * @param {Decision} decision @returns {Table[]}
+ */
 function decisionTables({ designs, queries, conditions }) {
+  /** @param {string} caption @param {TerminalTable | null} table */
   const captioned = (caption, table) => (table ? [{ caption, ...table }] : []);
   // The terminal separates the two values of a query's cell by spaces, which a page would collapse.
   const cells = queries && { ...queries, rows: queries.rows.map((row) => row.map((c) => c.trim().replace(/ {2,}/, ', '))) };
@@ -72,9 +89,12 @@ function decisionTables({ designs, queries, conditions }) {
   return [...captioned('Results', designs), ...captioned('Results by query', cells)];
 }
 
-/** A table with at most `maxRows` rows, and without the optional columns beyond `maxColumns`. */
+/**
+ * A table with at most `maxRows` rows, and without the optional columns beyond `maxColumns`.
+ * @param {Table} table @returns {Table}
+ */
 function abridged({ caption, columns, rows }) {
-  const kept = (_, i) => i < maxColumns || !columns[i].optional;
+  const kept = (/** @type {unknown} */ _, /** @type {number} */ i) => i < maxColumns || !columns[i].optional;
   return {
     caption,
     columns: columns.filter(kept),
@@ -83,7 +103,7 @@ function abridged({ caption, columns, rows }) {
   };
 }
 
-/** Explains the intervals and letters of a section's tables. */
+/** Explains the intervals and letters of a section's tables. @param {Section} section */
 function legendOf({ points }) {
   const values = points.flatMap((p) => Object.values(p.metrics));
   const runs = points.map((p) => p.runs ?? 1);
@@ -96,7 +116,15 @@ function legendOf({ points }) {
   return parts.length > 0 ? `${parts.join('; ')}.` : '';
 }
 
-/** The question of a section. What `partition` finds has none of its own. */
+/** The sentence that replaces the charts of metrics without a difference. @param {Section} section */
+function equalSentenceOf(section) {
+  const equal = equalMetrics(section).map(
+    (/** @type {Metric} */ m) => `${labelOf(m)} (${section.points[0].metrics[m.pointer].text})`,
+  );
+  return equal.length > 0 ? `Equal for all designs: ${equal.join(', ')}.` : '';
+}
+
+/** The question of a section. What `partition` finds has none of its own. @param {Section} section */
 const questionOf = ({ question, points }) =>
   question ||
   (points.some((p) => p.placed) ? 'How are keys and load spread over the nodes, and how much data moves?' : '');
@@ -104,6 +132,7 @@ const questionOf = ({ question, points }) =>
 /**
  * `section` is a readableSection(), and `figures` are its figuresOf(). `isComplete` says that the
  * record's tables have all of the section's values.
+ * @param {Section} section @param {Figure[]} figures
  */
 export function recordOf(section, figures) {
   const { verdicts, lines, authored } = statementsOf(section);
@@ -111,6 +140,7 @@ export function recordOf(section, figures) {
   const own = metrics.length > 0 ? [resultsTable(section, metrics.slice(0, maxMetrics), 'Results')] : [];
   return {
     question: questionOf(section),
+    title: section.title ?? (questionOf(section) || section.name),
     verdicts,
     facts: lines.map(factOf),
     authored,
@@ -119,6 +149,7 @@ export function recordOf(section, figures) {
     tables: (section.decision ? decisionTables(section.decision) : own).map(abridged),
     legend: legendOf(section),
     isComplete: !section.decision && metrics.length <= maxMetrics && section.points.length <= maxRows,
-    chart: figures[0],
+    equal: equalSentenceOf(section),
+    charts: figures.slice(0, section.chosen?.length ?? 1),
   };
 }

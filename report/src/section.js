@@ -3,8 +3,9 @@ import { figureElement } from './drawing.js';
 import { element } from './element.js';
 import { aboutFigure, figuresOf } from './figures.js';
 import { recordOf, resultsTable } from './record.js';
-import { shardingElement } from './sharding.js';
+import { limitsElement, shardingElement, todayElement } from './sharding.js';
 import { hasSliders, slidersOf } from './sliders.js';
+import { smallPrint, tableWithNote } from './table.js';
 import { unbroken } from './units.js';
 
 function expectations(section) {
@@ -30,55 +31,19 @@ function warnings(texts) {
   return element('details', { open: true }, element('summary', {}, 'Warnings'), element('ul', {}, items));
 }
 
-/**
- * A table with these columns: { title, name, number, long }. `name` appears when the mouse is over
- * the title. If the table is too wide, it can be scrolled.
- */
-function tableOf(caption, columns, rows) {
-  const classOf = ({ number, long }) => (number ? 'number' : long ? 'long' : '');
-  const heads = columns.map((column) =>
-    element(
-      'th',
-      { scope: 'col', className: classOf(column), title: column.name ?? '' },
-      column.title,
-    ),
-  );
-  const cells = (row) =>
-    row.map((text, i) => element('td', { className: classOf(columns[i]) }, text));
-  return element(
-    'div',
-    { className: 'table', tabIndex: 0, role: 'region', ariaLabel: caption },
-    element(
-      'table',
-      {},
-      element('caption', {}, caption),
-      element('thead', {}, element('tr', {}, heads)),
-      element(
-        'tbody',
-        {},
-        rows.map((row) => element('tr', {}, cells(row))),
-      ),
-    ),
-  );
-}
-
-const smallPrint = (text) => text && element('p', { className: 'source' }, text);
-
-const tableWithNote = ({ caption, columns, rows, note }) => [tableOf(caption, columns, rows), smallPrint(note)];
-
 function published({ published: rows }) {
   if (!rows) return null; // the config repeats nobody's results
-  return tableOf(
-    'Published and simulated values',
-    [
+  return tableWithNote({
+    caption: 'Published and simulated values',
+    columns: [
       { title: 'metric', long: true },
       { title: 'published', number: true },
       { title: 'simulated', number: true },
       { title: 'tolerance' },
       { title: 'location in the source', long: true },
     ],
-    rows.map((r) => [r.what, r.published, r.measured, r.allowed, r.in]),
-  );
+    rows: rows.map((r) => [r.what, r.published, r.measured, r.allowed, r.in]),
+  });
 }
 
 const grid = (figures) =>
@@ -148,14 +113,15 @@ export function sectionElement(section, { heading, brief = false }) {
   const all = sliders ? [] : figuresOf(section);
   const record = recordOf(section, all);
   const figures = figureElements(all, section);
-  const [first, rest] = [figures.slice(0, 1), figures.slice(1)];
-  const hasTables = !sliders && !record.chart?.hasNumbers && record.tables.length > 0;
+  const [first, rest] = [figures.slice(0, record.charts.length), figures.slice(record.charts.length)];
+  const hasTables = !sliders && !record.charts[0]?.hasNumbers && record.tables.length > 0;
   const tables = hasTables ? [...record.tables.flatMap(tableWithNote), smallPrint(record.legend)] : [];
   const allResults =
     hasTables && !record.isComplete && tableWithNote(resultsTable(section, section.metrics, 'All results'));
   const areRelated = section.points.some((p) => p.placed); // drawings of placements explain each other
   const details = [
     shardingElement(section),
+    !brief && limitsElement(section),
     rest.length > 0 && (brief && !areRelated ? folded('More charts', rest) : grid(rest)),
     allResults && folded('All results', [], allResults),
     !failed && expectations(section),
@@ -169,14 +135,16 @@ export function sectionElement(section, { heading, brief = false }) {
         'div',
         { className: 'record' },
         record.question && element('p', { className: 'name' }, section.name),
-        element(heading, {}, record.question || section.name),
+        element(heading, {}, record.title),
         smallPrint(section.source),
         answerOf(record, failed),
         failed && expectations(section),
         factList(record.setup, 'facts setup'),
         warnings(record.warnings),
+        todayElement(section),
         published(section),
         section.published && hasTables ? folded('Results', [], tables) : tables,
+        !sliders && smallPrint(record.equal),
         sliders ? sliders.made : grid(first),
       ),
       details.length > 0 &&

@@ -1,44 +1,59 @@
-// Shows the sharding plan of a schema: its tables by family, the work to do, and a matrix of
-// statements by plan. sim/tools/plan/compared_plans.cpp writes the data.
+// @ts-check
+// Shows the record of a schema (plan_record.js): whether to shard, its tables by family, the work to
+// do, a matrix of statements by plan, and the limits of the model.
+/** @import { Plan, PlannedTable, Reach, Section, Statement } from './types.js' */
+/** @import { Part } from './plan_record.js' */
 import { element } from './element.js';
+import {
+  changeParts,
+  keyNotes,
+  kindsOfReach,
+  limitParts,
+  maxStatements,
+  percent,
+  reachText,
+  routingNote,
+  size,
+  todayParts,
+  workByKind,
+} from './plan_record.js';
+import { smallPrint, tableWithNote } from './table.js';
 
 const maxFamilies = 6;
 const maxTables = 12; // per family
-const maxWork = 8;
-const maxStatements = 25;
+const maxWork = 8; // per kind
+const maxSqlOfItem = 3;
 
-const reaches = {
-  single_shard: 'single-shard',
-  scatter_gather: 'scatter-gather',
-  distributed: 'distributed',
-};
+/** @param {string} text */
+const captionOf = (text) => element('p', { className: 'caption' }, text);
 
-const percent = (share) =>
-  share > 0 && share < 0.001 ? '<0.1%' : `${Number((100 * share).toFixed(1))}%`;
+/** @param {Part} part */
+const partElement = ({ title, paragraphs = [], bullets = [], table }) =>
+  element(
+    'div',
+    { className: 'part' },
+    captionOf(title),
+    paragraphs.map(smallPrint),
+    table && tableWithNote(table),
+    bullets.length > 0 && element('ul', { className: 'work' }, bullets.map((text) => element('li', {}, text))),
+  );
 
-function size(bytes) {
-  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
-  const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
-  return `${Number((bytes / 1024 ** power).toPrecision(3))} ${units[power]}`;
-}
-
-const sum = (items, of) => items.reduce((total, item) => total + of(item), 0);
-
-/** The first `limit` items as `draw` shows them, and the others behind a summary. */
+/**
+ * The first `limit` items as `draw` shows them, and the others behind a summary.
+ * @template Item
+ * @param {Item[]} items @param {number} limit @param {string} noun @param {(some: Item[]) => HTMLElement} draw
+ */
 function abridged(items, limit, noun, draw) {
   if (items.length <= limit + 1) return [draw(items)];
   const summary = element('summary', {}, `${items.length - limit} more ${noun}`);
   return [draw(items.slice(0, limit)), element('details', {}, summary, draw(items.slice(limit)))];
 }
 
+/** @param {PlannedTable} table @param {number} largest */
 function tableItem(table, largest) {
   const bar = element('span', { className: 'bar' });
   bar.style.width = `${(100 * table.bytes) / largest}%`;
-  const key = [
-    table.shard_key && `by ${table.shard_key}`,
-    table.key_from && `to add from ${table.key_from}`,
-    table.lookups?.length > 0 && `lookup index on ${table.lookups.join(', ')}`,
-  ].filter(Boolean);
+  const key = [table.shard_key && `by ${table.shard_key}`, ...keyNotes(table)].filter(Boolean);
   return element(
     'li',
     {},
@@ -49,17 +64,18 @@ function tableItem(table, largest) {
   );
 }
 
-/** A box for each family, for the reference tables and for those on a single shard. */
+/** A box for each family, for the reference tables and for those on a single shard. @param {Plan} plan */
 function families({ tables }) {
   const largest = Math.max(1, ...tables.map((t) => t.bytes));
   const sorted = [...tables].sort((a, b) => b.bytes - a.bytes);
+  /** @param {string} title @param {string} about @param {string} role @param {PlannedTable[]} members */
   const box = (title, about, role, members) =>
     members.length > 0 &&
     element(
       'div',
       { className: `family ${role}` },
       element('p', { className: 'title' }, title),
-      element('p', { className: 'source' }, `${about}, ${size(sum(members, (t) => t.bytes))}`),
+      element('p', { className: 'source' }, `${about}, ${size(members.reduce((sum, t) => sum + t.bytes, 0))}`),
       abridged(members, maxTables, 'tables', (some) =>
         element(
           'ul',
@@ -68,8 +84,8 @@ function families({ tables }) {
         ),
       ),
     );
-  const withRole = (role) => sorted.filter((t) => t.role === role);
-  const numbers = [...new Set(withRole('distributed').map((t) => t.family))].sort((a, b) => a - b);
+  const withRole = (/** @type {string} */ role) => sorted.filter((t) => t.role === role);
+  const numbers = [...new Set(withRole('distributed').map((t) => t.family ?? 0))].sort((a, b) => a - b);
   const boxes = numbers.map((n) => {
     const members = sorted.filter((t) => t.family === n);
     return box(`Family ${n + 1}`, members.length > 1 ? 'co-located' : 'distributed', '', members);
@@ -84,58 +100,65 @@ function families({ tables }) {
   return abridged(all, shown, 'families', (some) => element('div', { className: 'families' }, some));
 }
 
-function work({ work: items }) {
-  if (items.length === 0) return [];
-  const item = ({ subject, problem, fix }) =>
-    element('li', {}, element('strong', {}, subject), `: ${problem}`, fix && `; ${fix}`);
-  return [
-    element('p', { className: 'caption' }, 'Work to do'),
+/** A statement by its SQL, under the name that other texts and charts use. @param {Statement} statement */
+const statementElement = ({ name, sql }) =>
+  sql ? element('div', { className: 'sql' }, element('code', {}, sql), element('span', { className: 'source' }, name)) : name;
+
+/** @param {Plan} plan */
+function work(plan) {
+  const kinds = workByKind(plan).map(({ title, items }) => [
+    element('p', { className: 'kind' }, title),
     ...abridged(items, maxWork, 'items', (some) =>
-      element('ul', { className: 'work' }, some.map(item)),
+      element(
+        'ul',
+        { className: 'work' },
+        some.map(({ subject, problem, fix, statements }) =>
+          element(
+            'li',
+            {},
+            element('strong', {}, subject),
+            `: ${problem}`,
+            fix && `; ${fix}`,
+            abridged(statements, maxSqlOfItem, 'statements', (sql) => element('div', {}, sql.map(statementElement))),
+          ),
+        ),
+      ),
     ),
-  ];
+  ]);
+  return [captionOf('Work to do'), ...(kinds.length > 0 ? kinds.flat() : [smallPrint('None.')])];
 }
 
-/** How a plan routes a call: in words, and as a bar of the three shares. */
+/**
+ * How a plan routes a call: in words, and as a bar of the three shares.
+ * @param {{ reach: Reach, cross_shard_join?: boolean } | undefined} call
+ */
 function reachCell(call) {
   if (!call) return element('td', {}, '–');
-  const parts = Object.keys(reaches).filter((kind) => call.reach[kind] >= 0.0005);
-  const costly = parts.filter((kind) => kind !== 'single_shard');
-  const words = (costly.length > 0 ? costly : parts).map((kind) =>
-    call.reach[kind] > 0.9995 ? reaches[kind] : `${percent(call.reach[kind])} ${reaches[kind]}`,
-  );
-  if (call.cross_shard_join) words.push('cross-shard join');
-  const bars = parts.map((kind) => {
+  const bars = kindsOfReach(call.reach).map((kind) => {
     const bar = element('span', { className: kind });
     bar.style.flexGrow = call.reach[kind];
     return bar;
   });
-  return element('td', {}, element('div', { className: 'reach' }, bars), words.join(', '));
+  return element('td', {}, element('div', { className: 'reach' }, bars), reachText(call));
 }
 
+/** @param {Plan[]} plans */
 function matrix(plans) {
   const caption = 'Statements by plan';
   const routes = plans.map((plan) => new Map(plan.calls.map((call) => [call.name, call])));
-  const row = (name, title, share, cells) =>
+  /** @param {Statement} statement @param {number} share @param {({ reach: Reach } | undefined)[]} cells */
+  const row = (statement, share, cells) =>
     element(
       'tr',
       {},
-      element('th', { scope: 'row', title }, name),
+      element('th', { scope: 'row' }, statementElement(statement)),
       element('td', { className: 'number' }, percent(share)),
       cells.map(reachCell),
     );
   const calls = plans[0].calls.slice(0, maxStatements);
-  const rows = calls.map(({ name, sql = '', share }) =>
-    row(
-      name,
-      sql,
-      share,
-      routes.map((byName) => byName.get(name)),
-    ),
-  );
+  const rows = calls.map((call) => row(call, call.share, routes.map((byName) => byName.get(call.name))));
   const heads = ['statement or transaction', 'calls', ...plans.map((plan) => plan.name || 'reach')];
   const omitted = plans[0].calls.length - calls.length;
-  const note = 'Expected from routing alone, with keys spread evenly over the shards.';
   return [
     element(
       'div',
@@ -154,29 +177,35 @@ function matrix(plans) {
           ),
         ),
         element('tbody', {}, rows),
-        element('tfoot', {}, row('all calls', '', 1, plans)),
+        element('tfoot', {}, row({ name: 'all calls' }, 1, plans)),
       ),
     ),
-    element(
-      'p',
-      { className: 'source' },
-      omitted > 0 ? `${note} ${omitted} less frequent calls are only in the total.` : note,
-    ),
+    smallPrint(routingNote + (omitted > 0 ? ` ${omitted} less frequent calls are only in the total.` : '')),
   ];
 }
 
-/** Null unless the section is about a schema of several tables. */
+/** @param {Part[]} parts */
+const partsElement = (parts) => parts.length > 0 && element('div', { className: 'sharding' }, parts.map(partElement));
+
+/** @param {Section} section */
+export const todayElement = ({ sharding }) => partsElement(todayParts(sharding?.today));
+
+/** @param {Section} section */
+export const limitsElement = (section) => partsElement(limitParts(section));
+
+/** Null unless the section is about a schema of several tables. @param {Section} section */
 export function shardingElement({ sharding }) {
   if (!sharding) return null;
   const [best] = sharding.plans;
   return element(
     'div',
     { className: 'sharding' },
-    element('p', { className: 'caption' }, best.name ? `Plan: ${best.name}` : 'Plan'),
-    sharding.caveat && element('p', { className: 'source' }, `(${sharding.caveat})`),
-    sharding.search_rule && element('p', { className: 'source' }, sharding.search_rule),
+    captionOf(best.name ? `Plan: ${best.name}` : 'Plan'),
+    smallPrint(sharding.caveat && `(${sharding.caveat})`),
+    smallPrint(sharding.search_rule),
     families(best),
     work(best),
+    changeParts(sharding).map(partElement),
     matrix(sharding.plans),
   );
 }

@@ -27,3 +27,12 @@ export function metricsByAnswer({ metrics, points, answer, ranking }) {
     told: metrics.filter((m) => places.get(m) < Infinity).sort(compare),
   };
 }
+
+/** The metrics that read the same at all of several points. */
+export function equalMetrics({ metrics, points }) {
+  if (points.length < 2) return [];
+  return metrics.filter(({ pointer }) => {
+    const all = points.map((p) => p.metrics[pointer]);
+    return all.every((e) => e && e.value !== null && (e.value === all[0].value || (e.text && e.text === all[0].text)));
+  });
+}

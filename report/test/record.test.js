@@ -1,13 +1,16 @@
+// @ts-check
 // Goal: every stored result opens with a verdict and a chart of its ranked metric, and users' text stays
 // text in Markdown. Method: the reference results, and small sections; no browser is needed.
+/** @import { Figure } from '../src/types.js' */
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
-import { figuresOf } from '../src/figures.js';
+import { figureFilesOf, figuresOf } from '../src/figures.js';
 import { markdownOf } from '../src/markdown.js';
 import { recordOf } from '../src/record.js';
 import { readableSection } from '../src/series.js';
 import { themes } from '../src/style.js';
+import { equalMetrics } from '../src/subject.js';
 import { svgText } from '../src/svg.js';
 
 const references = new URL('../../results/reference/', import.meta.url);
@@ -18,7 +21,10 @@ const stored = readdirSync(references, { withFileTypes: true })
 
 const cpu = { pointer: '/metrics/hotspot/node/max', title: 'node max', label: 'max CPU', phrase: 'the max CPU' };
 
-/** A section with a point for each list of names. The nth point has the value n in every metric. */
+/**
+ * A section with a point for each list of names. The nth point has the value n in every metric.
+ * @param {string[]} settings @param {string[][]} names
+ */
 const sectionOf = (settings, names, metrics = [cpu], more = {}) =>
   readableSection({
     name: 'n',
@@ -37,6 +43,7 @@ const sectionOf = (settings, names, metrics = [cpu], more = {}) =>
     ...more,
   });
 
+/** @param {Required<Figure>} figure */
 const drawn = (figure) => svgText(figure.draw({ width: 600, theme: themes.light }));
 
 test('every reference result has a verdict, and no chart twice', () => {
@@ -50,8 +57,9 @@ test('every reference result has a verdict, and no chart twice', () => {
 
 test('the chart of a record shows the ranked metric, or is a map or a curve that includes it', () => {
   for (const section of stored) {
-    const { chart } = recordOf(section, figuresOf(section));
-    if (!chart || !section.metrics.some((m) => m.pointer === section.ranking?.metric)) continue;
+    const [chart] = recordOf(section, figuresOf(section)).charts;
+    const isRanked = (/** @type {{ pointer: string }} */ m) => m.pointer === section.ranking?.metric;
+    if (!chart || !section.metrics.some(isRanked) || equalMetrics(section).some(isRanked)) continue;
     const includesIt = ['winners', 'objective', 'load', 'moved'].includes(chart.id);
     assert.ok(includesIt || chart.metric === section.ranking.metric, `${section.name}: ${chart.title}`);
   }
@@ -90,7 +98,7 @@ test('the verdict comes first, wherever the summary has it', () => {
 test('Markdown escapes markup in users’ text, and nothing else', () => {
   const names = [['a|b'], ['user_id'], ['_x_ <b>\n[l](u)']];
   const section = sectionOf(['/name'], names, [cpu], { question: '*Is* p99 < 5ms & `ok`? #', answer: '1. no' });
-  const lines = markdownOf(section, recordOf(section, figuresOf(section)), 'my charts/n.svg').split('\n');
+  const lines = markdownOf(section, recordOf(section, figuresOf(section)), ['my charts/n.svg']).split('\n');
   assert.deepEqual(lines.filter(Boolean), [
     '## \\*Is\\* p99 < 5ms & \\`ok\\`? \\#',
     '**1\\. no**',
@@ -101,4 +109,58 @@ test('Markdown escapes markup in users’ text, and nothing else', () => {
     '| \\_x\\_ \\<b> \\[l\\](u) | 3 |',
     '![Max CPU](my%20charts/n.svg)',
   ]);
+});
+
+test('a metric that is equal for all designs has a sentence instead of a chart, and keeps its file', () => {
+  const section = sectionOf(['/name'], [['a'], ['b']], [cpu], { ranking: { metric: cpu.pointer } });
+  for (const point of section.points) point.metrics[cpu.pointer] = { value: 0.5, letters: '', text: '50%' };
+  const record = recordOf(section, figuresOf(section));
+  assert.deepEqual([record.equal, record.charts], ['Equal for all designs: max CPU (50%).', []]);
+  assert.deepEqual(figureFilesOf(section).map((f) => f.id), ['node_max']);
+});
+
+test('a large difference is not called insignificant only because its intervals are wide', () => {
+  const section = stored.find(({ name }) => name === 'live_and_batch');
+  assert.match(figuresOf(section)[0].note, /Lowest .* Highest /);
+});
+
+test('the Markdown of a schema is its whole record', () => {
+  const reach = { single_shard: 1, scatter_gather: 0, distributed: 0 };
+  const statement = { name: 'find', sql: "SELECT a || '```'\nFROM t" };
+  const plan = {
+    name: 'by id',
+    reach,
+    tables: [
+      { name: 'kinds', role: 'reference', bytes: 1024 },
+      { name: 't', role: 'distributed', family: 0, shard_key: 'id', bytes: 2 ** 30 },
+    ],
+    calls: [{ ...statement, share: 1, reach }],
+    work: [{ kind: 'statement_change', subject: 'find', problem: 'lacks id', fix: 'add it', statements: [statement] }],
+    changed_statements: 1,
+    refused_share: 0,
+    unchanged: { refused_share: 0.25, reach, max_throughput_per_s: null },
+  };
+  const option = { name: 'today', max_throughput_per_s: 66700, total_cores: 32, bottleneck: 'CPU', months_until_full: 9 };
+  const today = { verdict: 'Do not shard yet', notes: ['CPU is at 60%.'], options: [option] };
+  const section = sectionOf([], [[]], [], {
+    sharding: { plans: [plan], caveat: '', search_rule: '', assumptions: ['Keys are even.'], today },
+    not_modeled: [{ product: 'Citus', what: 'connections', when: 'many clients', errs: 'optimistic' }],
+  });
+  const lines = markdownOf(section, recordOf(section, []), []).split('\n');
+  for (const line of [
+    '**Do not shard yet**',
+    '| today | 66.7k ops/s | 32 | CPU | 9 |',
+    '- CPU is at 60%.',
+    '| by id | 1 | 0% | 25% | 100% |',
+    '| t | distributed, family 1 | id | 1 GiB |',
+    '| kinds | reference | - | 1 KiB |',
+    '1. **find:** lacks id; add it',
+    '   ````sql',
+    '   FROM t',
+    "| find | 100% | single-shard | ```` SELECT a \\|\\| '```' FROM t ```` |",
+    '- Keys are even.',
+    '| Citus | connections | many clients | optimistic |',
+  ]) {
+    assert.ok(lines.includes(line), `${line}\nis not in\n${lines.join('\n')}`);
+  }
 });

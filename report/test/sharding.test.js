@@ -1,3 +1,4 @@
+// @ts-check
 // Goal: the report of a schema draws its tables by family and its statements by plan, and users' names
 // stay text. Method: a small schema with markup in its names, opened in Debian's Chromium.
 import assert from 'node:assert/strict';
@@ -9,6 +10,7 @@ import { commandIn, freshFolder, launch, openPage, tidyUp } from './pages.js';
 const markup = '<img src=x onerror=alert(1)>';
 const folder = freshFolder('sharding');
 const shardsim = commandIn(folder);
+/** @type {import('puppeteer-core').Browser} */
 let browser;
 
 before(async () => {
@@ -25,11 +27,13 @@ after(() => tidyUp(browser, folder));
 for (const width of [1280, 380]) {
   test(`families and the matrix are drawn at ${width} pixels`, async () => {
     const page = await openPage(browser, join(folder, 'report.html'), width);
-    const texts = (selector) => page.$$eval(selector, (all) => all.map((e) => e.textContent));
+    const texts = (/** @type {string} */ selector) =>
+      page.$$eval(selector, (/** @type {Element[]} */ all) => all.map((e) => e.textContent));
     assert.deepEqual(await texts('.family .title'), ['Family 1', 'Reference tables']);
     assert.deepEqual(await texts('.family strong'), [markup, 'orders', 'accounts', 'plans']);
     assert.equal((await texts('.matrix thead th'))[2], 'by account_id');
-    assert.deepEqual(await texts('.matrix tbody th'), ['latest_orders', 'account', 'checkout']);
+    assert.deepEqual(await texts('.matrix tbody th code'), ["SELECT '</script>'"]);
+    assert.deepEqual((await texts('.matrix tbody th')).slice(1), ['account', 'checkout']);
     assert.equal(await page.$('.sharding img'), null);
   });
 }

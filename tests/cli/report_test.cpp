@@ -93,6 +93,38 @@ TEST_F(Report, ResultsWithDifferentEventsAreLabeledByFileAndHaveNoWinner) {
   EXPECT_EQ(section["ranking"]["groups"][0]["result"], "none");
 }
 
+TEST_F(Report, ResultsWithUnrelatedEventsHaveSectionsWithDistinctTitles) {
+  run("failover.json", R"(events=[{"at": "200ms", "crash": [1], "for": "300ms"}])");
+  run("slow.json", R"(events=[{"at": "200ms", "slow": [1], "factor": 2}])");
+  EXPECT_EQ(error({"failover.json", "slow.json"}, 0), "");
+  const auto sections = shown()["sections"];
+  ASSERT_EQ(sections.size(), 2U);
+  EXPECT_EQ(sections[0]["title"], "failover: </p> or not?");
+  EXPECT_EQ(sections[1]["title"], "slow: </p> or not?");
+}
+
+TEST_F(Report, LatexTableHasAMetricThatTheSweepDidNotShow) {
+  run("a.json", "cluster.nodes=6");
+  run("b.json", "cluster.nodes=9");
+  const Spoken s =
+      say({"report", "a.json", "b.json", "--format", "latex", "--metric", "requests.p50"});
+  ASSERT_EQ(s.status, 0) << s.err;
+  const std::string table = read_entire_file("report.tex");
+  EXPECT_NE(table.find("nodes & p50 \\\\\n & (ms) \\\\\n\\midrule\n6 & "), std::string::npos)
+      << table;
+}
+
+TEST_F(Report, QuestionWithANumberIsDroppedWhenTheCommandLineChangesTheSimulation) {
+  std::ofstream{"c.json"} << R"({ "question": "Are 6 nodes enough?", "duration": "100ms",
+      "cluster": { "nodes": 6 }, "workload": { "keys": { "count": 1000 } } })";
+  for (const auto& [set, holds] : {std::pair{"duration=50ms", true}, {"cluster.nodes=9", false}}) {
+    const Spoken s = say({"run", "c.json", "--set", set, "--out", "a.json"});
+    EXPECT_EQ(s.out.find("6 nodes enough") != std::string::npos, holds) << s.out;
+    EXPECT_EQ(error({"a.json"}, 0), "");
+    EXPECT_EQ(shown()["sections"][0]["question"], holds ? "Are 6 nodes enough?" : "");
+  }
+}
+
 TEST_F(Report, CapacityCurveMeetsTheSloBelowMaxThroughputAndMissesItAbove) {
   const Spoken s = say({"capacity", "c.json", "-q", "--seeds", "3", "--objective",
                         "ops.get.p99 < 20ms", "--out", "load.json"});

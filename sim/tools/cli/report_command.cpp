@@ -2,10 +2,14 @@
 
 #include <CLI/CLI.hpp>
 #include <filesystem>
+#include <nlohmann/json.hpp>
 
+#include "sim/config/json_text.h"
 #include "sim/engine/error.h"
 #include "sim/records/whole_file.h"
 #include "sim/tools/cli/options.h"
+#include "sim/tools/config/selection.h"
+#include "sim/tools/report/chart_choice.h"
 #include "sim/tools/report/report_data.h"
 #include "sim/tools/report/report_page.h"
 
@@ -19,13 +23,16 @@ struct ReportArguments {
   std::string figures;
   std::string data;
   std::string format;
+  ChartChoice choice;
+  bool paper{false};
   bool pdf{false};
   bool narrow{false};
   bool atlas{false};
   bool laboratory{false};
 
   bool reports_results() const {
-    return !results.empty() || !figures.empty() || !data.empty() || !format.empty();
+    return !results.empty() || !figures.empty() || !data.empty() || !format.empty() ||
+           !choice.empty() || paper;
   }
 
   void add_options(CLI::App& command) {
@@ -34,14 +41,26 @@ struct ReportArguments {
                     "Result files, sweep folders, --out files of searches, or folders of these")
         ->type_name("");
     add_value_option(command, "-o,--out", out, "PATH",
-                     "The file [report.html or report.md], or the atlas folder [atlas]");
+                     "The file [report.html, .md or .tex], or the atlas folder [atlas]");
     add_value_option(command, "--format", format, "WORD",
-                     "markdown: only the decision record, with its chart as an SVG file")
-        ->check(CLI::IsMember({"markdown"}));
+                     "markdown: the record, with its chart as an SVG file; latex: a sweep's table")
+        ->check(CLI::IsMember({"markdown", "latex"}));
+    add_value_option(command, "--metric", choice.metrics, "METRIC",
+                     "The metric of a sweep's chart or table; may be repeated [the ranked one]");
+    add_value_option(command, "--x", choice.x, "SETTING", "The swept setting on the x axis");
+    add_value_option(command, "--series", choice.series, "SETTING", "A line or bar for each value")
+        ->delimiter(',');
+    add_value_option(command, "--panels", choice.panels, "SETTING", "A panel for each value")
+        ->delimiter(',');
+    add_value_option(command, "--only", choice.only, "SETTING=VALUE",
+                     "Chart or tabulate only the points with these values");
     add_value_option(command, "--figures", figures, "DIR",
                      "Write the charts as SVG files; HTML only with --out");
     command.add_flag("--pdf", pdf, "With --figures: also write PDF files");
-    command.add_flag("--narrow", narrow, "With --figures: fit one column of a two-column paper");
+    command.add_flag("--paper", paper,
+                     "With --figures: a sweep's chart for one column of a paper, without title");
+    command.add_flag("--narrow", narrow, "With --figures: all charts 3.5 inches wide, with titles")
+        ->excludes("--paper");
     add_value_option(command, "--data", data, "FILE",
                      "Write the report's data as JSON; HTML only with --out");
     command.add_flag("--atlas", atlas,
@@ -79,43 +98,88 @@ int write_laboratory_report(const Session& session, const ReportArguments& argum
   return kGood;
 }
 
+/// Adds to each section the charts that the options ask for; see `report/src/sweep_chart.js`.
+void add_requested_charts(nlohmann::ordered_json& sections, const ReportArguments& arguments) {
+  for (nlohmann::ordered_json& section : sections) {
+    if (arguments.paper || !arguments.choice.empty()) {
+      section["chosen"] = chosen_charts_json(section, arguments.choice);
+    } else if (arguments.narrow && section.at("settings").size() > 1) {
+      // Panels below each other would fill a page, so those of a grid are set side by side.
+      ChartChoice all;
+      for (const auto& metric : section.at("metrics"))
+        all.metrics.push_back(metric.at("pointer").get<std::string>());
+      if (section.at("points").size() > 1 && !all.empty())
+        section["compact"] = chosen_charts_json(section, all);
+    }
+  }
+}
+
+std::string latex_tables_of_report(const nlohmann::ordered_json& sections,
+                                   const ChartChoice& choice) {
+  std::string text;
+  for (const nlohmann::ordered_json& section : sections) {
+    text += fmt::format("{}% Needs \\usepackage{{booktabs}}; {}.\n{}", text.empty() ? "" : "\n",
+                        caption_facts(section, choice), latex_table(chosen_table(section, choice)));
+  }
+  return text;
+}
+
 int write_report(const Session& session, const ReportArguments& arguments) {
   if (arguments.laboratory) return write_laboratory_report(session, arguments);
   if (arguments.atlas) return write_scenario_catalog(session, arguments);
   if (arguments.results.empty()) {
     throw UsageError("report: give result files or sweep folders, or --atlas or --laboratory");
   }
-  const bool markdown = !arguments.format.empty();
-  if ((arguments.pdf || arguments.narrow) && arguments.figures.empty() && !markdown) {
-    throw UsageError(
-        fmt::format("report: --{} needs --figures DIR", arguments.pdf ? "pdf" : "narrow"));
+  const bool markdown = arguments.format == "markdown";
+  const bool latex = arguments.format == "latex";
+  if ((arguments.pdf || arguments.narrow || arguments.paper) && arguments.figures.empty() &&
+      !markdown) {
+    throw UsageError(fmt::format("report: --{} needs --figures DIR", arguments.paper ? "paper"
+                                                                     : arguments.pdf ? "pdf"
+                                                                                     : "narrow"));
   }
-  const ReportData data = load_report_data(arguments.results, &session.registries);
+  ReportData data =
+      load_report_data(arguments.results, &session.registries, arguments.choice.metrics);
   for (const std::string& why : data.left_out)
     print_message(session.terminal, "warning: left out: " + why);
-  const bool page =
-      markdown || !arguments.out.empty() || (arguments.figures.empty() && arguments.data.empty());
+  const auto print = [&](const std::string& line) {
+    print_document(session, Document{}.verbatim(line));
+  };
+  nlohmann::ordered_json report = nlohmann::ordered_json::parse(data.json);
+  add_requested_charts(report["sections"], arguments);
+  data.json = json_text(report);
+  const bool page = !arguments.format.empty() || !arguments.out.empty() ||
+                    (arguments.figures.empty() && arguments.data.empty());
   std::string out = arguments.out;
-  if (out.empty()) out = markdown ? "report.md" : "report.html";
+  if (out.empty()) out = markdown ? "report.md" : latex ? "report.tex" : "report.html";
   // Building the page can take a minute, so the path is checked first.
   if (page) check_writable(out);
   if (!arguments.data.empty()) {
     write_atomically(arguments.data, report_json(data));
-    print_document(session, Document{}.verbatim("Data: " + arguments.data));
+    print("Data: " + arguments.data);
   }
   const std::filesystem::path figures{arguments.figures};
   if (!figures.empty()) check_writable(figures / "figure.svg");
-  const FigureFiles files{.pdf = arguments.pdf, .narrow = arguments.narrow};
+  const FigureFiles files{
+      .pdf = arguments.pdf, .narrow = arguments.narrow, .paper = arguments.paper};
+  std::vector<std::string> charts;
   if (markdown) {
-    write_markdown_report(data.json, out, figures, files);
+    charts = write_markdown_report(data.json, out, figures, files);
+  } else if (latex) {
+    write_atomically(out, latex_tables_of_report(report["sections"], arguments.choice));
   } else if (page) {
     const bool placements = data.json.find("\"placed\":") != std::string::npos;
     write_atomically(out, render_html_report(data.json, placements));
   }
-  if (page) print_document(session, Document{}.verbatim("Report: " + out));
+  if (page) print((latex ? "Table: " : "Report: ") + out);
   if (!figures.empty()) {
-    write_svgs(data.json, figures, files);
-    print_document(session, Document{}.verbatim("Figures: " + arguments.figures));
+    if (!markdown) charts = write_svgs(data.json, figures, files);
+    const bool is_chosen = arguments.paper || !arguments.choice.empty();
+    print("Figures: " + (is_chosen ? join_with_commas(charts) : arguments.figures));
+  }
+  for (const nlohmann::ordered_json& section : report["sections"]) {
+    if (arguments.paper || latex)
+      print("For the caption: " + caption_facts(section, arguments.choice));
   }
   return kGood;
 }
@@ -129,7 +193,9 @@ constinit const Command commands::report{
   shardsim report results/hot_keys                  writes report.html
   shardsim report results/hot_keys --format markdown   report.md, for a design document
   shardsim report a.json b.json -o a_and_b.html     results side by side
-  shardsim report results/hot_keys --figures docs   SVG files, for a paper or a README
+  shardsim report results/hot_keys --figures docs   all charts as SVG files
+  shardsim report results/grid --x nodes --panels zipf --figures paper --paper --pdf
+  shardsim report results/grid --x nodes --format latex   report.tex: that chart's table
   shardsim report --atlas                           atlas/index.html: all built-in scenarios
   shardsim report --laboratory                      laboratory.html: placements with sliders)",
     .add_options = &add_options<ReportArguments, write_report>};

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <span>
 
 #include "sim/config/json_text.h"
 #include "sim/engine/error.h"
@@ -14,7 +15,10 @@
 #include "sim/metrics/renamed_metrics.h"
 #include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/config/shown_metric.h"
+#include "sim/tools/output/metric_labels.h"
 #include "sim/tools/plan/compared_plans.h"
+#include "sim/tools/report/related_results.h"
 #include "sim/tools/report/report_run.h"
 #include "sim/tools/report/report_section.h"
 #include "sim/tools/runs/measured_throughput.h"
@@ -29,7 +33,7 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-/// The runs of a sweep, or single results with the same name and question.
+/// The runs of a sweep, or related single results.
 struct SectionRuns {
   Json summary{};
   std::vector<RunRecord> runs{};
@@ -50,6 +54,36 @@ struct SectionRuns {
     }
     configs.push_back(result.json->at("config"));
     charts.push_back(std::move(chart_data));
+  }
+
+  /// Adds the runs of another single result.
+  void merge(SectionRuns other) {
+    if (summary["question"] != other.summary["question"]) summary["question"] = "";
+    runs.push_back(std::move(other.runs[0]));
+    configs.push_back(std::move(other.configs[0]));
+    charts.push_back(std::move(other.charts[0]));
+    answers.push_back(std::move(other.answers[0]));
+  }
+
+  /// Adds the named metrics to `compared`, unless it has them under the same label.
+  void add_named_metrics(const std::vector<std::string>& names) {
+    Json& compared = summary.at("compared");
+    std::vector<std::string> metrics;
+    for (const std::string& name : names) metrics.push_back(expand_column_spec(name));
+    const Json known = compared.empty() ? Json::object() : compared[0].value("metrics", Json{});
+    for (const auto& entry : known.items()) {
+      std::erase_if(metrics, [&](const std::string& metric) {
+        return metric == entry.key() ||
+               (metric == kImbalance && metric_label(entry.key()) == metric_label(metric) &&
+                of_serving_nodes(group_by_point(runs), entry.key()) == entry.key());
+      });
+    }
+    if (metrics.empty()) return;
+    for (const Json& added : compared_json(runs, metrics, kDefaultAlpha)) {
+      for (Json& point : compared) {
+        if (point.at("values") == added.at("values")) point["metrics"].update(added.at("metrics"));
+      }
+    }
   }
 
   /// Compares the points by the default metrics and by those with expectations.
@@ -156,7 +190,8 @@ void group_results_into_sweep_points(SectionRuns& section, const std::vector<std
   }
 }
 
-Json side_by_side_section(SectionRuns section, const RankingCriteria& criteria) {
+Json side_by_side_section(SectionRuns section, const RankingCriteria& criteria,
+                          const std::vector<std::string>& metrics) {
   constexpr std::size_t kMaxAnswers = 4;
   std::vector<std::string> files;
   for (const RunRecord& run : section.runs) files.push_back(run.file);
@@ -167,7 +202,6 @@ Json side_by_side_section(SectionRuns section, const RankingCriteria& criteria) 
   group_results_into_sweep_points(section, names, criteria);
   section.add_sweep_point_comparison();
   if (files.size() > 1) {
-    section.summary.erase("sharding");  // it describes only the first result
     if (section.summary.contains("setup")) section.summary["setup"]["of"] = names[0];
     std::vector<std::string> answers;
     for (std::size_t i = 0; i < files.size(); ++i) {
@@ -178,13 +212,15 @@ Json side_by_side_section(SectionRuns section, const RankingCriteria& criteria) 
     const std::string ranked = section.rank_and_summarize_designs(criteria);
     section.summary["answer"] = files.size() > kMaxAnswers ? ranked : as_sentences(answers);
   }
+  section.add_named_metrics(metrics);
   return report_section(section.summary, section.runs, section.charts);
 }
 
 /// Reads results into sections, and lists the unreadable ones.
 class ReportReader {
  public:
-  explicit ReportReader(const Registries* registries) : registries_(registries) {
+  ReportReader(const Registries* registries, const std::vector<std::string>& metrics)
+      : registries_(registries), metrics_(metrics) {
     if (registries != nullptr) default_criteria_.roles = Scenario::setting_roles(*registries);
   }
 
@@ -201,14 +237,49 @@ class ReportReader {
 
   ReportData finish() && {
     if (sections_.empty()) throw UsageError(left_out_);
-    for (auto& [index, results] : singles_)
-      sections_[index] = side_by_side_section(std::move(results), default_criteria_);
+    add_sections_of_single_results();
+    add_distinct_titles(sections_, paths_);
     return {json_text(Json{{"left_out", left_out_}, {"sections", sections_}}), left_out_};
   }
 
  private:
   /// The max results per report; more would make the page slow to build and open.
   static constexpr std::size_t kMaxResults = 2000;
+
+  void add_section(Json section, const std::string& path) {
+    sections_.push_back(std::move(section));
+    paths_.push_back(path);
+  }
+
+  /// Puts each group of related results in the place of its first, and frees the other places.
+  void add_sections_of_single_results() {
+    std::vector<Json> configs;
+    std::vector<std::string> questions;
+    for (const auto& [index, single] : singles_) {
+      configs.push_back(single.configs[0]);
+      questions.push_back(single.summary.value("question", ""));
+    }
+    for (const std::vector<std::size_t>& group : group_related_results(configs, questions)) {
+      auto& [index, first] = singles_[group[0]];
+      for (const std::size_t other : std::span{group}.subspan(1))
+        first.merge(std::move(singles_[other].second));
+      if (group.size() == 1) add_sharding_plan(first, paths_[index]);
+      sections_[index] = side_by_side_section(std::move(first), default_criteria_, metrics_);
+    }
+    for (std::size_t i = sections_.size(); i-- > 0;) {
+      if (!sections_[i].is_null()) continue;
+      sections_.erase(sections_.begin() + static_cast<std::ptrdiff_t>(i));
+      paths_.erase(paths_.begin() + static_cast<std::ptrdiff_t>(i));
+    }
+  }
+
+  void add_sharding_plan(SectionRuns& single, const std::string& path) {
+    const Json tables = single.configs[0].value("/table/tables"_json_pointer, Json{});
+    if (registries_ == nullptr || tables.empty()) return;
+    read_or_record_error(path, [&] {
+      single.summary["sharding"] = sharding_json(*load_config(path, {}, *registries_).first);
+    });
+  }
 
   template <class Read>
   void read_or_record_error(const std::string& path, const Read& read) {
@@ -276,16 +347,17 @@ class ReportReader {
       const bool authored = config.contains("answer") || !section.summary.at("expect").empty();
       if (!authored && !ranked.empty()) section.summary["answer"] = ranked;
     }
-    sections_.push_back(
-        report_section(section.summary, section.runs, section.charts, criteria.objective));
+    section.add_named_metrics(metrics_);
+    add_section(report_section(section.summary, section.runs, section.charts, criteria.objective),
+                folder);
   }
 
   void add_file(const std::string& path) {
     const std::string text = read_entire_file(path);
     if (const auto sections = member_text(text, "sections")) {
-      for (Json& section : Json::parse(*sections)) sections_.push_back(std::move(section));
+      for (Json& section : Json::parse(*sections)) add_section(std::move(section), path);
     } else if (member_text(text, "strategies") && member_text(text, "objective")) {
-      sections_.push_back(capacity_report_section(Json::parse(text)));
+      add_section(capacity_report_section(Json::parse(text)), path);
     } else {
       add_result(load_result_noting_count_limit(path));
     }
@@ -301,29 +373,24 @@ class ReportReader {
       summary["setup"] = result.json->at(setup);
     if (const StudiedStrategies study = compared_placements(metrics, config); !study.runs.empty()) {
       summary["compared"] = compared_json(study.runs, placement_metrics(), kDefaultAlpha);
-      return sections_.push_back(report_section(summary, study.runs, study.shown));
+      return add_section(report_section(summary, study.runs, study.shown), result.path);
     }
-    if (registries_ != nullptr && !config.value("/table/tables"_json_pointer, Json{}).empty()) {
-      summary["sharding"] = sharding_json(*load_config(result.path, {}, *registries_).first);
-    }
+    if (result.json->contains("not_modeled"))
+      summary["not_modeled"] = result.json->at("not_modeled");
     Json charts = run_chart_data(metrics, config);
     charts.update(placement_charts_if_single_strategy(metrics, config));
-    auto same = std::ranges::find_if(singles_, [&](const auto& single) {
-      const Json& other = single.second.summary;
-      return other["name"] == summary["name"] && other["question"] == summary["question"];
-    });
-    if (same == singles_.end()) {
-      same = singles_.emplace(same, sections_.size(), SectionRuns{std::move(summary)});
-      sections_.emplace_back();
-    }
-    same->second.add(result, {}, std::move(charts));
-    same->second.answers.push_back(answer);
+    SectionRuns single{.summary = std::move(summary), .answers = {answer}};
+    single.add(result, {}, std::move(charts));
+    singles_.emplace_back(sections_.size(), std::move(single));
+    add_section({}, result.path);
   }
 
   const Registries* registries_;
+  const std::vector<std::string>& metrics_;
   RankingCriteria default_criteria_;
   std::vector<Json> sections_;
-  /// Groups of single results, each with the index of the section that finish() fills in.
+  std::vector<std::string> paths_;  ///< of each section's results
+  /// Single results, each with the index of an empty section that finish() may fill in.
   std::vector<std::pair<std::size_t, SectionRuns>> singles_;
   std::vector<std::string> left_out_;
   std::size_t results_{};
@@ -353,8 +420,9 @@ std::string single_section_data_file(Json section) {
 
 }  // namespace
 
-ReportData load_report_data(const std::vector<std::string>& paths, const Registries* registries) {
-  ReportReader reader{registries};
+ReportData load_report_data(const std::vector<std::string>& paths, const Registries* registries,
+                            const std::vector<std::string>& metrics) {
+  ReportReader reader{registries, metrics};
   for (const std::string& path : paths) reader.add(path);
   return std::move(reader).finish();
 }

@@ -18,9 +18,11 @@ struct ReportData {
 
 /// Reads result files, sweep folders, data files (see report_json()), the output of `capacity
 /// --json`, and folders of these. Throws UsageError if none is readable. A sweep's SLO is shown
-/// only with `registries`.
+/// only with `registries`. `metrics` are compared besides the usual ones; users name them as in
+/// `show`.
 ReportData load_report_data(const std::vector<std::string>& paths,
-                            const Registries* registries = nullptr);
+                            const Registries* registries = nullptr,
+                            const std::vector<std::string>& metrics = {});
 
 /// The data file that `report --data` writes, with short lines and rounded numbers for small diffs.
 std::string report_json(const ReportData& data);

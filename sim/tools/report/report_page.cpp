@@ -7,8 +7,10 @@
 #include <cstdio>
 #include <cstdlib>
 #include <memory>
+#include <nlohmann/json.hpp>
 #include <optional>
 
+#include "sim/config/json_text.h"
 #include "sim/engine/error.h"
 #include "sim/plugins/plugin_process.h"
 #include "sim/records/whole_file.h"
@@ -75,37 +77,59 @@ struct TemporaryFolder {
   }
 };
 
-/// Runs figures.mjs (`report/src/files.js`) on a report's data, and returns what it prints.
-std::string run_figure_program(const std::string& data, const std::filesystem::path& folder,
-                               FigureFiles files, const std::vector<std::string>& more_arguments) {
+/// Runs figures.mjs on a report's data. `report/src/files.js` describes `request` and the result.
+nlohmann::json run_figure_program(const std::string& data, const nlohmann::ordered_json& request) {
   const std::string name = "figures.mjs";
   const std::filesystem::path page = report_assets_folder();
   std::optional<TemporaryFolder> copy;
   const std::string program = (page.empty() ? copy.emplace().path : page.string()) + "/" + name;
   if (page.empty()) write_atomically(program, read_report_asset(page, name));
-  if (files.pdf && !run_program({"rsvg-convert", "--version"})) {
-    throw RunError(
-        "--pdf needs rsvg-convert, which is not installed: sudo apt-get install -y librsvg2-bin");
-  }
   // A pipe would raise SIGPIPE here if node exited before reading the data.
   const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file{std::tmpfile(), &std::fclose};
   if (file == nullptr) throw make_write_error(std::filesystem::temp_directory_path(), errno);
   write_all(fileno(file.get()), data, std::filesystem::temp_directory_path());
   ::lseek(fileno(file.get()), 0, SEEK_SET);
-  std::vector<std::string> command{"node", std::filesystem::absolute(program).string(),
-                                   std::filesystem::absolute(folder).string(),
-                                   files.narrow ? "336" : "720", files.pdf ? "pdf" : "svg"};
-  command.insert(command.end(), more_arguments.begin(), more_arguments.end());
-  std::optional<FinishedProgram> node = run_program(std::move(command), fileno(file.get()));
+  const std::optional<FinishedProgram> node =
+      run_program({"node", std::filesystem::absolute(program).string(), json_text(request)},
+                  fileno(file.get()));
   if (!node) {
     throw RunError(
         "--figures and --format markdown need node, which is not installed: sudo apt-get install "
         "-y nodejs");
   }
-  if (!node->succeeded)
-    throw RunError(fmt::format("{}: the charts could not be drawn", folder.string()));
-  set_last_written_path(folder);
-  return std::move(node->output);
+  nlohmann::json drawn = nlohmann::json::parse(node->output, nullptr, false);
+  if (!node->succeeded || !drawn.is_object()) throw RunError("the charts could not be drawn");
+  if (drawn.contains("refusal")) throw UsageError("report: " + drawn["refusal"].get<std::string>());
+  return drawn;
+}
+
+/// Writes charts into `folder`, and then the Markdown file unless its path is empty.
+std::vector<std::string> write_charts_and_markdown(const std::string& data,
+                                                   const std::filesystem::path& folder,
+                                                   FigureFiles files, bool all_charts,
+                                                   const std::filesystem::path& markdown) {
+  if (files.pdf && !run_program({"rsvg-convert", "--version"})) {
+    throw RunError(
+        "--pdf needs rsvg-convert, which is not installed: sudo apt-get install -y librsvg2-bin");
+  }
+  const nlohmann::json drawn = run_figure_program(data, {{"folder", folder.string()},
+                                                         {"style", files.paper    ? "paper"
+                                                                   : files.narrow ? "narrow"
+                                                                                  : "wide"},
+                                                         {"all", all_charts},
+                                                         {"report", markdown.string()}});
+  std::vector<std::string> written;
+  for (const nlohmann::json& chart : drawn.at("charts")) {
+    const std::string stem = (folder / chart.at("name").get<std::string>()).string();
+    write_atomically(written.emplace_back(stem + ".svg"), chart.at("svg").get<std::string>());
+    if (!files.pdf) continue;
+    const std::optional<FinishedProgram> pdf = run_program(
+        {"rsvg-convert", "--format=pdf", std::filesystem::absolute(written.back()).string()});
+    if (!pdf || !pdf->succeeded) throw RunError(written.back() + ": can't be converted to PDF");
+    write_atomically(written.emplace_back(stem + ".pdf"), pdf->output);
+  }
+  if (!markdown.empty()) write_atomically(markdown, drawn.at("markdown").get<std::string>());
+  return written;
 }
 
 }  // namespace
@@ -139,18 +163,17 @@ std::string render_html_report(const std::string& data, bool laboratory) {
   return page.replace(place, kDataMarker.size(), escaped);
 }
 
-void write_svgs(const std::string& data, const std::filesystem::path& folder, FigureFiles files) {
-  run_figure_program(data, folder, files, {});
+std::vector<std::string> write_svgs(const std::string& data, const std::filesystem::path& folder,
+                                    FigureFiles files) {
+  return write_charts_and_markdown(data, folder, files, true, {});
 }
 
-void write_markdown_report(const std::string& data, const std::filesystem::path& file,
-                           const std::filesystem::path& chart_folder, FigureFiles files) {
-  const std::filesystem::path home =
-      std::filesystem::absolute(file).lexically_normal().parent_path();
-  const std::filesystem::path charts =
-      chart_folder.empty() ? home : std::filesystem::absolute(chart_folder).lexically_normal();
-  write_atomically(
-      file, run_figure_program(data, charts, files, {charts.lexically_relative(home).string()}));
+std::vector<std::string> write_markdown_report(const std::string& data,
+                                               const std::filesystem::path& file,
+                                               const std::filesystem::path& chart_folder,
+                                               FigureFiles files) {
+  return write_charts_and_markdown(data, chart_folder.empty() ? file.parent_path() : chart_folder,
+                                   files, !chart_folder.empty(), file);
 }
 
 }  // namespace shardsim

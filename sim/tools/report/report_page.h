@@ -21,15 +21,23 @@ void require_laboratory_wasm_module();
 
 struct FigureFiles {
   bool pdf{};     ///< also write PDF files
-  bool narrow{};  ///< 3.5 inches wide instead of 7.5, for one column of a two-column paper
+  bool narrow{};  ///< 3.5 inches wide instead of 7.5, with title and caption
+  bool paper{};   ///< the chosen charts at 3.3 by at most 2.5 inches, without title and caption
 };
-/// Writes the charts as SVG files into a folder. Needs node, but no browser.
-void write_svgs(const std::string& data, const std::filesystem::path& folder, FigureFiles files);
 
-/// Writes each question's decision record into a Markdown file, and its chart into `chart_folder`,
-/// or beside the file if that is empty. The folders must exist. Needs node, but no browser.
-void write_markdown_report(const std::string& data, const std::filesystem::path& file,
-                           const std::filesystem::path& chart_folder, FigureFiles files);
+// Both functions need node, but no browser. They write each file atomically, and return the charts'
+// paths. A chart gets another name if a different Markdown report shows the file of its usual one.
+
+/// Writes the charts as SVG files into a folder: the chosen ones of a section, or else all.
+std::vector<std::string> write_svgs(const std::string& data, const std::filesystem::path& folder,
+                                    FigureFiles files);
+
+/// Writes each question's record into a Markdown file, and its chart beside it. If `chart_folder`
+/// is not empty, the charts of write_svgs() go there instead.
+std::vector<std::string> write_markdown_report(const std::string& data,
+                                               const std::filesystem::path& file,
+                                               const std::filesystem::path& chart_folder,
+                                               FigureFiles files);
 
 /// Writes the atlas: an HTML page for each folder of built-in scenarios, with their reference
 /// results, and index.html. Returns the scenarios without a reference result. Throws UsageError if

@@ -12,6 +12,7 @@
 #include "sim/config/json_value.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/report/report_run.h"
+#include "sim/tools/stats/design_names.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {
@@ -38,18 +39,19 @@ Json mean_latency_percentiles_json(const PointRuns& point) {
   return operations;
 }
 
-/// The swept settings in order of appearance, or only the point's name if the points are named or
-/// do not all have the same settings.
+/// The distinguishing settings, or only the point's label if some points lack one of them.
 std::vector<std::string> swept_settings_of_section(const Json& points) {
-  std::vector<std::string> settings;
+  std::vector<Selection> selections;
   for (const Json& point : points) {
+    Selection& values = selections.emplace_back();
     for (const auto& [setting, value] : point.at("values").items())
-      append_unique(settings, setting);
+      values.emplace_back(setting, json_text(value));
   }
-  const bool named = std::ranges::any_of(points, [&](const Json& point) {
-    return point.at("values").contains(kPointName) || point.at("values").size() < settings.size();
+  std::vector<std::string> settings = distinguishing_settings(selections);
+  const bool is_grid = std::ranges::all_of(selections, [&](const Selection& values) {
+    return std::ranges::all_of(settings, [&](auto& s) { return selected_value(values, s); });
   });
-  return named ? std::vector<std::string>{std::string{kPointName}} : settings;
+  return is_grid ? settings : std::vector<std::string>{std::string{kPointName}};
 }
 
 /// Adds to each entry of `compared` its label, the texts of its settings and metrics, and its chart
@@ -69,6 +71,7 @@ Json annotated_sweep_points_json(Json points, const std::vector<std::string>& se
       e.emplace("text", format_table_estimate(metric_pointer_for_first_strategy(metric), estimate));
     }
     const std::string label = values.empty() ? "" : design_name(values);
+    Selection beside_name;
     point["label"] = label;
     point["names"] = Json::array();
     for (const std::string& stored_name : settings) {
@@ -76,7 +79,10 @@ Json annotated_sweep_points_json(Json points, const std::vector<std::string>& se
       point["names"].push_back(
           setting == kPointName ? label
                                 : setting_value_label(setting, *selected_value(values, setting)));
+      if (setting != kPointName && settings[0] == kPointName)
+        beside_name.emplace_back(setting, *selected_value(values, setting));
     }
+    if (!beside_name.empty()) point["label"] = label + ", " + design_name(beside_name);
     const auto found = std::ranges::find(grouped, values, &PointRuns::values);
     if (found == grouped.end()) continue;
     point["latency_us"] = mean_latency_percentiles_json(*found);
@@ -170,7 +176,7 @@ Json report_section(const Json& summary, std::span<const RunRecord> runs,
   Json section = Json::object();
   for (const char* name : {"name", "question", "answer"}) section[name] = summary.at(name);
   for (const char* name : {"expect", "doubts"}) section[name] = summary.value(name, Json::array());
-  for (const char* name : {"setup", "ranking", "decision", "sharding"}) {
+  for (const char* name : {"setup", "ranking", "decision", "sharding", "not_modeled"}) {
     if (summary.contains(name)) section[name] = summary[name];
   }
   const Json compared = summary.value("compared", Json::array());

@@ -1,0 +1,181 @@
+// @ts-check
+// What a design review needs to know of a schema, as data: sharding.js shows it on the page, and
+// markdown.js writes it. Each part is left out if the results lack its data.
+/** @import { Call, Cell, Omission, Plan, PlannedTable, Reach, Sharding, Table, Today, WorkItem } from './types.js' */
+import { numberOf } from './units.js';
+
+/** @typedef {{ title: string, paragraphs?: string[], bullets?: string[], table?: Table }} Part */
+
+export const maxStatements = 25;
+export const routingNote = 'Expected from routing alone, with keys spread evenly over the shards.';
+
+/** @type {Record<string, string>} */
+export const reaches = {
+  single_shard: 'single-shard',
+  scatter_gather: 'scatter-gather',
+  distributed: 'distributed',
+};
+
+/** @type {Record<string, string>} */
+const workTitles = {
+  refused_statement: 'Refused statements',
+  missing_key_column: 'Shard key columns to add',
+  statement_change: 'Statements to change',
+  unique_constraint: 'Unique constraints that cannot hold',
+  lost_guarantee: 'Lost guarantees',
+  tenant_filter: 'Filters to add',
+  expensive_statement: 'Expensive statements',
+};
+
+/** @param {number} share */
+export const percent = (share) => (share > 0 && share < 0.001 ? '<0.1%' : `${Number((100 * share).toFixed(1))}%`);
+
+/** @param {number} value @param {number} base @param {string[]} units */
+function scaled(value, base, units) {
+  let power = 0;
+  while (power < units.length - 1 && value / base ** power >= 999.5) ++power;
+  return `${Number((value / base ** power).toPrecision(3))}${units[power]}`;
+}
+
+/** @param {number} bytes */
+export const size = (bytes) => scaled(bytes, 1024, [' B', ' KiB', ' MiB', ' GiB', ' TiB', ' PiB']);
+
+/** @param {number} perSecond */
+const rate = (perSecond) => `${scaled(perSecond, 1000, ['', 'k', 'M', 'G'])} ops/s`;
+
+/** @param {number} value */
+const count = (value) => String(value < 10 ? Number(value.toFixed(1)) : Math.round(value));
+
+/** @param {number | string | null | undefined} value @param {(known: number) => string} format */
+function ifKnown(value, format) {
+  const number = numberOf(value);
+  return Number.isNaN(number) ? '-' : number === Infinity ? 'unbounded' : format(number);
+}
+
+/**
+ * A table without the columns that no item has a value for.
+ * @template Item
+ * @param {string} caption @param {Item[]} items
+ * @param {[title: string, isNumber: boolean, cell: (item: Item) => Cell][]} columns
+ * @returns {Table}
+ */
+function tableOf(caption, items, columns) {
+  const known = columns.filter(([, , cell]) => items.some((item) => cell(item) !== '-'));
+  return {
+    caption,
+    columns: known.map(([title, number, cell]) => ({
+      title,
+      number,
+      long: items.some((item) => String(cell(item)).length > 30),
+    })),
+    rows: items.map((item) => known.map(([, , cell]) => cell(item))),
+  };
+}
+
+/** The kinds of routing that some calls have. @param {Reach} reach */
+export const kindsOfReach = (reach) => Object.keys(reaches).filter((kind) => reach[kind] >= 0.0005);
+
+/** "single-shard", or the shares of the other kinds. @param {{ reach: Reach, cross_shard_join?: boolean }} call */
+export function reachText({ reach, cross_shard_join }) {
+  const kinds = kindsOfReach(reach);
+  const costly = kinds.filter((kind) => kind !== 'single_shard');
+  const words = (costly.length > 0 ? costly : kinds).map((kind) =>
+    reach[kind] > 0.9995 ? reaches[kind] : `${percent(reach[kind])} ${reaches[kind]}`,
+  );
+  return [...words, ...(cross_shard_join ? ['cross-shard join'] : [])].join(', ');
+}
+
+/** @param {Today | undefined} today @returns {Part[]} */
+export function todayParts(today) {
+  if (!today) return [];
+  const options = today.options ?? [];
+  const table = tableOf('Options', options, [
+    ['option', false, (o) => o.name],
+    ['max throughput', true, (o) => ifKnown(o.max_throughput_per_s, (x) => (o.confirmed === false ? '~' : '') + rate(x))],
+    ['total cores', true, (o) => ifKnown(o.total_cores, count)],
+    ['router cores', true, (o) => ifKnown(o.router_cores, count)],
+    ['data per node', true, (o) => ifKnown(o.bytes_per_node, size)],
+    ['bottleneck', false, (o) => o.bottleneck || '-'],
+    ['months until full', true, (o) => ifKnown(o.months_until_full, (months) => count(Math.floor(months)))],
+  ]);
+  const paragraphs = today.calls_per_s ? [`Today’s load is ${rate(today.calls_per_s)}.`] : [];
+  return [{ title: 'Whether to shard', paragraphs, bullets: today.notes, table: options.length > 0 ? table : undefined }];
+}
+
+/** What each plan asks of the SQL, and how it does without that. @param {Sharding} sharding @returns {Part[]} */
+export function changeParts({ plans }) {
+  if (!plans.some((plan) => plan.changed_statements || plan.refused_share || plan.unchanged?.refused_share)) return [];
+  const table = tableOf('Changes by plan', plans, [
+    ['plan', false, (p) => p.name || '-'],
+    ['statements to change', true, (p) => ifKnown(p.changed_statements, count)],
+    ['calls still refused', true, (p) => ifKnown(p.refused_share, percent)],
+    ['unchanged: refused', true, (p) => ifKnown(p.unchanged?.refused_share, percent)],
+    ['unchanged: single-shard', true, (p) => ifKnown(p.unchanged?.reach.single_shard, percent)],
+    ['unchanged: est. max throughput', true, (p) => ifKnown(p.unchanged?.max_throughput_per_s, rate)],
+  ]);
+  const paragraphs = ['Plans are simulated after their changes. “Unchanged” is the SQL as it is today.'];
+  return [{ title: 'Changes to the SQL', paragraphs, table }];
+}
+
+/** @param {PlannedTable} table */
+export const keyNotes = ({ key_from, lookups = [] }) =>
+  [key_from && `to add from ${key_from}`, lookups.length > 0 && `lookup index on ${lookups.join(', ')}`].filter(Boolean);
+
+/** Every table, by family and role, the largest first. @param {Plan} plan @returns {Table} */
+export function rolesTable({ tables }) {
+  const place = (/** @type {PlannedTable} */ t) => t.family ?? tables.length + (t.role === 'reference' ? 0 : 1);
+  const sorted = [...tables].sort((a, b) => place(a) - place(b) || b.bytes - a.bytes);
+  const table = tableOf('Tables', sorted, [
+    ['table', false, (t) => t.name],
+    ['role', false, (t) => (t.family === undefined ? t.role.replace('_', ' ') : `distributed, family ${t.family + 1}`)],
+    ['shard key', false, (t) => [t.shard_key, ...keyNotes(t)].filter(Boolean).join('; ') || '-'],
+    ['size', true, (t) => size(t.bytes)],
+  ]);
+  const notes = [
+    tables.some((t) => t.family !== undefined) && 'The tables of a family are co-located.',
+    tables.some((t) => t.role === 'reference') && 'Every shard has a copy of a reference table.',
+  ];
+  return { ...table, note: notes.filter(Boolean).join(' ') };
+}
+
+/**
+ * The work list by kind. An item of an earlier release gets the SQL of the statement that is its subject.
+ * @param {Plan} plan
+ */
+export function workByKind({ work, calls }) {
+  const withSql = (/** @type {WorkItem} */ item) => ({
+    ...item,
+    statements: (item.statements ?? calls.filter(({ name }) => name === item.subject)).filter(({ sql }) => sql),
+  });
+  return [...new Set(work.map(({ kind }) => kind))].map((kind) => ({
+    title: workTitles[kind] ?? 'Other work',
+    items: work.filter((item) => item.kind === kind).map(withSql),
+  }));
+}
+
+/** The most frequent calls, and how the plan routes them. @param {Plan} plan @returns {Table} */
+export function statementsTable({ calls }) {
+  const table = tableOf('Statements', calls.slice(0, maxStatements), [
+    ['name', false, (c) => c.name],
+    ['calls', true, (c) => percent(c.share)],
+    ['routing', false, (c) => reachText(c) || '-'],
+    ['SQL', false, (/** @type {Call} */ c) => (c.sql ? { code: c.sql } : '-')],
+  ]);
+  const omitted = calls.length - table.rows.length;
+  return { ...table, note: routingNote + (omitted > 0 ? ` ${omitted} less frequent calls are not listed.` : '') };
+}
+
+/** @param {{ sharding?: Sharding, not_modeled?: Omission[] }} section @returns {Part[]} */
+export function limitParts({ sharding, not_modeled = [] }) {
+  const assumptions = sharding?.assumptions ?? [];
+  const table = tableOf('Omissions', not_modeled, [
+    ['product', false, (o) => o.product || '-'],
+    ['not modeled', false, (o) => o.what],
+    ['matters when', false, (o) => o.when || '-'],
+    ['effect on the result', false, (o) => o.errs || '-'],
+  ]);
+  return [
+    ...(assumptions.length > 0 ? [{ title: 'Assumptions', bullets: assumptions }] : []),
+    ...(not_modeled.length > 0 ? [{ title: 'Not modeled', table }] : []),
+  ];
+}

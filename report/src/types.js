@@ -1,0 +1,95 @@
+// @ts-check
+// The types of a report's data, which sim/tools/report/ writes, and of what is made of it.
+
+/**
+ * @typedef {{ value: number | string | null, within?: number | null, letters?: string, text?: string }} Estimate
+ * @typedef {{ pointer: string, title: string, label: string | undefined, phrase: string }} Metric
+ * @typedef {{ title: string, name?: string, number?: boolean, long?: boolean, optional?: boolean }} Column
+ * @typedef {string | { code: string }} Cell
+ * @typedef {{ caption: string, columns: Column[], rows: Cell[][], note?: string }} Table
+ * @typedef {{ columns: Column[], rows: string[][] }} TerminalTable
+ * @typedef {{ label: string, text: string }} Fact
+ */
+
+/**
+ * @typedef {object} Point
+ * @property {string} label
+ * @property {string[]} names of its settings' values
+ * @property {Record<string, Estimate>} metrics by JSON pointer
+ * @property {number} [runs]
+ * @property {{ position: number, flag: string }} [standing]
+ * @property {object} [placed]
+ */
+
+/**
+ * See sim/tools/stats/decision.h.
+ * @typedef {object} Decision
+ * @property {TerminalTable | null} designs
+ * @property {TerminalTable | null} queries
+ * @property {TerminalTable | null} conditions
+ * @property {string[]} caveats
+ * @property {string[]} verdicts
+ * @property {string} reason
+ * @property {string[]} trade_offs
+ * @property {string[]} [main_effects]
+ */
+
+/**
+ * See sim/tools/plan/compared_plans.cpp. Results of earlier releases lack the optional members.
+ * @typedef {Record<string, number>} Reach the shares of calls by how they are routed
+ * @typedef {{ name: string, sql?: string }} Statement
+ * @typedef {Statement & { share: number, reach: Reach, cross_shard_join?: boolean }} Call
+ * @typedef {{ kind: string, subject: string, problem: string, fix: string, statements?: Statement[] }} WorkItem
+ * @typedef {{ name: string, bytes: number, role: string, family?: number, shard_key?: string,
+ *   key_from?: string, lookups?: string[] }} PlannedTable
+ * @typedef {{ refused_share: number, reach: Reach, max_throughput_per_s: number | null }} UnchangedSql
+ * @typedef {{ name: string, reach: Reach, tables: PlannedTable[], calls: Call[], work: WorkItem[],
+ *   changed_statements?: number, refused_share?: number, unchanged?: UnchangedSql }} Plan
+ * @typedef {{ name: string, max_throughput_per_s: number | null, total_cores: number | null,
+ *   router_cores: number | null, bytes_per_node: number | null, bottleneck: string,
+ *   confirmed?: boolean, months_until_full?: number | string | null }} ScalingOption
+ * @typedef {{ verdict: string, notes?: string[], options?: ScalingOption[], calls_per_s?: number | null }} Today
+ * @typedef {{ plans: Plan[], caveat: string, search_rule: string, assumptions?: string[], today?: Today }} Sharding
+ * @typedef {{ product: string, what: string, when: string, errs: string }} Omission
+ */
+
+/**
+ * See sim/tools/report/chart_choice.h. A mark has indices into `x.ticks`, `series` and `panels`.
+ * Ticks have positions if the setting is a number.
+ * @typedef {{ title: string, unit: string }} Axis
+ * @typedef {{ x: number, series: number, panel: number, value: number | string,
+ *   low: number | string | null, high: number | string | null, text: string }} ChartMark
+ * @typedef {{ id: string, metric: string, y: Axis, x: Axis & { ticks: { text: string, at?: number }[] },
+ *   series: string[], panels: string[], marks: ChartMark[] }} SweepChart
+ */
+
+/**
+ * @typedef {object} Section
+ * @property {string} name
+ * @property {string} question
+ * @property {string} [title] tells it from other sections with the same question
+ * @property {string} [source]
+ * @property {string} answer
+ * @property {{ passed: boolean, text: string }[]} expect
+ * @property {{ setting: string, text: string }[]} doubts
+ * @property {{ of?: string, simulated?: string, assumed?: string, failure?: string }} [setup]
+ * @property {{ pointer: string, title: string }[]} settings
+ * @property {Metric[]} metrics
+ * @property {Point[]} points
+ * @property {{ metric?: string, summary?: string[] } | undefined} ranking
+ * @property {Decision} [decision]
+ * @property {Sharding} [sharding]
+ * @property {Omission[]} [not_modeled]
+ * @property {SweepChart[]} [chosen] the charts that the user asked for
+ * @property {SweepChart[]} [compact] the charts of a grid for --narrow
+ */
+
+/**
+ * See figures.js and svg.js.
+ * @typedef {{ tag: string, attributes: any, children: any[] }} Mark
+ * @typedef {{ paper: string, ink: string, faint: string, line: string, series: string[] }} Theme
+ * @typedef {{ id: string, title: string, metric?: string, note?: string, reading?: string, hasNumbers?: boolean,
+ *   rows?: object[], draw?: (view: { width: number, theme: Theme }) => Mark }} Figure
+ */
+
+export {};
