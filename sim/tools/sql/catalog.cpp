@@ -169,7 +169,8 @@ std::vector<ForeignKey> Catalog::cascading_keys(std::size_t table) const {
   return at == cascading_keys_.end() ? std::vector<ForeignKey>{} : at->second;
 }
 
-/// A dump repeats the parent's keys for each partition; only the others are kept.
+/// A dump repeats the parent's keys for each partition; only the others are kept. A partition's
+/// foreign key counts as one of the whole table.
 void Catalog::adopt_definitions_of_partition(std::size_t partition) {
   const Table& own = tables_[partition];
   Table& root = tables_[root_of(partition)];
@@ -178,8 +179,11 @@ void Catalog::adopt_definitions_of_partition(std::size_t partition) {
       keep_definition(root, key->sql);
   }
   for (const ForeignKey& key : own.foreign_keys) {
-    if (std::ranges::count(root.foreign_keys, key.columns, &ForeignKey::columns) == 0)
-      keep_definition(root, key.sql);
+    const auto is_same = [&](const ForeignKey& other) {
+      return other.table == key.table && other.columns == key.columns;
+    };
+    if (std::ranges::none_of(root.foreign_keys, is_same) && has_each_column_once(root, key.columns))
+      root.foreign_keys.push_back(key);
   }
   for (const std::string& sql : own.constraints) keep_definition(root, sql);
   for (const std::string& sql : own.indexes) {

@@ -14,7 +14,7 @@ namespace {
 class CatalogCompleter {
  public:
   CatalogCompleter(Catalog& catalog, const Workload& workload)
-      : catalog_(catalog), tables_(catalog.tables()) {
+      : catalog_(catalog), workload_(workload), tables_(catalog.tables()) {
     for (const Statement& statement : workload.statements()) {
       if (statement.is_modeled() && statement.calls > 0) statements_.push_back(&statement);
     }
@@ -29,6 +29,8 @@ class CatalogCompleter {
     drop_contradicted_keys();
     infer_from_names();
     add_constrained_columns();
+    for (const Transaction& transaction : workload_.transactions()) use_inserted_keys(transaction);
+    use_inserted_keys_of_keyless_tables();
     find_shared_keys(catalog_, result_);
     count_values_of_shared_keys();
     result_.rows_of_empty_table = median_rows();
@@ -180,6 +182,14 @@ class CatalogCompleter {
     if (!column.ends_with("_id") && !column.ends_with("Id")) return kNone;
     const std::string stem = column.substr(0, column.size() - (column.ends_with("Id") ? 2 : 3));
     if (stem.empty()) return kNone;
+    // The task_id of action_task_output names action_task, even if there is a table task.
+    if (const std::size_t at = table.name.find('_' + stem + '_'); at != stem.npos) {
+      const std::string owner = table.name.substr(0, at + 1 + stem.size());
+      for (const std::string& name : {owner, owner + "s"}) {
+        const std::size_t named = catalog_.find(table.schema, name);
+        if (result_.used_columns.contains(named)) return named;
+      }
+    }
     std::string capitalized = stem;
     if (stem[0] >= 'a' && stem[0] <= 'z') capitalized[0] = static_cast<char>(stem[0] - 'a' + 'A');
     for (const std::string& name :
@@ -220,6 +230,63 @@ class CatalogCompleter {
       for (const ForeignKey& key : tables_[t].foreign_keys) {
         used.insert(key.columns.begin(), key.columns.end());
         result_.used_columns[key.table].insert(key.references.begin(), key.references.end());
+      }
+    }
+  }
+
+  bool is_used_identifier(const ColumnName& column) const {
+    const auto used = result_.used_columns.find(column.first);
+    return used != result_.used_columns.end() && used->second.contains(column.second) &&
+           tables_[column.first].is_identifier(column.second);
+  }
+
+  /// A column that only inserts set is a key if it always has the value of a key in its
+  /// transaction.
+  void use_inserted_keys(const Transaction& transaction) {
+    std::vector<std::vector<ColumnName>> slots;
+    for (const Transaction::Step& step : transaction.steps) {
+      const Statement& statement = workload_.statements()[step.statement];
+      for (const std::size_t variable : statement.slots)
+        slots.push_back(statement.columns_of(variable));
+    }
+    const auto use = [&](const ColumnName& column, const ColumnName& key) {
+      if (!is_used_identifier(key) || !result_.used_columns.contains(column.first)) return;
+      if (result_.used_columns[column.first].insert(column.second).second)
+        inserted_keys_.emplace(column, key);
+    };
+    for (std::size_t b = 0; b < slots.size(); ++b) {
+      const ValueMatches::Slot& matches = transaction.matches.slot(b);
+      for (const auto& entry : matches.equal) {
+        if (!matches.varies() || matches.share_equal_to(entry.first) < ValueMatches::kAlways)
+          continue;
+        use(slots[b][0], slots[entry.first][0]);
+        use(slots[entry.first][0], slots[b][0]);
+      }
+    }
+  }
+
+  /// A table that would have no column to distribute it by gets the inserted columns that are named
+  /// like an ID, or like another table's key.
+  void use_inserted_keys_of_keyless_tables() {
+    std::map<std::string, ColumnName> keys_by_name;
+    std::set<std::size_t> keyless;
+    for (const auto& [t, columns] : result_.used_columns) {
+      if (columns.empty()) keyless.insert(t);
+      const std::vector<std::string>& key = tables_[t].primary_key.columns;
+      if (key.size() == 1 && key[0] != "id") keys_by_name.emplace(key[0], ColumnName{t, key[0]});
+    }
+    for (const Statement* statement : statements_) {
+      for (const TableAccess& access : statement->translation.accesses) {
+        if (!keyless.contains(access.table)) continue;
+        for (const Binding& binding : access.bindings) {
+          const auto key = keys_by_name.find(binding.column);
+          if (key != keys_by_name.end()) {
+            inserted_keys_.emplace(ColumnName{access.table, binding.column}, key->second);
+          } else if (!tables_[access.table].is_identifier(binding.column)) {
+            continue;
+          }
+          result_.used_columns[access.table].insert(binding.column);
+        }
       }
     }
   }
@@ -297,6 +364,11 @@ class CatalogCompleter {
       return distinct > 0 ? distinct : tables_[parent].rows;
     }
     if (key_values_.contains(column.key)) return key_values_.at(column.key);
+    if (const auto key = inserted_keys_.find({t, column.name}); key != inserted_keys_.end()) {
+      const Table& source = tables_[key->second.first];
+      const double values = measured_values(source, *source.find_column(key->second.second));
+      if (values > 0) return values;
+    }
     if (column.type == "boolean") return 2;
     if (const std::size_t labels = catalog_.enum_size(column.type))
       return static_cast<double>(labels);
@@ -320,10 +392,12 @@ class CatalogCompleter {
   }
 
   Catalog& catalog_;
+  const Workload& workload_;
   std::deque<Table>& tables_;
   std::vector<const Statement*> statements_;  ///< the most frequent first
   std::map<ColumnName, std::set<ColumnName>> joined_ids_;
   std::map<std::string, double> key_values_;
+  std::map<ColumnName, ColumnName> inserted_keys_;  ///< the key whose values inserts give a column
   Inference result_;
 };
 

@@ -93,6 +93,41 @@ TEST_F(SqlCatalog, PartitionsAddTheValuesOfTheirKeyAndShareTheOthers) {
   EXPECT_EQ(at("/tables/t/constraints"), "[ALTERTABLEaADDUNIQUE(v)]");
 }
 
+TEST_F(SqlCatalog, ForeignKeyOfAPartitionIsOneOfItsTable) {
+  fit({kShop,
+       "CREATE TABLE t (k int, s bigint) PARTITION BY LIST (k); CREATE TABLE a PARTITION OF t "
+       "DEFAULT; ALTER TABLE a ADD CONSTRAINT f FOREIGN KEY (s) REFERENCES shops; SELECT * FROM "
+       "t"});
+  EXPECT_EQ(at("/tables/t/foreign_keys"), "[{name:f,columns:[s],table:shops}]");
+}
+
+TEST_F(SqlCatalog, InsertedColumnIsKeptIfItHasTheValueOfAKeyInItsTransaction) {
+  std::string script = "CREATE TABLE visits (place bigint, seconds int);";
+  for (int shop = 1; shop <= 10; ++shop) {
+    script += fmt::format(
+        "BEGIN; SELECT * FROM shops WHERE id = {0}; INSERT INTO visits VALUES ({0}, 5); COMMIT;",
+        shop);
+  }
+  fit({kShop, script, "relname,n_live_tup\nshops,300\nvisits,9000\n"});
+  EXPECT_EQ(at("/tables/visits/columns/place/distinct"), "300");
+  EXPECT_EQ(at("/tables/visits/columns/seconds"), "");
+}
+
+TEST_F(SqlCatalog, KeylessTableKeepsTheInsertedColumnThatIsNamedLikeAKey) {
+  fit(
+      {"CREATE TABLE accounts (aid int PRIMARY KEY); CREATE TABLE history (aid int, delta int);"
+       "SELECT * FROM accounts WHERE aid = $1; INSERT INTO history VALUES ($1, $2);"});
+  EXPECT_NE(at("/tables/history/columns/aid"), "");
+  EXPECT_EQ(at("/tables/history/columns/delta"), "");
+}
+
+TEST_F(SqlCatalog, ColumnNamesTheTableWithWhichItsOwnTablesNameStarts) {
+  fit(
+      {"CREATE TABLE task (id int PRIMARY KEY); CREATE TABLE ci_task (id int PRIMARY KEY);"
+       "CREATE TABLE ci_task_log (task_id int); SELECT * FROM task WHERE id = $1;"});
+  EXPECT_EQ(at("/tables/ci_task_log/foreign_keys/0/table"), "ci_task");
+}
+
 TEST_F(SqlCatalog, EmptyTableHasAnUnknownSize) {
   fit({kShop, "SELECT * FROM users",
        "relname,n_live_tup\nshops,10\nusers,5000\norders,9000\nitems,0\n"});
