@@ -1,37 +1,24 @@
 #include "sim/tools/plan/citus_ddl.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
-#include <cstdint>
+#include <cstddef>
 #include <map>
+#include <set>
+#include <string_view>
 #include <utility>
 #include <vector>
 
+#include "sim/cluster/guarantees/guarantee_work.h"
+#include "sim/tools/plan/citus_routines.h"
 #include "sim/tools/plan/postgres_text.h"
-
-// The rules for foreign keys are those of ErrorIfUnsupportedForeignConstraintExists() in Citus's
-// src/backend/distributed/commands/foreign_constraint.c.
 
 namespace shardsim {
 
 namespace {
-
-using ColumnNames = std::vector<std::string>;
-
-std::size_t position_of_column(const ColumnNames& columns, const std::string& name) {
-  return static_cast<std::size_t>(std::ranges::find(columns, name) - columns.begin());
-}
-
-bool includes_shard_key(const ColumnNames& columns, const PlannedTable& table) {
-  return position_of_column(columns, table.shard_key) < columns.size();
-}
-
-ColumnNames with_leading_shard_key(ColumnNames columns, const PlannedTable& table) {
-  columns.insert(columns.begin(), table.shard_key);
-  return columns;
-}
 
 /// One spelling for each of the usual key types, since co-location needs equal types.
 std::string canonical_key_type(std::string type) {
@@ -65,6 +52,63 @@ int key_type_rank(const std::string& type) {
   return type.empty() ? -2 : found == kOrder.end() ? -1 : static_cast<int>(found - kOrder.begin());
 }
 
+/// A type that a column can be given: `bigserial` would add a sequence, and a length or scale could
+/// cut the values of another table.
+std::string key_storage_type(const std::string& type) {
+  return postgres_type(key_type_rank(type) >= 0 ? canonical_key_type(type) : type);
+}
+
+std::string postgres_name_array(const std::vector<std::string>& names) {
+  std::vector<std::string> literals;
+  literals.reserve(names.size());
+  for (const std::string& name : names) literals.push_back(postgres_literal(name));
+  return fmt::format("ARRAY[{}]", fmt::join(literals, ", "));
+}
+
+std::string ddl_comment_list(std::string_view title, const std::vector<std::string>& items) {
+  if (items.empty()) return {};
+  std::string text = "--\n" + postgres_comment(title);
+  for (const std::string& item : items) text += postgres_comment_item(item);
+  return text;
+}
+
+std::string ddl_work_text(const WorkItem& item) {
+  return fmt::format("{}: {}{}{}", item.subject, item.problem, item.fix.empty() ? "" : "; ",
+                     item.fix);
+}
+
+std::string citus_ddl_header(const ShardingPlan& plan) {
+  std::vector<std::string> first;
+  for (const WorkItem& item : plan.work) {
+    if (item.kind <= WorkItem::Kind::statement_change) first.push_back(ddl_work_text(item));
+  }
+  std::vector<std::string> lost;
+  for (const WorkItem& item :
+       guarantee_work(plan.tables, {.rules = ConstraintRules::citus, .names_every_table = true}))
+    lost.push_back(ddl_work_text(item));
+  for (const PlannedTable& table : plan.tables) {
+    for (const std::string& column : table.lookup_columns) {
+      lost.push_back(fmt::format(
+          "{}.{}: the plan has a lookup index, which Citus lacks; keep a table from that column to "
+          "{}, or search with --set product=citus",
+          table.name, column, table.shard_key));
+    }
+  }
+  std::string text = postgres_comment(
+      "Review it, and run it on the coordinator with psql -v ON_ERROR_STOP=1. It locks the tables "
+      "and runs in one transaction, so a failure leaves the database as it was.");
+  if (std::ranges::none_of(plan.tables, &PlannedTable::has_catalog_details)) {
+    text += "--\n" + postgres_comment(
+                         "The config names no nullable column, further index or trigger. If an "
+                         "earlier shardsim wrote it, run `shardsim fit` again: the list below may "
+                         "be incomplete, and the script stops at any loss that is not listed.");
+  }
+  return text +
+         ddl_comment_list(
+             "Change these in the application first (`run --verbose` shows their SQL):", first) +
+         ddl_comment_list("What is lost, weakened or assumed:", lost);
+}
+
 class CitusDdlWriter {
  public:
   explicit CitusDdlWriter(const ShardingPlan& plan) : tables_(plan.tables) {
@@ -76,69 +120,117 @@ class CitusDdlWriter {
   }
 
   std::string write() && {
-    std::vector<Visit> added(tables_.size());
-    for (std::size_t t = 0; t < tables_.size(); ++t) add_key_column(t, added);
-    std::vector<Visit> created(tables_.size());
-    for (const TableRole role :
-         {TableRole::reference, TableRole::distributed, TableRole::single_shard}) {
-      for (std::size_t t = 0; t < tables_.size(); ++t) {
-        if (tables_[t].role == role) create_table(t, created);
-      }
+    std::vector<bool> is_added(tables_.size());
+    for (std::size_t t = 0; t < tables_.size(); ++t) add_table(t, is_added);
+    for (const PlannedTable& table : tables_) plan_foreign_keys(table);
+    for (const PlannedTable& table : tables_) {
+      if (table.role == TableRole::distributed) plan_indexes(table);
     }
-    return section("Add and fill the shard key columns. From now on, each INSERT must set them.",
-                   key_columns_) +
-           section("Drop the foreign keys that Citus cannot keep, or that would be in the way.",
-                   dropped_keys_) +
+    // Sequential mode gives each worker one connection, which sees the transaction's earlier work.
+    return "\nBEGIN;\n"
+           "SET LOCAL standard_conforming_strings = on;\n"
+           "SET LOCAL row_security = off;\n"
+           "SET LOCAL citus.multi_shard_modify_mode = 'sequential';\n"
+           "SET LOCAL citus.enable_unsafe_triggers = on;\n"
+           "SET CONSTRAINTS ALL IMMEDIATE;\n" +
+           section("Temporary routines, the same for every plan. The plan starts at \"Checks\".",
+                   std::string{citus_ddl_routines()}) +
+           section("Checks, which change nothing. They also read each definition from the catalog.",
+                   table_plans_) +
+           section("Foreign keys, each with what it becomes.", foreign_key_plans_) +
+           section("Keys that lack the shard key, each with what it becomes.", index_plans_) +
+           "\nCALL pg_temp.stop_if_refused();\n" +
+           section("Changes. Foreign keys and triggers return at the end.",
+                   run("drop foreign keys") + run("drop triggers")) +
            section("Co-located tables need shard keys of the same type.", key_types_) +
-           section("Primary keys and unique constraints must include the shard key.", uniques_) +
+           section("Add and fill the shard key columns. From now on, each INSERT must set them.",
+                   key_columns_) +
+           "\n" + run("rebuild keys") +
            section("Reference tables have a copy on every node.", reference_tables_) +
-           section("Distribute the tables. No shard key may be NULL.", distributed_tables_) +
-           section(
-               "Restore the foreign keys. Add the ON DELETE and ON UPDATE clauses that they had.",
-               restored_keys_) +
-           section("These tables stay local, on the coordinator.", local_tables_);
+           section("Distribute the tables.", distributed_tables_) +
+           section("These tables stay local, on the coordinator.", local_tables_) + "\n" +
+           run("restore foreign keys") + run("restore triggers") + "COMMIT;\n\n" +
+           postgres_comment(
+               "Now run ANALYZE. The coordinator still has the old rows; once you have checked the "
+               "result, free them with truncate_local_data_after_distributing_table().");
   }
 
  private:
-  enum class Visit : std::uint8_t { not_yet, in_progress, done };
-
   static std::string section(std::string_view title, const std::string& statements) {
     return statements.empty() ? "" : "\n" + postgres_comment(title) + statements;
+  }
+  static std::string run(std::string_view step) {
+    return fmt::format("CALL pg_temp.run('{}');\n", step);
   }
   static std::string name_of(const PlannedTable& table) {
     return postgres_identifiers(table.identifier, ".");
   }
-  static std::string column_list(const ColumnNames& columns) {
-    return "(" + postgres_identifiers(columns, ", ") + ")";
+  static std::string literal_of(const PlannedTable& table) {
+    return postgres_table_literal(table.identifier);
   }
   static std::string alter(const PlannedTable& table, const std::string& action) {
     return fmt::format("ALTER TABLE {} {};\n", name_of(table), action);
   }
 
-  /// A type that a column can be given: `bigserial` would add a sequence.
-  static std::string storage_type(const std::string& type) {
-    const std::string canonical = canonical_key_type(type);
-    return postgres_type(canonical.ends_with("int") || canonical == "integer" ? canonical : type);
+  /// Adds the table from which it takes its shard key first.
+  void add_table(std::size_t t, std::vector<bool>& is_added) {
+    if (is_added[t]) return;
+    is_added[t] = true;
+    const PlannedTable& table = tables_[t];
+    if (table.role == TableRole::single_shard) {
+      local_tables_ += postgres_comment(name_of(table));
+      return;
+    }
+    if (table.key_through) add_table(table.foreign_keys[*table.key_through].table, is_added);
+    const bool is_reference = table.role == TableRole::reference;
+    table_plans_ += fmt::format(
+        "CALL pg_temp.plan_table({}{}{});\n", literal_of(table),
+        is_reference ? "" : ", " + postgres_literal(table.shard_key),
+        table.triggers.empty() ? "" : ", triggers => " + postgres_name_array(table.triggers));
+    if (is_reference) {
+      reference_tables_ += fmt::format("SELECT create_reference_table({});\n", literal_of(table));
+      return;
+    }
+    if (table.key_through) {
+      add_key_column(table, table.foreign_keys[*table.key_through]);
+    } else {
+      use_key_column(table);
+    }
+    // By default, Citus would co-locate unrelated families whose keys have the same type.
+    const auto [first, is_first] = first_of_family_.try_emplace(table.family, literal_of(table));
+    distributed_tables_ += fmt::format(
+        "SELECT create_distributed_table({}, {}, colocate_with => {});\n", literal_of(table),
+        postgres_literal(table.shard_key), is_first ? "'none'" : first->second);
   }
 
-  /// Adds the column to the table's ancestors first, since it is filled from the parent.
-  void add_key_column(std::size_t t, std::vector<Visit>& visits) {
-    const PlannedTable& table = tables_[t];
-    if (table.role != TableRole::distributed || !table.key_through || visits[t] != Visit::not_yet)
+  void use_key_column(const PlannedTable& table) {
+    const std::string& type = family_types_[table.family];
+    if (table.shard_key_type.empty() ||
+        canonical_key_type(table.shard_key_type) == canonical_key_type(type)) {
+      table_plans_ += fmt::format("CALL pg_temp.plan_key({});\n", literal_of(table));
       return;
-    visits[t] = Visit::done;
-    const PlannedForeignKey& through = table.foreign_keys[*table.key_through];
-    add_key_column(through.table, visits);
+    }
+    table_plans_ += fmt::format("CALL pg_temp.plan_key({}, new_type => {});\n", literal_of(table),
+                                postgres_literal(key_storage_type(type)));
+    key_types_ +=
+        alter(table, fmt::format("ALTER COLUMN {0} TYPE {1} USING {0}::{1}",
+                                 postgres_identifier(table.shard_key), key_storage_type(type)));
+  }
+
+  void add_key_column(const PlannedTable& table, const PlannedForeignKey& through) {
     const PlannedTable& parent = tables_[through.table];
+    table_plans_ += fmt::format(
+        "CALL pg_temp.plan_added_key({}, {}, {}, {}{});\n", literal_of(table),
+        postgres_name_array(through.columns), literal_of(parent),
+        postgres_name_array(through.referenced_columns),
+        through.type_column.empty() ? "" : ", " + postgres_literal(through.type_column));
     const std::string key = postgres_identifier(table.shard_key);
     const std::string& type = family_types_[table.family];
-    if (type.empty()) {
-      key_columns_ += postgres_comment(
-          fmt::format("The type of {}.{} is unknown; replace bigint if it is another.",
-                      name_of(parent), postgres_identifier(parent.shard_key)));
-    }
-    key_columns_ += alter(
-        table, fmt::format("ADD COLUMN {} {}", key, type.empty() ? "bigint" : storage_type(type)));
+    key_columns_ +=
+        type.empty() ? fmt::format("CALL pg_temp.add_key_like({}, {}, {}, {});\n",
+                                   literal_of(table), postgres_literal(table.shard_key),
+                                   literal_of(parent), postgres_literal(parent.shard_key))
+                     : alter(table, fmt::format("ADD COLUMN {} {}", key, key_storage_type(type)));
     std::string join;
     for (std::size_t i = 0; i < through.columns.size(); ++i) {
       join += fmt::format("{}child.{} = parent.{}", i == 0 ? "" : " AND ",
@@ -151,170 +243,74 @@ class CitusDdlWriter {
     key_columns_ += alter(table, fmt::format("ALTER COLUMN {} SET NOT NULL", key));
   }
 
-  /// Creates the tables that the table's remaining foreign keys refer to, and then the table.
-  void create_table(std::size_t t, std::vector<Visit>& visits) {
-    if (visits[t] != Visit::not_yet) return;
-    visits[t] = Visit::in_progress;
-    const PlannedTable& table = tables_[t];
-    for (std::size_t k = 0; k < table.foreign_keys.size(); ++k) {
-      const PlannedForeignKey& key = table.foreign_keys[k];
-      if (key.is_inferred) continue;
-      if (!is_supported(table, key)) {
-        replace_foreign_key(table, key, table.key_through == k);
-      } else if (must_be_restored_later(t, key, visits)) {
-        drop_foreign_key(table, key);
-        restore_foreign_key(table, key, key.columns, key.referenced_columns);
-      } else if (tables_[key.table].role != TableRole::single_shard) {
-        create_table(key.table, visits);
-      }
+  std::string foreign_key_text(const PlannedForeignKey& key) const {
+    return fmt::format("FOREIGN KEY ({}) REFERENCES {} ({}){}{}{}",
+                       postgres_identifiers(key.columns, ", "), name_of(tables_[key.table]),
+                       postgres_identifiers(key.referenced_columns, ", "),
+                       key.on_update.empty() ? "" : " ON UPDATE " + key.on_update,
+                       key.on_delete.empty() ? "" : " ON DELETE " + key.on_delete,
+                       key.deferral.empty() ? "" : " " + key.deferral);
+  }
+
+  /// All are dropped and restored, so that the tables can be distributed in any order.
+  void plan_foreign_keys(const PlannedTable& table) {
+    constexpr std::array kFates{"keep", "widen", "drop"};
+    std::set<std::pair<std::size_t, std::vector<std::string>>> planned;
+    for (const PlannedForeignKey& key : table.foreign_keys) {
+      const PlannedTable& parent = tables_[key.table];
+      if (key.is_inferred || !planned.emplace(key.table, key.columns).second ||
+          (table.role == TableRole::single_shard && parent.role == TableRole::single_shard))
+        continue;
+      const ForeignKeyFate fate = foreign_key_fate(tables_, table, key, ConstraintRules::citus);
+      const bool is_lost = fate == ForeignKeyFate::lost;
+      const PlannedForeignKey next = is_lost ? key : foreign_key_on_citus(tables_, table, key);
+      const bool drops_actions = next.on_delete != key.on_delete || next.on_update != key.on_update;
+      foreign_key_plans_ +=
+          postgres_comment_line(fmt::format("{}{}{}", key.name.empty() ? "" : key.name + ": ",
+                                            is_lost ? "lost: " : "", foreign_key_text(next)));
+      foreign_key_plans_ += fmt::format(
+          "CALL pg_temp.plan_foreign_key({}, {}, {}, '{}'{});\n", literal_of(table),
+          postgres_name_array(key.columns), literal_of(parent),
+          kFates.at(static_cast<std::size_t>(fate)), drops_actions ? ", drop_actions => true" : "");
     }
-    visits[t] = Visit::done;
-    if (table.role == TableRole::distributed) {
-      distribute(table);
-    } else if (table.role == TableRole::reference) {
-      reference_tables_ += fmt::format("SELECT create_reference_table({});\n",
-                                       postgres_table_literal(table.identifier));
-    } else {
-      local_tables_ += postgres_comment(name_of(table));
+  }
+
+  void plan_indexes(const PlannedTable& table) {
+    std::vector<std::string> names;
+    for (const PlannedConstraint* constraint : key_constraints_of(table)) {
+      const UniqueFate fate = unique_fate(tables_, table, *constraint);
+      if (fate == UniqueFate::kept) continue;
+      names.push_back(constraint->name);
+      const bool is_lost = fate == UniqueFate::lost && !constraint->is_primary_key;
+      index_plans_ += postgres_comment_line(
+          fmt::format("{}{}{}", constraint->name.empty() ? "" : constraint->name + ": ",
+                      is_lost ? "lost, and stays only as an index: " : "",
+                      constraint_text(*constraint, is_lost ? "" : table.shard_key)));
     }
-  }
-
-  /// Whether Citus accepts a key only once both tables have their roles: it is part of a cycle, or
-  /// joins tables of different roles. create_reference_table() would add the tables that such a key
-  /// connects to Citus's metadata as local tables, which then cannot be distributed one by one.
-  bool must_be_restored_later(std::size_t t, const PlannedForeignKey& key,
-                              const std::vector<Visit>& visits) const {
-    if (tables_[t].role == TableRole::single_shard || key.table == t) return false;
-    return tables_[key.table].role != tables_[t].role || visits[key.table] == Visit::in_progress;
-  }
-
-  bool are_colocated(const PlannedTable& table, const PlannedForeignKey& key) const {
-    const PlannedTable& parent = tables_[key.table];
-    return table.role == TableRole::distributed && parent.role == TableRole::distributed &&
-           table.family == parent.family;
-  }
-
-  bool is_supported(const PlannedTable& table, const PlannedForeignKey& key) const {
-    const PlannedTable& parent = tables_[key.table];
-    if (parent.role == TableRole::reference) return true;
-    if (parent.role == TableRole::single_shard) return table.role != TableRole::distributed;
-    return are_colocated(table, key) && includes_shard_key(key.columns, table) &&
-           position_of_column(key.columns, table.shard_key) ==
-               position_of_column(key.referenced_columns, parent.shard_key);
-  }
-
-  static std::string name_of(const PlannedTable& table, const PlannedForeignKey& key) {
-    return postgres_identifier(key.name.empty() ? postgres_default_constraint_name(
-                                                      table.identifier.back(), key.columns, "fkey")
-                                                : key.name);
-  }
-
-  void drop_foreign_key(const PlannedTable& table, const PlannedForeignKey& key) {
-    dropped_keys_ += alter(table, "DROP CONSTRAINT " + name_of(table, key));
-  }
-
-  void restore_foreign_key(const PlannedTable& table, const PlannedForeignKey& key,
-                           const ColumnNames& columns, const ColumnNames& referenced) {
-    restored_keys_ +=
-        fmt::format("ALTER TABLE {} ADD CONSTRAINT {}\n  FOREIGN KEY {} REFERENCES {} {};\n",
-                    name_of(table), name_of(table, key), column_list(columns),
-                    name_of(tables_[key.table]), column_list(referenced));
-  }
-
-  /// Drops a foreign key, and restores it with the shard keys if that is possible.
-  void replace_foreign_key(const PlannedTable& table, const PlannedForeignKey& key,
-                           bool supplies_shard_key) {
-    const PlannedTable& parent = tables_[key.table];
-    const auto is_referenced = [&](const PlannedConstraint& constraint) {
-      return std::ranges::is_permutation(constraint.columns, key.referenced_columns);
-    };
-    const bool can_extend = are_colocated(table, key) && !includes_shard_key(key.columns, table) &&
-                            !includes_shard_key(key.referenced_columns, parent) &&
-                            std::ranges::any_of(parent.unique_constraints, is_referenced);
-    if (!can_extend) {
-      dropped_keys_ += postgres_comment(fmt::format(
-          "Cannot hold, since the rows may be on different nodes: {} {} REFERENCES {}. The "
-          "application must enforce it.",
-          name_of(table), column_list(key.columns), name_of(parent)));
-    }
-    drop_foreign_key(table, key);
-    if (!can_extend) return;
-    if (!supplies_shard_key) {
-      restored_keys_ += postgres_comment(
-          fmt::format("Assumes that a row of {} and the row of {} that it refers to have the same "
-                      "shard key. If they may differ, leave this key out.",
-                      name_of(table), name_of(parent)));
-    }
-    restore_foreign_key(table, key, with_leading_shard_key(key.columns, table),
-                        with_leading_shard_key(key.referenced_columns, parent));
-  }
-
-  void extend_unique_constraint(const PlannedTable& table, const PlannedConstraint& constraint) {
-    const bool is_primary = constraint.is_primary_key;
-    ColumnNames index = table.identifier;
-    index.back() = !constraint.name.empty()
-                       ? constraint.name
-                       : postgres_default_constraint_name(
-                             index.back(), is_primary ? ColumnNames{} : constraint.columns,
-                             is_primary ? "pkey" : "key");
-    const std::string name = postgres_identifier(index.back());
-    if (!constraint.holds) {
-      uniques_ += postgres_comment(
-          fmt::format("{} {} of {} cannot hold across shards; it becomes unique per {}.",
-                      is_primary ? "PRIMARY KEY" : "UNIQUE", column_list(constraint.columns),
-                      name_of(table), postgres_identifier(table.shard_key)));
-    }
-    // A config does not tell a unique constraint from a unique index.
-    uniques_ +=
-        alter(table, (is_primary ? "DROP CONSTRAINT " : "DROP CONSTRAINT IF EXISTS ") + name);
-    if (!is_primary) uniques_ += "DROP INDEX IF EXISTS " + postgres_identifiers(index, ".") + ";\n";
-    uniques_ += alter(
-        table, fmt::format("ADD CONSTRAINT {} {} {}", name, is_primary ? "PRIMARY KEY" : "UNIQUE",
-                           column_list(with_leading_shard_key(constraint.columns, table))));
-  }
-
-  void distribute(const PlannedTable& table) {
-    for (const PlannedConstraint& constraint : table.unique_constraints) {
-      if (!includes_shard_key(constraint.columns, table))
-        extend_unique_constraint(table, constraint);
-    }
-    const std::string& type = family_types_[table.family];
-    if (!table.key_through && !table.shard_key_type.empty() &&
-        canonical_key_type(table.shard_key_type) != canonical_key_type(type)) {
-      key_types_ +=
-          alter(table, fmt::format("ALTER COLUMN {0} TYPE {1} USING {0}::{1}",
-                                   postgres_identifier(table.shard_key), storage_type(type)));
-    }
-    // By default, Citus would co-locate unrelated families whose keys have the same type.
-    const std::string name = postgres_table_literal(table.identifier);
-    const auto [first, is_first] = first_of_family_.try_emplace(table.family, name);
-    distributed_tables_ +=
-        fmt::format("SELECT create_distributed_table({}, {}, colocate_with => {});\n", name,
-                    postgres_literal(table.shard_key), is_first ? "'none'" : first->second);
-    for (const std::string& column : table.lookup_columns) {
-      distributed_tables_ += postgres_comment(fmt::format(
-          "The plan has a lookup index on {}.{}, which Citus lacks. The application must keep a "
-          "table from that column to {}; --set product=citus searches without such indexes.",
-          name_of(table), postgres_identifier(column), postgres_identifier(table.shard_key)));
-    }
+    index_plans_ +=
+        fmt::format("CALL pg_temp.plan_indexes({}{}{});\n", literal_of(table),
+                    names.empty() ? "" : ", " + postgres_name_array(names),
+                    table.is_key_unique && !names.empty() ? ", is_key_unique => true" : "");
   }
 
   const std::vector<PlannedTable>& tables_;
   std::map<std::size_t, std::string> family_types_;     ///< the widest key type; may be empty
   std::map<std::size_t, std::string> first_of_family_;  ///< as a literal
   // The statements of each section.
-  std::string key_columns_;
-  std::string dropped_keys_;
+  std::string table_plans_;
+  std::string foreign_key_plans_;
+  std::string index_plans_;
   std::string key_types_;
-  std::string uniques_;
+  std::string key_columns_;
   std::string reference_tables_;
   std::string distributed_tables_;
-  std::string restored_keys_;
   std::string local_tables_;
 };
 
 }  // namespace
 
-std::string citus_ddl(const ShardingPlan& plan) { return CitusDdlWriter{plan}.write(); }
+std::string citus_ddl(const ShardingPlan& plan) {
+  return citus_ddl_header(plan) + CitusDdlWriter{plan}.write();
+}
 
 }  // namespace shardsim

@@ -6,8 +6,9 @@
 
 namespace shardsim {
 
-/// The statements that turn the existing PostgreSQL tables into those of the plan, in the order in
-/// which Citus accepts them. What Citus cannot enforce is dropped, and a comment says so.
+/// A script that turns the existing PostgreSQL tables into those of the plan, in one transaction.
+/// Its first comments list what Citus cannot keep, and it stops before any change if the database
+/// would lose more.
 std::string citus_ddl(const ShardingPlan& plan);
 
 }  // namespace shardsim

@@ -36,16 +36,13 @@ void print_plan_in_format(const Terminal& terminal, const ConfigFile& config,
       fmt::format("the plan{} of {}{}", chosen.name.empty() ? "" : " \"" + chosen.name + "\"",
                   config.name, chosen.reason.empty() ? "" : " (" + chosen.reason + ")");
   if (format == "citus") {
-    terminal.out << postgres_comment("Citus DDL for " + title + ".")
-                 << postgres_comment(
-                        "Review it, and run it on the coordinator with psql -v "
-                        "ON_ERROR_STOP=1 while nothing else writes.")
-                 << citus_ddl(chosen.plan);
+    terminal.out << postgres_comment("Citus DDL for " + title + ".") << citus_ddl(chosen.plan);
     return;
   }
   const VitessVSchema vschema = vitess_vschema(chosen.plan);
   terminal.out << vschema.json;
-  print_message(terminal, "note: this is the VSchema for " + title);
+  print_message(terminal,
+                "note: this is the VSchema for " + title + "; it was not tried on Vitess");
   for (const std::string& note : vschema.notes) print_message(terminal, "note: " + note);
 }
 

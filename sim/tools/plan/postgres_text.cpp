@@ -87,11 +87,22 @@ std::string unescaped_postgres_identifier(std::string_view name) {
   return is_plain ? std::string{name} : "\"" + with_characters_doubled(name, "\"") + "\"";
 }
 
-/// The first `bytes` of a UTF-8 text, without a partial character.
-std::string whole_utf8_characters(const std::string& text, std::size_t bytes) {
-  while (bytes > 0 && bytes < text.size() && (static_cast<unsigned char>(text[bytes]) >> 6) == 2)
-    --bytes;
-  return text.substr(0, bytes);
+std::string wrapped_sql_comment(std::string_view text, std::string_view first_prefix,
+                                std::string_view prefix) {
+  constexpr std::size_t kWidth = 100;
+  std::istringstream lines{
+      wrap_text(with_invisible_characters_escaped(text, "\\u"), kWidth - prefix.size())};
+  std::string comment;
+  for (std::string line; std::getline(lines, line);)
+    comment += fmt::format("{}{}\n", comment.empty() ? first_prefix : prefix, line);
+  return comment;
+}
+
+/// Whether the text is one identifier, quoted or not.
+bool is_postgres_type_word(std::string_view text) {
+  if (text.size() < 3 || text.front() != '"' || text.back() != '"') return is_lower_case_word(text);
+  const std::string_view name = text.substr(1, text.size() - 2);
+  return name.find('"') == name.npos && !has_invisible_character(name);
 }
 
 }  // namespace
@@ -132,35 +143,24 @@ std::string postgres_type(std::string_view type) {
   constexpr std::string_view kSeveralWords =
       "|character varying|double precision|bit varying|timestamp with time zone|"
       "timestamp without time zone|time with time zone|time without time zone|";
+  if (name.ends_with("[]")) name.resize(name.size() - 2);
   const std::size_t dot = name.find('.');
   const bool is_type =
-      (is_lower_case_word(name.substr(0, dot)) && is_lower_case_word(name.substr(dot + 1))) ||
+      (is_postgres_type_word(name.substr(0, dot)) && is_postgres_type_word(name.substr(dot + 1))) ||
       (name.find('|') == name.npos && kSeveralWords.find("|" + name + "|") != name.npos);
   return is_type ? std::string{type} : postgres_identifier(type);
 }
 
 std::string postgres_comment(std::string_view text) {
-  constexpr std::size_t kWidth = 97;
-  std::istringstream lines{wrap_text(with_invisible_characters_escaped(text, "\\u"), kWidth)};
-  std::string comment;
-  for (std::string line; std::getline(lines, line);) comment += "-- " + line + "\n";
-  return comment;
+  return wrapped_sql_comment(text, "-- ", "-- ");
 }
 
-std::string postgres_default_constraint_name(std::string table,
-                                             std::span<const std::string> columns,
-                                             std::string_view label) {
-  // As makeObjectName() does, shorten the longer part until the name has 63 bytes.
-  constexpr std::size_t kMaxBytes = 63;
-  const std::string joined = fmt::format("{}", fmt::join(columns, "_"));
-  const std::size_t room = kMaxBytes - label.size() - (columns.empty() ? 1 : 2);
-  std::size_t table_bytes = table.size();
-  std::size_t column_bytes = joined.size();
-  while (table_bytes + column_bytes > room)
-    --(table_bytes > column_bytes ? table_bytes : column_bytes);
-  table = whole_utf8_characters(table, table_bytes);
-  if (!columns.empty()) table += "_" + whole_utf8_characters(joined, column_bytes);
-  return fmt::format("{}_{}", table, label);
+std::string postgres_comment_item(std::string_view text) {
+  return wrapped_sql_comment(text, "-- * ", "--   ");
+}
+
+std::string postgres_comment_line(std::string_view text) {
+  return "-- " + with_invisible_characters_escaped(text, "\\u") + "\n";
 }
 
 }  // namespace shardsim

@@ -21,10 +21,9 @@ std::string postgres_table_literal(std::span<const std::string> qualified_name);
 std::string postgres_type(std::string_view type);
 /// A comment of one or more lines, each with its line break.
 std::string postgres_comment(std::string_view text);
-
-/// The name that PostgreSQL gives a constraint by default: "users_email_key" for the label "key".
-std::string postgres_default_constraint_name(std::string table,
-                                             std::span<const std::string> columns,
-                                             std::string_view label);
+/// The same as an item of a list.
+std::string postgres_comment_item(std::string_view text);
+/// A comment of one line, however long.
+std::string postgres_comment_line(std::string_view text);
 
 }  // namespace shardsim

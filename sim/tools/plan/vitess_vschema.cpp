@@ -1,6 +1,7 @@
 #include "sim/tools/plan/vitess_vschema.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
@@ -45,6 +46,7 @@ class VSchemaWriter {
 
   VitessVSchema write() && {
     std::vector<std::string> reference_tables;
+    std::vector<std::string> unsharded_tables;
     for (std::size_t t = 0; t < plan_.tables.size(); ++t) {
       const PlannedTable& table = plan_.tables[t];
       if (table.role == TableRole::distributed) {
@@ -53,8 +55,14 @@ class VSchemaWriter {
         tables_[names_[t]] = {{"type", "reference"}};
         reference_tables.push_back(names_[t]);
       } else {
-        tables_[names_[t]] = {{"pinned", "00"}};  // a keyspace ID on the first shard
+        unsharded_tables.push_back(names_[t]);
       }
+    }
+    if (!unsharded_tables.empty()) {  // vitessio/vitess issues 5802 and 19529
+      notes_.push_back(
+          "Vitess refuses inserts into a pinned table, so these are left out; keep them in an "
+          "unsharded keyspace: " +
+          join_with_commas(unsharded_tables));
     }
     if (!reference_tables.empty()) {
       notes_.push_back(
@@ -94,28 +102,54 @@ class VSchemaWriter {
       notes_.push_back(fmt::format("add the column {} to {}, and fill it from {}", table.shard_key,
                                    name, names_[table.foreign_keys[*table.key_through].table]));
     }
-    for (const std::string& column : table.lookup_columns)
-      vindexes.push_back(column_vindex(column, add_lookup_vindex(table, name, column)));
+    for (const std::string& column : table.lookup_columns) {
+      const std::vector<std::string> columns = lookup_source_columns(table, column);
+      if (columns.empty()) {
+        notes_.push_back(
+            fmt::format("the lookup on {}.{} is left out, since it needs a primary key in {}", name,
+                        column, name));
+      } else if (columns.size() == 1) {
+        vindexes.push_back(column_vindex(column, add_lookup_vindex(name, columns)));
+      } else {
+        vindexes.push_back({{"columns", columns}, {"name", add_lookup_vindex(name, columns)}});
+      }
+    }
     tables_[name] = {{"column_vindexes", std::move(vindexes)}};
   }
 
-  std::string add_lookup_vindex(const PlannedTable& table, const std::string& owner,
-                                const std::string& column) {
-    const bool is_unique =
-        std::ranges::any_of(table.unique_constraints, [&](const PlannedConstraint& constraint) {
-          return constraint.columns == std::vector{column};
-        });
-    const std::string name = unused_name(fmt::format("{}_{}_lookup", owner, column));
-    // The lookup table's own column has a name that never needs quotes.
-    const std::string from = "lookup_key";
-    vindexes_[name] = {{"type", is_unique ? "consistent_lookup_unique" : "consistent_lookup"},
-                       {"params", {{"table", name}, {"from", from}, {"to", "keyspace_id"}}},
-                       {"owner", owner}};
-    tables_[name]["column_vindexes"].push_back(column_vindex(from, hash_vindex("xxhash")));
+  /// The column, followed by those that make it identify a row; empty if there are none. A
+  /// consistent lookup rejects a second row with the same `from` values: see handleDup() in
+  /// go/vt/vtgate/vindexes/consistent_lookup.go.
+  static std::vector<std::string> lookup_source_columns(const PlannedTable& table,
+                                                        const std::string& column) {
+    std::vector<std::string> columns{column};
+    if (std::ranges::count(table.unique_constraints, columns, &PlannedConstraint::columns) > 0)
+      return columns;
+    if (table.unique_constraints.empty()) return {};
+    for (const std::string& further : table.unique_constraints.front().columns) {
+      if (further != column) columns.push_back(further);
+    }
+    return columns;
+  }
+
+  std::string add_lookup_vindex(const std::string& owner, const std::vector<std::string>& columns) {
+    const std::string name = unused_name(fmt::format("{}_{}_lookup", owner, columns[0]));
+    // The lookup table's own columns have names that never need quotes.
+    std::vector<std::string> from{"lookup_key"};
+    while (from.size() < columns.size()) from.push_back(fmt::format("row_key_{}", from.size()));
+    vindexes_[name] = {
+        {"type", columns.size() == 1 ? "consistent_lookup_unique" : "consistent_lookup"},
+        {"params",
+         {{"table", name},
+          {"from", fmt::format("{}", fmt::join(from, ","))},
+          {"to", "keyspace_id"},
+          {"ignore_nulls", "true"}}},
+        {"owner", owner}};
+    tables_[name]["column_vindexes"].push_back(column_vindex(from[0], hash_vindex("xxhash")));
     notes_.push_back(fmt::format(
-        "create and fill the lookup table {0} ({1} with the type of {2}.{3}, keyspace_id "
-        "varbinary(128), PRIMARY KEY ({1}{4}))",
-        name, from, owner, column, is_unique ? "" : ", keyspace_id"));
+        "create and fill the lookup table {0} ({1} as in {2} ({3}), keyspace_id varbinary(128), "
+        "PRIMARY KEY ({1}))",
+        name, fmt::join(from, ", "), owner, fmt::join(columns, ", ")));
     return name;
   }
 

@@ -2,6 +2,7 @@
 // VSchema has what Vitess requires. Method: plans written out here; nothing is random.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <sstream>
 #include <string>
@@ -58,42 +59,57 @@ void expect_in_order(const std::string& text, const std::vector<std::string>& pa
   }
 }
 
-TEST(CitusDdl, StatementsFollowTheirDependencies) {
+// tests/reality/ddl_random.py and ddl_features.py run the DDL; these tests read it.
+TEST(CitusDdl, ChecksComeFirstAndAllIsOneTransaction) {
   expect_in_order(
       citus_ddl(tenant_plan()),
-      {"ALTER TABLE comments ADD COLUMN org_id bigint;", "FROM tickets AS parent",
-       "ALTER TABLE likes ADD COLUMN org_id bigint;",
-       "ALTER TABLE comments DROP CONSTRAINT comments_ticket_id_fkey;",
-       "ALTER TABLE tickets DROP CONSTRAINT tickets_pkey;", "PRIMARY KEY (org_id, id);",
-       "create_reference_table('plans')", "create_distributed_table('orgs', 'id'",
-       "create_distributed_table('tickets', 'org_id'",
-       "FOREIGN KEY (org_id, ticket_id) REFERENCES tickets (org_id, id);", "\n-- jobs\n"});
+      {"\nBEGIN;", "plan_added_key('comments', ARRAY['ticket_id'], 'tickets', ARRAY['id']);",
+       "plan_added_key('likes'", "FOREIGN KEY (ticket_id, org_id) REFERENCES tickets (id, org_id)",
+       "plan_foreign_key('comments', ARRAY['ticket_id'], 'tickets', 'widen');",
+       "PRIMARY KEY (id, org_id)", "\nCALL pg_temp.stop_if_refused();", "run('drop foreign keys')",
+       "ALTER TABLE comments ADD COLUMN org_id bigint;", "FROM tickets AS parent",
+       "ALTER TABLE likes ADD COLUMN org_id bigint;", "run('rebuild keys')",
+       "create_reference_table('plans')", "create_distributed_table('tickets', 'org_id'",
+       "\n-- jobs\n", "run('restore foreign keys')", "\nCOMMIT;"});
 }
 
-TEST(CitusDdl, KeepsTheConstraintsThatCitusSupports) {
-  const std::string ddl = citus_ddl(tenant_plan());
-  for (const char* kept : {"tickets_org_id_fkey", "orgs_pkey", "plans_pkey"})
-    EXPECT_EQ(ddl.find(kept), ddl.npos) << kept;
+TEST(CitusDdl, HeaderListsTheStatementsToChangeAndThenWhatIsLost) {
+  ShardingPlan plan = tenant_plan();
+  plan.work = {{WorkItem::Kind::statement_change, "save", "sets the key", "leave it out"},
+               {WorkItem::Kind::expensive_statement, "report", "is slow"}};
+  const std::string ddl = citus_ddl(plan);
+  expect_in_order(
+      ddl, {"-- * save: sets the key; leave it out\n", "-- * tickets: UNIQUE (token) cannot hold",
+            "-- * jobs (org_id): the foreign key to orgs is lost",
+            "-- * tickets.token: the plan has a lookup index", "\nBEGIN;",
+            "plan_foreign_key('jobs', ARRAY['org_id'], 'orgs', 'drop');"});
+  EXPECT_EQ(ddl.find("is slow"), ddl.npos);
 }
 
-// With the key in place, Citus 12.1 refuses to distribute orgs, which tickets refers to.
-TEST(CitusDdl, RestoresAKeyToAReferenceTableAfterDistributing) {
-  expect_in_order(citus_ddl(tenant_plan()),
-                  {"DROP CONSTRAINT orgs_plan_id_fkey", "create_reference_table('plans')",
-                   "create_distributed_table('orgs'", "ADD CONSTRAINT orgs_plan_id_fkey"});
+TEST(CitusDdl, AdvisesToFitAgainIfTheConfigLacksCatalogDetails) {
+  ShardingPlan plan = tenant_plan();
+  EXPECT_NE(citus_ddl(plan).find("earlier shardsim"), std::string::npos);
+  plan.tables[0].has_catalog_details = true;
+  EXPECT_EQ(citus_ddl(plan).find("earlier shardsim"), std::string::npos);
 }
 
-TEST(CitusDdl, SaysWhatCannotHold) {
-  const std::string ddl = citus_ddl(tenant_plan());
-  expect_in_order(ddl, {"-- Cannot hold", "DROP CONSTRAINT jobs_org_id_fkey;",
-                        "-- UNIQUE (token) of tickets cannot hold", "UNIQUE (org_id, token);",
-                        "lookup index on tickets.token"});
-  EXPECT_EQ(ddl.find("ADD CONSTRAINT jobs_org_id_fkey"), ddl.npos);
+TEST(CitusDdl, AddedKeyOfUnknownTypeTakesThatOfItsParent) {
+  ShardingPlan plan = tenant_plan();
+  for (PlannedTable& table : plan.tables) table.shard_key_type.clear();
+  expect_in_order(citus_ddl(plan), {"add_key_like('comments', 'org_id', 'tickets', 'org_id');"});
+}
+
+TEST(CitusDdl, WidenedKeyTypeHasNoLengthThatCouldCutAValue) {
+  ShardingPlan plan = tenant_plan();
+  for (PlannedTable& table : plan.tables) table.shard_key_type = "varchar(5)";
+  plan.tables[2].shard_key_type = "char(20)";
+  expect_in_order(citus_ddl(plan), {"tickets ALTER COLUMN org_id TYPE varchar USING",
+                                    "comments ADD COLUMN org_id varchar;"});
 }
 
 TEST(CitusDdl, EachFamilyHasItsOwnColocationGroup) {
-  expect_in_order(citus_ddl(tenant_plan()), {"('likes', 'org_id', colocate_with => 'none')",
-                                             "('orgs', 'id', colocate_with => 'likes')",
+  expect_in_order(citus_ddl(tenant_plan()), {"('tickets', 'org_id', colocate_with => 'none')",
+                                             "('orgs', 'id', colocate_with => 'tickets')",
                                              "('events', 'id', colocate_with => 'none')"});
 }
 
@@ -106,22 +122,15 @@ TEST(CitusDdl, WidensTheKeyTypesOfAFamily) {
   EXPECT_EQ(ddl.find("orgs ALTER COLUMN"), ddl.npos);
 }
 
-TEST(CitusDdl, RestoresOneKeyOfACycleAtTheEnd) {
-  ShardingPlan plan;
-  plan.tables = {table_with_id("a", TableRole::reference),
-                 table_with_id("b", TableRole::reference)};
-  plan.tables[0].foreign_keys = {key_to(1, "b_id")};
-  plan.tables[1].foreign_keys = {key_to(0, "a_id")};
-  expect_in_order(citus_ddl(plan), {"DROP CONSTRAINT b_a_id_fkey", "table('b')", "table('a')",
-                                    "ADD CONSTRAINT b_a_id_fkey"});
-}
-
 TEST(CitusDdl, NameWithLineBreakStaysInItsComment) {
-  ShardingPlan plan;
-  plan.tables = {table_with_id("x\nDROP TABLE y;\r--", TableRole::single_shard)};
+  const std::string name = "x\nDROP TABLE y;\r--";
+  ShardingPlan plan = tenant_plan();
+  plan.tables[5].name = plan.tables[5].identifier[0] = name;
+  plan.tables[2].unique_constraints[1].clauses = plan.tables[2].foreign_keys[0].name = name;
+  plan.work = {{WorkItem::Kind::refused_statement, name}};
   std::istringstream lines{citus_ddl(plan)};
   for (std::string line; std::getline(lines, line);) {
-    EXPECT_TRUE(line.empty() || line.starts_with("-- ")) << line;
+    EXPECT_FALSE(line.starts_with("DROP")) << line;
     EXPECT_EQ(line.find('\r'), line.npos);
   }
 }
@@ -137,13 +146,9 @@ TEST(PostgresText, QuotesOnlyWhereNecessary) {
   EXPECT_EQ(postgres_table_literal(std::vector<std::string>{"app", "O'Neil"}),
             R"('app."O''Neil"')");
   EXPECT_EQ(postgres_type("character varying(20)"), "character varying(20)");
+  EXPECT_EQ(postgres_type(R"(public."FarmId")"), R"(public."FarmId")");
+  EXPECT_EQ(postgres_type(R"("a"; "b")"), R"("""a""; ""b""")");
   EXPECT_EQ(postgres_type("int; DROP TABLE x"), R"("int; DROP TABLE x")");
-}
-
-TEST(PostgresText, DefaultConstraintNameIsShortenedTo63Bytes) {
-  EXPECT_EQ(postgres_default_constraint_name(std::string(40, 't'),
-                                             std::vector{std::string(40, 'c')}, "key"),
-            std::string(29, 't') + "_" + std::string(29, 'c') + "_key");
 }
 
 TEST(VitessVSchema, HasAVindexOrAnotherRoleForEveryTable) {
@@ -152,7 +157,6 @@ TEST(VitessVSchema, HasAVindexOrAnotherRoleForEveryTable) {
   const auto primary = [&](const char* table) { return tables.at(table).at("column_vindexes")[0]; };
   EXPECT_EQ(vschema.at("sharded"), true);
   EXPECT_EQ(tables.at("plans").at("type"), "reference");
-  EXPECT_EQ(tables.at("jobs").at("pinned"), "00");
   EXPECT_EQ(primary("comments").at("column"), "org_id");
   EXPECT_EQ(primary("comments").at("name"), primary("orgs").at("name"));
   EXPECT_NE(primary("events").at("name"), primary("orgs").at("name"));
@@ -161,6 +165,25 @@ TEST(VitessVSchema, HasAVindexOrAnotherRoleForEveryTable) {
   EXPECT_EQ(vindexes.at("tickets_author_lookup").at("type"), "consistent_lookup");
   EXPECT_EQ(vindexes.at("tickets_token_lookup").at("owner"), "tickets");
   EXPECT_TRUE(vindexes.contains(primary("tickets_token_lookup").at("name")));
+}
+
+TEST(VitessVSchema, SingleShardTableIsLeftToAnUnshardedKeyspace) {
+  const VitessVSchema vschema = vitess_vschema(tenant_plan());
+  EXPECT_EQ(vschema.json.find("jobs"), std::string::npos);
+  EXPECT_TRUE(std::ranges::any_of(vschema.notes, [](const std::string& note) {
+    return note.ends_with("unsharded keyspace: jobs");
+  }));
+}
+
+TEST(VitessVSchema, LookupIgnoresNullsAndIdentifiesItsOwnersRow) {
+  const auto vschema = nlohmann::json::parse(vitess_vschema(tenant_plan()).json);
+  const auto& unique = vschema.at("vindexes").at("tickets_token_lookup").at("params");
+  const auto& shared = vschema.at("vindexes").at("tickets_author_lookup").at("params");
+  EXPECT_EQ(unique.at("ignore_nulls"), "true");
+  EXPECT_EQ(unique.at("from"), "lookup_key");
+  EXPECT_EQ(shared.at("from"), "lookup_key,row_key_1");
+  EXPECT_EQ(vschema.at("tables").at("tickets").at("column_vindexes")[2].at("columns").dump(),
+            R"(["author","id"])");
 }
 
 }  // namespace
