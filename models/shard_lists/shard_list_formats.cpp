@@ -1,6 +1,7 @@
 #include "models/shard_lists/shard_list_formats.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstdint>
@@ -198,6 +199,7 @@ ShardList parse_kafka_tools(LineReader& lines, const std::string& display_name) 
   ShardListBuilder all{display_name};
   KafkaLogDirs log_dirs;
   std::set<std::string> described;
+  std::multiset<std::string> out_of_sync;  // the broker of each such replica
   for (TextLine line; lines.next(line);) {
     if (line.too_long) {
       throw UsageError(
@@ -212,7 +214,10 @@ ShardList parse_kafka_tools(LineReader& lines, const std::string& display_name) 
       described.insert(partition);
       ShardListBuilder::Shard& shard = all.find_or_add_shard(partition);
       const std::string leader = value_after_label(text, "Leader:");
+      const Words in_sync = split_at_any_of(value_after_label(text, "Isr:"), ",");
       for (const std::string& id : split_at_any_of(value_after_label(text, "Replicas:"), ",")) {
+        if (text.find("Isr:") != text.npos && std::ranges::count(in_sync, id) == 0)
+          out_of_sync.insert(kafka_broker_name(id));
         parse_long_integer(id, "broker id", display_name, line.number);
         shard.add_replica(kafka_broker_name(id), id == leader);
       }
@@ -231,7 +236,13 @@ ShardList parse_kafka_tools(LineReader& lines, const std::string& display_name) 
     shard.size = std::max(shard.size, replica.size);
     if (described.empty()) shard.add_replica(replica.broker, false);
   }
-  return all.build(ListedBy::kafka);
+  ShardList list = all.build(ListedBy::kafka);
+  if (!out_of_sync.empty()) {
+    const std::set<std::string> brokers(out_of_sync.begin(), out_of_sync.end());
+    list.unused_columns.push_back(fmt::format("Isr (out of sync: {} of the replicas, on {})",
+                                              out_of_sync.size(), fmt::join(brokers, ", ")));
+  }
+  return list;
 }
 
 bool is_cassandra_ring_line(std::string_view line) {

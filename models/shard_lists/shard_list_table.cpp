@@ -6,7 +6,10 @@
 #include <array>
 #include <cstdint>
 #include <initializer_list>
+#include <map>
 #include <optional>
+#include <set>
+#include <string>
 #include <string_view>
 #include <utility>
 
@@ -306,7 +309,51 @@ class LocationColumns {
   std::optional<std::size_t> localities_;
 };
 
-ShardList parse_shard_table(const ParsedShardTable& table, const std::string& display_name) {
+/// Appends the port to each node's name if a host has several. Returns the column of the ports if
+/// it did.
+std::optional<std::size_t> name_nodes_by_port(ParsedShardTable& table, std::size_t node) {
+  const auto port = table.find_column_named({"nodeport", "node port", "port"});
+  if (!port) return {};
+  std::map<std::string, std::string> ports;
+  const bool is_ambiguous = std::ranges::any_of(table.rows, [&](const ParsedShardTable::Row& row) {
+    const std::string& own = row.fields[*port];
+    return !row.fields[node].empty() &&
+           ports.try_emplace(row.fields[node], own).first->second != own;
+  });
+  if (!is_ambiguous) return {};
+  for (ParsedShardTable::Row& row : table.rows) {
+    if (!row.fields[node].empty()) row.fields[node] += ":" + row.fields[*port];
+  }
+  return port;
+}
+
+/// Citus keeps the n-th shards of co-located tables together, in the order of their ids. Renames
+/// each shard after the first of its group.
+void name_shards_by_colocation(ParsedShardTable& table, std::size_t shard, std::size_t colocation,
+                               std::size_t table_name) {
+  using Id = std::pair<std::size_t, std::string>;  // with its length, for numeric order
+  const auto id_of = [&](const Words& fields) { return Id{fields[shard].size(), fields[shard]}; };
+  std::map<std::string, std::map<std::string, std::set<Id>>> ids;  // by colocation and table
+  for (const ParsedShardTable::Row& row : table.rows) {
+    if (!row.fields[shard].empty() && !row.fields[colocation].empty())
+      ids[row.fields[colocation]][row.fields[table_name]].insert(id_of(row.fields));
+  }
+  std::map<Id, std::string> groups;
+  for (const auto& [group, tables] : ids) {
+    const std::set<Id>& first = tables.begin()->second;
+    for (const auto& [name, own] : tables) {
+      if (own.size() != first.size()) continue;  // a partial list does not tell the positions
+      auto leader = first.begin();
+      for (const Id& id : own) groups[id] = (leader++)->second;
+    }
+  }
+  for (ParsedShardTable::Row& row : table.rows) {
+    if (const auto group = groups.find(id_of(row.fields)); group != groups.end())
+      row.fields[shard] = group->second;
+  }
+}
+
+ShardList parse_shard_table(ParsedShardTable table, const std::string& display_name) {
   const auto shard = table.shard_column();
   const auto node = table.node_column();
   if (!shard || !node) {
@@ -315,6 +362,11 @@ ShardList parse_shard_table(const ParsedShardTable& table, const std::string& di
         "_cat/shards?v prints it, but found {}",
         display_name, shard ? "the nodes" : "the shards", fmt::join(table.columns, ", ")));
   }
+  const auto port = name_nodes_by_port(table, *node);
+  const auto table_name = table.find_column_named({"table name"});
+  const auto colocation = table_name ? table.find_column_named({"colocation id"}) : std::nullopt;
+  if (colocation) name_shards_by_colocation(table, *shard, *colocation, *table_name);
+  std::map<std::pair<std::string, std::string>, double> group_sizes;  // by shard and node
   const auto index = table.find_column_named({"index", "topic"});
   const auto leader =
       table.find_column_named({"lease holder", "leader", "primary", "is leader", "is primary"});
@@ -339,7 +391,8 @@ ShardList parse_shard_table(const ParsedShardTable& table, const std::string& di
     ShardListBuilder::Shard& entry =
         all.find_or_add_shard((index ? fields[*index] + "/" : std::string{}) + fields[*shard]);
     // A shard's size is that of its largest replica; its load is the sum over its replicas.
-    entry.size = std::max(entry.size, sizes[i]);
+    entry.size = std::max(
+        entry.size, colocation ? group_sizes[{entry.name, fields[*node]}] += sizes[i] : sizes[i]);
     entry.load += loads[i];
     // Elasticsearch lists one node per row, whose name may contain spaces.
     const Words nodes = split_at_any_of(fields[*node].substr(0, fields[*node].find(" ->")),
@@ -358,7 +411,8 @@ ShardList parse_shard_table(const ParsedShardTable& table, const std::string& di
   ShardList list = all.build(is_from_elasticsearch                       ? ListedBy::elasticsearch
                              : table.find_column_named({"lease holder"}) ? ListedBy::cockroachdb
                                                                          : ListedBy::others);
-  const std::array used{shard, node, index, leader, role, size, load};
+  const std::array used{shard, node, index, leader,     role,
+                        size,  load, port,  colocation, colocation ? table_name : std::nullopt};
   for (std::size_t i = 0; i < table.columns.size(); ++i) {
     if (std::ranges::find(used, std::optional{i}) == used.end() && !locations.uses(i))
       list.unused_columns.push_back(field_excerpt(table.columns[i]));

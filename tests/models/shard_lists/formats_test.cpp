@@ -169,6 +169,29 @@ orders,102009,w1,5432,2000
   EXPECT_EQ(list.shards[0].size, 3 * list.shards[1].size);
 }
 
+TEST_F(ListedShards, ColocatedCitusShardsFormGroupsOnWorkersThatShareAHost) {
+  const ShardList list = read(R"(table_name,shardid,colocation_id,nodename,nodeport,shard_size
+farms,99,1,db,9701,1000
+farms,100,1,db,9702,1000
+hives,102,1,db,9702,1000
+hives,101,1,db,9701,5000
+logs,103,2,db,9702,2000
+)");
+  EXPECT_EQ(list.nodes, (std::vector<std::string>{"db:9701", "db:9702"}));
+  ASSERT_EQ(list.shards.size(), 3u);
+  EXPECT_EQ(list.copies, 1u);
+  EXPECT_EQ(list.shards[0].size, 6000);
+  EXPECT_EQ(list.shards[1].size, 2000);
+  EXPECT_TRUE(list.unused_columns.empty());
+}
+
+TEST_F(ListedShards, SummaryNamesKafkaReplicasThatAreOutOfSync) {
+  const std::string partition = "Topic: t\tPartition: 0\tLeader: 1\tReplicas: 1,2,3\tIsr: ";
+  EXPECT_NE(read(partition + "1\n").summary().find("2 of the replicas, on broker2, broker3"),
+            std::string::npos);
+  EXPECT_TRUE(read(partition + "3,1,2\n").unused_columns.empty());
+}
+
 TEST_F(ListedShards, ParseElasticsearchJson) {
   const ShardList list =
       read(R"([{"index":"logs","shard":"0","prirep":"p","store":"2gb","node":"n1"},
