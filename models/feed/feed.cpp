@@ -16,6 +16,7 @@
 #include "models/store/service.h"
 #include "models/store/store_model.h"
 #include "models/systems.h"
+#include "sim/cluster/stated_assumptions.h"
 #include "sim/cluster/system_fit.h"
 #include "sim/cluster/system_report.h"
 #include "sim/config/config_writer.h"
@@ -406,7 +407,7 @@ constexpr OperationOf<Feed> Feed::kOperations[] = {
 };
 constexpr auto kFeedOperations = operation_descriptors_of(Feed::kOperations);
 
-class FeedModel final : public StoreModel, public WorkloadMapping {
+class FeedModel final : public StoreModel, public WorkloadMapping, public StatedAssumptions {
  public:
   using StoreModel::StoreModel;
 
@@ -419,6 +420,13 @@ class FeedModel final : public StoreModel, public WorkloadMapping {
   }
   std::vector<CandidateChange> section_changes(const ClusterConfig& /*cluster*/) const override {
     return FeedConfig::candidate_mitigations();
+  }
+  std::vector<std::string> derived_assumptions(std::uint64_t users) const override {
+    if (config_.graph.on || config_.followers.mean > 0 || users == 0) return {};
+    const std::uint64_t edges =
+        make_power_law_follower_graph(config_.followers, users)->followers_of_first(users);
+    return {fmt::format("{:.3g} followees per user",
+                        static_cast<double>(edges) / static_cast<double>(users))};
   }
   std::string content_hash() const override {
     return config_.graph.on ? hash_of_file(graph_file_path(), config_.graph.file) : std::string{};

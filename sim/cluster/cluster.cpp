@@ -7,21 +7,14 @@
 #include "sim/cluster/routers.h"
 #include "sim/cluster/row_locks.h"
 #include "sim/cluster/span_log.h"
+#include "sim/cluster/stated_assumptions.h"
 
 namespace shardsim {
 
 FailureDetector::FailureDetector(const ClusterConfig& config)
     : kind_(config.detector),
       heartbeat_(config.heartbeat),
-      detection_delay_(config.failure_detection) {
-  if (kind_ == DetectorKind::timeout) return;
-  // Cassandra's formula, which assumes exponential heartbeat gaps (github.com/apache/cassandra,
-  // gms/FailureDetector.java, ArrivalWindow). The paper that it cites assumes normal gaps
-  // (Hayashibara et al., SRDS 2004).
-  constexpr double kLn10 = 2.302585092994046;
-  const double mean_gap = static_cast<double>(heartbeat_.count()) / (1 - config.network.loss);
-  detection_delay_ = Duration{std::llround(config.phi * kLn10 * mean_gap)};
-}
+      detection_delay_(failure_detection_delay(config)) {}
 
 Time FailureDetector::time_when_marked_down(NodeId node, Time unresponsive_since) const {
   return (kind_ == DetectorKind::timeout ? unresponsive_since

@@ -108,6 +108,7 @@ constexpr auto kScyllaFacts = std::to_array<ProductFact>({
     {kSpeculativeRetry, "0.99",
      "speculative_retry is 99PERCENTILE (ScyllaDB manual, CREATE TABLE)."},
     {kConnectionResets, "true", kDriverTriesNextNode},
+    {"/cluster/failure_detection", R"("20s")", "failure_detector_timeout_in_ms (db/config.cc)."},
     {kProductThrottle, R"("10GB")",
      "No throttle: stream_io_throughput_mb_per_sec is 0 (db/config.cc)."},
     {"/store/limits/recommended_partition_size", R"("1000MB")",

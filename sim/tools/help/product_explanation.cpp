@@ -3,8 +3,11 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <string>
 #include <vector>
+
+#include "sim/cluster/product_omissions.h"
 
 namespace shardsim {
 
@@ -22,6 +25,13 @@ std::string describe_product_rules(const DatabaseProduct& product) {
     sentences.push_back(fmt::format("Since {}, it can't run these systems: {}.",
                                     product.why_refused, product.refused_systems));
   }
+  std::vector<std::string_view> omitted;
+  for (const ProductOmission& omission : product_omissions()) {
+    if (std::ranges::count(omission.product_names(), product.name) > 0)
+      omitted.push_back(omission.what);
+  }
+  if (!omitted.empty())
+    sentences.push_back(fmt::format("Not modeled: {}.", fmt::join(omitted, "; ")));
   return fmt::format("{}", fmt::join(sentences, " "));
 }
 

@@ -17,6 +17,7 @@
 #include "sim/records/whole_file.h"
 #include "sim/scenario/version.h"
 #include "sim/tools/runs/measured_throughput.h"
+#include "sim/tools/runs/not_modeled.h"
 
 namespace shardsim {
 
@@ -106,6 +107,13 @@ constexpr std::string_view kResultSchema =
     "setting": {"type": "string", "description": "A JSON pointer into the config."},
     "text": {"type": "string", "description": "The problem and a suggested fix."},
     "point": {"type": "object", "description": "The point's swept values, if any."}}}},
+  "not_modeled": {"type": "array",
+    "description": "The product's behaviors that matter in this run, and that the model lacks.",
+    "items": {"type": "object", "required": ["product", "what", "when", "errs"], "properties": {
+    "product": {"type": "string"},
+    "what": {"type": "string"},
+    "when": {"type": "string", "description": "The runs in which it matters."},
+    "errs": {"type": "string", "description": "The direction of the error, and its effect."}}}},
   "sharding": {"type": "object",
     "description": "The sharding plan of a config with several tables. Only --json prints it."},
   "run": {"type": "object",
@@ -202,14 +210,19 @@ std::string result_text(const Result& r) {
            {"requests", r.requests},
            {"config_folder", r.config_folder},
            {"host", Json::parse(host_machine_json())}};
-  if (!r.setup.empty()) run["setup"] = Json::parse(r.setup);
+  std::string not_modeled;
+  if (!r.setup.empty()) {
+    run["setup"] = Json::parse(r.setup);
+    if (const Json list = take_not_modeled(run["setup"]); !list.is_null())
+      not_modeled = fmt::format("\"not_modeled\": {},\n", json_text(list));
+  }
   for (const auto& [name, value] : r.measured) run["measured"][name] = json_of_number(value);
   return fmt::format(
       "{{\n\"$schema\": \"result.schema.json\",\n\"shardsim\": \"{}\",\n\"model\": {},\n"
       "\"name\": {},\n"
       "\"question\": {},\n\"seed\": {},\n\"config_hash\": \"{}\",\n"
       "\"metrics_hash\": \"{}\",\n\"config\": {},\n\"metrics\": {},\n"
-      "{}{}{}\"expect\": {},\n{}\"doubts\": {},\n\"run\": {}\n}}\n",
+      "{}{}{}\"expect\": {},\n{}\"doubts\": {},\n{}\"run\": {}\n}}\n",
       kVersion, kModelVersion, json_text(Json(r.name)), json_text(Json(r.question)), r.seed,
       r.config_hash, hash_of_text(r.metrics.text()), r.config, r.metrics.text(),
       r.sampling.empty() ? "" : fmt::format("\"sampling\": {},\n", r.sampling),
@@ -220,7 +233,7 @@ std::string result_text(const Result& r) {
           : "",
       json_text(verdicts),
       r.answer.empty() ? "" : fmt::format("\"answer\": {},\n", json_text(Json(r.answer))),
-      warnings_json(to_warnings(r.doubts)), json_text(run));
+      warnings_json(to_warnings(r.doubts)), not_modeled, json_text(run));
 }
 
 std::optional<std::string_view> member_text(std::string_view json_object_text,

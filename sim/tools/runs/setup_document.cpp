@@ -4,14 +4,17 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
+#include <memory>
 #include <nlohmann/json.hpp>
 
 #include "sim/cluster/products.h"
+#include "sim/cluster/stated_assumptions.h"
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
 #include "sim/scenario/product_defaults.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/plan/plan_choices.h"
+#include "sim/tools/runs/not_modeled.h"
 #include "sim/tools/runs/run_document.h"
 
 namespace shardsim {
@@ -21,10 +24,11 @@ namespace {
 class ConfigFormatter {
  public:
   ConfigFormatter(const ConfigFile& config, const MetricValues& run,
-                  std::vector<std::string> varied)
+                  std::vector<std::string> varied, std::size_t point = 0)
       : config_(config),
         run_(run),
-        values_(read_scenario(config.points.front().config, config.file, config.folder,
+        scenario_(config.known_scenario(point)),
+        values_(read_scenario(config.points[point].config, config.file, config.folder,
                               *config.registries)
                     .report.values),
         varied_(std::move(varied)) {
@@ -82,10 +86,16 @@ class ConfigFormatter {
     }
     if (!has_trace && !config_.points.front().closed_loop)
       add_name("/workload/arrivals/rate", "rate");
-    if (const std::string times = describe_service_times(); !times.empty()) parts.push_back(times);
-    if (setting_as_text("/cluster/routers/enabled") == "true" &&
-        !is_swept("/cluster/routers/count") && !config_.first->cluster.routers.count)
-      parts.emplace_back("enough routers");
+    if (!has_trace && !is_swept("/workload/keys/count") &&
+        !is_swept("/" + setting_as_text("/system") + "/followers")) {
+      std::ranges::move(
+          scenario_->system_part<StatedAssumptions>().derived_assumptions(
+              std::strtoull(setting_as_text("/workload/keys/count").c_str(), nullptr, 10)),
+          std::back_inserter(parts));
+    }
+    std::ranges::move(std::ranges::count(varied_, "/product") > 0 ? describe_each_product()
+                                                                  : describe_servers_and_routers(),
+                      std::back_inserter(parts));
     add_name("/cluster/nodes", "nodes");
     add_name("/cluster/node/servers", "cores");
     add("/cluster/node/contention", describe_contention());
@@ -126,15 +136,50 @@ class ConfigFormatter {
     }
     // A shard list can set this default after the config has been read.
     if (nodes_marked_down && !is_swept("/cluster/node/database") && !is_swept("/store/shards")) {
-      add("/cluster/failure_detection",
-          "failure detection in " + text_of(config_.first->cluster.failure_detection));
+      const Duration delay = failure_detection_delay(scenario_->cluster);
+      if (scenario_->cluster.detector == DetectorKind::timeout) {
+        add("/cluster/failure_detection", "failure detection in " + text_of(delay));
+      } else if (!is_swept("/cluster/detector") && !is_swept("/cluster/phi") &&
+                 !is_swept("/cluster/heartbeat") && !is_swept("/cluster/network/loss")) {
+        parts.push_back(
+            fmt::format("failure detection in {} (phi accrual)", readable_us(microseconds(delay))));
+      }
     }
-    if (run_["/metrics/replication/leaders/elections"] > 0 && !is_swept("/cluster/node/database"))
+    if (run_["/metrics/replication/leaders/elections"] > 0 && !is_swept("/cluster/node/database")) {
       add_value("/store/replication/election_timeout_max", "elections within {}");
+      if (setting_as_text("/store/replication/lease") != "0s")
+        add_value("/store/replication/lease", "a lease of {}");
+    }
     return describe_assumptions(parts, std::move(defaults));
   }
 
  private:
+  std::vector<std::string> describe_servers_and_routers() const {
+    std::vector<std::string> parts;
+    if (const std::string times = describe_service_times(); !times.empty()) parts.push_back(times);
+    if (setting_as_text("/cluster/routers/enabled") == "true" &&
+        !is_swept("/cluster/routers/count") && !scenario_->cluster.routers.count)
+      parts.emplace_back("enough routers");
+    return parts;
+  }
+
+  /// For a sweep over products: "citus (default postgresql service times, enough routers)".
+  std::vector<std::string> describe_each_product() const {
+    std::vector<std::string> names;
+    std::vector<std::string> parts;
+    for (std::size_t point = 0; point < config_.points.size(); ++point) {
+      const JsonValue* product = value_at(config_.points[point].config, "/product");
+      const std::string name = product == nullptr ? "generic" : product->text;
+      if (std::ranges::count(names, name) > 0) continue;
+      names.push_back(name);
+      ConfigFormatter own{config_, run_, varied_, point};
+      std::erase(own.varied_, "/product");
+      if (const auto assumed = own.describe_servers_and_routers(); !assumed.empty())
+        parts.push_back(fmt::format("{} ({})", name, join_with_commas(assumed)));
+    }
+    return parts;
+  }
+
   const ResolvedValue* find_setting(std::string_view setting) const {
     const auto found = std::ranges::find(values_, setting, &ResolvedValue::pointer);
     return found == values_.end() ? nullptr : &*found;
@@ -183,7 +228,7 @@ class ConfigFormatter {
 
   std::string describe_system() const {
     const std::string product = setting_as_text("/product");
-    const bool is_named = !product.empty() && !config_.first->cluster.product->is_generic();
+    const bool is_named = !product.empty() && !scenario_->cluster.product->is_generic();
     return setting_as_text("/system") + (is_named ? " on " + product : "");
   }
 
@@ -196,14 +241,13 @@ class ConfigFormatter {
   /// "12 nodes", or "4 shards x 3 nodes".
   std::string describe_nodes() const {
     if (!has_replica_sets()) return format_setting_as_count("/cluster/nodes", "node");
-    const std::uint32_t size = config_.first->system_properties().nodes_per_shard;
-    const std::uint32_t shards = config_.first->cluster.nodes / size;
+    const std::uint32_t size = scenario_->system_properties().nodes_per_shard;
+    const std::uint32_t shards = scenario_->cluster.nodes / size;
     return format_counted_noun(shards, "shard") + " x " + format_counted_noun(size, "node");
   }
 
   std::string describe_routers() const {
-    if (setting_as_text("/cluster/routers/enabled") != "true" ||
-        !config_.first->cluster.routers.count)
+    if (setting_as_text("/cluster/routers/enabled") != "true" || !scenario_->cluster.routers.count)
       return {};
     const std::string routers = format_setting_as_count("/cluster/routers/count", "router");
     const std::string cores = format_setting_as_count("/cluster/routers/cores", "core");
@@ -294,7 +338,7 @@ class ConfigFormatter {
   std::string describe_contention() const {
     constexpr double kHotKeyShare = 0.01;
     if (is_swept("/cluster/node/database")) return {};
-    const NodeConfig& node = config_.first->cluster.node;
+    const NodeConfig& node = scenario_->cluster.node;
     if (node.contention.kind == Contention::row_locks) return "row locks";
     if (node.contention.kind == Contention::shard_per_core) return "shard per core";
     const bool has_hot_key =
@@ -313,7 +357,7 @@ class ConfigFormatter {
       if (v.origin != "default") given.push_back(v.pointer.substr(v.pointer.rfind('/') + 1));
     }
     if (!any_default) return {};
-    const DatabaseProduct& product = *config_.first->cluster.product;
+    const DatabaseProduct& product = *scenario_->cluster.product;
     const bool is_borrowed = !product.is_generic() && database != product.own_database &&
                              is_default("/cluster/node/database");
     return fmt::format(fmt::runtime(is_borrowed ? "service times borrowed from {}{}{}"
@@ -323,6 +367,7 @@ class ConfigFormatter {
 
   const ConfigFile& config_;
   const MetricValues& run_;
+  std::shared_ptr<const Scenario> scenario_;
   std::vector<ResolvedValue> values_;
   std::vector<std::string> varied_;
 };
@@ -351,6 +396,7 @@ Document scenario_setup_summary(const ConfigFile& config, const MetricValues& fi
   const ConfigFormatter setup{config, first_run, std::move(searched)};
   return doc.title(config.name + ": " + setup.describe_simulated_setup())
       .text("Assumed: " + setup.describe_assumed_defaults())
+      .append(not_modeled_document(omissions_of(config)))
       .text(config.question.empty() ? "" : "Question: " + config.question);
 }
 
@@ -358,8 +404,11 @@ nlohmann::ordered_json setup_json(const ConfigFile& config, const MetricValues& 
                                   std::vector<std::string> searched) {
   if (config.first->study() != nullptr) return {};
   const ConfigFormatter setup{config, first_run, std::move(searched)};
-  return {{"simulated", setup.describe_simulated_setup()},
-          {"assumed", setup.describe_assumed_defaults()}};
+  nlohmann::ordered_json all{{"simulated", setup.describe_simulated_setup()},
+                             {"assumed", setup.describe_assumed_defaults()}};
+  if (const std::vector<AppliedOmission> omissions = omissions_of(config); !omissions.empty())
+    all["not_modeled"] = not_modeled_json(omissions);
+  return all;
 }
 
 }  // namespace shardsim

@@ -21,6 +21,7 @@
 #include "sim/tools/help/setting_quantity.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/plan/compared_plans.h"
+#include "sim/tools/runs/not_modeled.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/stored_results.h"
@@ -288,6 +289,8 @@ std::string summary_json(const RankedSweep& ranked, const std::vector<ConfigWarn
   // The report data of lab studies is compared byte for byte, and this wording may change.
   if (config.first->study() == nullptr) {
     all["setup"] = setup_json(config, sweep.runs.front().metrics);
+    if (Json list = take_not_modeled(all["setup"]); !list.is_null())
+      all["not_modeled"] = std::move(list);
     all["decision"] = decision_json(ranked.decision());
   }
   return json_text(all, 1) + "\n";

@@ -502,6 +502,35 @@ constexpr std::array kVocabulary{
     Feature{"membership", "leave", 30, nodes_leave},
     Feature{"membership", "larger nodes", 20, resize_nodes},
 
+    // Behaviors that products switch on.
+    Feature{"scheme", "speculative retry", 25,
+            [](Plan& p, Draws&) {
+              if (value_at(p.config, "/store/replication/scheme") != nullptr) return false;
+              p.set("/store/replication/read_from", "\"quorum\"");
+              p.set("/store/replication/speculative_retry", "0.9");
+              return true;
+            }},
+    Feature{"scheme", "full coverage", 40,
+            [](Plan& p, Draws&) {
+              const JsonValue* scheme = value_at(p.config, "/store/replication/scheme");
+              if (scheme == nullptr || scheme->text != "primary_backup") return false;
+              p.set("/store/replication/full_coverage", "true");
+              return true;
+            }},
+    Feature{"client", "connection resets", 20,
+            [](Plan& p, Draws&) {
+              p.set("/store/connection_resets", "true");
+              return true;
+            }},
+    Feature{"cluster", "allocated tokens or split ranges", 50,
+            [](Plan& p, Draws&) {
+              if (p.placement == "ring") p.set("/store/placement/tokens", "\"allocated\"");
+              if (p.placement != "range") return p.placement == "ring";
+              p.set("/store/placement/partition_size", "\"1MB\"");
+              p.set("/store/placement/load_splits_per_core", "2");
+              return true;
+            }},
+
     // Features that inject faults.
     Feature{"fault", "loss", 30,
             [](Plan& p, Draws& d) {

@@ -1,0 +1,36 @@
+#pragma once
+
+#include <cmath>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/cluster/cluster_config.h"
+
+// Values that follow from settings, for the line `Assumed:`.
+
+namespace shardsim {
+
+/// An optional part of a SystemModel; see system_parts.h.
+class StatedAssumptions {
+ public:
+  virtual ~StatedAssumptions() = default;
+  /// What decides the result although no setting has its value: "20 followees per user".
+  virtual std::vector<std::string> derived_assumptions(std::uint64_t /*key_count*/) const {
+    return {};
+  }
+};
+
+/// The time until a node is marked down: from its failure or, under phi accrual, its last
+/// heartbeat.
+inline Duration failure_detection_delay(const ClusterConfig& config) {
+  if (config.detector == DetectorKind::timeout) return config.failure_detection;
+  // Cassandra's formula, which assumes exponential heartbeat gaps (github.com/apache/cassandra,
+  // gms/FailureDetector.java, ArrivalWindow). The paper that it cites assumes normal gaps
+  // (Hayashibara et al., SRDS 2004).
+  constexpr double kLn10 = 2.302585092994046;
+  const double mean_gap = static_cast<double>(config.heartbeat.count()) / (1 - config.network.loss);
+  return Duration{std::llround(config.phi * kLn10 * mean_gap)};
+}
+
+}  // namespace shardsim

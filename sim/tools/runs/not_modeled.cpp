@@ -1,0 +1,143 @@
+#include "sim/tools/runs/not_modeled.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <string>
+#include <utility>
+
+#include "sim/cluster/products.h"
+#include "sim/tools/config/selection.h"
+
+namespace shardsim {
+
+namespace {
+
+/// The resolved value of a setting as JSON text; empty if it does not apply.
+std::string_view resolved_json_at(const ReadReport& report, std::string_view pointer) {
+  const auto found = std::ranges::find(report.values, pointer, &ResolvedValue::pointer);
+  return found == report.values.end() ? std::string_view{} : found->value;
+}
+
+void add_traits_of_faults(const Scenario& scenario, RunTraits& run) {
+  run.data_moves = scenario.cluster.autoscaling.on;
+  for (const EventConfig& e : scenario.events) {
+    run.nodes_fail |=
+        e.crashes_nodes() || !e.pause.empty() || !e.cut_off.empty() || e.has_partition;
+    run.nodes_slow_down |= !e.slow.empty();
+    run.data_moves |= e.add_nodes || !e.remove.empty();
+  }
+  for (const FaultConfig& fault : scenario.faults)
+    (fault.what == RandomFault::slow ? run.nodes_slow_down : run.nodes_fail) = true;
+}
+
+/// The operations of a schema or a trace all count, since /workload/mix does not choose them.
+void add_traits_of_operations(const ReadScenario& read, const JsonValue& config, RunTraits& run) {
+  const std::string_view text = resolved_json_at(read.report, "/workload/mix");
+  const bool has_mix = !text.empty() && value_at(config, "/table/tables") == nullptr &&
+                       value_at(config, "/workload/trace") == nullptr;
+  const JsonValue mix = parse_json(has_mix ? text : "{}", "mix");
+  for (const Operation& operation : read.scenario.operations()) {
+    const JsonValue* share = mix.find(operation.name);
+    if (has_mix && (share == nullptr || share->number() == 0)) continue;
+    run.has_batches |= operation.several;
+    run.has_scans |= operation.access == Access::scan;
+    run.has_writes |=
+        operation.access == Access::write || operation.access == Access::read_and_write;
+    run.has_updates |= operation.updates || operation.access == Access::read_and_write;
+  }
+}
+
+void add_traits_of_keys(const ReadReport& report, RunTraits& run) {
+  bool is_unique = false;
+  std::size_t key_columns = 0;
+  for (const ResolvedValue& v : report.values) {
+    if (!v.pointer.starts_with("/table/")) continue;
+    run.has_sort_key |= v.pointer.ends_with("/sort_key") && v.value != "[]";
+    run.has_global_index |= v.pointer.starts_with("/table/indexes/") &&
+                            v.pointer.ends_with("/kind") && value_text(v.value) != "local";
+    if (v.pointer != "/table/shard_key" && v.pointer != "/table/sort_key") continue;
+    const JsonValue key = parse_json(v.value, v.pointer);
+    if (v.pointer == "/table/shard_key") key_columns = key.elements.size();
+    for (const JsonValue& column : key.elements) {
+      const std::string path = "/table/columns/" + escape_pointer_segment(column.text);
+      is_unique |= resolved_json_at(report, path + "/kind") != R"("values")";
+    }
+  }
+  run.has_compound_key = key_columns > 1;
+  run.rows_share_key = key_columns > 0 && !is_unique;
+}
+
+RunTraits traits_of_run(const ReadScenario& read, const JsonValue& config) {
+  RunTraits run{.setting = [&read](std::string_view pointer) {
+    const std::string_view json = resolved_json_at(read.report, pointer);
+    return json.starts_with('"') ? parse_json(json, "setting").text : std::string{json};
+  }};
+  add_traits_of_faults(read.scenario, run);
+  add_traits_of_operations(read, config, run);
+  add_traits_of_keys(read.report, run);
+  return run;
+}
+
+}  // namespace
+
+std::vector<AppliedOmission> omissions_of(const ConfigFile& config) {
+  std::vector<AppliedOmission> all;
+  for (const ProductOmission& omission : product_omissions()) all.push_back({&omission});
+  for (const Point& point : config.points) {
+    const bool may_name_product = value_at(point.config, "/product") != nullptr ||
+                                  value_at(point.config, "/cluster/node/database") != nullptr ||
+                                  value_at(point.config, "/store/shards") != nullptr;
+    if (point.replication > 0 || !may_name_product) continue;
+    const ReadScenario read =
+        read_scenario(point.config, config.file, config.folder, *config.registries);
+    if (read.scenario.study() != nullptr) continue;
+    const ClusterConfig& cluster = read.scenario.cluster;
+    const bool is_generic = cluster.product->is_generic();
+    if (is_generic && cluster.node.product == nullptr) continue;
+    const std::string_view name =
+        is_generic ? database_presets()[cluster.node.database].name : cluster.product->name;
+    const RunTraits run = traits_of_run(read, point.config);
+    for (auto& [omission, products] : all) {
+      if (std::ranges::count(omission->product_names(), name) > 0 &&
+          (!is_generic || omission->is_of_server) && std::ranges::count(products, name) == 0 &&
+          omission->when.holds(run))
+        products.push_back(name);
+    }
+  }
+  std::erase_if(all, [](const AppliedOmission& applied) { return applied.products.empty(); });
+  return all;
+}
+
+Document not_modeled_document(const std::vector<AppliedOmission>& omissions) {
+  Document doc;
+  for (const auto& [omission, products] : omissions) {
+    doc.text(fmt::format("Not modeled in {}: {} ({})", fmt::join(products, ", "), omission->what,
+                         omission->error_text()));
+  }
+  return doc;
+}
+
+nlohmann::ordered_json not_modeled_json(const std::vector<AppliedOmission>& omissions) {
+  nlohmann::ordered_json all = nlohmann::ordered_json::array();
+  for (const auto& [omission, products] : omissions) {
+    for (const std::string_view product : products) {
+      all.push_back({{"product", std::string{product}},
+                     {"what", std::string{omission->what}},
+                     {"when", std::string{omission->when.text}},
+                     {"errs", omission->error_text()}});
+    }
+  }
+  return all;
+}
+
+nlohmann::ordered_json take_not_modeled(nlohmann::ordered_json& setup) {
+  if (!setup.contains("not_modeled")) return {};
+  nlohmann::ordered_json list = std::move(setup["not_modeled"]);
+  setup.erase("not_modeled");
+  return list;
+}
+
+}  // namespace shardsim
