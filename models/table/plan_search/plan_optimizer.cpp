@@ -360,7 +360,7 @@ bool PlanOptimizer::settle_table(std::size_t table, std::vector<double>& family_
       others = has_key ? family_bytes[schema_.key_domain(plan_, parent)] : 0;
     }
     return std::tuple{-std::max(others, 0.0), p.role != TableRole::reference,
-                      p.role == TableRole::single_shard, p.through != kNoIndex};
+                      p.role != TableRole::single_shard, p.through != kNoIndex};
   };
   add_to_family(-own.bytes());
   std::vector<TableAssignment> preferred = space_.placements(table);

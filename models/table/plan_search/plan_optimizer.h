@@ -40,7 +40,7 @@ class PlanOptimizer {
   /// if there are too many plans to enumerate.
   ScoredPlan enumerate(ScoredPlan best, bool has_lookups);
   /// Among equal scores, drops lookup indexes and prefers for each table: the largest family that
-  /// it can join, a reference table, a key of its own, a single shard.
+  /// it can join, a reference table, a single shard, a key of its own.
   ScoredPlan settle_ties(SchemaPlan start, Constraints constraints);
 
  private:

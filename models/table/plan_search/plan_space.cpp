@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 #include <numeric>
+#include <tuple>
 #include <utility>
 
 #include "models/table/plan_search/global_indexes.h"
@@ -30,6 +31,23 @@ bool can_supply_shard_key(const Schema& schema, std::size_t table, std::size_t i
          std::ranges::any_of(schema.tables()[key.table].unique_keys, [&](const auto& unique) {
            return std::ranges::is_permutation(unique, key.referenced);
          });
+}
+
+/// The foreign keys that can supply a shard key, the most reliable first: mandatory, declared, and
+/// with many values. An inferred reference with few values is often 0 in place of NULL.
+std::vector<std::size_t> key_suppliers(const Schema& schema, std::size_t index) {
+  const SchemaTable& table = schema.tables()[index];
+  std::vector<std::size_t> keys;
+  for (std::size_t k = 0; k < table.foreign_keys.size(); ++k) {
+    if (can_supply_shard_key(schema, index, k)) keys.push_back(k);
+  }
+  std::ranges::stable_sort(keys, std::greater{}, [&](std::size_t k) {
+    const std::size_t c = table.foreign_keys[k].columns[0];
+    const bool is_inferred = table.config.foreign_keys[k].inferred;
+    return std::tuple{!is_inferred && !table.config.columns.items[c].nullable, !is_inferred,
+                      table.columns[c].distinct};
+  });
+  return keys;
 }
 
 /// By table and column: whether a primary key, a foreign key or a call has the column.
@@ -125,13 +143,12 @@ void PlanSpace::find_placements(const PlanTarget& target) {
       }
     }
     const bool has_key_column = !own.empty();
-    for (std::size_t k = 0; k < table.foreign_keys.size(); ++k) {
-      if (!can_supply_shard_key(schema_, t, k)) continue;
+    for (const std::size_t k : key_suppliers(schema_, t))
       own.push_back({.role = TableRole::distributed, .through = k});
-    }
     if (is_small_[t] && table.config.partitioned_by.empty())
       own.push_back({.role = TableRole::reference});
-    if (is_small_[t] || !has_key_column) own.push_back({.role = TableRole::single_shard});
+    if (is_small_[t] || table.config.size_unknown || !has_key_column)
+      own.push_back({.role = TableRole::single_shard});
     if (const std::optional<TableAssignment>& fixed = schema_.fixed_tables()[t])
       own = {naive[t] = *fixed};
   }
@@ -263,12 +280,15 @@ PlanSpace::Family PlanSpace::family_of(std::size_t domain) const {
       return p.key_column != kNoIndex && schema_.tables()[t].domains[p.key_column] == domain;
     });
   }
+  std::vector<bool> is_parent(family.size());
   for (std::size_t hops = 0; hops < kMaxKeyHops; ++hops) {
-    for (const std::size_t parent : std::exchange(newest, {})) {
+    const std::vector<std::size_t> parents = std::exchange(newest, {});
+    for (const std::size_t parent : parents) is_parent[parent] = true;
+    for (const std::size_t parent : parents) {
       for (const std::size_t child : children_[parent]) {
         join(child, [&](const TableAssignment& p) {
           return p.through != kNoIndex &&
-                 schema_.tables()[child].foreign_keys[p.through].table == parent;
+                 is_parent[schema_.tables()[child].foreign_keys[p.through].table];
         });
       }
     }

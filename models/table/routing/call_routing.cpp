@@ -161,19 +161,27 @@ class StatementRouter {
           return !std::ranges::all_of(fragment.accesses, [this](auto a) { return inserts(a); });
         }) > 1;
     add_reference_tables(result.fragments);
-    for (Fragment& fragment : result.fragments) {
-      fragment.locks_table = target_.rules->locks_tables &&
-                             fragment.route >= FragmentRoute::scatter &&
-                             std::ranges::any_of(fragment.accesses, [this](auto a) {
-                               return step_.accesses[a].writes() && !step_.accesses[a].adds_rows();
-                             });
-    }
+    for (Fragment& fragment : result.fragments) fragment.locks_table = locks_table(fragment);
     return result;
   }
 
  private:
   TableRole role_of(std::size_t access) const { return plan_[step_.accesses[access].table].role; }
   bool inserts(std::size_t access) const { return step_.accesses[access].config->insert; }
+
+  bool locks_table(const Fragment& fragment) const {
+    if (!target_.rules->locks_tables || fragment.route < FragmentRoute::scatter) return false;
+    // A scatter-gather with a locking clause is refused, and its replacement locks only rows.
+    const auto has_locking_clause = [](const SchemaAccess& access) {
+      return access.config->lock != SqlLockStrength::none;
+    };
+    if (fragment.route == FragmentRoute::scatter &&
+        std::ranges::any_of(step_.accesses, has_locking_clause))
+      return false;
+    return std::ranges::any_of(fragment.accesses, [this](std::size_t a) {
+      return step_.accesses[a].writes() && !step_.accesses[a].adds_rows();
+    });
+  }
 
   /// How many values the router knows for a column of an access; 0 if none.
   std::uint32_t known_values(const SchemaAccess& access, std::size_t column) const {

@@ -2,8 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cmath>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -12,9 +14,41 @@
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/plan/compared_plans.h"
 #include "sim/tools/plan/plan_choices.h"
+#include "sim/tools/runs/metric_values.h"
 #include "sim/tools/sweep/sweep_document.h"
 
 namespace shardsim {
+
+namespace {
+
+/// A plan that is ranked last for a few statements may be worth rewriting them.
+Document faster_refused_plan_note(const RankedSweep& ranked) {
+  const Ranking& ranking = ranked.ranking;
+  const std::vector<std::size_t>& order = ranking.groups.front().order;
+  const auto rate = [&](std::size_t d) { return ranking.points[d].mean(kMaxThroughput); };
+  const auto design = std::ranges::find(order, DesignFlag::refused_calls,
+                                        [&](std::size_t d) { return ranking.flags[d]; });
+  if (design == order.end() || !(rate(*design) > rate(order.front()))) return {};
+  const std::string* name = selected_value(ranking.points[*design].values, kPlanSetting);
+  const std::optional<ShardingPlan> plan = sharding_plan_of_design(ranked, *design);
+  if (name == nullptr || !plan) return {};
+  std::set<std::string> statements;
+  for (const WorkItem& item : plan->work) {
+    if (item.kind != WorkItem::Kind::refused_statement) continue;
+    for (const ListedStatement& statement : item.statements) statements.insert(statement.name);
+  }
+  if (statements.empty()) return {};
+  const WorkItem& first = plan->work.front();
+  return Document{}.note(
+      fmt::format("The plan \"{}\" is faster once {} rewritten by hand. {}: {}. Set table.plan to "
+                  "its name for its work list.",
+                  value_text(*name),
+                  statements.size() == 1 ? "1 statement is"
+                                         : fmt::format("{} statements are", statements.size()),
+                  first.statements.front().name, first.problem));
+}
+
+}  // namespace
 
 double unchanged_max_throughput(const RankedSweep& ranked, std::size_t design,
                                 const ShardingPlan& plan) {
@@ -52,8 +86,8 @@ Document plan_changes_document(const RankedSweep& ranked) {
                               : text.substr(0, text.find(" ops/s")),
                           format_percent(plan->unchanged_refused_share)});
   }
-  if (!has_change) return {};
-  Document doc;
+  Document doc = faster_refused_plan_note(ranked);
+  if (!has_change) return doc;
   doc.blank_line().table(std::move(table), TableIn::terminal);
   doc.note("Plans are ranked after these statements are changed; ~ marks an estimate");
   return doc;

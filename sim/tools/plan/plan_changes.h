@@ -16,7 +16,8 @@ struct RankedSweep;
 double unchanged_max_throughput(const RankedSweep& ranked, std::size_t design,
                                 const ShardingPlan& plan);
 
-/// A row for each plan of the ranking's first group; empty if none was simulated after a change.
+/// A row for each plan of the ranking's first group, if any was simulated after a change, and a
+/// note on a plan that loses only for its refused calls.
 Document plan_changes_document(const RankedSweep& ranked);
 
 }  // namespace shardsim
