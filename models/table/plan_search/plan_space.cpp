@@ -75,6 +75,20 @@ std::vector<std::vector<bool>> columns_in_keys_or_calls(const Schema& schema) {
   return is_used;
 }
 
+/// By table: whether a statement picks rows of it and locks them, as the workers of a job queue do.
+std::vector<bool> find_queue_tables(const Schema& schema) {
+  std::vector<bool> is_queue(schema.tables().size());
+  for (const SchemaCall& call : schema.calls()) {
+    for (const SchemaStep& step : call.steps) {
+      for (const SchemaAccess& access : step.accesses) {
+        if (access.config->lock != SqlLockStrength::none && access.estimate.unique_key.empty())
+          is_queue[access.table] = true;
+      }
+    }
+  }
+  return is_queue;
+}
+
 SchemaPlan plan_of_family(const PlanSpace::Family& family) {
   SchemaPlan plan;
   for (const auto& placement : family) plan.push_back(placement.value_or(TableAssignment{}));
@@ -128,6 +142,7 @@ void PlanSpace::find_small_tables() {
 
 void PlanSpace::find_placements(const PlanTarget& target) {
   const std::vector<std::vector<bool>> is_used = columns_in_keys_or_calls(schema_);
+  const std::vector<bool> is_queue = find_queue_tables(schema_);
   SchemaPlan& naive = naive_plan_ = schema_.naive_plan();
   for (std::size_t t = 0; t < placements_.size(); ++t) {
     const SchemaTable& table = schema_.tables()[t];
@@ -147,8 +162,9 @@ void PlanSpace::find_placements(const PlanTarget& target) {
       own.push_back({.role = TableRole::distributed, .through = k});
     if (is_small_[t] && table.config.partitioned_by.empty())
       own.push_back({.role = TableRole::reference});
-    if (is_small_[t] || table.config.size_unknown || !has_key_column)
-      own.push_back({.role = TableRole::single_shard});
+    const bool may_stay_whole = is_small_[t] || table.config.size_unknown ||
+                                (is_queue[t] && table.bytes() <= kMaxSmallTableBytes);
+    if (may_stay_whole || !has_key_column) own.push_back({.role = TableRole::single_shard});
     if (const std::optional<TableAssignment>& fixed = schema_.fixed_tables()[t])
       own = {naive[t] = *fixed};
   }

@@ -8,6 +8,7 @@
 #include <map>
 #include <span>
 #include <sstream>
+#include <string_view>
 #include <vector>
 
 #include "sim/config/readable.h"
@@ -25,19 +26,21 @@ std::string format_plan_list_item(const std::string& text, const Terminal& termi
   return "  - " + wrap_text(text, terminal.width, 4).substr(4) + "\n";
 }
 
-/// Unless it is `whole`, the SQL takes one line, and loses the middle, where a select list is.
+/// Unless it is `whole`, the SQL takes one line: it loses its select list, and then its end.
 std::string format_listed_sql(std::string sql, const Terminal& terminal, bool whole) {
   constexpr std::size_t kIndent = 6;
   constexpr std::size_t kMinRoom = 40;
+  constexpr std::string_view kSelect = "SELECT ";
+  constexpr std::string_view kGap = "...";
   const std::size_t room = std::max(terminal.width, kIndent + kMinRoom) - kIndent;
-  if (!whole && sql.size() > room) {
-    const std::string gap = " ... ";
-    // Cutting at spaces keeps UTF-8 characters whole.
-    const std::size_t head = sql.rfind(' ', room / 3);
-    const std::size_t tail = sql.find(' ', sql.size() - (room - room / 3 - gap.size()));
-    if (head != std::string::npos)
-      sql = sql.substr(0, head) + gap + (tail == std::string::npos ? "" : sql.substr(tail + 1));
-  }
+  const std::size_t from = sql.find(" FROM ");
+  if (!whole && sql.size() > room && sql.starts_with(kSelect) && from != std::string::npos &&
+      from > kSelect.size() + kGap.size())
+    sql.replace(kSelect.size(), from - kSelect.size(), kGap);
+  // Cutting at a space keeps UTF-8 characters whole.
+  const std::size_t end = sql.rfind(' ', room - kGap.size() - 1);
+  if (!whole && sql.size() > room && end != std::string::npos)
+    sql.replace(end + 1, std::string::npos, kGap);
   return wrap_text(sql, terminal.width, kIndent) + "\n";
 }
 

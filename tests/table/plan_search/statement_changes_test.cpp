@@ -212,6 +212,14 @@ TEST(SearchAfterChanges, AvoidsAReferenceTableThatCitusLocksForEachUpdate) {
   EXPECT_EQ(best_plan_of(table, target_of_product("vitess"))["plans"], "reference");
 }
 
+TEST(SearchAfterChanges, LeavesAJobQueueWholeSoThatCitusCanLockItsRows) {
+  const Json table = helpdesk_with_orm(R"({
+    "tables": {"jobs": {"rows": "1M", "columns": {"id": "unique"}, "primary_key": ["id"]}},
+    "statements": {"claim": {"calls": 1, "tables": [
+      {"table": "jobs", "update": true, "lock": "update", "skip_locked": true}]}}})");
+  EXPECT_EQ(best_plan_of(table)["jobs"], "single_shard");
+}
+
 TEST(SearchAfterChanges, CockroachDbFindsRowsByAGlobalIndexAndKeepsUniqueness) {
   const TestSchema schema{helpdesk()};
   const PlanTarget target = target_of_product("cockroachdb");

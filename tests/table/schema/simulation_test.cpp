@@ -2,6 +2,7 @@
 // implies. Method: runs with seed 1 and constant times, against closed forms. A run has 8,000
 // calls, and tolerances of random values are at least 4 standard errors, so a test fails by chance
 // with probability below 1e-4.
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cmath>
@@ -100,6 +101,46 @@ TEST(SchemaTransactions, TwoIndependentKeysNeedTwoPhasesUnlessTheyShareAShard) {
   EXPECT_NEAR(m[kDistributed], 0.75, 0.02);
   EXPECT_EQ(m[kTwoPhases], m[kDistributed]);
   EXPECT_NEAR(m[kLatency], kToRouter + 2 * kRead + kWrite * (1 + 4 * m[kTwoPhases]), 1);
+}
+
+TEST(SchemaTransactions, ShardsThatCommitOneByOneTakeOneWriteEach) {
+  const Metrics m{kShop, {kOnlyTransfers, "table.commit=one_by_one"}};
+  EXPECT_EQ(m[kTwoPhases], 0);
+  EXPECT_NEAR(m[kLatency], kToRouter + 2 * kRead + kWrite * (1 + m[kDistributed]), 1);
+}
+
+TEST(SchemaChanges, StatementsThatAreGivenTheTenantReachOneShardTogether) {
+  constexpr const char* kByIds = R"(table.statements.items={ "calls": 0, "tables": [
+    { "table": "items", "in": "order_id", "list_length": 5, "rows": 15 }] })";
+  constexpr const char* kById = R"(table.statements.ship={ "calls": 0, "tables": [
+    { "table": "orders", "update": true, "where": { "id": "$1" } }] })";
+  constexpr const char* kBoth = R"(table.transactions.both={
+    "steps": [{ "statement": "items" }, { "statement": "ship", "repeat": [2] }] })";
+  EXPECT_EQ((Metrics{kShop, {kByIds, kById, kBoth}}[kScatterGather]), 1);
+  const Metrics m{kShop, {kByIds, kById, kBoth, "table.sql=changed"}};
+  EXPECT_EQ(m[kSingleShard], 1);
+  EXPECT_EQ(m["/ops/both/partitions_touched"], 1);
+}
+
+// Citus measured 171 updates/s against 5,753 inserts/s on a reference table (its pull request
+// 2333).
+TEST(SchemaWrites, CitusUpdatesATableOneAtATimeUnlessItKnowsTheShard) {
+  const auto lock_utilization_per_hold = [](const char* table, const char* column) {
+    const Metrics m{
+        R"({ "system": "table", "product": "citus", "duration": "40s", "warmup": "0s",
+      "workload": { "arrivals": { "rate": "20/s" } }, "table": {
+        "tables": { "all": { "columns": { "id": "unique" } },
+                    "split": { "columns": { "id": "unique", "key": "unique" } } },
+        "plan": { "all": "reference", "split": { "shard_key": "key" } } } })",
+        {fmt::format(R"(table.statements.s={{ "tables": [{{ "table": "{}", "update": true,
+                                    "where": {{ "{}": "$1" }} }}] }})",
+                     table, column)}};
+    return m["/hotspot/lock_max"] / (20e-6 * m["/requests/latency_us/p50"]);
+  };
+  // One lock is held for most of the latency of every call.
+  EXPECT_GT(lock_utilization_per_hold("all", "id"), 0.6);
+  EXPECT_GT(lock_utilization_per_hold("split", "id"), 0.6);
+  EXPECT_LT(lock_utilization_per_hold("split", "key"), 0.05);
 }
 
 TEST(SchemaTransactions, RemoteParameterDiffersWithItsProbability) {

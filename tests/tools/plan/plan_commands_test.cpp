@@ -44,8 +44,9 @@ class PlanCommands : public testing::Test {
 TEST_F(PlanCommands, RunPrintsPlansRolesWorkAndVerdictWithin80Columns) {
   const std::string out = succeed({"run", "shop.json"}).out;
   std::size_t at = 0;
-  for (const char* part : {"max ops/s", kBestPlan, "Search: ", "Plan: by account_id", "family 1",
-                           "(to add)", "reference", "Work to do", "Results: ", "max throughput"}) {
+  for (const char* part :
+       {"max ops/s", kBestPlan, "refused before", "Plan: by account_id", "family 1", "(to add)",
+        "reference", "Work to do", "Results: ", "max throughput"}) {
     at = out.find(part, at);
     ASSERT_NE(at, out.npos) << part << " in\n" << out;
   }
@@ -80,6 +81,46 @@ TEST_F(PlanCommands, JsonHasTheBestPlanFirst) {
                                      "--set", std::string{"table.plan="} + kBestPlan})
                                 .out);
   EXPECT_EQ(single.at("sharding").at("plans")[0].at("tables"), plans[0].at("tables"));
+}
+
+TEST_F(PlanCommands, SearchedPlanRunsTheChangedSqlAndAWrittenOneTheSqlAsItIs) {
+  std::ofstream{"orm.json"} << R"({ "system": "table", "product": "citus", "duration": "200ms",
+    "replications": 1, "workload": { "arrivals": { "rate": "1k/s" } }, "table": {
+      "tables": { "hives": { "primary_key": ["id"], "columns": { "id": "unique", "farm_id": { "distinct": 5000 } } } },
+      "statements": { "one": { "tables": [{ "table": "hives", "where": { "id": "$1" } }] },
+                      "list": { "tables": [{ "table": "hives", "where": { "farm_id": "$1" } }] } } } })";
+  const auto best = [](const std::string& setting) {
+    return nlohmann::json::parse(succeed({"run", "orm.json", "--json", "--set", setting}).out)
+        .at("sharding")
+        .at("plans")
+        .at(0);
+  };
+  const auto searched = best("seed=1");
+  EXPECT_EQ(searched.at("name"), "by farm_id");
+  EXPECT_EQ(searched.at("changed_statements"), 1);
+  EXPECT_EQ(searched.at("reach").at("single_shard"), 1);
+  EXPECT_EQ(searched.at("unchanged").at("reach").at("single_shard"), 0.5);
+  EXPECT_GT(searched.at("unchanged").at("max_throughput_per_s"), 0);
+  EXPECT_EQ(best("table.sql=unchanged").at("reach").at("single_shard"), 0.5);
+  EXPECT_EQ(
+      best(R"(table.plan={"hives": {"shard_key": "farm_id"}})").at("reach").at("single_shard"),
+      0.5);
+}
+
+TEST_F(PlanCommands, PlanWithRefusedCallsIsRankedLastHoweverFast) {
+  std::ofstream{"join.json"} << R"({ "system": "table", "product": "citus", "duration": "200ms",
+    "replications": 1, "workload": { "arrivals": { "rate": "1k/s" } }, "table": {
+      "tables": { "keepers": { "primary_key": ["id"], "columns": { "id": "unique" } },
+                  "hives": { "primary_key": ["id"], "columns": {
+                    "id": "unique", "farm_id": { "distinct": 5000 }, "keeper_id": { "distinct": 5000 } } } },
+      "statements": {
+        "list": { "calls": 99, "tables": [{ "table": "hives", "where": { "farm_id": "$1" } }] },
+        "keepers": { "tables": [{ "table": "hives", "where": { "farm_id": "$1", "keeper_id": "k" } },
+                                { "table": "keepers", "where": { "id": "k" } }] } } } })";
+  const std::string out = succeed({"run", "join.json"}).out;
+  EXPECT_TRUE(has(out, "Plan: by keeper_id")) << out;
+  EXPECT_TRUE(has(out, "by farm_id (refused calls)")) << out;
+  EXPECT_TRUE(has(out, "\"by farm_id\" is faster")) << out;
 }
 
 TEST_F(PlanCommands, UnknownPlanNameIsAnErrorThatListsTheNames) {
