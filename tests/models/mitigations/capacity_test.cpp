@@ -54,7 +54,7 @@ class UnusedRouterStep final : public RouterStep {
 
 class CapacityWithRules {
  public:
-  CapacityWithRules(const CapacityConfig& config, std::vector<const MitigationKind*> kinds)
+  CapacityWithRules(const CapacityConfig& config, const std::vector<const MitigationKind*>& kinds)
       : capacity(config) {
     for (const MitigationKind* kind : kinds) {
       factories_.push_back(kind->make());

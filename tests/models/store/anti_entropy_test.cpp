@@ -77,8 +77,8 @@ TEST(AntiEntropy, SendsRowsOfDifferingMerkleLeaves) {
   // children on each level (32 bytes) and its rows in both directions (1,024 bytes each). A single
   // leaf holds all rows of the pair, about 1024 x 3 / 15, +-50% since rings are uneven. With 1,024
   // leaves, a leaf averages less than one row, so only the written row is sent.
-  const std::int64_t roots = 15 * 116;
-  EXPECT_EQ(round_bytes_with_one_stale_key(10), roots + 10 * 32 + 2 * 1024);
+  const std::int64_t roots = 15L * 116;
+  EXPECT_EQ(round_bytes_with_one_stale_key(10), roots + 10L * 32 + 2L * 1024);
   const std::int64_t all = round_bytes_with_one_stale_key(0) - roots;
   EXPECT_GT(all, 2 * 1024 * 100);
   EXPECT_LT(all, 2 * 1024 * 320);

@@ -62,8 +62,8 @@ TEST(SplitConfig, CpuThresholdSplitsWritesMoreOftenThanReads) {
 }
 
 struct CountingLog final : RequestLog {
-  std::uint64_t offered_{}, done{}, failed{};
-  void offered(const Request&) override { ++offered_; }
+  std::uint64_t offers{}, done{}, failed{};
+  void offered(const Request&) override { ++offers; }
   void finished(const Attempt&, const Reply& reply, Time) override {
     reply.is_success() ? ++done : ++failed;
   }

@@ -11,9 +11,9 @@ namespace shardsim::swarm {
 
 namespace {
 
-template <std::size_t n>
-std::string one_of(Draws& d, const std::array<const char*, n>& words) {
-  return fmt::format("\"{}\"", words[d.below(n)]);
+template <std::size_t Count>
+std::string one_of(Draws& d, const std::array<const char*, Count>& words) {
+  return fmt::format("\"{}\"", words[d.below(Count)]);
 }
 
 }  // namespace

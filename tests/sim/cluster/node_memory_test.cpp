@@ -148,11 +148,11 @@ TEST(NodeMemory, CacheAlwaysHitsWhenAllDataFitsUntilCleared) {
 TEST(NodeMemory, LongScanEvictsHotRecords) {
   const Skewed skewed;
   const AccessAgeDistribution ages{skewed.popularity, Skewed::kRecords};
-  NodeMemory memory{ages, Bytes{1000 * 2'000}};
+  NodeMemory memory{ages, Bytes{2'000'000}};
   memory.set_data_size(1000.0 * Skewed::kRecords, 1);
   memory.access_record(record_hash(0), Bytes{1000});  // the first access may hit or miss
   EXPECT_TRUE(memory.access_record(record_hash(0), Bytes{1000}));
-  memory.access_record(record_hash(1'000'000), Bytes{1000 * 2'000});
+  memory.access_record(record_hash(1'000'000), Bytes{2'000'000});
   EXPECT_FALSE(memory.access_record(record_hash(0), Bytes{1000}));
 }
 

@@ -178,8 +178,8 @@ TEST_F(Logs, StatementKeepsItsLinesUnderACollectorsPrefixOrWrapper) {
        {"2026-01-05T10:00:00.1Z [7] {}\n2026-01-05T10:00:00.25Z \t{}\n",
         "db-1  | [7] {}\ndb-1  | \t{}\n",
         "Jan 05 10:00:00 db docker[3]: UTC [7] {}\nJan 05 10:00:00 db docker[3]:         {}\n",
-        "db postgres[7]: [5-1] {}\ndb postgres[8]: [2-1] LOG:  checkpoint\ndb postgres[7]: [5-2] "
-        "#011{}\n",
+        ("db postgres[7]: [5-1] {}\ndb postgres[8]: [2-1] LOG:  checkpoint\ndb postgres[7]: [5-2] "
+         "#011{}\n"),
         "db postgres[7]: [5] {}#012#011{}\n",
         "app[postgres.7]: [RED] [5-1]  pid=\"7\" {}\napp[postgres.7]: [RED] [5-2]   {}\n",
         "{{\"log\": \"[7] {}\\n\"}}\n{{\"log\": \"\\t{}\\n\"}}\n",
