@@ -161,6 +161,7 @@ void describe_limits(const MetricsInput& input, MetricSink& sink) {
       sink.members_called(name);
       sink.number("value", use.value,
                   "Expected " + std::string{kind.subject} + ", in " + unit + ".");
+      sink.called("the expected " + std::string{kind.subject});
       sink.number("limit", use.limit, "The limit, in " + unit + ".");
     });
   }

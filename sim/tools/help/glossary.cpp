@@ -150,6 +150,11 @@ std::span<const GlossaryEntry> glossary() {
       {{"headroom"}, "How much more load the cluster takes before it misses the SLO or saturates."},
       {{"remedies"}, "The candidate changes that `advise` tried, alone or combined."},
       {{"of the limit"}, "The measured value over the SLO's bound; the SLO is met up to 1."},
+      {{"to change", "ops/s before", "refused before"},
+       "The statements that a plan's work list changes; and for the SQL as it is, the estimated "
+       "max "
+       "throughput and the share of the calls that the product refuses.",
+       {"/table/sql", "/metrics/table/calls/refused_fraction"}},
       {{"breaks first"}, "The part of the SLO that is closest to its bound."},
       {{"node-hours"}, "The total node time, relative to the unchanged config."},
       {{"worth its cost"}, "A star marks changes that no other beats at the same or lower cost."},
