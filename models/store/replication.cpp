@@ -100,6 +100,7 @@ Task<bool> ReplicaWork::forward_write_task(ReplicaRequest request, NodeId new_ow
                                            Version version) {
   const RandomBits bits = network_random_bits(request, DrawFor::pass_on);
   const std::uint32_t incarnation = cluster_[request.to].incarnation();
+  const std::uint32_t epoch = shards_.membership_epoch_number();
   if (const bool ok = co_await network_.send(request.to, new_owner, kHeader + request.size, bits.a,
                                              &request.context);
       !ok)
@@ -112,6 +113,13 @@ Task<bool> ReplicaWork::forward_write_task(ReplicaRequest request, NodeId new_ow
   if (const bool served = co_await job; !served) co_return false;
   shards_.versions().apply(request.record, new_owner, version);
   shards_.work_counters().stored += request.size;
+  // The next migration may have begun meanwhile, and may take the record from its new owner.
+  if (NodeId next_owner; epoch != shards_.membership_epoch_number() &&
+                         find_new_owner(request.record, new_owner, next_owner)) {
+    ReplicaRequest onward = request;
+    onward.to = new_owner;
+    if (const bool ok = co_await forward_write(onward, next_owner, version); !ok) co_return false;
+  }
   if (const bool ok =
           co_await network_.send(new_owner, request.to, kHeader, bits.b, &request.context);
       !ok)
