@@ -18,6 +18,11 @@ constexpr Occasion kWhenDataMovesAtGenericRate{
       return run.data_moves && run.setting("/store/rebalance/throttle") == "25MB" &&
              run.setting("/store/rebalance/batch") == "0";
     }};
+bool is_single_table_run(const RunTraits& run) { return !run.setting("/table/rows").empty(); }
+constexpr Occasion kWithSeveralTables{"the config has a schema", [](const RunTraits& run) {
+                                        return run.setting("/system") == "table" &&
+                                               !is_single_table_run(run);
+                                      }};
 constexpr std::string_view kGenericMigrationRate = "the speed of migration, assumed to be 25 MB/s";
 
 constexpr auto kProductOmissions = std::to_array<ProductOmission>({
@@ -49,6 +54,19 @@ constexpr auto kProductOmissions = std::to_array<ProductOmission>({
      Bias::optimistic,
      "a query over 1,620 chunks took 100 times as long",
      true},
+    {"citus postgresql", "connection limits, vacuum, and client round trips within transactions",
+     kWithSeveralTables, Bias::optimistic,
+     "locks are held too briefly, and throughput is too high"},
+    {"citus",
+     "the workers' overhead for each task",
+     {"the config has a single table", &is_single_table_run},
+     Bias::optimistic,
+     "a small query costs a worker several times too little; a schema includes the overhead"},
+    {"citus", "a failure of the coordinator", kWhenNodesFail, Bias::optimistic,
+     "routers never fail"},
+    {"vitess mongodb cassandra scylladb dynamodb cockroachdb",
+     "the overheads of statements and transactions, which were never measured", kWithSeveralTables,
+     Bias::either_way, "compare plans, not products"},
     {"vitess", "resharding, which copies whole shards to new ones", kWhenDataMoves,
      Bias::optimistic, "only the new shard's share moves"},
     {"vitess",

@@ -61,6 +61,10 @@ TEST(Omissions, EachAppliesToSomeConfigOfEachOfItsProducts) {
       {"{}", {events, R"(workload.mix={ "multi_get": 1 })"}},
       {R"({ "system": "time_series" })", {}},
       {kTable, {events, "store.replication.replicas=3"}},
+      {R"({ "system": "table", "table": {
+         "tables": { "t": { "rows": 1000, "columns": { "id": "unique" }, "primary_key": ["id"] } },
+         "statements": { "get": { "tables": [{ "table": "t", "where": { "id": "$1" } }] } } } })",
+       {}},
       {kTable, {R"(table.sort_key=["b"])"}},
       {kTable, {R"(table.shard_key=["a","b"])", R"(table.indexes=[{ "columns": ["b"] }])"}}};
   std::set<std::pair<const ProductOmission*, std::string_view>> seen;
