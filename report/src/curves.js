@@ -91,7 +91,7 @@ export function curves(section) {
             {
               panels,
               x: { title: wordsOf(along), ticks },
-              y: { title: '', unit, whole: unit === '%' ? 100 : undefined },
+              y: { title, unit, whole: unit === '%' ? 100 : undefined },
               posts: turns.map(({ at }) => ({ x: numberOf(at), text: '' })),
             },
             looksOf(section, view.theme),

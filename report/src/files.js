@@ -9,6 +9,7 @@ import { View, parse, textMetrics } from 'vega';
 import { ChartNames } from './chart_names.js';
 import { figureFilesOf, figuresOf, wholeDrawing, wholeSpec } from './figures.js';
 import { markdownOf } from './markdown.js';
+import { withoutRepeatedPlans } from './plan_record.js';
 import { recordOf } from './record.js';
 import { readableSection } from './series.js';
 import { themes, widthOfText } from './style.js';
@@ -41,7 +42,7 @@ async function drawn(figure, section) {
 async function filesOf(sections) {
   const names = new ChartNames(folder, report);
   const [charts, records] = [[], []];
-  for (const section of sections.map(readableSection)) {
+  for (const section of withoutRepeatedPlans(sections).map(readableSection)) {
     const record = recordOf(section, figuresOf(section));
     const links = new Map();
     for (const figure of all ? figureFilesOf(section) : record.charts) {

@@ -3,7 +3,7 @@
 /** @import { Cell, Fact, Section, Sharding, Table } from './types.js' */
 /** @import { Part } from './plan_record.js' */
 /** @import { recordOf } from './record.js' */
-import { changeParts, limitParts, rolesTable, statementsTable, todayParts, workByKind } from './plan_record.js';
+import { changeParts, limitParts, planTitle, rolesTable, statementsTable, todayParts, workByKind } from './plan_record.js';
 
 /**
  * Escapes what Markdown would read as markup, so that users' text stays text. An underscore within a
@@ -68,12 +68,12 @@ function workItem({ subject, problem, fix, statements }, number) {
   return [`${marker}**${escaped(subject)}:** ${escaped(problem)}${fix && `; ${escaped(fix)}`}`, ...blocks].join('\n\n');
 }
 
-/** The chosen plan: its tables, the work to do, and its statements. @param {Sharding} sharding */
-function planBlocks({ plans: [plan], caveat }) {
+/** The chosen plan: its tables, the work to do, and its statements. @param {Sharding} sharding @param {string} heading */
+function planBlocks({ plans: [plan], caveat }, heading) {
   let number = 0;
   const work = workByKind(plan).flatMap(({ title, items }) => [`#### ${title}`, ...items.map((item) => workItem(item, ++number))]);
   return [
-    ...partBlocks({ title: plan.name ? `Plan: ${plan.name}` : 'Plan', paragraphs: [caveat && `(${caveat})`], table: rolesTable(plan) }),
+    ...partBlocks({ title: heading, paragraphs: [caveat && `(${caveat})`], table: rolesTable(plan) }),
     '### Work to do',
     ...(work.length > 0 ? work : ['None.']),
     ...(plan.calls.length > 0 ? partBlocks({ title: 'Statements', table: statementsTable(plan) }) : []),
@@ -105,7 +105,7 @@ export function markdownOf(section, record, chartPaths) {
     record.legend,
     escaped(record.equal),
     ...record.charts.map(({ title }, i) => `![${escaped(title)}](${linkTarget(chartPaths[i])})`),
-    ...(sharding ? [...changeParts(sharding).flatMap(partBlocks), ...planBlocks(sharding)] : []),
+    ...(sharding ? [...changeParts(sharding).flatMap(partBlocks), ...planBlocks(sharding, planTitle(section))] : []),
     ...limitParts(section).flatMap(partBlocks),
   ].filter((block) => typeof block === 'string' && block !== '');
   // Two adjacent lists would be read as one with gaps.

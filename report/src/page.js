@@ -3,6 +3,7 @@ import { atlasPage } from './atlas.js';
 import { darkness } from './drawing.js';
 import { element } from './element.js';
 import { addLaboratory } from './laboratory.js';
+import { withoutRepeatedPlans } from './plan_record.js';
 import { sectionElement } from './section.js';
 import { readableSection } from './series.js';
 
@@ -41,7 +42,7 @@ function reportOf({ sections, left_out = [] }) {
 }
 
 const data = JSON.parse(document.getElementById('data').textContent);
-data.sections = data.sections?.map(readableSection) ?? [];
+data.sections = (data.site ? (data.sections ?? []) : withoutRepeatedPlans(data.sections ?? [])).map(readableSection);
 const page = data.site ? atlasPage(data) : reportOf(data);
 addLaboratory(page, data.sections);
 document.title = `${page.title} · shardsim`;

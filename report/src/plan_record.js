@@ -1,7 +1,7 @@
 // @ts-check
 // What a design review needs to know of a schema, as data: sharding.js shows it on the page, and
 // markdown.js writes it. Each part is left out if the results lack its data.
-/** @import { Call, Cell, Omission, Plan, PlannedTable, Reach, Sharding, Table, Today, WorkItem } from './types.js' */
+/** @import { Call, Cell, Omission, Plan, PlannedTable, Reach, Section, Sharding, Table, Today, WorkItem } from './types.js' */
 import { numberOf } from './units.js';
 
 /** @typedef {{ title: string, paragraphs?: string[], bullets?: string[], table?: Table }} Part */
@@ -115,6 +115,33 @@ export function changeParts({ plans }) {
   ]);
   const paragraphs = ['Plans are simulated after their changes. “Unchanged” is the SQL as it is today.'];
   return [{ title: 'Changes to the SQL', paragraphs, table }];
+}
+
+/**
+ * The sections without the plans that an earlier one has described, such as that of a failover under
+ * the best plan. Their `setup.plan` refers to that section.
+ * @template {Section} Shown
+ * @param {Shown[]} sections @returns {Shown[]}
+ */
+export function withoutRepeatedPlans(sections) {
+  const keys = sections.map(({ sharding }) => {
+    const plan = sharding?.plans[0];
+    return plan && JSON.stringify([plan.tables, plan.work, plan.calls, sharding.assumptions]);
+  });
+  return sections.map((section, i) => {
+    const first = sections[keys.indexOf(keys[i])];
+    if (first === section || section.sharding?.plans.length !== 1 || section.sharding.today) return section;
+    const plan = `as in “${first.title ?? (first.question || first.name)}”`;
+    return { ...section, sharding: undefined, setup: { ...section.setup, plan } };
+  });
+}
+
+/** The heading of the chosen plan. If plans are not compared, it names the point that the plan is of. @param {Section} section */
+export function planTitle({ sharding, ranking, points }) {
+  if (sharding?.plans[0].name) return `Plan: ${sharding.plans[0].name}`;
+  const group = ranking?.groups?.[0];
+  if (!group || points.length < 2) return 'Plan';
+  return `Plan (${points[group.leaders.length > 0 ? Math.min(...group.leaders) : group.order[0]].label})`;
 }
 
 /** @param {PlannedTable} table */

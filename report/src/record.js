@@ -45,6 +45,7 @@ function statementsOf({ answer, ranking, decision, sharding }) {
 function setupOf({ setup = {} }) {
   return [
     { label: setup.of ? `Simulated (${setup.of})` : 'Simulated', text: setup.simulated },
+    { label: 'Plan', text: setup.plan },
     { label: 'Assumed', text: setup.assumed },
     { label: 'Failure', text: setup.failure },
   ].flatMap(({ label, text }) => (text ? [{ label, text }] : []));
@@ -90,11 +91,12 @@ function decisionTables({ designs, queries, conditions }) {
 }
 
 /**
- * A table with at most `maxRows` rows, and without the optional columns beyond `maxColumns`.
+ * A table with at most `maxRows` rows, and without the optional columns beyond `maxColumns` and the flag.
  * @param {Table} table @returns {Table}
  */
 function abridged({ caption, columns, rows }) {
-  const kept = (/** @type {unknown} */ _, /** @type {number} */ i) => i < maxColumns || !columns[i].optional;
+  const columnLimit = maxColumns + columns.filter(({ title }) => title === 'flag').length;
+  const kept = (/** @type {unknown} */ _, /** @type {number} */ i) => i < columnLimit || !columns[i].optional;
   return {
     caption,
     columns: columns.filter(kept),
@@ -136,7 +138,11 @@ const questionOf = ({ question, points }) =>
  */
 export function recordOf(section, figures) {
   const { verdicts, lines, authored } = statementsOf(section);
-  const metrics = metricsByAnswer(section).sorted;
+  // Idle standbys inflate the imbalance of all nodes, so the record has only that of the serving ones.
+  const hasServing = section.metrics.some((m) => m.pointer === '/metrics/hotspot/serving_nodes/max_over_mean');
+  const metrics = metricsByAnswer(section).sorted.filter(
+    (m) => !hasServing || m.pointer !== '/metrics/hotspot/node/max_over_mean',
+  );
   const own = metrics.length > 0 ? [resultsTable(section, metrics.slice(0, maxMetrics), 'Results')] : [];
   return {
     question: questionOf(section),
@@ -148,7 +154,7 @@ export function recordOf(section, figures) {
     warnings: section.doubts.map((d) => `${d.setting}: ${d.text}`),
     tables: (section.decision ? decisionTables(section.decision) : own).map(abridged),
     legend: legendOf(section),
-    isComplete: !section.decision && metrics.length <= maxMetrics && section.points.length <= maxRows,
+    isComplete: !section.decision && section.metrics.length <= Math.min(metrics.length, maxMetrics) && section.points.length <= maxRows,
     equal: equalSentenceOf(section),
     charts: figures.slice(0, section.chosen?.length ?? 1),
   };

@@ -11,6 +11,7 @@ import {
   limitParts,
   maxStatements,
   percent,
+  planTitle,
   reachText,
   routingNote,
   size,
@@ -194,13 +195,14 @@ export const todayElement = ({ sharding }) => partsElement(todayParts(sharding?.
 export const limitsElement = (section) => partsElement(limitParts(section));
 
 /** Null unless the section is about a schema of several tables. @param {Section} section */
-export function shardingElement({ sharding }) {
+export function shardingElement(section) {
+  const { sharding } = section;
   if (!sharding) return null;
   const [best] = sharding.plans;
   return element(
     'div',
     { className: 'sharding' },
-    captionOf(best.name ? `Plan: ${best.name}` : 'Plan'),
+    captionOf(planTitle(section)),
     smallPrint(sharding.caveat && `(${sharding.caveat})`),
     smallPrint(sharding.search_rule),
     families(best),

@@ -72,11 +72,11 @@
  * @property {string} answer
  * @property {{ passed: boolean, text: string }[]} expect
  * @property {{ setting: string, text: string }[]} doubts
- * @property {{ of?: string, simulated?: string, assumed?: string, failure?: string }} [setup]
+ * @property {{ of?: string, simulated?: string, assumed?: string, failure?: string, plan?: string }} [setup]
  * @property {{ pointer: string, title: string }[]} settings
  * @property {Metric[]} metrics
  * @property {Point[]} points
- * @property {{ metric?: string, summary?: string[] } | undefined} ranking
+ * @property {{ metric?: string, summary?: string[], groups?: { leaders: number[], order: number[] }[] } | undefined} ranking
  * @property {Decision} [decision]
  * @property {Sharding} [sharding]
  * @property {Omission[]} [not_modeled]

@@ -15,9 +15,14 @@ const steps = {
     ['TiB', 2 ** 40],
   ],
   rate: [
-    ['1/s', 1],
-    ['thousand/s', 1e3],
-    ['million/s', 1e6],
+    ['per s', 1],
+    ['thousands per s', 1e3],
+    ['millions per s', 1e6],
+  ],
+  operations: [
+    ['ops/s', 1],
+    ['kops/s', 1e3],
+    ['Mops/s', 1e6],
   ],
   share: [['%', 0.01]],
   count: [['', 1]],
@@ -29,6 +34,7 @@ function kind(pointer, rows) {
   const has = (unit) => pointer.endsWith(unit) || pointer.includes(`${unit}/`);
   if (has('_us')) return ['time', 1];
   if (has('_bytes') || pointer.endsWith('/bytes')) return ['bytes', 1];
+  if (/(carried|put|offered|rate)_per_s$/.test(pointer)) return ['operations', 1];
   if (has('_per_s')) return ['rate', 1];
   if (has('_s')) return ['time', 1e6];
   return ['count', 1];

@@ -7,6 +7,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
 import { figureFilesOf, figuresOf } from '../src/figures.js';
 import { markdownOf } from '../src/markdown.js';
+import { withoutRepeatedPlans } from '../src/plan_record.js';
 import { recordOf } from '../src/record.js';
 import { readableSection } from '../src/series.js';
 import { themes } from '../src/style.js';
@@ -163,4 +164,24 @@ test('the Markdown of a schema is its whole record', () => {
   ]) {
     assert.ok(lines.includes(line), `${line}\nis not in\n${lines.join('\n')}`);
   }
+});
+
+test('a plan is described once in a report of several results', () => {
+  const withTable = (/** @type {string} */ name) =>
+    sectionOf([], [[]], [], { sharding: { plans: [{ tables: [{ name }], work: [], calls: [] }] } });
+  const sections = withoutRepeatedPlans([withTable('a'), withTable('b'), withTable('a')]);
+  assert.deepEqual(sections.map((s) => Boolean(s.sharding)), [true, true, false]);
+  assert.deepEqual(recordOf(sections[2], []).setup, [{ label: 'Plan', text: 'as in “Which?”' }]);
+});
+
+test('the record of a run with idle standbys has one imbalance', () => {
+  const imbalance = (/** @type {string} */ of, /** @type {string} */ label) => ({
+    ...cpu,
+    pointer: `/metrics/hotspot/${of}/max_over_mean`,
+    phrase: label,
+    label,
+  });
+  const section = sectionOf([], [[]], [imbalance('serving_nodes', 'imbalance'), imbalance('node', 'with idle nodes')]);
+  const { tables, isComplete } = recordOf(section, []);
+  assert.deepEqual([tables[0].columns.map((c) => c.title), isComplete], [['imbalance'], false]);
 });

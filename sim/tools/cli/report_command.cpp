@@ -138,7 +138,7 @@ int write_report(const Session& session, const ReportArguments& arguments) {
                                                                      : arguments.pdf ? "pdf"
                                                                                      : "narrow"));
   }
-  ReportData data =
+  const ReportData data =
       load_report_data(arguments.results, &session.registries, arguments.choice.metrics);
   for (const std::string& why : data.left_out)
     print_message(session.terminal, "warning: left out: " + why);
@@ -147,7 +147,7 @@ int write_report(const Session& session, const ReportArguments& arguments) {
   };
   nlohmann::ordered_json report = nlohmann::ordered_json::parse(data.json);
   add_requested_charts(report["sections"], arguments);
-  data.json = json_text(report);
+  const std::string with_charts = json_text(report);
   const bool page = !arguments.format.empty() || !arguments.out.empty() ||
                     (arguments.figures.empty() && arguments.data.empty());
   std::string out = arguments.out;
@@ -164,16 +164,16 @@ int write_report(const Session& session, const ReportArguments& arguments) {
       .pdf = arguments.pdf, .narrow = arguments.narrow, .paper = arguments.paper};
   std::vector<std::string> charts;
   if (markdown) {
-    charts = write_markdown_report(data.json, out, figures, files);
+    charts = write_markdown_report(with_charts, out, figures, files);
   } else if (latex) {
     write_atomically(out, latex_tables_of_report(report["sections"], arguments.choice));
   } else if (page) {
     const bool placements = data.json.find("\"placed\":") != std::string::npos;
-    write_atomically(out, render_html_report(data.json, placements));
+    write_atomically(out, render_html_report(with_charts, placements));
   }
   if (page) print((latex ? "Table: " : "Report: ") + out);
   if (!figures.empty()) {
-    if (!markdown) charts = write_svgs(data.json, figures, files);
+    if (!markdown) charts = write_svgs(with_charts, figures, files);
     const bool is_chosen = arguments.paper || !arguments.choice.empty();
     print("Figures: " + (is_chosen ? join_with_commas(charts) : arguments.figures));
   }

@@ -132,7 +132,7 @@ class MainEffectWriter {
     if (ratios.size() == 1) return format_estimate("", ratios.begin()->second) + "x";
     const auto [min, max] = std::ranges::minmax_element(
         ratios, {}, [](const auto& entry) { return entry.second.value; });
-    const std::string from = format_value("", min->second.value) + "x";
+    std::string from = format_value("", min->second.value) + "x";
     const std::string to = format_value("", max->second.value) + "x";
     if (from == to) return from;
     for (const auto& entry : ratios) {
