@@ -139,7 +139,7 @@ class CitusDdlWriter {
                    table_plans_) +
            section("Foreign keys, each with what it becomes.", foreign_key_plans_) +
            section("Keys that lack the shard key, each with what it becomes.", index_plans_) +
-           "\nCALL pg_temp.stop_if_refused();\n" +
+           "\nCALL pg_temp.plan_local_identities();\nCALL pg_temp.stop_if_refused();\n" +
            section("Changes. Foreign keys and triggers return at the end.",
                    run("drop foreign keys") + run("drop triggers")) +
            section("Co-located tables need shard keys of the same type.", key_types_) +
@@ -149,7 +149,8 @@ class CitusDdlWriter {
            section("Reference tables have a copy on every node.", reference_tables_) +
            section("Distribute the tables.", distributed_tables_) +
            section("These tables stay local, on the coordinator.", local_tables_) + "\n" +
-           run("restore foreign keys") + run("restore triggers") + "COMMIT;\n\n" +
+           run("restore foreign keys") + run("restore identities") + run("restore triggers") +
+           "COMMIT;\n\n" +
            postgres_comment(
                "Now run ANALYZE. The coordinator still has the old rows; once you have checked the "
                "result, free them with truncate_local_data_after_distributing_table().");

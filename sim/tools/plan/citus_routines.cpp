@@ -276,6 +276,29 @@ BEGIN
   END LOOP;
 END $$;
 
+-- Citus recreates the local tables that foreign keys connect to a reference table, which restarts their
+-- identity columns.
+CREATE OR REPLACE PROCEDURE pg_temp.plan_local_identities() LANGUAGE plpgsql AS $$
+DECLARE r record; state text;
+BEGIN
+  FOR r IN
+    WITH RECURSIVE connected (tab) AS (
+      SELECT tab::oid FROM shardsim_tables WHERE key IS NULL
+      UNION SELECT other FROM connected JOIN pg_constraint ON contype = 'f' AND tab IN (conrelid, confrelid),
+        unnest(ARRAY[conrelid, confrelid]) other
+      WHERE coalesce(pg_partition_root(other), other::regclass) NOT IN (SELECT t.tab FROM shardsim_tables t))
+    SELECT tab::regclass AS own, attname, pg_get_serial_sequence(tab::regclass::text, attname)::regclass AS sequence
+    FROM connected JOIN pg_attribute ON attrelid = tab AND attidentity <> '' AND NOT attisdropped
+    WHERE tab NOT IN (SELECT t.tab FROM shardsim_tables t)
+  LOOP
+    CONTINUE WHEN r.sequence IS NULL;
+    EXECUTE format('LOCK TABLE %s', r.own);
+    EXECUTE format('SELECT last_value || '', '' || is_called FROM %s', r.sequence) INTO state;
+    CALL pg_temp.queue('restore identities',
+      format('SELECT setval(pg_get_serial_sequence(%L, %L), %s)', r.own, r.attname, state));
+  END LOOP;
+END $$;
+
 CREATE OR REPLACE PROCEDURE pg_temp.stop_if_refused() LANGUAGE plpgsql AS $$
 DECLARE problems text;
 BEGIN
