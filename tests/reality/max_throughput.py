@@ -95,6 +95,8 @@ class Checker:
         # Clients need not notice the queue of one replica. Only coalescing keeps a node busy without such a queue.
         if hotspot["node"]["max"] > 0.999 and "coalescing" not in json.dumps(config["store"]):
             return "a node is never idle"
+        if hotspot["node"]["max"] > 0.999 and metrics["requests"]["failed"]["rejected"] > 0:
+            return "a queue is full"
         others = [hotspot[name] for name in ("interface_max", "consumer_max", "core_max", "lock_max")]
         others += [hotspot.get("key_rate", {}).get("utilization"),
                    metrics["capacity"].get("sustained", {}).get("utilization")]
