@@ -8,6 +8,9 @@
 namespace shardsim {
 
 namespace {
+constexpr Duration kSqlTimeSlice{10'000'000};
+constexpr std::int64_t kMaxSqlTimeSlices = 32;
+
 Bytes total_size_of_rows(Bytes row_size, std::uint32_t rows) {
   return Bytes{row_size.count * std::int64_t{rows}};
 }
@@ -177,26 +180,30 @@ Process Scans::run_scan_subrequest(ReplicaRequest request, Shards::ScanPart part
   Duration demand =
       draw_total_service_time(part.places, part.is_point_read ? costs_.get : costs_.scan, request);
   std::uint64_t rows_bits = service_time_random_bits(request, DrawFor::scanned_row);
+  // A SQL server runs a process per session, so a long statement does not hold up short ones.
+  std::int64_t slices_left = std::min<std::int64_t>(known_cost / kSqlTimeSlice, kMaxSqlTimeSlices);
   Reply reply;
   for (std::uint32_t left = part.rows;;) {
     std::uint32_t page = std::min(left, shards_.config().scan_page);
     if (known_cost >= Duration{0}) [[unlikely]] {
       // Only disk reads need pages.
       if (!stores_) page = left;
-      demand = left == part.rows ? known_cost : Duration{0};
+      demand = known_cost / (slices_left + 1);
+      known_cost -= demand;
     } else {
       if (!part.is_point_read) demand += costs_.scan_row.draw_sum(page, rows_bits);
       demand += costs_.read_time_for_size(request.size) * std::int64_t{page};
     }
     Node::Job job = cluster_[request.to].serve(demand, &request.context);
     job.pin_to_core(part.core);
-    if (stores_) [[unlikely]]
+    if (stores_ && (page > 0 || reply.parts.service == Duration{0})) [[unlikely]]
       add_page_io(job, request, part, part.rows - left, page);
     co_await job;
     if (job.sends_no_reply()) co_return;
     reply = reply_of(job).plus_latency_of(reply);
     left -= page;
-    if (left == 0 || !reply.is_success()) break;
+    if ((left == 0 && slices_left == 0) || !reply.is_success()) break;
+    slices_left -= slices_left > 0 ? 1 : 0;
     demand = Duration{0};
     rows_bits = mix64(rows_bits, 1);
     // Yield the core to other jobs between pages.

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "models/table/schema/row_fetch_cost.h"
+
 namespace shardsim {
 
 namespace {
@@ -177,6 +179,11 @@ class CallPricer {
         own = {factor_ * seconds(cost.per_subrequest) * own_tables / tables,
                factor_ * seconds(cost.for_rows) * fragment.mean_rows / all_rows /
                    std::max(rows_read[price.fragments.size()], 1.0)};
+      }
+      if (cost.is_measured && fragment.aggregate == kNoIndex) {
+        const double fetch_s = std::min(own.per_row_s, factor_ * kMaxRowFetchS);
+        own.divided_s = (own.per_row_s - fetch_s) * fragment.limit;
+        own.per_row_s = fetch_s;
       }
       own.runs_at_router = has_work_for_shards_ && has_tables_at_router(fragment);
       is_local = is_local && own.runs_at_router && fragment.route == FragmentRoute::home_shard;

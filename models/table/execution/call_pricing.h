@@ -14,6 +14,7 @@ namespace shardsim {
 struct FragmentPrice {
   double per_subrequest_s{};
   double per_row_s{};
+  double divided_s{};     ///< among the subrequests, however many rows each returns
   bool runs_at_router{};  ///< which has its tables, so that it sends no subrequest
 };
 

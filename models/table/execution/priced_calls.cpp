@@ -77,8 +77,8 @@ bool CallExecutor::read_at_router(const PreparedCall& call, CallState& state,
   const FragmentPrice& price =
       prices_of(call)[read.fragment.step].fragments[read.fragment.fragment];
   if (!price.runs_at_router) return false;
-  state.at_router_s +=
-      price.per_subrequest_s + price.per_row_s * std::min(read.rows, read.limits.rows_read);
+  state.at_router_s += price.per_subrequest_s + price.divided_s +
+                       price.per_row_s * std::min(read.rows, read.limits.rows_read);
   return true;
 }
 
@@ -96,7 +96,8 @@ Task<Reply> CallExecutor::read_at_price(const CoordinatedRequest& coordinated,
           : std::span<const Interval>{};
   seek_keys_.assign(keys.begin(), keys.end());
   for (const Interval& interval : intervals) seek_keys_.push_back({.position = interval.first});
-  state.scan_cost = {price.per_subrequest_s, price.per_row_s, reach_shards(state, seek_keys_)};
+  state.scan_cost = {price.per_subrequest_s, price.per_row_s,
+                     price.divided_s + reach_shards(state, seek_keys_)};
   ScanLimits limits = read.limits;
   limits.reads_primary = !call_only_reads(call);
   limits.cost = &state.scan_cost;
@@ -112,7 +113,8 @@ void CallExecutor::add_jobs_of_write(const PreparedCall& call, CallState& state,
                                      const UnreadWrite& write) {
   const FragmentIndex at = write.fragment;
   const FragmentPrice& price = prices_of(call)[at.step].fragments[at.fragment];
-  const double rows_s = price.per_row_s * call.steps[at.step].fragments[at.fragment].limit;
+  const double rows_s =
+      price.divided_s + price.per_row_s * call.steps[at.step].fragments[at.fragment].limit;
   if (price.runs_at_router) {
     state.at_router_s += price.per_subrequest_s + rows_s;
     return;

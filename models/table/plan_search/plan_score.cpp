@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "models/table/schema/row_fetch_cost.h"
 #include "sim/engine/portable_math.h"
 
 namespace shardsim {
@@ -33,7 +34,8 @@ double inserted_lookup_entries(const SchemaPlan& plan, const SchemaStep& step) {
 /// What a fragment's subrequests and rows cost, in units of the schema's mean subrequest.
 struct FragmentWeights {
   double subrequest{1};
-  double rows{};  ///< all that it reads on one server
+  double rows{};   ///< all that it reads on one server
+  double fetch{};  ///< the part of `rows` that grows with the rows returned
 };
 
 FragmentWeights weights_of_fragment(const Schema& schema, const SchemaStep& step,
@@ -48,8 +50,9 @@ FragmentWeights weights_of_fragment(const Schema& schema, const SchemaStep& step
   for (const std::size_t a : fragment.accesses) own_rows += step.accesses[a].fetched_rows();
   const double tables =
       static_cast<double>(fragment.accesses.size()) / static_cast<double>(step.accesses.size());
+  const double rows_s = all_rows > 0 ? own_rows / all_rows * seconds(cost.for_rows) : 0;
   return {(kSubrequestOverheadS + tables * seconds(cost.per_subrequest + cost.planning)) / unit_s,
-          all_rows > 0 ? own_rows / all_rows * seconds(cost.for_rows) / unit_s : 0};
+          rows_s / unit_s, std::min(rows_s, own_rows * kMaxRowFetchS) / unit_s};
 }
 
 /// How often a scatter-gather reads the rows that one server would: each subrequest reads up to the
@@ -147,8 +150,9 @@ double step_load(const Schema& schema, const SchemaPlan& plan, const SchemaCall&
         add(batched(share, fragment.key_values), share);
         break;
       case FragmentRoute::scatter:
-        add(scatter,
-            even_share * scatter_read_amplification(own.accesses[fragment.accesses[0]], target));
+        add(scatter, even_share);
+        load += even_share * weights.fetch *
+                (scatter_read_amplification(own.accesses[fragment.accesses[0]], target) - 1);
         break;
     }
   }

@@ -69,11 +69,7 @@ class ScalingMeter {
     options_.calls_per_s = number_setting(point_.config, "/table/today/calls_per_s");
     if (options_.calls_per_s)
       options_.growth_per_year = number_setting(point_.config, "/table/today/growth_per_year");
-    options_.has_measured_costs = std::ranges::any_of(
-        value_at(point_.config, "/table/statements")->members, [](const auto& statement) {
-          const JsonValue* cost = statement.second.find("cost");
-          return cost != nullptr && cost->is_object();
-        });
+    options_.has_measured_costs = has_measured_costs(point_.config);
     options_.standbys = nodes_per_shard_ - 1;
     add_unsharded_options();
     const JsonValue scalable = add_sharded_options();
@@ -124,18 +120,23 @@ class ScalingMeter {
         measure_server(format_counted_noun(replicas, "read replica"), {cores, replicas, true}));
   }
 
+  /// Names a call only if it takes much of the time, and far more than its share of the calls.
   void name_costliest_call(const RequestDemand& demand) {
+    constexpr double kNotableShare = 0.25;
+    constexpr double kNotableFactor = 3;
+    const auto& parts_s = demand.resources[ResourceKind::cpu].by_operation_s;
     double all_s = 0;
-    for (const auto& [name, part_s] : demand.resources[ResourceKind::cpu].by_operation_s) {
-      all_s += part_s;
+    for (const auto& part : parts_s) all_s += part.second;
+    for (const auto& [name, part_s] : parts_s) {
+      const double share = part_s / all_s;
       const auto call = std::ranges::find(plan_.calls, name, &PlannedCall::name);
-      if (part_s <= options_.costliest_share) continue;
-      options_.costliest_share = part_s;
-      options_.costliest_call =
-          call == plan_.calls.end() ? "the less frequent calls together" : name;
-      options_.costliest_sql = call == plan_.calls.end() ? "" : call->sql;
+      if (call == plan_.calls.end() ||
+          share < std::max({kNotableShare, kNotableFactor * call->share, options_.costliest_share}))
+        continue;
+      options_.costliest_share = share;
+      options_.costliest_call = name;
+      options_.costliest_sql = call->sql;
     }
-    if (all_s > 0) options_.costliest_share /= all_s;
   }
 
   void add_sharded_option(ScalingOption option, double router_cores, double router_standbys) {

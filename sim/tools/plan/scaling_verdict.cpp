@@ -49,7 +49,7 @@ std::string describe_break_even(const ScalingOptions& all) {
 std::string describe_largest_value_limit(const ScalingOptions& all) {
   constexpr double kNegligibleShare = 1e-3;
   if (all.largest_share < kNegligibleShare) return {};
-  return fmt::format("The largest {} ({} of the data) stops scaling at about {}, or {}.",
+  return fmt::format("The largest {} ({} of the data) limits scaling to about {}, or {}.",
                      all.largest_key, format_percent(all.largest_share),
                      format_counted_noun(std::round(1 / all.largest_share), "shard"),
                      format_rate(all.limit_by_largest));
@@ -73,14 +73,12 @@ std::string sql_without_select_list(std::string sql) {
 }
 
 std::vector<std::string> scaling_notes(const ScalingOptions& all, const OptionsJson& options) {
-  constexpr double kNotableShare = 0.25;
-  std::vector<std::string> notes;
-  notes.push_back(fmt::format(
-      "Cores include routers{}. Twice the cores is an upper bound. Disk space and memory are not "
-      "compared.",
-      all.standbys == 0
-          ? ""
-          : fmt::format(" and {} per server", format_counted_noun(all.standbys, "standby"))));
+  constexpr double kLargeServerBytes = 1e12;
+  std::vector<std::string> notes{
+      fmt::format("Cores include routers{}; twice the cores is an upper bound.",
+                  all.standbys == 0 ? "" : " and " + format_counted_noun(all.standbys, "standby"))};
+  if (all.today.bytes_per_node > kLargeServerBytes)
+    notes.emplace_back("Disk space and memory are not compared, and may force sharding earlier.");
   if (!all.has_measured_costs)
     notes.emplace_back(
         "The statements have no measured times, so only the ratios between plans and options mean "
@@ -92,7 +90,7 @@ std::vector<std::string> scaling_notes(const ScalingOptions& all, const OptionsJ
                           [](const OptionsJson& o) { return !o["confirmed"].get<bool>(); }))
     notes.emplace_back(
         "~ marks an upper estimate: expensive calls are too rare for a run to confirm it.");
-  if (all.costliest_share >= kNotableShare && all.costliest_share < 1) {
+  if (!all.costliest_call.empty()) {
     notes.push_back(fmt::format("{} of today's CPU time is for {}{}{}",
                                 format_percent(all.costliest_share), all.costliest_call,
                                 all.costliest_sql.empty() ? "." : ": ",

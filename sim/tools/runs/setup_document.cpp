@@ -15,6 +15,7 @@
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/plan/plan_choices.h"
 #include "sim/tools/runs/not_modeled.h"
+#include "sim/tools/plan/unsharded_server.h"
 #include "sim/tools/runs/run_document.h"
 
 namespace shardsim {
@@ -347,6 +348,8 @@ class ConfigFormatter {
   }
 
   std::string describe_service_times() const {
+    if (has_measured_costs(config_.points.front().config))
+      return "measured statement times are CPU time";
     const std::string database = setting_as_text("/cluster/node/database");
     if (database.empty() || is_swept("/cluster/node/service")) return {};
     std::vector<std::string> given;

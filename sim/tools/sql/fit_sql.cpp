@@ -261,13 +261,24 @@ void add_todays_server(JsonValue& table, const TodaysServer& server, std::option
     table.members.emplace(table.members.begin(), "today", std::move(today));
 }
 
+/// The application evidently waits for its slowest statement, so that must not time out under load.
+void allow_for_long_statements(JsonValue& config, double longest_mean_s) {
+  constexpr double kExecutionsPerTimeout = 100;
+  constexpr double kMaxTimeoutS = 3600;
+  const double timeout_s =
+      std::min(std::ceil(kExecutionsPerTimeout * longest_mean_s), kMaxTimeoutS);
+  if (timeout_s <= 1) return;
+  config.members.emplace(config.members.end() - 1, "clients",
+                         json_object({{"timeout", json_string(fmt::format("{}s", timeout_s))}}));
+}
+
 Document describe_todays_server(const Application& application, const TableSection& section,
                                 const FitChoices& choices, const TodaysServer& server,
                                 std::optional<double> rate, double factor) {
   constexpr double kStagingBytes = 1e9;
   constexpr double kPlausibleFactor = 4;
   Document doc;
-  if (section.bytes > 0 && section.bytes < kStagingBytes) {
+  if (application.has(Input::Kind::table_sizes) && section.bytes < kStagingBytes) {
     doc.value("Assumed",
               fmt::format("{} is the production size; if not, run with --set table.scale=N",
                           readable_bytes(section.bytes)));
@@ -399,6 +410,7 @@ Document write_sql_config(Application& application, const FitChoices& choices,
         calibrate_cost_factor(checked, server.cores.value(), *server.utilization), 3);
     set_value(config, "/table/costs/factor", json_number(factor));
   }
+  allow_for_long_statements(config, factor * section.costs.longest_mean_s);
   write_atomically(choices.config, format_config(config));
 
   doc.append(describe_todays_server(application, section, choices, server, todays_rate, factor));

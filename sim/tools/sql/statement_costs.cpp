@@ -79,6 +79,8 @@ JsonValue StatementCosts::add(const std::string& name, const Statement& statemen
     costliest = name;
   }
 
+  longest_mean_s = std::max(longest_mean_s, 1e-6 * execution_us);
+
   const double per_subrequest_us = std::min(execution_us, kLookupUsPerTable * tables);
   JsonValue cost;
   put(cost, "per_subrequest", json_microseconds(per_subrequest_us));

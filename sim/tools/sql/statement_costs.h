@@ -38,6 +38,8 @@ class StatementCosts {
   std::string costliest{};
   double costliest_cpu_s{};
 
+  double longest_mean_s{};  ///< of one execution
+
  private:
   bool has_planning_times_;
 };
