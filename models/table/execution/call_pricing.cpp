@@ -154,12 +154,16 @@ class CallPricer {
   }
 
   /// The execution time of a fragment without a measured cost.
-  FragmentPrice estimate_execution(const PreparedFragment& fragment) const {
+  FragmentPrice estimate_execution(const PreparedStep& step,
+                                   const PreparedFragment& fragment) const {
+    const SchemaAccess& first = step.accesses[fragment.accesses[0]].access;
+    const double records =
+        1.0 + (first.config->insert ? workload_.tables().plan()[first.table].local_indexes : 0);
     const bool looks_up_each_row = fragment.is_point_read && fragment.values > 1;
     return {scaled(fragment.is_point_read ? service_.multi_get : service_.multi_scan) *
                 static_cast<double>(fragment.accesses.size()),
             scaled(looks_up_each_row ? service_.multi_get : service_.scan_row) +
-                (fragment.only_writes ? scaled(service_.multi_put) : 0)};
+                (fragment.only_writes ? records * scaled(service_.multi_put) : 0)};
   }
 
   StepPrice price_step(const PreparedStep& step, const StatementCostConfig& cost,
@@ -174,7 +178,7 @@ class CallPricer {
     bool is_local = true;
     for (const PreparedFragment& fragment : step.fragments) {
       const auto own_tables = static_cast<double>(fragment.accesses.size());
-      FragmentPrice own = estimate_execution(fragment);
+      FragmentPrice own = estimate_execution(step, fragment);
       if (cost.is_measured) {
         own = {factor_ * seconds(cost.per_subrequest) * own_tables / tables,
                factor_ * seconds(cost.for_rows) * fragment.mean_rows / all_rows /
@@ -226,10 +230,11 @@ class CallPricer {
 bool has_call_prices(const Schema& schema, const ClusterConfig& cluster) {
   const SchemaConfig& config = schema.config();
   const auto is_measured = [](const StatementConfig& s) { return s.cost.is_measured; };
-  return !config.is_single_table &&
-         (cluster.product->name == "citus" || cluster.product->name == "postgresql" ||
-          !config.deployment.costs.is_default() ||
-          std::ranges::any_of(config.statements.items, is_measured));
+  // For one table, the service times are those of plain PostgreSQL already.
+  return cluster.product->name == "citus" ||
+         (cluster.product->name == "postgresql" && !config.is_single_table) ||
+         !config.deployment.costs.is_default() ||
+         std::ranges::any_of(config.statements.items, is_measured);
 }
 
 CallPrices price_calls(const TableWorkload& workload, const ClusterConfig& cluster,

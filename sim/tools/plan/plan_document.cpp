@@ -281,7 +281,8 @@ std::string format_plan_comparison(const DataTable& table, std::size_t label_col
   Terminal unlimited = terminal;
   unlimited.width = SIZE_MAX / 100;
   std::size_t widest = 0;
-  for (const std::string& label : labels) widest = std::max(widest, display_width(label));
+  for (const std::string& label : labels)  // a flag may need a line of its own
+    widest = std::max(widest, display_width(label.substr(0, label.find(" ("))));
   // Imbalance and then p99 give way to the labels, unless the labels would still not fit.
   DataTable narrower = numbers;
   for (const std::size_t column : {kImbalanceColumn, kP99Column}) {
