@@ -178,7 +178,11 @@ std::span<const GlossaryEntry> glossary() {
       {{"operation", "share"}, "A type of client request, and its share of the default mix."},
       {{"error"}, "Why a run failed: a column of index.csv."},
       {{"bottleneck"},
-       "The resource or the kind of waiting that accounts for most of the tail latency."},
+       "The resource or the kind of waiting that accounts for most of the tail latency. For an "
+       "option: the resource that saturates first."},
+      {{"option", "cores", "data/node", "months"},
+       "Columns of the comparison with today's server: all cores with routers and standbys, the "
+       "mean data on a node, and the months until the load reaches max throughput."},
       {{"background"},
        "Work that outlasts its request: consumer lag, undelivered fan-out, index lag."},
       {{"even load"}, "The number of nodes that would suffice without load imbalance."},

@@ -14,8 +14,8 @@
 #include "sim/scenario/product_defaults.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/plan/plan_choices.h"
-#include "sim/tools/runs/not_modeled.h"
 #include "sim/tools/plan/unsharded_server.h"
+#include "sim/tools/runs/not_modeled.h"
 #include "sim/tools/runs/run_document.h"
 
 namespace shardsim {

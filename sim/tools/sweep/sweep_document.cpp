@@ -224,6 +224,20 @@ Document conclusion_document(const Decision& decision, const std::string& answer
   return doc;
 }
 
+/// Empty unless the sweep compares products on a schema.
+std::string unmeasured_products_caveat(const ConfigFile& config) {
+  if (std::ranges::count(config.swept_settings(), "/product") == 0) return {};
+  std::vector<std::string> names;
+  for (const Point& point : config.points) {
+    const JsonValue* product = point.config.find("product");
+    if (product != nullptr && has_several_tables(point.config) && product->text != "citus" &&
+        product->text != "postgresql")
+      append_unique(names, product->text);
+  }
+  if (names.empty()) return {};
+  return fmt::format("Unmeasured: the SQL overheads of {} are assumed", join_with_commas(names));
+}
+
 std::string filled_answer_template(const RankedSweep& ranked) {
   return ranked.config.answer.filled(ranked.sweep.verdicts, ranked.sweep.runs, ranked.sweep.alpha);
 }
@@ -273,12 +287,15 @@ Decision RankedSweep::decision(Verbosity level) const {
     const std::optional<JsonValue> value = setting_value(sweep_point_of_design(design), pointer);
     return value ? compact_json_text(*value) : "";
   };
-  return decide(ranking, {.show = config.show,
-                          .expected = config.expected_metrics,
-                          .setting = setting,
-                          .seeds = config.replications,
-                          .verbose = level == Verbosity::verbose,
-                          .without_tables = level == Verbosity::quiet});
+  Decision decision = decide(ranking, {.show = config.show,
+                                       .expected = config.expected_metrics,
+                                       .setting = setting,
+                                       .seeds = config.replications,
+                                       .verbose = level == Verbosity::verbose,
+                                       .without_tables = level == Verbosity::quiet});
+  if (std::string caveat = unmeasured_products_caveat(config); !caveat.empty())
+    decision.caveats.push_back(std::move(caveat));
+  return decision;
 }
 
 std::vector<std::string> decision_metrics(const ConfigFile& config) {

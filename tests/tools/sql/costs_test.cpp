@@ -116,6 +116,15 @@ TEST_F(SqlTimes, RunComparesThePlanWithTodaysServer) {
       today);
 }
 
+TEST_F(SqlTimes, ComparisonOfProductsNamesThoseThatWereNeverMeasured) {
+  fit({kShop, kOneRead}, {"--nodes", "2"});
+  EXPECT_TRUE(shows(
+      fit_support::screen_of({"run", "app.json", "--quiet", "--over",
+                              "product=postgresql,citus,vitess", "--set", "duration=0.1s", "--set",
+                              "replications=1", "--set", "table.today.compare=false"}),
+      {"the SQL overheads of vitess are assumed"}));
+}
+
 TEST(ScalingVerdict, FollowsTheDocumentedRule) {
   const auto verdict = [](double plan, std::optional<double> load, std::optional<double> growth) {
     return scaling_verdict({.today = {"today's server", 1000},
