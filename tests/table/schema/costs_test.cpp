@@ -132,6 +132,7 @@ TEST(SqlCosts, PricedCallsDoNotAllocate) {
           kPricedShop,
           {"table.transactions.edit.calls=1", "table.tables.shops.rows=100",
            "table.tables.orders.columns.shop_id.distinct=100", "duration=8s",
+           "store.placement.slots=4", "workload.arrivals.rate=700/s",
            R"(events=[{ "at": "0s", "slow": [0, 1, 2, 3], "factor": 100, "for": "400ms" }])"}),
       6s, 8s);
   EXPECT_GT(counted.requests, 1000u);

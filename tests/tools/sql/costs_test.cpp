@@ -119,7 +119,7 @@ TEST_F(SqlTimes, RunComparesThePlanWithTodaysServer) {
 TEST_F(SqlTimes, ComparisonOfProductsNamesThoseThatWereNeverMeasured) {
   fit({kShop, kOneRead}, {"--nodes", "2"});
   EXPECT_TRUE(shows(
-      fit_support::screen_of({"run", "app.json", "--quiet", "--over",
+      fit_support::screen_of({"sweep", "app.json", "--quiet", "--over",
                               "product=postgresql,citus,vitess", "--set", "duration=0.1s", "--set",
                               "replications=1", "--set", "table.today.compare=false"}),
       {"the SQL overheads of vitess are assumed"}));
