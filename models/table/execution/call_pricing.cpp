@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "models/store/collections.h"
 #include "models/table/schema/row_fetch_cost.h"
 
 namespace shardsim {

@@ -1,5 +1,7 @@
 #include "sim/tools/sql/statement_costs.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cmath>
 

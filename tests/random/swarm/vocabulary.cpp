@@ -199,6 +199,7 @@ bool placement_sizes(Plan& p, Draws& d) {
 bool use_product(Plan& p, Draws& d) {
   const DatabaseProduct& product =
       database_products()[d.between(1, database_products().size() - 1)];
+  if (product.name == "postgresql") return false;  // it would ignore the plan's number of nodes
   p.set("/product", fmt::format("\"{}\"", product.name));
   p.unset("/store/replication/read_quorum");
   p.unset("/store/replication/write_quorum");

@@ -2,6 +2,7 @@
 // and `run` compares the best plan with that server. Method: small exports with round times,
 // seed 1. Max throughputs have a standard error of 1.5% and a tolerance of 10%, so a test fails by
 // chance with probability below 1e-6.
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cmath>
