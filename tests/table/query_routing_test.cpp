@@ -191,7 +191,7 @@ PartitionKeyExtremes extremes_of(const std::string& query, const std::string& ta
   const ConfigFile config = event_config(query, table);
   const Scenario scenario = config.scenario(0);
   const auto workload = build_scenario_workload(scenario);
-  return table_key_extremes(dynamic_cast<const TableWorkload&>(*workload));
+  return table_key_extremes(dynamic_cast<const TableWorkload&>(*workload), {});
 }
 
 TEST(TableKeyExtremes, EqualTheirClosedForms) {

@@ -111,7 +111,8 @@ void Binder::bind_assignments(Node targets, std::size_t target, Scope& scope) {
     const Expression value = bind_expression(written, scope);
     const std::vector<std::string> reference = written["ColumnRef"]["fields"].names();
     if (value.is_same_column({Expression::Kind::column, target, name}) ||
-        reference == std::vector<std::string>{"excluded", name}) {
+        (reference == std::vector<std::string>{"excluded", name} &&
+         std::ranges::count(access_of(target).conflict, name) > 0)) {
       access_of(target).unchanged.push_back(name);
     } else if (value.is_value() && value.value.expression.empty()) {
       access_of(target).assigned_arguments.emplace_back(name, value.value.index);
