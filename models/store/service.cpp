@@ -14,6 +14,12 @@ namespace shardsim {
 
 namespace {
 
+bool has_replica_crashed_since(const Cluster& cluster, const Route& route, Time since) {
+  return std::ranges::any_of(route.replicas, [&](NodeId node) {
+    return cluster.condition(node)[NodeFault::crash] && cluster.down_since(node) >= since;
+  });
+}
+
 constexpr Bytes kHeader{100};
 
 bool is_write_access(Access access) {
@@ -176,14 +182,11 @@ Process Service::send_until_connected(Attempt attempt, Route route, NodeId* firs
     simulate_attempt(attempt, route, coordinator, reply.branch());
     if (const Joined how = co_await reply.first(); how == Joined::reached)
       co_return client.answer(reply.answers()[0]);
-    const auto has_reset = [&](NodeId node) {
-      return cluster_.condition(node)[NodeFault::crash] &&
-             (node == coordinator || cluster_.down_since(node) >= sent);
-    };
+    const bool is_coordinator_down = cluster_.condition(coordinator)[NodeFault::crash];
     if (!config_.connection_resets || simulation().now() >= attempt.context.deadline ||
-        !(has_reset(coordinator) || std::ranges::any_of(route.replicas, has_reset)))
+        !(is_coordinator_down || has_replica_crashed_since(cluster_, route, sent)))
       co_return;
-    if (has_reset(coordinator)) {
+    if (is_coordinator_down) {
       if (!attempt.context.second) attempt.avoid = attempt.failed;
       attempt.failed = coordinator;
     }

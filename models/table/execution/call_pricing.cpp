@@ -54,8 +54,8 @@ class CallPricer {
         overheads_(is_citus_ ? kCitusSqlOverheads : kPlainSqlOverheads),
         factor_(schema_.config().deployment.costs.factor) {
     const bool is_postgres = database_presets()[cluster.node.database].name == "postgresql";
-    const CostUnitsConfig units =
-        is_postgres ? schema_.config().deployment.costs : CostUnitsConfig{};
+    static const CostUnitsConfig kNoUnits;
+    const CostUnitsConfig& units = is_postgres ? schema_.config().deployment.costs : kNoUnits;
     const Duration get = service_.get.mean();
     const Duration put = service_.put.mean();
     read_s_ = factor_ * seconds(units.read.value_or(get));

@@ -90,12 +90,12 @@ Task<Reply> CallExecutor::read_at_price(const CoordinatedRequest& coordinated,
           ? prices_of(call)[read.fragment.step].fragments[read.fragment.fragment]
           : prices_->index_read;
   const std::span<const Key> keys = state.call.keys_of(read);
-  const std::span<const Interval> intervals =
+  const std::span<const Interval> key_ranges =
       read.kind == ShardRead::Kind::scan_intervals
           ? std::span{state.call.intervals}.subspan(read.first, read.count)
           : std::span<const Interval>{};
   seek_keys_.assign(keys.begin(), keys.end());
-  for (const Interval& interval : intervals) seek_keys_.push_back({.position = interval.first});
+  for (const Interval& interval : key_ranges) seek_keys_.push_back({.position = interval.first});
   state.scan_cost = {price.per_subrequest_s, price.per_row_s,
                      price.divided_s + reach_shards(state, seek_keys_)};
   ScanLimits limits = read.limits;
@@ -105,7 +105,7 @@ Task<Reply> CallExecutor::read_at_price(const CoordinatedRequest& coordinated,
   if (read.kind == ShardRead::Kind::scatter)
     return table.scan_all(coordinated, read.rows, read.row_size, limits);
   if (read.kind == ShardRead::Kind::scan_intervals)
-    return table.scan_intervals(coordinated, intervals, read.rows, read.row_size, limits);
+    return table.scan_intervals(coordinated, key_ranges, read.rows, read.row_size, limits);
   return table.scan_partitions_of_keys(coordinated, keys, read.rows, read.row_size, limits);
 }
 
