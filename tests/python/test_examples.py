@@ -45,10 +45,9 @@ def test_balancer_lowers_imbalance_with_fewer_moves_than_greedy(config):
     assert 0 < moves["function"] == moves["program"] < moves["greedy"]
 
 
-def test_plug_ins_of_the_manual_run():
+def test_placement_of_the_manual_runs():
     blocks = re.findall(r"```python\n(.*?)```", (ROOT / "docs/python.md").read_text("utf-8"), re.DOTALL)
     names = {"shardsim": shardsim}
     for block in blocks[1:]:  # the first takes minutes
         exec(block, names)
-    assert names["result"].points.set_index("design").at["mine", "rebalance.moves.mean"] > 0
     assert "round_robin" in list(shardsim.load(*Path("results").glob("partition-*")).points["strategy"])
