@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Applies the Citus DDL to a small populated schema with one feature at a time; see docs/plans.md.
+"""Applies the Citus DDL to a small populated schema with one feature at a time; see docs/sql.md.
 
     tests/reality/ddl_features.py BINARY --citus    on Citus, which must be installed; records the verdicts
     tests/reality/ddl_features.py BINARY            with stand-ins for Citus; compares with the recorded verdicts
