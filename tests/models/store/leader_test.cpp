@@ -46,17 +46,19 @@ TEST(Leader, AcknowledgesInLogOrderThoughFollowersAnswerOutOfOrder) {
 }
 
 /// Sends `n` non-overlapping writes to the leader and records their latencies.
-Process write_sequentially(LeaderFixture* fixture, std::uint64_t n,
-                           std::vector<double>* latencies) {
-  const Key key = fixture->key(0);
-  const NodeId leader = fixture->leader(key);
+// NOLINTBEGIN(*-avoid-reference-coroutine-parameters): the arguments outlive the simulation
+Process write_sequentially(LeaderFixture& fixture, std::uint64_t n,
+                           std::vector<double>& latencies) {
+  // NOLINTEND(*-avoid-reference-coroutine-parameters)
+  const Key key = fixture.key(0);
+  const NodeId leader = fixture.leader(key);
   for (std::uint64_t i = 0; i < n; ++i) {
-    const Time sent = fixture->simulation().now();
-    fixture->send(true, key, i, leader);
-    co_await fixture->simulation().delay(100ms);  // far longer than a write takes
-    EXPECT_EQ(fixture->puts.size(), 1u);
-    latencies->push_back(seconds(fixture->puts[0].at - sent));
-    fixture->puts.clear();
+    const Time sent = fixture.simulation().now();
+    fixture.send(true, key, i, leader);
+    co_await fixture.simulation().delay(100ms);  // far longer than a write takes
+    EXPECT_EQ(fixture.puts.size(), 1u);
+    latencies.push_back(seconds(fixture.puts[0].at - sent));
+    fixture.puts.clear();
   }
 }
 
@@ -79,7 +81,7 @@ TEST(Leader, CommitLatencyIsLeaderWritePlusFollowerOrderStatistic) {
     LeaderFixture fixture{c.setup};
     std::vector<double> latencies;
     constexpr std::uint64_t kWrites = 20'000;
-    write_sequentially(&fixture, kWrites, &latencies);
+    write_sequentially(fixture, kWrites, latencies);
     fixture.run_until(kStart + 100ms * kWrites + 1s);
     ASSERT_EQ(latencies.size(), kWrites);
     double mean = 0;

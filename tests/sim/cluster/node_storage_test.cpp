@@ -37,19 +37,23 @@ struct Access {
   Time when{};
 };
 
-Process write(StorageNode* rig, Time at, Duration demand, Access* done) {
-  co_await rig->simulation.until(at);
-  Node::Job job = rig->node->serve(demand);
-  rig->node->storage()->write(job, 7, Bytes{100});
+// NOLINTBEGIN(*-avoid-reference-coroutine-parameters): the arguments outlive the simulation
+Process write(Simulation& s, StorageNode& rig, Time at, Duration demand, Access& done) {
+  // NOLINTEND(*-avoid-reference-coroutine-parameters)
+  co_await s.until(at);
+  Node::Job job = rig.node->serve(demand);
+  rig.node->storage()->write(job, 7, Bytes{100});
   co_await job;
-  *done = {JobOutcome{job}, rig->simulation.now()};
+  done = {JobOutcome{job}, s.now()};
 }
 
-Process read(StorageNode* rig, std::uint64_t record, Access* done) {
-  Node::Job job = rig->node->serve(10us);
-  rig->node->storage()->read(job, record, Bytes{100});
+// NOLINTBEGIN(*-avoid-reference-coroutine-parameters): the arguments outlive the simulation
+Process read(Simulation& s, StorageNode& rig, std::uint64_t record, Access& done) {
+  // NOLINTEND(*-avoid-reference-coroutine-parameters)
+  Node::Job job = rig.node->serve(10us);
+  rig.node->storage()->read(job, record, Bytes{100});
   co_await job;
-  *done = {JobOutcome{job}, rig->simulation.now()};
+  done = {JobOutcome{job}, s.now()};
 }
 
 StorageConfig log_of(Duration flush) {
@@ -64,10 +68,10 @@ Time at(Duration d) { return kStart + d; }
 TEST(Log, GroupCommitWaitsForFlushStartedAfterWrite) {
   StorageNode rig{log_of(100us), 4};
   std::array<Access, 4> done;
-  write(&rig, at(0us), 10us, &done[0]);  // alone in the first flush
-  write(&rig, at(0us), 20us, &done[1]);  // two writes share the second flush
-  write(&rig, at(50us), 10us, &done[2]);
-  write(&rig, at(200us), 11us, &done[3]);  // arrives after the second flush
+  write(rig.simulation, rig, at(0us), 10us, done[0]);  // alone in the first flush
+  write(rig.simulation, rig, at(0us), 20us, done[1]);  // two writes share the second flush
+  write(rig.simulation, rig, at(50us), 10us, done[2]);
+  write(rig.simulation, rig, at(200us), 11us, done[3]);  // arrives after the second flush
   rig.simulation.run();
   EXPECT_EQ(done[0].when, at(110us));
   EXPECT_EQ(done[1].when, at(210us));
@@ -80,12 +84,12 @@ TEST(Log, GroupCommitWaitsForFlushStartedAfterWrite) {
 TEST(Log, CrashLosesUnflushedWritesAndPauseDelaysAcks) {
   StorageNode rig{log_of(100us), 4};
   std::array<Access, 3> done;
-  write(&rig, at(0us), 10us, &done[0]);
-  write(&rig, at(20us), 10us, &done[1]);
+  write(rig.simulation, rig, at(0us), 10us, done[0]);
+  write(rig.simulation, rig, at(20us), 10us, done[1]);
   rig.simulation.run_until(at(50us));
   rig.node->crash();
   rig.node->bring_up_at_full_speed();
-  write(&rig, at(300us), 10us, &done[2]);
+  write(rig.simulation, rig, at(300us), 10us, done[2]);
   rig.simulation.run_until(at(350us));
   EXPECT_EQ(done[0].outcome.end, JobEnd::lost);
   EXPECT_EQ(done[1].outcome.end, JobEnd::lost);
@@ -106,8 +110,8 @@ TEST(Disk, DiskWaitDoesNotHoldCore) {
   StorageNode rig{c};
   rig.shared.set_dataset({}, 1e9, [] { return StorageShared::Data{{1e11}, 1e11}; });
   std::array<Access, 4> done;
-  for (std::uint64_t i = 0; i < 3; ++i) read(&rig, mix64(i, 9), &done[i]);
-  read(&rig, mix64(0, 9), &done[3]);  // this record is cached by now
+  for (std::uint64_t i = 0; i < 3; ++i) read(rig.simulation, rig, mix64(i, 9), done[i]);
+  read(rig.simulation, rig, mix64(0, 9), done[3]);  // this record is cached by now
   rig.simulation.run();
   EXPECT_EQ(done[0].when, at(1010us));
   EXPECT_EQ(done[1].when, at(2010us));
@@ -123,7 +127,7 @@ TEST(BackgroundWork, CompactionCpuTimeIsProportionalToBytesWritten) {
   c.merge_kib = 1ms;
   StorageNode rig{c};
   std::vector<Access> done(1024);
-  for (Access& d : done) write(&rig, at(0us), 0us, &d);
+  for (Access& d : done) write(rig.simulation, rig, at(0us), 0us, d);
   rig.simulation.run();
   // 1,024 writes of 100 bytes trigger nine compactions of 10,300 bytes; the rest stay pending.
   EXPECT_NEAR(seconds(rig.shared.counters.merged), 9 * 0.0100586, 1e-6);
@@ -140,20 +144,20 @@ TEST(BackgroundWork, SnapshotRunsOncePerIntervalWithWrites) {
   rig.simulation.run();
   EXPECT_EQ(rig.simulation.now(), kStart) << "nothing was written, so there is nothing to do";
 
-  write(&rig, at(0s), 0us, &done[0]);
+  write(rig.simulation, rig, at(0s), 0us, done[0]);
   rig.simulation.run();
   const Time first = rig.simulation.now() - 30ms;
   EXPECT_LT(first, at(10s));
   EXPECT_EQ(snapshots(), 1);
   // These two writes share the next snapshot.
-  write(&rig, first + 1s, 0us, &done[1]);
-  write(&rig, first + 7s, 0us, &done[2]);
+  write(rig.simulation, rig, first + 1s, 0us, done[1]);
+  write(rig.simulation, rig, first + 7s, 0us, done[2]);
   rig.simulation.run();
   EXPECT_EQ(rig.simulation.now(), first + 10s + 30ms);
   EXPECT_EQ(snapshots(), 2);
   // The interval has long elapsed. A write during a snapshot goes into the next one.
-  write(&rig, first + 60s, 0us, &done[3]);
-  write(&rig, first + 60s + 10ms, 0us, &done[4]);
+  write(rig.simulation, rig, first + 60s, 0us, done[3]);
+  write(rig.simulation, rig, first + 60s + 10ms, 0us, done[4]);
   rig.simulation.run();
   EXPECT_EQ(rig.simulation.now(), first + 70s + 30ms);
   EXPECT_EQ(snapshots(), 4);
@@ -175,13 +179,15 @@ Duration update_service_time(std::uint64_t n) {
   return work.draw(mix64(n, 3));
 }
 
-Process client(StorageNode* rig, std::uint64_t number, std::uint64_t* commits) {
+// NOLINTBEGIN(*-avoid-reference-coroutine-parameters): the arguments outlive the simulation
+Process client(Simulation& s, StorageNode& rig, std::uint64_t number, std::uint64_t& commits) {
+  // NOLINTEND(*-avoid-reference-coroutine-parameters)
   for (std::uint64_t n = number << 32;; ++n) {
-    co_await rig->simulation.delay(kLoopbackRoundTrip);
-    Node::Job job = rig->node->serve(update_service_time(n));
-    rig->node->storage()->write(job, n, Bytes{100});
+    co_await s.delay(kLoopbackRoundTrip);
+    Node::Job job = rig.node->serve(update_service_time(n));
+    rig.node->storage()->write(job, n, Bytes{100});
     co_await job;
-    ++*commits;
+    ++commits;
   }
 }
 
@@ -189,18 +195,20 @@ TEST(PostgreSql, CommitThroughputMatchesMeasurement) {
   for (const auto& [clients, measured] : {std::pair{1U, 3707.0}, std::pair{16U, 5974.0}}) {
     StorageNode rig{postgresql()};
     std::uint64_t commits = 0;
-    for (std::uint64_t i = 0; i < clients; ++i) client(&rig, i, &commits);
+    for (std::uint64_t i = 0; i < clients; ++i) client(rig.simulation, rig, i, commits);
     rig.simulation.run_until(at(20s));
     EXPECT_NEAR(static_cast<double>(commits) / 20 / measured, 1, 0.15) << clients << " clients";
   }
 }
 
-Process commit(StorageNode* rig, Time when, std::uint64_t n, double* latency_us) {
-  co_await rig->simulation.until(when + kLoopbackRoundTrip);
-  Node::Job job = rig->node->serve_ignoring_queue_limit(update_service_time(n));
-  rig->node->storage()->write(job, n, Bytes{100});
+// NOLINTBEGIN(*-avoid-reference-coroutine-parameters): the arguments outlive the simulation
+Process commit(Simulation& s, StorageNode& rig, Time when, std::uint64_t n, double& latency_us) {
+  // NOLINTEND(*-avoid-reference-coroutine-parameters)
+  co_await s.until(when + kLoopbackRoundTrip);
+  Node::Job job = rig.node->serve_ignoring_queue_limit(update_service_time(n));
+  rig.node->storage()->write(job, n, Bytes{100});
   co_await job;
-  *latency_us = microseconds(rig->simulation.now() - when);
+  latency_us = microseconds(s.now() - when);
 }
 
 // The quantiles come from at least 20,000 commits. Other seeds change them by less than 5% (p90)
@@ -219,7 +227,7 @@ TEST(PostgreSql, TailLatencyMatchesMeasurementUpTo70PercentLoad) {
     Time when = kStart;
     for (std::uint64_t n = 0; n < took.size(); ++n) {
       when += Duration{static_cast<std::int64_t>(exponential(mix64(n, 4)) * 1e9 / m.rate)};
-      commit(&rig, when, n, &took[n]);
+      commit(rig.simulation, rig, when, n, took[n]);
     }
     rig.simulation.run();
     std::ranges::sort(took);
