@@ -30,7 +30,8 @@ def verdict_of_server(db: Database, sql: str) -> str:
     """A comment in the SQL is a change of the work list that has been made."""
     statements = [s for s in re.sub(r"/\*|\*/", "", re.sub(r"\$(\d)", r"\1", sql)).split("; ")
                   if s not in ("BEGIN", "COMMIT")]
-    done = db.attempt("BEGIN; SET LOCAL app.shop = 1;" + "".join(f"{s}; EXPLAIN {s};" for s in statements) + "ROLLBACK")
+    done = db.attempt("BEGIN; SET LOCAL app.shop = 1;" + "".join(f"{s}; EXPLAIN {s};" for s in statements) +
+                      "ROLLBACK")
     if done.returncode != 0:
         return "ERROR: " + done.stderr.split("ERROR:")[1].splitlines()[0].strip()
     return "tasks: " + ("+".join(re.findall(r"Task Count: (\d+)", done.stdout)) or "0")

@@ -50,6 +50,11 @@ std::string fix_of_statement_change(const NeededChange& needed, const std::strin
           "pass its value as a parameter; where a policy reads it, also set {} and "
           "use SET LOCAL",
           needed.rule->setting);
+    case StatementChange::write_as_upsert:
+      return "write it as INSERT ... ON CONFLICT";
+    case StatementChange::run_sequentially:
+      return fmt::format("move it to the start of its transaction, or SET LOCAL {}",
+                         needed.rule->setting);
     case StatementChange::none:
     case StatementChange::supply_key:
       break;

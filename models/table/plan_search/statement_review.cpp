@@ -85,6 +85,14 @@ PlanReview review_plan(const Schema& schema, const SchemaPlan& plan, const PlanT
                             review.statements.back());
       }
       StatementReview& own = review.statements[at->second];
+      const StatementRule* in_sequence =
+          rules.rule_for(StatementFeature::reference_update_after_parallel_write);
+      const std::size_t late =
+          find_reference_update_after_parallel_write(schema, plan, call, after, s);
+      if (in_sequence != nullptr && late != kNoIndex) {
+        own.changes.push_back({in_sequence->change, late, in_sequence});
+        is_refused_unchanged = true;
+      }
       const double executions = call.share * step.mean_repeats();
       own.share += counted.insert(step.statement).second ? call.share : 0;
       own.load += executions * step_load(schema, plan, call, after, s, changed);

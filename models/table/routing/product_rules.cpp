@@ -60,6 +60,11 @@ constexpr auto kCitusStatementRules = std::to_array<StatementRule>({
      "subqueries are not supported within INSERT queries"},
     {RuleFeature::session_setting, RuleChange::pass_setting, "unrecognized configuration parameter",
      "citus.propagate_set_commands = 'local'"},
+    {RuleFeature::merge_without_source_table, RuleChange::write_as_upsert,
+     "To MERGE into a distributed table, source must be Citus table(s)"},
+    {RuleFeature::reference_update_after_parallel_write, RuleChange::run_sequentially,
+     "because there was a parallel DML access to distributed table",
+     "citus.multi_shard_modify_mode = 'sequential'"},
 });
 
 /// From the errors of vtgate's planner (go/vt/vtgate/planbuilder), which were not tried on Vitess.
@@ -145,6 +150,10 @@ std::string_view describe_statement_feature(StatementFeature feature) {
       return "a subquery in VALUES";
     case RuleFeature::session_setting:
       return "current_setting() of a session's own setting";
+    case RuleFeature::merge_without_source_table:
+      return "a MERGE whose source is no table";
+    case RuleFeature::reference_update_after_parallel_write:
+      return "an update of a reference table after a multi-shard write that refers to it";
   }
   return {};
 }

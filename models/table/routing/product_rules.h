@@ -33,6 +33,9 @@ enum class StatementFeature : std::uint8_t {
   function_in_returning,
   subquery_in_values,
   session_setting,
+  merge_without_source_table,
+  /// In a transaction that has written on several shards of a table that refers to it.
+  reference_update_after_parallel_write,
 };
 
 /// A mechanical edit of a statement.
@@ -48,6 +51,8 @@ enum class StatementChange : std::uint8_t {
   pass_function_values,
   run_subquery_first,
   pass_setting,
+  write_as_upsert,
+  run_sequentially,
 };
 
 /// A feature that a product does not run by default. It runs all others.

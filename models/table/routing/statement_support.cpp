@@ -129,6 +129,8 @@ class StatementFeatureFinder {
     const auto changes = [&](std::size_t column) {
       return lists(config.set, column) && !lists(config.set_unchanged, column);
     };
+    if (statement_.kind == StatementConfig::Kind::merge && step_.accesses.size() == 1)
+      add(Feature::merge_without_source_table, a);
     if (changes(placement.key_column)) add(Feature::key_update, a);
     if (placement.through != kNoIndex) {
       if (config.insert) add(Feature::insert_without_key, a);
@@ -180,6 +182,34 @@ std::vector<FeatureUse> find_statement_features(const Schema& schema, const Sche
                                                 const SchemaCall& call, const SchemaStep& step,
                                                 const StepRoute& route) {
   return StatementFeatureFinder{schema, plan, call, step, route}.find();
+}
+
+std::size_t find_reference_update_after_parallel_write(const Schema& schema, const SchemaPlan& plan,
+                                                       const SchemaCall& call,
+                                                       const CallRoute& route, std::size_t step) {
+  const auto is_written_in_parallel_from = [&](std::size_t earlier, std::size_t reference) {
+    for (const Fragment& fragment : route.steps[earlier].fragments) {
+      if (fragment.route != FragmentRoute::key_list && fragment.route != FragmentRoute::scatter)
+        continue;
+      for (const std::size_t a : fragment.accesses) {
+        const SchemaAccess& access = call.steps[earlier].accesses[a];
+        const SchemaTable& table = schema.tables()[access.table];
+        for (std::size_t k = 0; k < table.foreign_keys.size() && access.writes(); ++k) {
+          if (table.foreign_keys[k].table == reference && !table.config.foreign_keys[k].inferred)
+            return true;
+        }
+      }
+    }
+    return false;
+  };
+  for (std::size_t a = 0; a < call.steps[step].accesses.size(); ++a) {
+    const SchemaAccess& access = call.steps[step].accesses[a];
+    if (plan[access.table].role != TableRole::reference || !access.writes()) continue;
+    for (std::size_t earlier = 0; earlier < step; ++earlier) {
+      if (is_written_in_parallel_from(earlier, access.table)) return a;
+    }
+  }
+  return kNoIndex;
 }
 
 }  // namespace shardsim

@@ -20,6 +20,12 @@ std::vector<FeatureUse> find_statement_features(const Schema& schema, const Sche
                                                 const SchemaCall& call, const SchemaStep& step,
                                                 const StepRoute& route);
 
+/// The access of the call's step with this index that has the feature
+/// `reference_update_after_parallel_write`; kNoIndex if none has.
+std::size_t find_reference_update_after_parallel_write(const Schema& schema, const SchemaPlan& plan,
+                                                       const SchemaCall& call,
+                                                       const CallRoute& route, std::size_t step);
+
 /// Whether the product refuses the feature, and no StatementChange removes it.
 inline bool is_refused_without_fix(const ProductRules& rules, StatementFeature feature) {
   const StatementRule* rule = rules.rule_for(feature);

@@ -27,8 +27,7 @@ std::vector<bool> accesses_given_tenant(const Schema& schema, const SchemaPlan& 
 
 /// The rule of these functions, for users.
 inline constexpr const char* kTenantAssumption =
-    "A statement that filters on a family's primary or foreign key can be given the tenant; a "
-    "login by email or a report over all tenants cannot. A statement's `knows_tenant` overrides "
-    "this.";
+    "Statements by a family's primary or foreign key can be given the tenant; logins and reports "
+    "cannot. A statement's knows_tenant overrides this.";
 
 }  // namespace shardsim

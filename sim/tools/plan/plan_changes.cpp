@@ -9,6 +9,7 @@
 #include <string>
 #include <utility>
 
+#include "sim/config/readable.h"
 #include "sim/scenario/demand.h"
 #include "sim/tools/config/top_settings.h"
 #include "sim/tools/output/metric_text.h"
@@ -55,11 +56,14 @@ double unchanged_max_throughput(const RankedSweep& ranked, std::size_t design,
   constexpr double kPrecision = 0.05;
   const Point& point = ranked.sweep_point_of_design(design);
   if (!plan.is_changed || plan.changed_statements == 0 || point.closed_loop) return NAN;
+  const auto [known, is_new] = ranked.unchanged_rates.try_emplace(design, NAN);
+  if (!is_new) return known->second;
   JsonValue config = point.config;
   set_value(config, kSqlSetting, JsonValue::of_string("unchanged"));
   const ConfigFile& file = ranked.config;
   const auto [scenario, report] = read_scenario(config, file.file, file.folder, *file.registries);
-  return report.errors.empty() ? measure_demand(scenario, kPrecision).bound() : NAN;
+  if (report.errors.empty()) known->second = measure_demand(scenario, kPrecision).bound();
+  return known->second;
 }
 
 Document plan_changes_document(const RankedSweep& ranked) {
@@ -68,26 +72,21 @@ Document plan_changes_document(const RankedSweep& ranked) {
                               {"to change", Align::right},
                               {"ops/s before", Align::right},
                               {"refused before", Align::right}}};
-  bool has_change = false;
   for (const std::size_t design : ranked.ranking.groups.front().order) {
     const PointRuns& point = ranked.ranking.points[design];
     if (selected_value(point.values, kPlanSetting) == nullptr ||
         table.rows.size() == kMaxDescribedPlans)
       break;
     const std::optional<ShardingPlan> plan = sharding_plan_of_design(ranked, design);
-    if (!plan || !plan->is_changed) continue;
-    has_change |= plan->changed_statements > 0;
+    if (!plan || !plan->is_changed || plan->changed_statements == 0) continue;
     const double rate = unchanged_max_throughput(ranked, design, *plan);
-    const std::string text = std::isfinite(rate) ? "~" + format_rate(rate) : "the same";
     table.rows.push_back({value_text(*selected_value(point.values, kPlanSetting)),
                           std::to_string(plan->changed_statements),
-                          plan->changed_statements > 0 && !std::isfinite(rate)
-                              ? ""
-                              : text.substr(0, text.find(" ops/s")),
+                          std::isfinite(rate) ? "~" + readable_count(rate) : "",
                           format_percent(plan->unchanged_refused_share)});
   }
   Document doc = faster_refused_plan_note(ranked);
-  if (!has_change) return doc;
+  if (table.rows.empty()) return doc;
   doc.blank_line().table(std::move(table), TableIn::terminal);
   doc.note("Plans are ranked after these statements are changed; ~ marks an estimate");
   return doc;

@@ -16,7 +16,7 @@ struct RankedSweep;
 double unchanged_max_throughput(const RankedSweep& ranked, std::size_t design,
                                 const ShardingPlan& plan);
 
-/// A row for each plan of the ranking's first group, if any was simulated after a change, and a
+/// A row for each plan of the ranking's first group that was simulated after a change, and a
 /// note on a plan that loses only for its refused calls.
 Document plan_changes_document(const RankedSweep& ranked);
 

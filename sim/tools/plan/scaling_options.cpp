@@ -254,11 +254,17 @@ class ScalingMeter {
   ScalingOptions options_;
 };
 
+/// A sweep without designs ranks all its conditions in one group.
+bool varies_conditions(const Ranking& ranking) {
+  return ranking.conditions_only && ranking.points.size() > 1;
+}
+
 }  // namespace
 
 std::string scaling_options_id(const RankedSweep& ranked) {
   const Ranking& ranking = ranked.ranking;
-  if (ranking.groups.size() != 1 || !ranked.config.answer.empty()) return {};
+  if (ranking.groups.size() != 1 || varies_conditions(ranking) || !ranked.config.answer.empty())
+    return {};
   const std::size_t design = design_of_chosen_plan(ranked);
   const Point& point = ranked.sweep_point_of_design(design);
   const JsonValue* product = point.config.find("product");

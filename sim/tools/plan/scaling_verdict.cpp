@@ -111,7 +111,8 @@ std::string scaling_verdict(const ScalingOptions& all) {
     return "No verdict: calls fail at every rate, so there is no max throughput to compare.";
   const double months = months_until_full(all, all.today);
   const double utilization = all.calls_per_s.value_or(NAN) / today;
-  const std::string of_plan = format_rate(plan.max_throughput);
+  // The ranking of the plans assumes enough routers, so its value may be higher.
+  const std::string of_plan = fmt::format("{} ({})", format_rate(plan.max_throughput), plan.name);
   std::string verdict;
   if (plan.max_throughput <= kMarginToBeat * today) {
     verdict = fmt::format("Do not shard yet: today's server sustains {}, and the best plan {}.",

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,7 @@ struct RankedSweep {
   const SweepResult& sweep;
   Ranking ranking;
   RankingSummary summary;  ///< with the released names of designs, for JSON
+  mutable std::map<std::size_t, double> unchanged_rates{};  ///< caches unchanged_max_throughput()
 };
 
 /// The metrics that runs must keep for RankedSweep::decision().

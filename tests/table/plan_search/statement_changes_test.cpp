@@ -183,6 +183,21 @@ TEST(StatementWork, ListsEveryStatementThatBreaks) {
   EXPECT_EQ(plan.work.at(0).statements.size(), 40U);
 }
 
+TEST(StatementWork, ReferenceUpdateAfterAMultiShardWriteNeedsSequentialMode) {
+  const auto work_in_order = [](const char* first, const char* second) {
+    Json table = planned_helpdesk(R"({"statements": {
+      "all": {"tables": [{"table": "organizations", "update": true, "rows": 100}]},
+      "price": {"tables": [{"table": "plans", "update": true, "where": {"id": "$1"}}]}}})");
+    table["transactions"]["t"]["steps"] = {{{"statement", first}}, {{"statement", second}}};
+    const TestSchema schema{table};
+    return work_on_statement(
+        describe_schema_plan(*schema, *schema->configured_plan(), target_of_product("citus")),
+        WorkKind::statement_change);
+  };
+  EXPECT_TRUE(mentions(work_in_order("all", "price"), "citus.multi_shard_modify_mode"));
+  EXPECT_FALSE(mentions(work_in_order("price", "all"), "citus.multi_shard_modify_mode"));
+}
+
 TEST(StatementWork, VitessLosesTheAtomicityOfAWriteOnTwoShards) {
   constexpr const char* kTwoTenants = R"(
     {"table": "organizations", "update": true, "in": "id", "list_length": 2, "rows": 2})";
