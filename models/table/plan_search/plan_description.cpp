@@ -31,7 +31,8 @@ void add_call_shares(CallShares& sum, const CallShares& own, double weight) {
   sum.distributed += weight * own.distributed;
 }
 
-std::vector<std::string> plan_assumptions(const Schema& schema, const PlanReview& review) {
+std::vector<std::string> plan_assumptions(const Schema& schema, const SchemaPlan& plan,
+                                          const PlanReview& review) {
   std::vector<std::string> all;
   const auto adds_key = [](const StatementReview& own) {
     return std::ranges::any_of(own.changes, [](const NeededChange& needed) {
@@ -39,6 +40,19 @@ std::vector<std::string> plan_assumptions(const Schema& schema, const PlanReview
     });
   };
   if (std::ranges::any_of(review.statements, adds_key)) all.emplace_back(kTenantAssumption);
+  for (std::size_t t = 0; t < plan.size(); ++t) {
+    const SchemaTable& table = schema.tables()[t];
+    const auto column = std::ranges::find(table.domains, schema.chosen_key());
+    if (column == table.domains.end() || schema.fixed_tables()[t] ||
+        (plan[t].role == TableRole::distributed && schema.key_domain(plan, t) == *column))
+      continue;
+    const auto c = static_cast<std::size_t>(column - table.domains.begin());
+    if (table.config.columns.items[c].null_share == 0) continue;
+    all.push_back(
+        fmt::format("{}.{} has NULLs, so table.search.key does not apply to it; "
+                    "table.search.tables can force it.",
+                    table.name, table.column_name(c)));
+  }
   const std::size_t written = schema.config().plan.size();
   if (written > 0 && written < schema.tables().size()) {
     all.push_back(
@@ -81,7 +95,7 @@ ShardingPlan describe_schema_plan(const Schema& schema, const SchemaPlan& plan,
       review.statements, [](const StatementReview& own) { return !own.changes.empty(); }));
   result.refused_share = review.refused_share;
   result.unchanged_refused_share = review.unchanged_refused_share;
-  result.assumptions = plan_assumptions(schema, review);
+  result.assumptions = plan_assumptions(schema, plan, review);
   result.search_rule = plan_search_rule(target);
   return result;
 }

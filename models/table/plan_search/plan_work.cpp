@@ -128,6 +128,11 @@ class WorkListBuilder {
           std::ranges::sort(names);
           problem += fmt::format(" ({})", work_name_list(names));
           fix = "query the tables in turn, and join the rows in the application";
+        } else if (use.feature == StatementFeature::conflict_target_lost) {
+          fix = fmt::format(
+              "upsert into a new table distributed by {} to get the row's {}, then upsert by that",
+              step_of(*own).accesses[use.access].config->conflict[0],
+              table_of(*own, use.access).key_text());
         } else if (use.feature == StatementFeature::lock_on_several_shards) {
           fix = fmt::format("read the rows without a lock, then lock each with a filter on its {}",
                             table_of(*own, use.access).key_text());

@@ -97,7 +97,8 @@ void describe_key_constraints(const SchemaTableConfig& config, const PlanTarget&
     for (const std::string& sql : *definitions) {
       std::optional<PlannedConstraint> defined = read_constraint_definition(sql);
       if (!defined) continue;
-      if (defined->is_primary_key && defined->columns == config.primary_key) {
+      if (defined->is_primary_key && !config.primary_key.empty() &&
+          defined->columns == config.primary_key) {
         table.unique_constraints.front().clauses = defined->clauses;
       } else {
         table.other_constraints.push_back(std::move(*defined));

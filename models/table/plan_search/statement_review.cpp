@@ -21,18 +21,37 @@ const StatementRule* rule_against_route(const ProductRules& rules,
   return nullptr;
 }
 
+/// As in `DELETE FROM notes WHERE order_id IN (SELECT id FROM orders WHERE shop_id = $1)`, which
+/// runs on every shard until `notes` is filtered on its new column too.
+bool needs_added_key_in_other_query(const Schema& schema, const SchemaPlan& plan,
+                                    const SchemaStep& step, const Fragment& fragment) {
+  const std::vector<SubqueryConfig>& subqueries =
+      schema.config().statements.items[step.statement].subqueries;
+  const std::uint32_t routed = step.accesses[fragment.accesses[0]].config->subquery;
+  const auto is_correlated = [&](std::uint32_t query) {
+    return query > 0 && subqueries[query - 1].correlated;
+  };
+  return fragment.route == FragmentRoute::key && !is_correlated(routed) &&
+         std::ranges::any_of(fragment.accesses, [&](std::size_t a) {
+           const AccessConfig& config = *step.accesses[a].config;
+           return plan[step.accesses[a].table].through != kNoIndex && !config.insert &&
+                  config.subquery != routed && !is_correlated(config.subquery);
+         });
+}
+
 /// `before` has the features of the unchanged statement, and `after` those under `review.route`.
-void find_needed_changes(const ProductRules& rules, const SchemaStep& step,
-                         const std::vector<FeatureUse>& before,
+void find_needed_changes(const ProductRules& rules, const Schema& schema, const SchemaPlan& plan,
+                         const SchemaStep& step, const std::vector<FeatureUse>& before,
                          const std::vector<FeatureUse>& after, StatementReview& review) {
   const StatementRule* against_route = rule_against_route(rules, before);
   const auto is_filtered = [&](const Fragment& fragment) {
     return fragment.is_given_key && !step.accesses[fragment.accesses[0]].config->insert;
   };
   for (const Fragment& fragment : review.route.fragments) {
-    if (is_filtered(fragment))
+    if (is_filtered(fragment) || needs_added_key_in_other_query(schema, plan, step, fragment)) {
       review.changes.push_back(
           {StatementChange::filter_on_key, fragment.accesses[0], against_route});
+    }
   }
   for (const FeatureUse& use : after) {
     const StatementRule* rule = rules.rule_for(use.feature);
@@ -80,7 +99,7 @@ PlanReview review_plan(const Schema& schema, const SchemaPlan& plan, const PlanT
           index_of_statement.try_emplace(step.statement, review.statements.size());
       if (is_new) {
         review.statements.push_back({c, s, after.steps[s]});
-        find_needed_changes(rules, step, features,
+        find_needed_changes(rules, schema, plan, step, features,
                             find_statement_features(schema, plan, call, step, after.steps[s]),
                             review.statements.back());
       }

@@ -44,6 +44,8 @@ constexpr auto kCitusStatementRules = std::to_array<StatementRule>({
      "violates foreign key constraint"},
     {RuleFeature::conflict_target_without_key, RuleChange::add_key_to_conflict_target,
      "there is no unique or exclusion constraint matching the ON CONFLICT specification"},
+    {RuleFeature::conflict_target_lost, RuleChange::none,
+     "there is no unique or exclusion constraint matching the ON CONFLICT specification"},
     {RuleFeature::group_by_without_key, RuleChange::add_key_to_group_by,
      "must appear in the GROUP BY clause or be used in an aggregate function"},
     {RuleFeature::volatile_function_in_write, RuleChange::pass_function_values,
@@ -134,6 +136,8 @@ std::string_view describe_statement_feature(StatementFeature feature) {
       return "a move of a row to a parent with another shard key";
     case RuleFeature::conflict_target_without_key:
       return "an ON CONFLICT target without the shard key";
+    case RuleFeature::conflict_target_lost:
+      return "ON CONFLICT on a unique constraint that the plan loses";
     case RuleFeature::group_by_without_key:
       return "a GROUP BY that relies on the old primary key";
     case RuleFeature::volatile_function_in_write:

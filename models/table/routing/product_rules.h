@@ -25,6 +25,7 @@ enum class StatementFeature : std::uint8_t {
   key_update,
   parent_update,  ///< of the foreign key that supplies the shard key
   conflict_target_without_key,
+  conflict_target_lost,  ///< no two rows have the same shard key, so adding it would never conflict
   group_by_without_key,
   volatile_function_in_write,
   stable_function_of_column,

@@ -137,8 +137,11 @@ class StatementFeatureFinder {
       if (std::ranges::any_of(table.foreign_keys[placement.through].columns, changes))
         add(Feature::parent_update, a);
     }
-    if (!config.conflict.empty() && !lists(config.conflict, placement.key_column))
-      add(Feature::conflict_target_without_key, a);
+    if (!config.conflict.empty() && !lists(config.conflict, placement.key_column)) {
+      const bool is_key_unique =
+          std::ranges::count(table.unique_keys, ColumnList{placement.key_column}) > 0;
+      add(is_key_unique ? Feature::conflict_target_lost : Feature::conflict_target_without_key, a);
+    }
     const auto is_grouped = [&](std::size_t column) { return lists(config.grouped_by, column); };
     if (!table.config.primary_key.empty() && !is_grouped(placement.key_column) &&
         std::ranges::all_of(table.unique_keys[0], is_grouped))

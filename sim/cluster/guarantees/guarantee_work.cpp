@@ -98,8 +98,11 @@ class GuaranteeWorkBuilder {
     return fmt::format("{} ({})", table.name, fmt::join(key.columns, ", "));
   }
 
+  /// Only a key that is named like an ID is taken to be generated; a code or a slug is not.
   static bool is_surrogate_key(const PlannedConstraint& constraint) {
-    return constraint.is_primary_key && constraint.columns.size() == 1;
+    if (!constraint.is_primary_key || constraint.columns.size() != 1) return false;
+    const std::string& name = constraint.columns[0];
+    return name.ends_with("id") || name.ends_with("Id") || name.ends_with("ID");
   }
 
   void add_unique_constraints(const PlannedTable& table) {

@@ -153,6 +153,31 @@ TEST(StatementWork, JoinOfTwoFamiliesStaysRefusedByCitusAndComesFirst) {
                        "copy the columns that it needs from users into tickets"));
 }
 
+TEST(StatementWork, UpsertOnALostConstraintCannotBeMendedByAddingTheKey) {
+  constexpr const char* kByEmail =
+      R"({"table": "users", "insert": true, "upsert": true, "conflict": ["email"], "where": {"email": "$1"}})";
+  EXPECT_EQ(plan_for_statement(kByEmail).refused_share, 0);
+  const ShardingPlan plan =
+      plan_for_statement(kByEmail, "", R"({"plan": {"users": {"shard_key": "id"}}})");
+  EXPECT_EQ(plan.refused_share, 1);
+  EXPECT_TRUE(mentions(plan.work.at(0).fix, "distributed by email"));
+}
+
+TEST(StatementWork, NaturalPrimaryKeyIsListedLikeAUniqueConstraint) {
+  const ShardingPlan plan =
+      plan_for_statement(kTicketById, "", R"({"tables": {"users": {"primary_key": ["email"],
+    "unique": [{"columns": ["id"]}]}, "tickets": {"foreign_keys": []}}})");
+  EXPECT_TRUE(std::ranges::any_of(plan.work, [](const WorkItem& item) {
+    return item.problem.starts_with("PRIMARY KEY (email) cannot hold");
+  }));
+}
+
+TEST(StatementWork, PrimaryKeyOnAnExpressionIsJustAnotherConstraint) {
+  const ShardingPlan plan = plan_for_statement(kTicketById, "", R"json({"tables": {"comments":
+    {"primary_key": [], "constraints": ["PRIMARY KEY (lower(x))"]}}})json");
+  EXPECT_EQ(plan.tables.at(0).other_constraints.size(), 1U);
+}
+
 TEST(StatementWork, ListIsNeverToldToFilterOnItsPrimaryKey) {
   const ShardingPlan plan =
       plan_for_statement(R"({"table": "tickets", "where": {"organization_id": "$1"}, "rows": 20})",
@@ -266,6 +291,15 @@ TEST(SteeredSearch, SearchesTheTablesThatAreNotFixed) {
   expected["users"] = "reference";
   EXPECT_EQ(best_plan_of(helpdesk_with_orm(R"({"search": {"tables": {"users": "reference"}}})")),
             expected);
+}
+
+TEST(SteeredSearch, SaysWhyATableWithNullsDoesNotTakeTheNamedKey) {
+  const TestSchema schema{helpdesk_with_orm(R"({"search": {"key": "organization_id"},
+    "tables": {"users": {"columns": {"organization_id": {"null_share": 0.1}}}}})")};
+  const PlanTarget target = target_of_product("citus");
+  const ShardingPlan plan =
+      describe_schema_plan(*schema, search_schema_plans(*schema, target).at(0).plan, target);
+  EXPECT_TRUE(mentions(plan.assumptions.back(), "users.organization_id has NULLs"));
 }
 
 TEST(SteeredSearch, RefusesWhatNoPlanCanHave) {

@@ -88,11 +88,21 @@ TEST_F(SqlRoutes, RefusalsAreThoseOfARealCitusAndEachHasAWorkItem) {
     };
     EXPECT_EQ(std::ranges::any_of(plan.work, must_be_done), is_refused);
     if (is_refused) continue;
-    EXPECT_EQ(plan.reach.scatter_gather > 0 || plan.calls[0].has_cross_shard_join,
-              own["citus"].find("32") != std::string::npos || own["route"].ends_with("join"))
+    const bool differs = !own["other fan-out"].empty();
+    EXPECT_EQ(
+        plan.reach.scatter_gather > 0 || plan.calls[0].has_cross_shard_join,
+        (own["citus"].find("32") != std::string::npos || own["route"].ends_with("join")) != differs)
         << own["citus"];
   }
   EXPECT_GE(recorded, 66U);
+}
+
+TEST_F(SqlRoutes, TableWithAnAddedKeyNeedsItsOwnFilterBesideASubquery) {
+  fit({kRouteSchema,
+       "DELETE FROM notes WHERE order_id IN (SELECT id FROM orders WHERE shop_id = 1)"});
+  EXPECT_EQ(std::ranges::count(fitted_plan_on_citus().work, WorkItem::Kind::tenant_filter,
+                               &WorkItem::kind),
+            1);
 }
 
 }  // namespace
