@@ -151,7 +151,10 @@ export function recordOf(section, figures) {
     facts: lines.map(factOf),
     authored,
     setup: setupOf(section),
-    warnings: section.doubts.map((d) => `${d.setting}: ${d.text}`),
+    warnings: section.doubts.map((d) => {
+      const point = Object.entries(d.point ?? {}).map(([setting, value]) => `${setting.split('/').pop()} ${value}`);
+      return `${d.setting}: ${d.text}${point.length > 0 ? ` (${point.join(', ')})` : ''}`;
+    }),
     tables: (section.decision ? decisionTables(section.decision) : own).map(abridged),
     legend: legendOf(section),
     isComplete: !section.decision && section.metrics.length <= Math.min(metrics.length, maxMetrics) && section.points.length <= maxRows,

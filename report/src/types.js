@@ -71,7 +71,7 @@
  * @property {string} [source]
  * @property {string} answer
  * @property {{ passed: boolean, text: string }[]} expect
- * @property {{ setting: string, text: string }[]} doubts
+ * @property {{ setting: string, text: string, point?: Object<string, unknown> }[]} doubts
  * @property {{ of?: string, simulated?: string, assumed?: string, failure?: string, plan?: string }} [setup]
  * @property {{ pointer: string, title: string }[]} settings
  * @property {Metric[]} metrics

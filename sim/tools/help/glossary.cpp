@@ -180,7 +180,7 @@ std::span<const GlossaryEntry> glossary() {
       {{"bottleneck"},
        "The resource or the kind of waiting that accounts for most of the tail latency. For an "
        "option: the resource that saturates first."},
-      {{"option", "cores", "data/node", "months"},
+      {{"option", "max ops/s", "cores", "data/node", "months"},
        "Columns of the comparison with today's server: all cores with routers and standbys, the "
        "mean data on a node, and the months until the load reaches max throughput."},
       {{"background"},

@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "sim/config/readable.h"
 #include "sim/scenario/demand.h"
@@ -80,8 +81,9 @@ Document plan_changes_document(const RankedSweep& ranked) {
     const std::optional<ShardingPlan> plan = sharding_plan_of_design(ranked, design);
     if (!plan || !plan->is_changed || plan->changed_statements == 0) continue;
     const double rate = unchanged_max_throughput(ranked, design, *plan);
-    table.rows.push_back({value_text(*selected_value(point.values, kPlanSetting)),
-                          std::to_string(plan->changed_statements),
+    std::vector<std::string> label;
+    for (const auto& [setting, value] : point.values) label.push_back(value_text(value));
+    table.rows.push_back({join_with_commas(label), std::to_string(plan->changed_statements),
                           std::isfinite(rate) ? "~" + readable_count(rate) : "",
                           format_percent(plan->unchanged_refused_share)});
   }

@@ -70,6 +70,8 @@ class ScalingMeter {
     if (options_.calls_per_s)
       options_.growth_per_year = number_setting(point_.config, "/table/today/growth_per_year");
     options_.has_measured_costs = has_measured_costs(point_.config);
+    options_.scale = number_setting(point_.config, "/table/scale").value_or(1);
+    options_.cost_factor = number_setting(point_.config, "/table/costs/factor").value_or(1);
     options_.standbys = nodes_per_shard_ - 1;
     add_unsharded_options();
     const JsonValue scalable = add_sharded_options();

@@ -31,6 +31,8 @@ struct ScalingOptions {
   std::vector<ScalingOption> sharded{};   ///< the last one grows with its shards
   std::optional<double> calls_per_s{};    ///< today's load
   std::optional<double> growth_per_year{};
+  double scale{1};           ///< of the exported data
+  double cost_factor{1};     ///< that calibrates the costs to today's CPU utilization
   std::uint32_t standbys{};  ///< of each server
   bool has_measured_costs{};
   bool has_measured_overheads{};  ///< of `product`

@@ -1,5 +1,6 @@
 // The verdict on the ScalingOptions, and their JSON and text.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -77,6 +78,13 @@ std::vector<std::string> scaling_notes(const ScalingOptions& all, const OptionsJ
   std::vector<std::string> notes{
       fmt::format("Cores include routers{}; twice the cores is an upper bound.",
                   all.standbys == 0 ? "" : " and " + format_counted_noun(all.standbys, "standby"))};
+  std::vector<std::string> given;
+  if (all.scale != 1) given.push_back(fmt::format("{:g}x the exported data", all.scale));
+  if (all.cost_factor != 1)
+    given.push_back(fmt::format("costs calibrated by {:.3g}x", all.cost_factor));
+  if (all.growth_per_year)
+    given.push_back(fmt::format("growth of {:.3g}x per year", *all.growth_per_year));
+  if (!given.empty()) notes.push_back(fmt::format("Given: {}.", fmt::join(given, ", ")));
   if (all.today.bytes_per_node > kLargeServerBytes)
     notes.emplace_back("Disk space and memory are not compared, and may force sharding earlier.");
   if (!all.has_measured_costs)
@@ -136,6 +144,10 @@ std::string scaling_verdict(const ScalingOptions& all) {
         "Shard for more than {}, the limit with {}: the best plan sustains {}, {:.1f}x today's "
         "server.",
         format_rate(upgrade.max_throughput), upgrade.name, of_plan, plan.max_throughput / today);
+  }
+  if (months < kEnoughMonths) {
+    verdict += months < 1 ? " Today's server is full within a month."
+                          : fmt::format(" Today's server is full in {}.", months_text(months));
   }
   return verdict + ' ' + describe_break_even(all);
 }
