@@ -93,9 +93,19 @@ void Audit::record_initial_replicas(const Key& key, Time since) {
   for (const HeldCopy& c : system_->copies_of({.key = key})) at->second.nodes.push_back(c.node);
 }
 
+std::uint64_t Audit::max_executions(const Attempt& last) const {
+  const auto crashes = crashes_.end() - std::ranges::lower_bound(crashes_, last.first_sent);
+  return last.attempts * (1 + static_cast<std::uint64_t>(crashes));
+}
+
 void Audit::begun(RunParts run) {
   workload_ = &run.workload;
   system_ = &run.system;
+  if (guarantees_.resends_after_crash) {
+    run.cluster.on_liveness_change([this, run](NodeId node) {
+      if (run.cluster.condition(node)[NodeFault::crash]) crashes_.push_back(run.simulation.now());
+    });
+  }
   if (const RowLocks* locks = run.cluster.row_locks()) {
     run.cluster.on_liveness_change([this, locks, &cluster = run.cluster](NodeId node) {
       if (!cluster.condition(node)[NodeFault::crash] || !locks->has_writer_on(node)) return;
@@ -171,7 +181,8 @@ void Audit::finished(const Attempt& last, const Reply& reply, Time end) {
   if (!reply.is_success()) {
     ++counts.failed;
     if (!is_write(request.operation)) return;
-    for (const RequestedKey& key : asked) histories_[key.history].unknown_writes += last.attempts;
+    for (const RequestedKey& key : asked)
+      histories_[key.history].unknown_writes += max_executions(last);
     return;
   }
   ++counts.completed;
@@ -234,7 +245,7 @@ void Audit::check_write(const Attempt& last, const RequestedKeys& asked, const R
   for (const RequestedKey& key : asked) {
     KeyHistory& history = histories_[key.history];
     // A multi-key write reports only the newest of its versions to the client.
-    history.unknown_writes += several ? last.attempts : last.attempts - 1;
+    history.unknown_writes += max_executions(last) - (several ? 0 : 1);
     const std::uint64_t at_least = guarantees_.sequential_versions || !several
                                        ? reply.version - (asked.size() - 1)
                                        : key.acknowledged + 1;

@@ -91,6 +91,9 @@ class Audit final : public RunObserver {
   void report_violation(std::string_view invariant, std::string text) {
     if (!violation_.broken()) violation_ = {std::string{invariant}, std::move(text)};
   }
+  /// How often a request may have been executed: once per attempt, and again after each crash that
+  /// may have reset its connection.
+  std::uint64_t max_executions(const Attempt& last) const;
   std::size_t history_index_of(const Request& request);
   /// Describes a request and its end time, as the prefix of a violation message.
   std::string describe_request(const Request& request, Time end) const;
@@ -112,6 +115,7 @@ class Audit final : public RunObserver {
   std::optional<FeedAudit> feed_{};  ///< present if the system is the feed
   Violation violation_{};
   std::uint64_t requests_{};
+  std::vector<Time> crashes_{};  ///< ascending; empty unless attempts are resent after a crash
   std::vector<RequestCounts> counts_;
   std::optional<VideoAudit> videos_{};  ///< present if the system stores videos
   std::vector<KeyHistory> histories_;   ///< in the order of the first request for each key

@@ -65,6 +65,7 @@ Guarantees guarantees_of(Scenario& scenario, const std::string& config) {
     // A key that waits for its row lock gets its version later than the request's other keys.
     p.sequential_versions = scenario.cluster.node.contention.kind != Contention::row_locks;
   }
+  p.resends_after_crash = setting_text(report.values, "/store/connection_resets") == "true";
   if (scenario.system().name == "orders") p.orders = orders_of(report.values);
   const std::string spread = setting_text(report.values, "/store/replication/spread");
   p.anti_entropy = !setting_text(report.values, "/store/replication/anti_entropy/interval").empty();

@@ -35,8 +35,9 @@ struct Guarantees {
   /// Whether versions are consecutive integers. All writes of a multi-key request then start
   /// together.
   bool sequential_versions{};
-  bool anti_entropy{};  ///< background processes compare replicas and never end
-  bool sloppy{};        ///< nodes that are not replicas count for quorums, too
+  bool anti_entropy{};         ///< background processes compare replicas and never end
+  bool sloppy{};               ///< nodes that are not replicas count for quorums, too
+  bool resends_after_crash{};  ///< an attempt that a crash interrupts is sent again
   std::uint32_t lost_disks{};
   bool replaces{};  ///< nodes that stay down are replaced, which adds unplanned membership changes
 
