@@ -55,6 +55,8 @@ PlanOptimizer::PlanOptimizer(const PlanSpace& space, const PlanTarget& target)
       schema_(space.schema()),
       target_(target),
       tables_of_call_(schema_.calls().size()),
+      inputs_of_call_(schema_.calls().size()),
+      calls_with_input_(schema_.tables().size()),
       loads_(schema_.calls().size()),
       table_hashes_(schema_.tables().size()),
       is_fixed_(schema_.tables().size()),
@@ -62,6 +64,15 @@ PlanOptimizer::PlanOptimizer(const PlanSpace& space, const PlanTarget& target)
       call_marks_(schema_.calls().size()) {
   for (std::size_t t = 0; t < schema_.tables().size(); ++t) {
     for (const std::size_t call : space.calls_of(t)) tables_of_call_[call].push_back(t);
+  }
+  for (std::size_t call = 0; call < tables_of_call_.size(); ++call) {
+    std::set<std::size_t> inputs;
+    for (const std::size_t t : tables_of_call_[call]) {
+      inputs.insert(t);
+      for (const SchemaForeignKey& key : schema_.tables()[t].foreign_keys) inputs.insert(key.table);
+    }
+    inputs_of_call_[call].assign(inputs.begin(), inputs.end());
+    for (const std::size_t t : inputs) calls_with_input_[t].push_back(call);
   }
   find_group_changes();
 }
@@ -124,7 +135,8 @@ void PlanOptimizer::update_table_hash(std::size_t table) {
   const TableAssignment& own = plan_[table];
   std::uint64_t hash = mix64(1, static_cast<std::uint64_t>(own.role));
   if (own.role == TableRole::distributed) {
-    for (const std::size_t part : {own.key_column, own.through, schema_.key_domain(plan_, table)}) {
+    const std::size_t owner = schema_.key_owner(plan_, table);
+    for (const std::size_t part : {own.through, owner, plan_[owner].key_column}) {
       hash = mix64(hash, part);
     }
     for (const std::size_t column : own.lookups) hash = mix64(hash, column);
@@ -134,7 +146,7 @@ void PlanOptimizer::update_table_hash(std::size_t table) {
 
 double PlanOptimizer::memoized_load(std::size_t call) {
   std::uint64_t hash = mix64(1, call);
-  for (const std::size_t t : tables_of_call_[call]) hash = mix64(hash, table_hashes_[t]);
+  for (const std::size_t t : inputs_of_call_[call]) hash = mix64(hash, table_hashes_[t]);
   ++work_;
   const auto [at, is_new] = memo_.try_emplace(hash);
   if (is_new) {
@@ -190,7 +202,7 @@ bool PlanOptimizer::try_change(Change change, double max_increase) {
   std::vector<std::pair<std::size_t, double>> new_loads;
   double increase = 0;
   for (const std::size_t t : tables) {
-    for (const std::size_t call : space_.calls_of(t)) {
+    for (const std::size_t call : calls_with_input_[t]) {
       if (std::exchange(call_marks_[call], attempt_) == attempt_) continue;
       increase += new_loads.emplace_back(call, memoized_load(call)).second - loads_[call];
     }

@@ -67,6 +67,10 @@ class PlanOptimizer {
   const Schema& schema_;
   PlanTarget target_;
   std::vector<std::vector<std::size_t>> tables_of_call_;
+  /// The tables whose placement decides a call's load: its own and, by the tenant rule, their
+  /// parents.
+  std::vector<std::vector<std::size_t>> inputs_of_call_;
+  std::vector<std::vector<std::size_t>> calls_with_input_;  ///< by table
   std::vector<Change> group_changes_;
   /// By a 64-bit hash of a call and the assignments of its tables.
   std::unordered_map<std::uint64_t, double> memo_;

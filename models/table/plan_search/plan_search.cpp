@@ -51,13 +51,11 @@ SchemaPlan starting_plan(const PlanSpace& space, std::size_t key, bool uses_main
     });
     if (family[t] || main_family[t]) {
       plan[t] = family[t] ? *family[t] : *main_family[t];
-    } else if (placements.size() == 1) {
-      plan[t] = placements[0];
     } else if (std::ranges::count(placements, TableRole::reference, &TableAssignment::role) > 0) {
       plan[t].role = TableRole::reference;
     } else if (other_key != placements.end()) {
       plan[t] = *other_key;
-    } else if (placements[0].key_column != kNoIndex) {
+    } else if (placements.size() == 1 || placements[0].key_column != kNoIndex) {
       plan[t] = placements[0];
     }
   }
