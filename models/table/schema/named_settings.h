@@ -39,7 +39,7 @@ void describe_named(Fields& settings, std::string_view name, NamedSettings<Setti
   settings.named_objects(
       name, named.names, short_form, help, [&](std::size_t n) { named.items.assign(n, {}); },
       [&](std::size_t i, Fields& inner) {
-        Settings blank;
+        Settings blank{};
         describe(i < named.size() ? named.items[i] : blank, inner);
       });
 }
