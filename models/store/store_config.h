@@ -148,7 +148,7 @@ class StoreConfig {
   /// strategy can't predict them.
   PlacementSize placement_size(const PlacementInput& input) const;
   bool placement_needs_request_sample() const { return placement_->needs_request_sample(); }
-  /// PlacementInput::initial, without a request sample, for a table of `bytes`.
+  /// The sizes from which a placement derives its first partitions. The request sample is empty.
   InitialTable initial_table(const ClusterConfig& cluster, double bytes) const;
   const PlacementStrategy& placement_strategy() const { return *placements_[strategy_]; }
   KeySchemeConfig key_scheme{};

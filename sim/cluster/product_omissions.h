@@ -41,7 +41,7 @@ struct ProductOmission {
   std::string_view what{};
   Occasion when{};
   Bias bias{};
-  std::string_view effect{};  ///< the affected result, and any remedy
+  std::string_view effect{};  ///< the affected result, and any mitigation
   /// Whether it also applies to a config that names only the database preset of that name.
   bool is_of_server{};
 

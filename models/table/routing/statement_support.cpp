@@ -68,7 +68,8 @@ class StatementFeatureFinder {
            statement_.subqueries[config_of(a).subquery - 1].kind != SubqueryConfig::Kind::semi_join;
   }
 
-  /// Whether the access is on one known shard with all tables of a query; kNoIndex: of all queries.
+  /// Whether access `a` is routed by key to one shard, together with all tables that `query`
+  /// accesses, except reference tables and insert targets. kNoIndex selects the whole statement.
   bool is_on_one_shard(std::size_t a, std::size_t query) const {
     for (std::size_t b = 0; b < step_.accesses.size(); ++b) {
       const bool counts = role_of(b) != TableRole::reference && !config_of(b).insert &&

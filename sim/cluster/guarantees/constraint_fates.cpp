@@ -15,7 +15,7 @@ namespace shardsim {
 
 namespace {
 
-/// The number of columns if the shard key is not among them.
+/// The index of the shard key in `columns`, or `columns.size()` if it is not among them.
 std::size_t shard_key_position(const std::vector<std::string>& columns, const PlannedTable& table) {
   return static_cast<std::size_t>(std::ranges::find(columns, table.shard_key) - columns.begin());
 }

@@ -53,7 +53,8 @@ void for_each_statement(const Input& input, const ScriptSink& sink) {
   }
 }
 
-/// The times of the current row; empty if it has no execution time.
+/// Reads a statement's timing columns from the export's current row. The result is empty if the row
+/// has no execution time.
 Statement::Times read_statement_times(ExportFile& file, double calls) {
   const auto number = [&](ExportColumn column) { return file.optional_number(column).value_or(0); };
   std::optional<double> total_ms = file.optional_number(ExportColumn::total_time);
