@@ -28,6 +28,7 @@ struct PlannedCall {
   double share{};     ///< of all calls
   CallShares reach{};
   bool has_cross_shard_join{};
+  bool locks_table{};  ///< whether it waits for every other such update of a table
 };
 
 struct ListedStatement {

@@ -9,6 +9,7 @@
 #include "sim/config/readable.h"
 #include "sim/scenario/load_curve.h"
 #include "sim/scenario/scenario.h"
+#include "sim/scenario/scenario_plan.h"
 
 namespace shardsim {
 
@@ -67,12 +68,15 @@ void check_hot_key_contention(const LoadCheckInput& input, std::vector<Problem>&
   const double lock_limit = input.pilot.hottest_lock.max_throughput();
   const double core_limit = input.pilot.cores.max_throughput();
   if (rate >= lock_limit) {
+    const std::string advice = table_lock_advice(input.e);
     problems.push_back(load_warning(
         "/cluster/node/contention",
-        fmt::format("the most contended row lock would need {} utilization: its writes take turns, "
+        fmt::format("the most contended {} would need {} utilization: its writes take turns, "
                     "which limits the cluster to {} requests/s with any number of cores",
-                    format_load_percent(rate / lock_limit), readable_count(lock_limit)),
-        "split the hot row by salting or a sharded counter, or shorten its commit"));
+                    advice.empty() ? "row lock" : "lock", format_load_percent(rate / lock_limit),
+                    readable_count(lock_limit)),
+        advice.empty() ? "split the hot row by salting or a sharded counter, or shorten its commit"
+                       : advice));
   }
   // If the whole node is saturated, check_node_utilization() reports that.
   if (rate < core_limit || rate >= input.pilot.servers.max_throughput()) return;

@@ -168,10 +168,8 @@ double call_load(const Schema& schema, const SchemaPlan& plan, const SchemaCall&
   for (std::size_t s = 0; s < call.steps.size(); ++s) {
     load += call.steps[s].mean_repeats() * step_load(schema, plan, call, route, s, target);
   }
-  const bool locks_table = std::ranges::any_of(route.steps, [](const StepRoute& step) {
-    return std::ranges::any_of(step.fragments, &Fragment::locks_table);
-  });
-  return load + (locks_table ? kTableLockLoad : 0) + (route.is_refused ? kRefusedCallLoad : 0);
+  return load + (route.locks_table() ? kTableLockLoad : 0) +
+         (route.is_refused ? kRefusedCallLoad : 0);
 }
 
 double plan_score(const Schema& schema, const SchemaPlan& plan, const PlanTarget& target) {

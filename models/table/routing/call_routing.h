@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <vector>
@@ -51,6 +52,12 @@ struct CallRoute {
   std::vector<StepRoute> steps{};
   std::vector<CallKey> keys{};
   bool is_refused{};  ///< whether the product refuses a statement even after its changes
+
+  bool locks_table() const {
+    return std::ranges::any_of(steps, [](const StepRoute& step) {
+      return std::ranges::any_of(step.fragments, &Fragment::locks_table);
+    });
+  }
 };
 
 CallRoute route_call(const Schema& schema, const SchemaPlan& plan, const SchemaCall& call,

@@ -14,6 +14,7 @@
 #include "sim/config/readable.h"
 #include "sim/scenario/plausibility.h"
 #include "sim/scenario/scenario.h"
+#include "sim/scenario/scenario_plan.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/plan/plan_choices.h"
 #include "sim/tools/runs/metric_values.h"
@@ -325,6 +326,11 @@ class BottleneckDiagnoser {
                      "Shorten the transaction (/cluster/node/lock_hold) or its commit."};
     }
     if (lock_ >= 0.5 && lock_ > max_cpu_) {
+      if (const std::string advice = table_lock_advice(scenario_); !advice.empty()) {
+        return Finding{Bottleneck::row_lock,
+                       fmt::format("a table or row lock at {} utilization", format_percent(lock_)),
+                       max_cpu + ": " + advice + "."};
+      }
       return Finding{Bottleneck::row_lock,
                      fmt::format("hot row: its lock is at {} utilization", format_percent(lock_)),
                      max_cpu + "; salting, a sharded counter or a shorter commit do."};

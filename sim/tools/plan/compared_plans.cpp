@@ -106,13 +106,6 @@ Json sharding_plan_json(const std::string& name, const ShardingPlan& plan, bool 
 
 }  // namespace
 
-std::optional<ShardingPlan> sharding_plan_of(const Scenario& scenario) {
-  if (scenario.study() != nullptr) return {};
-  const auto* planner = dynamic_cast<const ShardingPlanner*>(&scenario.system_model());
-  if (planner == nullptr) return {};
-  return planner->sharding_plan(scenario.cluster);
-}
-
 std::optional<ShardingPlan> sharding_plan_of_design(const RankedSweep& ranked, std::size_t design) {
   const Point& point = ranked.sweep_point_of_design(design);
   if (!has_several_tables(point.config)) return {};

@@ -5,17 +5,14 @@
 #include <optional>
 #include <string>
 
-#include "sim/cluster/sharding_plan.h"
+#include "sim/scenario/scenario_plan.h"
 
 namespace shardsim {
 
 class Scenario;
 struct RankedSweep;
 
-/// The plan that a run uses; nullopt unless it has several tables.
-std::optional<ShardingPlan> sharding_plan_of(const Scenario& scenario);
-
-/// The same for a design of a sweep.
+/// sharding_plan_of() for a design of a sweep.
 std::optional<ShardingPlan> sharding_plan_of_design(const RankedSweep& ranked, std::size_t design);
 
 /// The most plans of a sweep whose routes and changes are reported.

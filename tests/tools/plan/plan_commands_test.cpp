@@ -176,5 +176,23 @@ TEST(SchemaJson, ReadsThousandsOfStatementsAndFindsADuplicate) {
   EXPECT_THROW(parse_json(text + R"(, "s7": {} }})", "c.json"), UsageError);
 }
 
+TEST(TableLock, IsNotCalledAHotRowIfSaturated) {
+  const InFreshFolder folder{"table_lock"};
+  write_atomically("c.json", R"({ "system": "table", "product": "citus", "duration": "1s",
+    "cluster": { "shards": 2 }, "workload": { "arrivals": { "rate": "1k/s" } },
+    "table": {
+      "tables": { "keepers": { "rows": "100k", "columns": { "id": "unique" }, "primary_key": ["id"] },
+                  "hives": { "rows": "1M", "columns": { "id": "unique" }, "primary_key": ["id"] } },
+      "statements": { "touch": { "calls": 1,
+        "tables": [{ "table": "keepers", "update": true, "where": { "id": "$1" } }] } },
+      "plan": { "hives": { "shard_key": "id" }, "keepers": "reference" } } })");
+  for (const char* command : {"run", "why"}) {
+    const Spoken said = say({command, "c.json", "--json"});
+    EXPECT_NE(said.out.find("touch locks a whole table"), std::string::npos)
+        << said.out << said.err;
+    EXPECT_EQ(said.out.find("hot row"), std::string::npos) << command;
+  }
+}
+
 }  // namespace
 }  // namespace shardsim
