@@ -6,6 +6,7 @@ per design, and exits with 1 if any is refuted. Seeds are fixed, so a rerun has 
 """
 import argparse
 import json
+import math
 import random
 import subprocess
 import sys
@@ -57,6 +58,10 @@ def random_config(seed: int) -> Json:
     return config
 
 
+def seconds(text: str) -> float:
+    return float(text[:-2]) / 1000 if text.endswith("ms") else float(text[:-1])
+
+
 class Checker:
     def __init__(self, binary: str, folder: Path, events: float) -> None:
         self.binary, self.folder, self.events = binary, folder, events
@@ -80,9 +85,9 @@ class Checker:
 
     def run_at(self, config: Json, rate: float, duration_s: float) -> Json:
         config["workload"]["arrivals"]["rate"] = rate
-        twelfth_ms = max(1, round(1000 * duration_s / 12))
-        return self.run(config | {"duration": f"{12 * twelfth_ms}ms", "warmup": f"{4 * twelfth_ms}ms", "detail": "all",
-                                  "metrics": {"interval": f"{twelfth_ms}ms"}})
+        twelfth_us = max(1000, round(1e6 * duration_s / 12))
+        return self.run(config | {"duration": f"{12 * twelfth_us}us", "warmup": f"{4 * twelfth_us}us", "detail": "all",
+                                  "metrics": {"interval": f"{twelfth_us}us"}})
 
     def failure(self, config: Json, rate: float, duration_s: float) -> str:
         """Why a plain run at this rate fails; empty if it passes."""
@@ -92,8 +97,9 @@ class Checker:
             return f"{metrics['requests']['failed']['total'] / offered:.2%} errors"
         if min(timeline["in_flight"][9:12]) > 1.5 * max(timeline["in_flight"][1:4]) + 100:
             return "requests pile up"
-        # Clients need not notice the queue of one replica. Only coalescing keeps a node busy without such a queue.
-        if hotspot["node"]["max"] > 0.999 and "coalescing" not in json.dumps(config["store"]):
+        # Clients need not notice the queue of one replica. Only batching keeps a node busy without such a queue.
+        batches = "coalescing" in json.dumps(config["store"]) or "analytics" in config
+        if hotspot["node"]["max"] > 0.999 and not batches:
             return "a node is never idle"
         if hotspot["node"]["max"] > 0.999 and metrics["requests"]["failed"]["rejected"] > 0:
             return "a queue is full"
@@ -105,10 +111,12 @@ class Checker:
         own = metrics.get(config["system"], {})
         if own.get("purge_behind_s", 0) > 0.02 * duration_s:
             return "retention falls behind"
+        # A feed's backlog counts timeline writes, of which a request can cause thousands.
+        inflow = max(offered, own.get("deliveries", 0))
         for name in BACKLOGS:
-            if own.get(name, 0) > 0.02 * offered:
+            if own.get(name, 0) > 0.02 * inflow:
                 earlier = self.run_at(config, rate, duration_s / 2)["metrics"][config["system"]][name]
-                if own[name] > 1.3 * earlier + 0.01 * offered:
+                if own[name] > 1.3 * earlier + 0.01 * inflow:
                     return "a backlog grows"
         return ""
 
@@ -119,6 +127,10 @@ class Checker:
             events_per_s = self.run_at(config, rate / 2, 6000 / rate)["run"]["events"] / 3000 * rate
             adapts = stated["basis"] == "searched" or config["store"].get("mitigations") or "analytics" in config
             duration_s = max(self.events / events_per_s, 6 if adapts else 1)
+            if "analytics" in config:
+                # The backlog is a sawtooth, so the run and its half must end at the same point of a pane.
+                period_s = 2 * seconds(config["analytics"]["pane"])
+                duration_s = period_s * max(3, math.ceil(duration_s / period_s))
             if below := self.failure(config, 0.9 * rate, duration_s):
                 verdict = f"too high: {below}"
             else:
