@@ -186,7 +186,7 @@ if(TARGET shardsim_cli)
                                       $<TARGET_FILE:shardsim_cli>)
   set_tests_properties(cli.CheckJson PROPERTIES LABELS slow TIMEOUT 300)
   add_test(NAME oracles.MaxThroughputHoldsInLongRuns COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/reality/max_throughput.py
-                                                             $<TARGET_FILE:shardsim_cli> --seeds 0 1 2 3 4 6 7 11)
+                                                             $<TARGET_FILE:shardsim_cli> --seeds 0 1 2 3 4 6 7 11 29 84)
   set_tests_properties(oracles.MaxThroughputHoldsInLongRuns PROPERTIES LABELS slow TIMEOUT 600)
   # These run the Citus DDL on a PostgreSQL server that they start, and are skipped without one.
   add_test(NAME tools.DdlOfRandomSchemasLosesNothing COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/reality/ddl_random.py

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "models/feed/post_classes.h"
 #include "models/feed/social_graph.h"
 #include "models/store/collections.h"
 #include "sim/cluster/workload.h"
@@ -20,14 +21,7 @@ class FeedStream final : public DerivedWorkload {
  public:
   /// `watched` is the user whose delivery lag is reported separately (FeedConfig::watch), if any.
   FeedStream(std::unique_ptr<Workload> users, const WorkloadInput& input, const FeedConfig& config,
-             std::shared_ptr<const SocialGraph> graph, std::optional<std::uint64_t> watched = {})
-      : DerivedWorkload(std::move(users), input, "user"),
-        operations_(input.operations),
-        page_(config.page),
-        graph_(std::move(graph)),
-        by_name_(config.graph.on && !DerivedWorkload::key(0)),
-        watched_(watched),
-        watched_post_time_(watched ? kStart + config.watch.posts_at : kNever) {}
+             std::shared_ptr<const SocialGraph> graph, std::optional<std::uint64_t> watched = {});
 
   const SocialGraph& graph() const { return *graph_; }
   std::optional<std::uint64_t> watched_user() const { return watched_; }
@@ -38,6 +32,11 @@ class FeedStream final : public DerivedWorkload {
     }
     return files;
   }
+
+  /// The operations, followed by the PostClasses.
+  std::vector<RequestClass> request_classes() const override;
+  std::size_t class_of(const Request& request) const override;
+  void draw_of_class(Request& request, std::size_t request_class) override;
 
   static std::uint64_t user_number_of(const Request& request) {
     return request.system_payload().position;
@@ -55,7 +54,7 @@ class FeedStream final : public DerivedWorkload {
         .hash = hash_integer(request.key.hash ^ hash_integer(request.id.value)),
         .position = user_number_for_key(request.key)};
     if (watched_ && request.intended_start >= watched_post_time_ &&
-        operations_[request.operation.index()].name == "post") {
+        request.operation.index() == post_) {
       request.system_payload().position = *watched_;
       watched_post_time_ = kNever;
     }
@@ -70,8 +69,10 @@ class FeedStream final : public DerivedWorkload {
   }
 
   std::span<const Operation> operations_;
+  std::size_t post_;  ///< the index of that operation
   std::uint32_t page_;
   std::shared_ptr<const SocialGraph> graph_;
+  PostClasses post_classes_;
   bool by_name_;  ///< whether trace keys are looked up by name in the graph file
   std::optional<std::uint64_t> watched_;
   Time watched_post_time_;  ///< the first post from this time on is the watched user's

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "sim/scenario/demand_run.h"
 #include "sim/scenario/run.h"
@@ -36,11 +37,44 @@ double mean_over_shards(const ResourceTimes& busy, ResourceKind kind, const Scen
   return times.empty() ? 0 : sum * static_cast<double>(group) / static_cast<double>(times.size());
 }
 
+ResourceTimes squared_times(ResourceTimes times) {
+  for (std::vector<double>& instances : times.values) {
+    for (double& time : instances) time *= time;
+  }
+  return times;
+}
+
+/// The mean of independent samples of each instance's busy time.
+struct BatchMeans {
+  double count{};
+  ResourceTimes sum{};
+  ResourceTimes squares{};
+
+  void add(const ResourceTimes& sample) {
+    ++count;
+    add_busy_times(sum, sample, 1);
+    add_busy_times(squares, squared_times(sample), 1);
+  }
+  ResourceTimes squared_errors() const {
+    ResourceTimes errors;
+    add_busy_times(errors, squares, 1 / (count * (count - 1)));
+    add_busy_times(errors, squared_times(sum), -1 / (count * count * (count - 1)));
+    return errors;
+  }
+  /// That of the most loaded instance.
+  double relative_error(ResourceKind kind) const {
+    const auto most = std::ranges::max_element(sum[kind]);
+    if (most == sum[kind].end() || !(*most > 0)) return 0;
+    const double squared =
+        squared_errors()[kind][static_cast<std::size_t>(most - sum[kind].begin())];
+    return std::sqrt(std::max(squared, 0.0)) * count / *most;
+  }
+};
+
 /// The demand of the rare classes on each instance, per request of the mix.
 struct RareDemand {
   double share{};
   ResourceTimes mean_ns{};
-  ResourceTimes variance{};       ///< of one request of the mix
   ResourceTimes squared_error{};  ///< of `mean_ns`
 };
 
@@ -55,7 +89,9 @@ class ClassSampler {
     run_.wait(std::min(rules.adapts_in * 11 / 10, kMaxWait));
     constexpr Duration kIdleTime = 200ms;
     add_busy_times(idle_ns_per_s_, run_.busy_times(), -1 / seconds(kIdleTime));
+    const double events_before = run_.events();
     run_.wait(kIdleTime);
+    idle_events_per_s_ = (run_.events() - events_before) / seconds(kIdleTime);
     add_busy_times(idle_ns_per_s_, run_.busy_times(), 1 / seconds(kIdleTime));
   }
 
@@ -64,8 +100,8 @@ class ClassSampler {
   void survey(RequestDemand& demand) {
     constexpr double kRequests = 1000;
     constexpr double kEvents = 1e5;
-    std::vector<PerResource<double>> costs_s(classes_.size());
     std::vector<double> latencies_s(classes_.size());
+    std::vector<RareClass> candidates(classes_.size());
     PerResource<double> average_s;
     for (std::size_t c = 0; c < classes_.size(); ++c) {
       if (!(classes_[c].share > 0)) continue;
@@ -73,48 +109,50 @@ class ClassSampler {
       const Sample sample = take_sample(c, std::max(2.0, part * kRequests), part * kEvents);
       latencies_s[c] = sample.latency_s;
       const std::string name{scenario_.operations()[classes_[c].operation.index()].name};
+      candidates[c] = {c, name, classes_[c].share, sample.latency_s, sample.events};
       for (const ResourceDescription& r : kResourceKinds) {
         const double cost_s = 1e-9 * mean_over_shards(sample.mean_ns, r.kind, scenario_);
         if (!(cost_s > 0)) continue;
-        costs_s[c][r.kind] = cost_s;
+        candidates[c].burst_s =
+            std::max(candidates[c].burst_s, 1e-9 * std::ranges::max(sample.mean_ns[r.kind]));
+        candidates[c].cost_s[r.kind] = cost_s;
         average_s[r.kind] += classes_[c].share * cost_s;
         demand.resources[r.kind].by_operation_s[name] += classes_[c].share * cost_s;
       }
     }
     for (std::size_t c = 0; c < classes_.size(); ++c) {
       const auto is_expensive = [&](const ResourceDescription& r) {
-        return costs_s[c][r.kind] > kExpensiveFactor * average_s[r.kind];
+        return candidates[c].cost_s[r.kind] > kExpensiveFactor * average_s[r.kind];
       };
       if (classes_[c].share < kRareShare && std::ranges::any_of(kResourceKinds, is_expensive)) {
-        demand.rare_classes.push_back(c);
+        demand.rare_classes.push_back(std::move(candidates[c]));
       } else {
         demand.latency_s = std::max(demand.latency_s, latencies_s[c]);
       }
     }
   }
 
-  RareDemand measure_rare_classes(std::span<const std::size_t> rare_classes, double precision) {
-    constexpr double kBatches = 8;
-    // About one job per node for each unit of 1 / precision squared, over all batches and classes.
+  /// Samples each class in batches, until its part of the standard error is below `precision`.
+  RareDemand measure_rare_classes(const RequestDemand& surveyed, double precision) {
+    constexpr double kMinBatches = 8;
+    constexpr double kMaxEvents = 1.5e6;
+    // About one job per node for each unit of 1 / precision squared, over all classes.
     const double batch_events = std::min(1e6, scenario_.cluster.nodes / (precision * precision)) /
-                                kBatches / static_cast<double>(rare_classes.size());
+                                kMinBatches / static_cast<double>(surveyed.rare_classes.size());
     RareDemand rare;
-    for (const std::size_t c : rare_classes) {
-      const double share = classes_[c].share;
-      const double sent_before = run_.sent();
-      ResourceTimes mean;
-      ResourceTimes spread;  // the variance between the batches
-      for (double batch = 0; batch < kBatches; ++batch) {
-        const ResourceTimes sample = take_sample(c, batch_events, batch_events).mean_ns;
-        add_busy_times(mean, sample, 1 / kBatches);
-        add_busy_times(spread, squared(sample), 1 / (kBatches - 1));
+    for (const RareClass& c : surveyed.rare_classes) {
+      const auto [kind, load] = highest_load(c, surveyed);
+      const double last_event =
+          run_.events() + std::max(load * kMaxEvents, kMinBatches * batch_events);
+      BatchMeans batches;
+      while (batches.count < 2 ||
+             (run_.events() < last_event &&
+              (batches.count < kMinBatches || load * batches.relative_error(kind) > precision))) {
+        batches.add(take_sample(c.index, std::ceil(batch_events / c.events), batch_events).mean_ns);
       }
-      add_busy_times(spread, squared(mean), -kBatches / (kBatches - 1));
-      rare.share += share;
-      add_busy_times(rare.mean_ns, mean, share);
-      add_busy_times(rare.squared_error, spread, share * share / kBatches);
-      add_busy_times(rare.variance, squared(mean), share);
-      add_busy_times(rare.variance, spread, share * (run_.sent() - sent_before) / kBatches);
+      rare.share += c.share;
+      add_busy_times(rare.mean_ns, batches.sum, c.share / batches.count);
+      add_busy_times(rare.squared_error, batches.squared_errors(), c.share * c.share);
     }
     return rare;
   }
@@ -125,23 +163,41 @@ class ClassSampler {
   struct Sample {
     ResourceTimes mean_ns{};  ///< per request, without the background work of an idle cluster
     double latency_s{};
+    double events{};  ///< per request
   };
 
-  static ResourceTimes squared(ResourceTimes times) {
-    for (std::vector<double>& instances : times.values) {
-      for (double& time : instances) time *= time;
+  /// The kind of resource of whose surveyed demand a class has the largest share, and that share.
+  static std::pair<ResourceKind, double> highest_load(const RareClass& c,
+                                                      const RequestDemand& surveyed) {
+    std::pair<ResourceKind, double> highest{ResourceKind::cpu, 0};
+    for (const ResourceDescription& r : kResourceKinds) {
+      double all_s = 0;
+      for (const auto& part : surveyed.resources[r.kind].by_operation_s) all_s += part.second;
+      if (c.share * c.cost_s[r.kind] > highest.second * all_s)
+        highest = {r.kind, c.share * c.cost_s[r.kind] / all_s};
     }
-    return times;
+    return highest;
   }
 
   Sample take_sample(std::size_t request_class, double count, double max_events) {
     const ResourceTimes before = run_.busy_times();
     const double sent_before = run_.sent();
+    const double events_before = run_.events();
     const Duration start = run_.elapsed();
+    // A large fan-out outlasts the usual aftermath.
+    const bool waits_for_backlog =
+        aftermath_ > Duration{0} && classes_[request_class].share < kRareShare;
+    const double backlog = waits_for_backlog ? run_.backlog() : 0;
     Sample sample{.latency_s = run_.send_class(request_class, count, max_events)};
     // Replicas beyond the quorum, and asynchronous writes, finish after the reply.
     run_.wait(aftermath_ + Duration{std::llround(3e9 * sample.latency_s)});
+    constexpr Duration kMaxBacklogWait = 30s;
+    for (Duration more = aftermath_;
+         waits_for_backlog && more < kMaxBacklogWait && run_.backlog() > backlog; more *= 2)
+      run_.wait(more);
     const double each = 1 / std::max(run_.sent() - sent_before, 1.0);
+    const double idle_events = idle_events_per_s_ * seconds(run_.elapsed() - start);
+    sample.events = std::max(1.0, each * (run_.events() - events_before - idle_events));
     add_busy_times(sample.mean_ns, run_.busy_times(), each);
     add_busy_times(sample.mean_ns, before, -each);
     add_busy_times(sample.mean_ns, idle_ns_per_s_, -each * seconds(run_.elapsed() - start));
@@ -153,6 +209,7 @@ class ClassSampler {
   std::vector<RequestClass> classes_;
   Duration aftermath_{};
   ResourceTimes idle_ns_per_s_;
+  double idle_events_per_s_{};
 };
 
 /// Measures the mix without its rare classes in batches of requests, and adds their known demand.
@@ -273,7 +330,6 @@ class MixSampler {
     const double mean = all[kind][instance];
     if (!(mean > 0)) return;
     demand_.variance = variance_by_batch_means(kind, instance) / (mean * mean);
-    demand_.rare_variance = of_instance(rare_.variance, kind, instance) / (mean * mean);
     const double rare_error = of_instance(rare_.squared_error, kind, instance) / (mean * mean);
     demand_.standard_error =
         std::sqrt(demand_.variance / measured_requests() + std::max(rare_error, 0.0));
@@ -334,6 +390,18 @@ const ResourceDescription& RequestDemand::bottleneck() const {
       kResourceKinds, {}, [this](const ResourceDescription& r) { return resources[r.kind].max_s; });
 }
 
+double RequestDemand::load_of(const RareClass& rare, ResourceKind kind) const {
+  const ResourceDemand& all = resources[kind];
+  return all.mean_s > 0 ? rare.share * rare.cost_s[kind] / all.mean_s * all.max_s * bound() : 0;
+}
+
+double RequestDemand::load_absent_from(double request_count, ResourceKind kind) const {
+  double load = 0;
+  for (const RareClass& rare : rare_classes)
+    load += rare.is_expected_among(request_count) ? 0 : load_of(rare, kind);
+  return load;
+}
+
 double max_events_for_queues(std::size_t queues) {
   // Under an even load, kDemandPrecision takes about 8,000 jobs of 3 events in each queue.
   return std::clamp(24e3 * static_cast<double>(queues), 1.5e6, 12e6);
@@ -352,8 +420,7 @@ RequestDemand measure_demand(const Scenario& scenario, double precision,
   if (similar == nullptr || !demand.rare_classes.empty()) {
     ClassSampler classes{scenario};
     if (similar == nullptr) classes.survey(demand);
-    if (!demand.rare_classes.empty())
-      rare = classes.measure_rare_classes(demand.rare_classes, precision);
+    if (!demand.rare_classes.empty()) rare = classes.measure_rare_classes(demand, precision);
     demand.requests = classes.sent();
   }
   DemandRun run{scenario};

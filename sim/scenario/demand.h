@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/scenario/rare_requests.h"
 #include "sim/scenario/resources.h"
 
 namespace shardsim {
@@ -25,12 +26,10 @@ struct RequestDemand {
   double rate{};  ///< the mean request rate of the measurement, per second
   PerResource<ResourceDemand> resources{};
   double standard_error{};  ///< of the bottleneck's demand, relative to it
-  /// The squared coefficient of variation of one request's demand on the bottleneck: the part due
-  /// to `rare_classes`, and the rest.
-  double rare_variance{};
+  /// The squared coefficient of variation of one request's demand on the bottleneck, without the
+  /// rare classes.
   double variance{};
-  /// The rare, expensive classes, which were sampled separately; see Workload::request_classes().
-  std::vector<std::size_t> rare_classes{};
+  std::vector<RareClass> rare_classes{};  ///< sampled separately; sorted by index
   double latency_s{};  ///< the highest mean latency of the other operations, without queueing
   double events_per_request{};
   double max_events{};  ///< what one simulation may spend on precision; grows with the cluster
@@ -40,6 +39,10 @@ struct RequestDemand {
   const ResourceDescription& bottleneck() const;
   /// The rate that saturates the bottleneck if work is proportional to the rate; may be infinite.
   double bound() const { return 1 / resources[bottleneck().kind].max_s; }
+  /// The utilization that a rare class causes on a kind of resource at the bound.
+  double load_of(const RareClass& rare, ResourceKind kind) const;
+  /// That of all classes that are expected less than once among this many requests.
+  double load_absent_from(double request_count, ResourceKind kind) const;
 };
 
 /// The usual relative standard error of a demand, and of the load in a run that confirms it.

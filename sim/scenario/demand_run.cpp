@@ -4,6 +4,7 @@
 
 #include "sim/cluster/row_locks.h"
 #include "sim/cluster/system_report.h"
+#include "sim/scenario/backlogs.h"
 #include "sim/scenario/run.h"
 #include "sim/scenario/sample_plan.h"
 
@@ -38,7 +39,7 @@ class DemandRun::RequestSource final : public DerivedWorkload {
     return !exhausted;
   }
 
-  std::span<const std::size_t> omitted{};
+  std::span<const RareClass> omitted{};
   Time end{kEndOfDemandRun};
   std::optional<std::size_t> chosen_class{};
   double max_drawn{};
@@ -52,7 +53,7 @@ class DemandRun::RequestSource final : public DerivedWorkload {
  private:
   bool next_of_mix(Request& request) {
     while (DerivedWorkload::next(request) && request.intended_start < end) {
-      if (omitted.empty() || !std::ranges::binary_search(omitted, class_of(request))) return true;
+      if (omitted.empty() || !is_rare_class(omitted, class_of(request))) return true;
     }
     return false;
   }
@@ -94,7 +95,7 @@ DemandRun::DemandRun(const Scenario& scenario)
 
 DemandRun::~DemandRun() = default;
 
-void DemandRun::start_mix(std::span<const std::size_t> omitted_classes) {
+void DemandRun::start_mix(std::span<const RareClass> omitted_classes) {
   source_->omitted = omitted_classes;
   clients_->start(kNever);
 }
@@ -116,6 +117,13 @@ double DemandRun::send_class(std::size_t request_class, double count, double max
   clients_->start(kNever);
   simulation_.run_until(kEndOfDemandRun);
   return slowest_latency_s();
+}
+
+double DemandRun::backlog() const {
+  double pending = 0;
+  for (const Backlog& backlog : backlogs_of(*system_))
+    pending += backlog.in_seconds ? 0 : backlog.value;
+  return pending;
 }
 
 void DemandRun::end_warmup() {

@@ -9,6 +9,7 @@
 #include "sim/cluster/clients.h"
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/system.h"
+#include "sim/scenario/rare_requests.h"
 #include "sim/scenario/resources.h"
 #include "sim/scenario/scenario.h"
 
@@ -23,8 +24,8 @@ class DemandRun final : private RequestLog {
   DemandRun& operator=(const DemandRun&) = delete;
   ~DemandRun() override;
 
-  /// Starts the workload's own requests, except those of the sorted `omitted_classes`.
-  void start_mix(std::span<const std::size_t> omitted_classes);
+  /// Starts the workload's own requests, except those of these classes.
+  void start_mix(std::span<const RareClass> omitted_classes);
   /// Continues the mix for this many requests; false once a trace has ended.
   bool send_mix(double count);
   bool has_more_requests() const;
@@ -32,6 +33,8 @@ class DemandRun final : private RequestLog {
   /// replies. Returns their mean latency in seconds.
   double send_class(std::size_t request_class, double count, double max_events);
   void wait(Duration time) { simulation_.run_until(simulation_.now() + time); }
+  /// The background work that the system has yet to do, in its own units.
+  double backlog() const;
   /// Resets the counters, so earlier busy times are no baseline for later ones.
   void end_warmup();
 

@@ -7,7 +7,7 @@
 #include "sim/cluster/cluster.h"
 #include "sim/cluster/node_storage.h"
 #include "sim/cluster/system.h"
-#include "sim/metrics/metric_sink.h"
+#include "sim/scenario/backlogs.h"
 
 namespace shardsim {
 
@@ -15,41 +15,6 @@ namespace {
 
 /// The margin of a backlog, as a fraction of the requests or of the measured time.
 constexpr double kBacklogMargin = 0.02;
-
-/// Collects the backlogs that a system declares among its metrics: counts, and lags in seconds.
-/// Lags in microseconds are percentiles over the whole run rather than levels.
-class BacklogSink final : public MetricSink {
- public:
-  struct Backlog {
-    std::string label;
-    double value{};
-    bool in_seconds{};
-  };
-  std::vector<Backlog> backlogs;
-
-  void integer(std::string_view, std::uint64_t value, std::string_view) override {
-    last_ = {"", static_cast<double>(value), false};
-  }
-  void number(std::string_view name, double value, std::string_view, Range<double>) override {
-    last_ = {"", value, name.ends_with("_s")};
-  }
-  void mark_as_background_work(Background kind, std::string_view label) override {
-    if (kind == Background::backlog || last_.in_seconds) backlogs.emplace_back(last_).label = label;
-  }
-  void text(std::string_view, std::string_view, std::string_view) override {}
-  void flag(std::string_view, bool, std::string_view) override {}
-  void numbers(std::string_view, const std::vector<double>&, std::string_view,
-               Range<double>) override {}
-  void integers(std::string_view, const std::vector<std::uint64_t>&, std::string_view) override {}
-  void rows(std::string_view, const std::vector<std::vector<double>>&, std::string_view) override {}
-
- protected:
-  void open(Shape, std::string_view, std::string_view) override {}
-  void close() override {}
-
- private:
-  Backlog last_;
-};
 
 }  // namespace
 
@@ -62,11 +27,12 @@ GrowthWatch::GrowthWatch(const Scenario& scenario)
 
 void GrowthWatch::Level::add(std::size_t quarter, double value, double margin_so_far) {
   minima[quarter] = std::min(minima[quarter], value);
+  if (quarter == 0) first_maximum = std::max(first_maximum, value);
   margin = margin_so_far;
 }
 
 bool GrowthWatch::Level::grows() const {
-  return minima[0] < minima[2] && minima[2] < minima[3] && minima[3] - minima[0] > margin;
+  return minima[0] < minima[2] && minima[2] < minima[3] && minima[3] - first_maximum > margin;
 }
 
 void GrowthWatch::observe(const RunProgress& progress) {
@@ -80,9 +46,7 @@ void GrowthWatch::observe(const RunProgress& progress) {
   observe_consumers(*progress.system, last_);
   constexpr std::size_t kStride = 3;  // a system's metrics take long to compute
   if (!watches_backlogs_ || observations_++ % kStride != 0) return;
-  BacklogSink sink;
-  progress.system->describe_metrics(sink);
-  for (const BacklogSink::Backlog& backlog : sink.backlogs) {
+  for (const Backlog& backlog : backlogs_of(*progress.system)) {
     const double scale = backlog.in_seconds ? measured_s : static_cast<double>(progress.requests);
     Level& level = backlogs_[backlog.label];
     // Batched work has a standing backlog, which varies in proportion to its size.
@@ -91,12 +55,16 @@ void GrowthWatch::observe(const RunProgress& progress) {
 }
 
 void GrowthWatch::observe_nodes(const Cluster& cluster, std::size_t quarter, double measured_s) {
+  const bool is_first = nodes_.empty();
+  turned_away_[quarter] = 0;
   for (std::uint32_t i = 0; i < cluster.size(); ++i) {
     const Node& node = cluster[NodeId{i}];
     const NodeCounters counters = node.counters();
     const auto jobs = static_cast<double>(counters.jobs);
     const auto turned_away =
         static_cast<double>(counters.rejected + counters.dropped + counters.shed);
+    turned_away_[quarter] += turned_away;
+    if (is_first) turned_away_in_warmup_ += turned_away;
     const double length = node.is_up() ? node.queue_length() : 0;
     if (i == nodes_.size()) nodes_.push_back({{}, {}, jobs, turned_away, length});
     NodeQueue& queue = nodes_[i];
@@ -135,7 +103,8 @@ std::string GrowthWatch::what_grows(const std::string& server) const {
   return {};
 }
 
-bool GrowthWatch::is_draining() const {
+bool GrowthWatch::shows_cold_start() const {
+  if (turned_away_in_warmup_ > 0 && turned_away_[1] == turned_away_[3]) return true;
   return std::ranges::any_of(nodes_, [](const NodeQueue& queue) {
     return queue.initial_length - queue.late_length > queue.unserved.margin / 2;
   });

@@ -13,8 +13,8 @@ namespace shardsim {
 
 /// Tests from the progress of a run whether a queue or a backlog grows. A level grows if its
 /// minimum rises from the first quarter of the measured time to the third and again to the fourth,
-/// by more than a margin for chance. Minima ignore bursts that are worked off. The verdict depends
-/// only on simulated time, so it is deterministic.
+/// where it exceeds the first quarter's maximum by a margin for chance. Minima ignore bursts that
+/// are worked off. The verdict depends only on simulated time, so it is deterministic.
 class GrowthWatch {
  public:
   explicit GrowthWatch(const Scenario& scenario);
@@ -23,13 +23,15 @@ class GrowthWatch {
   /// Such as "the index backlog grows"; empty if nothing does. `server` names what serves a node's
   /// queue.
   std::string what_grows(const std::string& server = "node") const;
-  /// Whether a node was still working off a queue from the warm-up.
-  bool is_draining() const;
+  /// Whether a node was still working off a queue from the warm-up, or turned jobs away then but no
+  /// longer in the second half.
+  bool shows_cold_start() const;
 
  private:
   struct Level {
     std::array<double, 4> minima{HUGE_VAL, HUGE_VAL, HUGE_VAL, HUGE_VAL};
     double margin{};
+    double first_maximum{};  ///< that of the first quarter
     void add(std::size_t quarter, double value, double margin_so_far);
     bool grows() const;
   };
@@ -51,6 +53,8 @@ class GrowthWatch {
   Duration last_{};
   std::size_t observations_{};
   std::vector<NodeQueue> nodes_;
+  double turned_away_in_warmup_{};
+  std::array<double, 4> turned_away_{};    ///< by all nodes, until the end of each quarter
   std::map<std::string, Level> backlogs_;  ///< by label
   Duration consumers_since_{};
   std::vector<Duration> first_consumer_demand_;

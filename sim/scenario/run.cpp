@@ -21,6 +21,7 @@
 #include "sim/metrics/recorder.h"
 #include "sim/metrics/run_metrics.h"
 #include "sim/scenario/plausibility.h"
+#include "sim/scenario/rare_requests.h"
 #include "sim/scenario/run_observer.h"
 #include "sim/scenario/sampler.h"
 #include "sim/scenario/study_tables.h"
@@ -59,7 +60,10 @@ class ScenarioRun {
         plan_(plan),
         end_(kStart + scenario.duration),
         cluster_(simulation_, scenario.cluster, scenario.seed),
-        workload_(std::move(workload)),
+        workload_(workload.get()),
+        requests_(options.rare_requests == nullptr
+                      ? std::move(workload)
+                      : with_rare_requests(std::move(workload), *options.rare_requests, scenario)),
         recorder_(make_recorder_setup()),
         system_(scenario.system_model().build(
             {simulation_, cluster_, *workload_, scenario.seed,
@@ -78,7 +82,7 @@ class ScenarioRun {
                                                 cluster_.placement_member(n).weight);
                         }}),
         autoscaler_(cluster_, incidents_),
-        clients_(simulation_, *system_, *workload_, scenario.clients, scenario.seed,
+        clients_(simulation_, *system_, *requests_, scenario.clients, scenario.seed,
                  options.observer != nullptr ? static_cast<RequestLog&>(tee_) : recorder_,
                  uses_tied_requests(scenario.clients.hedge)
                      ? &cluster_.enable_tied_requests(scenario.seed)
@@ -308,7 +312,8 @@ class ScenarioRun {
   ClientCounters clients_before_{};
   Simulation simulation_;
   Cluster cluster_;
-  std::unique_ptr<Workload> workload_;
+  Workload* workload_;                  ///< owned by requests_
+  std::unique_ptr<Workload> requests_;  ///< the workload as the clients see it
   Recorder recorder_;
   std::unique_ptr<System> system_;
   TeeRequestLog tee_;

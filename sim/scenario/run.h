@@ -49,6 +49,7 @@ struct RunProgress {
 };
 
 class RunObserver;
+struct RareRequests;
 
 struct RunOptions {
   /// Called periodically on the run's thread. It may throw to stop the run. May be empty.
@@ -66,6 +67,7 @@ struct RunOptions {
   /// Whether the workload starts as if it had run for a while, so that a short run resembles the
   /// end of a long one.
   bool aged_workload{false};
+  const RareRequests* rare_requests{};  ///< internal, for load tests; may be null
 };
 
 /// Whether a run computes this metric (a JSON pointer) only if RunOptions::chance is set.

@@ -12,12 +12,17 @@ namespace {
 constexpr std::array<std::string_view, 3> kThroughputBases{"estimate", "confirmed", "searched"};
 }
 
+std::string rare_requests_phrase(const std::string& operation) {
+  return "rare, expensive " + operation + " requests";
+}
+
 std::string measured_throughput_json(const MeasuredThroughput& measured) {
   nlohmann::ordered_json json{{"rate_per_s", json_of_number(measured.rate)},
                               {"basis", kThroughputBases[static_cast<std::size_t>(measured.basis)]},
                               {"bottleneck", measured.demand.bottleneck().name},
                               {"standard_error", measured.demand.standard_error},
                               {"requests", measured.requests}};
+  if (!measured.burst_of.empty()) json["burst_of"] = measured.burst_of;
   for (const ResourceDescription& resource : kResourceKinds) {
     const ResourceDemand& demand = measured.demand.resources[resource.kind];
     if (!(demand.max_s > 0)) continue;
@@ -33,7 +38,8 @@ std::shared_ptr<const MeasuredThroughput> measured_throughput_in(
   if (!result.contains("max_throughput")) return nullptr;
   const nlohmann::ordered_json& json = result["max_throughput"];
   MeasuredThroughput measured{.rate = number_of_json(json.at("rate_per_s")).value_or(NAN),
-                              .requests = json.at("requests").get<double>()};
+                              .requests = json.at("requests").get<double>(),
+                              .burst_of = json.value("burst_of", "")};
   for (std::size_t i = 0; i < kThroughputBases.size(); ++i) {
     if (json.at("basis").get<std::string>() == kThroughputBases[i])
       measured.basis = static_cast<MeasuredThroughput::Basis>(i);

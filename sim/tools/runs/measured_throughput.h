@@ -21,7 +21,12 @@ struct MeasuredThroughput {
   Basis basis{};
   RequestDemand demand{};
   double requests{};  ///< simulated for it
+  /// The operation whose rare requests cause the errors that set the limit; usually empty.
+  std::string burst_of{};
 };
+
+/// "rare, expensive post requests"
+std::string rare_requests_phrase(const std::string& operation);
 
 /// The member `max_throughput` of a result file, as JSON text. It has what rankings need.
 std::string measured_throughput_json(const MeasuredThroughput& measured);

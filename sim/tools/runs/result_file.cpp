@@ -93,6 +93,8 @@ constexpr std::string_view kResultSchema =
     "properties": {
     "basis": {"enum": ["estimate", "confirmed", "searched"]},
     "bottleneck": {"type": "string", "description": "The resource with the highest demand."},
+    "burst_of": {"type": "string", "description":
+      "The operation whose rare requests cause the errors that set the limit, if they do."},
     "standard_error": {"type": "number", "description": "Of that demand, relative to it."},
     "demand_s": {"type": "object", "description":
       "By resource: the max and mean utilization that one request per second causes."}}},

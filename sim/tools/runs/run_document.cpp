@@ -197,9 +197,11 @@ class RunFormatter {
       const bool is_estimate =
           !measured ||
           (result_.throughput && result_.throughput->basis == MeasuredThroughput::Basis::estimate);
-      doc_.value("Max throughput",
-                 format_rate(limit) + (is_estimate ? " (estimate)" : "") +
-                     (bottleneck.setting.empty() ? "" : ", limited by " + bottleneck.phrase()));
+      std::string cause = bottleneck.setting.empty() ? "" : bottleneck.phrase();
+      if (result_.throughput && !result_.throughput->burst_of.empty())
+        cause = "errors after " + rare_requests_phrase(result_.throughput->burst_of);
+      doc_.value("Max throughput", format_rate(limit) + (is_estimate ? " (estimate)" : "") +
+                                       (cause.empty() ? "" : ", limited by " + cause));
     } else if (measured) {
       doc_.value("Max throughput", "none: requests fail at any rate");
     } else if (!options_.capacity.empty()) {

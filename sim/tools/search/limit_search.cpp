@@ -40,7 +40,7 @@ bool find_rate_bracket(LimitSearch& search, double rate, double step, const RunO
   // Coalescing can serve many times the rate that the unloaded demand allows.
   const bool runs_are_short = search.test.probe->is_stationary() && search.test.growth_fails();
   const double highest =
-      std::max(rate, 1 / demand.resources[ResourceKind::cpu].mean_s) * (runs_are_short ? 30 : 4);
+      std::max(rate, 1 / demand.resources[ResourceKind::cpu].mean_s) * (runs_are_short ? 1000 : 4);
   while (rate >= lowest && rate <= highest) {
     try_rate(search, rate, options);
     if (search.passed && search.failed) return true;
@@ -72,6 +72,7 @@ void find_max_throughput(LimitSearch& search, const RunOptions& options) {
     found.rate *= similar->rate / test.probe->bound(similar->demand);
     found.basis = similar->basis;
     if (found.basis != ThroughputBasis::searched || std::isnan(found.rate)) return;
+    search.test.may_exceed_bound = found.rate > kConfirmAbove * bound;
     constexpr double kSmallStep = 1.1;
     start = found.rate / std::sqrt(kSmallStep);
     step = kSmallStep;
@@ -85,6 +86,8 @@ void find_max_throughput(LimitSearch& search, const RunOptions& options) {
     if (brackets_bound && is_plain) found.basis = ThroughputBasis::confirmed;
     found.rate = brackets_bound && is_plain ? bound : narrow_rate_bracket(search, options);
     if (brackets_bound && test.probe->is_stationary()) found.rate = std::min(found.rate, bound);
+    const LoadOutcome& telling = search.failed->burst_of.empty() ? *search.passed : *search.failed;
+    if (found.rate < kConfirmBelow * bound) found.burst_of = telling.burst_of;
     if (!can_run_confirm(found.demand)) found.basis = ThroughputBasis::estimate;
   }
   found.requests += test.requests;
@@ -193,6 +196,7 @@ MeasuredThroughput ThroughputMeter::after_first_seed(const std::string& name,
   first_lock.unlock();
   if (replication == 0) return *first.result;
   MeasuredThroughput result = measure_seed(replication, &*first.result);
+  result.demand.rare_classes = {};
   for (ResourceDemand& resource : result.demand.resources.values) resource.by_operation_s.clear();
   return result;
 }

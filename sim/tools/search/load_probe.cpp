@@ -73,6 +73,18 @@ double affordable_requests(const RequestDemand& demand) {
   return kTestEventsFactor * demand.max_events / demand.events_per_request;
 }
 
+/// Near saturation, a queue takes hundreds of the requests that dominate its variance to settle.
+double requests_to_see_bursts_coincide(const RequestDemand& demand) {
+  constexpr double kBursts = 1000;
+  if (!can_run_confirm(demand)) return 0;
+  double variance = 0;
+  for (const RareClass& rare : demand.rare_classes) {
+    const double load = demand.load_of(rare, demand.bottleneck().kind);
+    if (rare.is_expected_among(affordable_requests(demand))) variance += load * load / rare.share;
+  }
+  return kBursts * variance;
+}
+
 double peak_rate_until(std::span<const RatePeriod> rates, Duration end) {
   double peak = 0;
   for (const RatePeriod& period : rates) {
@@ -84,8 +96,17 @@ double peak_rate_until(std::span<const RatePeriod> rates, Duration end) {
 }  // namespace
 
 bool can_run_confirm(const RequestDemand& demand) {
-  constexpr double kMaxLoadError = 0.05;
-  return demand.rare_variance <= kMaxLoadError * kMaxLoadError * affordable_requests(demand);
+  // Such classes are tested one request at a time, which ignores that they may coincide.
+  constexpr double kFewRequests = 10;
+  constexpr double kMaxLoad = 0.25;
+  return std::ranges::all_of(kResourceKinds, [&](const ResourceDescription& r) {
+    return demand.load_absent_from(affordable_requests(demand) / kFewRequests, r.kind) <= kMaxLoad;
+  });
+}
+
+double recovery_time_s(const RareClass& request, double utilization) {
+  constexpr double kMinIdleShare = 0.05;
+  return request.burst_s / std::max(1 - utilization, kMinIdleShare);
 }
 
 struct LoadProbe::LazyDemand {
@@ -191,6 +212,7 @@ RequestDemand LoadProbe::rough_demand(std::uint32_t nodes) const {
                                   ResourceKind::outbound, ResourceKind::inbound}) {
     scaled.resources[kind].max_s /= size;
     scaled.resources[kind].mean_s /= size;
+    for (RareClass& rare : scaled.rare_classes) rare.cost_s[kind] /= size;
   }
   scaled.variance *= size;
   scaled.max_events = std::max(scaled.max_events, max_events_for_queues(nodes));
@@ -240,9 +262,9 @@ void LoadProbe::set_length_of_test(Scenario& scenario, double rate, const Reques
   constexpr double kTailRequests = 100'000;
   constexpr double kLatencies = 10;
   // Random arrivals add 1 to the variance of the bottleneck's load.
-  const double variance =
-      1 + demand.variance + (can_run_confirm(demand) ? demand.rare_variance : 0);
-  const double requests = std::max(kMinRequests, variance / (kDemandPrecision * kDemandPrecision));
+  const double requests =
+      std::max({kMinRequests, (1 + demand.variance) / (kDemandPrecision * kDemandPrecision),
+                requests_to_see_bursts_coincide(demand)});
   const SampleRules rules = scenario.system_part<RunEstimates>().sample_rules(false);
   double memory_s = seconds(std::max(rules.effects_last, rules.rhythm));
   if (scenario.cluster.network.loss > 0)
@@ -255,11 +277,20 @@ void LoadProbe::set_length_of_test(Scenario& scenario, double rate, const Reques
       std::max({requests / std::max(rate, bound(demand) / 2),
                 std::min((shape.measures_tail ? kTailRequests : kMinRequests) / rate, configured_s),
                 kLatencies * demand.latency_s, 2 * memory_s, adapted_s, varies_ ? sending_s_ : 0});
+  if (shape.burst != nullptr) {
+    // Its effect must have ended halfway through the run. A request that times out is repeated.
+    const double recovery_s = recovery_time_s(*shape.burst, rate / bound(demand));
+    const bool times_out = recovery_s > seconds(scenario.clients.timeout);
+    measured_s = std::max({kMinRequests / rate, 2 * memory_s,
+                           2 * recovery_s * (times_out ? scenario.clients.retries + 1 : 1)});
+  }
   const double affordable_s = affordable_requests(demand) / (rate * peak_to_mean_);
-  measured_s = shape.length_factor * std::min(measured_s, affordable_s);
+  measured_s =
+      shape.length_factor * (shape.is_longest ? affordable_s : std::min(measured_s, affordable_s));
   const double failover_s = shape.has_failover && scenario.system_properties().has_leaders ? 1 : 0;
   const double settled_s = std::max({2 * demand.latency_s, 1.1 * memory_s, failover_s});
-  double warmup_s = std::max({measured_s / 8, std::min(settled_s, affordable_s), adapted_s});
+  double warmup_s = std::max(
+      {measured_s / (shape.is_longest ? 3 : 8), std::min(settled_s, affordable_s), adapted_s});
   warmup_s += shape.extra_warmup * (warmup_s + measured_s);
   if (!rates_.empty()) warmup_s = adapted_s;  // a warm-up could skip the only burst
   if (trace_ && warmup_s + measured_s > arrival_duration_s(rate)) {

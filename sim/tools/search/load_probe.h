@@ -19,14 +19,19 @@ inline constexpr const char* kSlotsSetting = "/store/placement/slots";
 /// How a run of a search differs from a plain one.
 struct LoadTestShape {
   double length_factor{1};
-  double extra_warmup{};  ///< as a multiple of the usual length
-  bool measures_tail{};   ///< it needs enough requests for a latency percentile
-  bool has_failover{};    ///< nodes fail at its start
-  bool drops_events{};    ///< it has none of the config's events, faults and autoscaling
+  double extra_warmup{};     ///< as a multiple of the usual length
+  bool is_longest{};         ///< it takes all the events that a test may, and has a long warm-up
+  bool measures_tail{};      ///< it needs enough requests for a latency percentile
+  bool has_failover{};       ///< nodes fail at its start
+  bool drops_events{};       ///< it has none of the config's events, faults and autoscaling
+  const RareClass* burst{};  ///< it tests only the effect of one such request; may be null
 };
 
 /// Whether a run of affordable length draws enough rare, expensive requests to confirm a bound.
 bool can_run_confirm(const RequestDemand& demand);
+
+/// How long a cluster needs to work off a rare request if its bottleneck has this load besides.
+double recovery_time_s(const RareClass& request, double utilization);
 
 /// Runs one sweep point of a config at any request rate and cluster size. A trace's rate is changed
 /// through its replay speed.

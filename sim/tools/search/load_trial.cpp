@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sim/scenario/growth_watch.h"
+#include "sim/tools/runs/measured_throughput.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/stats/slo.h"
 
@@ -15,6 +16,7 @@ namespace {
 /// The most loaded nodes hold the hottest keys, whose other replicas take over their load.
 constexpr std::size_t kFailureCandidates = 4;
 constexpr std::size_t kListedNodes = 10;
+constexpr double kFarAboveBound = 1.2;
 
 std::string id_of_loaded_node(std::size_t rank) {
   return fmt::format("/metrics/hotspot/node/hottest/{}/id", rank);
@@ -28,11 +30,19 @@ struct LoadTrial {
   const RequestDemand& demand;
   const RunOptions& options;
 
+  bool tests_bursts() const { return test.probe->is_stationary() && can_run_confirm(demand); }
+
   Scenario make_scenario(const LoadTest::Down& down, LoadTestShape shape) const {
     shape.measures_tail = !test.slo.empty();
     shape.has_failover = test.spare.any();
     shape.drops_events = test.slo.empty() && test.spare.any();
     Scenario scenario = test.probe->scenario_of_test(rate, nodes, test.seed, demand, shape);
+    // Other requests stand in for the load of the rare classes that the run lacks.
+    const double absent = demand.load_absent_from(
+        rate * seconds(scenario.duration - scenario.warmup), demand.bottleneck().kind);
+    if (absent > kDemandPrecision && tests_bursts())
+      scenario = test.probe->scenario_of_test(rate / (1 - std::min(absent, 0.5)), nodes, test.seed,
+                                              demand, shape);
     if (down.nodes.empty() && down.zone.empty()) return scenario;
     EventConfig& crash = scenario.events.emplace_back();
     crash.crash = down.nodes;
@@ -42,12 +52,15 @@ struct LoadTrial {
     return scenario;
   }
 
-  MetricValues run_and_count(const Scenario& scenario, GrowthWatch* watch = nullptr) const {
+  MetricValues run_and_count(const Scenario& scenario, GrowthWatch* watch = nullptr,
+                             const RareClass* burst = nullptr) const {
     std::vector<std::string> metrics;
     for (const Expectation& part : test.slo) metrics.push_back(part.metric);
     for (std::size_t i = 0; i < kListedNodes; ++i) metrics.push_back(id_of_loaded_node(i));
     RunOptions watched = options;
     watched.aged_workload = test.probe->is_stationary();
+    const RareRequests rare{demand.rare_classes, burst};
+    if (test.probe->is_stationary() && !rare.classes.empty()) watched.rare_requests = &rare;
     watched.progress = [&](const RunProgress& progress) {
       if (options.progress) options.progress(progress);
       if (watch != nullptr) watch->observe(progress);
@@ -132,6 +145,46 @@ LoadOutcome judge_against_slo(const LoadTest& test, MetricValues run) {
   return outcome;
 }
 
+/// Extends a passed run by the classes that were too rare to occur in it. A further run has one
+/// request of such a class, and its extra errors count by the class's share. The classes are tried
+/// from the most expensive one down, until the rest cannot fail the run even if they are as
+/// harmful.
+void add_errors_of_bursts(const LoadTrial& trial, const Scenario& passed, LoadOutcome& outcome) {
+  LoadTest& test = trial.test;
+  std::vector<RareClass> absent = trial.demand.rare_classes;
+  std::erase_if(absent, [&](const RareClass& c) {
+    return c.is_expected_among(trial.rate * seconds(passed.duration - passed.warmup));
+  });
+  std::ranges::stable_sort(absent, std::greater{}, &RareClass::burst_s);
+  MetricValues total = *outcome.metrics;
+  const double usual = total[kErrorRate];
+  double untried_share = 0;
+  for (const RareClass& c : absent) untried_share += c.share;
+  for (const RareClass& burst : absent) {
+    const Scenario scenario = trial.make_scenario(test.down[trial.nodes], {.burst = &burst});
+    GrowthWatch watch{scenario};
+    const MetricValues run = trial.run_and_count(scenario, &watch, &burst);
+    if (!(run[kErrorRate] > usual)) return;
+    // If the burst outlasts the longest run, so do its errors.
+    const double measured_s = seconds(scenario.duration - scenario.warmup);
+    const double recovery_s = recovery_time_s(burst, trial.rate / test.probe->bound(trial.demand));
+    const bool collapses = measured_s >= 2 * recovery_s && !watch.what_grows().empty();
+    const double errors = (run[kErrorRate] - usual) * trial.rate * std::max(measured_s, recovery_s);
+    total.set(kErrorRate, collapses ? 1 : total[kErrorRate] + burst.share * errors);
+    outcome = judge_against_slo(test, total);
+    if (errors >= 2) outcome.burst_of = burst.operation;  // one may be the request's own
+    if (collapses) outcome.failure = "the cluster does not recover";
+    if (!outcome.passes()) {
+      outcome.failure += " after " + rare_requests_phrase(burst.operation);
+      return;
+    }
+    untried_share -= burst.share;
+    MetricValues at_worst = total;
+    at_worst.set(kErrorRate, total[kErrorRate] + untried_share * errors);
+    if (judge_against_slo(test, std::move(at_worst)).passes()) return;
+  }
+}
+
 }  // namespace
 
 bool LoadTest::growth_fails() const {
@@ -152,28 +205,31 @@ LoadOutcome LoadTest::run(double rate, std::uint32_t nodes, const RequestDemand&
     unavoidable = trial.run_and_count(probe->scenario(low_rate, probe->nodes(), seed))[kErrorRate];
   }
   constexpr int kMaxRepeats = 2;
-  LoadTestShape shape;
+  const bool is_above_bound = rate > kFarAboveBound * probe->bound(demand);
+  LoadTestShape shape{.is_longest = is_above_bound && may_exceed_bound};
   for (int repeat = 0;; ++repeat) {
     const Scenario scenario = trial.make_scenario(down[nodes], shape);
     GrowthWatch watch{scenario};
     LoadOutcome outcome = judge_against_slo(*this, trial.run_and_count(scenario, &watch));
-    outcome.load = rate;
     const std::string growth = growth_fails() ? describe_growth(watch, *outcome.metrics) : "";
+    if (is_above_bound && outcome.passes() && growth_fails() && probe->is_stationary() &&
+        !shape.is_longest) {
+      shape.is_longest = may_exceed_bound = true;
+      continue;
+    }
     // The errors of a cold start, before caches fill or hot keys are detected, set no limit.
     const bool is_undecided =
         outcome.passes()
             ? repeats_saturated_runs && (*outcome.metrics)[kMaxUtilization] > kSaturated
-            : probe->has_cold_start() && watch.is_draining();
-    // Well above the bound, requests get cheaper as a queue grows, so it may level off.
-    constexpr double kAboveBound = 1.2;
-    const bool may_level_off = outcome.passes() && rate > kAboveBound * probe->bound(demand);
-    if ((growth.empty() ? is_undecided : may_level_off) && probe->is_stationary() &&
-        repeat < kMaxRepeats) {
+            : probe->has_cold_start() && watch.shows_cold_start();
+    if (is_undecided && growth.empty() && probe->is_stationary() && repeat < kMaxRepeats) {
       double& longer = outcome.passes() ? shape.length_factor : shape.extra_warmup;
       longer = std::max(1.0, 3 * longer);
       continue;
     }
     if (!growth.empty()) outcome.failure = growth;
+    if (outcome.passes() && trial.tests_bursts()) add_errors_of_bursts(trial, scenario, outcome);
+    outcome.load = rate;
     const BusiestPart shared = cluster_wide_bottleneck(*outcome.metrics);
     if (!outcome.passes() && shared.busy > kSaturated) outcome.cluster_wide = shared;
     return outcome;

@@ -22,6 +22,7 @@ struct LoadOutcome {
   bool invalid{};                                 ///< the config is invalid with so few nodes
   /// The saturated resource or quota of the whole cluster, if the run fails and there is one.
   std::optional<BusiestPart> cluster_wide{};
+  std::string burst_of{};  ///< the operation whose rare requests caused errors, if any
   bool passes() const { return failure.empty(); }
 };
 
@@ -34,6 +35,9 @@ struct LoadTest {
   Spare spare{};  ///< with a spare and no SLO, the config's own events and faults are dropped
   /// Repeat a passing run for longer if a node was saturated, to detect a slighter overload.
   bool repeats_saturated_runs{};
+  /// Whether a rate far above the bound was served without errors. Requests then get cheaper as a
+  /// queue grows, and only a long run shows whether it levels off.
+  bool may_exceed_bound{};
 
   struct Down {
     std::vector<std::uint32_t> nodes{};

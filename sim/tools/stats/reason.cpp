@@ -251,6 +251,10 @@ class LossExplainer {
     const double loser_load = mean_over_measurements(loser_, load_at_limit);
     const double winner_load = mean_over_measurements(winner_, load_at_limit);
     if (!(loser_load > 0)) return {};
+    if (const std::string& burst = loser_.runs[0]->throughput->burst_of; !burst.empty()) {
+      return fmt::format("errors after {} set the limit, while {} has {:.0f}% load",
+                         rare_requests_phrase(burst), resource.bottleneck, 100 * loser_load);
+    }
     std::string text = fmt::format("{} is the bottleneck", resource.bottleneck);
     if (!(winner_load > 0)) return text;
     text = joined_clauses(text, ", with ",

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cmath>
 #include <nlohmann/json.hpp>
 #include <string>
@@ -75,6 +76,85 @@ TEST(MaxThroughput, IsSearchedForIfErrorsSetInBeforeSaturation) {
       max_throughput_with({"cluster.node.queue=20", "clients.retries=0"});
   EXPECT_EQ(found.basis, Basis::searched);
   EXPECT_NEAR(found.rate, 78'000, 4'000);
+}
+
+/// Scans of 250 ms in one of ten million requests, which add 0.25% to the load.
+std::vector<std::string> with_blocking_scans(std::vector<std::string> settings) {
+  settings.insert(settings.end(), {"workload.mix.scan=0.0000001", "cluster.node.service.scan=250ms",
+                                   "cluster.node.service.scan_row=0s"});
+  return settings;
+}
+
+// A scan blocks the core, so all but 1,000 of the requests that arrive meanwhile are rejected:
+// 1e-7 * (rate * 0.25 s - 1,000) = 0.1%.
+TEST(MaxThroughput, CountsTheErrorsAfterARequestThatARunWouldNotDraw) {
+  const MeasuredThroughput found =
+      max_throughput_with(with_blocking_scans({"cluster.node.queue=1000", "clients.retries=0"}));
+  EXPECT_EQ(found.basis, Basis::searched);
+  EXPECT_EQ(found.burst_of, "scan");
+  EXPECT_NEAR(found.rate, 44'000, 1'000);
+}
+
+// Once requests time out, each is sent three times, so the queue drains only below 33,333/s. A run
+// of finite length needs some margin to see that.
+TEST(MaxThroughputSlow, IsBelowTheRateAtWhichARareRequestStartsALastingRetryStorm) {
+  const auto limit_with = [](const char* retries) {
+    std::vector<std::string> settings = with_blocking_scans(
+        {"cluster.node.queue=100000", "clients.timeout=50ms", "clients.backoff=1ms", retries});
+    settings.emplace_back("workload.mix.scan=0.000000001");
+    return max_throughput_with(settings).rate;
+  };
+  const double with_retries = limit_with("clients.retries=2");
+  EXPECT_LT(with_retries, 33'333);
+  EXPECT_GT(with_retries, 25'000);
+  EXPECT_GT(limit_with("clients.retries=0"), 90'000);
+}
+
+TEST(MaxThroughput, IsStillConfirmedIfARareRequestDoesNoHarm) {
+  const MeasuredThroughput found =
+      max_throughput_with({"workload.mix.scan=0.0000001", "cluster.node.service.scan=2ms",
+                           "cluster.node.service.scan_row=0s"});
+  EXPECT_EQ(found.demand.rare_classes.size(), 1U);
+  EXPECT_EQ(found.basis, Basis::confirmed);
+  EXPECT_EQ(found.burst_of, "");
+}
+
+TEST(RareRequests, OccurInALoadTestExactlyAsOftenAsExpected) {
+  const ConfigFile config = fast_server_with({"workload.mix.scan=0.001"});
+  const auto scans = [&](double share, bool has_burst) {
+    const std::span<const Operation> operations = config.first->operations();
+    const auto index = std::ranges::find(operations, "scan", &Operation::name) - operations.begin();
+    const RareClass scan{.index = static_cast<std::size_t>(index), .share = share};
+    const RareRequests rare{{&scan, 1}, has_burst ? &scan : nullptr};
+    return nlohmann::json::parse(run_scenario(*config.first, {.rare_requests = &rare}).metrics)
+        .value("/ops/scan/offered"_json_pointer, 0);
+  };
+  EXPECT_NEAR(scans(0.004, false), 90, 1) << "of 22,500 requests; one may miss the measurement";
+  EXPECT_EQ(scans(1e-6, false), 0);
+  EXPECT_EQ(scans(1e-6, true), 1);
+}
+
+// Most of the work is in posts that a short run does not draw. The reference sums over all authors.
+TEST(RequestDemand, OfAFeedIncludesTheLargestPosts) {
+  const auto demand_s = [](const std::string& write_time) {
+    const ConfigFile config = config_from_text(
+        R"({ "system": "feed", "cluster": { "nodes": 4, "node": { "cores": 1 } },
+      "store": { "replication": { "replicas": 1 }, "placement": { "strategy": "modulo" } },
+      "feed": { "followers": { "exponent": 1.7, "most": 1 } },
+      "workload": { "arrivals": { "rate": "100/s" }, "mix": { "post": 1 },
+                    "keys": { "count": "100k", "distribution": "uniform" } } })",
+        "c.json",
+        {.set = {"cluster.node.service.put=" + write_time,
+                 "cluster.node.service.multi_put=" + write_time},
+         .seed = {}},
+        built_in());
+    return 4 * measure_demand(*config.first, kDemandPrecision).resources[ResourceKind::cpu].mean_s;
+  };
+  double writes = 1;  // the tweet
+  for (int rank = 1; rank <= 100'000; ++rank)
+    writes += std::floor(100'000 * std::pow(rank, -1 / 0.7)) / 100'000;
+  EXPECT_NEAR((demand_s("1010us") - demand_s("10us")) / 1e-3, writes,
+              3 * kDemandPrecision * writes);
 }
 
 TEST(MaxThroughput, OfADailyCycleIsSetByItsPeak) {

@@ -1,0 +1,49 @@
+#include "sim/scenario/backlogs.h"
+
+#include <utility>
+
+#include "sim/cluster/system.h"
+#include "sim/metrics/metric_sink.h"
+
+namespace shardsim {
+
+namespace {
+
+/// Lags in microseconds are percentiles over the whole run rather than levels.
+class BacklogSink final : public MetricSink {
+ public:
+  std::vector<Backlog> backlogs;
+
+  void integer(std::string_view, std::uint64_t value, std::string_view) override {
+    last_ = {"", static_cast<double>(value), false};
+  }
+  void number(std::string_view name, double value, std::string_view, Range<double>) override {
+    last_ = {"", value, name.ends_with("_s")};
+  }
+  void mark_as_background_work(Background kind, std::string_view label) override {
+    if (kind == Background::backlog || last_.in_seconds) backlogs.emplace_back(last_).label = label;
+  }
+  void text(std::string_view, std::string_view, std::string_view) override {}
+  void flag(std::string_view, bool, std::string_view) override {}
+  void numbers(std::string_view, const std::vector<double>&, std::string_view,
+               Range<double>) override {}
+  void integers(std::string_view, const std::vector<std::uint64_t>&, std::string_view) override {}
+  void rows(std::string_view, const std::vector<std::vector<double>>&, std::string_view) override {}
+
+ protected:
+  void open(Shape, std::string_view, std::string_view) override {}
+  void close() override {}
+
+ private:
+  Backlog last_;
+};
+
+}  // namespace
+
+std::vector<Backlog> backlogs_of(const System& system) {
+  BacklogSink sink;
+  system.describe_metrics(sink);
+  return std::move(sink.backlogs);
+}
+
+}  // namespace shardsim

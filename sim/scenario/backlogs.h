@@ -1,0 +1,20 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace shardsim {
+
+class System;
+
+/// Pending background work: a count, or a lag in seconds.
+struct Backlog {
+  std::string label{};
+  double value{};
+  bool in_seconds{};
+};
+
+/// The current values of the backlogs that a system declares among its metrics.
+std::vector<Backlog> backlogs_of(const System& system);
+
+}  // namespace shardsim
