@@ -16,14 +16,18 @@ namespace {
 /// The margin of a backlog, as a fraction of the requests or of the measured time.
 constexpr double kBacklogMargin = 0.02;
 
+bool can_show_backlog_growth(const Scenario& scenario) {
+  const SampleRules rules = scenario.system_part<RunEstimates>().sample_rules(false);
+  return scenario.has_static_cluster() && rules.effects_last <= scenario.warmup &&
+         3 * rules.rhythm / 2 <= scenario.duration - scenario.warmup;
+}
+
 }  // namespace
 
 GrowthWatch::GrowthWatch(const Scenario& scenario)
     : scenario_(&scenario),
       warmup_(scenario.warmup),
-      watches_backlogs_(scenario.has_static_cluster() &&
-                        scenario.system_part<RunEstimates>().sample_rules(false).effects_last <=
-                            warmup_) {}
+      watches_backlogs_(can_show_backlog_growth(scenario)) {}
 
 void GrowthWatch::Level::add(std::size_t quarter, double value, double margin_so_far) {
   minima[quarter] = std::min(minima[quarter], value);
@@ -55,14 +59,16 @@ void GrowthWatch::observe(const RunProgress& progress) {
 }
 
 void GrowthWatch::observe_nodes(const Cluster& cluster, std::size_t quarter, double measured_s) {
+  // The loser of two tied requests is dropped too, but its work was done elsewhere.
+  const bool counts_drops = !(scenario_->clients.hedge.on && scenario_->clients.hedge.cancel);
   const bool is_first = nodes_.empty();
   turned_away_[quarter] = 0;
   for (std::uint32_t i = 0; i < cluster.size(); ++i) {
     const Node& node = cluster[NodeId{i}];
     const NodeCounters counters = node.counters();
     const auto jobs = static_cast<double>(counters.jobs);
-    const auto turned_away =
-        static_cast<double>(counters.rejected + counters.dropped + counters.shed);
+    const auto turned_away = static_cast<double>(counters.rejected + counters.shed +
+                                                 (counts_drops ? counters.dropped : 0));
     turned_away_[quarter] += turned_away;
     if (is_first) turned_away_in_warmup_ += turned_away;
     const double length = node.is_up() ? node.queue_length() : 0;

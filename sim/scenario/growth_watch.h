@@ -48,7 +48,8 @@ class GrowthWatch {
 
   const Scenario* scenario_;
   Duration warmup_;
-  /// False if backlogs grow at any rate: after a fault, or before the first batch of work is due.
+  /// False if backlogs grow at any rate: after a fault, before the first batch of work is due, or
+  /// within the period of such batches.
   bool watches_backlogs_;
   Duration last_{};
   std::size_t observations_{};

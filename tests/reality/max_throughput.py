@@ -17,9 +17,39 @@ from typing import Any, Iterator
 Json = dict[str, Any]
 CONFIGS = Path(__file__).resolve().parents[2] / "configs"
 BACKLOGS = ("backlog", "index_backlog", "waiting")
+FEATURES: list[Json] = [
+    {"store": {"replication": {"scheme": "raft"}}},
+    {"store": {"replication": {"scheme": "primary_backup"}}},
+    {"store": {"replication": {"read_from": "quorum", "replica_choice": "least_outstanding"}}},
+    {"clients": {"hedge": {"after": "5ms"}}},
+    {"clients": {"timeout": "100ms"}},
+    {"cluster": {"classes": [{"name": "slow", "count": 1, "speed": 0.3}]}},
+    {"cluster": {"routers": {"count": 1}}},
+    {"cluster": {"network": {"bandwidth": "100Mbit/s"}}},
+    {"cluster": {"node": {"contention": "row_locks", "log": {"flush": "1ms"}}}},
+    {"cluster": {"node": {"contention": "shard_per_core"}}},
+    {"cluster": {"node": {"queue": 50}}},
+    {"cluster": {"node": {"queue_order": "priority"}}},
+    {"cluster": {"node": {"shedding": "codel"}}},
+    {"cluster": {"node": {"pauses": {"every": "200ms", "length": "5ms"}}}},
+    {"cluster": {"node": {"memory": "1MB", "disk": {"read": "1ms", "places": 2}}}},
+]
+
+
+def merged(base: Json, changes: Json) -> Json:
+    return base | {key: merged(base.get(key, {}), value) if isinstance(value, dict) else value
+                   for key, value in changes.items()}
 
 
 def random_config(seed: int) -> Json:
+    """Seeds from 1,000 on add two features of the cluster or the clients to a plain config."""
+    config = plain_config(seed)
+    for feature in random.Random(-seed - 1).sample(FEATURES, 2 if seed >= 1000 else 0):
+        config = merged(config, feature)
+    return config
+
+
+def plain_config(seed: int) -> Json:
     """Even seeds are key-value stores with mitigations; odd ones take turns among the other systems."""
     pick = random.Random(seed).choice
     sections: dict[str, Json] = {
@@ -62,6 +92,13 @@ def seconds(text: str) -> float:
     return float(text[:-2]) / 1000 if text.endswith("ms") else float(text[:-1])
 
 
+def adapts_to_queues(config: Json) -> bool:
+    """Whether a longer queue merges a node's work or diverts it to other nodes."""
+    store = config["store"]
+    return ("coalescing" in json.dumps(store) or "analytics" in config or bool(config["clients"].get("hedge"))
+            or store["replication"].get("replica_choice") in ("two_choices", "least_outstanding", "c3"))
+
+
 class Checker:
     def __init__(self, binary: str, folder: Path, events: float) -> None:
         self.binary, self.folder, self.events = binary, folder, events
@@ -97,14 +134,15 @@ class Checker:
             return f"{metrics['requests']['failed']['total'] / offered:.2%} errors"
         if min(timeline["in_flight"][9:12]) > 1.5 * max(timeline["in_flight"][1:4]) + 100:
             return "requests pile up"
-        # Clients need not notice the queue of one replica. Only batching keeps a node busy without such a queue.
-        batches = "coalescing" in json.dumps(config["store"]) or "analytics" in config
-        if hotspot["node"]["max"] > 0.999 and not batches:
+        # Clients need not notice the queue of one replica, so a busy node counts unless its load adapts to its queue.
+        if hotspot["node"]["max"] > 0.999 and not adapts_to_queues(config):
             return "a node is never idle"
         if hotspot["node"]["max"] > 0.999 and metrics["requests"]["failed"]["rejected"] > 0:
             return "a queue is full"
         others = [hotspot[name] for name in ("interface_max", "consumer_max", "core_max", "lock_max")]
         others += [hotspot.get("key_rate", {}).get("utilization"),
+                   metrics.get("storage", {}).get("disk_utilisation"),
+                   metrics.get("routers", {}).get("utilization"),
                    metrics["capacity"].get("sustained", {}).get("utilization")]
         if max(value or 0 for value in others) > 0.999:
             return "a resource is exhausted"
@@ -122,11 +160,15 @@ class Checker:
 
     def holds(self, name: str, result: Json) -> bool:
         config, stated = result["config"], result["max_throughput"]
-        rate, verdict = stated["rate_per_s"], "no value"
-        if rate is not None:
+        rate = stated["rate_per_s"]
+        if rate is None:
+            low = 0.1 / stated["demand_s"][stated["bottleneck"]]["max"]
+            verdict = "holds" if self.failure(config, low, 10_000 / low) else "no value, but a low rate passes"
+        else:
             events_per_s = self.run_at(config, rate / 2, 6000 / rate)["run"]["events"] / 3000 * rate
             adapts = stated["basis"] == "searched" or config["store"].get("mitigations") or "analytics" in config
-            duration_s = max(self.events / events_per_s, 6 if adapts else 1)
+            usual_s = self.events / events_per_s
+            duration_s = max(usual_s, 6 if adapts else min(1, 10 * usual_s))
             if "analytics" in config:
                 # The backlog is a sawtooth, so the run and its half must end at the same point of a pane.
                 period_s = 2 * seconds(config["analytics"]["pane"])

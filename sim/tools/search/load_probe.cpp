@@ -47,7 +47,8 @@ JsonValue settings_to_vary(Scenario& scenario, const JsonValue& config, const st
 }
 
 /// A warm-up lasts for a mitigation's detection window. Where the hot keys never change, the
-/// window's length does not affect the steady state, so it is cut to 30,000 requests.
+/// window's length does not affect the steady state, so it is cut to 30,000 requests. Likewise, a
+/// throttled partition splits after one second.
 void shorten_hot_key_detection(JsonValue& config, double rate) {
   const JsonValue* flash = value_at(config, "/workload/keys/flash");
   const JsonValue* drift = value_at(config, "/workload/keys/drift");
@@ -59,6 +60,8 @@ void shorten_hot_key_detection(JsonValue& config, double rate) {
   const Duration enough =
       std::chrono::milliseconds{static_cast<std::int64_t>(std::ceil(3e7 / rate))};
   for (std::size_t i = 0; i < mitigations->elements.size(); ++i) {
+    const std::string delay = fmt::format("/store/mitigations/{}/after", i);
+    if (value_at(config, delay) != nullptr) set_value(config, delay, JsonValue::of_number("1"));
     const std::string setting = fmt::format("/store/mitigations/{}/hot/window", i);
     const JsonValue* window = value_at(config, setting);
     if (window == nullptr || parse_duration(*window).value <= enough) continue;
@@ -73,16 +76,15 @@ double affordable_requests(const RequestDemand& demand) {
   return kTestEventsFactor * demand.max_events / demand.events_per_request;
 }
 
-/// Near saturation, a queue takes hundreds of the requests that dominate its variance to settle.
-double requests_to_see_bursts_coincide(const RequestDemand& demand) {
-  constexpr double kBursts = 1000;
+/// What the rare classes that a run can contain add to RequestDemand::variance.
+double variance_of_rare_classes(const RequestDemand& demand) {
   if (!can_run_confirm(demand)) return 0;
   double variance = 0;
   for (const RareClass& rare : demand.rare_classes) {
     const double load = demand.load_of(rare, demand.bottleneck().kind);
     if (rare.is_expected_among(affordable_requests(demand))) variance += load * load / rare.share;
   }
-  return kBursts * variance;
+  return variance;
 }
 
 double peak_rate_until(std::span<const RatePeriod> rates, Duration end) {
@@ -262,9 +264,8 @@ void LoadProbe::set_length_of_test(Scenario& scenario, double rate, const Reques
   constexpr double kTailRequests = 100'000;
   constexpr double kLatencies = 10;
   // Random arrivals add 1 to the variance of the bottleneck's load.
-  const double requests =
-      std::max({kMinRequests, (1 + demand.variance) / (kDemandPrecision * kDemandPrecision),
-                requests_to_see_bursts_coincide(demand)});
+  const double variance = 1 + demand.variance + variance_of_rare_classes(demand);
+  const double requests = std::max(kMinRequests, variance / (kDemandPrecision * kDemandPrecision));
   const SampleRules rules = scenario.system_part<RunEstimates>().sample_rules(false);
   double memory_s = seconds(std::max(rules.effects_last, rules.rhythm));
   if (scenario.cluster.network.loss > 0)
@@ -276,7 +277,7 @@ void LoadProbe::set_length_of_test(Scenario& scenario, double rate, const Reques
   double measured_s =
       std::max({requests / std::max(rate, bound(demand) / 2),
                 std::min((shape.measures_tail ? kTailRequests : kMinRequests) / rate, configured_s),
-                kLatencies * demand.latency_s, 2 * memory_s, adapted_s, varies_ ? sending_s_ : 0});
+                kLatencies * demand.latency_s, 2 * memory_s, varies_ ? sending_s_ : 0});
   if (shape.burst != nullptr) {
     // Its effect must have ended halfway through the run. A request that times out is repeated.
     const double recovery_s = recovery_time_s(*shape.burst, rate / bound(demand));
@@ -287,6 +288,7 @@ void LoadProbe::set_length_of_test(Scenario& scenario, double rate, const Reques
   const double affordable_s = affordable_requests(demand) / (rate * peak_to_mean_);
   measured_s =
       shape.length_factor * (shape.is_longest ? affordable_s : std::min(measured_s, affordable_s));
+  measured_s = std::max(measured_s, adapted_s);  // the warm-up costs as much anyway
   const double failover_s = shape.has_failover && scenario.system_properties().has_leaders ? 1 : 0;
   const double settled_s = std::max({2 * demand.latency_s, 1.1 * memory_s, failover_s});
   double warmup_s = std::max(

@@ -4,7 +4,9 @@
 
 #include <algorithm>
 
+#include "sim/config/json_value.h"
 #include "sim/scenario/growth_watch.h"
+#include "sim/tools/output/metric_labels.h"
 #include "sim/tools/runs/measured_throughput.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/stats/slo.h"
@@ -17,9 +19,14 @@ namespace {
 constexpr std::size_t kFailureCandidates = 4;
 constexpr std::size_t kListedNodes = 10;
 constexpr double kFarAboveBound = 1.2;
+constexpr const char* kThrottledRequests = "/metrics/requests/failed/throttled";
 
 std::string id_of_loaded_node(std::size_t rank) {
   return fmt::format("/metrics/hotspot/node/hottest/{}/id", rank);
+}
+
+std::string error_rate_of_class(const RareClass& rare) {
+  return operation_error_rate(escape_pointer_segment(rare.operation));
 }
 
 /// The runs of a LoadTest at one rate and cluster size.
@@ -54,9 +61,10 @@ struct LoadTrial {
 
   MetricValues run_and_count(const Scenario& scenario, GrowthWatch* watch = nullptr,
                              const RareClass* burst = nullptr) const {
-    std::vector<std::string> metrics;
+    std::vector<std::string> metrics{kThrottledRequests};
     for (const Expectation& part : test.slo) metrics.push_back(part.metric);
     for (std::size_t i = 0; i < kListedNodes; ++i) metrics.push_back(id_of_loaded_node(i));
+    for (const RareClass& c : demand.rare_classes) metrics.push_back(error_rate_of_class(c));
     RunOptions watched = options;
     watched.aged_workload = test.probe->is_stationary();
     const RareRequests rare{demand.rare_classes, burst};
@@ -112,9 +120,20 @@ struct LoadTrial {
   }
 };
 
+/// Whether a node that is never idle keeps its queue short only because rare requests fail. They
+/// are too few to count as errors or as rejected jobs, but may be most of the work.
+bool sheds_rare_requests(const MetricValues& run, const RequestDemand& demand) {
+  double lost_load = 0;
+  for (const RareClass& c : demand.rare_classes)
+    lost_load += demand.load_of(c, ResourceKind::cpu) * run.value_or(error_rate_of_class(c), 0);
+  return run[kMaxUtilization] > kSaturated && lost_load > kDemandPrecision;
+}
+
 /// The queues of disks, network interfaces, row locks and routers are not observed. They count as
 /// growing if the resource is never idle, as does the debt of a quota.
-std::string describe_growth(const GrowthWatch& watch, MetricValues run) {
+std::string describe_growth(const GrowthWatch& watch, MetricValues run,
+                            const RequestDemand& demand) {
+  if (sheds_rare_requests(run, demand)) return "the most loaded node is saturated";
   const bool has_core_queues = run[kMaxCoreUtilization] > run[kMaxUtilization];
   for (const char* observed : {kMaxUtilization, kMaxCoreUtilization, kMaxConsumerUtilization})
     run.set(observed, 0);
@@ -205,23 +224,27 @@ LoadOutcome LoadTest::run(double rate, std::uint32_t nodes, const RequestDemand&
     unavoidable = trial.run_and_count(probe->scenario(low_rate, probe->nodes(), seed))[kErrorRate];
   }
   constexpr int kMaxRepeats = 2;
-  const bool is_above_bound = rate > kFarAboveBound * probe->bound(demand);
-  LoadTestShape shape{.is_longest = is_above_bound && may_exceed_bound};
+  const double excess = rate / probe->bound(demand);
+  LoadTestShape shape{.is_longest = excess > 1 && may_exceed_bound};
   for (int repeat = 0;; ++repeat) {
     const Scenario scenario = trial.make_scenario(down[nodes], shape);
     GrowthWatch watch{scenario};
     LoadOutcome outcome = judge_against_slo(*this, trial.run_and_count(scenario, &watch));
-    const std::string growth = growth_fails() ? describe_growth(watch, *outcome.metrics) : "";
-    if (is_above_bound && outcome.passes() && growth_fails() && probe->is_stationary() &&
-        !shape.is_longest) {
+    const std::string growth =
+        growth_fails() ? describe_growth(watch, *outcome.metrics, demand) : "";
+    // A short run can miss a slight overload, and can mistake a queue that levels off for one.
+    if (excess > (growth.empty() ? 1 : kFarAboveBound) && outcome.passes() && growth_fails() &&
+        probe->is_stationary() && !shape.is_longest) {
       shape.is_longest = may_exceed_bound = true;
       continue;
     }
-    // The errors of a cold start, before caches fill or hot keys are detected, set no limit.
+    // The errors of a cold start, before caches fill, hot keys are detected or throttled partitions
+    // are split, set no limit.
     const bool is_undecided =
         outcome.passes()
             ? repeats_saturated_runs && (*outcome.metrics)[kMaxUtilization] > kSaturated
-            : probe->has_cold_start() && watch.shows_cold_start();
+            : probe->has_cold_start() &&
+                  (watch.shows_cold_start() || (*outcome.metrics)[kThrottledRequests] > 0);
     if (is_undecided && growth.empty() && probe->is_stationary() && repeat < kMaxRepeats) {
       double& longer = outcome.passes() ? shape.length_factor : shape.extra_warmup;
       longer = std::max(1.0, 3 * longer);

@@ -35,8 +35,7 @@ struct LoadTest {
   Spare spare{};  ///< with a spare and no SLO, the config's own events and faults are dropped
   /// Repeat a passing run for longer if a node was saturated, to detect a slighter overload.
   bool repeats_saturated_runs{};
-  /// Whether a rate far above the bound was served without errors. Requests then get cheaper as a
-  /// queue grows, and only a long run shows whether it levels off.
+  /// Whether a short run above the bound was inconclusive, so that all others there should be long.
   bool may_exceed_bound{};
 
   struct Down {

@@ -119,6 +119,16 @@ TEST(MaxThroughput, IsStillConfirmedIfARareRequestDoesNoHarm) {
   EXPECT_EQ(found.burst_of, "");
 }
 
+// Scans are half of the work but 0.05% of the requests, so gets alone would meet the error bound at
+// up to twice the bound of 50,000/s.
+TEST(MaxThroughput, IsNotRaisedByStarvingARareOperation) {
+  const MeasuredThroughput found = max_throughput_with(
+      {"workload.mix.scan=0.0005", "cluster.node.service.scan=20ms",
+       "cluster.node.service.scan_row=0s", "cluster.node.queue_order=priority",
+       "cluster.node.queue=100000", "clients.retries=0", "cluster.node.shedding=deadline"});
+  EXPECT_NEAR(found.rate, 50'000, 5'000);
+}
+
 TEST(RareRequests, OccurInALoadTestExactlyAsOftenAsExpected) {
   const ConfigFile config = fast_server_with({"workload.mix.scan=0.001"});
   const auto scans = [&](double share, bool has_burst) {
@@ -181,6 +191,33 @@ TEST(MaxThroughput, WithCoalescingExceedsTheRateThatKeepsANodeBusy) {
   EXPECT_GT(result["metrics"]["hotspot"]["node"]["max"], kSaturated);
   EXPECT_GT(result["carried_per_s"][0], 12'000);
   EXPECT_EQ(result["doubts"].size(), 0U) << "the run refutes the predicted overload";
+}
+
+// One partition serves 1,000 reads/s, so three rounds of splits must pass before the quota binds.
+TEST(MaxThroughput, IsMeasuredAfterThrottledPartitionsHaveSplit) {
+  EXPECT_NEAR(
+      max_throughput_with({R"(store.capacity={"read_units": 6000, "consistent_reads": true,
+      "partitions": 1, "partition_read_units": 1000})",
+                           R"(store.mitigations=["split_for_heat"])", "workload.keys.count=100000",
+                           "workload.keys.distribution=uniform"})
+          .rate,
+      6000, 300);
+}
+
+// The slow node cannot serve its third of the reads, but those that wait are answered elsewhere and
+// canceled. The two other cores serve at most 2,000/s, and the slow one 100/s.
+TEST(MaxThroughput, WithTiedRequestsIsNotLimitedByTheNodeThatTheyAvoid) {
+  const ConfigFile config = config_from_text(R"({ "duration": "10s",
+    "cluster": { "nodes": 3, "classes": [{ "name": "slow", "count": 1, "speed": 0.1 }],
+      "node": { "cores": 1, "queue": 100000,
+                "service": { "coordinate": "0s", "get": "1ms", "read_kib": "0s" } } },
+    "store": { "replication": { "read_quorum": 1, "read_from": "quorum", "replica_choice": "random" } },
+    "clients": { "hedge": { "after": "5ms", "at_most_extra": 1, "cancel": true } },
+    "workload": { "arrivals": { "rate": "500/s" }, "mix": { "get": 1 } } })",
+                                             "c.json", {}, built_in());
+  const double rate = measure_max_throughput({config, 0}, 0).rate;
+  EXPECT_GT(rate, 1'400);
+  EXPECT_LT(rate, 2'100);
 }
 
 TEST(SloSearch, FindsTheLimitOfOneServer) {
