@@ -36,7 +36,9 @@ void GrowthWatch::Level::add(std::size_t quarter, double value, double margin_so
 }
 
 bool GrowthWatch::Level::grows() const {
-  return minima[0] < minima[2] && minima[2] < minima[3] && minima[3] - first_maximum > margin;
+  const double rise = minima[3] - minima[0];
+  const double fluctuation = std::max(0.0, first_maximum - minima[0] - rise / 3);
+  return minima[0] < minima[2] && minima[2] < minima[3] && rise > margin + fluctuation;
 }
 
 void GrowthWatch::observe(const RunProgress& progress) {

@@ -13,8 +13,8 @@ namespace shardsim {
 
 /// Tests from the progress of a run whether a queue or a backlog grows. A level grows if its
 /// minimum rises from the first quarter of the measured time to the third and again to the fourth,
-/// where it exceeds the first quarter's maximum by a margin for chance. Minima ignore bursts that
-/// are worked off. The verdict depends only on simulated time, so it is deterministic.
+/// by more than a margin for chance plus the first quarter's range around that trend. Minima ignore
+/// bursts that are worked off. The verdict depends only on simulated time, so it is deterministic.
 class GrowthWatch {
  public:
   explicit GrowthWatch(const Scenario& scenario);
