@@ -136,7 +136,8 @@ class ClassSampler {
   RareDemand measure_rare_classes(const RequestDemand& surveyed, double precision) {
     constexpr double kMinBatches = 8;
     constexpr double kMaxEvents = 1.5e6;
-    // About one job per node for each unit of 1 / precision squared, over all classes.
+    // A mean of n jobs has a relative error of about 1 / sqrt(n), so the first batches of all
+    // classes together get 1 / precision^2 events per node.
     const double batch_events = std::min(1e6, scenario_.cluster.nodes / (precision * precision)) /
                                 kMinBatches / static_cast<double>(surveyed.rare_classes.size());
     RareDemand rare;
@@ -184,7 +185,8 @@ class ClassSampler {
     const double sent_before = run_.sent();
     const double events_before = run_.events();
     const Duration start = run_.elapsed();
-    // A large fan-out outlasts the usual aftermath.
+    // Background work, such as the fan-out of a large post, can continue long after the reply. For
+    // a class that may be rare, wait until the backlog is back at its earlier level.
     const bool waits_for_backlog =
         aftermath_ > Duration{0} && classes_[request_class].share < kRareShare;
     const double backlog = waits_for_backlog ? run_.backlog() : 0;

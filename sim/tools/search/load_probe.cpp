@@ -46,9 +46,9 @@ JsonValue settings_to_vary(Scenario& scenario, const JsonValue& config, const st
   return settings;
 }
 
-/// A warm-up lasts for a mitigation's detection window. Where the hot keys never change, the
-/// window's length does not affect the steady state, so it is cut to 30,000 requests. Likewise, a
-/// throttled partition splits after one second.
+/// Shortens the delays of mitigations, which the warm-up must cover. If the hot keys never change,
+/// these delays do not affect the steady state. The hot-key detection window is cut to 30,000
+/// requests, and the delay before a throttled partition splits to one second.
 void shorten_hot_key_detection(JsonValue& config, double rate) {
   const JsonValue* flash = value_at(config, "/workload/keys/flash");
   const JsonValue* drift = value_at(config, "/workload/keys/drift");

@@ -30,7 +30,8 @@ struct LoadTestShape {
 /// Whether a run of affordable length draws enough rare, expensive requests to confirm a bound.
 bool can_run_confirm(const RequestDemand& demand);
 
-/// How long a cluster needs to work off a rare request if its bottleneck has this load besides.
+/// The time to drain the queue that one rare request causes, while other requests keep the
+/// bottleneck at `utilization`.
 double recovery_time_s(const RareClass& request, double utilization);
 
 /// Runs one sweep point of a config at any request rate and cluster size. A trace's rate is changed

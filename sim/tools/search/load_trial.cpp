@@ -238,8 +238,8 @@ LoadOutcome LoadTest::run(double rate, std::uint32_t nodes, const RequestDemand&
       shape.is_longest = may_exceed_bound = true;
       continue;
     }
-    // The errors of a cold start, before caches fill, hot keys are detected or throttled partitions
-    // are split, set no limit.
+    // Errors from a cold start do not limit the steady state, so the run is repeated with a longer
+    // warm-up. Caches may still be filling, hot keys undetected or throttled partitions unsplit.
     const bool is_undecided =
         outcome.passes()
             ? repeats_saturated_runs && (*outcome.metrics)[kMaxUtilization] > kSaturated

@@ -35,7 +35,8 @@ struct LoadTest {
   Spare spare{};  ///< with a spare and no SLO, the config's own events and faults are dropped
   /// Repeat a passing run for longer if a node was saturated, to detect a slighter overload.
   bool repeats_saturated_runs{};
-  /// Whether a short run above the bound was inconclusive, so that all others there should be long.
+  /// Set once a short run above the predicted max throughput had no errors. Later runs at such
+  /// rates then start at the maximum length.
   bool may_exceed_bound{};
 
   struct Down {
