@@ -216,7 +216,7 @@ TEST(MaxThroughput, WithTiedRequestsIsNotLimitedByTheNodeThatTheyAvoid) {
     "workload": { "arrivals": { "rate": "500/s" }, "mix": { "get": 1 } } })",
                                              "c.json", {}, built_in());
   const double rate = measure_max_throughput({config, 0}, 0).rate;
-  EXPECT_GT(rate, 1'400);
+  EXPECT_GT(rate, 0.9 * 2'100);
   EXPECT_LT(rate, 2'100);
 }
 
