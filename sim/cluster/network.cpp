@@ -5,6 +5,13 @@
 
 namespace shardsim {
 
+Network::Address Network::address_of_router_or_new_node(NodeId id) {
+  const auto address = [](Node& n) { return Address{&n, n.setup().rack, n.setup().zone}; };
+  while (addresses_.size() < nodes_.size())
+    addresses_.push_back(address(*nodes_[addresses_.size()]));
+  return address(node_or_router(nodes_, routers_, id));
+}
+
 bool Network::drops_message(const NetworkEndpoint& from, const NetworkEndpoint& to,
                             std::uint64_t random_bits) {
   // The bits are remixed so that loss is independent of jitter, which uses the same draw.
@@ -40,23 +47,23 @@ Network::Fate Network::decide_fate_at_sender(Node& sender, const NetworkEndpoint
 }
 
 void Network::Message::wait_for_inbound_interface(Time passed) {
-  Simulation& simulation = node_->simulation();
+  Simulation& simulation = node().simulation();
   if (passed - simulation.now() > kShort)
-    node_->record_wait(waits_, WaitCause::network_interface, simulation.now(), passed);
+    node().record_wait(waits_, WaitCause::network_interface, simulation.now(), passed);
   run = &Message::resume;
   simulation.schedule(passed, *this);
 }
 
 bool Network::Message::hold_or_lose(void (*after_pause)(Action&)) {
-  const bool is_held = node_->hold_message_if_paused(*this);
-  node_->announce_wait(waits_, is_held ? WaitCause::pause : WaitCause::crash, begun_);
+  const bool is_held = node().hold_message_if_paused(*this);
+  node().announce_wait(waits_, is_held ? WaitCause::pause : WaitCause::crash, begun_);
   if (is_held) run = after_pause;
   lost_ = !is_held;
   return is_held;
 }
 
 void Network::Message::record_pause() const {
-  node_->record_wait(waits_, WaitCause::pause, begun_, node_->simulation().now());
+  node().record_wait(waits_, WaitCause::pause, begun_, node().simulation().now());
 }
 
 void Network::Message::arrive_after_pause(Action& self) {
@@ -70,7 +77,7 @@ void Network::Message::resume_after_pause(Action& self) {
 }
 
 void Network::Message::trace_arrival() const {
-  if (!lost_) node_->span_log()->record_message_arrival(span_, node_->simulation().now());
+  if (!lost_) node().span_log()->record_message_arrival(span_, node().simulation().now());
 }
 
 }  // namespace shardsim

@@ -76,7 +76,7 @@ class Network : public CountedByCluster {
     void await_suspend(std::coroutine_handle<> awaiting) {
       process = awaiting;
       run = &Message::arrive;
-      node_->simulation().schedule(transmission_ > kShort ? begun_ : begun_ + transmission_, *this);
+      node().simulation().schedule(transmission_ > kShort ? begun_ : begun_ + transmission_, *this);
     }
     /// The receiver will wake `waiter`, so its frame is prefetched while the message arrives.
     void prefetch_on_arrival(const Action* waiter) { next = waiter; }
@@ -96,8 +96,7 @@ class Network : public CountedByCluster {
 
     Message(Node& node, bool to_client, Duration transmission, Time begun, Fate fate, bool local,
             WaitTicket waits)
-        : Relay{},
-          node_(&node),
+        : Relay{{.subject = &node}},
           transmission_(transmission),
           begun_(begun),
           to_client_(to_client),
@@ -108,11 +107,11 @@ class Network : public CountedByCluster {
     static void arrive(Action& self) {
       auto& m = static_cast<Message&>(self);
       if (!m.to_client_) {
-        if (!m.node_->is_up()) [[unlikely]] {
+        if (!m.node().is_up()) [[unlikely]] {
           if (m.hold_or_lose(&Message::arrive_after_pause)) return;
         } else {
-          const Time passed = m.node_->occupy_inbound_interface(m.begun_, m.transmission_);
-          if (passed > m.node_->simulation().now()) {
+          const Time passed = m.node().occupy_inbound_interface(m.begun_, m.transmission_);
+          if (passed > m.node().simulation().now()) {
             return m.wait_for_inbound_interface(passed);
           }
         }
@@ -121,7 +120,7 @@ class Network : public CountedByCluster {
     }
     static void resume(Action& self) {
       auto& m = static_cast<Message&>(self);
-      if (!m.node_->is_up()) [[unlikely]] {
+      if (!m.node().is_up()) [[unlikely]] {
         if (m.hold_or_lose(&Message::resume_after_pause)) return;
       }
       m.process.resume();
@@ -134,7 +133,9 @@ class Network : public CountedByCluster {
     void record_pause() const;
     void trace_arrival() const;
 
-    Node* node_;  ///< the receiver; for a message to a client, the sender
+    /// The receiver; for a message to a client, the sender.
+    Node& node() const { return *static_cast<Node*>(subject); }
+
     Duration transmission_;
     Time begun_;  ///< when the first bit of the message reaches the receiver
     bool to_client_;
@@ -149,32 +150,32 @@ class Network : public CountedByCluster {
   /// Node::serve(); null for background work.
   Message send(NodeId from, NodeId to, Bytes size, std::uint64_t random_bits,
                const JobContext* context = nullptr) {
-    Node& sender = node_or_router(nodes_, routers_, from);
-    Node& receiver = node_or_router(nodes_, routers_, to);
+    const Address source = address_of(from);
+    const Address target = address_of(to);
+    Node& sender = *source.node;
+    Node& receiver = *target.node;
     if (from == to) return {receiver, false, Duration{0}, simulation_.now(), {}, true, {}};
     const Duration span = transmission_time(size, bandwidth_);
     const Time begun = sender.occupy_outbound_interface(span) - span;
     sender.count_sent_message(size);
-    count_message(sender.setup().zone, receiver.setup().zone, size);
+    count_message(source.zone, target.zone, size);
     const Fate fate = leaves_uneventfully(begun + span)
                           ? Fate{}
                           : decide_fate_at_sender(sender, NetworkEndpoint{receiver}, begun + span,
                                                   random_bits, context);
-    return make_message(receiver, false, span, begun,
-                        topology_.latency(sender.setup().rack, receiver.setup().rack), random_bits,
-                        fate, context);
+    return make_message(receiver, false, span, begun, topology_.latency(source.rack, target.rack),
+                        random_bits, fate, context);
   }
   Message send(ZoneId client_zone, NodeId to, Bytes size, std::uint64_t random_bits,
                const JobContext* context = nullptr) {
-    Node& receiver = node_or_router(nodes_, routers_, to);
-    count_message(client_zone, receiver.setup().zone, size);
+    const Address target = address_of(to);
+    count_message(client_zone, target.zone, size);
     const Fate fate =
         fast_path_ ? Fate{}
                    : decide_loss_and_tracing(NetworkEndpoint{client_zone},
-                                             NetworkEndpoint{receiver}, random_bits, context);
-    return make_message(receiver, false, transmission_time(size, bandwidth_), simulation_.now(),
-                        topology_.latency(client_zone, receiver.setup().rack), random_bits, fate,
-                        context);
+                                             NetworkEndpoint{*target.node}, random_bits, context);
+    return make_message(*target.node, false, transmission_time(size, bandwidth_), simulation_.now(),
+                        topology_.latency(client_zone, target.rack), random_bits, fate, context);
   }
   Message send(NodeId from, ZoneId client_zone, Bytes size, std::uint64_t random_bits,
                const JobContext* context = nullptr) {
@@ -221,6 +222,18 @@ class Network : public CountedByCluster {
   SHARDSIM_ALIAS(bool cut() const, has_partition())
 
  private:
+  /// A node's location, kept apart so that sending to the node causes no cache miss on it.
+  struct Address {
+    Node* node{};
+    RackId rack{};
+    ZoneId zone{};
+  };
+  Address address_of(NodeId id) {
+    if (id.index() < addresses_.size()) [[likely]]
+      return addresses_[id.index()];
+    return address_of_router_or_new_node(id);
+  }
+  Address address_of_router_or_new_node(NodeId id);
   /// Whether a message whose last bit leaves the sender at `sent` needs no loss draw or report.
   bool leaves_uneventfully(Time sent) const {
     return fast_path_ && sent - simulation_.now() <= Message::kShort;
@@ -262,6 +275,7 @@ class Network : public CountedByCluster {
   bool fast_path_;  ///< true while neither message loss nor tracing is active
   bool cut_{};
   Nodes& nodes_;
+  std::vector<Address> addresses_;  ///< of the first nodes
   const Nodes* routers_{};
   NetworkCounters counters_{};
   SpanLog* spans_{};

@@ -136,20 +136,19 @@ class alignas(64) Node {
   class [[nodiscard("a job is served only when it is awaited")]] Job : Action {
    public:
     Job(Node& node, Duration demand, const JobContext* context, bool replicates)
-        : Action{.run = &Job::on_service_end},
-          node_(&node),
+        : Action{.run = &Job::on_service_end, .subject = &node},
           context_(context),
           service_(demand),
           replicates_(replicates) {}
     bool await_ready() const noexcept { return false; }
     bool await_suspend(std::coroutine_handle<> awaiting) {
       process = awaiting;
-      return node_->admit_job(*this);
+      return node().admit_job(*this);
     }
     // g++ 12 inlines only the smallest functions into a coroutine.
     [[gnu::always_inline]] Served await_resume() const {
-      if (queued_ != Duration{0} || end_ != JobEnd::served || node_->is_irregular_)
-        node_->report_job_end(*this);
+      if (queued_ != Duration{0} || end_ != JobEnd::served || node().is_irregular_)
+        node().report_job_end(*this);
       return served();
     }
 
@@ -200,17 +199,17 @@ class alignas(64) Node {
     // Ends the service, unless the node crashed or paused meanwhile.
     static void on_service_end(Action& self) {
       auto& job = static_cast<Job&>(self);
-      if (job.interruptions_ != job.node_->interruptions_) [[unlikely]] {
-        if (job.node_->postpone_interrupted_completion(job)) return;
+      if (job.interruptions_ != job.node().interruptions_) [[unlikely]] {
+        if (job.node().postpone_interrupted_completion(job)) return;
         if (!job.served()) return job.process.resume();
       }
-      job.node_->complete_job(job);
+      job.node().complete_job(job);
     }
     void fail(JobEnd how) {
       end_ = how;
       service_ = Duration{0};
     }
-    Node* node_;
+    Node& node() const { return *static_cast<Node*>(subject); }
     const JobContext* context_;
     Job* next_{};
     Time arrived_{};

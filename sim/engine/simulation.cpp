@@ -57,7 +57,8 @@ TimeoutList& Simulation::timeout_list_for(Duration duration) {
 
 // The frames of thousands of in-flight requests do not fit in the CPU caches, and reaching a frame
 // takes pointer chasing. Prefetching is therefore pipelined, one pointer per executed event: first
-// the event's target, then the frame that it resumes, then the frame that this one will wake.
+// the event's target, then its subject and the frame that it resumes, then the frame that this one
+// will wake.
 inline void Simulation::prefetch_upcoming_frames(std::span<const Event> next) {
   static_assert(EventQueue::kAhead == 5);
   if (next.size() < EventQueue::kAhead) return;
@@ -71,6 +72,9 @@ inline void Simulation::prefetch_upcoming_frames(std::span<const Event> next) {
   prefetch_line(action(next[4]));  // if the event is a process, this is the first line of its frame
   const bool is_action = (next[2].payload & kActionTag) != 0;
   prefetch_coroutine_frame(is_action ? action(next[2])->process.address() : action(next[2]));
+  constexpr std::size_t kSubjectLines = 3;
+  if (is_action && action(next[2])->subject != nullptr)
+    prefetch_lines(action(next[2])->subject, kSubjectLines);
   if (const Action* woken = woken_by(next[2])) prefetch_line(woken);
   const Action* const woken = woken_by(next[1]);
   if (woken != nullptr && woken->process) prefetch_coroutine_frame(woken->process.address());

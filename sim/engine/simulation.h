@@ -16,10 +16,11 @@ namespace shardsim {
 class Simulation;
 
 /// An event that calls a function. The object must live until the event fires. The simulation
-/// prefetches `process`; see Simulation::prefetch_upcoming_frames().
+/// prefetches `process` and `subject`; see Simulation::prefetch_upcoming_frames().
 struct Action {
   void (*run)(Action&){};
   std::coroutine_handle<> process{};  ///< the process that the function resumes, if any
+  void* subject{};  ///< an object whose first three cache lines the function uses; may be null
 };
 
 /// An action whose process will probably wake another process; both frames are prefetched.
