@@ -25,6 +25,9 @@ EvenPartitions::EvenPartitions(std::uint32_t partitions, const PlacementInput& i
 
   double weights = 0;
   for (const Member& m : members) weights += m.weight;
+  std::vector<double> shares;
+  for (const Member& m : members)
+    shares.push_back(static_cast<double>(count_ * copies_) * m.weight / weights);
   std::vector<char> eligible(members.size());
   // Marks the members eligible for the next replica. Members that have reached their share are
   // eligible only if no other member is.
@@ -32,8 +35,7 @@ EvenPartitions::EvenPartitions(std::uint32_t partitions, const PlacementInput& i
     bool any = false;
     for (const bool beyond_share : {false, true}) {
       for (std::uint32_t i = 0; i < members.size(); ++i) {
-        const double share = static_cast<double>(count_ * copies_) * members[i].weight / weights;
-        const bool room = beyond_share || static_cast<double>(held[i]) < share;
+        const bool room = beyond_share || static_cast<double>(held[i]) < shares[i];
         eligible[i] = room && so_far.may_take(i) ? 1 : 0;
         any = any || eligible[i] != 0;
       }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <boost/sort/spreadsort/integer_sort.hpp>
 #include <cmath>
 
 #include "sim/engine/random.h"
@@ -37,7 +38,9 @@ std::vector<RingToken> random_tokens(const std::vector<Member>& members,
       if (number + 1 < own) tokens.push_back({bits.b, i});
     }
   }
-  std::ranges::sort(tokens);
+  boost::sort::spreadsort::integer_sort(
+      tokens.begin(), tokens.end(),
+      [](const RingToken& token, unsigned bits) { return token.place >> bits; });
   return tokens;
 }
 

@@ -20,18 +20,30 @@ std::uint32_t rows_in_equal_share(std::uint64_t rows, std::size_t share_index,
                                     rows * share_index / share_count);
 }
 
-/// Adds `part` to the part for the same node, core and partition, or appends it.
-void merge_scan_subrequest_by_node(const Shards::ScanPart& part,
-                                   std::vector<Shards::ScanPart>& parts) {
-  const auto same = std::ranges::find_if(parts, [&](const Shards::ScanPart& other) {
-    return other.node == part.node && other.core == part.core && other.partition == part.partition;
-  });
-  if (same == parts.end()) return parts.push_back(part);
-  same->rows += part.rows;
-  same->places += part.places;
-}
-
 }  // namespace
+
+void Shards::merge_equal_subrequests(std::vector<ScanPart>& parts) const {
+  part_of_node_.resize(cluster_.size());
+  std::uint32_t merged = 0;
+  for (const ScanPart& part : parts) {
+    std::uint32_t& first = part_of_node_[part.node.index()];
+    const auto end = parts.begin() + merged;
+    const auto is_same = [&](const ScanPart& other) {
+      return other.node == part.node && other.core == part.core &&
+             other.partition == part.partition;
+    };
+    const auto same = first == 0 ? end : std::find_if(parts.begin() + first - 1, end, is_same);
+    if (same == end) {
+      parts[merged++] = part;
+      if (first == 0) first = merged;
+    } else {
+      same->rows += part.rows;
+      same->places += part.places;
+    }
+  }
+  parts.resize(merged);
+  for (const ScanPart& part : parts) part_of_node_[part.node.index()] = 0;
+}
 
 bool Shards::choose_scan_replica(const ScanOrigin& origin, const Located& partition, bool is_first,
                                  NodeId& chosen) const {
@@ -80,6 +92,11 @@ bool Shards::plan_multi_seek_scan(const ScanOrigin& origin, std::span<const Key>
                                   std::uint32_t rows, std::vector<ScanPart>& parts) const {
   const bool has_shard_per_core = cluster_.has_shard_per_core();
   Located first{};
+  // In a large placement each lookup misses the CPU cache, so they are started together.
+  for (const PrefetchStage stage : {PrefetchStage::after_next, PrefetchStage::next}) {
+    for (const Key& key : seek_keys.subspan(std::min<std::size_t>(seek_keys.size(), 1)))
+      now_.placement->prefetch(key, stage);
+  }
   for (std::size_t i = 0; i < seek_keys.size(); ++i) {
     const Located partition = route(seek_keys[i]);
     if (i == 0) first = partition;
@@ -89,8 +106,9 @@ bool Shards::plan_multi_seek_scan(const ScanOrigin& origin, std::span<const Key>
     if (!choose_scan_replica(origin, partition, is_first, part.node)) return false;
     if (has_shard_per_core) part.core = core_of(part.node, seek_keys[i]);
     if (has_subrequest_per_partition()) part.partition = partition.partition;
-    merge_scan_subrequest_by_node(part, parts);
+    parts.push_back(part);
   }
+  merge_equal_subrequests(parts);
   return true;
 }
 
@@ -102,12 +120,9 @@ bool Shards::plan_multi_range_scan(const ScanOrigin& origin, std::span<const Int
                          rows_in_equal_share(rows, i, ranges.size()), interval_parts_)) {
       return false;
     }
-    if (i == 0) {
-      parts.assign(interval_parts_.begin(), interval_parts_.end());
-    } else {
-      for (const ScanPart& part : interval_parts_) merge_scan_subrequest_by_node(part, parts);
-    }
+    parts.insert(parts.end(), interval_parts_.begin(), interval_parts_.end());
   }
+  merge_equal_subrequests(parts);
   return true;
 }
 
@@ -135,24 +150,11 @@ bool Shards::plan_range_scan(const ScanOrigin& origin, const Key& first_key, con
     parts.push_back(part);
     given = until;
   }
-  if (count > 1 && !has_subrequest_per_partition()) merge_ranges_by_node(parts);
+  if (count == 1 || has_subrequest_per_partition()) return true;
+  merge_equal_subrequests(parts);
+  // A node's ranges are adjacent in its local key order, so it reads them with one seek.
+  for (ScanPart& part : parts) part.places = 1;
   return true;
-}
-
-void Shards::merge_ranges_by_node(std::vector<ScanPart>& parts) const {
-  part_of_node_.resize(cluster_.size());
-  std::uint32_t merged = 0;
-  for (const ScanPart& part : parts) {
-    std::uint32_t& number = part_of_node_[part.node.index()];
-    if (number == 0) {
-      parts[merged] = part;
-      number = ++merged;
-    } else {
-      parts[number - 1].rows += part.rows;
-    }
-  }
-  parts.resize(merged);
-  for (const ScanPart& part : parts) part_of_node_[part.node.index()] = 0;
 }
 
 bool Shards::plan_scan_per_partition_key(const ScanOrigin& origin, const Key& first_key,
@@ -206,8 +208,9 @@ bool Shards::plan_scatter_gather(const ScanOrigin& origin, std::uint32_t rows,
   for (std::uint32_t i = 0; i < sets.size(); ++i) {
     ScanPart part{.rows = rows_in_equal_share(rows, i, sets.size())};
     if (!choose_scan_replica(origin, {PartitionId{i}, sets[i]}, false, part.node)) return false;
-    merge_scan_subrequest_by_node(part, parts);
+    parts.push_back(part);
   }
+  merge_equal_subrequests(parts);
   // As in the equal plan, a node reads its many small ranges with one seek.
   if (sets.size() > members || now_.placement->keeps_order()) {
     for (ScanPart& part : parts) part.places = 1;

@@ -230,9 +230,8 @@ class Shards {
                            std::vector<ScanPart>& parts) const;
   bool plan_scan_of_each_partition(const ScanOrigin& origin, std::uint32_t rows,
                                    std::vector<ScanPart>& parts) const;
-  /// Merges the parts for each node into one with a single seek, since a node's ranges are adjacent
-  /// in its local key order.
-  void merge_ranges_by_node(std::vector<ScanPart>& parts) const;
+  /// Merges the parts for the same node, core and partition, and keeps their order.
+  void merge_equal_subrequests(std::vector<ScanPart>& parts) const;
   /// The distinct replica sets of this epoch, or a sample of them if there are many per node.
   const std::vector<ReplicaSet>& distinct_replica_sets() const;
   bool plan_scan_per_partition_key(const ScanOrigin& origin, const Key& first_key,
@@ -286,8 +285,8 @@ class Shards {
   mutable std::vector<ReplicaSet> replica_sets_;  ///< cache of distinct_replica_sets()
   mutable std::vector<NodeId> down_;              ///< scratch buffer of full_scan_plan()
   mutable std::vector<ScanPart> interval_parts_;  ///< scratch buffer of plan_multi_range_scan()
-  /// Scratch buffer of merge_ranges_by_node(): by node, its part's index plus 1. All 0 between
-  /// calls.
+  /// Scratch buffer of merge_equal_subrequests(): by node, its first part's index plus 1. All 0
+  /// between calls.
   mutable std::vector<std::uint32_t> part_of_node_;
   TableWork work_;
   Versions versions_;
