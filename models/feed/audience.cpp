@@ -31,11 +31,12 @@ void merge_parts_of_same_batch(std::vector<AudiencePart>& parts) {
 std::vector<AudiencePart> Audience::followers_by_partition(std::uint64_t user,
                                                            std::uint64_t followers,
                                                            std::uint64_t post) {
-  if (epoch_ != timelines_.membership_epoch_number()) sample_users_per_partition();
+  if (epoch_ != timelines_.membership_epoch_number()) begin_epoch();
   parts_.clear();
   if (followers <= kMaxExactFollowersPerPartition * partitions_.size()) {
     count_followers_per_partition(user, followers, post);
   } else {
+    if (sampled_ == 0) sample_users_per_partition();
     distribute_followers_over_partitions(followers);
   }
   std::vector<AudiencePart> own;
@@ -69,11 +70,7 @@ void Audience::count_followers_per_partition(std::uint64_t user, std::uint64_t f
     locate(parts_[left]);
   }
   merge_parts_of_same_batch(parts_);
-  // All timelines of a partition are written under one representative key. Prefer the key from
-  // sample_users_per_partition(), whose record may already exist.
-  for (AudiencePart& part : parts_) {
-    if (const AudiencePart* known = find_sampled(part)) part.key = known->key;
-  }
+  for (AudiencePart& part : parts_) use_key_of_batch(part);
 }
 
 void Audience::locate(AudiencePart& part) const {
@@ -84,14 +81,16 @@ void Audience::locate(AudiencePart& part) const {
     part.replica_set += static_cast<std::uint32_t>(hash_integer(node.value));
 }
 
-const AudiencePart* Audience::find_sampled(const AudiencePart& part) const {
+void Audience::use_key_of_batch(AudiencePart& part) {
   if (!has_replicas_per_key_) {
-    const AudiencePart& known = partitions_[part.partition.index()];
-    return known.followers > 0 ? &known : nullptr;
+    Key& key = partitions_[part.partition.index()].key;
+    if (key == Key{}) key = part.key;
+    part.key = key;
+    return;
   }
   const auto at =
       std::ranges::lower_bound(partitions_, part.batch_id(), {}, &AudiencePart::batch_id);
-  return at != partitions_.end() && at->batch_id() == part.batch_id() ? &*at : nullptr;
+  if (at != partitions_.end() && at->batch_id() == part.batch_id()) part.key = at->key;
 }
 
 void Audience::prefetch_placement_of_last_follower_groups(
@@ -116,14 +115,21 @@ void Audience::distribute_followers_over_partitions(std::uint64_t followers) {
   }
 }
 
-void Audience::sample_users_per_partition() {
+void Audience::begin_epoch() {
   epoch_ = timelines_.membership_epoch_number();
   const Placement& placement = timelines_.placement();
   has_replicas_per_key_ =
       placement.replicas_of(placement.locate(users_.key_of_user(0)).partition).empty();
   partitions_.assign(has_replicas_per_key_ ? 0 : placement.partitions(), {});
-  sampled_ = std::min<std::uint64_t>(graph_.users(),
-                                     std::max<std::uint64_t>(65'536, 64 * placement.partitions()));
+  sampled_ = 0;
+  if (has_replicas_per_key_) sample_users_per_partition();  // to find the replica sets
+  parts_.reserve(
+      std::min<std::uint64_t>(graph_.users(), kMaxExactFollowersPerPartition * partitions_.size()));
+}
+
+void Audience::sample_users_per_partition() {
+  sampled_ = std::min<std::uint64_t>(
+      graph_.users(), std::max<std::uint64_t>(65'536, 64 * timelines_.placement().partitions()));
   for (std::uint64_t i = 0; i < sampled_; ++i) {
     // Keys are hashes, so the first users are a fair sample.
     AudiencePart user{.followers = 1, .key = users_.key_of_user(i)};
@@ -131,14 +137,13 @@ void Audience::sample_users_per_partition() {
     if (has_replicas_per_key_) {
       partitions_.push_back(user);
     } else {
+      use_key_of_batch(user);
       AudiencePart& known = partitions_[user.partition.index()];
       user.followers += known.followers;
       known = user;
     }
   }
   if (has_replicas_per_key_) merge_parts_of_same_batch(partitions_);
-  parts_.reserve(
-      std::min<std::uint64_t>(graph_.users(), kMaxExactFollowersPerPartition * partitions_.size()));
 }
 
 FanOutRule::FanOutRule(const FeedConfig& config, const SocialGraph& graph, const Workload& workload)

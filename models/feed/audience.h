@@ -162,11 +162,14 @@ class Audience {
                                      std::uint64_t post);
   bool should_receive_post(std::uint64_t follower, std::uint64_t post) const;
   void distribute_followers_over_partitions(std::uint64_t followers);
+  void begin_epoch();
+  /// Takes seconds on a ring of thousands of nodes, so it waits for the first post that needs it.
   void sample_users_per_partition();
   /// Sets the partition and the replica set from the part's key.
   void locate(AudiencePart& part) const;
-  /// The entry of partitions_ for the same batch; null if the sample has no such user.
-  const AudiencePart* find_sampled(const AudiencePart& part) const;
+  /// Gives the part the one key under which all timelines of its batch are written, so that a run
+  /// stores few records.
+  void use_key_of_batch(AudiencePart& part);
 
   const SocialGraph& graph_;
   const UserKeys& users_;
@@ -176,9 +179,9 @@ class Audience {
   /// Vectors returned by return_buffer_to_pool(), which followers_by_partition() reuses to avoid
   /// allocation.
   std::vector<std::vector<AudiencePart>> spare_;
-  std::vector<AudiencePart> partitions_;  ///< number of sampled users in each timeline partition
+  std::vector<AudiencePart> partitions_;  ///< each batch's key and number of sampled users
   std::uint64_t sampled_{};               ///< how many users were sampled
-  std::uint32_t epoch_{UINT32_MAX};       ///< placement epoch for which partitions_ was sampled
+  std::uint32_t epoch_{UINT32_MAX};       ///< placement epoch of partitions_
   bool has_replicas_per_key_{};
 };
 

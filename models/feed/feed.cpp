@@ -7,6 +7,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "models/feed/audience.h"
@@ -83,8 +84,7 @@ class Feed final : public ServiceByTable<Feed> {
     const std::uint64_t reader = FeedStream::user_number_of(request);
     page.set_to_record(timelines_, users_.key_of_user(reader));
     const std::uint64_t first_pushing = rule_.first_author_pushing_to_reader(reader);
-    for (std::uint64_t i = 0; i < graph_.followed(reader); ++i) {
-      const std::uint64_t author = graph_.followed(reader, i);
+    for (const std::uint64_t author : followees_of(reader)) {
       page.records.push_back(
           key_of_posts(author, author >= first_pushing ? Posts::delivered : Posts::stored));
     }
@@ -147,6 +147,15 @@ class Feed final : public ServiceByTable<Feed> {
 
   // The users and tweets that a request refers to.
 
+  /// Valid until the next call. The last list is kept, because a request needs it several times.
+  std::span<const std::uint64_t> followees_of(std::uint64_t reader) {
+    if (std::exchange(followees_reader_, reader) != reader) {
+      followees_.resize(graph_.followed(reader));
+      for (std::size_t i = 0; i < followees_.size(); ++i)
+        followees_[i] = graph_.followed(reader, i);
+    }
+    return followees_;
+  }
   /// A random followee of the request's user, or that user if there is none. Users with many
   /// followers are chosen most often.
   std::uint64_t random_followee(const Request& request) const {
@@ -317,15 +326,14 @@ class Feed final : public ServiceByTable<Feed> {
   /// tweet, taken round-robin from the reader's followees, and `part(author, kLastPage)` for each
   /// pulled author.
   template <class Part>
-  void for_each_home_timeline_tweet(std::uint64_t reader, const Part& visit_tweet) const {
-    const std::uint64_t all = graph_.followed(reader);
+  void for_each_home_timeline_tweet(std::uint64_t reader, const Part& visit_tweet) {
+    const std::span<const std::uint64_t> authors = followees_of(reader);
     const std::uint64_t written = rule_.first_author_pushing_to_reader(reader);
-    for (std::uint64_t i = 0; i < all; ++i) {
-      const std::uint64_t author = graph_.followed(reader, i);
+    for (const std::uint64_t author : authors) {
       if (author < written) visit_tweet(author, kLastPage);
     }
-    for (std::uint32_t i = 0; i < config_.page && all > 0; ++i) {
-      const std::uint64_t author = graph_.followed(reader, i % all);
+    for (std::uint32_t i = 0; i < config_.page && !authors.empty(); ++i) {
+      const std::uint64_t author = authors[i % authors.size()];
       if (author >= written) visit_tweet(author, layout_.recent_tweet_id(author, reader + i));
     }
   }
@@ -334,8 +342,7 @@ class Feed final : public ServiceByTable<Feed> {
   std::uint64_t plan_home_timeline_fetch(std::uint64_t reader, NodeId node) {
     std::uint64_t last = 0;
     const std::uint64_t written = rule_.first_author_pushing_to_reader(reader);
-    for (std::uint64_t i = 0; i < graph_.followed(reader); ++i) {
-      const std::uint64_t author = graph_.followed(reader, i);
+    for (const std::uint64_t author : followees_of(reader)) {
       if (author >= written) last = std::max(last, newest_posts_of(author).delivered);
     }
     clear_fetch_plan();
@@ -446,6 +453,8 @@ class Feed final : public ServiceByTable<Feed> {
   KeyMap<std::uint64_t> posted_;  ///< 1-based post number of each acknowledged tweet
   KeyMap<Newest> newest_;         ///< newest post numbers per author
   FeedCounts counts_;
+  std::optional<std::uint64_t> followees_reader_;
+  std::vector<std::uint64_t> followees_;
   // The plan of the next fetch_tweets(), reused so that requests do not allocate.
   std::vector<std::uint64_t> fetch_partition_keys_;
   std::vector<Key> fetch_keys_;

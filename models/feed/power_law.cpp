@@ -1,7 +1,9 @@
 #include <algorithm>
+#include <bit>
 #include <boost/integer/mod_inverse.hpp>
 #include <cmath>
 #include <numeric>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -61,8 +63,9 @@ class PowerLawFollowerGraph final : public SocialGraph {
   }
   std::uint64_t followed(std::uint64_t follower_id, std::uint64_t followee_index) const override {
     const std::uint64_t edge = mul_mod(follower_id, step_) + followee_index * users_;
-    const auto after = std::ranges::upper_bound(groups_, edge, {}, &Group::before);
-    const Group& group = *(after - 1);
+    const std::size_t* range = &first_groups_[edge >> edge_shift_];
+    const std::span candidates{&groups_[range[0]], range[1] - range[0] + 1};
+    const Group& group = *(std::ranges::upper_bound(candidates, edge, {}, &Group::before) - 1);
     return group.first + (edge - group.before) / group.followers;
   }
   std::uint64_t followers_of_first(std::uint64_t first_n_users) const override {
@@ -89,11 +92,20 @@ class PowerLawFollowerGraph final : public SocialGraph {
       edges_ += (end - first) * each;
       first = end;
     }
+    constexpr int kIndexBits = 12;
+    edge_shift_ = std::max(0, static_cast<int>(std::bit_width(edges_)) - kIndexBits);
+    first_groups_.clear();
+    for (std::size_t group = 0; first_groups_.size() <= (edges_ >> edge_shift_) + 1;) {
+      const std::uint64_t edge = std::uint64_t{first_groups_.size()} << edge_shift_;
+      while (group + 1 < groups_.size() && groups_[group + 1].before <= edge) ++group;
+      first_groups_.push_back(group);
+    }
   }
   const Group& follower_count_group_of(std::uint64_t user) const {
     return *(std::ranges::upper_bound(groups_, user, {}, &Group::first) - 1);
   }
   std::uint64_t mul_mod(std::uint64_t a, std::uint64_t b) const {
+    if ((a | b) <= UINT32_MAX) return a * b % users_;
     return static_cast<std::uint64_t>(static_cast<Wide>(a) * b % users_);
   }
   /// Counts how many of `position_count` positions on the circle are below `limit`. The positions
@@ -158,6 +170,9 @@ class PowerLawFollowerGraph final : public SocialGraph {
   std::uint64_t inverse_step_{};
   std::uint64_t edges_{};
   std::vector<Group> groups_;
+  /// Indexed by the top bits of an edge's number: the first group that can hold it.
+  std::vector<std::size_t> first_groups_;
+  int edge_shift_{};
 };
 
 }  // namespace

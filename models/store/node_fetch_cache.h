@@ -11,19 +11,19 @@
 namespace shardsim {
 
 /// A per-node cache of objects fetched from other nodes, with a fixed TTL. It is direct-mapped with
-/// 8,192 slots, so a hash collision evicts an entry early. A crash clears the node's cache. Uses
-/// 256 KB per node; allocates when nodes join.
+/// 8,192 slots, so a hash collision evicts an entry early. A crash clears the node's cache. Only
+/// the slots in use take memory, so it allocates when a node's unexpired entries reach a new
+/// maximum.
 class NodeFetchCache {
   struct Slot {
     std::uint64_t hash{};
-    Time until{};
+    Time until{};  ///< Time{} if the slot is unused
     std::uint64_t newest{};
-    std::uint32_t incarnation{};  ///< the node's incarnation at the time of the fetch
   };
   static constexpr std::size_t kSlots = 8192;
 
  public:
-  static constexpr std::size_t kMemory = kSlots * sizeof(Slot);  ///< cache size per node, in bytes
+  static constexpr std::size_t kMemory = kSlots * sizeof(Slot);  ///< per node, at most, in bytes
 
   NodeFetchCache(Duration ttl, const Cluster& cluster) : ttl_(ttl), cluster_(cluster) {}
   bool is_enabled() const { return ttl_ > Duration{0}; }
@@ -32,10 +32,8 @@ class NodeFetchCache {
   /// miss.
   const std::uint64_t* find(NodeId node, std::uint64_t hash, Time now) {
     if (!is_enabled()) return nullptr;
-    const Slot& slot = slot_of(node, hash);
-    const bool has =
-        slot.hash == hash && slot.incarnation == cluster_[node].incarnation() && now < slot.until;
-    return has ? &slot.newest : nullptr;
+    const Slot& slot = slots_of(node).slot_for(hash);
+    return slot.hash == hash && now < slot.until ? &slot.newest : nullptr;
   }
   /// Caches an object fetched at `fetched_at`, unless it is cached already.
   void insert_if_absent(NodeId node, std::uint64_t key_hash, Time fetched_at,
@@ -46,11 +44,7 @@ class NodeFetchCache {
   }
   /// Overwrites an entry and restarts its TTL; for append-only objects such as logs.
   void insert_or_refresh(NodeId node, std::uint64_t key_hash, Time fetched_at,
-                         std::uint64_t newest_version) {
-    if (is_enabled())
-      slot_of(node, key_hash) = {key_hash, fetched_at + ttl_, newest_version,
-                                 cluster_[node].incarnation()};
-  }
+                         std::uint64_t newest_version);
 
   SHARDSIM_ALIAS(bool on() const, is_enabled())
   SHARDSIM_ALIAS(void keep(NodeId node, std::uint64_t hash, Time fetched_at, std::uint64_t newest),
@@ -59,16 +53,29 @@ class NodeFetchCache {
                  insert_or_refresh(node, hash, fetched_at, newest))
 
  private:
-  Slot& slot_of(NodeId node, std::uint64_t hash) {
-    // Either nodes or routers coordinate a run's requests, so they can share the indices.
-    const std::size_t first = node.index() % kFirstRouterId * kSlots;
-    if (first >= slots_.size()) slots_.resize(first + kSlots);
-    return slots_[first + hash % kSlots];
-  }
+  /// The used slots of a node, in a hash table with linear probing. At kSlots entries, each slot
+  /// has its own.
+  struct UsedSlots {
+    std::vector<Slot> table = std::vector<Slot>(16);
+    std::uint32_t used{};
+    std::uint32_t incarnation{};
+
+    Slot& slot_for(std::uint64_t hash) {
+      for (std::uint64_t i = hash;; ++i) {
+        Slot& slot = table[i & (table.size() - 1)];
+        if (slot.until == Time{} || (slot.hash ^ hash) % kSlots == 0) return slot;
+      }
+    }
+  };
+  UsedSlots& slots_of(NodeId node);
+  /// Drops the entries that have expired at `now`, and grows the table unless it is then half
+  /// empty.
+  void make_room(UsedSlots& slots, Time now);
 
   Duration ttl_;
   const Cluster& cluster_;
-  std::vector<Slot> slots_;
+  std::vector<UsedSlots> nodes_;
+  std::vector<Slot> scratch_;
 };
 
 using Fetched SHARDSIM_ALIAS_OF(NodeFetchCache);
