@@ -96,12 +96,23 @@ class KeyBlockTallier {
   }
 
  private:
+  void prefetch_later_keys(const EpochsOfStrategy& epochs, std::size_t i, std::size_t count) const {
+    constexpr std::size_t kAhead = 4;
+    if (i + 2 * kAhead >= count) return;
+    for (const Placement* placement :
+         {epochs.now, epochs.grown, epochs.shrunk, epochs.reweighted}) {
+      if (placement == nullptr) continue;
+      placement->prefetch(keys_[i + 2 * kAhead], PrefetchStage::after_next);
+      placement->prefetch(keys_[i + kAhead], PrefetchStage::next);
+    }
+  }
   void count_keys_for_strategy(std::size_t strategy, std::size_t key_count, StrategyTally& tally) {
     const EpochsOfStrategy& epochs = task_->strategies[strategy];
     const MembershipFlags& members = task_->present;
     task_->clear_tally(tally);
     for (std::size_t i = 0; i < key_count; ++i) {
       const Key& key = keys_[i];
+      prefetch_later_keys(epochs, i, key_count);
       const ReplicaSet now = epochs.now->locate(key).replicas;
       const std::uint64_t place = key_space_position(key, *epochs.now);
       const double share = shares_[i] / static_cast<double>(now.size());

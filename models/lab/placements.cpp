@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "models/lab/key_tally.h"
+#include "models/lab/key_sample.h"
 #include "models/lab/lab_keys.h"
 #include "models/lab/placements_answer.h"
 #include "models/lab/placements_parameters.h"
@@ -28,6 +28,12 @@ std::vector<bool> membership_flags(const Membership& membership) {
                                                      : membership.members.back().node.index() + 1);
   for (const Member& member : membership.members) there[member.node.index()] = true;
   return there;
+}
+
+std::vector<double> weights_by_node(const Membership& membership) {
+  std::vector<double> weights(membership_flags(membership).size());
+  for (const Member& member : membership.members) weights[member.node.index()] = member.weight;
+  return weights;
 }
 
 std::vector<bool> weight_unchanged_flags(const Membership& before, const Membership& after) {
@@ -405,10 +411,8 @@ class PlacementComparisonStudy final : public Study {
   SharedSetup build_setup_shared_by_strategies(const LabKeys& keys, std::uint64_t seed) const;
   Epochs build_epoch_placements(const PlacementFactory& factory, const SharedSetup& setup,
                                 std::uint64_t seed, const LabKeys& keys) const;
-  std::vector<StrategyTally> tally_all_strategies(const LabKeys& keys,
-                                                  std::span<const Epochs> epochs,
-                                                  const SharedSetup& setup,
-                                                  const StudyInput& input) const;
+  SampledTallies tally_all_strategies(const LabKeys& keys, std::span<const Epochs> epochs,
+                                      const SharedSetup& setup, const StudyInput& input) const;
   PlacementsAnswer compare_strategies(const StudyInput& input) const;
 
   std::span<const PlacementStrategy* const> strategies_;
@@ -455,22 +459,26 @@ Epochs PlacementComparisonStudy::build_epoch_placements(const PlacementFactory& 
   return e;
 }
 
-/// Looks all keys up in the placements of all strategies.
-std::vector<StrategyTally> PlacementComparisonStudy::tally_all_strategies(
-    const LabKeys& keys, std::span<const Epochs> epochs, const SharedSetup& setup,
-    const StudyInput& input) const {
+SampledTallies PlacementComparisonStudy::tally_all_strategies(const LabKeys& keys,
+                                                              std::span<const Epochs> epochs,
+                                                              const SharedSetup& setup,
+                                                              const StudyInput& input) const {
   std::vector<EpochsOfStrategy> looked_up;
   for (std::size_t i = 0; i < epochs.size(); ++i) {
     const Epochs& e = epochs[i];
     looked_up.push_back(
         {e.now.get(), e.grown.get(), e.shrunk.get(), e.reweighted.get(), key_hash(i).of_name});
   }
-  return tally_keys(keys, looked_up,
-                    {.now = membership_flags(setup.start),
-                     .grown = membership_flags(setup.grown),
-                     .shrunk = membership_flags(setup.shrunk),
-                     .same_weight = weight_unchanged_flags(setup.start, setup.reweighted)},
-                    {.hot = setup.hot_keys, .threads = input.threads, .progress = input.progress});
+  const std::uint64_t exact = parameters_.key_file.empty() ? parameters_.exact_keys : keys.count();
+  return tally_or_sample_keys(
+      keys, exact, looked_up,
+      {.now = membership_flags(setup.start),
+       .grown = membership_flags(setup.grown),
+       .shrunk = membership_flags(setup.shrunk),
+       .same_weight = weight_unchanged_flags(setup.start, setup.reweighted)},
+      {setup.weights, weights_by_node(setup.grown), weights_by_node(setup.shrunk),
+       weights_by_node(setup.reweighted)},
+      {.hot = setup.hot_keys, .threads = input.threads, .progress = input.progress});
 }
 
 /// Builds the memberships, hot keys and imbalance baselines that all strategies share.
@@ -518,9 +526,9 @@ PlacementsAnswer PlacementComparisonStudy::compare_strategies(const StudyInput& 
   for (const StrategyInstance& instance : factories_) {
     epochs.push_back(build_epoch_placements(*instance.factory, setup, input.seed, *keys));
   }
-  const std::vector<StrategyTally> tallies = tally_all_strategies(*keys, epochs, setup, input);
+  const auto [tallies, sampling] = tally_all_strategies(*keys, epochs, setup, input);
 
-  PlacementsAnswer a;
+  PlacementsAnswer a{.sampling = sampling};
   a.keys = keys->count();
   a.nodes = setup.start.members.size();
   a.hot_keys = setup.hot_keys;

@@ -233,13 +233,14 @@ void emit_placement_metrics(const PlacementsAnswer& answer, MetricSink& sink) {
                                .cv = "the keys' coefficient of variation"},
                               sink);
     });
-    sink.object("load", "Expected distribution of load over the nodes, without sampling.", [&] {
-      emit_node_share_metrics(s.load, "Load share by node; 1,000 quantiles in larger clusters.",
-                              {.max_over_mean = "the load imbalance (max/mean)",
-                               .cv = "the load's coefficient of variation"},
-                              sink);
-      emit_hot_key_shares(s.load, sink);
-    });
+    sink.object(
+        "load", "Expected distribution of load over the nodes, from the shares of keys.", [&] {
+          emit_node_share_metrics(s.load, "Load share by node; 1,000 quantiles in larger clusters.",
+                                  {.max_over_mean = "the load imbalance (max/mean)",
+                                   .cv = "the load's coefficient of variation"},
+                                  sink);
+          emit_hot_key_shares(s.load, sink);
+        });
     sink.object("salted_load", "Distribution of writes after salting; each write goes to one salt.",
                 [&] {
                   emit_node_share_metrics(
@@ -304,6 +305,17 @@ void emit_placement_metrics(const PlacementsAnswer& answer, MetricSink& sink) {
     sink.integer("empty_nodes", static_cast<std::uint64_t>(std::ranges::count(s.keys.loads, 0.0)),
                  "Number of nodes that hold no key.");
     sink.called("the number of empty nodes", "", "empty nodes");
+  });
+  sink.object("key_sample", "How many keys were placed, and the resulting errors.", [&] {
+    sink.integer("exact", answer.sampling.exact, "Number of hottest keys that were all placed.");
+    sink.integer("sampled", answer.sampling.sampled,
+                 "Number of keys that stand for all others. `heirs` counts only their new owners.");
+    sink.number(
+        "keys_error", answer.sampling.keys_error,
+        "Half-width of the 95% confidence interval of a node's keys, relative to the mean.");
+    sink.number(
+        "load_error", answer.sampling.load_error,
+        "Half-width of the 95% confidence interval of a node's load, relative to the mean.");
   });
 }
 

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "models/lab/key_sample.h"
 #include "models/lab/key_tally.h"
 #include "models/placement/movement.h"
 #include "sim/engine/alias.h"
@@ -97,6 +98,7 @@ struct PlacementsAnswer {
   double reads_per_read{1};
   std::vector<HotKey> hot{};
   std::vector<StrategyAnswer> strategies{};
+  KeySampling sampling{};
 };
 
 /// Emits each metric of the placement comparison to `sink`, with its value and description.

@@ -150,10 +150,15 @@ void PlacementsParameters::describe(Fields& settings) {
       "How many of the hottest keys are salted; by default those with a share of at least "
       "1 / (5 nodes).",
       {0, 1'000'000});
+  settings.field("exact_keys", exact_keys,
+                 "Up to this many generated keys are all placed. Of more, the hottest million are, "
+                 "and a sample of four million stands for the rest.",
+                 {5'000'000, 10'000'000'000});
   validate_placements_parameters(*this, settings);
   if (key_file.empty()) settings.without_effect("key_column", "there is no key file (./key_file)");
   if (!key_file.empty()) {
     settings.without_effect("keys", "the keys come from a file (./key_file)");
+    settings.without_effect("exact_keys", "all keys of a file are placed (./key_file)");
     settings.without_effect("zipf", "the file (./key_file) gives each key's popularity");
   }
   if (!remove_nodes.empty()) {

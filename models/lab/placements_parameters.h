@@ -46,6 +46,7 @@ struct PlacementsParameters {
   std::vector<NewWeight> reweight{};
   std::uint32_t salt{1};
   std::optional<std::uint32_t> salted_keys{};
+  std::uint64_t exact_keys{20'000'000};
 
   std::size_t leaving_node_count() const {
     return remove_nodes.empty() ? remove : remove_nodes.size();

@@ -13,8 +13,8 @@ project(laboratory LANGUAGES CXX)
 set(root ${PROJECT_SOURCE_DIR}/../..)
 file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/*.cpp ${root}/models/placement/*.cpp)
 foreach(source
-        models/lab/key_tally models/lab/lab_keys models/lab/placements models/lab/placements_answer
-        models/lab/placements_parameters
+        models/lab/key_sample models/lab/key_tally models/lab/lab_keys models/lab/placements
+        models/lab/placements_answer models/lab/placements_parameters
         sim/cluster/types
         sim/config/explain
         sim/config/json_file sim/config/json_value sim/config/nearest sim/config/outline

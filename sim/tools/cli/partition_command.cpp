@@ -104,8 +104,10 @@ struct SettingOption {
   const char* meaning;
   JsonValue (*parse)(const std::string& text, const char* option);
 };
-constexpr std::array<SettingOption, 18> kPartitionOptions{{
+constexpr std::array<SettingOption, 19> kPartitionOptions{{
     {"--keys", "keys", "N", "Number of generated keys: 1000, 10k, 1M [1M]", &parse_scalar_option},
+    {"--exact-keys", "exact_keys", "N", "Sample the colder keys if there are more than this [20M]",
+     &parse_scalar_option},
     {"--key-file", "key_file", "FILE", "Read keys from a file, one per line; - for standard input",
      &parse_string_option},
     {"--key", "key_column", "COLUMN", "The key column, if the file is a table",

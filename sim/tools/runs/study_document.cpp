@@ -349,6 +349,25 @@ std::string describe_key_hashes(const PlacementResults& results) {
   return join_with_commas(hashes);
 }
 
+/// Empty if every key was placed.
+std::string describe_key_sample(const PlacementResults& results) {
+  const auto value = [&](const char* name) {
+    return results.metrics.value_or(std::string{"/metrics/key_sample/"} + name, 0);
+  };
+  if (value("sampled") == 0) return {};
+  std::string text = fmt::format(
+      "the {} hottest keys are exact and {} stand for the rest (--exact-keys); at 95% confidence, "
+      "a node's load is ± {} of the mean, its keys ± {}",
+      readable_count(value("exact")), readable_count(value("sampled")),
+      format_percent(value("load_error")), format_percent(value("keys_error")));
+  if (results.changes.empty()) return text;
+  const double ideal = results.metrics[results.strategies[0].path + "/" +
+                                       results.changes[0].metric + "/least_fraction"];
+  if (!(ideal > 0)) return text;
+  return fmt::format("{}, and {} of the data moved ± {}", text, format_percent(ideal),
+                     format_percent(1.96 * std::sqrt(ideal * (1 - ideal) / value("sampled"))));
+}
+
 /// "2 of 4 (modulo)"; empty if every strategy uses all nodes.
 std::string describe_empty_nodes(const PlacementResults& results) {
   std::map<double, std::vector<std::string>, std::greater<>> labels_by_count;
@@ -455,6 +474,7 @@ Document study_summary(const Result& result, Verbosity level) {
                                                value_at_path(group + "/max_over_mean"));
   };
   doc.value("Key hash", describe_key_hashes(p), Verbosity::quiet)
+      .value("Sampled", describe_key_sample(p), Verbosity::quiet)
       .value("Empty nodes", describe_empty_nodes(p), Verbosity::quiet);
   // Baselines and ideals are the same for all strategies.
   const auto shared = [&](const std::string& m) { return p.metrics[p.strategies[0].path + m]; };

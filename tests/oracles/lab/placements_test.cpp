@@ -30,6 +30,36 @@ nlohmann::json compare(const std::string& strategies, int nodes, int add, int re
       keys, nodes, add, remove, zipf, strategies));
 }
 
+// Jump hash has only the imbalance of chance: 1.013 ± 0.002 for 15 million keys on 300 nodes. With
+// the noise of the sample left in, it would be 1.024.
+TEST(KeySampleSlow, SampledKeysGiveTheLoadsOfAllKeysWithinTheStatedError) {
+  const auto run = [](const char* exact_keys, double zipf) {
+    return lab_metrics(fmt::format(
+        R"({{"study": "placements", "keys": "15M", "exact_keys": "{}", "nodes": 300, "zipf": {},
+            "remove": 0, "strategies": ["jump", "ring"]}})",
+        exact_keys, zipf));
+  };
+  for (const double zipf : {0.0, 0.9}) {
+    const auto all = run("15M", zipf);
+    const auto sampled = run("5M", zipf);
+    EXPECT_EQ(all["key_sample"]["sampled"], 0);
+    const double deviation = sampled["key_sample"]["load_error"].get<double>() / 1.96;
+    EXPECT_GT(deviation, 0);
+    for (std::size_t s = 0; s < 2; ++s) {
+      const auto& exact = all["strategies"][s];
+      const auto& estimate = sampled["strategies"][s];
+      for (std::size_t node = 0; node < 300; ++node) {
+        EXPECT_NEAR(estimate["load"]["shares"][node], exact["load"]["shares"][node],
+                    kDeviations * deviation / 300);
+      }
+      EXPECT_NEAR(estimate["keys"]["max_over_mean"], exact["keys"]["max_over_mean"],
+                  s == 0 ? 0.009 : 0.04);
+      EXPECT_NEAR(estimate["add"]["keys_moved_fraction"], exact["add"]["keys_moved_fraction"],
+                  tolerance(1.0 / 301, 4e6));
+    }
+  }
+}
+
 struct NodeCounts {
   int from;
   int to;
