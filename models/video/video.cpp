@@ -577,8 +577,11 @@ class VideoModel final : public StoreModel, public WorkloadMapping {
   }
   SampleRules sample_rules(bool has_faults) const override {
     SampleRules rules = store_time_sampling_rules(has_faults);
-    rules.effects_last = std::max(
-        {rules.effects_last, config_.outbox_interval, config_.view_batch, config_.top_refresh});
+    rules.effects_last = std::max({rules.effects_last, config_.view_batch, config_.top_refresh});
+    for (const VideosBy by : VideoConfig::kOrders) {
+      if (config_.is_index_asynchronous(by))
+        rules.effects_last = std::max(rules.effects_last, config_.outbox_interval);
+    }
     if (config_.rising.on) rules.needs_all = "a creator becomes popular (/video/rising)";
     if (has_faults) rules.needs_all = "a fault may affect any video (/events, /faults)";
     return rules;

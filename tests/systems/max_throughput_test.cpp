@@ -106,6 +106,48 @@ TEST(Carried, LogConsumerLimitsThroughput) {
   EXPECT_NEAR(run[kMaxThroughput], 1000, 10);
 }
 
+// A run has room for the uploads of its own duration; later ones would overwrite and write no
+// index. Each demand has a standard error of 1.5%, so 12% is over five of their difference.
+TEST(Carried, DemandOfInsertsDoesNotDependOnTheConfiguredDuration) {
+  const auto bound_with = [](const char* duration) {
+    const ConfigFile file = config_from_text(
+        fmt::format(R"({{ "system": "video", "duration": "{}", "cluster": {{ "nodes": 6 }},
+          "video": {{ "by_tag": "global" }},
+          "workload": {{ "arrivals": {{ "rate": "1k/s" }}, "keys": {{ "distribution": "uniform" }},
+                         "mix": {{ "get": 0.5, "upload": 0.5 }} }} }})",
+                    duration),
+        "c.json", {}, built_in());
+    const LoadProbe probe{file, 0};
+    return probe.demand(probe.nodes(), 0, nullptr).bound();
+  };
+  EXPECT_NEAR(bound_with("20ms") / bound_with("60s"), 1, 0.12);
+}
+
+// 1,000 nodes that serve a get in 1 ms sustain a million. With 1,300 gets each, the noise of their
+// maximum lowers the estimate by about 4%.
+TEST(CarriedSlow, BoundOfALargeEvenClusterIsConfirmedByShortRuns) {
+  const ConfigFile file = config_from_text(
+      R"({ "cluster": { "nodes": 1000, "node": { "servers": 1,
+          "service": { "coordinate": "0s", "get": "1ms", "read_kib": "0s" } } },
+          "store": { "placement": { "strategy": "modulo" }, "replication": { "replicas": 1 } },
+          "workload": { "keys": { "count": "1G", "distribution": "uniform" }, "mix": { "get": 1 } } })",
+      "c.json", {}, built_in());
+  const LoadProbe probe{file, 0};
+  const MeasuredThroughput measured = measure_max_throughput(probe, 0);
+  EXPECT_LT(length_share_of_confirmation(probe, 1000, measured.demand), 0.5);
+  EXPECT_EQ(measured.basis, MeasuredThroughput::Basis::confirmed);
+  EXPECT_GT(measured.rate, 0.93e6);
+  EXPECT_LT(measured.rate, 1.01e6);
+}
+
+// The backlog from before the hot keys are detected causes errors for a while, which must not end a
+// trial. The reference result has 26k ops/s for this seed, and 12k without a mitigation.
+TEST(CarriedSlow, ErrorsBeforeHotKeyDetectionDoNotLimitHotKeyReplicas) {
+  const ConfigFile file =
+      load_config(source_path("configs/kv_store/popular_keys.json"), {}, built_in());
+  EXPECT_GT(measure_max_throughput({file, 3}, 0).rate, 22'000);
+}
+
 TEST(CarriedSlow, MaxThroughputMatchesCapacitySearch) {
   for (const char* name : {"/configs/kv_store/hot_keys.json", "/configs/orders/time_range.json"}) {
     ConfigOverrides shorter;

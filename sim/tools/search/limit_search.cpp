@@ -37,6 +37,8 @@ void try_rate(LimitSearch& search, double rate, bool may_pass_early, const RunOp
       search.failed && search.failed->load < search.test.probe->bound(demand);
   search.test.may_pass_early = may_pass_early && (demand.rare_classes.empty() || is_below_bound);
   LoadOutcome outcome = search.test.run(rate, search.nodes, demand, options);
+  // Only the first run and, if that passes, the second can confirm a bound.
+  if (search.passed || !outcome.passes()) search.test.length_share = 1;
   (outcome.passes() ? search.passed : search.failed) = std::move(outcome);
 }
 
@@ -79,19 +81,25 @@ double narrow_rate_bracket(LimitSearch& search, bool may_pass_early, const RunOp
 }
 
 void find_max_throughput(LimitSearch& search, const RunOptions& options) {
-  const LoadTest& test = search.test;
+  LoadTest& test = search.test;
   const MeasuredThroughput* similar = search.similar ? &*search.similar : nullptr;
   MeasuredThroughput& found = search.found;
   found = bound_from_demand(*test.probe, search.nodes, test.seed, similar,
                             similar != nullptr ? kLaterSeedPrecision : kDemandPrecision);
   const double bound = found.rate;
-  double start = kConfirmBelow * bound;
-  double step = kConfirmAbove / kConfirmBelow;
+  // The demand knows nothing of SLOs, failed nodes and events.
+  const bool is_plain = test.slo.empty() && !test.spare.any() && test.probe->is_stationary();
+  if (is_plain && similar == nullptr)
+    test.length_share = length_share_of_confirmation(*test.probe, search.nodes, found.demand);
+  const double widening = 1 / std::sqrt(test.length_share) - 1;
+  const double below = kConfirmBelow - widening * (1 - kConfirmBelow);
+  double start = below * bound;
+  double step = (kConfirmAbove + widening * (kConfirmAbove - 1)) / below;
   if (similar != nullptr) {
     found.rate *= similar->rate / test.probe->bound(similar->demand);
     found.basis = similar->basis;
     if (found.basis != ThroughputBasis::searched || std::isnan(found.rate)) return;
-    search.test.is_bound_refuted = found.rate > kConfirmAbove * bound;
+    test.is_bound_refuted = found.rate > kConfirmAbove * bound;
     constexpr double kSmallStep = 1.1;
     start = found.rate / std::sqrt(kSmallStep);
     step = kSmallStep;
@@ -100,8 +108,6 @@ void find_max_throughput(LimitSearch& search, const RunOptions& options) {
   found.rate = NAN;
   if (find_rate_bracket(search, start, step, true, options)) {
     const bool brackets_bound = similar == nullptr && search.passed->load == start;
-    // The demand knows nothing of SLOs, failed nodes and events.
-    const bool is_plain = test.slo.empty() && !test.spare.any() && test.probe->is_stationary();
     if (brackets_bound && is_plain) found.basis = ThroughputBasis::confirmed;
     found.rate = brackets_bound && is_plain ? bound : narrow_rate_bracket(search, true, options);
     if (brackets_bound && test.probe->is_stationary()) found.rate = std::min(found.rate, bound);
@@ -186,6 +192,18 @@ void find_fewest_nodes(LimitSearch& search, const RunOptions& options) {
 
 void LimitSearch::run(const RunOptions& options) {
   rate > 0 ? find_fewest_nodes(*this, options) : find_max_throughput(*this, options);
+}
+
+double length_share_of_confirmation(const LoadProbe& probe, std::uint32_t nodes,
+                                    const RequestDemand& demand) {
+  constexpr double kMinShare = 0.125;
+  const double rate = probe.bound(demand);
+  if (!std::isfinite(rate) || 2 * demand.max_events <= kEventsOfShortTest) return 1;
+  const LoadTestPlan plan = probe.plan_test(rate, nodes, 0, demand, {});
+  const double short_s =
+      std::max(plan.min_s, kEventsOfShortTest / (rate * demand.events_per_request));
+  return std::clamp(short_s / seconds(plan.scenario.duration - plan.scenario.warmup), kMinShare,
+                    1.0);
 }
 
 MeasuredThroughput estimate_max_throughput(const LoadProbe& probe, std::uint32_t replication,

@@ -155,6 +155,7 @@ LoadProbe::LoadProbe(const JsonValue& config, const std::string& file, const std
   }
   const SampleRules rules = sample_rules(scenario, *workload);
   cold_start_ = rules.adapts_in > Duration{0} || rules.effects_last > Duration{0};
+  inserts_ = !trace_ && workload->popularity().key_count > workload->key_count();
   if (!trace_ && rate_ > 0) {
     // scenario() replaces a schedule of rates by a constant, but keeps bursts and daily cycles.
     const JsonValue* process = value_at(resolved_, "/workload/arrivals/process");
@@ -179,6 +180,12 @@ RequestDemand LoadProbe::unthrottled_demand(double rate, std::uint32_t nodes,
     Scenario measured = scenario(rate, nodes, replication);
     if (trace_ && steady_)
       measured.duration = Duration{std::llround(1e9 * arrival_duration_s(rate))};
+    if (inserts_) {
+      // The key space has room for the inserts of this duration. Later ones overwrite, for less.
+      const Duration longest{
+          std::llround(1e9 * std::min(max_events_for_queues(nodes) / rate, 1e9))};
+      measured.duration = std::max(measured.duration, longest);
+    }
     RequestDemand demand = measure_demand(measured, precision, similar);
     demand.rate = rate;
     if (!demand.throttled || tries == kMaxTries) return demand;
@@ -275,9 +282,11 @@ void LoadProbe::set_length_of_test(LoadTestPlan& plan, double rate, const Reques
   const double affordable_s = affordable_requests(demand) / (rate * peak_to_mean_);
   const auto limited = [&](double s) { return std::max(std::min(s, affordable_s), adapted_s); };
   min_s = limited(min_s);
-  usual_s = limited(std::max(usual_s, min_s));
+  usual_s = std::max(shape.length_share * limited(usual_s), min_s);
   // Above the bound, a queue may take long to level off.
-  plan.max_s = limited(rate > bound(demand) ? affordable_s : kMaxExtension * usual_s);
+  const double level_off_s =
+      kEventsOfShortTest / (demand.events_per_request * rate * peak_to_mean_);
+  plan.max_s = limited(std::max(kMaxExtension * usual_s, rate > bound(demand) ? level_off_s : 0));
   const double failover_s = shape.has_failover && scenario.system_properties().has_leaders ? 1 : 0;
   double warmup_s = limited(
       std::max({min_s / 8, usual_s / 32, 2 * demand.latency_s, 1.1 * memory_s, failover_s}));

@@ -16,9 +16,14 @@ namespace shardsim {
 
 inline constexpr const char* kSlotsSetting = "/store/placement/slots";
 
+/// What a load test may take on a cluster of any size. The cap is higher where each of many nodes
+/// may be the bottleneck.
+inline constexpr double kEventsOfShortTest = 3e6;
+
 /// How a run of a search differs from a plain one.
 struct LoadTestShape {
   double precision{kDemandPrecision};  ///< of the bottleneck's load at the usual length
+  double length_share{1};              ///< shortens the usual length, but not below the minimum
   double extra_warmup{};               ///< as a multiple of the shortest run
   bool measures_tail{};                ///< it needs enough requests for a latency percentile
   bool has_failover{};                 ///< nodes fail at its start
@@ -124,6 +129,7 @@ class LoadProbe {
   bool steady_{};
   bool varies_{};  ///< the load or the nodes' speed changes over time, so runs should be long
   bool cold_start_{};
+  bool inserts_{};
 };
 
 // The released forms of measure_max_throughput(); in sim/compat.

@@ -229,7 +229,8 @@ LoadOutcome LoadTest::run(double rate, std::uint32_t nodes, const RequestDemand&
                                      .may_pass_early = may_pass_early && slo.empty(),
                                      .is_bound_refuted = is_bound_refuted};
   for (;; extra_warmup = std::max(1.0, 3 * extra_warmup)) {
-    LoadTestPlan plan = trial.plan_run(down[nodes], {.extra_warmup = extra_warmup});
+    LoadTestPlan plan =
+        trial.plan_run(down[nodes], {.length_share = length_share, .extra_warmup = extra_warmup});
     SequentialTrial rule{plan, terms, !demand.rare_classes.empty()};
     LoadOutcome outcome = judge_against_slo(*this, trial.run_and_count(plan.scenario, &rule));
     const std::string growth =
@@ -245,7 +246,7 @@ LoadOutcome LoadTest::run(double rate, std::uint32_t nodes, const RequestDemand&
     is_bound_refuted |= outcome.passes() && terms.load > 1;
     if (outcome.passes() && trial.tests_bursts())
       add_errors_of_bursts(trial, seconds(plan.scenario.duration - plan.scenario.warmup), outcome);
-    outcome.is_early = rule.has_passed_early();
+    outcome.is_early = rule.has_passed_early() || length_share < 1;
     outcome.load = rate;
     const BusiestPart shared = cluster_wide_bottleneck(*outcome.metrics);
     if (!outcome.passes() && shared.busy > kSaturated) outcome.cluster_wide = shared;

@@ -23,7 +23,7 @@ struct LoadOutcome {
   /// The saturated resource or quota of the whole cluster, if the run fails and there is one.
   std::optional<BusiestPart> cluster_wide{};
   std::string burst_of{};  ///< the operation whose rare requests caused errors, if any
-  bool is_early{};         ///< see SequentialTrial::has_passed_early()
+  bool is_early{};         ///< the run was shorter than the usual length
   bool passes() const { return failure.empty(); }
 };
 
@@ -37,7 +37,8 @@ struct LoadTest {
   bool may_pass_early{};  ///< before the usual length; never with an SLO
   /// Set once a run above the bound has passed. The demand then predicts nothing about such rates.
   bool is_bound_refuted{};
-  double extra_warmup{};  ///< that earlier runs have needed; see LoadTestShape
+  double length_share{1};  ///< see LoadTestShape
+  double extra_warmup{};   ///< that earlier runs have needed; see LoadTestShape
 
   struct Down {
     std::vector<std::uint32_t> nodes{};

@@ -14,11 +14,13 @@ namespace {
 
 // Typical costs, in runs of the usual length.
 constexpr double kCostOfEstimate = 0.3;
-constexpr double kCostOfFirstSeed = 1.6;  ///< its demand, and the runs that confirm it
+constexpr double kCostOfDemand = 0.7;
+constexpr double kCostOfConfirmation = 0.9;
 constexpr double kCostOfLaterSeed = 0.5;
 constexpr double kOptionsBesideTodaysServer = 7;
 
-double cost_in_usual_runs(const ConfigFile& config, const Point& point, bool is_searched) {
+double cost_in_usual_runs(const ConfigFile& config, const Point& point, bool is_searched,
+                          double cost_of_first_seed) {
   const ThroughputNeed need = throughput_need_of(config);
   if (need == ThroughputNeed::none || (!point.stationary && need != ThroughputNeed::named))
     return 0;
@@ -27,7 +29,7 @@ double cost_in_usual_runs(const ConfigFile& config, const Point& point, bool is_
   const bool compares = config.points.size() > config.replications;
   const double seeds =
       config.replications_given || !compares ? config.replications : kMinReplications;
-  return kCostOfLaterSeed + (kCostOfFirstSeed - kCostOfLaterSeed) / seeds;
+  return kCostOfLaterSeed + (cost_of_first_seed - kCostOfLaterSeed) / seeds;
 }
 
 bool compares_with_todays_server(const Point& point) {
@@ -50,15 +52,19 @@ double estimate_throughput_search_cpu_s(const ConfigFile& config, std::size_t ru
   const Point& point = config.points[run];
   const bool has_today = run == 0 && compares_with_todays_server(point) && config.answer.empty();
   if (!estimate.pilot.demand || point.closed_loop ||
-      (cost_in_usual_runs(config, point, false) == 0 && !has_today))
+      (cost_in_usual_runs(config, point, false, 1) == 0 && !has_today))
     return 0;
   try {
     const LoadProbe probe{config, run};
     const RequestDemand& demand = *estimate.pilot.demand;
     if (!std::isfinite(demand.bound())) return 0;
+    const double first_seed =
+        kCostOfDemand +
+        kCostOfConfirmation * length_share_of_confirmation(probe, probe.nodes(), demand);
     // Only the search itself can tell; designs that adapt to the load usually need one.
-    double runs = cost_in_usual_runs(config, point, !point.stationary || probe.has_cold_start());
-    if (has_today) runs += kOptionsBesideTodaysServer * kCostOfFirstSeed / config.replications;
+    double runs =
+        cost_in_usual_runs(config, point, !point.stationary || probe.has_cold_start(), first_seed);
+    if (has_today) runs += kOptionsBesideTodaysServer * first_seed / config.replications;
     return runs * LoadTest{.probe = &probe}.cpu_s_of_run(probe.bound(demand), demand);
   } catch (const UsageError&) {  // the rate cannot be changed, so there is no search
     return 0;
