@@ -471,6 +471,7 @@ void Rebalancer::apply_chunk(Flow& flow, const Chunk& chunk,
   }
   work_.stored += flow.chunk;
   log_.back().bytes_moved += flow.chunk;
+  table_.cluster.count_moved_data(flow.chunk);
   ++log_.back().chunks;
   if (flow.is_rebuild() && flow.moved == kEnd) streams_->finish_rebuild_flow(flow.destination);
 }

@@ -1,5 +1,5 @@
-// Shows throughput, p99 latency and failures over the time of a run. Events of the cluster stand
-// above.
+// Shows throughput, p99 latency, failures, the most loaded node and rebalancing over the time of a
+// run. Events of the cluster stand above.
 import { howMany, looksOf, marked, someOf } from './designs.js';
 import { roundTicks } from './line_chart.js';
 import { legendOf, zoom } from './series.js';
@@ -10,6 +10,8 @@ const mostPoints = 8;
 const mostEvents = 24;
 const fewestIntervals = 5;
 
+const percent = (fraction) => (fraction === null ? null : 100 * fraction);
+
 function rowsOf(points) {
   return points.flatMap((p) => {
     const t = p.timeline;
@@ -19,6 +21,8 @@ function rowsOf(points) {
       completed_per_s: t.completed[i] / t.interval_s,
       p99_us: numberOf(t.p99_us[i]),
       failed_per_s: t.failed[i] / t.interval_s,
+      ...(t.max_utilisation && { max_cpu_percent: percent(t.max_utilisation[i]) }),
+      ...(t.moved_bytes && { moved_mb_per_s: t.moved_bytes[i] / 1e6 / t.interval_s }),
     }));
   });
 }
@@ -312,6 +316,12 @@ function spec(section, points, view) {
       : []),
     ...(rows.some((r) => r.failed_per_s > 0)
       ? [{ field: 'failed_per_s', title: 'errors (1/s)', height: 80 }]
+      : []),
+    ...(rows.some((r) => r.max_cpu_percent > 0)
+      ? [{ field: 'max_cpu_percent', title: 'max CPU (%)', height: 80, scale: { domain: [0, 102], nice: false } }]
+      : []),
+    ...(rows.some((r) => r.moved_mb_per_s > 0)
+      ? [{ field: 'moved_mb_per_s', title: 'moved (MB/s)', height: 80 }]
       : []),
   ];
   panels.at(-1).last = true;

@@ -126,6 +126,10 @@ class Cluster {
   TiedRequests& enable_tied_requests(std::uint64_t seed);
   const TiedRequests* tied_requests() const { return ties_.get(); }
   WaitLog& waits() const { return *waits_; }
+  /// Counts data that a migration or rebuild has applied, for the timeline.
+  void count_moved_data(Bytes size) { moved_data_ += size; }
+  /// Since the start of the run.
+  Bytes moved_data() const { return moved_data_; }
   /// Enables request tracing: nodes and the network record their spans in `spans`.
   void enable_tracing(SpanLog& spans);
 
@@ -221,6 +225,7 @@ class Cluster {
   std::unique_ptr<Routers> routers_;
   const Nodes* router_nodes_{};
   std::vector<std::vector<Duration>> core_busy_at_warmup_;  ///< by node and core
+  Bytes moved_data_{};
 };
 
 using Detector SHARDSIM_ALIAS_OF(FailureDetector);

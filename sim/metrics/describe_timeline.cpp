@@ -61,10 +61,12 @@ void describe_timeline(const Recorder& recorder, MetricSink& sink) {
   std::vector<double> start_s;
   std::vector<double> largest;
   std::vector<double> mean;
+  std::vector<std::uint64_t> moved;
   for (std::size_t row = 0; row < t.interval_count(); ++row) {
     start_s.push_back(seconds(t.interval_duration()) * static_cast<double>(row));
     largest.push_back(t.max_node_utilization(row).value_or(kUnknown));
     mean.push_back(t.mean_node_utilization(row).value_or(kUnknown));
+    moved.push_back(static_cast<std::uint64_t>(t.moved_data(row).count));
   }
   sink.numbers("start_s", start_s, "Start time of each interval.");
   describe_timeline_columns(t, 0, t.operation_count(), sink);
@@ -74,6 +76,7 @@ void describe_timeline(const Recorder& recorder, MetricSink& sink) {
                kFraction);
   sink.numbers("mean_utilisation", mean, "Mean CPU utilization of the nodes, weighted by capacity.",
                kFraction);
+  sink.integers("moved_bytes", moved, "Bytes that rebalancing and rebuilds moved.");
   std::vector<std::size_t> operations(t.operation_count());
   for (std::size_t i = 0; i < operations.size(); ++i) operations[i] = i;
   sink.map(

@@ -58,6 +58,7 @@ void Timeline::merge_row_pairs() {
     u.largest = std::max(u.largest, from.largest);
     u.mean_times_ns += from.mean_times_ns;
     u.ns += from.ns;
+    u.moved += from.moved;
   }
   interval_ *= 2;
   used_ = (used_ + 1) / 2;

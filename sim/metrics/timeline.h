@@ -20,9 +20,9 @@ struct SimulatedPart {
 };
 using SimulatedPartOf = std::function<SimulatedPart(Time from, Time to)>;
 
-/// Time series of request counts, latencies and utilization, with one row per interval. When a run
-/// outgrows `max_rows`, adjacent rows are merged and the interval doubles, with the same result as
-/// recording at the wider interval from the start.
+/// Time series of request counts, latencies, utilization and data moved, with one row per interval.
+/// When a run outgrows `max_rows`, adjacent rows are merged and the interval doubles, with the same
+/// result as recording at the wider interval from the start.
 ///
 /// Each row has a coarse latency histogram per operation: 16 buckets per octave, with 32-bit
 /// counts. Merging rows adds their histograms and loses no accuracy. Percentiles are interpolated
@@ -54,6 +54,7 @@ class Timeline {
   /// Records the maximum and mean CPU utilization across nodes for [from, to), which must lie
   /// within one row.
   void record_utilization(Time from, Time to, double max_utilization, double mean_utilization);
+  void record_moved_data(Time at, Bytes size) { utilizations_[row_for_time(at)].moved += size; }
 
   /// Scales the counts of a sampled run up to the full run. A row that was skipped entirely gets
   /// the expected request count and no latencies. In-flight counts are preserved.
@@ -88,6 +89,7 @@ class Timeline {
   std::optional<double> max_node_utilization(std::size_t row) const;
   /// The time-weighted mean CPU utilization of all nodes in this row.
   std::optional<double> mean_node_utilization(std::size_t row) const;
+  Bytes moved_data(std::size_t row) const { return utilizations_[row].moved; }
 
   SHARDSIM_ALIAS(void complete(const SimulatedPartOf& simulated_part_of),
                  extrapolate(simulated_part_of))
@@ -117,6 +119,7 @@ class Timeline {
     double largest{};
     double mean_times_ns{};
     std::int64_t ns{};
+    Bytes moved{};
   };
 
   std::size_t row_for_time(Time t) {
@@ -143,7 +146,7 @@ class Timeline {
   std::size_t row_{};
   std::vector<Cell> cells_;                   ///< request counts, by row and operation
   std::vector<std::uint32_t> latencies_;      ///< counts of latencies, by row, operation and bucket
-  std::vector<RowUtilization> utilizations_;  ///< CPU utilization, by row
+  std::vector<RowUtilization> utilizations_;  ///< CPU utilization and data moved, by row
   struct Open {
     Time start{};
     OperationId operation{};

@@ -349,8 +349,8 @@ std::optional<Problem> hot_key_imbalance_note(const Scenario& scenario, const Wo
       Problem::Kind::note, "/workload/keys",
       fmt::format(
           "the hottest key has {:.3g}% of the requests and {} replica{}: the most "
-          "loaded node has {:.2g} times the mean load, and placement alone can't balance it",
-          100 * share, replicas, replicas == 1 ? "" : "s", imbalance)};
+          "loaded node has {:.{}f} times the mean load, and placement alone can't balance it",
+          100 * share, replicas, replicas == 1 ? "" : "s", imbalance, imbalance < 10 ? 1 : 0)};
 }
 
 }  // namespace shardsim

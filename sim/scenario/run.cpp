@@ -5,6 +5,7 @@
 #include <cmath>
 #include <functional>
 #include <new>
+#include <utility>
 
 #include "sim/cluster/autoscaler.h"
 #include "sim/cluster/clients.h"
@@ -81,7 +82,7 @@ class ScenarioRun {
                     .joined = [this](NodeId n) { register_node_with_recorder(n); },
                     .resized =
                         [this](NodeId n) {
-                          recorder_.poll_node_counters(simulation_.now(), snapshot_node_counters());
+                          poll_counters();
                           recorder_.resize_node(n, cluster_.core_count(n),
                                                 cluster_.placement_member(n).weight);
                         }}),
@@ -121,6 +122,7 @@ class ScenarioRun {
       if (left != kNever) recorder_.remove_node(NodeId{i}, left);
     }
     if (sampler_) sampler_->end_last_sample();
+    record_moved_data();
     recorder_.finish_recording(end_, snapshot_node_counters());
     RunResult result;
     if (sampler_) {
@@ -214,12 +216,22 @@ class ScenarioRun {
     return counters_;
   }
 
+  void record_moved_data() {
+    const Bytes moved = cluster_.moved_data() - std::exchange(moved_before_, cluster_.moved_data());
+    if (moved > Bytes{0}) recorder_.record_moved_data(moved);
+  }
+
+  void poll_counters() {
+    record_moved_data();
+    recorder_.poll_node_counters(simulation_.now(), snapshot_node_counters());
+  }
+
   Process tick_recorder_periodically() {
     for (;;) {
       const Time next = recorder_.next_counter_poll_time(simulation_.now());
       if (next >= end_) co_return;
       co_await simulation_.until(next);
-      recorder_.poll_node_counters(simulation_.now(), snapshot_node_counters());
+      poll_counters();
     }
   }
 
@@ -330,6 +342,7 @@ class ScenarioRun {
   Time end_;
   std::vector<NodeCounters> counters_;
   ClientCounters clients_before_{};
+  Bytes moved_before_{};  ///< Cluster::moved_data() at the last poll
   Simulation simulation_;
   Cluster cluster_;
   Workload* workload_;                  ///< owned by requests_

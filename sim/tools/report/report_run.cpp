@@ -113,6 +113,10 @@ Json timeline_chart_data(const Json& metrics) {
   for (const char* column : {"interval_s", "start_s", "completed", "failed", "p99_us"}) {
     shown[column] = metrics.at("timeline").at(column);
   }
+  // Results of earlier releases lack the last of these.
+  for (const char* column : {"max_utilisation", "moved_bytes"}) {
+    if (metrics.at("timeline").contains(column)) shown[column] = metrics.at("timeline")[column];
+  }
   return shown;
 }
 
@@ -160,6 +164,11 @@ Json config_event_chart_markers(const Json& config) {
     events.push_back({{"at_s", json_duration_member_s(entry, "at")},
                       {"for_s", json_duration_member_s(entry, "for")},
                       {"text", std::move(text)}});
+  }
+  for (const Json& flash : config.value("/workload/keys/flash"_json_pointer, Json::array())) {
+    events.push_back({{"at_s", json_duration_member_s(flash, "at")},
+                      {"for_s", json_duration_member_s(flash, "for")},
+                      {"text", fmt::format("hot key: {:.3g}%", 100 * flash.value("share", 0.0))}});
   }
   return events;
 }
