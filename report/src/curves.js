@@ -1,6 +1,6 @@
 // Shows how metrics depend on a swept number. Each metric has a figure with a line for each design,
 // and a panel for each of the other conditions.
-import { distinct, looksOf, swept } from './designs.js';
+import { distinct, isClusterSize, looksOf, swept } from './designs.js';
 import { lineChart } from './line_chart.js';
 import { directionOf, meaningOf, numberOf, titleOf, unitOf, wordsOf } from './units.js';
 
@@ -38,6 +38,19 @@ function linesOf(section, metric, factor, unit) {
   }));
 }
 
+const linear = 'linear scaling';
+
+/** Adds the line that the best design of the smallest cluster would follow if it scaled linearly. */
+function withLinearScaling(panel) {
+  const all = panel.lines.flatMap((line) => line.points).filter((p) => p.y > 0 && Number.isFinite(p.y));
+  if (all.length === 0) return panel;
+  const sizes = distinct(all.map((p) => p.x));
+  const smallest = Math.min(...sizes);
+  const perNode = Math.max(...all.filter((p) => p.x === smallest).map((p) => p.y)) / smallest;
+  const points = sizes.map((x) => ({ x, y: perNode * x }));
+  return { ...panel, lines: [{ name: linear, points, marks: [] }, ...panel.lines] };
+}
+
 /** Names the points with the lowest and the highest value, which an axis shows only roughly. */
 function rangeOf(points, { pointer }) {
   const valueOf = (p) => numberOf(p.metrics[pointer]?.value);
@@ -65,7 +78,11 @@ export function curves(section) {
     if (!(section.turns || isRanked || tells(values, metric.pointer)) || !values.some(Number.isFinite)) return [];
     const { unit, factor } = unitOf(metric.dimension, Math.max(...values.filter(Number.isFinite)));
     const title = titleOf(metric);
-    const panels = linesOf(section, metric, factor, unit);
+    const showsScaling = isClusterSize(along) && metric.pointer === '/metrics/hotspot/carried_per_s';
+    const panels = linesOf(section, metric, factor, unit).map((p) => (showsScaling ? withLinearScaling(p) : p));
+    // Linear scaling is a straight line only if both axes are of one kind.
+    const isWide = ticks.at(-1).at >= 20 * ticks[0].at;
+    const minLogSpan = showsScaling ? (isWide ? 0 : Infinity) : undefined;
     const turn = turns.length > 0 ? 'Dashed lines mark crossovers, where the best design changes.' : '';
     return [
       {
@@ -87,10 +104,10 @@ export function curves(section) {
             {
               panels,
               x: { title: wordsOf(along), ticks },
-              y: { title, unit, whole: unit === '%' ? 100 : undefined },
+              y: { title, unit, whole: unit === '%' ? 100 : undefined, minLogSpan },
               posts: turns.map(({ at }) => ({ x: numberOf(at), text: '' })),
             },
-            looksOf(section, view.theme),
+            looksOf(section, view.theme).set(linear, { colour: view.theme.faint, dash: '2 4' }),
             view,
           ),
       },

@@ -17,6 +17,8 @@ export const distinct = (values) => [...new Set(values)];
 /** The setting that says how many requests come. */
 export const isRate = ({ pointer }) => pointer === '/workload/arrivals/rate';
 
+export const isClusterSize = ({ pointer }) => /^\/cluster\/(nodes|shards)$/.test(pointer);
+
 const isMet = ({ pointer }) => /^\/(workload|seed|events|faults|duration)/.test(pointer);
 
 /** Whether some points have the same value of `setting` and different ones of `other`. */
@@ -29,6 +31,9 @@ const differsAlong = (points, setting, other) => {
     return first.get(at) !== value(p, other);
   });
 };
+
+/** Whether each value of one setting goes with one value of the other, as in a `zip`. */
+export const moveTogether = (points, a, b) => !differsAlong(points, a, b) && !differsAlong(points, b, a);
 
 /**
  * Of several settings that form a grid, the one that colors stand for: that with the fewest values,
@@ -56,7 +61,9 @@ export function arranged(section) {
   const long = numbers.filter(
     ({ pointer }) => distinct(points.map((p) => swept(p.values[pointer]))).length >= 3,
   );
-  const along = long.find(isRate) ?? long.find(isMet) ?? long[0];
+  const preferred = long.find(isRate) ?? long.find(isMet) ?? long[0];
+  // The data and the load may grow with the cluster.
+  const along = long.find((s) => isClusterSize(s) && moveTogether(points, s, preferred)) ?? preferred;
   // Others only change along with it.
   const others = along
     ? settings.filter((s) => s !== along && differsAlong(points, along, s))

@@ -4,7 +4,8 @@
 //                          lines: [{ name: 'ring', points: [{ x, y, low, high, told }], faint,
 //                                    marks: [{ x, y, told }] }] }],  // instead of those on the line
 //               x: { title, ticks: [{ at, text }] },   // ticks may be left out
-//               y: { title, unit, scale },             // `scale`: one of `unit` in what `y` is in
+//               y: { title, unit, scale,               // `scale`: one of `unit` in what `y` is in
+//                    minLogSpan },                     // the ratio of values from which it is logarithmic
 //               posts: [{ x, text }],                  // lines across, from below to above
 //               rails: [{ y, text }],                  // from left to right
 //               limits: [{ name, x, low, high, text }] // below the lines, a row for each
@@ -93,7 +94,7 @@ export function lineKey(names, looks, width, theme) {
         'stroke-width': 2.2,
         'stroke-dasharray': dash,
       }),
-      mark('path', { d: shapeOf(shape, at + 12, middle), fill: colour }),
+      shape && mark('path', { d: shapeOf(shape, at + 12, middle), fill: colour }),
       lines.map((text, i) => mark('text', { x: at + 30, y: middle + 4 + line * i }, text)),
     ];
   });
@@ -143,7 +144,7 @@ export function lineChart(chart, looks, { width, theme }) {
     Math.min(...positive, ...finite(points.map((p) => p.low)).filter((v) => v > 0)),
     Math.max(...values, 0),
   ];
-  const log = y.log !== false && positive.length === values.length && most > 15 * least;
+  const log = y.log !== false && positive.length === values.length && most > (y.minLogSpan ?? 15) * least;
   const top = (never ? 36 : 8) + (posts.length > 0 ? line : 0);
   const up = log
     ? scaleOf(least * 0.85, most * 1.1, top + high, top, true)

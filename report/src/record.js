@@ -81,13 +81,14 @@ export function resultsTable({ settings, points }, metrics, caption) {
  * The terminal's tables. That of the conditions sums up that of the designs, and replaces it.
  * @param {Decision} decision @returns {Table[]}
  */
-function decisionTables({ designs, queries, conditions }) {
+function decisionTables({ designs, queries, conditions, scaling = null }) {
   /** @param {string} caption @param {TerminalTable | null} table */
   const captioned = (caption, table) => (table ? [{ caption, ...table }] : []);
   // The terminal separates the two values of a query's cell by spaces, which a page would collapse.
   const cells = queries && { ...queries, rows: queries.rows.map((row) => row.map((c) => c.trim().replace(/ {2,}/, ', '))) };
-  if (conditions) return captioned('Results by condition', conditions);
-  return [...captioned('Results', designs), ...captioned('Results by query', cells)];
+  const efficiency = captioned('Scaling efficiency, where 100% is linear', scaling);
+  if (conditions) return [...captioned('Results by condition', conditions), ...efficiency];
+  return [...captioned('Results', designs), ...captioned('Results by query', cells), ...efficiency];
 }
 
 /**

@@ -32,6 +32,7 @@
  * @property {string} reason
  * @property {string[]} trade_offs
  * @property {string[]} [main_effects]
+ * @property {TerminalTable | null} [scaling]
  */
 
 /**

@@ -1,6 +1,6 @@
 // Shows a sweep over two numbers as a map: which design is the best for each pair, or, of a single
 // design over rate and nodes, where the objective holds.
-import { distinct, isRate, looksOf, swept } from './designs.js';
+import { distinct, isRate, looksOf, moveTogether, swept } from './designs.js';
 import { withFlag } from './series.js';
 import { colourKey, drawing, mark, placed, stacked, told } from './svg.js';
 import { widthOfText } from './style.js';
@@ -14,7 +14,8 @@ function axesOf({ settings, points }) {
     const values = points.map((p) => swept(p.values[pointer]));
     return pointer !== '/seed' && values.every(Number.isFinite) && distinct(values).length >= 2;
   });
-  return numeric.length === 2 ? numeric.sort((a, b) => isRate(b) - isRate(a)) : undefined;
+  const isGrid = numeric.length === 2 && !moveTogether(points, ...numeric);
+  return isGrid ? numeric.sort((a, b) => isRate(b) - isRate(a)) : undefined;
 }
 
 /** The points by their place: [{ at, points }]. */

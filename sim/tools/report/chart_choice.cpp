@@ -352,8 +352,15 @@ class SweepLayout {
     if (x_.empty()) {
       ChartSettings open = open_settings();
       if (open.empty()) fail("has no setting left for the x axis; choose one with --x");
+      const ChartSettings open_before = open;
       std::ranges::stable_sort(open, {}, [&](const ChartSetting* s) {
-        return s->numbers.empty() ? 0 : levels_of({s}).first_points.size();
+        // Of settings that change together, the cluster size is the one to chart.
+        const std::size_t values = s->numbers.empty() ? 0 : levels_of({s}).first_points.size();
+        const bool leads =
+            s->pointer == "/cluster/nodes" && std::ranges::any_of(open_before, [&](auto* other) {
+              return other != s && levels_of({s, other}).first_points.size() == values;
+            });
+        return std::pair{values, leads};
       });
       x_.push_back(open.back());
     }

@@ -12,6 +12,7 @@
 #include "sim/tools/stats/main_effect.h"
 #include "sim/tools/stats/ranking_summary.h"
 #include "sim/tools/stats/reason.h"
+#include "sim/tools/stats/scaling.h"
 
 namespace shardsim {
 
@@ -91,7 +92,10 @@ Decision decide(const Ranking& ranking, const DecisionOptions& options) {
                                                                          : decision.trade_offs)
         .push_back(line.text);
   }
-  decision.main_effects = main_effect_lines(ranking, names, label);
+  if (!options.without_tables)
+    decision.scaling = scaling_table(ranking, scaling_of(ranking, names));
+  if (decision.scaling.rows.empty())
+    decision.main_effects = main_effect_lines(ranking, names, label);
   decision.reason = reason_of_clearest_group(ranking, names);
   if (!decision.queries.rows.empty())
     add_fan_out_trade_off(decision, fan_out_trade_off(ranking, ranking.groups[0], names));
@@ -115,7 +119,8 @@ nlohmann::ordered_json decision_json(const Decision& decision) {
           {"verdicts", decision.verdicts},
           {"reason", decision.reason},
           {"trade_offs", decision.trade_offs},
-          {"main_effects", decision.main_effects}};
+          {"main_effects", decision.main_effects},
+          {"scaling", data_table_json(decision.scaling)}};
 }
 
 }  // namespace shardsim

@@ -39,6 +39,7 @@ struct Decision {
   std::string reason{};                 ///< "Reason: …"; see reason.h
   std::vector<std::string> trade_offs{};
   std::vector<std::string> main_effects{};  ///< "Main effect: …"; see main_effect.h
+  DataTable scaling{};  ///< takes the place of `main_effects` if it has rows; see scaling.h
 };
 
 Decision decide(const Ranking& ranking, const DecisionOptions& options = {});

@@ -132,6 +132,10 @@ Document conclusion_document(const Decision& decision, const std::string& answer
     if (&line == decision.verdicts.data() && !decision.conditions.rows.empty())
       doc.append(table_with_dropped_columns(decision.conditions, 0, level));
   }
+  if (!decision.scaling.rows.empty()) {
+    add_conclusion_line(doc, "Scaling efficiency, where 100% is linear:", level);
+    doc.append(table_with_dropped_columns(decision.scaling, 0, level));
+  }
   const bool quiet = level == Verbosity::quiet;
   if (!quiet) add_conclusion_line(doc, decision.reason, level);
   for (const std::string& line : decision.trade_offs) add_conclusion_line(doc, line, level);

@@ -57,6 +57,23 @@ class DecisionOf : public testing::Test {
     runs_.back().throughput = std::make_shared<const MeasuredThroughput>(measured);
   }
 
+  /// A design on `nodes` nodes with a thousand keys each, whose requests take `work_s` of CPU time.
+  void add_size(const std::string& name, int nodes, double work_s, double imbalance,
+                Numbers metrics) {
+    const double mean_s = work_s / nodes;
+    MeasuredThroughput measured{1 / (mean_s * imbalance), MeasuredThroughput::Basis::confirmed};
+    measured.demand.resources[ResourceKind::cpu] = {mean_s * imbalance, mean_s, {{"read", mean_s}}};
+    metrics.insert({{kMaxThroughput, measured.rate},
+                    {"/metrics/requests/offered", 100},
+                    {"/metrics/ops/read/offered", 100},
+                    {"/metrics/ops/read/partitions_touched", 1}});
+    add({{"/name", "\"" + name + "\""},
+         {"/cluster/nodes", std::to_string(nodes)},
+         {"/workload/keys/count", std::to_string(1000 * nodes)}},
+        metrics);
+    runs_.back().throughput = std::make_shared<const MeasuredThroughput>(measured);
+  }
+
  private:
   std::vector<RunRecord> runs_;
 };
@@ -126,6 +143,31 @@ TEST_F(DecisionOf, MainEffectOfClusterSizeIsGivenAtBothEndsOfTheSkew) {
   EXPECT_EQ(decided().main_effects,
             Texts{"Main effect: 4x the nodes (4 to 16) give 3.70x the max throughput at zipf 0.6, "
                   "and 1.30x at zipf 1.2"});
+}
+
+TEST_F(DecisionOf, ScalingGivesEachDesignItsEfficiencyAndTheBottleneckThatEndsItsGrowth) {
+  for (const int nodes : {10, 100, 1000}) {
+    add_size("even", nodes, 1e-3, 1, {});
+    add_size("hot", nodes, 1e-3, std::max(1.0, 0.05 * nodes),
+             {{"/metrics/hotspot/key/hottest/0/share", 0.05},
+              {"/metrics/hotspot/partition/hottest/0/share", 0.05}});
+    add_size("wide", nodes, 1e-4 * nodes, 1, {{"/metrics/ops/read/partitions_touched", nodes}});
+  }
+  const Decision decision = decided();
+  EXPECT_EQ(titles(decision.scaling), (Texts{"10 to 1000 nodes", "efficiency", "bottleneck"}));
+  std::vector<Texts> rows;
+  for (const auto& row : decision.scaling.rows)
+    rows.push_back({cell_text(row[0], false), cell_text(row[1], false), cell_text(row[2], false)});
+  EXPECT_EQ(rows, (std::vector<Texts>{{"even", "100%", "none yet"},
+                                      {"hot", "2.00%", "hot key: 5.00% of the requests"},
+                                      {"wide", "1.00%", "scatter-gather: read, fan-out 1000"}}));
+  EXPECT_EQ(decision.main_effects, Texts{});
+}
+
+TEST_F(DecisionOf, DesignThatLacksASizeLeavesNoScalingTable) {
+  for (const int nodes : {10, 100}) add_size("even", nodes, 1e-3, 1, {});
+  add_size("other", 10, 1e-3, 1, {});
+  EXPECT_TRUE(decided().scaling.rows.empty());
 }
 
 TEST_F(DecisionOf, MainEffectOfSkewIsARangeOverOtherSettings) {
