@@ -28,12 +28,12 @@ struct AtlasChapter {
 
 /// The atlas chapters in page order. Unlisted scenario folders come last, under their own names.
 constexpr std::array<AtlasChapter, 9> kAtlasChapters{{
-    {"kv_store", "Key-value store", "zone_outage", ""},
-    {"time_series", "Time series", "newest_window", ""},
-    {"feed", "News feed", "celebrities", ""},
-    {"video", "Video catalog", "which_key_for_videos", ""},
-    {"analytics", "Analytics", "one_large_client", ""},
-    {"orders", "Orders", "which_key_for_orders", ""},
+    {"kv_store", "Key-value store", "kv_store_scaling", ""},
+    {"time_series", "Time series", "time_series_scaling", ""},
+    {"feed", "News feed", "feed_scaling", ""},
+    {"video", "Video catalog", "video_scaling", ""},
+    {"analytics", "Analytics", "analytics_scaling", ""},
+    {"orders", "Orders", "orders_scaling", ""},
     {"table", "Your own table", "which_key_for_chat", ""},
     {"lab", "Key placement", "small_ring", "ring"},
     {"gallery", "Published results", "", ""},
