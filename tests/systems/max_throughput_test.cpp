@@ -106,6 +106,14 @@ TEST(Carried, LogConsumerLimitsThroughput) {
   EXPECT_NEAR(run[kMaxThroughput], 1000, 10);
 }
 
+TEST(Carried, ShortRunWithRareRequestsPointsToASearchAndClaimsNoFailure) {
+  const InFreshFolder folder{"carried_rare"};
+  std::ofstream{"c.json"}
+      << R"({ "system": "feed", "duration": "300ms", "cluster": { "nodes": 6 } })";
+  const std::string out = say({"run", "c.json"}).out;
+  EXPECT_NE(out.find("Max throughput  needs a search"), std::string::npos) << out;
+}
+
 // A run has room for the uploads of its own duration; later ones would overwrite and write no
 // index. Each demand has a standard error of 1.5%, so 12% is over five of their difference.
 TEST(Carried, DemandOfInsertsDoesNotDependOnTheConfiguredDuration) {

@@ -221,7 +221,7 @@ class RunFormatter {
         cause = "errors after " + rare_requests_phrase(result_.throughput->burst_of);
       doc_.value("Max throughput", format_rate(limit) + (is_estimate ? " (estimate)" : "") +
                                        (cause.empty() ? "" : ", limited by " + cause));
-    } else if (measured) {
+    } else if (measured && result_.throughput) {
       doc_.value("Max throughput", "none: requests fail at any rate");
     } else if (!options_.capacity.empty()) {
       doc_.value("Max throughput", "needs a search: " + options_.capacity);
