@@ -1,6 +1,7 @@
 #include "sim/tools/stats/decision.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
@@ -13,6 +14,7 @@
 #include "sim/tools/stats/ranking_summary.h"
 #include "sim/tools/stats/reason.h"
 #include "sim/tools/stats/scaling.h"
+#include "sim/tools/stats/slo.h"
 
 namespace shardsim {
 
@@ -49,6 +51,26 @@ std::string conditions_caption(const Ranking& ranking, const std::string& label)
       std::ranges::any_of(ranking.groups, is_inconclusive)
           ? "; inconclusive gaps are within the noise (--set replications=N adds seeds)"
           : "");
+}
+
+/// Names the designs whose runs were too short to fail, although their rate is not sustainable.
+std::string hidden_overload_caveat(const Ranking& ranking, const DesignNames& names) {
+  constexpr double kMinOverload = 1.15;
+  constexpr std::size_t kMaxNamed = 4;
+  std::vector<std::string> overloaded;
+  for (std::size_t d = 0; d < ranking.points.size(); ++d) {
+    const PointRuns& design = ranking.points[d];
+    if (design.runs[0]->throughput && !is_unconfirmed(design, kMaxThroughput) &&
+        design.mean(kOfferedRate) > kMinOverload * design.mean(kMaxThroughput) &&
+        design.mean(kErrorRate) <= kUsualFailures)
+      overloaded.push_back(names.name(d));
+  }
+  if (overloaded.empty()) return {};
+  if (overloaded.size() > kMaxNamed) overloaded = {fmt::format("{} points", overloaded.size())};
+  return fmt::format(
+      "Overloaded: the configured rate exceeds the max throughput of {}; a longer run would have "
+      "errors or higher latencies",
+      fmt::join(overloaded, "; "));
 }
 
 void add_fan_out_trade_off(Decision& decision, const std::string& text) {
@@ -92,6 +114,8 @@ Decision decide(const Ranking& ranking, const DecisionOptions& options) {
                                                                          : decision.trade_offs)
         .push_back(line.text);
   }
+  if (std::string caveat = hidden_overload_caveat(ranking, names); !caveat.empty())
+    decision.caveats.push_back(std::move(caveat));
   if (!options.without_tables)
     decision.scaling = scaling_table(ranking, scaling_of(ranking, names));
   if (decision.scaling.rows.empty())

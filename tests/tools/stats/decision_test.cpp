@@ -164,6 +164,14 @@ TEST_F(DecisionOf, ScalingGivesEachDesignItsEfficiencyAndTheBottleneckThatEndsIt
   EXPECT_EQ(decision.main_effects, Texts{});
 }
 
+TEST_F(DecisionOf, RunWithoutErrorsAboveItsMaxThroughputGetsACaveat) {
+  add_shard_key("slow", 500, {{kErrorRate, 0}});
+  add_shard_key("fast", 2000, {{kErrorRate, 0}});
+  EXPECT_EQ(decided().caveats,
+            Texts{"Overloaded: the configured rate exceeds the max throughput of slow; a longer "
+                  "run would have errors or higher latencies"});
+}
+
 TEST_F(DecisionOf, DesignThatLacksASizeLeavesNoScalingTable) {
   for (const int nodes : {10, 100}) add_size("even", nodes, 1e-3, 1, {});
   add_size("other", 10, 1e-3, 1, {});
