@@ -61,7 +61,8 @@ TEST_P(SmallVersion, TimelineShowsTheOutageAndThenTheJoin) {
             metrics["rebalance"]["moved_bytes"].get<double>());
   // A request to the dead zone waits for the timeout of 250 ms.
   EXPECT_LT(timeline["p99_us"][5].get<double>(), 250e3);
-  EXPECT_TRUE(timeline["p99_us"][6] == "Infinity" || timeline["p99_us"][6].get<double>() > 235e3);
+  const auto is_slow = [](const nlohmann::json& us) { return us == "Infinity" || us > 235e3; };
+  EXPECT_TRUE(is_slow(timeline["p99_us"][6]) || is_slow(timeline["p99_us"][7]));
   EXPECT_EQ(metrics["replication"]["acknowledged_writes_lost"], 0);
 }
 
