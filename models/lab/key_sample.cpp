@@ -12,7 +12,7 @@ namespace {
 constexpr std::uint64_t kExactHotKeys = 1'000'000;
 constexpr std::uint64_t kSampledKeys = 4'000'000;
 
-/// `count` keys at equal steps of rank, from `first_rank` on. Each has the load of a whole step.
+/// A systematic sample: every `step`-th key by popularity rank, with its load scaled by `step`.
 class KeysAtSteps final : public LabKeys {
  public:
   KeysAtSteps(const LabKeys& all, std::uint64_t first_rank, std::uint64_t count, double step)

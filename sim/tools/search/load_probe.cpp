@@ -181,7 +181,7 @@ RequestDemand LoadProbe::unthrottled_demand(double rate, std::uint32_t nodes,
     if (trace_ && steady_)
       measured.duration = Duration{std::llround(1e9 * arrival_duration_s(rate))};
     if (inserts_) {
-      // The key space has room for the inserts of this duration. Later ones overwrite, for less.
+      // The key space is sized by the duration; further inserts would become cheaper overwrites.
       const Duration longest{
           std::llround(1e9 * std::min(max_events_for_queues(nodes) / rate, 1e9))};
       measured.duration = std::max(measured.duration, longest);
