@@ -117,10 +117,11 @@ TEST(ReleasedLists, ListCommandStillPrintsEveryReleasedName) {
 TEST(ReleasedConfigs, AreAccepted) {
   for (const std::string& line : lines_of_file(kLists / "configs.txt")) {
     const auto [hash, path] = split_first_word(line);
-    // The first release's version of a config is in configs/, later ones in second/ to fifth/.
+    // The first release's version of a config is in configs/, later ones in second/ to sixth/.
     const std::array places{kSource / path,           kLists / path,
                             kLists / "second" / path, kLists / "third" / path,
-                            kLists / "fourth" / path, kLists / "fifth" / path};
+                            kLists / "fourth" / path, kLists / "fifth" / path,
+                            kLists / "sixth" / path};
     const auto* const text = std::ranges::find_if(places, [&](const std::filesystem::path& file) {
       std::error_code unknown;
       return std::filesystem::is_regular_file(file, unknown) &&
@@ -128,7 +129,7 @@ TEST(ReleasedConfigs, AreAccepted) {
     });
     if (text == places.end()) {
       ADD_FAILURE() << path << " has changed since a release. Users have its earlier text: keep "
-                    << "that as tests/released/fifth/" << path << ", so that it is still checked.";
+                    << "that as tests/released/sixth/" << path << ", so that it is still checked.";
       continue;
     }
     try {
