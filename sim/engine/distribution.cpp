@@ -131,17 +131,20 @@ double Distribution::squared_cv() const {
 double Distribution::draw_mixture(std::uint64_t random_bits) const {
   // Each part of a mixture owns an interval of the bits, as wide as its share. The position within
   // the interval then serves as the part's own random bits.
-  __extension__ using Wide = unsigned __int128;
+  const auto stretched = [](std::uint64_t position, double width) {
+    constexpr double kBelowOne = 1 - 0x1p-53;
+    return static_cast<std::uint64_t>(std::min(static_cast<double>(position) / width, kBelowOne) *
+                                      0x1p64);
+  };
   std::uint64_t rest = random_bits;
   const std::span<const MixturePart> all = parts();
-  Wide left = Wide{1} << 64;
   for (const MixturePart& p : all.first(all.size() - 1)) {
-    const auto width = static_cast<std::uint64_t>(p.share * 0x1p64);
-    if (rest < width) return p.of.draw(static_cast<std::uint64_t>((Wide{rest} << 64) / width));
-    rest -= width;
-    left -= width;
+    const double width = p.share * 0x1p64;
+    if (rest < static_cast<std::uint64_t>(width)) return p.of.draw(stretched(rest, width));
+    rest -= static_cast<std::uint64_t>(width);
   }
-  return all.back().of.draw(static_cast<std::uint64_t>((Wide{rest} << 64) / left));
+  // The last part has all bits above those of the others.
+  return all.back().of.draw(stretched(rest, static_cast<double>(~(random_bits - rest))));
 }
 
 double Distribution::draw_slow_path(std::uint64_t random_bits) const {

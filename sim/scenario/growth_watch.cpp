@@ -14,6 +14,7 @@ namespace {
 
 /// The margin of a backlog, as a fraction of the requests or of the measured time.
 constexpr double kBacklogMargin = 0.02;
+constexpr double kNeverIdle = 0.99;
 
 bool can_show_backlog_growth(const Scenario& scenario) {
   const SampleRules rules = scenario.system_part<RunEstimates>().sample_rules(false);
@@ -71,6 +72,7 @@ bool GrowthWatch::can_judge() const {
 
 template <class Level>
 bool GrowthWatch::grows(const Level& level, double margin, double share_of_minimum) const {
+  if (level(window_.back()) <= margin) return false;
   std::array<double, 4> minima{NAN, NAN, NAN, NAN};
   double first_maximum = 0;
   const double from_s = window_.front().at_s;
@@ -95,17 +97,22 @@ std::string GrowthWatch::what_grows(const std::string& server, double min_share)
   const auto of_node = [](std::size_t i, double NodeQueue::*level) {
     return [=](const Look& look) { return i < look.nodes.size() ? look.nodes[i].*level : NAN; };
   };
+  const PerResource<double> utilizations = max_utilizations();
+  // Only nodes show their queues. A consumer reports the work that it is offered.
+  for (const ResourceDescription& r : kResourceKinds) {
+    const bool has_queue = r.kind == ResourceKind::cpu || r.kind == ResourceKind::core;
+    const double limit = r.kind == ResourceKind::consumer ? 1 + min_share : kNeverIdle;
+    if (!has_queue && utilizations[r.kind] > limit) return r.phrase() + " is saturated";
+  }
+  const double share = std::max(kBacklogMargin, min_share);
   bool compaction_grows = false;
   for (std::size_t i = 0; i < from.nodes.size(); ++i) {
     // At full utilization, a queue's length varies by about the square root of the jobs served.
     const double jobs = to.nodes[i].jobs - from.nodes[i].jobs;
     if (grows(of_node(i, &NodeQueue::unserved), std::max(std::sqrt(jobs), min_share * jobs)))
       return "the most loaded " + server + " is saturated";
-    compaction_grows |= to.nodes[i].compaction_s > 0 &&
-                        grows(of_node(i, &NodeQueue::compaction_s), kBacklogMargin * window_s);
+    compaction_grows |= grows(of_node(i, &NodeQueue::compaction_s), share * window_s);
   }
-  if (max_utilizations()[ResourceKind::consumer] > 1 + min_share)
-    return "the most loaded consumer is saturated";
   if (compaction_grows) return "the compaction backlog grows";
   for (const auto& named : first_.backlogs) {
     const auto level = [&](const Look& look) {
@@ -114,7 +121,7 @@ std::string GrowthWatch::what_grows(const std::string& server, double min_share)
     };
     const double scale = named.second.in_seconds ? window_s : to.requests - from.requests;
     // Batched work has a standing backlog, which varies in proportion to its size.
-    if (grows(level, kBacklogMargin * scale, 0.5)) return "the " + named.first + " grows";
+    if (grows(level, share * scale, 0.5)) return "the " + named.first + " grows";
   }
   return {};
 }

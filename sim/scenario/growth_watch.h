@@ -25,7 +25,8 @@ class GrowthWatch {
   /// Whether each quarter of the window has observations.
   bool can_judge() const;
   /// Such as "the index backlog grows"; empty if nothing does. `server` names what serves a node's
-  /// queue, which must also rise by `min_share` of its jobs.
+  /// queue. A level must also rise by `min_share` of the work offered. A resource whose queue is
+  /// not observed counts as growing if it is never idle.
   std::string what_grows(const std::string& server = "node", double min_share = 0) const;
   /// That of the most loaded instance of each resource in the window; 0 for quotas.
   PerResource<double> max_utilizations() const;

@@ -142,7 +142,6 @@ TEST(CarriedSlow, BoundOfALargeEvenClusterIsConfirmedByShortRuns) {
       "c.json", {}, built_in());
   const LoadProbe probe{file, 0};
   const MeasuredThroughput measured = measure_max_throughput(probe, 0);
-  EXPECT_LT(length_share_of_confirmation(probe, 1000, measured.demand), 0.5);
   EXPECT_EQ(measured.basis, MeasuredThroughput::Basis::confirmed);
   EXPECT_GT(measured.rate, 0.93e6);
   EXPECT_LT(measured.rate, 1.01e6);

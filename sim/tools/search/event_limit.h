@@ -21,7 +21,7 @@ class EventLimit final : public StoppingRule {
 
  private:
   static constexpr int kLooks = 2000;
-  static constexpr double kHeadStart = 0.03;  ///< for a load that peaks early
+  static constexpr double kHeadStart = 0.01;  ///< for a load that peaks early
 
   Duration duration_;
   double max_events_;

@@ -32,13 +32,14 @@ MeasuredThroughput bound_from_demand(const LoadProbe& probe, std::uint32_t nodes
 
 void try_rate(LimitSearch& search, double rate, bool may_pass_early, const RunOptions& options) {
   const RequestDemand& demand = search.found.demand;
-  // Only a whole run has the expected number of each rare class, so no other can confirm a bound.
-  const bool is_below_bound =
-      search.failed && search.failed->load < search.test.probe->bound(demand);
-  search.test.may_pass_early = may_pass_early && (demand.rare_classes.empty() || is_below_bound);
+  const double bound = search.test.probe->bound(demand);
+  // Only a full window has the expected number of each rare class, or can refute a bound.
+  const bool limit_is_lower = search.failed && search.failed->load < bound;
+  const bool limit_is_higher = search.similar || (search.passed && search.passed->load > bound);
+  search.test.may_pass_early =
+      may_pass_early &&
+      (limit_is_lower || (demand.rare_classes.empty() && (rate < bound || limit_is_higher)));
   LoadOutcome outcome = search.test.run(rate, search.nodes, demand, options);
-  // Only the first run and, if that passes, the second can confirm a bound.
-  if (search.passed || !outcome.passes()) search.test.length_share = 1;
   (outcome.passes() ? search.passed : search.failed) = std::move(outcome);
 }
 
@@ -62,8 +63,7 @@ bool find_rate_bracket(LimitSearch& search, double rate, double step, bool may_p
 }
 
 /// Bisects the bracket. Returns the passing rate, or interpolates to the bound of a missed SLO.
-/// That rate must pass a run of the usual length; otherwise the search goes on below it, with such
-/// runs.
+/// That rate must pass a full window; otherwise the search goes on below it, with full windows.
 double narrow_rate_bracket(LimitSearch& search, bool may_pass_early, const RunOptions& options) {
   while (search.failed->load / kFinalBracket > search.passed->load)
     try_rate(search, std::sqrt(search.passed->load * search.failed->load), may_pass_early, options);
@@ -89,17 +89,12 @@ void find_max_throughput(LimitSearch& search, const RunOptions& options) {
   const double bound = found.rate;
   // The demand knows nothing of SLOs, failed nodes and events.
   const bool is_plain = test.slo.empty() && !test.spare.any() && test.probe->is_stationary();
-  if (is_plain && similar == nullptr)
-    test.length_share = length_share_of_confirmation(*test.probe, search.nodes, found.demand);
-  const double widening = 1 / std::sqrt(test.length_share) - 1;
-  const double below = kConfirmBelow - widening * (1 - kConfirmBelow);
-  double start = below * bound;
-  double step = (kConfirmAbove + widening * (kConfirmAbove - 1)) / below;
+  double start = kConfirmBelow * bound;
+  double step = kConfirmAbove / kConfirmBelow;
   if (similar != nullptr) {
     found.rate *= similar->rate / test.probe->bound(similar->demand);
     found.basis = similar->basis;
     if (found.basis != ThroughputBasis::searched || std::isnan(found.rate)) return;
-    test.is_bound_refuted = found.rate > kConfirmAbove * bound;
     constexpr double kSmallStep = 1.1;
     start = found.rate / std::sqrt(kSmallStep);
     step = kSmallStep;
@@ -192,18 +187,6 @@ void find_fewest_nodes(LimitSearch& search, const RunOptions& options) {
 
 void LimitSearch::run(const RunOptions& options) {
   rate > 0 ? find_fewest_nodes(*this, options) : find_max_throughput(*this, options);
-}
-
-double length_share_of_confirmation(const LoadProbe& probe, std::uint32_t nodes,
-                                    const RequestDemand& demand) {
-  constexpr double kMinShare = 0.125;
-  const double rate = probe.bound(demand);
-  if (!std::isfinite(rate) || 2 * demand.max_events <= kEventsOfShortTest) return 1;
-  const LoadTestPlan plan = probe.plan_test(rate, nodes, 0, demand, {});
-  const double short_s =
-      std::max(plan.min_s, kEventsOfShortTest / (rate * demand.events_per_request));
-  return std::clamp(short_s / seconds(plan.scenario.duration - plan.scenario.warmup), kMinShare,
-                    1.0);
 }
 
 MeasuredThroughput estimate_max_throughput(const LoadProbe& probe, std::uint32_t replication,

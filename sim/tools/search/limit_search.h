@@ -14,10 +14,10 @@
 
 namespace shardsim {
 
-/// The rates of the runs that confirm a bound, as multiples of it, if they have the usual length.
+/// The rates of the runs that confirm a bound, as multiples of it.
 inline constexpr double kConfirmBelow = 0.93;
 inline constexpr double kConfirmAbove = 1.1;
-/// The typical cost of a search that has to narrow a bracket, in runs of the usual length.
+/// The typical cost of a search that has to narrow a bracket, in full windows.
 inline constexpr double kRunsPerSearch = 4;
 
 /// The search for one design's limit under one seed: its max throughput, or the fewest nodes.
@@ -44,12 +44,6 @@ struct LimitSearch {
   /// The max throughput or the fewest nodes; NaN if there is none.
   double limit() const { return rate == 0 ? found.rate : passed ? passed->load : NAN; }
 };
-
-/// The share of the usual length that the runs which confirm a bound get. It is below 1 where that
-/// length is expensive, as on a large, evenly loaded cluster. Their rates then lie further from the
-/// bound by 1 / sqrt(share), which keeps their power.
-double length_share_of_confirmation(const LoadProbe& probe, std::uint32_t nodes,
-                                    const RequestDemand& demand);
 
 /// The bound from the demand alone, to kCoarsePrecision. `first` is the result under the first
 /// seed; may be null.

@@ -251,58 +251,59 @@ Scenario LoadProbe::scenario(double rate, std::uint32_t nodes, std::uint32_t rep
   return scenario;
 }
 
-void LoadProbe::set_length_of_test(LoadTestPlan& plan, double rate, const RequestDemand& demand,
-                                   const LoadTestShape& shape) const {
+void LoadProbe::set_windows(LoadTestPlan& plan, double rate, const RequestDemand& demand,
+                            const LoadTestShape& shape) const {
   constexpr double kMinRequests = 10'000;  // ten errors at the error bound
   constexpr double kTailRequests = 100'000;
   constexpr double kLatencies = 10;
-  constexpr double kMaxExtension = 10;
+  constexpr double kRefutingEvents = 3e6;
+  constexpr double kAdaptingWindows = 4;
   Scenario& scenario = plan.scenario;
   const SampleRules rules = scenario.system_part<RunEstimates>().sample_rules(false);
-  double memory_s = seconds(std::max(rules.effects_last, rules.rhythm));
-  if (scenario.cluster.network.loss > 0)
-    memory_s =
-        std::max(memory_s, seconds(scenario.clients.timeout) * (scenario.clients.retries + 1));
-  // Random arrivals add 1 to the variance. Far below the bound, the load need not be precise.
-  plan.variance = 1 + demand.variance + variance_of_rare_classes(demand);
-  const double requests = std::max(kMinRequests, plan.variance / std::pow(shape.precision, 2));
-  double usual_s = requests / std::max(rate, bound(demand) / 2);
-  double min_s = std::max({std::min((shape.measures_tail ? kTailRequests : kMinRequests) / rate,
-                                    std::max(sending_s_, 10.0)),
-                           kLatencies * demand.latency_s, 2 * memory_s, varies_ ? sending_s_ : 0});
+  const double adapted_s = seconds(time_to_adapt(scenario, rules));
+  const double attempts = scenario.clients.retries + 1;
+  const double timeout_s = seconds(scenario.clients.timeout);
+  const double memory_s = std::max(seconds(std::max(rules.effects_last, rules.rhythm)),
+                                   scenario.cluster.network.loss > 0 ? attempts * timeout_s : 0);
+  // Random arrivals add 1 to the variance.
+  plan.precise_s = (1 + demand.variance + variance_of_rare_classes(demand)) /
+                   (kDemandPrecision * kDemandPrecision * bound(demand));
+  const double events_per_s = rate * peak_to_mean_ * demand.events_per_request;
+  const double budget_s = std::max(kTestEventsFactor * demand.max_events / events_per_s, adapted_s);
+  double needed_s = plan.precise_s * std::pow(kDemandPrecision / shape.precision, 2);
+  if (shape.refutes_bound) needed_s = std::max(needed_s, kRefutingEvents / events_per_s);
+  double covering_s =
+      std::max({std::min((shape.measures_tail ? kTailRequests : kMinRequests) / rate,
+                         std::max(sending_s_, 10.0)),
+                kLatencies * demand.latency_s, varies_ ? sending_s_ : 0});
   if (shape.burst != nullptr) {
     // Its effect must have ended halfway through the run. A request that times out is repeated.
     const double recovery_s = recovery_time_s(*shape.burst, rate / bound(demand));
-    const bool times_out = recovery_s > seconds(scenario.clients.timeout);
-    usual_s = min_s = std::max({kMinRequests / rate, 2 * memory_s,
-                                2 * recovery_s * (times_out ? scenario.clients.retries + 1 : 1)});
+    needed_s = covering_s =
+        std::max(kMinRequests / rate, 2 * recovery_s * (recovery_s > timeout_s ? attempts : 1));
   }
-  // The warm-up covers the adaptation, so a measurement that is as long costs little more.
-  const double adapted_s = seconds(time_to_adapt(scenario, rules));
-  const double affordable_s = affordable_requests(demand) / (rate * peak_to_mean_);
-  const auto limited = [&](double s) { return std::max(std::min(s, affordable_s), adapted_s); };
-  min_s = limited(min_s);
-  usual_s = std::max(shape.length_share * limited(usual_s), min_s);
-  // Above the bound, a queue may take long to level off.
-  const double level_off_s =
-      kEventsOfShortTest / (demand.events_per_request * rate * peak_to_mean_);
-  plan.max_s = limited(std::max(kMaxExtension * usual_s, rate > bound(demand) ? level_off_s : 0));
+  plan.min_s = std::min(std::max({covering_s, 2 * memory_s, adapted_s}), budget_s);
+  plan.full_s = std::clamp(needed_s, plan.min_s, budget_s);
+  const bool adapts = rules.adapts_in > Duration{0};
+  plan.max_s = (adapts ? kAdaptingWindows : 1) * plan.full_s;
+
   const double failover_s = shape.has_failover && scenario.system_properties().has_leaders ? 1 : 0;
-  double warmup_s = limited(
-      std::max({min_s / 8, usual_s / 32, 2 * demand.latency_s, 1.1 * memory_s, failover_s}));
-  warmup_s += shape.extra_warmup * (warmup_s + min_s);
-  if (!rates_.empty()) warmup_s = adapted_s;  // a warm-up could skip the only burst
+  double warmup_s = std::min(
+      std::max({plan.min_s / 8, 2 * demand.latency_s, 1.1 * memory_s, adapted_s, failover_s}),
+      budget_s);
+  if (shape.measures_tail && adapts) warmup_s += plan.min_s;  // latencies have one window
+  if (!rates_.empty()) warmup_s = adapted_s;                  // a warm-up could skip the only burst
   if (trace_) {
     const double trace_s = arrival_duration_s(rate);
-    if (warmup_s + usual_s > trace_s) {
+    if (warmup_s + plan.full_s > trace_s) {
       warmup_s = shape.has_failover ? trace_s / 4 : 0;
-      usual_s = trace_s - warmup_s;
+      plan.full_s = trace_s - warmup_s;
     }
-    plan.max_s = std::clamp(plan.max_s, usual_s, std::max(usual_s, trace_s - warmup_s));
+    plan.max_s = std::min(plan.max_s, trace_s - warmup_s);
+    plan.min_s = std::min(plan.min_s, plan.full_s);
   }
-  plan.min_s = std::min(min_s, usual_s);
   scenario.warmup = Duration{std::llround(warmup_s * 1e9)};
-  scenario.duration = scenario.warmup + Duration{std::llround(usual_s * 1e9)};
+  scenario.duration = scenario.warmup + Duration{std::llround(plan.full_s * 1e9)};
   scenario.detail = Fields::kAll;  // spares the pilot run that decides on sampling
 }
 
@@ -315,8 +316,7 @@ LoadTestPlan LoadProbe::plan_test(double rate, std::uint32_t nodes, std::uint32_
       plan.scenario.faults.clear();
       plan.scenario.cluster.autoscaling.on = false;
     }
-    if (plan.scenario.has_static_cluster_and_placement())
-      set_length_of_test(plan, rate, demand, shape);
+    if (plan.scenario.has_static_cluster_and_placement()) set_windows(plan, rate, demand, shape);
     return plan;
   };
   LoadTestPlan plan = at_rate(rate);

@@ -16,28 +16,23 @@ namespace shardsim {
 
 inline constexpr const char* kSlotsSetting = "/store/placement/slots";
 
-/// What a load test may take on a cluster of any size. The cap is higher where each of many nodes
-/// may be the bottleneck.
-inline constexpr double kEventsOfShortTest = 3e6;
-
 /// How a run of a search differs from a plain one.
 struct LoadTestShape {
-  double precision{kDemandPrecision};  ///< of the bottleneck's load at the usual length
-  double length_share{1};              ///< shortens the usual length, but not below the minimum
-  double extra_warmup{};               ///< as a multiple of the shortest run
+  double precision{kDemandPrecision};  ///< of the bottleneck's load in a full window
   bool measures_tail{};                ///< it needs enough requests for a latency percentile
+  bool refutes_bound{};                ///< it must outlast any slow change in the cost of requests
   bool has_failover{};                 ///< nodes fail at its start
   bool drops_events{};       ///< it has none of the config's events, faults and autoscaling
   const RareClass* burst{};  ///< it tests only the effect of one such request; may be null
 };
 
-/// The scenario of a load test, and how long it may be measured.
+/// The scenario of a load test, and the lengths of the windows in which it is judged.
 struct LoadTestPlan {
-  Scenario scenario;  ///< of the usual length
-  double min_s{};     ///< covers the system's time scales; 0 if the length is fixed
-  double max_s{};     ///< for a load near saturation
-  /// Divided by a number of requests, the squared relative error of the bottleneck's load.
-  double variance{};
+  Scenario scenario;   ///< ends with the first full window
+  double min_s{};      ///< covers the system's time scales; 0 if the run's length is fixed
+  double precise_s{};  ///< measures the bottleneck's load to kDemandPrecision
+  double full_s{};     ///< has the precision that was asked for, if the event budget allows
+  double max_s{};      ///< of all windows; only a design that adapts to its load gets several
 };
 
 /// Whether a run of affordable length draws enough rare, expensive requests to confirm a bound.
@@ -92,7 +87,7 @@ class LoadProbe {
   /// Builds the scenario for this request rate, cluster size and seed. Throws UsageError if the
   /// config is invalid with this number of nodes.
   Scenario scenario(double rate, std::uint32_t nodes, std::uint32_t replication) const;
-  /// The same with the length of a load test, which follows from `demand`. A config with events,
+  /// The same with the windows of a load test, which follow from `demand`. A config with events,
   /// faults or a planner keeps its length, because they have fixed times.
   LoadTestPlan plan_test(double rate, std::uint32_t nodes, std::uint32_t replication,
                          const RequestDemand& demand, const LoadTestShape& shape) const;
@@ -105,8 +100,8 @@ class LoadProbe {
   /// Measures at this rate, or at a lower one if a quota refuses requests.
   RequestDemand unthrottled_demand(double rate, std::uint32_t nodes, std::uint32_t replication,
                                    double precision, const RequestDemand* similar) const;
-  void set_length_of_test(LoadTestPlan& plan, double rate, const RequestDemand& demand,
-                          const LoadTestShape& shape) const;
+  void set_windows(LoadTestPlan& plan, double rate, const RequestDemand& demand,
+                   const LoadTestShape& shape) const;
 
   std::string file_;
   std::string folder_;

@@ -19,7 +19,6 @@ namespace {
 /// The most loaded nodes hold the hottest keys, whose other replicas take over their load.
 constexpr std::size_t kFailureCandidates = 4;
 constexpr std::size_t kListedNodes = 10;
-constexpr const char* kThrottledRequests = "/metrics/requests/failed/throttled";
 
 std::string id_of_loaded_node(std::size_t rank) {
   return fmt::format("/metrics/hotspot/node/hottest/{}/id", rank);
@@ -62,7 +61,7 @@ struct LoadTrial {
 
   MetricValues run_and_count(const Scenario& scenario, StoppingRule* rule = nullptr,
                              const RareClass* burst = nullptr) const {
-    std::vector<std::string> metrics{kThrottledRequests};
+    std::vector<std::string> metrics;
     for (const Expectation& part : test.slo) metrics.push_back(part.metric);
     for (std::size_t i = 0; i < kListedNodes; ++i) metrics.push_back(id_of_loaded_node(i));
     for (const RareClass& c : demand.rare_classes) metrics.push_back(error_rate_of_class(c));
@@ -126,17 +125,13 @@ bool sheds_rare_requests(const MetricValues& run, const RequestDemand& demand) {
   return run[kMaxUtilization] > kSaturated && lost_load > kDemandPrecision;
 }
 
-/// The queues of disks, network interfaces, row locks and routers are not observed. They count as
-/// growing if the resource is never idle, as does the debt of a quota.
-std::string describe_growth(const GrowthWatch& watch, MetricValues run,
+std::string describe_growth(const GrowthWatch& watch, const MetricValues& run,
                             const RequestDemand& demand) {
   if (sheds_rare_requests(run, demand)) return "the most loaded node is saturated";
-  const bool has_core_queues = run[kMaxCoreUtilization] > run[kMaxUtilization];
-  for (const char* observed : {kMaxUtilization, kMaxCoreUtilization, kMaxConsumerUtilization})
-    run.set(observed, 0);
-  if (const BusiestPart other = throughput_bottleneck(run); other.busy > kSaturated)
-    return other.phrase() + " is saturated";
-  return watch.what_grows(has_core_queues ? "core" : "node");
+  for (const ResourceDescription& r : kResourceKinds) {
+    if (r.is_quota() && run[r.utilization] > kSaturated) return r.phrase() + " is saturated";
+  }
+  return watch.what_grows(run[kMaxCoreUtilization] > run[kMaxUtilization] ? "core" : "node");
 }
 
 LoadOutcome judge_against_slo(const LoadTest& test, MetricValues run) {
@@ -179,7 +174,7 @@ void add_errors_of_bursts(const LoadTrial& trial, double measured_before_s, Load
   for (const RareClass& burst : absent) {
     LoadTestPlan plan = trial.plan_run(test.down[trial.nodes], {.burst = &burst});
     const Scenario& scenario = plan.scenario;
-    SequentialTrial whole_run{plan, {}, true};
+    SequentialTrial whole_run{plan, {}};
     const MetricValues run = trial.run_and_count(scenario, &whole_run, &burst);
     if (!(run[kErrorRate] > usual)) return;
     // If the burst outlasts the longest run, so do its errors.
@@ -221,37 +216,26 @@ LoadOutcome LoadTest::run(double rate, std::uint32_t nodes, const RequestDemand&
     const double low_rate = kLowLoad * probe->bound(probe->rough_demand());
     unavoidable = trial.run_and_count(probe->scenario(low_rate, probe->nodes(), seed))[kErrorRate];
   }
-  const SequentialTrial::Terms terms{.load = rate / probe->bound(demand),
-                                     .by_quota = demand.bottleneck().is_quota(),
-                                     .errors_fail = slo.empty(),
-                                     .has_cold_start = probe->has_cold_start(),
-                                     .growth_fails = growth_fails(),
-                                     .may_pass_early = may_pass_early && slo.empty(),
-                                     .is_bound_refuted = is_bound_refuted};
-  for (;; extra_warmup = std::max(1.0, 3 * extra_warmup)) {
-    LoadTestPlan plan =
-        trial.plan_run(down[nodes], {.length_share = length_share, .extra_warmup = extra_warmup});
-    SequentialTrial rule{plan, terms, !demand.rare_classes.empty()};
-    LoadOutcome outcome = judge_against_slo(*this, trial.run_and_count(plan.scenario, &rule));
-    const std::string growth =
-        growth_fails() ? describe_growth(rule.watch(), *outcome.metrics, demand) : "";
-    // Errors from a cold start do not limit the steady state, so the run is repeated with a longer
-    // warm-up. Caches may still be filling, hot keys undetected or throttled partitions unsplit.
-    constexpr double kMaxExtraWarmup = 9;
-    if (!outcome.passes() && growth.empty() && probe->has_cold_start() && probe->is_stationary() &&
-        extra_warmup < kMaxExtraWarmup &&
-        (rule.watch().shows_cold_start() || (*outcome.metrics)[kThrottledRequests] > 0))
-      continue;
-    if (!growth.empty()) outcome.failure = growth;
-    is_bound_refuted |= outcome.passes() && terms.load > 1;
-    if (outcome.passes() && trial.tests_bursts())
-      add_errors_of_bursts(trial, seconds(plan.scenario.duration - plan.scenario.warmup), outcome);
-    outcome.is_early = rule.has_passed_early() || length_share < 1;
-    outcome.load = rate;
-    const BusiestPart shared = cluster_wide_bottleneck(*outcome.metrics);
-    if (!outcome.passes() && shared.busy > kSaturated) outcome.cluster_wide = shared;
-    return outcome;
-  }
+  const double load = rate / probe->bound(demand);
+  LoadTestPlan plan = trial.plan_run(down[nodes], {.refutes_bound = load > 1 && growth_fails()});
+  SequentialTrial rule{plan,
+                       {.load = load,
+                        .by_quota = demand.bottleneck().is_quota(),
+                        .errors_fail = slo.empty(),
+                        .growth_fails = growth_fails(),
+                        .may_pass_early = may_pass_early && slo.empty()}};
+  MetricValues metrics = trial.run_and_count(plan.scenario, &rule);
+  if (rule.has_skipped_cold_start()) metrics.set(kErrorRate, rule.error_rate());
+  LoadOutcome outcome = judge_against_slo(*this, std::move(metrics));
+  const std::string growth =
+      growth_fails() ? describe_growth(rule.watch(), *outcome.metrics, demand) : "";
+  if (!growth.empty()) outcome.failure = growth;
+  if (outcome.passes() && trial.tests_bursts()) add_errors_of_bursts(trial, plan.full_s, outcome);
+  outcome.is_early = rule.has_passed_early();
+  outcome.load = rate;
+  const BusiestPart shared = cluster_wide_bottleneck(*outcome.metrics);
+  if (!outcome.passes() && shared.busy > kSaturated) outcome.cluster_wide = shared;
+  return outcome;
 }
 
 double LoadTest::cpu_s_of_run(double rate, const RequestDemand& demand) const {

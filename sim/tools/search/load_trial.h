@@ -23,7 +23,7 @@ struct LoadOutcome {
   /// The saturated resource or quota of the whole cluster, if the run fails and there is one.
   std::optional<BusiestPart> cluster_wide{};
   std::string burst_of{};  ///< the operation whose rare requests caused errors, if any
-  bool is_early{};         ///< the run was shorter than the usual length
+  bool is_early{};         ///< the run passed before its window was full
   bool passes() const { return failure.empty(); }
 };
 
@@ -34,11 +34,7 @@ struct LoadTest {
   std::uint32_t seed{};  ///< the replication number
   std::span<const Expectation> slo{};
   Spare spare{};  ///< with a spare and no SLO, the config's own events and faults are dropped
-  bool may_pass_early{};  ///< before the usual length; never with an SLO
-  /// Set once a run above the bound has passed. The demand then predicts nothing about such rates.
-  bool is_bound_refuted{};
-  double length_share{1};  ///< see LoadTestShape
-  double extra_warmup{};   ///< that earlier runs have needed; see LoadTestShape
+  bool may_pass_early{};  ///< before the window is full; never with an SLO
 
   struct Down {
     std::vector<std::uint32_t> nodes{};
@@ -54,7 +50,7 @@ struct LoadTest {
                   const RunOptions& options);
   /// False for an SLO that bounds no latency.
   bool growth_fails() const;
-  /// The estimated CPU time of a run of the usual length, on a reference machine.
+  /// The estimated CPU time of a run with one full window, on a reference machine.
   double cpu_s_of_run(double rate, const RequestDemand& demand) const;
 };
 

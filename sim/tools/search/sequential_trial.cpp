@@ -7,62 +7,59 @@
 
 namespace shardsim {
 
-SequentialTrial::SequentialTrial(LoadTestPlan& plan, const Terms& terms, bool has_rare_requests)
+SequentialTrial::SequentialTrial(LoadTestPlan& plan, const Terms& terms)
     : plan_(plan),
       terms_(terms),
-      usual_s_(seconds(plan.scenario.duration - plan.scenario.warmup)),
-      watch_(plan.scenario) {
-  // The backlog from before a system adapts may cause errors for long, and only a whole run shows
-  // it end.
-  if (plan.scenario.system_part<RunEstimates>().sample_rules(false).adapts_in > Duration{0})
-    terms_.errors_fail = false;
-  // A run with rare classes has their expected numbers only at its end.
-  if (plan.max_s > usual_s_ && terms.growth_fails && (terms.load > 1 || !has_rare_requests))
+      watch_(plan.scenario),
+      opened_{.simulated = plan.scenario.warmup} {
+  if (plan.max_s > plan.full_s && terms.errors_fail)
     plan.scenario.duration = plan.scenario.warmup + Duration{std::llround(1e9 * plan.max_s)};
 }
 
 Duration SequentialTrial::time_to_next_look(Duration now) const {
-  const Scenario& scenario = plan_.scenario;
-  if (plan_.min_s == 0) return scenario.duration / 200;
-  return std::max(now - scenario.warmup, Duration{std::llround(1e9 * plan_.min_s)}) / 100;
-}
-
-/// Disks, network interfaces, row locks and routers are overloaded if they are never idle.
-bool SequentialTrial::is_overloaded(double min_share) const {
-  PerResource<double> utilizations = watch_.max_utilizations();
-  for (const ResourceKind watched : {ResourceKind::cpu, ResourceKind::core, ResourceKind::consumer})
-    utilizations[watched] = 0;
-  return std::ranges::max(utilizations.values) > kSaturated ||
-         !watch_.what_grows("node", min_share).empty();
+  if (plan_.min_s == 0) return plan_.scenario.duration / 200;
+  return std::max(now - opened_.simulated, Duration{std::llround(1e9 * plan_.min_s)}) / 100;
 }
 
 bool SequentialTrial::stops(const RunProgress& progress) {
   watch_.observe(progress);
-  if (plan_.min_s == 0 || !watch_.can_judge() || progress.requests == 0) return false;
-  const double measured_s = seconds(progress.simulated - plan_.scenario.warmup);
-  const auto requests = static_cast<double>(progress.requests);
-  const auto errors = static_cast<double>(progress.failed);
-  if (terms_.has_cold_start && measured_s < plan_.min_s) return false;
-  // No further request can undo these errors by the usual length.
-  if (terms_.errors_fail &&
-      errors > kUsualFailures * requests * std::max(1.0, usual_s_ / measured_s))
-    return true;
-  if (measured_s < plan_.min_s || !terms_.growth_fails) return false;
+  requests_ = static_cast<double>(progress.requests - opened_.requests);
+  errors_ = static_cast<double>(progress.failed - opened_.failed);
+  if (plan_.min_s == 0 || !watch_.can_judge()) return false;
+  const double window_s = seconds(progress.simulated - opened_.simulated);
+  // No further request can undo these errors before the window is full.
+  if (terms_.errors_fail && error_rate() > kUsualFailures * std::max(1.0, plan_.full_s / window_s))
+    return stops_after_errors(progress, window_s);
+  return window_s >= plan_.min_s && is_load_decided(window_s);
+}
 
-  constexpr double kStandardErrors = 2;
-  const bool is_early = measured_s < usual_s_;
-  const double error = is_early ? kStandardErrors * std::sqrt(plan_.variance / requests) : 0;
-  const double utilization = std::ranges::max(watch_.max_utilizations().values);
+/// Errors from a cold start do not limit the steady state: the backlog from before hot keys were
+/// detected may still be draining, or throttled partitions splitting.
+bool SequentialTrial::stops_after_errors(const RunProgress& progress, double window_s) {
+  if (plan_.max_s <= plan_.full_s) return true;
+  const bool is_full = window_s >= plan_.full_s;
+  const bool is_recovering =
+      window_s >= plan_.min_s && (watch_.shows_cold_start() || (terms_.by_quota && is_full));
+  if (!is_recovering || seconds(progress.duration - progress.simulated) < plan_.full_s)
+    return is_full;
+  opened_ = progress;
+  watch_ = GrowthWatch{plan_.scenario};
+  return false;
+}
+
+bool SequentialTrial::is_load_decided(double window_s) {
+  if (window_s >= plan_.full_s) return true;
+  if (!terms_.growth_fails) return false;
   const double excess = terms_.load - 1;
-  if (excess > 0 && !terms_.is_bound_refuted) {
-    // A queue that rises far slower than predicted may level off, as requests get cheaper.
-    return excess > error &&
-           (terms_.by_quota ? !is_early : is_overloaded(std::max(excess / 3, error)));
-  }
-  if (excess <= 0 && !is_early) return utilization <= kSaturated || is_overloaded();
-  const bool is_decided =
-      excess > 0 ? measured_s >= plan_.max_s / 10 : std::max(terms_.load, utilization) + error < 1;
-  has_passed_early_ = terms_.may_pass_early && is_decided && errors == 0 && !is_overloaded();
+  const double half_width = 2 * kDemandPrecision * std::sqrt(plan_.precise_s / window_s);
+  // A queue that rises far slower than predicted may level off, as requests get cheaper.
+  if (excess > half_width && !watch_.what_grows("node", std::max(excess / 3, half_width)).empty())
+    return true;
+  has_passed_early_ =
+      terms_.may_pass_early && errors_ == 0 &&
+      half_width <= std::max(-excess, 2 * kCoarsePrecision) &&
+      (excess > 0 || std::ranges::max(watch_.max_utilizations().values) <= kSaturated) &&
+      watch_.what_grows().empty();
   return has_passed_early_;
 }
 

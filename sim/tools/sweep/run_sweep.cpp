@@ -311,7 +311,7 @@ void measure_max_throughput_if_requested(const ConfigFile& config, std::size_t r
   bool measures = false;
   if (std::isnan(record.metrics[kMaxThroughput])) {
     // A saturated run without errors leaves open whether its queues grow, as a warning may say.
-    measures = busiest_part(record.metrics).busy > kConfirmBelow && is_served_above(record, 0);
+    measures = busiest_part(record.metrics).busy > kSaturated && is_served_above(record, 0);
   } else if (const auto scenario = config.known_scenario(run); has_rare_requests(*scenario)) {
     // The run's own estimate may lack them. A better one takes about twice the demand's budget, and
     // may add a tenth to the run.

@@ -12,7 +12,7 @@ namespace shardsim {
 
 namespace {
 
-// Typical costs, in runs of the usual length.
+// Typical costs, in full windows.
 constexpr double kCostOfEstimate = 0.3;
 constexpr double kCostOfDemand = 0.7;
 constexpr double kCostOfConfirmation = 0.9;
@@ -58,9 +58,7 @@ double estimate_throughput_search_cpu_s(const ConfigFile& config, std::size_t ru
     const LoadProbe probe{config, run};
     const RequestDemand& demand = *estimate.pilot.demand;
     if (!std::isfinite(demand.bound())) return 0;
-    const double first_seed =
-        kCostOfDemand +
-        kCostOfConfirmation * length_share_of_confirmation(probe, probe.nodes(), demand);
+    const double first_seed = kCostOfDemand + kCostOfConfirmation;
     // Only the search itself can tell; designs that adapt to the load usually need one.
     double runs =
         cost_in_usual_runs(config, point, !point.stationary || probe.has_cold_start(), first_seed);

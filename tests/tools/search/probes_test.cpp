@@ -241,8 +241,8 @@ TEST(GrowthWatch, ReportsASlightOverloadButNotANearlySaturatedNode) {
   }
 }
 
-// The usual length has at least 10,000 requests; with a variance of 200, it has 890,000.
-TEST(SequentialTrial, DecidesAClearLoadLongBeforeTheUsualLength) {
+// A full window has at least 10,000 requests; with a variance of 200, it has 890,000.
+TEST(SequentialTrial, DecidesAClearLoadLongBeforeItsWindowIsFull) {
   const LoadProbe probe{fast_server_with({"cluster.node.queue=100000", "clients.timeout=60s"}), 0};
   RequestDemand demand = probe.rough_demand();
   demand.variance = 200;
