@@ -241,6 +241,20 @@ TEST(Advise, ReportsWhyAChangeIsInvalid) {
   EXPECT_NE(rejected[0]["reason"].get<std::string>().find("insert"), std::string::npos);
 }
 
+// With bounded loads, a query by time goes to far more partitions.
+TEST(AdviseBudgetSlow, RejectsAChangeThatTakesFarMoreEventsThanItsShareOfTheBudget) {
+  const InFreshFolder folder{"advise"};
+  std::ofstream{"c.json"} << R"({ "system": "orders", "product": "dynamodb", "duration": "1s",
+    "warmup": "100ms", "cluster": { "nodes": 4, "node": { "cores": 2 } },
+    "workload": { "arrivals": { "rate": "3k/s" } }, "slo": ["p99 < 1us"] })";
+  const Spoken said = say(
+      {"advise", "c.json", "--json", "--seeds", "2", "--budget", "60000", "--write", "best.json"});
+  const nlohmann::json rejected = nlohmann::json::parse(said.out)["rejected"];
+  ASSERT_FALSE(rejected.empty()) << said.out;
+  EXPECT_EQ(rejected[0]["name"], "bounded loads");
+  EXPECT_NE(rejected[0]["reason"].get<std::string>().find("--budget"), std::string::npos);
+}
+
 TEST(Advise, RejectsLabStudyConfig) {
   const InFreshFolder folder{"advise_refused"};
   std::ofstream{"lab.json"} << R"({ "system": "lab" })";

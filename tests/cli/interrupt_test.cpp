@@ -8,6 +8,7 @@
 #include <chrono>
 #include <csignal>
 #include <cstdio>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <set>
@@ -230,6 +231,20 @@ TEST(Interrupts, InterruptedSweepLeavesNoPartialFiles) {
     counts.insert(results);
   }
   EXPECT_GT(counts.size(), 1u) << "the interrupts came at different moments";
+}
+
+// Both commands would take hours, and are ended once the first has printed a line.
+TEST(ProgressSlow, GoesToAFileEveryTenSecondsUnlessQuiet) {
+  const InFreshFolder folder{"progress_log"};
+  std::ofstream{"c.json"} << R"({ "duration": "100h", "detail": "all" })";
+  const std::string run = std::string{"timeout 60 "} + kBinaryPath + " run c.json";
+  const std::string both = run + " --quiet -o q.json 2>quiet.txt & q=$!; sleep 1; " + run +
+                           " -o l.json 2>log.txt & l=$!; "
+                           "while kill -0 $l && ! grep -qs progress: log.txt; do sleep 0.1; done; "
+                           "kill $q $l; wait";
+  ASSERT_EQ(std::system(both.c_str()), 0);
+  EXPECT_NE(read_entire_file("log.txt").find("% after 10s"), std::string::npos);
+  EXPECT_EQ(read_entire_file("quiet.txt").find("progress:"), std::string::npos);
 }
 
 }  // namespace
