@@ -35,6 +35,7 @@ void try_rate(LimitSearch& search, double rate, bool may_pass_early, const RunOp
   const double bound = search.test.probe->bound(demand);
   // Only a full window has the expected number of each rare class, or can refute a bound.
   const bool limit_is_lower = search.failed && search.failed->load < bound;
+  search.test.is_limit_below_bound = limit_is_lower;
   const bool limit_is_higher = search.similar || (search.passed && search.passed->load > bound);
   search.test.may_pass_early =
       may_pass_early &&

@@ -20,7 +20,7 @@ inline constexpr const char* kSlotsSetting = "/store/placement/slots";
 struct LoadTestShape {
   double precision{kDemandPrecision};  ///< of the bottleneck's load in a full window
   bool measures_tail{};                ///< it needs enough requests for a latency percentile
-  bool refutes_bound{};                ///< it must outlast any slow change in the cost of requests
+  bool refutes_bound{};                ///< the demand then does not tell how long it must be
   bool has_failover{};                 ///< nodes fail at its start
   bool drops_events{};       ///< it has none of the config's events, faults and autoscaling
   const RareClass* burst{};  ///< it tests only the effect of one such request; may be null

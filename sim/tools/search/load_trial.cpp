@@ -217,7 +217,8 @@ LoadOutcome LoadTest::run(double rate, std::uint32_t nodes, const RequestDemand&
     unavoidable = trial.run_and_count(probe->scenario(low_rate, probe->nodes(), seed))[kErrorRate];
   }
   const double load = rate / probe->bound(demand);
-  LoadTestPlan plan = trial.plan_run(down[nodes], {.refutes_bound = load > 1 && growth_fails()});
+  const bool refutes_bound = load > 1 ? growth_fails() : is_limit_below_bound && slo.empty();
+  LoadTestPlan plan = trial.plan_run(down[nodes], {.refutes_bound = refutes_bound});
   SequentialTrial rule{plan,
                        {.load = load,
                         .by_quota = demand.bottleneck().is_quota(),

@@ -34,7 +34,8 @@ struct LoadTest {
   std::uint32_t seed{};  ///< the replication number
   std::span<const Expectation> slo{};
   Spare spare{};  ///< with a spare and no SLO, the config's own events and faults are dropped
-  bool may_pass_early{};  ///< before the window is full; never with an SLO
+  bool may_pass_early{};        ///< before the window is full; never with an SLO
+  bool is_limit_below_bound{};  ///< a lower rate than the bound has failed
 
   struct Down {
     std::vector<std::uint32_t> nodes{};
