@@ -28,8 +28,19 @@ class EqualPartitions : public Placement {
   std::vector<Piece> pieces() const final {
     std::vector<Piece> pieces;
     pieces.reserve(partitions_);
+    // last_hash() of each partition, by carrying the remainder instead of dividing.
+    const std::uint64_t width = UINT64_MAX / partitions_;
+    const std::uint64_t excess = UINT64_MAX % partitions_ + 1;
+    std::uint64_t last = UINT64_MAX;
+    std::uint64_t remainder = partitions_ - 1;
     for (std::uint32_t p = 0; p < partitions_; ++p) {
-      pieces.push_back({last_hash(p, partitions_), {PartitionId{p}, replica_set_at(p)}});
+      last += width;
+      remainder += excess;
+      if (remainder >= partitions_) {
+        remainder -= partitions_;
+        ++last;
+      }
+      pieces.push_back({last, {PartitionId{p}, replica_set_at(p)}});
     }
     return pieces;
   }

@@ -22,13 +22,14 @@ std::vector<std::uint32_t> maglev_table(std::uint32_t size,
   constexpr std::uint32_t kFree = UINT32_MAX;
   struct Walk {
     std::uint32_t next;
+    std::uint32_t skip;
     // The backend claims its next table slot in the round in which round * weight reaches `due`.
     double due;
   };
   std::vector<Walk> walks;
   double heaviest = 0;
   for (const MaglevBackend& b : backends) {
-    walks.push_back({b.offset, 0});
+    walks.push_back({b.offset, b.skip % size, 0});
     heaviest = std::max(heaviest, b.weight);
   }
   std::vector<std::uint32_t> table(size, kFree);
@@ -39,8 +40,8 @@ std::vector<std::uint32_t> maglev_table(std::uint32_t size,
       if (round * backends[i].weight < walk.due) continue;
       walk.due += heaviest;
       const auto advance = [&] {
-        walk.next =
-            static_cast<std::uint32_t>((std::uint64_t{walk.next} + backends[i].skip) % size);
+        const std::uint32_t room = size - walk.skip;
+        walk.next = walk.next < room ? walk.next + walk.skip : walk.next - room;
       };
       while (table[walk.next] != kFree) advance();
       table[walk.next] = i;
