@@ -45,9 +45,11 @@ def test_balancer_lowers_imbalance_with_fewer_moves_than_greedy(config):
     assert 0 < moves["function"] == moves["program"] < moves["greedy"]
 
 
-def test_placement_of_the_manual_runs():
-    blocks = re.findall(r"```python\n(.*?)```", (ROOT / "docs/python.md").read_text("utf-8"), re.DOTALL)
+def test_placement_of_the_manual_prints_what_the_manual_shows(capsys):
+    page = (ROOT / "docs/python.md").read_text("utf-8")
+    blocks = re.findall(r"```python\n(.*?)```", page, re.DOTALL)
     names = {"shardsim": shardsim}
     for block in blocks[1:]:  # the first takes minutes
         exec(block, names)
     assert "round_robin" in list(shardsim.load(*Path("results").glob("partition-*")).points["strategy"])
+    assert f"```csv\n{capsys.readouterr().out.strip()}\n```" in page

@@ -104,8 +104,10 @@ void check_console_blocks(const std::string& page, const std::set<std::string>& 
   std::string updated;
   std::size_t at = 0;
   for (const Block& block : blocks(text)) {
-    if (block.info == "jsonc" && block.text.starts_with("// "))
-      std::ofstream{block.text.substr(3, block.text.find('\n') - 3)} << block.text;
+    // A block whose first line is a comment with a file name is saved under that name.
+    static const std::regex file_name{R"(^(?://|#) (\w+\.\w+)\n)"};
+    if (std::smatch name; std::regex_search(block.text, name, file_name))
+      std::ofstream{name.str(1)} << block.text;
     if (!marks.contains(block.info)) continue;
     updated += text.substr(at, block.begin - at) + check_console_block(page, block);
     at = block.begin + block.text.size();
