@@ -9,6 +9,7 @@
 #include <string>
 
 #include "sim/records/whole_file.h"
+#include "sim/tools/runs/result_folder.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {
@@ -278,6 +279,15 @@ TEST_F(Report, SkipsUnreadableFilesWithAWarning) {
             "shardsim: warning: left out: mixed/half.json: is truncated or not valid JSON\n");
   EXPECT_EQ(shown()["sections"].size(), 1U);
   EXPECT_EQ(shown()["left_out"].size(), 2U);
+}
+
+TEST_F(Report, WarnsThatASweepIsUnfinished) {
+  run("one.json", "cluster.nodes=6");
+  ResultFolder{"killed", {"000.json", "001.json"}}.write("000.json", read_entire_file("one.json"));
+  EXPECT_EQ(error({"killed"}, 0),
+            "shardsim: warning: left out: killed: the rest of an unfinished sweep; rerun it to "
+            "complete it\n");
+  EXPECT_EQ(shown()["sections"].size(), 1U);
 }
 
 TEST_F(Report, FailsIfNoResultIsReadable) {

@@ -19,6 +19,7 @@
 #include "sim/tools/report/related_results.h"
 #include "sim/tools/report/report_run.h"
 #include "sim/tools/report/report_section.h"
+#include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/stored_results.h"
 #include "sim/tools/stats/decision.h"
@@ -331,6 +332,8 @@ class ReportReader {
     }
     std::ranges::sort(paths);
     for (const std::filesystem::path& path : paths) add(path.string());
+    if (has_unfinished_sweep(folder))
+      left_out_.push_back(folder + ": the rest of an unfinished sweep; rerun it to complete it");
     if (!paths.empty()) return;
     left_out_.push_back(folder +
                         ": has no results; \"shardsim run CONFIG --out PATH\" writes some");

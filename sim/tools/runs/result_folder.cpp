@@ -104,6 +104,10 @@ std::string scenario_name_in_folder(const std::filesystem::path& folder,
   return name;
 }
 
+bool has_unfinished_sweep(const std::filesystem::path& folder) {
+  return !file_text_or_empty(folder / kSweepJournal).empty();
+}
+
 ResultFolder::ResultFolder(std::filesystem::path folder, std::set<std::string> results)
     : folder_(std::move(folder)), results_(std::move(results)) {
   check_writable(folder_ / "index.csv");

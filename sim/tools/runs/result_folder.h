@@ -30,6 +30,9 @@ std::optional<int> result_model_version(const std::filesystem::path& file);
 std::string scenario_name_in_folder(const std::filesystem::path& folder,
                                     std::set<std::string> results);
 
+/// Whether a sweep has written results to the folder, and is running or was interrupted.
+bool has_unfinished_sweep(const std::filesystem::path& folder);
+
 /// The result folder of a sweep, locked against other sweeps. When the sweep has finished, the
 /// results of earlier sweeps are gone, and all other files are untouched.
 ///
