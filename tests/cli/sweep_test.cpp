@@ -12,6 +12,7 @@
 #include "sim/records/whole_file.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/sweep/run_sweep.h"
+#include "sim/tools/values/measured_throughput.h"
 #include "tests/cli/built_in.h"
 
 namespace shardsim {
@@ -235,6 +236,25 @@ TEST(Sweep, IndexCsvHasUnitlessNumbersAndDottedColumnNames) {
   };
   EXPECT_EQ(cells("workload.arrivals.rate"), "30000 500");
   EXPECT_EQ(cells("workload.value_size"), "4096 1000");
+}
+
+// The demand is measured without queues, so it sends the slow node its share of the reads and gives
+// a bound near 700 ops/s. Under load, the reads avoid that node, and the others serve 1,000/s each.
+TEST(SweepSlow, RefutedEstimateOfMaxThroughputIsMeasuredUnderTheFirstSeedOnly) {
+  const InFreshFolder folder{"sweep_refuted_estimate"};
+  const SweepResult sweep = execute_sweep(config(R"({"duration": "1s", "replications": 2,
+      "cluster": {"nodes": 4, "node": {"servers": 1, "service": {"get": "1ms"}},
+                  "classes": [{"name": "slow", "count": 1, "speed": 0.1}]},
+      "store": {"replication": {"replicas": 3, "read_quorum": 1, "read_from": "quorum",
+                                "replica_choice": "least_outstanding"}},
+      "workload": {"keys": {"distribution": "uniform"}, "mix": {"get": 1}}, "rank_by": "p99",
+      "sweep": {"grid": {"/workload/arrivals/rate": ["100/s", "1.5k/s"]}}})"),
+                                          {.folder = "out"});
+  ASSERT_EQ(sweep.runs.size(), 4U);
+  EXPECT_EQ(sweep.runs[1].throughput->basis, MeasuredThroughput::Basis::estimate);
+  EXPECT_EQ(sweep.runs[2].throughput->basis, MeasuredThroughput::Basis::searched);
+  EXPECT_GT(sweep.runs[2].throughput->rate, 2500);
+  EXPECT_EQ(sweep.runs[3].throughput, nullptr);
 }
 
 // The 97.5% quantile of Student's t for three runs (2 degrees of freedom) is 4.303.

@@ -60,6 +60,11 @@ void add_max_throughput(ThroughputMeter& meter, const ConfigFile& config, std::s
       const auto seed = static_cast<std::uint32_t>(point.replication + values.size());
       MeasuredThroughput measured;
       if (need == ThroughputNeed::column) measured = meter.estimate(design, probe, seed);
+      // One seed tells whether the design is overloaded; nobody asked for more.
+      if (!suffices(measured) && need == ThroughputNeed::column && seed > 0) {
+        record.metrics.erase(kMaxThroughput);
+        break;
+      }
       if (!suffices(measured)) measured = meter.measure(design, probe, seed);
       values.push_back(measured.rate);
       if (!record.throughput)
