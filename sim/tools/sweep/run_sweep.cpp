@@ -60,7 +60,7 @@ void add_max_throughput(ThroughputMeter& meter, const ConfigFile& config, std::s
       const auto seed = static_cast<std::uint32_t>(point.replication + values.size());
       MeasuredThroughput measured;
       if (need == ThroughputNeed::column) measured = meter.estimate(design, probe, seed);
-      // One seed tells whether the design is overloaded; nobody asked for more.
+      // A search under the first seed suffices to detect overload, so later seeds stay null.
       if (!suffices(measured) && need == ThroughputNeed::column && seed > 0) {
         record.metrics.erase(kMaxThroughput);
         break;
