@@ -324,11 +324,16 @@ export function lineChart(chart, looks, { width, theme }) {
       ),
     );
   }
-  const inset = limits.map(({ name, x: at, low, high: to, text }, i) => {
+  let insetHeight = 0;
+  const inset = limits.map(({ name, x: at, low, high: to, text }) => {
     const { colour, shape } = looks.get(name);
-    const middle = 18 * i + 9;
+    const middle = insetHeight + 9;
+    const start = Math.min(along.at(at), along.at(low ?? at)) - 8;
     const end = Math.max(along.at(at), along.at(to ?? at)) + 8;
     const late = end + widthOfText(text) > width;
+    // A wide interval leaves no room on either side, so its label goes below it.
+    const isBelow = late && start < widthOfText(text);
+    insetHeight += isBelow ? 34 : 18;
     return told(
       mark(
         'g',
@@ -343,8 +348,8 @@ export function lineChart(chart, looks, { width, theme }) {
         mark(
           'text',
           {
-            x: late ? Math.min(along.at(at), along.at(low ?? at)) - 8 : end,
-            y: middle + 4,
+            x: isBelow ? Math.min(width, Math.max(end, widthOfText(text))) : late ? start : end,
+            y: middle + (isBelow ? 20 : 4),
             'text-anchor': late ? 'end' : 'start',
           },
           text,
@@ -361,7 +366,7 @@ export function lineChart(chart, looks, { width, theme }) {
       names.length > 1 && !named && lineKey(names, looks, width, theme),
       axis && drawing(width, 18, mark('text', { x: 0, y: 12, fill: theme.faint }, axis)),
       ...rows,
-      limits.length > 0 && drawing(width, 18 * limits.length + 4, inset),
+      limits.length > 0 && drawing(width, insetHeight + 4, inset),
     ].filter(Boolean),
     6,
   );

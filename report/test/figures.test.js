@@ -334,3 +334,16 @@ test('--figures writes every file that a release wrote for the same result', (t)
     assert.deepEqual(missing, [], `${release} ${scenario}`);
   }
 });
+
+test('the label of a max throughput with a wide interval goes below it, within the figure', () => {
+  const at = (rate_per_s) => ({ rate_per_s, latency_us: { get: { p50: 1000, p99: 2000 } } });
+  const labelWith = (low, high) => {
+    const designs = [{ name: 'a', limit: { value: 100, low, high }, curve: [at(10), at(200)] }];
+    const drawn = svgText(loadCurves({ load: { bounds: [], designs }, points: [] })[0].draw(view));
+    const [tag] = /<text[^>]*>max throughput 100 ops/.exec(drawn);
+    return ['x', 'y'].map((name) => Number(new RegExp(` ${name}="([^"]+)"`).exec(tag)[1]));
+  };
+  const [[, besideY], [x, y]] = [labelWith(95, 105), labelWith(5, 195)];
+  assert.ok(y > besideY + 10, `${y} ${besideY}`);
+  assert.ok(x > view.width / 2 && x <= view.width, `${x}`);
+});
