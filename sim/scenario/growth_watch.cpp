@@ -12,9 +12,14 @@ namespace shardsim {
 
 namespace {
 
-/// The margin of a backlog, as a fraction of the requests or of the measured time.
-constexpr double kBacklogMargin = 0.02;
+/// A node that sheds load nears full utilization slowly, so its threshold is higher than that of a
+/// resource whose queue is not observed.
+constexpr double kNeverIdleNode = 0.999;
 constexpr double kNeverIdle = 0.99;
+
+double max_of(const std::vector<double>& values) {
+  return values.empty() ? 0 : std::ranges::max(values);
+}
 
 bool can_show_backlog_growth(const Scenario& scenario) {
   const SampleRules rules = scenario.system_part<RunEstimates>().sample_rules(false);
@@ -37,16 +42,16 @@ void GrowthWatch::observe(const RunProgress& progress) {
   look.busy_ns = busy_times_of(*progress.cluster, *progress.system, scenario_->cluster);
   observe_nodes(*progress.cluster, look);
   constexpr std::size_t kStride = 3;  // a system's metrics take long to compute
-  if (watches_backlogs_ && observations_ % kStride == 0) {
+  if (watches_backlogs_ && observations_++ % kStride == 0) {
     for (const Backlog& backlog : backlogs_of(*progress.system))
       look.backlogs[backlog.label] = backlog;
+    last_backlogs_ = look.backlogs;
   }
-  if (observations_++ == 0) first_ = look;
   while (scenario_->has_static_cluster_and_placement() && window_.front().at_s < look.at_s / 4)
     window_.pop_front();
 }
 
-void GrowthWatch::observe_nodes(const Cluster& cluster, Look& look) {
+void GrowthWatch::observe_nodes(const Cluster& cluster, Look& look) const {
   // The loser of two tied requests is dropped too, but its work was done elsewhere.
   const bool counts_drops = !(scenario_->clients.hedge.on && scenario_->clients.hedge.cancel);
   for (std::uint32_t i = 0; i < cluster.size(); ++i) {
@@ -54,13 +59,9 @@ void GrowthWatch::observe_nodes(const Cluster& cluster, Look& look) {
     const NodeCounters counters = node.counters();
     const auto turned_away = static_cast<double>(counters.rejected + counters.shed +
                                                  (counts_drops ? counters.dropped : 0));
-    look.turned_away += turned_away;
     const double length = node.is_up() ? node.queue_length() : 0;
-    if (i == turned_away_when_empty_.size()) turned_away_when_empty_.push_back(turned_away);
-    if (length == 0) turned_away_when_empty_[i] = turned_away;
     const bool compacts = watches_backlogs_ && node.storage() != nullptr;
-    look.nodes.push_back({static_cast<double>(counters.jobs), length,
-                          length + turned_away - turned_away_when_empty_[i],
+    look.nodes.push_back({static_cast<double>(counters.jobs), length, turned_away,
                           compacts ? seconds(node.storage()->compaction_backlog()) : 0});
   }
 }
@@ -71,8 +72,8 @@ bool GrowthWatch::can_judge() const {
 }
 
 template <class Level>
-bool GrowthWatch::grows(const Level& level, double margin, double share_of_minimum) const {
-  if (level(window_.back()) <= margin) return false;
+bool GrowthWatch::grows(const Level& level, double min_rise) const {
+  if (level(window_.back()) <= min_rise) return false;
   std::array<double, 4> minima{NAN, NAN, NAN, NAN};
   double first_maximum = 0;
   const double from_s = window_.front().at_s;
@@ -85,8 +86,7 @@ bool GrowthWatch::grows(const Level& level, double margin, double share_of_minim
   }
   const double rise = minima[3] - minima[0];
   const double fluctuation = std::max(0.0, first_maximum - minima[0] - rise / 3);
-  return minima[0] < minima[2] && minima[2] < minima[3] &&
-         rise > margin + share_of_minimum * minima[0] + fluctuation;
+  return minima[0] < minima[2] && minima[2] < minima[3] && rise > min_rise + fluctuation;
 }
 
 std::string GrowthWatch::what_grows(const std::string& server, double min_share) const {
@@ -104,57 +104,62 @@ std::string GrowthWatch::what_grows(const std::string& server, double min_share)
     const double limit = r.kind == ResourceKind::consumer ? 1 + min_share : kNeverIdle;
     if (!has_queue && utilizations[r.kind] > limit) return r.phrase() + " is saturated";
   }
-  const double share = std::max(kBacklogMargin, min_share);
+  const auto share_of = [=](double count) {
+    return std::max(min_share, 1 / std::sqrt(std::max(count, 1.0)));
+  };
+  std::string saturated = "the most loaded " + server + " is saturated";
+  if (overflows(min_share)) return saturated;
   bool compaction_grows = false;
   for (std::size_t i = 0; i < from.nodes.size(); ++i) {
-    // At full utilization, a queue's length varies by about the square root of the jobs served.
     const double jobs = to.nodes[i].jobs - from.nodes[i].jobs;
-    if (grows(of_node(i, &NodeQueue::unserved), std::max(std::sqrt(jobs), min_share * jobs)))
-      return "the most loaded " + server + " is saturated";
-    compaction_grows |= grows(of_node(i, &NodeQueue::compaction_s), share * window_s);
+    if (grows(of_node(i, &NodeQueue::length), share_of(jobs) * jobs)) return saturated;
+    compaction_grows |= grows(of_node(i, &NodeQueue::compaction_s), share_of(jobs) * window_s);
   }
   if (compaction_grows) return "the compaction backlog grows";
-  for (const auto& named : first_.backlogs) {
+  const double requests = to.requests - from.requests;
+  for (const auto& named : last_backlogs_) {
     const auto level = [&](const Look& look) {
       const auto found = look.backlogs.find(named.first);
       return found != look.backlogs.end() ? found->second.value : NAN;
     };
-    const double scale = named.second.in_seconds ? window_s : to.requests - from.requests;
-    // Batched work has a standing backlog, which varies in proportion to its size.
-    if (grows(level, share * scale, 0.5)) return "the " + named.first + " grows";
+    if (grows(level, share_of(requests) * (named.second.in_seconds ? window_s : requests)))
+      return "the " + named.first + " grows";
   }
   return {};
 }
 
-PerResource<double> GrowthWatch::max_utilizations() const {
-  const Look& to = window_.back();
-  PerResource<double> utilizations;
-  for (const ResourceDescription& r : kResourceKinds) {
-    const std::vector<double>& after = to.busy_ns[r.kind];
-    // Repartitioning replaces the consumers, and their busy times start over.
-    const Look& from = *std::ranges::find_if(
-        window_, [&](const Look& look) { return look.busy_ns[r.kind].size() == after.size(); });
-    for (std::size_t i = 0; i < after.size() && from.at_s < to.at_s; ++i) {
-      utilizations[r.kind] =
-          std::max(utilizations[r.kind],
-                   1e-9 * (after[i] - from.busy_ns[r.kind][i]) / (to.at_s - from.at_s));
-    }
+/// A full queue cannot grow, and the other replicas may hide its rejections from the clients.
+bool GrowthWatch::overflows(double min_share) const {
+  const std::size_t middle = window_.size() / 2;
+  const std::vector<double> nodes = utilizations_since(middle, ResourceKind::cpu);
+  const double core = max_of(utilizations_since(middle, ResourceKind::core));
+  for (std::size_t i = 0; i < window_[middle].nodes.size(); ++i) {
+    const NodeQueue& from = window_[middle].nodes[i];
+    const NodeQueue& to = window_.back().nodes[i];
+    if (std::max(nodes[i], core) > kNeverIdleNode &&
+        to.turned_away - from.turned_away > min_share * (to.jobs - from.jobs))
+      return true;
   }
+  return false;
+}
+
+std::vector<double> GrowthWatch::utilizations_since(std::size_t first_look,
+                                                    ResourceKind kind) const {
+  const Look& to = window_.back();
+  // Repartitioning replaces the consumers, and their busy times start over.
+  while (window_[first_look].busy_ns[kind].size() != to.busy_ns[kind].size()) ++first_look;
+  const Look& from = window_[first_look];
+  std::vector<double> utilizations(to.busy_ns[kind].size());
+  for (std::size_t i = 0; i < utilizations.size() && from.at_s < to.at_s; ++i)
+    utilizations[i] = 1e-9 * (to.busy_ns[kind][i] - from.busy_ns[kind][i]) / (to.at_s - from.at_s);
   return utilizations;
 }
 
-bool GrowthWatch::shows_cold_start() const {
-  if (!can_judge()) return false;
-  const auto second_half = window_.begin() + std::ssize(window_) / 2;
-  if (first_.turned_away > 0 && second_half->turned_away == window_.back().turned_away) return true;
-  for (std::size_t i = 0; i < first_.nodes.size(); ++i) {
-    double late_length = 0;
-    for (auto look = second_half; look != window_.end(); ++look)
-      late_length = std::max(late_length, look->nodes[i].length);
-    const double jobs = window_.back().nodes[i].jobs - first_.nodes[i].jobs;
-    if (first_.nodes[i].length - late_length > std::sqrt(jobs) / 2) return true;
-  }
-  return false;
+PerResource<double> GrowthWatch::max_utilizations() const {
+  PerResource<double> utilizations;
+  for (const ResourceDescription& r : kResourceKinds)
+    utilizations[r.kind] = max_of(utilizations_since(0, r.kind));
+  return utilizations;
 }
 
 }  // namespace shardsim

@@ -17,7 +17,9 @@ using ThroughputBasis = MeasuredThroughput::Basis;
 
 /// A search ends when its passing and its failing rate are within this ratio.
 constexpr double kFinalBracket = 1.05;
-/// The demand's standard error for seeds after the first, whose results are averaged.
+/// That ratio, and the demand's standard error, for seeds after the first. Their results are
+/// averaged, and a ranking gives the most seeds to the designs that are close.
+constexpr double kLaterSeedBracket = 1.1;
 constexpr double kLaterSeedPrecision = 0.02;
 /// The maximum ratio between the loads of two consecutive runs.
 constexpr double kMaxLoadStep = 4;
@@ -33,13 +35,12 @@ MeasuredThroughput bound_from_demand(const LoadProbe& probe, std::uint32_t nodes
 void try_rate(LimitSearch& search, double rate, bool may_pass_early, const RunOptions& options) {
   const RequestDemand& demand = search.found.demand;
   const double bound = search.test.probe->bound(demand);
-  // Only a full window has the expected number of each rare class, or can refute a bound.
-  const bool limit_is_lower = search.failed && search.failed->load < bound;
-  search.test.is_limit_below_bound = limit_is_lower;
-  const bool limit_is_higher = search.similar || (search.passed && search.passed->load > bound);
-  search.test.may_pass_early =
-      may_pass_early &&
-      (limit_is_lower || (demand.rare_classes.empty() && (rate < bound || limit_is_higher)));
+  // No later run checks those that confirm a bound, and only a whole budget can refute it.
+  const bool tests_bound =
+      !search.similar && !search.failed && (!search.passed || search.passed->load < bound);
+  search.test.precision =
+      tests_bound && !demand.rare_classes.empty() ? kDemandPrecision : kCoarsePrecision;
+  if (!may_pass_early || (tests_bound && rate > bound)) search.test.precision = 0;
   LoadOutcome outcome = search.test.run(rate, search.nodes, demand, options);
   (outcome.passes() ? search.passed : search.failed) = std::move(outcome);
 }
@@ -54,29 +55,34 @@ bool find_rate_bracket(LimitSearch& search, double rate, double step, bool may_p
   const bool runs_are_short = search.test.probe->is_stationary() && search.test.growth_fails();
   const double highest =
       std::max(rate, 1 / demand.resources[ResourceKind::cpu].mean_s) * (runs_are_short ? 1000 : 4);
-  while (rate >= lowest && rate <= highest) {
+  // A pass that takes a whole budget costs several failures, so the first steps avoid a second one.
+  for (int even_steps = may_pass_early ? 1 : 4; rate >= lowest && rate <= highest;) {
     try_rate(search, rate, may_pass_early, options);
     if (search.passed && search.failed) return true;
     rate = search.passed ? rate * step : rate / step;
-    step = std::min(step * step, kMaxLoadStep);
+    if (--even_steps <= 0) step = std::min(step * step, kMaxLoadStep);
   }
   return false;
 }
 
-/// Bisects the bracket. Returns the passing rate, or interpolates to the bound of a missed SLO.
-/// That rate must pass a full window; otherwise the search goes on below it, with full windows.
-double narrow_rate_bracket(LimitSearch& search, bool may_pass_early, const RunOptions& options) {
-  while (search.failed->load / kFinalBracket > search.passed->load)
+/// Bisects the bracket down to the ratio `width`. Returns the middle of a coarse bracket, and
+/// otherwise the passing rate, interpolated to the bound of a missed SLO. The passing rate must
+/// hold for a whole budget, or the search goes on below it without early passes.
+double narrow_rate_bracket(LimitSearch& search, double width, bool may_pass_early,
+                           const RunOptions& options) {
+  constexpr double kRounding = 1 + 1e-9;
+  while (search.failed->load / search.passed->load > width * kRounding)
     try_rate(search, std::sqrt(search.passed->load * search.failed->load), may_pass_early, options);
   if (search.passed->is_early) {
     const double rate = search.passed->load;
     search.passed.reset();
-    return find_rate_bracket(search, rate, kFinalBracket, false, options)
-               ? narrow_rate_bracket(search, false, options)
+    return find_rate_bracket(search, rate, width, false, options)
+               ? narrow_rate_bracket(search, width, false, options)
                : NAN;
   }
   const LoadOutcome& low = *search.passed;
   const LoadOutcome& high = *search.failed;
+  if (width > kFinalBracket) return std::sqrt(low.load * high.load);
   if (!(high.slo_ratio > 1)) return low.load;
   return low.load + (high.load - low.load) * (1 - low.slo_ratio) / (high.slo_ratio - low.slo_ratio);
 }
@@ -96,20 +102,23 @@ void find_max_throughput(LimitSearch& search, const RunOptions& options) {
     found.rate *= similar->rate / test.probe->bound(similar->demand);
     found.basis = similar->basis;
     if (found.basis != ThroughputBasis::searched || std::isnan(found.rate)) return;
-    constexpr double kSmallStep = 1.1;
-    start = found.rate / std::sqrt(kSmallStep);
-    step = kSmallStep;
+    start = found.rate / std::sqrt(kLaterSeedBracket);
+    step = kLaterSeedBracket;
   }
   found.basis = ThroughputBasis::searched;
   found.rate = NAN;
   if (find_rate_bracket(search, start, step, true, options)) {
     const bool brackets_bound = similar == nullptr && search.passed->load == start;
     if (brackets_bound && is_plain) found.basis = ThroughputBasis::confirmed;
-    found.rate = brackets_bound && is_plain ? bound : narrow_rate_bracket(search, true, options);
+    const bool is_coarse = similar != nullptr && test.seed > 0 && test.slo.empty();
+    const double width = is_coarse ? kLaterSeedBracket : kFinalBracket;
+    found.rate =
+        brackets_bound && is_plain ? bound : narrow_rate_bracket(search, width, true, options);
     if (brackets_bound && test.probe->is_stationary()) found.rate = std::min(found.rate, bound);
     if (found.rate < kConfirmBelow * bound)
       found.burst_of = (search.failed->burst_of.empty() ? search.passed : search.failed)->burst_of;
-    if (!can_run_confirm(found.demand)) found.basis = ThroughputBasis::estimate;
+    if (!can_run_confirm(found.demand) || !can_budget_decide(found.demand))
+      found.basis = ThroughputBasis::estimate;
   }
   found.requests += test.requests;
 }

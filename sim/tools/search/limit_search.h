@@ -14,10 +14,7 @@
 
 namespace shardsim {
 
-/// The rates of the runs that confirm a bound, as multiples of it.
-inline constexpr double kConfirmBelow = 0.93;
-inline constexpr double kConfirmAbove = 1.1;
-/// The typical cost of a search that has to narrow a bracket, in full windows.
+/// The typical cost of a search that has to narrow a bracket, in units of LoadTest::cpu_s_of_run().
 inline constexpr double kRunsPerSearch = 4;
 
 /// The search for one design's limit under one seed: its max throughput, or the fewest nodes.

@@ -46,14 +46,18 @@ JsonValue settings_to_vary(Scenario& scenario, const JsonValue& config, const st
   return settings;
 }
 
+bool has_flash_crowd(const JsonValue& config) {
+  const JsonValue* flash = value_at(config, "/workload/keys/flash");
+  return flash != nullptr && !flash->elements.empty();
+}
+
 /// Shortens the delays of mitigations, which the warm-up must cover. If the hot keys never change,
 /// these delays do not affect the steady state. The hot-key detection window is cut to 30,000
 /// requests, and the delay before a throttled partition splits to one second.
 void shorten_hot_key_detection(JsonValue& config, double rate) {
-  const JsonValue* flash = value_at(config, "/workload/keys/flash");
   const JsonValue* drift = value_at(config, "/workload/keys/drift");
   const JsonValue* mitigations = value_at(config, "/store/mitigations");
-  if (mitigations == nullptr || (flash != nullptr && !flash->elements.empty()) ||
+  if (mitigations == nullptr || has_flash_crowd(config) ||
       (drift != nullptr && compact_json_text(*drift) != "0")) {
     return;
   }
@@ -71,6 +75,8 @@ void shorten_hot_key_detection(JsonValue& config, double rate) {
 
 /// A load test may take this multiple of RequestDemand::max_events.
 constexpr double kTestEventsFactor = 2;
+/// The warm-up as a multiple of the settling time.
+constexpr double kWarmupMargin = 1.1;
 
 double affordable_requests(const RequestDemand& demand) {
   return kTestEventsFactor * demand.max_events / demand.events_per_request;
@@ -85,6 +91,15 @@ double variance_of_rare_classes(const RequestDemand& demand) {
     if (rare.is_expected_among(affordable_requests(demand))) variance += load * load / rare.share;
   }
   return variance;
+}
+
+/// The time after which a steady run no longer depends on its start.
+double settling_time_s(const Scenario& scenario, const SampleRules& rules, double latency_s) {
+  constexpr double kLatencies = 5;
+  const double retrying_s = seconds(scenario.clients.timeout) * (scenario.clients.retries + 1);
+  return std::max({seconds(std::max(rules.effects_last, rules.rhythm)), kLatencies * latency_s,
+                   seconds(time_to_adapt(scenario, rules)) / kWarmupMargin,
+                   scenario.cluster.network.loss > 0 ? retrying_s : 0});
 }
 
 double peak_rate_until(std::span<const RatePeriod> rates, Duration end) {
@@ -104,6 +119,10 @@ bool can_run_confirm(const RequestDemand& demand) {
   return std::ranges::all_of(kResourceKinds, [&](const ResourceDescription& r) {
     return demand.load_absent_from(affordable_requests(demand) / kFewRequests, r.kind) <= kMaxLoad;
   });
+}
+
+bool can_budget_decide(const RequestDemand& demand) {
+  return 2 * std::sqrt((1 + demand.variance) / affordable_requests(demand)) <= kConfirmAbove - 1;
 }
 
 double recovery_time_s(const RareClass& request, double utilization) {
@@ -251,59 +270,49 @@ Scenario LoadProbe::scenario(double rate, std::uint32_t nodes, std::uint32_t rep
   return scenario;
 }
 
-void LoadProbe::set_windows(LoadTestPlan& plan, double rate, const RequestDemand& demand,
-                            const LoadTestShape& shape) const {
+void LoadProbe::limit_window(LoadTestPlan& plan, double rate, const RequestDemand& demand,
+                             const LoadTestShape& shape) const {
   constexpr double kMinRequests = 10'000;  // ten errors at the error bound
   constexpr double kTailRequests = 100'000;
-  constexpr double kLatencies = 10;
-  constexpr double kRefutingEvents = 3e6;
-  constexpr double kAdaptingWindows = 4;
+  constexpr double kErrorEvents = 3e6;
   Scenario& scenario = plan.scenario;
   const SampleRules rules = scenario.system_part<RunEstimates>().sample_rules(false);
   const double adapted_s = seconds(time_to_adapt(scenario, rules));
-  const double attempts = scenario.clients.retries + 1;
-  const double timeout_s = seconds(scenario.clients.timeout);
-  const double memory_s = std::max(seconds(std::max(rules.effects_last, rules.rhythm)),
-                                   scenario.cluster.network.loss > 0 ? attempts * timeout_s : 0);
-  // Random arrivals add 1 to the variance.
-  plan.precise_s = (1 + demand.variance + variance_of_rare_classes(demand)) /
-                   (kDemandPrecision * kDemandPrecision * bound(demand));
+  const double settling_s = settling_time_s(scenario, rules, demand.latency_s);
   const double events_per_s = rate * peak_to_mean_ * demand.events_per_request;
-  const double budget_s = std::max(kTestEventsFactor * demand.max_events / events_per_s, adapted_s);
-  double needed_s = plan.precise_s * std::pow(kDemandPrecision / shape.precision, 2);
-  if (shape.refutes_bound) needed_s = std::max(needed_s, kRefutingEvents / events_per_s);
-  double covering_s =
-      std::max({std::min((shape.measures_tail ? kTailRequests : kMinRequests) / rate,
-                         std::max(sending_s_, 10.0)),
-                kLatencies * demand.latency_s, varies_ ? sending_s_ : 0});
+  const double max_s = std::max(kTestEventsFactor * demand.max_events / events_per_s, adapted_s);
+  // Random arrivals add 1 to the variance.
+  plan.variance_s = (1 + demand.variance + variance_of_rare_classes(demand)) / bound(demand);
+  double budget_s = std::max(plan.variance_s / (shape.precision * shape.precision),
+                             shape.counts_errors ? kErrorEvents / events_per_s : 0);
+  const double requests_s = (shape.measures_tail ? kTailRequests : kMinRequests) / rate;
+  plan.min_s = std::max(std::min(requests_s, std::max(sending_s_, 10.0)), varies_ ? sending_s_ : 0);
   if (shape.burst != nullptr) {
     // Its effect must have ended halfway through the run. A request that times out is repeated.
     const double recovery_s = recovery_time_s(*shape.burst, rate / bound(demand));
-    needed_s = covering_s =
-        std::max(kMinRequests / rate, 2 * recovery_s * (recovery_s > timeout_s ? attempts : 1));
+    const bool is_repeated = recovery_s > seconds(scenario.clients.timeout);
+    budget_s = plan.min_s = std::max(
+        kMinRequests / rate, 2 * recovery_s * (is_repeated ? scenario.clients.retries + 1 : 1));
   }
-  plan.min_s = std::min(std::max({covering_s, 2 * memory_s, adapted_s}), budget_s);
-  plan.full_s = std::clamp(needed_s, plan.min_s, budget_s);
-  const bool adapts = rules.adapts_in > Duration{0};
-  plan.max_s = (adapts ? kAdaptingWindows : 1) * plan.full_s;
+  plan.min_s = std::min(std::max(plan.min_s, 2 * settling_s), max_s);
+  budget_s = std::clamp(budget_s, plan.min_s, max_s);
 
   const double failover_s = shape.has_failover && scenario.system_properties().has_leaders ? 1 : 0;
-  double warmup_s = std::min(
-      std::max({plan.min_s / 8, 2 * demand.latency_s, 1.1 * memory_s, adapted_s, failover_s}),
-      budget_s);
-  if (shape.measures_tail && adapts) warmup_s += plan.min_s;  // latencies have one window
+  double warmup_s =
+      std::min(std::max({plan.min_s / 8, kWarmupMargin * settling_s, failover_s}), max_s);
+  const bool adapts = rules.adapts_in > Duration{0};
+  if (shape.measures_tail && adapts) warmup_s += plan.min_s;  // latencies count from its end
   if (!rates_.empty()) warmup_s = adapted_s;                  // a warm-up could skip the only burst
-  if (trace_) {
-    const double trace_s = arrival_duration_s(rate);
-    if (warmup_s + plan.full_s > trace_s) {
-      warmup_s = shape.has_failover ? trace_s / 4 : 0;
-      plan.full_s = trace_s - warmup_s;
-    }
-    plan.max_s = std::min(plan.max_s, trace_s - warmup_s);
-    plan.min_s = std::min(plan.min_s, plan.full_s);
+  const double available_s = trace_ ? arrival_duration_s(rate) : HUGE_VAL;
+  if (warmup_s + budget_s > available_s) {
+    warmup_s = shape.has_failover ? available_s / 4 : 0;
+    budget_s = available_s - warmup_s;
+    plan.min_s = std::min(plan.min_s, budget_s);
   }
+  plan.has_cold_start = adapts && rates_.empty() && !has_flash_crowd(resolved_) &&
+                        warmup_s + 2 * budget_s <= available_s;
   scenario.warmup = Duration{std::llround(warmup_s * 1e9)};
-  scenario.duration = scenario.warmup + Duration{std::llround(plan.full_s * 1e9)};
+  scenario.duration = scenario.warmup + Duration{std::llround(budget_s * 1e9)};
   scenario.detail = Fields::kAll;  // spares the pilot run that decides on sampling
 }
 
@@ -316,7 +325,7 @@ LoadTestPlan LoadProbe::plan_test(double rate, std::uint32_t nodes, std::uint32_
       plan.scenario.faults.clear();
       plan.scenario.cluster.autoscaling.on = false;
     }
-    if (plan.scenario.has_static_cluster_and_placement()) set_windows(plan, rate, demand, shape);
+    if (plan.scenario.has_static_cluster_and_placement()) limit_window(plan, rate, demand, shape);
     return plan;
   };
   LoadTestPlan plan = at_rate(rate);

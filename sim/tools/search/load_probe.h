@@ -16,27 +16,36 @@ namespace shardsim {
 
 inline constexpr const char* kSlotsSetting = "/store/placement/slots";
 
+/// The rates of the trials that confirm a bound, as multiples of it.
+inline constexpr double kConfirmBelow = 0.93;
+inline constexpr double kConfirmAbove = 1.1;
+
 /// How a run of a search differs from a plain one.
 struct LoadTestShape {
-  double precision{kDemandPrecision};  ///< of the bottleneck's load in a full window
+  double precision{kDemandPrecision};  ///< of the bottleneck's load, once the budget is spent
   bool measures_tail{};                ///< it needs enough requests for a latency percentile
-  bool refutes_bound{};                ///< the demand then does not tell how long it must be
+  bool counts_errors{};                ///< it needs enough events to meet infrequent errors
   bool has_failover{};                 ///< nodes fail at its start
   bool drops_events{};       ///< it has none of the config's events, faults and autoscaling
   const RareClass* burst{};  ///< it tests only the effect of one such request; may be null
 };
 
-/// The scenario of a load test, and the lengths of the windows in which it is judged.
+/// The scenario of a load test, and the limits of the window in which it is judged.
 struct LoadTestPlan {
-  Scenario scenario;   ///< ends with the first full window
-  double min_s{};      ///< covers the system's time scales; 0 if the run's length is fixed
-  double precise_s{};  ///< measures the bottleneck's load to kDemandPrecision
-  double full_s{};     ///< has the precision that was asked for, if the event budget allows
-  double max_s{};      ///< of all windows; only a design that adapts to its load gets several
+  Scenario scenario;
+  double min_s{};       ///< covers the system's time scales; 0 if the run's length is fixed
+  double variance_s{};  ///< the relative variance of the load, times the window's length
+  /// Errors may end some time after the warm-up, once the design has adapted to its load.
+  bool has_cold_start{};
+
+  double budget_s() const { return seconds(scenario.duration - scenario.warmup); }
 };
 
 /// Whether a run of affordable length draws enough rare, expensive requests to confirm a bound.
 bool can_run_confirm(const RequestDemand& demand);
+
+/// Whether the largest budget measures the load well enough to tell a bound from kConfirmAbove.
+bool can_budget_decide(const RequestDemand& demand);
 
 /// The time to drain the queue that one rare request causes, while other requests keep the
 /// bottleneck at `utilization`.
@@ -87,8 +96,8 @@ class LoadProbe {
   /// Builds the scenario for this request rate, cluster size and seed. Throws UsageError if the
   /// config is invalid with this number of nodes.
   Scenario scenario(double rate, std::uint32_t nodes, std::uint32_t replication) const;
-  /// The same with the windows of a load test, which follow from `demand`. A config with events,
-  /// faults or a planner keeps its length, because they have fixed times.
+  /// The same with the warm-up and budget of a load test, which follow from `demand`. A config with
+  /// events, faults or a planner keeps its length, because they have fixed times.
   LoadTestPlan plan_test(double rate, std::uint32_t nodes, std::uint32_t replication,
                          const RequestDemand& demand, const LoadTestShape& shape) const;
   /// A run with the configured nodes, by default long enough for latency percentiles.
@@ -100,8 +109,8 @@ class LoadProbe {
   /// Measures at this rate, or at a lower one if a quota refuses requests.
   RequestDemand unthrottled_demand(double rate, std::uint32_t nodes, std::uint32_t replication,
                                    double precision, const RequestDemand* similar) const;
-  void set_windows(LoadTestPlan& plan, double rate, const RequestDemand& demand,
-                   const LoadTestShape& shape) const;
+  void limit_window(LoadTestPlan& plan, double rate, const RequestDemand& demand,
+                    const LoadTestShape& shape) const;
 
   std::string file_;
   std::string folder_;

@@ -43,14 +43,13 @@ struct LoadTrial {
     shape.has_failover = test.spare.any();
     shape.drops_events = test.slo.empty() && test.spare.any();
     LoadTestPlan plan = test.probe->plan_test(rate, nodes, test.seed, demand, shape);
-    Scenario& scenario = plan.scenario;
     // Other requests stand in for the load of the rare classes that the run lacks.
-    const double absent = demand.load_absent_from(
-        rate * seconds(scenario.duration - scenario.warmup), demand.bottleneck().kind);
+    const double absent = demand.load_absent_from(rate * plan.budget_s(), demand.bottleneck().kind);
     if (absent > kDemandPrecision && tests_bursts())
       plan = test.probe->plan_test(rate / (1 - std::min(absent, 0.5)), nodes, test.seed, demand,
                                    shape);
     if (down.nodes.empty() && down.zone.empty()) return plan;
+    Scenario& scenario = plan.scenario;
     EventConfig& crash = scenario.events.emplace_back();
     crash.crash = down.nodes;
     if (!down.zone.empty()) crash.outage.push_back(down.zone);
@@ -173,12 +172,11 @@ void add_errors_of_bursts(const LoadTrial& trial, double measured_before_s, Load
   for (const RareClass& c : absent) untried_share += c.share;
   for (const RareClass& burst : absent) {
     LoadTestPlan plan = trial.plan_run(test.down[trial.nodes], {.burst = &burst});
-    const Scenario& scenario = plan.scenario;
     SequentialTrial whole_run{plan, {}};
-    const MetricValues run = trial.run_and_count(scenario, &whole_run, &burst);
+    const MetricValues run = trial.run_and_count(plan.scenario, &whole_run, &burst);
     if (!(run[kErrorRate] > usual)) return;
     // If the burst outlasts the longest run, so do its errors.
-    const double measured_s = seconds(scenario.duration - scenario.warmup);
+    const double measured_s = plan.budget_s();
     const double recovery_s = recovery_time_s(burst, trial.rate / test.probe->bound(trial.demand));
     const bool collapses = measured_s >= 2 * recovery_s && !whole_run.watch().what_grows().empty();
     const double errors = (run[kErrorRate] - usual) * trial.rate * std::max(measured_s, recovery_s);
@@ -216,22 +214,22 @@ LoadOutcome LoadTest::run(double rate, std::uint32_t nodes, const RequestDemand&
     const double low_rate = kLowLoad * probe->bound(probe->rough_demand());
     unavoidable = trial.run_and_count(probe->scenario(low_rate, probe->nodes(), seed))[kErrorRate];
   }
-  const double load = rate / probe->bound(demand);
-  const bool refutes_bound = load > 1 ? growth_fails() : is_limit_below_bound && slo.empty();
-  LoadTestPlan plan = trial.plan_run(down[nodes], {.refutes_bound = refutes_bound});
+  LoadTestPlan plan = trial.plan_run(down[nodes], {.counts_errors = slo.empty()});
   SequentialTrial rule{plan,
-                       {.load = load,
-                        .by_quota = demand.bottleneck().is_quota(),
+                       {.load = rate / probe->bound(demand),
                         .errors_fail = slo.empty(),
                         .growth_fails = growth_fails(),
-                        .may_pass_early = may_pass_early && slo.empty()}};
+                        .precision = slo.empty() ? precision : 0}};
   MetricValues metrics = trial.run_and_count(plan.scenario, &rule);
-  if (rule.has_skipped_cold_start()) metrics.set(kErrorRate, rule.error_rate());
+  if (rule.has_cold_start()) metrics.set(kErrorRate, rule.error_rate());
   LoadOutcome outcome = judge_against_slo(*this, std::move(metrics));
   const std::string growth =
       growth_fails() ? describe_growth(rule.watch(), *outcome.metrics, demand) : "";
   if (!growth.empty()) outcome.failure = growth;
-  if (outcome.passes() && trial.tests_bursts()) add_errors_of_bursts(trial, plan.full_s, outcome);
+  // Only a whole budget has the exact number of each class. A part of it lacks one that it expects
+  // three times with a probability of 5%.
+  if (outcome.passes() && trial.tests_bursts())
+    add_errors_of_bursts(trial, rule.window_s() / (rule.has_passed_early() ? 3 : 1), outcome);
   outcome.is_early = rule.has_passed_early();
   outcome.load = rate;
   const BusiestPart shared = cluster_wide_bottleneck(*outcome.metrics);

@@ -23,7 +23,7 @@ struct LoadOutcome {
   /// The saturated resource or quota of the whole cluster, if the run fails and there is one.
   std::optional<BusiestPart> cluster_wide{};
   std::string burst_of{};  ///< the operation whose rare requests caused errors, if any
-  bool is_early{};         ///< the run passed before its window was full
+  bool is_early{};         ///< the run passed before its budget was spent
   bool passes() const { return failure.empty(); }
 };
 
@@ -34,8 +34,9 @@ struct LoadTest {
   std::uint32_t seed{};  ///< the replication number
   std::span<const Expectation> slo{};
   Spare spare{};  ///< with a spare and no SLO, the config's own events and faults are dropped
-  bool may_pass_early{};        ///< before the window is full; never with an SLO
-  bool is_limit_below_bound{};  ///< a lower rate than the bound has failed
+  /// The standard error of the load at which a run without errors or growth passes early. With 0,
+  /// or with an SLO, a pass takes the whole budget.
+  double precision{kDemandPrecision};
 
   struct Down {
     std::vector<std::uint32_t> nodes{};
@@ -46,12 +47,13 @@ struct LoadTest {
   double requests{};                     ///< simulated so far
   double events{};
 
-  /// `demand` sets the length of the run. Throws UsageError if the config is invalid.
+  /// `demand` sets the run's budget. Throws UsageError if the config is invalid.
   LoadOutcome run(double rate, std::uint32_t nodes, const RequestDemand& demand,
                   const RunOptions& options);
   /// False for an SLO that bounds no latency.
   bool growth_fails() const;
-  /// The estimated CPU time of a run with one full window, on a reference machine.
+  /// The estimated CPU time of a run that measures the load to kDemandPrecision, on a reference
+  /// machine.
   double cpu_s_of_run(double rate, const RequestDemand& demand) const;
 };
 

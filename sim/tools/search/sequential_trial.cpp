@@ -8,56 +8,59 @@
 namespace shardsim {
 
 SequentialTrial::SequentialTrial(LoadTestPlan& plan, const Terms& terms)
-    : plan_(plan),
-      terms_(terms),
-      watch_(plan.scenario),
-      opened_{.simulated = plan.scenario.warmup} {
-  if (plan.max_s > plan.full_s && terms.errors_fail)
-    plan.scenario.duration = plan.scenario.warmup + Duration{std::llround(1e9 * plan.max_s)};
+    : plan_(plan), terms_(terms), budget_s_(plan.budget_s()), watch_(plan.scenario) {
+  if (has_cold_start()) plan.scenario.duration += plan.scenario.duration - plan.scenario.warmup;
 }
 
 Duration SequentialTrial::time_to_next_look(Duration now) const {
   if (plan_.min_s == 0) return plan_.scenario.duration / 200;
-  return std::max(now - opened_.simulated, Duration{std::llround(1e9 * plan_.min_s)}) / 100;
+  return std::max(now - plan_.scenario.warmup, Duration{std::llround(1e9 * plan_.min_s)}) / 100;
+}
+
+SequentialTrial::Tally SequentialTrial::tally_since(double at_s) const {
+  const Tally& from = *std::ranges::lower_bound(tallies_, at_s, {}, &Tally::at_s);
+  return {from.at_s, tallies_.back().requests - from.requests,
+          tallies_.back().errors - from.errors};
+}
+
+double SequentialTrial::error_rate() const {
+  const Tally counted = tally_since(has_cold_start() ? window_s() / 2 : 0);
+  return counted.errors / std::max(counted.requests, 1.0);
 }
 
 bool SequentialTrial::stops(const RunProgress& progress) {
   watch_.observe(progress);
-  requests_ = static_cast<double>(progress.requests - opened_.requests);
-  errors_ = static_cast<double>(progress.failed - opened_.failed);
+  if (progress.simulated <= plan_.scenario.warmup) return false;
+  tallies_.push_back({seconds(progress.simulated - plan_.scenario.warmup),
+                      static_cast<double>(progress.requests),
+                      static_cast<double>(progress.failed)});
   if (plan_.min_s == 0 || !watch_.can_judge()) return false;
-  const double window_s = seconds(progress.simulated - opened_.simulated);
-  // No further request can undo these errors before the window is full.
-  if (terms_.errors_fail && error_rate() > kUsualFailures * std::max(1.0, plan_.full_s / window_s))
-    return stops_after_errors(progress, window_s);
-  return window_s >= plan_.min_s && is_load_decided(window_s);
+  if (terms_.errors_fail && has_too_many_errors()) return true;
+  if (window_s() >= budget_s_) return error_rate() <= kUsualFailures;
+  return window_s() >= plan_.min_s && terms_.growth_fails && is_load_decided();
 }
 
-/// Errors from a cold start do not limit the steady state: the backlog from before hot keys were
-/// detected may still be draining, or throttled partitions splitting.
-bool SequentialTrial::stops_after_errors(const RunProgress& progress, double window_s) {
-  if (plan_.max_s <= plan_.full_s) return true;
-  const bool is_full = window_s >= plan_.full_s;
-  const bool is_recovering =
-      window_s >= plan_.min_s && (watch_.shows_cold_start() || (terms_.by_quota && is_full));
-  if (!is_recovering || seconds(progress.duration - progress.simulated) < plan_.full_s)
-    return is_full;
-  opened_ = progress;
-  watch_ = GrowthWatch{plan_.scenario};
-  return false;
+/// Whether there are more errors than the whole budget allows. Those of a cold start may end, as a
+/// backlog drains or throttled partitions split, so they are final only if a queue grows.
+bool SequentialTrial::has_too_many_errors() const {
+  const double allowed = kUsualFailures * tallies_.back().requests * budget_s_ / window_s();
+  if (tallies_.back().errors <= allowed) return false;
+  if (!has_cold_start() || tally_since(std::min(budget_s_, window_s())).errors > allowed)
+    return true;
+  return window_s() >= plan_.min_s && error_rate() > kUsualFailures &&
+         !watch_.what_grows("node", standard_error()).empty();
 }
 
-bool SequentialTrial::is_load_decided(double window_s) {
-  if (window_s >= plan_.full_s) return true;
-  if (!terms_.growth_fails) return false;
+bool SequentialTrial::is_load_decided() {
+  const double half_width = 2 * standard_error();
   const double excess = terms_.load - 1;
-  const double half_width = 2 * kDemandPrecision * std::sqrt(plan_.precise_s / window_s);
   // A queue that rises far slower than predicted may level off, as requests get cheaper.
   if (excess > half_width && !watch_.what_grows("node", std::max(excess / 3, half_width)).empty())
     return true;
+  const bool is_load_known =
+      standard_error() <= terms_.precision || terms_.load + half_width < kConfirmBelow;
   has_passed_early_ =
-      terms_.may_pass_early && errors_ == 0 &&
-      half_width <= std::max(-excess, 2 * kCoarsePrecision) &&
+      terms_.precision > 0 && is_load_known && error_rate() == 0 &&
       (excess > 0 || std::ranges::max(watch_.max_utilizations().values) <= kSaturated) &&
       watch_.what_grows().empty();
   return has_passed_early_;

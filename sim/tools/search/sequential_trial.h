@@ -1,46 +1,54 @@
 #pragma once
 
+#include <cmath>
+#include <vector>
+
 #include "sim/scenario/growth_watch.h"
 #include "sim/scenario/stopping_rule.h"
 #include "sim/tools/search/load_probe.h"
 
 namespace shardsim {
 
-/// Continues one simulation until it decides whether a rate is sustained. It judges a window that
-/// opens after the warm-up, and again after errors that a design caused before it adapted.
+/// Continues one simulation until it decides whether a rate is sustained, or its budget is spent.
+/// The window that it judges opens after the warm-up.
 class SequentialTrial final : public StoppingRule {
  public:
   struct Terms {
-    double load{};          ///< the rate as a multiple of the bound
-    bool by_quota{};        ///< a quota sets the bound
-    bool errors_fail{};     ///< the usual error bound applies
-    bool growth_fails{};    ///< see LoadTest::growth_fails()
-    bool may_pass_early{};  ///< before the window is full
+    double load{};        ///< the rate as a multiple of the bound
+    bool errors_fail{};   ///< the usual error bound applies
+    bool growth_fails{};  ///< see LoadTest::growth_fails()
+    double precision{};   ///< see LoadTest::precision
   };
-  /// `plan` must outlive the trial. Its scenario is extended to the longest run that may be needed.
+  /// `plan` must outlive the trial. Its scenario gets a second budget if it has a cold start.
   SequentialTrial(LoadTestPlan& plan, const Terms& terms);
 
   Duration time_to_next_look(Duration now) const override;
   bool stops(const RunProgress& progress) override;
 
   const GrowthWatch& watch() const { return watch_; }
-  bool has_skipped_cold_start() const { return opened_.requests > 0; }
-  /// In the last window.
-  double error_rate() const { return requests_ > 0 ? errors_ / requests_ : 0; }
-  /// Whether the run looked like a pass before its window was full, which may miss infrequent
-  /// errors.
+  double window_s() const { return tallies_.back().at_s; }
+  /// After a cold start, only the second half of the window counts.
+  double error_rate() const;
+  bool has_cold_start() const { return plan_.has_cold_start && terms_.errors_fail; }
+  /// Whether the run passed before its budget was spent, which may miss infrequent errors.
   bool has_passed_early() const { return has_passed_early_; }
 
  private:
-  bool stops_after_errors(const RunProgress& progress, double window_s);
-  bool is_load_decided(double window_s);
+  struct Tally {
+    double at_s{};  ///< since the warm-up
+    double requests{};
+    double errors{};
+  };
+  Tally tally_since(double at_s) const;
+  double standard_error() const { return std::sqrt(plan_.variance_s / window_s()); }
+  bool has_too_many_errors() const;
+  bool is_load_decided();
 
   const LoadTestPlan& plan_;
   Terms terms_;
+  double budget_s_;
   GrowthWatch watch_;
-  RunProgress opened_;  ///< when the window opened
-  double requests_{};   ///< in the window
-  double errors_{};
+  std::vector<Tally> tallies_{1};
   bool has_passed_early_{};
 };
 

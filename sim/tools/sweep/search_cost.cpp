@@ -12,7 +12,7 @@ namespace shardsim {
 
 namespace {
 
-// Typical costs, in full windows.
+// Typical costs, in units of LoadTest::cpu_s_of_run().
 constexpr double kCostOfEstimate = 0.3;
 constexpr double kCostOfDemand = 0.7;
 constexpr double kCostOfConfirmation = 0.9;

@@ -78,6 +78,24 @@ TEST(MaxThroughput, IsSearchedForIfErrorsSetInBeforeSaturation) {
   EXPECT_NEAR(found.rate, 78'000, 4'000);
 }
 
+TEST(MaxThroughput, OfALaterSeedTakesFewerRequestsAndIsWithinItsCoarseBracket) {
+  const LoadProbe probe{fast_server_with({"cluster.node.queue=20", "clients.retries=0"}), 0};
+  const MeasuredThroughput first = measure_max_throughput(probe, 0);
+  const MeasuredThroughput later = measure_max_throughput(probe, 1, &first);
+  EXPECT_EQ(later.basis, Basis::searched);
+  EXPECT_NEAR(later.rate, 78'000, 7'800);
+  EXPECT_LT(later.requests, 0.75 * first.requests);
+}
+
+// The largest budget has about 750,000 requests. It knows the load within 10% up to a variance of
+// 750,000 * 0.05^2, or 1,875.
+TEST(MaxThroughput, CannotBeDecidedIfTheBudgetLeavesAWideInterval) {
+  RequestDemand demand{.variance = 1'500, .events_per_request = 4, .max_events = 1.5e6};
+  EXPECT_TRUE(can_budget_decide(demand));
+  demand.variance = 2'500;
+  EXPECT_FALSE(can_budget_decide(demand));
+}
+
 /// Scans of 250 ms in one of ten million requests, which add 0.25% to the load.
 std::vector<std::string> with_blocking_scans(std::vector<std::string> settings) {
   settings.insert(settings.end(), {"workload.mix.scan=0.0000001", "cluster.node.service.scan=250ms",
@@ -241,13 +259,28 @@ TEST(GrowthWatch, ReportsASlightOverloadButNotANearlySaturatedNode) {
   }
 }
 
-// A full window has at least 10,000 requests; with a variance of 200, it has 890,000.
-TEST(SequentialTrial, DecidesAClearLoadLongBeforeItsWindowIsFull) {
+// A queue of five places cannot grow. Its node is idle for (1 - r) / (1 - r^7) of the time at a
+// load of r: 14% at 1, and 0.02% at 4.
+TEST(GrowthWatch, ReportsANodeThatTurnsJobsAwayOnlyIfItIsNeverIdle) {
+  const auto is_saturated = [](const char* setting) {
+    const ConfigFile config =
+        fast_server_with({setting, "cluster.node.queue=5", "clients.retries=0"});
+    GrowthWatch watch{*config.first};
+    run_scenario(*config.first, {.progress = [&](const RunProgress& p) { watch.observe(p); }});
+    return !watch.what_grows().empty();
+  };
+  EXPECT_FALSE(is_saturated("workload.arrivals.rate=100k/s"));
+  EXPECT_TRUE(is_saturated("workload.arrivals.rate=400k/s"));
+  EXPECT_TRUE(is_saturated(R"(events=[{"at": "200ms", "slow": [0], "factor": 8}])"));
+}
+
+// With a variance of 200, the budget is 890,000 requests.
+TEST(SequentialTrial, DecidesAClearLoadLongBeforeItsBudgetIsSpent) {
   const LoadProbe probe{fast_server_with({"cluster.node.queue=100000", "clients.timeout=60s"}), 0};
   RequestDemand demand = probe.rough_demand();
   demand.variance = 200;
   for (const double load : {0.5, 2.0}) {
-    LoadTest test{.probe = &probe, .may_pass_early = true};
+    LoadTest test{.probe = &probe};
     EXPECT_EQ(test.run(load * 100'000, 1, demand, {}).passes(), load < 1);
     EXPECT_LT(test.requests, 890'000 / 20) << load;
   }
