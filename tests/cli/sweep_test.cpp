@@ -257,6 +257,21 @@ TEST(SweepSlow, RefutedEstimateOfMaxThroughputIsMeasuredUnderTheFirstSeedOnly) {
   EXPECT_EQ(sweep.runs[3].throughput, nullptr);
 }
 
+// The node serves 1,000/s. A run of 1 s at 4% more has no errors, which does not refute that.
+TEST(Sweep, LaterSeedsKeepAnEstimateOfMaxThroughputJustBelowTheRate) {
+  const InFreshFolder folder{"sweep_close_estimate"};
+  const SweepResult sweep = execute_sweep(config(R"({"duration": "1s", "replications": 2,
+      "cluster": {"nodes": 1, "node": {"servers": 1,
+                  "service": {"coordinate": "0s", "get": "1ms", "read_kib": "0s"}}},
+      "store": {"replication": {"replicas": 1}}, "rank_by": "p99",
+      "workload": {"arrivals": {"process": "constant"}, "mix": {"get": 1}},
+      "sweep": {"grid": {"/workload/arrivals/rate": ["100/s", "1040/s"]}}})"),
+                                          {.folder = "out"});
+  ASSERT_EQ(sweep.runs.size(), 4U);
+  ASSERT_NE(sweep.runs[3].throughput, nullptr);
+  EXPECT_NEAR(sweep.runs[3].throughput->rate, 1000, 10);
+}
+
 // The 97.5% quantile of Student's t for three runs (2 degrees of freedom) is 4.303.
 TEST(Sweep, IndexAndPointsCsvHaveConfidenceIntervals) {
   const InFreshFolder folder{"sweep_within"};

@@ -44,9 +44,11 @@ void add_max_throughput(ThroughputMeter& meter, const ConfigFile& config, std::s
   if (!record.metrics.find(kMaxThroughput) || point.closed_loop) return;  // as in a study
   std::vector<double>& values = record.max_throughputs;
   record.max_throughput_skipped = !point.stationary && need != ThroughputNeed::named;
+  // Dropping the seeds whose estimate is just below the rate would bias the mean.
+  const double tolerance = point.replication > 0 ? kConfirmAbove : 1;
   const auto suffices = [&](const MeasuredThroughput& known) {
     return known.basis != MeasuredThroughput::Basis::estimate ||
-           (need == ThroughputNeed::column && !is_served_above(record, known.rate));
+           (need == ThroughputNeed::column && !is_served_above(record, tolerance * known.rate));
   };
   if (record.max_throughput_skipped || !record.throughput || !suffices(*record.throughput)) {
     values.clear();
@@ -129,13 +131,15 @@ ResultStore make_result_store(const ConfigFile& config, const SweepOptions& opti
           .reuse_plugin_runs = options.merge || options.reuse_plugin_runs};
 }
 
-/// Plans and executes the runs of a part, by default all. `folder` is null if it is shared.
+/// Executes the runs of a part, by default all. `folder` is null if it is shared. The progress
+/// expects `passes` times as many runs.
 std::vector<RunRecord> execute_runs(Runner& runner, ThroughputMeter& meter,
                                     const ConfigFile& config, const SweepOptions& options,
-                                    ResultFolder* folder, const SweepPart& part = {}) {
+                                    ResultFolder* folder, const SweepPart& part = {},
+                                    std::uint32_t passes = 1) {
   std::vector<std::size_t> runs;
   for (std::size_t i = part.number - 1; i < config.points.size(); i += part.of) runs.push_back(i);
-  runner.plan_runs(static_cast<double>(runs.size()));
+  runner.plan_runs(static_cast<double>(runs.size() * passes));
   return runner.run(config, runs, make_result_store(config, options, folder, meter));
 }
 
@@ -190,7 +194,10 @@ class GrowingSweep {
 
   /// Returns nullopt, and writes no summary, if the sweep must start over with longer runs.
   std::optional<SweepResult> run() {
-    sweep_.runs = execute_runs(runner_, meter_, config_, options_, &folder_);
+    const bool adds_seeds =
+        points_ > 1 && config_.is_seed_count_set_by_ranking() && options_.carried_seeds == 1;
+    sweep_.runs = execute_runs(runner_, meter_, config_, options_, &folder_, {},
+                               adds_seeds ? kMinReplications : 1);
     pass_requests_ = simulated_requests(config_, sweep_.runs);
     const std::vector<std::uint32_t> looks = plan_looks();
     const auto is_ok = [](const RunRecord& run) { return run.status == RunStatus::ok; };
@@ -224,7 +231,6 @@ class GrowingSweep {
   /// Returns false if longer runs are needed.
   bool add_seeds_until_settled(std::span<const std::uint32_t> looks) {
     const ConfigFile all = config_.repeated(looks.back());
-    runner_.plan_runs(static_cast<double>(all.points.size()));
     std::vector<std::vector<double>> predictions =
         predict_imbalances_of_points(config_, options_.jobs);
     for (std::size_t point = 0; point < points_; ++point)
@@ -268,6 +274,7 @@ class GrowingSweep {
           sweep_.runs[run].status == RunStatus::not_run)
         missing.push_back(run);
     }
+    runner_.plan_runs(static_cast<double>(runner_.runs() + missing.size()));
     std::vector<RunRecord> records =
         runner_.run(all, missing, make_result_store(all, options_, &folder_, meter_));
     for (std::size_t i = 0; i < missing.size(); ++i)
