@@ -155,6 +155,16 @@ TEST(CarriedSlow, ErrorsBeforeHotKeyDetectionDoNotLimitHotKeyReplicas) {
   EXPECT_GT(measure_max_throughput({file, 3}, 0).rate, 22'000);
 }
 
+// A plain run at this rate has errors for its first 4.5 s, while some queues grow, and none later.
+TEST(CarriedSlow, QueuesThatGrowDuringAColdStartDoNotFailATrial) {
+  const ConfigFile file =
+      load_config(source_path("configs/analytics/analytics_scaling.json"), {}, built_in());
+  const LoadProbe probe{file, 7};  // W-Choices
+  ASSERT_EQ(probe.nodes(), 200U);
+  LoadTest test{.probe = &probe, .precision = kCoarsePrecision};
+  EXPECT_EQ(test.run(24'590, 200, probe.rough_demand(), {}).failure, "");
+}
+
 TEST(CarriedSlow, MaxThroughputMatchesCapacitySearch) {
   for (const char* name : {"/configs/kv_store/hot_keys.json", "/configs/orders/time_range.json"}) {
     ConfigOverrides shorter;

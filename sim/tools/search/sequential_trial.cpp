@@ -40,25 +40,24 @@ bool SequentialTrial::stops(const RunProgress& progress) {
   return window_s() >= plan_.min_s && terms_.growth_fails && is_load_decided();
 }
 
-/// Whether there are more errors than the whole budget allows. Those of a cold start may end, as a
-/// backlog drains or throttled partitions split, so they are final only if a queue grows.
+/// Whether there are more errors than a whole budget allows. Those of a cold start may end, as a
+/// backlog drains or throttled partitions split, so only the second budget's are final.
 bool SequentialTrial::has_too_many_errors() const {
   const double allowed = kUsualFailures * tallies_.back().requests * budget_s_ / window_s();
-  if (tallies_.back().errors <= allowed) return false;
-  if (!has_cold_start() || tally_since(std::min(budget_s_, window_s())).errors > allowed)
-    return true;
-  return window_s() >= plan_.min_s && error_rate() > kUsualFailures &&
-         !watch_.what_grows("node", standard_error()).empty();
+  return tally_since(has_cold_start() ? std::min(budget_s_, window_s()) : 0).errors > allowed;
 }
 
 bool SequentialTrial::is_load_decided() {
-  const double half_width = 2 * standard_error();
+  const double standard_error = std::sqrt(plan_.variance_s / window_s());
+  const double half_width = 2 * standard_error;
   const double excess = terms_.load - 1;
-  // A queue that rises far slower than predicted may level off, as requests get cheaper.
-  if (excess > half_width && !watch_.what_grows("node", std::max(excess / 3, half_width)).empty())
+  // A queue that rises far slower than predicted may level off, as requests get cheaper. A cold
+  // start looks like any overload.
+  if (excess > half_width && !has_cold_start() &&
+      !watch_.what_grows("node", std::max(excess / 3, half_width)).empty())
     return true;
   const bool is_load_known =
-      standard_error() <= terms_.precision || terms_.load + half_width < kConfirmBelow;
+      standard_error <= terms_.precision || terms_.load + half_width < kConfirmBelow;
   has_passed_early_ =
       terms_.precision > 0 && is_load_known && error_rate() == 0 &&
       (excess > 0 || std::ranges::max(watch_.max_utilizations().values) <= kSaturated) &&

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <cmath>
 #include <vector>
 
 #include "sim/scenario/growth_watch.h"
@@ -40,7 +39,6 @@ class SequentialTrial final : public StoppingRule {
     double errors{};
   };
   Tally tally_since(double at_s) const;
-  double standard_error() const { return std::sqrt(plan_.variance_s / window_s()); }
   bool has_too_many_errors() const;
   bool is_load_decided();
 
