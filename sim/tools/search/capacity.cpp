@@ -246,8 +246,8 @@ class CapacitySearch {
     }
     for (const LimitSearch& s : seeds) c.limits.values.push_back(s.limit());
     if (!options_.rate) c.limits.foreseen = design.evenness;
-    c.is_estimate =
-        !can_run_confirm(options_.rate ? design.probe.rough_demand() : first.found.demand);
+    c.is_estimate = options_.rate ? !can_run_confirm(design.probe.rough_demand())
+                                  : first.found.basis == MeasuredThroughput::Basis::estimate;
     c.limit = mean_of(c.limits, kDefaultAlpha);
     if (options_.rate) c.nodes = min_nodes_for_all_seeds(seeds);
     if (options_.rate && c.nodes == 0) {

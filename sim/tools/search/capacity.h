@@ -67,7 +67,7 @@ struct SustainedLoad {
   MetricValues metrics{};   ///< metrics of the first seed's run at the limit
   std::uint32_t nodes_per_shard{1};          ///< see SystemProperties
   std::vector<std::string> broken_limits{};  ///< see describe_broken_limits()
-  bool is_estimate{};  ///< expensive requests are too rare for a run to confirm the limit
+  bool is_estimate{};                        ///< no affordable run can confirm the limit
 
   double imbalance() const { return hottest_utilisation / live_utilization; }
 };

@@ -56,7 +56,9 @@ class CapacityWriter {
       doc_.summary("No result" + design + ": " + c.error);
     }
     if (std::ranges::any_of(found_.points, &SustainedLoad::is_estimate))
-      doc_.summary("Estimate: expensive requests are too rare for a run to confirm the limit");
+      doc_.summary(
+          "Estimate: no run can confirm the limit, because expensive requests are too rare or each "
+          "node gets too few requests");
     if (any_limit) options_.rate ? write_min_cluster_size() : write_max_throughput();
     for (const SustainedLoad& c : found_.points) {
       if (c.broken_limits.empty()) continue;

@@ -82,8 +82,8 @@ Document estimate_note(const Ranking& ranking) {
   if (ranking.metric != kMaxThroughput || std::ranges::none_of(ranking.points, is_estimate))
     return {};
   return Document{}.note(
-      "Max throughput is an upper estimate, because expensive requests are too rare for a run to "
-      "confirm it.");
+      "Max throughput is an estimate, because expensive requests are too rare, or each node gets "
+      "too few requests, for a run to confirm it.");
 }
 
 std::string table_legend_text(const RankedSweep& ranked) {
