@@ -48,7 +48,7 @@ class GrowthWatch {
     std::map<std::string, Backlog> backlogs{};  ///< by label; empty at most looks
   };
   void observe_nodes(const Cluster& cluster, Look& look) const;
-  /// Of each instance, from this look of the window on.
+  /// The utilization of each instance, from window_[first_look] until now.
   std::vector<double> utilizations_since(std::size_t first_look, ResourceKind kind) const;
   bool overflows(double min_share) const;
   /// `level` gives NaN for a look that lacks it.

@@ -17,8 +17,8 @@ using ThroughputBasis = MeasuredThroughput::Basis;
 
 /// A search ends when its passing and its failing rate are within this ratio.
 constexpr double kFinalBracket = 1.05;
-/// That ratio, and the demand's standard error, for seeds after the first. Their results are
-/// averaged, and a ranking gives the most seeds to the designs that are close.
+/// The final bracket and the demand's standard error for seeds after the first. Both are coarser,
+/// because the results are averaged and close designs get more seeds.
 constexpr double kLaterSeedBracket = 1.1;
 constexpr double kLaterSeedPrecision = 0.02;
 /// The maximum ratio between the loads of two consecutive runs.
@@ -35,7 +35,7 @@ MeasuredThroughput bound_from_demand(const LoadProbe& probe, std::uint32_t nodes
 void try_rate(LimitSearch& search, double rate, bool may_pass_early, const RunOptions& options) {
   const RequestDemand& demand = search.found.demand;
   const double bound = search.test.probe->bound(demand);
-  // No later run checks those that confirm a bound, and only a whole budget can refute it.
+  // The two trials around the bound are not repeated, so they need more evidence than bisection.
   const bool tests_bound =
       !search.similar && !search.failed && (!search.passed || search.passed->load < bound);
   search.test.precision =

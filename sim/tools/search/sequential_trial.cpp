@@ -51,8 +51,8 @@ bool SequentialTrial::is_load_decided() {
   const double standard_error = std::sqrt(plan_.variance_s / window_s());
   const double half_width = 2 * standard_error;
   const double excess = terms_.load - 1;
-  // A queue that rises far slower than predicted may level off, as requests get cheaper. A cold
-  // start looks like any overload.
+  // Slow queue growth may stop, as coalescing makes requests cheaper. Before hot keys are detected,
+  // queues grow even at a sustainable rate.
   if (excess > half_width && !has_cold_start() &&
       !watch_.what_grows("node", std::max(excess / 3, half_width)).empty())
     return true;

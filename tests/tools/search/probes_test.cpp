@@ -87,8 +87,8 @@ TEST(MaxThroughput, OfALaterSeedTakesFewerRequestsAndIsWithinItsCoarseBracket) {
   EXPECT_LT(later.requests, 0.75 * first.requests);
 }
 
-// The largest budget has about 750,000 requests. It knows the load within 10% up to a variance of
-// 750,000 * 0.05^2, or 1,875.
+// The largest budget has 750,000 requests, so the 95% half-width of the load exceeds 10% above a
+// variance of 750,000 * 0.05^2 = 1,875.
 TEST(MaxThroughput, CannotBeDecidedIfTheBudgetLeavesAWideInterval) {
   RequestDemand demand{.variance = 1'500, .events_per_request = 4, .max_events = 1.5e6};
   EXPECT_TRUE(can_budget_decide(demand));
