@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <utility>
 
 namespace shardsim {
 
@@ -54,33 +55,51 @@ SpreadRule::SpreadRule(const std::vector<Member>& members, std::size_t replicas,
   for (std::size_t r = 0; r < reachable_.size(); ++r) {
     for (const std::size_t nodes : size) reachable_[r] += std::min(nodes, r + 1);
   }
-  if (spread == Spread::region) limit_replicas_per_zone(members);
+  for (const Spread level : {Spread::zone, Spread::rack}) {
+    if (level < spread && domains_ < copies_) add_subdomains(members, level);
+  }
 }
 
-void SpreadRule::limit_replicas_per_zone(const std::vector<Member>& members) {
-  std::vector<std::map<ZoneId, std::size_t>> zone_sizes(domains_);
+void SpreadRule::add_subdomains(const std::vector<Member>& members, Spread level) {
+  Subdomains next;
+  next.parent = subdomains_.empty() ? std::vector<std::uint32_t>(domain_.begin(), domain_.end())
+                                    : subdomains_.back().own;
+  struct Subdomain {
+    std::uint32_t number;
+    std::size_t nodes;
+  };
+  std::vector<std::map<std::uint32_t, Subdomain>> by_parent(std::ranges::max(next.parent) + 1);
+  std::uint32_t count = 0;
   for (std::size_t i = 0; i < members.size(); ++i) {
-    zone_.push_back(members[i].zone);
-    ++zone_sizes[domain_[i]][members[i].zone];
+    const auto [at, is_new] = by_parent[next.parent[i]].try_emplace(
+        spread_domain_of(members[i], level), Subdomain{count, 0});
+    count += is_new ? 1 : 0;
+    ++at->second.nodes;
+    next.own.push_back(at->second.number);
   }
-  max_per_zone_.resize(domains_);
-  for (std::size_t region = 0; region < domains_; ++region) {
+  for (const auto& siblings : by_parent) {
+    auto& max_replicas = next.max_replicas.emplace_back();
     std::size_t placed = 0;
-    for (std::size_t per_zone = 1; per_zone <= kMaxReplicas; ++per_zone) {
-      for (const auto& [zone, nodes] : zone_sizes[region]) {
-        if (nodes >= per_zone && placed < kMaxReplicas) max_per_zone_[region][placed++] = per_zone;
+    for (std::size_t each = 1; each <= kMaxReplicas; ++each) {
+      for (const auto& [name, subdomain] : siblings) {
+        if (subdomain.nodes >= each && placed < kMaxReplicas) max_replicas[placed++] = each;
       }
     }
   }
+  subdomains_.push_back(std::move(next));
 }
 
-bool SpreadRule::Choice::has_room_in_zone(std::uint32_t member,
-                                          std::size_t replicas_in_region) const {
-  const std::uint32_t region = rule_->domain_[member];
-  std::size_t in_zone = 0;
-  for (std::size_t i = 0; i < size_; ++i)
-    in_zone += domains_[i] == region && rule_->zone_[members_[i]] == rule_->zone_[member] ? 1 : 0;
-  return in_zone < rule_->max_per_zone_[region][replicas_in_region];
+bool SpreadRule::Choice::has_room_in_subdomains(std::uint32_t member,
+                                                std::size_t replicas_in_domain) const {
+  std::size_t in_parent = replicas_in_domain;
+  for (const Subdomains& level : rule_->subdomains_) {
+    std::size_t in_own = 0;
+    for (std::size_t i = 0; i < size_; ++i)
+      in_own += level.own[members_[i]] == level.own[member] ? 1 : 0;
+    if (in_own >= level.max_replicas[level.parent[member]][in_parent]) return false;
+    in_parent = in_own;
+  }
+  return true;
 }
 
 }  // namespace shardsim

@@ -27,13 +27,27 @@ bool has_equal_weights(const std::vector<Member>& members);
 std::optional<std::string> validate_equal_weights(std::string_view strategy,
                                                   const PlacementInput& input);
 
+/// How close two replicas are within the failure domains of `spread` and the narrower ones; 0 if
+/// they share none. In a sum over a key's replicas, one shared domain outweighs all narrower ones.
+constexpr std::size_t closeness_of(const Member& a, const Member& b, Spread spread) {
+  std::size_t closeness = 0;
+  bool is_shared = true;
+  for (const Spread level : {Spread::region, Spread::zone, Spread::rack}) {
+    if (level > spread) continue;
+    is_shared = is_shared && spread_domain_of(a, level) == spread_domain_of(b, level);
+    closeness = closeness * (kMaxReplicas + 1) + (is_shared ? 1 : 0);
+  }
+  return closeness;
+}
+
 /// Topology-aware replica selection from a key's preference order, shared by all strategies.
 ///
 /// Replicas go to distinct nodes, and round by round to failure domains: in round r a domain takes
 /// at most r replicas. So with enough domains they are all distinct, and with fewer the replicas
 /// differ by at most one between domains that have nodes left. The replicas of one region are
-/// spread over its zones in the same way. Within a round the first node in preference order wins.
-/// Nodes are identified by their index into the ordered members.
+/// spread over its zones in the same way, and those of a zone over its racks. Within a round the
+/// first node in preference order wins. Nodes are identified by their index into the ordered
+/// members.
 class SpreadRule {
  public:
   SpreadRule(const std::vector<Member>& members, std::size_t replicas, Spread spread);
@@ -80,9 +94,9 @@ class SpreadRule {
         if (members_[i] == member) return false;
         in_domain += domains_[i] == domain ? 1 : 0;
       }
-      return in_domain <= round_ && (rule_->zone_.empty() || has_room_in_zone(member, in_domain));
+      return in_domain <= round_ && has_room_in_subdomains(member, in_domain);
     }
-    bool has_room_in_zone(std::uint32_t member, std::size_t replicas_in_region) const;
+    bool has_room_in_subdomains(std::uint32_t member, std::size_t replicas_in_domain) const;
     void take(std::uint32_t member, std::uint32_t domain) {
       domains_[size_] = domain;
       members_[size_++] = member;
@@ -120,17 +134,22 @@ class SpreadRule {
                  choose_replicas_by_preference(preference_count, member_at))
 
  private:
-  void limit_replicas_per_zone(const std::vector<Member>& members);
+  /// The zones of the regions, or the racks of the zones.
+  struct Subdomains {
+    std::vector<std::uint32_t> parent;  ///< by member: the enclosing domain
+    std::vector<std::uint32_t> own;     ///< by member, numbered from 0
+    /// By enclosing domain, and by the number of replicas that it has: how many of them a subdomain
+    /// may hold once the domain has one more.
+    std::vector<std::array<std::size_t, kMaxReplicas>> max_replicas;
+  };
+  void add_subdomains(const std::vector<Member>& members, Spread level);
 
   std::size_t copies_;
   std::size_t domains_{};
   LargeVector<std::uint32_t> domain_;  ///< the failure domain of each member, numbered from 0
   /// Indexed by round: how many replicas can be placed by the end of that round.
   std::array<std::size_t, kMaxReplicas> reachable_{};
-  std::vector<ZoneId> zone_;  ///< by member; empty unless the domains are regions
-  /// By region, and by the number of replicas that it has: how many of them a zone may hold once
-  /// the region has one more.
-  std::vector<std::array<std::size_t, kMaxReplicas>> max_per_zone_;
+  std::vector<Subdomains> subdomains_;  ///< widest first; empty if no domain has two replicas
 };
 
 /// Rehashes a key to draw a candidate node for a secondary replica; `attempt` >= 1 numbers the

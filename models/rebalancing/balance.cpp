@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "models/placement/spread.h"
 #include "sim/engine/check.h"
 
 namespace shardsim {
@@ -62,13 +63,20 @@ Balance::Fit Balance::check_move_constraints(std::uint32_t partition, std::uint3
   if (replicas.size() == 1) return Fit::fits;
   std::size_t in_target_domain = 0;
   std::size_t in_source_domain = 0;
+  std::size_t near_target = 0;
+  std::size_t near_source = 0;
   for (const NodeId other : replicas) {
     if (other == leaves) continue;
-    const std::uint32_t domain = domain_of(planned_node_index(input_->nodes, other));
+    const std::uint32_t at = planned_node_index(input_->nodes, other);
+    const Member& member = input_->nodes[at].member;
+    near_target += closeness_of(member, input_->nodes[to_node].member, input_->spread);
+    near_source += closeness_of(member, input_->nodes[from_node].member, input_->spread);
+    const std::uint32_t domain = domain_of(at);
     in_target_domain += domain == domain_of(to_node) ? 1 : 0;
     in_source_domain += domain == domain_of(from_node) ? 1 : 0;
   }
-  return in_target_domain > in_source_domain ? Fit::crowds_domain : Fit::fits;
+  if (in_target_domain > in_source_domain) return Fit::crowds_domain;
+  return near_target > near_source ? Fit::crowds_subdomain : Fit::fits;
 }
 
 bool Balance::would_lower_peak_load(double load, std::uint32_t from_node, std::uint32_t to_node,

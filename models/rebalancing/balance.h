@@ -40,8 +40,9 @@ class Balance {
   const ReplicaSet& replicas_of(std::uint32_t partition) const { return replicas_[partition]; }
 
   /// Whether a replica can move to a node (`fits`), or why not: the node already holds a replica
-  /// (`holds_copy`), or the move would worsen the failure-domain spread (`crowds_domain`).
-  enum class Fit : std::uint8_t { fits, holds_copy, crowds_domain };
+  /// (`holds_copy`), or the move would worsen the spread over the failure domains (`crowds_domain`)
+  /// or only over those within them (`crowds_subdomain`).
+  enum class Fit : std::uint8_t { fits, holds_copy, crowds_domain, crowds_subdomain };
   Fit check_move_constraints(std::uint32_t partition, std::uint32_t from_node,
                              std::uint32_t to_node) const;
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "models/placement/spread.h"
 #include "sim/engine/check.h"
 
 namespace shardsim {
@@ -87,21 +88,22 @@ class ReplicaRepairPlanner {
       for (const NodeId other : partition.replicas) {
         if (other != node) others.push_back(other);
       }
-      const std::size_t colocated = replicas_in_domain(find_node(node)->member, others);
+      const std::size_t colocated = closeness_to_replicas(find_node(node)->member, others);
       if (colocated == 0) continue;
       const PlannedNode& to = pick_target_node(others);
-      if (replicas_in_domain(to.member, others) >= colocated) continue;
+      if (closeness_to_replicas(to.member, others) >= colocated) continue;
       load_of_node(*find_node(node)) -= replica_weight(partition);
       record_move(partition, node, to, "another copy is as near");
       partition.replicas[i] = to.member.node;
     }
   }
 
-  std::size_t replicas_in_domain(const Member& candidate, const ReplicaSet& other_replicas) const {
+  std::size_t closeness_to_replicas(const Member& candidate,
+                                    const ReplicaSet& other_replicas) const {
     std::size_t n = 0;
     for (const NodeId other : other_replicas) {
       const PlannedNode* o = find_node(other);
-      n += o != nullptr && is_same_failure_domain(o->member, candidate) ? 1 : 0;
+      if (o != nullptr) n += closeness_of(o->member, candidate, spread_);
     }
     return n;
   }
@@ -112,17 +114,13 @@ class ReplicaRepairPlanner {
     for (const PlannedNode& n : nodes_) {
       if (other_replicas.contains(n.member.node)) continue;
       const std::tuple<bool, std::size_t, double> cost{
-          !n.up, replicas_in_domain(n.member, other_replicas), load_of_node(n) / n.capacity};
+          !n.up, closeness_to_replicas(n.member, other_replicas), load_of_node(n) / n.capacity};
       if (best != nullptr && cost >= min_cost) continue;
       best = &n;
       min_cost = cost;
     }
     SHARDSIM_CHECK(best != nullptr, "some node has no replica of the partition");
     return *best;
-  }
-
-  bool is_same_failure_domain(const Member& a, const Member& b) const {
-    return spread_ != Spread::node && spread_domain_of(a, spread_) == spread_domain_of(b, spread_);
   }
 
   void record_move(const PlannedPartition& partition, NodeId from, const PlannedNode& to,

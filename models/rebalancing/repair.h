@@ -12,9 +12,9 @@ namespace shardsim {
 /// distinct current members. These moves are mandatory under every planner.
 ///
 /// A departed node's replica goes to a member without a replica of the partition. Targets rank by:
-/// being up, fewest other replicas in the failure domain, lowest load, lowest ID. The replica keeps
-/// its position in the preference order. It counts with its own load plus the average replica load,
-/// so that idle replicas are spread too.
+/// being up, fewest other replicas in the failure domain and then in its subdomains, lowest load,
+/// lowest ID. The replica keeps its position in the preference order. It counts with its own load
+/// plus the average replica load, so that idle replicas are spread too.
 ///
 /// Missing replicas are added in the same way, at the end of the preference order, and surplus ones
 /// are dropped from its end. If two replicas share a domain and another domain has fewer replicas,

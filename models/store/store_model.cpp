@@ -29,6 +29,7 @@ void StoreModel::describe_store(Fields& settings, const ClusterConfig& cluster) 
                        "kv_store with whole keys, and `shardsim partition`, hash a key's name");
   }
   cluster_nodes_ = cluster.nodes;
+  cluster_regions_ = cluster.topology.regions;
   const bool names_only_database = cluster.node.product != nullptr && cluster.product->is_generic();
   named_database_ = names_only_database ? &database_presets()[cluster.node.database] : nullptr;
 }
@@ -40,7 +41,8 @@ SystemProperties StoreModel::properties() const {
           .has_leaders = !store_.replication.is_leaderless(),
           .has_planner = store_.rebalance.is_periodic(),
           .unsupported_faults = store_.unsupported_faults(),
-          .key_hash = places_request_keys() ? std::optional{store_.key_hash()} : std::nullopt};
+          .key_hash = places_request_keys() ? std::optional{store_.key_hash()} : std::nullopt,
+          .spread = store_.replication.spread};
 }
 
 std::string StoreModel::describe_why_sampling_is_unsafe(bool has_faults) const {
@@ -111,6 +113,8 @@ std::vector<Problem> StoreModel::warnings(const Workload& workload, Duration dur
          "set /store/replication/election_timeout_min and election_timeout_max, or choose "
          "/store/replication/failover"});
   }
+  if (auto warning = regional_replica_warning(store_.replication, cluster_regions_))
+    all.push_back(std::move(*warning));
   if (store_.has_chosen_key_hash() && workload.key(0)) {
     all.push_back({Problem::Kind::warning, "/store/placement/hash",
                    "generated keys have no names, so every hash spreads them evenly",
@@ -296,7 +300,7 @@ PlacementInput scaled_placement_input(std::uint32_t nodes, const StoreConfig& st
       cluster, workload.key_count() * static_cast<double>(workload.mean_value_size().count));
   const std::uint32_t zones = cluster.topology.regions * cluster.topology.zones;
   for (std::uint32_t i = 0; i < nodes; ++i) {
-    const std::uint32_t zone = i % zones;
+    const std::uint32_t zone = cluster.topology.zone_of_node(i);
     const auto like = static_cast<std::uint32_t>(std::uint64_t{i} * cluster.nodes / nodes);
     const std::uint32_t rack = zone * cluster.topology.racks + i / zones % cluster.topology.racks;
     input.membership.members.push_back({.node = NodeId{i},

@@ -121,6 +121,14 @@ struct TopologyConfig {
   std::uint32_t racks{4};  ///< racks in each zone
   std::vector<LinkConfig> links{};
   std::vector<std::string> node_racks{};  ///< rack paths of the first nodes
+  /// Whether consecutive nodes are in different regions, as replica sets that span regions need.
+  bool alternates_regions{};
+
+  /// The cluster-wide zone of a node beyond `node_racks`. The zones take turns.
+  std::uint32_t zone_of_node(std::size_t node) const {
+    const auto turn = static_cast<std::uint32_t>(node % (std::size_t{regions} * zones));
+    return alternates_regions ? turn % regions * zones + turn / regions : turn;
+  }
   void describe(Fields& f);
 };
 

@@ -67,6 +67,7 @@ struct SystemProperties {
   /// The function by which the names of a trace's keys select their nodes. Empty if the system
   /// derives its own partition keys, which are hashed with the run's seed.
   std::optional<KeyHash> key_hash{};
+  Spread spread{Spread::node};
 };
 
 /// The settings of a system, from which it builds a System for each run. A model may also derive

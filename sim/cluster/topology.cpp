@@ -48,6 +48,7 @@ Topology::Topology(const TopologyConfig& t, const NetworkConfig& n)
   clients_.reserve(zones);
   racks_.reserve(std::size_t{zones} * t.racks);
   for (std::uint32_t zone = 0; zone < zones; ++zone) {
+    zone_order_.push_back(t.zone_of_node(zone));
     clients_.push_back({.zone = zone, .hub = zone / t.zones});
     racks_.insert(racks_.end(), t.racks, clients_.back());
   }
@@ -106,7 +107,7 @@ Topology::Topology(const TopologyConfig& t, const NetworkConfig& n)
 
 RackId Topology::rack_of(NodeId node) const {
   if (node.index() < node_racks_.size()) return node_racks_[node.index()];
-  const std::size_t zone = node.index() % zone_count();
+  const std::size_t zone = zone_order_[node.index() % zone_count()];
   const std::size_t rack = node.index() / zone_count() % racks_in_zone_;
   return RackId{static_cast<std::uint32_t>(zone * racks_in_zone_ + rack)};
 }

@@ -65,7 +65,8 @@ class Topology {
   std::size_t zones_in_region_;
   Duration same_rack_;
   Duration same_zone_;
-  std::vector<RackId> node_racks_;  ///< explicit racks of the first nodes
+  std::vector<RackId> node_racks_;         ///< explicit racks of the first nodes
+  std::vector<std::uint32_t> zone_order_;  ///< in which the zones get the other nodes
   std::vector<Position> racks_;
   std::vector<Position> clients_;  ///< topology position of each zone's clients
   std::size_t hubs_{};

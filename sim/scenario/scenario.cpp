@@ -168,6 +168,12 @@ void Scenario::describe_system(Fields& f) {
   describe_system_specific_settings(f);
   f.object("store", "The data store: placement, replication and rebalancing.",
            [this](Fields& inner) { model_->describe_store(inner, cluster); });
+  if (cluster.topology.regions > 1) {
+    const SystemProperties store = system_properties();
+    cluster.topology.alternates_regions = store.nodes_per_shard > 1 &&
+                                          store.spread == Spread::region &&
+                                          cluster.topology.node_racks.empty();
+  }
   const auto& files = system_part<InputFiles>();
   if (const ProductBehavior* product = files.listed_product())
     cluster.apply_product_timeouts(*product);

@@ -95,7 +95,7 @@ std::uint64_t populated_region_count(const ClusterConfig& cluster) {
   for (std::size_t node = 0; node < nodes; ++node) {
     std::string error;  // the topology reports invalid names
     if (node >= t.node_racks.size()) {
-      regions.insert(node % zones / t.zones);
+      regions.insert(t.zone_of_node(node) / t.zones);
     } else if (const auto rack = parse_failure_domain(t.node_racks[node], t, error)) {
       regions.insert(rack->index / t.racks / t.zones);
     }
@@ -113,17 +113,18 @@ std::uint64_t failure_domain_count(const ClusterConfig& cluster, Spread spread) 
   return std::min<std::uint64_t>(cluster.nodes, spread == Spread::zone ? zones : zones * t.racks);
 }
 
-/// The widest kind of failure domain that can keep all replicas apart. A regional level needs
-/// replicas in every region, however many they are. The consecutive nodes of a dedicated replica
-/// set alternate between zones, not regions.
+/// The widest kind of failure domain of which there are several. Users' strategies and planners may
+/// know neither regions nor subdomains, so they get the widest kind that keeps all replicas apart.
 Spread default_replica_spread(const ReplicationConfig& config, const ClusterConfig& cluster) {
   const std::uint32_t replicas = std::min(config.replicas, cluster.nodes);
-  const std::uint64_t regions = populated_region_count(cluster);
-  if (config.may_default_to_regions && config.nodes_per_shard() == 1 && regions > 1 &&
-      replicas > 1 && (regions >= replicas || config.has_regional_level()))
-    return Spread::region;
+  const bool is_built_in = config.may_default_to_regions;
+  const bool places_nodes = config.nodes_per_shard() > 1 && cluster.topology.node_racks.empty();
+  const std::uint64_t regions =
+      places_nodes ? cluster.topology.regions : populated_region_count(cluster);
+  if (is_built_in && regions > 1 && replicas > 1) return Spread::region;
   for (const Spread spread : {Spread::zone, Spread::rack}) {
-    if (failure_domain_count(cluster, spread) >= replicas) return spread;
+    if (failure_domain_count(cluster, spread) >= (is_built_in ? std::min(replicas, 2u) : replicas))
+      return spread;
   }
   return Spread::node;
 }
@@ -133,8 +134,8 @@ void describe_replica_spread_setting(ReplicationConfig& config, const ClusterCon
   static constexpr std::array<Option, 4> kSpread{
       {{"node", "replicas on distinct nodes"},
        {"rack", "in distinct racks, as far as there are enough"},
-       {"zone", "in distinct zones, as far as there are enough"},
-       {"region", "evenly over the regions, and within each region over its zones"}}};
+       {"zone", "evenly over the zones, and within each zone over its racks"},
+       {"region", "evenly over the regions, and within each region over its zones and racks"}}};
   // This runs more than once, e.g. to write the resolved config. Later passes must keep the user's
   // value.
   const bool is_default = config.spread == config.usual_spread;
@@ -144,10 +145,13 @@ void describe_replica_spread_setting(ReplicationConfig& config, const ClusterCon
       "spread", config.spread, kSpread,
       "The failure domain across which a record's replicas are spread. With fewer domains "
       "than replicas, their replica counts differ by at most one. Default: the widest kind "
-      "with enough domains for all replicas; \"region\" with a regional read_level or write_level. "
-      "Plug-ins get \"region\" only if it is set.");
+      "of which there are several. Plug-ins get zone, rack or node, whichever first keeps all "
+      "replicas apart.");
   if (config.replicas == 1) {
     settings.without_effect("spread", "the replication factor is 1 (./replicas)");
+  } else if (config.nodes_per_shard() > 1) {
+    if (cluster.topology.regions == 1)
+      settings.without_effect("spread", "a shard's nodes are consecutive (./replica_sets)");
   } else if (config.spread != Spread::node && failure_domain_count(cluster, config.spread) == 1) {
     settings.without_effect("spread",
                             fmt::format("all nodes are in one {} (/cluster/topology)",
@@ -184,6 +188,23 @@ void check_regional_levels(const ReplicationConfig& config, const ClusterConfig&
 
 }  // namespace
 
+std::optional<Problem> regional_replica_warning(const ReplicationConfig& config,
+                                                std::uint32_t regions) {
+  if (!config.is_leaderless() || !config.has_regional_level() || regions == 1) return {};
+  const bool needs_majority =
+      std::max(config.read_level, config.write_level) > QuorumLevel::local_one;
+  const std::uint32_t per_region = needs_majority ? 3 : 2;
+  if (config.replicas >= per_region * regions) return {};
+  return Problem{Problem::Kind::warning, "/store/replication/replicas",
+                 fmt::format("{} replicas in {} regions leave a region only {}, so one crash fails "
+                             "requests at a regional level",
+                             config.replicas, regions, config.replicas / regions),
+                 fmt::format("{} per region are replicas={}{}", per_region, per_region * regions,
+                             per_region * regions > kMaxReplicas
+                                 ? ", which is above the maximum; simulate fewer regions"
+                                 : "")};
+}
+
 void describe_replication(ReplicationConfig& config, const ClusterConfig& cluster,
                           Fields& settings) {
   static constexpr std::array<Option, 3> kSchemes{
@@ -218,9 +239,6 @@ void describe_replication(ReplicationConfig& config, const ClusterConfig& cluste
   }
   if (config.is_leaderless() && config.has_regional_level())
     check_regional_levels(config, cluster, settings);
-  if (config.nodes_per_shard() > 1) {
-    settings.without_effect("spread", "a shard's nodes are consecutive (./replica_sets)");
-  }
   const bool is_default_failover =
       !config.leader.has_own_failover && config.leader.failover == config.leader.usual_failover;
   const bool has_detector = cluster.has_own_detector_settings || config.leader.has_product_detector;

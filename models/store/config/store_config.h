@@ -18,6 +18,7 @@
 #include "sim/cluster/system_kind.h"
 #include "sim/config/fields.h"
 #include "sim/engine/alias.h"
+#include "sim/engine/error.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -161,6 +162,9 @@ struct ReplicationConfig {
 };
 void describe_replication(ReplicationConfig& config, const ClusterConfig& cluster,
                           Fields& settings);
+/// Warns if some region has so few replicas that one crash makes a regional level unavailable.
+std::optional<Problem> regional_replica_warning(const ReplicationConfig& config,
+                                                std::uint32_t regions);
 
 /// The `store` section: how a table is placed and replicated.
 class StoreConfig {

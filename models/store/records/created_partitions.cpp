@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "models/placement/spread.h"
 #include "sim/engine/check.h"
 
 namespace shardsim {
@@ -87,19 +88,17 @@ ReplicaSet CreatedPartitions::choose_replicas(const std::vector<double>& total_c
   // (BalancedShardsAllocator.java). They keep a new node from receiving all new shards.
   constexpr double kTotalWeight = 0.45;
   constexpr double kBatchWeight = 0.55;
-  const auto same_domain = [&](const Member& a, const Member& b) {
-    return spread_domain_of(a, spread_) == spread_domain_of(b, spread_);
-  };
   ReplicaSet chosen;
   std::vector<Member> others;
   while (others.size() < std::min(replicas_, members_.members.size())) {
     const Member* best = nullptr;
-    std::tuple<bool, std::ptrdiff_t, double> min_cost;
+    std::tuple<bool, std::size_t, double> min_cost;
     for (const Member& m : members_.members) {
       if (chosen.contains(m.node)) continue;
-      const std::tuple<bool, std::ptrdiff_t, double> cost{
-          !cluster_.is_believed_up(m.node),
-          std::ranges::count_if(others, [&](const Member& o) { return same_domain(o, m); }),
+      std::size_t closeness = 0;
+      for (const Member& other : others) closeness += closeness_of(other, m, spread_);
+      const std::tuple<bool, std::size_t, double> cost{
+          !cluster_.is_believed_up(m.node), closeness,
           rule_.by_weight ? total_counts[m.node.index()] / m.weight
                           : kTotalWeight * total_counts[m.node.index()] +
                                 kBatchWeight * batch_counts[m.node.index()]};

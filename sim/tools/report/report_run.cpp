@@ -9,6 +9,7 @@
 #include <functional>
 #include <nlohmann/json.hpp>
 
+#include "sim/cluster/cluster_config.h"
 #include "sim/config/json_text.h"
 #include "sim/metrics/renamed_metrics.h"
 #include "sim/tools/diagnosis/bottleneck.h"
@@ -27,14 +28,22 @@ using Json = nlohmann::ordered_json;
 /// `node_racks` go round-robin to the zones, and within a zone to its racks.
 std::vector<std::string> failure_domain_names(const Json& config, std::size_t nodes) {
   const Json topology = config.value("/cluster/topology"_json_pointer, Json::object());
-  const auto count = [&](const char* what) { return topology.value(what, std::size_t{1}); };
-  const std::size_t zones = count("regions") * count("zones");
+  const auto count = [&](const char* what) { return topology.value(what, 1u); };
+  const std::size_t zones = std::size_t{count("regions")} * count("zones");
   if (zones * count("racks") < 2) return {};
   auto all = topology.value("node_racks", std::vector<std::string>{});
   all.resize(std::min(all.size(), nodes));
+  const Json replication = config.value("/store/replication"_json_pointer, Json::object());
+  const TopologyConfig layout{
+      .regions = count("regions"),
+      .zones = count("zones"),
+      .alternates_regions = all.empty() && replication.value("replica_sets", "") == "dedicated" &&
+                            replication.value("replicas", 1) > 1 &&
+                            replication.value("spread", "") == "region"};
   for (std::size_t node = all.size(); node < nodes; ++node) {
-    all.push_back(fmt::format("region{}/zone{}/rack{}", node % zones / count("zones"),
-                              node % zones % count("zones"), node / zones % count("racks")));
+    const std::uint32_t zone = layout.zone_of_node(node);
+    all.push_back(fmt::format("region{}/zone{}/rack{}", zone / layout.zones, zone % layout.zones,
+                              node / zones % count("racks")));
   }
   return all;
 }

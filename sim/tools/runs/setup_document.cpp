@@ -47,6 +47,7 @@ class ConfigFormatter {
                                    describe_topology(false),
                                    describe_routers(),
                                    describe_replica_settings(),
+                                   describe_spread(),
                                    describe_placement(),
                                    data_size_text(),
                                    describe_offered_load()};
@@ -312,6 +313,18 @@ class ConfigFormatter {
     if (how.empty()) return factor;
     const std::string details = join_with_commas(how);
     return factor.empty() ? details : fmt::format("{} ({})", factor, details);
+  }
+
+  /// Empty in the usual case, in which each replica has a zone of its own in the only region.
+  std::string describe_spread() const {
+    const SystemProperties store = scenario_->system_properties();
+    const TopologyConfig& topology = scenario_->cluster.topology;
+    const bool shares_zones =
+        topology.zones > 1 && (store.replicas > topology.zones || store.spread < Spread::zone);
+    if (store.replicas == 1 || (topology.regions == 1 && !shares_zones) ||
+        is_swept("/cluster/topology") || find_setting("/store/shards/file") != nullptr)
+      return {};
+    return format_setting("/store/replication/spread", "replicas spread over {}s");
   }
 
   std::string describe_placement() const {

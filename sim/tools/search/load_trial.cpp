@@ -93,7 +93,8 @@ struct LoadTrial {
       // Nodes are assigned to zones round-robin, so the first zones are the largest.
       const TopologyConfig& topology = test.probe->topology();
       const std::uint32_t zones = topology.regions * topology.zones;
-      for (std::uint32_t z = 0; z < (nodes % zones == 0 ? zones : nodes % zones); ++z) {
+      for (std::uint32_t n = 0; n < (nodes % zones == 0 ? zones : nodes % zones); ++n) {
+        const std::uint32_t z = topology.zone_of_node(n);
         candidates.push_back(
             {.zone = fmt::format("region{}/zone{}", z / topology.zones, z % topology.zones)});
       }
