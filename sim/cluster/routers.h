@@ -14,9 +14,9 @@ namespace shardsim {
 
 /// The router tier: stateless nodes that coordinate every request in place of the data nodes.
 ///
-/// Routers are spread over the zones like nodes. They hold no data, never fail, and are no members
-/// of the cluster, so node metrics exclude them. Without a configured count, there are as many as
-/// nodes and their cores are unlimited, so that no request waits for a router.
+/// Routers are spread over the regions and their zones. They hold no data, never fail, and are no
+/// members of the cluster, so node metrics exclude them. Without a configured count, there are as
+/// many as nodes and their cores are unlimited, so that no request waits for a router.
 class Routers {
  public:
   Routers(Simulation& simulation, const ClusterConfig& cluster, const Topology& topology,
@@ -26,7 +26,8 @@ class Routers {
 
   /// The router with the id kFirstRouterId + i is at index i.
   const Nodes& nodes() const { return nodes_; }
-  /// A random router; one in the client's zone if all zones have equally many.
+  /// A random router of the client's zone if all zones have equally many, else of its region if
+  /// that has any, else of the cluster.
   NodeId choose(const Attempt& attempt) const;
 
   /// The CPU time to parse and route a request.
@@ -49,7 +50,7 @@ class Routers {
   };
 
   const RoutersConfig& config_;
-  std::uint32_t zones_;
+  TopologyConfig layout_;
   RandomStream random_;
   Nodes nodes_;
   Counters counters_{};

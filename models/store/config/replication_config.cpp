@@ -44,7 +44,7 @@ void describe_quorum_levels(ReplicationConfig& config, Fields& settings) {
   if (!config.has_regional_level()) {
     settings.without_effect(
         "region_failover",
-        "clients already use coordinators in all regions (./read_level, ./write_level)");
+        "clients already fall back to other regions (./read_level, ./write_level)");
   }
 }
 

@@ -94,7 +94,11 @@ bool LeaderBased::choose(const Attempt& attempt, const Route& route, NodeId& coo
 bool LeaderBased::choose_reader(const Attempt& attempt, const Route& route,
                                 NodeId& coordinator) const {
   if (config_.leader.reads != LeaderReads::follower) return choose(attempt, route, coordinator);
-  const ReplicaSet members = locate_replica_group(route).replicas;
+  ReplicaSet members = locate_replica_group(route).replicas;
+  if (has_regions_) [[unlikely]] {
+    if (const ReplicaSet local = untried_local_replicas(attempt, members); !local.empty())
+      members = local;
+  }
   ReplicaSet up;
   bool only_failed = false;
   for (const NodeId node : members) {

@@ -24,6 +24,9 @@ bool Leaderless::choose(const Attempt& attempt, const Route& route, NodeId& coor
   const ReplicaSet& replicas = route.replicas;
   if (config_.has_regional_level()) [[unlikely]]
     return choose_in_client_region(attempt, replicas, coordinator);
+  if (has_regions_ && choice_.choose_coordinator(attempt, untried_local_replicas(attempt, replicas),
+                                                 coordinator)) [[unlikely]]
+    return true;
   const ZoneId client = attempt.request.zone;
   const std::size_t up = count_believed_up(client, replicas);
   if (up == 0) {

@@ -22,7 +22,8 @@ class Leaderless : public Replication {
  public:
   Leaderless(Shards& shards, std::uint64_t seed);
 
-  /// Chooses a replica that is not marked down, by `replica_choice` (random by default).
+  /// Chooses a replica that is not marked down, by `replica_choice` (random by default). Those in
+  /// the client's region come first.
   bool choose(const Attempt& attempt, const Route& route, NodeId& coordinator) const override;
 
   void start() override { anti_entropy_.start(); }

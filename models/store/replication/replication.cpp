@@ -25,6 +25,19 @@ Replication::Replication(Shards& shards, std::uint64_t seed)
   cluster_.counters().add(observer_.counters());
 }
 
+ReplicaSet Replication::untried_local_replicas(const Attempt& attempt,
+                                               const ReplicaSet& replicas) const {
+  ReplicaSet local;
+  if (attempt.number > 1 || (attempt.failed != kNoNode && attempt.avoid != kNoNode)) return local;
+  const ZoneId client = attempt.request.zone;
+  for (const NodeId node : replicas) {
+    if (node != attempt.failed && node != attempt.avoid && cluster_.is_believed_up(client, node) &&
+        cluster_.topology().in_same_region(client, cluster_[node].setup().zone))
+      local.push_back(node);
+  }
+  return local;
+}
+
 std::unique_ptr<Replication> make_replication(Shards& shards, std::uint64_t seed) {
   if (!shards.config().replication.is_leaderless())
     return std::make_unique<LeaderBased>(shards, seed);

@@ -66,6 +66,11 @@ class Replication : public ReplicaWork {
   /// The node that keeps the record's row lock: its leader, or kNoNode in a scheme without leaders.
   virtual NodeId row_lock_node([[maybe_unused]] const Key& key) { return kNoNode; }
 
+  /// The live replicas in the client's region that the request has not tried. Empty after two
+  /// failed coordinators, since the whole region may be down.
+  ReplicaSet untried_local_replicas(const Attempt& attempt, const ReplicaSet& replicas) const;
+
+  const bool has_regions_{cluster_.config().topology.regions > 1};
   /// Every scheme tells the observer when a read begins, when it is answered, and when a write is
   /// acknowledged.
   ConsistencyObserver observer_;
