@@ -46,8 +46,10 @@ class DirectoryPlacement final : public EqualPartitions {
     const auto* previous = dynamic_cast<const DirectoryPlacement*>(input.previous);
     const auto owners =
         reassign_ranges(params.partitions, previous, members, rendezvous_hash, input.seed);
+    const PreviousReplicas before{previous, members};
     assign_partition_replicas(members, rule, [&](std::uint32_t partition) {
-      return choose_range_replicas(owners[partition], partition, rule, rendezvous_hash, input.seed);
+      return before.keep(partition, choose_range_replicas(owners[partition], partition, rule,
+                                                          rendezvous_hash, input.seed));
     });
   }
 };

@@ -16,8 +16,10 @@ EvenPartitions::EvenPartitions(std::uint32_t partitions, const PlacementInput& i
 
   std::vector<SpreadRule::Choice> copies(count_, SpreadRule::Choice{rule});
   std::vector<std::size_t> held(members.size());
+  const auto* previous = dynamic_cast<const EvenPartitions*>(input.previous);
   const std::vector<std::uint32_t> first =
-      assign_ranges(count_, members, rendezvous_hash, input.seed);
+      previous == nullptr ? assign_ranges(count_, members, rendezvous_hash, input.seed)
+                          : reassign_ranges(count_, previous, members, rendezvous_hash, input.seed);
   for (std::size_t p = 0; p < count_; ++p) {
     copies[p].take(first[p]);
     ++held[first[p]];
@@ -54,7 +56,9 @@ EvenPartitions::EvenPartitions(std::uint32_t partitions, const PlacementInput& i
   }
 
   nodes_.reserve(count_ * copies_);
-  for (const SpreadRule::Choice& choice : copies) {
+  const PreviousReplicas before{previous, members};
+  for (std::size_t p = 0; p < count_; ++p) {
+    const SpreadRule::Choice choice = before.keep(p, copies[p]);
     for (std::size_t i = 0; i < copies_; ++i) nodes_.push_back(members[choice[i]].node);
   }
 }

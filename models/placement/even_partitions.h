@@ -14,7 +14,7 @@ namespace shardsim {
 /// offsets; see assignReplicasToBrokers() in
 /// https://github.com/apache/kafka/blob/0180feee/core/src/main/scala/kafka/admin/AdminUtils.scala.
 /// Here assign_ranges() places the primaries, and each secondary is chosen by rendezvous hashing
-/// among the nodes below their share, so a join moves little data.
+/// among the nodes below their share. A join moves data only to the new nodes.
 ///
 /// A scan of all partitions queries each node once, so keeps_order() is false for this placement.
 class EvenPartitions final : public Placement {

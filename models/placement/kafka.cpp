@@ -86,10 +86,12 @@ class KafkaTopic final : public Placement {
     const auto* previous = dynamic_cast<const KafkaTopic*>(input.previous);
     const auto leaders =
         reassign_ranges(params.partitions, previous, members, rendezvous_hash, input.seed);
+    const PreviousReplicas before{previous, members};
     copies_ = rule.replicas_per_key();
     nodes_.reserve(params.partitions * copies_);
     for (std::uint32_t p = 0; p < params.partitions; ++p) {
-      const auto choice = choose_range_replicas(leaders[p], p, rule, rendezvous_hash, input.seed);
+      const auto choice =
+          before.keep(p, choose_range_replicas(leaders[p], p, rule, rendezvous_hash, input.seed));
       for (std::size_t i = 0; i < copies_; ++i) nodes_.push_back(members[choice[i]].node);
     }
   }

@@ -87,14 +87,22 @@ LoadSplitRanges split_ranges_by_load(const std::vector<std::uint64_t>& lasts,
 
 /// The owner of each range. The hot ranges are divided evenly, and so are the others.
 std::vector<std::uint32_t> assign_hot_and_cold_ranges(const std::vector<bool>& is_hot,
+                                                      const Placement* previous,
                                                       const std::vector<Member>& members,
                                                       const RendezvousHash& hash,
                                                       std::uint64_t seed) {
   std::vector<std::uint32_t> owners(is_hot.size());
   for (const bool hot : {false, true}) {
-    const auto count = static_cast<std::size_t>(std::count(is_hot.begin(), is_hot.end(), hot));
-    if (count == 0) continue;
-    const std::vector<std::uint32_t> own = assign_ranges(count, members, hash, seed);
+    std::vector<NodeId> primaries;
+    for (std::uint32_t range = 0; range < owners.size(); ++range) {
+      if (is_hot[range] != hot) continue;
+      primaries.push_back(previous == nullptr ? kNoNode
+                                              : previous->replicas_of(PartitionId{range})[0]);
+    }
+    if (primaries.empty()) continue;
+    const std::vector<std::uint32_t> own =
+        previous == nullptr ? assign_ranges(primaries.size(), members, hash, seed)
+                            : reassign_ranges(primaries, members, hash, seed);
     for (std::size_t range = 0, next = 0; range < owners.size(); ++range) {
       if (is_hot[range] == hot) owners[range] = own[next++];
     }
@@ -107,11 +115,11 @@ std::vector<std::uint32_t> assign_hot_and_cold_ranges(const std::vector<bool>& i
 ///
 /// The ranges are cut at quantiles of the sample of positions, or evenly if there is no sample, so
 /// that every range has equally many keys, unless it is split by load. The cuts stay the same when
-/// nodes change. assign_ranges() places primary replicas. Secondary replicas are chosen by
-/// rendezvous hashing, so a join moves data only to the new node. A lookup takes O(1) if positions
-/// are spread evenly, else up to O(log partitions). With replication, building takes O(ranges *
-/// members). Source: Chang et al. (Bigtable), OSDI 2006, section 5.2 and after it HBase, TiKV,
-/// CockroachDB.
+/// nodes change. assign_ranges() places primary replicas, and reassign_ranges() moves them.
+/// Secondary replicas are chosen by rendezvous hashing, so a join moves data only to the new node.
+/// A lookup takes O(1) if positions are spread evenly, else up to O(log partitions). With
+/// replication, building takes O(ranges * members). Source: Chang et al. (Bigtable), OSDI 2006,
+/// section 5.2 and after it HBase, TiKV, CockroachDB.
 class KeyRangePlacement final : public Placement {
  public:
   KeyRangePlacement(const RangeParameters& params, const PlacementInput& input) {
@@ -122,13 +130,16 @@ class KeyRangePlacement final : public Placement {
         compute_range_upper_bounds(params.range_count(input.initial), input.sorted_positions),
         input.initial.requested_positions, params.ranges_for_load(input.initial));
     const std::vector<std::uint64_t>& lasts = ranges.lasts;
+    const auto* previous = dynamic_cast<const KeyRangePlacement*>(input.previous);
+    if (previous != nullptr && previous->partitions() != lasts.size()) previous = nullptr;
+    const PreviousReplicas before{previous, members};
     const auto owners =
-        assign_hot_and_cold_ranges(ranges.is_hot, members, rendezvous_hash, input.seed);
+        assign_hot_and_cold_ranges(ranges.is_hot, previous, members, rendezvous_hash, input.seed);
     std::vector<NodeId> nodes;
     nodes.reserve(lasts.size() * rule.replicas_per_key());
     for (std::size_t range = 0; range < lasts.size(); ++range) {
-      const auto choice =
-          choose_range_replicas(owners[range], range, rule, rendezvous_hash, input.seed);
+      const auto choice = before.keep(
+          range, choose_range_replicas(owners[range], range, rule, rendezvous_hash, input.seed));
       for (std::size_t i = 0; i < rule.replicas_per_key(); ++i)
         nodes.push_back(members[choice[i]].node);
     }

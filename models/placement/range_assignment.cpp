@@ -1,6 +1,7 @@
 #include "models/placement/range_assignment.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <queue>
 #include <utility>
@@ -168,16 +169,22 @@ std::vector<std::uint32_t> reassign_ranges(std::size_t ranges, const Placement* 
                                            const std::vector<Member>& members,
                                            const RendezvousHash& rendezvous_hash,
                                            std::uint64_t seed) {
+  std::vector<NodeId> primaries(ranges, kNoNode);
+  for (std::uint32_t range = 0; previous != nullptr && range < ranges; ++range)
+    primaries[range] = previous->replicas_of(PartitionId{range})[0];
+  return reassign_ranges(primaries, members, rendezvous_hash, seed);
+}
+
+std::vector<std::uint32_t> reassign_ranges(std::span<const NodeId> primaries,
+                                           const std::vector<Member>& members,
+                                           const RendezvousHash& rendezvous_hash,
+                                           std::uint64_t seed) {
+  const std::size_t ranges = primaries.size();
   std::vector<Ranges> held(members.size());
   Ranges free;
   for (const std::uint32_t range : shuffled_ranges(ranges, seed)) {
-    auto owner = members.end();
-    if (previous != nullptr) {
-      const NodeId node = previous->replicas_of(PartitionId{range})[0];
-      owner = std::ranges::lower_bound(members, node, {}, &Member::node);
-      if (owner != members.end() && owner->node != node) owner = members.end();
-    }
-    if (owner == members.end()) {
+    const auto owner = std::ranges::lower_bound(members, primaries[range], {}, &Member::node);
+    if (owner == members.end() || owner->node != primaries[range]) {
       free.push_back(range);
     } else {
       held[static_cast<std::size_t>(owner - members.begin())].push_back(range);
@@ -187,6 +194,44 @@ std::vector<std::uint32_t> reassign_ranges(std::size_t ranges, const Placement* 
   release_surplus_ranges(shares, held, free);
   return assign_free_ranges(shares, std::move(held), std::move(free), ranges, rendezvous_hash,
                             seed);
+}
+
+PreviousReplicas::PreviousReplicas(const Placement* previous, const std::vector<Member>& members) {
+  if (previous == nullptr) return;
+  member_of_node_.assign(members.back().node.index() + 1, kNoMember);
+  for (std::uint32_t i = 0; i < members.size(); ++i) member_of_node_[members[i].node.index()] = i;
+  is_joining_.assign(members.size(), 1);
+  bool has_leaver = false;
+  for (std::uint32_t p = 0; p < previous->partitions(); ++p) {
+    for (const NodeId node : previous->replicas_of(PartitionId{p})) {
+      const std::uint32_t member = member_of(node);
+      has_leaver |= member == kNoMember;
+      if (member != kNoMember) is_joining_[member] = 0;
+    }
+  }
+  // Otherwise weights have changed, and the secondaries must follow them.
+  if (has_leaver || std::ranges::count(is_joining_, 1) > 0) previous_ = previous;
+}
+
+SpreadRule::Choice PreviousReplicas::keep(std::size_t partition,
+                                          const SpreadRule::Choice& wanted) const {
+  if (previous_ == nullptr || wanted.size() == 1) return wanted;
+  const ReplicaSet old = previous_->replicas_of(PartitionId{static_cast<std::uint32_t>(partition)});
+  std::array<std::uint32_t, 3 * kMaxReplicas> order{};
+  std::size_t size = 0;
+  for (std::size_t i = 0; i < wanted.size(); ++i) {
+    const auto is_wanted = [&](NodeId node) { return member_of(node) == wanted[i]; };
+    if (i == 0 || is_joining_[wanted[i]] != 0 || std::ranges::any_of(old, is_wanted))
+      order[size++] = wanted[i];
+  }
+  for (const NodeId node : old) {
+    if (member_of(node) != kNoMember) order[size++] = member_of(node);
+  }
+  for (std::size_t i = 0; i < wanted.size(); ++i) order[size++] = wanted[i];
+  const std::size_t members = is_joining_.size();
+  return wanted.rule().choose_replicas_by_preference(size + members, [&](std::size_t i) {
+    return i < size ? order[i] : static_cast<std::uint32_t>((partition + i) % members);
+  });
 }
 
 }  // namespace shardsim

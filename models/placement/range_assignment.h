@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <vector>
 
 #include "models/placement/rendezvous_hash.h"
@@ -14,8 +15,8 @@ namespace shardsim {
 /// Returns the primary owner of each of `ranges` ranges, as indices into `members`.
 ///
 /// Production range stores move ranges from the most loaded node to a new one, and spread a leaving
-/// node's ranges over the others, so range locations depend on history. This placement must be
-/// stateless, so the function replays a canonical history derived from the membership: nodes 0, 1,
+/// node's ranges over the others, so range locations depend on history. The first epoch has
+/// none, so the function replays a canonical history derived from the membership: nodes 0, 1,
 /// 2 ... joined in ID order, and each took ranges from the most loaded nodes until it was level
 /// with them. Then the non-members left, and each of their ranges went by rendezvous hashing to a
 /// member below its share. With weights, members above their share then give ranges away in the
@@ -37,8 +38,36 @@ std::vector<std::uint32_t> reassign_ranges(std::size_t ranges, const Placement* 
                                            const RendezvousHash& rendezvous_hash,
                                            std::uint64_t seed);
 
+/// The same from each range's previous primary, or kNoNode.
+std::vector<std::uint32_t> reassign_ranges(std::span<const NodeId> primaries,
+                                           const std::vector<Member>& members,
+                                           const RendezvousHash& rendezvous_hash,
+                                           std::uint64_t seed);
+
+/// Keeps secondary replicas on their nodes when members join or leave. Chosen from scratch, they
+/// would also move between the other nodes whenever a primary changes its failure domain.
+class PreviousReplicas {
+ public:
+  /// `previous` has the same partitions as the new placement, or is null.
+  PreviousReplicas(const Placement* previous, const std::vector<Member>& members);
+
+  /// The primary and the joining members of `wanted`, completed by the partition's previous
+  /// replicas as far as the spread allows.
+  SpreadRule::Choice keep(std::size_t partition, const SpreadRule::Choice& wanted) const;
+
+ private:
+  static constexpr std::uint32_t kNoMember = UINT32_MAX;
+  std::uint32_t member_of(NodeId node) const {
+    return node.index() < member_of_node_.size() ? member_of_node_[node.index()] : kNoMember;
+  }
+
+  const Placement* previous_{};  ///< null unless a member joins or leaves
+  std::vector<std::uint32_t> member_of_node_;
+  std::vector<char> is_joining_;  ///< by member: whether it had no replica
+};
+
 /// Chooses the replicas of a range whose primary is `owner`. Secondaries are chosen by rendezvous
-/// hashing, so a join moves data only to the new node. Takes O(members).
+/// hashing. Takes O(members).
 SpreadRule::Choice choose_range_replicas(std::uint32_t owner, std::size_t range,
                                          const SpreadRule& rule,
                                          const RendezvousHash& rendezvous_hash, std::uint64_t seed);

@@ -156,7 +156,8 @@ class HashSlotPlacement final : public EqualPartitions {
                     const std::vector<Member>& members)
       : EqualPartitions(params.slots) {
     std::vector<std::uint32_t> slot_members;
-    if (const auto* previous = dynamic_cast<const HashSlotPlacement*>(input.previous)) {
+    const auto* previous = dynamic_cast<const HashSlotPlacement*>(input.previous);
+    if (previous != nullptr) {
       std::vector<NodeId> owners;
       for (std::uint32_t slot = 0; slot < previous->partitions(); ++slot) {
         owners.push_back(previous->replicas_of(PartitionId{slot})[0]);
@@ -168,8 +169,10 @@ class HashSlotPlacement final : public EqualPartitions {
     }
     const SpreadRule rule{members, input.replicas, input.spread};
     const RendezvousHash rendezvous_hash{members, input.seed};
+    const PreviousReplicas before{previous, members};
     assign_partition_replicas(members, rule, [&](std::uint32_t slot) {
-      return choose_range_replicas(slot_members[slot], slot, rule, rendezvous_hash, input.seed);
+      return before.keep(
+          slot, choose_range_replicas(slot_members[slot], slot, rule, rendezvous_hash, input.seed));
     });
   }
 };
