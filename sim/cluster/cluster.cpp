@@ -145,6 +145,7 @@ NodeId Cluster::add_node() {
   if (waits_) nodes_.back()->attach(*waits_);
   if (spans_ != nullptr) nodes_.back()->enable_tracing(*spans_);
   node_faults_.add_node();
+  is_out_of_service_.push_back(0);
   silent_since_.push_back(kStart);
   suspected_from_.push_back(kNever);
   left_at_.push_back(kNever);
@@ -230,6 +231,12 @@ void Cluster::record_liveness_change(NodeId id, bool is_unresponsive) {
     detection_.taken += suspected_from_[i] - silent_since_[i];
   }
   suspected_from_[i] = kNever;
+}
+
+void Cluster::set_out_of_service(NodeId id, bool is_out) {
+  if (is_out == is_out_of_service(id)) return;
+  is_out_of_service_[id.index()] = is_out ? 1 : 0;
+  silent_ = is_out ? silent_ + 1 : silent_ - 1;
 }
 
 DetectionTally Cluster::failure_detection_tally() const {

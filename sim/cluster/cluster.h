@@ -133,7 +133,12 @@ class Cluster {
   /// Enables request tracing: nodes and the network record their spans in `spans`.
   void enable_tracing(SpanLog& spans);
 
-  /// Whether no node is unresponsive and there is no network partition, so all are believed up.
+  /// Keeps a node marked down although it responds, or ends that. It gets no requests meanwhile.
+  void set_out_of_service(NodeId id, bool is_out);
+  bool is_out_of_service(NodeId id) const { return is_out_of_service_[id.index()] != 0; }
+
+  /// Whether no node is unresponsive or out of service and there is no network partition, so all
+  /// are believed up.
   bool all_nodes_reachable() const { return silent_ == 0 && !network_.has_partition(); }
 
   /// Whether the cluster believes a node to be up. False once the failure detector has noticed that
@@ -141,6 +146,7 @@ class Cluster {
   bool is_believed_up(NodeId id) const {
     if (all_nodes_reachable()) [[likely]]
       return true;
+    if (is_out_of_service(id)) return false;
     if (nodes_[id.index()]->is_up() && !network_.has_partition()) [[likely]]
       return true;
     return simulation_.now() < suspected_from_[id.index()];
@@ -209,7 +215,8 @@ class Cluster {
   Nodes nodes_;
   NodeFaults node_faults_;
   FailureDetector detector_;
-  std::uint32_t silent_{};  ///< number of unresponsive nodes
+  std::uint32_t silent_{};  ///< unresponsive nodes plus nodes that are out of service
+  std::vector<char> is_out_of_service_;
   std::vector<Time> silent_since_;
   std::vector<Time> suspected_from_;  ///< by node: when it is marked down; kNever while responsive
   DetectionTally detection_;

@@ -135,6 +135,10 @@ struct RebalanceOperation {
   std::size_t merges{};        ///< partitions joined to their neighbor
   /// Why data moved, by flow; results show the 100 largest flows.
   std::vector<MoveReason> reasons{};
+  Duration queued{};  ///< time from the membership change to `start`
+  std::optional<double>
+      remaining_s{};  ///< an estimate, if the operation is unfinished and progresses
+  std::optional<NodeId> stopped_by{};  ///< a node that is marked down, and that the operation needs
 };
 
 /// Leader election and routing statistics of leader-based systems. Times are summed over replica
@@ -241,7 +245,8 @@ struct SystemReport {
   HottestKeyUnits hottest_key_reads{};
   HottestKeyUnits hottest_key_writes{};
   std::vector<UnreachedSetting> unreached{};
-  std::optional<CacheTierReport> caches{};  ///< empty if caches cost nothing
+  std::optional<CacheTierReport> caches{};       ///< empty if caches cost nothing
+  std::vector<std::string> queued_rebalances{};  ///< the causes of those that have not started
 };
 
 using Visibility SHARDSIM_ALIAS_OF(WriteVisibility);

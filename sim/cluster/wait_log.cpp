@@ -120,7 +120,7 @@ void WaitLog::record_unavailable_replicas(WaitTicket ticket, NodeId observer,
                                           std::span<const NodeId> replicas) {
   NodeId latest{kNoNode};
   for (const NodeId node : replicas) {
-    if (cluster_.condition(node).is_unresponsive()) {
+    if (cluster_.condition(node).is_unresponsive() || cluster_.is_out_of_service(node)) {
       if (latest == kNoNode || cluster_.down_since(node) > cluster_.down_since(latest))
         latest = node;
     } else if (cluster_.network().has_partition() &&
@@ -128,8 +128,11 @@ void WaitLog::record_unavailable_replicas(WaitTicket ticket, NodeId observer,
       return announce_wait(ticket, {WaitCause::network_partition, node, now(), kNever});
     }
   }
-  if (latest != kNoNode)
-    announce_wait(ticket, {cause_of_silence(cluster_.condition(latest)), latest, now(), kNever});
+  if (latest == kNoNode) return;
+  const WaitCause cause = cluster_.is_out_of_service(latest)
+                              ? WaitCause::crash
+                              : cause_of_silence(cluster_.condition(latest));
+  announce_wait(ticket, {cause, latest, now(), kNever});
 }
 
 Wait WaitLog::cause_of_failure(const Waits& waits, Failure failure) const {

@@ -385,7 +385,24 @@ void describe_rebalance(const MetricsInput& input, MetricSink& sink) {
               sink.flag("repeated", r.repeated, "See repeated_moves.");
               sink.flag("returned", r.returned, "See returned_moves.");
             });
+        sink.number("queued_s", seconds(o.queued),
+                    "Time that the operation waited for earlier ones.");
+        sink.number("remaining_s", o.finished ? 0 : o.remaining_s.value_or(kUnknown),
+                    "Estimated time from the end of the run until the last node finishes; null if "
+                    "the operation is stopped or has moved nothing.");
+        sink.number("stopped_by", o.stopped_by ? o.stopped_by->value : kUnknown,
+                    "A node that is marked down at the end of the run, and without which the "
+                    "operation cannot finish; otherwise null.");
       });
+  const std::vector<std::string>& queued = input.system.queued_rebalances;
+  sink.object_if(!queued.empty(), "queued",
+                 "Membership changes whose migration has not started at the end of the run; "
+                 "present only if there are any.",
+                 [&] {
+                   sink.integer("count", queued.size(), "Number of queued changes.");
+                   sink.text("next", queued.empty() ? "" : queued.front(),
+                             "The first queued change.");
+                 });
 }
 
 }  // namespace shardsim

@@ -39,6 +39,14 @@ constexpr std::array<Option, 2> kOnJoinOptions{
     {{"move", "the new node receives its share of the stored data"},
      {"stay", "nothing moves; only new windows or partitions use the new node"}}};
 
+constexpr std::array<Option, 2> kMoveSenderOptions{
+    {{"any", "the replica with the least to send"},
+     {"source", "the node that gives the data up, unless it is marked down"}}};
+
+constexpr std::array<Option, 2> kRebuildSenderOptions{
+    {{"any", "the replica with the least to send"},
+     {"first", "each partition's first live replica, which is its initial leader if that is up"}}};
+
 const PlannerChoices& available_planners_of(const RebalanceConfig& config) {
   static const PlannerChoices built_in{std::span<const Plugin* const>{}};
   return config.choices != nullptr ? *config.choices : built_in;
@@ -132,6 +140,12 @@ void RebalanceConfig::describe(Fields& settings) {
                  {Duration{0}, Duration{3'600'000'000'000}});
   has_own_throttle |=
       settings.sets("throttle") || settings.sets("receive_throttle") || settings.sets("batch");
+  settings.choice("senders", senders, kMoveSenderOptions, "Which replica streams data that moves.");
+  settings.choice("rebuild_senders", rebuild_senders, kRebuildSenderOptions,
+                  "Which replica refills a node that lost its disk.");
+  settings.field("rebuild_delay", rebuild_delay,
+                 "Time from the restart of a node that lost its disk until its refill starts.",
+                 {Duration{0}, Duration{24h}});
   settings.field("chunk", chunk,
                  "Chunk size: the unit in which data is streamed, applied and cut over.",
                  {Bytes{1024}, Bytes{std::int64_t{64} * 1024 * 1024}});

@@ -24,6 +24,14 @@ enum class BalanceBy : std::uint8_t { membership, storage, load };
 /// Whether stored data moves to a node that joins.
 enum class OnJoin : std::uint8_t { move, stay };
 
+/// Which replica streams the data of a move: the one with the least to send, or the one that gives
+/// the data up.
+enum class MoveSenders : std::uint8_t { any, source };
+
+/// Which replica refills a node that lost its disk: the one with the least to send, or the first
+/// live one of the partition.
+enum class RebuildSenders : std::uint8_t { any, first };
+
 /// Thresholds above which a partition is split in two; 0 disables a threshold.
 struct SplitConfig {
   bool on{};
@@ -71,6 +79,9 @@ struct RebalanceConfig {
   OnJoin on_join{OnJoin::move};
   bool stays_by_default{};  ///< whether the database moves nothing on a join, without a planner
   bool has_own_on_join{};   ///< whether the config sets `on_join`
+  MoveSenders senders{MoveSenders::any};
+  RebuildSenders rebuild_senders{RebuildSenders::any};
+  Duration rebuild_delay{};
 
   /// Offers these plug-ins after the built-in planners. They must outlive this object.
   void set_plugins(std::span<const Plugin* const> plugins);

@@ -72,6 +72,9 @@ void describe_quorums(ReplicationConfig& config, Fields& settings) {
     settings.without_effect("speculative_retry",
                             "as in Cassandra, each_quorum reads never speculate (./read_level)");
   }
+  settings.field("down_until_rebuilt", config.down_until_rebuilt,
+                 "A node that lost its disk stays marked down until it is refilled. Otherwise it "
+                 "serves stale reads meanwhile.");
   const bool waits_for_one = config.read_level == QuorumLevel::local_one ||
                              (config.read_level == QuorumLevel::count && config.read_quorum == 1);
   describe_repair_settings(

@@ -148,6 +148,7 @@ struct ReplicationConfig {
   bool region_failover{};
   /// Whether `spread` may default to regions, which a user's strategy or planner may not know.
   bool may_default_to_regions{true};
+  bool down_until_rebuilt{};  ///< for leaderless replication
 
   bool has_regional_level() const {
     return read_level != QuorumLevel::count || write_level != QuorumLevel::count;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -29,11 +30,43 @@ ChunkSenders::ChunkSenders(std::span<Rebalancer* const> tables)
 }
 
 Task<char> ChunkSenders::run() {
+  started_at_ = simulation().now();
   const std::size_t n = max_concurrent_senders();
   Join<char> all{simulation(), n};
   for (std::size_t i = 0; i < n; ++i) run_senders(all.branch());
   co_await all.first();
   co_return 'd';
+}
+
+double ChunkSenders::estimate_remaining_s(double done) const {
+  double remaining_s =
+      seconds(streams_.simulation().now() - started_at_) * std::max(1 / done - 1, 0.0);
+  const auto receive_rate = static_cast<double>(config_.rebalance.receive_throttle.count);
+  std::map<NodeId, double> sending_s;
+  std::map<NodeId, double> receiving_s;
+  for (const Assignment& a : assignments_) {
+    const Rebalancer::Flow& flow = a.table->flows_[a.flow];
+    if (a.table->is_canceled(flow)) continue;
+    const auto chunks = static_cast<double>(a.chunks);
+    sending_s[a.sender] += chunks * seconds(a.table->chunk_send_interval(flow));
+    if (receive_rate > 0)
+      receiving_s[flow.destination] +=
+          chunks * static_cast<double>(flow.chunk.count) / receive_rate;
+    remaining_s = std::max({remaining_s, sending_s[a.sender], receiving_s[flow.destination]});
+  }
+  return remaining_s;
+}
+
+NodeId ChunkSenders::blocking_node() const {
+  for (const Assignment& a : assignments_) {
+    const Rebalancer::Flow& flow = a.table->flows_[a.flow];
+    if (flow.is_complete() || a.table->is_canceled(flow)) continue;
+    for (const NodeId node :
+         {flow.destination, a.table->choose_sender(flow, a.sender, a.holders)}) {
+      if (streams_.is_marked_down(node) && !streams_.is_dead(node)) return node;
+    }
+  }
+  return kNoNode;
 }
 
 std::size_t ChunkSenders::max_concurrent_senders() const {
@@ -72,16 +105,16 @@ Process ChunkSenders::run_senders(Join<char>::Branch done) {
 
 Task<char> ChunkSenders::run_sender(std::size_t first, std::size_t count) {
   const std::size_t turn = started_senders_++;
-  std::deque<Assignment> left;
-  for (std::size_t i = 0; i < count; ++i) left.push_back(assignments_[first + (turn + i) % count]);
-  const Time start = simulation().now() + left.front().table->draw_start_delay(left.front());
-  Time& next_send = streams_[left.front().sender].next_send;
+  std::deque<Assignment*> left;
+  for (std::size_t i = 0; i < count; ++i) left.push_back(&assignments_[first + (turn + i) % count]);
+  const Time start = simulation().now() + left.front()->table->draw_start_delay(*left.front());
+  Time& next_send = streams_[left.front()->sender].next_send;
   next_send = std::max(next_send, start);
 
   Permits in_flight{simulation(), kMaxChunksInFlight};
   for (std::size_t deferred = 0; !is_interrupted() && !left.empty();) {
-    Assignment next = take_next(left, deferred > 0);
-    if (const bool sent = co_await send_assigned_chunks(&next, &in_flight); !sent) {
+    Assignment* const next = take_next(left, deferred > 0);
+    if (const bool sent = co_await send_assigned_chunks(next, &in_flight); !sent) {
       // A node is down: try the other flows first.
       left.push_back(next);
       if (++deferred < left.size()) continue;
@@ -90,7 +123,7 @@ Task<char> ChunkSenders::run_sender(std::size_t first, std::size_t count) {
       continue;
     }
     deferred = 0;
-    if (next.chunks > 0) {
+    if (next->chunks > 0) {
       left.push_back(next);
       continue;
     }
@@ -104,18 +137,18 @@ Task<char> ChunkSenders::run_sender(std::size_t first, std::size_t count) {
   co_return 'd';
 }
 
-ChunkSenders::Assignment ChunkSenders::take_next(std::deque<Assignment>& left,
-                                                 bool is_any_blocked) {
+ChunkSenders::Assignment* ChunkSenders::take_next(std::deque<Assignment*>& left,
+                                                  bool is_any_blocked) {
   auto chosen = left.begin();
   if (config_.rebalance.receive_throttle.count > 0 && !is_any_blocked) {
     chosen = std::ranges::min_element(
         left.begin(), left.begin() + std::min(std::ssize(left), kMaxComparedFlows), {},
-        [&](const Assignment& a) {
-          return std::max(streams_[a.table->flows_[a.flow].destination].next_receive,
+        [&](const Assignment* a) {
+          return std::max(streams_[a->table->flows_[a->flow].destination].next_receive,
                           simulation().now());
         });
   }
-  const Assignment next = *chosen;
+  Assignment* const next = *chosen;
   left.erase(chosen);
   return next;
 }

@@ -30,6 +30,11 @@ class ChunkSenders {
 
   /// Ends when all chunks are applied or, after an interruption, when none is in flight.
   Task<char> run();
+  /// Extrapolates the rate so far, but not beyond the throttles of the node that finishes last.
+  /// `done` is the share of the bytes that has moved; above 0.
+  double estimate_remaining_s(double done) const;
+  /// A node that is marked down and without which the operation can't finish; else kNoNode.
+  NodeId blocking_node() const;
 
  private:
   using Assignment = Rebalancer::Assignment;
@@ -42,7 +47,7 @@ class ChunkSenders {
   Task<char> run_sender(std::size_t first, std::size_t count);
   /// Removes the assignment that goes next. With a receive throttle, that is the one among the
   /// first few whose destination is free first.
-  Assignment take_next(std::deque<Assignment>& left, bool is_any_blocked);
+  Assignment* take_next(std::deque<Assignment*>& left, bool is_any_blocked);
   /// Starts the assigned chunks in order, or one with a receive throttle. Each holds a permit until
   /// it is applied. Returns false if the flow must wait for a node that is down.
   Task<bool> send_assigned_chunks(Assignment* assigned, Permits* in_flight);
@@ -52,10 +57,11 @@ class ChunkSenders {
   std::vector<Rebalancer*> tables_;
   NodeStreams& streams_;
   const StoreConfig& config_;
-  std::vector<Assignment> assignments_;  ///< of all tables, sorted by sender
+  std::vector<Assignment> assignments_;  ///< the unsent chunks of all tables, sorted by sender
   std::size_t next_assignment_{};        ///< index in assignments_ for the next sender node
   std::size_t started_senders_{};
   std::size_t active_senders_{};
+  Time started_at_{};
 };
 
 }  // namespace shardsim

@@ -36,6 +36,7 @@ class NodeStreams {
               std::function<void(NodeId)> on_rebuilt = {})
       : cluster_(cluster), config_(config), on_rebuilt_(std::move(on_rebuilt)) {}
   Simulation& simulation() { return cluster_.simulation(); }
+  const RebalanceConfig& config() const { return config_; }
 
   /// The reference is valid until another node is accessed for the first time.
   State& operator[](NodeId node) {
@@ -49,6 +50,13 @@ class NodeStreams {
     return node.index() < nodes_.size() && nodes_[node.index()].lacks_data;
   }
   bool is_up(NodeId node) const { return cluster_[node].is_up() && !is_dead(node); }
+  /// Whether the failure detector has noticed that the node is unresponsive.
+  bool is_marked_down(NodeId node) const {
+    return !cluster_.is_believed_up(node) && cluster_.condition(node).is_unresponsive();
+  }
+  bool is_ready_to_send(NodeId node) const {
+    return has_data(node) && is_up(node) && !is_marked_down(node);
+  }
   /// Whether the node's replicas exist, even if it is down now.
   bool has_data(NodeId node) const { return !is_dead(node) && !lacks_data(node); }
 

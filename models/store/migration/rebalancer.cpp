@@ -198,7 +198,7 @@ void Rebalancer::drop_unfinished_moves() {
 Epoch Rebalancer::finish_migration() {
   const bool is_complete = std::ranges::all_of(flows_, &Flow::is_complete);
   SHARDSIM_CHECK(is_complete || interrupted_ || may_drop_moves_,
-                 "only a planner's round or an interrupted migration leaves keys unmoved");
+                 "only a planner's or an interrupted migration leaves keys unmoved");
   if (!is_complete && !interrupted_) drop_unfinished_moves();
   Epoch epoch = std::exchange(next_, {});
   if (!is_complete && interrupted_) {
@@ -316,7 +316,11 @@ void Rebalancer::assign_chunks_to_senders(std::span<const SenderShare> shares) {
              static_cast<std::uint64_t>(std::llround(sum * static_cast<double>(flow.chunks))),
              share->holders);
     }
-    assign(flow.source, flow.chunks, {});
+    // A flow without a sampled key has only written records.
+    assign(flow.source, flow.chunks,
+           flow.written.empty()
+               ? ReplicaSet{}
+               : table_.now.placement->locate(versions_.key(flow.written.front().second)).replicas);
   }
 }
 
@@ -364,12 +368,16 @@ bool Rebalancer::bypasses_source(const Flow& flow) const {
   return flow.is_rebuild() || streams_->is_dead(flow.source);
 }
 
+bool Rebalancer::needs_source(const Flow& flow) const {
+  return !bypasses_source(flow) && !streams_->is_marked_down(flow.source);
+}
+
 NodeId Rebalancer::choose_sender(const Flow& flow, NodeId assigned,
                                  const ReplicaSet& holders) const {
   const auto has_data = [&](NodeId node) { return streams_->has_data(node); };
-  const auto is_ready = [&](NodeId node) { return has_data(node) && streams_->is_up(node); };
+  const auto is_ready = [&](NodeId node) { return streams_->is_ready_to_send(node); };
   if (is_ready(assigned)) return assigned;
-  if (has_data(flow.source) && !flow.is_rebuild()) return flow.source;
+  if (has_data(flow.source) && needs_source(flow)) return flow.source;
   const NodeId* other = std::ranges::find_if(holders, is_ready);
   if (other == holders.end()) other = std::ranges::find_if(holders, has_data);
   return other == holders.end() ? flow.source : *other;
@@ -378,7 +386,7 @@ NodeId Rebalancer::choose_sender(const Flow& flow, NodeId assigned,
 bool Rebalancer::can_send(const Flow& flow, NodeId sender) const {
   return streams_->is_up(flow.destination) &&
          (streams_->is_up(sender) || streams_->is_dead(sender)) &&
-         (bypasses_source(flow) || streams_->is_up(flow.source));
+         (!needs_source(flow) || streams_->is_up(flow.source));
 }
 
 Task<bool> Rebalancer::try_send_chunk(std::size_t flow_index, Chunk chunk) {
@@ -402,7 +410,7 @@ Task<bool> Rebalancer::try_send_chunk(std::size_t flow_index, Chunk chunk) {
                                                          flow.chunk, &work_.unplaced);
       !read)
     co_return false;
-  if (!streams_->is_up(flow.source) && !bypasses_source(flow)) co_return false;
+  if (!streams_->is_up(flow.source) && needs_source(flow)) co_return false;
   const Contents sent = read_chunk(flow, chunk);
   (*streams_)[chunk.sender].sent += flow.chunk;
   (*streams_)[to].received += flow.chunk;
@@ -415,7 +423,7 @@ Task<bool> Rebalancer::try_send_chunk(std::size_t flow_index, Chunk chunk) {
       !there)
     co_return false;
   if (chunk.sender != flow.source) {
-    const NodeId source = bypasses_source(flow) ? chunk.sender : flow.source;
+    const NodeId source = needs_source(flow) ? flow.source : chunk.sender;
     const bool there =
         co_await send_newer_versions(flow_index, source, sent.newer_at_source, number);
     if (!there) co_return false;

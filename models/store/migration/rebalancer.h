@@ -48,8 +48,9 @@ class NodeStreams;
 /// since applied chunks and acknowledged writes are durable. If any other sender is down, the
 /// source sends instead. A planner's round drops the flows of a node that is marked down.
 ///
-/// A source that is declared dead is not waited for: another replica sends the newest version among
-/// the survivors. If no replica survives, the data is lost and the new replica starts empty.
+/// Once the source is marked down, another live replica sends. If it is declared dead, that replica
+/// sends the newest version among the survivors. If no replica survives, the data is lost and the
+/// new replica starts empty.
 ///
 /// A rebuild is a migration in which a node that lost its disk is both source and destination. It
 /// has a Rebalancer of its own, which no route consults.
@@ -177,8 +178,10 @@ class Rebalancer {
   /// to a planner's round while one of its nodes is marked down.
   bool is_canceled(const Flow& flow) const;
 
-  /// Whether the flow can go on without its source: a dead source, or that of a rebuild.
+  /// Whether the source's data is gone: a dead source, or that of a rebuild.
   bool bypasses_source(const Flow& flow) const;
+  /// Whether the source takes part in each chunk, by comparing its versions with the sender's.
+  bool needs_source(const Flow& flow) const;
   /// The node that sends the flow's next chunk: `assigned` if it can, else the source or another
   /// replica. If no replica has the data, the result has none either.
   NodeId choose_sender(const Flow& flow, NodeId assigned, const ReplicaSet& holders) const;
@@ -222,7 +225,7 @@ class Rebalancer {
   const Rebalancer* routing_{};
   std::uint64_t chunks_{};
   bool interrupted_{};
-  bool may_drop_moves_{};  ///< the migration is a planner's round, whose moves are optional
+  bool may_drop_moves_{};  ///< a planner's later rounds can make up for dropped moves
   std::vector<RebalanceOperation> log_;
 };
 

@@ -18,7 +18,7 @@ bool reassign_to_least_loaded_sender(SenderPart& part, std::vector<double>& send
   NodeId idlest = part.sender;
   for (const NodeId node : part.holders) {
     if (send_volume_by_node[node.index()] < send_volume_by_node[idlest.index()] &&
-        nodes.is_up(node) && nodes.has_data(node))
+        nodes.is_ready_to_send(node))
       idlest = node;
   }
   if (send_volume_by_node[idlest.index()] + part.amount >= send_volume_by_node[part.sender.index()])
@@ -29,15 +29,25 @@ bool reassign_to_least_loaded_sender(SenderPart& part, std::vector<double>& send
   return true;
 }
 
-/// Reassigns a key range whose source has no data to the replica with the least to send,
-/// preferring live ones.
-void replace_sender_without_data(SenderPart& part, std::vector<double>& send_volume_by_node,
-                                 const NodeStreams& nodes) {
+bool needs_other_sender(NodeId source, const NodeStreams& nodes) {
+  return !nodes.has_data(source) || nodes.is_marked_down(source);
+}
+
+bool may_any_replica_send(const SenderPart& part, const NodeStreams& nodes) {
+  if (part.source == part.destination) return nodes.config().rebuild_senders == RebuildSenders::any;
+  return nodes.config().senders == MoveSenders::any || needs_other_sender(part.source, nodes);
+}
+
+/// Reassigns a key range whose source can't send to another replica, preferring live ones.
+void replace_source_as_sender(SenderPart& part, std::vector<double>& send_volume_by_node,
+                              const NodeStreams& nodes) {
   const NodeId source = part.sender;
+  const bool is_balanced = may_any_replica_send(part, nodes);
   for (const NodeId node : part.holders) {
     if (!nodes.has_data(node)) continue;
     const auto rank = [&](NodeId n) {
-      return std::pair{!nodes.is_up(n), send_volume_by_node[n.index()]};
+      return std::pair{!nodes.is_ready_to_send(n),
+                       is_balanced ? send_volume_by_node[n.index()] : 0};
     };
     if (part.sender == source || rank(node) < rank(part.sender)) part.sender = node;
   }
@@ -65,15 +75,17 @@ std::vector<SenderShare> choose_senders(std::vector<SenderPart> parts, const Nod
     to_send[part.source.index()] += part.amount;
   }
   for (SenderPart& part : parts) {
-    if (!nodes.has_data(part.sender)) replace_sender_without_data(part, to_send, nodes);
+    if (needs_other_sender(part.source, nodes)) replace_source_as_sender(part, to_send, nodes);
   }
   // Each reassignment narrows the gap between two senders' data volumes, so a few rounds suffice.
   constexpr int kMaxRounds = 16;
   bool changed = true;
   for (int round = 0; changed && round < kMaxRounds; ++round) {
     changed = false;
-    for (SenderPart& part : parts)
-      changed = reassign_to_least_loaded_sender(part, to_send, nodes) || changed;
+    for (SenderPart& part : parts) {
+      if (may_any_replica_send(part, nodes))
+        changed = reassign_to_least_loaded_sender(part, to_send, nodes) || changed;
+    }
   }
 
   std::ranges::stable_sort(parts, {}, [](const SenderPart& p) {

@@ -32,10 +32,10 @@ struct SenderShare {
   ReplicaSet holders{};  ///< replicas of the first key range in this share
 };
 
-/// Chooses the nodes that stream the parts. The source is the node that loses a replica, but any
-/// replica can send. Each part is greedily reassigned to the replica with the least to send, if
-/// that evens out the senders. Only live nodes take over from a source. A source that is dead or
-/// has lost its disk is always replaced, unless no replica has the data.
+/// Chooses the nodes that stream the parts. The source is the node that loses a replica, and
+/// `senders` and `rebuild_senders` say whether any other replica may send. If so, each part is
+/// greedily reassigned to the live replica with the least to send, if that evens out the senders. A
+/// source that is marked down or has no data is always replaced, unless no replica has the data.
 ///
 /// Returns one entry per (source, destination, sender), sorted in that order.
 std::vector<SenderShare> choose_senders(std::vector<SenderPart> parts, const NodeStreams& nodes);

@@ -45,7 +45,7 @@ Migrations::Migrations(Cluster& cluster, const StoreConfig& config)
 void Migrations::start() {
   replacements_.start();
   cluster_.on_liveness_change([this](NodeId node) {
-    if (streams_->lacks_data(node) && cluster_[node].is_up()) rebuild_recovered_nodes();
+    if (streams_->lacks_data(node) && cluster_[node].is_up()) restart_empty_node(node);
   });
   if (tables_.front()->balancer().has_planner() && config_.rebalance.is_periodic())
     run_planner_rounds();
@@ -63,7 +63,7 @@ std::vector<Balancer*> Migrations::balancers() const {
 Process Migrations::run_planner_rounds() {
   for (;;) {
     co_await simulation().delay(config_.rebalance.interval);
-    Plan plan{.epochs = PlanningRound{balancers()}.rebalance(is_idle()), .is_round = true};
+    Plan plan{.epochs = PlanningRound{balancers()}.rebalance(is_idle()), .may_drop_moves = true};
     if (std::ranges::any_of(plan.epochs, [](const auto& epoch) { return epoch.has_value(); }))
       migrate(std::move(plan));
   }
@@ -71,8 +71,10 @@ Process Migrations::run_planner_rounds() {
 
 void Migrations::change_membership(std::span<const NodeId> joined,
                                    std::span<const NodeId> leaving) {
-  MemberChange change{{joined.begin(), joined.end()}, {leaving.begin(), leaving.end()}};
-  if (!is_idle() || !has_members_after_change(change)) {
+  MemberChange change{.joined = {joined.begin(), joined.end()},
+                      .leaving = {leaving.begin(), leaving.end()},
+                      .requested_at = simulation().now()};
+  if (!is_idle() || !has_members_after_change(tables_.front()->membership(), change)) {
     queued_changes_.push_back(std::move(change));
   } else {
     migrate(plan_membership_change(change));
@@ -86,10 +88,10 @@ bool Migrations::is_leaving(NodeId node) const {
          });
 }
 
-bool Migrations::has_members_after_change(const MemberChange& change) const {
-  return change.replaces ||
-         std::ranges::any_of(tables_.front()->membership().members,
-                             [&](const Member& m) { return !lists_node(change.leaving, m.node); });
+bool Migrations::has_members_after_change(const Membership& before, const MemberChange& change) {
+  return change.replaces || std::ranges::any_of(before.members, [&](const Member& m) {
+           return !lists_node(change.leaving, m.node);
+         });
 }
 
 void Migrations::replace_dead_nodes(std::span<const NodeId> nodes) {
@@ -97,7 +99,10 @@ void Migrations::replace_dead_nodes(std::span<const NodeId> nodes) {
     (*streams_)[node].is_dead = true;
     if (streams_->lacks_data(node)) queue_rebuild(node);
   }
-  MemberChange change{.joined = {}, .leaving = {nodes.begin(), nodes.end()}, .replaces = true};
+  MemberChange change{.joined = {},
+                      .leaving = {nodes.begin(), nodes.end()},
+                      .replaces = true,
+                      .requested_at = simulation().now()};
   if (is_idle()) return static_cast<void>(migrate(plan_membership_change(change)));
   // Flows to or from a dead node would never finish, so interrupt the migration and replan.
   if (!queued_changes_.empty() && queued_changes_.front().replaces) {
@@ -147,9 +152,15 @@ Migrations::Plan Migrations::plan_membership_change(const MemberChange& change) 
     leavers_.insert(leavers_.end(), change.leaving.begin(), change.leaving.end());
   Plan plan{.epochs = std::vector<std::optional<PlannedEpoch>>(tables_.size()),
             .keeps_data_in_place = config_.rebalance.on_join == OnJoin::stay &&
-                                   !change.joined.empty() && change.leaving.empty()};
+                                   !change.joined.empty() && change.leaving.empty(),
+            .queued = simulation().now() - change.requested_at};
   if (!plan.keeps_data_in_place && tables_.front()->balancer().has_planner()) {
     std::ranges::move(PlanningRound{balancers()}.change_membership(next), plan.epochs.begin());
+    plan.may_drop_moves =
+        config_.rebalance.by != BalanceBy::membership && change.leaving.empty() &&
+        tables_.front()->membership().members.size() >= config_.replication.replicas &&
+        std::ranges::none_of(tables_,
+                             [](const Shards* table) { return table->now_.goal != nullptr; });
   }
   for (std::size_t i = 0; i < tables_.size(); ++i) {
     std::optional<PlannedEpoch>& epoch = plan.epochs[i];
@@ -165,7 +176,7 @@ Migrations::Plan Migrations::plan_membership_change(const MemberChange& change) 
 
 std::optional<Migrations::Plan> Migrations::plan_next_queued_change() {
   const auto change = std::ranges::find_if(queued_changes_, [this](const MemberChange& later) {
-    return has_members_after_change(later);
+    return has_members_after_change(tables_.front()->membership(), later);
   });
   if (change == queued_changes_.end()) return {};
   std::optional<Plan> plan = plan_membership_change(*change);
@@ -176,26 +187,41 @@ std::optional<Migrations::Plan> Migrations::plan_next_queued_change() {
 Process Migrations::migrate(Plan plan) {
   for (;;) {
     const std::size_t operation = log_.size();
-    log_.push_back({.keeps_data_in_place = plan.keeps_data_in_place});
+    log_.push_back({.keeps_data_in_place = plan.keeps_data_in_place, .queued = plan.queued});
     for (std::size_t i = 0; i < tables_.size(); ++i) {
       std::optional<PlannedEpoch>& epoch = plan.epochs[i];
       if (!epoch) continue;
       Rebalancer& rebalancer = tables_[i]->rebalancer();
-      rebalancer.may_drop_moves_ = plan.is_round;
+      rebalancer.may_drop_moves_ = plan.may_drop_moves;
       rebalancer.begin_migration(std::move(*epoch));
       if (Balancer& balancer = tables_[i]->balancer(); !balancer.has_planner())
         balancer.record_placement_strategy_moves(rebalancer.migration_log().back().reasons);
       migrating_.push_back(&rebalancer);
       log_part(i, rebalancer);
     }
-    ChunkSenders senders{migrating_};
-    co_await senders.run();
+    const auto senders = log_[operation].senders = std::make_shared<ChunkSenders>(migrating_);
+    if (!plan.may_drop_moves) yield_when_stopped(operation);
+    co_await senders->run();
+    log_[operation].senders = nullptr;
     install_epochs(log_[operation]);
     migrating_.clear();
     std::optional<Plan> next = plan_next_queued_change();
     if (!next) break;
     plan = std::move(*next);
   }
+}
+
+Process Migrations::yield_when_stopped(std::size_t operation) {
+  constexpr Duration kPollInterval = 1s;
+  const auto can_follow = [this](const MemberChange& later) {
+    return has_members_after_change(migrating_.front()->next_.membership, later);
+  };
+  do {
+    co_await simulation().delay(kPollInterval);
+    if (log_[operation].senders == nullptr) co_return;
+  } while (cluster_.all_nodes_reachable() || std::ranges::none_of(queued_changes_, can_follow) ||
+           log_[operation].senders->blocking_node() == kNoNode);
+  for (Rebalancer* table : migrating_) table->interrupt_migration();
 }
 
 void Migrations::install_epochs(const LoggedOperation& operation) {
@@ -207,6 +233,7 @@ void Migrations::install_epochs(const LoggedOperation& operation) {
       for (const Shards* table : tables_) table->release_departed_node(node);
       ++(*streams_)[node].rebuild_number;
       std::erase(queued_rebuilds_, node);
+      cluster_.set_out_of_service(node, false);
     }
     replacements_.record_completed_migration(reached.front().membership);
   }
@@ -237,7 +264,7 @@ void Migrations::handle_disk_loss(NodeId node) {
   replacements_.set_disk_lost(node, true);
   record_lost_keys();
   queue_rebuild(node);
-  if (cluster_[node].is_up()) rebuild_recovered_nodes();
+  if (cluster_[node].is_up()) restart_empty_node(node);
 }
 
 void Migrations::record_lost_keys() {
@@ -259,6 +286,12 @@ void Migrations::queue_rebuild(NodeId node) {
   ++(*streams_)[node].rebuild_number;
   (*streams_)[node].open_rebuild_flows = 0;
   if (!lists_node(queued_rebuilds_, node)) queued_rebuilds_.push_back(node);
+}
+
+void Migrations::restart_empty_node(NodeId node) {
+  if (config_.replication.down_until_rebuilt && cluster_.time_when_node_left(node) == kNever)
+    cluster_.set_out_of_service(node, true);
+  rebuild_recovered_nodes();
 }
 
 Process Migrations::rebuild_recovered_nodes() {
@@ -285,14 +318,19 @@ Process Migrations::rebuild_recovered_nodes() {
   }
   if (parts.empty()) co_return;
   ++running_rebuilds_;
-  ChunkSenders senders{parts};
-  co_await senders.run();
+  const std::size_t operation = log_.size() - 1;
+  const auto senders = log_[operation].senders = std::make_shared<ChunkSenders>(parts);
+  if (config_.rebalance.rebuild_delay > 0s)
+    co_await simulation().delay(config_.rebalance.rebuild_delay);
+  co_await senders->run();
+  log_[operation].senders = nullptr;
   for (Rebalancer* part : parts) part->finish_operation();
   --running_rebuilds_;
 }
 
 void Migrations::mark_rebuilt(NodeId node) {
   (*streams_)[node].lacks_data = false;
+  cluster_.set_out_of_service(node, false);
   replacements_.set_disk_lost(node, false);
 }
 
@@ -344,11 +382,24 @@ RebalanceOperation Migrations::total_of(const LoggedOperation& operation) const 
         reason.reason = name + ": " + reason.reason;
     }
   }
+  total.queued = operation.queued;
+  if (operation.senders == nullptr) return total;
+  if (const NodeId node = operation.senders->blocking_node(); node != kNoNode) {
+    total.stopped_by = node;
+  } else if (total.bytes_moved.count > 0) {
+    total.remaining_s = operation.senders->estimate_remaining_s(
+        static_cast<double>(total.bytes_moved.count) /
+        static_cast<double>(std::max(total.bytes_planned.count, total.bytes_moved.count)));
+  }
   return total;
 }
 
 void Migrations::report(SystemReport& report) const {
   for (const LoggedOperation& operation : log_) report.rebalances.push_back(total_of(operation));
+  for (const MemberChange& change : queued_changes_) {
+    report.queued_rebalances.push_back(
+        membership_change_cause(change.joined.size(), change.leaving.size(), change.replaces));
+  }
   report.replacement = replacements_.report();
   if (report.replacement && !is_sampled_key_lost_.empty()) {
     report.replacement->keys_lost_fraction =

@@ -18,6 +18,7 @@
 
 namespace shardsim {
 
+class ChunkSenders;
 class Shards;
 
 /// Moves the data of all tables of a cluster. A membership change, a planner's round and a rebuild
@@ -57,11 +58,13 @@ class Migrations {
     std::vector<NodeId> joined;
     std::vector<NodeId> leaving;
     bool replaces{};  ///< the leaving nodes are dead and can't stream their data
+    Time requested_at{};
   };
   struct Plan {
     std::vector<std::optional<PlannedEpoch>> epochs;  ///< by table; empty if it does not change
     bool keeps_data_in_place{};                       ///< a join under OnJoin::stay
-    bool is_round{};                                  ///< the members stay the same
+    bool may_drop_moves{};  ///< a planner's later rounds can make up for them
+    Duration queued{};
   };
   /// A table's part of an operation: an entry of a rebalancer's log.
   struct LoggedPart {
@@ -73,13 +76,15 @@ class Migrations {
   struct LoggedOperation {
     std::vector<LoggedPart> parts{};
     bool keeps_data_in_place{};
+    Duration queued{};
+    std::shared_ptr<ChunkSenders> senders{};  ///< null once the operation has ended
   };
 
   /// Whether a node is leaving now or in a queued change.
   bool is_leaving(NodeId node) const;
   /// Whether any member remains after the change. If not (the others may have been declared dead),
   /// the change waits for a node to join.
-  bool has_members_after_change(const MemberChange& change) const;
+  static bool has_members_after_change(const Membership& before, const MemberChange& change);
   /// Dequeues and plans the first queued membership change that can start.
   std::optional<Plan> plan_next_queued_change();
   Membership membership_after(const MemberChange& change) const;
@@ -89,6 +94,9 @@ class Migrations {
   Process run_planner_rounds();
   /// Carries out `plan`, then any membership changes queued meanwhile.
   Process migrate(Plan plan);
+  /// Interrupts the operation if a node that is marked down stops it while a change is queued. The
+  /// migration of that change includes the remaining moves.
+  Process yield_when_stopped(std::size_t operation);
   void install_epochs(const LoggedOperation& operation);
   /// After a join that moved nothing, sends the table's new data to all members from `start` on.
   Process reroute_new_data(Shards* table, Time start);
@@ -103,6 +111,7 @@ class Migrations {
   void queue_rebuild(NodeId node);
   /// Rebuilds the queued nodes that are up, in one operation.
   Process rebuild_recovered_nodes();
+  void restart_empty_node(NodeId node);
   void mark_rebuilt(NodeId node);
 
   /// Logs the newest entry of `rebalancer` as a part of the newest operation.

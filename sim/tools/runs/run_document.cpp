@@ -276,6 +276,8 @@ class RunFormatter {
                                    format_percent(m_[op + "/keys_moved_fraction"]));
     if (std::isfinite(ideal) && (ideal > 0 || planned > 0))
       text += fmt::format(" (ideal {})", format_percent(ideal));
+    if (const double queued_s = m_[op + "/queued_s"]; queued_s > 0)
+      text += "; queued for " + format_duration(queued_s);
     if (m_.json(op + "/finished") == true) {
       return text + fmt::format("; {} moved in {}", readable_bytes(moved),
                                 format_duration(m_[op + "/duration_s"]));
@@ -283,9 +285,11 @@ class RunFormatter {
     const double elapsed_s = m_["/metrics/window/end_s"] - m_[op + "/start_s"];
     text += fmt::format("; {} of {} moved after {}", readable_bytes(moved), readable_bytes(planned),
                         format_duration(elapsed_s));
-    if (!(moved > 0)) return text;
-    return text + fmt::format("; about {} in all at this rate",
-                              format_duration(elapsed_s * std::max(planned / moved, 1.0)));
+    if (const double node = m_[op + "/stopped_by"]; node >= 0)
+      return text + fmt::format("; stopped while node {:.0f} is down", node);
+    const double remaining_s = m_[op + "/remaining_s"];
+    if (std::isnan(remaining_s)) return text;
+    return text + fmt::format("; about {} in all", format_duration(elapsed_s + remaining_s));
   }
 
   void write_rebalancing() {
@@ -299,10 +303,12 @@ class RunFormatter {
       return fmt::format("/metrics/rebalance/operations/{}", i);
     };
     if (count > 2) {
-      const bool open = m_.json(path(listed - 1) + "/finished") == false;
       std::string text = format_counted_noun(count, "operation") + " moved " +
                          readable_bytes(m_["/metrics/rebalance/moved_bytes"]);
-      if (open) text += "; unfinished: " + describe_rebalancing(path(listed - 1));
+      for (std::size_t i = 0; i < listed; ++i) {
+        if (m_.json(path(i) + "/finished") == false)
+          text += "; unfinished: " + describe_rebalancing(path(i));
+      }
       doc_.value("Rebalancing", text, Verbosity::quiet);
     }
     for (std::size_t i = 0; i < std::min(listed, kMaxVerbose); ++i) {
@@ -318,6 +324,12 @@ class RunFormatter {
       }
       doc_.value("p99 meanwhile", join_with_commas(effects),
                  count > 1 ? Verbosity::verbose : Verbosity::normal);
+    }
+    if (const double queued = m_["/metrics/rebalance/queued/count"]; queued > 0) {
+      doc_.value("Queued",
+                 fmt::format("{} not started; next: {}", format_counted_noun(queued, "migration"),
+                             m_.text("/metrics/rebalance/queued/next")),
+                 Verbosity::quiet);
     }
     if (const double repeated = m_["/metrics/rebalance/repeated_moves"]; repeated > 0) {
       doc_.value("Thrashing", fmt::format("{} of {} moves were of replicas that had just moved, "
