@@ -56,9 +56,6 @@ std::string StoreModel::describe_why_sampling_is_unsafe(bool has_faults) const {
   if (store_.rebalance.is_periodic()) {
     return "the measured load triggers moves, splits or merges (/store/rebalance)";
   }
-  if (has_faults && store_.rebalance.replace_after) {
-    return "down nodes are replaced (/store/rebalance/replace_after)";
-  }
   const ReplicationConfig& replication = store_.replication;
   // Without hints, a recovered node stays stale until later requests repair it, and time sampling
   // skips many of those requests. That matters only if reads can observe the staleness.

@@ -81,7 +81,8 @@ class StoreModel : public SystemModel, public InputFiles, public RunEstimates, p
   SampleRules store_time_sampling_rules(bool has_faults) const {
     return {.needs_all = describe_why_sampling_is_unsafe(has_faults),
             .effects_last = store_.mitigations.max_effect_duration().value_or(Duration{0}),
-            .adapts_in = store_.mitigations.max_adaptation_time()};
+            .adapts_in = store_.mitigations.max_adaptation_time(),
+            .replaces_after = store_.rebalance.replace_after.value_or(Duration{0})};
   }
   /// Rejects the key scheme and shard list of `kv_store`, for systems that build their own keys.
   /// `records` names these, as in "orders".

@@ -88,6 +88,8 @@ struct SampleRules {
   Duration rhythm{};
   /// How long after the start the system needs to adapt to the load, as by detecting hot keys.
   Duration adapts_in{};
+  /// How long after its failure a node is replaced, which is a cluster event; 0: never.
+  Duration replaces_after{};
 };
 
 /// What can be estimated before a run, for `check`, sampling and warnings.

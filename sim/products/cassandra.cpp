@@ -40,6 +40,10 @@ constexpr auto kCassandraFacts = fact_table({
     {kProductThrottle, R"("24MiB")", "stream_throughput_outbound (Config.java)."},
     {"/store/limits/recommended_partition_size", R"("100MB")",
      "Cassandra manual, Data Modeling, Introduction."},
+    {kProductSenders, R"("source")",
+     "A range streams from the node that gives it up (RangeStreamer.java; Cassandra manual, "
+     "Adding, replacing, moving and removing nodes)."},
+    {kDownUntilRebuilt, "true", "A replacing node is down until it has its data (same page)."},
 });
 
 constexpr auto kCassandraOmissions = std::to_array<ProductOmission>({
@@ -56,6 +60,9 @@ constexpr auto kCassandraOmissions = std::to_array<ProductOmission>({
       }},
      Bias::pessimistic,
      "too many reads wait for a speculative retry"},
+    kDriversStayInDatacenter,
+    {"a join that fails because a replica is down", kWhenNodesFailWhileDataMoves, Bias::optimistic,
+     "another replica sends"},
 });
 
 }  // namespace

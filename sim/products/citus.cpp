@@ -37,6 +37,9 @@ constexpr auto kCitusFacts = fact_table({
      "Measured on Citus 13.2: 3.1 times a read on plain PostgreSQL; see docs/reality.md."},
     {kRouterPerShard, R"("33us")", "Measured likewise: 0.9 reads for each task."},
     {kRouterPerRow, R"("1.1us")", "Measured likewise."},
+    {kProductSenders, R"("source")",
+     "A shard's old worker sends it, by logical replication (Citus manual, Cluster Management)."},
+    {kProductRebuildSenders, R"("first")", kPatroniClonesLeader},
 });
 
 constexpr auto kCitusOmissions = std::to_array<ProductOmission>({
@@ -50,6 +53,16 @@ constexpr auto kCitusOmissions = std::to_array<ProductOmission>({
      Bias::optimistic,
      "a small query costs a worker several times too little; a schema includes the overhead"},
     {"a failure of the coordinator", kWhenNodesFail, Bias::optimistic, "routers never fail"},
+    kReplicationOfMovedData,
+    kAssumedRebuildRate,
+    kEmptyReplicaReads,
+    {"the distance to the only coordinator",
+     {"there are several regions",
+      [](const RunTraits& run) {
+        return has_several_regions(run) && run.setting("/cluster/routers/count") != "1";
+      }},
+     Bias::optimistic,
+     "each region has routers; set /cluster/routers/count to 1"},
 });
 
 constexpr std::string_view kCitusComplexJoin =

@@ -40,6 +40,13 @@ constexpr auto kCockroachFacts = fact_table({
      "Rebalance & Recovery Rates).",
      {.unless_set = kProductThrottle}},
     {kProductThrottle, R"("32MiB")", "kv.snapshot_rebalance.max_rate."},
+    {"/store/rebalance/replace_after",
+     R"("5min")",
+     "server.time_until_store_dead (CockroachDB manual, Node Shutdown).",
+     {.text = "with events or faults, a spare node and no count in /detail",
+      .holds =
+          [](const KeyTraits& config) { return config.has_incidents && !config.has_event_budget; },
+      .is_optional = true}},
 });
 
 constexpr auto kCockroachOmissions = std::to_array<ProductOmission>({
@@ -78,6 +85,21 @@ constexpr auto kCockroachOmissions = std::to_array<ProductOmission>({
       }},
      Bias::optimistic,
      "set /store/rebalance/receive_throttle too"},
+    kEmptyReplicaReads,
+    {"the replacement of a dead node after five minutes", kWhenNodesFailUnreplaced,
+     Bias::pessimistic, "its ranges stay under-replicated; set /store/rebalance/replace_after"},
+    {"ranges that stay unavailable after losing their majority",
+     {"a rack, zone or region fails, and nodes are replaced",
+      [](const RunTraits& run) { return run.domains_fail && replaces_dead_nodes(run); }},
+     Bias::optimistic,
+     "the replacement restores them from any replica"},
+    {"snapshots from the replica nearest to the recipient",
+     {"data moves or a disk is lost",
+      [](const RunTraits& run) { return run.data_moves || run.disks_are_lost; }},
+     Bias::optimistic,
+     "the replica with the least to send streams them"},
+    {"home regions and gateways", kWithSeveralRegions, Bias::either_way,
+     "leaseholders are in all regions, and clients reach them directly"},
 });
 
 /// CockroachDB manual, Transactions and Indexes.

@@ -19,6 +19,22 @@ inline constexpr Occasion kWhenDataMovesAtGenericRate{
       return run.data_moves && run.setting("/store/rebalance/throttle") == "25MB" &&
              run.setting("/store/rebalance/batch") == "0";
     }};
+inline constexpr Occasion kWhenDisksAreLost{
+    "a disk is lost", [](const RunTraits& run) { return run.disks_are_lost; }};
+inline bool has_several_regions(const RunTraits& run) {
+  return run.setting("/cluster/topology/regions") != "1";
+}
+inline constexpr Occasion kWithSeveralRegions{"there are several regions", &has_several_regions};
+inline bool replaces_dead_nodes(const RunTraits& run) {
+  const std::string delay = run.setting("/store/rebalance/replace_after");
+  return !delay.empty() && delay != "null";
+}
+inline constexpr Occasion kWhenNodesFailUnreplaced{
+    "a node fails without replace_after",
+    [](const RunTraits& run) { return run.nodes_fail && !replaces_dead_nodes(run); }};
+inline constexpr Occasion kWhenNodesFailWhileDataMoves{
+    "a node fails, and nodes join or leave",
+    [](const RunTraits& run) { return run.nodes_fail && run.data_moves; }};
 inline bool is_single_table_run(const RunTraits& run) {
   return !run.setting("/table/rows").empty();
 }
@@ -108,5 +124,33 @@ inline constexpr ProductOmission kPowerLoss{
      }},
     Bias::optimistic,
     "clients leave a crashed node at once; set /store/connection_resets to false"};
+inline constexpr ProductOmission kReplicationOfMovedData{
+    "the replication of moved data by the receiving primary", kWhenDataMoves, Bias::optimistic,
+    "each replica sends to its counterpart, so that primary does too little"};
+inline constexpr ProductOmission kAssumedRebuildRate{
+    "the speed of a refill, assumed to be 25 MB/s",
+    {"a disk is lost",
+     [](const RunTraits& run) {
+       return run.disks_are_lost && run.setting("/store/rebalance/throttle") == "25MB";
+     }},
+    Bias::either_way,
+    "set /store/rebalance/throttle"};
+inline constexpr ProductOmission kEmptyReplicaReads{
+    "an empty replica's absence from scans and unwritten partitions", kWhenDisksAreLost,
+    Bias::optimistic, "it serves those during its refill"};
+inline constexpr ProductOmission kRoutersInOutage{
+    "the loss of routers in an outage",
+    {"a rack, zone or region fails", [](const RunTraits& run) { return run.domains_fail; }},
+    Bias::optimistic,
+    "routers never fail"};
+inline constexpr ProductOmission kDriversStayInDatacenter{
+    "drivers that never leave their datacenter",
+    {"there are several regions, and no regional level",
+     [](const RunTraits& run) {
+       return has_several_regions(run) && run.setting("/store/replication/read_level") == "count" &&
+              run.setting("/store/replication/write_level") == "count";
+     }},
+    Bias::either_way,
+    "a client without a live local replica uses a remote coordinator"};
 
 }  // namespace shardsim::product_facts

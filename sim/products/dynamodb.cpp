@@ -87,6 +87,14 @@ constexpr auto kDynamoOmissions = std::to_array<ProductOmission>({
       }},
      Bias::pessimistic,
      "for the state after it, set /store/limits/after_splits"},
+    kAssumedRebuildRate,
+    kEmptyReplicaReads,
+    kRoutersInOutage,
+    {"the automatic replacement of replicas, whose delay is not published",
+     kWhenNodesFailUnreplaced, Bias::pessimistic,
+     "partitions stay under-replicated; set /store/rebalance/replace_after"},
+    {"global tables, which have all replicas in each region", kWithSeveralRegions, Bias::either_way,
+     "one quorum spans the regions; simulate one region"},
 });
 
 }  // namespace

@@ -50,6 +50,11 @@ constexpr auto kMongoFacts = fact_table({
     {kRouterPerRequest, kMongosPerRequest, kMeasuredMongos},
     {kRouterPerShard, kMongosPerShard, kMeasuredMongos},
     {kRouterPerRow, kMongosPerRow, kMeasuredMongos},
+    {kProductSenders, R"("source")",
+     "A chunk is fetched from the donor's primary (migration_destination_manager.cpp)."},
+    {kProductRebuildSenders, R"("first")",
+     "An initial sync copies one member, preferably the primary (MongoDB manual, Replica Set Data "
+     "Synchronization; initialSyncSourceReadPreference)."},
 });
 
 constexpr auto kMongoOmissions = std::to_array<ProductOmission>({
@@ -66,6 +71,10 @@ constexpr auto kMongoOmissions = std::to_array<ProductOmission>({
      "a hot document takes too many updates",
      true},
     kSplitsWithGrowth,
+    kReplicationOfMovedData,
+    kAssumedRebuildRate,
+    kEmptyReplicaReads,
+    kRoutersInOutage,
 });
 
 }  // namespace

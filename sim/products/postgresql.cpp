@@ -41,11 +41,14 @@ constexpr auto kPostgresFacts = fact_table({
      "Assumed. With follower, the standbys are read replicas (PostgreSQL manual, Hot Standby)."},
     {kKindOfEachIndex, R"("local")", kHasOnePrimary},
     {kKindOfEachPlannedIndex, R"("local")", kHasOnePrimary},
+    {kProductRebuildSenders, R"("first")", kPatroniClonesLeader},
 });
 
 constexpr auto kPostgresOmissions = std::to_array<ProductOmission>({
     kChunkPlanning,
     kPostgresLimits,
+    kAssumedRebuildRate,
+    kEmptyReplicaReads,
 });
 
 }  // namespace

@@ -25,6 +25,8 @@ struct RunTraits {
   /// The value of a setting as text without quotes; empty if it does not apply.
   std::function<std::string(std::string_view pointer)> setting{};
   bool has_local_index{};
+  bool disks_are_lost{};
+  bool domains_fail{};  ///< whole racks, zones or regions
 };
 
 /// The runs in which an omission matters.

@@ -10,10 +10,12 @@
 
 namespace shardsim {
 
-/// What a config says about its keys, for a FactCondition.
+/// What a config says about its keys and faults, for a FactCondition.
 struct KeyTraits {
   bool has_sort_key{};
   bool has_local_index{};
+  bool has_incidents{};     ///< events or random faults
+  bool has_event_budget{};  ///< whether /detail is a count
 };
 
 /// A coarse class of FactCondition, for programs that list a product's facts.
@@ -26,6 +28,8 @@ struct FactCondition {
   /// The JSON pointer of an alternative setting. A config that sets it does not get the fact.
   std::string_view unless_set{};
   FactScope scope{FactScope::always};
+  /// Whether a config that would be refused with the fact runs without it. An omission must say so.
+  bool is_optional{};
 
   constexpr operator FactScope() const { return scope; }  ///< for released ProductFact initializers
 };

@@ -41,6 +41,11 @@ inline constexpr std::string_view kProductReplicaSets = "/store/replication/repl
 inline constexpr std::string_view kProductReads = "/store/replication/reads";
 inline constexpr std::string_view kProductSubrequests = "/store/subrequests";
 inline constexpr std::string_view kProductThrottle = "/store/rebalance/throttle";
+inline constexpr std::string_view kProductSenders = "/store/rebalance/senders";
+inline constexpr std::string_view kProductRebuildSenders = "/store/rebalance/rebuild_senders";
+inline constexpr std::string_view kDownUntilRebuilt = "/store/replication/down_until_rebuilt";
+inline constexpr std::string_view kPatroniClonesLeader =
+    "pg_basebackup copies the leader (Patroni manual, Replica imaging and bootstrap).";
 inline constexpr std::string_view kRouterPerRequest = "/cluster/routers/per_request";
 inline constexpr std::string_view kRouterPerShard = "/cluster/routers/per_shard";
 inline constexpr std::string_view kRouterPerRow = "/cluster/routers/per_row";

@@ -37,6 +37,11 @@ constexpr auto kRedisFacts = fact_table({
      "The commands that hand over a slot, measured on loopback; see docs/reality.md."},
     {kProductThrottle, R"("10GB")", "redis-cli has no throttle."},
     {"/store/limits/partition_size", R"("512MB")", "The largest string (Redis manual, Strings)."},
+    {kProductSenders, R"("source")",
+     "A slot's master sends its keys with MIGRATE (specification)."},
+    {kProductRebuildSenders, R"("first")",
+     "A full synchronization copies the master (Replication)."},
+    {"/store/rebalance/rebuild_delay", R"("5s")", "repl-diskless-sync-delay (redis.conf)."},
 });
 
 constexpr auto kRedisOmissions = std::to_array<ProductOmission>({
@@ -48,6 +53,9 @@ constexpr auto kRedisOmissions = std::to_array<ProductOmission>({
      Bias::optimistic, "measured failovers took 2 to 7 s longer"},
     {"the servers' work for each call of a migration", kWhenDataMoves, Bias::optimistic,
      "a measured join with 3M keys took 2.2 times as long"},
+    kReplicationOfMovedData,
+    {"a master that restarts empty before a failover, and empties its replicas", kWhenDisksAreLost,
+     Bias::optimistic, "a replica refills it"},
 });
 
 }  // namespace

@@ -36,6 +36,11 @@ constexpr auto kScyllaFacts = fact_table({
      "No throttle: stream_io_throughput_mb_per_sec is 0 (db/config.cc)."},
     {"/store/limits/recommended_partition_size", R"("1000MB")",
      "compaction_large_partition_warning_threshold_mb (db/config.cc)."},
+    {kProductSenders, R"("source")",
+     "A tablet streams from the replica that gives it up (get_migration_streaming_info in "
+     "locator/tablets.cc)."},
+    {kDownUntilRebuilt, "true",
+     "A replacing node serves no tablet before it is rebuilt (docs/dev/topology-over-raft.md)."},
 });
 
 constexpr auto kScyllaOmissions = std::to_array<ProductOmission>({
@@ -46,6 +51,9 @@ constexpr auto kScyllaOmissions = std::to_array<ProductOmission>({
     kUnmarkedStatements,
     {"the lower priority of streaming", kWhenDataMoves, Bias::pessimistic,
      "latency during a migration is too high"},
+    kDriversStayInDatacenter,
+    {"a refill that repairs and serves tablet by tablet", kWhenDisksAreLost, Bias::either_way,
+     "the node is down until it has all its data, and nothing is repaired"},
 });
 
 }  // namespace

@@ -33,6 +33,10 @@ constexpr auto kVitessFacts = fact_table({
      "Planning). The split is assumed."},
     {kRouterPerShard, R"("165us")", "The other half."},
     {kRouterPerRow, kMongosPerRow, kBorrowedFromMongos},
+    {kProductSenders, R"("source")",
+     "One tablet of the source shard sends (Vitess manual, Tablet Selection)."},
+    {kProductRebuildSenders, R"("first")",
+     "One stream restores a backup (Vitess manual, Bootstrap and Restore)."},
 });
 
 constexpr auto kVitessOmissions = std::to_array<ProductOmission>({
@@ -49,6 +53,12 @@ constexpr auto kVitessOmissions = std::to_array<ProductOmission>({
       }},
      Bias::pessimistic,
      "such queries scatter; use range placement"},
+    kReplicationOfMovedData,
+    kAssumedRebuildRate,
+    kEmptyReplicaReads,
+    kRoutersInOutage,
+    {"a refill from a backup", kWhenDisksAreLost, Bias::pessimistic,
+     "a live tablet sends the data"},
 });
 
 /// From the errors of vtgate's planner (go/vt/vtgate/planbuilder), which were not tried on Vitess.

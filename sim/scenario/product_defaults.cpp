@@ -61,8 +61,9 @@ std::vector<std::string> expand_wildcards(const JsonValue& config, const std::st
 
 class ProductDefaults {
  public:
-  ProductDefaults(JsonValue& config, const DatabaseProduct& product)
-      : config_(config), product_(product) {}
+  ProductDefaults(JsonValue& config, const DatabaseProduct& product,
+                  bool with_optional_facts = true)
+      : config_(config), product_(product), with_optional_facts_(with_optional_facts) {}
 
   void apply_all() {
     expand_short_placement();
@@ -113,12 +114,16 @@ class ProductDefaults {
 
   KeyTraits key_traits() const {
     const auto is_local = [](const JsonValue& index) { return text_at(index, "/kind") == "local"; };
+    const JsonValue* detail = value_at(config_, "/detail");
     return {.has_sort_key = some_table_lists("/sort_key", [](const JsonValue&) { return true; }),
-            .has_local_index = some_table_lists("/indexes", is_local)};
+            .has_local_index = some_table_lists("/indexes", is_local),
+            .has_incidents = config_.find("events") != nullptr || config_.find("faults") != nullptr,
+            .has_event_budget = detail != nullptr && parse_count(*detail).value.has_value()};
   }
 
   bool applies(const ProductFact& fact) const {
     const FactCondition& condition = fact.condition;
+    if (condition.is_optional && !with_optional_facts_) return false;
     if (condition.holds != nullptr && !condition.holds(key_traits())) return false;
     if (!condition.unless_set.empty() && value_at(config_, condition.unless_set) != nullptr)
       return false;
@@ -156,6 +161,7 @@ class ProductDefaults {
 
   JsonValue& config_;
   const DatabaseProduct& product_;
+  bool with_optional_facts_;
 };
 
 }  // namespace
@@ -165,10 +171,10 @@ bool is_product_origin(std::string_view origin) {
          find_product(origin.substr(kProductOriginPrefix.size())) != nullptr;
 }
 
-JsonValue with_product_defaults(JsonValue config) {
+JsonValue with_product_defaults(JsonValue config, bool with_optional_facts) {
   const DatabaseProduct* product = find_product(text_at(config, "/product"));
   if (product != nullptr && !product->is_generic()) {
-    ProductDefaults{config, *product}.apply_all();
+    ProductDefaults{config, *product, with_optional_facts}.apply_all();
     return config;
   }
   product = product_of_database(text_at(config, kDatabasePointer));
@@ -176,6 +182,17 @@ JsonValue with_product_defaults(JsonValue config) {
   ProductDefaults{config, *product}.apply_within(kLimitsSection);
   set_default_value(config, "/store/limits/enforced", JsonValue::of_bool(false), product->name);
   return config;
+}
+
+std::vector<std::string_view> optional_product_defaults(const JsonValue& config) {
+  std::vector<std::string_view> settings;
+  const DatabaseProduct* product = find_product(text_at(config, "/product"));
+  if (product == nullptr) return settings;
+  for (const ProductFact& fact : product->facts) {
+    const JsonValue* value = fact.condition.is_optional ? value_at(config, fact.setting) : nullptr;
+    if (value != nullptr && is_product_origin(value->origin)) settings.push_back(fact.setting);
+  }
+  return settings;
 }
 
 bool select_product_of_shard_list(JsonValue& config, std::string_view database) {

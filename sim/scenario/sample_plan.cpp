@@ -89,10 +89,13 @@ Duration event_end_time(const EventConfig& event, const std::vector<EventConfig>
 /// The sorted, disjoint time spans that cover all cluster events and faults, with lead-in and
 /// recovery.
 std::vector<TimeSpan> fault_and_event_time_spans(const Scenario& scenario, Duration lead_in,
-                                                 Duration sample_length) {
+                                                 Duration sample_length, Duration replaces_after) {
   std::vector<TimeSpan> all;
   for (const EventConfig& event : scenario.events) {
     all.push_back({kStart + event.at, kStart + event_end_time(event, scenario.events)});
+    if (replaces_after > 0s && !event.lasting && may_cause_missed_writes(event) &&
+        replaces_after < scenario.duration - event.at)
+      all.push_back({kStart + event.at + replaces_after, kStart + event.at + replaces_after});
   }
   for (const TimeSpan& fault : random_fault_intervals(
            scenario.cluster, scenario.events, scenario.faults, scenario.seed, scenario.duration)) {
@@ -321,7 +324,8 @@ SamplePlan plan_samples(const Scenario& scenario, const Workload& workload,
   plan.service = longest_mean_service_time(scenario);
   plan.may_fail = scenario.detail != Fields::kAuto;
   const double each = full_cost.events / full_cost.requests;
-  const std::vector<TimeSpan> events = fault_and_event_time_spans(scenario, plan.lead, plan.length);
+  const std::vector<TimeSpan> events =
+      fault_and_event_time_spans(scenario, plan.lead, plan.length, rules.replaces_after);
   const double incident_events = expected_requests_in(workload, events) * each;
   // The default event budget is raised to cover the samples for faults.
   plan.most_events =

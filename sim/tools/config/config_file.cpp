@@ -69,6 +69,34 @@ void reject_non_json_formats(std::string_view text, const std::string& path) {
   }
 }
 
+/// Whether the scenario is refused for one of `settings`.
+bool refuses_any_of(const std::vector<std::string_view>& settings, const ReadScenario& read) {
+  if (settings.empty()) return false;
+  try {
+    return std::ranges::any_of(
+        read.report.errors.empty() ? read.scenario.validation_errors() : read.report.errors,
+        [&](const Problem& p) { return std::ranges::count(settings, p.setting) > 0; });
+  } catch (const std::runtime_error&) {
+    return false;  // an unreadable input file, which the caller's validation reports
+  }
+}
+
+ReadScenario read_with_product_defaults(const JsonValue& config, const std::string& file,
+                                        const std::string& folder, const Registries& registries,
+                                        const SettingHints* hints) {
+  const auto read = [&](const JsonValue& complete) {
+    Scenario scenario{registries};
+    scenario.set_base_folder(folder);
+    ReadReport report = read_fields(
+        complete, file, [&](Fields& f) { f.add(scenario); }, hints);
+    return ReadScenario{std::move(scenario), std::move(report)};
+  };
+  const JsonValue complete = with_product_defaults(config);
+  ReadScenario first = read(complete);
+  if (!refuses_any_of(optional_product_defaults(complete), first)) return first;
+  return read(with_product_defaults(config, false));
+}
+
 }  // namespace
 
 Point replicated(const Point& first_replication, std::uint32_t replication) {
@@ -84,10 +112,7 @@ Point replicated(const Point& first_replication, std::uint32_t replication) {
 ReadScenario read_scenario(const JsonValue& config, const std::string& file,
                            const std::string& folder, const Registries& registries,
                            const SettingHints* hints) {
-  Scenario scenario{registries};
-  scenario.set_base_folder(folder);
-  ReadReport report = read_fields(
-      with_product_defaults(config), file, [&](Fields& f) { f.add(scenario); }, hints);
+  auto [scenario, report] = read_with_product_defaults(config, file, folder, registries, hints);
   // The config's own settings may have replaced the part of the product that a default belongs to.
   std::erase_if(report.without_effect, [](const Problem& p) { return is_product_origin(p.place); });
   const JsonValue* nodes = value_at(config, "/cluster/nodes");
