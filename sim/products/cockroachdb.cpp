@@ -1,5 +1,6 @@
 #include <array>
 
+#include "sim/config/quantities.h"
 #include "sim/products/common_costs.h"
 #include "sim/products/common_omissions.h"
 #include "sim/products/product_list.h"
@@ -49,6 +50,14 @@ constexpr auto kCockroachFacts = fact_table({
       .is_optional = true}},
 });
 
+bool may_replace_failed_node(const RunTraits& run) {
+  const auto time = [&](std::string_view setting) {
+    return parse_duration(JsonValue::of_string(run.setting(setting)))
+        .value.value_or(Duration::max());
+  };
+  return run.nodes_fail && time("/store/rebalance/replace_after") < time("/duration");
+}
+
 constexpr auto kCockroachOmissions = std::to_array<ProductOmission>({
     kScansDuringFailover,
     kUnmeasuredOverheads,
@@ -89,8 +98,7 @@ constexpr auto kCockroachOmissions = std::to_array<ProductOmission>({
     {"the replacement of a dead node after five minutes", kWhenNodesFailUnreplaced,
      Bias::pessimistic, "its ranges stay under-replicated; set /store/rebalance/replace_after"},
     {"ranges that stay unavailable after losing their majority",
-     {"a rack, zone or region fails, and nodes are replaced",
-      [](const RunTraits& run) { return run.domains_fail && replaces_dead_nodes(run); }},
+     {"a node fails in a run that outlasts replace_after", &may_replace_failed_node},
      Bias::optimistic,
      "the replacement restores them from any replica"},
     {"snapshots from the replica nearest to the recipient",

@@ -55,6 +55,11 @@ const Case kCases[] = {
     {"ANodeDies", R"("workload": {DAY, "mix": {"get": 0.9, "put": 0.1}}, CLUSTER,
         "store": {"replication": {"read_from": "quorum", "hinted_handoff": true}},
         "events": [{"at": "7min", "crash": [3], "for": "20s"}])"},
+    {"ANodeIsReplaced", R"("workload": {DAY, "mix": {"get": 0.9, "put": 0.1}}, CLUSTER,
+        "store": {"replication": {"scheme": "raft"},
+                  "rebalance": {"replace_after": "3min", "throttle": "1MiB"}},
+        "events": [{"at": "2min", "crash": [3]}])",
+     "\"4M\""},
     {"Leaders", R"("workload": {DAY, "mix": {"get": 0.9, "put": 0.1}}, CLUSTER,
         "store": {"replication": {"scheme": "raft"}})",
      "\"4M\""},
@@ -278,13 +283,7 @@ TEST(Samples, OverloadErrorGivesStartTimeAndSustainableRate) {
   EXPECT_NEAR(std::stod(expected.substr(rate + before_rate.size())), 0.9 * 3.75, 0.03) << expected;
 }
 
-TEST(Samples, SamplingIsRejectedWithNodeReplacementOrNewTimeWindows) {
-  const Case replaced{"replaced", R"("workload": {DAY}, CLUSTER,
-      "store": {"replication": {"read_from": "quorum", "hinted_handoff": true},
-                "rebalance": {"replace_after": "30s"}},
-      "events": [{"at": "1min", "crash": [3]}])"};
-  EXPECT_NE(rejection_message(replaced, "\"4M\"").find("down nodes are replaced"),
-            std::string::npos);
+TEST(Samples, SamplingIsRejectedWithNewTimeWindows) {
   const Case windows{"windows", R"("system": "time_series", CLUSTER, "workload": {DAY},
       "time_series": {"partition_by": "window", "new_windows": "least_data"})"};
   EXPECT_NE(rejection_message(windows, "\"4M\"").find("first write in a window"),

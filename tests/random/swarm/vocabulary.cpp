@@ -618,6 +618,19 @@ constexpr std::array kVocabulary{
               p.set("/store/replication/full_coverage", "true");
               return true;
             }},
+    Feature{"scheme", "fixed senders", 30,
+            [](Plan& p, Draws& d) {
+              p.set("/store/rebalance/senders", "\"source\"");
+              p.set("/store/rebalance/rebuild_senders", "\"first\"");
+              p.set_us("/store/rebalance/rebuild_delay", p.draw_duration_us(d, 1, 20));
+              return true;
+            }},
+    Feature{"scheme", "down until rebuilt", 40,
+            [](Plan& p, Draws&) {
+              if (value_at(p.config, "/store/replication/scheme") != nullptr) return false;
+              p.set("/store/replication/down_until_rebuilt", "true");
+              return true;
+            }},
     Feature{"client", "connection resets", 20,
             [](Plan& p, Draws&) {
               p.set("/store/connection_resets", "true");

@@ -38,8 +38,9 @@ constexpr const char* kMongoJoin = R"({ "product": "mongodb", "duration": "50ms"
 TEST(Omissions, ApplyOnlyWhereTheyMatter) {
   EXPECT_TRUE(
       contains(setup_text_of(kMongoJoin), "Not modeled in mongodb: the speed of migration"));
-  for (const char* setting : {"events=[]", "store.rebalance.throttle=5MB", "product=generic"})
+  for (const char* setting : {"events=[]", "product=generic"})
     EXPECT_FALSE(contains(setup_text_of(kMongoJoin, {setting}), "Not modeled")) << setting;
+  EXPECT_FALSE(contains(setup_text_of(kMongoJoin, {"store.rebalance.throttle=5MB"}), "speed"));
   constexpr const char* kRedis = R"({ "product": "redis_cluster" })";
   EXPECT_FALSE(contains(setup_text_of(kRedis), "Not modeled"));
   EXPECT_TRUE(contains(setup_text_of(kRedis, {R"(workload.mix={ "multi_get": 1 })"}), "slot"));
@@ -60,6 +61,10 @@ TEST(Omissions, EachAppliesToSomeConfigOfEachOfItsProducts) {
   const std::vector<std::pair<std::string, Settings>> configs{
       {"{}", {events, R"(workload.mix={ "multi_get": 1 })"}},
       {"{}", {events, "store.rebalance.throttle=100MB"}},
+      {"{}",
+       {R"(events=[{ "at": "1s", "outage": ["region0"], "disk": "lost" }])",
+        "cluster.topology.regions=3", "duration=6min"}},
+      {"{}", {events, "detail=5M"}},
       {R"({ "system": "time_series" })", {}},
       {kTable, {events, "store.replication.replicas=3"}},
       {R"({ "system": "table", "table": {
@@ -91,7 +96,8 @@ TEST(Omissions, AreInTheResultOfARunAndTheSummaryOfASweep) {
   const auto result = [](const char* setting) {
     return nlohmann::json::parse(say({"run", "c.json", "--json", "--set", setting}).out);
   };
-  const nlohmann::json entry = result("seed=1").at("not_modeled").at(0);
+  const nlohmann::json entries = result("seed=1").at("not_modeled");
+  const nlohmann::json& entry = entries.at(0);
   EXPECT_EQ(entry.at("product"), "mongodb");
   EXPECT_EQ(entry.at("when"), "nodes join or leave");
   EXPECT_TRUE(entry.at("errs").get<std::string>().starts_with("optimistic: "));
@@ -101,7 +107,7 @@ TEST(Omissions, AreInTheResultOfARunAndTheSummaryOfASweep) {
                             "replications=1", "--jobs", "1", "--out", "both"});
   ASSERT_EQ(sweep.status, 0) << sweep.err;
   EXPECT_EQ(nlohmann::json::parse(read_entire_file("both/summary.json")).at("not_modeled"),
-            nlohmann::json::array({entry}));
+            entries);
 }
 
 TEST(AssumedLine, NamesWhatEachSweptProductBorrows) {
