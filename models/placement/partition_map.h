@@ -20,13 +20,13 @@ namespace shardsim {
 /// partition's ID.
 class PartitionMap final : public Placement {
  public:
-  /// `pieces` cover [0, 2^64) as Placement::pieces() does. Each has a unique partition ID, and all
-  /// have the same number of distinct replicas.
+  /// `pieces` cover [0, 2^64) as Placement::pieces() does. Each has a unique partition ID, and
+  /// one or more distinct replicas.
   PartitionMap(std::span<const Piece> pieces, bool keeps_order);
 
   Located locate(const Key& key) const override {
     const std::size_t row = rows_.find(keeps_order_ ? key.position : key.hash);
-    return {partition_ids_[row], rows_.replicas(row)};
+    return {partition_ids_[row], replicas_in_row(row)};
   }
   void prefetch(const Key& key, PrefetchStage when) const override {
     rows_.prefetch(keeps_order_ ? key.position : key.hash, when);
@@ -35,7 +35,7 @@ class PartitionMap final : public Placement {
   bool keeps_order() const override { return keeps_order_; }
   ReplicaSet replicas_of(PartitionId partition) const override {
     const std::uint32_t row = row_of_[partition.index()];
-    return row == kFree ? ReplicaSet{} : rows_.replicas(row);
+    return row == kFree ? ReplicaSet{} : replicas_in_row(row);
   }
   std::vector<Piece> pieces() const override;
   Bytes memory() const override;
@@ -43,10 +43,16 @@ class PartitionMap final : public Placement {
  private:
   static constexpr std::uint32_t kFree = UINT32_MAX;
 
-  IntervalTable rows_;
+  ReplicaSet replicas_in_row(std::size_t row) const {
+    return has_padding_ ? replicas_without_padding(row) : rows_.replicas(row);
+  }
+  ReplicaSet replicas_without_padding(std::size_t row) const;
+
+  IntervalTable rows_;  ///< rows with fewer replicas than others are padded with kFree
   std::vector<PartitionId> partition_ids_;  ///< the partition of each row of the table
   std::vector<std::uint32_t> row_of_;       ///< the row of each partition in the table
   bool keeps_order_;
+  bool has_padding_{};
 };
 
 /// Whether rebalancing planners can move the strategy's partitions. True for slots, range,

@@ -136,7 +136,17 @@ class HashSlotPlacement final : public EqualPartitions {
     return estimate_size(params.slots, input);
   }
   HashSlotPlacement(const SlotsParameters& p, const PlacementInput& input)
-      : HashSlotPlacement(p, input, ordered_members(input)) {}
+      : HashSlotPlacement(assign_slots(p, input), input) {}
+  /// `slot_members` has the primary of each slot, as an index of the ordered members.
+  HashSlotPlacement(const std::vector<std::uint32_t>& slot_members, const PlacementInput& input)
+      : EqualPartitions(slot_members.size()) {
+    const std::vector<Member> members = ordered_members(input);
+    const SpreadRule rule{members, input.replicas, input.spread};
+    const RendezvousHash rendezvous_hash{members, input.seed};
+    assign_partition_replicas(members, rule, [&](std::uint32_t slot) {
+      return choose_range_replicas(slot_members[slot], slot, rule, rendezvous_hash, input.seed);
+    });
+  }
   static std::optional<std::string> objection(const SlotsParameters& params,
                                               const PlacementInput& input) {
     const std::vector<Member>& members = input.membership.members;
@@ -152,25 +162,17 @@ class HashSlotPlacement final : public EqualPartitions {
   }
 
  private:
-  HashSlotPlacement(const SlotsParameters& params, const PlacementInput& input,
-                    const std::vector<Member>& members)
-      : EqualPartitions(params.slots) {
-    std::vector<std::uint32_t> slot_members;
-    if (const auto* previous = dynamic_cast<const HashSlotPlacement*>(input.previous)) {
-      std::vector<NodeId> owners;
-      for (std::uint32_t slot = 0; slot < previous->partitions(); ++slot) {
-        owners.push_back(previous->replicas_of(PartitionId{slot})[0]);
-      }
-      SHARDSIM_CHECK(owners.size() == params.slots, "the number of slots never changes");
-      slot_members = rebalanced_slots(owners, members);
-    } else {
-      slot_members = contiguous_slots(params.slots, members);
+  static std::vector<std::uint32_t> assign_slots(const SlotsParameters& params,
+                                                 const PlacementInput& input) {
+    const std::vector<Member> members = ordered_members(input);
+    const auto* previous = dynamic_cast<const HashSlotPlacement*>(input.previous);
+    if (previous == nullptr) return contiguous_slots(params.slots, members);
+    std::vector<NodeId> owners;
+    for (std::uint32_t slot = 0; slot < previous->partitions(); ++slot) {
+      owners.push_back(previous->replicas_of(PartitionId{slot})[0]);
     }
-    const SpreadRule rule{members, input.replicas, input.spread};
-    const RendezvousHash rendezvous_hash{members, input.seed};
-    assign_partition_replicas(members, rule, [&](std::uint32_t slot) {
-      return choose_range_replicas(slot_members[slot], slot, rule, rendezvous_hash, input.seed);
-    });
+    SHARDSIM_CHECK(owners.size() == params.slots, "the number of slots never changes");
+    return rebalanced_slots(owners, members);
   }
 };
 
@@ -194,3 +196,19 @@ constinit const PlacementStrategy slots{
     .hash_name = "redis_crc16"};
 
 }  // namespace shardsim::placement
+
+namespace shardsim {
+
+std::unique_ptr<Placement> place_slots_on_owners(std::span<const NodeId> owners,
+                                                 const PlacementInput& input) {
+  const std::vector<Member> members = ordered_members(input);
+  std::vector<std::uint32_t> slot_members;
+  for (const NodeId owner : owners) {
+    const auto at = std::ranges::lower_bound(members, owner, {}, &Member::node);
+    SHARDSIM_CHECK(at != members.end() && at->node == owner, "a slot's owner is a member");
+    slot_members.push_back(static_cast<std::uint32_t>(at - members.begin()));
+  }
+  return std::make_unique<placement::HashSlotPlacement>(slot_members, input);
+}
+
+}  // namespace shardsim

@@ -3,6 +3,7 @@
 #include <boost/crc.hpp>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -49,5 +50,10 @@ std::vector<std::uint32_t> contiguous_slots(std::size_t slots, const std::vector
 /// * log(members)).
 std::vector<std::uint32_t> rebalanced_slots(std::span<const NodeId> owners,
                                             const std::vector<Member>& members);
+
+/// The placement of `slots` in which slot s has the primary `owners[s]`, a member of `input`. Later
+/// epochs of the strategy can start from it.
+std::unique_ptr<Placement> place_slots_on_owners(std::span<const NodeId> owners,
+                                                 const PlacementInput& input);
 
 }  // namespace shardsim

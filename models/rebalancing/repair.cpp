@@ -17,7 +17,7 @@ class ReplicaRepairPlanner {
                        std::span<const PlannedNode> nodes, std::size_t replicas, Spread spread)
       : partitions_(partitions),
         nodes_(nodes),
-        wanted_(std::min(replicas, nodes.size())),
+        replicas_(replicas),
         spread_(spread),
         load_(nodes.size(), 0) {
     for (const PlannedPartition& p : partitions) average_ += p.load;
@@ -32,8 +32,10 @@ class ReplicaRepairPlanner {
 
   std::vector<PlannedMove> plan_moves() {
     for (PlannedPartition& p : partitions_) {
-      replace_departed_replicas(p);
-      while (p.replicas.size() < wanted_) {
+      const std::size_t wanted =
+          std::min(replicas_ == kKeepReplicaCounts ? p.replicas.size() : replicas_, nodes_.size());
+      replace_departed_replicas(p, wanted);
+      while (p.replicas.size() < wanted) {
         const PlannedNode& to = pick_target_node(p.replicas);
         record_move(p, p.replicas[0], to, "a copy is missing");
         p.replicas.push_back(to.member.node);
@@ -59,17 +61,17 @@ class ReplicaRepairPlanner {
     return partition.load + average_;
   }
 
-  void replace_departed_replicas(PlannedPartition& partition) {
+  void replace_departed_replicas(PlannedPartition& partition, std::size_t wanted) {
     ReplicaSet kept;  // replicas that stay, or that have a new node already
     for (const NodeId node : partition.replicas) {
       if (find_node(node) != nullptr) kept.push_back(node);
     }
     ReplicaSet placed;
     for (const NodeId node : partition.replicas) {
-      if (placed.size() == wanted_) break;
+      if (placed.size() == wanted) break;
       if (find_node(node) != nullptr) {
         placed.push_back(node);
-      } else if (kept.size() < wanted_) {
+      } else if (kept.size() < wanted) {
         const PlannedNode& to = pick_target_node(kept);
         record_move(partition, node, to, "its node leaves");
         kept.push_back(to.member.node);
@@ -139,7 +141,7 @@ class ReplicaRepairPlanner {
 
   std::vector<PlannedPartition>& partitions_;
   std::span<const PlannedNode> nodes_;
-  std::size_t wanted_;
+  std::size_t replicas_;
   Spread spread_;
   double average_{};          ///< the mean load of a replica
   std::vector<double> load_;  ///< total replica weight on each node

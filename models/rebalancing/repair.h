@@ -8,6 +8,9 @@
 
 namespace shardsim {
 
+/// As `replicas` of repair(): each partition keeps the replica count that it has.
+inline constexpr std::size_t kKeepReplicaCounts = 0;
+
 /// Re-replication after a membership change: gives each partition min(replicas, nodes) replicas on
 /// distinct current members. These moves are mandatory under every planner.
 ///
