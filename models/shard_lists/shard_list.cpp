@@ -5,14 +5,13 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
+#include <map>
 
-#include "models/rebalancing/repair.h"
 #include "models/shard_lists/shard_list_formats.h"
 #include "sim/engine/error.h"
 #include "sim/records/file_read.h"
-#include "sim/records/json_table.h"
 #include "sim/records/line_reader.h"
-#include "sim/records/table_reader.h"
 
 namespace shardsim {
 
@@ -44,19 +43,42 @@ const NodeListFormat* find_node_list_format(std::string_view line) {
   return found == kFormats.end() ? nullptr : &*found;
 }
 
+/// "3 shards with 2 replicas, 1 shard with 1 replica".
+std::string describe_replica_counts(const ShardList& list) {
+  std::map<std::size_t, std::size_t, std::greater<>> shards_by_replicas;
+  for (const ShardList::Shard& shard : list.shards) ++shards_by_replicas[shard.nodes.size()];
+  std::string text;
+  for (const auto& [replicas, shards] : shards_by_replicas) {
+    text += fmt::format("{}{} with {}", text.empty() ? "" : ", ",
+                        format_count_with_noun(shards, "shard"),
+                        format_count_with_noun(replicas, "replica"));
+    if (replicas > kMaxReplicas) text += fmt::format(" ({} are simulated)", kMaxReplicas);
+  }
+  return text;
+}
+
+/// Empty unless a Redis list has too few or too many slots, as after an incomplete paste.
+std::string describe_slot_coverage(const ShardList& list) {
+  if (list.product != ListedBy::redis) return {};
+  double slots = 0;
+  for (const ShardList::Shard& shard : list.shards) slots += shard.size;
+  if (slots == kRedisSlotCount) return {};
+  return fmt::format("; the shards have {:.0f} slots instead of {}", slots, kRedisSlotCount);
+}
+
 }  // namespace
 
 ShardList read_shard_list(const std::string& path, const std::string& display_name) {
   using namespace shard_list_formats;
   // The JSON of Redis and Kafka is nested too deeply for a table.
   LineReader lines{path, display_name, TextReader::Json::as_text};
-  std::string first;
+  bool mentions_slots = false;
   ShardList (*parse_tool_output)(LineReader&, const std::string&) = nullptr;
   const NodeListFormat* node_list = nullptr;
   // Prompts, warnings and the output of other tools may precede the lines that identify these
   // formats.
   for (TextLine line; parse_tool_output == nullptr && lines.next(line);) {
-    if (first.empty()) first = trimmed_field(line.text());
+    mentions_slots |= line.text().find("slots") != std::string_view::npos;
     if (node_list == nullptr) node_list = find_node_list_format(line.text());
     if (is_kafka_tools_line(line.text())) parse_tool_output = &parse_kafka_tools;
     if (is_cassandra_ring_line(line.text())) parse_tool_output = &parse_cassandra_ring;
@@ -68,9 +90,7 @@ ShardList read_shard_list(const std::string& path, const std::string& display_na
     throw UsageError(fmt::format("{}: is the output of {}, {}; use the output of {}", display_name,
                                  node_list->command, node_list->lacks, node_list->instead));
   }
-  const bool is_json = JsonTable::looks_like_json(first);
-  if (is_json ? first.find("\"slots\":") != first.npos
-              : first.find("slots") != first.npos && first.find("node ") == first.npos) {
+  if (mentions_slots && is_redis_cluster_shards(lines)) {
     return parse_redis_cluster_shards(lines, display_name);
   }
   LineReader table_lines{path, display_name};
@@ -103,7 +123,10 @@ std::vector<std::uint64_t> ShardList::hash_upper_bounds() const {
   for (const Shard& shard : shards) {
     sum += shard.size;
     const double end = std::min(sum / all, 1.0) * 0x1p62;
-    const std::uint64_t last = (static_cast<std::uint64_t>(end) << 2) - 1;
+    // Each shard keeps at least one hash, also where its share rounds to zero.
+    const std::uint64_t last =
+        std::min<std::uint64_t>((static_cast<std::uint64_t>(std::max(1.0, end)) << 2) - 1,
+                                UINT64_MAX - (shards.size() - 1 - lasts.size()));
     lasts.push_back(lasts.empty() ? last : std::max(last, lasts.back() + 1));
   }
   lasts.back() = UINT64_MAX;
@@ -125,12 +148,25 @@ std::vector<std::uint32_t> ShardList::dedicated_replica_set_of_each_node() const
   return primaries;
 }
 
+std::vector<std::string> ShardList::all_node_names() const {
+  std::vector<std::string> names = nodes;
+  for (const EmptyNode& node : empty_nodes) names.push_back(node.name);
+  return names;
+}
+
+std::uint32_t ShardList::max_replicas() const {
+  std::size_t count = 0;
+  for (const Shard& shard : shards) count = std::max(count, shard.nodes.size());
+  return static_cast<std::uint32_t>(count);
+}
+
 std::string ShardList::summary() const {
   return fmt::format(
-      "{} with {}, on {}: node 0 is {}, node {} is {}, and any further nodes are empty{}{}{}{}",
-      format_count_with_noun(shards.size(), "shard"),
-      copies == 1 ? "1 replica" : fmt::format("{} replicas", copies),
-      format_count_with_noun(nodes.size(), "node"), nodes.front(), nodes.size() - 1, nodes.back(),
+      "{}, on {}: node 0 is {}, node {} is {}, and any further nodes are empty{}{}{}{}{}{}",
+      describe_replica_counts(*this), format_count_with_noun(nodes.size(), "node"), nodes.front(),
+      nodes.size() - 1, nodes.back(),
+      empty_nodes.empty() ? "" : fmt::format(", such as the listed {}", empty_nodes.front().name),
+      describe_slot_coverage(*this),
       has_loads ? "" : "; no loads are listed, so load is proportional to size",
       has_assumed_leaders ? "; leaders that are not listed are spread evenly" : "",
       topology.empty() ? "" : "; " + topology.domain_mapping_text(),
@@ -139,25 +175,15 @@ std::string ShardList::summary() const {
           : fmt::format("; columns not used: \"{}\"", fmt::join(unused_columns, "\", \"")));
 }
 
-std::vector<Placement::Piece> partitions_from_shard_list(const ShardList& list,
-                                                         const Membership& members,
-                                                         std::size_t replication_factor) {
-  std::vector<PlannedPartition> partitions;
-  for (const ShardList::Shard& shard : list.shards) {
-    PlannedPartition& p = partitions.emplace_back();
-    p.id = PartitionId{static_cast<std::uint32_t>(partitions.size() - 1)};
-    p.load = shard.size;
-    for (const std::uint32_t node : shard.nodes) {
-      if (p.replicas.size() < kMaxReplicas) p.replicas.push_back(NodeId{node});
-    }
-  }
-  std::vector<PlannedNode> nodes;
-  for (const Member& m : members.members) nodes.push_back({.member = m, .capacity = m.weight});
-  repair(partitions, nodes, replication_factor, Spread::node);
+std::vector<Placement::Piece> partitions_from_shard_list(const ShardList& list) {
   const std::vector<std::uint64_t> lasts = list.hash_upper_bounds();
   std::vector<Placement::Piece> pieces;
-  for (std::size_t i = 0; i < partitions.size(); ++i) {
-    pieces.push_back({lasts[i], {partitions[i].id, partitions[i].replicas}});
+  for (std::uint32_t i = 0; i < lasts.size(); ++i) {
+    ReplicaSet replicas;
+    for (const std::uint32_t node : list.shards[i].nodes) {
+      if (replicas.size() < kMaxReplicas) replicas.push_back(NodeId{node});
+    }
+    pieces.push_back({lasts[i], {PartitionId{i}, replicas}});
   }
   return pieces;
 }

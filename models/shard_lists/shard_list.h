@@ -14,6 +14,14 @@ namespace shardsim {
 /// The product that printed a shard list. It determines the default replication settings.
 enum class ListedBy : std::uint8_t { others, elasticsearch, cockroachdb, redis, kafka, cassandra };
 
+inline constexpr std::uint32_t kRedisSlotCount = 16384;
+
+/// Redis hash slots; both ends are included.
+struct SlotRange {
+  std::uint32_t first{};
+  std::uint32_t last{};
+};
+
 /// The shards of an existing cluster, as its product lists them.
 struct ShardList {
   ListedBy product{};
@@ -22,9 +30,10 @@ struct ShardList {
     double size{};                       ///< data size relative to other shards; > 0
     double load{};                       ///< request load relative to other shards; >= 0
     std::vector<std::uint32_t> nodes{};  ///< node indices, primary first
+    std::vector<SlotRange> slots{};      ///< empty unless the product is Redis
   };
   std::vector<Shard> shards{};
-  std::vector<std::string> nodes{};  ///< node names, by node index
+  std::vector<std::string> nodes{};  ///< names of the nodes with replicas, by node index
   std::uint32_t copies{};            ///< the most common replica count
   bool has_loads{};
   bool has_assumed_leaders{};  ///< whether some primaries are not listed, but chosen for balance
@@ -32,7 +41,17 @@ struct ShardList {
   std::vector<std::string> unused_columns{};  ///< headers of the columns that were ignored
   /// The nodes that the list flags as unhealthy, each with its flag: "10.0.0.2:6379 (fail?)".
   std::vector<std::string> failing_nodes{};
+  struct EmptyNode {
+    std::string name{};
+    bool is_primary{};
+  };
+  /// The listed nodes that hold no shard. Their indices follow those of `nodes`.
+  std::vector<EmptyNode> empty_nodes{};
 
+  /// `nodes`, followed by the names of `empty_nodes`.
+  std::vector<std::string> all_node_names() const;
+  /// The highest replica count of a shard.
+  std::uint32_t max_replicas() const;
   /// The name of `product`, spelled as in `cluster.node.database` if it has a preset; empty for a
   /// generic table.
   std::string_view product_name() const;
@@ -54,14 +73,14 @@ struct ShardList {
 /// file can't be read.
 ShardList read_shard_list(const std::string& path, const std::string& display_name);
 
-/// Builds one partition per listed shard. Missing replicas are placed on the least loaded nodes.
-std::vector<Placement::Piece> partitions_from_shard_list(const ShardList& list,
-                                                         const Membership& members,
-                                                         std::size_t replication_factor);
+/// Builds one partition per listed shard, with its first kMaxReplicas listed replicas.
+std::vector<Placement::Piece> partitions_from_shard_list(const ShardList& list);
 
+SHARDSIM_ALIAS(inline std::vector<Placement::Piece> partitions_from_shard_list(
+                   const ShardList& list, const Membership&, std::size_t),
+               partitions_from_shard_list(list))
 SHARDSIM_ALIAS(inline std::vector<Placement::Piece> pieces_of(const ShardList& list,
-                                                              const Membership& members,
-                                                              std::size_t copies),
-               partitions_from_shard_list(list, members, copies))
+                                                              const Membership&, std::size_t),
+               partitions_from_shard_list(list))
 
 }  // namespace shardsim

@@ -75,6 +75,10 @@ ShardListBuilder::Shard& ShardListBuilder::find_or_add_shard(const std::string& 
   return shards_[at->second];
 }
 
+void ShardListBuilder::add_empty_node(const ShardList::EmptyNode& node) {
+  empty_nodes_.emplace(natural_sort_key(node.name), node);
+}
+
 void ShardListBuilder::set_node_location(const std::string& node, const NodeLocation& location,
                                          std::uint64_t line) {
   for (std::size_t level = 0; level < location.size(); ++level) {
@@ -123,6 +127,9 @@ ShardList ShardListBuilder::build(ListedBy product) {
     numbers[node] = static_cast<std::uint32_t>(list.nodes.size());
     list.nodes.push_back(node);
   }
+  for (const auto& [key, node] : empty_nodes_) {
+    if (!numbers.contains(node.name)) list.empty_nodes.push_back(node);
+  }
   double size = 0;
   double load = 0;
   std::map<std::size_t, std::size_t> replica_count_frequency;
@@ -137,7 +144,7 @@ ShardList ShardListBuilder::build(ListedBy product) {
     ++replica_count_frequency[listed.nodes.size()];
     if (!listed.has_leader && listed.nodes.size() > 1) without_leader.push_back(list.shards.size());
     ShardList::Shard& shard = list.shards.emplace_back();
-    shard = {.name = listed.name, .size = listed.size, .load = listed.load};
+    shard = {.name = listed.name, .size = listed.size, .load = listed.load, .slots = listed.slots};
     for (const std::string& node : listed.nodes) shard.nodes.push_back(numbers.at(node));
   }
   const auto usual = std::ranges::max_element(replica_count_frequency, {},

@@ -24,12 +24,15 @@ class ShardListBuilder {
     double load{};
     std::vector<std::string> nodes{};
     bool has_leader{};  ///< whether the file says that nodes[0] is the primary
+    std::vector<SlotRange> slots{};
 
     /// Adds a replica unless the node has one. A primary moves to the front.
     void add_replica(const std::string& node, bool is_primary);
   };
   /// The reference is valid until the next call.
   Shard& find_or_add_shard(const std::string& name);
+  /// Records a listed node that may hold no shard.
+  void add_empty_node(const ShardList::EmptyNode& node);
   /// Records the non-empty names of `location`. Throws UsageError if they contradict an earlier
   /// call.
   void set_node_location(const std::string& node, const NodeLocation& location, std::uint64_t line);
@@ -45,6 +48,7 @@ class ShardListBuilder {
   std::vector<Shard> shards_;
   std::map<std::string, std::size_t> shard_indices_;
   std::map<std::string, NodeLocation> locations_;
+  std::map<std::string, ShardList::EmptyNode> empty_nodes_;  ///< by sort key
 };
 
 }  // namespace shardsim

@@ -7,51 +7,16 @@
 #include <cstdint>
 #include <cstdlib>
 #include <initializer_list>
-#include <map>
 #include <set>
 #include <utility>
 
 #include "models/shard_lists/shard_list_builder.h"
 #include "sim/engine/error.h"
-#include "sim/records/number_column.h"
 #include "sim/records/table_reader.h"
 
 namespace shardsim::shard_list_formats {
 
 namespace {
-
-/// Tokenizes redis-cli output in any format: quoted or not, with type tags, list numbers (`1)`, or
-/// `1#` in RESP3) and arrows, or as JSON.
-Words tokenize_redis_reply(LineReader& lines) {
-  Words words;
-  for (TextLine line; lines.next(line);) {
-    const std::string_view text = line.text();
-    for (std::size_t at = 0; at < text.size(); ++at) {
-      const bool quoted = text[at] == '"';
-      const std::size_t first = quoted ? at + 1 : at;
-      at = std::min(text.find_first_of(quoted ? "\"" : " \t\",:[]{}", first), text.size());
-      const std::string_view word = text.substr(first, at - first);
-      if (!quoted && at < text.size() && text[at] == '"') --at;
-      const bool mark = word.empty() || word.starts_with('(') || word.ends_with(')') ||
-                        word.ends_with('#') || word == "=>";
-      if (quoted || !mark) words.emplace_back(word);
-    }
-  }
-  return words;
-}
-
-double count_slots_in_range(const std::string& first, const std::string& last) {
-  double a = 0;
-  double b = 0;
-  static_cast<void>(NumberColumn{}.read(first, a));
-  static_cast<void>(NumberColumn{}.read(last, b));
-  return b - a + 1;
-}
-
-std::string describe_failing_node(const std::string& node, const std::string& flag,
-                                  bool is_left_out) {
-  return fmt::format("{} ({}{})", node, flag, is_left_out ? "; left out" : "");
-}
 
 /// The word after the first `label` in `text`, up to one of `terminators`; empty without the label.
 std::string value_after_label(std::string_view text, std::string_view label,
@@ -129,88 +94,6 @@ Words split_at_any_of(std::string_view text, std::string_view separators) {
     at = text.find_first_not_of(separators, end);
   }
   return parts;
-}
-
-ShardList parse_redis_cluster_shards(LineReader& lines, const std::string& display_name) {
-  const Words words = tokenize_redis_reply(lines);
-  ShardListBuilder all{display_name};
-  Words failing;
-  for (auto at = std::ranges::find(words, "slots"); at != words.end();) {
-    std::string slots;
-    double size = 0;
-    for (++at; words.end() - at > 1 && *at != "nodes"; at += 2) {
-      slots += fmt::format("{}{}-{}", slots.empty() ? "" : ",", at[0], at[1]);
-      size += count_slots_in_range(at[0], at[1]);
-    }
-    const auto end = std::find(at, words.end(), "slots");
-    while (!slots.empty() && (at = std::find(at, end, "id")) != end) {
-      const auto next = std::find(at + 1, end, "id");
-      const auto value = [&](std::string_view what) {
-        const auto found = std::find(at, next, what);
-        return next - found > 1 ? found[1] : std::string{};
-      };
-      const bool primary = value("role") == "master" || value("role") == "primary";
-      const std::string port = value("port").empty() ? value("tls-port") : value("port");
-      const std::string node = value("ip").empty() ? value("id") : value("ip") + ":" + port;
-      const std::string health = value("health");
-      const bool is_left_out = !primary && health.starts_with("fail");
-      if (!health.empty() && health != "online")
-        failing.push_back(describe_failing_node(node, health, is_left_out));
-      if (!is_left_out) {
-        ShardListBuilder::Shard& entry = all.find_or_add_shard(slots);
-        entry.size = size;
-        entry.add_replica(node, primary);
-      }
-      at = next;
-    }
-    at = end;  // a shard without slots has no data
-  }
-  ShardList list = all.build(ListedBy::redis);
-  list.failing_nodes = std::move(failing);
-  return list;
-}
-
-bool is_redis_cluster_nodes_line(std::string_view line) {
-  if (line.find("connected") == line.npos) return false;
-  const Words words = split_at_any_of(line, " \t\"");
-  return words.size() >= 8 && words[1].find(':') != line.npos &&
-         (words[7] == "connected" || words[7] == "disconnected");
-}
-
-ShardList parse_redis_cluster_nodes(LineReader& lines, const std::string& display_name) {
-  std::map<std::string, ShardListBuilder::Shard> masters;
-  Words failing;
-  for (TextLine line; lines.next(line);) {
-    if (!is_redis_cluster_nodes_line(line.text())) continue;
-    const Words words = split_at_any_of(line.text(), " \t\"");
-    const Words flags = split_at_any_of(words[2], ",");
-    const bool master = std::ranges::count(flags, "master") > 0;
-    const std::string node = words[1].substr(0, words[1].find_first_of("@,"));
-    const bool is_left_out = !master && std::ranges::count(flags, "fail") > 0;
-    const auto flag = std::ranges::find_if(flags, [](auto& f) { return f.starts_with("fail"); });
-    if (flag != flags.end() || words[7] == "disconnected") {
-      // A master without slots, such as one that was failed over, is in no shard.
-      failing.push_back(describe_failing_node(node, flag != flags.end() ? *flag : words[7],
-                                              is_left_out || (master && words.size() == 8)));
-    }
-    if (is_left_out) continue;
-    ShardListBuilder::Shard& entry = masters[master ? words[0] : words[3]];
-    entry.add_replica(node, master);
-    for (std::size_t i = 8; i < words.size(); ++i) {
-      if (words[i].starts_with('[')) continue;  // a migrating slot is also listed normally
-      entry.name += (entry.name.empty() ? "" : ",") + words[i];
-      const std::size_t to = words[i].find('-');
-      entry.size += count_slots_in_range(words[i].substr(0, to),
-                                         words[i].substr(to == words[i].npos ? 0 : to + 1));
-    }
-  }
-  ShardListBuilder all{display_name};
-  for (const auto& [id, entry] : masters) {
-    if (!entry.name.empty()) all.find_or_add_shard(entry.name) = entry;
-  }
-  ShardList list = all.build(ListedBy::redis);
-  list.failing_nodes = std::move(failing);
-  return list;
 }
 
 bool is_kafka_tools_line(std::string_view line) {

@@ -20,6 +20,8 @@ ShardList parse_tabular_shard_list(LineReader& lines, const std::string& path,
 
 /// The output of CLUSTER SHARDS: alternating field names and values.
 ShardList parse_redis_cluster_shards(LineReader& lines, const std::string& display_name);
+/// Reads all of `lines`, and rewinds them.
+bool is_redis_cluster_shards(LineReader& lines);
 
 /// The output of CLUSTER NODES. Each line has a node's id, address, flags, its master's id, four
 /// more fields, and a master's slots.

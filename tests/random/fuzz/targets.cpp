@@ -15,7 +15,9 @@
 #include "advisor/sql/script_splitter.h"
 #include "advisor/sql/table_elements.h"
 #include "advisor/sql/table_section.h"
+#include "models/placement/partition_map.h"
 #include "models/shard_lists/shard_list.h"
+#include "models/shard_lists/slot_map.h"
 #include "models/video/video_list.h"
 #include "sim/cluster/failure_domains.h"
 #include "sim/config/config_writer.h"
@@ -100,9 +102,11 @@ void parse_rate_table(std::string_view input) {
 }
 
 void parse_shard_list(std::string_view input) {
-  const ShardList list = read_shard_list(TemporaryFile{input}.path(), "shards");
+  const TemporaryFile file{input};
+  const ShardList list = read_shard_list(file.path(), "shards");
   list.summary();
-  list.hash_upper_bounds();
+  PartitionMap{partitions_from_shard_list(list), false}.pieces();
+  if (list.product == ListedBy::redis) read_slot_map(file.path(), "shards");
 }
 
 void parse_ycsb_workload(std::string_view input) {
