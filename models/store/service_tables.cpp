@@ -170,8 +170,8 @@ void Service::report(SystemReport& report) const {
       config_.rebalance.planner_kind().plan == nullptr) {
     report.shard_of_node = list->dedicated_replica_set_of_each_node();
     // With only one replica set, imbalance is measured among its nodes, not among sets.
-    if (report.shard_of_node.size() <= list->copies) report.shard_of_node.clear();
-    if (!report.shard_of_node.empty()) report.nodes_per_shard = list->copies;
+    if (report.shard_of_node.size() <= list->max_replicas()) report.shard_of_node.clear();
+    if (!report.shard_of_node.empty()) report.nodes_per_shard = list->max_replicas();
   }
   if (routers_ != nullptr) report.routers = routers_->report();
   report.spread = config_.replication.spread;

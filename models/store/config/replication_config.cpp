@@ -229,11 +229,12 @@ void describe_replication(ReplicationConfig& config, const ClusterConfig& cluste
                                      : Failover::election_timeout;
   if (is_default_failover) config.leader.failover = config.leader.usual_failover;
   settings.only_where(!config.is_leaderless(), "raft and primary_backup", [&](Fields& own) {
-    describe_leader_election_settings(config.leader, config.replicas, own);
+    describe_leader_election_settings(config.leader, config.max_replicas(), own);
   });
-  settings.only_where(
-      config.scheme == ReplicationScheme::primary_backup, "primary_backup",
-      [&](Fields& own) { describe_primary_backup_settings(config.leader, config.replicas, own); });
+  settings.only_where(config.scheme == ReplicationScheme::primary_backup, "primary_backup",
+                      [&](Fields& own) {
+                        describe_primary_backup_settings(config.leader, config.max_replicas(), own);
+                      });
   if (config.commits_on_majority() && config.replicas == 2) {
     settings.objection(
         "replicas",

@@ -34,7 +34,8 @@ const ProductBehavior* database_preset_behavior_of(const ShardList& list) {
 ReplicationConfig product_replication_defaults(const ShardList& list) {
   ReplicationConfig defaults{.replicas = list.copies,
                              .read_quorum = list.copies / 2 + 1,
-                             .write_quorum = list.copies / 2 + 1};
+                             .write_quorum = list.copies / 2 + 1,
+                             .max_listed_replicas = list.max_replicas()};
   switch (list.product) {
     case ListedBy::others:
       break;

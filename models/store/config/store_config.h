@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -137,7 +138,7 @@ struct ReplicationConfig {
   bool commits_on_majority() const { return scheme == ReplicationScheme::raft; }
   /// Whether there is a choice of replicas for a read, rather than only the leader.
   bool any_replica_serves_reads() const {
-    return replicas > 1 && (is_leaderless() || leader.reads == LeaderReads::follower);
+    return max_replicas() > 1 && (is_leaderless() || leader.reads == LeaderReads::follower);
   }
   RepairConfig repair{};
   bool has_own_scheme{};       ///< whether the config or its product sets `scheme`
@@ -148,6 +149,10 @@ struct ReplicationConfig {
   /// Whether `spread` may default to regions, which a user's strategy or planner may not know.
   bool may_default_to_regions{true};
 
+  /// The highest replica count in a shard list, where `replicas` is the most common one.
+  std::uint32_t max_listed_replicas{};
+
+  std::uint32_t max_replicas() const { return std::max(replicas, max_listed_replicas); }
   bool has_regional_level() const {
     return read_level != QuorumLevel::count || write_level != QuorumLevel::count;
   }

@@ -63,9 +63,11 @@ std::vector<PlannedEpoch> PlanningRound::change_membership(const Membership& nex
   }
   std::vector<PlannedPartition> partitions = list_partitions();
   const ReplicationConfig& replication = first_.table_.config.replication;
-  distribute_moves(repair(partitions, first_.build_node_list_for_planner(next),
-                          replication.replicas, replication.spread),
-                   true);
+  const std::size_t replicas =
+      first_.table_.config.shards.on ? kKeepReplicaCounts : replication.replicas;
+  distribute_moves(
+      repair(partitions, first_.build_node_list_for_planner(next), replicas, replication.spread),
+      true);
   for (std::size_t i = 0; i < partitions.size(); ++i) {
     const auto [table, row] = origins_[i];
     tables_[table].after.partitions[row].piece.located.replicas = partitions[i].replicas;

@@ -121,8 +121,7 @@ std::shared_ptr<const Placement> Shards::initial_placement(const PlacementInput&
     return key_scheme_.adapt_placement_to_record_keys(std::move(first));
   }
   if (const std::shared_ptr<const ShardList> list = config_.initial_shard_list()) {
-    return std::make_shared<PartitionMap>(
-        partitions_from_shard_list(*list, input.membership, config_.replication.replicas), false);
+    return std::make_shared<PartitionMap>(partitions_from_shard_list(*list), false);
   }
   const Shards* like = setup_.like;
   const auto same_ranges = [&] {
