@@ -203,6 +203,9 @@ class KvStoreModel final : public StoreModel, public WorkloadMapping {
                        "use generated requests (/workload/arrivals)");
     }
     FileRead read{"/store/shards/file", file_read_summary(store_.shards.file, list->summary())};
+    if (store_.replication.is_leaderless() && list->max_replicas() > 1 &&
+        list->product != ListedBy::cassandra)
+      read.text += "; leaders have no effect, since /store/replication/scheme is leaderless";
     return std::make_unique<ShardListWorkload>(std::move(base_workload), input, std::move(list),
                                                std::move(read));
   }

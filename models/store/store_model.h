@@ -34,7 +34,11 @@ class StoreModel : public SystemModel, public InputFiles, public RunEstimates, p
 
   std::vector<std::string> listed_node_names() const override {
     const std::shared_ptr<const ShardList> list = store_.initial_shard_list();
-    return list == nullptr ? std::vector<std::string>{} : list->nodes;
+    return list == nullptr ? std::vector<std::string>{} : list->all_node_names();
+  }
+  bool lists_primaries_with_readable_backups() const override {
+    const std::shared_ptr<const ShardList> list = store_.initial_shard_list();
+    return list != nullptr && list->product == ListedBy::elasticsearch && list->max_replicas() > 1;
   }
   const ListedTopology* listed_topology() const override { return store_.listed_topology(); }
   const ProductBehavior* listed_product() const override { return store_.product_of_shard_list(); }

@@ -56,6 +56,9 @@ class InputFiles {
   virtual const ListedTopology* listed_topology() const { return nullptr; }
   /// The product that wrote the files, which supplies the default of /cluster/failure_detection.
   virtual const ProductBehavior* listed_product() const { return nullptr; }
+  /// Whether that product writes at the listed primaries and reads at any replica. Throws
+  /// UsageError for a malformed file.
+  virtual bool lists_primaries_with_readable_backups() const { return false; }
 };
 
 /// An estimate of the memory that a run will take, and the setting that decides it.

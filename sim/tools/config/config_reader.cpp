@@ -15,6 +15,7 @@
 #include "sim/plugins/plugin_names.h"
 #include "sim/tools/config/advisor_hooks.h"
 #include "sim/tools/config/known_names.h"
+#include "sim/tools/config/listed_defaults.h"
 #include "sim/tools/config/shorthands.h"
 #include "sim/tools/settings/schema_settings.h"
 #include "sim/tools/settings/top_settings.h"
@@ -369,8 +370,12 @@ class ConfigReader {
 
   /// Reads and checks the config of one point, and adds its replications.
   void add_point(const JsonValue& root, JsonValue config, const Selection& selection) {
-    auto [scenario, report] =
+    ReadScenario reading =
         read_scenario(config, config_.file, config_.folder, registries_, &known_.hints());
+    for (const Problem& p : apply_shard_list_defaults(config, reading, config_)) {
+      if (std::ranges::count(config_.without_effect, p) == 0) config_.without_effect.push_back(p);
+    }
+    auto& [scenario, report] = reading;
     suggest_plugin_options(report.errors, config, registries_,
                            config_.resolved || config_.file.ends_with("summary.json"));
     errors_.list.insert(errors_.list.end(), report.errors.begin(), report.errors.end());

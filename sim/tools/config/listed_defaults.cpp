@@ -1,0 +1,81 @@
+#include "sim/tools/config/listed_defaults.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "sim/records/file_read.h"
+
+namespace shardsim {
+
+namespace {
+
+std::vector<Problem> errors_of_point(const ReadScenario& read) {
+  return read.report.errors.empty() ? read.scenario.validation_errors() : read.report.errors;
+}
+
+/// The first setting that has a problem in `after`, but none in `before`.
+std::optional<std::string> newly_affected_setting(const std::vector<Problem>& before,
+                                                  const std::vector<Problem>& after) {
+  for (const Problem& p : after) {
+    if (std::ranges::count(before, p.setting, &Problem::setting) == 0) return p.setting;
+  }
+  return {};
+}
+
+}  // namespace
+
+std::vector<Problem> apply_shard_list_defaults(JsonValue& point_config, ReadScenario& read,
+                                               const ConfigFile& config) {
+  if (read.scenario.study() != nullptr) return {};
+  const auto& files = read.scenario.system_part<InputFiles>();
+  if (files.listed_topology() == nullptr) return {};  // no list, or a malformed one
+  const std::size_t nodes = files.listed_node_names().size();
+  const bool has_primaries = files.lists_primaries_with_readable_backups();
+
+  std::vector<Problem> warnings;
+  using Settings = std::vector<std::pair<std::string, JsonValue>>;
+  enum class YieldsTo : std::uint8_t { errors, errors_and_unused_settings };
+  const auto apply = [&](const Settings& settings, YieldsTo yields, const std::string& otherwise) {
+    if (value_at(point_config, settings.front().first) != nullptr) return;
+    JsonValue changed = point_config;
+    try {
+      for (const auto& [setting, value] : settings) {
+        if (value_at(changed, setting) == nullptr) set_value(changed, setting, value);
+      }
+    } catch (const UsageError&) {  // a section is not an object, which `read` reports
+      return;
+    }
+    ReadScenario next = read_scenario(changed, config.file, config.folder, *config.registries);
+    if (yields == YieldsTo::errors_and_unused_settings &&
+        newly_affected_setting(read.report.without_effect, next.report.without_effect))
+      return;
+    if (const auto cause = newly_affected_setting(errors_of_point(read), errors_of_point(next))) {
+      warnings.push_back(
+          {Problem::Kind::warning, settings.front().first,
+           fmt::format("{}, because {} would otherwise be invalid", otherwise, *cause),
+           "set it explicitly", config.file});
+    } else if (next.report.errors.empty()) {  // the errors in `read` have spelling hints
+      point_config = std::move(changed);
+      read = std::move(next);
+    }
+  };
+  if (nodes > 0 && !read.scenario.cluster.product->is_unsharded) {
+    apply({{"/cluster/nodes", JsonValue::of_number(std::to_string(nodes))}}, YieldsTo::errors,
+          fmt::format("the cluster has {} instead of the listed {}",
+                      format_count_with_noun(read.scenario.cluster.nodes, "node"), nodes));
+  }
+  if (has_primaries && read.scenario.cluster.product->is_generic()) {
+    apply({{"/store/replication/scheme", JsonValue::of_string("primary_backup")},
+           {"/store/replication/reads", JsonValue::of_string("follower")}},
+          YieldsTo::errors_and_unused_settings,
+          "replication is leaderless and ignores the listed primaries");
+  }
+  return warnings;
+}
+
+}  // namespace shardsim
