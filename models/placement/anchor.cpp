@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "models/placement/bucket_placement.h"
+#include "models/placement/chosen_hash.h"
 #include "models/placement/registry.h"
 #include "sim/config/fields.h"
 #include "sim/engine/check.h"
@@ -80,7 +81,8 @@ constinit const PlacementStrategy anchor{
         "Exactly even shares; a join or leave moves 1/(n+1) or 1/n of the keys, none between other "
         "nodes. 1 + ln(a/n) hashes per lookup with a buckets, 16 bytes each; no weights.",
     .source = "Mendelson et al., AnchorHash, IEEE/ACM ToN 2021",
-    .make =
-        &PlacementFactoryOf<AnchorParameters, BucketPlacement<AnchorParameters, AnchorHash>>::make};
+    .make = &make_with_chosen_hash<
+        HashUse::rehashed,
+        PlacementFactoryOf<AnchorParameters, BucketPlacement<AnchorParameters, AnchorHash>>>};
 
 }  // namespace shardsim::placement

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "models/placement/chosen_hash.h"
 #include "models/placement/equal_partitions.h"
 #include "models/placement/registry.h"
 #include "models/placement/ring_placement.h"
@@ -178,6 +179,8 @@ constinit const PlacementStrategy bounded_load{
         "leave moves O(1/epsilon^2) times the minimum, some between other nodes. Weights scale the "
         "bound.",
     .source = "Mirrokni, Thorup and Zadimoghaddam, SODA 2018",
-    .make = &PlacementFactoryOf<BoundedLoadParameters, BoundedLoadPlacement>::make};
+    .make =
+        &make_with_chosen_hash<HashUse::position,
+                               PlacementFactoryOf<BoundedLoadParameters, BoundedLoadPlacement>>};
 
 }  // namespace shardsim::placement

@@ -8,9 +8,12 @@
 #include <charconv>
 #include <cstdlib>
 #include <span>
+#include <utility>
 
 #include "models/placement/hash_functions.h"
+#include "models/placement/ketama.h"
 #include "sim/engine/error.h"
+#include "sim/engine/random.h"
 #include "sim/records/record_reader.h"
 
 namespace shardsim {
@@ -39,58 +42,85 @@ std::uint64_t key_as_integer(std::string_view name) {
                   field_excerpt(name)));
 }
 
-std::uint64_t low_half_of_md5(std::string_view name) {
+/// The 64 bits of the MD5 digest from this byte on, as a big-endian number.
+template <std::size_t FirstByte>
+std::uint64_t half_of_md5(std::string_view name) {
   const std::array<std::uint8_t, 16> digest = md5_digest(name);
   std::uint64_t value = 0;
-  for (const std::uint8_t byte : std::span{digest}.last(8)) value = value << 8 | byte;
+  for (const std::uint8_t byte : std::span{digest}.subspan(FirstByte, 8)) value = value << 8 | byte;
   return value;
 }
 
-std::uint32_t magnitude_of_hash_code(std::int32_t code) {
-  return static_cast<std::uint32_t>(std::abs(std::int64_t{code}));
-}
-
-std::uint32_t java_string_magnitude(std::string_view name) {
-  return magnitude_of_hash_code(java_string_hash_code(name));
-}
-
-std::uint32_t java_long_magnitude(std::string_view name) {
+std::int32_t java_long_hash_code(std::string_view name) {
   const std::uint64_t number = key_as_integer(name);
-  return magnitude_of_hash_code(static_cast<std::int32_t>(number ^ (number >> 32)));
+  return static_cast<std::int32_t>(number ^ (number >> 32));
 }
 
-struct KeyHashFunction {
-  Option option;
-  NameHash of_name;
-  int value_bits;
-};
+template <auto HashCode>
+std::uint32_t magnitude_of_hash_code(std::string_view name) {
+  return static_cast<std::uint32_t>(std::abs(std::int64_t{HashCode(name)}));
+}
 
 template <auto Function>
-constexpr KeyHashFunction scrambled_function(std::string_view name, std::string_view meaning) {
-  constexpr int kBits = 8 * sizeof(Function({}));
-  const NameHash of_name = [](std::string_view key) {
-    const std::uint64_t value = Function(key);
-    return scramble_with(kScrambleFactor, kBits < 64 ? hash_with_prefix(value, kBits, key) : value);
-  };
-  return {{name, meaning}, of_name, kBits};
+constexpr int kHashValueBits = 8 * sizeof(Function({}));
+
+template <auto Function>
+std::uint64_t scrambled_hash_value(std::string_view name) {
+  constexpr int kBits = kHashValueBits<Function>;
+  const std::uint64_t value = Function(name);
+  return scramble_with(kScrambleFactor, kBits < 64 ? hash_with_prefix(value, kBits, name) : value);
+}
+
+template <auto Function, int LowestBit = 0>
+std::uint64_t hash_value_as_position(std::string_view name) {
+  return hash_with_prefix(static_cast<std::uint32_t>(Function(name) >> LowestBit), 32, name);
+}
+
+/// A hash function, and the Key::hash of a name for each HashUse.
+struct KeyHashFunction {
+  Option option;
+  int value_bits;
+  NameHash as_number;
+  NameHash as_position;
+  NameHash on_ketama;
+};
+
+template <auto Number, auto Position = Number>
+constexpr KeyHashFunction key_hash_function(
+    std::string_view name, std::string_view meaning,
+    NameHash on_ketama = &hash_value_as_position<Position>) {
+  return {{name, meaning},
+          kHashValueBits<Number>,
+          &scrambled_hash_value<Number>,
+          &hash_value_as_position<Position, kHashValueBits<Position> - 32>,
+          on_ketama};
 }
 
 /// In the order of ChosenHash::Function.
 constexpr std::array kKeyHashFunctions{
-    KeyHashFunction{{"xxh64", "XXH64 with seed 0"}, &xxhash_of_name, 64},
-    scrambled_function<key_as_integer>("identity", "the key itself, a non-negative integer"),
-    scrambled_function<murmur3_32>("murmur3", "MurmurHash3_x86_32 with seed 0, unsigned"),
-    scrambled_function<crc32_of>("crc32", "the CRC-32 of zlib"),
-    scrambled_function<fnv1a_32>("fnv1a_32", "32-bit FNV-1a"),
-    scrambled_function<fnv1a_64>("fnv1a_64", "64-bit FNV-1a"),
-    scrambled_function<low_half_of_md5>("md5", "the last 16 hexadecimal digits of the MD5 digest"),
-    scrambled_function<java_string_magnitude>("java_string",
-                                              "the absolute value of Java's String.hashCode()"),
-    scrambled_function<java_long_magnitude>("java_long",
-                                            "the absolute value of Java's Long.hashCode()"),
-    scrambled_function<murmur3_32_of_utf16>(
+    KeyHashFunction{{"xxh64", "XXH64 with seed 0"},
+                    64,
+                    &xxhash_of_name,
+                    &xxhash_of_name,
+                    &hash_value_as_position<xxhash_of_name>},
+    key_hash_function<key_as_integer>("identity", "the key itself, a non-negative integer"),
+    key_hash_function<murmur3_32>("murmur3", "MurmurHash3_x86_32 with seed 0, unsigned"),
+    key_hash_function<crc32_of>("crc32", "the CRC-32 of zlib"),
+    key_hash_function<fnv1a_32>("fnv1a_32", "32-bit FNV-1a",
+                                &hash_value_as_position<twemproxy_fnv1a_32>),
+    key_hash_function<fnv1a_64>("fnv1a_64", "64-bit FNV-1a; with ketama, twemproxy's default",
+                                &hash_value_as_position<twemproxy_fnv1a_64>),
+    key_hash_function<half_of_md5<8>, half_of_md5<0>>(
+        "md5", "the MD5 digest: its start on rings and hash ranges, else its last 64 bits",
+        &ketama_md5_of_name),
+    key_hash_function<magnitude_of_hash_code<java_string_hash_code>, java_string_hash_code>(
+        "java_string",
+        "Java's String.hashCode(): unsigned on rings and hash ranges, else its absolute value"),
+    key_hash_function<magnitude_of_hash_code<java_long_hash_code>, java_long_hash_code>(
+        "java_long", "Java's Long.hashCode(), used like java_string"),
+    key_hash_function<murmur3_32_of_utf16>(
         "elasticsearch", "Elasticsearch's routing in indexes created before 7.0 or since 9.4"),
-    scrambled_function<murmur3_32_of_utf16>(
+    key_hash_function<murmur3_32_of_utf16>(
         "elasticsearch_7",
         "Elasticsearch's routing from 7.0 to 9.3, with the default number_of_routing_shards")};
 
@@ -100,7 +130,72 @@ constexpr auto kKeyHashOptions = [] {
   return options;
 }();
 
+/// Looks keys up by ChosenHash::strategy_input(). It has no pieces(), because intervals of that
+/// input are not intervals of Key::hash.
+class PlacementByHashValue final : public Placement {
+ public:
+  PlacementByHashValue(ChosenHash hash, const PlacementFactory& strategy, PlacementInput input)
+      : hash_(hash) {
+    if (const auto* previous = dynamic_cast<const PlacementByHashValue*>(input.previous))
+      input.previous = previous->inner_.get();
+    inner_ = strategy.build(input);
+  }
+  Located locate(const Key& key) const override {
+    return inner_->locate({.hash = hash_.strategy_input(key), .position = key.position});
+  }
+  std::size_t partitions() const override { return inner_->partitions(); }
+  ReplicaSet replicas_of(PartitionId partition) const override {
+    return inner_->replicas_of(partition);
+  }
+  Bytes memory() const override { return inner_->memory(); }
+
+ private:
+  ChosenHash hash_;
+  std::unique_ptr<Placement> inner_;
+};
+
+class FactoryWithChosenHash final : public PlacementFactory {
+ public:
+  FactoryWithChosenHash(std::unique_ptr<PlacementFactory> strategy, HashUse use)
+      : strategy_(std::move(strategy)), hash_(use) {}
+  void describe(Fields& settings) override {
+    strategy_->describe(settings);
+    hash_.describe(settings);
+  }
+  std::unique_ptr<Placement> build(const PlacementInput& input) const override {
+    if (!hash_.needs_translation()) return strategy_->build(input);
+    return std::make_unique<PlacementByHashValue>(hash_, *strategy_, input);
+  }
+  std::optional<std::string> objection(const PlacementInput& input) const override {
+    return strategy_->objection(input);
+  }
+  std::optional<PlacementSize> size(const PlacementInput& input) const override {
+    return strategy_->size(input);
+  }
+  bool needs_request_sample() const override { return strategy_->needs_request_sample(); }
+  std::optional<KeyHash> key_hash() const override { return hash_.key_hash(); }
+
+ private:
+  std::unique_ptr<PlacementFactory> strategy_;
+  ChosenHash hash_;
+};
+
 }  // namespace
+
+std::unique_ptr<PlacementFactory> with_chosen_hash(std::unique_ptr<PlacementFactory> strategy,
+                                                   HashUse use) {
+  return std::make_unique<FactoryWithChosenHash>(std::move(strategy), use);
+}
+
+void describe_fixed_hash(Fields& settings, const std::string& reason) {
+  if (!settings.sets("hash")) return;
+  ChosenHash{}.describe(settings);
+  settings.without_effect("hash", reason);
+}
+
+std::uint64_t ketama_md5_of_name(std::string_view name) {
+  return hash_value_as_position<ketama_hash>(name);
+}
 
 void ChosenHash::describe(Fields& settings) {
   settings.choice("hash", function_, kKeyHashOptions,
@@ -109,7 +204,14 @@ void ChosenHash::describe(Fields& settings) {
 
 KeyHash ChosenHash::key_hash() const {
   const KeyHashFunction& function = kKeyHashFunctions[static_cast<std::size_t>(function_)];
-  return {function.option.name, function.of_name};
+  if (use_ == HashUse::ketama)
+    return {function_ == Function::md5 ? "ketama_md5" : function.option.name, function.on_ketama};
+  return {function.option.name,
+          use_ == HashUse::position ? function.as_position : function.as_number};
+}
+
+std::uint64_t ChosenHash::strategy_input(const Key& key) const {
+  return use_ == HashUse::rehashed ? mix64(value_of(key), HashStream::scatter) : value_of(key);
 }
 
 std::uint64_t ChosenHash::unscrambled_value_of(const Key& key) const {

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "models/placement/bucket_placement.h"
+#include "models/placement/chosen_hash.h"
 #include "models/placement/registry.h"
 #include "sim/config/fields.h"
 #include "sim/engine/check.h"
@@ -76,6 +77,8 @@ constinit const PlacementStrategy dx{
         "Exactly even shares; a join or leave moves 1/(n+1) or 1/n of the keys, none between other "
         "nodes. a/n probes on average with a buckets, 1 bit each; no weights.",
     .source = "Dong and Wang, DxHash, arXiv 2107.07930, 2021",
-    .make = &PlacementFactoryOf<DxParameters, BucketPlacement<DxParameters, DxHash>>::make};
+    .make = &make_with_chosen_hash<
+        HashUse::rehashed,
+        PlacementFactoryOf<DxParameters, BucketPlacement<DxParameters, DxHash>>>};
 
 }  // namespace shardsim::placement

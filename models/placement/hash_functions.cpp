@@ -48,10 +48,10 @@ void for_each_utf16_unit(std::string_view text, const Visit& visit) {
   }
 }
 
-template <class Word>
+template <class Word, class Byte = unsigned char>
 Word fnv1a(std::string_view bytes, Word offset_basis, Word prime) {
   Word hash = offset_basis;
-  for (const char byte : bytes) hash = (hash ^ static_cast<unsigned char>(byte)) * prime;
+  for (const char byte : bytes) hash = (hash ^ static_cast<Word>(static_cast<Byte>(byte))) * prime;
   return hash;
 }
 
@@ -93,6 +93,14 @@ std::uint32_t fnv1a_32(std::string_view bytes) {
 
 std::uint64_t fnv1a_64(std::string_view bytes) {
   return fnv1a<std::uint64_t>(bytes, 0xcbf29ce484222325, 0x100000001b3);
+}
+
+std::uint32_t twemproxy_fnv1a_32(std::string_view bytes) {
+  return fnv1a<std::uint32_t, signed char>(bytes, 0x811c9dc5, 0x01000193);
+}
+
+std::uint32_t twemproxy_fnv1a_64(std::string_view bytes) {
+  return fnv1a<std::uint32_t, signed char>(bytes, 0x84222325, 0x1b3);
 }
 
 std::array<std::uint8_t, 16> md5_digest(std::string_view bytes) {

@@ -18,6 +18,10 @@ std::uint32_t crc32_of(std::string_view bytes);
 
 std::uint32_t fnv1a_32(std::string_view bytes);
 std::uint64_t fnv1a_64(std::string_view bytes);
+/// The low 32 bits of FNV-1a with sign-extended bytes, as twemproxy computes them where `char` is
+/// signed, such as on x86 (src/hashkit/nc_fnv.c). The sign matters only outside ASCII.
+std::uint32_t twemproxy_fnv1a_32(std::string_view bytes);
+std::uint32_t twemproxy_fnv1a_64(std::string_view bytes);
 
 std::array<std::uint8_t, 16> md5_digest(std::string_view bytes);
 

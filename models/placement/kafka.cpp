@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <vector>
 
+#include "models/placement/chosen_hash.h"
 #include "models/placement/equal_partitions.h"
 #include "models/placement/hash_functions.h"
 #include "models/placement/range_assignment.h"
@@ -62,6 +63,9 @@ struct KafkaParameters {
                    {1, 1u << 24});
     settings.choice("partitioner", partitioner, kPartitioners,
                     "The producer's hash function for keys.");
+    describe_fixed_hash(
+        settings,
+        "the hash of \"kafka\" is part of its partitioner; set partitioner to murmur2 or crc32");
   }
   KeyHash key_hash() const {
     return {partitioner == KafkaPartitioner::murmur2 ? "murmur2" : "crc32", &kafka_key_hash};

@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <set>
 #include <vector>
 
+#include "models/placement/chosen_hash.h"
 #include "models/placement/hash_functions.h"
 #include "models/placement/registry.h"
 #include "models/placement/ring_placement.h"
@@ -57,16 +59,74 @@ namespace shardsim::placement {
 
 namespace {
 
+/// Whether the address ends in ":port:weight", as in twemproxy's list of servers.
+bool has_port_and_weight(std::string_view address) {
+  return std::ranges::count(address, ':') == 2 && address.find("::") == address.npos &&
+         address.find_first_not_of(":0123456789", address.find(':')) == address.npos;
+}
+
 struct KetamaParameters {
-  void describe(Fields& settings);
+  std::vector<std::string> server_names{};
+
+  void describe(Fields& settings) {
+    settings.field("server_names", server_names,
+                   "The servers in node order, followed by those that join: each a name, "
+                   "host:port, or \"host:port name\". An unnamed node i is server{i+1}.");
+  }
+  void check(Objections& problems) const {
+    for (const std::string& server : server_names) {
+      if (server.empty() || server.front() == ' ' || server.back() == ' ') {
+        return problems.objection(
+            "server_names",
+            fmt::format("\"{}\" is empty or has surrounding spaces; write a name or host:port",
+                        server));
+      }
+      if (has_port_and_weight(server.substr(0, server.find(' ')))) {
+        return problems.objection(
+            "server_names",
+            fmt::format("\"{}\" includes a weight; write host:port, and set the node's weight",
+                        server));
+      }
+    }
+  }
+  /// The text that is hashed. libmemcached and twemproxy omit the default port from an address.
+  std::string name_of(NodeId node) const {
+    constexpr std::string_view kDefaultPort = ":11211";
+    if (node.index() >= server_names.size())
+      return fmt::format("server{}", std::uint64_t{node.value} + 1);
+    const std::string& server = server_names[node.index()];
+    if (const std::size_t space = server.rfind(' '); space != server.npos)
+      return server.substr(space + 1);
+    return server.substr(
+        0, server.size() - (server.ends_with(kDefaultPort) ? kDefaultPort.size() : 0));
+  }
 };
-void KetamaParameters::describe([[maybe_unused]] Fields& settings) {}
+
+std::optional<std::string> validate_server_names(const KetamaParameters& params,
+                                                 const Membership& membership) {
+  if (params.server_names.empty()) return {};
+  std::set<std::string> names;
+  for (const Member& m : membership.members) {
+    if (membership.epoch == 0 && m.node.index() >= params.server_names.size()) {
+      return fmt::format(
+          "node {} has no name (/store/placement/server_names); name every initial node",
+          m.node.value);
+    }
+    if (const auto [name, is_new] = names.insert(params.name_of(m.node)); !is_new) {
+      return fmt::format(
+          "node {} is the second server named \"{}\" (/store/placement/server_names); give it a "
+          "name of its own",
+          m.node.value, *name);
+    }
+  }
+  return {};
+}
 
 /// The ring of memcached's clients: each server has 160 points, four from each MD5 digest of
 /// "name-number".
 ///
-/// NodeId i is the server "server{i+1}" at memcached's default port, so the ring is the same under
-/// every seed. A named key is positioned by its MD5, as in libmemcached under
+/// The points depend only on the servers' names and weights, so the ring is the same under every
+/// seed. By default a named key is positioned by its MD5, as in libmemcached under
 /// MEMCACHED_BEHAVIOR_KETAMA_WEIGHTED. A generated key is a number, and lies at the top 32 bits of
 /// its hash.
 ///
@@ -80,10 +140,11 @@ void KetamaParameters::describe([[maybe_unused]] Fields& settings) {}
 /// secondary replicas follow Dynamo's clockwise walk.
 class KetamaPlacement final : public RingPlacement {
  public:
-  KetamaPlacement(const KetamaParameters&, const PlacementInput& input)
-      : KetamaPlacement(input, ordered_members(input)) {}
-  static std::optional<std::string> objection([[maybe_unused]] const KetamaParameters& params,
+  KetamaPlacement(const KetamaParameters& params, const PlacementInput& input)
+      : KetamaPlacement(params, input, ordered_members(input)) {}
+  static std::optional<std::string> objection(const KetamaParameters& params,
                                               const PlacementInput& input) {
+    if (auto error = validate_server_names(params, input.membership)) return error;
     const std::vector<Member>& members = input.membership.members;
     double all = 0;
     for (const Member& m : members) all += m.weight;
@@ -98,17 +159,17 @@ class KetamaPlacement final : public RingPlacement {
   }
 
  private:
-  KetamaPlacement(const PlacementInput& input, const std::vector<Member>& members)
-      : RingPlacement(ketama_tokens(members), members,
+  KetamaPlacement(const KetamaParameters& params, const PlacementInput& input,
+                  const std::vector<Member>& members)
+      : RingPlacement(ketama_tokens(params, members), members,
                       SpreadRule{members, input.replicas, input.spread}) {}
 
   // A point owns the keys whose top 32 bits are at or before it, whatever their lower bits are.
-  static std::vector<RingToken> ketama_tokens(const std::vector<Member>& members) {
+  static std::vector<RingToken> ketama_tokens(const KetamaParameters& params,
+                                              const std::vector<Member>& members) {
     std::vector<KetamaServer> servers;
     servers.reserve(members.size());
-    for (const Member& m : members) {
-      servers.push_back({fmt::format("server{}", std::uint64_t{m.node.value} + 1), m.weight});
-    }
+    for (const Member& m : members) servers.push_back({params.name_of(m.node), m.weight});
     std::vector<RingToken> tokens;
     for (const KetamaPoint& p : ketama_ring(servers)) {
       tokens.push_back({(std::uint64_t{p.place} << 32) | UINT32_MAX, p.server});
@@ -116,10 +177,6 @@ class KetamaPlacement final : public RingPlacement {
     return tokens;
   }
 };
-
-std::uint64_t ketama_key_hash(std::string_view name) {
-  return hash_with_prefix(ketama_hash(name), 32, name);
-}
 
 }  // namespace
 
@@ -129,13 +186,14 @@ constinit const PlacementStrategy ketama{
     .theory =
         "A node's share varies by sqrt((n-1)/(160n+1)) around 1/n: 7.9% for many nodes. n to n+1 "
         "moves 1/(n+1) of the keys on average, all to the new node if weights are equal, rounding "
-        "aside. Keys from a file or trace map as in libmemcached with servers named server1, "
-        "server2, ...; generated keys are spread evenly over the ring.",
+        "aside. Keys from a file or trace map as in libmemcached and twemproxy, given "
+        "server_names and hash; generated keys are spread evenly over the ring.",
     .source =
         "libmemcached 1.1.4, hosts.cc, after libketama (Jones, Last.fm, 2007); Karger et al., STOC "
         "1997",
-    .make = &PlacementFactoryOf<KetamaParameters, KetamaPlacement>::make,
-    .hash_of_name = &ketama_key_hash,
+    .make = &make_with_chosen_hash<HashUse::ketama,
+                                   PlacementFactoryOf<KetamaParameters, KetamaPlacement>>,
+    .hash_of_name = &ketama_md5_of_name,
     .hash_name = "ketama_md5"};
 
 }  // namespace shardsim::placement

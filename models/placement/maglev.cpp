@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "models/placement/chosen_hash.h"
 #include "models/placement/equal_partitions.h"
 #include "models/placement/registry.h"
 #include "models/placement/spread.h"
@@ -140,6 +141,7 @@ constinit const PlacementStrategy maglev{
         "node and a few between existing nodes: about half a percent at M = 65537. Lookup: one "
         "read.",
     .source = "Eisenbud et al. (Maglev), NSDI 2016, section 3.4",
-    .make = &PlacementFactoryOf<MaglevParameters, MaglevPlacement>::make};
+    .make = &make_with_chosen_hash<HashUse::rehashed,
+                                   PlacementFactoryOf<MaglevParameters, MaglevPlacement>>};
 
 }  // namespace shardsim::placement

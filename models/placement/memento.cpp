@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "models/placement/bucket_placement.h"
+#include "models/placement/chosen_hash.h"
 #include "models/placement/registry.h"
 #include "sim/config/fields.h"
 #include "sim/engine/check.h"
@@ -87,7 +88,8 @@ constinit const PlacementStrategy memento{
         "nodes. O(log n) lookup as in jump hash, memory only for removed nodes that were not "
         "replaced; no weights.",
     .source = "Coluzzi et al., MementoHash, IEEE/ACM ToN 2024",
-    .make = &PlacementFactoryOf<MementoParameters,
-                                BucketPlacement<MementoParameters, MementoHash>>::make};
+    .make = &make_with_chosen_hash<
+        HashUse::number,
+        PlacementFactoryOf<MementoParameters, BucketPlacement<MementoParameters, MementoHash>>>};
 
 }  // namespace shardsim::placement

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "models/placement/chosen_hash.h"
 #include "models/placement/multi_probe_ring.h"
 #include "models/placement/node_placement.h"
 #include "models/placement/registry.h"
@@ -102,6 +103,7 @@ constinit const PlacementStrategy multi_probe{
         "Load imbalance (max/mean) is k/(k-1) with k probes; shares vary by 1/sqrt(2k-1). n to n+1 "
         "moves 1/(n+1) of the keys on average, all to the new node. O(n) memory.",
     .source = "Appleton and O'Reilly, Multi-probe consistent hashing, arXiv:1505.00062, 2015",
-    .make = &PlacementFactoryOf<MultiProbeParameters, MultiProbePlacement>::make};
+    .make = &make_with_chosen_hash<HashUse::rehashed,
+                                   PlacementFactoryOf<MultiProbeParameters, MultiProbePlacement>>};
 
 }  // namespace shardsim::placement

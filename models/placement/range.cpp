@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "models/placement/chosen_hash.h"
 #include "models/placement/interval_table.h"
 #include "models/placement/range_assignment.h"
 #include "models/placement/registry.h"
@@ -36,6 +37,9 @@ struct RangeParameters {
                    {0, 1000});
     if (partition_size.count > 0)
       settings.without_effect("partitions", "the size of the data decides (./partition_size)");
+    describe_fixed_hash(settings,
+                        "\"range\" places keys by their order; for equal hash ranges, as in "
+                        "Kinesis, choose \"directory\" and its partitions");
   }
   bool needs_request_sample() const { return load_splits_per_core > 0; }
   /// The number of ranges with equal shares of the requests that would need no further split.

@@ -1,5 +1,6 @@
 #include <vector>
 
+#include "models/placement/chosen_hash.h"
 #include "models/placement/node_placement.h"
 #include "models/placement/registry.h"
 #include "models/placement/rendezvous_hash.h"
@@ -53,7 +54,8 @@ constinit const PlacementStrategy rendezvous{
         "Shares are weight / total weight, exactly. n to n+1 moves 1/(n+1) of the keys, all to the "
         "new node; the same holds for secondary replicas. O(n) per lookup.",
     .source = "Thaler and Ravishankar 1998; Schindelhauer and Schomaker 2005 (weights)",
-    .make = &PlacementFactoryOf<RendezvousParameters, RendezvousPlacement>::make,
+    .make = &make_with_chosen_hash<HashUse::rehashed,
+                                   PlacementFactoryOf<RendezvousParameters, RendezvousPlacement>>,
     .compares_all_nodes = true};
 
 }  // namespace shardsim::placement

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "models/placement/allocated_tokens.h"
+#include "models/placement/chosen_hash.h"
 #include "models/placement/equal_partitions.h"
 #include "models/placement/range_assignment.h"
 #include "models/placement/registry.h"
@@ -171,6 +172,6 @@ constinit const PlacementStrategy ring{
         "moves 1/(n+1) of the keys on average, all to the new node. Weights scale v. With "
         "equal_partitions, every node is within one partition of its share.",
     .source = "Karger et al., STOC 1997; DeCandia et al. (Dynamo), SOSP 2007",
-    .make = &RingFactory::make};
+    .make = &make_with_chosen_hash<HashUse::position, RingFactory>};
 
 }  // namespace shardsim::placement

@@ -8,6 +8,7 @@
 #include <tuple>
 #include <vector>
 
+#include "models/placement/chosen_hash.h"
 #include "models/placement/equal_partitions.h"
 #include "models/placement/range_assignment.h"
 #include "models/placement/registry.h"
@@ -112,6 +113,9 @@ struct SlotsParameters {
     settings.field("slots", slots,
                    "Number of hash slots, independent of cluster size; at least one per node.",
                    {1, 1u << 24});
+    describe_fixed_hash(
+        settings,
+        "Redis's CRC-16 is part of the definition of \"slots\"; \"directory\" takes any hash");
   }
 };
 

@@ -6,6 +6,7 @@
 #include <map>
 #include <vector>
 
+#include "models/placement/chosen_hash.h"
 #include "models/placement/node_placement.h"
 #include "models/placement/registry.h"
 #include "models/placement/rendezvous_hash.h"
@@ -145,7 +146,8 @@ constinit const PlacementStrategy straw2{
         "all replicas, but 13.4% move, as in Ceph. Without racks or zones, primaries match "
         "rendezvous hashing.",
     .source = "Weil et al. (CRUSH), SC 2006, section 3.2; straw2: Linux commit 958a27658d94",
-    .make = &PlacementFactoryOf<Straw2Parameters, Straw2Placement>::make,
+    .make = &make_with_chosen_hash<HashUse::rehashed,
+                                   PlacementFactoryOf<Straw2Parameters, Straw2Placement>>,
     .compares_all_nodes = true};
 
 }  // namespace shardsim::placement

@@ -1,4 +1,4 @@
-// Goal: with the setting `hash`, `modulo` and `jump` put a named key where the application would.
+// Goal: with the setting `hash`, a strategy puts a named key where the application would.
 // Method: published vectors. MurmurHash3 and FNV-1a have their common reference values, CRC-32 its
 // check value, MD5 those of RFC 1321, and Elasticsearch those of its Murmur3HashFunctionTests and
 // OperationRoutingTests.testBWC. Java's values follow from the formulas of its API documentation.
@@ -114,9 +114,44 @@ TEST(ChosenHash, Elasticsearch7DividesItsRoutingShards) {
 }
 
 TEST(ChosenHash, KeysWithEqualValuesShareANodeButStayDistinct) {
-  const HashedPlacement java{"java_string", 997};
-  EXPECT_EQ(java.node_of("Aa"), java.node_of("BB"));
-  EXPECT_NE(java.key("Aa"), java.key("BB"));
+  for (const PlacementStrategy* kind : built_in_placements()) {
+    if (kind == &placement::slots || kind == &placement::kafka || kind == &placement::range)
+      continue;
+    const HashedPlacement java{"java_string", 97, *kind};
+    EXPECT_EQ(java.node_of("Aa"), java.node_of("BB")) << kind->name;
+    EXPECT_NE(java.key("Aa"), java.key("BB")) << kind->name;
+  }
+}
+
+TEST(ChosenHash, ARingPositionIsTheTopOfTheValue) {
+  const auto position = [](std::string_view hash, std::string_view key) {
+    return HashedPlacement(hash, 1, placement::ring).key(key).hash >> 32;
+  };
+  EXPECT_EQ(position("md5", "abc"), 0x90015098u);
+  EXPECT_EQ(position("fnv1a_64", "a"), 0xaf63dc4cu);
+  EXPECT_EQ(position("crc32", "123456789"), 0xcbf43926u);
+  EXPECT_EQ(position("java_long", "4294967295"), 0xffffffffu);
+}
+
+// A given one of 8 nodes gets none of 400 random keys with a probability of 6e-24.
+TEST(ChosenHash, StrategiesThatRehashSpreadSmallIdsAndKeepTheirHistory) {
+  using namespace placement_tests;
+  for (const char* name : {"anchor", "dx", "memento", "rendezvous", "straw2"}) {
+    const auto factory = strategy(name);
+    SetChoice choose{"hash", "identity"};
+    factory->describe(choose);
+    const NameHash hash = factory->key_hash().value().of_name;
+    const auto before = factory->build(cluster_of(8));
+    const auto after = factory->build(following(*before, without(cluster_of(8), 3)));
+    std::set<std::uint32_t> used;
+    for (int id = 0; id < 400; ++id) {
+      const Key key{.hash = hash(std::to_string(id))};
+      const NodeId node = before->locate(key).replicas[0];
+      used.insert(node.value);
+      EXPECT_EQ(after->locate(key).replicas[0] != node, node.value == 3) << name << " " << id;
+    }
+    EXPECT_EQ(used.size(), 8u) << name;
+  }
 }
 
 TEST(ChosenHash, PatternedIdsDoNotCrowdHashTables) {
