@@ -2,6 +2,7 @@
 #include <memory>
 #include <vector>
 
+#include "models/placement/chosen_hash.h"
 #include "models/placement/equal_partitions.h"
 #include "models/placement/range_assignment.h"
 #include "models/placement/registry.h"
@@ -61,6 +62,7 @@ constinit const PlacementStrategy directory{
         "Every node is within one partition of its weighted share. A membership change moves the "
         "fewest partitions that restore these shares. O(1) lookup, 4 bytes per partition replica.",
     .source = "Ghemawat et al. (GFS), SOSP 2003; Adya et al. (Slicer), OSDI 2016",
-    .make = &PlacementFactoryOf<DirectoryParameters, DirectoryPlacement>::make};
+    .make = &make_with_chosen_hash<HashUse::position,
+                                   PlacementFactoryOf<DirectoryParameters, DirectoryPlacement>>};
 
 }  // namespace shardsim::placement
