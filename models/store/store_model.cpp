@@ -24,9 +24,10 @@ void StoreModel::describe_store(Fields& settings, const ClusterConfig& cluster) 
   store_.has_planner_plugins = !context_.planner_plugins.empty();
   store_.describe(settings, cluster);
   if (store_.has_chosen_key_hash() && !places_request_keys()) {
-    settings.objection("placement/hash",
-                       "partition keys are derived here, and hashed with the run's seed; only "
-                       "kv_store with whole keys, and `shardsim partition`, hash a key's name");
+    settings.without_effect(
+        "placement/hash",
+        "partition keys are derived here, and hashed with the run's seed; only "
+        "kv_store with whole keys, and `shardsim partition`, hash a key's name");
   }
   cluster_nodes_ = cluster.nodes;
   const bool names_only_database = cluster.node.product != nullptr && cluster.product->is_generic();
