@@ -261,7 +261,8 @@ StrategyAnswer summarize_strategy(const Epochs& epochs, const StrategyTally& tal
 }
 
 /// Returns the replica sets of every key; empty if there are too many keys to list.
-std::vector<PlacedKey> locate_each_key(const LabKeys& keys, const Epochs& epochs, NameHash hash) {
+std::vector<PlacedKey> locate_each_key(const LabKeys& keys, const Epochs& epochs, NameHash hash,
+                                       bool has_fixed_partitions) {
   constexpr std::uint64_t kMaxListedKeys = 32;
   if (keys.count() > kMaxListedKeys) return {};
   std::vector<Key> all(keys.count());
@@ -281,6 +282,7 @@ std::vector<PlacedKey> locate_each_key(const LabKeys& keys, const Epochs& epochs
                       .nodes = nodes(epochs.now),
                       .add = nodes(epochs.grown),
                       .remove = nodes(epochs.shrunk)});
+    if (has_fixed_partitions) placed.back().partition = epochs.now->locate(key).partition.value;
   }
   return placed;
 }
@@ -540,7 +542,12 @@ PlacementsAnswer PlacementComparisonStudy::compare_strategies(const StudyInput& 
     strategy.name = options_[factories_[i].member].name;
     const PlacementStrategy& kind = *strategies_[factories_[i].member];
     strategy.settings = format_changed_settings(*factories_[i].factory, kind);
-    strategy.each_key = locate_each_key(*keys, epochs[i], key_hash(i).of_name);
+    // Hash partitions that are known before any node is placed depend neither on nodes nor on the
+    // seed.
+    const bool has_fixed_partitions = epochs[i].now->keeps_order() ||
+                                      factories_[i].factory->size(make_placement_input(input.seed));
+    strategy.each_key =
+        locate_each_key(*keys, epochs[i], key_hash(i).of_name, has_fixed_partitions);
     // Generated keys are numbers, which every strategy hashes with XXH64.
     const bool hashes_numbers = p.key_file.empty() && !epochs[i].now->keeps_order();
     strategy.hash = hashes_numbers ? "xxh64" : key_hash(i).name;

@@ -141,6 +141,8 @@ void emit_placed_key_metrics(const PlacedKey& key, MetricSink& sink) {
   sink.integers("nodes", key.nodes, "The key's replica nodes.");
   sink.integers("add", key.add, "Replica nodes after nodes have joined.");
   sink.integers("remove", key.remove, "Replica nodes after nodes have left.");
+  sink.number("partition", key.partition ? *key.partition : kUnknown,
+              "The key's partition or slot; null if the strategy has no fixed partitions.");
 }
 
 void emit_data_movement_metrics(const PlacementChange& change, const ChangePhrases& phrases,

@@ -63,6 +63,7 @@ struct PlacedKey {
   std::vector<std::uint64_t> nodes{};
   std::vector<std::uint64_t> add{};
   std::vector<std::uint64_t> remove{};
+  std::optional<std::uint32_t> partition{};  ///< empty if the partitions depend on the nodes
 };
 
 /// The load balance and data movement measured for one placement strategy.

@@ -142,6 +142,7 @@ struct PartitionArguments : OutputFlags {
   /// The option values, in the order of kPartitionOptions.
   std::array<std::optional<std::string>, kPartitionOptions.size()> settings;
   std::optional<std::string> hash;
+  std::optional<std::string> server_names;
   std::optional<std::string> seed;
   std::string out;  ///< the result file; empty for none
   std::string csv;  ///< the folder for CSV tables; empty for none
@@ -152,10 +153,12 @@ struct PartitionArguments : OutputFlags {
       const SettingOption& o = kPartitionOptions[i];
       add_value_option(command, o.name, settings[i], o.type, o.meaning);
     }
-    add_value_option(command, "--hash", hash, "NAME",
-                     "How modulo and jump hash a key file's keys: identity, murmur3, crc32, "
-                     "fnv1a_32, fnv1a_64, md5, java_string, java_long, elasticsearch or "
-                     "elasticsearch_7 [xxh64]");
+    add_value_option(
+        command, "--hash", hash, "NAME",
+        "The hash of a key file's keys: identity, murmur3, crc32, fnv1a_32, fnv1a_64, md5, "
+        "java_string, java_long, elasticsearch or elasticsearch_7 [xxh64; md5 for ketama]");
+    add_value_option(command, "--server-names", server_names, "LIST",
+                     "ketama's servers, as names or host:port; those beyond --nodes join");
     add_value_option(command, "--seed", seed, "N", "The random seed [1]");
     add_value_option(command, "-o,--out", out, "PATH",
                      "Write a result file, which `run` can repeat");
@@ -182,33 +185,33 @@ std::optional<std::string> strategy_list_including_plugins(const Registries& reg
   return list;
 }
 
-/// The names of the strategies that have the setting `hash`.
-std::vector<std::string_view> strategies_with_hash_setting(const Registries& registries) {
-  std::vector<std::string_view> names;
-  for (const PlacementStrategy* strategy : registries.placements) {
-    if (strategy->is_plugin()) continue;
-    const std::unique_ptr<PlacementFactory> factory = strategy->make();
-    if (resolved_config_json([&](Fields& f) { factory->describe(f); }).find("hash") != nullptr)
-      names.push_back(strategy->name);
-  }
-  return names;
-}
-
-/// Gives --hash to each of the `strategies` that has this setting and does not set it.
-void apply_hash_option(const Registries& registries, const std::string& hash,
-                       JsonValue& strategies) {
-  const std::vector<std::string_view> names = strategies_with_hash_setting(registries);
-  bool is_applied = false;
+/// Gives a setting to each of the `strategies` that does not set it, or only to those named `only`.
+void add_strategy_setting(JsonValue& strategies, const char* option, const char* setting,
+                          const JsonValue& value, std::string_view only = {}) {
+  bool is_added = false;
   for (JsonValue& strategy : strategies.elements) {
     const JsonValue name = strategy.is_string() ? strategy : *strategy.find("strategy");
-    if (std::ranges::count(names, name.text) == 0 || strategy.find("hash") != nullptr) continue;
-    if (strategy.is_string()) strategy = json_object_from_option("--hash", {{"strategy", name}});
-    strategy.members.emplace_back("hash", parse_string_option(hash, "--hash"));
-    is_applied = true;
+    if ((!only.empty() && name.text != only) || strategy.find(setting) != nullptr) continue;
+    if (strategy.is_string())
+      strategy = json_object_from_option("--strategies", {{"strategy", name}});
+    strategy.members.emplace_back(setting, value);
+    is_added = true;
   }
-  if (is_applied) return;
-  throw UsageError(fmt::format("--hash: none of --strategies takes it; it applies to {}",
-                               fmt::join(names, " and ")));
+  if (is_added) return;
+  throw UsageError(
+      fmt::format("{}: none of --strategies takes it; {}", option,
+                  only.empty() ? "each sets its own" : fmt::format("it applies to {}", only)));
+}
+
+/// The default that --server-names or --hash gives to a setting of the study, if any.
+std::optional<std::string> implied_option_value(std::string_view setting,
+                                                const PartitionArguments& arguments) {
+  if (arguments.server_names && setting == "nodes")
+    return std::to_string(split_option_list(*arguments.server_names).size());
+  if (arguments.server_names && setting == "strategies") return "ketama";
+  // Under these strategies, the hash alone determines the node.
+  if (arguments.hash && setting == "strategies") return "modulo,jump";
+  return {};
 }
 
 ConfigOverrides config_overrides_from_arguments(const Registries& registries,
@@ -218,15 +221,35 @@ ConfigOverrides config_overrides_from_arguments(const Registries& registries,
     const SettingOption& option = kPartitionOptions[i];
     std::optional<std::string> text = arguments.settings[i];
     const bool is_strategies = std::string_view{option.setting} == "strategies";
-    if (is_strategies && !text && arguments.hash)
-      text = fmt::format("{}", fmt::join(strategies_with_hash_setting(registries), ","));
+    if (!text) text = implied_option_value(option.setting, arguments);
     if (is_strategies) text = strategy_list_including_plugins(registries, text);
     if (!text) continue;
     JsonValue value = option.parse(*text, option.name);
-    if (is_strategies && arguments.hash) apply_hash_option(registries, *arguments.hash, value);
+    if (is_strategies && arguments.hash)
+      add_strategy_setting(value, "--hash", "hash", parse_string_option(*arguments.hash, "--hash"));
+    if (is_strategies && arguments.server_names) {
+      constexpr const char* kOption = "--server-names";
+      add_strategy_setting(value, kOption, "server_names",
+                           parse_list_option<parse_string_option>(*arguments.server_names, kOption),
+                           "ketama");
+    }
     o.values.emplace_back(fmt::format("/lab/{}", option.setting), std::move(value));
   }
   return o;
+}
+
+/// Whether one of the compared strategies has the setting `hash`.
+bool any_strategy_takes_hash(const Registries& registries, const ConfigFile& config) {
+  for (const JsonValue& compared :
+       config.points.front().config.find("lab")->find("strategies")->elements) {
+    for (const PlacementStrategy* strategy : registries.placements) {
+      if (strategy->is_plugin() || strategy->name != compared.find("strategy")->text) continue;
+      const std::unique_ptr<PlacementFactory> factory = strategy->make();
+      if (resolved_config_json([&](Fields& f) { factory->describe(f); }).find("hash") != nullptr)
+        return true;
+    }
+  }
+  return false;
 }
 
 int compare_placement_strategies(const Session& session, const PartitionArguments& arguments) {
@@ -236,6 +259,8 @@ int compare_placement_strategies(const Session& session, const PartitionArgument
   for (const Problem& p : config.without_effect) {
     print_problem(session.terminal, Problem::Kind::warning, p);
   }
+  if (arguments.hash && !any_strategy_takes_hash(session.registries, config))
+    throw UsageError("--hash: none of --strategies takes it");
   ProgressBar progress{session.terminal, arguments.quiet};
   const auto show_progress = [&](const RunnerProgress& p) { progress.show(p.share, 0); };
   const SingleRun run = Runner{{.jobs = arguments.jobs, .progress = show_progress}}.run(
@@ -266,6 +291,7 @@ constinit const Command commands::partition{
   shardsim partition --strategies ring:virtual_nodes=16,ring:virtual_nodes=256 --nodes 30
   shardsim partition --strategies ring,rendezvous --weights 1,1,4 --nodes 12 --reweight 0=2
   shardsim partition --key-file ids.txt --nodes 4 --hash identity
+  shardsim partition --key-file keys.txt --server-names a:11211,b:11211 --hash fnv1a_64
   cut -f1 requests.tsv | shardsim partition --key-file -)",
     .add_options = &add_options<PartitionArguments, compare_placement_strategies>,
     .plugins = Command::Plugins::placements};

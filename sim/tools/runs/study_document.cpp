@@ -36,6 +36,8 @@ std::string placement_label(const Json& settings, const Json& all) {
     const Json& value = item.value();
     if (item.key() == "virtual_nodes") {
       label += ", " + format_counted_noun(value.get<double>(), "vnode");
+    } else if (item.key() == "server_names") {
+      label += ", " + format_counted_noun(static_cast<double>(value.size()), "name");
     } else {
       label += fmt::format(", {}={}", item.key(),
                            value.is_string() ? value.get<std::string>() : value.dump());
@@ -225,6 +227,22 @@ void add_key_ownership_table(Document& doc, const PlacementResults& results, std
   add_study_table(doc, std::move(table));
 }
 
+/// The partition of each key of a short key file, under the strategies with fixed partitions.
+void add_key_partition_table(Document& doc, const PlacementResults& results) {
+  if (results.settings.value("key_file", "").empty()) return;
+  DataTable table{{{"partition of each key"}}};
+  for (const auto& s : results.strategies) {
+    const Json& keys = results.metrics.json(s.path + "/each_key");
+    if (keys.empty() || !std::isfinite(results.metrics[s.path + "/each_key/0/partition"])) continue;
+    table.columns.push_back({s.label});
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+      if (i == table.rows.size()) table.rows.emplace_back(1, keys[i].value("name", ""));
+      table.rows[i].emplace_back(fmt::format("{:.0f}", keys[i].value("partition", 0.0)));
+    }
+  }
+  if (!table.rows.empty()) add_study_table(doc, std::move(table));
+}
+
 DataTable lookup_cost_table(const PlacementResults& results, const Result& result) {
   DataTable table =
       strategy_table(results, "cost", "/", {{"memory", "memory_bytes", &readable_bytes}});
@@ -342,8 +360,7 @@ std::string describe_key_hashes(const PlacementResults& results) {
     append_unique(users[hash], results.metrics.text(s.path + "/strategy"));
   }
   const bool only_default = hashes == std::vector<std::string>{"xxh64"};
-  if (only_default)
-    return "xxh64, which may not be your system's; --hash sets that of modulo and jump";
+  if (only_default) return "xxh64, which may not be your system's; --hash sets another";
   if (hashes.size() == 1) return hashes[0];
   for (std::string& hash : hashes) hash += " (" + join_with_commas(users[hash]) + ")";
   return join_with_commas(hashes);
@@ -417,6 +434,12 @@ Document placement_study_header(const ConfigFile& config, const Result& result) 
   for (std::size_t i = 0; i < p.strategies.size(); ++i) {
     const Json& settings = p.settings.at("strategies").at(i);
     const std::string changed = p.metrics.text(p.strategies[i].path + "/settings");
+    if (settings.value("strategy", "") == "ketama" && !p.settings.value("key_file", "").empty()) {
+      const std::size_t named = settings.value("server_names", Json{}).size();
+      if (static_cast<double>(named) < p.metrics[p.strategies[i].path + "/add/nodes"])
+        append_unique(assumed,
+                      fmt::format("ketama names from server{} on (--server-names)", named + 1));
+    }
     if (!settings.contains("virtual_nodes") || changed.find("virtual_nodes=") != changed.npos ||
         settings.value("tokens", "") == "equal_partitions") {
       continue;
@@ -436,6 +459,7 @@ Document study_document(const Result& result) {
   const PlacementResults p{result};
   if (p.strategies.empty()) return array_metrics_as_tables(result);
   Document doc;
+  add_key_partition_table(doc, p);
   if (p.changes.empty() || p.changes[0].metric != "add") {
     add_key_ownership_table(doc, p, "nodes of each key", "nodes");
   }
