@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <optional>
 #include <utility>
 
@@ -12,6 +13,9 @@
 #include "models/lab/placements_parameters.h"
 #include "models/lab/studies.h"
 #include "models/placement/movement.h"
+#include "models/placement/registry.h"
+#include "models/placement/slots.h"
+#include "models/shard_lists/slot_map.h"
 #include "sim/config/explain.h"
 #include "sim/metrics/imbalance_baselines.h"
 #include "sim/metrics/load.h"
@@ -287,6 +291,19 @@ std::vector<PlacedKey> locate_each_key(const LabKeys& keys, const Epochs& epochs
   return placed;
 }
 
+std::vector<ListedNode> summarize_listed_nodes(const SlotMap& map, const StrategyAnswer& placed,
+                                               std::uint64_t keys) {
+  std::vector<ListedNode> nodes;
+  for (std::size_t n = 0; n < map.masters.size(); ++n) {
+    const double own_keys = std::round(placed.keys.loads[n] * static_cast<double>(keys));
+    nodes.push_back({.name = map.masters[n],
+                     .keys = static_cast<std::uint64_t>(own_keys),
+                     .load_share = placed.load.loads[n]});
+  }
+  for (const NodeId owner : map.owners) ++nodes[owner.index()].slots;
+  return nodes;
+}
+
 /// Measures how long each strategy takes to look a key up.
 void measure_lookup_times(const LabKeys& keys, std::span<const Epochs> epochs,
                           const StudyInput& input) {
@@ -321,6 +338,7 @@ class PlacementComparisonStudy final : public Study {
   }
 
   void describe(Fields& settings) override {
+    describe_shard_list(settings);
     settings.add(parameters_);
     settings.families(
         "strategies", "strategy", chosen_, options_, "The placement strategies to compare.",
@@ -343,6 +361,7 @@ class PlacementComparisonStudy final : public Study {
     factories_.resize(chosen_.size());
     if (chosen_.empty())
       settings.objection("strategies", "the list is empty; name at least one strategy");
+    if (slot_map_) reject_conflicts_with_slot_map(settings);
   }
 
   std::vector<std::string> objections() const override {
@@ -372,12 +391,17 @@ class PlacementComparisonStudy final : public Study {
 
   void set_base_folder(const std::string& folder) override { folder_ = folder; }
   std::string content_hash() const override {
-    return parameters_.key_file.empty() ? std::string{}
-                                        : hash_of_file(key_file_path(), parameters_.key_file);
+    std::string hash;
+    if (!parameters_.key_file.empty()) hash = hash_of_file(key_file_path(), parameters_.key_file);
+    if (slot_map_) hash += hash_of_file(shard_list_path(), shard_list_);
+    return hash;
   }
   std::vector<FileRead> files_read() const override {
-    if (parameters_.key_file.empty()) return {};
-    return {{"/lab/key_file", load_keys_from_key_file()->how_read()}};
+    std::vector<FileRead> files;
+    if (!parameters_.key_file.empty())
+      files.push_back({"/lab/key_file", load_keys_from_key_file()->how_read()});
+    if (slot_map_) files.push_back({"/lab/shard_list", slot_map_->summary});
+    return files;
   }
   void describe_metrics(MetricSink& metrics) const override {
     emit_placement_metrics(PlacementsAnswer{}, metrics);
@@ -409,9 +433,21 @@ class PlacementComparisonStudy final : public Study {
     input.seed = seed;
     return input;
   }
+  std::string shard_list_path() const { return resolve_data_file_path(folder_, shard_list_); }
+  /// Reads the slot map, which changes the defaults of other settings. Throws UsageError for a
+  /// malformed file.
+  void describe_shard_list(Fields& settings);
+  void reject_conflicts_with_slot_map(Fields& settings) const;
+  /// Whether this is `slots` with the slot count of the shard list.
+  bool starts_from_slot_map(const StrategyInstance& instance) const {
+    if (!slot_map_ || !instance.factory || strategies_[instance.member] != &placement::slots)
+      return false;
+    const std::optional<PlacementSize> size = instance.factory->size(make_placement_input(0));
+    return size && size->partitions == slot_map_->owners.size();
+  }
   std::uint64_t count_hot_keys(const LabKeys& keys) const;
   SharedSetup build_setup_shared_by_strategies(const LabKeys& keys, std::uint64_t seed) const;
-  Epochs build_epoch_placements(const PlacementFactory& factory, const SharedSetup& setup,
+  Epochs build_epoch_placements(const StrategyInstance& instance, const SharedSetup& setup,
                                 std::uint64_t seed, const LabKeys& keys) const;
   SampledTallies tally_all_strategies(const LabKeys& keys, std::span<const Epochs> epochs,
                                       const SharedSetup& setup, const StudyInput& input) const;
@@ -423,7 +459,50 @@ class PlacementComparisonStudy final : public Study {
   std::vector<std::size_t> chosen_;          ///< the compared strategies, as indices of strategies_
   std::vector<StrategyInstance> factories_;  ///< placement factory of each compared strategy
   std::string folder_;
+  std::string shard_list_;
+  std::optional<SlotMap> slot_map_;
 };
+
+void PlacementComparisonStudy::describe_shard_list(Fields& settings) {
+  settings.field("shard_list", shard_list_,
+                 "File with the output of CLUSTER NODES or CLUSTER SHARDS of Redis or Valkey. Its "
+                 "masters are the nodes, and the strategy slots starts from its slot map. By "
+                 "default, that is the only strategy, and no node joins or leaves.");
+  if (shard_list_.empty() || slot_map_) return;  // later passes must keep the user's values
+  if (shard_list_ != "-" && is_file_missing(shard_list_path())) {
+    settings.objection("shard_list", fmt::format("{}: there is no such file", shard_list_path()));
+    return;
+  }
+  slot_map_ = read_slot_map(shard_list_path(), shard_list_);
+  parameters_.nodes = static_cast<std::uint32_t>(slot_map_->masters.size());
+  parameters_.add = parameters_.remove = 0;
+  const auto slots = std::ranges::find(strategies_, &placement::slots);
+  if (slots == strategies_.end()) return;
+  chosen_.assign(1, static_cast<std::size_t>(slots - strategies_.begin()));
+  factories_.clear();
+  factories_.push_back({chosen_.front(), placement::slots.make_factory()});
+}
+
+void PlacementComparisonStudy::reject_conflicts_with_slot_map(Fields& settings) const {
+  if (parameters_.nodes != slot_map_->masters.size()) {
+    settings.objection("nodes",
+                       fmt::format("the shard list (./shard_list) has {}; remove it, or use ./add",
+                                   format_count_with_noun(slot_map_->masters.size(), "master")));
+  }
+  if (parameters_.replicas != 1)
+    settings.objection("replicas",
+                       "only the masters of a shard list (./shard_list) count; remove it");
+  if (shard_list_ == "-" && parameters_.key_file == "-")
+    settings.objection("key_file", "standard input has the shard list (./shard_list); name a file");
+  if (std::ranges::none_of(factories_,
+                           [&](const StrategyInstance& s) { return starts_from_slot_map(s); })) {
+    settings.objection(
+        "strategies",
+        fmt::format(
+            "none uses the shard list (./shard_list); add slots, with its default of {} slots",
+            slot_map_->owners.size()));
+  }
+}
 
 /// The number of hot keys, which are salted if salting is on.
 std::uint64_t PlacementComparisonStudy::count_hot_keys(const LabKeys& keys) const {
@@ -440,7 +519,7 @@ std::uint64_t PlacementComparisonStudy::count_hot_keys(const LabKeys& keys) cons
       std::ranges::count_if(shares, [&](double share) { return share >= head; }));
 }
 
-Epochs PlacementComparisonStudy::build_epoch_placements(const PlacementFactory& factory,
+Epochs PlacementComparisonStudy::build_epoch_placements(const StrategyInstance& instance,
                                                         const SharedSetup& setup,
                                                         std::uint64_t seed,
                                                         const LabKeys& keys) const {
@@ -448,7 +527,9 @@ Epochs PlacementComparisonStudy::build_epoch_placements(const PlacementFactory& 
   PlacementInput in = make_placement_input(seed);
   in.sorted_positions = keys.sorted_positions();
   Epochs e;
-  e.now = factory.build(in);
+  const PlacementFactory& factory = *instance.factory;
+  e.now = starts_from_slot_map(instance) ? place_slots_on_owners(slot_map_->owners, in)
+                                         : factory.build(in);
   in.previous = e.now.get();
   const auto after = [&](bool changes, const Membership& members) {
     if (!changes) return std::unique_ptr<Placement>{};
@@ -526,7 +607,7 @@ PlacementsAnswer PlacementComparisonStudy::compare_strategies(const StudyInput& 
   const SharedSetup setup = build_setup_shared_by_strategies(*keys, input.seed);
   std::vector<Epochs> epochs;
   for (const StrategyInstance& instance : factories_) {
-    epochs.push_back(build_epoch_placements(*instance.factory, setup, input.seed, *keys));
+    epochs.push_back(build_epoch_placements(instance, setup, input.seed, *keys));
   }
   const auto [tallies, sampling] = tally_all_strategies(*keys, epochs, setup, input);
 
@@ -539,6 +620,8 @@ PlacementsAnswer PlacementComparisonStudy::compare_strategies(const StudyInput& 
   for (std::size_t i = 0; i < epochs.size(); ++i) {
     StrategyAnswer& strategy =
         a.strategies.emplace_back(summarize_strategy(epochs[i], tallies[i], setup));
+    if (starts_from_slot_map(factories_[i]))
+      a.listed_nodes = summarize_listed_nodes(*slot_map_, strategy, a.keys);
     strategy.name = options_[factories_[i].member].name;
     const PlacementStrategy& kind = *strategies_[factories_[i].member];
     strategy.settings = format_changed_settings(*factories_[i].factory, kind);

@@ -319,6 +319,14 @@ void emit_placement_metrics(const PlacementsAnswer& answer, MetricSink& sink) {
         "load_error", answer.sampling.load_error,
         "Half-width of the 95% confidence interval of a node's load, relative to the mean.");
   });
+  sink.list("listed_nodes", answer.listed_nodes,
+            "The masters of the shard list, by node ID; empty without one.",
+            [&](const ListedNode& node) {
+              sink.text("name", node.name, "The master's address.");
+              sink.integer("slots", node.slots, "Number of its listed slots.");
+              sink.integer("keys", node.keys, "Distinct keys in these slots.");
+              sink.number("load_share", node.load_share, "Load share of these keys.", kFraction);
+            });
 }
 
 }  // namespace shardsim

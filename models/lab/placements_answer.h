@@ -90,6 +90,14 @@ struct HotKey {
   std::uint32_t salts{1};
 };
 
+/// A master of a shard list, with what its listed slots hold.
+struct ListedNode {
+  std::string name{};
+  std::uint64_t slots{};
+  std::uint64_t keys{};
+  double load_share{};
+};
+
 /// The results of `placements`, the lab experiment that compares placement strategies.
 struct PlacementsAnswer {
   std::uint64_t keys{};
@@ -100,6 +108,7 @@ struct PlacementsAnswer {
   std::vector<HotKey> hot{};
   std::vector<StrategyAnswer> strategies{};
   KeySampling sampling{};
+  std::vector<ListedNode> listed_nodes{};  ///< by NodeId; empty without a shard list
 };
 
 /// Emits each metric of the placement comparison to `sink`, with its value and description.

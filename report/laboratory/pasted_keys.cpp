@@ -9,6 +9,7 @@
 #include <cstring>
 #include <utility>
 
+#include "models/shard_lists/slot_map.h"
 #include "sim/cluster/types.h"
 #include "sim/records/text_reader.h"
 
@@ -24,6 +25,8 @@ std::string resolve_data_file_path(const std::string&, const std::string& file) 
 std::string hash_of_file(const std::string&, const std::string&) {
   return fmt::format("{:016x}", xxhash_of_name(pasted_keys()));
 }
+// The page never names a shard list.
+SlotMap read_slot_map(const std::string&, const std::string&) { return {}; }
 
 namespace {
 

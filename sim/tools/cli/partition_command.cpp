@@ -104,7 +104,7 @@ struct SettingOption {
   const char* meaning;
   JsonValue (*parse)(const std::string& text, const char* option);
 };
-constexpr std::array<SettingOption, 19> kPartitionOptions{{
+constexpr std::array<SettingOption, 20> kPartitionOptions{{
     {"--keys", "keys", "N", "Number of generated keys: 1000, 10k, 1M [1M]", &parse_scalar_option},
     {"--exact-keys", "exact_keys", "N", "Sample the colder keys if there are more than this [20M]",
      &parse_scalar_option},
@@ -115,6 +115,8 @@ constexpr std::array<SettingOption, 19> kPartitionOptions{{
     {"--zipf", "zipf", "S", "Zipf exponent of key popularity, 0 for uniform [0.99]",
      &parse_scalar_option},
     {"--nodes", "nodes", "N", "Nodes at the start [10]", &parse_scalar_option},
+    {"--shard-list", "shard_list", "FILE",
+     "Start from the slot map in CLUSTER NODES or CLUSTER SHARDS output", &parse_string_option},
     {"--weights", "weights", "LIST", "Weights of the first nodes: 1,1,4 [all 1]",
      &parse_list_option<parse_node_weight>},
     {"--replicas", "replicas", "N", "Replication factor [1]", &parse_scalar_option},
@@ -292,6 +294,7 @@ constinit const Command commands::partition{
   shardsim partition --strategies ring,rendezvous --weights 1,1,4 --nodes 12 --reweight 0=2
   shardsim partition --key-file ids.txt --nodes 4 --hash identity
   shardsim partition --key-file keys.txt --server-names a:11211,b:11211 --hash fnv1a_64
+  shardsim partition --key-file keys.txt --shard-list cluster_nodes.txt
   cut -f1 requests.tsv | shardsim partition --key-file -)",
     .add_options = &add_options<PartitionArguments, compare_placement_strategies>,
     .plugins = Command::Plugins::placements};

@@ -10,6 +10,7 @@
 
 #include "sim/config/json_text.h"
 #include "sim/config/readable.h"
+#include "sim/records/file_read.h"
 #include "sim/scenario/study_tables.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/output/charts.h"
@@ -243,6 +244,21 @@ void add_key_partition_table(Document& doc, const PlacementResults& results) {
   if (!table.rows.empty()) add_study_table(doc, std::move(table));
 }
 
+void add_listed_node_table(Document& doc, const PlacementResults& results) {
+  DataTable table{{{"master"},
+                   {"node", Align::right},
+                   {"slots", Align::right},
+                   {"keys", Align::right},
+                   {"load share", Align::right}}};
+  for (const Json& node : results.metrics.json("/metrics/listed_nodes")) {
+    table.rows.push_back({node.value("name", ""), std::to_string(table.rows.size()),
+                          format_with_commas(node.at("slots").get<std::uint64_t>()),
+                          format_with_commas(node.at("keys").get<std::uint64_t>()),
+                          format_percent(node.value("load_share", 0.0))});
+  }
+  if (!table.rows.empty()) add_study_table(doc, std::move(table));
+}
+
 DataTable lookup_cost_table(const PlacementResults& results, const Result& result) {
   DataTable table =
       strategy_table(results, "cost", "/", {{"memory", "memory_bytes", &readable_bytes}});
@@ -459,6 +475,7 @@ Document study_document(const Result& result) {
   const PlacementResults p{result};
   if (p.strategies.empty()) return array_metrics_as_tables(result);
   Document doc;
+  add_listed_node_table(doc, p);
   add_key_partition_table(doc, p);
   if (p.changes.empty() || p.changes[0].metric != "add") {
     add_key_ownership_table(doc, p, "nodes of each key", "nodes");
@@ -542,6 +559,15 @@ std::string placement_verdict(const Result& result) {
     return fmt::format("For salted writes, {}; reads need {} the requests.",
                        clause("/salted_load/max_over_mean", kHasImbalance, &format_as_multiple),
                        format_as_multiple(p.metrics["/metrics/reads_per_read"]));
+  }
+  if (const Json& listed = p.metrics.json("/metrics/listed_nodes");
+      !listed.empty() && p.changes.empty() && p.strategies.size() == 1) {
+    const Json& top = *std::max_element(
+        listed.begin(), listed.end(),
+        [](const Json& a, const Json& b) { return a.at("load_share") < b.at("load_share"); });
+    return fmt::format("The most loaded master is {}, with {} of the load and {} of the keys.",
+                       top.value("name", ""), format_percent(top.value("load_share", 0.0)),
+                       format_percent(top.value("keys", 0.0) / p.metrics["/metrics/keys"]));
   }
   if (p.changes.empty()) {
     return fmt::format("On {:.0f} nodes, {}.", p.metrics["/metrics/nodes"],

@@ -2,6 +2,7 @@
 // samples with the structure of Valkey 9.1's output.
 #include <gtest/gtest.h>
 
+#include <fstream>
 #include <string>
 
 #include "models/shard_lists/slot_map.h"
@@ -53,6 +54,40 @@ TEST_F(ListedShards, SlotMapNeedsExactlyOneMasterForEachSlot) {
   EXPECT_EQ(with_second_range("100-16383").owners.at(100), NodeId{1});
   for (const char* range : {"101-16383", "99-16383", "100-16384", "16383-100", "100-"})
     EXPECT_THROW(with_second_range(range), UsageError) << range;
+}
+
+// The slot ranges and each master's DBSIZE were recorded on Valkey 9.1.0, after two reshardings
+// and a failover.
+TEST_F(ListedShards, KeysPerMasterEqualThoseOfAReshardedValkeyCluster) {
+  read(R"(a h:7402@1 master - 0 0 2 connected 11157-16383
+b h:7407@1 master - 0 0 6 connected
+c h:7403@1 master - 0 0 7 connected 0-232 5461-5694 10923-11155
+d h:7400@1 myself,master - 0 0 8 connected 233-5460 11156
+e h:7401@1 slave f 0 0 9 connected
+f h:7406@1 master - 0 0 9 connected 5695-10922
+)");
+  std::ofstream keys{folder_ + "keys"};
+  for (int i = 0; i < 15000; ++i) keys << "user:" << i << '\n';
+  for (int i = 0; i < 5000; ++i) keys << "{cart" << i % 37 << "}:" << i << '\n';
+  keys.close();
+  const auto run_with = [&](const std::string& more) {
+    return run(R"({"system": "lab", "lab": {"study": "placements", "shard_list": "list",
+                   "key_file": "keys")" +
+                   more + "}}",
+               folder_);
+  };
+  const Json metrics = run_with(R"(, "add": 1)");
+  Json counts;
+  for (const Json& node : metrics["listed_nodes"]) counts[node.value("name", "")] = node["keys"];
+  EXPECT_EQ(
+      counts,
+      (Json{{"h:7400", 6288}, {"h:7402", 6671}, {"h:7403", 608}, {"h:7406", 6433}, {"h:7407", 0}}));
+  // Three masters give up all but a sixth of the slots each, rounded up.
+  EXPECT_NEAR(metrics["strategies"][0]["add"]["exact_moved_fraction"].get<double>(),
+              (16384 - 700 - 3 * 2731) / 16384.0, 1e-6);
+  for (const char* conflict :
+       {R"(, "nodes": 3)", R"(, "replicas": 2)", R"(, "strategies": ["ring"])"})
+    EXPECT_THROW(run_with(conflict), UsageError) << conflict;
 }
 
 }  // namespace
