@@ -86,6 +86,21 @@ class KafkaLogDirs {
 
 }  // namespace
 
+std::string as_plain_text(std::string_view line) {
+  std::string text;
+  for (std::size_t at = 0; at < line.size(); ++at) {
+    if (line.substr(at).starts_with("\x1b[")) {
+      at = std::min(line.find_first_not_of("0123456789;", at + 2), line.size());
+    } else if (line.substr(at).starts_with("\xc2\xa0")) {
+      text += ' ';
+      ++at;
+    } else {
+      text += line[at];
+    }
+  }
+  return text;
+}
+
 Words split_at_any_of(std::string_view text, std::string_view separators) {
   Words parts;
   for (std::size_t at = text.find_first_not_of(separators); at < text.size();) {

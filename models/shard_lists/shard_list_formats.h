@@ -38,6 +38,9 @@ bool is_kafka_tools_line(std::string_view line);
 ShardList parse_cassandra_ring(LineReader& lines, const std::string& display_name);
 bool is_cassandra_ring_line(std::string_view line);
 
+/// `line` without a terminal's color codes, and with spaces for a web page's no-break spaces.
+std::string as_plain_text(std::string_view line);
+
 /// The non-empty parts of `text` between any of the characters in `separators`.
 Words split_at_any_of(std::string_view text, std::string_view separators);
 

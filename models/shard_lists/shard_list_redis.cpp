@@ -102,7 +102,8 @@ struct ReplyWord {
 std::vector<ReplyWord> tokenize_redis_reply(LineReader& lines) {
   std::vector<ReplyWord> words;
   for (TextLine line; lines.next(line);) {
-    const std::string_view text = line.text();
+    const std::string plain = as_plain_text(line.text());
+    const std::string_view text = plain;
     for (std::size_t at = 0; at < text.size(); ++at) {
       // Other colons belong to IPv6 addresses.
       if (text[at] == ':' && at > 0 && text[at - 1] == '"') continue;
@@ -185,7 +186,7 @@ ShardList parse_redis_cluster_shards(LineReader& lines, const std::string& displ
 
 bool is_redis_cluster_nodes_line(std::string_view line) {
   if (line.find("connected") == line.npos) return false;
-  const Words words = split_at_any_of(line, " \t\"");
+  const Words words = split_at_any_of(as_plain_text(line), " \t\"");
   return words.size() >= 8 && words[1].find(':') != line.npos &&
          (words[7] == "connected" || words[7] == "disconnected");
 }
@@ -194,7 +195,7 @@ ShardList parse_redis_cluster_nodes(LineReader& lines, const std::string& displa
   std::map<std::string, RedisShard> by_master_id;
   for (TextLine line; lines.next(line);) {
     if (!is_redis_cluster_nodes_line(line.text())) continue;
-    const Words words = split_at_any_of(line.text(), " \t\"");
+    const Words words = split_at_any_of(as_plain_text(line.text()), " \t\"");
     const Words flags = split_at_any_of(words[2], ",");
     if (std::ranges::count(flags, "handshake") > 0) continue;  // not a member yet
     RedisNode node{.name = words[1].substr(0, words[1].find_first_of("@,")),

@@ -202,17 +202,17 @@ ParsedShardTable read_space_aligned_table(LineReader& lines) {
   bool has_header = false;
   std::optional<std::size_t> multiword_column;
   for (TextLine line; lines.next(line);) {
-    if (trimmed_field(line.text()).empty()) continue;
+    const std::string text = as_plain_text(line.text());
+    if (trimmed_field(text).empty()) continue;
     if (has_header) {
-      table.rows.push_back(
-          {line.number,
-           split_space_aligned_row(line.text(), titles, table.columns.size(), multiword_column)});
+      table.rows.push_back({line.number, split_space_aligned_row(text, titles, table.columns.size(),
+                                                                 multiword_column)});
       continue;
     }
-    ParsedShardTable titled{.columns = split_at_any_of(line.text(), " \t")};
+    ParsedShardTable titled{.columns = split_at_any_of(text, " \t")};
     has_header = titled.shard_column() && titled.node_column();
     if (!has_header && !titles.empty()) continue;
-    titles = line.text();
+    titles = text;
     table = std::move(titled);
     if (table.is_from_elasticsearch()) multiword_column = table.node_column();
   }
@@ -377,6 +377,8 @@ void name_shards_by_colocation(ParsedShardTable& table, std::size_t shard, std::
 }
 
 ShardList parse_shard_table(ParsedShardTable table, const std::string& display_name) {
+  if (table.columns.empty())
+    throw UsageError(fmt::format("{}: the file lists no shards", display_name));
   const auto shard = table.shard_column();
   const auto node = table.node_column();
   if (!shard || !node) {

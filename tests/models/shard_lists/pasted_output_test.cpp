@@ -38,6 +38,12 @@ TEST_F(ListedShards, SizesKeepTheirUnitsInSpaceAlignedTables) {
   EXPECT_EQ(list.shards[0].size, 3 * list.shards[1].size);
 }
 
+TEST_F(ListedShards, ColorCodesAndNoBreakSpacesAreIgnored) {
+  EXPECT_EQ(read("\x1b[32mindex\u00a0shard node\x1b[0m\na 0 n1\nb 0 n2\n").shards.size(), 2u);
+  EXPECT_EQ(read("a\u00a0h:1@2 \x1b[31m\x1b[Kmaster\x1b[m - 0 0 1 connected 0-16383\n").nodes,
+            Names{"h:1"});
+}
+
 TEST_F(ListedShards, CitusShardsAfterASplitAreGroupedOnTheirNodes) {
   const ShardList list = read(R"(table_name,shardid,colocation_id,nodename,shard_size
 trees,9,1,w2,200
