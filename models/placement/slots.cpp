@@ -147,8 +147,10 @@ class HashSlotPlacement final : public EqualPartitions {
     const std::vector<Member> members = ordered_members(input);
     const SpreadRule rule{members, input.replicas, input.spread};
     const RendezvousHash rendezvous_hash{members, input.seed};
+    const PreviousReplicas before{dynamic_cast<const HashSlotPlacement*>(input.previous), members};
     assign_partition_replicas(members, rule, [&](std::uint32_t slot) {
-      return choose_range_replicas(slot_members[slot], slot, rule, rendezvous_hash, input.seed);
+      return before.keep(
+          slot, choose_range_replicas(slot_members[slot], slot, rule, rendezvous_hash, input.seed));
     });
   }
   static std::optional<std::string> objection(const SlotsParameters& params,

@@ -85,7 +85,8 @@ class StoreModel : public SystemModel, public InputFiles, public RunEstimates, p
   SampleRules store_time_sampling_rules(bool has_faults) const {
     return {.needs_all = describe_why_sampling_is_unsafe(has_faults),
             .effects_last = store_.mitigations.max_effect_duration().value_or(Duration{0}),
-            .adapts_in = store_.mitigations.max_adaptation_time()};
+            .adapts_in = store_.mitigations.max_adaptation_time(),
+            .replaces_after = store_.rebalance.replace_after.value_or(Duration{0})};
   }
   /// Rejects the key scheme and shard list of `kv_store`, for systems that build their own keys.
   /// `records` names these, as in "orders".
@@ -111,6 +112,7 @@ class StoreModel : public SystemModel, public InputFiles, public RunEstimates, p
   std::vector<Problem> limit_warnings(const Workload& workload) const;
 
   std::uint32_t cluster_nodes_{1};
+  std::uint32_t cluster_regions_{1};
   const Database* named_database_{};  ///< null unless the config names a database and no product
 };
 

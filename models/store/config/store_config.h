@@ -19,6 +19,7 @@
 #include "sim/cluster/system_kind.h"
 #include "sim/config/fields.h"
 #include "sim/engine/alias.h"
+#include "sim/engine/error.h"
 #include "sim/engine/units.h"
 
 namespace shardsim {
@@ -148,6 +149,7 @@ struct ReplicationConfig {
   bool region_failover{};
   /// Whether `spread` may default to regions, which a user's strategy or planner may not know.
   bool may_default_to_regions{true};
+  bool down_until_rebuilt{};  ///< for leaderless replication
 
   /// The highest replica count in a shard list, where `replicas` is the most common one.
   std::uint32_t max_listed_replicas{};
@@ -166,6 +168,9 @@ struct ReplicationConfig {
 };
 void describe_replication(ReplicationConfig& config, const ClusterConfig& cluster,
                           Fields& settings);
+/// Warns if some region has so few replicas that one crash makes a regional level unavailable.
+std::optional<Problem> regional_replica_warning(const ReplicationConfig& config,
+                                                std::uint32_t regions);
 
 /// The `store` section: how a table is placed and replicated.
 class StoreConfig {
