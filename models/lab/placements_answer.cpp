@@ -141,6 +141,8 @@ void emit_placed_key_metrics(const PlacedKey& key, MetricSink& sink) {
   sink.integers("nodes", key.nodes, "The key's replica nodes.");
   sink.integers("add", key.add, "Replica nodes after nodes have joined.");
   sink.integers("remove", key.remove, "Replica nodes after nodes have left.");
+  sink.number("partition", key.partition ? *key.partition : kUnknown,
+              "The key's partition or slot; null if the strategy has no fixed partitions.");
 }
 
 void emit_data_movement_metrics(const PlacementChange& change, const ChangePhrases& phrases,
@@ -317,6 +319,14 @@ void emit_placement_metrics(const PlacementsAnswer& answer, MetricSink& sink) {
         "load_error", answer.sampling.load_error,
         "Half-width of the 95% confidence interval of a node's load, relative to the mean.");
   });
+  sink.list("listed_nodes", answer.listed_nodes,
+            "The masters of the shard list, by node ID; empty without one.",
+            [&](const ListedNode& node) {
+              sink.text("name", node.name, "The master's address.");
+              sink.integer("slots", node.slots, "Number of its listed slots.");
+              sink.integer("keys", node.keys, "Distinct keys in these slots.");
+              sink.number("load_share", node.load_share, "Load share of these keys.", kFraction);
+            });
 }
 
 }  // namespace shardsim

@@ -20,6 +20,8 @@ ShardList parse_tabular_shard_list(LineReader& lines, const std::string& path,
 
 /// The output of CLUSTER SHARDS: alternating field names and values.
 ShardList parse_redis_cluster_shards(LineReader& lines, const std::string& display_name);
+/// Reads all of `lines`, and rewinds them.
+bool is_redis_cluster_shards(LineReader& lines);
 
 /// The output of CLUSTER NODES. Each line has a node's id, address, flags, its master's id, four
 /// more fields, and a master's slots.
@@ -35,6 +37,9 @@ bool is_kafka_tools_line(std::string_view line);
 /// The output of `nodetool describering`: token ranges, sized by their length.
 ShardList parse_cassandra_ring(LineReader& lines, const std::string& display_name);
 bool is_cassandra_ring_line(std::string_view line);
+
+/// `line` without a terminal's color codes, and with spaces for a web page's no-break spaces.
+std::string as_plain_text(std::string_view line);
 
 /// The non-empty parts of `text` between any of the characters in `separators`.
 Words split_at_any_of(std::string_view text, std::string_view separators);

@@ -10,6 +10,7 @@
 
 #include "sim/config/json_text.h"
 #include "sim/config/readable.h"
+#include "sim/records/file_read.h"
 #include "sim/scenario/study_tables.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/output/charts.h"
@@ -36,6 +37,8 @@ std::string placement_label(const Json& settings, const Json& all) {
     const Json& value = item.value();
     if (item.key() == "virtual_nodes") {
       label += ", " + format_counted_noun(value.get<double>(), "vnode");
+    } else if (item.key() == "server_names") {
+      label += ", " + format_counted_noun(static_cast<double>(value.size()), "name");
     } else {
       label += fmt::format(", {}={}", item.key(),
                            value.is_string() ? value.get<std::string>() : value.dump());
@@ -225,6 +228,37 @@ void add_key_ownership_table(Document& doc, const PlacementResults& results, std
   add_study_table(doc, std::move(table));
 }
 
+/// The partition of each key of a short key file, under the strategies with fixed partitions.
+void add_key_partition_table(Document& doc, const PlacementResults& results) {
+  if (results.settings.value("key_file", "").empty()) return;
+  DataTable table{{{"partition of each key"}}};
+  for (const auto& s : results.strategies) {
+    const Json& keys = results.metrics.json(s.path + "/each_key");
+    if (keys.empty() || !std::isfinite(results.metrics[s.path + "/each_key/0/partition"])) continue;
+    table.columns.push_back({s.label});
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+      if (i == table.rows.size()) table.rows.emplace_back(1, keys[i].value("name", ""));
+      table.rows[i].emplace_back(fmt::format("{:.0f}", keys[i].value("partition", 0.0)));
+    }
+  }
+  if (!table.rows.empty()) add_study_table(doc, std::move(table));
+}
+
+void add_listed_node_table(Document& doc, const PlacementResults& results) {
+  DataTable table{{{"master"},
+                   {"node", Align::right},
+                   {"slots", Align::right},
+                   {"keys", Align::right},
+                   {"load share", Align::right}}};
+  for (const Json& node : results.metrics.json("/metrics/listed_nodes")) {
+    table.rows.push_back({node.value("name", ""), std::to_string(table.rows.size()),
+                          format_with_commas(node.at("slots").get<std::uint64_t>()),
+                          format_with_commas(node.at("keys").get<std::uint64_t>()),
+                          format_percent(node.value("load_share", 0.0))});
+  }
+  if (!table.rows.empty()) add_study_table(doc, std::move(table));
+}
+
 DataTable lookup_cost_table(const PlacementResults& results, const Result& result) {
   DataTable table =
       strategy_table(results, "cost", "/", {{"memory", "memory_bytes", &readable_bytes}});
@@ -342,8 +376,7 @@ std::string describe_key_hashes(const PlacementResults& results) {
     append_unique(users[hash], results.metrics.text(s.path + "/strategy"));
   }
   const bool only_default = hashes == std::vector<std::string>{"xxh64"};
-  if (only_default)
-    return "xxh64, which may not be your system's; --hash sets that of modulo and jump";
+  if (only_default) return "xxh64, which may not be your system's; --hash sets another";
   if (hashes.size() == 1) return hashes[0];
   for (std::string& hash : hashes) hash += " (" + join_with_commas(users[hash]) + ")";
   return join_with_commas(hashes);
@@ -417,6 +450,12 @@ Document placement_study_header(const ConfigFile& config, const Result& result) 
   for (std::size_t i = 0; i < p.strategies.size(); ++i) {
     const Json& settings = p.settings.at("strategies").at(i);
     const std::string changed = p.metrics.text(p.strategies[i].path + "/settings");
+    if (settings.value("strategy", "") == "ketama" && !p.settings.value("key_file", "").empty()) {
+      const std::size_t named = settings.value("server_names", Json{}).size();
+      if (static_cast<double>(named) < p.metrics[p.strategies[i].path + "/add/nodes"])
+        append_unique(assumed,
+                      fmt::format("ketama names from server{} on (--server-names)", named + 1));
+    }
     if (!settings.contains("virtual_nodes") || changed.find("virtual_nodes=") != changed.npos ||
         settings.value("tokens", "") == "equal_partitions") {
       continue;
@@ -436,6 +475,8 @@ Document study_document(const Result& result) {
   const PlacementResults p{result};
   if (p.strategies.empty()) return array_metrics_as_tables(result);
   Document doc;
+  add_listed_node_table(doc, p);
+  add_key_partition_table(doc, p);
   if (p.changes.empty() || p.changes[0].metric != "add") {
     add_key_ownership_table(doc, p, "nodes of each key", "nodes");
   }
@@ -518,6 +559,15 @@ std::string placement_verdict(const Result& result) {
     return fmt::format("For salted writes, {}; reads need {} the requests.",
                        clause("/salted_load/max_over_mean", kHasImbalance, &format_as_multiple),
                        format_as_multiple(p.metrics["/metrics/reads_per_read"]));
+  }
+  if (const Json& listed = p.metrics.json("/metrics/listed_nodes");
+      !listed.empty() && p.changes.empty() && p.strategies.size() == 1) {
+    const Json& top = *std::max_element(
+        listed.begin(), listed.end(),
+        [](const Json& a, const Json& b) { return a.at("load_share") < b.at("load_share"); });
+    return fmt::format("The most loaded master is {}, with {} of the load and {} of the keys.",
+                       top.value("name", ""), format_percent(top.value("load_share", 0.0)),
+                       format_percent(top.value("keys", 0.0) / p.metrics["/metrics/keys"]));
   }
   if (p.changes.empty()) {
     return fmt::format("On {:.0f} nodes, {}.", p.metrics["/metrics/nodes"],
