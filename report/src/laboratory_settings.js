@@ -72,7 +72,8 @@ export const commandsOf = (choice) =>
 export function choiceOf(placed) {
   const sides = [placed[0], placed[1] ?? placed[0]];
   const of = ({ strategy, with: study = {} }, side) => {
-    const settings = (study.settings ?? '').split(' ').filter(Boolean);
+    // A list of names can't follow the slider for the nodes.
+    const settings = (study.settings ?? '').replace(/server_names=\[.*\]/, '').split(' ').filter(Boolean);
     const more = Object.fromEntries(
       settings.map((s) => [s.slice(0, s.indexOf('=')), s.slice(s.indexOf('=') + 1)]).map(([name, text]) => [
         name,
