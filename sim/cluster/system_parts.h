@@ -132,6 +132,10 @@ class SystemAdvice {
   virtual std::vector<CandidateChange> candidate_changes(const ClusterConfig& /*cluster*/) const {
     return {};
   }
+  /// Simplifications that matter only if nodes become unreachable in the run.
+  virtual std::vector<Problem> notes_on_node_failures(const Workload& /*workload*/) const {
+    return {};
+  }
 };
 
 }  // namespace shardsim

@@ -237,6 +237,7 @@ class DerivedWorkload : public Workload {
  protected:
   /// Turns a request for an entity into a request for the system's records.
   virtual void shape(Request& entity_request) = 0;
+  const Workload& base_workload() const { return *base_; }
 
  private:
   std::unique_ptr<Workload> base_;

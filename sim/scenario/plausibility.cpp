@@ -215,6 +215,18 @@ void add_system_warnings(const PlausibilityInput& input, std::vector<Problem>& p
   for (Problem& w : input.e.system_model().warnings(input.workload, input.e.duration, data_moves)) {
     problems.push_back(std::move(w));
   }
+  const bool nodes_fail = std::ranges::any_of(input.e.events,
+                                              [](const EventConfig& c) {
+                                                return c.crashes_nodes() || !c.pause.empty() ||
+                                                       !c.cut_off.empty() || c.has_partition;
+                                              }) ||
+                          std::ranges::any_of(input.e.faults, [](const FaultConfig& f) {
+                            return f.what != RandomFault::slow;
+                          });
+  if (nodes_fail) {
+    for (Problem& note : input.e.system_part<SystemAdvice>().notes_on_node_failures(input.workload))
+      problems.push_back(std::move(note));
+  }
   if (const ListedTopology* listed = input.e.system_part<InputFiles>().listed_topology()) {
     if (auto warning = listed->check_faults_use_listed_domains(input.e.cluster.topology,
                                                                input.e.events, input.e.faults)) {
