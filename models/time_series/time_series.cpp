@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "models/store/access/parallel_accesses.h"
 #include "models/store/operation_rows.h"
 #include "models/systems.h"
 #include "models/time_series/maintenance.h"
@@ -20,19 +21,29 @@ namespace shardsim {
 namespace {
 
 /// Turns requests whose keys are devices into time-series requests. A write carries a batch of
-/// points from one device.
+/// points from each of its `rows` devices.
 class TimeSeriesWorkload final : public DerivedWorkload {
  public:
   TimeSeriesWorkload(std::unique_ptr<Workload> devices, const WorkloadInput& input,
                      const TimeSeriesConfig& config)
       : DerivedWorkload(std::move(devices), input, "device"), config_(config) {}
 
+  Key further_key(const Request& request, std::uint32_t index) const override {
+    return base_workload().further_key(request, index);
+  }
+
   /// How many bytes of a device's points a request reads or writes, on average.
   double mean_bytes_accessed() const;
 
   // Request sizes: the rows that each operation reads. Each function returns the number of devices
   // whose points then stay in memory.
-  std::uint32_t set_write_size([[maybe_unused]] Request& request) const { return 1; }
+  std::uint32_t set_write_size(Request& request) const {
+    if (config_.write_devices == 1) return 1;
+    request.rows = config_.write_devices;
+    // further_key() needs the index of the newest device.
+    request.system_payload().hash = static_cast<std::uint64_t>(key_count()) - 1;
+    return request.rows;
+  }
   std::uint32_t set_last_point_query_size(Request& request) const {
     return set_points_of_devices(request, 1, 1);
   }
@@ -103,8 +114,9 @@ class TimeSeries final : public ServiceByRows<TimeSeries> {
   static const Row kOperations[];
 
   TimeSeries(const StoreConfig& store, const TimeSeriesConfig& config, const SystemInput& input)
-      : ServiceByRows(input, store, time_series.operations),
+      : ServiceByRows(input, store, operations_for(config)),
         config_(config),
+        devices_(input.workload),
         points_at_start_(input.workload, config_, layout_),
         points_(add_table(kPointsTable, points_at_start_,
                           PointsAtStart::record_size(config, input.workload.mean_value_size()),
@@ -113,8 +125,9 @@ class TimeSeries final : public ServiceByRows<TimeSeries> {
         lateness_(input.seed, Purpose::event) {
     cluster_.counters().add(counts_);
     // `first_write: n` is simulated as n records, each with the full service time of a put.
+    // In a write of many devices, an ordinary record costs only multi_put.
     ServiceConfig& costs = points_.shards().service_times();
-    costs.multi_put = costs.put;
+    if (config.write_devices == 1) costs.multi_put = costs.put;
     // The working set is each device's most recent points.
     const double used =
         dynamic_cast<const TimeSeriesWorkload&>(input.workload).mean_bytes_accessed();
@@ -136,8 +149,9 @@ class TimeSeries final : public ServiceByRows<TimeSeries> {
   void report(SystemReport& report) const override {
     Service::report(report);
     // With windows or salts a device has several partition keys, so key popularity does not predict
-    // node load.
-    report.diverted = report.diverted || config_.is_partitioned_by_window() || config_.salts > 1;
+    // node load. Nor does the first device of a write of many.
+    report.diverted = report.diverted || config_.is_partitioned_by_window() || config_.salts > 1 ||
+                      config_.write_devices > 1;
   }
   void describe_metrics(MetricSink& sink) const override {
     describe_time_series_metrics(counts_, maintenance_.compaction_and_retention_counts(), sink);
@@ -161,6 +175,8 @@ class TimeSeries final : public ServiceByRows<TimeSeries> {
   }
 
  private:
+  static std::span<const Operation> operations_for(const TimeSeriesConfig& config);
+
   Route route_to_record(const Request& request) {
     if (config_.new_windows != NewWindows::hashed) create_partitions_for_new_windows(request);
     return {&points_, record_key_of(request)};
@@ -188,10 +204,11 @@ class TimeSeries final : public ServiceByRows<TimeSeries> {
   static std::uint64_t random_write_salt(const Request& request) {
     return hash_integer(request.id.value);
   }
-  Key record_key_of(const Request& request) const {
-    return layout_.key(request.key,
+  Key record_key_of(const Request& request) const { return record_key_of(request, request.key); }
+  Key record_key_of(const Request& request, const Key& device) const {
+    return layout_.key(device,
                        config_.is_partitioned_by_window()
-                           ? layout_.window_index(request.key, data_point_timestamp(request))
+                           ? layout_.window_index(device, data_point_timestamp(request))
                            : 0,
                        random_write_salt(request));
   }
@@ -217,16 +234,45 @@ class TimeSeries final : public ServiceByRows<TimeSeries> {
            data_point_timestamp(request) != send_time_since_run_start(request);
   }
 
-  Task<Reply> write_points(CoordinatedRequest coordinated) {
+  /// Calls `visit(device, record_key)` for each device of a write; the same in every attempt.
+  template <class Visit>
+  void for_each_written_device(const CoordinatedRequest& coordinated, const Visit& visit) const {
     const Request& r = coordinated.request();
-    const Key& record_key = coordinated.route->key;
+    visit(r.key, coordinated.route->key);
+    for (std::uint32_t i = 1; i < config_.write_devices; ++i) {
+      const Key device = devices_.further_key(r, i);
+      visit(device, record_key_of(r, device));
+    }
+  }
+
+  Task<Reply> write_points(CoordinatedRequest coordinated) {
+    if (config_.write_devices > 1) return write_points_of_many_devices(coordinated);
+    return write_points_of_device(coordinated, coordinated.request().key, coordinated.route->key);
+  }
+  /// Sends each node one message, and fails if the write of any device fails.
+  Task<Reply> write_points_of_many_devices(CoordinatedRequest coordinated) {
+    Join<Reply> all{simulation(), config_.write_devices};
+    points_.begin_batch();
+    for_each_written_device(coordinated, [&](const Key& device, const Key& record_key) {
+      start_in_parallel<Service>(*this, write_points_of_device(coordinated, device, record_key),
+                                 all.branch());
+    });
+    const std::uint32_t partitions = points_.send_batches();
+    co_await all.first();
+    Reply reply = merge_parallel_replies(all.answers());
+    reply.partitions_touched = partitions;
+    co_return reply;
+  }
+  Task<Reply> write_points_of_device(const CoordinatedRequest& coordinated, const Key& device,
+                                     const Key& record_key) {
+    const Request& r = coordinated.request();
     // A rejection is a definitive reply that needs no retry, so the request does not count as
     // failed.
     if (should_reject_as_late(r)) return points_.get(coordinated, record_key, Bytes{0});
     // Every device has already written to the windows that were open when the run started.
     const bool first = config_.is_partitioned_by_window() &&
-                       layout_.window_index(r.key, data_point_timestamp(r)) >
-                           layout_.window_index(r.key, Duration{0}) &&
+                       layout_.window_index(device, data_point_timestamp(r)) >
+                           layout_.window_index(device, Duration{0}) &&
                        points_.shards().versions().find(record_key) == Versions::kAbsent;
     counts_.windows += first ? 1 : 0;
     return points_.put(coordinated, record_key, r.value_size,
@@ -235,7 +281,11 @@ class TimeSeries final : public ServiceByRows<TimeSeries> {
   void performed(const CoordinatedRequest& coordinated, const Reply& written) override {
     const Request& r = coordinated.request();
     if (access_of(r) != Access::write || !written.is_success()) return;
-    const Key& record_key = coordinated.route->key;
+    for_each_written_device(coordinated, [&](const Key& device, const Key& record_key) {
+      record_acknowledged_points(r, device, record_key);
+    });
+  }
+  void record_acknowledged_points(const Request& r, const Key& device, const Key& record_key) {
     const auto points =
         static_cast<std::uint64_t>(r.value_size.count / TimeSeriesConfig::kPoint.count);
     if (should_reject_as_late(r)) {
@@ -248,10 +298,10 @@ class TimeSeries final : public ServiceByRows<TimeSeries> {
     const Duration measured = this->data_point_timestamp(r);
     if (measured == send_time_since_run_start(r)) return;
     counts_.late += points;
-    const std::int64_t window = layout_.window_index(r.key, measured);
+    const std::int64_t window = layout_.window_index(device, measured);
     if (config_.has_sealed_blocks() &&
         send_time_since_run_start(r) >=
-            layout_.window_end_time(r.key, window) + config_.wait_for_late) {
+            layout_.window_end_time(device, window) + config_.wait_for_late) {
       counts_.too_late += points;
       maintenance_.schedule_block_merge(record_key, storage_block_id(record_key, window));
     }
@@ -366,6 +416,7 @@ class TimeSeries final : public ServiceByRows<TimeSeries> {
   }
 
   const TimeSeriesConfig& config_;
+  const Workload& devices_;
   PointLayout layout_{config_};
   PointsAtStart points_at_start_;
   Table& points_;
@@ -378,17 +429,21 @@ class TimeSeries final : public ServiceByRows<TimeSeries> {
   std::vector<Key> scan_keys_;
 };
 
-CapacityUse capacity_of_point_write(const TimeSeriesConfig& config, CapacityUse use) {
+CapacityUse capacity_of_point_access(const TimeSeriesConfig& config, CapacityUse use) {
   use.by_workload_key = config.partition_by != PointsBy::window && config.salts == 1;
   return use;
 }
+CapacityUse capacity_of_point_write(const TimeSeriesConfig& config, CapacityUse use) {
+  use.accesses = config.write_devices;
+  return capacity_of_point_access(config, use);
+}
 CapacityUse capacity_of_point_read(const TimeSeriesConfig& config, CapacityUse use) {
   use.size = TimeSeriesConfig::kPoint;
-  return capacity_of_point_write(config, use);
+  return capacity_of_point_access(config, use);
 }
 
 constexpr TimeSeries::Row TimeSeries::kOperations[] = {
-    {"write", "write a batch of points from one device", Access::write, 0.95,
+    {"write", "write the points of one or more devices", Access::write, 0.95,
      &TimeSeries::route_to_record, &TimeSeries::write_points, &TimeSeriesWorkload::set_write_size,
      nullptr, &capacity_of_point_write},
     {"last", "read a device's last point", Access::read, 0.02, &TimeSeries::route_to_record,
@@ -411,6 +466,15 @@ constexpr TimeSeries::Row TimeSeries::kOperations[] = {
      &capacity_of_point_read},
 };
 constexpr auto kTimeSeriesOperations = operation_descriptors_of(TimeSeries::kOperations);
+
+std::span<const Operation> TimeSeries::operations_for(const TimeSeriesConfig& config) {
+  static constexpr auto kWithMultiKeyWrite = [] {
+    auto operations = kTimeSeriesOperations;
+    operations.front().several = true;
+    return operations;
+  }();
+  return config.write_devices > 1 ? kWithMultiKeyWrite : kTimeSeriesOperations;
+}
 
 double TimeSeriesWorkload::mean_bytes_accessed() const {
   const std::vector<double> shares = operation_shares();
@@ -452,6 +516,9 @@ class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig> {
   }
   std::vector<CandidateChange> section_changes(const ClusterConfig& /*cluster*/) const override {
     return TimeSeriesConfig::candidate_mitigations();
+  }
+  std::vector<Problem> notes_on_node_failures(const Workload& workload) const override {
+    return config_.notes_on_node_failures(workload);
   }
   std::unique_ptr<Workload> map_workload(std::unique_ptr<Workload> base_workload,
                                          const WorkloadInput& input) const override {

@@ -16,13 +16,15 @@ using std::chrono::hours;
 
 constexpr std::array<PointsPreset, 5> kPointsPresets{{
     // docs.influxdata.com/enterprise_influxdb/v1/administration/manage/clusters/rebalance/: shards
-    // get to a new data node only by a manual rebalance.
+    // get to a new data node only by a manual rebalance. Batches:
+    // docs.influxdata.com/influxdb/v2.0/write-data/best-practices/optimize-writes/.
     {{"influxdb", "InfluxDB's shard groups: one-day windows, hashed by device over all nodes"},
      [](TimeSeriesConfig& c) {
        c.partition_by = PointsBy::device_and_window;
        c.window = hours{24};
      },
-     true},
+     true,
+     "InfluxDB recommends writes of 5,000 lines"},
     // github.com/timescale/timescaledb/releases/tag/2.13.0: the last version with multi-node
     // support. Existing chunks get to a new data node only by move_chunk().
     {{"timescaledb",
@@ -35,14 +37,15 @@ constexpr std::array<PointsPreset, 5> kPointsPresets{{
      true},
     // grafana.com/docs/mimir/latest/configure/configure-out-of-order-samples-ingestion/: off by
     // default (out_of_order_time_window: 0s). Ingesters upload their blocks to object storage, and
-    // do not send them to each other.
+    // do not send them to each other. Batches: DefaultQueueConfig in Prometheus's config/config.go.
     {{"mimir", "Grafana Mimir's ring: by device, in blocks of 2 h; late points are rejected"},
      [](TimeSeriesConfig& c) {
        c.partition_by = PointsBy::device;
        c.window = hours{2};
        c.refuse_late = true;
      },
-     true},
+     true,
+     "a Prometheus remote write has up to 2,000 series"},
     // opentsdb.net/docs/build/html/user_guide/backends/hbase.html: a row key is the salt, if there
     // is one, then metric, hour and tags. The salt is a hash of metric and tags; its width is 0 by
     // default (tsd.storage.salt.width).
@@ -86,7 +89,7 @@ constexpr Range<Duration> kTimeSeriesDurationRange{Duration{1'000'000},
 // again when a resolved config is written; an unchanged preset is not reapplied then.
 void TimeSeriesConfig::describe(Fields& settings) {
   settings.role(SettingRole::workload, {"interval", "recent", "dashboard_devices", "history",
-                                        "across", "late_share", "late_by"});
+                                        "across", "late_share", "late_by", "write_devices"});
   const std::size_t before = preset;
   settings.choice(
       "preset", preset, time_series_preset_options(),
@@ -95,6 +98,10 @@ void TimeSeriesConfig::describe(Fields& settings) {
   describe_partition_settings(settings);
   describe_query_settings(settings);
   describe_maintenance_settings(settings);
+  settings.field("write_devices", write_devices,
+                 "Devices per write, each with points of /workload/value_size. If one device's "
+                 "part fails, the write fails, and a retry repeats all of it.",
+                 {1, 10'000});
 }
 
 void TimeSeriesConfig::describe_partition_settings(Fields& settings) {
@@ -263,6 +270,14 @@ void TimeSeriesConfig::check(Objections& problems) const {
                       retained_window_count(), salts, kMaxPartitionsPerQuery));
     }
   }
+  // A message counts its records in 16 bits.
+  if (is_partitioned_by_window() && write_devices * first_write > UINT16_MAX) {
+    problems.objection(
+        "write_devices",
+        fmt::format("a write can cost as much as {} records (./first_write), of {} at most; at "
+                    "most {} devices",
+                    write_devices * first_write, UINT16_MAX, UINT16_MAX / first_write));
+  }
   if (resolution < interval) {
     problems.objection("resolution",
                        fmt::format("finer than the data, which has a point every {}; at "
@@ -303,19 +318,37 @@ std::vector<Problem> TimeSeriesConfig::warnings(const Workload& workload, Durati
                                text_of(merge_after), text_of(duration)),
                    "less than /duration"});
   }
+  if (write_devices > 1 && !workload.key(0)) {
+    all.push_back(
+        {Problem::Kind::warning, "/time_series/write_devices",
+         "a trace's row names only the first device of a write, so the others are generated",
+         "1 replays only the trace's devices"});
+  }
   // The stored volume matters only if data is rewritten or rebalanced.
   const double sent = workload.mean_rate().per_second * workload.operation_shares().front();
   if (!(sent > 0) || !(merges || !has_sealed_blocks() || run_migrates_data)) return all;
-  const double stored = workload.key_count() / seconds(interval);
+  const double stored = workload.key_count() / write_devices / seconds(interval);
   if (stored > 2 * sent || sent > 2 * stored) {
-    all.push_back({Problem::Kind::warning, "/time_series/interval",
-                   fmt::format("the stored data assumes {} devices that write every {}, or {} "
-                               "writes/s, but clients send {} writes/s",
-                               readable_count(workload.key_count()), text_of(interval),
-                               readable_count(stored), readable_count(sent)),
-                   fmt::format("{:.3g}s matches that rate", workload.key_count() / sent)});
+    all.push_back(
+        {Problem::Kind::warning, "/time_series/interval",
+         fmt::format("the stored data assumes {} devices that write every {}, or {} "
+                     "writes/s, but clients send {} writes/s",
+                     readable_count(workload.key_count()), text_of(interval),
+                     readable_count(stored), readable_count(sent)),
+         fmt::format("{:.3g}s matches that rate", workload.key_count() / write_devices / sent)});
   }
   return all;
+}
+
+std::vector<Problem> TimeSeriesConfig::notes_on_node_failures(const Workload& workload) const {
+  if (preset == 0 || write_devices > 1 || !(workload.operation_shares().front() > 0)) return {};
+  const std::string_view batches = time_series_presets()[preset - 1].client_batches;
+  if (batches.empty()) return {};
+  return {{Problem::Kind::warning, "/time_series/write_devices",
+           fmt::format("each write has one device here, which understates errors while nodes are "
+                       "down: {}, and a write fails if any part fails",
+                       batches),
+           "set your batch size, and divide the write rate by it"}};
 }
 
 Bytes TimeSeriesConfig::stored_size_per_device(Bytes write_size, Duration time_span) const {

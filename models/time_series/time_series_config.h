@@ -55,6 +55,7 @@ struct TimeSeriesConfig {
   Duration wait_for_late{0};
   bool refuse_late{};
   Duration merge_after{0};
+  std::uint32_t write_devices{1};
 
   /// The size of a data point in a message: a timestamp and a value.
   static constexpr Bytes kPoint{16};
@@ -103,6 +104,8 @@ struct TimeSeriesConfig {
   /// SystemModel::warnings().
   std::vector<Problem> warnings(const Workload& workload, Duration duration,
                                 bool run_migrates_data) const;
+  /// See SystemAdvice::notes_on_node_failures().
+  std::vector<Problem> notes_on_node_failures(const Workload& workload) const;
   /// Candidate mitigations for hot devices and the hot newest window.
   static std::vector<CandidateChange> candidate_mitigations();
 
@@ -133,8 +136,9 @@ struct TimeSeriesConfig {
 /// The default partitioning of a real time-series database.
 struct PointsPreset {
   Option system;
-  void (*apply)(TimeSeriesConfig&);  ///< sets the defaults of the database
-  bool joins_move_nothing{};         ///< whether /store/rebalance/on_join defaults to "stay"
+  void (*apply)(TimeSeriesConfig&);   ///< sets the defaults of the database
+  bool joins_move_nothing{};          ///< whether /store/rebalance/on_join defaults to "stay"
+  std::string_view client_batches{};  ///< how the usual clients batch; empty if unknown
 };
 std::span<const PointsPreset> time_series_presets();
 
