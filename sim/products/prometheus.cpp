@@ -17,7 +17,7 @@ constinit const Database prometheus_preset{
                 .get = {190us, "As for cassandra: a message and a look-up."},
                 .multi_get = {1'100ns, "As for a scan."},
                 .put = {250us, "As for cassandra: an unbatched point costs one message."},
-                .multi_put = {250us, "As for cassandra."},
+                .multi_put = {1'100ns, "Assumed: finding one more series, as in a scan."},
                 .append = kAppend,
                 .scan = {150us, "As for cassandra: a message, and finding the first block."},
                 .multi_scan = {1'100ns,
