@@ -272,7 +272,8 @@ void Migrations::record_lost_keys() {
   const auto lacks_data = [this](NodeId node) { return streams_->lacks_data(node); };
   std::uint32_t empty_nodes = 0;
   for (std::uint32_t i = 0; i < cluster_.size(); ++i) empty_nodes += lacks_data(NodeId{i}) ? 1 : 0;
-  if (empty_nodes < table.config().replication.replicas) return;
+  // A listed shard may have fewer replicas than most.
+  if (empty_nodes < config_.replication.replicas && !config_.shards.on) return;
   constexpr std::size_t kMaxSampledKeys = 1u << 16;
   const std::vector<Key> keys = table.key_sample(kMaxSampledKeys);
   is_sampled_key_lost_.resize(keys.size());
