@@ -1,6 +1,10 @@
 # The functions of layers.cmake. Added files are discovered automatically.
 set(layer_objects)
 
+# The sanitizer builds are made from scratch rather than edited, so they take the larger units, which
+# parse and instantiate a layer's headers only once.
+option(SHARDSIM_WHOLE_LAYERS "Merge a layer's units of equal optimization; needs the build type Debug" OFF)
+
 # add_layer(NAME FOLDERS FOLDER... [USES LAYER...]) adds the object library shardsim_NAME, whose sources
 # the following calls of add_unit() divide.
 macro(add_layer name)
@@ -26,13 +30,18 @@ function(add_unit name)
   set(others ${layer_sources})
   list(REMOVE_ITEM others ${matches})
   list(REMOVE_ITEM layer_sources "" ${others})
+  set(level optimized)
+  set(level_options)
+  if(unit_OPTIONS MATCHES "-O0" OR CMAKE_CXX_FLAGS_DEBUG MATCHES "-O0")
+    set(level unoptimized)
+    set(level_options -O0)
+  endif()
+  if(SHARDSIM_WHOLE_LAYERS)
+    set(name ${level})
+  endif()
   compile_together(${layer_target} ${name} ${layer_sources})
   set_unit_options(${layer_target} ${name}_0 ${unit_OPTIONS})
-  if(unit_OPTIONS MATCHES "-O0" OR CMAKE_CXX_FLAGS_DEBUG MATCHES "-O0")
-    use_precompiled_header(${layer_target} ${name}_0 unoptimized cmake/precompiled.h -O0)
-  else()
-    use_precompiled_header(${layer_target} ${name}_0 optimized cmake/precompiled.h)
-  endif()
+  use_precompiled_header(${layer_target} ${name}_0 ${level} cmake/precompiled.h ${level_options})
   foreach(source IN LISTS layer_sources)
     get_source_file_property(is_alone ${source} SKIP_UNITY_BUILD_INCLUSION)
     if(is_alone OR NOT CMAKE_UNITY_BUILD)

@@ -31,8 +31,8 @@ constexpr std::array<std::pair<std::string_view, int>, 14> kZones{{{"z", 0},
                                                                    {"cest", 2}}};
 
 char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
-bool is_letter(char c) { return lower(c) >= 'a' && lower(c) <= 'z'; }
+bool is_date_digit(char c) { return c >= '0' && c <= '9'; }
+bool is_date_letter(char c) { return lower(c) >= 'a' && lower(c) <= 'z'; }
 
 /// Case-insensitive comparison of `word` with `name`, which must be lowercase.
 bool matches_lowercase_name(std::string_view word, std::string_view name) {
@@ -65,8 +65,8 @@ class DateReader {
       // Ignore a trailing long zone name, or Go's monotonic clock reading (m=+0.01).
       if (at_ > 0 && (c == '(' || c == '[' || text_.substr(at_).starts_with("m="))) break;
       const bool known =
-          is_digit(c)    ? consume_number()
-          : is_letter(c) ? consume_word()
+          is_date_digit(c)    ? consume_number()
+          : is_date_letter(c) ? consume_word()
           : (c == '+' || c == '-') && after_time_
               ? consume_utc_offset()
               : std::string_view{" ,-/.:_"}.find(c) != std::string_view::npos && at_++ > 0;
@@ -90,7 +90,7 @@ class DateReader {
   /// Consumes up to `max_digits` digits.
   Number consume_digits(std::size_t max_digits) {
     Number n;
-    for (; n.digits < max_digits && is_digit(peek_char()); ++n.digits, ++at_) {
+    for (; n.digits < max_digits && is_date_digit(peek_char()); ++n.digits, ++at_) {
       n.value = 10 * n.value + static_cast<unsigned>(peek_char() - '0');
     }
     return n;
@@ -101,7 +101,7 @@ class DateReader {
   bool consume_number() {
     const char before = at_ > 0 ? text_[at_ - 1] : '\0';
     std::size_t size = 1;
-    while (at_ + size < text_.size() && is_digit(text_[at_ + size])) ++size;
+    while (at_ + size < text_.size() && is_date_digit(text_[at_ + size])) ++size;
     const char after = at_ + size < text_.size() ? text_[at_ + size] : '\0';
     if (count_ == 0 && month_ == 0 && (size == 8 || size == 12 || size == 14)) {
       numbers_ = {consume_digits(4), consume_digits(2), consume_digits(2)};
@@ -146,18 +146,18 @@ class DateReader {
       }
     }
     if ((peek_char() == '.' || peek_char() == ',') && at_ + 1 < text_.size() &&
-        is_digit(text_[at_ + 1])) {
+        is_date_digit(text_[at_ + 1])) {
       ++at_;
-      for (std::int64_t unit = kSecond / 10; is_digit(peek_char()); unit /= 10, ++at_) {
+      for (std::int64_t unit = kSecond / 10; is_date_digit(peek_char()); unit /= 10, ++at_) {
         fraction_ns_ += (peek_char() - '0') * unit;
       }
     }
-    return has_time_ = after_time_ = !is_digit(peek_char());
+    return has_time_ = after_time_ = !is_date_digit(peek_char());
   }
 
   bool consume_word() {
     const std::size_t begin = at_;
-    while (is_letter(peek_char())) ++at_;
+    while (is_date_letter(peek_char())) ++at_;
     const std::string_view word = text_.substr(begin, at_ - begin);
     if (matches_lowercase_name(word, "t")) return has_date() && !has_time_;
     if (has_time_ && (matches_lowercase_name(word, "am") || matches_lowercase_name(word, "pm"))) {
