@@ -13,7 +13,8 @@ from bson import MinKey
 from bson.raw_bson import RawBSONDocument
 from pymongo import MongoClient
 
-HOST = "127.0.0.1"
+from experiment import HOST, wait_until
+
 ROWS, TENANTS, USERS, ZIPF = 60_000, 200, 2_000, 1.1
 STEP_MS, HOUR_MS = 86_400_000 // ROWS, 3_600_000
 BY_USER = [("tenant", 1), ("user", 1), ("ts", -1)]
@@ -27,31 +28,47 @@ Document = dict[str, Any]
 
 
 class Cluster:
-    """A config server, a router and single-node shards, with their files in `folder`. The balancer is off."""
+    """A config server, a router and shards of `members` nodes, with their files in `folder`. The balancer is off.
 
-    def __init__(self, folder: Path) -> None:
-        self.folder = folder
+    The first member has its shard's name. Without `first_port`, the system chooses the ports.
+    """
+
+    def __init__(self, folder: Path, members: int = 1, first_port: int = 0, checkpoint_s: int = 3600) -> None:
+        self.folder, self.members, self.checkpoint_s = folder, members, checkpoint_s
+        self.ports = itertools.count(first_port, 1 if first_port else 0)
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
         self.clients: dict[str, MongoClient[Any]] = {}
+        self.replica_sets: dict[str, list[str]] = {}
         self.shards: list[str] = []
 
     def launch(self, name: str, program: str, *options: str) -> str:
-        with socket.socket() as probe:
-            probe.bind((HOST, 0))
+        with socket.create_server((HOST, next(self.ports))) as probe:
             port = probe.getsockname()[1]
         self.processes[name] = subprocess.Popen(
             [program, "--bind_ip", HOST, "--port", str(port), "--nounixsocket", "--quiet", "--slowms", "10000",
-             "--logpath", str(self.folder / f"{name}.log"),
+             "--logpath", str(self.folder / f"{name}.log"), "--logappend",
              "--setParameter", "diagnosticDataCollectionEnabled=false", *options])
         self.clients[name] = MongoClient(HOST, port, directConnection=name != "router", serverSelectionTimeoutMS=90_000)
         return f"{HOST}:{port}"
 
-    def launch_replica_set(self, name: str, role: str) -> str:
-        (self.folder / name).mkdir()
-        address = self.launch(name, "mongod", role, "--replSet", name, "--dbpath", str(self.folder / name),
-                              "--wiredTigerCacheSizeGB", "1", "--oplogSize", "1000", "--syncdelay", "3600")
-        self.clients[name].admin.command("replSetInitiate", {"_id": name, "members": [{"_id": 0, "host": address}]})
-        return f"{name}/{address}"
+    def launch_replica_set(self, name: str, role: str, members: int = 1) -> str:
+        self.replica_sets[name] = [name, *(f"{name}_{i}" for i in range(1, members))]
+        hosts = []
+        for member in self.replica_sets[name]:
+            (self.folder / member).mkdir()
+            hosts.append(self.launch(
+                member, "mongod", role, "--replSet", name, "--dbpath", str(self.folder / member),
+                "--wiredTigerCacheSizeGB", "1", "--oplogSize", "1000", "--syncdelay", str(self.checkpoint_s)))
+        for member in self.replica_sets[name]:
+            self.clients[member].admin.command("ping")
+        self.clients[name].admin.command(
+            "replSetInitiate", {"_id": name, "members": [{"_id": i, "host": host} for i, host in enumerate(hosts)]})
+        wait_until(lambda: bool(self.members_that("isWritablePrimary", name)), interval_s=0.2)
+        return f"{name}/{','.join(hosts)}"
+
+    def members_that(self, flag: str, replica_set: str) -> list[str]:
+        """The members whose reply to `hello` has `flag` set."""
+        return [name for name in self.replica_sets[replica_set] if self.clients[name].admin.command("hello")[flag]]
 
     def start(self) -> None:
         self.launch("router", "mongos", "--configdb", self.launch_replica_set("config", "--configsvr"))
@@ -61,13 +78,20 @@ class Cluster:
         """Adds shards. Existing tables stay where they are."""
         while len(self.shards) < shards:
             name = f"shard{len(self.shards)}"
-            self.clients["router"].admin.command("addShard", self.launch_replica_set(name, "--shardsvr"), name=name)
+            address = self.launch_replica_set(name, "--shardsvr", self.members)
+            self.clients["router"].admin.command("addShard", address, name=name)
             self.shards.append(name)
 
+    def kill(self, name: str) -> None:
+        self.processes[name].kill()
+        self.processes[name].wait()
+
+    def restart(self, name: str) -> None:
+        self.processes[name] = subprocess.Popen(self.processes[name].args)
+
     def stop(self) -> None:
-        for process in self.processes.values():
-            process.kill()
-            process.wait()
+        for name in self.processes:
+            self.kill(name)
 
     def cpu_s(self) -> dict[str, float]:
         """User plus system time of each server, from its Linux CPU clock, which is finer than /proc's ticks."""

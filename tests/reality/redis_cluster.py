@@ -13,9 +13,7 @@ import argparse
 import binascii
 import collections
 import contextlib
-import csv
 import itertools
-import json
 import random
 import shutil
 import socket
@@ -23,15 +21,15 @@ import statistics
 import subprocess
 import tempfile
 import time
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any
 
-ROOT = Path(__file__).resolve().parents[2]
-MEASURED = ROOT / "tests" / "reality" / "measured" / "redis_cluster.csv"
-BEGIN = "<!-- tests/reality/redis_cluster.py writes the table. -->\n\n"
-END = "<!-- Here it ends. -->"
-HOST = "127.0.0.1"
+from experiment import (HOST, LOOPBACK, RESULTS, ROOT, Samples, median_and_range, publish_table, read_samples,
+                        simulated_metrics, wait_until, write_samples)
+
+MEASURED = RESULTS / "redis_cluster.csv"
+BUS_PORT_OFFSET = 10
 MASTERS = 4
 SLOTS = 16384
 KEY_COUNTS = (100_000, 1_000_000, 3_000_000)
@@ -50,30 +48,42 @@ IMBALANCE, *JOIN, OUTAGE, CLUSTER_DOWN = FORMATS
 MOVED = dict(zip(KEY_COUNTS, JOIN))
 JOIN_TIME = dict(zip(KEY_COUNTS, JOIN[len(KEY_COUNTS):]))
 
-Samples = dict[str, list[float]]
-
 
 class Server:
-    """A redis-server process, and a connection for commands whose reply is one line or string."""
+    """A server process, and a connection for commands whose reply is one line or string."""
 
-    def __init__(self, port: int, folder: Path, stack: contextlib.ExitStack) -> None:
-        self.port = port
+    def __init__(self, program: str, port: int, folder: Path, stack: contextlib.ExitStack) -> None:
+        self.program, self.port, self.folder, self.stack = program, port, folder, stack
         self.address = f"{HOST}:{port}"
-        log = folder / f"{port}.log"
-        self.process = stack.enter_context(subprocess.Popen(
-            ["redis-server", "--port", str(port), "--bind", HOST, "--save", "", "--dir", folder,
-             "--cluster-enabled", "yes", "--cluster-config-file", f"{port}.conf",
-             "--dbfilename", f"{port}.rdb", "--logfile", log]))
-        stack.callback(self.process.kill)
+        self.start()
+
+    def start(self) -> None:
+        """Starts without data. A restart keeps the cluster config file, which is the node's identity."""
+        log, snapshot = self.folder / f"{self.port}.log", self.folder / f"{self.port}.rdb"
+        log.unlink(missing_ok=True)
+        snapshot.unlink(missing_ok=True)
+        self.process = self.stack.enter_context(subprocess.Popen(
+            [self.program, "--port", str(self.port), "--bind", HOST, "--save", "", "--dir", self.folder,
+             "--cluster-enabled", "yes", "--cluster-config-file", f"{self.port}.conf",
+             "--cluster-port", str(self.port + BUS_PORT_OFFSET), "--dbfilename", snapshot.name, "--logfile", log]))
+        self.stack.callback(self.process.kill)
 
         def is_ready() -> bool:
             if self.process.poll() is not None:
-                raise SystemExit(f"redis-server can't use port {port}; choose another --first-port")
+                raise SystemExit(f"{self.program} can't use port {self.port}; choose another --first-port")
             return log.exists() and "Ready to accept" in log.read_text()
 
         wait_until(is_ready)
-        self.stream = stack.enter_context(stack.enter_context(
-            socket.create_connection((HOST, port))).makefile("rwb"))
+        self.stream = self.stack.enter_context(self.stack.enter_context(
+            socket.create_connection((HOST, self.port))).makefile("rwb"))
+
+    def kill(self) -> None:
+        self.process.kill()
+        self.process.wait()
+
+    def is_synced(self) -> bool:
+        """False for a replica that lacks its master's data."""
+        return self.info("replication").get("master_link_status", "up") == "up"
 
     def pipeline(self, commands: list[str]) -> list[str]:
         self.stream.write("".join(f"{command}\r\n" for command in commands).encode())
@@ -95,34 +105,32 @@ class Server:
         return int(self.call("DBSIZE")[1:])
 
 
-def wait_until(condition: Callable[[], bool], timeout_s: float = 120) -> None:
-    deadline = time.monotonic() + timeout_s
-    while not condition():
-        if time.monotonic() > deadline:
-            raise SystemExit("the cluster did not reach the expected state")
-        time.sleep(0.02)
-
-
-def cluster_tool(*words: str) -> None:
-    subprocess.run(["redis-cli", "--cluster", *words, "--cluster-yes"], check=True,
-                   stdout=subprocess.DEVNULL)
-
-
 def slot_of(key: str) -> int:
     return binascii.crc_hqx(key.encode(), 0) % SLOTS
 
 
 class Cluster:
-    def __init__(self, first_port: int, folder: Path, stack: contextlib.ExitStack) -> None:
-        *self.servers, self.spare = (Server(first_port + i, folder, stack) for i in range(2 * MASTERS + 1))
-        cluster_tool("create", *(server.address for server in self.servers), "--cluster-replicas", "1")
+    """Masters with one replica each, and a spare server. `flavor` is redis or valkey."""
+
+    def __init__(self, flavor: str, first_port: int, folder: Path, stack: contextlib.ExitStack) -> None:
+        self.flavor = flavor
+        self.new_servers = (Server(f"{flavor}-server", first_port + i, folder, stack) for i in range(BUS_PORT_OFFSET))
+        *self.servers, self.spare = itertools.islice(self.new_servers, 2 * MASTERS + 1)
+        self.tool("create", *(server.address for server in self.servers), "--cluster-replicas", "1")
         self.masters = self.servers[:MASTERS]
         self.wait_until_ready()
 
+    def tool(self, *words: str) -> None:
+        subprocess.run([f"{self.flavor}-cli", "--cluster", *words, "--cluster-yes"], check=True,
+                       stdout=subprocess.DEVNULL)
+
     def wait_until_ready(self) -> None:
-        wait_until(lambda: all("cluster_state:ok" in server.call("CLUSTER INFO") for server in self.servers))
-        wait_until(lambda: all(replica.info("replication").get("master_link_status") == "up"
-                               for replica in self.servers[MASTERS:2 * MASTERS]))
+        wait_until(lambda: all("cluster_state:ok" in server.call("CLUSTER INFO") and server.is_synced()
+                               for server in self.servers))
+
+    def replica_of(self, master: Server) -> Server:
+        return next(server for server in self.servers if server.process.poll() is None
+                    and server.info("replication").get("master_port") == str(master.port))
 
     def owners(self) -> dict[int, Server]:
         """The master of each slot."""
@@ -159,24 +167,24 @@ class Cluster:
             reads = [int(master.info("stats")["keyspace_hits"]) for master in self.masters]
             yield max(reads) / statistics.mean(reads)
 
-    def join(self) -> tuple[int, float]:
-        """Adds a master, and returns the keys that it received and the seconds that this took."""
-        cluster_tool("add-node", self.spare.address, self.servers[0].address)
-        self.servers.append(self.spare)
+    def add(self, new: Server, *options: str) -> None:
+        self.tool("add-node", new.address, self.servers[0].address, *options)
+        self.servers.append(new)
         wait_until(lambda: all(f"cluster_known_nodes:{len(self.servers)}\r" in server.call("CLUSTER INFO")
                                and "handshake" not in server.call("CLUSTER NODES") for server in self.servers))
         self.wait_until_ready()
-        start = time.monotonic()
-        cluster_tool("rebalance", self.servers[0].address, "--cluster-use-empty-masters")
-        return self.spare.key_count(), time.monotonic() - start
+
+    def rebalance(self) -> int:
+        """Moves slots to the spare, once added, and returns the keys that it received."""
+        self.tool("rebalance", self.servers[0].address, "--cluster-use-empty-masters")
+        return self.spare.key_count()
 
     def fail_over(self, master: Server) -> tuple[float, float]:
         """Kills a master, and returns for how long its slots and the spare's refused writes."""
         owners = self.owners()
         lost, other = (next(key for key in map(str, itertools.count()) if owners[slot_of(key)] is server)
                        for server in (master, self.spare))
-        replica = next(server for server in self.servers if server.process.poll() is None
-                       and server.info("replication").get("master_port") == str(master.port))
+        replica = self.replica_of(master)
         refusals: list[float] = []
 
         def refuses(server: Server, key: str) -> bool:
@@ -186,31 +194,23 @@ class Cluster:
             return refused
 
         start = time.monotonic()
-        master.process.kill()
-        master.process.wait()
+        master.kill()
         wait_until(lambda: not any([refuses(self.spare, other), refuses(replica, lost)]))
         return time.monotonic() - start, refusals[-1] - refusals[0] if refusals else 0
 
 
-def stored_samples() -> Samples:
-    samples: Samples = collections.defaultdict(list)
-    with MEASURED.open(newline="") as file:
-        for row in csv.DictReader(file):
-            samples[row["quantity"]].append(float(row["value"]))
-    return samples
-
-
 def measure(first_port: int, only_joins: bool) -> None:
-    samples: Samples = stored_samples() if only_joins else collections.defaultdict(list)
+    samples: Samples = read_samples(MEASURED) if only_joins else collections.defaultdict(list)
     for keys in KEY_COUNTS:
         with tempfile.TemporaryDirectory(prefix="shardsim_redis_") as folder, contextlib.ExitStack() as stack:
-            cluster = Cluster(first_port, Path(folder), stack)
+            cluster = Cluster("redis", first_port, Path(folder), stack)
             cluster.send("SET {} " + "v" * VALUE_BYTES, (f"key:{i}" for i in range(keys)))
             if keys == KEY_COUNTS[0] and not only_joins:
                 samples[IMBALANCE] += cluster.imbalances(keys)
-            moved, seconds = cluster.join()
-            samples[MOVED[keys]] = [moved / keys]
-            samples[JOIN_TIME[keys]] = [seconds]
+            cluster.add(cluster.spare)
+            start = time.monotonic()
+            samples[MOVED[keys]] = [cluster.rebalance() / keys]
+            samples[JOIN_TIME[keys]] = [time.monotonic() - start]
             if only_joins or keys == KEY_COUNTS[-1]:
                 continue
             for master in cluster.masters:
@@ -218,27 +218,17 @@ def measure(first_port: int, only_joins: bool) -> None:
                 outage, cluster_down = cluster.fail_over(master)
                 samples[OUTAGE].append(outage)
                 samples[CLUSTER_DOWN].append(cluster_down)
-    with MEASURED.open("w", newline="") as file:
-        writer = csv.writer(file, lineterminator="\n")
-        writer.writerow(["quantity", "value"])
-        writer.writerows([name, f"{value:.4f}"] for name in FORMATS for value in samples[name])
+    write_samples(MEASURED, {name: samples[name] for name in FORMATS})
 
 
 def simulate(binary: Path, seed: int, keys: int, seconds: int, rate: int, events: list[dict[str, Any]]) -> Any:
-    loopback = "25us"
     config = {
         "product": "redis_cluster", "seed": seed, "duration": f"{seconds}s", "events": events,
-        "cluster": {"shards": MASTERS, "topology": {"zones": 1, "racks": 1},
-                    "network": {"same_rack": loopback, "same_zone": loopback}},
+        "cluster": {"shards": MASTERS, **LOOPBACK},
         "metrics": {"interval": "100ms"}, "clients": {"retries": 0},
         "workload": {"arrivals": {"rate": rate}, "mix": {"put" if events else "get": 1}, "value_size": VALUE_BYTES,
                      "keys": {"count": keys, "distribution": {"zipf": ZIPF}}}}
-    with tempfile.TemporaryDirectory(prefix="shardsim_redis_") as folder:
-        file = Path(folder) / "redis.json"
-        file.write_text(json.dumps(config))
-        result = subprocess.run([binary, "run", file, "--json", "--out", file.with_name("result.json")],
-                                check=True, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
-    return json.loads(result.stdout)["metrics"]
+    return simulated_metrics(binary, config)
 
 
 def predict(binary: Path) -> Samples:
@@ -258,27 +248,24 @@ def predict(binary: Path) -> Samples:
 
 
 def cell(name: str, values: list[float]) -> str:
-    median, low, high = (FORMATS[name].format(value) for value in (statistics.median(values), min(values), max(values)))
-    return median if len(values) == 1 else f"{median} ({low} to {high})"
+    return median_and_range(FORMATS[name], values)
 
 
 def write_table(predicted: Samples) -> None:
-    measured = stored_samples()
+    measured = read_samples(MEASURED)
     lines = ["| quantity | samples | predicted | measured | error factor |", "|---|---|---|---|---|"]
     for name in FORMATS:
         low, high = sorted(statistics.median(samples[name]) for samples in (predicted, measured))
         lines.append(f"| {name} | {len(measured[name])} | {cell(name, predicted[name])} "
                      f"| {cell(name, measured[name])} | {high / low:.2f} |")
-    page = ROOT / "docs" / "reality.md"
-    before, rest = page.read_text().split(BEGIN)
-    page.write_text(before + BEGIN + "\n".join(lines) + "\n\n" + END + rest.partition(END)[2])
+    publish_table("redis_cluster.py", lines)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--predict", action="store_true", help="do not measure")
     parser.add_argument("--joins", action="store_true", help="measure only the joins")
-    parser.add_argument("--first-port", type=int, default=7300, help="first of nine ports [7300]")
+    parser.add_argument("--first-port", type=int, default=7300, help="first of 20 ports [7300]")
     parser.add_argument("--shardsim", type=Path, default=ROOT / "shardsim", help="the command")
     options = parser.parse_args()
     if not options.predict and not shutil.which("redis-server"):
