@@ -108,7 +108,8 @@ class Valkey(Deployment):
 
     def write(self, key: int) -> bool:
         """Follows the redirects of a master that never fails, so that no cached route delays recovery."""
-        port, prefix = self.cluster.masters[-1].port, []
+        port = self.cluster.masters[-1].port
+        prefix: list[str] = []
         deadline = time.monotonic() + TIMEOUT_S
         with contextlib.suppress(OSError):
             while time.monotonic() < deadline:
@@ -210,7 +211,8 @@ class MongoDB(Deployment):
     def rebalance(self) -> int:
         admin = self.router.admin
         admin.command("balancerStart")
-        wait_until(lambda: admin.command("balancerCollectionStatus", "bench.rows")["balancerCompliant"], 600, 0.5)
+        wait_until(lambda: bool(admin.command("balancerCollectionStatus", "bench.rows")["balancerCompliant"]),
+                   600, 0.5)
         admin.command("balancerStop")  # waits for a running migration
         (primary,) = self.cluster.members_that("isWritablePrimary", self.cluster.shards[-1])
         return int(self.cluster.clients[primary].bench.rows.estimated_document_count())

@@ -14,7 +14,8 @@ from typing import Any
 ROOT = Path(__file__).resolve().parents[2]
 RESULTS = ROOT / "tests" / "reality" / "measured"
 HOST = "127.0.0.1"
-LOOPBACK = {"topology": {"zones": 1, "racks": 1}, "network": {"same_rack": "25us", "same_zone": "25us"}}
+LOOPBACK: dict[str, Any] = {"topology": {"zones": 1, "racks": 1},
+                            "network": {"same_rack": "25us", "same_zone": "25us"}}
 
 Samples = dict[str, list[float]]
 

@@ -254,10 +254,19 @@ def cell(name: str, values: list[float]) -> str:
 def write_table(predicted: Samples) -> None:
     measured = read_samples(MEASURED)
     lines = ["| quantity | samples | predicted | measured | error factor |", "|---|---|---|---|---|"]
-    for name in FORMATS:
+
+    def cells(name: str) -> tuple[str, str, str]:
         low, high = sorted(statistics.median(samples[name]) for samples in (predicted, measured))
-        lines.append(f"| {name} | {len(measured[name])} | {cell(name, predicted[name])} "
-                     f"| {cell(name, measured[name])} | {high / low:.2f} |")
+        return cell(name, predicted[name]), cell(name, measured[name]), f"{high / low:.2f}"
+
+    rows = {"load imbalance (max/mean)": [IMBALANCE],
+            f"moved by a join, of {'; '.join(f'{keys / 1e6:g}M' for keys in KEY_COUNTS)} keys": list(MOVED.values()),
+            "join duration, s": list(JOIN_TIME.values()),
+            "killed master's write outage, s": [OUTAGE],
+            "other slots' outage, s": [CLUSTER_DOWN]}
+    for label, names in rows.items():
+        columns = ("; ".join(column) for column in zip(*map(cells, names)))
+        lines.append(f"| {label} | {len(measured[names[0]])} | {' | '.join(columns)} |")
     publish_table("redis_cluster.py", lines)
 
 

@@ -24,12 +24,11 @@ from collections.abc import Iterator
 from dataclasses import astuple, dataclass, fields
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
-MEASURED = ROOT / "tests" / "reality" / "measured" / "postgresql_row_locks.csv"
+from experiment import RESULTS, ROOT, publish_table
+
+MEASURED = RESULTS / "postgresql_row_locks.csv"
 ROWS = (1, 4, 64, 100_000)
 CLIENTS = (1, 4, 16)
-BEGIN = "<!-- tests/reality/row_locks.py writes the table. -->\n\n"
-END = "<!-- Here it ends. -->"
 
 
 @dataclass
@@ -171,22 +170,19 @@ def predict(binary: Path, config: Path, rows: int, clients: int, contention: str
 def write_table(binary: Path) -> None:
     with MEASURED.open(newline="") as file:
         cells = list(csv.DictReader(file))
-    lines = ["| rows | clients | measured, updates/s | predicted | error factor "
-             "| without row locks |", "|---|---|---|---|---|---|"]
+    lines = [f"| clients | no locks, predicted | {' | '.join(f'N={rows:,}' for rows in ROWS)} |",
+             "|---" * (2 + len(ROWS)) + "|"]
     with tempfile.TemporaryDirectory(prefix="shardsim_row_locks_") as folder:
         config = Path(folder) / "pgbench.json"
         config.write_text(json.dumps(calibrated_config(cells)))
-        for rows in ROWS:
-            for clients in CLIENTS:
+        for clients in CLIENTS:
+            line = f"| {clients} | {predict(binary, config, ROWS[-1], clients, 'none'):,.0f} |"
+            for rows in ROWS:
                 measured = median_of(cells, "per_s", rows, clients)
-                locked, free = (predict(binary, config, rows, clients, contention)
-                                for contention in ("row_locks", "none"))
-                factor = max(measured / locked, locked / measured)
-                lines.append(f"| {rows:,} | {clients} | {measured:,.0f} | {locked:,.0f} "
-                             f"| {factor:.2f} | {free:,.0f} |")
-    page = ROOT / "docs" / "reality.md"
-    before, rest = page.read_text().split(BEGIN)
-    page.write_text(before + BEGIN + "\n".join(lines) + "\n\n" + END + rest.partition(END)[2])
+                locked = predict(binary, config, rows, clients, "row_locks")
+                line += f" {locked:,.0f} / {measured:,.0f} ({max(measured / locked, locked / measured):.2f}) |"
+            lines.append(line)
+    publish_table("row_locks.py", lines)
 
 
 def main() -> None:
