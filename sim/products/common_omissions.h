@@ -127,13 +127,14 @@ inline constexpr ProductOmission kPowerLoss{
 inline constexpr ProductOmission kReplicationOfMovedData{
     "the replication of moved data by the receiving primary", kWhenDataMoves, Bias::optimistic,
     "each replica sends to its counterpart, so that primary does too little"};
+inline constexpr std::string_view kGenericRebuildRate =
+    "the speed of a refill, assumed to be 25 MB/s";
+inline constexpr Occasion kWhenDisksRefillAtGenericRate{
+    "a disk is lost", [](const RunTraits& run) {
+      return run.disks_are_lost && run.setting("/store/rebalance/throttle") == "25MB";
+    }};
 inline constexpr ProductOmission kAssumedRebuildRate{
-    "the speed of a refill, assumed to be 25 MB/s",
-    {"a disk is lost",
-     [](const RunTraits& run) {
-       return run.disks_are_lost && run.setting("/store/rebalance/throttle") == "25MB";
-     }},
-    Bias::either_way,
+    kGenericRebuildRate, kWhenDisksRefillAtGenericRate, Bias::either_way,
     "set /store/rebalance/throttle"};
 inline constexpr ProductOmission kEmptyReplicaReads{
     "an empty replica's absence from scans and unwritten partitions", kWhenDisksAreLost,

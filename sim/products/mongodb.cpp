@@ -72,7 +72,10 @@ constexpr auto kMongoOmissions = std::to_array<ProductOmission>({
      true},
     kSplitsWithGrowth,
     kReplicationOfMovedData,
-    kAssumedRebuildRate,
+    {kGenericRebuildRate, kWhenDisksRefillAtGenericRate, Bias::pessimistic,
+     "a measured one was 4 times as fast; set /store/rebalance/throttle"},
+    {"the balancer's tolerance of 384 MB between shards", kWhenDataMoves, Bias::pessimistic,
+     "a join moves too much of a small collection"},
     kEmptyReplicaReads,
     kRoutersInOutage,
 });
