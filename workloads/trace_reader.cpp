@@ -8,9 +8,12 @@
 #include <cstring>
 
 #include "sim/engine/error.h"
+#include "sim/records/cache_trace.h"
 #include "sim/records/column_roles.h"
+#include "sim/records/line_sample.h"
 #include "sim/records/operation_names.h"
 #include "sim/records/row_numbers.h"
+#include "sim/records/skipped_rows.h"
 #include "sim/records/web_log.h"
 #include "workloads/mix.h"
 
@@ -18,8 +21,6 @@ namespace shardsim::workloads {
 
 namespace {
 
-constexpr std::array<std::string_view, 7> kTwitterColumns{
-    "timestamp", "anonymized key", "key size", "value size", "client id", "operation", "TTL"};
 constexpr std::array<std::string_view, 7> kUnitNames{
     "seconds", "milliseconds", "microseconds", "nanoseconds", "days", "minutes", "hours"};
 
@@ -54,11 +55,10 @@ std::vector<std::string> configured_column_names(const TraceColumns& columns) {
 /// The keys of Twitter's traces may contain commas, so a row's surplus fields count as its key. If
 /// they start with a time in all rows, another column precedes the timestamp.
 void check_no_column_before_timestamp(LineReader& lines) {
-  TextLine first;
-  const bool has_surplus_fields =
-      lines.next(first) && std::ranges::count(first.text(), ',') >= std::ssize(kTwitterColumns);
-  lines.rewind();
-  if (!has_surplus_fields) return;
+  const auto has_surplus_fields = [](std::string_view line) {
+    return std::ranges::count(line, ',') >= std::ssize(kTwitterColumns);
+  };
+  if (!sample_lines(lines, has_surplus_fields).most_lines_match()) return;
   const TablePreview preview = preview_table(lines);
   if (preview.columns.size() <= kTwitterColumns.size()) return;
   const ColumnPreview& second = preview.columns[1];
@@ -115,6 +115,7 @@ void TraceReader::open_trace_file() {
   if (!config_.has_columns && !is_web_log()) {
     lines_ = std::make_unique<LineReader>(path_, config_.file);
     check_no_column_before_timestamp(*lines_);
+    last_banner_line_ = last_banner_line_of_twitter_trace(*lines_);
     columns_ = {.time = 0, .key = 1, .operation = 5, .value_size = 3, .client = 4};
     times_.infer_format_from("0");  // force numeric timestamps, even for values like 20240301
     return;
@@ -124,6 +125,7 @@ void TraceReader::open_trace_file() {
   const std::vector<std::string> log_columns{kWebLogColumns.begin(), kWebLogColumns.end()};
   if (is_web_log()) {
     lines_ = std::make_unique<LineReader>(path_, config_.file);
+    last_banner_line_ = detect_web_log(*lines_).value_or(LineSample{}).last_banner_line;
   } else {
     table_ = std::make_unique<TableReader>(path_, config_.file, "trace", names);
   }
@@ -144,6 +146,7 @@ void TraceReader::open_trace_file() {
     times_ = TimeColumn{time_unit_from_column_name(table_->column_names()[*columns_.time])};
   }
   columns_.key = column_index(c.key);
+  if (table_ && columns_.key) table_->set_key_column(*columns_.key);
   columns_.operation = column_index(c.operation);
   columns_.value_size = column_index(c.value_size);
   columns_.client = column_index(c.client);
@@ -198,20 +201,6 @@ bool TraceReader::reject_line(const std::string& reason) {
   return false;
 }
 
-bool TraceReader::split_twitter_trace_line(std::string_view rest) {
-  for (std::size_t i = 6; i > 1; --i) {
-    const std::size_t comma = rest.rfind(',');
-    if (comma == rest.npos) return false;
-    headerless_fields_[i] = rest.substr(comma + 1);
-    rest = rest.substr(0, comma);
-  }
-  const std::size_t comma = rest.find(',');
-  if (comma == rest.npos) return false;
-  headerless_fields_[0] = rest.substr(0, comma);
-  headerless_fields_[1] = rest.substr(comma + 1);
-  return true;
-}
-
 TraceReader::Found TraceReader::next(TraceRow& row) {
   if (sorted_rows_) return next_sorted_row(row);
   Found found = read_fields_of_next_row();
@@ -261,7 +250,8 @@ TraceReader::Found TraceReader::read_fields_of_next_row() {
   TextLine line;
   do {
     if (!lines_->next(line)) return Found::end;
-  } while (trimmed_field(line.text()).empty() && !line.too_long);
+  } while (line.number <= last_banner_line_ ||
+           (trimmed_field(line.text()).empty() && !line.too_long));
   line_ = line.number;
   fields_ = headerless_fields_;
   if (line.too_long) {
@@ -272,7 +262,7 @@ TraceReader::Found TraceReader::read_fields_of_next_row() {
         "the line is not in common log format; example: 10.0.0.1 - - [05/Jan/2024:10:00:00 +0000] "
         "\"GET /page HTTP/1.1\" 200 1977");
   } else {
-    if (split_twitter_trace_line(line.text())) return Found::row;
+    if (split_twitter_trace_line(line.text(), headerless_fields_)) return Found::row;
     reject_line(
         "the row has fewer than the 7 columns of Twitter's cache traces; for other traces "
         "name the columns (/workload/trace/columns), for web logs the format "
@@ -432,7 +422,8 @@ TraceReader::Found TraceReader::next_sorted_row(TraceRow& row) {
 }
 
 std::string TraceReader::describe_layout() const {
-  return table_ ? table_->describe_layout() : lines_->text().encoding();
+  if (table_) return table_->describe_layout();
+  return join_reader_notes({lines_->text().encoding(), describe_skipped_banner(last_banner_line_)});
 }
 
 }  // namespace shardsim::workloads

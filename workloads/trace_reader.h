@@ -121,7 +121,6 @@ class TraceReader {
   std::string_view current_row_field(std::optional<std::size_t> column) const;
   bool is_line_item_of_previous_order() const;
   Found next_sorted_row(TraceRow& row);
-  bool split_twitter_trace_line(std::string_view rest);
   bool parse_time_field(std::int64_t& ns);
   bool parse_operation_field(TraceRow& row);
   bool parse_size_field(TraceRow& row);
@@ -141,6 +140,7 @@ class TraceReader {
   std::vector<std::string> cell_columns_;
   std::vector<std::uint64_t> cells_;
   std::unique_ptr<TableReader> table_;  ///< reader for traces with a header, or null
+  std::uint64_t last_banner_line_{};    ///< of a trace without a header
   std::unique_ptr<LineReader> lines_;   ///< reader for traces without a header, or null
   std::shared_ptr<const SortedRecords> sorted_;
   std::unique_ptr<SortedRecords::Reader>

@@ -8,6 +8,8 @@
 
 #include "sim/config/json_value.h"
 #include "sim/engine/error.h"
+#include "sim/records/line_sample.h"
+#include "sim/records/skipped_rows.h"
 
 namespace shardsim {
 
@@ -137,6 +139,26 @@ void append_csv_field(std::string& row, std::string_view field) {
   row += '"';
 }
 
+/// The offset of the first object if most lines are objects; npos otherwise. A single name above
+/// the objects is no banner, but the header of a column of JSON texts.
+std::size_t find_json_lines_below_banner(std::string_view text) {
+  LineSample sample;
+  std::size_t first_object = text.npos;
+  bool has_header = false;
+  for (std::size_t at = 0, end = 0; at < text.size() && !sample.is_full(); at = end + 1) {
+    end = std::min(text.find('\n', at), text.size());
+    std::string_view line = text.substr(at, end - at);
+    line = line.substr(0, line.find_last_not_of(kJsonSpace) + 1);
+    if (line.empty()) continue;
+    const bool is_object =
+        line.starts_with('{') && line.ends_with('}') && JsonTable::looks_like_json(line);
+    sample.add(sample.lines + 1, is_object);
+    if (is_object) first_object = std::min(first_object, at);
+    if (sample.matches == 0) has_header = line.find_first_of(" }`") == line.npos;
+  }
+  return sample.most_lines_match() && !has_header ? first_object : text.npos;
+}
+
 }  // namespace
 
 bool JsonTable::looks_like_json(std::string_view text) {
@@ -153,8 +175,14 @@ bool JsonTable::looks_like_json(std::string_view text) {
 
 std::unique_ptr<JsonTable> JsonTable::try_create(std::string_view input_prefix,
                                                  const std::string& name, Source remaining_input) {
-  if (!looks_like_json(input_prefix)) return {};
-  std::unique_ptr<JsonTable> table{new JsonTable{input_prefix, name, std::move(remaining_input)}};
+  const std::size_t begin =
+      looks_like_json(input_prefix) ? 0 : find_json_lines_below_banner(input_prefix);
+  if (begin == input_prefix.npos) return {};
+  std::unique_ptr<JsonTable> table{
+      new JsonTable{input_prefix.substr(begin), name, std::move(remaining_input)}};
+  table->last_banner_line_ =
+      static_cast<std::uint64_t>(std::ranges::count(input_prefix.substr(0, begin), '\n'));
+  table->line_ += table->last_banner_line_;
   table->refill_buffer();
   table->enter_longest_nested_array();
   table->discover_columns();
@@ -347,8 +375,9 @@ std::size_t JsonTable::read(char* to, std::size_t room) {
 }
 
 std::string JsonTable::describe_format() const {
-  return "JSON" + (wrapper_.empty() ? "" : ", the array " + wrapper_) +
-         (late_member_.empty() ? "" : " (" + late_member_ + ")");
+  return join_reader_notes({"JSON" + (wrapper_.empty() ? "" : ", the array " + wrapper_) +
+                                (late_member_.empty() ? "" : " (" + late_member_ + ")"),
+                            describe_skipped_banner(last_banner_line_)});
 }
 
 }  // namespace shardsim

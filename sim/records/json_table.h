@@ -31,8 +31,8 @@ class JsonTable {
   /// Whether the input begins with an object's first member. The key {user1}:cart does not.
   static bool looks_like_json(std::string_view input_prefix);
   /// `input_prefix` is the start of the input, and `remaining_input` supplies the rest. Returns
-  /// null unless looks_like_json(). Throws UsageError if no object can be read. `name` is the
-  /// file's name in messages.
+  /// null unless looks_like_json(), or the input is JSON Lines below a banner. Throws UsageError if
+  /// no object can be read. `name` is the file's name in messages.
   static std::unique_ptr<JsonTable> try_create(std::string_view input_prefix,
                                                const std::string& name, Source remaining_input);
 
@@ -72,8 +72,9 @@ class JsonTable {
   std::uint64_t line_{1};        ///< the input line of at_
   std::uint64_t object_line_{};  ///< the input line on which the last object began
   std::uint64_t output_line_{};  ///< the line of the next row; the header is line 0
-  std::string wrapper_{};        ///< the quoted name of the member that holds the array
-  std::string late_member_{};    ///< describes the first member that is not a column
+  std::uint64_t last_banner_line_{};
+  std::string wrapper_{};      ///< the quoted name of the member that holds the array
+  std::string late_member_{};  ///< describes the first member that is not a column
   std::vector<std::string> columns_{};
   std::vector<std::string> fields_{};  ///< the row being converted
   std::string table_{};                ///< buffered CSV output; unread from sent_ on

@@ -8,10 +8,13 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "sim/config/parse_double.h"
 #include "sim/engine/error.h"
+#include "sim/records/cache_trace.h"
 #include "sim/records/file_read.h"
+#include "sim/records/line_sample.h"
 #include "sim/records/record_reader.h"
 #include "sim/records/table_preview.h"
 #include "sim/records/web_log.h"
@@ -90,10 +93,10 @@ KeyReader::KeyReader(const std::string& path, const std::string& name, const std
         "{0}: is a YCSB workload file, not a list of keys; `shardsim fit {0}` writes its config",
         name));
   }
-  std::array<std::string_view, workloads::kWebLogColumns.size()> fields{};
-  access_log_ = lines_.next(line_) && workloads::split_web_log_line(line_.text(), fields);
-  if (access_log_) {
-    lines_.rewind();
+  if (const std::optional<LineSample> log = workloads::detect_web_log(lines_)) {
+    log_name_ = "access log";
+    split_log_line_ = &workloads::split_web_log_line;
+    last_banner_line_ = log->last_banner_line;
     ColumnRoles roles{name, {workloads::kWebLogColumns.begin(), workloads::kWebLogColumns.end()}};
     key_index_ = roles.assign_role_to_named_column(kListKeyRole, column.empty() ? "host" : column)
                      .value_or(0);
@@ -104,23 +107,48 @@ KeyReader::KeyReader(const std::string& path, const std::string& name, const std
     uses_ = roles.role_of_each_column();
     return;
   }
+  const LineSample numbered = sample_lines(lines_, [](std::string_view line) {
+    return !strip_redis_cli_prefix(trimmed_field(line)).empty();
+  });
+  if (numbered.most_lines_match() && column.empty() && weight_column.empty() &&
+      !lines_.text().has_synthetic_header()) {
+    numbered_ = true;
+    last_banner_line_ = numbered.last_banner_line;
+    return;
+  }
   const TablePreview preview = preview_table(lines_);
+  if (is_twitter_cache_trace(preview) && column.empty() && weight_column.empty()) {
+    log_name_ = "Twitter cache trace";
+    split_log_line_ = &split_twitter_trace_line;
+    key_index_ = 1;
+    last_banner_line_ = last_banner_line_of_twitter_trace(lines_);
+    return;
+  }
   const bool key_named = preview.names && std::ranges::any_of(preview.columns, [](const auto& c) {
                            return bool{rank_name_for_role(c.name, kListKeyRole)};
                          });
   // Keys may contain spaces, so only a certain header makes a space the separator.
-  const bool table =
-      preview.columns.size() > 1 && (preview.header || (key_named && preview.separator != ' '));
-  if (table || lines_.text().has_synthetic_header() || !column.empty() || !weight_column.empty()) {
+  const bool is_banner =
+      preview.separator == ' ' && preview.columns.size() == 2 && preview.first_row_fields > 2;
+  const bool has_header =
+      preview.columns.size() == 1
+          ? has_single_column_header(preview)
+          : !is_banner && (preview.header || (key_named && preview.separator != ' '));
+  const bool table = has_header && (preview.columns.size() > 1 ||
+                                    (preview.first_row_fields > 1 && preview.separator != ' '));
+  if (table || preview.printed || lines_.text().has_synthetic_header() || !column.empty() ||
+      !weight_column.empty()) {
     open_key_table(path, preview, column, weight_column);
     return;
   }
-  if (preview.columns.size() == 1 && has_single_column_header(preview)) {
+  if (has_header) {
     header_ = preview.line;
+    last_banner_line_ = header_ - 1;
     uses_ = {{.name = preview.columns[0].name, .role = "key"}};
   } else {
     detect_weight_format();
   }
+  skipped_ = {};
   seen_key_ = false;
   lines_.rewind();
 }
@@ -164,6 +192,7 @@ void KeyReader::open_key_table(const std::string& path, const TablePreview& prev
   if (weight) wanted.push_back(columns[*weight].name);
   table_ = std::make_unique<TableReader>(path, lines_.name(), "list of keys", wanted);
   key_index_ = table_->file_column_of(0);
+  table_->set_key_column(key_index_);
   if (!weight) return;
   weight_index_ = table_->file_column_of(1);
   for (const std::string& cell : columns[*weight].values) weights_.infer_format_from(cell);
@@ -198,7 +227,12 @@ bool KeyReader::read_next_line() {
     }
     const std::string_view text = trimmed_field(line_.text());
     const bool comment = !seen_key_ && (text == "#" || text.starts_with("# "));
-    if (text.empty() || comment || line_.number == header_) continue;
+    if (text.empty() || line_.number == header_ || line_.number <= last_banner_line_) continue;
+    const bool is_empty_row = separator_ != '\0' && text.find_first_not_of(separator_) == text.npos;
+    if (comment || is_empty_row || is_table_markup(text)) {
+      skipped_.add(comment ? "comment" : "table markup", line_.number);
+      continue;
+    }
     seen_key_ = true;
     return true;
   }
@@ -208,6 +242,7 @@ bool KeyReader::read_next_line() {
 bool KeyReader::split_key_and_weight(std::string_view line, std::string_view& key,
                                      std::string_view& weight) const {
   line = trimmed_field(line);
+  if (!weight_first_ && line.ends_with(separator_)) line.remove_suffix(1);
   const std::size_t at = weight_first_ ? line.find(separator_) : line.rfind(separator_);
   if (at == line.npos || at == 0) return false;
   key = trimmed_field(weight_first_ ? line.substr(at + 1) : line.substr(0, at));
@@ -216,7 +251,6 @@ bool KeyReader::split_key_and_weight(std::string_view line, std::string_view& ke
 }
 
 void KeyReader::detect_weight_format() {
-  constexpr std::size_t kPreviewLines = 1000;
   struct Form {
     char separator;
     bool weight_first;
@@ -231,15 +265,22 @@ void KeyReader::detect_weight_format() {
     weights_ = NumberColumn{false};
     std::size_t seen = 0;
     std::size_t weighed = 0;
-    std::size_t numbered = 0;
+    std::size_t banner_lines = 0;
+    std::uint64_t last_banner_line = 0;
     bool distinct = true;
     std::set<std::string, std::less<>> keys;
-    for (; distinct && seen < kPreviewLines && read_next_line(); ++seen) {
+    for (; distinct && seen < LineSample::kMaxLines && read_next_line(); ++seen) {
       const std::string_view line = trimmed_field(line_.text());
-      numbered += strip_redis_cli_prefix(line).empty() ? 0 : 1;
       std::string_view key;
       std::string_view weight;
-      if (!split_key_and_weight(line, key, weight) || !parse_weight(weight)) continue;
+      if (!split_key_and_weight(line, key, weight) || !parse_weight(weight)) {
+        // A single word is a key that lacks its weight.
+        if (seen == banner_lines && line.find(' ') != line.npos) {
+          ++banner_lines;
+          last_banner_line = line_.number;
+        }
+        continue;
+      }
       weights_.infer_format_from(without_quotes(trimmed_field(weight)));
       // Two numbers, such as 52.5,13.4, are coordinates rather than a weight and a key.
       if (weight_first_ && separator_ != ' ' && parse_key_weight(key)) continue;
@@ -248,17 +289,23 @@ void KeyReader::detect_weight_format() {
       // 52.5,13.7.
       distinct = (separator_ == '\t' && !weight_first_) || keys.emplace(key).second;
     }
-    numbered_ = seen > 0 && numbered == seen;
-    if (numbered_) break;
     weights_.finish_format_inference();
-    // Accept this line format if 90% of the lines have a weight; next() rejects the others.
-    if (distinct && weighed > 0 && weighed * 10 >= seen * 9) return;
+    // Accept this format if 90% of the lines below the banner have a weight; next() rejects the
+    // others.
+    if (distinct && 2 * weighed > seen && weighed * 10 >= (seen - banner_lines) * 9) {
+      last_banner_line_ = last_banner_line;
+      return;
+    }
   }
   separator_ = '\0';
 }
 
+void KeyReader::count_keyless_row() {
+  if (keyless_rows_++ == 0) first_keyless_line_ = line_.number;
+}
+
 bool KeyReader::next_key_from_table(std::string_view& key, double& weight) {
-  for (;; ++keyless_rows_) {
+  for (;; count_keyless_row()) {
     const TableReader::Found found = table_->next();
     if (found == TableReader::Found::end) return false;
     line_.number = table_->line_number();
@@ -278,10 +325,11 @@ bool KeyReader::next_key_from_table(std::string_view& key, double& weight) {
   }
 }
 
-bool KeyReader::next_key_from_web_log(std::string_view& key) {
+bool KeyReader::next_key_from_log(std::string_view& key) {
+  static_assert(kTwitterColumns.size() == workloads::kWebLogColumns.size());
   std::array<std::string_view, workloads::kWebLogColumns.size()> fields{};
-  for (; read_next_line(); ++keyless_rows_) {
-    if (!workloads::split_web_log_line(line_.text(), fields)) continue;
+  for (; read_next_line(); count_keyless_row()) {
+    if (!split_log_line_(line_.text(), fields)) continue;
     key = fields[key_index_];
     return true;
   }
@@ -290,7 +338,7 @@ bool KeyReader::next_key_from_web_log(std::string_view& key) {
 
 bool KeyReader::next(std::string_view& key, double& weight) {
   weight = 1;
-  if (access_log_) return next_key_from_web_log(key);
+  if (split_log_line_ != nullptr) return next_key_from_log(key);
   while (table_ ? next_key_from_table(key, weight) : next_key_from_plain_list(key, weight)) {
     const bool total = (weight_index_ || separator_ != '\0') && total_line_ == 0 &&
                        is_total_row({&key, 1}, weight, weight_sum_);
@@ -304,9 +352,12 @@ bool KeyReader::next(std::string_view& key, double& weight) {
 }
 
 bool KeyReader::next_key_from_plain_list(std::string_view& key, double& weight) {
-  if (!read_next_line()) return false;
-  key = trimmed_field(line_.text());
-  if (numbered_) key = strip_redis_cli_prefix(key);
+  for (;; count_keyless_row()) {
+    if (!read_next_line()) return false;
+    key = trimmed_field(line_.text());
+    if (numbered_) key = strip_redis_cli_prefix(key);
+    if (!key.empty()) break;
+  }
   if (separator_ != '\0') {
     std::string_view text;
     const std::string_view line = key;
@@ -317,21 +368,53 @@ bool KeyReader::next_key_from_plain_list(std::string_view& key, double& weight) 
                                               field_excerpt(line)));
     }
     weight = *found;
+  } else if (!numbered_) {
+    ++bare_keys_;
+    if (key.find(' ') != key.npos && bare_keys_with_spaces_++ == 0)
+      first_line_with_spaces_ = line_.number;
   }
-  key = without_quotes(key);
+  key = unquote_key(key);
   return true;
 }
 
+/// As in CSV, two quotes within a quoted key stand for one.
+std::string_view KeyReader::unquote_key(std::string_view key) {
+  const std::string_view inner = without_quotes(key);
+  if (inner.size() == key.size()) return key;
+  ++unquoted_keys_;
+  if (inner.find('"') == inner.npos) return inner;
+  unquoted_.clear();
+  for (std::size_t i = 0; i < inner.size(); i += inner.substr(i, 2) == "\"\"" ? 2 : 1)
+    unquoted_ += inner[i];
+  return unquoted_;
+}
+
+/// Any line may be a bare key, so a banner cannot be skipped; it can only be pointed out.
+std::string KeyReader::describe_keys_with_spaces() const {
+  if (bare_keys_with_spaces_ == 0 || 2 * bare_keys_with_spaces_ >= bare_keys_) return {};
+  return fmt::format("{} with spaces kept (the first on line {})",
+                     format_count_with_noun(bare_keys_with_spaces_, "key"),
+                     first_line_with_spaces_);
+}
+
 std::string KeyReader::describe_detected_format() const {
-  std::string text = lines_.text().encoding();
-  const auto add = [&](const std::string& part) { text += (text.empty() ? "" : ", ") + part; };
-  if (access_log_) add("access log");
-  if (!uses_.empty()) add(describe_column_uses(uses_));
-  if (separator_ != '\0') add("weights beside the keys");
-  if (total_line_ > 0) add(fmt::format("total on line {} skipped", total_line_));
-  if (keyless_rows_ > 0)
-    add(format_count_with_noun(keyless_rows_, "row") + " without a key skipped");
-  return text;
+  std::vector<std::string> notes{
+      lines_.text().encoding(),
+      log_name_,
+      uses_.empty() ? "" : describe_column_uses(uses_),
+      separator_ != '\0' ? "weights beside the keys" : "",
+      describe_skipped_banner(last_banner_line_),
+      numbered_ ? "redis-cli's numbers removed" : "",
+      table_ ? table_->describe_changes() : describe_unquoted_keys(unquoted_keys_),
+      describe_keys_with_spaces(),
+      total_line_ > 0 ? fmt::format("total on line {} skipped", total_line_) : ""};
+  if (keyless_rows_ > 0) {
+    notes.push_back(fmt::format("{} without a key skipped (the first on line {})",
+                                format_count_with_noun(keyless_rows_, "row"), first_keyless_line_));
+  }
+  for (const std::string& rows : skipped_.describe_by_cause())
+    notes.push_back("skipped (" + rows + ")");
+  return join_reader_notes(std::move(notes));
 }
 
 }  // namespace shardsim

@@ -12,6 +12,7 @@
 #include "sim/records/column_roles.h"
 #include "sim/records/line_reader.h"
 #include "sim/records/number_column.h"
+#include "sim/records/skipped_rows.h"
 #include "sim/records/table_preview.h"
 #include "sim/records/table_reader.h"
 
@@ -22,10 +23,12 @@ namespace shardsim {
 bool is_total_row(std::span<const std::string_view> fields, double weight,
                   double weight_of_earlier_rows);
 
-/// Reads keys from a table column, from an access log, or from a list with one key per line.
-/// Surrounding whitespace and quotes are stripped, as are redis-cli's line numbers. A number before
-/// or after each key is its weight: a request count or a size. A list may start with comment lines
-/// ("# "). Rows without a key and total rows are skipped.
+/// Reads keys from a table column, from an access log or cache trace, or from a list with one key
+/// per line. Surrounding whitespace and quotes are stripped, as are redis-cli's line numbers. A
+/// number before or after each key is its weight: a request count or a size. A list may start with
+/// comment lines
+/// ("# "). Banners, rows without a key, totals, rules and row counts are skipped. A sample of the
+/// lines decides the format.
 class KeyReader {
  public:
   /// `name` is the file's name in messages. `column` is the key column; if empty, it is inferred
@@ -41,8 +44,8 @@ class KeyReader {
   std::uint64_t uncompressed_file_bytes() const {
     return lines_.text().input_file().uncompressed_size();
   }
-  /// The detected encoding, the role of each column and the rows skipped so far, for display; empty
-  /// for a plain list.
+  /// The detected encoding, the role of each column and the lines skipped or changed so far, for
+  /// display; empty for a plain list.
   std::string describe_detected_format() const;
   /// The rows that were skipped so far because they have no key.
   std::uint64_t keyless_row_count() const { return keyless_rows_; }
@@ -54,11 +57,14 @@ class KeyReader {
   bool read_next_line();
   bool next_key_from_table(std::string_view& key, double& weight);
   bool next_key_from_plain_list(std::string_view& key, double& weight);
-  bool next_key_from_web_log(std::string_view& key);
+  bool next_key_from_log(std::string_view& key);
   void open_key_table(const std::string& path, const TablePreview& preview,
                       const std::string& key_column, const std::string& weight_column);
   std::optional<double> parse_weight(std::string_view text) const;
   void detect_weight_format();
+  std::string_view unquote_key(std::string_view key);
+  void count_keyless_row();
+  std::string describe_keys_with_spaces() const;
   /// Splits a line into a key and its weight.
   bool split_key_and_weight(std::string_view line, std::string_view& key,
                             std::string_view& weight) const;
@@ -74,12 +80,22 @@ class KeyReader {
   std::unique_ptr<TableReader> table_;  ///< reader of a table file; null for a key list
   std::size_t key_index_{};             ///< the key's field in a table row or an access log line
   std::optional<std::size_t> weight_index_;
-  bool access_log_{};
+  const char* log_name_{""};
+  /// Null unless the file is a log with fixed columns.
+  bool (*split_log_line_)(std::string_view, std::span<std::string_view>){};
   std::vector<ColumnUse> uses_;
   NumberColumn weights_{false};
   double weight_sum_{};
   std::uint64_t total_line_{};  ///< the line of a skipped total row; 0 if there is none
   std::uint64_t keyless_rows_{};
+  std::uint64_t first_keyless_line_{};
+  std::uint64_t last_banner_line_{};
+  SkippedRows skipped_;  ///< comments and table markup
+  std::uint64_t unquoted_keys_{};
+  std::string unquoted_;       ///< the last key that had doubled quotes
+  std::uint64_t bare_keys_{};  ///< lines that consist of a key alone
+  std::uint64_t bare_keys_with_spaces_{};
+  std::uint64_t first_line_with_spaces_{};
 };
 
 }  // namespace shardsim

@@ -110,9 +110,10 @@ std::optional<PrintedLayout> layout_under_rule(std::string_view header, std::str
   layout.marks_line_breaks = !layout.has_bars || (is_padded && rule.find('|') == rule.npos);
   for (const std::string_view name : split_printed_line(header, layout))
     layout.names.emplace_back(trimmed_field(name));
+  const bool is_padded_to_rule = header.ends_with(' ') && header.size() == rule.size();
   const bool is_underlined_title =
       layout.widths.size() == 1 &&
-      (!is_padded || layout.names[0].find_first_of(" |,") != rule.npos);
+      (!is_padded || (!is_padded_to_rule && layout.names[0].find_first_of(" |,") != rule.npos));
   if (layout.names.size() != layout.widths.size() || is_underlined_title ||
       layout.names.back().empty() || layout.names[0].starts_with("--") ||
       layout.has_left_border != trimmed_field(header).starts_with('|')) {
@@ -175,6 +176,10 @@ class PrintedRowReader {
   }
 
   bool is_decoration() const {
+    // No bar marks the rows of a single column, but psql pads them.
+    const std::string_view cell = trimmed_field(text_);
+    if (layout_.widths.size() == 1 && !layout_.has_left_border && text_.starts_with(' '))
+      return cell.empty() || is_table_markup(cell);
     return !is_too_long_ &&
            (trimmed_field(text_).empty() || is_horizontal_rule(text_) || is_record_heading(text_) ||
             (text_.find('|') == text_.npos && is_sql_client_decoration(text_)));
@@ -270,6 +275,14 @@ std::optional<PrintedLayout> detect_printed_layout(LineReader& lines) {
 bool read_printed_row(LineReader& lines, const PrintedLayout& layout,
                       std::vector<std::string>& cells, TextLine& first) {
   return PrintedRowReader{lines, layout, cells}.read(first);
+}
+
+bool is_table_markup(std::string_view text) {
+  if (text.starts_with("---")) return text.find_first_not_of('-') == text.npos;
+  if (text.starts_with("```") || text == "sep=," || text == "sep=;") return true;
+  if (!text.starts_with('(')) return false;
+  const std::size_t end = std::min(text.find_first_not_of("0123456789", 1), text.size());
+  return end > 1 && (text.substr(end) == " rows)" || text.substr(end) == " row)");
 }
 
 bool is_sql_client_decoration(std::string_view text) {

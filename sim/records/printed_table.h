@@ -33,6 +33,10 @@ std::optional<PrintedLayout> detect_printed_layout(LineReader& lines);
 bool read_printed_row(LineReader& lines, const PrintedLayout& layout,
                       std::vector<std::string>& cells, TextLine& first);
 
+/// Whether a trimmed line is a rule of dashes, psql's "(4 rows)", a Markdown fence or Excel's
+/// "sep=,". Unlike other decoration, these can be told from the values of a single column.
+bool is_table_markup(std::string_view text);
+
 /// Whether a line is decoration that a SQL client prints around a result set: a horizontal rule, a
 /// row count, a query time, a prompt or the confirmation of a setting.
 bool is_sql_client_decoration(std::string_view text);

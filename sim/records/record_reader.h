@@ -31,6 +31,11 @@ class RecordReader {
   /// Reads the next row. After a bad row, parsing resumes at the line after the row's first line.
   Found next();
   std::span<const std::string_view> fields() const { return fields_; }
+  /// Whether a field was in quotes. Unquoting leaves the opening quote in place.
+  bool was_quoted(std::size_t field) const {
+    const char* const first = fields_[field].data();
+    return !printed_ && first != line_.first && first[-1] == '"';
+  }
   std::uint64_t line_number() const { return line_.number; }
   /// The row's text, which unquoting may have modified in place.
   std::string_view text() const { return line_.text(); }

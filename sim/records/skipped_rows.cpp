@@ -36,4 +36,20 @@ std::vector<std::string> SkippedRows::describe_by_cause() const {
   return texts;
 }
 
+std::string describe_skipped_banner(std::uint64_t last_line) {
+  if (last_line == 0) return {};
+  return fmt::format("banner on {} {} skipped", last_line == 1 ? "line" : "lines 1 to", last_line);
+}
+
+std::string describe_unquoted_keys(std::uint64_t keys) {
+  if (keys == 0) return {};
+  return fmt::format(R"(quotes removed from {} (write """key""" to keep them))",
+                     format_count_with_noun(keys, "key"));
+}
+
+std::string join_reader_notes(std::vector<std::string> notes) {
+  std::erase(notes, "");
+  return fmt::format("{}", fmt::join(notes, ", "));
+}
+
 }  // namespace shardsim

@@ -26,4 +26,11 @@ class SkippedRows {
   std::vector<Cause> causes_;
 };
 
+/// "banner on lines 1 to 3 skipped"; empty if `last_line` is 0.
+std::string describe_skipped_banner(std::uint64_t last_line);
+/// Says how many keys lost their quotes, which changes their hash; empty if `keys` is 0.
+std::string describe_unquoted_keys(std::uint64_t keys);
+/// Joins the non-empty notes with commas.
+std::string join_reader_notes(std::vector<std::string> notes);
+
 }  // namespace shardsim

@@ -57,7 +57,7 @@ RowSample read_row_sample(LineReader& lines, char separator,
     const RecordReader::Found found = reader.next();
     if (found == RecordReader::Found::end) break;
     if (found == RecordReader::Found::bad_row || is_comment_start(reader.fields()[0]) ||
-        is_sql_client_decoration(reader.text())) {
+        is_sql_client_decoration(reader.text()) || is_table_markup(reader.text())) {
       continue;
     }
     RowSample::Row row{.line = reader.line_number()};
@@ -105,6 +105,23 @@ RowSample sample_with_best_separator(LineReader& lines) {
     best = std::move(sample);
   }
   return best;
+}
+
+/// The rows above the header of a single column of numbers. With one column, only its spaces mark a
+/// row as a title.
+std::ptrdiff_t count_titles_of_single_column(const RowSample& sample) {
+  if (sample.width != 1) return 0;
+  const auto is_number = [](const RowSample::Row& row) {
+    double number = 0;
+    return try_parse_number_field(row.fields[0], number);
+  };
+  const auto header = std::ranges::find_if(sample.rows, [](const RowSample::Row& row) {
+    return row.fields[0].find(' ') == std::string::npos;
+  });
+  if (sample.rows.end() - header < 2 || !std::all_of(header + 1, sample.rows.end(), is_number))
+    return 0;
+  const std::ptrdiff_t titles = header - sample.rows.begin();
+  return titles > 0 && is_number(*header) ? titles - 1 : titles;  // a header may have spaces too
 }
 
 }  // namespace
@@ -170,11 +187,15 @@ TablePreview preview_table(LineReader& lines) {
                        .words = !printed && in_words.width == sample.width &&
                                 in_words.modal_share >= sample.modal_share,
                        .printed = printed};
-  const auto first = std::ranges::find_if(sample.rows, [&](const RowSample::Row& row) {
+  const auto below_titles =
+      sample.rows.begin() +
+      (printed || lines.text().has_synthetic_header() ? 0 : count_titles_of_single_column(sample));
+  const auto first = std::find_if(below_titles, sample.rows.end(), [&](const RowSample::Row& row) {
     return row.fields.size() >= sample.width && 2 * row.filled > sample.width;
   });
   if (first == sample.rows.end()) return preview;
   preview.line = first->line;
+  preview.first_row_fields = first->fields.size();
   preview.columns.resize(sample.width);
   preview.names = true;
   for (std::size_t i = 0; i < sample.width; ++i) {
@@ -200,9 +221,9 @@ TablePreview preview_table(LineReader& lines) {
     for (std::size_t i = 0; i < sample.width; ++i) preview.columns[i].add(row->fields[i]);
   }
   preview.header =
-      preview.names && std::ranges::any_of(preview.columns, [](const ColumnPreview& c) {
-        return c.filled > 0 && !c.has_text();
-      });
+      preview.names && (printed || std::ranges::any_of(preview.columns, [](const ColumnPreview& c) {
+                          return c.filled > 0 && !c.has_text();
+                        }));
   return preview;
 }
 

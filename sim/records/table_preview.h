@@ -66,12 +66,14 @@ struct TablePreview {
   std::size_t rows{};    ///< number of previewed rows below the header
   /// Whether the first row could be a header: it has no numbers or dates.
   bool names{};
-  /// Whether the first row is certainly a header, because a column below it has numbers or dates.
+  /// Whether the first row is certainly a header, because a rule or a column of numbers or dates is
+  /// below it.
   bool header{};
   std::vector<ColumnPreview> columns{};
   std::optional<PrintedLayout> printed{};
   /// The fields of a row of names that precedes the first row but is too short; 0 if there is none.
   std::size_t short_header_fields{};
+  std::size_t first_row_fields{};  ///< may exceed the columns, as with a trailing separator
 
   /// Index of the first column whose name contains one of `name_words`; `columns.size()` if none
   /// does.

@@ -9,6 +9,7 @@
 #include "sim/engine/error.h"
 #include "sim/records/file_read.h"
 #include "sim/records/record_reader.h"
+#include "sim/records/skipped_rows.h"
 #include "sim/records/table_preview.h"
 
 namespace shardsim {
@@ -96,6 +97,10 @@ const std::string* TableReader::locate_requested_columns() {
 void TableReader::set_free_text_column(std::size_t column_index) {
   free_text_column_ = column_index;
   records_->set_free_text_field(column_index);
+}
+
+void TableReader::set_key_column(std::size_t column_index) {
+  if (!lines_->text().has_synthetic_header()) key_column_ = column_index;
 }
 
 void TableReader::take_header(const RecordReader& rows) {
@@ -202,10 +207,15 @@ TableReader::Found TableReader::next() {
     const auto same = [](std::string_view field, const std::string& name) {
       return trimmed_field(field) == name;
     };
-    if (same(fields[0], columns_[0]) &&
-        std::ranges::equal(fields.first(columns_.size()), columns_, same)) {
+    const bool is_header = same(fields[0], columns_[0]) &&
+                           std::ranges::equal(fields.first(columns_.size()), columns_, same);
+    if (is_header || (fields.size() == 1 && is_table_markup(trimmed_field(fields[0])))) {
       note_skipped_line();
       continue;
+    }
+    if (key_column_ && records_->was_quoted(*key_column_) && line_number() > last_unquoted_line_) {
+      last_unquoted_line_ = line_number();
+      ++unquoted_keys_;
     }
     return found;
   }
@@ -243,17 +253,21 @@ bool TableReader::scan_column(std::size_t column_index,
 }
 
 std::string TableReader::describe_layout() const {
-  std::string text = lines_->text().encoding();
   const auto used = std::ranges::find(kSeparators, separator_, &Separator::character);
-  if (columns_.size() > 1 && !lines_->text().has_synthetic_header())
-    text += (text.empty() ? "" : ", ") + std::string{used->name};
-  if (header_line_ > 1) text += fmt::format(", header on line {}", header_line_);
-  if (skipped_lines_ > 0) {
-    text += fmt::format("{}{} skipped as comment or repeated header (the last on line {})",
-                        text.empty() ? "" : ", ", format_count_with_noun(skipped_lines_, "line"),
-                        last_skipped_line_);
-  }
-  return text;
+  const bool has_separator = columns_.size() > 1 && !lines_->text().has_synthetic_header();
+  return join_reader_notes(
+      {lines_->text().encoding(), has_separator ? used->name : "", describe_changes()});
+}
+
+std::string TableReader::describe_changes() const {
+  return join_reader_notes(
+      {header_line_ > 1 ? fmt::format("header on line {}", header_line_) : "",
+       printed_ ? "table borders and footers skipped" : "",
+       skipped_lines_ > 0
+           ? fmt::format("{} skipped as comment or repeated header (the last on line {})",
+                         format_count_with_noun(skipped_lines_, "line"), last_skipped_line_)
+           : "",
+       describe_unquoted_keys(unquoted_keys_)});
 }
 
 }  // namespace shardsim

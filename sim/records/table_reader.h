@@ -41,6 +41,8 @@ class TableReader {
 
   /// See RecordReader::set_free_text_field().
   void set_free_text_column(std::size_t column_index);
+  /// Makes describe_changes() count the column's quoted fields.
+  void set_key_column(std::size_t column_index);
   bool is_printed() const { return printed_.has_value(); }
   std::uint64_t header_line() const { return header_line_; }
 
@@ -87,6 +89,8 @@ class TableReader {
   const TextReader& text_reader() const { return lines_->text(); }
   /// The detected format, for display: "UTF-16, semicolons, header on line 3".
   std::string describe_layout() const;
+  /// The part of describe_layout() that tells which lines were skipped or changed so far.
+  std::string describe_changes() const;
 
   SHARDSIM_ALIAS(std::size_t place(std::size_t wanted) const, file_column_of(wanted))
   SHARDSIM_ALIAS(bool ask_column(std::size_t index,
@@ -129,6 +133,9 @@ class TableReader {
   std::string problem_;
   std::uint64_t skipped_lines_{};
   std::uint64_t last_skipped_line_{};
+  std::optional<std::size_t> key_column_;
+  std::uint64_t unquoted_keys_{};
+  std::uint64_t last_unquoted_line_{};
 };
 
 /// The index of `column` in a header; `names.size()` if absent. An exact match wins over one that

@@ -103,6 +103,20 @@ bool split_web_log_line(std::string_view line, std::span<std::string_view> field
   return true;
 }
 
+std::optional<LineSample> detect_web_log(LineReader& lines) {
+  const LineSample sample = sample_lines(lines, [](std::string_view line) {
+    std::array<std::string_view, kWebLogColumns.size()> fields{};
+    if (!split_web_log_line(line, fields)) return false;
+    // After a separator, the entry is a cell of a table. Commas also separate proxies.
+    const std::string_view host = fields[0];
+    const std::size_t separator = host.find_first_of(",;|\t");
+    return separator == host.npos ||
+           (host[separator] == ',' && is_network_address(host.substr(0, separator)));
+  });
+  if (sample.matches == 0 || 10 * sample.matches < sample.lines) return std::nullopt;
+  return sample;
+}
+
 std::optional<std::int64_t> parse_web_log_time_ns(std::string_view text) {
   constexpr std::string_view kExample = "05/Jan/2024:10:00:00 +0000";
   if (text.size() != kExample.size() || text[2] != '/' || text[11] != ':') return {};

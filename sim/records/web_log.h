@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "sim/engine/alias.h"
+#include "sim/records/line_sample.h"
 
 namespace shardsim::workloads {
 
@@ -21,6 +22,11 @@ inline constexpr std::array<std::string_view, 7> kWebLogColumns{"host", "user", 
 /// the head of a proxy list (10.0.0.1, 192.0.2.7 - - [...). Returns false if the line has another
 /// format or the client is ambiguous.
 bool split_web_log_line(std::string_view line, std::span<std::string_view> fields);
+
+/// The sample of a file that is an access log; nullopt for other files. A tenth of the sampled
+/// lines suffices, because entries are unmistakable and a container's log mixes them with the
+/// server's other output. Rewinds `lines`.
+std::optional<LineSample> detect_web_log(LineReader& lines);
 
 /// Converts a time such as "05/Jan/2024:10:00:00 +0000" to ns since 1970; nullopt if the text is
 /// not a time or is before 1970.

@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "sim/engine/error.h"
+#include "sim/records/cache_trace.h"
 #include "sim/records/edge_reader.h"
 #include "sim/records/key_reader.h"
 #include "sim/records/table_preview.h"
@@ -124,15 +125,6 @@ void set_web_log_layout(const ProfileRequest& request, FileLayout& layout) {
   layout.uses = roles.role_of_each_column();
 }
 
-/// The columns are timestamp, key, key size, value size, client, operation and TTL. Times in place
-/// of the keys show that another column precedes the timestamp.
-bool is_twitter_cache_trace(const TablePreview& preview) {
-  const std::vector<ColumnPreview>& columns = preview.columns;
-  if (columns.size() != 7 || preview.separator != ',' || preview.names) return false;
-  const bool shifted = columns[1].has_dates() || (columns[1].numbers && columns[1].is_sorted());
-  return columns[0].numbers && !shifted && !columns[5].numbers && columns[6].numbers;
-}
-
 void detect_table_or_list_layout(const ProfileRequest& request, LineReader& lines,
                                  FileLayout& layout) {
   const TablePreview preview = preview_table(lines);
@@ -165,9 +157,8 @@ FileLayout detect_file_layout(const ProfileRequest& request) {
   layout.trace.file = request.file;
   layout.trace.bad_rows = BadRows::skip;
   TextLine line;
-  std::array<std::string_view, kWebLogColumns.size()> fields{};
   if (!lines.next(line)) throw UsageError(fmt::format("{}: the file is empty", request.file));
-  if (split_web_log_line(line.text(), fields)) {
+  if (detect_web_log(lines)) {
     set_web_log_layout(request, layout);
   } else {
     detect_table_or_list_layout(request, lines, layout);

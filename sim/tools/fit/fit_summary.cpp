@@ -205,7 +205,7 @@ Document file_facts_document(const FileProfile& facts, const std::string& file, 
     head += t.dates ? fmt::format(", {} UTC", format_utc_range(t.first_ns, t.last_ns)) : "";
     head += fmt::format(", {}", time_span_text(t.last_ns - t.first_ns));
   }
-  if (!facts.layout.empty() && facts.layout != "commas") head += "; read as " + facts.layout;
+  if (!facts.layout.empty() && facts.layout != "commas") head += "; " + facts.layout;
   Document doc;
   doc.title(file).value("Contents", head);
   if (facts.profiles.empty()) doc.value("Columns", describe_column_uses(facts.uses));
