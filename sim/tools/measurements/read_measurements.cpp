@@ -9,7 +9,9 @@
 #include "sim/engine/error.h"
 #include "sim/records/date_text.h"
 #include "sim/records/line_reader.h"
+#include "sim/records/line_sample.h"
 #include "sim/records/row_numbers.h"
+#include "sim/records/web_log.h"
 #include "sim/tools/measurements/load_generators.h"
 #include "sim/tools/measurements/measured_table.h"
 #include "sim/tools/measurements/measurements.h"
@@ -95,20 +97,29 @@ MeasurementFormat detect_measurement_format(const std::string& file) {
   // Other metrics precede those of node_exporter, and log lines those of YCSB.
   for (int i = 0; i < 2000 && lines.next(line); ++i) {
     const std::string_view text = line.text();
-    if (i == 0 && parse_pgbench_line(text)) {
-      // Client numbers count up too, but only while each client logs its first transaction.
-      const TablePreview preview = preview_table(lines);
-      const bool trace = starts_with_row_numbers(preview) && preview.columns[1].values.size() > 1;
-      return trace ? MeasurementFormat::table : MeasurementFormat::pgbench;
-    }
-    if (i == 0 && parse_access_log_line(text)) return MeasurementFormat::web_log;
     if (i < 20 && text.starts_with("redis_version:")) return MeasurementFormat::redis_info;
     if (text.starts_with("[OVERALL], RunTime(ms), ")) return MeasurementFormat::ycsb;
     if (text.starts_with("node_cpu_seconds_total{") || text.starts_with("# HELP node_")) {
       return MeasurementFormat::node_exporter;
     }
   }
-  return MeasurementFormat::table;
+  const auto is_access = [](std::string_view text) {
+    return parse_access_log_line(text).has_value();
+  };
+  const auto is_transaction = [](std::string_view text) {
+    return parse_pgbench_line(text).has_value();
+  };
+  if (workloads::detect_web_log(lines)) return MeasurementFormat::web_log;
+  // Calibration needs no client address, so it accepts more log formats.
+  const bool has_accesses = sample_lines(lines, is_access).most_lines_match();
+  if (!has_accesses && !sample_lines(lines, is_transaction).most_lines_match())
+    return MeasurementFormat::table;
+  const TablePreview preview = preview_table(lines);
+  if (preview.header) return MeasurementFormat::table;
+  if (has_accesses) return MeasurementFormat::web_log;
+  // Client numbers count up too, but only while each client logs its first transaction.
+  const bool trace = starts_with_row_numbers(preview) && preview.columns[1].values.size() > 1;
+  return trace ? MeasurementFormat::table : MeasurementFormat::pgbench;
 }
 
 /// Collects the measurements of files in any supported format.
