@@ -247,6 +247,10 @@ void describe_arrival_process_fields(ArrivalsConfig& config, ArrivalProcess proc
     settings.field("clients", config.clients, "Number of concurrent clients.", {1, 10'000'000});
     settings.field("think_time", config.think_time,
                    "Delay between a reply and the client's next request.");
+    settings.field("max_rate", config.max_rate,
+                   "Rate limit, summed over all clients, like YCSB's target. Each client follows "
+                   "an evenly spaced schedule, and catches up after slow replies. 0: no limit.",
+                   {Rate{0}, Rate{1e12}});
     return;
   }
   if (process == ArrivalProcess::diurnal) {

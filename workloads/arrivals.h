@@ -27,6 +27,7 @@ struct ArrivalsConfig {
   double phase{0};  ///< fraction of the period that has passed when the run begins
   std::uint32_t clients{64};
   Durations think_time{};
+  Rate max_rate{0};  ///< closed_loop: limit on the mean rate of all clients; 0 for none
 };
 
 /// Describes the field `process` and the fields of the chosen process. `name` is the name of the

@@ -153,6 +153,19 @@ Duration GeneratedWorkload::think_time(RequestId request) const {
   return config_.arrivals.think_time.draw(think_stream_.bits({.request = request.value}).a);
 }
 
+// The schedule of YCSB's ClientThread.java: a random phase, then one request per interval.
+Time GeneratedWorkload::earliest_send_time(std::uint32_t client,
+                                           std::uint64_t request_number) const {
+  constexpr double kMaxNs = 9e18;
+  const ArrivalsConfig& arrivals = config_.arrivals;
+  if (arrivals.max_rate.per_second == 0) return kStart;
+  const double phase =
+      uniform_unit_interval(think_stream_.bits({.request = client, .entity = 1}).a);
+  const double ns = (static_cast<double>(request_number) + phase) * 1e9 * arrivals.clients /
+                    arrivals.max_rate.per_second;
+  return kStart + Duration{static_cast<std::int64_t>(std::min(ns, kMaxNs))};
+}
+
 std::uint64_t GeneratedWorkload::next_inserted_key_index() {
   if (++newest_ == space_.max_key_count()) {
     newest_ = config_.keys.count;
@@ -225,21 +238,27 @@ std::optional<std::uint64_t> GeneratedWorkload::last_rank() const {
 }
 
 bool GeneratedWorkload::new_keys_last() const {
+  if (config_.keys.locality == Locality::text) return false;
   const bool last =
       config_.keys.new_keys == NewKeys::last || config_.keys.locality == Locality::adjacent;
   return last && space_.max_key_count() > config_.keys.count;
 }
 
 std::vector<std::uint64_t> GeneratedWorkload::sorted_positions() const {
-  // Inserted keys sort after all others, so range boundaries must cover only the initial keys.
-  if (!new_keys_last()) return {};
+  // Unless inserted keys are spread evenly, range boundaries must cover only the initial keys.
+  const bool inserts_as_text =
+      config_.keys.locality == Locality::text && space_.max_key_count() > config_.keys.count;
+  if (!new_keys_last() && !inserts_as_text) return {};
   const std::uint64_t sample = std::min<std::uint64_t>(config_.keys.count, 65'536);
   std::vector<std::uint64_t> positions;
   for (std::uint64_t i = 0; i < sample; ++i) {
-    const double number = static_cast<double>(i) * static_cast<double>(config_.keys.count) /
-                          static_cast<double>(sample);
-    positions.push_back(space_.key(static_cast<std::uint64_t>(number)).position);
+    const auto index = static_cast<std::uint64_t>(static_cast<double>(i) *
+                                                  static_cast<double>(config_.keys.count) /
+                                                  static_cast<double>(sample));
+    positions.push_back(
+        space_.key(inserts_as_text ? space_.key_number_of_popularity_rank(index) : index).position);
   }
+  if (inserts_as_text) std::ranges::sort(positions);
   return positions;
 }
 

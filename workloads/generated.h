@@ -49,6 +49,7 @@ class GeneratedWorkload final : public Workload {
   void skip_to(Time target_time) override;
   std::uint32_t closed_loop_clients() const override;
   Duration think_time(RequestId request) const override;
+  Time earliest_send_time(std::uint32_t client, std::uint64_t request_number) const override;
   void draw(Request& request) override;
   std::vector<RequestClass> request_classes() const override;
   void draw_of_class(Request& request, std::size_t request_class) override;

@@ -2,6 +2,7 @@
 
 #include <xxhash.h>
 
+#include <algorithm>
 #include <array>
 #include <cmath>
 
@@ -32,6 +33,7 @@ std::uint64_t multiply_high_64(std::uint64_t a, std::uint64_t b) {
 KeySpace::KeySpace(std::uint64_t capacity, Locality locality, std::uint64_t seed,
                    std::uint64_t permuted)
     : capacity_(capacity),
+      sorts_as_text_(locality == Locality::text),
       permuted_(locality == Locality::scattered ? permuted : 0),
       order_(permuted, seed),
       hash_seed_(RandomStream{seed, Purpose::identity}.bits({}).a) {
@@ -44,6 +46,21 @@ std::uint64_t KeySpace::position_in_key_space(std::uint64_t key_number) const {
   // Round up, so that the key with number p/n * capacity falls into the p-th of n equal ranges
   // rather than just below its start.
   return key_number * step_ + multiply_high_64(key_number, fraction_) + (key_number > 0 ? 1 : 0);
+}
+
+std::uint64_t KeySpace::rank_in_text_order(std::uint64_t key_index) const {
+  if (key_index == 0) return 0;
+  std::uint64_t own_power = 1;
+  while (own_power <= key_index / 10) own_power *= 10;
+  std::uint64_t rank = 1;  // "0" comes first
+  // The numbers of each length start at `power`. Shorter ones precede the key up to and including
+  // its prefix, and the others below the key extended with zeros.
+  for (std::uint64_t power = 1; power < capacity_; power *= 10) {
+    const std::uint64_t end =
+        power < own_power ? key_index / (own_power / power) + 1 : key_index * (power / own_power);
+    rank += std::min(end, capacity_) - power;
+  }
+  return rank;
 }
 
 Key KeySpace::key(std::uint64_t key_number) const {

@@ -88,7 +88,8 @@ class KeySpace {
   /// Returns the number of the key at `key_index` in order of popularity or insertion. Numbers
   /// follow key order.
   std::uint64_t key_number_of_popularity_rank(std::uint64_t key_index) const {
-    return key_index < permuted_ ? order_(key_index) : key_index;
+    if (key_index < permuted_) return order_(key_index);
+    return sorts_as_text_ ? rank_in_text_order(key_index) : key_index;
   }
   /// Returns the key with this number, which must be below max_key_count().
   Key key(std::uint64_t key_number) const;
@@ -100,7 +101,10 @@ class KeySpace {
 
  private:
   std::uint64_t position_in_key_space(std::uint64_t key_number) const;
+  /// How many numbers below the capacity precede `key_index` if all are sorted as decimal text.
+  std::uint64_t rank_in_text_order(std::uint64_t key_index) const;
   std::uint64_t capacity_;
+  bool sorts_as_text_;
   std::uint64_t permuted_;  ///< number of keys that `order_` permutes
   Permutation order_;
   std::uint64_t hash_seed_;

@@ -71,9 +71,10 @@ constexpr std::array<Option, 7> kDistributions{{
     {"measured", "the hottest keys have measured shares, and the tail follows Zipf"},
 }};
 
-constexpr std::array<Option, 2> kLocalities{{
+constexpr std::array<Option, 3> kLocalities{{
     {"adjacent", "key order is popularity order: popular keys are neighbors"},
     {"scattered", "popular keys lie anywhere in key order"},
+    {"text", "keys are numbered by popularity and sort as text: user1, user10, user2"},
 }};
 
 constexpr std::array<Option, 2> kNewKeys{{
@@ -170,6 +171,8 @@ void KeysConfig::describe(Fields& settings) {
                   "partitioning puts all of them on one node.");
   if (locality == Locality::adjacent) {
     settings.without_effect("new_keys", "new keys always follow adjacent ones (./locality)");
+  } else if (locality == Locality::text) {
+    settings.without_effect("new_keys", "new keys sort as text too (./locality)");
   }
   settings.field("flash", flash, "Flash crowds: each makes one random key hot for a limited time.");
   settings.field("drift", drift,

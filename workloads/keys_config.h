@@ -61,7 +61,7 @@ enum class KeyDistribution : std::uint8_t {
 };
 
 /// Where the popular keys are in key order. Adjacent ones all fall into the same range partition.
-enum class Locality : std::uint8_t { adjacent, scattered };
+enum class Locality : std::uint8_t { adjacent, scattered, text };
 
 /// Where inserted keys are in key order.
 enum class NewKeys : std::uint8_t { last, anywhere };

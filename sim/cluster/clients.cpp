@@ -132,9 +132,10 @@ Process Clients::run_closed_loop_client(std::uint32_t client, Time stop_sending_
   for (std::uint64_t n = 0;; ++n) {
     Request request{};
     request.id = RequestId{(static_cast<std::uint64_t>(client) << 32) | n};
-    const Duration think = workload_.think_time(request.id);
-    if (simulation_.now() + think >= stop_sending_at) co_return;
-    co_await simulation_.delay(think);
+    const Duration wait = std::max(workload_.think_time(request.id),
+                                   workload_.earliest_send_time(client, n) - simulation_.now());
+    if (simulation_.now() + wait >= stop_sending_at) co_return;
+    co_await simulation_.delay(wait);
     request.intended_start = simulation_.now();
     workload_.draw(request);
     request.popularity_rank = workload_.last_rank().value_or(UINT64_MAX);

@@ -106,6 +106,11 @@ class Workload {
   /// For closed loops: the number of clients, and their think time. An open loop has 0 clients.
   virtual std::uint32_t closed_loop_clients() const { return 0; }
   virtual Duration think_time([[maybe_unused]] RequestId request) const { return Duration{0}; }
+  /// For closed loops with a rate limit: when a client may send its request of this 0-based number.
+  virtual Time earliest_send_time(std::uint32_t /*client*/,
+                                  std::uint64_t /*request_number*/) const {
+    return kStart;
+  }
   /// For closed loops: fills in the request that a client sends; its id and intended_start are set
   /// already.
   virtual void draw(Request& request) = 0;
@@ -208,6 +213,9 @@ class DerivedWorkload : public Workload {
   }
   std::uint32_t closed_loop_clients() const override { return base_->closed_loop_clients(); }
   Duration think_time(RequestId request_id) const override { return base_->think_time(request_id); }
+  Time earliest_send_time(std::uint32_t client, std::uint64_t request_number) const override {
+    return base_->earliest_send_time(client, request_number);
+  }
   std::optional<std::uint64_t> last_rank() const override { return base_->last_rank(); }
   std::span<const std::uint64_t> last_row_cell_hashes() const override {
     return base_->last_row_cell_hashes();

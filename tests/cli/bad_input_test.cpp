@@ -126,7 +126,7 @@ const BadConfig kBadConfigs[] = {
     {"negative exponent", R"x({"workload": {"keys": {"distribution": {"zipf": -1}}}})x",
      {R"x(c.json:1: /workload/keys/distribution/zipf/exponent: -1 is out of range; 0 to 10)x"}},
     {"unknown locality", R"x({"workload": {"keys": {"locality": "scatered"}}})x",
-     {R"x(c.json:1: /workload/keys/locality: there is no "scatered"; one of "adjacent", "scattered"; did you mean "scattered"?)x"}},
+     {R"x(c.json:1: /workload/keys/locality: there is no "scatered"; one of "adjacent", "scattered", "text"; did you mean "scattered"?)x"}},
     {"empty mix", R"x({"workload": {"mix": {}}})x",
      {R"x(c.json:1: /workload/mix: the mix is empty; give at least one operation a share above 0, out of get, put, insert, scan, read_modify_write, multi_get, multi_put)x"}},
     {"mix of nothing", R"x({"workload": {"mix": {"get": 0}}})x",

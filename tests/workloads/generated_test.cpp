@@ -224,5 +224,21 @@ TEST(Generated, RequestShareOfTopRankedKeysMatchesThePopularityModel) {
   }
 }
 
+TEST(Generated, MaxRateGivesEachClientAnEvenScheduleWithItsOwnPhase) {
+  const auto w =
+      make(R"({ "arrivals": { "process": "closed_loop", "clients": 8, "max_rate": 400 } })");
+  EXPECT_LT(w->earliest_send_time(3, 0), kStart + 20ms);
+  EXPECT_NE(w->earliest_send_time(3, 0), w->earliest_send_time(4, 0));
+  EXPECT_NEAR(seconds(w->earliest_send_time(3, 50) - w->earliest_send_time(3, 0)), 1, 1e-8);
+}
+
+TEST(Generated, RangesOfTextKeysCoverOnlyTheInitialKeys) {
+  const auto w = make(R"({ "preset": "ycsb_d", "keys": { "count": 1000, "locality": "text" } })");
+  std::vector<std::uint64_t> initial(1000);
+  for (std::size_t i = 0; i < initial.size(); ++i) initial[i] = w->key(i).value().position;
+  std::ranges::sort(initial);
+  EXPECT_EQ(w->sorted_positions(), initial);
+}
+
 }  // namespace
 }  // namespace shardsim

@@ -6,6 +6,9 @@
 #include <rapidcheck/gtest.h>
 #include <xxhash.h>
 
+#include <set>
+#include <string>
+
 #include "sim/engine/random.h"
 
 namespace shardsim::workloads {
@@ -23,6 +26,17 @@ RC_GTEST_PROP(KeySpace, KeyPositionIsKeyNumberScaledTo64Bits, ()) {
   RC_ASSERT(position >= exact);
   RC_ASSERT(position - exact <= 1);
   if (number > 0) RC_ASSERT(space.key(number - 1).position < position);
+}
+
+TEST(KeySpace, TextLocalityEqualsSortingTheNames) {
+  for (const std::uint64_t count : {1u, 2u, 10u, 11u, 100u, 101u, 999u, 12'345u}) {
+    std::set<std::string> names;
+    for (std::uint64_t i = 0; i < count; ++i) names.insert(std::to_string(i));
+    const KeySpace space{count, Locality::text, 1};
+    std::uint64_t rank = 0;
+    for (const std::string& name : names)
+      ASSERT_EQ(space.key_number_of_popularity_rank(std::stoull(name)), rank++) << count;
+  }
 }
 
 RC_GTEST_PROP(KeySpace, KeyNumberRoundTripsThroughKey, ()) {

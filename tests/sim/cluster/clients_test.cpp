@@ -18,7 +18,7 @@ namespace shardsim {
 namespace {
 
 /// Sends requests for one key at fixed intervals.
-class FixedIntervalWorkload final : public Workload {
+class FixedIntervalWorkload : public Workload {
  public:
   FixedIntervalWorkload(std::uint64_t count, Duration gap) : count_(count), gap_(gap) {}
   bool next(Request& r) override {
@@ -144,6 +144,29 @@ ClientRun run_clients(const ClientConfig& config, ScriptedSystem::Script script,
 }
 
 Answer always_rejects(const Attempt&, NodeId) { return {.failure = Failure::rejected}; }
+
+TEST(Clients, RateLimitedClosedLoopWaitsForRepliesAndCatchesUp) {
+  struct PacedWorkload final : FixedIntervalWorkload {
+    using FixedIntervalWorkload::FixedIntervalWorkload;
+    std::uint32_t closed_loop_clients() const override { return 1; }
+    Time earliest_send_time(std::uint32_t, std::uint64_t n) const override {
+      return kStart + 10ms * static_cast<std::int64_t>(n);
+    }
+  } workload{0, 0s};
+  Simulation simulation;
+  ScriptedSystem system{simulation, [](const Attempt& attempt, NodeId) {
+                          return Answer{.after = attempt.request.id.value == 1 ? 25ms : 1ms};
+                        }};
+  Log log;
+  const ClientConfig config;
+  Clients clients{simulation, system, workload, config, 7, log};
+  clients.start(kStart + 55ms);
+  simulation.run_until(kStart + 1s);
+  std::vector<Duration> sent;
+  sent.reserve(system.attempts.size());
+  for (const auto& seen : system.attempts) sent.push_back(seen.attempt.sent - kStart);
+  EXPECT_EQ(sent, (std::vector<Duration>{0ms, 10ms, 35ms, 36ms, 40ms, 50ms}));
+}
 
 TEST(Clients, BackoffFollowsConfiguredJitter) {
   ClientConfig c;
