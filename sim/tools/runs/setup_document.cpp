@@ -378,6 +378,15 @@ class ConfigFormatter {
     return bytes > 0 && same ? readable_bytes(bytes) + " stored" : key_count_text();
   }
 
+  std::string closed_loop_text() const {
+    std::string clients =
+        format_setting_as_count("/workload/arrivals/clients", "closed-loop client");
+    const ResolvedValue* v = find_setting("/workload/arrivals/max_rate");
+    if (clients.empty() || v == nullptr || is_swept(v->pointer)) return clients;
+    const Rate limit = parse_rate(parse_json(v->value, v->pointer)).value.value_or(Rate{0});
+    return limit.per_second > 0 ? clients + " at up to " + format_rate(limit.per_second) : clients;
+  }
+
   std::string arrival_rate_text() const {
     const ResolvedValue* v = find_setting("/workload/arrivals/rate");
     if (v == nullptr || is_swept(v->pointer)) return {};
@@ -386,10 +395,9 @@ class ConfigFormatter {
   }
 
   std::string describe_offered_load() const {
-    std::string text =
-        config_.points.front().closed_loop
-            ? format_setting_as_count("/workload/arrivals/clients", "closed-loop client")
-            : format_setting("/workload/trace/file", "trace {}");
+    std::string text = config_.points.front().closed_loop
+                           ? closed_loop_text()
+                           : format_setting("/workload/trace/file", "trace {}");
     if (text.empty()) text = arrival_rate_text();
     const std::string duration = setting_as_text("/duration");
     return text.empty() || duration.empty() ? text + duration : text + " for " + duration;
