@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cmath>
 #include <filesystem>
 
 #include "sim/config/quantities.h"
@@ -21,15 +22,17 @@ namespace {
 
 std::string ycsb_config_text(const YcsbWorkload& workload, const SystemKind& system,
                              const FittedCluster& cluster, const std::string& path) {
-  JsonMembers settings{
-      {"arrivals", workload.clients
-                       ? json_object({{"process", json_string("closed_loop")},
-                                      {"clients", json_number(*workload.clients)}})
-                       : json_object({{"rate", json_string(text_of(workload.rate.value()))}})}};
+  const JsonValue rate = workload.rate ? json_string(text_of(*workload.rate)) : JsonValue{};
+  JsonMembers settings{{"arrivals", workload.clients
+                                        ? json_object({{"process", json_string("closed_loop")},
+                                                       {"clients", json_number(*workload.clients)},
+                                                       {"max_rate", rate}})
+                                        : json_object({{"rate", rate}})}};
   settings.insert(settings.end(), workload.settings.begin(), workload.settings.end());
   constexpr double kRatePerClient = 1000;  // ops/s; only sets the length of the run
-  const Duration run = fitted_run_length(workload.clients ? kRatePerClient * *workload.clients
-                                                          : workload.rate->per_second);
+  double expected_rate = workload.rate ? workload.rate->per_second : HUGE_VAL;
+  if (workload.clients) expected_rate = std::min(expected_rate, kRatePerClient * *workload.clients);
+  const Duration run = fitted_run_length(expected_rate);
   return format_config(
       json_object({{"name", json_string(std::filesystem::path{path}.stem().string())},
                    {"system", json_string(std::string{system.name})},

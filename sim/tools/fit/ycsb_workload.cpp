@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cctype>
 #include <cmath>
 #include <initializer_list>
 #include <set>
@@ -33,6 +34,29 @@ double mean_of_ycsb_zipfian(double min, double max) {
   return sum / weights;
 }
 
+/// A property's name in lowercase and without punctuation, in which the forks' spellings differ.
+std::string plain_property_name(std::string_view name) {
+  std::string plain;
+  for (const char c : name) {
+    if (c != '_' && c != '-' && c != '.')
+      plain += static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  }
+  return plain;
+}
+
+bool is_zipfian_constant(const YcsbProperty& property) {
+  const std::string name = plain_property_name(property.name);
+  return name == "zipfianconstant" || name == "zipfianconst";
+}
+
+/// NaN if the text is not a number.
+double parse_property_number(std::string_view text) {
+  double number = 0;
+  const char* const end = text.data() + text.size();
+  const auto [rest, error] = parse_double(text.data(), end, number);
+  return error == std::errc{} && rest == end ? number : std::nan("");
+}
+
 class YcsbTranslator {
  public:
   explicit YcsbTranslator(const std::vector<YcsbProperty>& properties) : properties_(properties) {}
@@ -48,8 +72,14 @@ class YcsbTranslator {
     // A read returns the whole record.
     if (const YcsbProperty* all = find("readallfields"); all != nullptr && is_true(all->value))
       used_.insert(all->name);
-    for (const YcsbProperty& p : properties_)
+    for (const YcsbProperty& p : properties_) {
       (used_.contains(p.name) ? out_.used : out_.unused).push_back(field_excerpt(p.name));
+      if (used_.contains(p.name)) continue;
+      if (const std::string_view effect = effect_of_unused_property(p); !effect.empty()) {
+        out_.warnings.push_back(
+            fmt::format("{}: {} is not applied, {}", p.source, field_excerpt(p.name), effect));
+      }
+    }
     return std::move(out_);
   }
 
@@ -83,12 +113,8 @@ class YcsbTranslator {
 
   double number(std::string_view name, std::string_view fallback, double min, double max,
                 bool is_whole = false) {
-    const std::string_view value = text(name, fallback);
-    double result = 0;
-    const char* const end = value.data() + value.size();
-    const auto [rest, error] = parse_double(value.data(), end, result);
-    if (error == std::errc{} && rest == end && result >= min && result <= max &&
-        (!is_whole || result == std::floor(result)))
+    const double result = parse_property_number(text(name, fallback));
+    if (result >= min && result <= max && (!is_whole || result == std::floor(result)))
       return result;
     refuse(name, fmt::format("is not a {}number from {:.15g} to {:.15g}", is_whole ? "whole " : "",
                              min, max));
@@ -105,6 +131,26 @@ class YcsbTranslator {
     if (std::ranges::count(supported, value) == 0)
       refuse(name, fmt::format("has no equivalent here; one of {}", fmt::join(supported, ", ")));
     return value;
+  }
+
+  /// How the config differs from the benchmark without this property; empty if its name suggests no
+  /// effect on the skew or the mix.
+  std::string_view effect_of_unused_property(const YcsbProperty& property) const {
+    // These are unused only where the benchmark ignores them too.
+    if (is_zipfian_constant(property) || property.name == "scanlengthdistribution" ||
+        property.name == "hotspotdatafraction" || property.name == "hotspotopnfraction")
+      return {};
+    const std::string name = plain_property_name(property.name);
+    const auto has = [&](const char* word) { return name.find(word) != name.npos; };
+    const double value = parse_property_number(property.value);
+    if (has("proportion") && value != 0)
+      return "so the mix lacks these operations; add the closest one to workload.mix";
+    if ((name == "insertstart" && value != 0) || (name == "insertcount" && value != records_))
+      return "so requests go to all records, while this YCSB client uses only a range of them";
+    if (has("zipf") || has("skew") || has("theta") || has("hotspot") || has("distribution") ||
+        name.ends_with("dist") || name == "insertorder")
+      return "but may change a distribution in a fork of YCSB; check the config's workload";
+    return {};
   }
 
   void check_workload_class() {
@@ -136,16 +182,20 @@ class YcsbTranslator {
     out_.settings.emplace_back("mix", json_object(std::move(shares)));
   }
 
-  /// Forks of YCSB have `zipfianconstant`.
+  /// Only forks of YCSB can set the exponent. Of several spellings, the last one counts.
   JsonValue zipfian_distribution(bool is_latest) {
-    const double exponent = find("zipfianconstant") == nullptr
-                                ? kYcsbZipfExponent
-                                : number("zipfianconstant", "", 0, 10);
+    const auto constant =
+        std::find_if(properties_.rbegin(), properties_.rend(), is_zipfian_constant);
+    const double exponent =
+        constant == properties_.rend() ? kYcsbZipfExponent : number(constant->name, "", 0, 10);
     if (exponent == kYcsbZipfExponent) return json_string(is_latest ? "latest" : "ycsb_scrambled");
     out_.warnings.push_back(fmt::format(
-        "zipfianconstant={} becomes the Zipf exponent. Only forks of YCSB read this property; "
-        "remove it to model the original, which always uses {}",
-        exponent, kYcsbZipfExponent));
+        "{}={} becomes the Zipf exponent. Only forks of YCSB read this property; "
+        "remove it to model the original, which always uses {}{}",
+        field_excerpt(constant->name), exponent, kYcsbZipfExponent,
+        is_latest ? ""
+                  : ". A fork that keeps YCSB's scrambling of 10 billion ranks has less skew"));
+    has_scattered_ranks_ = !is_latest;
     return json_object({{is_latest ? "latest" : "zipf", json_number(exponent)}});
   }
 
@@ -163,24 +213,46 @@ class YcsbTranslator {
                                                  {"hot_requests", json_number(requests)}})}});
   }
 
+  /// Whether `zeropadding` gives all ordered keys one length, so that text order is numeric order.
+  bool are_keys_padded() {
+    const double padding = count("zeropadding", "1", 0, kMaxLength);
+    if (padding <= 1) return false;
+    const auto digits = [](double n) {
+      return static_cast<double>(fmt::formatted_size("{:.0f}", std::max(n, 0.0)));
+    };
+    const bool is_padded = padding >= digits(records_ - 1);
+    if (!is_padded || (mix_.contains("insert") && padding < digits(records_))) {
+      out_.warnings.push_back(
+          fmt::format("zeropadding={} is shorter than the longest keys; the config sorts the keys "
+                      "as if {} were padded",
+                      padding, is_padded ? "all" : "none"));
+    }
+    return is_padded;
+  }
+
   void translate_keys() {
-    const double records = count("recordcount", "0", 0, 1e12);
-    if (records == 0)
+    records_ = count("recordcount", "0", 0, 1e12);
+    if (records_ == 0)
       out_.warnings.emplace_back("no recordcount is given; set workload.keys.count in the config");
     const std::string_view name =
         choice("requestdistribution", {"uniform", "zipfian", "latest", "hotspot", "sequential"});
     JsonValue distribution = key_distribution(name);
     const bool is_ordered = text("insertorder", "hashed") != "hashed";
     // These distributions prefer consecutive record numbers, which only hashing scatters.
-    const bool is_adjacent = is_ordered && (name == "hotspot" || name == "latest");
-    const bool places_inserts = mix_.contains("insert") && !is_adjacent;
+    const bool prefers_neighbors = name == "hotspot" || name == "latest";
+    const bool inserts = mix_.contains("insert");
+    const bool is_text =
+        is_ordered && (prefers_neighbors || inserts) && !has_scattered_ranks_ && !are_keys_padded();
+    const bool has_locality = is_text || (is_ordered && prefers_neighbors);
+    const bool places_inserts = inserts && !has_locality;
     out_.settings.emplace_back(
         "keys",
-        json_object({{"count", records > 0 ? json_number(records) : JsonValue{}},
-                     {"distribution", std::move(distribution)},
-                     {"locality", is_adjacent ? json_string("adjacent") : JsonValue{}},
-                     {"new_keys", places_inserts ? json_string(is_ordered ? "last" : "anywhere")
-                                                 : JsonValue{}}}));
+        json_object(
+            {{"count", records_ > 0 ? json_number(records_) : JsonValue{}},
+             {"distribution", std::move(distribution)},
+             {"locality", has_locality ? json_string(is_text ? "text" : "adjacent") : JsonValue{}},
+             {"new_keys",
+              places_inserts ? json_string(is_ordered ? "last" : "anywhere") : JsonValue{}}}));
   }
 
   void translate_record() {
@@ -217,16 +289,21 @@ class YcsbTranslator {
   }
 
   void translate_load() {
-    if (const double target = count("target", "0", 0, 1e12); target > 0) {
-      out_.rate = Rate{target};
-    } else if (find("threadcount") != nullptr) {
+    if (const double target = count("target", "0", 0, 1e12); target > 0) out_.rate = Rate{target};
+    if (find("threadcount") != nullptr) {
       out_.clients = static_cast<std::uint32_t>(count("threadcount", "", 1, 1e7));
+    } else if (out_.rate) {
+      out_.warnings.emplace_back(
+          "target without threadcount becomes Poisson arrivals. In YCSB it only limits the rate of "
+          "the threads (1 by default); add threadcount to model them");
     }
   }
 
   const std::vector<YcsbProperty>& properties_;
   std::set<std::string> used_;
   std::set<std::string_view> mix_;  ///< the operations with a share above 0
+  double records_{};
+  bool has_scattered_ranks_{};  ///< whether the key distribution needs the locality `scattered`
   YcsbWorkload out_;
 };
 

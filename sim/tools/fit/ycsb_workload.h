@@ -14,8 +14,8 @@ namespace shardsim {
 /// The equivalent of YCSB's CoreWorkload in the operations of `kv_store`.
 struct YcsbWorkload {
   JsonMembers settings{};                  ///< the config's `workload`, without `arrivals`
-  std::optional<Rate> rate{};              ///< from `target`
-  std::optional<std::uint32_t> clients{};  ///< from `threadcount`, if there is no rate
+  std::optional<Rate> rate{};              ///< from `target`; with `clients`, their rate limit
+  std::optional<std::uint32_t> clients{};  ///< from `threadcount`
   std::vector<std::string> used{};         ///< the names of the properties that were applied
   std::vector<std::string> unused{};       ///< the names of all others
   std::vector<std::string> defaults{};     ///< YCSB's defaults that were applied, as name=value

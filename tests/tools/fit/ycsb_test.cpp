@@ -50,7 +50,7 @@ TEST_F(YcsbFile, HasJavasPropertySyntax) {
       "fieldcount=4\r\nfieldlength=50\r\nwriteallfields=TRUE\r\n");
   EXPECT_EQ(workload, Json::parse(R"({"arrivals": {"process": "closed_loop", "clients": 8},
       "mix": {"get": 0.95, "put": 0.05}, "value_size": "200B",
-      "keys": {"count": 7, "locality": "adjacent",
+      "keys": {"count": 7, "locality": "text",
                "distribution": {"hotspot": {"hot_keys": 0.01, "hot_requests": 0.8}}}})"));
 }
 
@@ -63,8 +63,35 @@ TEST_F(YcsbFile, ApproximationsCauseWarnings) {
   EXPECT_EQ(workload["keys"]["new_keys"], "anywhere");
   EXPECT_EQ(workload["value_size"], "500B");
   EXPECT_EQ(workload["scan_length"]["constant"], 20);  // about 100 / H(100)
-  EXPECT_TRUE(fit_support::shows(
-      screen_, {"Only forks of YCSB", "mean length, 50 bytes", "mean length, 20 records"}));
+  EXPECT_TRUE(fit_support::shows(screen_, {"target without threadcount", "Only forks of YCSB",
+                                           "mean length, 50 bytes", "mean length, 20 records"}));
+}
+
+TEST_F(YcsbFile, TargetLimitsTheRateOfItsThreads) {
+  EXPECT_EQ(workload_of("recordcount=1000\nfieldcount=1\nthreadcount=8\ntarget=500\n")["arrivals"],
+            Json::parse(R"({"process": "closed_loop", "clients": 8, "max_rate": "500/s"})"));
+  EXPECT_TRUE(fit_support::shows(screen_, {"8 closed-loop clients at up to 500"}));
+}
+
+TEST_F(YcsbFile, OrderedKeysSortAsTextUnlessAllArePadded) {
+  const std::string ordered =
+      "recordcount=1000\nrequestdistribution=hotspot\ninsertorder=ordered\nthreadcount=1\n";
+  EXPECT_EQ(workload_of(ordered + "zeropadding=3")["keys"]["locality"], "adjacent");
+  EXPECT_EQ(workload_of(ordered + "zeropadding=2")["keys"]["locality"], "text");
+  EXPECT_TRUE(fit_support::shows(screen_, {"zeropadding=2 is shorter"}));
+}
+
+TEST_F(YcsbFile, PropertiesOfTheSkewOrMixAreAppliedOrCauseWarnings) {
+  const Json workload = workload_of(
+      "recordcount=1000\nrequestdistribution=zipfian\nzipfian_const=0.6\ndeleteproportion=0.4\n"
+      "theta=0.5\ninsertcount=10\nthreadcount=1\n");
+  EXPECT_EQ(workload["keys"]["distribution"]["zipf"], 0.6);
+  EXPECT_TRUE(fit_support::shows(screen_, {"log.txt:4: deleteproportion is not applied",
+                                           "theta is not applied", "insertcount is not applied"}));
+  workload_of(
+      "recordcount=1000\noperationcount=5\ndeleteproportion=0.0\ninsertstart=0\ninsertcount=1000\n"
+      "hotspotdatafraction=0.2\nscanlengthdistribution=uniform\nthreadcount=1\n");
+  EXPECT_EQ(screen_.find("not applied"), screen_.npos) << screen_;
 }
 
 TEST_F(YcsbFile, LaterFilesOverrideEarlierOnes) {
