@@ -121,6 +121,9 @@ KeyReader::KeyReader(const std::string& path, const std::string& name, const std
     log_name_ = "Twitter cache trace";
     split_log_line_ = &split_twitter_trace_line;
     key_index_ = 1;
+    has_trailing_comma_ = sample_lines(lines_, [](std::string_view line) {
+                            return line.ends_with(',');
+                          }).most_lines_match();
     last_banner_line_ = last_banner_line_of_twitter_trace(lines_);
     return;
   }
@@ -329,9 +332,11 @@ bool KeyReader::next_key_from_log(std::string_view& key) {
   static_assert(kTwitterColumns.size() == workloads::kWebLogColumns.size());
   std::array<std::string_view, workloads::kWebLogColumns.size()> fields{};
   for (; read_next_line(); count_keyless_row()) {
-    if (!split_log_line_(line_.text(), fields)) continue;
-    key = fields[key_index_];
-    return true;
+    std::string_view line = line_.text();
+    if (has_trailing_comma_ && line.ends_with(',')) line.remove_suffix(1);
+    if (!split_log_line_(line, fields)) continue;
+    key = unquote_key(trimmed_field(fields[key_index_]));
+    if (!key.empty()) return true;
   }
   return false;
 }

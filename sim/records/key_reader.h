@@ -83,6 +83,7 @@ class KeyReader {
   const char* log_name_{""};
   /// Null unless the file is a log with fixed columns.
   bool (*split_log_line_)(std::string_view, std::span<std::string_view>){};
+  bool has_trailing_comma_{};  ///< in a cache trace
   std::vector<ColumnUse> uses_;
   NumberColumn weights_{false};
   double weight_sum_{};

@@ -69,6 +69,7 @@ TEST_F(SkippedLines, BannerDoesNotChangeTheFittedConfigOrStopItsReplay) {
 
 TEST_F(SkippedLines, CacheTraceGivesItsKeyColumn) {
   EXPECT_EQ(keys_of(banner_ + fit_support::table_text("", 4, cache_request)), "k0|k1|k2|k3|");
+  EXPECT_EQ(keys_of("0,\"a\",1,9,1,get,0,\n,,,,,,,\n1,b,1,9,1,get,0,\n"), "a|b|");
 }
 
 TEST_F(SkippedLines, SpreadsheetAndMarkdownMarkupIsNoKey) {
