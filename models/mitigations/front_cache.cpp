@@ -102,7 +102,7 @@ class FrontCache final : public Mitigation {
   /// A key with r reads per TTL is cached r / (1 + r) of the time, at a uniform age. That is also
   /// the chance of a read within an exponentially distributed time whose mean is the TTL.
   void prefill(Duration age) override {
-    if (!settings_.warm || hot_) return;
+    if (!settings_.warm || hot_ || page_->writes.invalidated > kStart) return;
     const auto fraction = [this](std::uint64_t draw) {
       const std::uint64_t bits = mix64(mix64(page_->key.hash ^ seed_, page_->cache), draw);
       return static_cast<double>(bits >> 11) * 0x1p-53;

@@ -182,6 +182,7 @@ class Service : public System, public PartitionNames {
   virtual Table* append_parts_of(const Request& request, std::vector<Key>& records);
   /// Shows the warm caches what the workload has read before the run.
   void prefill_caches();
+  void log_writes_before_run(const Request& request);
   /// Invalidates the default page of a system without declared tables, if the request is a write.
   void log_write_of_request_key(const Request& request, const Reply& reply);
   /// The working set in bytes, by node and in total, for the memory model.

@@ -71,6 +71,22 @@ Table* Service::append_parts_of(const Request& request, std::vector<Key>& record
   return home(request).table;
 }
 
+void Service::log_writes_before_run(const Request& request) {
+  written_.clear();
+  written_by(request, written_);
+  if (written_.empty()) {
+    const Route route = home(request);
+    written_.push_back({route.table, route.key});
+    for (std::uint32_t i = 1; operations_[request.operation.index()].several && i < request.rows;
+         ++i)
+      written_.push_back({route.table, input_.workload.further_key(request, i)});
+  }
+  for (const Write& write : written_) {
+    if (CachedPages* const pages = write.table->cached_pages())
+      pages->log_write_before_run(write.key, request);
+  }
+}
+
 void Service::prefill_caches() {
   const Rate rate = input_.workload.mean_rate();
   const std::uint64_t requests = mitigations_.requests_to_prefill(rate);
@@ -92,6 +108,7 @@ void Service::prefill_caches() {
     workload->draw(request);
     const double age_ns = rate.per_second == 0 ? 0 : 1e9 * static_cast<double>(i) / rate.per_second;
     const Duration age{static_cast<std::int64_t>(age_ns)};
+    if (!only_reads(request.operation)) log_writes_before_run(request);
     if (look_up_page(request) != nullptr) mitigations_.prefill(age);
     parts.clear();
     const Table* const table = append_parts_of(request, parts);
@@ -106,6 +123,9 @@ void Service::prefill_caches() {
       table->cached_pages()->begin_read_of_record(request, record);
       mitigations_.prefill(age);
     }
+  }
+  for (const auto& table : tables_) {
+    if (CachedPages* const pages = table->cached_pages()) pages->end_prefill();
   }
 }
 

@@ -163,6 +163,14 @@ TEST(WarmCache, HasTheSteadyStateHitRatioFromTheStart) {
   EXPECT_NEAR(first_second("false"), 0.05, 0.02);
 }
 
+// With one read and one write per key and TTL, a key is cached about a third of the time.
+TEST(WarmCache, LacksTheEntriesThatWritesInvalidated) {
+  EXPECT_NEAR(hit_ratio(run({front_cache(R"("ttl": "10s", "entries": 100000, "warm": true)"),
+                             "workload.keys.count=40000", R"(workload.mix={ "get": 1, "put": 1 })",
+                             "workload.arrivals.rate=8000", "warmup=0s", "duration=1s"})),
+              1.0 / 3, 0.045);
+}
+
 TEST(WarmCache, IsRefusedIfItWouldTakeMinutes) {
   const ConfigFile config = config_from_text(
       R"({ "system": "feed", "feed": { "fan_out": "write", "partition_by": "tweet" },

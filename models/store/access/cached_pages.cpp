@@ -93,6 +93,13 @@ void CachedPages::log_write(const Key& record, const Request& writer, bool is_ac
   if (positions_per_key_ > 0) log_change(record.position / positions_per_key_);
 }
 
+void CachedPages::log_write_before_run(const Key& record, const Request& writer) {
+  if (!mitigations_.is_invalidated_by_writes) return;
+  const std::uint32_t cache = mitigations_.caches->cache_of(writer);
+  for (const Key& key : {record, table_.shards().partition_key(record)})
+    invalidated_.add(key_in_cache(key, cache)) = kNever;
+}
+
 void CachedPages::log_change(std::uint64_t topic) {
   last_acknowledged_ = simulation_.now();
   acknowledged_.add(key_of_topic(topic)).at = last_acknowledged_;

@@ -58,6 +58,10 @@ class CachedPages {
   /// Logs a finished write. A failed write invalidates too, since it may be stored.
   void log_write(const Key& record, const Request& writer, bool is_acknowledged,
                  std::uint64_t version = 0);
+  /// While caches are prefilled from the newest request to the oldest, keeps the older reads of
+  /// `record` out of the writer's cache.
+  void log_write_before_run(const Key& record, const Request& writer);
+  void end_prefill() { invalidated_ = {}; }
   /// Logs an acknowledged change of one of CacheablePage::topics.
   void log_change(std::uint64_t topic);
   /// From now on, each write changes the topic of its position, to within one of `keys` keys.
