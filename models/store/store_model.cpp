@@ -113,6 +113,15 @@ std::vector<Problem> StoreModel::warnings(const Workload& workload, Duration dur
   }
   if (auto warning = regional_replica_warning(store_.replication, cluster_regions_))
     all.push_back(std::move(*warning));
+  if (store_.placement_strategy().name == "range" && !places_request_keys() &&
+      (store_.mitigations.has_mitigation_of_kind(mitigation::salting) ||
+       store_.mitigations.has_mitigation_of_kind(mitigation::key_copies))) {
+    all.push_back(
+        {Problem::Kind::warning, "/store/mitigations",
+         "ranges are cut from unsalted keys, so the salts or copies of a time key share one or two "
+         "ranges",
+         "for such a key, use a hash placement or the salts of the system's own section"});
+  }
   if (store_.has_chosen_key_hash() && workload.key(0)) {
     all.push_back({Problem::Kind::warning, "/store/placement/hash",
                    "generated keys have no names, so every hash spreads them evenly",

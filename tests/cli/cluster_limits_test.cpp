@@ -147,6 +147,14 @@ TEST(ClusterLimits, RunAndCapacityAgreeOnTheSustainedCapacity) {
   EXPECT_EQ(found.points.at(0).breaks_first, "the provisioned capacity is saturated");
 }
 
+TEST(ClusterLimits, SloOnErrorsAloneDoesNotLiveOnBurstCapacity) {
+  const InFreshFolder folder{"errors_only_slo"};
+  const std::string printed =
+      printed_by({"capacity", "--seeds", "1", "--slo", "failed < 0.1%"},
+                 {kOnlyWrites, R"(store.capacity={"write_units": "1k/s", "partitions": 4})"});
+  EXPECT_TRUE(has_text(printed, "the provisioned capacity is saturated"));
+}
+
 // Each of ten keys gets a tenth of the reads.
 TEST(ClusterLimits, RateLimitPerKeyBoundsMaxThroughput) {
   const MetricValues run = metrics_with({"workload.keys.count=10", "store.limits.key_reads=100/s"});

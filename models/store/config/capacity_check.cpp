@@ -58,7 +58,7 @@ std::map<std::size_t, UnitDemand> capacity_unit_demand_by_table(
                              : Capacity::write_units(use.size);
     const double per_s = workload.mean_rate().per_second * shares[op] * use.accesses * units;
     UnitDemand& table = tables[for_reads ? use.read_table : use.write_table];
-    table.total += per_s;
+    table.total += per_s * (for_reads ? 1 : config.copies_of_every_record(use.write_table));
     if (use.by_workload_key) table.hottest_key += per_s * share_per_name;
   }
   return tables;

@@ -125,12 +125,18 @@ bool sheds_rare_requests(const MetricValues& run, const RequestDemand& demand) {
   return run[kMaxUtilization] > kSaturated && lost_load > kDemandPrecision;
 }
 
-std::string describe_growth(const GrowthWatch& watch, const MetricValues& run,
-                            const RequestDemand& demand) {
-  if (sheds_rare_requests(run, demand)) return "the most loaded node is saturated";
+/// Burst capacity hides a saturated quota from the errors of a short run.
+std::string describe_saturated_quota(const MetricValues& run) {
   for (const ResourceDescription& r : kResourceKinds) {
     if (r.is_quota() && run[r.utilization] > kSaturated) return r.phrase() + " is saturated";
   }
+  return {};
+}
+
+std::string describe_growth(const GrowthWatch& watch, const MetricValues& run,
+                            const RequestDemand& demand) {
+  if (sheds_rare_requests(run, demand)) return "the most loaded node is saturated";
+  if (std::string quota = describe_saturated_quota(run); !quota.empty()) return quota;
   return watch.what_grows(run[kMaxCoreUtilization] > run[kMaxUtilization] ? "core" : "node");
 }
 
@@ -223,8 +229,9 @@ LoadOutcome LoadTest::run(double rate, std::uint32_t nodes, const RequestDemand&
                         .growth_fails = growth_fails(),
                         .precision = slo.empty() ? precision : 0}};
   LoadOutcome outcome = judge_against_slo(*this, trial.run_and_count(plan.scenario, &rule));
-  const std::string growth =
-      growth_fails() ? describe_growth(rule.watch(), *outcome.metrics, demand) : "";
+  const std::string growth = growth_fails()
+                                 ? describe_growth(rule.watch(), *outcome.metrics, demand)
+                                 : describe_saturated_quota(*outcome.metrics);
   if (!growth.empty()) outcome.failure = growth;
   // Only a whole budget has the exact number of each class. A part of it lacks one that it expects
   // three times with a probability of 5%.
