@@ -96,6 +96,8 @@ std::vector<std::uint32_t> assign_hot_and_cold_ranges(const std::vector<bool>& i
                                                       const RendezvousHash& hash,
                                                       std::uint64_t seed) {
   std::vector<std::uint32_t> owners(is_hot.size());
+  // With `hash`, a joining node would mostly lead ranges of which it gets a replica anyway.
+  const RendezvousHash independent_hash{members, ~seed};
   for (const bool hot : {false, true}) {
     std::vector<NodeId> primaries;
     for (std::uint32_t range = 0; range < owners.size(); ++range) {
@@ -106,7 +108,7 @@ std::vector<std::uint32_t> assign_hot_and_cold_ranges(const std::vector<bool>& i
     if (primaries.empty()) continue;
     const std::vector<std::uint32_t> own =
         previous == nullptr ? assign_ranges(primaries.size(), members, hash, seed)
-                            : reassign_ranges(primaries, members, hash, seed);
+                            : reassign_ranges(primaries, members, independent_hash, seed);
     for (std::size_t range = 0, next = 0; range < owners.size(); ++range) {
       if (is_hot[range] == hot) owners[range] = own[next++];
     }

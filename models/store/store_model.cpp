@@ -30,7 +30,10 @@ void StoreModel::describe_store(Fields& settings, const ClusterConfig& cluster) 
         "kv_store with whole keys, and `shardsim partition`, hash a key's name");
   }
   cluster_nodes_ = cluster.nodes;
-  cluster_regions_ = cluster.topology.regions;
+  ClusterConfig located = cluster;
+  if (const ListedTopology* listed = store_.listed_topology())
+    located.topology = listed->topology_with_listed_domains(cluster.topology);
+  region_warning_ = regional_replica_warning(store_.replication, located);
   const bool names_only_database = cluster.node.product != nullptr && cluster.product->is_generic();
   named_database_ = names_only_database ? &database_presets()[cluster.node.database] : nullptr;
 }
@@ -111,8 +114,7 @@ std::vector<Problem> StoreModel::warnings(const Workload& workload, Duration dur
          "set /store/replication/election_timeout_min and election_timeout_max, or choose "
          "/store/replication/failover"});
   }
-  if (auto warning = regional_replica_warning(store_.replication, cluster_regions_))
-    all.push_back(std::move(*warning));
+  if (region_warning_) all.push_back(*region_warning_);
   if (store_.placement_strategy().name == "range" && !places_request_keys() &&
       (store_.mitigations.has_mitigation_of_kind(mitigation::salting) ||
        store_.mitigations.has_mitigation_of_kind(mitigation::key_copies))) {

@@ -112,7 +112,7 @@ class StoreModel : public SystemModel, public InputFiles, public RunEstimates, p
   std::vector<Problem> limit_warnings(const Workload& workload) const;
 
   std::uint32_t cluster_nodes_{1};
-  std::uint32_t cluster_regions_{1};
+  std::optional<Problem> region_warning_{};
   const Database* named_database_{};  ///< null unless the config names a database and no product
 };
 

@@ -383,6 +383,7 @@ void describe_hotspots(const MetricsInput& input, MetricSink& sink) {
        .busy_s = nodes.busy_s,
        .capacity_s = nodes.capacity_s,
        .spread = input.system.spread,
+       .replicas = input.system.replicas,
        .replicated = 1 - of_busy.placed * of_busy.rules.first_alone,
        .hot_replica_share = popularity.groups.empty() ? 0
                                                       : popularity.groups.front().share_each /

@@ -391,7 +391,7 @@ void describe_rebalance(const MetricsInput& input, MetricSink& sink) {
                     "Estimated time from the end of the run until the last node finishes; null if "
                     "the operation is stopped or has moved nothing.");
         sink.number("stopped_by", o.stopped_by ? o.stopped_by->value : kUnknown,
-                    "A node that is marked down at the end of the run, and without which the "
+                    "A node that is unreachable at the end of the run, and without which the "
                     "operation cannot finish; otherwise null.");
       });
   const std::vector<std::string>& queued = input.system.queued_rebalances;

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <utility>
 
 namespace shardsim {
@@ -69,12 +70,15 @@ UnevenDomains uneven_domains_at(Spread level, const DomainLoads& loads) {
 }  // namespace
 
 void describe_uneven_domains(const DomainLoads& loads, MetricSink& sink) {
+  std::set<ZoneId> zones;
+  for (const Member& node : loads.nodes) zones.insert(node.zone);
   for (const auto& [level, name] :
        {std::pair{Spread::region, "uneven_regions"}, std::pair{Spread::zone, "uneven_zones"},
         std::pair{Spread::rack, "uneven_racks"}}) {
-    // The replicas of a region are spread over its zones.
+    // The replicas of a region are spread over its zones, and those of a zone over its racks.
     const bool applies =
-        level == loads.spread || (level == Spread::zone && loads.spread == Spread::region);
+        level == loads.spread ||
+        (level < loads.spread && (level == Spread::zone || loads.replicas > zones.size()));
     const UnevenDomains found = applies ? uneven_domains_at(level, loads) : UnevenDomains{};
     sink.object_if(
         found.causes_imbalance, name,

@@ -12,6 +12,7 @@ struct DomainLoads {
   std::span<const double> busy_s{};  ///< by node
   std::span<const double> capacity_s{};
   Spread spread{};
+  std::size_t replicas{};
   double replicated{};  ///< the fraction of the work that all replicas of a key share
   double
       hot_replica_share{};  ///< the fraction of the work that one replica of the hottest key does

@@ -128,17 +128,17 @@ inline constexpr ProductOmission kReplicationOfMovedData{
     "the replication of moved data by the receiving primary", kWhenDataMoves, Bias::optimistic,
     "each replica sends to its counterpart, so that primary does too little"};
 inline constexpr std::string_view kGenericRebuildRate =
-    "the speed of a refill, assumed to be 25 MB/s";
-inline constexpr Occasion kWhenDisksRefillAtGenericRate{
+    "the speed of a rebuild, assumed to be 25 MB/s";
+inline constexpr Occasion kWhenDisksRebuildAtGenericRate{
     "a disk is lost", [](const RunTraits& run) {
       return run.disks_are_lost && run.setting("/store/rebalance/throttle") == "25MB";
     }};
 inline constexpr ProductOmission kAssumedRebuildRate{
-    kGenericRebuildRate, kWhenDisksRefillAtGenericRate, Bias::either_way,
+    kGenericRebuildRate, kWhenDisksRebuildAtGenericRate, Bias::either_way,
     "set /store/rebalance/throttle"};
 inline constexpr ProductOmission kEmptyReplicaReads{
     "an empty replica's absence from scans and unwritten partitions", kWhenDisksAreLost,
-    Bias::optimistic, "it serves those during its refill"};
+    Bias::optimistic, "it serves those during its rebuild"};
 inline constexpr ProductOmission kRoutersInOutage{
     "the loss of routers in an outage",
     {"a rack, zone or region fails", [](const RunTraits& run) { return run.domains_fail; }},

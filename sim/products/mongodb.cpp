@@ -72,7 +72,7 @@ constexpr auto kMongoOmissions = std::to_array<ProductOmission>({
      true},
     kSplitsWithGrowth,
     kReplicationOfMovedData,
-    {kGenericRebuildRate, kWhenDisksRefillAtGenericRate, Bias::pessimistic,
+    {kGenericRebuildRate, kWhenDisksRebuildAtGenericRate, Bias::pessimistic,
      "a measured one was 4 times as fast; set /store/rebalance/throttle"},
     {"the balancer's tolerance of 384 MB between shards", kWhenDataMoves, Bias::pessimistic,
      "a join moves too much of a small collection"},

@@ -52,7 +52,7 @@ constexpr auto kScyllaOmissions = std::to_array<ProductOmission>({
     {"the lower priority of streaming", kWhenDataMoves, Bias::pessimistic,
      "latency during a migration is too high"},
     kDriversStayInDatacenter,
-    {"a refill that repairs and serves tablet by tablet", kWhenDisksAreLost, Bias::either_way,
+    {"a rebuild that repairs and serves tablet by tablet", kWhenDisksAreLost, Bias::either_way,
      "the node is down until it has all its data, and nothing is repaired"},
 });
 

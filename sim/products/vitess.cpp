@@ -57,7 +57,7 @@ constexpr auto kVitessOmissions = std::to_array<ProductOmission>({
     kAssumedRebuildRate,
     kEmptyReplicaReads,
     kRoutersInOutage,
-    {"a refill from a backup", kWhenDisksAreLost, Bias::pessimistic,
+    {"a rebuild from a backup", kWhenDisksAreLost, Bias::pessimistic,
      "a live tablet sends the data"},
 });
 

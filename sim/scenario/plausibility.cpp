@@ -215,15 +215,7 @@ void add_system_warnings(const PlausibilityInput& input, std::vector<Problem>& p
   for (Problem& w : input.e.system_model().warnings(input.workload, input.e.duration, data_moves)) {
     problems.push_back(std::move(w));
   }
-  const bool nodes_fail = std::ranges::any_of(input.e.events,
-                                              [](const EventConfig& c) {
-                                                return c.crashes_nodes() || !c.pause.empty() ||
-                                                       !c.cut_off.empty() || c.has_partition;
-                                              }) ||
-                          std::ranges::any_of(input.e.faults, [](const FaultConfig& f) {
-                            return f.what != RandomFault::slow;
-                          });
-  if (nodes_fail) {
+  if (input.e.has_node_failures()) {
     for (Problem& note : input.e.system_part<SystemAdvice>().notes_on_node_failures(input.workload))
       problems.push_back(std::move(note));
   }

@@ -91,6 +91,8 @@ class Scenario {
   const StudyKind& study_kind() const { return *registries_->studies[chosen_study_]; }
   const SystemKind& system() const { return *registries_->systems[system_]; }
   const SystemModel& system_model() const { return *model_; }
+  /// Whether an event or a random fault makes a node unreachable.
+  bool has_node_failures() const;
   SystemProperties system_properties() const { return model_->properties(); }
   /// An optional part of the model; see system_parts.h.
   template <class Part>

@@ -35,6 +35,31 @@ TEST(MigrationProgress, StoppedJoinNamesItsNodeAndYieldsToItsRemoval) {
   EXPECT_EQ(m["/replication/acknowledged_writes_lost"], 0);
 }
 
+TEST(MigrationProgress, RemovalOfADownNodeDeliversTheWritesMadeMeanwhile) {
+  const Metrics m{
+      kSlowMigration,
+      {R"(events=[{ "at": "0s", "crash": [0] }, { "at": "2s", "remove": [0] }])",
+       R"(store.replication={ "replicas": 2, "consistency": "ONE" })",
+       "store.rebalance.throttle=20KB", "workload.keys.distribution=uniform", "warmup=40s"}};
+  EXPECT_LT(m["/rebalance/duration_s"], 38);
+  EXPECT_EQ(m["/replication/stale_reads"], 0);
+}
+
+TEST(MigrationProgress, KeysWithoutALiveReplicaStopIt) {
+  const Metrics m{
+      kSlowMigration,
+      {R"(events=[{ "at": "0s", "crash": [0, 1, 2] }, { "at": "2s", "remove": [0] }])"}};
+  EXPECT_EQ(m["/rebalance/operations/0/stopped_by"], 0);
+}
+
+TEST(MigrationProgress, NetworkPartitionStopsIt) {
+  const Metrics m{kSlowMigration,
+                  {R"(events=[{ "at": "1s", "add_nodes": 1 },
+                  { "at": "2s", "partition": { "from": ["9"] } }])",
+                   "duration=5s"}};
+  EXPECT_EQ(m["/rebalance/operations/0/stopped_by"], 9);
+}
+
 TEST(MigrationProgress, QueuedChangeIsCountedAndThenReportsItsWait) {
   const char* events = R"(events=[{ "at": "1s", "add_nodes": 1 }, { "at": "2s", "add_nodes": 1 }])";
   EXPECT_EQ(Metrics(kSlowMigration, {events, "duration=3s"})["/rebalance/queued/count"], 1);

@@ -120,6 +120,10 @@ std::uint64_t failure_domain_count(const ClusterConfig& cluster, Spread spread) 
 /// know neither regions nor subdomains, so they get the widest kind that keeps all replicas apart.
 Spread default_replica_spread(const ReplicationConfig& config, const ClusterConfig& cluster) {
   const std::uint32_t replicas = std::min(config.replicas, cluster.nodes);
+  // Otherwise a join would move listed replicas apart over domains that the real cluster lacks.
+  if (config.list_lacks_domains && cluster.topology.node_racks.empty() &&
+      !config.has_regional_level())
+    return Spread::node;
   const bool is_built_in = config.may_default_to_regions;
   const bool places_nodes = config.nodes_per_shard() > 1 && cluster.topology.node_racks.empty();
   const std::uint64_t regions =
@@ -192,7 +196,18 @@ void check_regional_levels(const ReplicationConfig& config, const ClusterConfig&
 }  // namespace
 
 std::optional<Problem> regional_replica_warning(const ReplicationConfig& config,
-                                                std::uint32_t regions) {
+                                                const ClusterConfig& cluster) {
+  const TopologyConfig& topology = cluster.topology;
+  const std::uint32_t regions = topology.regions;
+  if (const std::uint64_t populated = populated_region_count(cluster);
+      populated < regions && config.replicas > 1 && config.nodes_per_shard() == 1 &&
+      topology.node_racks.empty()) {
+    return Problem{
+        Problem::Kind::warning, "/cluster/topology/regions",
+        fmt::format("only {} of {} regions have nodes, which fill one region's zones first",
+                    populated, regions),
+        fmt::format("{} nodes, or fewer /cluster/topology/zones", regions * topology.zones)};
+  }
   if (!config.is_leaderless() || !config.has_regional_level() || regions == 1) return {};
   const bool needs_majority =
       std::max(config.read_level, config.write_level) > QuorumLevel::local_one;

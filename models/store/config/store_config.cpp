@@ -35,7 +35,8 @@ ReplicationConfig product_replication_defaults(const ShardList& list) {
   ReplicationConfig defaults{.replicas = list.copies,
                              .read_quorum = list.copies / 2 + 1,
                              .write_quorum = list.copies / 2 + 1,
-                             .max_listed_replicas = list.max_replicas()};
+                             .max_listed_replicas = list.max_replicas(),
+                             .list_lacks_domains = list.topology.empty()};
   switch (list.product) {
     case ListedBy::others:
       break;

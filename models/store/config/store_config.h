@@ -153,6 +153,7 @@ struct ReplicationConfig {
 
   /// The highest replica count in a shard list, where `replicas` is the most common one.
   std::uint32_t max_listed_replicas{};
+  bool list_lacks_domains{};  ///< whether there is a shard list, and it names no racks or zones
 
   std::uint32_t max_replicas() const { return std::max(replicas, max_listed_replicas); }
   bool has_regional_level() const {
@@ -168,9 +169,10 @@ struct ReplicationConfig {
 };
 void describe_replication(ReplicationConfig& config, const ClusterConfig& cluster,
                           Fields& settings);
-/// Warns if some region has so few replicas that one crash makes a regional level unavailable.
+/// Warns if some region has no nodes, or so few replicas that one crash makes a regional level
+/// unavailable.
 std::optional<Problem> regional_replica_warning(const ReplicationConfig& config,
-                                                std::uint32_t regions);
+                                                const ClusterConfig& cluster);
 
 /// The `store` section: how a table is placed and replicated.
 class StoreConfig {

@@ -61,9 +61,12 @@ NodeId ChunkSenders::blocking_node() const {
   for (const Assignment& a : assignments_) {
     const Rebalancer::Flow& flow = a.table->flows_[a.flow];
     if (flow.is_complete() || a.table->is_canceled(flow)) continue;
+    const NodeId sender = a.table->choose_sender(flow, a.sender, a.holders);
     for (const NodeId node :
-         {flow.destination, a.table->choose_sender(flow, a.sender, a.holders)}) {
-      if (streams_.is_marked_down(node) && !streams_.is_dead(node)) return node;
+         {flow.destination, sender, a.table->needs_source(flow) ? flow.source : sender}) {
+      if (streams_.is_dead(node)) continue;
+      if (streams_.is_marked_down(node)) return node;
+      if (streams_.is_partitioned(node, flow.destination)) return flow.destination;
     }
   }
   return kNoNode;

@@ -7,6 +7,14 @@
 
 namespace shardsim {
 
+bool NodeStreams::is_partitioned(NodeId from, NodeId to) const {
+  if (from == to || !cluster_.network().has_partition()) return false;
+  const Time since = cluster_.network().faults().blocked_since(NetworkEndpoint{cluster_[from]},
+                                                               NetworkEndpoint{cluster_[to]});
+  return since != kNever && cluster_.simulation().now() >=
+                                cluster_.failure_detector().time_when_marked_down(from, since);
+}
+
 Task<char> NodeStreams::wait_for_throttles(NodeId sender, NodeId destination, Bytes size,
                                            Duration interval) {
   Time begin = std::max((*this)[sender].next_send, simulation().now());

@@ -54,6 +54,12 @@ class NodeStreams {
   bool is_marked_down(NodeId node) const {
     return !cluster_.is_believed_up(node) && cluster_.condition(node).is_unresponsive();
   }
+  /// Whether the node receives no writes now.
+  bool misses_writes(NodeId node) const {
+    return is_dead(node) || cluster_.condition(node).is_unresponsive();
+  }
+  /// Whether a network partition has blocked this direction for the failure detection time.
+  bool is_partitioned(NodeId from, NodeId to) const;
   bool is_ready_to_send(NodeId node) const {
     return has_data(node) && is_up(node) && !is_marked_down(node);
   }

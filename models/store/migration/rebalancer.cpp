@@ -129,9 +129,9 @@ bool Rebalancer::must_forward_write(const Key& key, Versions::Index record, Node
   const std::uint64_t rank = migration_order_of_key(key);
   bool found = false;
   for (const ReplicaMove& m : pair_replicas(before, after)) {
-    if (m.from != node && !streams_->is_dead(m.from)) continue;
+    if (m.from != node && !streams_->misses_writes(m.from)) continue;
     Flow* flow = migration_flow_between(m.from, m.to);
-    if (m.from != node) {  // a dead source can't forward; ship the write with the chunk
+    if (m.from != node) {  // the source can't forward; ship the write with the chunk
       if (flow != nullptr && !precedes_in_migration_order(rank, flow->moved))
         flow->late.insert({rank, record});
       continue;
@@ -157,8 +157,13 @@ void Rebalancer::begin_migration(PlannedEpoch planned) {
   const std::vector<Key> keys = table_.keys.sampled_keys(kKeysCounted);
   create_node_pair_flows(log, keys);
   add_written_records_to_migration();
-  assign_chunks_to_senders(
-      choose_senders(moved_parts(*table_.now.placement, *next_.placement, keys), *streams_));
+  std::vector<SenderPart> parts = moved_parts(*table_.now.placement, *next_.placement, keys);
+  for (const SenderPart& part : parts) {
+    Flow* const flow = migration_flow_between(part.source, part.destination);
+    if (flow != nullptr && std::ranges::count(flow->replica_sets, part.holders) == 0)
+      flow->replica_sets.push_back(part.holders);
+  }
+  assign_chunks_to_senders(choose_senders(std::move(parts), *streams_));
   log.flows = flows_.size();
 }
 
@@ -361,7 +366,8 @@ Rebalancer::Chunk Rebalancer::begin_chunk(Flow& flow, NodeId sender, const Repli
 bool Rebalancer::is_canceled(const Flow& flow) const {
   if (flow.is_rebuild()) return flow.rebuild_number != (*streams_)[flow.destination].rebuild_number;
   return may_drop_moves_ && !(table_.cluster.is_believed_up(flow.source) &&
-                              table_.cluster.is_believed_up(flow.destination));
+                              table_.cluster.is_believed_up(flow.destination) &&
+                              !streams_->is_partitioned(flow.source, flow.destination));
 }
 
 bool Rebalancer::bypasses_source(const Flow& flow) const {
@@ -369,13 +375,20 @@ bool Rebalancer::bypasses_source(const Flow& flow) const {
 }
 
 bool Rebalancer::needs_source(const Flow& flow) const {
-  return !bypasses_source(flow) && !streams_->is_marked_down(flow.source);
+  const auto has_sender = [this](const ReplicaSet& replicas) {
+    return std::ranges::any_of(replicas,
+                               [this](NodeId node) { return streams_->is_ready_to_send(node); });
+  };
+  return !bypasses_source(flow) && !(streams_->is_marked_down(flow.source) &&
+                                     std::ranges::all_of(flow.replica_sets, has_sender));
 }
 
 NodeId Rebalancer::choose_sender(const Flow& flow, NodeId assigned,
                                  const ReplicaSet& holders) const {
   const auto has_data = [&](NodeId node) { return streams_->has_data(node); };
-  const auto is_ready = [&](NodeId node) { return streams_->is_ready_to_send(node); };
+  const auto is_ready = [&](NodeId node) {
+    return streams_->is_ready_to_send(node) && !streams_->is_partitioned(node, flow.destination);
+  };
   if (is_ready(assigned)) return assigned;
   if (has_data(flow.source) && needs_source(flow)) return flow.source;
   const NodeId* other = std::ranges::find_if(holders, is_ready);
@@ -455,7 +468,8 @@ Task<bool> Rebalancer::send_newer_versions(std::size_t flow_index, NodeId source
 
 Version Rebalancer::record_version_at_migration_source(const Flow& flow,
                                                        Versions::Index record) const {
-  if (streams_->has_data(flow.source) && !flow.is_rebuild())
+  if (streams_->has_data(flow.source) && !flow.is_rebuild() &&
+      !streams_->is_marked_down(flow.source))
     return versions_.version_on_node(record, flow.source);
   Version newest{};
   const auto ask = [&](const Placement& placement) {
@@ -502,7 +516,7 @@ void Rebalancer::apply_chunk(Flow& flow, const Chunk& chunk,
   const auto later = std::find_if(late, flow.late.end(), [&](const OrderedRecord& p) {
     return !precedes_in_migration_order(p.first, chunk.until);
   });
-  if (streams_->is_dead(flow.source)) {
+  if (streams_->misses_writes(flow.source)) {
     for (auto at = late; at != later; ++at) {
       versions_.apply(at->second, flow.destination,
                       record_version_at_migration_source(flow, at->second));

@@ -121,7 +121,8 @@ class Rebalancer {
     std::vector<OrderedRecord> written{};
     /// Records written since the migration began, sorted by rank.
     std::set<OrderedRecord> late{};
-    std::uint32_t rebuild_number{};  ///< of the destination when the rebuild began
+    std::uint32_t rebuild_number{};          ///< of the destination when the rebuild began
+    std::vector<ReplicaSet> replica_sets{};  ///< of its sampled keys, before a migration
 
     bool is_rebuild() const { return source == destination; }
     bool is_complete() const { return moved == kEnd; }
@@ -175,20 +176,21 @@ class Rebalancer {
   void for_each_replica_to_rebuild(std::span<const NodeId> nodes, const ReplicaSet& before,
                                    const ReplicaSet& after, const Visit& visit) const;
   /// Whether the flow belongs to a rebuild whose node has left, died or lost its disk again, or
-  /// to a planner's round while one of its nodes is marked down.
+  /// to a planner's round while one of its nodes is marked down or unreachable.
   bool is_canceled(const Flow& flow) const;
 
   /// Whether the source's data is gone: a dead source, or that of a rebuild.
   bool bypasses_source(const Flow& flow) const;
-  /// Whether the source takes part in each chunk, by comparing its versions with the sender's.
+  /// Whether the source takes part in each chunk, by comparing its versions with the sender's. One
+  /// that is marked down does not, if all keys of the flow have another live replica.
   bool needs_source(const Flow& flow) const;
   /// The node that sends the flow's next chunk: `assigned` if it can, else the source or another
   /// replica. If no replica has the data, the result has none either.
   NodeId choose_sender(const Flow& flow, NodeId assigned, const ReplicaSet& holders) const;
   /// Whether a chunk of the flow can be sent now by the result of choose_sender().
   bool can_send(const Flow& flow, NodeId sender) const;
-  /// The record's version at the flow's source or, if the source has lost its data, the newest
-  /// version among the surviving replicas.
+  /// The record's version at the flow's source or, if the source has lost its data or is marked
+  /// down, the newest version among the surviving replicas.
   Version record_version_at_migration_source(const Flow& flow, Versions::Index record) const;
   /// Logs the end of the migration or rebuild, and drops its flows.
   void finish_operation();

@@ -22,17 +22,16 @@ std::string_view resolved_json_at(const ReadReport& report, std::string_view poi
 }
 
 void add_traits_of_faults(const Scenario& scenario, RunTraits& run) {
+  run.nodes_fail = scenario.has_node_failures();
   run.data_moves = scenario.cluster.autoscaling.on;
   for (const EventConfig& e : scenario.events) {
-    run.nodes_fail |=
-        e.crashes_nodes() || !e.pause.empty() || !e.cut_off.empty() || e.has_partition;
     run.nodes_slow_down |= !e.slow.empty();
     run.disks_are_lost |= e.disk == Disk::lost;
     run.domains_fail |= !e.outage.empty();
     run.data_moves |= e.add_nodes || !e.remove.empty();
   }
   for (const FaultConfig& fault : scenario.faults) {
-    (fault.what == RandomFault::slow ? run.nodes_slow_down : run.nodes_fail) = true;
+    run.nodes_slow_down |= fault.what == RandomFault::slow;
     run.disks_are_lost |= fault.what == RandomFault::crash_and_lose_disk;
     run.domains_fail |= fault.of != FaultScope::node && fault.what != RandomFault::slow;
   }

@@ -286,7 +286,7 @@ class RunFormatter {
     text += fmt::format("; {} of {} moved after {}", readable_bytes(moved), readable_bytes(planned),
                         format_duration(elapsed_s));
     if (const double node = m_[op + "/stopped_by"]; node >= 0)
-      return text + fmt::format("; stopped while node {:.0f} is down", node);
+      return text + fmt::format("; stopped while node {:.0f} is unreachable", node);
     const double remaining_s = m_[op + "/remaining_s"];
     if (std::isnan(remaining_s)) return text;
     return text + fmt::format("; about {} in all", format_duration(elapsed_s + remaining_s));

@@ -618,6 +618,12 @@ constexpr std::array kVocabulary{
               p.set("/store/replication/full_coverage", "true");
               return true;
             }},
+    Feature{"client", "writes of many devices", 30,
+            [](Plan& p, Draws& d) {
+              if (p.config.find("time_series") == nullptr) return false;
+              p.set("/time_series/write_devices", fmt::format("{}", d.between(2, 8)));
+              return true;
+            }},
     Feature{"scheme", "fixed senders", 30,
             [](Plan& p, Draws& d) {
               p.set("/store/rebalance/senders", "\"source\"");

@@ -84,7 +84,7 @@ const std::vector<ProductEvents> kProductEvents{
      .decommission = {kDataMb / 4 / 25, "receiving primary"},
      .failover_s = {10, 12},
      .share_led_by_one_node = 0.25,
-     .refill = {kDataMb / 4 / 25, "speed of a refill"},
+     .refill = {kDataMb / 4 / 25, "speed of a rebuild"},
      .outage_omission = "loss of routers",
      .region_omission = "loss of routers"},
     {.product = "citus",
@@ -93,7 +93,7 @@ const std::vector<ProductEvents> kProductEvents{
      .decommission = {kDataMb / 4 / 25, "receiving primary"},
      .failover_s = {30, 30.3},
      .share_led_by_one_node = 0.25,
-     .refill = {kDataMb / 4 / 25, "speed of a refill"},
+     .refill = {kDataMb / 4 / 25, "speed of a rebuild"},
      .outage_omission = "failure of the coordinator",
      .region_omission = "only coordinator"},
     {.product = "vitess",
@@ -120,7 +120,7 @@ const std::vector<ProductEvents> kProductEvents{
      .nodes_per_shard = 3,
      .failover_s = {30, 30.3},
      .share_led_by_one_node = 1,
-     .refill = {kDataMb / 25, "speed of a refill"}},
+     .refill = {kDataMb / 25, "speed of a rebuild"}},
 };
 
 std::string omissions_text(const std::string& config, Settings settings) {

@@ -32,6 +32,13 @@ TEST(DefaultSpread, RegionalQuorumWithTooFewReplicasGetsAWarningWithTheCount) {
   EXPECT_EQ(warning("store.replication.replicas=9"), "");
 }
 
+TEST(DefaultSpread, RegionWithoutNodesGetsAWarning) {
+  EXPECT_TRUE(
+      contains(warnings_about("/cluster/topology/regions", kThreeRegions, {"cluster.nodes=6"}),
+               "only 2 of 3"));
+  EXPECT_EQ(warnings_about("/cluster/topology/regions", kThreeRegions, {}), "");
+}
+
 TEST(LocalCoordinator, ReadCrossesRegionsOnlyForItsQuorum) {
   const auto round_trips = [](Settings settings) {
     return static_cast<int>(Metrics(kThreeRegions, std::move(settings))["/ops/get/latency_us/p99"] /
