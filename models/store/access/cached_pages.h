@@ -61,7 +61,7 @@ class CachedPages {
   /// While caches are prefilled from the newest request to the oldest, keeps the older reads of
   /// `record` out of the writer's cache.
   void log_write_before_run(const Key& record, const Request& writer);
-  void end_prefill() { invalidated_ = {}; }
+  void end_prefill() { invalidated_ = KeyMap<Time>{}; }
   /// Logs an acknowledged change of one of CacheablePage::topics.
   void log_change(std::uint64_t topic);
   /// From now on, each write changes the topic of its position, to within one of `keys` keys.

@@ -211,16 +211,20 @@ Process Migrations::migrate(Plan plan) {
   }
 }
 
-Process Migrations::yield_when_stopped(std::size_t operation) {
-  constexpr Duration kPollInterval = 1s;
+bool Migrations::blocks_queued_change(const ChunkSenders& senders) const {
   const auto can_follow = [this](const MemberChange& later) {
     return has_members_after_change(migrating_.front()->next_.membership, later);
   };
+  return !cluster_.all_nodes_reachable() && std::ranges::any_of(queued_changes_, can_follow) &&
+         senders.blocking_node() != kNoNode;
+}
+
+Process Migrations::yield_when_stopped(std::size_t operation) {
+  constexpr Duration kPollInterval = 1s;
   do {
     co_await simulation().delay(kPollInterval);
     if (log_[operation].senders == nullptr) co_return;
-  } while (cluster_.all_nodes_reachable() || std::ranges::none_of(queued_changes_, can_follow) ||
-           log_[operation].senders->blocking_node() == kNoNode);
+  } while (!blocks_queued_change(*log_[operation].senders));
   for (Rebalancer* table : migrating_) table->interrupt_migration();
 }
 

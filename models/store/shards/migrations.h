@@ -97,6 +97,7 @@ class Migrations {
   /// Interrupts the operation if a node that is marked down stops it while a change is queued. The
   /// migration of that change includes the remaining moves.
   Process yield_when_stopped(std::size_t operation);
+  bool blocks_queued_change(const ChunkSenders& senders) const;
   void install_epochs(const LoggedOperation& operation);
   /// After a join that moved nothing, sends the table's new data to all members from `start` on.
   Process reroute_new_data(Shards* table, Time start);
