@@ -25,6 +25,7 @@ struct SimultaneousFaults {
   std::vector<std::uint64_t> nodes{};
   double from_s{kUnknown};
   double to_s{kUnknown};
+  double share{};  ///< of the waits with this cause
 };
 
 struct WaitsOfCause {
@@ -164,9 +165,24 @@ SimultaneousFaults fault_behind(const MetricsInput& input, std::span<const Blame
       .kind = kKinds[static_cast<std::size_t>(main.what)],
       .from_s = seconds(main.begin - kStart),
       .to_s = seconds(std::min(main.end, input.recorder->run_end_time()) - kStart)};
+  std::map<NodeId, Time> next_fault{{node, kNever}};  // of each node with this fault
   for (const FaultSpan& f : input.faults.spans) {
-    if (f.what == main.what && f.begin == main.begin) found.nodes.push_back(f.node.value);
+    if (f.what == main.what && f.begin == main.begin) {
+      found.nodes.push_back(f.node.value);
+      next_fault.emplace(f.node, kNever);
+    } else if (f.begin > main.begin && can_cause_wait(f.what, cause) &&
+               next_fault.contains(f.node)) {
+      next_fault[f.node] = std::min(next_fault[f.node], f.begin);
+    }
   }
+  double all = 0;
+  for (const BlamedRequest& r : blamed) {
+    all += r.share;
+    const auto next = next_fault.find(r.wait().node);
+    if (next != next_fault.end() && r.wait().end >= main.begin && r.wait().end < next->second)
+      found.share += r.share;
+  }
+  found.share /= all;
   std::ranges::sort(found.nodes);
   return found;
 }
@@ -257,6 +273,8 @@ void describe_waits_of_cause(const WaitsOfCause& w, std::string_view share_meani
     sink.integers("nodes", w.fault.nodes, "All nodes on which such a fault began at that time.");
     sink.number("from_s", w.fault.from_s, "Begin of the fault.");
     sink.number("to_s", w.fault.to_s, "End of the fault, or of the run.");
+    sink.number("share", w.fault.share,
+                "Its fraction of these waits; other faults caused the rest.", kFraction);
   });
 }
 

@@ -123,6 +123,33 @@ TEST(Harm, LostDataIsTheShareOfKeysWhoseReplicasAllLostTheirDisks) {
   }
 }
 
+constexpr const char* kUnreplicatedStore = R"({ "duration": "6s", "warmup": "0s",
+  "cluster": { "nodes": 4, "failure_detection": "1ms" }, "clients": { "timeout": "10ms" },
+  "store": { "placement": "modulo", "replication": { "replicas": 1 } },
+  "workload": { "arrivals": { "rate": "1k/s" }, "keys": { "count": "10k", "distribution": "uniform" } },
+  "events": [{ "at": "1s", "crash": [0], "for": "1s" }, { "at": "2500ms", "crash": [1], "for": "3s" }] })";
+
+TEST(Harm, ComparisonStatesThatOfEachResult) {
+  const InFreshFolder folder{"harm_compared"};
+  std::ofstream{"c.json"} << kUnreplicatedStore;
+  ASSERT_EQ(say({"run", "c.json", "--out", "kept.json"}).status, 0);
+  ASSERT_EQ(say({"run", "c.json", "--out", "lost.json", "--set", "events.0.disk=lost"}).status, 0);
+  const std::string text =
+      unwrapped_lower_case(say({"compare", "kept.json", "lost.json", "-q"}).out);
+  EXPECT_NE(text.find("harm in kept.json: errors"), std::string::npos) << text;
+  EXPECT_NE(text.find("harm in lost.json: data lost 2"), std::string::npos) << text;
+}
+
+// The second crash lasts three times as long as the first.
+TEST(Harm, FaultIsBlamedOnlyForItsOwnFailures) {
+  const InFreshFolder folder{"harm_two_crashes"};
+  std::ofstream{"c.json"} << kUnreplicatedStore;
+  const std::string text = unwrapped_lower_case(say({"run", "c.json"}).out);
+  const std::string fault = "node 1 down from 2.50s to 5.50s (";
+  ASSERT_NE(text.find(fault), std::string::npos) << text;
+  EXPECT_NEAR(std::stod(text.substr(text.find(fault) + fault.size())), 75, 10);
+}
+
 TEST(Harm, EachEventHasARowWithItsOwnErrorsAndRecovery) {
   const InFreshFolder folder{"harm_events"};
   std::ofstream{"c.json"}

@@ -17,6 +17,7 @@
 #include "sim/scenario/version.h"
 #include "sim/tools/help/settings.h"
 #include "sim/tools/output/metric_labels.h"
+#include "sim/tools/stats/harms.h"
 #include "sim/tools/stats/point_runs.h"
 
 namespace shardsim {
@@ -128,6 +129,21 @@ bool may_be_due_to_seed(const std::string& metric, const Series& x, const Series
          (y.values.size() == 1 && x.seeds != y.seeds);
 }
 
+std::vector<std::string> describe_worst_harms(const std::vector<PointRuns>& points) {
+  std::vector<std::string> texts;
+  for (const Harm& harm : harms()) {
+    double worst = 0;
+    for (const PointRuns& point : points) {
+      if (harm.applies([&](const char* metric) { return point.mean(metric); }))
+        worst = std::max(worst, point.mean(harm.metric));
+    }
+    if (worst > 0)
+      texts.push_back(fmt::format("{} {}{}", harm.label, points.size() > 1 ? "up to " : "",
+                                  harm.value_text(worst)));
+  }
+  return texts;
+}
+
 /// Loads results and compares each with the baseline, which has the index 0.
 class BaselineComparer {
  public:
@@ -147,6 +163,8 @@ class BaselineComparer {
                                        std::vector<std::string> settings) const {
     ComparedResult c{results_[0].path, results_[result_index].path, std::move(settings)};
     c.runs = describe_seed_pairing(result_index);
+    c.harms_before = describe_worst_harms(points_[0]);
+    c.harms_after = describe_worst_harms(points_[result_index]);
     const bool adds_imbalance = has_idle_nodes();
     for (const PointRuns& p : points_[0]) {
       for (const auto& [metric, value] : p.runs.front()->metrics.numbers()) {
@@ -269,14 +287,14 @@ class BaselineComparer {
                          : fmt::format("the {} common seeds are paired", common_seeds_));
   }
 
-  /// Whether a limit needs a metric that summary.json lacks, or the error rate that replaces an
-  /// infinite latency.
   bool has_idle_nodes() const {
     return std::ranges::any_of(results_, [](const StoredResults& result) {
       return std::ranges::any_of(result.runs, imbalance_omits_idle_nodes, &RunRecord::metrics);
     });
   }
 
+  /// Whether a limit needs a metric that summary.json lacks, or the error rate that replaces an
+  /// infinite latency.
   bool regression_thresholds_need_all_metrics() const {
     for (const StoredResults& result : results_) {
       for (const RunRecord& run : result.runs) {

@@ -68,6 +68,9 @@ struct ComparedResult {
   std::vector<Change> changes{};
   std::vector<LimitCheck> limits{};
   std::string runs{};  ///< how the runs were paired, if the numbers of seeds differ
+  std::vector<std::string>
+      harms_before{};  ///< such as "data lost 16.9%"; of a sweep, its worst point's
+  std::vector<std::string> harms_after{};
 
   bool fails() const;  ///< a limit is significantly exceeded
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <nlohmann/json.hpp>
+#include <tuple>
 
 #include "sim/config/readable.h"
 #include "sim/tools/compare/comparison.h"
@@ -120,9 +121,12 @@ std::string comparison_summary_text(const ComparedResult& compared) {
   });
   if (significant.empty()) {
     if (compared.fails()) return "No other significant difference";
-    return std::ranges::any_of(compared.changes, &Change::needs_more_seeds)
-               ? "No significant difference with 1 seed; try --set replications=8 in both"
-               : "No significant difference";
+    if (std::ranges::any_of(compared.changes, &Change::needs_more_seeds))
+      return "No significant difference with 1 seed; try --set replications=8 in both";
+    return compared.harms_before == compared.harms_after
+               ? "No significant difference"
+               : "No significant difference in latency, errors or imbalance; other harms are not "
+                 "tested";
   }
   const auto size = [](const Change& c) {
     return std::isfinite(c.relative.value) ? std::abs(c.relative.value) : HUGE_VAL;
@@ -163,6 +167,10 @@ Document result_vs_baseline_document(const ComparedResult& compared, bool is_onl
                             limit.text, format_change_line(limit.change, compared),
                             limit.needs_runs ? "; try more seeds (--set replications=N)" : ""));
   }
+  for (const auto& [path, harms] : {std::tie(compared.before, compared.harms_before),
+                                    std::tie(compared.after, compared.harms_after)}) {
+    if (!harms.empty()) doc.summary(fmt::format("Harm in {}: {}", path, join_with_commas(harms)));
+  }
   return doc.summary(comparison_summary_text(compared));
 }
 
@@ -186,6 +194,7 @@ Json compared_result_json(const ComparedResult& compared) {
         limit.text + ": " + format_change_line(limit.change, compared));
   }
   all["answer"] = comparison_summary_text(compared) + ".";
+  all["harms"] = {{"before", compared.harms_before}, {"after", compared.harms_after}};
   return all;
 }
 

@@ -100,6 +100,7 @@ std::vector<RecordedWait> recorded_waits(const MetricValues& run, const Scenario
     }
     if (entry.contains("fault")) {
       w.fault = node_fault_text(entry.at("fault"), scenario);
+      w.fault_share = entry.at("fault").value("share", 1.0);
     } else if (w.cause == WaitCause::message_loss) {
       w.fault = network_fault_text(entry, false, scenario);
     } else if (w.cause == WaitCause::network_partition || w.cause == WaitCause::election) {
@@ -114,7 +115,7 @@ std::string RecordedWait::share_text() const {
   constexpr std::array kPatterns{"({} of failures)", "({} of tail latency)",
                                  "(delays {} of requests)"};
   return fmt::format(fmt::runtime(kPatterns.at(static_cast<std::size_t>(of))),
-                     format_percent(share));
+                     format_percent(share * fault_share));
 }
 
 std::string wait_label(const Wait& wait) {

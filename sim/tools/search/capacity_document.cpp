@@ -44,9 +44,9 @@ class CapacityWriter {
     doc_.blank_line()
         .table(make_results_table(false), TableIn::all_but_csv)
         .table(make_results_table(true), TableIn::csv);
-    doc_.note(format_counted_noun(options_.seeds, "seed") +
-              (options_.rate ? "; each size suffices under all of them"
-                             : "; ± is a 95% confidence interval"));
+    const char* const meaning = options_.rate ? "; each size suffices under all of them"
+                                              : "; ± is a 95% confidence interval";
+    doc_.note(format_counted_noun(options_.seeds, "seed") + (any_limit ? meaning : ""));
     doc_.blank_line();
     if (any_limit) write_best_design_details(found_.points[found_.best]);
     doc_.blank_line();

@@ -13,6 +13,7 @@
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/runner.h"
+#include "sim/tools/stats/harms.h"
 #include "sim/tools/why/trace_file.h"
 
 namespace shardsim {
@@ -184,6 +185,7 @@ Document diagnosis_document(const ConfigFile& config, std::span<const PointDiagn
     for (const Diagnosis& other : p.diagnosis.others)
       doc.value("Also", other.cause, Verbosity::quiet);
     doc.value("Diagnosis", p.diagnosis.details, Verbosity::quiet);
+    doc.value("Harm", join_with_commas(describe_harms(p.metrics)), Verbosity::quiet);
     if (p.culprit) doc.append(root_cause_document(*p.culprit, p.diagnosis.what));
   }
   return doc;
