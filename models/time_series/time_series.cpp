@@ -149,9 +149,8 @@ class TimeSeries final : public ServiceByRows<TimeSeries> {
   void report(SystemReport& report) const override {
     Service::report(report);
     // With windows or salts a device has several partition keys, so key popularity does not predict
-    // node load. Nor does the first device of a write of many.
-    report.diverted = report.diverted || config_.is_partitioned_by_window() || config_.salts > 1 ||
-                      config_.write_devices > 1;
+    // node load.
+    report.diverted = report.diverted || config_.is_partitioned_by_window() || config_.salts > 1;
   }
   void describe_metrics(MetricSink& sink) const override {
     describe_time_series_metrics(counts_, maintenance_.compaction_and_retention_counts(), sink);
@@ -174,9 +173,9 @@ class TimeSeries final : public ServiceByRows<TimeSeries> {
     return {};
   }
 
- private:
   static std::span<const Operation> operations_for(const TimeSeriesConfig& config);
 
+ private:
   Route route_to_record(const Request& request) {
     if (config_.new_windows != NewWindows::hashed) create_partitions_for_new_windows(request);
     return {&points_, record_key_of(request)};
@@ -516,6 +515,9 @@ class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig> {
   }
   std::vector<CandidateChange> section_changes(const ClusterConfig& /*cluster*/) const override {
     return TimeSeriesConfig::candidate_mitigations();
+  }
+  std::span<const Operation> configured_operations() const override {
+    return TimeSeries::operations_for(config_);
   }
   std::vector<Problem> notes_on_node_failures(const Workload& workload) const override {
     return config_.notes_on_node_failures(workload);
