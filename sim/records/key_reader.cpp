@@ -259,8 +259,9 @@ void KeyReader::detect_weight_format() {
     bool weight_first;
   };
   // `sort | uniq -c` writes the number first.
-  for (const Form form : {Form{'\t', false}, Form{';', false}, Form{',', false}, Form{' ', true},
-                          Form{' ', false}, Form{'\t', true}, Form{',', true}, Form{';', true}}) {
+  for (const Form form :
+       {Form{'\t', false}, Form{';', false}, Form{',', false}, Form{'|', false}, Form{' ', true},
+        Form{' ', false}, Form{'\t', true}, Form{',', true}, Form{';', true}}) {
     separator_ = form.separator;
     weight_first_ = form.weight_first;
     lines_.rewind();
@@ -373,9 +374,10 @@ bool KeyReader::next_key_from_plain_list(std::string_view& key, double& weight) 
                                               field_excerpt(line)));
     }
     weight = *found;
-  } else if (!numbered_) {
-    ++bare_keys_;
-    if (key.find(' ') != key.npos && bare_keys_with_spaces_++ == 0)
+  }
+  if (!numbered_) {
+    ++plain_keys_;
+    if (key.find(' ') != key.npos && plain_keys_with_spaces_++ == 0)
       first_line_with_spaces_ = line_.number;
   }
   key = unquote_key(key);
@@ -394,11 +396,11 @@ std::string_view KeyReader::unquote_key(std::string_view key) {
   return unquoted_;
 }
 
-/// Any line may be a bare key, so a banner cannot be skipped; it can only be pointed out.
+/// A banner that has the form of the other lines may be a key, so it can only be pointed out.
 std::string KeyReader::describe_keys_with_spaces() const {
-  if (bare_keys_with_spaces_ == 0 || 2 * bare_keys_with_spaces_ >= bare_keys_) return {};
+  if (plain_keys_with_spaces_ == 0 || 2 * plain_keys_with_spaces_ >= plain_keys_) return {};
   return fmt::format("{} with spaces kept (the first on line {})",
-                     format_count_with_noun(bare_keys_with_spaces_, "key"),
+                     format_count_with_noun(plain_keys_with_spaces_, "key"),
                      first_line_with_spaces_);
 }
 

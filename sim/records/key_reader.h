@@ -93,9 +93,9 @@ class KeyReader {
   std::uint64_t last_banner_line_{};
   SkippedRows skipped_;  ///< comments and table markup
   std::uint64_t unquoted_keys_{};
-  std::string unquoted_;       ///< the last key that had doubled quotes
-  std::uint64_t bare_keys_{};  ///< lines that consist of a key alone
-  std::uint64_t bare_keys_with_spaces_{};
+  std::string unquoted_;        ///< the last key that had doubled quotes
+  std::uint64_t plain_keys_{};  ///< keys of a plain list
+  std::uint64_t plain_keys_with_spaces_{};
   std::uint64_t first_line_with_spaces_{};
 };
 

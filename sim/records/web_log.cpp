@@ -73,6 +73,11 @@ bool split_web_log_line(std::string_view line, std::span<std::string_view> field
   std::string_view front;
   std::string_view time;
   if (!consume_until(line, " [", front) || !consume_until(line, "] \"", time)) return false;
+  // `docker compose logs` starts each line with the container's name and a bar.
+  if (const std::size_t bar = front.find(" | ");
+      bar != front.npos && !front.starts_with(' ') &&
+      front.find_first_not_of(' ', front.find(' ')) == bar + 1)
+    front.remove_prefix(bar + 3);
   const std::string_view host = consume_client_address(front);
   const std::string_view identity = consume_word(front);
   const std::string_view user = front;

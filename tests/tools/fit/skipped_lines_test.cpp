@@ -67,6 +67,20 @@ TEST_F(SkippedLines, BannerDoesNotChangeTheFittedConfigOrStopItsReplay) {
   }
 }
 
+TEST_F(SkippedLines, PsqlRowsWithoutAHeaderGiveKeysAndWeights) {
+  EXPECT_EQ(keys_of("a|9\nb|2\nc|3\n"), "a|9b|2c|3");
+  EXPECT_EQ(keys_of(" a | 9\n b | 2\n c | 3\n"), "a|9b|2c|3");
+}
+
+TEST_F(SkippedLines, BannerThatEndsInANumberIsPointedOut) {
+  keys_of("Top keys for March 2024\na 9\nb 2\nc 3\n");
+  EXPECT_TRUE(notes("1 key with spaces kept (the first on line 1)"));
+}
+
+TEST_F(SkippedLines, ContainerNameIsNoPartOfAnAccessLog) {
+  EXPECT_EQ(keys_of("web-1  | " + access(1) + "\nweb-2  | " + access(2)), "10.0.0.1|10.0.0.2|");
+}
+
 TEST_F(SkippedLines, CacheTraceGivesItsKeyColumn) {
   EXPECT_EQ(keys_of(banner_ + fit_support::table_text("", 4, cache_request)), "k0|k1|k2|k3|");
   EXPECT_EQ(keys_of("0,\"a\",1,9,1,get,0,\n,,,,,,,\n1,b,1,9,1,get,0,\n"), "a|b|");
