@@ -49,6 +49,15 @@ SystemProperties StoreModel::properties() const {
           .spread = store_.replication.spread};
 }
 
+std::optional<std::uint32_t> StoreModel::least_replicated_listed_node() const {
+  const std::shared_ptr<const ShardList> list = store_.initial_shard_list();
+  if (list == nullptr) return {};
+  const auto shard = std::ranges::min_element(
+      list->shards, {}, [](const ShardList::Shard& s) { return s.nodes.size(); });
+  if (shard->nodes.size() == list->max_replicas()) return {};
+  return shard->nodes.front();
+}
+
 std::string StoreModel::describe_why_sampling_is_unsafe(bool has_faults) const {
   if (!store_.mitigations.max_effect_duration()) {
     return "a hot-key mitigation adapts to every request (/store/mitigations)";
@@ -119,7 +128,7 @@ std::vector<Problem> StoreModel::warnings(const Workload& workload, Duration dur
       (store_.mitigations.has_mitigation_of_kind(mitigation::salting) ||
        store_.mitigations.has_mitigation_of_kind(mitigation::key_copies))) {
     all.push_back(
-        {Problem::Kind::warning, "/store/mitigations",
+        {Problem::Kind::note, "/store/mitigations",
          "ranges are cut from unsalted keys, so the salts or copies of a time key share one or two "
          "ranges",
          "for such a key, use a hash placement or the salts of the system's own section"});

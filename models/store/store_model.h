@@ -40,6 +40,7 @@ class StoreModel : public SystemModel, public InputFiles, public RunEstimates, p
     const std::shared_ptr<const ShardList> list = store_.initial_shard_list();
     return list != nullptr && list->product == ListedBy::elasticsearch && list->max_replicas() > 1;
   }
+  std::optional<std::uint32_t> least_replicated_listed_node() const override;
   const ListedTopology* listed_topology() const override { return store_.listed_topology(); }
   const ProductBehavior* listed_product() const override { return store_.product_of_shard_list(); }
 

@@ -59,6 +59,8 @@ class InputFiles {
   /// Whether that product writes at the listed primaries and reads at any replica. Throws
   /// UsageError for a malformed file.
   virtual bool lists_primaries_with_readable_backups() const { return false; }
+  /// The leader of a listed shard with the fewest replicas, if other shards have more.
+  virtual std::optional<std::uint32_t> least_replicated_listed_node() const { return {}; }
 };
 
 /// An estimate of the memory that a run will take, and the setting that decides it.

@@ -150,9 +150,26 @@ TEST(ClusterLimits, RunAndCapacityAgreeOnTheSustainedCapacity) {
 TEST(ClusterLimits, SloOnErrorsAloneDoesNotLiveOnBurstCapacity) {
   const InFreshFolder folder{"errors_only_slo"};
   const std::string printed =
-      printed_by({"capacity", "--seeds", "1", "--slo", "failed < 0.1%"},
+      printed_by({"capacity", "--seeds", "2", "--slo", "failed < 0.1%"},
                  {kOnlyWrites, R"(store.capacity={"write_units": "1k/s", "partitions": 4})"});
   EXPECT_TRUE(has_text(printed, "the provisioned capacity is saturated"));
+}
+
+TEST(ClusterLimits, NoSizeSurvivesTheLossOfAListedShardWithoutAReplica) {
+  const InFreshFolder folder{"spare_listed"};
+  std::ofstream{"shards.csv"} << "shard,node\ns1,a\ns2,[b; c; d]\ns3,[b; c; d]\n";
+  EXPECT_TRUE(
+      has_text(printed_by({"capacity", "--seeds", "2", "--spare", "1", "--rate", "200/s", "-q"},
+                          {R"(store={"shards": {"file": "shards.csv"}})"}),
+               "No result"));
+}
+
+TEST(ClusterLimits, SpareNodeFailsBeforeTheTrialHoweverLongAFailoverTakes) {
+  const InFreshFolder folder{"spare_failover"};
+  EXPECT_TRUE(has_text(
+      printed_by({"capacity", "--seeds", "2", "--spare", "1", "--rate", "200/s", "-q"},
+                 {"store={}", "product=cockroachdb", R"(events=[{"at": "1s", "crash": [0]}])"}),
+      "1 node down: 3 nodes"));
 }
 
 // Each of ten keys gets a tenth of the reads.

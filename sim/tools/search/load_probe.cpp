@@ -11,6 +11,7 @@
 #include "sim/config/renamed.h"
 #include "sim/engine/error.h"
 #include "sim/scenario/load_curve.h"
+#include "sim/scenario/product_defaults.h"
 #include "sim/scenario/run.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/scenario/sample_plan.h"
@@ -114,6 +115,32 @@ double peak_rate_until(std::span<const RatePeriod> rates, Duration end) {
   return peak;
 }
 
+/// Lets the elections for nodes that are down from the start end within the warm-up.
+void shorten_failover(JsonValue& config) {
+  for (const auto& [name, limit] : {std::pair{"election_timeout_min", 150ms},
+                                    {"election_timeout_max", 300ms},
+                                    {"heartbeat", 50ms},
+                                    {"lease", 0ms}}) {
+    const std::string setting = std::string{"/store/replication/"} + name;
+    const JsonValue* value = value_at(config, setting);
+    if (value != nullptr && parse_duration(*value).value > limit)
+      set_value(config, setting, JsonValue::of_string(text_of(Duration{limit})));
+  }
+}
+
+/// Removes the product's optional defaults, which may be invalid at another cluster size.
+void unresolve_optional_defaults(JsonValue& resolved, const JsonValue& config) {
+  for (const std::string_view setting : optional_product_defaults(with_product_defaults(config))) {
+    const std::size_t last = setting.rfind('/');
+    const JsonValue* parent = value_at(resolved, setting.substr(0, last));
+    if (parent == nullptr) continue;
+    JsonValue section = *parent;
+    std::erase_if(section.members,
+                  [&](const auto& member) { return member.first == setting.substr(last + 1); });
+    set_value(resolved, setting.substr(0, last), std::move(section));
+  }
+}
+
 }  // namespace
 
 bool can_run_confirm(const RequestDemand& demand) {
@@ -156,6 +183,7 @@ LoadProbe::LoadProbe(const JsonValue& config, const std::string& file, const std
   steady_ = scenario.has_static_cluster_and_placement();
   topology_ = scenario.cluster.topology;
   resolved_ = settings_to_vary(scenario, config, file);
+  unresolve_optional_defaults(resolved_, config);
   nodes_per_shard_ = scenario.system_properties().nodes_per_shard;
   if (const JsonValue* slots = value_at(resolved_, kSlotsSetting);
       slots != nullptr && slots->is_number())
@@ -264,8 +292,9 @@ std::vector<double> LoadProbe::predicted_inverse_imbalance_per_seed(std::uint32_
 }
 
 Scenario LoadProbe::scenario(double rate, std::uint32_t nodes, std::uint32_t replication,
-                             std::span<const RateStep> steps) const {
+                             std::span<const RateStep> steps, bool has_quick_failover) const {
   JsonValue changed = resolved_;
+  if (has_quick_failover) shorten_failover(changed);
   const auto set = [&changed](std::string_view pointer, const auto& number) {
     set_value(changed, pointer, JsonValue::of_number(fmt::format("{}", number)));
   };
@@ -366,7 +395,8 @@ LoadTestPlan LoadProbe::plan_test(double rate, std::uint32_t nodes, std::uint32_
                                   const RequestDemand& demand, const LoadTestShape& shape) const {
   const auto at_rate = [&](double offered) {
     const auto steps = ramp_to(offered, ramps_ ? adapts_in_ : Duration{0}, demand);
-    LoadTestPlan plan{.scenario = scenario(offered, nodes, replication, steps),
+    LoadTestPlan plan{.scenario = scenario(offered, nodes, replication, steps,
+                                           shape.has_failover && (steady_ || shape.drops_events)),
                       .ramp = steps.back().at};
     if (shape.drops_events) {
       plan.scenario.events.clear();

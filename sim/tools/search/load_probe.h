@@ -99,7 +99,7 @@ class LoadProbe {
   /// Builds the scenario for this request rate, cluster size and seed. Throws UsageError if the
   /// config is invalid with this number of nodes. `steps`, if any, replace the constant rate.
   Scenario scenario(double rate, std::uint32_t nodes, std::uint32_t replication,
-                    std::span<const RateStep> steps = {}) const;
+                    std::span<const RateStep> steps = {}, bool has_quick_failover = false) const;
   /// The same with the warm-up and budget of a load test, which follow from `demand`. A config with
   /// events, faults or a planner keeps its length, because they have fixed times.
   LoadTestPlan plan_test(double rate, std::uint32_t nodes, std::uint32_t replication,

@@ -19,6 +19,7 @@ namespace {
 /// The most loaded nodes hold the hottest keys, whose other replicas take over their load.
 constexpr std::size_t kFailureCandidates = 4;
 constexpr std::size_t kListedNodes = 10;
+constexpr const char* kUnavailableRequests = "/metrics/requests/failed/unavailable";
 
 std::string id_of_loaded_node(std::size_t rank) {
   return fmt::format("/metrics/hotspot/node/hottest/{}/id", rank);
@@ -60,7 +61,7 @@ struct LoadTrial {
 
   MetricValues run_and_count(const Scenario& scenario, StoppingRule* rule = nullptr,
                              const RareClass* burst = nullptr) const {
-    std::vector<std::string> metrics;
+    std::vector<std::string> metrics{kUnavailableRequests};
     for (const Expectation& part : test.slo) metrics.push_back(part.metric);
     for (std::size_t i = 0; i < kListedNodes; ++i) metrics.push_back(id_of_loaded_node(i));
     for (const RareClass& c : demand.rare_classes) metrics.push_back(error_rate_of_class(c));
@@ -75,8 +76,8 @@ struct LoadTrial {
     return std::move(record.metrics);
   }
 
-  /// Chooses the failure that causes the highest utilization: one of the largest zones, or greedily
-  /// one of the most loaded nodes after another.
+  /// Chooses the failure that makes the most requests unavailable, and then causes the highest
+  /// utilization: one of the largest zones, or greedily one of the most loaded nodes after another.
   LoadTest::Down find_worst_case_failure() const {
     using Down = LoadTest::Down;
     const auto run = [&](const Down& down) {
@@ -85,9 +86,12 @@ struct LoadTrial {
     std::vector<Down> candidates;
     const auto worst = [&] {
       if (candidates.size() == 1) return candidates.front();
-      std::vector<double> busy;
-      for (const Down& down : candidates) busy.push_back(busiest_part(run(down)).busy);
-      return *(candidates.begin() + (std::ranges::max_element(busy) - busy.begin()));
+      std::vector<std::pair<double, double>> harm;
+      for (const Down& down : candidates) {
+        const MetricValues result = run(down);
+        harm.emplace_back(result.value_or(kUnavailableRequests, 0), busiest_part(result).busy);
+      }
+      return *(candidates.begin() + (std::ranges::max_element(harm) - harm.begin()));
     };
     if (test.spare.zone) {
       // Nodes are assigned to zones round-robin, so the first zones are the largest.
@@ -109,6 +113,11 @@ struct LoadTrial {
         if (!id || std::ranges::count(down.nodes, static_cast<std::uint32_t>(*id)) > 0) continue;
         candidates.emplace_back(down).nodes.push_back(static_cast<std::uint32_t>(*id));
       }
+      if (const auto weakest = test.probe->scenario(rate, nodes, test.seed)
+                                   .system_part<InputFiles>()
+                                   .least_replicated_listed_node();
+          weakest && std::ranges::count(down.nodes, *weakest) == 0)
+        candidates.emplace_back(down).nodes.push_back(*weakest);
       if (candidates.empty()) break;  // all requests fail, so no node has load
       down = worst();
     }
