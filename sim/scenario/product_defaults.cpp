@@ -114,10 +114,14 @@ class ProductDefaults {
 
   KeyTraits key_traits() const {
     const auto is_local = [](const JsonValue& index) { return text_at(index, "/kind") == "local"; };
+    const auto has_entries = [&](std::string_view list) {
+      const JsonValue* found = config_.find(list);
+      return found != nullptr && !(found->elements.empty() && found->members.empty());
+    };
     const JsonValue* detail = value_at(config_, "/detail");
     return {.has_sort_key = some_table_lists("/sort_key", [](const JsonValue&) { return true; }),
             .has_local_index = some_table_lists("/indexes", is_local),
-            .has_incidents = config_.find("events") != nullptr || config_.find("faults") != nullptr,
+            .has_incidents = has_entries("events") || has_entries("faults"),
             .has_event_budget = detail != nullptr && parse_count(*detail).value.has_value()};
   }
 

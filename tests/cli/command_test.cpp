@@ -330,8 +330,9 @@ TEST_F(Commands, CheckResolvedShowsTheDefaultFailureDomain) {
     return text.find(part) != std::string::npos;
   };
   EXPECT_PRED2(holds, spread({nodes, replicas + "3", zones + "3"}), "zone");
-  EXPECT_PRED2(holds, spread({nodes, replicas + "3", zones + "2"}), "rack");
-  EXPECT_PRED2(holds, spread({nodes, replicas + "3", zones + "2", racks + "1"}), "node");
+  EXPECT_PRED2(holds, spread({nodes, replicas + "3", zones + "2"}), "zone");
+  EXPECT_PRED2(holds, spread({nodes, replicas + "3", zones + "1"}), "rack");
+  EXPECT_PRED2(holds, spread({nodes, replicas + "3", zones + "1", racks + "1"}), "node");
   EXPECT_PRED2(holds, spread({nodes, replicas + "3", "store.replication.spread=rack"}), "rack");
 }
 

@@ -144,6 +144,7 @@ std::span<const GlossaryEntry> glossary() {
        "The time from an event until errors and p99 stay within twice those of the worst interval "
        "before the first event."},
       {{"hottest keys"}, "The keys with the most requests."},
+      {{"master"}, "A node of a Redis or Valkey shard list that owns hash slots."},
       {{"partition of each key"}, "The partition or slot of a key; the same under every seed."},
       {{"p99.9"}, "The latency that 99.9% of the requests stay within."},
       {{"never", "unbounded"},

@@ -162,14 +162,15 @@ RC_GTEST_PROP(PlacementChanges, ReweightingMovesOnlyToOrFromThatNode, ()) {
   }
 }
 
-// Slots, the directory and Kafka topics are left out: they move the fewest partitions, so reverting
-// a change need not restore the placement.
+// Slots, ranges, the directory and Kafka topics are left out: they move the fewest partitions, so
+// reverting a change need not restore the placement.
 RC_GTEST_PROP(PlacementChanges, RevertingAChangeRestoresPlacement, ()) {
   const auto start = any_input();
   const auto other = changed(start);
   const auto keys = random_keys(30, start.seed);
   for (const PlacementStrategy* s : built_in_placements()) {
-    if (s->name == "slots" || s->name == "directory" || s->name == "kafka") continue;
+    if (s->name == "slots" || s->name == "range" || s->name == "directory" || s->name == "kafka")
+      continue;
     const auto factory = small_factory(*s);
     const auto before = factory->build(start);
     const auto between = factory->build(following(*before, other));
@@ -188,8 +189,8 @@ RC_GTEST_PROP(PlacementChanges, StatelessStrategiesIgnoreHistory, ()) {
   input.spread = end.spread;
   input.seed = end.seed;
   const auto keys = random_keys(30, end.seed);
-  constexpr std::array<std::string_view, 6> kWithHistory{"anchor", "dx",        "memento",
-                                                         "slots",  "directory", "kafka"};
+  constexpr std::array<std::string_view, 7> kWithHistory{"range", "anchor",    "dx",   "memento",
+                                                         "slots", "directory", "kafka"};
   for (const PlacementStrategy* s : built_in_placements()) {
     if (std::ranges::find(kWithHistory, s->name) != kWithHistory.end()) continue;
     const auto factory = small_factory(*s);

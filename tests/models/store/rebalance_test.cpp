@@ -274,12 +274,11 @@ TEST(Moves, LeavingNodesDataIsSentByAllReplicas) {
   EXPECT_NEAR(seconds(move.end - move.start), shortest, 0.05 * shortest);
 }
 
-TEST(Moves, DownSourceNodeBlocksOnlyItsOwnTransfers) {
-  // Only flows whose source is node 0 may wait for it.
+TEST(Moves, DownDestinationBlocksOnlyItsOwnTransfers) {
   RebalanceFixture fixture{{.strategy = "ring"}};
-  fixture.cluster().crash(NodeId{0});
-  fixture.change_membership(std::array{fixture.cluster().add_node(), fixture.cluster().add_node()},
-                            {});
+  const NodeId down = fixture.cluster().add_node();
+  fixture.cluster().crash(down);
+  fixture.change_membership(std::array{down, fixture.cluster().add_node()}, {});
   fixture.simulation().run_until(kStart + 10s);
   const RebalanceOperation& move = fixture.shards().rebalancer().migration_log().front();
   EXPECT_FALSE(move.finished);
@@ -287,7 +286,7 @@ TEST(Moves, DownSourceNodeBlocksOnlyItsOwnTransfers) {
   double waits = 0;
   for (const MoveReason& flow : move.reasons) {
     all += flow.fraction;
-    waits += flow.source == NodeId{0} ? flow.fraction : 0;
+    waits += flow.destination == down ? flow.fraction : 0;
   }
   ASSERT_GT(waits, 0.1 * all);
   const auto planned = static_cast<double>(move.bytes_planned.count);

@@ -67,14 +67,14 @@ class ThreeRegions : public testing::Test {
   }
 };
 
-TEST_F(ThreeRegions, DefaultSpreadIsTheWidestDomainWithRoomForAllReplicas) {
+TEST_F(ThreeRegions, DefaultSpreadIsTheWidestDomainOfWhichThereAreSeveral) {
   const std::string three = "store.replication.replicas=3";
   EXPECT_EQ(spread({three}), R"("region")");
-  EXPECT_EQ(spread({three, "cluster.topology.regions=2"}), R"("zone")");
-  EXPECT_EQ(spread({three, "cluster.nodes=6"}), R"("zone")") << "the third region is empty";
+  EXPECT_EQ(spread({three, "cluster.topology.regions=2"}), R"("region")");
+  EXPECT_EQ(spread({three, "cluster.nodes=3"}), R"("zone")") << "two regions are empty";
   EXPECT_EQ(spread({"store.replication.replicas=1"}), R"("zone")");
-  EXPECT_EQ(spread({three, "store.replication.replica_sets=dedicated"}), R"("zone")");
-  EXPECT_EQ(spread({}), R"("zone")");
+  EXPECT_EQ(spread({three, "store.replication.replica_sets=dedicated"}), R"("region")");
+  EXPECT_EQ(spread({}), R"("region")");
   EXPECT_EQ(spread({"consistency=LOCAL_QUORUM"}), R"("region")");
 }
 

@@ -37,7 +37,7 @@ const std::vector<Rule> kRules = {
     {"models/store/",
      {"sim/", "models/placement/", "models/mitigations/", "models/rebalancing/",
       "models/shard_lists/"}},
-    {"models/lab/", {"sim/", "models/placement/", "workloads/"}},
+    {"models/lab/", {"sim/", "models/placement/", "models/shard_lists/", "workloads/"}},
     {"models/",
      {"sim/", "models/placement/", "models/mitigations/", "models/shard_lists/", "models/store/",
       "models/systems.h"}},

@@ -47,6 +47,7 @@ struct ProductEvents {
 // gets 1/5 from its zone, and eight nodes can refill it. Four shards have the same shares.
 const std::vector<ProductEvents> kProductEvents{
     {.product = "cassandra",
+     .settings = {"store.placement.virtual_nodes=256"},
      .join = {kDataMb / 5 / 4 / (24 * kMbPerMib)},
      .decommission = {kDataMb / 4 / (24 * kMbPerMib)},
      .refill = {kDataMb / 4 / 8 / (24 * kMbPerMib)},
