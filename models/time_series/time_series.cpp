@@ -112,6 +112,7 @@ class TimeSeries final : public ServiceByRows<TimeSeries> {
   using Row = OperationRow<TimeSeries, TimeSeriesConfig,
                            std::uint32_t (TimeSeriesWorkload::*)(Request&) const>;
   static const Row kOperations[];
+  static std::span<const Operation> operations_for(const TimeSeriesConfig& config);
 
   TimeSeries(const StoreConfig& store, const TimeSeriesConfig& config, const SystemInput& input)
       : ServiceByRows(input, store, operations_for(config)),
@@ -172,8 +173,6 @@ class TimeSeries final : public ServiceByRows<TimeSeries> {
     }
     return {};
   }
-
-  static std::span<const Operation> operations_for(const TimeSeriesConfig& config);
 
  private:
   Route route_to_record(const Request& request) {
