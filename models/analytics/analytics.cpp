@@ -274,6 +274,11 @@ class Analytics final : public ServiceByRows<Analytics>, private ConsumerTables 
     return events_.put(coordinated, coordinated.route->key, r.value_size);
   }
 
+  /// Names the client instead of the log key, which only sending the event assigns.
+  void append_write_of_event(const Request& request, std::vector<Write>& writes) const {
+    writes.push_back({&events_, request.key, request.value_size});
+  }
+
   /// The log key of a request's event. Retries reuse the key unless they go to another partition.
   Key log_key_of(const Request& request) {
     SentEventsByRequest::Sent& sent = sent_[request.id];
@@ -478,7 +483,7 @@ CapacityUse capacity_of_event(const AnalyticsConfig& config, CapacityUse use) {
 constexpr Analytics::Row Analytics::kOperations[] = {
     {"event", "append a page event of a client to the log", Access::write, 0.95,
      &Analytics::route_event, &Analytics::write_event, &AnalyticsWorkload::set_event_write_size,
-     nullptr, &capacity_of_event},
+     nullptr, &capacity_of_event, &Analytics::append_write_of_event},
     {"dashboard", "read a client's aggregated counts", Access::scan, 0.04,
      &Analytics::route_dashboard, &Analytics::read_dashboard,
      &AnalyticsWorkload::set_dashboard_query_size, &Analytics::page_of_dashboard},

@@ -133,11 +133,13 @@ TEST(Harm, ComparisonStatesThatOfEachResult) {
   const InFreshFolder folder{"harm_compared"};
   std::ofstream{"c.json"} << kUnreplicatedStore;
   ASSERT_EQ(say({"run", "c.json", "--out", "kept.json"}).status, 0);
-  ASSERT_EQ(say({"run", "c.json", "--out", "lost.json", "--set", "events.0.disk=lost"}).status, 0);
-  const std::string text =
-      unwrapped_lower_case(say({"compare", "kept.json", "lost.json", "-q"}).out);
+  ASSERT_EQ(say({"run", "c.json", "--out", "lost", "--set", "replications=2", "--set",
+                 "events.0.disk=lost"})
+                .status,
+            0);
+  const std::string text = unwrapped_lower_case(say({"compare", "kept.json", "lost", "-q"}).out);
   EXPECT_NE(text.find("harm in kept.json: errors"), std::string::npos) << text;
-  EXPECT_NE(text.find("harm in lost.json: data lost 2"), std::string::npos) << text;
+  EXPECT_NE(text.find("harm in lost: data lost 2"), std::string::npos) << text;
 }
 
 // The second crash lasts three times as long as the first.

@@ -15,6 +15,7 @@
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
 #include "tests/support/built_in.h"
+#include "tests/systems/contention/run_metrics_of.h"
 
 namespace shardsim::cached_reads {
 namespace {
@@ -169,6 +170,17 @@ TEST(WarmCache, LacksTheEntriesThatWritesInvalidated) {
                              "workload.keys.count=40000", R"(workload.mix={ "get": 1, "put": 1 })",
                              "workload.arrivals.rate=8000", "warmup=0s", "duration=1s"})),
               1.0 / 3, 0.045);
+}
+
+TEST(WarmCache, StartsOnEverySystem) {
+  for (const std::string system :
+       {"time_series", "feed", "video", "analytics", "orders", "table"}) {
+    const contention_test::Metrics m{
+        R"({ "duration": "100ms", "workload": { "arrivals": { "rate": 200 } },
+      "store": { "mitigations": [{ "kind": "front_cache", "warm": true }] } })",
+        {"system=" + system}};
+    EXPECT_GT(m["/requests/completed"], 0) << system;
+  }
 }
 
 TEST(WarmCache, IsRefusedIfItWouldTakeMinutes) {

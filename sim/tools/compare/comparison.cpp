@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdlib>
+#include <filesystem>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
@@ -129,7 +130,20 @@ bool may_be_due_to_seed(const std::string& metric, const Series& x, const Series
          (y.values.size() == 1 && x.seeds != y.seeds);
 }
 
-std::vector<std::string> describe_worst_harms(const std::vector<PointRuns>& points) {
+MetricValues read_all_metrics(const RunRecord& run, std::span<const std::string> extra_pointers) {
+  MetricValues all{with_current_metric_names(
+      numeric_metrics_by_pointer(result_json(run.file).at("metrics"), extra_pointers))};
+  // Results of earlier versions have the error rate only under this name.
+  if (const auto failed = all.find(kFailedShare)) all.set(kErrorRate, *failed);
+  return all;
+}
+
+/// Reads the result files that exist, since a sweep's summary.json lacks most harms.
+std::vector<std::string> describe_worst_harms(std::vector<RunRecord> runs) {
+  for (RunRecord& run : runs) {
+    if (std::filesystem::is_regular_file(run.file)) run.metrics = read_all_metrics(run, {});
+  }
+  const std::vector<PointRuns> points = group_by_point(runs);
   std::vector<std::string> texts;
   for (const Harm& harm : harms()) {
     double worst = 0;
@@ -163,8 +177,8 @@ class BaselineComparer {
                                        std::vector<std::string> settings) const {
     ComparedResult c{results_[0].path, results_[result_index].path, std::move(settings)};
     c.runs = describe_seed_pairing(result_index);
-    c.harms_before = describe_worst_harms(points_[0]);
-    c.harms_after = describe_worst_harms(points_[result_index]);
+    c.harms_before = describe_worst_harms(results_[0].runs);
+    c.harms_after = describe_worst_harms(results_[result_index].runs);
     const bool adds_imbalance = has_idle_nodes();
     for (const PointRuns& p : points_[0]) {
       for (const auto& [metric, value] : p.runs.front()->metrics.numbers()) {
@@ -308,13 +322,7 @@ class BaselineComparer {
 
   void load_all_metrics() {
     for (StoredResults& result : results_) {
-      for (RunRecord& run : result.runs) {
-        run.metrics = MetricValues{with_current_metric_names(
-            numeric_metrics_by_pointer(result_json(run.file).at("metrics"), limited_))};
-        // Results of earlier versions have the error rate only under this name.
-        if (const auto failed = run.metrics.find(kFailedShare))
-          run.metrics.set(kErrorRate, *failed);
-      }
+      for (RunRecord& run : result.runs) run.metrics = read_all_metrics(run, limited_);
     }
   }
 
