@@ -102,7 +102,7 @@ std::vector<std::uint32_t> assign_hot_and_cold_ranges(const std::vector<bool>& i
     std::vector<NodeId> primaries;
     for (std::uint32_t range = 0; range < owners.size(); ++range) {
       if (is_hot[range] != hot) continue;
-      primaries.push_back(previous == nullptr ? kNoNode
+      primaries.push_back(previous == nullptr ? kNoPrimary
                                               : previous->replicas_of(PartitionId{range})[0]);
     }
     if (primaries.empty()) continue;

@@ -169,7 +169,7 @@ std::vector<std::uint32_t> reassign_ranges(std::size_t ranges, const Placement* 
                                            const std::vector<Member>& members,
                                            const RendezvousHash& rendezvous_hash,
                                            std::uint64_t seed) {
-  std::vector<NodeId> primaries(ranges, kNoNode);
+  std::vector<NodeId> primaries(ranges, kNoPrimary);
   for (std::uint32_t range = 0; previous != nullptr && range < ranges; ++range)
     primaries[range] = previous->replicas_of(PartitionId{range})[0];
   return reassign_ranges(primaries, members, rendezvous_hash, seed);

@@ -12,6 +12,8 @@
 
 namespace shardsim {
 
+inline constexpr NodeId kNoPrimary{UINT32_MAX};
+
 /// Returns the primary owner of each of `ranges` ranges, as indices into `members`.
 ///
 /// Production range stores move ranges from the most loaded node to a new one, and spread a leaving
@@ -38,7 +40,7 @@ std::vector<std::uint32_t> reassign_ranges(std::size_t ranges, const Placement* 
                                            const RendezvousHash& rendezvous_hash,
                                            std::uint64_t seed);
 
-/// The same from each range's previous primary, or kNoNode.
+/// The same from each range's previous primary, or kNoPrimary.
 std::vector<std::uint32_t> reassign_ranges(std::span<const NodeId> primaries,
                                            const std::vector<Member>& members,
                                            const RendezvousHash& rendezvous_hash,

@@ -211,7 +211,7 @@ std::optional<Problem> regional_replica_warning(const ReplicationConfig& config,
   if (!config.is_leaderless() || !config.has_regional_level() || regions == 1) return {};
   const bool needs_majority =
       std::max(config.read_level, config.write_level) > QuorumLevel::local_one;
-  const std::uint32_t per_region = needs_majority ? 3 : 2;
+  const std::size_t per_region = needs_majority ? 3 : 2;
   if (config.replicas >= per_region * regions) return {};
   return Problem{Problem::Kind::warning, "/store/replication/replicas",
                  fmt::format("{} replicas in {} regions leave a region only {}, so one crash fails "
