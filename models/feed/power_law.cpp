@@ -13,7 +13,7 @@ namespace shardsim {
 
 namespace {
 
-__extension__ using Wide = unsigned __int128;
+__extension__ using WideCount = unsigned __int128;
 
 class PowerLawFollowerGraph final : public SocialGraph {
  public:
@@ -106,7 +106,7 @@ class PowerLawFollowerGraph final : public SocialGraph {
   }
   std::uint64_t mul_mod(std::uint64_t a, std::uint64_t b) const {
     if ((a | b) <= UINT32_MAX) return a * b % users_;
-    return static_cast<std::uint64_t>(static_cast<Wide>(a) * b % users_);
+    return static_cast<std::uint64_t>(static_cast<WideCount>(a) * b % users_);
   }
   /// Counts how many of `position_count` positions on the circle are below `limit`. The positions
   /// start at `first_position` and advance by `inverse_step_`.
@@ -121,17 +121,17 @@ class PowerLawFollowerGraph final : public SocialGraph {
   /// The sum of floor((i * inverse_step_ + first_position) / users_) over i < term_count. Counts
   /// the lattice points below a line by swapping the axes, like Euclid's algorithm (Graham, Knuth
   /// and Patashnik, Concrete Mathematics, 3.5).
-  Wide floor_sum(std::uint64_t term_count, std::uint64_t first_position) const {
-    Wide sum = 0;
-    Wide count = term_count;
-    Wide a = inverse_step_;
-    Wide b = first_position;
-    Wide m = users_;
+  WideCount floor_sum(std::uint64_t term_count, std::uint64_t first_position) const {
+    WideCount sum = 0;
+    WideCount count = term_count;
+    WideCount a = inverse_step_;
+    WideCount b = first_position;
+    WideCount m = users_;
     while (count > 0) {
       sum += count * (count - 1) / 2 * (a / m) + count * (b / m);
       a %= m;
       b %= m;
-      const Wide last = a * count + b;
+      const WideCount last = a * count + b;
       count = last / m;
       b = last % m;
       std::swap(a, m);
