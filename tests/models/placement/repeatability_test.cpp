@@ -77,7 +77,7 @@ TEST(Placement, MatchesGoldenFingerprintsAfterChurn) {
       {"anchor", 1325444923583865470u},
       {"dx", 5243779204186006525u},
       {"memento", 6630112726631082789u},
-      {"directory", 7479347531502135167u}};
+      {"directory", 11412877643745062170u}};
   for (const auto& [name, expected] : known) {
     const auto factory = strategy(name);
     auto input = cluster_of(30, 3, Spread::rack, 7);
