@@ -13,13 +13,14 @@ namespace shardsim {
 
 namespace {
 
-/// Leaves one part for each batch id, in ascending order.
+/// Leaves one part for each batch id, in ascending order. It has the batch's lowest key hash.
 void merge_parts_of_same_batch(std::vector<AudiencePart>& parts) {
   std::ranges::sort(parts, {}, &AudiencePart::batch_id);
   std::size_t kept = 0;
   for (const AudiencePart& part : parts) {
     if (kept > 0 && parts[kept - 1].batch_id() == part.batch_id()) {
       parts[kept - 1].followers += part.followers;
+      if (part.key.hash < parts[kept - 1].key.hash) parts[kept - 1].key = part.key;
     } else {
       parts[kept++] = part;
     }

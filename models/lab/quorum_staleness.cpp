@@ -127,6 +127,7 @@ StalenessAnswer compute_study_result(const QuorumStaleness& params, const StudyI
     Duration written{};
     Duration asked{};
     Duration answered{};
+    std::uint16_t number{};
   };
   std::vector<Replica> all(n);
   std::vector<Duration> acknowledged(n);
@@ -140,6 +141,7 @@ StalenessAnswer compute_study_result(const QuorumStaleness& params, const StudyI
       const auto replica = static_cast<std::uint16_t>(i);
       const RandomBits write = stream.bits({.request = trial, .replica = replica});
       const RandomBits read = stream.bits({.request = trial, .attempt = 1, .replica = replica});
+      all[i].number = replica;
       all[i].written = delays.write.draw(write.a);
       acknowledged[i] = all[i].written + delays.acknowledge.draw(write.b);
       all[i].asked = delays.read.draw(read.a);
@@ -153,7 +155,7 @@ StalenessAnswer compute_study_result(const QuorumStaleness& params, const StudyI
       all[reads].asked = all[reads].answered = Duration{0};
     }
     std::ranges::sort(acknowledged);
-    std::ranges::sort(all, {}, &Replica::answered);
+    std::ranges::sort(all, {}, [](const Replica& r) { return std::pair{r.answered, r.number}; });
     const Duration committed = acknowledged[params.write_quorum - 1];
     // The read sees the write if one of the first R replicas to answer had applied it before the
     // read arrived there.

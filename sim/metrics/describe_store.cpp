@@ -117,7 +117,7 @@ double total_rebalance_s(const std::vector<RebalanceOperation>& operations, Time
 }
 
 std::vector<MoveReason> largest_migration_flows(std::vector<MoveReason> reasons) {
-  std::ranges::sort(reasons, [](const MoveReason& a, const MoveReason& b) {
+  std::ranges::stable_sort(reasons, [](const MoveReason& a, const MoveReason& b) {
     if (a.fraction != b.fraction) return a.fraction > b.fraction;
     if (a.source != b.source) return a.source < b.source;
     return a.destination < b.destination;

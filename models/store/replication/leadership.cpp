@@ -390,7 +390,7 @@ std::vector<std::uint32_t> Leadership::handle_disk_loss(NodeId node) {
     ReplicaGroup& g = *groups_[group];
     if (g.members.size() == 1) continue;  // no other member has the lost data
     const std::size_t member_index = g.index_of(node);
-    std::ranges::sort(entries, {}, &LogEntry::version);
+    std::ranges::stable_sort(entries, {}, &LogEntry::version);
     g.log.restore_entries_after_disk_loss(member_index, g.members.size(), std::move(entries));
     g.empty = static_cast<MemberMask>(g.empty | 1u << member_index);
     groups.push_back(group);
@@ -435,7 +435,7 @@ void Leadership::move_logs_to_new_replica_groups(
     waiting.insert(waiting.end(), g->waiting.begin(), g->waiting.end());
     if (g->lost_at != kNever) add_leaderless_time(g->lost_at, simulation().now(), counters_);
   }
-  std::ranges::sort(kept, {}, &LogEntry::version);
+  std::ranges::stable_sort(kept, {}, &LogEntry::version);
   for (LogEntry& entry : kept) {
     const Located where = shards_.placement().locate(versions.key(entry.record));
     ReplicaGroup& g = *groups_[find_or_add_replica_group(where)];

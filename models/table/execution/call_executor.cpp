@@ -193,7 +193,7 @@ void CallExecutor::arrange_writes(CallState& state, const Key& request_key) {
   const std::uint32_t primary = shard_of(writes[0].key);
   // Merged rows have the version of the first, and a cache asks for that of the request's key.
   std::ranges::sort(writes, {}, [&](const Write& w) {
-    return std::tuple{w.key.position, w.key != request_key, w.key.hash};
+    return std::tuple{w.key.position, w.key != request_key, w.key.hash, w.records, w.size};
   });
   std::size_t merged = 0;
   for (const Write& write : std::span{writes}.subspan(1)) {
@@ -209,7 +209,8 @@ void CallExecutor::arrange_writes(CallState& state, const Key& request_key) {
   writes.resize(merged + 1);
   std::ranges::sort(writes, {}, [&](const Write& write) {
     const std::uint32_t shard = shard_of(write.key);
-    return std::tuple{shard != primary, shard, write.key.hash, write.records};
+    return std::tuple{shard != primary,   shard,     write.key.hash, write.records,
+                      write.key.position, write.size};
   });
   state.primary_writes = static_cast<std::size_t>(std::ranges::count_if(
       writes, [&](const Write& write) { return shard_of(write.key) == primary; }));

@@ -234,7 +234,7 @@ class MeasurementMatcher {
         if (!(rate > 0)) continue;
         curves->predicted.push_back({rate, m[*op + "/latency_us/p50"], m[*op + "/latency_us/p99"]});
       }
-      std::ranges::sort(curves->predicted, {}, &LatencyCurves::Load::rate_per_s);
+      std::ranges::stable_sort(curves->predicted, {}, &LatencyCurves::Load::rate_per_s);
     }
     curves->measured.push_back(
         {measurement.rate(), measurement.latency.p50, measurement.latency.p99});

@@ -80,7 +80,9 @@ double timestamp_resolution_s(std::span<const LoggedRequest> requests) {
   return 0;
 }
 
-void sort_by_time(RequestsLog& log) { std::ranges::sort(log.requests, {}, &LoggedRequest::time_s); }
+void sort_by_time(RequestsLog& log) {
+  std::ranges::stable_sort(log.requests, {}, &LoggedRequest::time_s);
+}
 
 }  // namespace
 

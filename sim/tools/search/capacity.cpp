@@ -466,7 +466,7 @@ class CapacitySearch {
     for (std::size_t i = 0; i < costs.size(); ++i)
       costs[i].if_twice = searches[i + 1].limit() / searches[0].limit();
     std::erase_if(costs, [](const CostEffect& cost) { return !(cost.if_twice < kRelevantFactor); });
-    std::ranges::sort(costs, {}, &CostEffect::if_twice);
+    std::ranges::stable_sort(costs, {}, &CostEffect::if_twice);
     return costs;
   }
 
