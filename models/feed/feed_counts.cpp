@@ -107,10 +107,12 @@ void FeedCounts::describe_metrics(MetricSink& sink, Time now) const {
   sink.number("dropped_fraction", ratio(dropped_, dropped_ + deliveries_ + backlog_),
               "Fraction of the timeline writes that /feed/most_followed dropped.", kFraction);
   sink.called("the fraction of dropped timeline writes");
+  sink.mark_as_harm({HarmKind::incomplete_writes, "timeline writes dropped"});
   sink.number("stale_page_fraction", ratio(stale_pages_, pages_),
               "Fraction of the authors' pages that /feed/cache served without their newest post.",
               kFraction);
   sink.called("the fraction of stale pages");
+  sink.mark_as_harm({HarmKind::stale_reads, "stale pages of authors"});
 }
 
 }  // namespace shardsim

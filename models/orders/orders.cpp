@@ -89,6 +89,7 @@ void describe_order_metrics(const OrderCounts& counts, const OrderBacklog& backl
                "Orders written to only some of their tables, because the coordinator crashed or a "
                "write was rejected; an index is missing them.");
   sink.called("the number of orders that are half written", "", "half-written orders");
+  sink.mark_as_harm({HarmKind::incomplete_writes, "half-written orders"});
   sink.integer("in_doubt", counts.in_doubt,
                "Orders in doubt: the coordinator crashed during the prepare phase, so they are "
                "neither committed nor aborted until it recovers.");

@@ -96,6 +96,7 @@ void describe_time_series_metrics(const PointCounts& counts,
   sink.integer("points_written", counts.points, "Points whose writes were acknowledged.");
   sink.more_is_better();
   sink.integer("refused_points", counts.refused, "Points rejected because they arrived late.");
+  sink.mark_as_harm({HarmKind::data_loss, "late points rejected"});
   sink.integer("late_points", counts.late, "Written points that arrived late.");
   sink.integer("too_late_points", counts.too_late,
                "Late points that arrived after their block was sealed.");

@@ -43,8 +43,10 @@ void describe_video_metrics(const VideoCounts& counts, std::uint64_t in_outbox,
   sink.integer("views_counted", counts.views, "Views written to the counters.");
   sink.more_is_better();
   sink.integer("views_lost", counts.views_lost, "Buffered views lost in a crash.");
+  sink.mark_as_harm({HarmKind::data_loss, "buffered views lost"});
   sink.integer("remembered_lists", counts.cached,
                "Top lists served from a node's cache (top_refresh).");
+  sink.mark_as_harm({HarmKind::stale_reads, "top lists that may be stale"});
   sink.integer("index_backlog", in_outbox, "Changes pending in the outbox at the end of the run.");
   sink.called("the index backlog");
   sink.mark_as_background_work(Background::backlog, "index backlog");

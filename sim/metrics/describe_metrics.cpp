@@ -17,10 +17,17 @@ void describe_leaders(const SystemReport& system_report, MetricSink& sink) {
   sink.integer("redirects", l.redirects, "Requests that reached a node other than the leader.");
   sink.integer("dropped_writes", l.dropped_writes,
                "Acknowledged writes missing from a later leader.");
+  sink.mark_as_harm({HarmKind::incomplete_writes, "writes dropped in a failover"});
   sink.number("max_over_mean", l.max_over_mean,
               "Leader imbalance at the end of the run: max/mean of keys led per node. Null without "
               "leaders.",
               kAtLeastOne);
+  // Placement alone leaves leaders up to about 1.5x uneven.
+  sink.mark_as_harm({.kind = HarmKind::unbalanced_cluster,
+                     .label = "leader imbalance at the end",
+                     .harmless = 1.5,
+                     .only_with = "/metrics/replication/leaders/elections",
+                     .remedy = "store.replication.return_leaders_every evens it out"});
 }
 
 void describe_replication(const MetricsInput& input, const OperationRecord& all_operations,
@@ -35,6 +42,7 @@ void describe_replication(const MetricsInput& input, const OperationRecord& all_
   sink.number("stale_fraction", ratio(s.stale_reads, s.reads), "Fraction of reads that were stale.",
               kFraction);
   sink.called("the fraction of stale reads", "", "stale fraction");
+  sink.mark_as_harm({HarmKind::stale_reads, "stale reads"});
   sink.number("staleness_mean_us",
               ratio(microseconds(s.staleness), static_cast<double>(s.stale_reads)),
               "Mean time since the version returned by a stale read was overwritten.");
@@ -43,6 +51,7 @@ void describe_replication(const MetricsInput& input, const OperationRecord& all_
   sink.integer("acknowledged_writes_lost", s.acknowledged_writes_lost,
                "Acknowledged writes that no remaining replica has.");
   sink.called("acknowledged writes lost", "writes lost");
+  sink.mark_as_harm({HarmKind::data_loss, "acknowledged writes lost"});
   describe_consistency(s, sink);
   describe_repairs(s.repair, sink);
   sink.number("availability",
@@ -78,6 +87,7 @@ void describe_node_replacement(const ReplacementReport& replacement, MetricSink&
               "was on a node that had lost its disk and was not completely rebuilt.",
               kFraction);
   sink.called("the fraction of the data that is lost", "data lost");
+  sink.mark_as_harm({HarmKind::data_loss, "data lost"});
 }
 
 /// The time from `shift` until the end of the last timeline interval whose p99 is more than twice

@@ -80,6 +80,7 @@ void describe_latency(const OperationRecord& operation_record, Time end,
               kFraction);
   sink.called(fmt::format("the share of {} that never completed", labels.all),
               fmt::format("{} never", labels.title));
+  if (labels.all == kAllOperations.all) sink.mark_as_harm({HarmKind::failed_requests, "errors"});
   sink.object("completed", "Latency of completed requests only.", [&] {
     describe_duration_distribution(
         KaplanMeier{operation_record.latency, {}}, false,
@@ -134,6 +135,8 @@ void describe_operation(const OperationRecord& operation_record, const Recorder&
         "throttled", operation_record.ended[static_cast<std::size_t>(Failure::throttled)],
         "Requests throttled because their partition's provisioned capacity was exhausted.");
     called("throttled", "throttled");
+    if (labels.all == kAllOperations.all)
+      sink.mark_as_harm({HarmKind::failed_requests, "throttled requests"});
     sink.integer("unavailable",
                  operation_record.ended[static_cast<std::size_t>(Failure::unavailable)],
                  "Requests that failed because too few replicas were marked up.");

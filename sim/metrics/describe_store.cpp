@@ -266,6 +266,9 @@ void describe_capacity(const MetricsInput& input, MetricSink& sink) {
   sink.more_is_better();
   sink.integer("throttled", c.throttled,
                "Requests and table accesses throttled for lack of capacity units.");
+  sink.mark_as_harm({.kind = HarmKind::failed_requests,
+                     .label = "throttled attempts",
+                     .implied_by = "/metrics/requests/failed/throttled"});
   sink.integer("throttled_while_underused", c.throttled_while_underused,
                "Attempts throttled in seconds when the table as a whole was below its provisioned "
                "capacity.");
@@ -313,6 +316,7 @@ void describe_rebalance(const MetricsInput& input, MetricSink& sink) {
       static_cast<std::uint64_t>(std::ranges::count(done, false, &RebalanceOperation::finished)),
       "Rebalance operations that had not finished at the end of the run.");
   sink.called("the number of unfinished migrations", "unfinished migrations");
+  sink.mark_as_harm({HarmKind::unbalanced_cluster, "unfinished migrations"});
   Time first_fault = kNever;
   for (const FaultSpan& fault : input.faults.spans) {
     if (fault.begin > recorder.setup().measure_from)

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -22,14 +23,15 @@ struct MetricName {
   std::string unit;     ///< "us", "bytes", "1/s", "ratio", "count", "text" …
   std::string meaning;
   Range<double> range{};
-  std::string phrase{};       ///< see MetricSink::called(); may be empty
-  std::string phrase_end{};   ///< see MetricSink::members_called()
-  std::string title{};        ///< see MetricSink::called(); may be empty
-  std::string usual_title{};  ///< default title, derived from the path
-  bool more_is_better{};      ///< see MetricSink::more_is_better()
-  bool in_percent{};          ///< see MetricSink::in_percent()
-  std::string heading{};      ///< see MetricSink::called(); may be empty
-  Background background{};    ///< see MetricSink::mark_as_background_work()
+  std::string phrase{};                   ///< see MetricSink::called(); may be empty
+  std::string phrase_end{};               ///< see MetricSink::members_called()
+  std::string title{};                    ///< see MetricSink::called(); may be empty
+  std::string usual_title{};              ///< default title, derived from the path
+  bool more_is_better{};                  ///< see MetricSink::more_is_better()
+  bool in_percent{};                      ///< see MetricSink::in_percent()
+  std::string heading{};                  ///< see MetricSink::called(); may be empty
+  Background background{};                ///< see MetricSink::mark_as_background_work()
+  std::optional<HarmDeclaration> harm{};  ///< see MetricSink::mark_as_harm()
   /// The unit, and the range if there is one: "us", "ratio, 0 to 1".
   std::string unit_and_range() const;
 };

@@ -42,6 +42,25 @@ enum class Background : std::uint8_t {
   lag,      ///< the time until background work completes
 };
 
+/// What a harm does to users, the worst first.
+enum class HarmKind : std::uint8_t {
+  data_loss,  ///< a design with more of it than its rivals is ranked last
+  incomplete_writes,
+  failed_requests,
+  stale_reads,
+  unbalanced_cluster,
+};
+
+/// Declares that a metric measures a harm, which every summary then states. Texts must be literals.
+struct HarmDeclaration {
+  HarmKind kind{};
+  const char* label{};       ///< "data lost"
+  double harmless{};         ///< the highest value that is no harm
+  const char* implied_by{};  ///< the path of a harm that makes this one redundant; may be null
+  const char* only_with{};   ///< the path of a metric that must be above zero too; may be null
+  const char* remedy{};      ///< may be null
+};
+
 /// A visitor for the metrics of a result. describe_metrics() emits each metric once, with its value
 /// and description; different sinks produce the result JSON, its schema, the list of metric names
 /// or a CSV row.
@@ -89,6 +108,8 @@ class MetricSink {
     static_cast<void>(kind);
     static_cast<void>(label);
   }
+  /// Declares the last emitted metric as a harm. It must be outside of lists and maps.
+  virtual void mark_as_harm(const HarmDeclaration& harm) { static_cast<void>(harm); }
   /// Sets labels for the metrics emitted later in the current object. `title_prefix` is the prefix
   /// of default titles ("node" in "node gini"), and `prose_label_suffix` is the suffix of all prose
   /// labels (" with the <index> strategy").

@@ -91,6 +91,7 @@ class NamesSink final : public MetricSink {
     names_.back().background = kind;
     names_.back().heading = label;
   }
+  void mark_as_harm(const HarmDeclaration& harm) override { names_.back().harm = harm; }
   void members_called(std::string_view title_prefix, std::string_view prose_label_suffix) override;
 
  private:
