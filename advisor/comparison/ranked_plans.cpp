@@ -8,8 +8,8 @@
 #include <sstream>
 #include <vector>
 
+#include "sim/tools/assessment/comparison_tables.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/stats/comparison_tables.h"
 #include "sim/tools/sweep/sweep_document.h"
 
 namespace shardsim {

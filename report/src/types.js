@@ -23,7 +23,7 @@
  */
 
 /**
- * See sim/tools/stats/decision.h.
+ * See sim/tools/assessment/decision.h.
  * @typedef {object} Decision
  * @property {TerminalTable | null} designs
  * @property {TerminalTable | null} queries

@@ -11,9 +11,9 @@
 
 #include "sim/tools/config/config_reader.h"
 #include "sim/tools/config/warnings.h"
+#include "sim/tools/ranking/ranking.h"
 #include "sim/tools/search/candidate_changes.h"
 #include "sim/tools/search/limit_search.h"
-#include "sim/tools/stats/ranking.h"
 
 namespace shardsim {
 

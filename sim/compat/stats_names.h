@@ -2,8 +2,8 @@
 
 #include "sim/engine/alias.h"
 #include "sim/tools/config/chosen_slo.h"
+#include "sim/tools/ranking/ranking_summary.h"
 #include "sim/tools/stats/answer_template.h"
-#include "sim/tools/stats/ranking.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/stats/statistics.h"
 #include "sim/tools/stats/verdicts.h"

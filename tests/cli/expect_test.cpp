@@ -9,7 +9,7 @@
 #include "sim/config/json_value.h"
 #include "sim/engine/error.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/stats/ranking.h"
+#include "sim/tools/ranking/ranking.h"
 #include "sim/tools/stats/verdicts.h"
 #include "tests/cli/built_in.h"
 

@@ -2,7 +2,7 @@
 // hand-made runs for each clause of the rule; random sweeps of all systems, whose summary is
 // checked against points.csv and the printed table. All seeds are fixed, so no test fails by
 // chance.
-#include "sim/tools/stats/ranking.h"
+#include "sim/tools/ranking/ranking.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

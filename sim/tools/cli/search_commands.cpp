@@ -18,12 +18,12 @@
 #include "sim/tools/help/setting_quantity.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/output/progress.h"
+#include "sim/tools/ranking/ranking.h"
 #include "sim/tools/report/report_data.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/search/advise.h"
 #include "sim/tools/search/breakeven.h"
 #include "sim/tools/search/capacity.h"
-#include "sim/tools/stats/ranking.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/values/shown_metric.h"
 

@@ -18,7 +18,7 @@
 #include "sim/scenario/version.h"
 #include "sim/tools/help/settings.h"
 #include "sim/tools/output/metric_labels.h"
-#include "sim/tools/stats/harms.h"
+#include "sim/tools/ranking/harms.h"
 #include "sim/tools/stats/point_runs.h"
 
 namespace shardsim {

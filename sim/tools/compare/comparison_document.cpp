@@ -8,8 +8,8 @@
 #include "sim/config/readable.h"
 #include "sim/tools/compare/comparison.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/ranking/ranking.h"
 #include "sim/tools/report/report_section.h"
-#include "sim/tools/stats/ranking.h"
 
 namespace shardsim {
 

@@ -11,8 +11,8 @@
 #include "sim/config/json_text.h"
 #include "sim/config/json_value.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/ranking/design_names.h"
 #include "sim/tools/report/report_run.h"
-#include "sim/tools/stats/design_names.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {

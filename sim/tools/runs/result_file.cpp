@@ -16,7 +16,7 @@
 #include "sim/metrics/metric_path.h"
 #include "sim/records/whole_file.h"
 #include "sim/scenario/version.h"
-#include "sim/tools/runs/not_modeled.h"
+#include "sim/tools/assessment/not_modeled.h"
 #include "sim/tools/values/measured_throughput.h"
 
 namespace shardsim {

@@ -10,10 +10,10 @@
 #include "sim/config/readable.h"
 #include "sim/tools/output/charts.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/ranking/broken_limits.h"
+#include "sim/tools/ranking/harms.h"
 #include "sim/tools/runs/event_effects.h"
 #include "sim/tools/settings/schema_settings.h"
-#include "sim/tools/stats/broken_limits.h"
-#include "sim/tools/stats/harms.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/values/measured_throughput.h"
 

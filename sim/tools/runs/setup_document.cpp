@@ -12,9 +12,9 @@
 #include "sim/config/readable.h"
 #include "sim/products/products.h"
 #include "sim/scenario/product_defaults.h"
+#include "sim/tools/assessment/not_modeled.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/event_text.h"
-#include "sim/tools/runs/not_modeled.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/settings/schema_settings.h"
 

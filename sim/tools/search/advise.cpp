@@ -11,12 +11,12 @@
 #include <span>
 
 #include "sim/scenario/run_estimate.h"
+#include "sim/tools/ranking/broken_limits.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/search/candidate_changes.h"
 #include "sim/tools/search/event_limit.h"
 #include "sim/tools/search/limit_search.h"
 #include "sim/tools/search/load_probe.h"
-#include "sim/tools/stats/broken_limits.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {

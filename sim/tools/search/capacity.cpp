@@ -11,10 +11,10 @@
 #include "sim/scenario/run.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/ranking/broken_limits.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/search/cluster_size.h"
 #include "sim/tools/search/limit_search.h"
-#include "sim/tools/stats/broken_limits.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {

@@ -6,12 +6,12 @@
 
 #include "sim/config/readable.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/ranking/broken_limits.h"
+#include "sim/tools/ranking/ranking.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/uneven_domains_warning.h"
 #include "sim/tools/search/capacity.h"
 #include "sim/tools/search/cluster_size.h"
-#include "sim/tools/stats/broken_limits.h"
-#include "sim/tools/stats/ranking.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/values/measured_throughput.h"
 

@@ -12,15 +12,12 @@
 #include "sim/scenario/demand.h"
 #include "sim/scenario/run.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/values/measured_throughput.h"
 #include "sim/tools/values/run_record.h"
 
 namespace shardsim {
 
 inline constexpr const char* kSlotsSetting = "/store/placement/slots";
-
-/// The rates of the trials that confirm a bound, as multiples of it.
-inline constexpr double kConfirmBelow = 0.93;
-inline constexpr double kConfirmAbove = 1.1;
 
 /// How a run of a search differs from a plain one.
 struct LoadTestShape {

@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
+#include "sim/tools/assessment/decision.h"
 #include "sim/tools/output/document.h"
-#include "sim/tools/stats/decision.h"
-#include "sim/tools/stats/ranking.h"
+#include "sim/tools/ranking/ranking.h"
 #include "sim/tools/sweep/run_sweep.h"
 
 namespace shardsim {

@@ -10,6 +10,10 @@
 
 namespace shardsim {
 
+/// The rates of the trials that confirm a bound, as multiples of it.
+inline constexpr double kConfirmBelow = 0.93;
+inline constexpr double kConfirmAbove = 1.1;
+
 /// The max throughput of a design under one seed, and what it rests on.
 struct MeasuredThroughput {
   enum class Basis : std::uint8_t {

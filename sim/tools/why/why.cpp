@@ -11,9 +11,9 @@
 #include "sim/tools/diagnosis/recorded_waits.h"
 #include "sim/tools/output/charts.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/ranking/harms.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/runner.h"
-#include "sim/tools/stats/harms.h"
 #include "sim/tools/why/trace_file.h"
 
 namespace shardsim {

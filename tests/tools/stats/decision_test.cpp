@@ -1,12 +1,12 @@
 // Goal: a ranking is presented with short names, one table, a verdict and its reason. Method: rank
 // runs with made-up metrics; deterministic.
-#include "sim/tools/stats/decision.h"
+#include "sim/tools/assessment/decision.h"
 
 #include <gtest/gtest.h>
 
 #include "sim/tools/output/document.h"
 #include "sim/tools/output/metric_labels.h"
-#include "sim/tools/stats/harms.h"
+#include "sim/tools/ranking/harms.h"
 #include "sim/tools/values/measured_throughput.h"
 #include "tests/tools/stats/stored_screen.h"
 

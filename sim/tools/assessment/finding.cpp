@@ -1,4 +1,4 @@
-#include "sim/tools/stats/finding.h"
+#include "sim/tools/assessment/finding.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -10,7 +10,7 @@
 #include "sim/config/json_value.h"
 #include "sim/config/quantities.h"
 #include "sim/tools/output/metric_labels.h"
-#include "sim/tools/stats/ranking_summary.h"
+#include "sim/tools/ranking/ranking_summary.h"
 
 namespace shardsim {
 

@@ -1,4 +1,4 @@
-#include "sim/tools/stats/reason.h"
+#include "sim/tools/assessment/reason.h"
 
 #include <fmt/format.h>
 

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "sim/tools/output/data_table.h"
-#include "sim/tools/stats/design_names.h"
-#include "sim/tools/stats/ranking.h"
+#include "sim/tools/ranking/design_names.h"
+#include "sim/tools/ranking/ranking.h"
 
 namespace shardsim {
 

@@ -1,10 +1,9 @@
-#include "sim/tools/stats/ranking_summary.h"
+#include "sim/tools/ranking/ranking_summary.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cctype>
 #include <cmath>
 #include <functional>
 #include <nlohmann/json.hpp>
@@ -12,8 +11,8 @@
 
 #include "sim/tools/output/data_table.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/stats/broken_limits.h"
-#include "sim/tools/stats/harms.h"
+#include "sim/tools/ranking/broken_limits.h"
+#include "sim/tools/ranking/harms.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {
@@ -441,23 +440,6 @@ RankingSummary summarize_ranking(const Ranking& ranking, const std::string& labe
   RankingSummary summary{{}, std::move(written.metrics)};
   for (RankingLine& line : written.lines) summary.lines.push_back(std::move(line.text));
   return summary;
-}
-
-std::string design_name(const Selection& values, const Selection& conditions) {
-  if (selected_value(values, kPointName) != nullptr) return selection_text(values);
-  std::vector<std::string> parts;
-  for (const auto& entry : values) {
-    if (selected_value(conditions, entry.first) != nullptr) continue;
-    // A list or an object that begins with a kind, such as "front cache", needs no setting name.
-    const std::string text = setting_value_label(entry.first, entry.second);
-    const bool kind = (entry.second.starts_with('[') || entry.second.starts_with('{')) &&
-                      text != "none" && std::isalpha(static_cast<unsigned char>(text[0])) != 0;
-    const std::string part = kind ? text : selection_text({entry});
-    // Settings of the same name and value appear once; bare words such as "local" are positional.
-    const bool has_name = part.find(' ') != std::string::npos;
-    if (!has_name || std::ranges::count(parts, part) == 0) parts.push_back(part);
-  }
-  return parts.empty() ? "the defaults" : join_with_commas(parts);
 }
 
 nlohmann::ordered_json ranking_json(const Ranking& ranking, const std::vector<std::string>& lines) {

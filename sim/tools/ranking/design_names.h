@@ -6,13 +6,17 @@
 #include <string>
 #include <vector>
 
-#include "sim/tools/stats/ranking.h"
+#include "sim/tools/ranking/ranking.h"
 
 // The short names under which the terminal and reports show designs. A name has only what
 // distinguishes its design: a setting that is the same for all designs is left out, and so is a
 // parameter of a kind, such as the size of a cache, unless designs of that kind differ in it.
 
 namespace shardsim {
+
+/// What tables and summaries call a design: "front cache", "ring, nodes 20". The values in
+/// `conditions` are left out.
+std::string design_name(const Selection& values, const Selection& conditions = {});
 
 /// The value of a setting that a design does not sweep, as JSON text; empty if it is unknown.
 using SettingOfDesign = std::function<std::string(std::size_t design, const std::string& setting)>;

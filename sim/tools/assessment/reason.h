@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/tools/stats/design_names.h"
-#include "sim/tools/stats/ranking.h"
+#include "sim/tools/ranking/design_names.h"
+#include "sim/tools/ranking/ranking.h"
 
 // Why a design lost, from the metrics of its runs. The best design is compared with the best one
 // that is clearly behind it, in the metric that put that one behind:

@@ -1,4 +1,4 @@
-#include "sim/tools/stats/ranking.h"
+#include "sim/tools/ranking/ranking.h"
 
 #include <algorithm>
 #include <array>
@@ -8,9 +8,9 @@
 #include <numeric>
 
 #include "sim/tools/output/metric_labels.h"
+#include "sim/tools/ranking/broken_limits.h"
+#include "sim/tools/ranking/harms.h"
 #include "sim/tools/settings/sweep_points.h"
-#include "sim/tools/stats/broken_limits.h"
-#include "sim/tools/stats/harms.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/values/shown_metric.h"
 

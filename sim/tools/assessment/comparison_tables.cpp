@@ -1,4 +1,4 @@
-#include "sim/tools/stats/comparison_tables.h"
+#include "sim/tools/assessment/comparison_tables.h"
 
 #include <fmt/format.h>
 
@@ -8,11 +8,11 @@
 #include <set>
 #include <utility>
 
+#include "sim/tools/assessment/reason.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/output/terminal.h"
+#include "sim/tools/ranking/ranking_summary.h"
 #include "sim/tools/settings/schema_settings.h"
-#include "sim/tools/stats/ranking_summary.h"
-#include "sim/tools/stats/reason.h"
 #include "sim/tools/values/shown_metric.h"
 
 namespace shardsim {

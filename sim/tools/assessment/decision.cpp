@@ -1,4 +1,4 @@
-#include "sim/tools/stats/decision.h"
+#include "sim/tools/assessment/decision.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -9,11 +9,11 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/config/renamed.h"
-#include "sim/tools/stats/comparison_tables.h"
-#include "sim/tools/stats/finding.h"
-#include "sim/tools/stats/ranking_summary.h"
-#include "sim/tools/stats/reason.h"
-#include "sim/tools/stats/scaling.h"
+#include "sim/tools/assessment/comparison_tables.h"
+#include "sim/tools/assessment/finding.h"
+#include "sim/tools/assessment/reason.h"
+#include "sim/tools/assessment/scaling.h"
+#include "sim/tools/ranking/ranking_summary.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {

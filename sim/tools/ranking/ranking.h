@@ -2,7 +2,6 @@
 
 #include <cstdint>
 #include <map>
-#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <span>
 #include <string>
@@ -135,25 +134,8 @@ std::vector<std::string> ranking_metrics();
 /// Whether a setting is the number of nodes, of shards or of cores per node.
 bool is_cluster_size(std::string_view setting);
 
-/// A ranking in words. Every value in it is the mean of one design in one of `metrics`, so a table
-/// with these columns has all of them.
-struct RankingSummary {
-  std::vector<std::string> lines;
-  std::vector<std::string> metrics;  ///< the cited metrics, the ranking metric first
-};
-/// Summarizes a ranking. `label` renames its metric; `seeds_option` is the flag for more seeds.
-RankingSummary summarize_ranking(const Ranking& ranking, const std::string& label = {},
-                                 std::string_view seeds_option = "--set replications=");
-
-/// What tables and summaries call a design: "front cache", "ring, nodes 20". The values in
-/// `conditions` are left out.
-std::string design_name(const Selection& values, const Selection& conditions = {});
-
 /// The pointers that declare SettingRole::workload, for released programs; in sim/compat.
 std::vector<std::string_view> workload_setting_pointers(const Registries& registries);
-
-/// The member `ranking` of summary.json and of a report's section.
-nlohmann::ordered_json ranking_json(const Ranking& ranking, const std::vector<std::string>& lines);
 
 SHARDSIM_ALIAS(
     inline std::vector<std::string_view> workload_settings_of_systems(const Registries& registries),

@@ -1,4 +1,4 @@
-#include "sim/tools/stats/scaling.h"
+#include "sim/tools/assessment/scaling.h"
 
 #include <fmt/format.h>
 
@@ -9,8 +9,8 @@
 
 #include "sim/config/json_value.h"
 #include "sim/config/quantities.h"
+#include "sim/tools/assessment/reason.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/stats/reason.h"
 #include "sim/tools/values/measured_throughput.h"
 
 namespace shardsim {

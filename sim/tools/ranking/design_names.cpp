@@ -1,4 +1,4 @@
-#include "sim/tools/stats/design_names.h"
+#include "sim/tools/ranking/design_names.h"
 
 #include <fmt/format.h>
 
@@ -302,6 +302,23 @@ void qualify_ambiguous_words(std::vector<DesignFactor>& factors) {
 }
 
 }  // namespace
+
+std::string design_name(const Selection& values, const Selection& conditions) {
+  if (selected_value(values, kPointName) != nullptr) return selection_text(values);
+  std::vector<std::string> parts;
+  for (const auto& entry : values) {
+    if (selected_value(conditions, entry.first) != nullptr) continue;
+    // A list or an object that begins with a kind, such as "front cache", needs no setting name.
+    const std::string text = setting_value_label(entry.first, entry.second);
+    const bool kind = (entry.second.starts_with('[') || entry.second.starts_with('{')) &&
+                      text != "none" && std::isalpha(static_cast<unsigned char>(text[0])) != 0;
+    const std::string part = kind ? text : selection_text({entry});
+    // Settings of the same name and value appear once; bare words such as "local" are positional.
+    const bool has_name = part.find(' ') != std::string::npos;
+    if (!has_name || std::ranges::count(parts, part) == 0) parts.push_back(part);
+  }
+  return parts.empty() ? "the defaults" : join_with_commas(parts);
+}
 
 std::vector<std::string> distinguishing_settings(std::span<const Selection> points) {
   std::vector<std::string> settings;

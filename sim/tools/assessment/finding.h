@@ -4,8 +4,8 @@
 #include <optional>
 #include <string>
 
-#include "sim/tools/stats/design_names.h"
-#include "sim/tools/stats/ranking.h"
+#include "sim/tools/ranking/design_names.h"
+#include "sim/tools/ranking/ranking.h"
 
 namespace shardsim {
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/tools/stats/decision.h"
+#include "sim/tools/assessment/decision.h"
 
 // The tables of a Decision.
 

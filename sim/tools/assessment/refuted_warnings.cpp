@@ -1,11 +1,11 @@
-#include "sim/tools/sweep/refuted_warnings.h"
+#include "sim/tools/assessment/refuted_warnings.h"
 
 #include <algorithm>
 
 #include "sim/scenario/load_checks.h"
 #include "sim/tools/config/config_file.h"
-#include "sim/tools/search/limit_search.h"
 #include "sim/tools/stats/slo.h"
+#include "sim/tools/values/measured_throughput.h"
 
 namespace shardsim {
 

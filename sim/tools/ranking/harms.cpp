@@ -1,4 +1,4 @@
-#include "sim/tools/stats/harms.h"
+#include "sim/tools/ranking/harms.h"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "sim/tools/stats/broken_limits.h"
+#include "sim/tools/ranking/broken_limits.h"
 
 #include <fmt/format.h>
 

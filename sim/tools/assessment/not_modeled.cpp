@@ -1,4 +1,4 @@
-#include "sim/tools/runs/not_modeled.h"
+#include "sim/tools/assessment/not_modeled.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
