@@ -32,8 +32,8 @@ namespace {
 const std::filesystem::path kSource{kSourceDir};
 const std::filesystem::path kLists = kSource / "tests/released";
 /// The released commits, oldest first. A folder of that name holds the configs that changed later.
-constexpr std::array kReleases{"732291e",  "7c5b7a2",  "c4addbc", "8abc132",
-                               "2cbf60eb", "ebdfeffc", "ad73d66d"};
+constexpr std::array kReleases{"732291e",  "7c5b7a2",  "c4addbc",  "8abc132",
+                               "2cbf60eb", "ebdfeffc", "ad73d66d", "792d08a5"};
 
 std::vector<std::string> lines_of_file(const std::filesystem::path& file) {
   std::vector<std::string> lines;
