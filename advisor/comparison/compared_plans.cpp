@@ -64,16 +64,12 @@ std::optional<ShardingPlan> sharding_plan_of_design(const RankedSweep& ranked, s
 
 std::size_t design_of_chosen_plan(const RankedSweep& ranked) {
   const RankedGroup& group = ranked.ranking.groups.front();
-  const Contest& contest = group.comparison_that_decided_winner();
-  const std::vector<std::size_t>& leaders = contest.leaders;
-  if (leaders.empty()) return group.order.front();
-  if (leaders.size() == 1) return leaders.front();
-  const auto rank = [&](std::size_t design) {
+  if (group.finalists.size() == 1 || ranked.ranking.are_all_flagged(group))
+    return group.order.front();
+  return group.simplest_finalist([&](std::size_t design) {
     const std::optional<ShardingPlan> plan = sharding_plan_of_design(ranked, design);
-    return std::pair{plan ? complexity_of_plan(*plan) : Complexity{},
-                     std::ranges::find(group.order, design) - group.order.begin()};
-  };
-  return std::ranges::min(leaders, {}, rank);
+    return plan ? complexity_of_plan(*plan) : Complexity{};
+  });
 }
 
 std::optional<ChosenPlan> choose_plan(const RankedSweep& ranked) {

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 Row = dict[str, Any]
 
-_TEXT_COLUMNS = ("design", "flag", "file", "config_hash", "error")
+_TEXT_COLUMNS = ("design", "flag", "outcome", "file", "config_hash", "error")
 # Columns of the per-node table, and the metric group whose `loads` fills each.
 _NODE_COLUMNS = {"utilisation": "node", "requests": "node_requests", "stored_bytes": "storage"}
 # The terminal's headline columns, and the metrics behind each; the first that a table has counts.

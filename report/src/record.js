@@ -12,7 +12,7 @@ const maxMetrics = 4;
 const maxColumns = 7;
 
 const verdictLabels =
-  /^(Best by|Tie by|Inconclusive|No winner|No cluster size|Identical|Smallest cluster|Fewest nodes|Max throughput|Range of|Same |SLO missed by all|Summary)/;
+  /^(Best by|Tie by|Inconclusive|No winner|No design passes|No cluster size|Identical|Smallest cluster|Fewest nodes|Max throughput|Range of|Same |SLO missed by all|Summary)/;
 const isVerdict = (/** @type {string} */ line) => verdictLabels.test(line.replace(/^\[.*?\] /, ''));
 
 /**
@@ -41,12 +41,13 @@ function statementsOf({ answer, ranking, decision, sharding, facts = [] }) {
 }
 
 /** @param {Section} section @returns {Fact[]} */
-function setupOf({ setup = {} }) {
+function setupOf({ setup = {}, decision }) {
   return [
     { label: setup.of ? `Simulated (${setup.of})` : 'Simulated', text: setup.simulated },
     { label: 'Plan', text: setup.plan },
     { label: 'Assumed', text: setup.assumed },
     { label: 'Failure', text: setup.failure },
+    { label: 'Designs', text: decision?.legend?.join('; ') },
   ].flatMap(({ label, text }) => (text ? [{ label, text }] : []));
 }
 

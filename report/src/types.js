@@ -29,6 +29,7 @@
  * @property {TerminalTable | null} queries
  * @property {TerminalTable | null} conditions
  * @property {string[]} caveats
+ * @property {string[]} [legend]
  * @property {string[]} verdicts
  * @property {string} reason
  * @property {string[]} trade_offs

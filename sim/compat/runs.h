@@ -173,7 +173,7 @@ inline std::string index_csv(const ConfigFile& config, const SweepOutcome& sweep
 }
 inline std::string sweep_json(const ConfigFile& config, const SweepOutcome& sweep,
                               const std::vector<Doubt>& doubts) {
-  return summary_json({config, compat::result(config, sweep)}, to_warnings(doubts));
+  return summary_json(RankedSweep{config, compat::result(config, sweep), to_warnings(doubts)});
 }
 inline std::string sweep_answer(const ConfigFile& config, const SweepOutcome& sweep) {
   return RankedSweep{config, compat::result(config, sweep)}.answer();

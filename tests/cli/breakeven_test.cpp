@@ -60,9 +60,14 @@ TEST(Breakeven, AvailabilityCrossoverIsFoundAtAnIntegerReadQuorum) {
   EXPECT_EQ(turns[0]["after"], "node");
   for (const char* value : {"low", "at", "high"}) EXPECT_EQ(turns[0][value], 2) << value;
   json.back() = "--quiet";
-  EXPECT_EQ(say(json).out, "Crossover at read_quorum 2: zone has the highest " +
-                               metric_label("/metrics/replication/availability") +
-                               " up to there, node above\n");
+  const std::string summary = say(json).out;
+  EXPECT_NE(
+      summary.find("\"zone\" has the highest " + metric_label("/metrics/replication/availability")),
+      std::string::npos)
+      << summary;
+  EXPECT_TRUE(
+      summary.ends_with("\nCrossover at read_quorum 2: zone is ahead up to there, node above\n"))
+      << summary;
 }
 
 TEST(Breakeven, VaryingTwoSettingsPrintsAGridOfTheBestDesign) {

@@ -305,7 +305,9 @@ std::string verdict_on_limits(const std::array<std::vector<double>, 2>& limits,
     c.limit = mean_of(c.limits, kDefaultAlpha);
     if (rate) c.nodes = static_cast<std::uint32_t>(std::ranges::max(limits[i]));
   }
-  return capacity_document(config, found, {.rate = rate, .seeds = 2}).summary_lines().back();
+  const CapacityOptions options{.rate = rate, .seeds = 2};
+  assess_capacities(config, options, found);
+  return capacity_document(config, found, options).summary_lines().back();
 }
 
 TEST(Capacity, RanksDesignsByMaxThroughputAndReportsTies) {

@@ -192,10 +192,8 @@ TEST(ClusterLimits, BrokenSizeLimitIsReportedAndNeverBest) {
   const Capacities found = capacities(config, options);
   EXPECT_LT(found.points.at(0).nodes, found.points.at(1).nodes);
   EXPECT_EQ(found.best, 1U);
-  EXPECT_TRUE(capacity_document(config, found, options)
-                  .summary_lines()
-                  .back()
-                  .starts_with("Limit exceeded by "));
+  EXPECT_TRUE(has_text(as_sentences(capacity_document(config, found, options).summary_lines()),
+                       "Limit broken: partition_size 10 (largest partition"));
 }
 
 // Nodes 0 and 4 are the primaries. Both fail at once, so the sum of their outages is twice the

@@ -78,9 +78,9 @@ TEST(Harm, EachOneInARandomResultIsInTheSummaryAndTheReport) {
     const HarmJson section = HarmJson::parse(read_entire_file("d.json"))["sections"][0];
     // Its first point is the single run, under one of two conditions.
     const std::string folder_of_sweep = fmt::format("s{}", seed);
-    const Spoken sweep =
-        say({"sweep", "c.json", "--over", "cluster.node.queue=1000,999", "--over",
-             "workload.value_size=1KiB,2KiB", "--out", folder_of_sweep, "--jobs", "1"});
+    const Spoken sweep = say({"sweep", "c.json", "--over", "cluster.node.queue=1000,999", "--over",
+                              "workload.value_size=1KiB,2KiB", "--out", folder_of_sweep, "--jobs",
+                              "1", "--rank-by", "p99"});
     const HarmJson summary = HarmJson::parse(read_entire_file(folder_of_sweep + "/summary.json"));
     for (const std::string& word :
          words_for_harms(HarmJson::parse(read_entire_file("r.json"))["metrics"])) {
@@ -127,8 +127,8 @@ TEST(Harm, ComparisonStatesThatOfEachResult) {
                 .status,
             0);
   const std::string text = unwrapped_lower_case(say({"compare", "kept.json", "lost", "-q"}).out);
-  EXPECT_NE(text.find("harm in kept.json: errors"), std::string::npos) << text;
-  EXPECT_NE(text.find("harm in lost: data lost 2"), std::string::npos) << text;
+  EXPECT_NE(text.find("[kept.json] harm: errors"), std::string::npos) << text;
+  EXPECT_NE(text.find("[lost] harm: data lost 2"), std::string::npos) << text;
 }
 
 // The second crash lasts three times as long as the first.
@@ -226,7 +226,7 @@ TEST(Harm, DesignThatRejectsLatePointsRanksLast) {
       {"sweep", "--over", "time_series.refuse_late=true,false", "--rank-by", "p50"},
       R"({ "system": "time_series", "duration": "500ms", "warmup": "0s", "replications": 3,
          "time_series": { "late_share": 0.3 }, "workload": { "mix": { "write": 1 } } })");
-  EXPECT_TRUE(has_printed(said, "late points rejected: "));
+  EXPECT_TRUE(has_printed(said, "late points rejected at "));
   EXPECT_TRUE(has_printed(said, "the only design that loses no data"));
 }
 

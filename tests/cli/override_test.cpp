@@ -45,6 +45,24 @@ std::string points_of(const ConfigFile& c) {
   return all;
 }
 
+TEST(Override, NamedDesignsKeepTheirNames) {
+  const auto names_and_warnings = [](const char* set) {
+    const ConfigFile config = overridden(R"({"sweep": {"grid": {"/cluster/nodes": [6, 9]}, "list": [
+        {"/name": "a", "/store/placement/strategy": "ring"},
+        {"/name": "b", "/store/placement/strategy": "jump"}]}})",
+                                         {set});
+    std::string all;
+    for (const Point& point : config.points) all += selection_text(point.values);
+    for (const Problem& warning : config.without_effect) all += "; " + warning.what;
+    return all;
+  };
+  EXPECT_EQ(names_and_warnings("cluster.nodes=12"), "ab");
+  EXPECT_EQ(names_and_warnings("store.placement.strategy=jump"),
+            R"(bb; left out, as now the same as another design: "a")");
+  EXPECT_TRUE(names_and_warnings("store.placement.strategy=modulo")
+                  .ends_with(R"(it also applies to "a", so that name may no longer fit)"));
+}
+
 TEST(Override, OverridingASweptSettingFixesItsValueAndMergesEqualPoints) {
   const std::string grid =
       R"({"sweep": {"grid": {"/store/placement/strategy": ["ring", "jump"], "/cluster/nodes": [10, 20]}}})";

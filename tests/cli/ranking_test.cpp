@@ -326,7 +326,9 @@ TEST(Ranking, HasNoWinnerIfAllBreakALimitAndStillReportsTheSlo) {
             (SummaryLines{
                 "Limit broken by all: a (largest partition 8.00 GiB > 10x the recommended 100 MB); "
                 "b (writes of the hottest partition key 1.00k ops/s > the limit of 500 ops/s)",
-                "SLO missed: b (p99 6.00ms > 5ms)"}));
+                "SLO missed: b (p99 6.00ms > 5ms)",
+                "No design passes; closest: b (writes of the hottest partition key 1.00k ops/s > "
+                "the limit of 500 ops/s, p99 6.00ms > 5ms)"}));
 }
 
 TEST(Ranking, ClusterThatBreaksALimitIsNotLargeEnough) {
@@ -367,7 +369,7 @@ constexpr const char* kJoinSweep = R"({ "duration": "2s", "replications": 2,
   "events": [{ "at": "500ms", "add_nodes": 1 }],
   "sweep": { "grid": { "/store/placement/strategy": ["modulo", "jump"] } } })";
 
-TEST(RankedRun, SweepWithClusterEventsReportsMaxThroughputOnlyIfRankedByIt) {
+TEST(RankedRun, MaxThroughputIncludesTheEventsOnlyIfItIsNamed) {
   const InFreshFolder folder{"ranked_events"};
   write_atomically("c.json", kJoinSweep);
   const auto limit = [](const char* sweep) {
@@ -376,8 +378,12 @@ TEST(RankedRun, SweepWithClusterEventsReportsMaxThroughputOnlyIfRankedByIt) {
         .at(kMaxThroughput)["value"];
   };
   const Spoken plain = say({"run", "c.json", "-o", "plain", "-q"});
-  EXPECT_TRUE(limit("plain").is_null());
-  EXPECT_NE(plain.out.find("shardsim capacity c.json"), std::string::npos) << plain.out;
+  ASSERT_EQ(say({"run", "c.json", "-o", "steady", "--set", "events=[]", "-q"}).status, 0);
+  EXPECT_EQ(limit("plain").get<double>(), limit("steady").get<double>());
+  EXPECT_NE(plain.out.find("by max throughput without the events"), std::string::npos) << plain.out;
+  const Spoken by_p99 = say({"run", "c.json", "-o", "by_p99", "--rank-by", "p99", "-q"});
+  EXPECT_TRUE(limit("by_p99").is_null());
+  EXPECT_NE(by_p99.out.find("shardsim capacity c.json"), std::string::npos) << by_p99.out;
   EXPECT_NE(plain.out.find("jump has lower data moved"), std::string::npos) << plain.out;
 
   ASSERT_EQ(say({"run", "c.json", "-o", "named", "--rank-by", "max_throughput", "-q"}).status, 0);
@@ -602,8 +608,10 @@ TEST_P(RandomSweepSlow, SummaryNamesBestDesignThatMeetsSloAndMatchesTheResultTab
     }
 
     std::smatch best;
-    if (!std::regex_search(quiet.out, best,
-                           std::regex{R"(Best by ([a-z0-9 ]+)(, after[^:]*)?: ([\w -]+) \()"}))
+    if (!std::regex_search(
+            quiet.out, best,
+            std::regex{
+                R"(Best by ([a-z0-9 ]+?)(?: without the events)?(, after[^:]*)?: ([\w -]+) \()"}))
       continue;
     ++winners;
     const auto* const column =

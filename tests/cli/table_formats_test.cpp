@@ -23,7 +23,7 @@ void write_named_sweep(int points) {
   }
   write_atomically("c.json", fmt::format(R"({{"duration": "10ms", "cluster": {{"nodes": 3}},
       "events": [{{"at": "5ms", "slow": [1], "factor": 2}}], "show": ["ops.get.p99"],
-      "workload": {{"keys": {{"count": 10}}}},
+      "workload": {{"keys": {{"count": 10}}}}, "rank_by": "p99",
       "sweep": {{"grid": {{"/cluster/node/queue": [{}]}}, "names": [{}]}}}})",
                                          queues, names));
 }

@@ -120,8 +120,32 @@ TEST(ReleasedCsvColumns, KeepTheirOrder) {
   }
 }
 
-/// The parameter names a config in results/ad73d66d. There, files.txt has a line for each file that
-/// the release wrote for the config: its path and, for a table, its header.
+/// A header without the columns of some metrics, and with a final comma.
+std::string header_without(const std::string& header, const std::vector<std::string>& metrics) {
+  std::string rest;
+  std::istringstream columns{header};
+  for (std::string column; std::getline(columns, column, ',');) {
+    const auto is_its = [&](const std::string& metric) {
+      return (column + ".").starts_with(metric + ".");
+    };
+    if (std::ranges::none_of(metrics, is_its)) rest += column + ",";
+  }
+  return rest;
+}
+
+/// The metrics whose released position followed from the verdict on a config, or from its values.
+std::vector<std::string> metrics_placed_by_verdict(const std::string& kind) {
+  const std::string errors = "requests.latency_us.never_fraction";
+  if (kind == "analytics") return {"hotspot.serving_nodes.max_over_mean", "analytics.waiting"};
+  if (kind == "events") return {errors, "hotspot.node.max"};
+  if (kind == "named_designs") return {"hotspot.carried_per_s"};
+  if (kind == "sharding_plans") return {errors};
+  if (kind == "video") return {"hotspot.serving_nodes.max_over_mean"};
+  return {};
+}
+
+/// The parameter names a config in results/ad73d66d. A release's files.txt has a line for each file
+/// that it wrote for the config: its path and, for a table, its header.
 class ReleasedOutput : public testing::TestWithParam<const char*> {};
 INSTANTIATE_TEST_SUITE_P(Of, ReleasedOutput,
                          testing::Values("analytics", "conditions", "events", "feed", "mitigations",
@@ -139,19 +163,23 @@ TEST_P(ReleasedOutput, KeepsItsFileNamesAndColumnOrder) {
       say({"run", config, kind.starts_with("single_") ? "--csv" : "--out", kind, "-q"});
   ASSERT_EQ(s.status, 0) << s.err;
   int tables = 0;
-  std::istringstream files{read_whole(stored("ad73d66d/files.txt"))};
+  std::istringstream files{read_whole(stored("ad73d66d/files.txt")) +
+                           read_whole(stored("792d08a5/files.txt"))};
   for (std::string line; std::getline(files, line);) {
     if (!line.starts_with(kind + "/")) continue;
     const std::string file = line.substr(0, line.find(' '));
     ASSERT_TRUE(std::filesystem::exists(file)) << file << ": users' scripts read this file";
     if (file == line) continue;
-    const std::string released = line.substr(file.size() + 1) + ",";
+    const std::string before = line.substr(file.size() + 1);
     const std::string csv = read_whole(file);
-    const std::string header = csv.substr(0, csv.find('\n')) + ",";
+    EXPECT_EQ(lacking_columns(before, csv), std::vector<std::string>{}) << file;
+    const std::string released = header_without(before, metrics_placed_by_verdict(kind));
+    const std::string header =
+        header_without(csv.substr(0, csv.find('\n')), metrics_placed_by_verdict(kind));
     EXPECT_EQ(header.substr(0, released.size()), released) << file << ": append new columns";
     ++tables;
   }
-  EXPECT_GE(tables, 2);
+  EXPECT_GE(tables, 4);
 }
 
 TEST(ReleasedSweepFolders, RerunProducesTheSameSweepPoints) {

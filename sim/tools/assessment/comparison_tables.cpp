@@ -82,7 +82,8 @@ std::string best_design_cell(const Ranking& ranking, const RankedGroup& group,
   const auto competes = [&](std::size_t d) { return ranking.flags[d] == DesignFlag::none; };
   if (c.leaders.empty()) return std::ranges::none_of(group.order, competes) ? "none passes" : "-";
   const std::string first = names.name_in(group, c.leaders[0]);
-  if (c.result == Contest::Result::winner) return group.tie_break ? first + ", by p99" : first;
+  if (c.result == Contest::Result::winner)
+    return c.metric != ranking.metric ? first + ", by " + metric_label(c.metric) : first;
   return c.result == Contest::Result::tie ? "tie" : "inconclusive";
 }
 

@@ -95,7 +95,7 @@ Decision decide(const Ranking& ranking, const DecisionOptions& options) {
   const bool has_conditions = !decision.conditions.rows.empty();
   const RankingFinding finding = finding_of(ranking, names, label);
   decision.finding = finding.sentence;
-  if (finding.conditions > 1) decision.verdicts.push_back(finding.sentence + ".");
+  if (finding.conditions > 1) decision.verdicts.push_back(finding.verdict + ".");
   for (const RankingLine& line : written.lines) {
     using Kind = RankingLine::Kind;
     const bool is_in_table = line.kind != Kind::sizing && line.kind != Kind::harm;
@@ -107,12 +107,7 @@ Decision decide(const Ranking& ranking, const DecisionOptions& options) {
                                                 : decision.verdicts)
         .push_back(line.text);
   }
-  decision.metrics_on_screen = decision.metrics;
-  std::ranges::copy(written.harm_metrics, std::back_inserter(decision.metrics_on_screen));
-  for (const std::string& operation : operations_by_frequency(ranking)) {
-    if (!decision.queries.rows.empty())
-      decision.metrics_on_screen.push_back(operation + "/partitions_touched");
-  }
+  decision.legend = names.legend();
   if (std::string caveat = hidden_overload_caveat(ranking, names); !caveat.empty())
     decision.caveats.push_back(std::move(caveat));
   if (!options.without_tables)
@@ -143,7 +138,8 @@ nlohmann::ordered_json decision_json(const Decision& decision) {
           {"trade_offs", decision.trade_offs},
           {"main_effects", nlohmann::ordered_json::array()},
           {"scaling", data_table_json(decision.scaling)},
-          {"finding", decision.finding}};
+          {"finding", decision.finding},
+          {"legend", decision.legend}};
 }
 
 }  // namespace shardsim

@@ -36,13 +36,12 @@ struct Decision {
   /// A row per condition and a column per design; no rows unless there are several conditions.
   DataTable conditions{};
   std::vector<std::string> caveats{};   ///< harms, "SLO missed: …"
-  std::vector<std::string> verdicts{};  ///< under several conditions, the first is `finding`
+  std::vector<std::string> verdicts{};  ///< under several conditions, the first covers all
   std::string finding{};                ///< the title of the ranked metric's chart; see finding.h
   std::string reason{};                 ///< "Reason: …"; see reason.h
   std::vector<std::string> trade_offs{};
-  DataTable scaling{};  ///< see scaling.h
-  /// The metrics behind the tables and the harms.
-  std::vector<std::string> metrics_on_screen{};
+  DataTable scaling{};                ///< see scaling.h
+  std::vector<std::string> legend{};  ///< see DesignNames::legend()
 };
 
 Decision decide(const Ranking& ranking, const DecisionOptions& options = {});

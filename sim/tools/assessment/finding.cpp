@@ -4,12 +4,15 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 #include <vector>
 
 #include "sim/config/json_value.h"
 #include "sim/config/quantities.h"
+#include "sim/config/readable.h"
 #include "sim/tools/output/metric_labels.h"
+#include "sim/tools/ranking/ranking_metric.h"
 #include "sim/tools/ranking/ranking_summary.h"
 
 namespace shardsim {
@@ -30,6 +33,7 @@ std::string listed_with_and(const std::vector<std::string>& items) {
 struct Outcome {
   Contest::Result result{};
   std::string subject{};  ///< the winner or the leaders
+  std::string metric{};
   Groups groups{};
 };
 
@@ -45,38 +49,70 @@ class FindingWriter {
   }
 
   RankingFinding write(const std::string& label) const {
-    std::vector<Outcome> outcomes = find_outcomes();
-    const auto has_winner = [](const Outcome& o) { return o.result == Contest::Result::winner; };
-    std::ranges::stable_partition(outcomes, has_winner);
     RankingFinding finding = find_last_change();
     finding.conditions = groups_.size();
-    if (!outcomes.empty()) finding.sentence = exclusions();
-    const auto winners = static_cast<std::size_t>(std::ranges::count_if(outcomes, has_winner));
-    const char* const best = r_.higher_is_better(r_.metric) ? "highest" : "lowest";
-    for (std::size_t i = 0; i < outcomes.size(); ++i) {
-      if (i > 0) finding.sentence += i >= winners ? "; " : i + 1 == winners ? ", and " : ", ";
-      const Outcome& o = outcomes[i];
-      const std::string in_metric = i == 0 ? " in " + label : "";
-      switch (o.result) {
-        case Contest::Result::winner:
-          finding.sentence +=
-              o.subject + (i == 0 ? fmt::format(" has the {} {}", best, label) : "");
-          break;
-        case Contest::Result::tie:
-          finding.sentence += o.subject + " tie" + in_metric;
-          break;
-        case Contest::Result::inconclusive:
-          finding.sentence += o.subject + " do not differ significantly" + in_metric;
-          break;
-        case Contest::Result::none:
-          finding.sentence += "no design wins" + in_metric;
-      }
-      if (r_.groups.size() > 1) finding.sentence += " " + (axis_ ? range_of(o) : conditions_of(o));
-    }
+    finding.sentence = sentence(label, false);
+    finding.verdict = sentence(label, true);
     return finding;
   }
 
  private:
+  std::string sentence(const std::string& ranked_label, bool with_leads) const {
+    std::vector<Outcome> outcomes = find_outcomes();
+    if (outcomes.empty()) return {};
+    const auto has_winner = [](const Outcome& o) { return o.result == Contest::Result::winner; };
+    std::ranges::stable_partition(outcomes, has_winner);
+    std::string text = exclusions();
+    const auto winners = static_cast<std::size_t>(std::ranges::count_if(outcomes, has_winner));
+
+    for (std::size_t i = 0; i < outcomes.size(); ++i) {
+      if (i > 0) text += i >= winners ? "; " : i + 1 == winners ? ", and " : ", ";
+      const Outcome& o = outcomes[i];
+      const bool names_metric = i == 0 || o.metric != outcomes[i - 1].metric;
+      const std::string label = (o.metric == r_.metric ? ranked_label : metric_label(o.metric)) +
+                                qualifier_of_metric(r_, o.metric);
+      const char* const best = r_.higher_is_better(o.metric) ? "highest" : "lowest";
+      const std::string in_metric = names_metric ? " in " + label : "";
+      switch (o.result) {
+        case Contest::Result::winner:
+          text += o.subject + (names_metric ? fmt::format(" has the {} {}", best, label) : "");
+          break;
+        case Contest::Result::tie:
+          text += o.subject + " tie" + in_metric;
+          break;
+        case Contest::Result::inconclusive:
+          text += o.subject + " do not differ significantly" + in_metric;
+          break;
+        case Contest::Result::none:
+          text += "no design wins" + in_metric;
+      }
+      if (r_.groups.size() > 1) text += " " + (axis_ ? range_of(o) : conditions_of(o));
+      if (with_leads) text += lead_of(o);
+    }
+    return capitalized(text);
+  }
+
+  /// " (by 1.5x to 2.1x)" for a winner. Otherwise the designs that a tie beats, or the closest
+  /// ones.
+  std::string lead_of(const Outcome& outcome) const {
+    std::vector<double> factors;
+    std::vector<std::string> named;
+    for (const RankedGroup* g : outcome.groups) {
+      const double ratio = g->contest.ratio.value;
+      if (ratio > 0 && std::isfinite(ratio)) factors.push_back(std::max(ratio, 1 / ratio));
+      const auto design = r_.are_all_flagged(*g) ? g->order.front() : g->contest.beaten;
+      if (design) append_unique(named, '"' + names_.name_in(*g, *design) + '"');
+    }
+    if (outcome.result != Contest::Result::winner) {
+      const char* relation = outcome.result == Contest::Result::none ? "closest:" : "ahead of";
+      return named.empty() ? "" : fmt::format(" ({} {})", relation, listed_with_and(named));
+    }
+    if (factors.empty()) return {};
+    const std::string low = readable_ratio(std::ranges::min(factors));
+    const std::string high = readable_ratio(std::ranges::max(factors));
+    return fmt::format(" (by {}x)", low == high ? low : low + "x to " + high);
+  }
+
   void sort_groups_if_numeric(const DesignFactor& factor) {
     std::map<double, const RankedGroup*> by_value;
     for (const RankedGroup* g : groups_) {
@@ -99,7 +135,8 @@ class FindingWriter {
     } else if (names.size() > kMaxNamed) {
       names = {fmt::format("{} designs", names.size())};
     }
-    return {group.contest.result, names.empty() ? "" : listed_with_and(names)};
+    return {group.contest.result, names.empty() ? "" : listed_with_and(names),
+            group.contest.metric};
   }
 
   std::vector<Outcome> find_outcomes() const {
@@ -108,7 +145,7 @@ class FindingWriter {
       const Outcome own = outcome_of(*group);
       const auto first = axis_ != nullptr && !all.empty() ? all.end() - 1 : all.begin();
       auto same = std::find_if(first, all.end(), [&](const Outcome& o) {
-        return o.result == own.result && o.subject == own.subject;
+        return o.result == own.result && o.subject == own.subject && o.metric == own.metric;
       });
       if (same == all.end()) same = all.insert(all.end(), own);
       same->groups.push_back(group);
@@ -118,10 +155,11 @@ class FindingWriter {
 
   /// Names the flags of designs whose value is better than the winner's.
   std::string exclusions() const {
-    const double sign = r_.higher_is_better(r_.metric) ? 1 : -1;
-    const auto score = [&](std::size_t d) { return sign * r_.points[d].mean(r_.metric); };
     std::vector<std::string> flags;
     for (const RankedGroup* group : groups_) {
+      const std::string& metric = group->contest.metric;
+      const double sign = r_.higher_is_better(metric) ? 1 : -1;
+      const auto score = [&](std::size_t d) { return sign * r_.points[d].mean(metric); };
       for (const std::size_t d : group->order) {
         if (!group->contest.leaders.empty() && r_.flags[d] != DesignFlag::none &&
             score(d) > score(group->contest.leaders[0]))
@@ -185,9 +223,7 @@ class FindingWriter {
 RankingFinding finding_of(const Ranking& ranking, const DesignNames& names,
                           const std::string& label) {
   if (ranking.metric.empty() || ranking.conditions_only) return {};
-  RankingFinding finding = FindingWriter{ranking, names}.write(label);
-  finding.sentence = capitalized(finding.sentence);
-  return finding;
+  return FindingWriter{ranking, names}.write(label);
 }
 
 }  // namespace shardsim

@@ -14,6 +14,7 @@ struct RankingFinding {
   /// "\"ring\" has the lowest p99 up to Zipf 1, and \"jump\" at Zipf 1.3". Empty if no designs
   /// compete.
   std::string sentence{};
+  std::string verdict{};     ///< the same with each lead, and with what a tie beats
   std::size_t conditions{};  ///< the groups in which designs compete
   /// The last group whose winner differs from the previous winner, and that design in this group.
   const RankedGroup* change{};

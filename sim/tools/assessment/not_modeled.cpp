@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "sim/products/product_omissions.h"
 #include "sim/products/products.h"
 #include "sim/tools/values/selection.h"
 
@@ -91,7 +92,10 @@ RunTraits traits_of_run(const ReadScenario& read, const JsonValue& config) {
 
 std::vector<AppliedOmission> omissions_of(const ConfigFile& config) {
   std::vector<AppliedOmission> all;
-  for (const ProductOmission& omission : product_omissions()) all.push_back({&omission});
+  for (const ProductOmission& omission : product_omissions()) {
+    all.push_back(
+        {{}, std::string{omission.what}, std::string{omission.when.text}, omission.error_text()});
+  }
   for (const Point& point : config.points) {
     const bool may_name_product = value_at(point.config, "/product") != nullptr ||
                                   value_at(point.config, "/cluster/node/database") != nullptr ||
@@ -106,36 +110,41 @@ std::vector<AppliedOmission> omissions_of(const ConfigFile& config) {
     const std::string_view name =
         is_generic ? database_presets()[cluster.node.database].name : cluster.product->name;
     const RunTraits run = traits_of_run(read, point.config);
-    for (auto& [omission, products] : all) {
-      if (std::ranges::count(omission->product_names(), name) > 0 &&
-          (!is_generic || omission->is_of_server) && std::ranges::count(products, name) == 0 &&
-          omission->when.holds(run))
-        products.push_back(name);
+    for (std::size_t i = 0; i < all.size(); ++i) {
+      const ProductOmission& omission = product_omissions()[i];
+      if (std::ranges::count(omission.product_names(), name) > 0 &&
+          (!is_generic || omission.is_of_server) && omission.when.holds(run))
+        append_unique(all[i].products, std::string{name});
     }
   }
   std::erase_if(all, [](const AppliedOmission& applied) { return applied.products.empty(); });
   return all;
 }
 
+std::string AppliedOmission::line() const {
+  return fmt::format("Not modeled in {}: {} ({})", fmt::join(products, ", "), what, errs);
+}
+
 Document not_modeled_document(const std::vector<AppliedOmission>& omissions) {
   Document doc;
-  for (const auto& [omission, products] : omissions) {
-    doc.text(fmt::format("Not modeled in {}: {} ({})", fmt::join(products, ", "), omission->what,
-                         omission->error_text()));
-  }
+  for (const AppliedOmission& omission : omissions) doc.text(omission.line());
   return doc;
 }
 
 nlohmann::ordered_json not_modeled_json(const std::vector<AppliedOmission>& omissions) {
   nlohmann::ordered_json all = nlohmann::ordered_json::array();
-  for (const auto& [omission, products] : omissions) {
-    for (const std::string_view product : products) {
-      all.push_back({{"product", std::string{product}},
-                     {"what", std::string{omission->what}},
-                     {"when", std::string{omission->when.text}},
-                     {"errs", omission->error_text()}});
-    }
+  for (const AppliedOmission& o : omissions) {
+    for (const std::string& product : o.products)
+      all.push_back({{"product", product}, {"what", o.what}, {"when", o.when}, {"errs", o.errs}});
   }
+  return all;
+}
+
+std::vector<AppliedOmission> omissions_from_json(const nlohmann::ordered_json& not_modeled) {
+  std::vector<AppliedOmission> all;
+  for (const nlohmann::ordered_json& o : not_modeled)
+    all.push_back(
+        {{o.value("product", "")}, o.value("what", ""), o.value("when", ""), o.value("errs", "")});
   return all;
 }
 

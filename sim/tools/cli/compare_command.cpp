@@ -116,6 +116,8 @@ int compare_results(const Session& session, const CompareArguments& arguments) {
   }
   arguments.print_document_or_json(session, comparison_document(compared),
                                    comparison_json(compared));
+  for (const ComparedResult& c : compared)
+    print_caveats_beside_tables(session.terminal, caveats_of_results(c), arguments.verbosity());
   return std::ranges::any_of(compared, &ComparedResult::fails) ? kExpectFailed : kGood;
 }
 

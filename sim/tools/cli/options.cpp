@@ -125,6 +125,18 @@ TableFormat table_format(const CLI::App& command) {
   return word == "latex" ? TableFormat::latex : TableFormat::csv;
 }
 
+void print_settings_without_effect(const Terminal& terminal, const ConfigFile& config, bool quiet) {
+  for (const Problem& p : config.without_effect) {
+    if (!quiet || p.place.starts_with("--")) print_problem(terminal, Problem::Kind::warning, p);
+  }
+}
+
+void print_caveats_beside_tables(const Terminal& terminal, const Document& caveats,
+                                 Verbosity level) {
+  if (terminal.tables == TableFormat::text) return;
+  for (const std::string& line : caveats.summary_lines(level)) print_message(terminal, line);
+}
+
 void OutputFlags::print_document_or_json(const Session& session, const Document& document,
                                          const nlohmann::ordered_json& as_json,
                                          int json_indent) const {

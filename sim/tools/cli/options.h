@@ -76,6 +76,14 @@ void add_verbose_option(CLI::App& command, bool& verbose);
 void add_format_option(CLI::App& command);
 TableFormat table_format(const CLI::App& command);
 
+/// Prints the warnings about settings without effect, before any run starts. `quiet` keeps those
+/// about settings of the command line, which the user has just typed.
+void print_settings_without_effect(const Terminal& terminal, const ConfigFile& config, bool quiet);
+
+/// With --format, stdout has only tables, so the caveats go to stderr. Otherwise prints nothing.
+void print_caveats_beside_tables(const Terminal& terminal, const Document& caveats,
+                                 Verbosity level);
+
 /// --json, --quiet and --verbose. Each command describes these flags itself.
 struct OutputFlags {
   bool json{false};

@@ -17,7 +17,7 @@
 #include "sim/plugins/plugin_names.h"
 #include "sim/records/whole_file.h"
 #include "sim/scenario/version.h"
-#include "sim/tools/assessment/refuted_warnings.h"
+#include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/config/schema_cost.h"
@@ -128,6 +128,7 @@ class ConfigRun {
     }
     const std::vector<Expectation> slo = config_.ranking_criteria().objective;
     std::vector<RunRecord> runs;
+    Assessment assessment;
     std::string authored;
     store.complete = [&](Result& finished) {
       progress.clear();
@@ -139,8 +140,9 @@ class ConfigRun {
       measure_max_throughput_if_requested(config_, 0, runs[0]);
       finished.carried_per_s = runs[0].max_throughputs;
       finished.throughput = runs[0].throughput;
-      warnings_ = warnings_after_runs(config_, std::move(warnings_), runs);
-      finished.doubts = to_doubts(warnings_);
+      assessment = assess(config_, runs, {}, warnings_);
+      finished.assessment = json_text(caveats_json(assessment));
+      finished.doubts = to_doubts(assessment.warnings);
       finished.question = config_.question;
       if (scenario.study() == nullptr)
         finished.setup = json_text(setup_json(config_, runs[0].metrics));
@@ -177,9 +179,10 @@ class ConfigRun {
       doc.append(advisor::plan_sections(scenario, verbosity_));
       const std::array only_run{&std::as_const(runs[0].metrics)};
       doc.append(warnings_and_files_document(
-          warnings_, uneven_domains_warning(config_, only_run).append(files)));
+          assessment.warnings, uneven_domains_warning(config_, only_run).append(files)));
       print_document(session_, doc.append(run_summary(result, slo, verbosity_)).summary(authored),
                      verbosity_);
+      print_caveats_beside_tables(terminal_, caveats_document(assessment), verbosity_);
     }
     if (config_.earlier_metrics) {
       const Comparison c = compare_with_stored_result(config_, result.metrics);
@@ -248,8 +251,7 @@ class ConfigRun {
       print_message(terminal_, "error: " + sweep.error);
       status = kRunFailed;
     }
-    warnings_ = warnings_after_runs(config_, std::move(warnings_), sweep.runs);
-    const RankedSweep ranked{config_, sweep};
+    const RankedSweep ranked{config_, sweep, warnings_};
     std::string where = sweep.error.empty() ? "Results: " + (folder / "").string() : kNotWritten;
     const auto cached = std::ranges::count_if(sweep.runs, &RunRecord::cached);
     const auto skipped = std::ranges::count(sweep.runs, RunStatus::not_run, &RunRecord::status);
@@ -260,7 +262,7 @@ class ConfigRun {
     const nlohmann::ordered_json options =
         sweep.error.empty() ? scaling_options_of(ranked, folder, stored_options) : nullptr;
     std::string summary;
-    if (arguments_.json || !options.is_null()) summary = summary_json(ranked, warnings_);
+    if (arguments_.json || !options.is_null()) summary = summary_json(ranked);
     if (!options.is_null()) {
       auto json = nlohmann::ordered_json::parse(summary);
       json["sharding"]["today"] = options;
@@ -276,10 +278,10 @@ class ConfigRun {
         advisor::export_plan(terminal_, ranked, arguments_.plan_format);
     } else {
       const Document files = Document{}.verbatim(where).verbatim(traced);
-      Document doc =
-          sweep_document(ranked, warnings_, files, equivalent_capacity_command_line(), verbosity_);
+      Document doc = sweep_document(ranked, files, equivalent_capacity_command_line(), verbosity_);
       if (!options.is_null()) doc.append(advisor::today_section(options, verbosity_));
       print_document(session_, doc, verbosity_);
+      print_caveats_beside_tables(terminal_, caveats_document(ranked), verbosity_);
     }
     return status == kGood ? exit_status_for_verdicts(sweep.verdicts) : status;
   }
@@ -504,11 +506,7 @@ int run_config(const Session& session, const RunArguments& given) {
         "run\" runs a single point",
         a.config));
   }
-  // --quiet keeps the warnings about settings of the command line, which the user has just typed.
-  for (const Problem& p : config.without_effect) {
-    if (!a.quiet || p.place.starts_with("--"))
-      print_problem(session.terminal, Problem::Kind::warning, p);
-  }
+  print_settings_without_effect(session.terminal, config, a.quiet);
   if (!a.trace_out.empty()) validate_trace_output(config, a.trace_out);
   if (a.live) require_single_run_config(config, "--live");
   return ConfigRun{session, a, config}.run(is_rerun ? file : "");

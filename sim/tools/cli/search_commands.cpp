@@ -10,15 +10,15 @@
 #include "sim/engine/error.h"
 #include "sim/plugins/plugin_names.h"
 #include "sim/records/whole_file.h"
+#include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/cli/interrupt.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/config/chosen_slo.h"
 #include "sim/tools/config/find_configs.h"
-#include "sim/tools/config/warnings.h"
 #include "sim/tools/help/setting_quantity.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/output/progress.h"
-#include "sim/tools/ranking/ranking.h"
+#include "sim/tools/ranking/design_names.h"
 #include "sim/tools/report/report_data.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/search/advise.h"
@@ -69,14 +69,12 @@ Spare parse_spare_nodes_option(const std::string& option) {
 std::string format_capacity_result_for_report(const ConfigFile& config, const Capacities& found,
                                               const CapacityOptions& options,
                                               nlohmann::ordered_json json) {
-  std::vector<std::string> searched{"/workload/arrivals/rate", "/duration"};
   std::string question = "What is the max throughput";
-  if (options.rate) {
-    searched.emplace_back("/cluster/nodes");
+  if (options.rate)
     question = "How many nodes are needed for " + format_rate(options.rate->per_second);
-  }
   const SustainedLoad& best = found.points[found.best < found.points.size() ? found.best : 0];
-  nlohmann::ordered_json members{{"setup", setup_json(config, best.metrics, searched)}};
+  nlohmann::ordered_json members{
+      {"setup", setup_json(config, best.metrics, settings_searched_by_capacity(options))}};
   if (const Spare& spare = options.spare; spare.any()) {
     question += fmt::format(" with {} down",
                             spare.zone ? "a zone" : format_counted_noun(spare.nodes, "node"));
@@ -94,20 +92,6 @@ std::string format_capacity_result_for_report(const ConfigFile& config, const Ca
   return format_capacity_report_file(json, members);
 }
 
-/// Prints the warnings about mitigations, which hold at any rate and cluster size.
-void print_mitigation_warnings(const Terminal& terminal, const ConfigFile& config) {
-  constexpr std::string_view kSetting = "/store/mitigations";
-  const auto has_any = [&](const Point& p) { return value_at(p.config, kSetting) != nullptr; };
-  if (std::ranges::none_of(config.points, has_any)) return;
-  try {
-    for (const ConfigWarning& w : config_warnings(config)) {
-      if (w.kind == Problem::Kind::warning && w.setting == kSetting)
-        print_problem(terminal, w.kind, w);
-    }
-  } catch (const UsageError&) {  // a search does not make the configured run, and checks its own
-  }
-}
-
 int run_capacity_command(const Session& session, const CapacityArguments& arguments) {
   const ConfigFile config =
       load_config(resolve_config_path(arguments.config, &session.terminal),
@@ -122,7 +106,7 @@ int run_capacity_command(const Session& session, const CapacityArguments& argume
                           .explain = !arguments.quiet || arguments.json};
   options.objective = slo_from_option_or_config(arguments.objective, config);
   if (!arguments.out.empty()) check_writable(arguments.out);
-  print_mitigation_warnings(session.terminal, config);
+  print_settings_without_effect(session.terminal, config, arguments.quiet);
   ProgressBar progress{session.terminal, arguments.quiet};
   options.progress = [&](double share) { progress.show(share, 0); };
   if (!arguments.quiet)
@@ -135,6 +119,8 @@ int run_capacity_command(const Session& session, const CapacityArguments& argume
                      format_capacity_result_for_report(config, found, options, json));
   progress.clear();
   arguments.print_document_or_json(session, doc, json);
+  print_caveats_beside_tables(session.terminal, caveats_document(*found.assessment),
+                              arguments.verbosity());
   const auto has_limit = [](const SustainedLoad& c) { return c.error.empty(); };
   return std::ranges::all_of(found.points, has_limit) ? kGood : kExpectFailed;
 }
@@ -152,7 +138,7 @@ struct BreakevenArguments : SearchArguments {
         ->required()
         ->expected(1, 2);
     add_value_option(command, "--metric", metric, "NAME",
-                     "The metric to compare by [the config's first, or else p99]");
+                     "The metric to compare by [as `run` chooses it]");
     add_overrides(command, set, seed);
     add_report_option(command, out);
     add_search_options(command, "Seeds per design and value [5]");
@@ -192,14 +178,12 @@ int run_breakeven_command(const Session& session, const BreakevenArguments& argu
     set.insert(set.begin(), arguments.set.begin(), arguments.set.end());
     return load_config(path, {.set = std::move(set), .seed = arguments.seed}, session.registries);
   };
-  ConfigFile config = arguments.load_config_requiring_plugin_use(session);
+  const ConfigFile config = arguments.load_config_requiring_plugin_use(session);
   if (config.first->study() != nullptr) {
     throw UsageError(
         fmt::format("{}: breakeven needs a simulated system, not a lab study", config.file));
   }
-  config.objective.clear();  // the SLO does not choose the default metric
-  const std::vector<std::string> named = config.requested_metrics();
-  options.metric = named.empty() ? kP99 : named[0];
+  print_settings_without_effect(session.terminal, config, arguments.quiet);
   if (!arguments.metric.empty()) options.metric = resolve_metric_pointer(arguments.metric);
   if (!arguments.out.empty()) check_writable(arguments.out);
   ProgressBar progress{session.terminal, arguments.quiet};
@@ -212,6 +196,8 @@ int run_breakeven_command(const Session& session, const BreakevenArguments& argu
   if (!arguments.out.empty())
     write_atomically(arguments.out, format_search_report_file(breakeven_report(config, map)));
   arguments.print_document_or_json(session, breakeven_document(config, map), breakeven_json(map));
+  print_caveats_beside_tables(session.terminal, caveats_document(*map.assessment),
+                              arguments.verbosity());
   return kGood;
 }
 
@@ -250,6 +236,7 @@ int advise_on_config(const Session& session, const AdviseArguments& arguments) {
   std::filesystem::path path{arguments.write};
   if (path.empty()) path = std::filesystem::path{"results"} / (config.name + "_advised.json");
   check_writable(path);
+  print_settings_without_effect(t, config, arguments.quiet);
   const Verbosity level = arguments.verbosity();
   // If stdout is for programs, the log goes to stderr.
   std::ostream& log_stream = arguments.json || t.tables != TableFormat::text ? t.err : t.out;
@@ -283,6 +270,8 @@ int advise_on_config(const Session& session, const AdviseArguments& arguments) {
   } else {
     print_document(session, advice_document(config, advice, arguments.rerun_arguments_text(), file),
                    level);
+    print_caveats_beside_tables(session.terminal, caveats_document(*advice.assessment),
+                                arguments.verbosity());
   }
   return signal.status();
 }

@@ -3,6 +3,7 @@
 #include <ostream>
 
 #include "sim/records/whole_file.h"
+#include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/cli/options.h"
 #include "sim/tools/output/progress.h"
 #include "sim/tools/report/report_data.h"
@@ -38,12 +39,14 @@ int explain_slowest_requests(const Session& session, const WhyArguments& argumen
   const ConfigFile config = arguments.load_config_requiring_plugin_use(session);
   if (!arguments.trace_out.empty()) validate_trace_output(config, arguments.trace_out);
   if (!arguments.out.empty()) check_writable(arguments.out);
+  print_settings_without_effect(t, config, arguments.quiet);
   const bool on_screen = !arguments.quiet && !arguments.json && t.tables == TableFormat::text;
   ProgressBar progress{t, arguments.quiet};
   const std::vector<PointDiagnosis> points = run_and_diagnose_sweep_points(
       config, {.requests = arguments.requests,
                .trace_slowest = on_screen || !arguments.out.empty(),
                .progress = [&](double share) { progress.show(share, 0); }});
+  const std::shared_ptr<const Assessment> assessment = assess_diagnosed_runs(config, points);
   progress.clear();
   std::string trace_line;
   if (!arguments.trace_out.empty()) {
@@ -52,9 +55,13 @@ int explain_slowest_requests(const Session& session, const WhyArguments& argumen
     if (!on_screen && !arguments.quiet && !arguments.json) t.err << trace_line << "\n";
   }
   if (!arguments.out.empty())
-    write_atomically(arguments.out, format_search_report_file(diagnosis_report(config, points)));
-  arguments.print_document_or_json(session, diagnosis_document(config, points, trace_line),
-                                   why_json(config, points));
+    write_atomically(arguments.out,
+                     format_search_report_file(diagnosis_report(config, points, *assessment)));
+  arguments.print_document_or_json(session,
+                                   diagnosis_document(config, points, *assessment, trace_line),
+                                   why_json(config, points, *assessment));
+  print_caveats_beside_tables(session.terminal, caveats_document(*assessment),
+                              arguments.verbosity());
   return kGood;
 }
 

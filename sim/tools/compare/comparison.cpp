@@ -18,8 +18,8 @@
 #include "sim/scenario/version.h"
 #include "sim/tools/help/settings.h"
 #include "sim/tools/output/metric_labels.h"
-#include "sim/tools/ranking/harms.h"
 #include "sim/tools/stats/point_runs.h"
+#include "sim/tools/values/measured_throughput.h"
 
 namespace shardsim {
 
@@ -113,7 +113,7 @@ bool is_placement_strategy_metric(const std::string& metric) {
 bool is_compared_by_default(const std::string& metric) {
   return metric.ends_with("/latency_us/p99") || metric.ends_with("/latency_us/p50") ||
          metric.ends_with("/failed/total") || metric == kImbalanceOfAllNodes ||
-         metric == kDataMoved || is_placement_strategy_metric(metric);
+         metric == kDataMoved || metric == kMaxThroughput || is_placement_strategy_metric(metric);
 }
 
 /// Two single runs without batch means give a difference no confidence interval.
@@ -130,32 +130,30 @@ bool may_be_due_to_seed(const std::string& metric, const Series& x, const Series
          (y.values.size() == 1 && x.seeds != y.seeds);
 }
 
-MetricValues read_all_metrics(const RunRecord& run, std::span<const std::string> extra_pointers) {
-  MetricValues all{with_current_metric_names(
-      numeric_metrics_by_pointer(result_json(run.file).at("metrics"), extra_pointers))};
+/// `all` are the metrics in the run's result file.
+MetricValues all_metrics_of(const RunRecord& run, MetricValues all) {
   // Results of earlier versions have the error rate only under this name.
   if (const auto failed = all.find(kFailedShare)) all.set(kErrorRate, *failed);
+  // The metrics have only the run's own estimate, which further runs may have replaced or refuted.
+  all.erase(kMaxThroughput);
+  if (const auto rate = run.metrics.find(kMaxThroughput)) all.set(kMaxThroughput, *rate);
   return all;
 }
 
 /// Reads the result files that exist, since a sweep's summary.json lacks most harms.
-std::vector<std::string> describe_worst_harms(std::vector<RunRecord> runs) {
+Assessment assess_compared_result(const StoredResults& result) {
+  std::vector<RunRecord> runs = result.runs;
+  std::vector<std::string> kept = flag_metrics();
+  kept.emplace_back(kMaxThroughput);
   for (RunRecord& run : runs) {
-    if (std::filesystem::is_regular_file(run.file)) run.metrics = read_all_metrics(run, {});
+    if (!std::filesystem::is_regular_file(run.file)) continue;
+    const RunRecord stored = std::move(load_results(run.file).runs[0]);
+    run.metrics = all_metrics_of(run, stored.metrics);
+    run.metrics.keep_only(kept);
+    run.throughput =
+        stored.throughput ? stored.throughput : std::make_shared<const MeasuredThroughput>();
   }
-  const std::vector<PointRuns> points = group_by_point(runs);
-  std::vector<std::string> texts;
-  for (const Harm& harm : harms()) {
-    double worst = 0;
-    for (const PointRuns& point : points) {
-      if (harm.applies([&](const char* metric) { return point.mean(metric); }))
-        worst = std::max(worst, point.mean(harm.metric));
-    }
-    if (worst > 0)
-      texts.push_back(fmt::format("{} {}{}", harm.label, points.size() > 1 ? "up to " : "",
-                                  harm.value_text(worst)));
-  }
-  return texts;
+  return assess_stored(*result.json, std::move(runs));
 }
 
 /// Loads results and compares each with the baseline, which has the index 0.
@@ -177,8 +175,8 @@ class BaselineComparer {
                                        std::vector<std::string> settings) const {
     ComparedResult c{results_[0].path, results_[result_index].path, std::move(settings)};
     c.runs = describe_seed_pairing(result_index);
-    c.harms_before = describe_worst_harms(results_[0].runs);
-    c.harms_after = describe_worst_harms(results_[result_index].runs);
+    c.assessment_before = assess_compared_result(results_[0]);
+    c.assessment_after = assess_compared_result(results_[result_index]);
     const bool adds_imbalance = has_idle_nodes();
     for (const PointRuns& p : points_[0]) {
       for (const auto& [metric, value] : p.runs.front()->metrics.numbers()) {
@@ -211,6 +209,7 @@ class BaselineComparer {
     if (x.values.empty() || y.values.empty()) return std::nullopt;
     Change c{point, metric, mean_of(x, kDefaultAlpha), mean_of(y, kDefaultAlpha)};
     if (std::isnan(c.before.value) && std::isnan(c.after.value)) return std::nullopt;
+    if (metric == kMaxThroughput && std::isnan(c.before.value + c.after.value)) return std::nullopt;
     c.relative = ratio_of(y, x, kDefaultAlpha);
     c.relative.value -= 1;
     const bool unequal = c.before.value != c.after.value;
@@ -322,7 +321,11 @@ class BaselineComparer {
 
   void load_all_metrics() {
     for (StoredResults& result : results_) {
-      for (RunRecord& run : result.runs) run.metrics = read_all_metrics(run, limited_);
+      for (RunRecord& run : result.runs) {
+        Numbers numbers = numeric_metrics_by_pointer(result_json(run.file).at("metrics"), limited_);
+        run.metrics =
+            all_metrics_of(run, MetricValues{with_current_metric_names(std::move(numbers))});
+      }
     }
   }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/scenario/registries.h"
+#include "sim/tools/assessment/assessment.h"
 #include "sim/tools/output/document.h"
 #include "sim/tools/runs/stored_results.h"
 #include "sim/tools/stats/statistics.h"
@@ -68,9 +69,8 @@ struct ComparedResult {
   std::vector<Change> changes{};
   std::vector<LimitCheck> limits{};
   std::string runs{};  ///< how the runs were paired, if the numbers of seeds differ
-  std::vector<std::string>
-      harms_before{};  ///< such as "data lost 16.9%"; of a sweep, its worst point's
-  std::vector<std::string> harms_after{};
+  Assessment assessment_before{};
+  Assessment assessment_after{};
 
   bool fails() const;  ///< a limit is significantly exceeded
 };
@@ -81,6 +81,9 @@ struct ComparedResult {
 std::vector<ComparedResult> compare_with_first(const std::vector<std::string>& paths,
                                                const std::vector<ChangeLimit>& limits, bool force,
                                                const Registries& registries);
+
+/// Each caveat after the path of its result, or after "both".
+Document caveats_of_results(const ComparedResult& compared);
 
 /// The changed settings, the table of changes and the summary. Several results begin with a table
 /// that has a column for each.

@@ -3,12 +3,13 @@
 #include <algorithm>
 #include <functional>
 #include <nlohmann/json.hpp>
-#include <tuple>
 
 #include "sim/config/readable.h"
+#include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/compare/comparison.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/ranking/ranking.h"
+#include "sim/tools/ranking/design_names.h"
+#include "sim/tools/ranking/ranking_metric.h"
 #include "sim/tools/report/report_section.h"
 
 namespace shardsim {
@@ -55,12 +56,19 @@ std::string format_change_line(const Change& change, const ComparedResult& compa
       relative == "-" ? "" : ", " + relative);
 }
 
+/// Rates with their intervals would make the table too wide. The change has its own interval.
+TableCell compared_number_cell(const std::string& metric, const Estimate& value,
+                               const std::string& letter) {
+  return NumberCell{metric, metric == kMaxThroughput ? Estimate{value.value} : value, letter,
+                    false};
+}
+
 TableCell baseline_value_cell(const Change& change) {
-  return NumberCell{change.metric, change.before, change.letter_before, false};
+  return compared_number_cell(change.metric, change.before, change.letter_before);
 }
 
 TableCell compared_value_cell(const Change& change) {
-  return NumberCell{change.metric, change.after, change.letter_after, false};
+  return compared_number_cell(change.metric, change.after, change.letter_after);
 }
 
 /// The cells that follow the label of a change's metric.
@@ -113,6 +121,34 @@ Document side_by_side_tables(std::span<const ComparedResult> all) {
   return metric_change_tables(all[0].changes, unique_file_stems(paths), cells, true);
 }
 
+/// Such as "data lost 16.9%"; of a sweep, its worst point's.
+std::vector<std::string> describe_worst_harms(const Assessment& assessment) {
+  const Ranking& ranking = assessment.ranking;
+  std::vector<std::string> texts;
+  for (const Harm& harm : harms()) {
+    MeasuredHarm worst{harm, 0};
+    for (const std::vector<MeasuredHarm>& of_design : ranking.harms) {
+      const auto measured = std::ranges::find(of_design, harm.metric, &Harm::metric);
+      if (measured != of_design.end()) worst.value = std::max(worst.value, measured->value);
+    }
+    if (worst.value > 0)
+      texts.push_back(fmt::format("{} {}{}", harm.label, ranking.points.size() > 1 ? "up to " : "",
+                                  worst.value_text()));
+  }
+  return texts;
+}
+
+/// What qualifies the max throughput of a result; empty if it is measured as configured.
+std::string max_throughput_note(const std::string& path, const Ranking& ranking) {
+  const auto is_estimate = [](const PointRuns& p) {
+    return p.mean(kMaxThroughput) > 0 && is_unconfirmed(p, kMaxThroughput);
+  };
+  const std::string text =
+      (std::ranges::any_of(ranking.points, is_estimate) ? " an estimate" : "") +
+      qualifier_of_metric(ranking, kMaxThroughput);
+  return text.empty() ? "" : fmt::format("The max throughput of {} is{}", path, text);
+}
+
 std::string comparison_summary_text(const ComparedResult& compared) {
   if (compared.changes.empty()) return "The results have no point and metric in common";
   std::vector<Change> significant = compared.changes;
@@ -123,7 +159,8 @@ std::string comparison_summary_text(const ComparedResult& compared) {
     if (compared.fails()) return "No other significant difference";
     if (std::ranges::any_of(compared.changes, &Change::needs_more_seeds))
       return "No significant difference with 1 seed; try --set replications=8 in both";
-    return compared.harms_before == compared.harms_after
+    return describe_worst_harms(compared.assessment_before) ==
+                   describe_worst_harms(compared.assessment_after)
                ? "No significant difference"
                : "No significant difference in latency, errors or imbalance; other harms are not "
                  "tested";
@@ -131,8 +168,12 @@ std::string comparison_summary_text(const ComparedResult& compared) {
   const auto size = [](const Change& c) {
     return std::isfinite(c.relative.value) ? std::abs(c.relative.value) : HUGE_VAL;
   };
-  const std::string largest =
-      format_change_line(*std::ranges::max_element(significant, {}, size), compared);
+  const auto most = std::ranges::max_element(significant, {}, size);
+  std::string largest = format_change_line(*most, compared);
+  const auto limit = std::ranges::max_element(
+      significant, {}, [&](const Change& c) { return c.metric == kMaxThroughput ? size(c) : 0; });
+  if (limit->metric == kMaxThroughput && limit != most)
+    largest += "; " + format_change_line(*limit, compared);
   return significant.size() == 1
              ? "Significant change: " + largest
              : fmt::format("Largest of {} significant changes: {}", significant.size(), largest);
@@ -160,6 +201,10 @@ Document result_vs_baseline_document(const ComparedResult& compared, bool is_onl
   };
   doc.append(metric_change_tables(changes, {"before", "after", "change"}, cells, is_only_result));
   if (!changes.empty()) doc.note("± and ranges are 95% confidence intervals");
+  if (std::ranges::count(changes, kMaxThroughput, &Change::metric) > 0) {
+    doc.note(max_throughput_note(compared.before, compared.assessment_before.ranking));
+    doc.note(max_throughput_note(compared.after, compared.assessment_after.ranking));
+  }
   doc.note("Values that share a letter do not differ significantly.", Verbosity::verbose)
       .blank_line();
   for (const LimitCheck& limit : compared.limits) {
@@ -167,11 +212,7 @@ Document result_vs_baseline_document(const ComparedResult& compared, bool is_onl
                             limit.text, format_change_line(limit.change, compared),
                             limit.needs_runs ? "; try more seeds (--set replications=N)" : ""));
   }
-  for (const auto& [path, harms] : {std::tie(compared.before, compared.harms_before),
-                                    std::tie(compared.after, compared.harms_after)}) {
-    if (!harms.empty()) doc.summary(fmt::format("Harm in {}: {}", path, join_with_commas(harms)));
-  }
-  return doc.summary(comparison_summary_text(compared));
+  return doc.append(caveats_of_results(compared)).summary(comparison_summary_text(compared));
 }
 
 Json compared_result_json(const ComparedResult& compared) {
@@ -194,11 +235,33 @@ Json compared_result_json(const ComparedResult& compared) {
         limit.text + ": " + format_change_line(limit.change, compared));
   }
   all["answer"] = comparison_summary_text(compared) + ".";
-  all["harms"] = {{"before", compared.harms_before}, {"after", compared.harms_after}};
+  all["harms"] = {{"before", describe_worst_harms(compared.assessment_before)},
+                  {"after", describe_worst_harms(compared.assessment_after)}};
+  all["assessment"] = {{"before", caveats_json(compared.assessment_before)},
+                       {"after", caveats_json(compared.assessment_after)}};
   return all;
 }
 
 }  // namespace
+
+Document caveats_of_results(const ComparedResult& compared) {
+  const Document before = caveats_document(compared.assessment_before);
+  const Document after = caveats_document(compared.assessment_after);
+  Document doc;
+  for (const Document* own : {&before, &after}) {
+    const std::vector<std::string> others =
+        (own == &before ? after : before).summary_lines(Verbosity::normal);
+    for (const std::string& line : own->summary_lines(Verbosity::normal)) {
+      const bool is_shared = std::ranges::count(others, line) > 0;
+      if (is_shared && own == &after) continue;
+      const std::string& path = own == &before ? compared.before : compared.after;
+      doc.text(fmt::format("[{}] {}", is_shared ? "both" : path, line),
+               std::ranges::count(own->summary_lines(), line) > 0 ? Verbosity::quiet
+                                                                  : Verbosity::normal);
+    }
+  }
+  return doc;
+}
 
 Document comparison_document(std::span<const ComparedResult> all) {
   Document doc = all.size() == 1 ? Document{} : side_by_side_tables(all);

@@ -267,6 +267,9 @@ std::string ConfigFile::folder_from(const std::filesystem::path& base_of_relativ
 
 ConfigFile config_from_text(const std::string& text, const std::string& file,
                             const ConfigOverrides& overrides, const Registries& registries) {
+  // Systems declare their own harms, which a program that only calls the library has not
+  // registered.
+  register_default_metric_declarations([&] { return metric_names(registries); });
   ConfigFile config;
   config.file = file;
   config.registries = &registries;

@@ -23,10 +23,12 @@ struct Point {
   JsonValue config;
   Selection values;  ///< the values of the swept settings, in the order of the config
   std::uint32_t replication{};
-  std::uint64_t seed{};  ///< the seed of the run, which is also in `config`
-  double cores{};        ///< nodes times cores per node
-  bool closed_loop{};    ///< clients wait for each reply, so there is no offered rate
-  bool stationary{};     ///< see Scenario::has_steady_state(); false for a study
+  std::uint64_t seed{};   ///< the seed of the run, which is also in `config`
+  double cores{};         ///< nodes times cores per node
+  bool closed_loop{};     ///< clients wait for each reply, so there is no offered rate
+  bool stationary{};      ///< see Scenario::has_steady_state(); false for a study
+  bool has_events{};      ///< it has events or random faults
+  bool has_controller{};  ///< a planner or the autoscaler changes the cluster as the load requires
 };
 
 /// A copy of a sweep point with the seed of its n-th replication.

@@ -16,6 +16,7 @@
 #include "sim/tools/config/advisor_hooks.h"
 #include "sim/tools/config/known_names.h"
 #include "sim/tools/config/listed_defaults.h"
+#include "sim/tools/config/pinned_designs.h"
 #include "sim/tools/config/shorthands.h"
 #include "sim/tools/settings/schema_settings.h"
 #include "sim/tools/settings/top_settings.h"
@@ -68,6 +69,9 @@ class ConfigReader {
     }
     names_metrics_ = top.expect || top.answer || top.show || top.rank_by;
     find_overridden_sweep_settings(combinations);
+    const std::vector<SweepValues> written =
+        pins_.empty() ? std::vector<SweepValues>{} : combinations;
+    apply_pins_to_named_designs(pins_, combinations, config_.without_effect);
     label_points_with_unswept_values(root, alternatives, combinations);
     for (const SweepValues& values : combinations) add_sweep_point(root, values);
     for (const auto& [setting, value] : alternatives) {
@@ -80,7 +84,7 @@ class ConfigReader {
     warn_of_unused_settings();
     if (!names_are_valid) return;
     for (const auto& e : config_.expectations) validate_metric_name(e.metric, e.where + "/metric");
-    if (!pins_.empty()) drop_expectations_of_removed_sweep_points(combinations);
+    if (!pins_.empty()) drop_expectations_of_removed_sweep_points(written);
     drop_expectations_of_removed_plans();
     for (const std::string& text : unmatched_expectation_errors(config_.expectations, selections_))
       errors_.list.push_back({.what = text});
@@ -323,10 +327,8 @@ class ConfigReader {
   /// Adds the points of one combination of the sweep: one, or one for each plan of a search.
   /// `alternative` is the value from `also` that it has, if any; the command line cannot override
   /// it.
-  void add_sweep_point(const JsonValue& root, SweepValues values,
+  void add_sweep_point(const JsonValue& root, const SweepValues& values,
                        const SweepValues& alternative = {}) {
-    // A sweep point's name may be stale once the command line overrides a swept setting.
-    if (!pins_.empty()) std::erase_if(values, [](const auto& v) { return v.first == kPointName; });
     JsonValue config = root;
     for (const auto& [pointer, value] : values) set_setting(config, pointer, value, "/sweep");
     for (const auto& [pointer, value] : pins_) set_setting(config, pointer, value);
@@ -401,7 +403,11 @@ class ConfigReader {
         .seed = scenario.seed,
         .cores = static_cast<double>(scenario.cluster.nodes) * scenario.cluster.node.servers,
         .closed_loop = process != report.values.end() && process->value == R"("closed_loop")",
-        .stationary = scenario.study() == nullptr && scenario.has_steady_state()};
+        .stationary = scenario.study() == nullptr && scenario.has_steady_state(),
+        .has_events = !scenario.events.empty() || !scenario.faults.empty(),
+        .has_controller =
+            scenario.study() == nullptr &&
+            (scenario.cluster.autoscaling.on || scenario.system_properties().has_planner)};
     selections_.push_back(selection);
     for (std::uint32_t r = 0; r < config_.replications; ++r)
       config_.points.push_back(replicated(first, r));
@@ -519,6 +525,8 @@ class ConfigReader {
       validate_metric_name(column_metric(config_.show[i]),
                            fmt::format("{}: /show/{}", source_location(show.elements[i]), i));
     }
+    // Naming max throughput makes a single run measure it.
+    if (std::ranges::count(config_.show, kMaxThroughput) > 0) return;
     warn_unless_swept(show, "/show", "a single run has no table of points");
   }
 

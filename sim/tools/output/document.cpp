@@ -53,10 +53,10 @@ Document& Document::append(const Document& other) {
   return *this;
 }
 
-std::vector<std::string> Document::summary_lines() const {
+std::vector<std::string> Document::summary_lines(Verbosity level) const {
   std::vector<std::string> lines;
   for (const Block& b : blocks_) {
-    if (b.level != Verbosity::quiet || b.text.empty()) continue;
+    if (b.level > level || b.text.empty()) continue;
     const std::string label = b.kind == Kind::warning ? "Warning" : b.label;
     lines.push_back(label.empty() ? b.text : label + ": " + b.text);
   }

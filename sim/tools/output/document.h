@@ -56,8 +56,8 @@ class Document {
 
   /// The document in the terminal's format. Markdown, LaTeX and CSV get only the tables.
   std::string render(const Terminal& terminal, Verbosity level = Verbosity::normal) const;
-  /// The lines that --quiet prints, unwrapped.
-  std::vector<std::string> summary_lines() const;
+  /// The lines of text up to a level, unwrapped; by default those that --quiet prints.
+  std::vector<std::string> summary_lines(Verbosity level = Verbosity::quiet) const;
 
  private:
   enum class Kind : std::uint8_t { title, text, note, verbatim, value, warning, table, chart, gap };

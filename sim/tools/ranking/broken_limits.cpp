@@ -35,17 +35,15 @@ std::string broken_limit_text(const LimitUse& use) {
       kind.is_rate ? format_rate(use.limit) : size_limit_text(use.limit));
 }
 
-/// `value_of` gives the metric at a path, or NaN if it is absent.
-template <class ValueOf>
-std::vector<std::string> broken_limit_texts(const ValueOf& value_of) {
-  std::vector<std::string> texts;
+std::vector<LimitUse> broken_limits_of(const PointRuns& point) {
+  std::vector<LimitUse> broken;
   for (std::size_t i = 0; i < kLimitKinds.size(); ++i) {
     const LimitUse use{.which = static_cast<Limit>(i),
-                       .value = value_of(limit_metric_path(kLimitKinds[i], "value")),
-                       .limit = value_of(limit_metric_path(kLimitKinds[i], "limit"))};
-    if (use.disqualifies()) texts.push_back(broken_limit_text(use));
+                       .value = point.mean(limit_metric_path(kLimitKinds[i], "value")),
+                       .limit = point.mean(limit_metric_path(kLimitKinds[i], "limit"))};
+    if (use.disqualifies()) broken.push_back(use);
   }
-  return texts;
+  return broken;
 }
 
 }  // namespace
@@ -62,12 +60,17 @@ std::vector<std::string> limit_metrics() {
 
 double refused_share(const PointRuns& point) { return std::fmax(point.mean(kRefusedCalls), 0); }
 
-std::vector<std::string> describe_broken_limits(const MetricValues& run) {
-  return broken_limit_texts([&](const std::string& path) { return run.find(path).value_or(NAN); });
+std::vector<std::string> describe_broken_limits(const PointRuns& point) {
+  std::vector<std::string> texts;
+  for (const LimitUse& use : broken_limits_of(point)) texts.push_back(broken_limit_text(use));
+  return texts;
 }
 
-std::vector<std::string> describe_broken_limits(const PointRuns& point) {
-  return broken_limit_texts([&](const std::string& path) { return point.mean(path); });
+double worst_limit_excess(const PointRuns& point) {
+  double worst = 1;
+  for (const LimitUse& use : broken_limits_of(point))
+    worst = std::fmax(worst, use.value / (use.limit * use.kind().tolerance()));
+  return worst;
 }
 
 }  // namespace shardsim

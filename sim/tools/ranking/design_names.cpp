@@ -180,6 +180,15 @@ std::string phrase_for_value(const std::string& setting, const std::string& text
   return starts_with_letter(text) ? text : quantity_phrase(name, text);
 }
 
+/// A value of several words is in parentheses. A long one, such as a list of events, is cut short.
+std::string legend_value_text(const std::string& setting, const std::string& json) {
+  constexpr std::size_t kMaxLength = 160;
+  std::string text = setting_value_label(setting, json);
+  if (const std::size_t cut = text.find(' ', kMaxLength); cut != std::string::npos)
+    text.replace(cut, std::string::npos, " …");
+  return text.find(' ') == std::string::npos ? text : "(" + text + ")";
+}
+
 /// Builds the factor of one setting.
 class FactorBuilder {
  public:
@@ -432,6 +441,33 @@ std::string DesignNames::contrast_in(const RankedGroup& group, std::size_t desig
   };
   return noun_in(factors_.size() > 1 && std::ranges::any_of(factors_, differs) ? shared : group,
                  design);
+}
+
+std::vector<std::string> DesignNames::legend() const {
+  std::vector<std::string> settings;
+  for (const DesignFactor& f : implied_factors_) {
+    const std::string* first = selected_value(ranking_.points[0].values, f.setting);
+    const auto differs = [&](const PointRuns& point) {
+      const std::string* own = selected_value(point.values, f.setting);
+      return first == nullptr || own == nullptr || *own != *first;
+    };
+    if (std::ranges::any_of(ranking_.points, differs)) settings.push_back(f.setting);
+  }
+  const std::vector<std::string> titles = setting_titles(settings);
+  std::vector<std::string> lines;
+  for (const PointRuns& point : ranking_.points) {
+    const std::string* name = selected_value(point.values, kPointName);
+    if (name == nullptr || settings.empty()) continue;
+    std::vector<std::string> parts;
+    for (std::size_t i = 0; i < settings.size(); ++i) {
+      if (const std::string* json = selected_value(point.values, settings[i]))
+        parts.push_back(titles[i] + "=" + legend_value_text(settings[i], *json));
+    }
+    append_unique(lines,
+                  value_text(*name) + ": " +
+                      (parts.empty() ? "the config's own settings" : join_with_commas(parts)));
+  }
+  return lines;
 }
 
 std::string DesignNames::conditions_name(const RankedGroup& group) const {

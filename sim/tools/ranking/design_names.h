@@ -53,6 +53,9 @@ class DesignNames {
   std::string contrast_in(const RankedGroup& group, std::size_t design, std::size_t other) const;
   /// The name of a group's conditions; empty if it has none.
   std::string conditions_name(const RankedGroup& group) const;
+  /// A line for each named design, with the settings in which it differs from the others:
+  /// "by customer: partition_by=customer, order_ids=with_shard".
+  std::vector<std::string> legend() const;
 
  private:
   /// The part before ": " that the `name` settings of a group share; empty if there is none.

@@ -2,61 +2,60 @@
 
 #include <fmt/format.h>
 
-#include <array>
-#include <cmath>
+#include <algorithm>
+#include <utility>
 
 #include "sim/config/readable.h"
 #include "sim/tools/output/metric_text.h"
 
 namespace shardsim {
 
-std::string Harm::value_text(double value) const {
-  if (only_with != nullptr) return format_table_value(kImbalance, value);
-  return is_percentage_metric(metric) ? format_percent(value) : readable_count(value);
-}
-
-std::span<const Harm> harms() {
-  constexpr const char* kThrottled = "/metrics/requests/failed/throttled";
-  static constexpr auto kHarms = std::to_array<Harm>({
-      {"data lost", kDataLost},
-      {"acknowledged writes lost", kWritesLost},
-      {"late points rejected", kPointsRejected},
-      {"buffered views lost", kViewsLost},
-      {"timeline writes dropped", "/metrics/feed/dropped_fraction"},
-      {"writes dropped in a failover", "/metrics/replication/leaders/dropped_writes"},
-      {"errors", kErrorRate},
-      {"throttled requests", kThrottled},
-      {"throttled attempts", "/metrics/capacity/throttled", kThrottled},
-      {"stale reads", kStaleReads},
-      {"stale pages of authors", "/metrics/feed/stale_page_fraction"},
-      {"top lists that may be stale", "/metrics/video/remembered_lists"},
-      {"unfinished migrations", "/metrics/rebalance/unfinished"},
-      // Placement alone leaves leaders up to about 1.5x uneven.
-      {"leader imbalance at the end", "/metrics/replication/leaders/max_over_mean", nullptr, 1.5,
-       "/metrics/replication/leaders/elections",
-       " (store.replication.return_leaders_every evens it out)"},
-  });
-  return kHarms;
+std::vector<Harm> harms() {
+  std::vector<Harm> all;
+  for (const MetricName& m : declared_harm_metrics())
+    all.push_back({*m.harm, m.pointer, m.unit == "count"});
+  std::ranges::stable_sort(all, {}, [](const Harm& h) { return std::pair{h.kind, h.is_count}; });
+  return all;
 }
 
 std::vector<std::string> harm_metrics() {
   std::vector<std::string> paths;
   for (const Harm& harm : harms()) {
-    paths.emplace_back(harm.metric);
+    paths.push_back(harm.metric);
     if (harm.only_with != nullptr) paths.emplace_back(harm.only_with);
   }
   return paths;
 }
 
-std::vector<std::string> describe_harms(const MetricValues& run) {
-  const auto value_of = [&](const char* path) { return run.find(path).value_or(NAN); };
-  std::vector<std::string> texts;
-  for (const Harm& harm : harms()) {
-    if (!harm.applies(value_of)) continue;
-    texts.push_back(
-        fmt::format("{} {}{}", harm.label, harm.value_text(value_of(harm.metric)), harm.remedy));
+std::string MeasuredHarm::value_text() const {
+  return is_count ? readable_count(value) : format_table_value(metric, value);
+}
+
+std::string MeasuredHarm::remedy_text() const {
+  return remedy == nullptr ? "" : fmt::format(" ({})", remedy);
+}
+
+std::vector<MeasuredHarm> harms_of(const PointRuns& design, std::span<const Harm> all) {
+  std::vector<MeasuredHarm> found;
+  for (const Harm& harm : all) {
+    const double value = design.mean(harm.metric);
+    if (value > harm.harmless &&
+        (harm.implied_by == nullptr || !(design.mean(harm.implied_by) > 0)) &&
+        (harm.only_with == nullptr || design.mean(harm.only_with) > 0))
+      found.push_back({harm, value});
   }
-  return texts;
+  return found;
+}
+
+Series comparable_harm_series(const PointRuns& design, const std::string& metric, bool is_count) {
+  Series series = design.series(metric);
+  if (series.values.size() != design.runs.size()) return series;
+  for (std::size_t i = 0; i < series.values.size(); ++i) {
+    const RunRecord& run = *design.runs[i];
+    if (is_count) series.values[i] /= std::max(run.metrics.find(kOfferedRequests).value_or(1), 1.0);
+    if (metric == kErrorRate && run.errors_at_low_load) series.values[i] = *run.errors_at_low_load;
+  }
+  return series;
 }
 
 }  // namespace shardsim

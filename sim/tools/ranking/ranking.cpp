@@ -10,6 +10,7 @@
 #include "sim/tools/output/metric_labels.h"
 #include "sim/tools/ranking/broken_limits.h"
 #include "sim/tools/ranking/harms.h"
+#include "sim/tools/ranking/ranking_metric.h"
 #include "sim/tools/settings/sweep_points.h"
 #include "sim/tools/stats/slo.h"
 #include "sim/tools/values/shown_metric.h"
@@ -43,15 +44,23 @@ class DesignRanker {
   }
 
   void rank() {
-    r_.metric = r_.criteria.rank_by.empty() ? default_ranking_metric() : r_.criteria.rank_by;
+    r_.metric = choose_ranking_metric(r_.points, r_.criteria);
+
+    for (const PointRuns& point : r_.points) {
+      r_.harms.push_back(harms_of(point, harms_));
+      r_.broken_limits.push_back(describe_broken_limits(point));
+    }
     r_.flags.resize(all_.size());
     // Older results lack the error rates of operations.
     const std::string own_errors =
         operation_error_rate(operation_of_metric(column_metric(r_.metric)));
     if (all_have_metric(all_, own_errors)) r_.error_metric = own_errors;
-    for (auto& [conditions, designs] : group_designs_by_workload_and_hardware()) {
-      r_.groups.push_back(rank_designs_in_group(conditions, std::move(designs)));
+    for (const auto& [conditions, designs] : group_designs_by_workload_and_hardware()) {
+      r_.groups.push_back(rank_designs_in_group(conditions, designs));
     }
+    Designs firsts;
+    for (const RankedGroup& g : r_.groups) firsts.push_back(g.order.front());
+    r_.best = sorted_by_flag_and_metric(std::move(firsts)).front();
     // Closed-loop clients saturate a cluster of any size, so only an SLO can make one sufficient.
     if (r_.criteria.closed_loop && r_.criteria.objective.empty()) return;
     for (const auto& [conditions, designs] : group_designs_by_settings(is_condition_)) {
@@ -69,13 +78,6 @@ class DesignRanker {
   bool all_have_metric(const Designs& designs, const std::string& metric) const {
     return std::ranges::none_of(designs,
                                 [&](std::size_t d) { return std::isnan(mean(d, metric)); });
-  }
-
-  std::string default_ranking_metric() const {
-    if (all_have_metric(all_, kMaxThroughput)) return kMaxThroughput;
-    const char* metric = r_.criteria.closed_loop ? kGoodput : kP99;
-    const auto has_it = [&](std::size_t d) { return all_have_metric({d}, metric); };
-    return std::ranges::any_of(all_, has_it) ? metric : "";
   }
 
   bool designs_differ_outside_settings(const Designs& designs,
@@ -124,24 +126,21 @@ class DesignRanker {
   /// of the requests.
   double negligible_metric_difference(const std::string& metric, std::size_t design) const {
     if (std::ranges::find(backlogs_, metric) != backlogs_.end()) {
-      return kUsualFailures * mean(design, "/metrics/requests/offered");
+      return kUsualFailures * mean(design, kOfferedRequests);
     }
     const bool share = is_error_rate(metric) || metric == kStaleReads || metric == kDataMoved;
     return share ? kUsualFailures : 0;
   }
 
-  /// `best` must have the better mean. The leader is tested against each other design at the full
+  /// `a` must have the better mean. The leader is tested against each other design at the full
   /// significance level, which needs no correction for having picked it (Hung and Fithian, Annals
   /// of Statistics, 2019). With one run per design, the measured difference decides.
-  Lead test_lead_significance(std::size_t best, std::size_t other,
-                              const std::string& metric) const {
-    const Series a = r_.points[best].series(metric);
-    const Series b = r_.points[other].series(metric);
+  Lead test_lead_significance(const Series& a, const Series& b, double negligible) const {
     const double x = mean_of(a, 1).value;
     const double y = mean_of(b, 1).value;
     if (x == y && std::isinf(x)) return Lead::settled_tie;
-    const double margin = std::max(r_.criteria.matters * std::max(std::abs(x), std::abs(y)),
-                                   negligible_metric_difference(metric, best));
+    const double margin =
+        std::max(r_.criteria.matters * std::max(std::abs(x), std::abs(y)), negligible);
     const bool once = a.values.size() < 2 && b.values.size() < 2;
     const double gap = std::abs(x - y);
     if (gap > margin || std::isinf(gap)) {
@@ -150,6 +149,12 @@ class DesignRanker {
     const double half_width = once ? 0 : difference_of(a, b, r_.alpha).within;
     if (gap + half_width <= margin) return Lead::settled_tie;
     return half_width <= margin ? Lead::tie : Lead::uncertain;
+  }
+
+  Lead test_lead_significance(std::size_t best, std::size_t other,
+                              const std::string& metric) const {
+    return test_lead_significance(r_.points[best].series(metric), r_.points[other].series(metric),
+                                  negligible_metric_difference(metric, best));
   }
 
   Designs sorted_by(Designs designs, const std::string& metric) const {
@@ -164,6 +169,17 @@ class DesignRanker {
     return designs;
   }
 
+  Designs sorted_by_flag_and_metric(Designs designs) const {
+    designs = sorted_by(std::move(designs), r_.metric);
+    std::ranges::stable_sort(designs, {}, [&](std::size_t d) {
+      // A design for which a search found nothing is not even the closest.
+      const bool has_no_result =
+          r_.points[d].runs[0]->errors_at_low_load && std::isnan(mean(d, r_.metric));
+      return std::pair{has_no_result, disqualification_order(r_.flags[d])};
+    });
+    return designs;
+  }
+
   Contest compare_by_metric(const Designs& designs, const std::string& metric) const {
     Contest c{.metric = metric, .settled = true};
     const Designs order = sorted_by(designs, metric);
@@ -173,6 +189,7 @@ class DesignRanker {
     for (const std::size_t d : std::span{order}.subspan(1)) {
       const Lead l = test_lead_significance(order[0], d, metric);
       if (!c.rival) c.rival = d;
+      if (l == Lead::clear && !c.beaten) c.beaten = d;
       if (l == Lead::clear) continue;
       c.leaders.push_back(d);
       c.settled = c.settled && l == Lead::settled_tie;
@@ -184,6 +201,7 @@ class DesignRanker {
     if (c.rival && is_unconfirmed(r_.points[order[0]], metric)) {
       c.result = Contest::Result::inconclusive;
       if (c.leaders.size() == 1) c.leaders.push_back(*c.rival);
+      c.beaten.reset();
       c.settled = true;
     }
     if (c.rival) {
@@ -196,24 +214,27 @@ class DesignRanker {
 
   /// The designs with "clearly more" of a harm than the design with the least: significantly more
   /// on average, or more in every run than that design has in any.
-  Designs designs_with_more_of(const std::string& harm, Designs designs) const {
-    if (designs.empty() || r_.conditions_only || r_.metric == harm ||
-        !all_have_metric(designs, harm))
-      return {};
-    const std::size_t least = sorted_by(designs, harm).front();
-    const double worst = std::ranges::max(r_.points[least].series(harm).values);
+  Designs designs_with_more_of(const std::string& harm, bool is_count, Designs designs) const {
+    std::erase_if(designs, [&](std::size_t d) { return std::isnan(mean(d, harm)); });
+    if (designs.empty()) return {};
+    const auto series = [&](std::size_t d) {
+      return comparable_harm_series(r_.points[d], harm, is_count);
+    };
+    const std::size_t best =
+        std::ranges::min(designs, {}, [&](std::size_t d) { return mean_of(series(d), 1).value; });
+    const Series least = series(best);
+    const double tolerated = (1 + r_.criteria.matters) * std::ranges::max(least.values) +
+                             (is_count ? 0 : kUsualFailures);
     std::erase_if(designs, [&](std::size_t d) {
-      const Lead l = d == least ? Lead::tie : test_lead_significance(least, d, harm);
-      if (l != Lead::uncertain) return l != Lead::clear;
-      return std::ranges::min(r_.points[d].series(harm).values) <=
-             (1 + r_.criteria.matters) * worst + kUsualFailures;
+      if (d == best) return true;
+      const Series own = series(d);
+      const Lead l = test_lead_significance(least, own, negligible_metric_difference(harm, best));
+      return l == Lead::uncertain ? std::ranges::min(own.values) <= tolerated : l != Lead::clear;
     });
     return designs;
   }
 
-  bool breaks_limit(std::size_t design) const {
-    return !describe_broken_limits(r_.points[design]).empty();
-  }
+  bool breaks_limit(std::size_t design) const { return !r_.broken_limits[design].empty(); }
 
   std::vector<std::string> operation_error_rates(std::size_t design) const {
     std::vector<std::string> metrics;
@@ -271,44 +292,106 @@ class DesignRanker {
       return refused_share(r_.points[d]) >
              (fewest_refused > 0 ? fewest_refused + kRefusedShareMargin : 0);
     });
-    flag(DesignFlag::misses_slo,
-         [&](std::size_t d) { return !meets_slo(r_.criteria.objective, r_.points[d]); });
-    const auto flag_more_of = [&](DesignFlag why, const std::string& harm) {
-      const Designs worse = designs_with_more_of(harm, designs);
+    const auto flag_more_of = [&](DesignFlag why, const std::string& harm, bool is_count) {
+      if (r_.conditions_only || r_.metric == harm) return;
+      const Designs worse = designs_with_more_of(harm, is_count, designs);
       flag(why, [&](std::size_t d) { return std::ranges::count(worse, d) > 0; });
     };
-    for (const char* loss : kLosses) flag_more_of(DesignFlag::loses_data, loss);
-    flag_more_of(DesignFlag::more_errors, r_.error_metric);
+    // Losses come before the SLO, which a design could otherwise meet by discarding its writes.
+    for (const Harm& harm : harms_) {
+      if (harm.kind == HarmKind::data_loss)
+        flag_more_of(DesignFlag::loses_data, harm.metric, harm.is_count);
+    }
+    flag(DesignFlag::misses_slo,
+         [&](std::size_t d) { return !meets_slo(r_.criteria.objective, r_.points[d]); });
+    flag_more_of(DesignFlag::more_errors, r_.error_metric, false);
     if (!r_.metric.empty()) {
       flag(DesignFlag::no_value, [&](std::size_t d) { return !all_have_metric({d}, r_.metric); });
     }
     return designs;
   }
 
-  RankedGroup rank_designs_in_group(Selection conditions, Designs designs) {
-    RankedGroup g{.conditions = std::move(conditions), .order = sorted_by(designs, r_.metric)};
-    g.sizes_only =
-        !r_.criteria.cores.empty() && !designs_differ_outside_settings(designs, &is_cluster_size);
-    const Designs candidates = remove_disqualified_designs(std::move(designs));
+  /// Of designs that are all flagged, those that come closest to passing, the closest first.
+  Designs closest_designs(Designs designs) const {
+    const DesignFlag mildest = r_.flags[designs.front()];
+    std::erase_if(designs, [&](std::size_t d) { return r_.flags[d] != mildest; });
+    const auto drop_more_of = [&](const std::string& harm, bool is_count) {
+      for (const std::size_t d : designs_with_more_of(harm, is_count, designs))
+        std::erase(designs, d);
+    };
+    const auto keep_lowest = [&](const auto& excess) {
+      std::ranges::stable_sort(designs, {}, excess);
+      const double lowest = excess(designs.front());
+      std::erase_if(designs,
+                    [&](std::size_t d) { return (1 - r_.criteria.matters) * excess(d) > lowest; });
+    };
+    const auto keep_leaders = [&](const std::string& metric) {
+      const Designs leaders = compare_by_metric(designs, metric).leaders;
+      if (leaders.empty()) return;
+      std::erase_if(designs, [&](std::size_t d) { return std::ranges::count(leaders, d) == 0; });
+    };
+    const auto slo_excess = [&](std::size_t d) {
+      const std::vector<SloCheck> checks = check_slo(r_.criteria.objective, r_.points[d]);
+      return checks.empty() ? 1 : std::max(checks.front().usage, 1.0);
+    };
+    for (const Harm& harm : harms_) {
+      if (harm.kind == HarmKind::data_loss) drop_more_of(harm.metric, harm.is_count);
+    }
+    drop_more_of(r_.error_metric, false);
+    keep_lowest([&](std::size_t d) { return worst_limit_excess(r_.points[d]); });
+    keep_lowest(slo_excess);
+    if (slo_excess(designs.front()) == 1) keep_leaders(r_.metric);
+    keep_leaders(kP99);
+    return designs;
+  }
+
+  /// Replaces a contest by p99 if the group's events do not raise p99, or if it names no winner.
+  /// Events that fail 1% of the requests leave every p99 unbounded.
+  void compare_beyond_p99(RankedGroup& g, const Designs& candidates) const {
+    const bool is_raised = std::ranges::any_of(
+        g.order, [&](std::size_t d) { return do_events_raise_p99(r_.points[d], r_.criteria); });
+    const bool is_tie = g.contest.result == Contest::Result::tie;
+    if (is_raised && !is_tie && !g.contest.leaders.empty()) return;
+    const Designs& left = is_raised && is_tie ? g.contest.leaders : candidates;
+    const std::string metric = is_raised && left.size() == 1 ? r_.error_metric : kMaxThroughput;
+    if (left.empty() || !all_have_metric(left, metric)) return;
+    const Designs sorted = sorted_by(left, metric);
     std::ranges::stable_sort(g.order, {},
-                             [&](std::size_t d) { return disqualification_order(r_.flags[d]); });
-    if (r_.metric.empty() || r_.conditions_only) return g;
+                             [&](std::size_t d) { return std::ranges::find(sorted, d); });
+    if (is_raised) g.undecided_by_p99 = g.contest;
+    g.contest = compare_by_metric(sorted, metric);
+  }
+
+  /// Sets the group's contests and finalists.
+  void compare_candidates(RankedGroup& g, const Designs& candidates) const {
     g.contest = compare_by_metric(candidates, r_.metric);
+    if (is_by_events_) compare_beyond_p99(g, candidates);
     g.identical = have_identical_results(g.order);
     if (g.identical && g.contest.leaders.size() > 1) {
       g.contest.result = Contest::Result::tie;
       g.contest.settled = true;
     }
-    if (g.contest.result == Contest::Result::tie && r_.metric != kP99 &&
-        all_have_metric(g.contest.leaders, kP99)) {
-      Contest c = compare_by_metric(g.contest.leaders, kP99);
-      if (c.result == Contest::Result::winner) {
-        const auto winner = std::ranges::find(g.order, c.leaders[0]);
-        std::rotate(g.order.begin(), winner, winner + 1);
-        g.tie_break = std::move(c);
-      }
-    }
-    if (!candidates.empty()) find_trade_offs(g, candidates);
+    if (!g.contest.leaders.empty()) g.finalists = g.contest.leaders;
+    if (g.contest.result != Contest::Result::tie || g.contest.metric == kP99 ||
+        !all_have_metric(g.finalists, kP99))
+      return;
+    Contest c = compare_by_metric(g.finalists, kP99);
+    if (!c.leaders.empty()) g.finalists = sorted_by(c.leaders, g.contest.metric);
+    if (c.result == Contest::Result::winner) g.tie_break = std::move(c);
+  }
+
+  RankedGroup rank_designs_in_group(Selection conditions, const Designs& designs) {
+    const Designs candidates = remove_disqualified_designs(designs);
+    RankedGroup g{.conditions = std::move(conditions), .order = sorted_by_flag_and_metric(designs)};
+    g.sizes_only =
+        !r_.criteria.cores.empty() && !designs_differ_outside_settings(designs, &is_cluster_size);
+    g.finalists = candidates.empty() ? closest_designs(g.order) : Designs{g.order.front()};
+    const bool compete = !r_.metric.empty() && !r_.conditions_only;
+    if (compete) compare_candidates(g, candidates);
+
+    const auto first = std::ranges::find(g.order, g.finalists.front());
+    std::rotate(g.order.begin(), first, first + 1);
+    if (compete && !candidates.empty()) find_trade_offs(g, candidates);
     return g;
   }
 
@@ -318,7 +401,7 @@ class DesignRanker {
     const bool by_operation = r_.error_metric != kErrorRate;
     const bool saturation = all_have_metric(candidates, kMaxThroughput);
     for (const std::string& metric : ranking_metrics()) {
-      const bool same = metric == r_.metric || (metric == kGoodput && saturation) ||
+      const bool same = metric == group.contest.metric || (metric == kGoodput && saturation) ||
                         (metric == kImbalance && r_.metric.ends_with("/node/max_over_mean"));
       if (same || (by_operation && metric == kErrorRate)) continue;
       if (const auto t = find_trade_off(metric, candidates, leaders))
@@ -338,9 +421,14 @@ class DesignRanker {
   }
 
   /// The best of `rivals` in a metric, if it is clearly better than one of the `leaders`.
-  std::optional<TradeOff> find_trade_off(const std::string& metric, const Designs& rivals,
-                                         const Designs& leaders) const {
-    if (!all_have_metric(rivals, metric)) return {};
+  std::optional<TradeOff> find_trade_off(const std::string& metric, Designs rivals,
+                                         Designs leaders) const {
+    // One design with a planner makes p99 the metric, which must not hide a lead among the others.
+    if (metric == kMaxThroughput && r_.criteria.rank_by.empty()) {
+      for (Designs* designs : {&rivals, &leaders})
+        std::erase_if(*designs, [&](std::size_t d) { return std::isnan(mean(d, metric)); });
+    }
+    if (leaders.empty() || !all_have_metric(rivals, metric)) return {};
     const std::size_t better = sorted_by(rivals, metric).front();
     const std::size_t than = sorted_by(leaders, metric).back();
     if (metric == kLargestPartitionBytes && mean(than, metric) < kHarmlessPartitionBytes) return {};
@@ -353,7 +441,7 @@ class DesignRanker {
   }
 
   bool is_cluster_large_enough(std::size_t design) const {
-    if (breaks_limit(design)) return false;
+    if (breaks_limit(design) || r_.flags[design] == DesignFlag::loses_data) return false;
     if (!r_.criteria.objective.empty()) return meets_slo(r_.criteria.objective, r_.points[design]);
     return mean(design, kErrorRate) <= kUsualFailures &&
            std::ranges::none_of(r_.points[design].runs, [](const RunRecord* run) {
@@ -379,6 +467,8 @@ class DesignRanker {
 
   Ranking& r_;
   Designs all_;
+  const bool is_by_events_{is_ranked_by_effect_of_events(r_.points, r_.criteria)};
+  const std::vector<Harm> harms_{harms()};
   const std::vector<std::string> backlogs_{background_backlog_metric_names()};
   const SettingTest is_condition_{
       [this](std::string_view s) { return r_.criteria.is_condition(s); }};

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -9,18 +10,18 @@
 
 #include "sim/engine/alias.h"
 #include "sim/scenario/scenario.h"
+#include "sim/tools/ranking/harms.h"
 #include "sim/tools/settings/expectations.h"
 #include "sim/tools/stats/point_runs.h"
 
-// The one rule by which the designs of a sweep are ranked:
+// The one rule by which every command ranks designs:
 //
-// 1. Designs that lose clearly more data or have clearly more errors than the others, miss the SLO
-//    or break a limit come last. A baseline follows them. If the metric is one operation's, only
-//    that operation's errors count.
-// 2. The rest are ranked by one metric: `rank_by`, or else max throughput if all designs have it,
-//    throughput in a closed loop, and p99 otherwise.
-// 3. A difference below `matters` is a tie, and only p99 breaks ties. If the confidence interval
-//    allows neither a winner nor a tie, the result is inconclusive; no other metric decides.
+// 1. Designs that break a limit, lose clearly more data than the others, miss the SLO or have
+//    clearly more errors are flagged, and come last. A baseline follows them. If the metric is one
+//    operation's, only that operation's errors count. If all are flagged, the closest comes first.
+// 2. The rest are ranked by one metric; see choose_ranking_metric().
+// 3. A difference below `matters` is a tie, which only p99 breaks. If the confidence
+//    interval allows neither a winner nor a tie, the result is inconclusive.
 //
 // Workloads and faults are ranked separately, and so is hardware if anything else varies. Each
 // setting declares which of these it is (SettingRole).
@@ -72,8 +73,9 @@ struct Contest {
   std::vector<std::size_t> leaders{};
   /// The runner-up, or the design that makes the result inconclusive.
   std::optional<std::size_t> rival{};
-  Estimate ratio{};  ///< the first leader's mean over the rival's
-  bool settled{};    ///< more seeds would not change the result
+  Estimate ratio{};                     ///< the first leader's mean over the rival's
+  bool settled{};                       ///< more seeds would not change the result
+  std::optional<std::size_t> beaten{};  ///< the best design that is not among the leaders
 };
 
 /// A headline metric in which another design is significantly better than a leading one.
@@ -93,12 +95,24 @@ struct RankedGroup {
   std::vector<TradeOff> trade_offs{};
   /// Under every seed, all designs have the same latencies, utilization and compared metrics.
   bool identical{};
+  /// The designs that no metric tells apart from the first of `order`: the winner alone, those that
+  /// tie, or the closest if all are flagged. Never empty.
+  std::vector<std::size_t> finalists{};
+  /// The comparison by p99 under events, if it was a tie or unbounded, so that `contest` has
+  /// another metric.
+  std::optional<Contest> undecided_by_p99{};
+
+  /// The design that a command adopts: the first of the finalists with the lowest `complexity`.
+  std::size_t simplest_finalist(const auto& complexity) const {
+    return std::ranges::min(finalists, {}, complexity);
+  }
   /// The comparison that determined the winner: the p99 tie-break if there is one.
   const Contest& comparison_that_decided_winner() const { return tie_break ? *tie_break : contest; }
 };
 
 /// The smallest clusters that meet the SLO under some conditions. Without an SLO, a cluster must
-/// not be saturated and must have an error rate of at most 0.1%. It must break no limit.
+/// not be saturated and must have an error rate of at most 0.1%. It must break no limit, and lose
+/// no more data than its rivals.
 struct SmallestCluster {
   Selection conditions{};
   std::vector<std::size_t> designs{};  ///< design indices; empty if no size is enough
@@ -118,6 +132,22 @@ struct Ranking {
   /// The error rate that disqualifies: that of the operation whose metric ranks, or the overall
   /// one.
   std::string error_metric{kErrorRate};
+  std::vector<std::vector<MeasuredHarm>> harms{};         ///< of each sweep point, the worst first
+  std::vector<std::vector<std::string>> broken_limits{};  ///< see describe_broken_limits()
+  std::size_t best{};                                     ///< the best of the groups' first designs
+
+  /// The index of the sweep point with these values; points.size() if there is none.
+  std::size_t index_of(const Selection& values) const {
+    return static_cast<std::size_t>(std::ranges::find(points, values, &PointRuns::values) -
+                                    points.begin());
+  }
+  bool loses_data(std::size_t design) const {
+    return !harms[design].empty() && harms[design].front().kind == HarmKind::data_loss;
+  }
+  /// Whether no design of the group competes, so that its first is only the closest.
+  bool are_all_flagged(const RankedGroup& group) const {
+    return flags[group.order.front()] != DesignFlag::none;
+  }
 
   bool higher_is_better(const std::string& of_metric) const;
   /// The designs whose rank among the leaders or whose SLO check more seeds could change.

@@ -4,23 +4,24 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
-#include <functional>
 #include <nlohmann/json.hpp>
-#include <numeric>
 
 #include "sim/tools/output/data_table.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/ranking/broken_limits.h"
-#include "sim/tools/ranking/harms.h"
+#include "sim/tools/ranking/harm_lines.h"
+#include "sim/tools/ranking/ranking_metric.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {
 
 namespace {
 
-/// Limits on listed designs and groups; longer lists end with a count of the rest.
-constexpr std::size_t kMaxListedDesigns = 4;
+constexpr std::array kContestResults{"none", "winner", "tie", "inconclusive"};
+
+/// A longer list ends with a count of the rest.
 constexpr std::size_t kMaxListedGroups = 12;
 
 /// A ratio below 1 as a percentage: 0.24 ± 0.02 is "76.0 ± 2.0%".
@@ -40,7 +41,9 @@ class RankingWriter {
         wording_(wording),
         label_(wording.metric_label.empty() && !ranking.metric.empty()
                    ? metric_label(ranking.metric)
-                   : wording.metric_label) {}
+                   : wording.metric_label) {
+    label_ += qualifier_of_metric(ranking, ranking.metric);
+  }
 
   RankingLines write() && {
     if (r_.points.empty()) return {};
@@ -79,17 +82,6 @@ class RankingWriter {
     return fmt::format("{} ({})", design_label(design), format_metric_mean(design, metric));
   }
 
-  template <class Describe>
-  static std::string format_design_list(const Designs& designs, const Describe& describe,
-                                        const char* separator = "; ") {
-    std::vector<std::string> items;
-    const std::size_t shown =
-        designs.size() > kMaxListedDesigns + 1 ? kMaxListedDesigns : designs.size();
-    for (std::size_t i = 0; i < shown; ++i) items.push_back(describe(designs[i]));
-    if (shown < designs.size()) items.push_back(fmt::format("{} more", designs.size() - shown));
-    return fmt::format("{}", fmt::join(items, separator));
-  }
-
   std::string format_designs_with_values(const Designs& designs, const std::string& metric,
                                          const char* separator = "; ") {
     return format_design_list(
@@ -117,44 +109,39 @@ class RankingWriter {
     return designs;
   }
 
-  std::string describe_limit_status(std::size_t design) const {
-    return join_with_commas(describe_broken_limits(r_.points[design]));
-  }
-
-  void write_broken_limits(const RankedGroup& group) {
-    const Designs broken = designs_disqualified_for(group, DesignFlag::breaks_limit);
-    if (broken.empty()) return;
-    const std::size_t baselines = designs_disqualified_for(group, DesignFlag::baseline).size();
-    add_line(fmt::format("Limit broken{}: {}",
-                         broken.size() + baselines == group.order.size() ? " by all" : "",
-                         format_design_list(broken, [&](std::size_t d) {
-                           return fmt::format("{} ({})", design_label(d), describe_limit_status(d));
-                         })));
-  }
-
-  /// A line for each harm, with the designs that have it under any condition, the worst first.
   void write_harms() {
     kind_ = Kind::harm;
-    RankedGroup all{.order = Designs(r_.points.size())};
-    std::iota(all.order.begin(), all.order.end(), std::size_t{0});
-    for (const Harm& harm : harms()) {
-      const auto value = [&](std::size_t d) { return r_.points[d].mean(harm.metric); };
-      Designs harmed = all.order;
-      std::erase_if(harmed, [&](std::size_t d) {
-        const bool has_own_line = r_.groups.size() == 1 && harm.metric == r_.error_metric &&
-                                  (r_.flags[d] == DesignFlag::more_errors || r_.points.size() == 1);
-        return has_own_line || !harm.applies([&](const char* m) { return r_.points[d].mean(m); });
-      });
-      if (harmed.empty()) continue;
-      std::ranges::stable_sort(harmed, std::greater{}, value);
-      append_unique(out_.harm_metrics, harm.metric);
-      const auto with_value = [&](std::size_t d) {
-        return fmt::format("{} ({})", design_label(d), harm.value_text(value(d)));
-      };
-      add_line(fmt::format("{}: {}{}", capitalized(harm.label),
-                           format_design_list(harmed, with_value), harm.remedy));
-    }
-    write_broken_limits(all);
+    const auto has_own_line = [&](std::size_t d) {
+      return r_.groups.size() == 1 && r_.error_metric == kErrorRate &&
+             (r_.flags[d] == DesignFlag::more_errors || r_.points.size() == 1);
+    };
+    for (const std::string& line : harm_lines(r_, names_, has_own_line)) add_line(line);
+  }
+
+  /// The first design of a group in which all are flagged, with what stops it.
+  std::string describe_closest_design(const RankedGroup& group) {
+    const std::size_t d = group.order.front();
+    std::vector<std::string> faults = r_.broken_limits[d];
+    const bool misses_slo = !meets_slo(r_.criteria.objective, r_.points[d]);
+    if (misses_slo) faults.push_back(describe_slo_status(d));
+    const bool names_errors = misses_slo && slo_metric(*worst_slo_check(d).part) == kErrorRate;
+    std::ranges::move(describe_harms(r_, d, names_errors), std::back_inserter(faults));
+    return fmt::format("{} ({})", design_label(d), join_with_commas(faults));
+  }
+
+  /// A design with another flag may miss the SLO too.
+  Designs designs_that_miss_slo(const RankedGroup& group) const {
+    Designs misses = group.order;
+    std::erase_if(misses, [&](std::size_t d) {
+      return r_.flags[d] == DesignFlag::baseline || meets_slo(r_.criteria.objective, r_.points[d]);
+    });
+    return misses;
+  }
+
+  bool do_all_miss_slo(const RankedGroup& group) const {
+    const std::size_t misses = designs_that_miss_slo(group).size();
+    return misses > 0 && misses + designs_disqualified_for(group, DesignFlag::baseline).size() ==
+                             group.order.size();
   }
 
   void write_refused_calls(const RankedGroup& group) {
@@ -173,22 +160,13 @@ class RankingWriter {
     const auto missed = [&](std::size_t d) {
       return fmt::format("{} ({})", design_label(d), describe_slo_status(d));
     };
-    // A design that breaks a limit has that flag, but may miss the SLO too.
-    Designs misses = group.order;
-    std::erase_if(misses, [&](std::size_t d) {
-      return r_.flags[d] == DesignFlag::baseline || meets_slo(r_.criteria.objective, r_.points[d]);
-    });
+    const Designs misses = designs_that_miss_slo(group);
     const Designs baselines = designs_disqualified_for(group, DesignFlag::baseline);
     if (!baselines.empty() && !r_.metric.empty()) {
       add_line("Baseline, not ranked: " + format_designs_with_values(baselines, r_.metric));
     }
-    if (!misses.empty() && misses.size() + baselines.size() == group.order.size()) {
-      const auto usage = [&](std::size_t d) {
-        return std::pair{has_many_errors(d) ? r_.points[d].mean(kErrorRate) : 0,
-                         worst_slo_check(d).usage};
-      };
-      add_line("SLO missed by all; closest: " +
-               missed(*std::ranges::min_element(misses, {}, usage)));
+    if (do_all_miss_slo(group)) {
+      add_line("SLO missed by all; closest: " + describe_closest_design(group));
     } else if (!misses.empty()) {
       add_line("SLO missed: " + format_design_list(misses, missed));
     } else if (!r_.criteria.objective.empty() && r_.groups.size() == 1) {
@@ -196,7 +174,8 @@ class RankingWriter {
     }
     write_refused_calls(group);
     if (const Designs d = designs_disqualified_for(group, DesignFlag::more_errors); !d.empty()) {
-      add_line(fmt::format("More {}, so ranked last: {}", metric_label(r_.error_metric),
+      add_line(fmt::format("More {}{}, so ranked last: {}", metric_label(r_.error_metric),
+                           at_rate_of_designs(r_, d),
                            format_designs_with_values(d, r_.error_metric)));
     }
     const auto label = [&](std::size_t design) { return design_label(design); };
@@ -205,7 +184,6 @@ class RankingWriter {
     if (const Designs d = designs_disqualified_for(group, DesignFlag::no_value); !d.empty()) {
       add_line(fmt::format("No {}, so ranked last: {}", label_, format_design_list(d, label)));
     }
-    // The error rate is appended at this point to keep the released order of CSV columns.
     const auto fails = [&](std::size_t d) { return has_many_errors(d); };
     if (std::ranges::any_of(designs_disqualified_for(group, DesignFlag::none), fails))
       append_unique(out_.metrics, kErrorRate);
@@ -214,8 +192,7 @@ class RankingWriter {
   /// Why a design has no rival. Being the last one left is no pass if its own requests fail.
   std::string describe_unrivaled_design(std::size_t design) {
     if (group_.order.size() == 1) return "the only design";
-    const bool loses = std::ranges::any_of(
-        kLosses, [&](const char* loss) { return r_.points[design].mean(loss) > 0; });
+    const bool loses = r_.loses_data(design);
     if (designs_disqualified_for(group_, DesignFlag::loses_data).size() + 1 ==
         group_.order.size()) {
       return loses ? "which loses the least data" : "the only design that loses no data";
@@ -246,6 +223,24 @@ class RankingWriter {
                                    ? format_reduction(c.ratio) + " lower than"
                                    : format_estimate("", c.ratio) + "x";
     return fmt::format("{}, {} {}", first, margin, describe(*c.rival));
+  }
+
+  /// What the leaders of a tie beat; empty if all competing designs are among them.
+  std::string describe_beaten_design(const RankedGroup& group) {
+    const Contest& c =
+        group.contest.beaten || !group.undecided_by_p99 ? group.contest : *group.undecided_by_p99;
+    if (!c.beaten) return {};
+    return fmt::format("; {} ahead of {}", c.leaders.size() == 2 ? "both" : "all",
+                       format_design_with_value(*c.beaten, c.metric));
+  }
+
+  std::string label_of_contest(const RankedGroup& group) const {
+    const std::string& metric = group.contest.metric;
+    if (metric == r_.metric) return label_;
+    const char* why = !group.undecided_by_p99                   ? ""
+                      : group.undecided_by_p99->leaders.empty() ? " (p99 is unbounded)"
+                                                                : " (p99 ties)";
+    return metric_label(metric) + qualifier_of_metric(r_, metric) + why;
   }
 
   void write_unbounded_designs(const RankedGroup& group) {
@@ -285,8 +280,15 @@ class RankingWriter {
   void write_winner_or_tie(const RankedGroup& group) {
     const Contest& c = group.contest;
     if (group.identical) return write_settings_without_effect(group);
-    if (c.result == Contest::Result::none) return write_unbounded_designs(group);
+    if (r_.are_all_flagged(group)) {
+      const DesignFlag flag = r_.flags[group.order[0]];
+      if (!do_all_miss_slo(group) && flag != DesignFlag::no_value && flag != DesignFlag::baseline)
+        add_line("No design passes; closest: " + describe_closest_design(group));
+      return;
+    }
+    if (c.leaders.empty()) return write_unbounded_designs(group);
     const PointRuns& first = r_.points[c.leaders[0]];
+    const std::string label = label_of_contest(group);
     const std::size_t seeds = std::max(first.series(c.metric).values.size(), first.runs.size());
     const std::string more =
         fmt::format("try {}{}", wording_.seeds_option, std::max<std::size_t>(5, 4 * seeds));
@@ -295,20 +297,22 @@ class RankingWriter {
                           c.rival && (seeds == 1 || group.tie_break);
     const std::string caveat = one_seed ? "; 1 seed, " + more : "";
     if (group.tie_break) {
-      add_line(fmt::format("Best by p99, after a tie in {}: {}{}", label_,
+      add_line(fmt::format("Best by p99, after a tie in {}: {}{}", label,
                            describe_leader_vs_runner_up(*group.tie_break), caveat));
     } else if (c.result == Contest::Result::winner) {
-      add_line(fmt::format("Best by {}: {}{}", label_, describe_leader_vs_runner_up(c), caveat));
+      add_line(fmt::format("Best by {}: {}{}", label, describe_leader_vs_runner_up(c), caveat));
     } else if (c.result == Contest::Result::tie) {
-      add_line(fmt::format("Tie by {}, within {}: {}{}", label_, describe_tie_margin(c),
-                           format_designs_with_values(c.leaders, c.metric), caveat));
+      add_line(fmt::format("Tie by {}, within {}: {}{}{}", label, describe_tie_margin(c),
+                           format_designs_with_values(c.leaders, c.metric),
+                           describe_beaten_design(group), caveat));
     } else if (is_unconfirmed(first, c.metric)) {
-      add_line(fmt::format("No winner by {}, which no run has confirmed; estimates: {}", label_,
+      add_line(fmt::format("No winner by {}, which no run has confirmed; estimates: {}", label,
                            format_designs_with_values(c.leaders, c.metric)));
     } else {
-      add_line(fmt::format("Inconclusive by {} with {}: {}; {}", label_,
+      add_line(fmt::format("Inconclusive by {} with {}: {}{}; {}", label,
                            format_counted_noun(static_cast<double>(seeds), "seed"),
-                           format_designs_with_values(c.leaders, c.metric, " or "), more));
+                           format_designs_with_values(c.leaders, c.metric, " or "),
+                           describe_beaten_design(group), more));
     }
   }
 
@@ -320,11 +324,11 @@ class RankingWriter {
           group.comparison_that_decided_winner().result == Contest::Result::winner;
       const bool is_estimate = is_unconfirmed(r_.points[t.better], t.metric) ||
                                is_unconfirmed(r_.points[t.than], t.metric);
-      advantages[t.better].push_back(
-          fmt::format("{} {} ({} against {}{})", r_.higher_is_better(t.metric) ? "higher" : "lower",
-                      (is_estimate ? "est. " : "") + metric_label(t.metric),
-                      format_metric_mean(t.better, t.metric), format_metric_mean(t.than, t.metric),
-                      of_winner ? "" : " with " + design_label(t.than)));
+      advantages[t.better].push_back(fmt::format(
+          "{} {} ({} against {}{})", r_.higher_is_better(t.metric) ? "higher" : "lower",
+          (is_estimate ? "est. " : "") + metric_label(t.metric) + qualifier_of_metric(r_, t.metric),
+          format_metric_mean(t.better, t.metric), format_metric_mean(t.than, t.metric),
+          of_winner ? "" : " with " + design_label(t.than)));
     }
     for (const auto& [design, texts] : advantages) {
       items.push_back(fmt::format("{} has {}", design_label(design), fmt::join(texts, ", ")));
@@ -442,14 +446,31 @@ RankingSummary summarize_ranking(const Ranking& ranking, const std::string& labe
   return summary;
 }
 
+std::vector<std::string> design_outcomes(const Ranking& ranking) {
+  std::vector<std::string> outcomes(ranking.points.size());
+  if (ranking.metric.empty() || ranking.conditions_only) return outcomes;
+  for (const RankedGroup& group : ranking.groups) {
+    if (group.order.size() < 2) continue;
+    const Contest& contest = group.comparison_that_decided_winner();
+    for (const std::size_t d : group.order) {
+      const bool is_unbounded = contest.leaders.empty() && ranking.flags[d] == DesignFlag::none;
+      outcomes[d] = is_unbounded ? "inconclusive" : "behind";
+    }
+    for (const std::size_t d : contest.leaders)
+      outcomes[d] = kContestResults[static_cast<std::size_t>(contest.result)];
+    if (ranking.are_all_flagged(group)) outcomes[group.order.front()] = "closest";
+  }
+  return outcomes;
+}
+
 nlohmann::ordered_json ranking_json(const Ranking& ranking, const std::vector<std::string>& lines) {
   using OrderedJson = nlohmann::ordered_json;
-  constexpr std::array kResults{"none", "winner", "tie", "inconclusive"};
+
   OrderedJson groups = OrderedJson::array();
   for (const RankedGroup& g : ranking.groups) {
     const Contest& c = g.comparison_that_decided_winner();
     groups.push_back({{"order", g.order},
-                      {"result", kResults[static_cast<std::size_t>(c.result)]},
+                      {"result", kContestResults[static_cast<std::size_t>(c.result)]},
                       {"decided_by", c.metric},
                       {"leaders", c.leaders}});
   }

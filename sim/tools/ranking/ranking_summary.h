@@ -21,6 +21,10 @@ struct RankingSummary {
 RankingSummary summarize_ranking(const Ranking& ranking, const std::string& label = {},
                                  std::string_view seeds_option = "--set replications=");
 
+/// Each design's outcome in its group: "winner", "tie", "inconclusive", "closest" if all are
+/// flagged, or "behind". Empty where no designs compete.
+std::vector<std::string> design_outcomes(const Ranking& ranking);
+
 /// The member `ranking` of summary.json and of a report's section.
 nlohmann::ordered_json ranking_json(const Ranking& ranking, const std::vector<std::string>& lines);
 
@@ -28,7 +32,7 @@ nlohmann::ordered_json ranking_json(const Ranking& ranking, const std::vector<st
 struct RankingLine {
   enum class Kind : std::uint8_t {
     caveat,  ///< designs that are disqualified
-    harm,    ///< of the designs under all conditions; see harms.h
+    harm,    ///< of the designs under all conditions; see harm_lines.h
     verdict,
     trade_off,
     sizing,  ///< the smallest sufficient cluster
@@ -41,7 +45,6 @@ struct RankingLine {
 struct RankingLines {
   std::vector<RankingLine> lines;
   std::vector<std::string> metrics;
-  std::vector<std::string> harm_metrics;  ///< those of the lines of Kind::harm
 };
 
 struct RankingWording {

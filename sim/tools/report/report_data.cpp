@@ -14,11 +14,11 @@
 #include "sim/metrics/metric_sink.h"
 #include "sim/metrics/renamed_metrics.h"
 #include "sim/records/whole_file.h"
+#include "sim/tools/assessment/assessment.h"
 #include "sim/tools/assessment/decision.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/output/metric_labels.h"
-#include "sim/tools/ranking/broken_limits.h"
-#include "sim/tools/ranking/harms.h"
+#include "sim/tools/ranking/harm_lines.h"
 #include "sim/tools/report/related_results.h"
 #include "sim/tools/report/report_run.h"
 #include "sim/tools/report/report_section.h"
@@ -48,11 +48,6 @@ struct SectionRuns {
   void add(const StoredResults& result, Selection point, Json chart_data) {
     RunRecord& run = runs.emplace_back(result.runs[0]);
     run.point = std::move(point);
-    for (const Json& rate : result.json->value("carried_per_s", Json::array())) {
-      run.max_throughputs.push_back(number_of_json(rate).value_or(NAN));
-    }
-    if (!run.max_throughputs.empty()) run.metrics.set(kMaxThroughput, run.max_throughputs[0]);
-    run.throughput = measured_throughput_in(*result.json);
     if (const double errors = run_error_rate(run.metrics); !std::isnan(errors)) {
       run.metrics.set(kErrorRate, errors);
     }
@@ -64,6 +59,12 @@ struct SectionRuns {
   void merge(SectionRuns other) {
     summary.erase("facts");  // the ranking states the harms of all
     summary.erase("event_effects");
+    for (const char* list : {"doubts", "not_modeled"}) {
+      for (const Json& entry : other.summary.value(list, Json::array())) {
+        if (std::count(summary[list].begin(), summary[list].end(), entry) == 0)
+          summary[list].push_back(entry);
+      }
+    }
     if (summary["question"] != other.summary["question"]) summary["question"] = "";
     runs.push_back(std::move(other.runs[0]));
     configs.push_back(std::move(other.configs[0]));
@@ -177,9 +178,9 @@ Json answer_and_facts(const StoredResults& stored) {
     facts.pop_back();
     return {{"answer", verdict}, {"facts", facts}};
   }
-  const MetricValues& run = stored.runs[0].metrics;
-  std::vector<std::string> harmed = describe_harms(run);
-  std::ranges::move(describe_broken_limits(run), std::back_inserter(harmed));
+  const Ranking ranking = rank_designs(stored.runs, {});
+  std::vector<std::string> harmed = describe_harms(ranking, 0);
+  std::ranges::copy(ranking.broken_limits[0], std::back_inserter(harmed));
   std::erase_if(harmed, [&](const std::string& h) { return answer.find(h) != answer.npos; });
   if (harmed.empty()) return {{"answer", answer}};
   return {{"answer", answer}, {"facts", Json::array({"Harm: " + join_with_commas(harmed)})}};
@@ -417,7 +418,7 @@ class ReportReader {
     const Json& config = result.json->at("config");
     Json summary = answer_and_facts(result);
     const std::string answer = summary["answer"];
-    summary["doubts"] = result.json->value("doubts", Json::array());
+    summary["doubts"] = stored_warnings_json(*result.json);
     for (const char* name : {"name", "question", "expect"}) summary[name] = result.json->at(name);
     if (const auto setup = "/run/setup"_json_pointer; result.json->contains(setup))
       summary["setup"] = result.json->at(setup);

@@ -155,15 +155,17 @@ Json design_capacity_estimates_json(const Json& design, const std::string& metri
   return {{"values", {{kPointName, design.at("name")}}}, {"metrics", std::move(metrics)}};
 }
 
-/// What fails beyond the limit of the design with the fewest nodes or the highest max throughput;
-/// empty if it is unknown.
-std::string capacity_reason_line(const Json& designs, bool nodes) {
-  const auto cost = [nodes](const Json& design) {
-    const double limit = json_number_member(design.at(nodes ? "nodes" : "rate_per_s"), "value");
-    if (design.contains("error") || std::isnan(limit)) return HUGE_VAL;
-    return nodes ? limit : -limit;
+/// What fails beyond the limit of the best design; empty if it is unknown.
+std::string capacity_reason_line(const Json& capacity, bool nodes) {
+  const Json& designs = capacity.at("strategies");
+  // Before `best` existed, only the repeated headroom identified that design.
+  const auto has_headroom = [&](const Json& design) {
+    return design.value("headroom", Json{}) == capacity.value("headroom", Json{});
   };
-  const Json& best = *std::ranges::min_element(designs, {}, cost);
+  const Json index =
+      capacity.value("best", Json(std::ranges::find_if(designs, has_headroom) - designs.begin()));
+  if (!index.is_number() || index.get<std::size_t>() >= designs.size()) return {};
+  const Json& best = designs[index.get<std::size_t>()];
   const std::string failure = best.value("breaks_first", "");
   if (failure.empty() || best.contains("error")) return {};
   return fmt::format("Limit{}: {}, {}", designs.size() > 1 ? " of " + best.value("name", "") : "",
@@ -180,6 +182,11 @@ Json report_section(const Json& summary, std::span<const RunRecord> runs,
   for (const char* name :
        {"setup", "ranking", "decision", "sharding", "not_modeled", "facts", "event_effects"}) {
     if (summary.contains(name)) section[name] = summary[name];
+  }
+  if (summary.contains("assessment")) {
+    section["doubts"] = summary["assessment"].at("warnings");
+    if (const Json& omissions = summary["assessment"].at("not_modeled"); !omissions.empty())
+      section["not_modeled"] = omissions;
   }
   const Json compared = summary.value("compared", Json::array());
   const std::vector<std::string> settings = swept_settings_of_section(compared);
@@ -213,21 +220,24 @@ Json capacity_report_section(const Json& capacity) {
       {"name", capacity.at("name")},
       {"question", nodes ? "How many nodes are needed?" : "What is the max throughput?"},
       {"answer", capacity.value("answer", "")},
-      {"doubts", Json::array()},
+
       {"ranking", {{"metric", metric}, {"summary", capacity.value("summary", Json::array())}}}};
   for (const Json& design : capacity.at("strategies")) {
     summary["compared"].push_back(design_capacity_estimates_json(design, metric));
-    if (!design.contains("error")) continue;
-    summary["doubts"].push_back({{"setting", design.at("name")}, {"text", design["error"]}});
   }
+  if (capacity.contains("assessment")) summary["assessment"] = capacity["assessment"];
   Json& lines = summary["ranking"]["summary"];
   const bool has_reason = std::ranges::any_of(lines, [](const Json& line) {
     const auto text = line.get<std::string>();
     return text.starts_with("Limit:") || text.starts_with("Reason:");
   });
-  const std::string reason = capacity_reason_line(capacity.at("strategies"), nodes);
+  const std::string reason = capacity_reason_line(capacity, nodes);
   if (!has_reason && !reason.empty()) lines.push_back(reason);
   Json section = report_section(summary, {}, {});
+  for (const Json& design : capacity.at("strategies")) {
+    if (design.contains("error"))
+      section["doubts"].push_back({{"setting", design.at("name")}, {"text", design["error"]}});
+  }
   const auto slo = capacity.at("objective").get<std::vector<std::string>>();
   section["source"] = slo.empty() ? "No SLO: the limit is the saturation point."
                                   : fmt::format("SLO: {}.", fmt::join(slo, ", "));

@@ -73,6 +73,8 @@ constexpr std::string_view kResultSchema =
     "bottleneck": {"type": "string", "description": "The resource with the highest demand."},
     "burst_of": {"type": "string", "description":
       "The operation whose rare requests cause the errors that set the limit, if they do."},
+    "omits_events": {"type": "boolean", "description": "It is without the events and faults."},
+    "p99_us_without_events": {"description": "Of the configured run; it chooses the metric."},
     "standard_error": {"type": "number", "description": "Of that demand, relative to it."},
     "demand_s": {"type": "object", "description":
       "By resource: the max and mean utilization that one request per second causes."}}},
@@ -94,6 +96,8 @@ constexpr std::string_view kResultSchema =
     "what": {"type": "string"},
     "when": {"type": "string", "description": "The runs in which it matters."},
     "errs": {"type": "string", "description": "The direction of the error, and its effect."}}}},
+  "assessment": {"type": "object",
+    "description": "The harms, broken limits, warnings and omissions of a single run."},
   "sharding": {"type": "object",
     "description": "The sharding plan of a config with several tables. Only --json prints it."},
   "run": {"type": "object",
@@ -202,7 +206,7 @@ std::string result_text(const Result& r) {
       "\"name\": {},\n"
       "\"question\": {},\n\"seed\": {},\n\"config_hash\": \"{}\",\n"
       "\"metrics_hash\": \"{}\",\n\"config\": {},\n\"metrics\": {},\n"
-      "{}{}{}\"expect\": {},\n{}\"doubts\": {},\n{}\"run\": {}\n}}\n",
+      "{}{}{}\"expect\": {},\n{}\"doubts\": {},\n{}{}\"run\": {}\n}}\n",
       kVersion, kModelVersion, json_text(Json(r.name)), json_text(Json(r.question)), r.seed,
       r.config_hash, hash_of_text(r.metrics.text()), r.config, r.metrics.text(),
       r.sampling.empty() ? "" : fmt::format("\"sampling\": {},\n", r.sampling),
@@ -213,7 +217,9 @@ std::string result_text(const Result& r) {
           : "",
       json_text(verdicts),
       r.answer.empty() ? "" : fmt::format("\"answer\": {},\n", json_text(Json(r.answer))),
-      warnings_json(to_warnings(r.doubts)), not_modeled, json_text(run));
+      warnings_json(to_warnings(r.doubts)), not_modeled,
+      r.assessment.empty() ? "" : fmt::format("\"assessment\": {},\n", r.assessment),
+      json_text(run));
 }
 
 Comparison compare_metrics(std::string_view before, std::string_view after) {

@@ -54,6 +54,7 @@ struct Result {
   std::vector<CsvTable> tables{};
   std::string setup{};  ///< setup_json() as text; empty for a sweep point
   std::shared_ptr<const MeasuredThroughput> throughput{};  ///< see RunRecord
+  std::string assessment{};  ///< caveats_json() as text; empty for a sweep point
 };
 
 /// The config of a scenario as JSON text, with a value for every setting.

@@ -4,14 +4,13 @@
 
 #include <algorithm>
 #include <cmath>
-#include <map>
 #include <nlohmann/json.hpp>
 
 #include "sim/config/readable.h"
+#include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/output/charts.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/ranking/broken_limits.h"
-#include "sim/tools/ranking/harms.h"
+#include "sim/tools/ranking/harm_lines.h"
 #include "sim/tools/runs/event_effects.h"
 #include "sim/tools/settings/schema_settings.h"
 #include "sim/tools/stats/slo.h"
@@ -418,11 +417,9 @@ Document run_summary(const Result& result, std::span<const Expectation> slo, Ver
       is_study_result(result) ? "" : format_run_headline(result, run.metrics);
   Document doc =
       is_study_result(result) ? study_summary(result, level) : Document{}.summary(headline);
-  std::vector<std::string> harmed = describe_harms(run.metrics);
-  std::erase_if(harmed, [&](const std::string& h) { return headline.find(h) != headline.npos; });
-  if (!harmed.empty()) doc.summary("Harm: " + join_with_commas(harmed));
-  if (const std::vector<std::string> broken = describe_broken_limits(run.metrics); !broken.empty())
-    doc.summary("Limit exceeded: " + join_with_commas(broken));
+  // The headline has the error rate.
+  for (const std::string& line : harm_lines_of_design(rank_designs({&run, 1}, {}), 0, true))
+    doc.summary(line);
   doc.append(verdicts_document(result.expect));
   const std::vector<SloCheck> checks = check_slo(slo, {.values = {}, .runs = {&run}});
   std::vector<std::string> parts;
@@ -446,17 +443,7 @@ std::string run_summary_text(const Result& result, std::span<const Expectation> 
 Document warnings_and_files_document(std::span<const ConfigWarning> warnings,
                                      const Document& files) {
   Document doc;
-  doc.blank_line();
-  std::map<std::string_view, std::size_t> count;
-  for (const ConfigWarning& d : warnings) count[d.setting] += d.kind == Problem::Kind::warning;
-  for (const ConfigWarning& d : warnings) {
-    // Only the first warning about each setting is printed.
-    if (d.kind != Problem::Kind::warning || count[d.setting] == 0) continue;
-    const std::size_t more = std::exchange(count[d.setting], 0) - 1;
-    doc.warning(fmt::format("{}: {}{}{}", d.setting, d.problem_and_fix_text(),
-                            d.point.empty() ? "" : " (" + full_selection_text(d.point) + ")",
-                            more == 0 ? "" : fmt::format("; and {} more (shardsim check)", more)));
-  }
+  doc.blank_line().append(warnings_document(warnings));
   for (const ConfigWarning& d : warnings) {
     if (d.kind == Problem::Kind::file) doc.text("Read " + d.problem_and_fix_text());
   }

@@ -272,10 +272,12 @@ RunRecord simulate(const Scenario& scenario, const RunOptions& options,
   RunOptions with_metrics = options;
   with_metrics.chance = std::ranges::any_of(extra_metrics, is_random_baseline_metric);
   with_metrics.stored = std::ranges::any_of(extra_metrics, is_storage_imbalance_metric);
-  const RunResult result = run_scenario(scenario, with_metrics);
+  RunResult result = run_scenario(scenario, with_metrics);
+  MetricValues metrics{RunMetrics{std::move(result.metrics)}, extra_metrics};
+  metrics.drop_json();
   return {.seed = scenario.seed,
           .status = RunStatus::ok,
-          .metrics = MetricValues{parse_numeric_metrics(result.metrics, extra_metrics)},
+          .metrics = std::move(metrics),
           .requests = static_cast<double>(result.requests),
           .events = static_cast<double>(result.events),
           .wall_s = result.wall_s};

@@ -68,6 +68,20 @@ constexpr auto kStoredValues = std::to_array<StoredValue>({
     {"/expect/*/text", kStringType, true},
     {"/expect/*/metric", kStringType, true},
     {"/expect/*/passed", kBoolType, true},
+    {"/doubts", kListType},
+    {"/doubts/*", kObjectType},
+    {"/doubts/*/setting", kStringType},
+    {"/doubts/*/text", kStringType},
+    {"/doubts/*/point", kObjectType, true},
+    {"/assessment", kObjectType},
+    {"/assessment/warnings", kListType, true},
+    {"/assessment/warnings/*", kObjectType},
+    {"/assessment/warnings/*/setting", kStringType},
+    {"/assessment/warnings/*/text", kStringType},
+    {"/assessment/warnings/*/point", kObjectType, true},
+    {"/not_modeled", kListType},
+    {"/not_modeled/*", kObjectType},
+    {"/not_modeled/*/*", kStringType},
     {"/run_length", kObjectType},
     {"/run_length/warmup_ns", kUnsignedType, true},
     {"/run_length/measured_ns", kUnsignedType, true},
@@ -118,6 +132,12 @@ Json parse_stored_json(const std::string& text, const std::string& path, bool is
   return all;
 }
 
+void read_max_throughput(const Json& result, RunRecord& run) {
+  run.throughput = measured_throughput_in(result);
+  for (const Json& rate : result.value("carried_per_s", Json::array()))
+    run.max_throughputs.push_back(number_of_json(rate).value_or(NAN));
+}
+
 StoredResults read_result(const std::string& path) {
   StoredResults read{.path = path, .text = read_entire_file(path), .json = {}};
   protect_input_file(std::filesystem::path{path});
@@ -132,9 +152,13 @@ StoredResults read_result(const std::string& path) {
   run.metrics = MetricValues{with_current_metric_names(read.metrics.numbers())};
   try {
     run.batches = read.metrics.batches();
+    read_max_throughput(all, run);
+  } catch (const Json::exception&) {
+    throw edited_file_error(path, "/max_throughput", "is incomplete");
   } catch (const UsageError& e) {
     throw edited_file_error(path, e.problems().front().setting, e.problems().front().what);
   }
+  if (!run.max_throughputs.empty()) run.metrics.set(kMaxThroughput, run.max_throughputs[0]);
   read.json = std::make_shared<Json>(std::move(all));
   return read;
 }
@@ -191,11 +215,8 @@ RunRecord load_cached_run(const std::filesystem::path& file,
                   .requests = facts.value("requests", 0.0),
                   .wall_s = facts.value("wall_s", 0.0),
                   .config_hash = all.at("config_hash").get<std::string>(),
-                  .cached = true,
-                  .throughput = measured_throughput_in(all)};
-    for (const Json& rate : all.value("carried_per_s", Json::array())) {
-      run.max_throughputs.push_back(number_of_json(rate).value_or(NAN));
-    }
+                  .cached = true};
+    read_max_throughput(all, run);
     return run;
   } catch (const std::exception&) {
     return {};

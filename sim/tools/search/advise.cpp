@@ -1,245 +1,27 @@
 #include "sim/tools/search/advise.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <cmath>
-#include <map>
 #include <optional>
 #include <set>
 #include <span>
 
 #include "sim/scenario/run_estimate.h"
-#include "sim/tools/ranking/broken_limits.h"
+#include "sim/tools/output/metric_labels.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/search/candidate_changes.h"
-#include "sim/tools/search/event_limit.h"
-#include "sim/tools/search/limit_search.h"
-#include "sim/tools/search/load_probe.h"
+#include "sim/tools/search/change_trials.h"
 #include "sim/tools/stats/slo.h"
 
 namespace shardsim {
 
 namespace {
 
-/// Minimum relative reduction in SLO usage (metric / bound) that justifies a config change.
-constexpr double kMinChangeGain = 0.02;
-/// Factor on the SLO usage of a trial that breaks a limit; above the usage of any other trial.
-constexpr double kBrokenLimitPenalty = 1e9;
-
 /// The logarithm of an SLO usage (metric / bound). Some trials miss the objective by a factor of a
 /// thousand, which on a linear scale would hide the differences between the others.
 double log_of_slo_ratio(double metric_to_slo_ratio) {
   return std::log(std::max(metric_to_slo_ratio, 1e-4));
 }
-
-/// Replaces the estimate in a trial's run by the measured max throughput. `name` identifies the
-/// trial.
-void add_measured_max_throughput(ThroughputMeter& meter, const std::string& name,
-                                 const ConfigFile& config, std::uint32_t seed,
-                                 const RunOptions& options, RunRecord& run) {
-  if (!config.first->has_static_cluster_and_placement() || config.points[0].closed_loop) return;
-  const MeasuredThroughput measured = meter.measure(name, LoadProbe{config, 0}, seed, options);
-  run.requests += measured.requests;
-  run.metrics.set(kMaxThroughput, measured.rate);
-}
-
-/// Runs and ranks the trials of advise_on(). The first run of a trial guides the search; its runs
-/// under further seeds decide the final comparison.
-struct ChangeTrials {
-  struct Run {
-    const MetricValues* metrics{};  ///< the run's metrics, owned by the Runner
-    double usage{};            ///< what the search minimizes: `slo_usage`, unless a limit is broken
-    std::size_t worst_part{};  ///< index of the SLO condition with the highest usage
-    double slo_usage{};
-  };
-
-  const CandidateChanges& changes;
-  const Advice& advice;
-  const AdviseOptions& options;
-  const ShortRun& length;
-  Runner& runner;
-  ThroughputMeter& meter;
-  double max_events{};  ///< a change whose run takes more is rejected
-  std::map<ChangeSet, std::vector<Run>> runs{};
-  std::set<ChangeSet> tried{};       ///< those in `runs`, and those that are invalid or failed
-  double min_first_usage{HUGE_VAL};  ///< first-run SLO usage of the best trial reported so far
-  bool budget_spent{};
-  std::map<std::size_t, std::string> errors{};  ///< why single changes are invalid or failed
-
-  /// Runs each untried set of changes once. Omits the last ones if they exceed the budget.
-  void run_untried_change_sets(std::span<const ChangeSet> sets) {
-    constexpr double kSearchShare = 0.7;  // the rest of the budget is for the final comparison
-    const std::size_t max_runs = runner.runs_left_in_budget(kSearchShare);
-    std::vector<ChangeSet> fresh;
-    for (const ChangeSet& set : sets) {
-      if (tried.contains(set)) continue;
-      // The unchanged config ran before the search began, so it costs no budget.
-      if (!set.empty() && fresh.size() >= max_runs) {
-        budget_spent = true;
-        break;
-      }
-      std::string error;
-      if (changes.config_with_changes(set, &error)) fresh.push_back(set);
-      if (set.size() == 1 && !error.empty()) errors.emplace(set.front(), error);
-      tried.insert(set);
-    }
-    run_seeds(fresh, 0, 0);
-    for (const ChangeSet& set : fresh) {
-      if (!options.tried || !runs.contains(set)) continue;
-      const bool best = first_run_metric_to_slo_ratio(set) < (1 - kMinChangeGain) * min_first_usage;
-      if (best) min_first_usage = first_run_metric_to_slo_ratio(set);
-      options.tried(advice, summarize_trial(set), best);
-    }
-  }
-
-  /// Runs the sets under the first `seeds` further seeds. Returns false if the search was stopped,
-  /// or, without running any, if the budget has no room for all.
-  bool run_with_more_seeds(const std::vector<ChangeSet>& sets, std::uint32_t seeds) {
-    const std::size_t needed = std::size_t{seeds} + 1;
-    std::size_t missing = 0;
-    for (const ChangeSet& set : sets) missing += needed - std::min(needed, runs.at(set).size());
-    if (runner.stopped() || missing > runner.runs_left_in_budget()) return false;
-    run_seeds(sets, 1, seeds);
-    return !runner.stopped();
-  }
-
-  double first_run_metric_to_slo_ratio(const ChangeSet& set) const {
-    return runs.at(set).front().usage;
-  }
-  /// The runs that count toward a trial's result: all but the first, which has selection bias; the
-  /// first if there is no other.
-  std::span<const Run> runs_without_selection_bias(const ChangeSet& set) const {
-    const std::span<const Run> all{runs.at(set)};
-    return all.size() > 1 ? all.subspan(1) : all;
-  }
-
-  Series metric_to_slo_ratios(const ChangeSet& set, double Run::*usage = &Run::usage) const {
-    Series s;
-    for (const Run& run : runs_without_selection_bias(set)) s.values.push_back(run.*usage);
-    return s;
-  }
-
-  /// A trial's SLO usage, as the mean over runs_without_selection_bias(). Without an SLO it is the
-  /// median, because a run that fails at any rate has an arbitrarily high usage.
-  double typical_metric_to_slo_ratio(const ChangeSet& set, double Run::*usage = &Run::usage) const {
-    Series s = metric_to_slo_ratios(set, usage);
-    if (advice.goal == AdviceGoal::slo) return mean_of(s, 1).value;
-    std::ranges::sort(s.values);
-    return s.values[s.values.size() / 2];
-  }
-
-  /// Sorts the change sets by SLO usage, the best first. Without an SLO, ties are broken by p99 and
-  /// then by fewer changes.
-  std::vector<ChangeSet> rank_best_first(std::vector<ChangeSet> sets) const {
-    constexpr double kTieFactor = 1.1;
-    std::vector<ChangeSet> order;
-    while (!sets.empty()) {
-      std::vector<ChangeSet> tied = sets;
-      const auto keep_lowest = [&tied](const auto& value, double factor) {
-        const double limit = factor * value(std::ranges::min(tied, {}, value));
-        std::erase_if(tied, [&](const ChangeSet& s) { return value(s) > limit; });
-      };
-      if (advice.goal != AdviceGoal::slo) {
-        keep_lowest([this](const auto& s) { return typical_metric_to_slo_ratio(s); }, kTieFactor);
-        keep_lowest([this](const auto& s) { return mean_metric(s, kP99).value; }, kTieFactor);
-        keep_lowest([](const auto& s) { return static_cast<double>(s.size()); }, 1);
-      }
-      // Each config change incurs a penalty, so that a trial with more changes must be measurably
-      // better.
-      order.push_back(std::ranges::min(tied, {}, [this](const ChangeSet& s) {
-        return log_of_slo_ratio(typical_metric_to_slo_ratio(s)) +
-               kMinChangeGain * static_cast<double>(s.size());
-      }));
-      std::erase(sets, order.back());
-    }
-    return order;
-  }
-
-  RemedyTrial summarize_trial(const ChangeSet& set) const {
-    const std::span<const Run> counted = runs_without_selection_bias(set);
-    RemedyTrial t;
-    for (const std::size_t change : set) t.remedies.push_back(changes.all()[change].name);
-    t.prices = changes.drawbacks_of(set);
-    for (const Expectation& part : advice.objective) {
-      // Max throughput is unknown for a run that fails at any rate.
-      Series known;
-      for (const Run& run : counted)
-        known.values.push_back(measured_slo_metric_value(part, *run.metrics));
-      std::erase_if(known.values, [](double value) { return std::isnan(value); });
-      t.parts.push_back(2 * known.values.size() > counted.size() ? mean_of(known, kDefaultAlpha)
-                                                                 : Estimate{});
-    }
-    t.used = mean_of(metric_to_slo_ratios(set, &Run::slo_usage), kDefaultAlpha);
-    t.used.value = typical_metric_to_slo_ratio(set, &Run::slo_usage);
-    t.broken_limits = describe_broken_limits(*counted.front().metrics);
-    t.nearest = std::ranges::max(counted, {}, &Run::usage).worst_part;
-    for (const Run& run : counted) t.kept += run.slo_usage <= 1 ? 1 : 0;
-    t.seeds = static_cast<std::uint32_t>(counted.size());
-    t.cost = {.node_hours = mean_metric(set, "/metrics/cost/node_hours").value,
-              .messages = mean_metric(set, "/metrics/network/messages").value,
-              .bytes = mean_metric(set, "/metrics/network/bytes").value,
-              .stale_reads = mean_metric(set, kStaleReads).value};
-    t.failed = mean_metric(set, kErrorRate);
-    t.p99_us = mean_metric(set, kP99);
-    return t;
-  }
-
- private:
-  /// The mean over runs_without_selection_bias(); 0 stands in where a run did not measure the
-  /// metric.
-  Estimate mean_metric(const ChangeSet& set, std::string_view metric) const {
-    Series s;
-    for (const Run& run : runs_without_selection_bias(set))
-      s.values.push_back(run.metrics->value_or(metric, 0));
-    return mean_of(s, kDefaultAlpha);
-  }
-
-  void run_seeds(const std::vector<ChangeSet>& sets, std::uint32_t first, std::uint32_t last) {
-    std::vector<std::string> metrics;
-    for (const Expectation& part : advice.objective) metrics.push_back(part.metric);
-    std::vector<RunRequest> requests;
-    std::vector<const ChangeSet*> set_of_request;
-    for (const ChangeSet& set : sets) {
-      const auto known = static_cast<std::uint32_t>(runs.contains(set) ? runs.at(set).size() : 0);
-      for (std::uint32_t seed = std::max(first, known); seed <= last; ++seed) {
-        std::string name = fmt::format("{}", fmt::join(set, "+"));
-        const auto run = [&, name, seed](const RunOptions& run_options) {
-          const ConfigFile config = *changes.config_with_changes(set);
-          Scenario scenario = length.shorten(config.scenario(0));
-          scenario.seed = replication_seed(scenario.seed, seed);
-          EventLimit limit{scenario.duration, max_events};
-          RunOptions limited = run_options;
-          limited.stopping_rule = &limit;
-          RunRecord record = simulate(scenario, limited, metrics);
-          if (std::ranges::count(metrics, kMaxThroughput) > 0)
-            add_measured_max_throughput(meter, name, config, seed, run_options, record);
-          return record;
-        };
-        requests.push_back({name, seed, run});
-        set_of_request.push_back(&set);
-      }
-    }
-    const std::vector<const RunRecord*> records = runner.run(requests);
-    for (std::size_t i = 0; i < records.size(); ++i) {
-      // Some changes do not suit the config, or need more memory than there is.
-      if (records[i] == nullptr) continue;
-      if (!records[i]->error.empty()) {
-        if (set_of_request[i]->size() == 1)
-          errors.emplace(set_of_request[i]->front(), records[i]->error);
-        continue;
-      }
-      Run& run = runs[*set_of_request[i]].emplace_back(Run{&records[i]->metrics});
-      for (std::size_t part = 0; part < advice.objective.size(); ++part) {
-        const double part_usage = slo_value_to_bound_ratio(advice.objective[part], *run.metrics);
-        if (part_usage > run.usage) run = {run.metrics, part_usage, part, part_usage};
-      }
-      if (!describe_broken_limits(*run.metrics).empty())
-        run.usage = kBrokenLimitPenalty * std::max(run.usage, 1.0);
-    }
-  }
-};
 
 /// Decides which trials run next; see advise_on().
 class ConfigChangeSearch {
@@ -278,14 +60,14 @@ class ConfigChangeSearch {
   }
 
   /// Adds the unchanged config, each single change and the combinations that were finalists.
-  void add_trials_to_advice(Advice& advice) const {
+  void add_trials_to_advice(const ConfigFile& config, Advice& advice) const {
     std::vector<ChangeSet> shown;
     for (const auto& [set, runs] : trials_.runs) {
-      if (set.size() < 2 || runs.size() > 1) shown.push_back(set);
+      if (set.size() < 2 || runs.size() > 1 || set == best_) shown.push_back(set);
     }
     std::vector<Series> usages;
     std::vector<std::size_t> finalists;
-    for (const ChangeSet& set : trials_.rank_best_first(std::move(shown))) {
+    for (const ChangeSet& set : trials_.rank_best_first(shown)) {
       if (set == best_) advice.best = advice.trials.size();
       if (set.empty()) advice.as_it_is = advice.trials.size();
       if (trials_.runs_without_selection_bias(set).size() == seeds_) {
@@ -301,6 +83,8 @@ class ConfigChangeSearch {
     for (const auto& [change, error] : trials_.errors)
       advice.rejected.push_back({changes_.all()[change].name, error});
     advice.config = changes_.config_with_changes(best_)->points.front().config;
+    advice.assessment = assess_search(config, trials_.records_of(compared_),
+                                      trials_.criteria.ranking(), {"/duration"});
   }
 
  private:
@@ -397,22 +181,24 @@ class ConfigChangeSearch {
       if (runs.front().usage <= 1) min_changes = std::min(min_changes, set.size());
     }
     const auto can_win = [&](const ChangeSet& set) {
-      return set.size() <= min_changes &&
-             trials_.first_run_metric_to_slo_ratio(set) <= kOutclassed * min_usage;
+      const double usage = trials_.first_run_metric_to_slo_ratio(set);
+      return set.size() <= min_changes && (usage <= kOutclassed * min_usage ||
+                                           (usage <= 1 && !trials_.criteria.ranks_by_usage()));
     };
     std::erase_if(finalists, std::not_fn(can_win));
-    finalists = trials_.rank_best_first(std::move(finalists));
+    finalists = trials_.rank_best_first(finalists);
     finalists.resize(std::min(finalists.size(), kMaxFinalists));
     if (finalists.empty() && !has_slo_) return;  // best_ is the unchanged config
     for (std::uint32_t seed = 1; seed <= seeds_; ++seed) {
       std::vector<ChangeSet> next = finalists;
       if (can_win({})) next.emplace_back();
       if (!trials_.run_with_more_seeds(next, seed)) break;
-      finalists = trials_.rank_best_first(std::move(finalists));
+      finalists = trials_.rank_best_first(finalists);
       if (finalists.size() > (2 * seed < seeds_ ? 3 : 2)) finalists.pop_back();
     }
     finalists.emplace_back();
-    best_ = trials_.rank_best_first(std::move(finalists)).front();
+    best_ = trials_.rank_best_first(finalists).front();
+    compared_ = std::move(finalists);
   }
 
   ChangeTrials trials_;
@@ -421,6 +207,7 @@ class ConfigChangeSearch {
   const bool has_slo_{trials_.advice.goal == AdviceGoal::slo};
   bool met_unchanged_{};
   ChangeSet best_;
+  std::vector<ChangeSet> compared_{ChangeSet{}};  ///< the trials among which `best_` was chosen
 };
 
 /// Whether `a` is clearly better than `b` and costs no more in any respect.
@@ -430,10 +217,10 @@ bool is_better_at_no_higher_cost(const RemedyTrial& a, const RemedyTrial& b) {
     return !(a.cost.*what > 1.02 * b.cost.*what + 1e-4);
   };
   const auto also_in_b = [&](auto& price) { return std::ranges::count(b.prices, price) > 0; };
-  return a.broken_limits.empty() && a.used.value < (1 - kMinChangeGain) * b.used.value &&
-         no_more(&RemedyCost::node_hours) && no_more(&RemedyCost::messages) &&
-         no_more(&RemedyCost::bytes) && no_more(&RemedyCost::stale_reads) &&
-         std::ranges::all_of(a.prices, also_in_b);
+  return a.broken_limits.empty() && !a.loses_more_data &&
+         a.used.value < (1 - kMinChangeGain) * b.used.value && no_more(&RemedyCost::node_hours) &&
+         no_more(&RemedyCost::messages) && no_more(&RemedyCost::bytes) &&
+         no_more(&RemedyCost::stale_reads) && std::ranges::all_of(a.prices, also_in_b);
 }
 
 /// The objective where no SLO is given. `first` is the run of the unchanged config.
@@ -476,20 +263,21 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
                 : config.points.front().closed_loop ? AdviceGoal::throughput
                 : config.first->has_steady_state()  ? AdviceGoal::max_throughput
                                                     : AdviceGoal::utilization;
-  std::vector<std::string> names;
-  for (const Expectation& part : options.objective) names.push_back(part.metric);
+  advice.objective = options.objective;
+  TrialCriteria criteria{config, advice};
+  const std::vector<std::string> names = criteria.named_metrics();
   // The first run of the unchanged config keeps all its metrics, for the diagnosis.
   std::optional<RunMetrics> metrics;
-  ThroughputMeter meter;
   const auto run_first = [&](RunOptions run) {
     run.chance = std::ranges::any_of(names, is_random_baseline_metric);
     const RunResult result = run_scenario(length.shorten(config.scenario(0)), run);
-    RunRecord record{.status = RunStatus::ok,
+    RunRecord record{.seed = config.points.front().seed,
+                     .status = RunStatus::ok,
                      .metrics = MetricValues{metrics.emplace(result.metrics), names},
                      .requests = static_cast<double>(result.requests),
                      .events = static_cast<double>(result.events)};
-    if (advice.goal == AdviceGoal::max_throughput || std::ranges::count(names, kMaxThroughput) > 0)
-      add_measured_max_throughput(meter, "", config, 0, run, record);
+    if (advice.carries) advice.objective = default_slo_for_goal(advice.goal, record.metrics);
+    criteria.complete_run("", config, 0, run, record);
     return record;
   };
   const RunRecord* first = runner.run({{.id = "", .replication = 0, .run = run_first}}).front();
@@ -499,20 +287,18 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
   advice.first_run = first->metrics;
   advice.offered_per_s = first->metrics.value_or(kOfferedRate, 0);
   advice.why = bottleneck_of(*metrics, *config.first);
-  advice.objective =
-      advice.carries ? default_slo_for_goal(advice.goal, first->metrics) : options.objective;
 
   const CandidateChanges changes{config, likely_mitigations(config, advice.why, *metrics)};
   advice.swept = changes.sweep_change_count();
   constexpr double kMaxCostFactor = 30;
   const double budgeted_events =
       advice.budget * request_s / kRunsInBudget / kReferenceSecondsPerEvent;
-  ConfigChangeSearch advisor{{changes, advice, options, length, runner, meter,
+  ConfigChangeSearch advisor{{changes, advice, options, length, runner, criteria,
                               kMaxCostFactor * std::max(first->events, budgeted_events / 3)}};
   advice.end = advisor.search_best_changes();
   advice.runs = runner.runs();
   advice.requests = runner.requests();
-  advisor.add_trials_to_advice(advice);
+  advisor.add_trials_to_advice(config, advice);
   for (RemedyTrial& t : advice.trials) {
     t.dominated = std::ranges::any_of(advice.trials,
                                       [&](auto& u) { return is_better_at_no_higher_cost(u, t); });

@@ -3,9 +3,11 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <memory>
 #include <string>
 #include <vector>
 
+#include "sim/tools/assessment/assessment.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/diagnosis/bottleneck.h"
 #include "sim/tools/output/document.h"
@@ -40,6 +42,9 @@ struct RemedyTrial {
   Estimate failed{};                         ///< the error rate
   Estimate p99_us{};                         ///< the p99 latency of all requests
   std::vector<std::string> broken_limits{};  ///< see describe_broken_limits()
+  std::vector<std::string> harm_lines{};     ///< see harm_lines_of_design(); without errors
+  bool loses_data{};
+  bool loses_more_data{};  ///< than another trial, so that it ranks last
 };
 
 struct Advice;
@@ -87,8 +92,7 @@ struct Advice {
   std::size_t best{};               ///< the index of the recommended trial
   JsonValue config;                 ///< the config of a single run, with the recommended changes
   std::size_t runs{};               ///< how many runs the search took
-  /// No SLO was given, so trials are ranked by the goal's metric and then by p99. Differences below
-  /// 10% are ties.
+  /// No SLO was given, so the trials that meet the goal are ranked like the designs of a sweep.
   bool carries{};
   double offered_per_s{};  ///< the offered rate of the unchanged config
   std::size_t swept{};     ///< how many changes come from the config's own sweep
@@ -98,6 +102,7 @@ struct Advice {
   AdviceGoal goal{};
   MetricValues first_run{};  ///< the metrics of the unchanged config's first run
   std::vector<RejectedChange> rejected{};
+  std::shared_ptr<const Assessment> assessment{};  ///< of the trials in the final comparison
 };
 
 /// Finds the set of up to three candidate changes that helps the first point of a config most.
@@ -108,7 +113,8 @@ struct Advice {
 /// effects of their changes. Finally the best six trials run under fresh seeds, and the worst is
 /// dropped after each seed until three are left, and later two. Each change must improve the result
 /// by 2%. More nodes are recommended only if nothing else meets the objective. A trial that breaks
-/// a limit of /store/limits misses the objective, and ranks behind all that break none.
+/// a limit or loses more data than another misses the objective. Of the trials that the final
+/// ranking cannot tell apart, the one with the fewest changes is recommended.
 Advice advise_on(const ConfigFile& config, const AdviseOptions& options);
 
 /// What `advise` prints while it searches, from the arguments of AdviseOptions::tried: the setup,

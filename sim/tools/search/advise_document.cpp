@@ -9,7 +9,9 @@
 #include "sim/config/json_text.h"
 #include "sim/config/quantities.h"
 #include "sim/config/readable.h"
+#include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/ranking/ranking_summary.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/search/advise.h"
 #include "sim/tools/search/candidate_changes.h"
@@ -28,9 +30,7 @@ constexpr std::array<std::pair<const char*, double RemedyCost::*>, 3> kRelativeC
      {"messages", &RemedyCost::messages},
      {"bytes", &RemedyCost::bytes}}};
 
-std::string trial_name(const RemedyTrial& trial) {
-  return trial.remedies.empty() ? "unchanged" : fmt::format("{}", fmt::join(trial.remedies, " + "));
-}
+std::string trial_name(const RemedyTrial& trial) { return name_of_changes(trial.remedies); }
 
 /// Formats one SLO metric of a trial: "get p99 12.1 ± 0.3ms".
 std::string format_slo_metric(const Advice& advice, const RemedyTrial& trial,
@@ -144,7 +144,7 @@ TrialList trials_to_show(const Advice& advice) {
     for (const RemedyTrial& t : advice.trials) {
       const bool fits = replicated ? t.seeds > 1 : t.used.value < unchanged->used.value;
       const bool is_new = &t != unchanged && std::ranges::count(top, &t) == 0;
-      if (fits && is_new && top.size() < kMaxTop) top.push_back(&t);
+      if (fits && is_new && !t.loses_more_data && top.size() < kMaxTop) top.push_back(&t);
     }
   }
   if (top.front() != unchanged) top.push_back(unchanged);
@@ -160,26 +160,54 @@ const RemedyTrial* trial_without_drawbacks(const Advice& advice) {
   };
   if (no_drawback(advice.trials[advice.best])) return nullptr;
   const auto other = std::ranges::find_if(advice.trials, [&](const RemedyTrial& t) {
-    return no_drawback(t) && t.broken_limits.empty() && !t.remedies.empty() && t.seeds > 1 &&
-           t.kept == t.seeds && t.cost.node_hours <= unchanged.cost.node_hours &&
+    return no_drawback(t) && t.broken_limits.empty() && !t.loses_more_data && !t.remedies.empty() &&
+           t.seeds > 1 && t.kept == t.seeds && t.cost.node_hours <= unchanged.cost.node_hours &&
            t.used.value < unchanged.used.value;
   });
   return other == advice.trials.end() ? nullptr : &*other;
+}
+
+/// A line for each change that loses more data, unless the unchanged config does too.
+Document lossy_changes_document(const Advice& advice) {
+  Document doc;
+  if (advice.trials[advice.as_it_is].loses_more_data) return doc;
+  for (const RemedyTrial& t : advice.trials) {
+    if (t.loses_more_data && !t.harm_lines.empty())
+      doc.summary(
+          fmt::format("More data lost, so ranked last: {}. {}", trial_name(t), t.harm_lines[0]));
+  }
+  return doc;
+}
+
+/// The verdict on the trials that meet the goal, if the goal's own values do not show it: they are
+/// ranked by another metric, or by an estimate.
+std::string verdict_beyond_goal(const Advice& advice) {
+  const Ranking& ranking = advice.assessment->ranking;
+  const bool is_shown = std::ranges::count(advice.objective, ranking.metric, slo_metric) > 0 &&
+                        !is_unconfirmed(ranking.points[ranking.best], ranking.metric);
+  if (advice.goal == AdviceGoal::slo || is_shown || !ranking.groups[0].contest.rival ||
+      ranking.groups[0].identical)
+    return {};
+  const RankingLines written =
+      ranking_lines(ranking, DesignNames{ranking}, {.seeds_option = "--seeds "});
+  const auto verdict =
+      std::ranges::find(written.lines, RankingLine::Kind::verdict, &RankingLine::kind);
+  return verdict == written.lines.end() ? "" : verdict->text;
 }
 
 Document advice_summary(const ConfigFile& config, const Advice& advice) {
   const RemedyTrial& unchanged = advice.trials[advice.as_it_is];
   const RemedyTrial& best = advice.trials[advice.best];
   const bool has_slo = advice.goal == AdviceGoal::slo;
-  const bool needed = !unchanged.broken_limits.empty() ||
+  const bool needed = !unchanged.broken_limits.empty() || unchanged.loses_more_data ||
                       (has_slo ? unchanged.kept < unchanged.seeds : unchanged.used.value > 1);
   const Selection& values = config.points.front().values;
-  Document doc;
-  doc.summary(fmt::format("{}{}: {}", needed ? "Unchanged" : "No change needed",
+  Document doc = lossy_changes_document(advice);
+  doc.summary(fmt::format("{}{}: {}",
+                          needed || unchanged.loses_data ? "Unchanged" : "No change needed",
                           values.empty() ? "" : " (" + selection_text(values) + ")",
                           format_trial_result(advice, unchanged)));
-  if (!unchanged.broken_limits.empty())
-    doc.summary("Limit exceeded: " + join_with_commas(unchanged.broken_limits));
+  for (const std::string& line : unchanged.harm_lines) doc.summary(line);
   if (!best.broken_limits.empty()) {
     doc.summary("No candidate change that was tried stays within the limits");
   }
@@ -190,6 +218,7 @@ Document advice_summary(const ConfigFile& config, const Advice& advice) {
     doc.summary(fmt::format("{} change: {}: {}", verdict, trial_name(best),
                             format_trial_result(advice, best)))
         .summary("Cost: " + format_trial_overhead_and_drawbacks(best, unchanged));
+    for (const std::string& line : best.harm_lines) doc.summary(line);
     if (const RemedyTrial* other = trial_without_drawbacks(advice)) {
       doc.summary(fmt::format("Without that drawback: {}: {}; {}", trial_name(*other),
                               format_trial_result(advice, *other),
@@ -198,11 +227,16 @@ Document advice_summary(const ConfigFile& config, const Advice& advice) {
   } else if (needed) {
     if (best.broken_limits.empty()) doc.summary("No candidate change that was tried helps");
   } else if (!has_slo && advice.swept > 0) {
-    doc.summary("No other value of the sweep is better by 10%");
+    doc.summary(fmt::format("No other value of the sweep {}is better by {:g}%",
+                            std::ranges::any_of(advice.trials, &RemedyTrial::loses_more_data)
+                                ? "that keeps the data "
+                                : "",
+                            100 * config.matters));
   } else if (!has_slo && std::isfinite(best.p99_us.value)) {
     const std::string slo = "requests.latency_us.p99 < " + readable_us(best.p99_us.value / 2);
     doc.verbatim("To halve p99: --slo " + quote_for_shell(slo), Verbosity::quiet);
   }
+  doc.summary(verdict_beyond_goal(advice));
   if (!has_slo && !needed) return doc;
   return doc.summary(fmt::format("{} {}{}: {} of {} seeds pass", has_slo ? "SLO" : "Goal",
                                  best.used.value > 1          ? "missed"
@@ -271,6 +305,7 @@ Document advice_document(const ConfigFile& config, const Advice& advice,
       .table(trials_table(advice, all, false), TableIn::all_but_csv, Verbosity::verbose)
       .table(trials_table(advice, all, true), TableIn::csv)
       .blank_line()
+      .append(warnings_document(advice.assessment->warnings))
       .verbatim(file.empty() ? "" : "Config: " + file);
   if (advice.end == AdviceEnd::stopped) {
     const bool changed = advice.best != advice.as_it_is;
@@ -316,6 +351,7 @@ std::string advice_json(const ConfigFile& config, const Advice& advice, const st
                         {"besides", t.prices}}},
                       {"dominated", t.dominated}});
     if (!t.broken_limits.empty()) trials.back()["broken_limits"] = t.broken_limits;
+    if (t.loses_more_data) trials.back()["flag"] = disqualification_label(DesignFlag::loses_data);
   }
   Json rejected = Json::array();
   for (const RejectedChange& change : advice.rejected)
@@ -333,7 +369,8 @@ std::string advice_json(const ConfigFile& config, const Advice& advice, const st
                  {"config", file},
                  {"requests", advice.requests},
                  {"ended", kEnds[static_cast<std::size_t>(advice.end)]},
-                 {"answer", as_sentences(advice_summary(config, advice).summary_lines())}};
+                 {"answer", as_sentences(advice_summary(config, advice).summary_lines())},
+                 {"assessment", assessment_json(*advice.assessment)}};
   return json_text(all, 1) + "\n";
 }
 

@@ -2,12 +2,14 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "sim/engine/alias.h"
+#include "sim/tools/assessment/assessment.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/output/document.h"
 #include "sim/tools/stats/statistics.h"
@@ -19,7 +21,7 @@ struct BreakevenOptions {
   double from{};           ///< lowest value of the setting to search
   double to{};             ///< highest value of the setting to search
   bool time{};             ///< the setting is a duration; values are in seconds
-  std::string metric;      ///< the JSON pointer of the metric that ranks the designs
+  std::string metric;      ///< replaces the config's `rank_by`, unless it is empty
   std::uint32_t seeds{5};  ///< runs per design and value
   std::uint32_t jobs{0};   ///< number of worker threads; 0 for one per core
   std::function<void(double share)> progress{};  ///< optional progress callback, from any thread
@@ -41,7 +43,8 @@ struct Breakeven {
   std::vector<Selection> points;
   std::vector<double> values;  ///< the setting values tried; see setting_grid_values()
   std::vector<std::vector<Estimate>> figures;  ///< the metric, by value and then by point
-  std::vector<Crossover> turns;  ///< the crossovers, in ascending order of the setting
+  std::vector<Crossover> turns;       ///< the crossovers, in ascending order of the setting
+  std::vector<std::size_t> groups{};  ///< by value: its group in BreakevenMap::assessment
 };
 
 /// The setting with a value, in the form that --set takes: "/a/b=1.5", "/a/c=20ms".
@@ -68,6 +71,9 @@ struct BreakevenMap {
   BreakevenOptions options;
   std::optional<BreakevenOptions> second{};
   std::vector<Row> rows{};  ///< one search per value of the second setting; else just one
+  /// Of all designs, with each value of the settings as a condition. `options.metric` is its
+  /// metric.
+  std::shared_ptr<const Assessment> assessment{};
 };
 BreakevenMap find_crossover_grid(
     const std::function<ConfigFile(std::vector<std::string> set)>& load,

@@ -3,12 +3,16 @@
 #include <algorithm>
 #include <cmath>
 #include <nlohmann/json.hpp>
-#include <numeric>
 
 #include "sim/config/readable.h"
+#include "sim/tools/assessment/assessment_output.h"
+#include "sim/tools/assessment/finding.h"
 #include "sim/tools/output/metric_text.h"
+#include "sim/tools/ranking/harm_lines.h"
+#include "sim/tools/ranking/ranking_metric.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/search/breakeven.h"
+#include "sim/tools/stats/slo.h"
 
 namespace shardsim {
 
@@ -33,57 +37,63 @@ std::string format_crossover_value(const BreakevenOptions& axis, const Crossover
                      format_setting_value(axis, crossover.high));
 }
 
-struct GridLeader {
-  std::string name;
-  bool significant{};  ///< the best design's confidence interval excludes the runner-up's
-  bool operator==(const GridLeader&) const = default;
-};
-
-/// The best design at each value of the setting.
-std::vector<GridLeader> best_design_per_setting_value(const Breakeven& found) {
-  const double sign = found.more_is_better ? -1 : 1;
-  std::vector<GridLeader> leaders;
-  for (const std::vector<Estimate>& means : found.figures) {
-    std::vector<std::size_t> order(means.size());
-    std::iota(order.begin(), order.end(), 0U);
-    std::ranges::stable_sort(order, {}, [&](std::size_t p) { return sign * means[p].value; });
-    const Estimate& best = means[order[0]];
-    const Estimate& next = means[order[1]];
-    leaders.push_back({selection_text(found.points[order[0]]),
-                       std::abs(best.value - next.value) > best.within + next.within});
-  }
-  return leaders;
+/// The first design at a value of the setting.
+std::string first_design_name(const Ranking& ranking, const RankedGroup& group) {
+  Selection values = ranking.points[group.order.front()].values;
+  values.resize(values.size() - group.conditions.size());
+  return selection_text(values);
 }
 
-std::vector<std::string> describe_crossovers(const Breakeven& found, const BreakevenOptions& axis) {
-  const std::string best =
-      (found.more_is_better ? "highest " : "lowest ") + metric_label(axis.metric);
+std::vector<std::string> describe_crossovers(const BreakevenMap& map, const Breakeven& found) {
+  const BreakevenOptions& axis = map.options;
+  Ranking row = map.assessment->ranking;
+  row.groups.clear();
+  for (const std::size_t group : found.groups)
+    row.groups.push_back(map.assessment->ranking.groups[group]);
   std::vector<std::string> lines;
   for (const Crossover& c : found.turns) {
-    lines.push_back(fmt::format("Crossover at {} {}: {} has the {} up to there, {} above",
+    lines.push_back(fmt::format("Crossover at {} {}: {} is ahead up to there, {} above",
                                 varied_setting_title(axis), format_crossover_value(axis, c),
-                                selection_text(c.before), best, selection_text(c.after)));
+                                selection_text(c.before), selection_text(c.after)));
   }
-  if (!lines.empty()) return lines;
-  const std::vector<GridLeader> leaders = best_design_per_setting_value(found);
-  const GridLeader& last = leaders.back();
-  const bool always = last.significant && std::ranges::count(leaders, last) == std::ssize(leaders);
-  const std::string to = format_setting_value(axis, axis.to);
-  return {fmt::format("No {}crossover for {} {} to {}: {} has the {} {}",
-                      always ? "" : "significant ", varied_setting_title(axis),
-                      format_setting_value(axis, axis.from), to, last.name, best,
-                      always ? "throughout" : "at " + to)};
+  if (lines.empty()) {
+    lines.push_back(fmt::format("No significant crossover for {} {} to {}",
+                                varied_setting_title(axis), format_setting_value(axis, axis.from),
+                                format_setting_value(axis, axis.to)));
+  }
+  lines.insert(lines.begin(), finding_of(row, DesignNames{row}, metric_label(axis.metric)).verdict);
+  return lines;
 }
 
-/// With two settings, the summary covers the first and the last value of the second one.
+/// Empty if all designs meet the SLO at all values.
+std::string describe_missed_slo(const Ranking& ranking) {
+  const std::vector<Expectation>& slo = ranking.criteria.objective;
+  std::vector<std::size_t> misses;
+  for (std::size_t d = 0; d < ranking.points.size(); ++d) {
+    if (!meets_slo(slo, ranking.points[d])) misses.push_back(d);
+  }
+  const DesignNames names{ranking};
+  const auto with_status = [&](std::size_t d) {
+    return fmt::format("{} ({})", names.name(d), check_slo(slo, ranking.points[d]).front().text());
+  };
+  return misses.empty() ? "" : "SLO missed: " + format_design_list(misses, with_status);
+}
+
+/// The harms, and then the verdicts. With two settings, these cover the first and the last value of
+/// the second one.
 std::vector<std::string> breakeven_summary(const BreakevenMap& map) {
-  if (!map.second) return describe_crossovers(map.rows[0].found, map.options);
-  std::vector<std::string> lines;
-  for (const BreakevenMap::Row* row : {&map.rows.front(), &map.rows.back()}) {
-    for (const std::string& line : describe_crossovers(row->found, map.options)) {
-      lines.push_back(fmt::format("[{} {}] {}", varied_setting_title(*map.second),
-                                  format_setting_value(*map.second, row->second_at), line));
-    }
+  const Ranking& ranking = map.assessment->ranking;
+  std::vector<std::string> lines = harm_lines(ranking, DesignNames{ranking});
+  if (std::string missed = describe_missed_slo(ranking); !missed.empty())
+    lines.push_back(std::move(missed));
+  for (const BreakevenMap::Row& row : map.rows) {
+    if (&row != &map.rows.front() && &row != &map.rows.back()) continue;
+    const std::string prefix = !map.second
+                                   ? ""
+                                   : fmt::format("[{} {}] ", varied_setting_title(*map.second),
+                                                 format_setting_value(*map.second, row.second_at));
+    for (const std::string& line : describe_crossovers(map, row.found))
+      lines.push_back(prefix + line);
   }
   return lines;
 }
@@ -113,8 +123,10 @@ DataTable best_designs_table(const BreakevenMap& map) {
   for (const auto& [second_at, found] : map.rows) {
     std::vector<TableCell>& row =
         table.rows.emplace_back(1, format_setting_value(*map.second, second_at));
-    for (const GridLeader& leader : best_design_per_setting_value(found)) {
-      row.emplace_back(leader.name + (leader.significant ? "" : " ~"));
+    for (const std::size_t index : found.groups) {
+      const RankedGroup& group = map.assessment->ranking.groups[index];
+      const bool wins = group.comparison_that_decided_winner().result == Contest::Result::winner;
+      row.emplace_back(first_design_name(map.assessment->ranking, group) + (wins ? "" : " ~"));
     }
     std::vector<std::string> values;
     for (const Crossover& c : found.turns) values.push_back(format_crossover_value(map.options, c));
@@ -123,7 +135,8 @@ DataTable best_designs_table(const BreakevenMap& map) {
   return table;
 }
 
-Json crossovers_and_means_json(const Breakeven& found, const BreakevenOptions& axis) {
+Json crossovers_and_means_json(const BreakevenMap& map, const Breakeven& found) {
+  const BreakevenOptions& axis = map.options;
   Json row{{"setting", axis.setting}, {"metric", axis.metric}, {"turns", Json::array()}};
   for (const Crossover& c : found.turns) {
     row["turns"].push_back({{"before", selection_text(c.before)},
@@ -141,7 +154,7 @@ Json crossovers_and_means_json(const Breakeven& found, const BreakevenOptions& a
     }
     row["values"].push_back({{"at", json_of_number(found.values[i])}, {"figures", means}});
   }
-  row["answer"] = as_sentences(describe_crossovers(found, axis));
+  row["answer"] = as_sentences(describe_crossovers(map, found));
   return row;
 }
 
@@ -155,23 +168,27 @@ Document breakeven_document(const ConfigFile& config, const BreakevenMap& map) {
       .table(map.second ? best_designs_table(map) : breakeven_table(map.rows[0].found, map.options))
       .note(fmt::format(
           "{}{}, {} seeds; {}", map.second ? "best design by " : "",
-          metric_label(map.options.metric), map.options.seeds,
-          map.second ? "~ marks a lead that is not significant" : "± is a 95% confidence interval"))
-      .blank_line();
+          metric_label(map.options.metric) +
+              qualifier_of_metric(map.assessment->ranking, map.options.metric),
+          map.options.seeds,
+          map.second ? "~ marks a first place that is no win" : "± is a 95% confidence interval"))
+      .append(legend_document(DesignNames{map.assessment->ranking}.legend()))
+      .blank_line()
+      .append(warnings_document(map.assessment->warnings));
   for (const std::string& line : breakeven_summary(map)) doc.summary(line);
   return doc;
 }
 
 Json breakeven_json(const BreakevenMap& map) {
-  if (!map.second) return crossovers_and_means_json(map.rows[0].found, map.options);
   Json rows = Json::array();
   for (const auto& [second_at, found] : map.rows) {
-    rows.push_back(crossovers_and_means_json(found, map.options));
-    rows.back()["second_at"] = json_of_number(second_at);
+    rows.push_back(crossovers_and_means_json(map, found));
+    if (map.second) rows.back()["second_at"] = json_of_number(second_at);
   }
-  return {{"second", map.second->setting},
-          {"rows", std::move(rows)},
-          {"answer", as_sentences(breakeven_summary(map))}};
+  Json all = map.second ? Json{{"second", map.second->setting}, {"rows", rows}} : rows[0];
+  all["answer"] = as_sentences(breakeven_summary(map));
+  all["assessment"] = assessment_json(*map.assessment);
+  return all;
 }
 
 Json breakeven_report(const ConfigFile& config, const BreakevenMap& map) {
@@ -195,6 +212,7 @@ Json breakeven_report(const ConfigFile& config, const BreakevenMap& map) {
           {"question", "Where is the crossover between the designs?"},
           {"answer", as_sentences(breakeven_summary(map))},
           {"compared", std::move(compared)},
+          {"assessment", caveats_json(*map.assessment)},
           {"turns", breakeven_json(map).value("turns", Json::array())}};
 }
 

@@ -1,6 +1,7 @@
 #include "sim/tools/search/candidate_changes.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -98,6 +99,10 @@ CandidateChange change_of_cluster_size(const Scenario& scenario, double min_node
   const std::uint32_t per_shard = scenario.system_properties().nodes_per_shard;
   const std::uint32_t nodes = round_up_to_whole_shards(min_nodes, per_shard);
   return {format_cluster_size(nodes, per_shard), {{"/cluster/nodes", fmt::format("{}", nodes)}}};
+}
+
+std::string name_of_changes(const std::vector<std::string>& names) {
+  return names.empty() ? "unchanged" : fmt::format("{}", fmt::join(names, " + "));
 }
 
 void throw_if_lab_study(const ConfigFile& config) {

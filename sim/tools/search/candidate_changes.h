@@ -61,6 +61,9 @@ class CandidateChanges {
   std::size_t swept_{};
 };
 
+/// The name of a trial with these changes: "a + b", or "unchanged".
+std::string name_of_changes(const std::vector<std::string>& names);
+
 /// The name of a change in --format csv output, which keeps its released wording.
 std::string csv_change_name(const std::string& name);
 

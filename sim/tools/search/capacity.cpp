@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <tuple>
 
 #include "sim/config/quantities.h"
 #include "sim/engine/error.h"
@@ -11,7 +10,6 @@
 #include "sim/scenario/run.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/ranking/broken_limits.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/search/cluster_size.h"
 #include "sim/tools/search/limit_search.h"
@@ -96,7 +94,7 @@ class CapacitySearch {
       all.points.push_back(find_capacity_across_seeds(designs_[i], firsts[i]));
       if (is_long) options_.tell(format_progress_line(all.points.back()));
     }
-    rank_designs(all);
+    assess_capacities(config_, options_, all);
     if (all.best == designs_.size() || !options_.explain) return all;
     const Design& best = designs_[all.best];
     const SustainedLoad& result = all.points[all.best];
@@ -172,9 +170,10 @@ class CapacitySearch {
   void run_capacity_searches(std::span<LimitSearch> searches) {
     std::vector<RunRequest> requests;
     for (LimitSearch& search : searches) {
-      const auto run = [&search](const RunOptions& options) {
+      const auto run = [&search, this](const RunOptions& options) {
         const double before = search.test.events;
         search.run(options);
+        if (designs_.size() > 1) search.test.errors_at_low_load(options);
         const RequestDemand& demand = search.found.demand;
         return RunRecord{
             .status = RunStatus::ok,
@@ -242,6 +241,12 @@ class CapacitySearch {
         std::ranges::find_if(seeds, [](const LimitSearch& s) { return std::isnan(s.limit()); });
     if (without != seeds.end()) {
       c.error = describe_why_capacity_search_failed(*without);
+      // It still shows how little data a design can lose.
+      if (without->failed && without->failed->metrics) {
+        c.runs.push_back({.metrics = *without->failed->metrics});
+        c.runs[0].metrics.keep_only(flag_metrics());
+        c.runs[0].metrics.erase(kErrorRate);
+      }
       return c;
     }
     for (const LimitSearch& s : seeds) c.limits.values.push_back(s.limit());
@@ -276,12 +281,14 @@ class CapacitySearch {
       result.mean_utilisation += scale * run["/metrics/hotspot/node/mean"] / n;
       result.live_utilization += scale * run[kMeanUtilization] / n;
       bottleneck += throughput_bottleneck(run).busy / n;
+      result.runs.push_back({.metrics = run, .errors_at_low_load = s.test.unavoidable.value_or(0)});
+      result.runs.back().metrics.keep_only(flag_metrics());
       if (!result.breaks_first.empty() || !s.failed) continue;
       result.breaks_first = s.failed->failure;
       result.limited_by_config = s.failed->invalid;
     }
     result.metrics = *seeds[0].passed->metrics;
-    result.broken_limits = describe_broken_limits(result.metrics);
+
     if (options_.rate) {
       result.headroom = std::max(0.0, 1 / bottleneck - 1);
     } else if (!design.closed_loop) {
@@ -350,25 +357,6 @@ class CapacitySearch {
     return fmt::format(
         "even {}, {}{}", load, search.failed->failure,
         options_.spare.any() ? ", because too few replicas are up (/store/replication)" : "");
-  }
-
-  /// Sets `best` and the significance letters.
-  void rank_designs(Capacities& all) const {
-    const auto cost = [&](std::size_t i) {
-      const SustainedLoad& c = all.points[i];
-      return std::tuple{!c.broken_limits.empty(), c.nodes,
-                        options_.rate ? c.limit.value : -c.limit.value};
-    };
-    std::vector<Series> series;
-    std::vector<std::size_t> found;
-    for (std::size_t i = 0; i < designs_.size(); ++i) {
-      if (!all.points[i].error.empty()) continue;
-      series.push_back(all.points[i].limits);
-      found.push_back(i);
-    }
-    all.best = found.empty() ? designs_.size() : std::ranges::min(found, {}, cost);
-    const std::vector<std::string> letters = significance_letters(series, kDefaultAlpha);
-    for (std::size_t i = 0; i < found.size(); ++i) all.points[found[i]].letters = letters[i];
   }
 
   /// Finds the cluster size that sustains the load with one node down, up to about twice the

@@ -3,6 +3,7 @@
 #include <cmath>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
@@ -10,6 +11,7 @@
 
 #include "sim/engine/units.h"
 #include "sim/metrics/metric_path.h"
+#include "sim/tools/assessment/assessment.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/output/document.h"
 #include "sim/tools/stats/statistics.h"
@@ -68,6 +70,8 @@ struct SustainedLoad {
   std::uint32_t nodes_per_shard{1};          ///< see SystemProperties
   std::vector<std::string> broken_limits{};  ///< see describe_broken_limits()
   bool is_estimate{};                        ///< no affordable run can confirm the limit
+  std::vector<RunRecord>
+      runs{};  ///< the flag_metrics() of each seed's run at the limit, or of the last failed run
 
   double imbalance() const { return hottest_utilisation / live_utilization; }
 };
@@ -97,9 +101,8 @@ struct Capacities {
   std::vector<SustainedLoad> points;
   std::vector<std::string> objective;  ///< the SLO's conditions as text; empty without an SLO
   bool waiting_clients{};              ///< closed-loop clients were replaced by open-loop arrivals
-  /// The point with the highest rate or the fewest nodes; points.size() if none has a limit.
-  /// It breaks a limit of /store/limits only if all points do. The
-  /// members below describe this point, and are empty if the main search was expensive.
+  /// The design that `assessment` ranks first; points.size() if none has a limit. The members below
+  /// describe this point, and are empty if the main search was expensive.
   std::size_t best{};
   /// The cluster size that tolerates one node failure. Also empty with CapacityOptions::spare, or
   /// if twice the nodes do not suffice.
@@ -109,6 +112,7 @@ struct Capacities {
   std::vector<OtherSize> sizes{};
   /// Without CapacityOptions::rate: the service times that matter, the most important first.
   std::vector<CostEffect> costs{};
+  std::shared_ptr<const Assessment> assessment{};  ///< of `points`, each at its own limit
 };
 
 /// Finds each point's max throughput or, with CapacityOptions::rate, the fewest nodes that sustain
@@ -120,6 +124,12 @@ struct Capacities {
 /// Throws UsageError if the request rate cannot be changed (see LoadProbe), or if no node would
 /// survive CapacityOptions::spare.
 Capacities capacities(const ConfigFile& config, const CapacityOptions& options);
+
+/// Sets `assessment`, `best`, and each point's broken limits and significance letters.
+void assess_capacities(const ConfigFile& config, const CapacityOptions& options, Capacities& found);
+
+/// The settings whose configured values the search does not use.
+std::vector<std::string> settings_searched_by_capacity(const CapacityOptions& options);
 
 /// The output of `capacity`: each design's limit, details of the best design, and the ranking.
 Document capacity_document(const ConfigFile& config, const Capacities& found,

@@ -2,44 +2,31 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cctype>
 
 #include "sim/config/readable.h"
+#include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/ranking/broken_limits.h"
-#include "sim/tools/ranking/ranking.h"
+#include "sim/tools/ranking/harm_lines.h"
+#include "sim/tools/ranking/ranking_summary.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/uneven_domains_warning.h"
 #include "sim/tools/search/capacity.h"
 #include "sim/tools/search/cluster_size.h"
 #include "sim/tools/stats/slo.h"
-#include "sim/tools/values/measured_throughput.h"
 
 namespace shardsim {
 
 namespace {
 
-/// With these metrics, rank_designs() puts a design that breaks a limit last.
-void copy_limit_metrics(const MetricValues& from, MetricValues& to) {
-  for (const std::string& metric : limit_metrics()) {
-    if (const std::optional<double> value = from.find(metric)) to.set(metric, *value);
-  }
-}
-
 class CapacityWriter {
  public:
   CapacityWriter(const ConfigFile& config, const Capacities& found, const CapacityOptions& options)
-      : config_(config), found_(found), options_(options) {
-    compute_design_ranking();
-  }
+      : config_(config), found_(found), options_(options) {}
 
   Document write() && {
-    std::vector<std::string> searched{"/workload/arrivals/rate", "/duration"};
-    if (options_.rate) searched.emplace_back("/cluster/nodes");
-    if (drops_events_) searched.insert(searched.end(), {"/events", "/faults"});
     const bool any_limit = found_.best < found_.points.size();
     doc_ = scenario_setup_summary(config_, found_.points[any_limit ? found_.best : 0].metrics,
-                                  searched);
+                                  settings_searched_by_capacity(options_));
     write_slo_and_failure_assumptions();
     doc_.blank_line()
         .table(make_results_table(false), TableIn::all_but_csv)
@@ -47,9 +34,9 @@ class CapacityWriter {
     const char* const meaning = options_.rate ? "; each size suffices under all of them"
                                               : "; ± is a 95% confidence interval";
     doc_.note(format_counted_noun(options_.seeds, "seed") + (any_limit ? meaning : ""));
-    doc_.blank_line();
+    doc_.append(legend_document(names_.legend())).blank_line();
     if (any_limit) write_best_design_details(found_.points[found_.best]);
-    doc_.blank_line();
+    doc_.blank_line().append(warnings_document(found_.assessment->warnings));
     for (const SustainedLoad& c : found_.points) {
       if (c.error.empty()) continue;
       const std::string design = has_multiple_designs() ? " for " + design_name(c.values) : "";
@@ -59,23 +46,15 @@ class CapacityWriter {
       doc_.summary(
           "Estimate: no run can confirm the limit, because expensive requests are too rare or each "
           "node gets too few requests");
-    if (any_limit) options_.rate ? write_min_cluster_size() : write_max_throughput();
-    for (const SustainedLoad& c : found_.points) {
-      if (c.broken_limits.empty()) continue;
-      const std::string design = has_multiple_designs() ? " by " + design_name(c.values) : "";
-      doc_.summary("Limit exceeded" + design + ": " + join_with_commas(c.broken_limits));
-    }
+    if (any_limit) write_verdict();
     return std::move(doc_);
   }
 
  private:
-  static constexpr const char* kNodeCount = "/metrics/hotspot/serving_nodes/count";
-
   bool has_multiple_designs() const { return found_.points.size() > 1; }
 
   const SustainedLoad& result_of(const PointRuns& ranked) const {
-    return found_
-        .points[static_cast<std::size_t>(ranked.runs[0] - records_.data()) / options_.seeds];
+    return *std::ranges::find(found_.points, ranked.values, &SustainedLoad::values);
   }
 
   std::string max_throughput_column_title() const {
@@ -87,32 +66,6 @@ class CapacityWriter {
     if (!spare.any()) return {};
     return fmt::format(" with {} down",
                        spare.zone ? "a zone" : format_counted_noun(spare.nodes, "node"));
-  }
-
-  /// Ranks the designs by the rule of `run`, with one record per seed's limit. Node counts are
-  /// shifted so that their mean is the size that suffices under all seeds, as in the table.
-  void compute_design_ranking() {
-    const char* metric = options_.rate ? kNodeCount : kMaxThroughput;
-    for (const SustainedLoad& c : found_.points) {
-      const std::size_t first = records_.size();
-      for (std::uint32_t seed = 0; seed < options_.seeds; ++seed) {
-        records_.push_back({.point = c.values, .seed = seed, .status = RunStatus::ok});
-        if (!c.error.empty()) continue;
-        const double shift = options_.rate ? c.nodes - c.limit.value : 0;
-        records_.back().metrics.set(metric, c.limits.values[seed] + shift);
-        if (c.is_estimate)
-          records_.back().throughput = std::make_shared<const MeasuredThroughput>();
-        if (has_multiple_designs()) copy_limit_metrics(c.metrics, records_.back().metrics);
-      }
-      for (const double evenness : c.limits.foreseen) {
-        records_[first].predicted_imbalance.push_back(1 / evenness);
-      }
-    }
-    ranking_ = rank_designs(records_, {.matters = config_.matters,
-                                       .rank_by = metric,
-                                       .higher_is_better = !options_.rate,
-                                       .baseline = config_.baseline,
-                                       .roles = Scenario::setting_roles(*config_.registries)});
   }
 
   void write_slo_and_failure_assumptions() {
@@ -290,20 +243,29 @@ class CapacityWriter {
     return fmt::format("{}; see {}", fmt::join(effects, "; "), kServiceTimesSetting);
   }
 
-  void write_max_throughput() {
-    std::string title = max_throughput_column_title() + describe_survived_failure();
+  void write_verdict() {
+    const std::string title = options_.rate
+                                  ? "cluster size"
+                                  : max_throughput_column_title() + describe_survived_failure();
     if (!has_multiple_designs()) {
-      title[0] = static_cast<char>(std::toupper(title[0]));
-      doc_.summary(title + ": " + format_table_estimate(kMaxThroughput, found_.points[0].limit));
-      return;
+      for (const std::string& line : harm_lines(ranking_, names_)) doc_.summary(line);
+      if (!options_.rate)
+        doc_.summary(capitalized(title) + ": " +
+                     format_table_estimate(kMaxThroughput, found_.points[0].limit));
+    } else {
+      for (const RankingLine& line : ranking_lines(ranking_, names_, {title, "--seeds "}).lines) {
+        using Kind = RankingLine::Kind;
+        // The lines of the harms have what a trade-off would say, with the rates.
+        if (line.kind != Kind::trade_off && (line.kind != Kind::verdict || !options_.rate))
+          doc_.summary(line.text);
+      }
     }
-    for (const std::string& line : summarize_ranking(ranking_, title, "--seeds ").lines)
-      doc_.summary(line);
+    if (options_.rate) write_min_cluster_size();
   }
 
   void write_min_cluster_size() {
     for (const RankedGroup& g : ranking_.groups) {
-      if (ranking_.flags[g.order[0]] != DesignFlag::none) continue;  // no design is eligible
+      if (!result_of(ranking_.points[g.order[0]]).error.empty()) continue;
       doc_.summary(fmt::format("{}Fewest nodes for {}{}: {}",
                                g.conditions.empty() ? "" : "[" + design_name(g.conditions) + "] ",
                                format_rate(options_.rate->per_second), describe_survived_failure(),
@@ -315,7 +277,7 @@ class CapacityWriter {
     const auto sizes = [&](const std::vector<std::size_t>& designs) {
       std::vector<std::string> items;
       for (const std::size_t d : designs) {
-        if (ranking_.flags[d] != DesignFlag::none) continue;
+        if (ranking_.flags[d] != DesignFlag::none && d != group.order[0]) continue;
         const PointRuns& p = ranking_.points[d];
         const std::string nodes =
             format_cluster_size(result_of(p).nodes, result_of(p).nodes_per_shard);
@@ -326,13 +288,20 @@ class CapacityWriter {
       return fmt::format("{}", fmt::join(items, "; "));
     };
     const Contest& c = group.contest;
+    if (ranking_.flags[group.order[0]] == DesignFlag::baseline)
+      return "only the baseline passes: " + sizes(group.order);
+    if (has_multiple_designs() && ranking_.are_all_flagged(group))
+      return "no design passes; closest: " + sizes(group.order);
     if (!c.rival) return sizes(group.order);
     if (c.result == Contest::Result::winner) {
       return sizes(c.leaders) + ", ahead of " + sizes({*c.rival});
     }
     if (c.result == Contest::Result::tie) {
-      return fmt::format("tie, within {:g}%: {}", 100 * config_.matters, sizes(c.leaders));
+      return fmt::format("tie, within {:g}%: {}{}", 100 * config_.matters, sizes(c.leaders),
+                         c.beaten ? "; ahead of " + sizes({*c.beaten}) : "");
     }
+    if (is_unconfirmed(ranking_.points[c.leaders[0]], c.metric))
+      return "no winner among the estimates: " + sizes(c.leaders);
     return fmt::format("inconclusive with {} seeds: {}; try --seeds {}", options_.seeds,
                        sizes(c.leaders), 4 * options_.seeds);
   }
@@ -343,8 +312,8 @@ class CapacityWriter {
   const bool has_events_{!config_.first->has_static_cluster_and_placement()};
   /// See LoadTest::spare.
   const bool drops_events_{options_.spare.any() && options_.objective.empty()};
-  std::vector<RunRecord> records_;  ///< one record per design and seed; `ranking_` points into them
-  Ranking ranking_;
+  const Ranking& ranking_{found_.assessment->ranking};
+  const DesignNames names_{DesignNames::released(ranking_)};
   Document doc_;
 };
 

@@ -7,6 +7,7 @@
 #include <span>
 
 #include "sim/config/json_value.h"
+#include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/search/capacity.h"
 #include "sim/tools/search/load_probe.h"
@@ -64,11 +65,9 @@ std::vector<std::vector<LoadPoint>> load_curves(const ConfigFile& config,
                                                 const LoadCurveOptions& options) {
   std::vector<LoadProbe> probes;
   for (const LoadLimit& limit : limits) {
-    JsonValue changed = config.points[limit.point].config;
-    for (const char* list : {"/events", "/faults"}) {
-      if (!options.events) set_value(changed, list, parse_json("[]", ""));
-    }
-    probes.emplace_back(changed, config.file, config.folder, *config.registries);
+    const JsonValue& given = config.points[limit.point].config;
+    probes.emplace_back(options.events ? given : config_without_events(given), config.file,
+                        config.folder, *config.registries);
   }
   const std::size_t seeds = limits.empty() ? 1 : std::min(kCurveSeeds, limits[0].seeds.size());
   // With an SLO, runs are as long as the search's, so the curve crosses it at the same rate.
@@ -137,6 +136,8 @@ Json capacity_json(const ConfigFile& config, const Capacities& found,
   }
   all["summary"] = summary;
   all["answer"] = as_sentences(summary);
+  all["best"] = found.best < found.points.size() ? Json(found.best) : Json();
+  all["assessment"] = assessment_json(*found.assessment);
   return all;
 }
 

@@ -124,6 +124,73 @@ void find_max_throughput(LimitSearch& search, const RunOptions& options) {
   found.requests += test.requests;
 }
 
+LoadTest test_without_events(const LoadTest& test) {
+  return {.probe = test.probe->without_events(),
+          .seed = test.seed,
+          .slo = test.slo,
+          .spare = test.spare};
+}
+
+/// Whether a run with the config's events failed only as it does without them. Such runs keep the
+/// config's length, so they may fail in a cold start that a trial's warm-up avoids.
+bool fails_alike_without_events(LoadTest& test, const LoadOutcome& outcome, double rate,
+                                std::uint32_t nodes, const RequestDemand& demand,
+                                const RunOptions& options) {
+  constexpr double kAlike = 1.1;
+  if (outcome.metrics == nullptr) return false;
+  test.is_control = true;
+  const LoadOutcome control = test.run(rate, nodes, demand, options);
+  test.is_control = false;
+  const auto is_alike = [&](const char* metric) {
+    return (*outcome.metrics)[metric] <= kAlike * (*control.metrics)[metric];
+  };
+  return !control.passes() && is_alike(kErrorRate) && is_alike(kP99) &&
+         outcome.slo_ratio <= kAlike * control.slo_ratio;
+}
+
+void search_below_failed_rate(LimitSearch& search, LoadOutcome failed, const RunOptions& options) {
+  constexpr double kFirstStep = kConfirmAbove / kConfirmBelow;
+  const double start = failed.load / kFirstStep;
+  search.passed.reset();
+  search.failed = std::move(failed);
+  MeasuredThroughput& found = search.found;
+  if (found.basis != ThroughputBasis::estimate) found.basis = ThroughputBasis::searched;
+  found.burst_of.clear();
+  found.rate = find_rate_bracket(search, start, kFirstStep, true, options)
+                   ? narrow_rate_bracket(search, kFinalBracket, true, options)
+                   : NAN;
+}
+
+/// Takes the limit without the events, unless a run with them shows that they lower it.
+void find_max_throughput_with_events(LimitSearch& search, const RunOptions& options) {
+  LoadTest& test = search.test;
+  LimitSearch steady{.test = test_without_events(test), .nodes = search.nodes};
+  if (search.similar && search.similar->without_events)
+    steady.similar = *search.similar->without_events;
+  find_max_throughput(steady, options);
+  test.events += steady.test.events;
+  MeasuredThroughput& found = search.found;
+  found = steady.found;
+  search.passed = steady.passed;
+  search.failed = steady.failed;
+  const bool runs_events = !test.slo.empty() || !test.spare.any();  // see LoadTest::spare
+  if (runs_events && std::isnan(found.rate)) {  // the SLO may bound a metric of the events
+    search.passed = search.failed = std::nullopt;
+    find_max_throughput(search, options);
+  } else if (runs_events) {
+    const double rate = (test.slo.empty() ? kConfirmBelow : 1) * found.rate;
+    LoadOutcome outcome = test.run(rate, search.nodes, found.demand, options);
+    if (outcome.passes() ||
+        fails_alike_without_events(test, outcome, rate, search.nodes, found.demand, options)) {
+      search.passed = std::move(outcome);
+    } else {
+      search_below_failed_rate(search, std::move(outcome), options);
+    }
+    found.requests += test.requests;
+  }
+  found.without_events = std::make_shared<const MeasuredThroughput>(std::move(steady.found));
+}
+
 void choose_next_cluster_size(LimitSearch& search, int& steps_down) {
   const double minimum = search.nodes;
   const LoadProbe& probe = *search.test.probe;
@@ -146,11 +213,28 @@ void choose_next_cluster_size(LimitSearch& search, int& steps_down) {
   }
 }
 
+/// As for max throughput, the size must suffice without the events too.
+LoadOutcome try_cluster_size(LoadTest& test, double rate, std::uint32_t nodes,
+                             const RunOptions& options) {
+  const RequestDemand& demand = test.probe->rough_demand(nodes);
+  LoadOutcome outcome = test.run(rate, nodes, demand, options);
+  // An SLO may bound a metric of the events.
+  if (!test.probe->is_limited_without_events() || !test.slo.empty() || test.spare.any())
+    return outcome;
+  LoadTest steady = test_without_events(test);
+  LoadOutcome without = steady.run(rate, nodes, steady.probe->rough_demand(nodes), options);
+  test.events += steady.events;
+  if (!without.passes()) return without;
+  if (!outcome.passes() && fails_alike_without_events(test, outcome, rate, nodes, demand, options))
+    outcome.failure.clear();
+  return outcome;
+}
+
 LoadOutcome try_next_cluster_size(LimitSearch& search, const RunOptions& options) {
   const LoadProbe& probe = *search.test.probe;
   const auto nodes = static_cast<std::uint32_t>(search.next);
   try {
-    LoadOutcome outcome = search.test.run(search.rate, nodes, probe.rough_demand(nodes), options);
+    LoadOutcome outcome = try_cluster_size(search.test, search.rate, nodes, options);
     outcome.load = nodes;
     if (!outcome.passes()) return outcome;
     // This is the only limit of a product that depends on the cluster size.
@@ -197,7 +281,10 @@ void find_fewest_nodes(LimitSearch& search, const RunOptions& options) {
 }  // namespace
 
 void LimitSearch::run(const RunOptions& options) {
-  rate > 0 ? find_fewest_nodes(*this, options) : find_max_throughput(*this, options);
+  if (rate > 0) return find_fewest_nodes(*this, options);
+  if (test.probe->is_limited_without_events())
+    return find_max_throughput_with_events(*this, options);
+  find_max_throughput(*this, options);
 }
 
 MeasuredThroughput estimate_max_throughput(const LoadProbe& probe, std::uint32_t replication,
@@ -227,6 +314,7 @@ MeasuredThroughput ThroughputMeter::after_first_seed(const std::string& name,
   if (replication == 0) return *first.result;
   MeasuredThroughput result = measure_seed(replication, &*first.result);
   result.demand.rare_classes = {};
+  result.without_events.reset();
   for (ResourceDemand& resource : result.demand.resources.values) resource.by_operation_s.clear();
   return result;
 }

@@ -161,6 +161,12 @@ double recovery_time_s(const RareClass& request, double utilization) {
   return request.burst_s / std::max(1 - utilization, kMinIdleShare);
 }
 
+JsonValue config_without_events(JsonValue config) {
+  std::erase_if(config.members,
+                [](const auto& m) { return m.first == "events" || m.first == "faults"; });
+  return config;
+}
+
 struct LoadProbe::RoughDemands {
   std::mutex mutex;
   std::map<std::uint32_t, RequestDemand> by_nodes;
@@ -227,6 +233,13 @@ LoadProbe::LoadProbe(const JsonValue& config, const std::string& file, const std
       !adapts_ && !scenario.system_part<RunEstimates>().sample_rules(false).needs_all.empty();
   varies_ = has_long_memory || !rates_.empty() || workload->popularity().groups.empty() ||
             has_occasional_stalls(scenario.cluster.node);
+  if (steady_ || scenario.cluster.autoscaling.on || scenario.system_properties().has_planner)
+    return;
+  without_events_ =
+      std::make_shared<LoadProbe>(config_without_events(config), file, folder, registries);
+  grows_in_warmup_ = std::ranges::any_of(scenario.events, [&](const EventConfig& e) {
+    return e.at <= scenario.warmup && (e.add_nodes || !e.resize.empty());
+  });
 }
 
 RequestDemand LoadProbe::unthrottled_demand(double rate, std::uint32_t nodes,

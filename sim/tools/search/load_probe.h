@@ -51,6 +51,9 @@ bool can_budget_decide(const RequestDemand& demand);
 /// bottleneck at `utilization`.
 double recovery_time_s(const RareClass& request, double utilization);
 
+/// The config of a single run, without its events and faults.
+JsonValue config_without_events(JsonValue config);
+
 /// Runs one sweep point of a config at any request rate and cluster size. A trace's rate is changed
 /// through its replay speed.
 class LoadProbe {
@@ -84,6 +87,12 @@ class LoadProbe {
   const TopologyConfig& topology() const { return topology_; }
   bool is_trace_replay() const { return trace_; }
   bool is_stationary() const { return steady_; }  ///< see Scenario::stationary()
+  /// The same design without the config's events and faults. Null if it has none, or if a planner
+  /// or the autoscaler changes the cluster anyway.
+  const LoadProbe* without_events() const { return without_events_.get(); }
+  /// Whether the design must also sustain a rate without its events. It need not if an event in the
+  /// warm-up adds or resizes nodes, since the cluster before that is not measured.
+  bool is_limited_without_events() const { return without_events_ != nullptr && !grows_in_warmup_; }
   /// Whether a request's cost depends on earlier ones, as with caches, batches and hot keys.
   bool adapts() const { return adapts_; }
   /// 1 / the predicted imbalance of each seed, which is proportional to its max throughput.
@@ -131,6 +140,8 @@ class LoadProbe {
   std::vector<RatePeriod> rates_;  ///< of a generated workload whose rate varies; otherwise empty
   double peak_to_mean_{1};
   std::shared_ptr<RoughDemands> rough_;
+  std::shared_ptr<const LoadProbe> without_events_;
+  bool grows_in_warmup_{};
   bool steady_{};
   bool varies_{};  ///< the load or the nodes' speed changes over time, so runs should be long
   bool adapts_{};

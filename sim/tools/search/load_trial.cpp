@@ -50,6 +50,10 @@ struct LoadTrial {
     if (absent > kDemandPrecision && tests_bursts())
       plan = test.probe->plan_test(rate / (1 - std::min(absent, 0.5)), nodes, test.seed, demand,
                                    shape);
+    if (test.is_control) {
+      plan.scenario.events.clear();
+      plan.scenario.faults.clear();
+    }
     if (down.nodes.empty() && down.zone.empty()) return plan;
     Scenario& scenario = plan.scenario;
     EventConfig& crash = scenario.events.emplace_back();
@@ -150,7 +154,8 @@ std::string describe_growth(const GrowthWatch& watch, const MetricValues& run,
 }
 
 LoadOutcome judge_against_slo(const LoadTest& test, MetricValues run) {
-  const bool events_fail = test.unavoidable && *test.unavoidable > kUsualFailures / 10;
+  const bool events_fail =
+      test.slo.empty() && test.unavoidable && *test.unavoidable > kUsualFailures / 10;
   // The number of requests that an event hits is random, so the error rate at low load may be
   // exceeded by half, but by no more than two percentage points.
   const double allowance =
@@ -219,17 +224,24 @@ bool LoadTest::growth_fails() const {
          });
 }
 
+double LoadTest::errors_at_low_load(const RunOptions& options) {
+  constexpr double kLowLoad = 0.2;
+  if (probe->is_stationary() || (slo.empty() && spare.any())) return 0;
+  if (!unavoidable) {
+    const RequestDemand& demand = probe->rough_demand();
+    const LoadTrial trial{*this, kLowLoad * probe->bound(demand), probe->nodes(), demand, options};
+    unavoidable = trial.run_and_count(probe->scenario(trial.rate, trial.nodes, seed))[kErrorRate];
+  }
+  return *unavoidable;
+}
+
 LoadOutcome LoadTest::run(double rate, std::uint32_t nodes, const RequestDemand& demand,
                           const RunOptions& options) {
   if (!can_run_confirm(demand) && growth_fails() && rate > probe->bound(demand))
     return {rate, fmt::format("{} is saturated", demand.bottleneck().phrase())};
   const LoadTrial trial{*this, rate, nodes, demand, options};
   if (!down.contains(nodes)) down[nodes] = trial.find_worst_case_failure();
-  if (slo.empty() && !spare.any() && !probe->is_stationary() && !unavoidable) {
-    constexpr double kLowLoad = 0.2;
-    const double low_rate = kLowLoad * probe->bound(probe->rough_demand());
-    unavoidable = trial.run_and_count(probe->scenario(low_rate, probe->nodes(), seed))[kErrorRate];
-  }
+  if (slo.empty()) errors_at_low_load(options);
   const LoadTestPlan plan =
       trial.plan_run(down[nodes], {.counts_errors = slo.empty(), .is_provisional = is_provisional});
   SequentialTrial rule{plan,

@@ -40,6 +40,7 @@ struct LoadTest {
   /// A pass will be repeated with the whole budget before it is a result. A design that ramps then
   /// needs only kCoarsePrecision, and need not cover a cache's TTL.
   bool is_provisional{};
+  bool is_control{};  ///< runs keep their length, but lack the config's events and faults
 
   struct Down {
     std::vector<std::uint32_t> nodes{};
@@ -53,6 +54,8 @@ struct LoadTest {
   /// `demand` sets the run's budget. Throws UsageError if the config is invalid.
   LoadOutcome run(double rate, std::uint32_t nodes, const RequestDemand& demand,
                   const RunOptions& options);
+  /// Measures `unavoidable` once; 0 if the runs have no events.
+  double errors_at_low_load(const RunOptions& options);
   /// False for an SLO that bounds no latency.
   bool growth_fails() const;
   /// The estimated CPU time of a run that measures the load to kDemandPrecision, on a reference

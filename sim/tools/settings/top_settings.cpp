@@ -111,8 +111,8 @@ void TopSettings::describe(Fields& f) {
   f.json("rank_by", rank_by, kTextOrNothing,
          "The metric by which designs are ranked: max_throughput, throughput, p99, errors, "
          "imbalance, data_moved, stale_reads, or any entry that `show` accepts. The prefix "
-         "\"highest \" or \"lowest \" sets the direction. Default: max throughput if all designs "
-         "have it, throughput in a closed loop, and otherwise p99.");
+         "\"highest \" or \"lowest \" sets the direction. Default: max throughput, but throughput "
+         "in a closed loop, and p99 if events raise it or a planner or the autoscaler acts.");
   f.json("matters", matters, kNumber,
          "The relative difference below which two designs tie. Default: 0.1.");
   f.json("show", show, kTexts,

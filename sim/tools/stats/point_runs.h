@@ -23,7 +23,7 @@ struct PointRuns {
   }
 };
 
-/// Whether the metric is a max throughput that no run has confirmed.
+/// Whether the metric is a max throughput, or a search's cluster size, that no run has confirmed.
 bool is_unconfirmed(const PointRuns& point, const std::string& metric);
 
 /// Replaces the imbalance of all nodes by that of the serving nodes, if they differ at some point.

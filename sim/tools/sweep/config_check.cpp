@@ -11,6 +11,7 @@
 
 #include "sim/config/readable.h"
 #include "sim/engine/threads.h"
+#include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/config/schema_cost.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/sweep/run_sweep.h"
@@ -118,9 +119,11 @@ void check_config(const ConfigFile& config, ConfigCheck& check) {
   check.runs = config.runs();
   for (const Problem& p : config.without_effect) check.findings.push_back({p});
   std::vector<RunEstimate> points;
-  std::ranges::move(config_warnings(config, points), std::back_inserter(check.findings));
+  std::vector<ConfigWarning> warnings = config_warnings(config, points);
   const std::optional<RunLength> length = shortest_run_length(config, points);
-  if (length) convert_estimates_to_length(*length, points, check.findings);
+  if (length) convert_estimates_to_length(*length, points, warnings);
+  check.assessment = assess(config, {}, {}, std::move(warnings));
+  std::ranges::copy(check.assessment.warnings, std::back_inserter(check.findings));
   check.not_checked = describe_what_check_skips(config);
   if (!config.replications_given) {
     double requests = schema_overhead_in_requests(config);
@@ -155,6 +158,7 @@ Document check_document(const ConfigCheck& check) {
       format_range_or_value(std::to_string(check.runs * check.min_passes),
                             std::to_string(max_runs)),
       max_runs == 1 ? "run" : "runs", format_estimated_time_and_memory(check)));
+  doc.append(not_modeled_document(check.assessment.omissions));
   if (check.not_checked.empty()) return doc;
   return doc.verbatim(
       fmt::format("Not checked: {} (run the config)", fmt::join(check.not_checked, "; ")));
@@ -177,7 +181,8 @@ nlohmann::ordered_json check_json(const ConfigCheck& check) {
           {"findings", findings},
           {"runs", check.runs},
           {"estimate", estimate},
-          {"not_checked", check.not_checked}};
+          {"not_checked", check.not_checked},
+          {"assessment", caveats_json(check.assessment)}};
 }
 
 }  // namespace shardsim

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/tools/assessment/assessment.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/warnings.h"
 #include "sim/tools/output/document.h"
@@ -29,6 +30,7 @@ struct ConfigCheck {
   std::uint32_t max_passes{1};
   std::optional<ConfigCost> cost{ConfigCost{}};  ///< run time and memory; nullopt for a study
   std::vector<std::string> not_checked{};        ///< parts of the config that only a run evaluates
+  Assessment assessment{};                       ///< without runs, so without designs
 
   /// The number of findings of a severity. All but errors and warnings count as notes.
   std::size_t count(Problem::Kind kind) const;

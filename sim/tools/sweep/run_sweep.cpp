@@ -7,23 +7,16 @@
 #include <cmath>
 
 #include "sim/engine/error.h"
-#include "sim/plugins/plugin.h"
 #include "sim/records/whole_file.h"
 #include "sim/scenario/run_estimate.h"
-#include "sim/tools/assessment/refuted_warnings.h"
 #include "sim/tools/config/schema_cost.h"
-#include "sim/tools/output/metric_labels.h"
-#include "sim/tools/ranking/broken_limits.h"
-#include "sim/tools/ranking/harms.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/uneven_domains_warning.h"
 #include "sim/tools/search/limit_search.h"
-#include "sim/tools/stats/slo.h"
 #include "sim/tools/sweep/search_cost.h"
 #include "sim/tools/sweep/seed_race.h"
 #include "sim/tools/sweep/sweep_document.h"
 #include "sim/tools/sweep/sweep_files.h"
-#include "sim/tools/values/shown_metric.h"
 
 namespace shardsim {
 
@@ -31,76 +24,12 @@ namespace {
 
 constexpr std::uint32_t kMaxReplications = 32;
 
-/// Whether the run served a rate above a predicted limit without errors. Either the prediction is
-/// wrong, or the run is too short for its queues to fill.
-bool is_served_above(const RunRecord& record, double limit) {
-  return record.metrics[kOfferedRate] > limit && record.metrics[kErrorRate] <= kUsualFailures;
-}
-
-/// Measures the max throughput of a run's point under `seeds` seeds, beginning with the run's own,
-/// unless a stored result has it. Without a need, it takes only an estimate that the run does not
-/// refute.
-void add_max_throughput(ThroughputMeter& meter, const ConfigFile& config, std::size_t run,
-                        std::uint32_t seeds, ThroughputNeed need, RunRecord& record) {
-  const Point& point = config.points[run];
-  if (!record.metrics.find(kMaxThroughput) || point.closed_loop) return;  // as in a study
-  std::vector<double>& values = record.max_throughputs;
-  record.max_throughput_skipped = !point.stationary && need != ThroughputNeed::named;
-  // Dropping the seeds whose estimate is just below the rate would bias the mean.
-  const double tolerance = point.replication > 0 ? kConfirmAbove : 1;
-  const bool estimates = need == ThroughputNeed::column || need == ThroughputNeed::none;
-  const auto suffices = [&](const MeasuredThroughput& known) {
-    return known.basis != MeasuredThroughput::Basis::estimate ||
-           (estimates && !is_served_above(record, tolerance * known.rate));
-  };
-  if (record.max_throughput_skipped || !record.throughput || !suffices(*record.throughput)) {
-    values.clear();
-    record.throughput.reset();
-  }
-  if (record.max_throughput_skipped) return;
-  try {
-    const std::string design = std::to_string(run / config.replications);
-    while (values.size() < (point.stationary ? seeds : 1)) {
-      const LoadProbe probe{config, run - point.replication};
-      const auto seed = static_cast<std::uint32_t>(point.replication + values.size());
-      MeasuredThroughput measured;
-      if (estimates) measured = meter.estimate(design, probe, seed);
-      // A search under the first seed suffices to detect overload, so later seeds stay null.
-      if (!suffices(measured) && estimates && (seed > 0 || need == ThroughputNeed::none)) {
-        record.metrics.erase(kMaxThroughput);
-        break;
-      }
-      if (!suffices(measured)) measured = meter.measure(design, probe, seed);
-      values.push_back(measured.rate);
-      if (!record.throughput)
-        record.throughput = std::make_shared<const MeasuredThroughput>(std::move(measured));
-    }
-  } catch (const UsageError&) {  // the rate cannot be changed; the run's own result stands
-  } catch (const PluginError&) {
-    throw;
-  } catch (const RunError&) {  // a load test ran out of memory; the run's own result stands
-  }
-  if (!values.empty()) record.metrics.set(kMaxThroughput, values.front());
-}
-
 /// The metrics that a sweep keeps of each run, besides main_metrics().
 std::vector<std::string> metrics_to_keep_in_memory(const ConfigFile& config) {
   std::vector<std::string> kept = config.requested_metrics();
   std::ranges::copy(config.expected_metrics, std::back_inserter(kept));
-  std::ranges::copy(ranking_metrics(), std::back_inserter(kept));
-  std::ranges::copy(limit_metrics(), std::back_inserter(kept));
-  std::ranges::copy(harm_metrics(), std::back_inserter(kept));
-  kept.emplace_back(kMeanStoredBytes);
-  if (const std::string ranked = operation_of_metric(column_metric(config.rank_by));
-      !ranked.empty()) {
-    kept.push_back(operation_error_rate(ranked));
-    for (const Operation& operation : config.first->operations()) {
-      kept.push_back(operation_error_rate(escape_pointer_segment(operation.name)));
-    }
-  }
-  for (const MetricName& m : background_work_metrics()) kept.push_back(m.pointer);
-  kept.emplace_back("/metrics/requests/offered");
-  for (const ResourceDescription& r : kResourceKinds) kept.emplace_back(r.utilization);
+  std::ranges::move(assessed_metrics(config, {.rank_by = config.rank_by}),
+                    std::back_inserter(kept));
   return kept;
 }
 
@@ -152,10 +81,9 @@ void check_expectations_and_write_summary(const ConfigFile& config, SweepResult&
                                           const SweepOptions& options, ResultFolder& folder) {
   sweep.verdicts = check_expectations(config.expectations, sweep.runs, sweep.alpha);
   try {
-    const RankedSweep ranked{config, sweep};
-    folder.finish(
-        index_csv(config, sweep, ranked.metrics_on_screen()), per_design_csv(ranked),
-        summary_json(ranked, warnings_after_runs(config, to_warnings(options.doubts), sweep.runs)));
+    const RankedSweep ranked{config, sweep, to_warnings(options.doubts)};
+    folder.finish(index_csv(config, sweep, assessed_csv_metrics(ranked)), per_design_csv(ranked),
+                  summary_json(ranked));
   } catch (const RunError& e) {
     sweep.error = e.what();
   }

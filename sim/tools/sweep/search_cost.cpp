@@ -22,10 +22,10 @@ constexpr double kOptionsBesideTodaysServer = 7;
 double cost_in_usual_runs(const ConfigFile& config, const Point& point, bool adapts,
                           double cost_of_first_seed) {
   const ThroughputNeed need = throughput_need_of(config);
-  if (need == ThroughputNeed::none || (!point.stationary && need != ThroughputNeed::named))
-    return 0;
+  if (need == ThroughputNeed::none || skips_max_throughput(point, need)) return 0;
   if (need == ThroughputNeed::column) return kCostOfEstimate;
-  if (!point.stationary) return kRunsPerSearch;
+  if (!point.stationary && (need == ThroughputNeed::named || !point.has_events))
+    return kRunsPerSearch;
   // Only the search itself can tell; about half of the designs that adapt to the load need one.
   if (adapts) return (kRunsPerSearch + kCostOfLaterSeed) / 2;
   const bool compares = config.points.size() > config.replications;
@@ -42,13 +42,6 @@ bool compares_with_todays_server(const Point& point) {
 
 }  // namespace
 
-ThroughputNeed throughput_need_of(const ConfigFile& config) {
-  if (std::ranges::count(config.requested_metrics(), kMaxThroughput) > 0)
-    return ThroughputNeed::named;
-  if (config.points.size() <= config.replications) return ThroughputNeed::none;
-  return config.rank_by.empty() ? ThroughputNeed::ranking : ThroughputNeed::column;
-}
-
 double estimate_throughput_search_cpu_s(const ConfigFile& config, std::size_t run,
                                         const RunEstimate& estimate) {
   const Point& point = config.points[run];
@@ -57,7 +50,10 @@ double estimate_throughput_search_cpu_s(const ConfigFile& config, std::size_t ru
       (cost_in_usual_runs(config, point, false, 1) == 0 && !has_today))
     return 0;
   try {
-    const LoadProbe probe{config, run};
+    const bool omits_events =
+        point.has_events && throughput_need_of(config) == ThroughputNeed::ranking;
+    const LoadProbe probe{omits_events ? config_without_events(point.config) : point.config,
+                          config.file, config.folder, *config.registries};
     const RequestDemand& demand = *estimate.pilot.demand;
     if (!std::isfinite(demand.bound())) return 0;
     const double first_seed = kCostOfDemand + kCostOfConfirmation;
@@ -67,7 +63,8 @@ double estimate_throughput_search_cpu_s(const ConfigFile& config, std::size_t ru
     const double even_rate = 1 / demand.resources[ResourceKind::cpu].mean_s;
     const double rate =
         probe.adapts() && std::isfinite(even_rate) ? even_rate : probe.bound(demand);
-    return runs * LoadTest{.probe = &probe}.cpu_s_of_run(rate, demand);
+    const double run_without_events_s = omits_events ? estimate.reference_s / kMinReplications : 0;
+    return run_without_events_s + runs * LoadTest{.probe = &probe}.cpu_s_of_run(rate, demand);
   } catch (const UsageError&) {  // the rate cannot be changed, so there is no search
     return 0;
   } catch (const PluginError&) {  // the run itself reports it

@@ -7,11 +7,12 @@
 
 #include "sim/config/renamed.h"
 #include "sim/products/products.h"
+#include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/assessment/comparison_tables.h"
 #include "sim/tools/assessment/reason.h"
-#include "sim/tools/config/key_sweep.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/output/table_width.h"
+#include "sim/tools/ranking/ranking_metric.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/uneven_domains_warning.h"
 #include "sim/tools/settings/schema_settings.h"
@@ -93,6 +94,9 @@ std::string table_legend_text(const RankedSweep& ranked) {
   const std::size_t probed = ranked.sweep.runs.front().max_throughputs.size();
   if (probed > seeds) text += fmt::format(" ({} for max throughput)", probed);
   if (seeds > 1 || probed > 1) text += "; ± is a 95% confidence interval";
+  if (const std::string qualifier = qualifier_of_metric(ranking, kMaxThroughput);
+      !qualifier.empty())
+    text += "; max throughput is" + qualifier;
   if (ranking.points.size() < 2 || ranking.conditions_only) return text;
   return text + (ranking.metric.empty() ? "; --rank-by METRIC ranks the points"
                                         : "; --rank-by picks another metric");
@@ -207,10 +211,12 @@ DataTable sweep_points_table(const RankedSweep& ranked, const std::vector<std::s
   return table;
 }
 
-RankedSweep::RankedSweep(const ConfigFile& of_config, const SweepResult& result)
-    : config(of_config),
+RankedSweep::RankedSweep(const ConfigFile& of_config, const SweepResult& result,
+                         std::vector<ConfigWarning> predicted)
+    : Assessment(assess(of_config, result.runs, of_config.ranking_criteria(), std::move(predicted),
+                        result.alpha)),
+      config(of_config),
       sweep(result),
-      ranking(rank_designs(result.runs, of_config.ranking_criteria(), result.alpha)),
       summary(summarize_ranking(
           ranking,
           ranked_metric_heading(ranking.metric,
@@ -238,10 +244,6 @@ std::vector<std::string> RankedSweep::metrics() const {
   if (std::ranges::any_of(ranking.points, has_routers))
     append_unique(all, std::string{kRouterCores});
   return all;
-}
-
-std::vector<std::string> RankedSweep::metrics_on_screen() const {
-  return decision(Verbosity::verbose).metrics_on_screen;
 }
 
 std::string RankedSweep::answer() const {
@@ -282,17 +284,14 @@ std::vector<std::string> decision_metrics(const ConfigFile& config) {
   return reason_metrics(operations, config.rank_by);
 }
 
-Document sweep_document(const RankedSweep& ranked, const std::vector<ConfigWarning>& warnings,
-                        const Document& files, const std::string& capacity, Verbosity level) {
+Document sweep_document(const RankedSweep& ranked, const Document& files,
+                        const std::string& capacity, Verbosity level) {
   const std::vector<RunRecord>& runs = ranked.sweep.runs;
   const auto max_of = [&](const char* metric) {
     double max = 0;
     for (const RunRecord& run : runs) max = std::max(max, run.metrics.value_or(metric, 0));
     return max;
   };
-  // This warning puts the ranking itself in question, so it goes with the summary.
-  std::vector<ConfigWarning> of_runs = warnings;
-  std::erase_if(of_runs, is_key_sweep_warning);
   Document doc = scenario_setup_summary(ranked.config, runs.front().metrics);
   // Exported tables are the same at any level but verbose.
   const Decision shown = ranked.decision(std::max(level, Verbosity::normal));
@@ -303,11 +302,9 @@ Document sweep_document(const RankedSweep& ranked, const std::vector<ConfigWarni
       .note("Values that share a letter do not differ significantly.", Verbosity::verbose)
       .append(trace_quality_notes(max_of("/metrics/workload/spread_over_s"),
                                   max_of("/metrics/workload/bad_rows")));
-  doc.append(advisor::plan_sections(ranked, level));
-  doc.append(warnings_and_files_document(of_runs, uneven_domains_of_designs(ranked).append(files)));
-  if (const auto w = std::ranges::find_if(warnings, is_key_sweep_warning); w != warnings.end()) {
-    doc.warning(fmt::format("{}: {}", w->setting, w->problem_and_fix_text()), Verbosity::quiet);
-  }
+  doc.append(legend_document(shown.legend)).append(advisor::plan_sections(ranked, level));
+  doc.append(warnings_and_files_document(ranked.warnings,
+                                         uneven_domains_of_designs(ranked).append(files)));
   if (std::ranges::any_of(runs, &RunRecord::max_throughput_skipped)) {
     doc.verbatim("Max throughput needs a search: " + capacity, Verbosity::quiet);
   }

@@ -4,32 +4,33 @@
 #include <string>
 #include <vector>
 
+#include "sim/tools/assessment/assessment.h"
 #include "sim/tools/assessment/decision.h"
 #include "sim/tools/output/document.h"
-#include "sim/tools/ranking/ranking.h"
 #include "sim/tools/sweep/run_sweep.h"
 
 namespace shardsim {
 
-/// A finished sweep with its ranking. It refers to the config and the result.
-struct RankedSweep {
-  RankedSweep(const ConfigFile& of_config, const SweepResult& result);
+/// A finished sweep with its assessment. It refers to the config and the result.
+struct RankedSweep : Assessment {
+  /// `predicted` is from config_warnings().
+  RankedSweep(const ConfigFile& of_config, const SweepResult& result,
+              std::vector<ConfigWarning> predicted = {});
 
   /// The config's first run of a point of the ranking.
   const Point& sweep_point_of_design(std::size_t design) const;
-  /// The metrics that the sweep's files must have: those of `show`, all that the summary cites, and
+  /// The metrics that summary.json compares: those of `show`, all that the summary cites, and
   /// the router cores if a design has routers.
   std::vector<std::string> metrics() const;
-  /// The metrics of all columns and harms that the terminal shows.
-  std::vector<std::string> metrics_on_screen() const;
   /// The config's own answer if it applies, and otherwise the summary.
   std::string answer() const;
   /// What the terminal shows at this level.
   Decision decision(Verbosity level = Verbosity::normal) const;
+  SHARDSIM_ALIAS(std::vector<std::string> metrics_on_screen() const,
+                 decision(Verbosity::verbose).metrics)
 
   const ConfigFile& config;
   const SweepResult& sweep;
-  Ranking ranking;
   RankingSummary summary;  ///< with the released names of designs, for JSON
   mutable std::map<std::size_t, double> unchanged_rates{};  ///< caches unchanged_max_throughput()
 };
@@ -39,9 +40,16 @@ std::vector<std::string> decision_metrics(const ConfigFile& config);
 
 /// What `run` and `sweep` print of a sweep. `files` says where the results are, and `capacity` is
 /// the command that measures max throughput. `level` decides whether a sharding plan is abridged.
-Document sweep_document(const RankedSweep& ranked, const std::vector<ConfigWarning>& warnings,
-                        const Document& files, const std::string& capacity,
-                        Verbosity level = Verbosity::normal);
+Document sweep_document(const RankedSweep& ranked, const Document& files,
+                        const std::string& capacity, Verbosity level = Verbosity::normal);
+
+/// The released form, whose warnings replace those of `ranked`.
+inline Document sweep_document(RankedSweep ranked, const std::vector<ConfigWarning>& warnings,
+                               const Document& files, const std::string& capacity,
+                               Verbosity level = Verbosity::normal) {
+  ranked.warnings = warnings;
+  return sweep_document(ranked, files, capacity, level);
+}
 
 /// The distinguishing settings, then `metrics`, with the rows in the order of the points. CSV ends
 /// with the settings that the points' names stand for.

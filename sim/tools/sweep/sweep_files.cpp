@@ -17,12 +17,16 @@
 #include "sim/metrics/metric_sink.h"
 #include "sim/records/csv_text.h"
 #include "sim/scenario/version.h"
+#include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/assessment/not_modeled.h"
+#include "sim/tools/assessment/reason.h"
 #include "sim/tools/help/setting_quantity.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/stored_results.h"
+#include "sim/tools/search/design_throughput.h"
+#include "sim/tools/stats/slo.h"
 #include "sim/tools/sweep/advisor_hooks.h"
 #include "sim/tools/sweep/sweep_document.h"
 #include "sim/tools/values/shown_metric.h"
@@ -57,10 +61,12 @@ std::string csv_line(const std::vector<std::string>& cells) {
   return line + "\n";
 }
 
-/// main_metrics() of a run. A max throughput that was skipped keeps its column, with a null.
+/// main_metrics() of a run. A max throughput that was skipped, or not found, keeps its column, with
+/// a null.
 std::vector<std::string> metrics_listed_in_index_csv(const RunRecord& run) {
   std::vector<std::string> names = main_metrics(run.metrics.numbers());
-  if (run.max_throughput_skipped) {
+  const bool has_no_limit = !run.max_throughputs.empty() && std::isnan(run.max_throughputs[0]);
+  if (run.max_throughput_skipped || has_no_limit) {
     names.insert(std::ranges::lower_bound(names, std::string{kMaxThroughput}), kMaxThroughput);
   }
   return names;
@@ -68,6 +74,51 @@ std::vector<std::string> metrics_listed_in_index_csv(const RunRecord& run) {
 
 void append_missing_names(std::vector<std::string>& list, const std::vector<std::string>& names) {
   for (const std::string& name : names) append_unique(list, name);
+}
+
+/// Appends the main metrics of each point. A seed may lack a rare operation, so a point's are
+/// sorted.
+void append_main_metrics(std::vector<std::string>& metrics, std::span<const RunRecord> runs) {
+  for (const PointRuns& point : group_by_point(runs)) {
+    std::set<std::string> names;
+    for (const RunRecord* run : point.runs)
+      std::ranges::move(metrics_listed_in_index_csv(*run), std::inserter(names, names.end()));
+    append_missing_names(metrics, {names.begin(), names.end()});
+  }
+}
+
+bool has_any_value(std::span<const RunRecord> runs, const std::string& metric) {
+  return std::ranges::any_of(runs, [&](const RunRecord& run) {
+    return !std::isnan(run.metrics.find(metric).value_or(NAN));
+  });
+}
+
+/// The first metrics of points.csv, in their released order: `show`, and then those that every
+/// verdict on such a config cites.
+std::vector<std::string> leading_metrics_of_points_csv(const RankedSweep& ranked) {
+  const ConfigFile& config = ranked.config;
+  const RankingCriteria& criteria = ranked.ranking.criteria;
+  std::vector<std::string> metrics = config.show;
+  const bool is_shown =
+      config.rank_by == kImbalance && std::ranges::count(metrics, kImbalanceOfAllNodes) > 0 &&
+      std::ranges::none_of(ranked.sweep.runs, imbalance_omits_idle_nodes, &RunRecord::metrics);
+  if (!config.rank_by.empty() && !is_shown) append_unique(metrics, config.rank_by);
+  if (config.first->study() != nullptr) return metrics;
+  const bool is_single = config.points.size() == config.replications;
+  const bool has_max_throughput = has_any_value(ranked.sweep.runs, kMaxThroughput) &&
+                                  (std::ranges::all_of(config.points, &Point::stationary) ||
+                                   throughput_need_of(config) == ThroughputNeed::named);
+  if (config.rank_by.empty() || is_single)
+    append_unique(metrics, criteria.closed_loop ? kGoodput
+                           : has_max_throughput ? kMaxThroughput
+                                                : kP99);
+  if (is_single) append_missing_names(metrics, {kP99, kErrorRate});
+  const bool seeks_size = !ranked.ranking.smallest.empty();
+  if (seeks_size && criteria.objective.empty()) append_unique(metrics, kMaxUtilization);
+  if ((is_single || seeks_size) && criteria.objective.size() == 1)
+    append_unique(metrics, slo_metric(criteria.objective[0]));
+  if (has_any_value(ranked.sweep.runs, kRouterCores)) append_unique(metrics, kRouterCores);
+  return metrics;
 }
 
 /// Appends the imbalance that tables show, if it differs from that of all nodes in some run.
@@ -174,8 +225,7 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep,
   std::vector<std::string> metrics;
   for (const std::string& column : config.show) append_unique(metrics, column_metric(column));
   append_missing_names(metrics, config.expected_metrics);
-  for (const RunRecord& run : sweep.runs)
-    append_missing_names(metrics, metrics_listed_in_index_csv(run));
+  append_main_metrics(metrics, sweep.runs);
   append_displayed_imbalance(metrics, sweep.runs);
   std::vector<std::string> last;
   for (const std::string& column : further_metrics) {
@@ -224,13 +274,41 @@ std::string index_csv(const ConfigFile& config, const SweepResult& sweep,
   return text;
 }
 
+std::vector<std::string> assessed_csv_metrics(const RankedSweep& ranked) {
+  const ConfigFile& config = ranked.config;
+  const std::vector<RunRecord>& runs = ranked.sweep.runs;
+  std::vector<std::string> metrics = leading_metrics_of_points_csv(ranked);
+  append_missing_names(metrics, config.expected_metrics);
+  if (config.first->study() != nullptr) return metrics;
+  std::vector<std::string> others{kMaxThroughput, kP99};
+  // The first are those that a sweep without harms has, in their released order.
+  std::vector<std::string> background;
+  for (const MetricName& m : background_work_metrics())
+    (m.pointer.ends_with("p99") ? others : background).push_back(m.pointer);
+  others.insert(others.end(), {kMaxLockUtilization, kMaxCoreUtilization, kImbalance, kStaleReads});
+  append_missing_names(others, background);
+  for (const Expectation& part : ranked.ranking.criteria.objective)
+    others.push_back(slo_metric(part));
+  append_missing_names(others, ranking_metrics());
+  for (const Harm& harm : harms()) others.push_back(harm.metric);
+  std::vector<std::string> operations = operations_by_frequency(ranked.ranking);
+  std::ranges::sort(operations);
+  for (const std::string& operation : operations) {
+    others.push_back(operation + "/partitions_touched");
+    if (ranked.ranking.error_metric != kErrorRate)
+      others.push_back(operation + "/latency_us/never_fraction");
+  }
+  std::erase_if(others, [&](const std::string& metric) { return !has_any_value(runs, metric); });
+  append_missing_names(metrics, others);
+  return metrics;
+}
+
 std::string per_design_csv(const RankedSweep& ranked) {
   const Ranking& ranking = ranked.ranking;
-  std::vector<std::string> metrics = ranked.metrics();
-  for (const RunRecord& run : ranked.sweep.runs)
-    append_missing_names(metrics, metrics_listed_in_index_csv(run));
+  std::vector<std::string> metrics = leading_metrics_of_points_csv(ranked);
+  append_main_metrics(metrics, ranked.sweep.runs);
   append_displayed_imbalance(metrics, ranked.sweep.runs);
-  append_missing_names(metrics, ranked.metrics_on_screen());
+  append_missing_names(metrics, assessed_csv_metrics(ranked));
   const std::vector<std::string> settings = ranked.config.swept_settings();
   std::vector<std::string> ranks(ranking.points.size());
   for (const RankedGroup& g : ranking.groups) {
@@ -244,6 +322,8 @@ std::string per_design_csv(const RankedSweep& ranked) {
   for (const std::string& m : metrics) {
     for (const char* part : {".mean", ".low", ".high"}) row.push_back(dotted_name(m) + part);
   }
+  row.emplace_back("outcome");
+  const std::vector<std::string> outcomes = design_outcomes(ranking);
   std::string text = csv_line(row);
   for (std::size_t i = 0; i < ranking.points.size(); ++i) {
     const PointRuns& p = ranking.points[i];
@@ -258,12 +338,13 @@ std::string per_design_csv(const RankedSweep& ranked) {
                  {csv_number(e.value), csv_number(std::isnan(e.low) ? e.value - e.within : e.low),
                   csv_number(std::isnan(e.high) ? e.value + e.within : e.high)});
     }
+    row.push_back(outcomes[i]);
     text += csv_line(row);
   }
   return text;
 }
 
-std::string summary_json(const RankedSweep& ranked, const std::vector<ConfigWarning>& warnings) {
+std::string summary_json(const RankedSweep& ranked) {
   const ConfigFile& config = ranked.config;
   const SweepResult& sweep = ranked.sweep;
   std::vector<std::string> imbalance;
@@ -308,7 +389,7 @@ std::string summary_json(const RankedSweep& ranked, const std::vector<ConfigWarn
   if (Json sharding = advisor::plan_summary(ranked); !sharding.is_null())
     all["sharding"] = std::move(sharding);
   all["expect"] = std::move(judged);
-  all["doubts"] = Json::parse(warnings_json(warnings));
+  all["doubts"] = Json::parse(warnings_json(ranked.warnings));
   all["answer"] = ranked.answer();
   // The report data of lab studies is compared byte for byte, and this wording may change.
   if (config.first->study() == nullptr) {
@@ -317,7 +398,13 @@ std::string summary_json(const RankedSweep& ranked, const std::vector<ConfigWarn
       all["not_modeled"] = std::move(list);
     all["decision"] = decision_json(ranked.decision());
   }
+  all["assessment"] = assessment_json(ranked);
   return json_text(all, 1) + "\n";
+}
+
+std::string summary_json(RankedSweep ranked, const std::vector<ConfigWarning>& warnings) {
+  ranked.warnings = warnings;
+  return summary_json(ranked);
 }
 
 ConfigFile load_config_of_stored_sweep(const std::string& folder, ConfigOverrides overrides,

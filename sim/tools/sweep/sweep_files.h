@@ -33,7 +33,9 @@ nlohmann::ordered_json compared_json(std::span<const RunRecord> runs,
 
 /// `summary.json`: the config, from which the sweep can run again, each run with its main metrics,
 /// the comparison, the ranking, the verdicts, the warnings and the answer.
-std::string summary_json(const RankedSweep& ranked, const std::vector<ConfigWarning>& warnings);
+std::string summary_json(const RankedSweep& ranked);
+/// The released form, whose warnings replace those of `ranked`.
+std::string summary_json(RankedSweep ranked, const std::vector<ConfigWarning>& warnings);
 
 /// `index.csv`: a row per run with its swept values and main metrics. With replications, each shown
 /// metric also has its point's `mean` and the half-width of the confidence interval (`within`).
@@ -42,8 +44,13 @@ std::string summary_json(const RankedSweep& ranked, const std::vector<ConfigWarn
 std::string index_csv(const ConfigFile& config, const SweepResult& sweep,
                       const std::vector<std::string>& further_metrics = {});
 
+/// The metrics that a verdict or a table of this sweep may cite, in an order that no verdict
+/// changes.
+std::vector<std::string> assessed_csv_metrics(const RankedSweep& ranked);
+
 /// `points.csv`: a row per design with its swept values, its rank and flag, and the `mean` and the
-/// interval bounds `low` and `high` of each metric. Units are as in `index.csv`.
+/// interval bounds `low` and `high` of each metric, and then its outcome. Units are as in
+/// `index.csv`.
 std::string per_design_csv(const RankedSweep& ranked);
 
 /// The config of a finished sweep, from the folder with its results. If `summary.json` has no

@@ -23,6 +23,9 @@ std::string measured_throughput_json(const MeasuredThroughput& measured) {
                               {"standard_error", measured.demand.standard_error},
                               {"requests", measured.requests}};
   if (!measured.burst_of.empty()) json["burst_of"] = measured.burst_of;
+  if (measured.omits_events) json["omits_events"] = true;
+  if (!std::isnan(measured.p99_us_without_events))
+    json["p99_us_without_events"] = json_of_number(measured.p99_us_without_events);
   for (const ResourceDescription& resource : kResourceKinds) {
     const ResourceDemand& demand = measured.demand.resources[resource.kind];
     if (!(demand.max_s > 0)) continue;
@@ -39,7 +42,10 @@ std::shared_ptr<const MeasuredThroughput> measured_throughput_in(
   const nlohmann::ordered_json& json = result["max_throughput"];
   MeasuredThroughput measured{.rate = number_of_json(json.at("rate_per_s")).value_or(NAN),
                               .requests = json.at("requests").get<double>(),
-                              .burst_of = json.value("burst_of", "")};
+                              .burst_of = json.value("burst_of", ""),
+                              .omits_events = json.value("omits_events", false)};
+  if (json.contains("p99_us_without_events"))
+    measured.p99_us_without_events = number_of_json(json["p99_us_without_events"]).value_or(NAN);
   for (std::size_t i = 0; i < kThroughputBases.size(); ++i) {
     if (json.at("basis").get<std::string>() == kThroughputBases[i])
       measured.basis = static_cast<MeasuredThroughput::Basis>(i);

@@ -27,6 +27,11 @@ struct MeasuredThroughput {
   double requests{};  ///< simulated for it
   /// The operation whose rare requests cause the errors that set the limit; usually empty.
   std::string burst_of{};
+  bool omits_events{};  ///< the config has events or faults, which the measurement left out
+  /// The p99 of the configured run without its events and faults; NaN unless it chooses the metric.
+  double p99_us_without_events{NAN};
+  /// The measurement without the events, if this one has them and started from it. Not stored.
+  std::shared_ptr<const MeasuredThroughput> without_events{};
 };
 
 /// "rare, expensive post requests"

@@ -19,6 +19,7 @@ struct MetricCatalog {
   std::mutex mutex;
   std::function<std::vector<MetricName>()> list{[] { return metric_names(); }};
   std::vector<MetricName> names;
+  bool is_registered{};
 
   /// All metric declarations. The caller must hold the mutex.
   const std::vector<MetricName>& all() {
@@ -30,6 +31,15 @@ struct MetricCatalog {
 MetricCatalog& metric_catalog() {
   static MetricCatalog catalog;
   return catalog;
+}
+
+std::vector<MetricName> declared_metrics_where(bool (*is_wanted)(const MetricName&)) {
+  const std::lock_guard lock{metric_catalog().mutex};
+  std::vector<MetricName> found;
+  for (const MetricName& m : metric_catalog().all()) {
+    if (is_wanted(m)) found.emplace_back(m).pointer.insert(0, kMetricsRoot);
+  }
+  return found;
 }
 
 BusiestPart most_utilized_resource(const MetricValues& run,
@@ -49,6 +59,13 @@ void register_metric_declarations(std::function<std::vector<MetricName>()> names
   const std::lock_guard lock{catalog.mutex};
   catalog.list = std::move(names);
   catalog.names.clear();
+  catalog.is_registered = true;
+}
+
+void register_default_metric_declarations(const std::function<std::vector<MetricName>()>& names) {
+  MetricCatalog& catalog = metric_catalog();
+  const std::lock_guard lock{catalog.mutex};
+  if (!std::exchange(catalog.is_registered, true)) catalog.names = names();
 }
 
 std::optional<MetricName> declared_metric(std::string_view pointer) {
@@ -61,12 +78,12 @@ std::optional<MetricName> declared_metric(std::string_view pointer) {
 }
 
 std::vector<MetricName> background_work_metrics() {
-  const std::lock_guard lock{metric_catalog().mutex};
-  std::vector<MetricName> found;
-  for (const MetricName& m : metric_catalog().all()) {
-    if (m.background != Background::none) found.emplace_back(m).pointer.insert(0, kMetricsRoot);
-  }
-  return found;
+  return declared_metrics_where(
+      [](const MetricName& m) { return m.background != Background::none; });
+}
+
+std::vector<MetricName> declared_harm_metrics() {
+  return declared_metrics_where([](const MetricName& m) { return m.harm.has_value(); });
 }
 
 MetricValues::MetricValues(Numbers numbers) : numbers_(std::move(numbers)) {

@@ -21,6 +21,7 @@ namespace shardsim {
 inline constexpr const char* kMaxThroughput = "/metrics/hotspot/carried_per_s";
 inline constexpr const char* kGoodput = "/metrics/requests/goodput_per_s";
 inline constexpr const char* kOfferedRate = "/metrics/requests/offered_per_s";
+inline constexpr const char* kOfferedRequests = "/metrics/requests/offered";
 inline constexpr const char* kP99 = "/metrics/requests/latency_us/p99";
 /// The share of requests that failed or never got a reply.
 inline constexpr const char* kErrorRate = "/metrics/requests/latency_us/never_fraction";
@@ -47,6 +48,7 @@ inline constexpr const char* kNodesPerShard = "/metrics/hotspot/shards/nodes_eac
 /// copies them from `hotspot.node`.
 inline constexpr const char* kMeanUtilization = "/metrics/hotspot/serving_nodes/mean";
 inline constexpr const char* kImbalance = "/metrics/hotspot/serving_nodes/max_over_mean";
+inline constexpr const char* kServingNodes = "/metrics/hotspot/serving_nodes/count";
 inline constexpr const char* kImbalanceOfAllNodes = "/metrics/hotspot/node/max_over_mean";
 inline constexpr const char* kDataMoved = "/metrics/rebalance/keys_moved_over_all";
 inline constexpr const char* kStaleReads = "/metrics/replication/stale_fraction";
@@ -74,10 +76,14 @@ inline constexpr auto kHeadlineLabels =
 /// Registers the metrics of all systems and studies. Without this call only the metrics that every
 /// run has are declared. `names` is called when the first declaration is needed.
 void register_metric_declarations(std::function<std::vector<MetricName>()> names);
+/// The same, unless a program has registered its own.
+void register_default_metric_declarations(const std::function<std::vector<MetricName>()>& names);
 /// The declaration of the metric at this JSON pointer; nullopt if there is none.
 std::optional<MetricName> declared_metric(std::string_view pointer);
 /// The metrics that systems declare as background work; see MetricSink::mark_as_background_work().
 std::vector<MetricName> background_work_metrics();
+/// The metrics that are declared as harms; see MetricSink::mark_as_harm().
+std::vector<MetricName> declared_harm_metrics();
 
 /// The metrics of one run, parsed once. Paths are JSON pointers into a result ("/metrics/…").
 class MetricValues {
@@ -109,6 +115,8 @@ class MetricValues {
   void erase(const std::string& path) { numbers_.erase(path); }
   /// Frees all metrics except `paths`; the full set takes 130 KiB per run.
   void keep_only(std::span<const std::string> paths);
+  /// Frees the JSON, and keeps all numbers and warnings.
+  void drop_json() { source_.reset(); }
 
  private:
   Numbers numbers_;

@@ -8,10 +8,11 @@
 
 #include "sim/engine/error.h"
 #include "sim/scenario/run.h"
+#include "sim/tools/assessment/assessment_output.h"
 #include "sim/tools/diagnosis/recorded_waits.h"
 #include "sim/tools/output/charts.h"
 #include "sim/tools/output/metric_text.h"
-#include "sim/tools/ranking/harms.h"
+#include "sim/tools/ranking/harm_lines.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/runner.h"
 #include "sim/tools/why/trace_file.h"
@@ -165,10 +166,21 @@ std::vector<PointDiagnosis> run_and_diagnose_sweep_points(const ConfigFile& conf
   return points;
 }
 
+std::shared_ptr<const Assessment> assess_diagnosed_runs(const ConfigFile& config,
+                                                        std::span<const PointDiagnosis> points) {
+  std::vector<RunRecord> runs;
+  for (const PointDiagnosis& p : points) {
+    runs.push_back({.point = p.values, .status = RunStatus::ok, .metrics = p.metrics});
+    runs.back().metrics.keep_only(flag_metrics());
+  }
+  return assess_search(config, std::move(runs), {});
+}
+
 Document diagnosis_document(const ConfigFile& config, std::span<const PointDiagnosis> points,
-                            const std::string& trace_line) {
+                            const Assessment& assessment, const std::string& trace_line) {
   Document doc = scenario_setup_summary(config, points.front().metrics);
-  doc.table(slowest_requests_table(points), TableIn::exports);
+  doc.append(warnings_document(assessment.warnings))
+      .table(slowest_requests_table(points), TableIn::exports);
   for (const PointDiagnosis& p : points) {
     doc.blank_line().title(p.values.empty() ? "" : "With " + selection_text(p.values),
                            Verbosity::quiet);
@@ -185,13 +197,18 @@ Document diagnosis_document(const ConfigFile& config, std::span<const PointDiagn
     for (const Diagnosis& other : p.diagnosis.others)
       doc.value("Also", other.cause, Verbosity::quiet);
     doc.value("Diagnosis", p.diagnosis.details, Verbosity::quiet);
-    doc.value("Harm", join_with_commas(describe_harms(p.metrics)), Verbosity::quiet);
+    const std::size_t design = assessment.ranking.index_of(p.values);
+    doc.value("Harm", join_with_commas(describe_harms(assessment.ranking, design)),
+              Verbosity::quiet);
+    doc.value("Limit exceeded", join_with_commas(assessment.ranking.broken_limits[design]),
+              Verbosity::quiet);
     if (p.culprit) doc.append(root_cause_document(*p.culprit, p.diagnosis.what));
   }
   return doc;
 }
 
-Json why_json(const ConfigFile& config, std::span<const PointDiagnosis> points) {
+Json why_json(const ConfigFile& config, std::span<const PointDiagnosis> points,
+              const Assessment& assessment) {
   Json all = Json::array();
   for (const PointDiagnosis& p : points) {
     Json slowest = Json::array();
@@ -217,10 +234,12 @@ Json why_json(const ConfigFile& config, std::span<const PointDiagnosis> points) 
                    {"slowest", std::move(slowest)},
                    {"also", std::move(also)}});
   }
-  return {{"name", config.name}, {"points", std::move(all)}};
+  return {
+      {"name", config.name}, {"points", std::move(all)}, {"assessment", caveats_json(assessment)}};
 }
 
-Json diagnosis_report(const ConfigFile& config, std::span<const PointDiagnosis> points) {
+Json diagnosis_report(const ConfigFile& config, std::span<const PointDiagnosis> points,
+                      const Assessment& assessment) {
   std::vector<std::string> answers;
   Json slowest = Json::array();
   for (const PointDiagnosis& p : points) {
@@ -237,6 +256,8 @@ Json diagnosis_report(const ConfigFile& config, std::span<const PointDiagnosis> 
   return {{"name", config.name},
           {"question", "What did the slowest request wait for?"},
           {"answer", as_sentences(answers)},
+          {"facts", harm_lines(assessment.ranking, DesignNames{assessment.ranking})},
+          {"assessment", caveats_json(assessment)},
           {"slowest_requests", std::move(slowest)}};
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/scenario/request_trace.h"
+#include "sim/tools/assessment/assessment.h"
 #include "sim/tools/output/document.h"
 #include "sim/tools/values/metric_values.h"
 #include "sim/tools/why/culprit.h"
@@ -36,14 +37,20 @@ struct WhyOptions {
 std::vector<PointDiagnosis> run_and_diagnose_sweep_points(const ConfigFile& config,
                                                           const WhyOptions& options);
 
+/// Assesses the diagnosed runs. With one seed and no max throughput, they name no winner.
+std::shared_ptr<const Assessment> assess_diagnosed_runs(const ConfigFile& config,
+                                                        std::span<const PointDiagnosis> points);
+
 /// For each point: its slowest requests, its bottleneck and the setting to change. `trace_line`
 /// names the trace file; it may be empty.
 Document diagnosis_document(const ConfigFile& config, std::span<const PointDiagnosis> points,
-                            const std::string& trace_line);
+                            const Assessment& assessment, const std::string& trace_line);
 /// What `why --json` prints.
-nlohmann::ordered_json why_json(const ConfigFile& config, std::span<const PointDiagnosis> points);
+nlohmann::ordered_json why_json(const ConfigFile& config, std::span<const PointDiagnosis> points,
+                                const Assessment& assessment);
 /// The data of the report that `why --out` writes; see format_search_report_file().
 nlohmann::ordered_json diagnosis_report(const ConfigFile& config,
-                                        std::span<const PointDiagnosis> points);
+                                        std::span<const PointDiagnosis> points,
+                                        const Assessment& assessment);
 
 }  // namespace shardsim

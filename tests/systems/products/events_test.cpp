@@ -130,7 +130,7 @@ std::string omissions_text(const std::string& config, Settings settings) {
   std::string all;
   for (const AppliedOmission& applied :
        omissions_of(config_from_text(config, "c.json", overrides, built_in())))
-    all.append(applied.omission->what).append("\n");
+    all.append(applied.what).append("\n");
   return all;
 }
 

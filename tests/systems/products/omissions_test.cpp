@@ -4,11 +4,13 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <array>
 #include <nlohmann/json.hpp>
 #include <set>
 #include <sstream>
 #include <string>
 
+#include "sim/products/product_omissions.h"
 #include "sim/products/products.h"
 #include "sim/records/whole_file.h"
 #include "sim/tools/assessment/not_modeled.h"
@@ -74,19 +76,21 @@ TEST(Omissions, EachAppliesToSomeConfigOfEachOfItsProducts) {
       {kTable, {R"(table.sort_key=["b"])"}},
       {kTable, {R"(table.indexes=[{ "columns": ["b"], "kind": "local" }])"}},
       {kTable, {R"(table.shard_key=["a","b"])", R"(table.indexes=[{ "columns": ["b"] }])"}}};
-  std::set<std::pair<const ProductOmission*, std::string_view>> seen;
+  std::set<std::array<std::string, 3>> seen;
   for (const DatabaseProduct& product : database_products()) {
     for (auto [config, settings] : configs) {
       settings.push_back(fmt::format("product={}", product.name));
       if (product.is_generic()) settings.emplace_back("cluster.node.database=postgresql");
       if (!errors_of(config, settings).empty()) continue;
-      for (const auto& [omission, products] : omissions_of(config_with(config, settings)))
-        seen.insert({omission, products.at(0)});
+      for (const AppliedOmission& applied : omissions_of(config_with(config, settings)))
+        seen.insert({applied.what, applied.when, applied.products.at(0)});
     }
   }
   for (const ProductOmission& omission : product_omissions()) {
     for (const std::string_view product : omission.product_names())
-      EXPECT_TRUE(seen.contains({&omission, product})) << product << ": " << omission.what;
+      EXPECT_TRUE(seen.contains(
+          {std::string{omission.what}, std::string{omission.when.text}, std::string{product}}))
+          << product << ": " << omission.what;
   }
 }
 

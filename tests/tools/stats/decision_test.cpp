@@ -6,7 +6,6 @@
 
 #include "sim/tools/output/document.h"
 #include "sim/tools/output/metric_labels.h"
-#include "sim/tools/ranking/harms.h"
 #include "sim/tools/values/measured_throughput.h"
 #include "tests/tools/stats/stored_screen.h"
 
@@ -14,6 +13,9 @@ namespace shardsim {
 namespace {
 
 using Texts = std::vector<std::string>;
+
+constexpr const char* kDataLost = "/metrics/replacement/keys_lost_fraction";
+constexpr const char* kWritesLost = "/metrics/replication/acknowledged_writes_lost";
 
 class DecisionOf : public testing::Test {
  protected:
@@ -141,8 +143,9 @@ TEST_F(DecisionOf, VerdictNamesEachWinnerWithItsRangeOfTheSweptNumber) {
     add({{"/name", R"("by customer")"}, {"/x", "1"}, skew}, {{kMaxThroughput, rate}});
     add({{"/name", R"("by order ID")"}, {"/x", "2"}, skew}, {{kMaxThroughput, 1000}});
   }
-  EXPECT_EQ(decided().verdicts, Texts{R"("by customer" has the highest max throughput up to Zipf )"
-                                      R"(1, and "by order ID" at Zipf 1.3.)"});
+  EXPECT_EQ(decided().verdicts,
+            Texts{R"("by customer" has the highest max throughput up to Zipf )"
+                  R"(1 (by 2.00x to 4.00x), and "by order ID" at Zipf 1.3 (by 2.00x).)"});
 }
 
 TEST_F(DecisionOf, VerdictOnClusterSizesStatesATieAndExplainsTheChangeOfWinner) {
@@ -339,7 +342,8 @@ TEST_F(DecisionOf, SeveralConditionsGetOneTableInsteadOfALineEach) {
   add({{"/workload/zipf", "1"}, {"/x", R"("a")"}}, {{kP99, 4000}});
   add({{"/workload/zipf", "1"}, {"/x", R"("b")"}}, {{kP99, 3000}});
   const Decision decision = decided();
-  EXPECT_EQ(decision.verdicts, Texts{R"("a" has the lowest p99 at Zipf 0, and "b" at Zipf 1.)"});
+  EXPECT_EQ(decision.verdicts,
+            Texts{R"("a" has the lowest p99 at Zipf 0 (by 2.00x), and "b" at Zipf 1 (by 1.33x).)"});
   EXPECT_EQ(screen_of(Document{}.table(decision.conditions)),
             "  condition  best       a       b\n"
             "  zipf 0     a     1.00ms  2.00ms\n"

@@ -1,0 +1,101 @@
+#include "sim/tools/assessment/assessment.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "sim/config/json_text.h"
+#include "sim/scenario/load_checks.h"
+#include "sim/scenario/resources.h"
+#include "sim/scenario/run_estimate.h"
+#include "sim/tools/assessment/refuted_warnings.h"
+#include "sim/tools/output/metric_labels.h"
+#include "sim/tools/ranking/broken_limits.h"
+#include "sim/tools/stats/slo.h"
+#include "sim/tools/values/shown_metric.h"
+
+namespace shardsim {
+
+namespace {
+
+std::vector<ConfigWarning> warnings_for_search(const ConfigFile& config,
+                                               const std::vector<std::string>& searched) {
+  try {
+    std::vector<RunEstimate> estimates;
+    std::vector<ConfigWarning> warnings =
+        config_warnings(config, estimates, PilotGoal::detect_saturation);
+    std::erase_if(warnings, [&](const ConfigWarning& w) {
+      return predicts_lasting_overload(w) || std::ranges::count(searched, w.setting) > 0;
+    });
+    return warnings;
+  } catch (const UsageError&) {  // a search does not make the configured run, and checks its own
+    return {};
+  }
+}
+
+}  // namespace
+
+Assessment assess(const ConfigFile& config, std::span<const RunRecord> runs,
+                  const RankingCriteria& criteria, std::vector<ConfigWarning> warnings,
+                  double alpha) {
+  return {.ranking = rank_designs(runs, criteria, alpha),
+          .without_effect = config.without_effect,
+          .warnings = warnings_after_runs(config, std::move(warnings), runs),
+          .omissions = omissions_of(config)};
+}
+
+std::shared_ptr<const Assessment> assess_search(const ConfigFile& config,
+                                                std::vector<RunRecord> runs,
+                                                const RankingCriteria& criteria,
+                                                const std::vector<std::string>& searched) {
+  auto owned = std::make_shared<const std::vector<RunRecord>>(std::move(runs));
+  Assessment assessment = assess(config, *owned, criteria, warnings_for_search(config, searched));
+  assessment.owned_runs = std::move(owned);
+  return std::make_shared<const Assessment>(std::move(assessment));
+}
+
+Assessment assess_stored(const nlohmann::ordered_json& stored, std::vector<RunRecord> runs) {
+  const auto none = nlohmann::ordered_json::array();
+  Assessment assessment{
+      .omissions = omissions_from_json(stored.value("not_modeled", none)),
+      .owned_runs = std::make_shared<const std::vector<RunRecord>>(std::move(runs))};
+  assessment.ranking = rank_designs(*assessment.owned_runs, {});
+  for (const auto& w : stored_warnings_json(stored)) {
+    ConfigWarning warning{{Problem::Kind::warning, w.value("setting", ""), w.value("text", "")}};
+    for (const auto& entry : w.at("point").items())
+      warning.point.emplace_back(entry.key(), json_text(entry.value()));
+    assessment.warnings.push_back(std::move(warning));
+  }
+  return assessment;
+}
+
+nlohmann::ordered_json stored_warnings_json(const nlohmann::ordered_json& stored) {
+  // Results before model 17 have only `doubts`, which lack the settings without effect.
+  return stored.contains("assessment") ? stored["assessment"].at("warnings")
+                                       : stored.value("doubts", nlohmann::ordered_json::array());
+}
+
+std::vector<std::string> flag_metrics() {
+  std::vector<std::string> all = harm_metrics();
+  std::ranges::move(limit_metrics(), std::back_inserter(all));
+  all.insert(all.end(), {kOfferedRequests, kOfferedRate});
+  return all;
+}
+
+std::vector<std::string> assessed_metrics(const ConfigFile& config,
+                                          const RankingCriteria& criteria) {
+  std::vector<std::string> all = flag_metrics();
+  std::ranges::move(ranking_metrics(), std::back_inserter(all));
+  for (const Expectation& part : criteria.objective) all.push_back(slo_metric(part));
+  for (const MetricName& m : background_work_metrics()) all.push_back(m.pointer);
+  for (const ResourceDescription& r : kResourceKinds) all.emplace_back(r.utilization);
+  all.emplace_back(kMeanStoredBytes);
+  if (criteria.rank_by.empty()) return all;
+  const std::string ranked = operation_of_metric(all.emplace_back(column_metric(criteria.rank_by)));
+  if (ranked.empty()) return all;
+  all.push_back(operation_error_rate(ranked));
+  for (const Operation& operation : config.first->operations())
+    all.push_back(operation_error_rate(escape_pointer_segment(operation.name)));
+  return all;
+}
+
+}  // namespace shardsim

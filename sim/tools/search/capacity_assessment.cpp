@@ -1,0 +1,71 @@
+#include <algorithm>
+#include <memory>
+
+#include "sim/tools/search/capacity.h"
+#include "sim/tools/values/measured_throughput.h"
+
+namespace shardsim {
+
+namespace {
+
+/// A record for each seed, with its limit as `metric`. Node counts are shifted so that their mean
+/// is the size that suffices under all seeds, as in the table.
+std::vector<RunRecord> runs_at_limit(const SustainedLoad& design, const char* metric) {
+  std::vector<RunRecord> runs = design.runs;
+  runs.resize(design.error.empty() ? design.limits.values.size() : 1);
+  const double shift = design.nodes > 0 ? design.nodes - design.limit.value : 0;
+  for (std::size_t seed = 0; seed < runs.size(); ++seed) {
+    RunRecord& run = runs[seed];
+    run.point = design.values;
+    run.seed = seed;
+    run.status = RunStatus::ok;
+    run.errors_at_low_load = run.errors_at_low_load.value_or(0);
+    if (design.error.empty()) run.metrics.set(metric, design.limits.values[seed] + shift);
+    if (design.is_estimate) run.throughput = std::make_shared<const MeasuredThroughput>();
+  }
+  for (const double evenness : design.limits.foreseen)
+    runs[0].predicted_imbalance.push_back(1 / evenness);
+  return runs;
+}
+
+}  // namespace
+
+std::vector<std::string> settings_searched_by_capacity(const CapacityOptions& options) {
+  std::vector<std::string> searched{"/workload/arrivals/rate", "/duration"};
+  if (options.rate) searched.emplace_back("/cluster/nodes");
+  if (options.spare.any() && options.objective.empty())
+    searched.insert(searched.end(), {"/events", "/faults"});
+  return searched;
+}
+
+void assess_capacities(const ConfigFile& config, const CapacityOptions& options,
+                       Capacities& found) {
+  const char* metric = options.rate ? kServingNodes : kMaxThroughput;
+  std::vector<RunRecord> runs;
+  std::vector<Series> limits;
+  for (const SustainedLoad& design : found.points) {
+    std::ranges::move(runs_at_limit(design, metric), std::back_inserter(runs));
+    if (design.error.empty()) limits.push_back(design.limits);
+  }
+  // Each design meets the SLO at its limit, so the criteria have none.
+  found.assessment = assess_search(config, std::move(runs),
+                                   {.matters = config.matters,
+                                    .rank_by = metric,
+                                    .higher_is_better = !options.rate,
+                                    .baseline = config.baseline,
+                                    .roles = Scenario::setting_roles(*config.registries)},
+                                   settings_searched_by_capacity(options));
+  const Ranking& ranking = found.assessment->ranking;
+  const std::vector<std::string> letters = significance_letters(limits, kDefaultAlpha);
+  auto letter = letters.begin();
+  for (SustainedLoad& design : found.points) {
+    design.broken_limits = ranking.broken_limits[ranking.index_of(design.values)];
+    if (design.error.empty()) design.letters = *letter++;
+  }
+  const auto best = std::ranges::find_if(found.points, [&](const SustainedLoad& design) {
+    return design.error.empty() && design.values == ranking.points[ranking.best].values;
+  });
+  found.best = static_cast<std::size_t>(best - found.points.begin());
+}
+
+}  // namespace shardsim
