@@ -192,6 +192,13 @@ if(TARGET shardsim_cli)
   add_test(NAME cli.CheckJson COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cli/check_json
                                       $<TARGET_FILE:shardsim_cli>)
   set_tests_properties(cli.CheckJson PROPERTIES LABELS slow TIMEOUT 900)
+  add_test(NAME cli.EveryCommandMakesEveryStatement COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cli/statements.py
+                                                          $<TARGET_FILE:shardsim_cli>)
+  set(relations ${CMAKE_CURRENT_SOURCE_DIR}/random/relations.py $<TARGET_FILE:shardsim_cli>)
+  add_test(NAME random.RelationsHoldOnAllSystems COMMAND ${relations} --searches 0)
+  add_test(NAME random.RelationsHoldForMaxThroughput COMMAND ${relations} --searches 1 --adaptive 0 --seeds 0 12)
+  set_tests_properties(cli.EveryCommandMakesEveryStatement random.RelationsHoldOnAllSystems
+                       random.RelationsHoldForMaxThroughput PROPERTIES LABELS property TIMEOUT 600)
   add_test(NAME oracles.MaxThroughputHoldsInLongRuns COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/reality/max_throughput.py
                                                              $<TARGET_FILE:shardsim_cli> --seeds 0 1 2 3 7 11 29 84 1006 1021 1059 2019 10000 10002)
   set_tests_properties(oracles.MaxThroughputHoldsInLongRuns PROPERTIES LABELS slow TIMEOUT 600)
