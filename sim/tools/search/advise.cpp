@@ -33,15 +33,15 @@ class ConfigChangeSearch {
     constexpr std::size_t kMaxRounds = 4;
     trials_.run_untried_change_sets(std::vector<ChangeSet>(1));  // the unchanged config
     if (trials_.runner.stopped()) return AdviceEnd::stopped;
+    std::vector<ChangeSet> singles;
+    for (std::size_t i = 0; i < changes_.all().size(); ++i) singles.push_back({i});
+    trials_.run_untried_change_sets(std::span{singles}.first(changes_.sweep_change_count()));
     if (const double usage = trials_.typical_metric_to_slo_ratio({}); usage <= 1) {
       const bool one_run_suffices =
           !has_slo_ && usage < kSafeUsage && changes_.sweep_change_count() == 0;
       if (!one_run_suffices) trials_.run_with_more_seeds({{}}, seeds_);
       met_unchanged_ = trials_.typical_metric_to_slo_ratio({}) <= 1;
     }
-    std::vector<ChangeSet> singles;
-    for (std::size_t i = 0; i < changes_.all().size(); ++i) singles.push_back({i});
-    trials_.run_untried_change_sets(std::span{singles}.first(changes_.sweep_change_count()));
     // A trial may meet the objective in its first run and miss it under other seeds. The search
     // then continues with another round.
     for (std::size_t round = 1; round <= kMaxRounds; ++round) {

@@ -226,6 +226,8 @@ Document advice_summary(const ConfigFile& config, const Advice& advice) {
     }
   } else if (needed) {
     if (best.broken_limits.empty()) doc.summary("No candidate change that was tried helps");
+  } else if (advice.trials.size() - 1 + advice.rejected.size() < advice.swept) {
+    doc.summary("Not all other values of the sweep were tried; --budget allows a longer search");
   } else if (!has_slo && advice.swept > 0) {
     doc.summary(fmt::format("No other value of the sweep {}is better by {:g}%",
                             std::ranges::any_of(advice.trials, &RemedyTrial::loses_more_data)

@@ -69,16 +69,26 @@ void TrialCriteria::complete_run(const std::string& name, const ConfigFile& tria
   if (trial.points[0].has_controller || trial.points[0].closed_loop) return;
   const bool is_bounded = std::ranges::count(advice_.objective, kMaxThroughput, slo_metric) > 0;
   const bool ranks = ranking_.rank_by.empty() || column_metric(ranking_.rank_by) == kMaxThroughput;
-  if (!is_bounded && (!ranks || usage_of_run(advice_.objective, run).usage > 1))
-    return run.metrics.erase(kMaxThroughput);
-  // The runs that count begin with seed 0 or 1.
+  // For the ranking alone, it is worth its cost only in the first runs of the final comparison.
+  constexpr std::uint32_t kRankedSeeds = 3;
+  const bool is_ranked =
+      ranks && seed >= 1 && seed <= kRankedSeeds && usage_of_run(advice_.objective, run).usage <= 1;
+  run.metrics.erase(kMaxThroughput);
+  if (!is_bounded && !is_ranked) return;
   const DesignMeasurement wanted{
       .name = name,
       .replication = seed,
       .need = is_bounded || names_max_throughput_ ? ThroughputNeed::named : ThroughputNeed::ranking,
-      .chooses_metric = ranking_.rank_by.empty() && seed <= 1};
-  run.throughput =
-      std::make_shared<const MeasuredThroughput>(measure_design(meter_, trial, wanted, options));
+      .chooses_metric = ranking_.rank_by.empty() && seed == 1};
+  try {
+    run.throughput =
+        std::make_shared<const MeasuredThroughput>(measure_design(meter_, trial, wanted, options));
+  } catch (const UsageError&) {  // the rate cannot be changed
+    if (is_bounded) throw;
+  } catch (const RunError&) {  // a load test ran out of memory
+    if (is_bounded) throw;
+  }
+  if (!run.throughput) return;
   run.requests += run.throughput->requests;
   run.max_throughputs = {run.throughput->rate};
   run.metrics.set(kMaxThroughput, run.throughput->rate);
@@ -149,7 +159,8 @@ RunRecord ChangeTrials::record_of(const ChangeSet& set, const Run& run) const {
       {"/changes", fmt::format("[{}]", fmt::join(set, ","))}};
   record.metrics.keep_only(criteria.ranked_metrics());
   // Max throughput is unknown for a run that fails at any rate.
-  if (std::isnan(record.metrics[kMaxThroughput])) record.metrics.erase(kMaxThroughput);
+  if (std::isnan(record.metrics.find(kMaxThroughput).value_or(0)))
+    record.metrics.erase(kMaxThroughput);
   record.metrics.set(kSloUsageMetric, typical_metric_to_slo_ratio(set, &Run::slo_usage));
   return record;
 }
@@ -262,7 +273,11 @@ void ChangeTrials::run_seeds(const std::vector<ChangeSet>& sets, std::uint32_t f
 void ChangeTrials::penalize_flagged_trials() {
   std::vector<RunRecord> firsts;
   for (const auto& [set, of_trial] : runs) firsts.push_back(record_of(set, of_trial.front()));
-  std::vector<DesignFlag> flags = rank_designs(firsts, criteria.ranking()).flags;
+  // One run rules a trial out only if it loses twice as much. The final comparison judges smaller
+  // gaps.
+  RankingCriteria coarse = criteria.ranking();
+  coarse.matters = 0.5;
+  std::vector<DesignFlag> flags = rank_designs(firsts, coarse).flags;
   // If all trials break a limit, that flag hides which of them also lose data.
   const bool all_break_limits =
       std::ranges::count(flags, DesignFlag::breaks_limit) == std::ssize(flags);
@@ -270,7 +285,7 @@ void ChangeTrials::penalize_flagged_trials() {
     for (RunRecord& first : firsts) {
       for (const std::string& metric : limit_metrics()) first.metrics.erase(metric);
     }
-    flags = rank_designs(firsts, criteria.ranking()).flags;
+    flags = rank_designs(firsts, coarse).flags;
   }
   lossy.clear();
   auto next_flag = flags.begin();
