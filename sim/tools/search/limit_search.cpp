@@ -8,6 +8,7 @@
 #include "sim/cluster/limits.h"
 #include "sim/engine/error.h"
 #include "sim/tools/search/cluster_size.h"
+#include "sim/tools/stats/slo.h"
 
 namespace shardsim {
 
@@ -131,6 +132,15 @@ LoadTest test_without_events(const LoadTest& test) {
           .spare = test.spare};
 }
 
+/// Whether the SLO bounds a metric that a run without the events lacks, such as a migration's
+/// duration.
+bool does_slo_need_events(const LoadTest& test, const LoadOutcome& without_events) {
+  return without_events.metrics != nullptr &&
+         std::ranges::any_of(test.slo, [&](const Expectation& part) {
+           return std::isnan(measured_slo_metric_value(part, *without_events.metrics));
+         });
+}
+
 /// Whether a run with the config's events failed only as it does without them. Such runs keep the
 /// config's length, so they may fail in a cold start that a trial's warm-up avoids.
 bool fails_alike_without_events(LoadTest& test, const LoadOutcome& outcome, double rate,
@@ -174,10 +184,12 @@ void find_max_throughput_with_events(LimitSearch& search, const RunOptions& opti
   search.passed = steady.passed;
   search.failed = steady.failed;
   const bool runs_events = !test.slo.empty() || !test.spare.any();  // see LoadTest::spare
-  if (runs_events && std::isnan(found.rate)) {  // the SLO may bound a metric of the events
+  const bool has_no_limit = std::isnan(found.rate);
+  if (runs_events && has_no_limit &&
+      (!steady.failed || does_slo_need_events(test, *steady.failed))) {
     search.passed = search.failed = std::nullopt;
     find_max_throughput(search, options);
-  } else if (runs_events) {
+  } else if (runs_events && !has_no_limit) {
     const double rate = (test.slo.empty() ? kConfirmBelow : 1) * found.rate;
     LoadOutcome outcome = test.run(rate, search.nodes, found.demand, options);
     if (outcome.passes() ||
@@ -217,15 +229,16 @@ void choose_next_cluster_size(LimitSearch& search, int& steps_down) {
 LoadOutcome try_cluster_size(LoadTest& test, double rate, std::uint32_t nodes,
                              const RunOptions& options) {
   const RequestDemand& demand = test.probe->rough_demand(nodes);
-  LoadOutcome outcome = test.run(rate, nodes, demand, options);
-  // An SLO may bound a metric of the events.
-  if (!test.probe->is_limited_without_events() || !test.slo.empty() || test.spare.any())
-    return outcome;
+  if (!test.probe->is_limited_without_events()) return test.run(rate, nodes, demand, options);
   LoadTest steady = test_without_events(test);
   LoadOutcome without = steady.run(rate, nodes, steady.probe->rough_demand(nodes), options);
   test.events += steady.events;
-  if (!without.passes()) return without;
-  if (!outcome.passes() && fails_alike_without_events(test, outcome, rate, nodes, demand, options))
+  const bool needs_events = does_slo_need_events(test, without);
+  if ((!without.passes() && !needs_events) || (test.slo.empty() && test.spare.any()))
+    return without;
+  LoadOutcome outcome = test.run(rate, nodes, demand, options);
+  if (!outcome.passes() && !needs_events &&
+      fails_alike_without_events(test, outcome, rate, nodes, demand, options))
     outcome.failure.clear();
   return outcome;
 }
