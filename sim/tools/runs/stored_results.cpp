@@ -96,7 +96,7 @@ constexpr auto kStoredValues = std::to_array<StoredValue>({
     {"/compared/*", kObjectType},
     {"/compared/*/values", kObjectType, true},
     {"/compared/*/runs", kUnsignedType},
-    {"/compared/*/metrics", kObjectType, true},
+    {"/compared/*/metrics", kObjectType},
     {"/compared/*/metrics/*", kObjectType},
 });
 
