@@ -39,6 +39,7 @@ GeneratedWorkload::GeneratedWorkload(const GeneratedConfig& config, const Worklo
       mix_(config.mix, input.operations),
       insert_op_(find_insert_operation(input.operations)),
       scan_op_(find_scan_operation(input.operations)),
+      scans_key_range_(scan_op_ && !input.operations[scan_op_->index()].within_key),
       mean_rate_(workloads::mean_rate(config.arrivals, input.duration)),
       arrivals_(make_arrivals(config.arrivals, input.seed)),
       keys_(make_key_draw(config.keys, input.seed)),
@@ -244,10 +245,12 @@ void GeneratedWorkload::draw_of_class(Request& request, std::size_t request_clas
   // further_key() draws the remaining keys from those that exist now, so pass it `newest_`.
   if (request.rows > 1) request.system_payload() = {.hash = newest_, .position = newest_};
   if (request.operation == scan_op_) {
-    const std::uint32_t length = config_.scan_length.draw(scan_stream_.bits(draw_key).a);
-    const std::uint64_t last = std::min(number + length - 1, space_.max_key_count() - 1);
-    request.last_key = space_.key(last);
-    request.rows = static_cast<std::uint32_t>(last - number + 1);
+    request.rows = config_.scan_length.draw(scan_stream_.bits(draw_key).a);
+    if (scans_key_range_) {
+      const std::uint64_t last = std::min(number + request.rows - 1, space_.max_key_count() - 1);
+      request.last_key = space_.key(last);
+      request.rows = static_cast<std::uint32_t>(last - number + 1);
+    }
   }
   request.value_size = constant_size_ ? config_.value_size.draw(0)
                                       : config_.value_size.draw(size_stream_.bits(draw_key).a);

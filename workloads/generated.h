@@ -95,6 +95,7 @@ class GeneratedWorkload final : public Workload {
   Mix mix_;
   std::optional<OperationId> insert_op_;
   std::optional<OperationId> scan_op_;
+  bool scans_key_range_;
   Rate mean_rate_;
   std::unique_ptr<Arrivals> arrivals_;
   std::unique_ptr<KeyDraw> keys_;

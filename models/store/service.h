@@ -222,8 +222,13 @@ double request_share_of_operation(const Workload& workload, std::span<const Oper
 struct RecordUse {
   constexpr RecordUse(Access a, bool key_is_new = false, bool part = false, bool keys = false)
       : access(a), new_key(key_is_new), updates(part), several(keys) {}
+  static constexpr RecordUse scan_within_key() {
+    RecordUse use{Access::scan};
+    use.within_key = true;
+    return use;
+  }
   Access access;
-  bool new_key, updates, several;  ///< flags of the same name in Operation
+  bool new_key, updates, several, within_key{};  ///< flags of the same name in Operation
 };
 
 /// A row of a system's operation table: the operation's user-facing description and the member
@@ -253,7 +258,8 @@ constexpr std::array<Operation, N> operation_descriptors_of(const Row (&table)[N
                 table[i].share,
                 use.new_key,
                 use.updates,
-                use.several};
+                use.several,
+                use.within_key};
   }
   return known;
 }

@@ -23,10 +23,11 @@ enum class Access : std::uint8_t { read, write, read_and_write, scan };
 /// An operation that clients may ask a system for.
 struct Operation : Option {
   Access access{};
-  double share{};  ///< default share of the requests, relative to the other operations
-  bool new_key{};  ///< whether the operation writes a record under a new key
-  bool updates{};  ///< whether the operation may write only part of a record
-  bool several{};  ///< whether it is a multi-key operation
+  double share{};     ///< default share of the requests, relative to the other operations
+  bool new_key{};     ///< whether the operation writes a record under a new key
+  bool updates{};     ///< whether the operation may write only part of a record
+  bool several{};     ///< whether it is a multi-key operation
+  bool within_key{};  ///< whether a scan reads the records under one key instead of a key range
 };
 
 /// Requests that take similar work: those of an operation, or of one statement of a schema.

@@ -228,8 +228,6 @@ TEST(Orders, ListRequestsReadNoMoreOrdersThanExist) {
   std::map<std::uint64_t, std::uint32_t> placed;
   std::uint32_t all = 0;
   std::uint32_t whole_lists = 0;
-  // The last customers are left out: scans that begin near the end of the key order are shorter.
-  const std::uint64_t last = UINT64_MAX / 200 * 180;
   Request r;
   for (int i = 0; i < 10'000; ++i) {
     ASSERT_TRUE(workload->next(r));
@@ -238,7 +236,6 @@ TEST(Orders, ListRequestsReadNoMoreOrdersThanExist) {
       ++placed[r.key.hash];
       ++all;
     } else if (operation == "list") {
-      if (r.key.position > last) continue;
       ASSERT_EQ(r.rows, std::min(20U, 3 + placed[r.key.hash]));
       whole_lists += r.rows == 20 ? 1 : 0;
     } else {
