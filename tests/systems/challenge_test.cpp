@@ -65,6 +65,21 @@ TEST(ChallengeVerdict, LimitsAreInclusiveAndTheWorstFailureNamesTheCell) {
   EXPECT_EQ(judge_challenge({}).failure, ChallengeFailure::no_requests);
 }
 
+// Each zone has one replica, so its two nodes share 1,000 writes/s at 500 us until one has left.
+TEST(ChallengeRun, InstantMigrationShowsTheLoadAfterALeave) {
+  constexpr const char* kLeaveOfOneInSix = R"("events": [{ "remove_random": 1 }],
+    "cluster": { "nodes": 6, "topology": { "zones": 3 },
+                 "node": { "service": { "put": "500us", "write_kib": "0s" } } },
+    "store": { "replication": { "replicas": 3 } },
+    "workload": { "mix": { "get": null, "put": 1 } })";
+  const Json during = challenge_with({kLeaveOfOneInSix, kSlowMigration});
+  const Json after = challenge_with(
+      {kLeaveOfOneInSix, kSlowMigration, R"("store": { "rebalance": { "instant": true } })"});
+  EXPECT_LT(during["peak_utilization"].get<double>(), 0.35);
+  EXPECT_NEAR(after["peak_utilization"].get<double>(), 0.5, 0.005);
+  EXPECT_EQ(after["moved_over_all"], during["moved_over_all"]);
+}
+
 TEST(ChallengeRun, MeasuresTheWindowWhateverTheDuration) {
   const Json metrics = metrics_with({});
   EXPECT_EQ(metrics, metrics_with({R"("duration": "1h")"}));

@@ -24,7 +24,7 @@ std::vector<Problem> borrowed_default_warnings(const Database& database, const S
                                     database.name),
                         name_product + "choose the scheme"});
   }
-  if (run_migrates_data && !store.rebalance.has_own_throttle &&
+  if (run_migrates_data && !store.rebalance.has_own_throttle && !store.rebalance.instant &&
       !database.streams_at_default_throttle) {
     warnings.push_back(
         {Problem::Kind::warning, "/store/rebalance/throttle",

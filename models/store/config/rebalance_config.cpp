@@ -178,6 +178,10 @@ void RebalanceConfig::describe(Fields& settings) {
   settings.field("one_move_per_shard", one_move_per_shard,
                  "No more shards send data at a time than there are shards that receive it, as in "
                  "MongoDB.");
+  settings.field("instant", instant,
+                 "Data moves at once and at no cost, so that a short run shows the cluster after a "
+                 "migration. A challenge may set this.");
+  settings.role(SettingRole::fault, {"instant"});
   settings.field("cool_down", cool_down,
                  "Minimum time before a partition that moved may move again.");
   settings.field("repeat_window", repeat_window,
@@ -217,7 +221,7 @@ std::optional<Problem> chunk_window_warning(const RebalanceConfig& config,
   if (network.bandwidth.bits_per_second > 0)
     bytes_per_s = std::min(bytes_per_s, network.bandwidth.bits_per_second / 8);
   const double window = static_cast<double>(config.chunk.count) * kMaxChunksInFlight;
-  if (window >= bytes_per_s * latency_s) return {};
+  if (config.instant || window >= bytes_per_s * latency_s) return {};
   return Problem{Problem::Kind::warning, "/store/rebalance/chunk",
                  fmt::format("a sender has at most {} chunks in flight, which limits it to {}/s "
                              "over the longest link, below its throttle",

@@ -87,6 +87,7 @@ struct RebalanceConfig {
   MoveSenders senders{MoveSenders::any};
   RebuildSenders rebuild_senders{RebuildSenders::any};
   Duration rebuild_delay{};
+  bool instant{};  ///< whether data moves without taking time or resources
 
   /// Offers these plug-ins after the built-in planners. They must outlive this object.
   void set_plugins(std::span<const Plugin* const> plugins);

@@ -20,7 +20,7 @@ Task<char> NodeStreams::wait_for_throttles(NodeId sender, NodeId destination, By
   Time begin = std::max((*this)[sender].next_send, simulation().now());
   (*this)[sender].next_send = begin + interval;
   co_await simulation().until(begin);
-  if (config_.receive_throttle.count == 0) co_return 'd';
+  if (config_.receive_throttle.count == 0 || config_.instant) co_return 'd';
   // Reserving the destination only now keeps it busy while other senders wait for their throttles.
   const double ns =
       static_cast<double>(size.count) * 1e9 / static_cast<double>(config_.receive_throttle.count);

@@ -304,7 +304,9 @@ void Rebalancer::assign_chunks_to_senders(std::span<const SenderShare> shares) {
     Flow& flow = flows_[i];
     const double bytes = std::max(
         1.0, flow.share * table_.keys.count() * static_cast<double>(table_.record_size.count));
-    flow.chunks = static_cast<std::uint64_t>(bytes / static_cast<double>(config_.chunk.count)) + 1;
+    const double full_chunks =
+        config_.instant ? 0 : bytes / static_cast<double>(config_.chunk.count);
+    flow.chunks = static_cast<std::uint64_t>(full_chunks) + 1;
     flow.chunk = Bytes{static_cast<std::int64_t>(bytes / static_cast<double>(flow.chunks) + 0.5)};
     std::uint64_t assigned = 0;
     const auto assign = [&](NodeId sender, std::uint64_t upto, const ReplicaSet& holders) {
@@ -330,6 +332,7 @@ void Rebalancer::assign_chunks_to_senders(std::span<const SenderShare> shares) {
 }
 
 Duration Rebalancer::chunk_send_interval(const Flow& flow) const {
+  if (config_.instant) return Duration{1};  // rates of migration need a duration above zero
   const auto bytes = static_cast<double>(flow.chunk.count);
   double ns = bytes * 1e9 / static_cast<double>(config_.throttle.count);
   if (flow.is_rebuild()) return Duration{static_cast<std::int64_t>(ns)};
@@ -412,6 +415,12 @@ Task<bool> Rebalancer::try_send_chunk(std::size_t flow_index, Chunk chunk) {
     co_return true;
   }
   if (streams_->is_dead(chunk.sender)) co_return false;
+  if (config_.instant) {
+    (*streams_)[chunk.sender].sent += flow.chunk;
+    (*streams_)[to].received += flow.chunk;
+    apply_chunk(flow, chunk, read_chunk(flow, chunk).records);
+    co_return true;
+  }
   const std::uint32_t incarnation = cluster[to].incarnation();
   const std::uint64_t number = chunks_++;
   const RandomBits bits = random_.bits({.request = number});

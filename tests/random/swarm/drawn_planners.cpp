@@ -70,6 +70,7 @@ bool pace_moves(Plan& p, Draws& d) {
   if (d.chance(30)) p.set("/store/rebalance/one_move_per_shard", "true");
   if (d.chance(30)) p.set("/store/rebalance/batch", fmt::format("{}", d.spread(10, 1000)));
   if (d.chance(30)) p.set_us("/store/rebalance/partition_overhead", d.spread(1, 1000));
+  if (d.chance(25)) p.set("/store/rebalance/instant", "true");
   return true;
 }
 
