@@ -97,7 +97,7 @@ export const systems = {
     title: 'Video catalog',
     settings: [nodes, rate(500, 1e5), zipf('Video')],
     challenge: 'popular tag',
-    designs: ['by tag', 'by video, cache'],
+    designs: ['by tag', 'global, copies'],
   },
   analytics: {
     title: 'Analytics',

@@ -32,7 +32,7 @@ constexpr DesignProblem kDesignProblems[] = {
     {"kv_store", "keys", "composite, coalescing, salts", "ring"},
     {"time_series", "devices", "device, salts", "device"},
     {"feed", "users", "hybrid", "on write"},
-    {"video", "videos", "by video, cache", "by video"},
+    {"video", "videos", "global, copies", "by video"},
     {"analytics", "clients", "client, salts", "by client"},
     {"orders", "customers", "by order ID", "by customer"}};
 
@@ -45,7 +45,8 @@ TEST_P(SixProblems, ShareTheirStoreClientsAndFaults) {
   const nlohmann::json problem = GetParam().json();
   for (const char* section : {"store", "clients", "slo"})
     EXPECT_EQ(problem.at(section), first.at(section));
-  for (const char* fault : {"zone outage", "lost disk", "join", "leave", "cache flush"})
+  for (const char* fault :
+       {"zone outage", "lost disk", "join", "leave", "after leave", "cache flush"})
     EXPECT_EQ(problem.at("challenges").at(fault), first.at("challenges").at(fault));
 }
 
