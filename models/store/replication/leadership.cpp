@@ -318,7 +318,8 @@ void Leadership::become_leader(std::uint32_t replica_group, std::size_t member, 
                                Time elected_at) {
   ReplicaGroup& g = *groups_[replica_group];
   truncate_log_to(g, member);
-  if (RunHistory* history = simulation().history())
+  // A transfer of leadership ends no loss.
+  if (RunHistory* history = simulation().history(); history != nullptr && g.lost_at != kNever)
     history->activity_ended(Activity::without_leader, ActivitySubject{&g}.id, elected_at, 1);
   ++counters_.elections;
   add_leaderless_time(g.lost_at, elected_at, counters_);

@@ -233,6 +233,10 @@ bool use_product(Plan& p, Draws& d) {
   p.set("/store/replication/lease", "\"200ms\"");
   if (std::ranges::count(product.facts, "\"dedicated\"", &ProductFact::value) > 0)
     p.use_replica_sets();
+  // A subrequest for each of the default partitions would make one run take minutes.
+  if (p.placement == "bounded_load" &&
+      std::ranges::count(product.facts, "\"per_partition\"", &ProductFact::value) > 0)
+    p.set("/store/placement/partitions", "128");
   return true;
 }
 
