@@ -191,9 +191,28 @@ TEST_F(UserQuantities, OneServiceTimeSetsReadsAndWritesAndKeepsTheOthers) {
             times(R"({"get": {"exponential": "1ms"}, "put": {"exponential": "1ms"}})", {}));
 }
 
+TEST_F(UserQuantities, RateOnTheCommandLineScalesItsOtherRates) {
+  EXPECT_DOUBLE_EQ(rate_of(load(kByRate, {"rates.get=3k", "rate=400"}), "get"), 300);
+  const ConfigFile fleet = load(kFleet, {"devices=5000", "rate=70"});
+  EXPECT_EQ(number(fleet, kRateTarget), 70);
+  EXPECT_EQ(number(fleet, kKeyCountTarget), 5000);
+}
+
+TEST_F(UserQuantities, ShareOfTheTopUserHoldsBesideTheMeanForAnyNumberOfUsers) {
+  const auto exponent = [](const char* users, const char* top_user) {
+    return text(load(R"("system": "feed")", {users, "follows=200", top_user}),
+                "/feed/followers/exponent");
+  };
+  EXPECT_EQ(exponent("users=3M", "feed.followers.most=0.2"),
+            exponent("users=3M", "celebrity=600k"));
+  EXPECT_EQ(exponent("users=300M", "feed.followers.most=0.2"),
+            exponent("users=300M", "celebrity=60M"));
+}
+
 TEST_F(UserQuantities, ImpossibleQuantitiesAreRefused) {
   expect_error(kFleet, {"devices=0"}, "/time_series/devices: 0 is out of range");
-  expect_error(kFleet, {"devices=5", "rate=5"}, "conflicts with /workload/arrivals/rate");
+  expect_error(R"("workload": {"rates": {"get": 5}, "arrivals": {"rate": 5}})", {},
+               "conflicts with /workload/arrivals/rate");
   expect_error(kFleet, {"devices=5", "chatty.share=0.01"}, "is less than one");
   expect_error(kFleet, {"chatty.count=3M"}, "there are only 2000000 devices");
   expect_error(kFleet, {"mix.write=0"}, "the mix has no writes");

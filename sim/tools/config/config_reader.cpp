@@ -190,6 +190,13 @@ class ConfigReader {
                                         root, config_.columns, known_, errors_);
     unrecorded_ = std::move(sweep.unrecorded);
     compares_designs_ = sweep.compares_all_designs;
+    if (!sweep.replaces_designs.empty()) {
+      config_.without_effect.push_back(
+          {Problem::Kind::warning, "/designs",
+           fmt::format("the swept values of {} are compared instead of the designs",
+                       sweep.replaces_designs),
+           "--set design=NAME sweeps one design", config_.file});
+    }
     config_.swept = top.sweep || top.challenges || compares_designs_ || config_.replications > 1;
     warn_of_settings_that_inherited_points_replace(root, sweep.combinations, config_);
     selector.select_named_designs(sweep.combinations);

@@ -44,6 +44,10 @@ class DesignExpander {
     };
     sweep_.compares_all_designs =
         !designs_.empty() && only == nullptr && std::ranges::none_of(combinations, names_design);
+    if (sweep_.compares_all_designs && (selected == nullptr || selected->elements.empty())) {
+      sweep_.replaces_designs = design_setting_swept_by_option(combinations);
+      sweep_.compares_all_designs = sweep_.replaces_designs.empty();
+    }
     if (sweep_.compares_all_designs) {
       for (const Design& design : designs_) {
         for (const SweepValues& own : combinations) {
@@ -62,7 +66,24 @@ class DesignExpander {
   struct Design {
     JsonValue name;
     SweepValues values;
+
+    bool sets(const std::string& setting) const {
+      return std::ranges::any_of(values,
+                                 [&](const auto& v) { return is_within(v.first, setting); });
+    }
   };
+
+  /// A setting that the command line sweeps and some design sets; empty if there is none.
+  std::string design_setting_swept_by_option(const std::vector<SweepValues>& combinations) const {
+    for (const SweepValues& own : combinations) {
+      for (const auto& swept : own) {
+        const auto sets_it = [&](const Design& design) { return design.sets(swept.first); };
+        if (!swept.second.origin.empty() && std::ranges::any_of(designs_, sets_it))
+          return swept.first;
+      }
+    }
+    return {};
+  }
 
   const Design* find(const JsonValue& name) const {
     std::vector<std::string> names;
@@ -86,11 +107,10 @@ class DesignExpander {
   /// Such a sweep would give different names to equal points.
   void reject_swept_settings_of(const Design& design, const SweepValues& own) const {
     for (const auto& swept : own) {
-      const auto is_replaced = [&](const auto& v) { return is_within(v.first, swept.first); };
       if (swept.first == kPointName) {
         errors_.add(swept.second, "/sweep", "names its points, as /designs does",
                     R"(give each point a "/design", or set "designs": null)");
-      } else if (std::ranges::any_of(design.values, is_replaced)) {
+      } else if (design.sets(swept.first)) {
         errors_.add(swept.second, "/sweep", fmt::format("the designs also set {}", swept.first),
                     "sweep it for one of them, with --set design=NAME");
       }

@@ -19,6 +19,8 @@ struct DesignedSweep {
   /// Settings of designs that apply, but are no part of a point's Selection.
   std::set<std::string> unrecorded{};
   bool compares_all_designs{};
+  /// The setting, if any, whose values from the command line are compared instead of the designs.
+  std::string replaces_designs{};
 };
 
 /// A combination gets the design that its "/design" or else the config's `design` names, and its

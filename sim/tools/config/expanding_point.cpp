@@ -6,6 +6,8 @@
 #include <limits>
 #include <utility>
 
+#include "sim/tools/config/workload_shorthands.h"
+
 namespace shardsim {
 
 namespace {
@@ -76,7 +78,8 @@ bool ExpandingPoint::displace(std::string_view shorthand, std::string_view setti
   if (find(setting) == nullptr) return true;
   const Source own = source(shorthand);
   const Source other = source(setting);
-  if (own == other)
+  // Searches set the rate, whatever else the command line has.
+  if (own == other && (own != Source::command_line || setting != kRateTarget))
     add_error(shorthand, fmt::format("conflicts with {}", setting), "keep only one");
   if (own > other) remove(setting);
   return own > other;

@@ -39,7 +39,7 @@ class ExpandingPoint {
   Source source(std::string_view setting) const;
 
   /// Whether `shorthand` takes precedence over `setting`, whose value it then removes. Values for
-  /// both from one source are an error.
+  /// both from one source are an error, except that a rate on the command line wins.
   bool displace(std::string_view shorthand, std::string_view setting);
   /// Removes a value that has no effect.
   void remove(std::string_view setting);

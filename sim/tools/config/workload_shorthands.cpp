@@ -437,8 +437,11 @@ class WorkloadExpander {
       point_.assign(kCelebritySetting, kTopFollowersTarget, exact_json_number(top_share));
     }
     if (mean == 0 || !has(kMeanFollowersSetting) || has(kFollowerExponentTarget)) return;
-    // Without a celebrity, the default exponent stays if the system accepts the mean with it.
-    if (!has(kCelebritySetting) &&
+    const bool fits_given_share = has(kTopFollowersTarget) &&
+                                  mean >= mean_followers(top_share, kMinExponent) &&
+                                  mean <= mean_followers(top_share, kMaxExponent);
+    // Without a top user, the default exponent stays if the system accepts the mean with it.
+    if (!has(kCelebritySetting) && !fits_given_share &&
         mean_followers(1, number(kFollowerExponentTarget)) >= 0.99 * mean)
       return;
     if (!has(kTopFollowersTarget) && mean_followers(top_share, kMaxExponent) < mean) top_share = 1;

@@ -11,6 +11,7 @@
 #include "sim/config/quantities.h"
 #include "sim/metrics/metric_names.h"
 #include "sim/metrics/metric_path.h"
+#include "sim/tools/output/metric_labels.h"
 #include "sim/tools/settings/sweep_points.h"
 #include "sim/tools/settings/top_settings.h"
 #include "sim/tools/values/shown_metric.h"
@@ -99,6 +100,7 @@ class ExpectReader {
     }
     if (name == kFailedShare) return kFailedShare;
     std::string pointer = resolve_metric_pointer(name);
+    if (!metric_unit(pointer)) pointer = metric_with_label(name).value_or(pointer);
     const std::optional<std::string> unit = metric_unit(pointer);
     if (unit == "text" || unit == "flag")
       add_error(value, json_pointer, pointer + " is not a number");
@@ -107,6 +109,20 @@ class ExpectReader {
                 fmt::format("there is no metric {}; see shardsim list metrics{}", pointer,
                             suggest_similar_metric(pointer)));
     return pointer;
+  }
+
+  /// The only metric that tables label so: "storage imbalance", "scan fan-out".
+  std::optional<std::string> metric_with_label(std::string_view label) const {
+    constexpr std::string_view kOperation = "<operation>";
+    std::vector<std::string> found;
+    for (std::string pointer : known_) {
+      if (const std::size_t at = pointer.find(kOperation); at != std::string::npos)
+        pointer.replace(at, kOperation.size(),
+                        escape_pointer_segment(label.substr(0, label.find(' '))));
+      if (pointer.find('<') == std::string::npos && metric_label(pointer) == label)
+        append_unique(found, pointer);
+    }
+    return found.size() == 1 ? std::optional{found[0]} : std::nullopt;
   }
 
   std::optional<std::string> metric_unit(const std::string& metric) const {
