@@ -267,7 +267,7 @@ StrategyAnswer summarize_strategy(const Epochs& epochs, const StrategyTally& tal
 /// Returns the replica sets of every key; empty if there are too many keys to list.
 std::vector<PlacedKey> locate_each_key(const LabKeys& keys, const Epochs& epochs, NameHash hash,
                                        bool has_fixed_partitions) {
-  constexpr std::uint64_t kMaxListedKeys = 32;
+  constexpr std::uint64_t kMaxListedKeys = 100;
   if (keys.count() > kMaxListedKeys) return {};
   std::vector<Key> all(keys.count());
   std::vector<double> unused(all.size());

@@ -266,7 +266,7 @@ void emit_placement_metrics(const PlacementsAnswer& answer, MetricSink& sink) {
       sink.more_is_better();
     });
     emit_ring_arcs_metrics(s.arcs, sink);
-    sink.list("each_key", s.each_key, "Replica nodes of every key; empty above 32 keys.",
+    sink.list("each_key", s.each_key, "Replica nodes of every key; empty above 100 keys.",
               [&](const PlacedKey& key) { emit_placed_key_metrics(key, sink); });
     sink.number("memory_bytes", s.memory_bytes, "Size of the lookup structure.");
     sink.called("the memory of the lookup structure");

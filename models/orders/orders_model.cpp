@@ -10,13 +10,14 @@
 #include "models/orders/orders_service.h"
 #include "models/orders/orders_workload.h"
 #include "models/store/operation_rows.h"
+#include "sim/cluster/stated_assumptions.h"
 #include "sim/engine/error.h"
 
 namespace shardsim {
 
 namespace {
 
-class OrdersModel final : public ModelByRows<Orders, OrdersConfig> {
+class OrdersModel final : public ModelByRows<Orders, OrdersConfig>, public StatedAssumptions {
  public:
   using ModelByRows::ModelByRows;
 
@@ -27,6 +28,10 @@ class OrdersModel final : public ModelByRows<Orders, OrdersConfig> {
   void describe_store(Fields& settings, const ClusterConfig& cluster) override {
     StoreModel::describe_store(settings, cluster);
     reject_key_layout_settings(settings, "orders", "orders");
+  }
+  std::vector<std::string> derived_assumptions(std::uint64_t /*customers*/) const override {
+    return {fmt::format("{} stored orders for every customer (skew affects only the load)",
+                        config_.past_orders)};
   }
   bool has_time_ordered_key() const override {
     return config_.time_shards == 1 &&

@@ -46,6 +46,19 @@ class ScorecardCommand : public testing::Test {
   InFreshFolder folder_{"scorecard"};
 };
 
+TEST_F(ScorecardCommand, SelectedCellShowsItsMetricsEvenIfItFails) {
+  const Spoken said =
+      run_with({"--design", "modulo", "--challenge", "join", "--rank-by", "storage imbalance"});
+  EXPECT_TRUE(has_printed(said, "result fails storage imbalance 1."));
+  EXPECT_TRUE(has_printed(said, "data moved 8"));
+}
+
+TEST_F(ScorecardCommand, SweptSettingOfTheDesignsReplacesThem) {
+  const Spoken said = run_with({"--over", "strategy=modulo,rendezvous"});
+  EXPECT_TRUE(has_printed(said, "instead of the designs"));
+  EXPECT_TRUE(has_printed(said, R"(recommended: "rendezvous", the only design)"));
+}
+
 TEST_F(ScorecardCommand, RunsEachNeededCellOnceAndAgreesInAllFormats) {
   const Spoken said = run_with({});
   ASSERT_EQ(said.status, 0) << said.err;

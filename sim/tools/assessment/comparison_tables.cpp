@@ -270,7 +270,13 @@ DataTable queries_table(const Ranking& ranking, const DesignNames& names,
   for (const std::string& metric : options.show) {
     if (is_metric_of_queries_table(metric)) shown.insert(operation_of_metric(metric));
   }
+  const auto differs_in_fan_out = [&](const std::string& operation) {
+    const auto [min, max] =
+        std::ranges::minmax(means_of_designs(ranking, operation + kQueryFanOutSuffix));
+    return min > 0 && max >= 2 * min;
+  };
   if (shown.size() < 2 &&
+      (!options.show.empty() || std::ranges::none_of(operations, differs_in_fan_out)) &&
       std::ranges::none_of(names.factors(), is_key_setting, &DesignFactor::setting))
     return {};
   // A matrix is useless unless 80 columns have room for the two best designs.

@@ -39,7 +39,8 @@ std::vector<std::size_t> rows_in_sweep_order(const Ranking& ranking);
 
 /// The fan-out and p99 of each query. It has no rows unless there are several queries and one
 /// condition, and the designs differ in their key or `show` names these metrics of several queries.
-/// The ranked metric must not be one of them.
+/// Without `show`, a twofold difference in a query's fan-out suffices. The ranked metric must not
+/// be one of them.
 DataTable queries_table(const Ranking& ranking, const DesignNames& names,
                         const DecisionOptions& options);
 

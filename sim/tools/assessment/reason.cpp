@@ -28,7 +28,6 @@ constexpr const char* kMeanCpuOfAllNodes = "/metrics/hotspot/node/mean";
 constexpr const char* kMeanRequestsPerNode = "/metrics/hotspot/node_requests/mean";
 constexpr const char* kMaxLoadNodeId = "/metrics/hotspot/node/hottest/0/id";
 constexpr const char* kMaxLoadNodeShare = "/metrics/hotspot/node/hottest/0/share";
-constexpr const char* kHottestKeyShare = "/metrics/hotspot/key/hottest/0/share";
 constexpr const char* kHottestPartitionShare = "/metrics/hotspot/partition/hottest/0/share";
 constexpr const char* kMaxStorageNodeId = "/metrics/hotspot/storage/hottest/0/id";
 constexpr const char* kSecondMaxStorageShare = "/metrics/hotspot/storage/hottest/1/share";

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "sim/metrics/challenge_metrics.h"
+#include "sim/tools/assessment/cell_details.h"
 #include "sim/tools/output/metric_text.h"
 #include "sim/tools/output/text_grid.h"
 #include "sim/tools/ranking/scorecard_text.h"
@@ -165,7 +166,8 @@ Document scorecard_legend(const Ranking& ranking) {
 
 }  // namespace
 
-Document scorecard_tables(const Ranking& ranking, Verbosity level) {
+Document scorecard_tables(const Ranking& ranking, Verbosity level,
+                          const std::vector<std::string>& featured) {
   std::vector<std::string> metrics = ranking.criteria.shown;
   if (!ranking.criteria.rank_by.empty()) append_unique(metrics, ranking.metric);
   DataTable csv;
@@ -181,6 +183,12 @@ Document scorecard_tables(const Ranking& ranking, Verbosity level) {
   std::erase(further, ranking.metric);
   Document doc;
   Document details;
+  std::vector<std::string> first_details = featured;
+  if (!ranking.criteria.rank_by.empty()) append_unique(first_details, ranking.metric);
+  if (TextGrid grid = selected_cell_details(ranking, first_details); !grid.empty()) {
+    details.blank_line().chart(
+        [rows = std::move(grid)](const Terminal& t) { return terminal_grid(rows, t); });
+  }
   for (const Scorecard& card : ranking.scorecards) {
     const ScorecardTables tables{ranking, card};
     doc.append(tables.outcomes());

@@ -114,7 +114,8 @@ bool is_placement_strategy_metric(const std::string& metric) {
 bool is_compared_by_default(const std::string& metric) {
   return metric.ends_with("/latency_us/p99") || metric.ends_with("/latency_us/p50") ||
          metric.ends_with("/failed/total") || metric == kImbalanceOfAllNodes ||
-         metric == kDataMoved || metric == kMaxThroughput || is_placement_strategy_metric(metric);
+         metric == kMaxUtilization || metric == kDataMoved || metric == kMaxThroughput ||
+         is_placement_strategy_metric(metric);
 }
 
 /// Two single runs without batch means give a difference no confidence interval.

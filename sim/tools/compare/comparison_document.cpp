@@ -166,19 +166,23 @@ std::string metric_changes_summary(const ComparedResult& compared) {
   std::erase_if(significant, [](const Change& c) {
     return !c.is_significant() || (c.before.value == INFINITY && c.after.value == INFINITY);
   });
+  const auto size = [](const Change& c) {
+    return std::isfinite(c.relative.value) ? std::abs(c.relative.value) : HUGE_VAL;
+  };
   if (significant.empty()) {
     if (compared.fails() || !compared.verdicts.empty()) return "No other significant difference";
-    if (std::ranges::any_of(compared.changes, &Change::needs_more_seeds))
-      return "No significant difference with 1 seed; run both with --seeds 8";
+    const Change& untested = *std::ranges::max_element(
+        compared.changes, {}, [&](const Change& c) { return c.needs_more_seeds() ? size(c) : -1; });
+    if (untested.needs_more_seeds()) {
+      return fmt::format("Largest change: {}. One seed cannot confirm it; run both with --seeds 8",
+                         format_change_line(untested, compared));
+    }
     return describe_worst_harms(compared.assessment_before) ==
                    describe_worst_harms(compared.assessment_after)
                ? "No significant difference"
                : "No significant difference in latency, errors or imbalance; other harms are not "
                  "tested";
   }
-  const auto size = [](const Change& c) {
-    return std::isfinite(c.relative.value) ? std::abs(c.relative.value) : HUGE_VAL;
-  };
   const auto most = std::ranges::max_element(significant, {}, size);
   std::string largest = format_change_line(*most, compared);
   const auto limit = std::ranges::max_element(

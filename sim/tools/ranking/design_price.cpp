@@ -123,9 +123,13 @@ class PriceWriter {
     const auto bytes = [&](const ScoredDesign& d) { return mean(d.cells[0], kMeanStoredBytes); };
     if (!(bytes(design_) > 0)) return;
     items_.push_back({kMeanStoredBytes, "storage per node", bytes(design_)});
-    const std::string excess = excess_over_rivals(bytes, "that");
+    std::vector<std::string> remarks{excess_over_rivals(bytes, "that")};
+    if (const double max = mean(design_.cells[0], kMaxStoredBytes);
+        (1 - r_.criteria.matters) * max > bytes(design_))
+      remarks.push_back("max " + readable_bytes(max));
+    std::erase(remarks, "");
     parts_.push_back(fmt::format("{} stored per node{}", readable_bytes(bytes(design_)),
-                                 excess.empty() ? "" : " (" + excess + ")"));
+                                 remarks.empty() ? "" : " (" + join_with_commas(remarks) + ")"));
   }
 
   void add_machines() {
@@ -165,8 +169,8 @@ DesignPrice price_of_design(const Ranking& ranking, const Scorecard& card, std::
 }
 
 std::vector<std::string> price_metrics() {
-  return {kMeanStoredBytes, kCacheMachineCount, kCacheMachineCores,  kCacheReads,
-          kRouterCores,     kJudgedErrorRate,   kDashboardFreshness, kSaltedRequests};
+  return {kMeanStoredBytes, kCacheMachineCount,  kCacheMachineCores, kCacheReads,    kRouterCores,
+          kJudgedErrorRate, kDashboardFreshness, kSaltedRequests,    kMaxStoredBytes};
 }
 
 }  // namespace shardsim

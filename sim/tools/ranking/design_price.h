@@ -12,6 +12,8 @@
 
 namespace shardsim {
 
+inline constexpr const char* kMaxStoredBytes = "/metrics/hotspot/storage/max";
+
 struct PriceItem {
   std::string metric{};
   std::string label{};

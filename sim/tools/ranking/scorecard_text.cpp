@@ -244,6 +244,7 @@ std::string ScorecardText::adapting_line() const {
 
 /// "Best by p99: "ring" in "normal" and "join"; a tie of "ring" and "jump" in "leave""
 std::string ScorecardText::best_by_metric_line() const {
+  if (card_.designs.size() == 1) return capitalized(quoted_[0]) + " holds in " + scope();
   std::vector<std::pair<std::string, std::vector<std::size_t>>> outcomes;
   const std::vector<std::string> by_point = design_outcomes(r_);
   for (std::size_t c = 0; c < card_.challenges.size(); ++c) {

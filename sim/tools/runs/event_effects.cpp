@@ -186,6 +186,12 @@ Json config_event_markers(const Json& config) {
                       {"for_s", json_duration_member_s(flash, "for")},
                       {"text", fmt::format("hot key: {:.3g}%", 100 * flash.value("share", 0.0))}});
   }
+  if (const Json rising = config.value("/video/rising"_json_pointer, Json{}); !rising.empty()) {
+    events.push_back(
+        {{"at_s", json_duration_member_s(rising, "at")},
+         {"for_s", 0.0},
+         {"text", fmt::format("rising creator: {:.3g}%", 100 * rising.value("share", 0.0))}});
+  }
   for (const Json& step : rate_step_markers(config)) events.push_back(step);
   return events;
 }

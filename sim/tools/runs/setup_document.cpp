@@ -176,7 +176,9 @@ class ConfigFormatter {
         add("/store/rebalance/on_join", "a join moves no data");
       if (setting_as_text("/store/rebalance/receive_throttle") != "0B")
         add_value("/store/rebalance/receive_throttle", "at most {}/s into a node");
-      if (setting_as_text("/store/rebalance/batch") == "0") {
+      if (setting_as_text("/store/rebalance/instant") == "true") {
+        parts.emplace_back("data moves at once and at no cost");
+      } else if (setting_as_text("/store/rebalance/batch") == "0") {
         add_value("/store/rebalance/throttle", "rebalancing at {}/s per node");
       } else {
         add_value("/store/rebalance/batch", "rebalancing {} records per call");

@@ -255,8 +255,12 @@ Document scorecard_conclusion(const RankedSweep& ranked, const std::string& capa
     return card.designs[card.chosen].has_headroom();
   };
   if (may_lack_capacity && !capacity.empty() && !ranking.criteria.closed_loop &&
-      std::ranges::none_of(ranking.scorecards, has_headroom))
+      std::ranges::none_of(ranking.scorecards, has_headroom)) {
+    const JsonValue* cores = value_at(ranked.config.points[0].config, "/cluster/node/servers");
+    if (cores != nullptr && cores->origin.empty() && cores->text == "1")
+      lines.emplace_back("These nodes have only one core; --set cores=N gives them more");
     lines.push_back("To find the highest rate or, with --rate, the fewest nodes: " + capacity);
+  }
   if (const std::string answer = filled_answer_template(ranked); !answer.empty())
     lines.push_back("Answer: " + answer);
   Document doc;
@@ -428,7 +432,7 @@ Document sweep_document(const RankedSweep& ranked, const Document& files,
   Decision shown = ranked.decision(std::max(level, Verbosity::normal));
   const bool has_challenges = !ranked.ranking.scorecards.empty();
   if (has_challenges) {
-    doc.append(scorecard_tables(ranked.ranking, level));
+    doc.append(scorecard_tables(ranked.ranking, level, ranked.featured_metrics()));
     if (level != Verbosity::verbose)
       shown.legend = legend_of_recommended(ranked.ranking, shown.legend);
   } else {
