@@ -10,18 +10,23 @@
 
 #include "models/store/operation_rows.h"
 #include "models/time_series/time_series_service.h"
+#include "sim/cluster/stated_assumptions.h"
 
 namespace shardsim {
 
 namespace {
 
-class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig> {
+class TimeSeriesModel final : public ModelByRows<TimeSeries, TimeSeriesConfig>,
+                              public StatedAssumptions {
  public:
   using ModelByRows::ModelByRows;
 
   void describe_section(Fields& settings, const ClusterConfig& cluster) override {
     config_.auto_salts.set(4 * cluster.nodes);
     settings.add(config_);
+  }
+  std::vector<std::string> derived_assumptions(std::uint64_t /*devices*/) const override {
+    return {"chatty devices store no more than others"};
   }
   void describe_store(Fields& settings, const ClusterConfig& cluster) override {
     store_.rebalance.stays_by_default =

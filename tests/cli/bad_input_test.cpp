@@ -437,8 +437,8 @@ TEST(BadCommands, InvalidCommandLinePrintsTheExactErrorAndWritesNoFile) {
     {"set of a sweep that is none", {"run", "good.json", "--set", "sweep.gird=3"}, 2,
      R"x(shardsim: error: --set: /sweep/gird: there is no such key; one of grid, zip, list, also, names, baseline, columns; did you mean "grid"?
 )x"},
-    {"set of an expectation that is none", {"run", "good.json", "--set", "expect.0.metric=availability"}, 2,
-     R"x(shardsim: error: --set: /expect/0/metric: there is no metric /metrics/availability; see shardsim list metrics; did you mean "/metrics/replication/availability"?
+    {"set of an expectation that is none", {"run", "good.json", "--set", "expect.0.metric=stale_fraction"}, 2,
+     R"x(shardsim: error: --set: /expect/0/metric: there is no metric /metrics/stale_fraction; see shardsim list metrics; did you mean "/metrics/replication/stale_fraction"?
 shardsim: error: --set: /expect/0: needs a bound: at_most, at_least, equals, at_most_times or at_least_times
 )x"},
     {"no such file", {"run", "nope.json"}, 2,

@@ -245,7 +245,10 @@ TEST_F(ProblemConfigs, RatioOfNamedDesignsPairsThemByChallenge) {
 }
 
 TEST_F(ProblemConfigs, SettingOfADesignCanBeSweptOnlyWithoutThatDesign) {
-  EXPECT_THROW(load(kProblem, {}, {"replicas=1,3"}), UsageError);
+  EXPECT_THROW(load(kProblem, {R"(designs.one={"replicas": 1})", R"(select.designs=["one"])"},
+                    {"replicas=1,3"}),
+               UsageError);
+  EXPECT_EQ(load(kProblem, {}, {"replicas=1,3"}).points.size(), 4U);
   EXPECT_EQ(load(kProblem, {R"(select.designs=["ring"])"}, {"replicas=1,3"}).points.size(), 4U);
 }
 

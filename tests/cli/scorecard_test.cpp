@@ -59,6 +59,27 @@ TEST_F(ScorecardCommand, SweptSettingOfTheDesignsReplacesThem) {
   EXPECT_TRUE(has_printed(said, R"(recommended: "rendezvous", the only design)"));
 }
 
+TEST_F(ScorecardCommand, SaysWhereDataIsStillMoving) {
+  const char* const note = R"(still moving in "join")";
+  std::vector<std::string> options{"--design", "jump", "--set", "store.rebalance.throttle=1KB"};
+  EXPECT_TRUE(has_printed(run_with(options), note));
+  options.insert(options.end(), {"--set", "store.rebalance.instant=true"});
+  EXPECT_FALSE(has_printed(run_with(options), note));
+}
+
+TEST_F(ScorecardCommand, WarnsOfAnOptionThatAChallengeOverrides) {
+  const Spoken said = run_with({"--design", "jump", "--over", "value_size=1,2", "--set",
+                                R"(challenges.large={"workload": {"value_size": 9}})"});
+  EXPECT_TRUE(has_printed(said, R"(it changes nothing in "large", which sets it to 9)"));
+}
+
+TEST_F(ScorecardCommand, ReportReadsASweepThatRemovesInheritedSettings) {
+  std::ofstream{"own.json"} << R"({"extends": "c.json", "slo": null, "matters": null})";
+  ASSERT_EQ(say({"run", "own.json", "--design", "jump", "--out", "own"}).status, 0);
+  const Spoken said = say({"report", "own", "--data", "data.json"});
+  EXPECT_EQ(said.status, 0) << said.err;
+}
+
 TEST_F(ScorecardCommand, RunsEachNeededCellOnceAndAgreesInAllFormats) {
   const Spoken said = run_with({});
   ASSERT_EQ(said.status, 0) << said.err;

@@ -13,6 +13,8 @@ namespace shardsim {
 namespace {
 // Delay before resending a chunk that was lost or hit a down node.
 constexpr Duration kChunkRetryDelay = 100ms;
+// After an instant cutover, the old replicas still forward the writes that were on their way.
+constexpr Duration kForwardingAfterInstantMove = 100ms;
 // Bounds the cost of choosing a chunk's destination.
 constexpr std::ptrdiff_t kMaxComparedFlows = 8;
 }  // namespace
@@ -35,6 +37,7 @@ Task<char> ChunkSenders::run() {
   Join<char> all{simulation(), n};
   for (std::size_t i = 0; i < n; ++i) run_senders(all.branch());
   co_await all.first();
+  if (config_.rebalance.instant) co_await simulation().delay(kForwardingAfterInstantMove);
   report_activity_end(simulation(), Activity::migration, this);
   co_return 'd';
 }

@@ -332,7 +332,7 @@ void Rebalancer::assign_chunks_to_senders(std::span<const SenderShare> shares) {
 }
 
 Duration Rebalancer::chunk_send_interval(const Flow& flow) const {
-  if (config_.instant) return Duration{1};  // rates of migration need a duration above zero
+  if (config_.instant) return 0ns;
   const auto bytes = static_cast<double>(flow.chunk.count);
   double ns = bytes * 1e9 / static_cast<double>(config_.throttle.count);
   if (flow.is_rebuild()) return Duration{static_cast<std::int64_t>(ns)};

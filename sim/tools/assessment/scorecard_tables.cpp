@@ -143,6 +143,20 @@ class ScorecardTables {
   ScorecardText text_;
 };
 
+/// Names the challenges whose cells show a cluster that is still rebalancing.
+std::string unfinished_migrations_note(const Ranking& ranking) {
+  std::vector<std::string> challenges;
+  for (const PointRuns& point : ranking.points) {
+    const std::string* name = selected_value(point.values, kChallengeName);
+    if (name != nullptr && point.mean(kUnfinishedMigrations) > 0 && point.mean(kChallengeMoved) > 0)
+      append_unique(challenges, *name);
+  }
+  if (challenges.empty()) return {};
+  return fmt::format(
+      "Data is still moving in {}; --set store.rebalance.instant=true shows the load after that",
+      join_with_and(challenges));
+}
+
 /// Explains the cells, and the marks that occur in them.
 Document scorecard_legend(const Ranking& ranking) {
   bool has_skipped = false;
@@ -157,6 +171,7 @@ Document scorecard_legend(const Ranking& ranking) {
   }
   Document doc;
   doc.blank_line().note(ScorecardText{ranking, ranking.scorecards[0]}.legend());
+  doc.note(unfinished_migrations_note(ranking));
   if (most_errors > 0) {
     doc.note(fmt::format("* after up to {} errors while the design adapts (--verbose has each)",
                          format_percent(most_errors)));

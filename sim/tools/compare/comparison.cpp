@@ -211,6 +211,7 @@ class BaselineComparer {
     compare_challenge_verdicts(c);
     const bool adds_imbalance = has_idle_nodes();
     for (const PointRuns& p : points_[0]) {
+      const std::ptrdiff_t first = std::ssize(c.changes);
       for (const auto& [metric, value] : p.runs.front()->metrics.numbers()) {
         const bool limited = std::ranges::find(limited_, metric) != limited_.end();
         const bool added = adds_imbalance && metric == kImbalance;
@@ -220,6 +221,9 @@ class BaselineComparer {
           continue;
         c.changes.push_back(std::move(*change));
       }
+      // The released rows of a point come first.
+      std::stable_partition(c.changes.begin() + first, c.changes.end(),
+                            [](const Change& change) { return change.metric != kMaxUtilization; });
     }
     test_significance(result_index, c.changes);
     for (const ChangeLimit& limit : limits_) check_regression_threshold(limit, result_index, c);

@@ -346,6 +346,7 @@ class ConfigReader {
       Point point{.config = own,
                   .values = with_challenge_name(plain.values, challenge.name),
                   .challenge = challenge.name};
+      warn_of_options_that_challenge_replaces(own, challenge, config_);
       for (const auto& [setting, change] : challenge.changes)
         set_setting(point.config, setting, value_after_change(point.config, setting, change));
       expand_shorthands(point.config, swept, config_, errors_.list);

@@ -1,8 +1,12 @@
 #include "sim/tools/config/unused_settings.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "sim/tools/config/merged_config.h"
+#include "sim/tools/config/workload_shorthands.h"
+#include "sim/tools/output/terminal.h"
 
 namespace shardsim {
 
@@ -42,6 +46,31 @@ void warn_of_settings_that_inherited_points_replace(const JsonValue& root,
          "it changes nothing here: every point has its own value, as at " +
              value_origin_text(swept.second, config.file),
          "change it in /designs or /sweep", value_origin_text(*own, config.file)});
+  }
+}
+
+void warn_of_options_that_challenge_replaces(const JsonValue& point,
+                                             const NamedChallenge& challenge, ConfigFile& config) {
+  const JsonValue* name = value_at(point, kChallengeName);  // a stored challenge has it only here
+  for (const auto& [setting, change] : challenge.changes) {
+    const JsonValue* own = value_at(point, setting);
+    // Lists and rate factors combine; see value_after_change().
+    if (own == nullptr || own->origin.empty() || change.is_array() ||
+        setting == kRateFactorSetting || compact_json_text(*own) == compact_json_text(change))
+      continue;
+    const std::string what =
+        fmt::format(R"(it changes nothing in "{}", which sets it to {})",
+                    name == nullptr ? challenge.name : name->text, compact_json_text(change));
+    const auto repeats_it = [&, &at = setting](const Problem& p) {
+      return p.setting == at && p.what == what;
+    };
+    if (std::ranges::any_of(config.without_effect, repeats_it)) continue;
+    const std::string removal =
+        "/challenges/" + escape_pointer_segment(challenge.name) + setting + "=null";
+    config.without_effect.push_back(
+        {Problem::Kind::warning, setting, what,
+         challenge.name.empty() ? "" : "to use your value, add --set " + quote_for_shell(removal),
+         own->origin});
   }
 }
 

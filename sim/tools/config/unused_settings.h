@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/tools/config/challenges.h"
 #include "sim/tools/config/config_file.h"
 
 namespace shardsim {
@@ -31,5 +32,9 @@ class UnusedSettings {
 void warn_of_settings_that_inherited_points_replace(const JsonValue& root,
                                                     const std::vector<SweepValues>& points,
                                                     ConfigFile& config);
+
+/// Warns of each value from the command line that the challenge overrides in `point`.
+void warn_of_options_that_challenge_replaces(const JsonValue& point,
+                                             const NamedChallenge& challenge, ConfigFile& config);
 
 }  // namespace shardsim

@@ -169,8 +169,9 @@ DesignPrice price_of_design(const Ranking& ranking, const Scorecard& card, std::
 }
 
 std::vector<std::string> price_metrics() {
-  return {kMeanStoredBytes, kCacheMachineCount,  kCacheMachineCores, kCacheReads,    kRouterCores,
-          kJudgedErrorRate, kDashboardFreshness, kSaltedRequests,    kMaxStoredBytes};
+  return {kMeanStoredBytes, kCacheMachineCount,    kCacheMachineCores,  kCacheReads,
+          kRouterCores,     kJudgedErrorRate,      kDashboardFreshness, kSaltedRequests,
+          kMaxStoredBytes,  kUnfinishedMigrations, kChallengeMoved};
 }
 
 }  // namespace shardsim

@@ -13,6 +13,8 @@
 namespace shardsim {
 
 inline constexpr const char* kMaxStoredBytes = "/metrics/hotspot/storage/max";
+inline constexpr const char* kUnfinishedMigrations = "/metrics/rebalance/unfinished";
+inline constexpr const char* kChallengeMoved = "/metrics/challenge/moved_over_all";
 
 struct PriceItem {
   std::string metric{};
@@ -30,7 +32,7 @@ struct DesignPrice {
 DesignPrice price_of_design(const Ranking& ranking, const Scorecard& card, std::size_t design,
                             std::span<const std::string> names);
 
-/// The metrics that a price needs besides harms and background work.
+/// The metrics that a price and the legend of its scorecard need besides harms and background work.
 std::vector<std::string> price_metrics();
 
 }  // namespace shardsim

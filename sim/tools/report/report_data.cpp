@@ -448,7 +448,8 @@ class ReportReader {
 
   void add_sweep(const std::string& folder) {
     const StoredResults sweep = load_results(folder);
-    const Json config = sweep.json->value("config", Json::object());
+    Json config = Json::object();
+    config.merge_patch(sweep.json->value("config", config));  // without the nulls of `extends`
     RankingCriteria criteria = default_criteria_;
     criteria.matters = config.value("matters", criteria.matters);
     // The summary's own key includes --set; summaries of earlier releases have only the config's.

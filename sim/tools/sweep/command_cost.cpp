@@ -56,7 +56,8 @@ constexpr const char* kShorterDuration = "a shorter duration (--set duration=TIM
 
 std::string what_shortens_challenges(const ConfigFile& config) {
   std::vector<std::string> ways;
-  if (config.runs() > runs_per_design(config)) ways.emplace_back("--design NAME");
+  if (config.omitted_designs.empty() && config.runs() > runs_per_design(config))
+    ways.emplace_back("--design NAME");
   if (config.challenges.size() > 1) ways.emplace_back("--challenge NAME");
   if (ways.empty()) return "a shorter window (--set challenge.window=TIME)";
   return fmt::format("{}", fmt::join(ways, " or "));
