@@ -104,8 +104,8 @@ test('the replay has the utilization that the service times predict', () => {
 
 test('the replay shows which nodes fail, join and leave', () => {
   const { zones, zone, state, cpu } = run({ ...small, challenge: 'zone outage' }).replay;
-  assert.deepEqual([state[0], state.at(-1)], ['u'.repeat(12), 'udu'.repeat(4)]);
-  assert.deepEqual([zones[zone[4]], cpu.at(-1)[4]], ['region0/zone1', 0]);
+  assert.deepEqual([state[0], state.at(-1)], ['u'.repeat(12), 'duu'.repeat(4)]);
+  assert.deepEqual([zones[zone[3]], cpu.at(-1)[3]], ['region0/zone0', 0]);
   const joined = run({ ...small, challenge: 'join' }).replay.state;
   assert.deepEqual([joined[0][12], joined.at(-1)[12]], ['a', 'u']);
   assert.match(run({ ...small, challenge: 'leave', set: [...small.set, 'keys=1k'] }).replay.state.at(-1), /^u*au*$/);

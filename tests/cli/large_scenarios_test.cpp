@@ -39,7 +39,10 @@ std::string name_of_system(const testing::TestParamInfo<std::string>& i) { retur
 class SmallVersion : public testing::TestWithParam<std::string> {};
 INSTANTIATE_TEST_SUITE_P(Of, SmallVersion, kSixSystems, name_of_system);
 
-TEST_P(SmallVersion, FirstDesignOnTwentyNodesHasTheMaxThroughputOfTheReferenceResult) {
+class ScalingSlow : public testing::TestWithParam<std::string> {};
+INSTANTIATE_TEST_SUITE_P(Of, ScalingSlow, kSixSystems, name_of_system);
+
+TEST_P(ScalingSlow, FirstDesignOnTwentyNodesHasTheMaxThroughputOfTheReferenceResult) {
   const ConfigFile config = load_config(large_scenario(GetParam(), "scaling"), {}, built_in());
   ASSERT_EQ(config.first->cluster.nodes, 20u);
   const auto reference = nlohmann::json::parse(read_entire_file(
