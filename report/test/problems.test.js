@@ -120,7 +120,7 @@ async function compareWithCommand() {
 const problems = {
   kv_store: { long: 'challenge=zone+outage&nodes=9&rate=800', skew: 'zipf=2' },
   time_series: { long: 'challenge=join&nodes=9&devices=8000', skew: 'zipf=2' },
-  feed: { long: 'challenge=celebrity+post&nodes=9&rate=150&celebrity=10000', skew: 'celebrity=2500000' },
+  feed: { long: 'left=hybrid&right=on+write&challenge=normal&nodes=9&rate=150&celebrity=10000', skew: 'celebrity=2500000' },
   video: { long: 'challenge=cache+flush&nodes=9&rate=500', skew: 'zipf=2' },
   // Skew also leaves fewer sums to write, which on a few nodes offsets the hot client.
   analytics: { long: 'challenge=zone+outage&rate=800', skew: 'zipf=2' },
@@ -265,7 +265,7 @@ test('the keyboard works every control, and the address restores what it chose',
   await page.keyboard.press('Home');
   assert.match(await textOf('.player'), /^Play.*warm-up$/);
   const [link, shown] = [await fragment(), await textOf('.problem')];
-  assert.match(link, /^#problem=kv_store&left=modulo&right=composite\+key&challenge=lost\+disk&nodes=10&rate=1000&zipf=0.85&time=0\.\d+$/);
+  assert.match(link, /^#problem=kv_store&left=modulo&right=range&challenge=lost\+disk&nodes=10&rate=1000&zipf=0.85&time=0\.\d+$/);
   await open(link);
   await finished();
   assert.equal(await textOf('.problem'), shown);

@@ -39,6 +39,7 @@ void set_data_movement(const std::vector<ResolvedValue>& values, const Scenario&
   p.joins_move_nothing = text("on_join") == "stay";
   p.throttle = bytes("throttle");
   p.receive_throttle = bytes("receive_throttle");
+  if (text("instant") == "true") p.throttle = p.receive_throttle = Bytes{INT64_MAX};
   p.chunk = bytes("chunk");
   if (p.lost_disks != 1 || p.write_quorum < 2 || p.sloppy || p.replaces) return;
   for (const EventConfig& e : scenario.events) {
