@@ -16,8 +16,9 @@
 
 #include "sim/config/readable.h"
 #include "sim/tools/help/gallery.h"
-#include "sim/tools/search/limit_search.h"
+#include "sim/tools/output/metric_text.h"
 #include "tests/cli/built_in.h"
+#include "tests/source/docs/large_cluster_results.h"
 #include "tests/source/docs/pages.h"
 
 namespace shardsim::docs {
@@ -103,13 +104,34 @@ std::string lab_section(const ReferenceSections& sections) {
   return text;
 }
 
+std::string large_cluster_sections() {
+  std::string text = fmt::format(
+      "\n## On 2,000 nodes\n\nEach design holds in every challenge of its problem, and fails at "
+      "4/3 of that rate. [These commands](2000_nodes/make) made the results, with model {}; see "
+      "the [method and limits](../docs/designs.md#on-2000-nodes).\n",
+      std::stoi(read_entire_file(kRoot / "results/2000_nodes/model_version")));
+  for (const DesignProblem& problem : kDesignProblems) {
+    const std::string system = problem.system;
+    const LargeClusterResult holding{system};
+    const LargeClusterResult rival{system + "_rival"};
+    text += fmt::format(
+        "\n### `{}`: {} ops/s, {}\n\n", system, holding.rate_text(),
+        format_counted_noun(holding.design().at("cells").at(0).at("seeds").get<double>(), "seed"));
+    for (const nlohmann::json& line : holding.card().at("verdict"))
+      text += fmt::format("- {}.\n", as_markdown_text(line));
+    text += fmt::format("- Limit: it {}.\n- Best rival: \"{}\" {}.\n- {}.\n",
+                        LargeClusterResult{system + "_limit"}.failure(), rival.design_name(),
+                        rival.failure(), as_markdown_text(holding.card().at("price")));
+  }
+  return text;
+}
+
 std::string scaling_sections(const ReferenceSections& sections) {
   std::string text =
       "\n## Scaling\n\nThese charts show where a mechanism stops scaling: [max "
       "throughput](../docs/searches.md#max-throughput) "
-      "without any challenge, under one seed. **They recommend no design**, and [their settings "
-      "differ](../docs/designs.md#limits-of-these-designs) "
-      "from the scorecards' and between some rivals.\n";
+      "without any challenge, under one seed, and with [workloads of their "
+      "own](../docs/designs.md#scaling-scenarios).\n";
   for (const DesignProblem& problem : kDesignProblems) {
     const nlohmann::json& section = sections.at(problem.scenario("_scaling"));
     text +=
@@ -186,12 +208,12 @@ std::string published_section() {
 std::string results_page(const ReferenceSections& sections) {
   return "# Results\n\n"
          "Six [scorecards](../docs/challenges.md), [consistent hashing](#consistent-hashing), "
-         "[scaling](#scaling) and [published "
-         "results](#published-results), generated from the "
-         "stored results in `reference/`. [Design problems](../docs/designs.md) explains the "
+         "[2,000 nodes](#on-2000-nodes), [scaling](#scaling) and [published "
+         "results](#published-results), generated from "
+         "stored results. [Design problems](../docs/designs.md) explains the "
          "decisions, and [another page](scenarios.md) answers all built-in scenarios.\n" +
-         scorecard_sections(sections) + lab_section(sections) + scaling_sections(sections) +
-         published_section();
+         scorecard_sections(sections) + lab_section(sections) + large_cluster_sections() +
+         scaling_sections(sections) + published_section();
 }
 
 std::string scenarios_page(const ReferenceSections& sections) {
@@ -227,22 +249,41 @@ TEST(ResultsPage, MatchesReferenceResults) {
   expect_generated_page("results/scenarios.md", scenarios_page(sections));
 }
 
-TEST(ResultsPage, ReadmeStatesTheFastestDesignOfEachScalingScenario) {
-  const ReferenceSections sections = reference_sections();
-  const std::string page = read_entire_file(kRoot / "README.md");
-  for (const DesignProblem& problem : kDesignProblems) {
-    const nlohmann::json& section = sections.at(problem.scenario("_scaling"));
-    const nlohmann::json& best = section.at("/decision/scaling/rows/0"_json_pointer);
-    std::string rate;
-    for (const nlohmann::json& point : section.at("points")) {
-      const nlohmann::json& values = point.at("values");
-      if (values.at("/name") == best.at(0) && values.at("/cluster/nodes") == 2000)
-        rate = point.at("metrics").at(kMaxThroughput).at("text").get<std::string>();
-    }
-    const std::string cells =
-        fmt::format("| {} | {:.0f}% |", rate, std::stod(best.at(1).get<std::string>()));
-    EXPECT_NE(page.find(cells), std::string::npos) << problem.system << ": " << cells;
+class ResultsOnLargeCluster : public testing::TestWithParam<DesignProblem> {
+ protected:
+  const std::string system_{GetParam().system};
+  const LargeClusterResult holding_{system_};
+  const LargeClusterResult limit_{system_ + "_limit"};
+  const LargeClusterResult rival_{system_ + "_rival"};
+};
+INSTANTIATE_TEST_SUITE_P(Of, ResultsOnLargeCluster, testing::ValuesIn(kDesignProblems),
+                         [](const auto& i) { return i.param.system; });
+
+TEST_P(ResultsOnLargeCluster, DesignHoldsInEveryChallengeOfItsProblem) {
+  const auto problem = nlohmann::json::parse(
+      read_entire_file(kRoot / "configs" / (GetParam().scenario() + ".json")), nullptr, true, true);
+  EXPECT_TRUE(holding_.setup().starts_with("2000 nodes x 1 core")) << holding_.setup();
+  EXPECT_EQ(holding_.design().at("cells").size(), problem.at("challenges").size());
+  for (const nlohmann::json& cell : holding_.design().at("cells")) {
+    EXPECT_EQ(cell.at("state"), "holds") << cell;
   }
+}
+
+TEST_P(ResultsOnLargeCluster, DesignAndItsRivalFailWithinFourThirdsOfTheRate) {
+  constexpr double kRoundingToThreeDigits = 1.005;
+  EXPECT_EQ(limit_.design_name(), holding_.design_name());
+  EXPECT_GT(limit_.rate(), holding_.rate());
+  for (const LargeClusterResult* failing : {&limit_, &rival_}) {
+    EXPECT_EQ(failing->design().at("cells").at(0).at("state"), "fails");
+    EXPECT_LE(0.75 * failing->rate(), kRoundingToThreeDigits * holding_.rate());
+  }
+}
+
+TEST_P(ResultsOnLargeCluster, ReadmeStatesTheStoredRatesAndChallenges) {
+  const std::string cells = fmt::format(
+      "| `{}` | {} | {} | {} | {} ({}) |", system_, holding_.design_name(), holding_.rate_text(),
+      limit_.limiting_challenge(), rival_.design_name(), rival_.rate_text());
+  EXPECT_NE(read_entire_file(kRoot / "README.md").find(cells), std::string::npos) << cells;
 }
 
 }  // namespace
