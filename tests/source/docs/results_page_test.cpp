@@ -259,13 +259,14 @@ class ResultsOnLargeCluster : public testing::TestWithParam<DesignProblem> {
 INSTANTIATE_TEST_SUITE_P(Of, ResultsOnLargeCluster, testing::ValuesIn(kDesignProblems),
                          [](const auto& i) { return i.param.system; });
 
-TEST_P(ResultsOnLargeCluster, DesignHoldsInEveryChallengeOfItsProblem) {
+TEST_P(ResultsOnLargeCluster, DesignHoldsInEveryChallengeOfItsProblemUnderTwoSeeds) {
   const auto problem = nlohmann::json::parse(
       read_entire_file(kRoot / "configs" / (GetParam().scenario() + ".json")), nullptr, true, true);
   EXPECT_TRUE(holding_.setup().starts_with("2000 nodes x 1 core")) << holding_.setup();
   EXPECT_EQ(holding_.design().at("cells").size(), problem.at("challenges").size());
   for (const nlohmann::json& cell : holding_.design().at("cells")) {
     EXPECT_EQ(cell.at("state"), "holds") << cell;
+    EXPECT_EQ(cell.at("seeds"), 2) << cell;
   }
 }
 
