@@ -438,6 +438,9 @@ class JsonSettingsReader final : public Fields {
       } else if (j->is_object() && j->members.size() == 1) {
         member = j->members.front().first;
         inner_value = &j->members.front().second;
+      } else if (j->is_number() && alternatives.front().name == "constant") {
+        member = "constant";  // As for sizes and durations.
+        inner_value = j;
       } else {
         report_error(
             setting_name, *j,

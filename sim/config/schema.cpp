@@ -190,7 +190,8 @@ Json tagged_union_schema(const OutlineNode& setting) {
 }
 
 /// The schema of Fields::keyed_family(), where the alternative's name is the object's only key. If
-/// the alternative has one setting, that value may replace the inner object.
+/// the alternative has one setting, that value may replace the inner object. A number stands for a
+/// first alternative "constant".
 Json single_key_union_schema(const OutlineNode& setting) {
   Json all = Json::array();
   for (std::size_t i = 0; i < setting.options.size(); ++i) {
@@ -207,6 +208,7 @@ Json single_key_union_schema(const OutlineNode& setting) {
     all.push_back(std::move(one));
   }
   all.push_back(enum_schema(setting.options));
+  if (setting.options.front().first == "constant") all.push_back(Json{{"type", "number"}});
   Json s = any_of_schema(std::move(all));
   s["default"] = setting.options[setting.chosen].first;
   return s;

@@ -191,6 +191,17 @@ TEST_F(UserQuantities, OneServiceTimeSetsReadsAndWritesAndKeepsTheOthers) {
             times(R"({"get": {"exponential": "1ms"}, "put": {"exponential": "1ms"}})", {}));
 }
 
+TEST_F(UserQuantities, NumberIsAConstantScanLength) {
+  const InFreshFolder folder{"scan_length"};
+  write_small_config();
+  const auto metrics = [](const std::string& length) {
+    return json_of_command("run c.json --set mix.scan=1 --set workload.scan_length=" +
+                           length)["metrics"];
+  };
+  EXPECT_EQ(metrics("20"), metrics(R"({"constant":20})"));
+  EXPECT_NE(metrics("20"), metrics("5"));
+}
+
 TEST_F(UserQuantities, RateOnTheCommandLineScalesItsOtherRates) {
   EXPECT_DOUBLE_EQ(rate_of(load(kByRate, {"rates.get=3k", "rate=400"}), "get"), 300);
   const ConfigFile fleet = load(kFleet, {"devices=5000", "rate=70"});
