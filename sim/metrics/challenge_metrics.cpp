@@ -131,6 +131,20 @@ void describe_challenge_cluster(const ChallengeMetrics& run, MetricSink& sink) {
   sink.called("the ideal share of the data to move", "ideal to move");
 }
 
+std::vector<ChallengeBound> stored_challenge_bounds(const nlohmann::ordered_json& challenge) {
+  std::vector<ChallengeBound> bounds;
+  for (auto& bound : challenge.value("bounds", nlohmann::ordered_json{})) {
+    if (!bound.is_object() || !bound["metric"].is_string() || !bound["is_upper"].is_boolean() ||
+        !bound["limit"].is_number() || !bound["value"].is_number())
+      continue;
+    bounds.push_back({.metric = bound["metric"].get<std::string>(),
+                      .is_upper = bound["is_upper"].get<bool>(),
+                      .limit = bound["limit"].get<double>(),
+                      .value = bound["value"].get<double>()});
+  }
+  return bounds;
+}
+
 }  // namespace
 
 std::string_view challenge_failure_name(ChallengeFailure failure) {
@@ -210,7 +224,8 @@ std::optional<ChallengeOutcome> challenge_outcome_of(const nlohmann::ordered_jso
       .errors = number("error_fraction"),
       .errors_before = number("error_before_fraction"),
       .peak_utilization = number("peak_utilization"),
-      .peak_resource = text("peak_resource")};
+      .peak_resource = text("peak_resource"),
+      .bounds = stored_challenge_bounds(*stored)};
 }
 
 }  // namespace shardsim

@@ -101,6 +101,8 @@ struct ChallengeOutcome {
   double errors_before{};  ///< likewise; 0 if there was no time to adapt
   double peak_utilization{};
   std::string peak_resource{};  ///< ResourceDescription::name
+  std::vector<ChallengeBound>
+      bounds{};  ///< those with a value; results store no label or dimension
 };
 
 /// Reads a result's `metrics`; nullopt if the run had no challenge.

@@ -67,6 +67,40 @@ TEST_F(ScorecardCommand, SaysWhereDataIsStillMoving) {
   EXPECT_FALSE(has_printed(run_with(options), note));
 }
 
+// A new replica that misses an append in flight serves stale reads until the end of the run.
+TEST_F(ScorecardCommand, InstantMigrationForwardsTheWritesInFlight) {
+  std::ofstream{"c.json"} << R"({ "extends": "analytics",
+    "cluster": { "nodes": 10, "node": { "cores": 2 } }, "workload": { "largest": { "share": 0.9 } },
+    "store": { "rebalance": { "instant": true } },
+    "designs": { "salted": { "partition_by": "client", "analytics": { "salts": 16 } } },
+    "challenges": { "double": { "adapt": "0s", "events": [{ "add_nodes": 10 }] } } })";
+  EXPECT_TRUE(
+      has_printed(run_with({"--design", "salted", "--challenge", "double"}), "no stale reads"));
+}
+
+TEST_F(ScorecardCommand, SaysThatARateReplacesThatOfTheDevices) {
+  std::ofstream{"c.json"} << R"({ "extends": "time_series", "cluster": { "nodes": 6 },
+    "workload": { "arrivals": { "rate": 100 } }, "challenge": { "min_requests": 0 } })";
+  const char* const note = "the load follows rate, not devices";
+  std::vector<std::string> options{"--design", "device", "--challenge", "normal"};
+  EXPECT_TRUE(has_printed(run_with(options), note));
+  options.insert(options.end(), {"--set", "devices=500"});
+  EXPECT_FALSE(has_printed(run_with(options), note));
+  options.insert(options.end(), {"--set", "rate=200"});
+  EXPECT_TRUE(has_printed(run_with(options), note));
+}
+
+// The p99 is the service time of 100 ms plus about 2 ms in the network.
+TEST_F(ScorecardCommand, CautionsIfTheRecommendedDesignBarelyMeetsABound) {
+  const auto run_with_slo = [](const std::string& slo) {
+    return run_with({"--design", "jump", "--challenge", "normal", "--set", "cores=64", "--set",
+                     "service=100ms", "--set", "slo=[\"" + slo + "\"]"});
+  };
+  EXPECT_TRUE(
+      has_printed(run_with_slo("p99 < 120ms"), R"(in "normal", close to the bound of 120ms)"));
+  EXPECT_FALSE(has_printed(run_with_slo("p99 < 135ms"), "close to the bound"));
+}
+
 TEST_F(ScorecardCommand, WarnsOfAnOptionThatAChallengeOverrides) {
   const Spoken said = run_with({"--design", "jump", "--over", "value_size=1,2", "--set",
                                 R"(challenges.large={"workload": {"value_size": 9}})"});

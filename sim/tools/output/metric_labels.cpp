@@ -66,9 +66,11 @@ enum class LabelTarget : std::uint8_t { csv, terminal };
 
 /// Headings for metrics whose declared title is a released CSV header that reads badly.
 constexpr auto kTerminalHeadings = std::to_array<std::pair<std::string_view, std::string_view>>({
+    {"/metrics/hotspot/key/hottest/0/share", "hottest key"},
     {"/metrics/hotspot/node/hottest/0/load", "max CPU"},
     {"/metrics/hotspot/node_requests/max_over_mean", "request imbalance"},
     {"/metrics/hotspot/node_requests/mean", "requests per node"},
+    {"/metrics/hotspot/storage/max", "max storage"},
     {"/metrics/hotspot/storage/max_over_mean", "storage imbalance"},
     {"/metrics/requests/failed/total", "failed requests"},
     {"/metrics/requests/latency_us/p50", "p50"},

@@ -84,6 +84,31 @@ nlohmann::ordered_json scored_design_json(const Ranking& ranking, const Scorecar
           {"cells", std::move(cells)}};
 }
 
+/// Names the upper bound that the chosen design meets most narrowly, if it lacks kWantedHeadroom
+/// there. Utilization misses this where a burst is shorter than the window.
+std::string close_bound_caution(const Ranking& ranking, const Scorecard& card) {
+  std::string caution;
+  double highest_share = 1 - kWantedHeadroom;
+  for (std::size_t c = 0; c < card.challenges.size(); ++c) {
+    const ScorecardCell& cell = card.designs[card.chosen].cells[c];
+    if (!cell.point) continue;
+    for (const RunRecord* run : ranking.points[*cell.point].runs) {
+      if (run->metrics.challenge() == nullptr) continue;
+      for (const ChallengeBound& bound : run->metrics.challenge()->bounds) {
+        if (!bound.is_upper || bound.limit <= 0 || bound.value <= highest_share * bound.limit)
+          continue;
+        highest_share = bound.value / bound.limit;
+        caution = fmt::format(
+            "Caution: {} is {} in \"{}\", close to the bound of {}; another seed or slightly more "
+            "load may exceed it",
+            metric_label(bound.metric), format_table_value(bound.metric, bound.value),
+            card.challenges[c], format_table_value(bound.metric, bound.limit));
+      }
+    }
+  }
+  return caution;
+}
+
 }  // namespace
 
 ScorecardText::ScorecardText(const Ranking& ranking, const Scorecard& card)
@@ -297,6 +322,7 @@ std::vector<std::string> ScorecardText::verdict() const {
       lines.emplace_back(
           "Caution: at 100%, an overload of a few percent may grow too slowly to show; a longer "
           "challenge.window narrows that margin");
+    lines.push_back(close_bound_caution(r_, card_));
   } else if (card_.designs.size() == 1) {
     lines = {capitalized(chosen) + " " + describe_failure(card_.chosen)};
   } else {

@@ -78,20 +78,22 @@ class ConfigFormatter {
     const Point& point = config_.points.front();
     if (config_.challenges.empty() || !point.given) return {};
     const JsonValue given = parse_json(*point.given, config_.file);
+    const auto given_value = [&](std::string_view setting) {
+      return value_at(given, fmt::format("/settings{}", setting));
+    };
     std::vector<std::string> parts;
     for (const ShortSettingName& entry : short_setting_names()) {
       const std::string setting =
           full_setting_name(std::string{entry.name}, setting_as_text("/system"));
-      const JsonValue* value = value_at(given, "/settings" + setting);
+      const JsonValue* value = given_value(setting);
       const bool has_rates =
-          setting == kRateTarget && value_at(given, "/settings/workload/rates") != nullptr;
+          setting == kRateTarget && given_value(kOperationRatesSetting) != nullptr;
       if ((value == nullptr && !has_rates) || is_within(setting, "/store") ||
           is_within(setting, "/clients") || is_swept(setting))
         continue;
       // Of a shorthand and its target, either may have overridden the other.
       const auto is_given_target = [&](std::string_view target) {
-        return is_either_shorthand_for_other(setting, target) &&
-               value_at(given, fmt::format("/settings{}", target)) != nullptr;
+        return is_either_shorthand_for_other(setting, target) && given_value(target) != nullptr;
       };
       const auto contains_it = [&](std::string_view target) { return is_within(setting, target); };
       if (std::ranges::any_of(kShorthandTargets, contains_it))
@@ -100,11 +102,15 @@ class ConfigFormatter {
           std::ranges::none_of(kShorthandTargets, is_given_target))
         append_unique(parts, fmt::format("{}={}", entry.name, value->text));
     }
-    const JsonValue* size = value_at(given, fmt::format("/settings{}", kDataSizeSetting));
-    if (size != nullptr && !is_swept(kDataSizeSetting) &&
-        value_at(given, fmt::format("/settings{}", kKeyCountTarget)) == nullptr)
+    const JsonValue* size = given_value(kDataSizeSetting);
+    if (size != nullptr && !is_swept(kDataSizeSetting) && given_value(kKeyCountTarget) == nullptr)
       parts.push_back("data_size=" + size->text);
-    return join_with_commas(parts);
+    const JsonValue* rate = given_value(kRateTarget);
+    const JsonValue* used = value_at(point.config, kRateTarget);
+    const bool rate_replaces_devices = given_value(kDevicesSetting) != nullptr && rate != nullptr &&
+                                       used != nullptr && rate->text == used->text;
+    return join_with_commas(parts) +
+           (rate_replaces_devices ? "; the load follows rate, not devices and interval" : "");
   }
 
   std::string describe_assumed_defaults() const {
