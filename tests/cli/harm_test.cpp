@@ -141,6 +141,16 @@ TEST(Harm, FaultIsBlamedOnlyForItsOwnFailures) {
   EXPECT_NEAR(std::stod(text.substr(text.find(fault) + fault.size())), 75, 10);
 }
 
+TEST(Harm, RisingCreatorIsAnEvent) {
+  const InFreshFolder folder{"harm_rising"};
+  std::ofstream{"c.json"} << R"({ "system": "video", "duration": "2s", "warmup": "0s",
+    "cluster": { "nodes": 3 }, "workload": { "arrivals": { "rate": 200 } },
+    "video": { "rising": { "at": "1s", "over": "100ms", "share": 0.5 } } })";
+  ASSERT_EQ(say({"run", "c.json", "--out", "r.json"}).status, 0);
+  ASSERT_EQ(say({"report", "r.json", "--data", "d.json"}).status, 0);
+  EXPECT_NE(read_entire_file("d.json").find("rising creator: 50%"), std::string::npos);
+}
+
 TEST(Harm, EachEventHasARowWithItsOwnErrorsAndRecovery) {
   const InFreshFolder folder{"harm_events"};
   std::ofstream{"c.json"}

@@ -324,6 +324,22 @@ TEST_F(DecisionOf, ShardKeysGetAMatrixOfQueriesAReasonAndAFanOutTradeOff) {
             Texts{"Trade-off: with channel, mentions is a scatter-gather with fan-out 16"});
 }
 
+TEST_F(DecisionOf, OtherDesignsGetAMatrixOfQueriesIfAFanOutDiffersTwofold) {
+  const auto add_with_fan_out = [&](double fan_out) {
+    add({{"/x", std::to_string(fan_out)}}, {{kMaxUtilization, 0.1 * fan_out},
+                                            {"/metrics/requests/offered", 100},
+                                            {"/metrics/ops/get/offered", 90},
+                                            {"/metrics/ops/get/partitions_touched", 1},
+                                            {"/metrics/ops/scan/offered", 10},
+                                            {"/metrics/ops/scan/partitions_touched", fan_out}});
+  };
+  add_with_fan_out(1);
+  add_with_fan_out(1.9);
+  EXPECT_TRUE(decided({}, {.rank_by = kMaxUtilization}).queries.rows.empty());
+  add_with_fan_out(2);
+  EXPECT_EQ(decided({}, {.rank_by = kMaxUtilization}).queries.rows.size(), 2U);
+}
+
 TEST_F(DecisionOf, ReasonDoesNotPlaceThePartitionOnANodeThatNeedNotStoreIt) {
   add_shard_key("workspace", 100,
                 {{kImbalance, 3},
