@@ -190,8 +190,8 @@ Json tagged_union_schema(const OutlineNode& setting) {
 }
 
 /// The schema of Fields::keyed_family(), where the alternative's name is the object's only key. If
-/// the alternative has one setting, that value may replace the inner object. A number stands for a
-/// first alternative "constant".
+/// the alternative has one setting, that value may replace the inner object. If the first
+/// alternative is "constant", a plain number is valid too: 200 means {"constant": 200}.
 Json single_key_union_schema(const OutlineNode& setting) {
   Json all = Json::array();
   for (std::size_t i = 0; i < setting.options.size(); ++i) {

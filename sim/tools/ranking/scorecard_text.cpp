@@ -84,8 +84,9 @@ nlohmann::ordered_json scored_design_json(const Ranking& ranking, const Scorecar
           {"cells", std::move(cells)}};
 }
 
-/// Names the upper bound that the chosen design meets most narrowly, if it lacks kWantedHeadroom
-/// there. Utilization misses this where a burst is shorter than the window.
+/// A caution if the recommended design comes within kWantedHeadroom of an upper SLO bound, such as
+/// a p99 of 97 ms under 100 ms; otherwise empty. It names the closest bound. A short burst can
+/// raise p99 that far while the window's mean utilization stays low.
 std::string close_bound_caution(const Ranking& ranking, const Scorecard& card) {
   std::string caution;
   double highest_share = 1 - kWantedHeadroom;
