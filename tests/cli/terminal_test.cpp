@@ -45,6 +45,8 @@ TEST(TextTable, ExportsEscapeSpecialCharacters) {
 TEST(TextTable, ExportsEscapeFormulasAndLigatures) {
   EXPECT_EQ(csv_table({.columns = {{"name"}, {"change"}}, .rows = {{"+1+1", "+12%"}}}),
             "name,change\n'+1+1,+12%\n");
+  EXPECT_EQ(csv_table({.columns = {{"+5%"}, {"note"}}, .rows = {{"+50%", "+50% load"}}}),
+            "'+5%,note\n'+50%,'+50% load\n");
   const std::string dashes = latex_table({.columns = {{.title = "`--seed`"}}});
   EXPECT_NE(dashes.find("\\textasciigrave{}-{}-{}seed"), std::string::npos);
 }

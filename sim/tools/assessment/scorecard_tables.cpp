@@ -185,7 +185,7 @@ Document scorecard_tables(const Ranking& ranking, Verbosity level,
                           const std::vector<std::string>& featured) {
   std::vector<std::string> metrics = ranking.criteria.shown;
   if (!ranking.criteria.rank_by.empty()) append_unique(metrics, ranking.metric);
-  DataTable csv;
+  DataTable csv{.key_columns = 2};
   for (const char* title : {"design", "challenge", "state", "utilization", "resource", "errors",
                             "errors_before", "reason", "overall", "conditions"})
     csv.columns.push_back({title});

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 #include <span>
 
+#include "sim/config/quantities.h"
 #include "sim/records/csv_text.h"
 #include "sim/tools/output/common_unit.h"
 #include "sim/tools/output/metric_text.h"
@@ -176,11 +177,11 @@ std::string latex_escaped(const std::string& text) {
                                   {"\n", " "}});
 }
 
-std::string csv_escaped(const std::string& text) {
-  // A difference such as +12% is not a spreadsheet formula, but +1+1 is one.
-  const bool difference = text.size() > 1 && (text[0] == '+' || text[0] == '-') && text[1] >= '0' &&
-                          text[1] <= '9' && text.find_first_of(",\"\n+-*/^&=<>(", 1) == text.npos;
-  return difference ? text : format_csv_cell(text);
+std::string csv_escaped(const std::string& text) { return format_csv_cell(text); }
+
+/// A difference such as +12%, which scripts read as it is and no spreadsheet takes for a formula.
+bool is_signed_percentage(std::string_view text) {
+  return (text.starts_with('+') || text.starts_with('-')) && parse_percent(text.substr(1)) >= 0.0;
 }
 
 std::string significance_letters_suffix(const NumberCell& cell) {
@@ -201,8 +202,11 @@ struct TableRowFormat {
   std::string (*escape)(const std::string&);
   bool csv{};
 
-  std::string format_row(std::vector<std::string> cells) const {
-    for (std::string& cell : cells) cell = escape(cell);
+  /// The first `name_cells` may hold the user's text.
+  std::string format_row(std::vector<std::string> cells, std::size_t name_cells = SIZE_MAX) const {
+    for (std::size_t i = 0; i < cells.size(); ++i) {
+      if (!csv || i < name_cells || !is_signed_percentage(cells[i])) cells[i] = escape(cells[i]);
+    }
     return fmt::format("{}{}{}\n", begin, fmt::join(cells, separator), end);
   }
 
@@ -222,7 +226,7 @@ struct TableRowFormat {
         cells.push_back(csv ? csv_cell_text(cell) : cell_text(cell, verbose));
       }
       cells.resize(table.columns.size());
-      text += format_row(std::move(cells));
+      text += format_row(std::move(cells), table.key_columns);
     }
     return text;
   }
