@@ -160,9 +160,13 @@ TEST(Interrupts, InterruptedSweepLeavesNoStaleIndexOfAnEarlierSweep) {
       ASSERT_TRUE(command.until_exists("results/long/001_20ms.json"));
       command.interrupted_by(signal);
     }
-    EXPECT_EQ(files_in("results/long"),
-              (std::set<std::string>{".shardsim-sweep", "000_10ms.json", "001_20ms.json",
-                                     "001_30ms.json", "002_40ms.json", "003_50ms.json"}));
+    EXPECT_EQ(
+        files_in("results/long"),
+        (std::set<std::string>{".shardsim-sweep", "000_10ms.json", "001_20ms.json", "001_30ms.json",
+                               "002_40ms.json", "003_50ms.json", "earlier_sweep"}));
+    const Spoken report = say({"report", "results/long/earlier_sweep", "--data", "data.json"});
+    EXPECT_EQ(report.status, 0);
+    EXPECT_EQ(report.err, "");
     // Cached sweep points do not run again.
     EXPECT_EQ(read_entire_file("results/long/000_10ms.json"), before);
     // The next sweep that finishes removes the files of earlier sweeps.

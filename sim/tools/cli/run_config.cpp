@@ -21,6 +21,7 @@
 #include "sim/tools/config/find_configs.h"
 #include "sim/tools/output/progress.h"
 #include "sim/tools/ranking/scorecard_text.h"
+#include "sim/tools/runs/kept_results.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/runner.h"
@@ -68,6 +69,20 @@ void reject_max_throughput_under_challenges(const ConfigFile& config) {
       fmt::format("{}: challenges run at the configured rate, and measure no max throughput; "
                   "`shardsim capacity` finds the highest rate at which each design holds",
                   config.name));
+}
+
+/// What has become of the results that were in the folder before a sweep.
+std::vector<std::string> earlier_results_lines(const std::filesystem::path& folder,
+                                               const SweepResult& sweep) {
+  std::vector<std::string> lines;
+  if (sweep.replaced_other_settings)
+    lines.emplace_back("Replaced: a sweep of other settings (another --out keeps both)");
+  if (const std::filesystem::path whole = whole_sweep_in(folder); !whole.empty()) {
+    lines.push_back(fmt::format("Whole sweep{}: {}",
+                                have_same_settings(whole, folder) ? "" : ", of other settings",
+                                (whole / "").string()));
+  }
+  return lines;
 }
 
 int exit_status_for_verdicts(const std::vector<Verdict>& verdicts) {
@@ -272,6 +287,11 @@ class ConfigRun {
       where += fmt::format(" ({} of {} runs were cached; --fresh reruns them)", cached,
                            std::ssize(sweep.runs) - skipped);
     }
+    Document files = Document{}.verbatim(where);
+    for (const std::string& line : earlier_results_lines(folder, sweep)) {
+      files.verbatim(line);
+      if (arguments_.quiet || is_output_for_programs()) print_message(terminal_, "note: " + line);
+    }
     const nlohmann::ordered_json options =
         sweep.error.empty() ? scaling_options_of(ranked, folder, stored_options) : nullptr;
     std::string summary;
@@ -290,7 +310,7 @@ class ConfigRun {
           std::ssize(sweep.runs))
         advisor::export_plan(terminal_, ranked, arguments_.plan_format);
     } else {
-      const Document files = Document{}.verbatim(where).verbatim(traced);
+      files.verbatim(traced);
       Document doc = sweep_document(ranked, files, equivalent_capacity_command_line(), verbosity_);
       if (!options.is_null()) doc.append(advisor::today_section(options, verbosity_));
       print_document(session_, doc, verbosity_);
@@ -446,11 +466,12 @@ class ConfigRun {
     return std::filesystem::path{"results"} / (file_name(config_.name) + extension);
   }
 
-  /// stdout, unless that is for programs.
+  bool is_output_for_programs() const {
+    return arguments_.json || !arguments_.plan_format.empty() ||
+           terminal_.tables != TableFormat::text;
+  }
   std::ostream& human_readable_output_stream() const {
-    const bool is_for_programs =
-        arguments_.json || !arguments_.plan_format.empty() || terminal_.tables != TableFormat::text;
-    return is_for_programs ? terminal_.err : terminal_.out;
+    return is_output_for_programs() ? terminal_.err : terminal_.out;
   }
 
   /// Returns the output line that names the trace; empty without --trace-out.

@@ -26,6 +26,7 @@
 #include "sim/tools/report/report_scorecard.h"
 #include "sim/tools/report/report_section.h"
 #include "sim/tools/runs/event_effects.h"
+#include "sim/tools/runs/kept_results.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/run_document.h"
 #include "sim/tools/runs/stored_results.h"
@@ -355,6 +356,8 @@ class ReportReader {
       read_or_record_error(path, [&] { add_file(path); });
     } else if (is_sweep_folder(path)) {
       read_or_record_error(path, [&] { add_sweep(path); });
+      if (const std::filesystem::path whole = whole_sweep_in(path); !whole.empty())
+        add(whole.string());
     } else {
       add_folder(path);
     }

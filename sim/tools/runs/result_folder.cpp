@@ -11,6 +11,7 @@
 #include "sim/engine/error.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/program_files.h"
+#include "sim/tools/runs/kept_results.h"
 #include "sim/tools/runs/result_file.h"
 
 namespace shardsim {
@@ -18,23 +19,6 @@ namespace shardsim {
 namespace {
 
 constexpr const char* kSweepJournal = ".shardsim-sweep";
-
-/// The result files in a sweep's index.csv: the first cell of each row. Quoted cells may contain
-/// newlines, and are never file names.
-std::set<std::string> result_files_in_index(std::string_view csv) {
-  std::set<std::string> names;
-  if (!csv.starts_with("file,")) return names;
-  bool quoted = false;
-  std::size_t row = 0;
-  for (std::size_t i = 0; i < csv.size(); ++i) {
-    if (csv[i] == '"') quoted = !quoted;
-    if (csv[i] != '\n' || quoted) continue;
-    const std::string_view line = csv.substr(row, i - row);
-    names.emplace(line.substr(0, line.find(',')));
-    row = i + 1;
-  }
-  return names;
-}
 
 std::string read_result_file_header(const std::filesystem::path& file) {
   constexpr std::streamsize kHead = 16'384;
@@ -84,6 +68,28 @@ std::string result_name(const ConfigFile& config, std::size_t sweep_point_index)
   return point_name(config, sweep_point_index) + ".json";
 }
 
+std::set<std::string> result_files_in_index(const std::filesystem::path& folder) {
+  const std::string text = file_text_or_empty(folder / "index.csv");
+  const std::string_view csv = text;
+  std::set<std::string> names;
+  if (!csv.starts_with("file,")) return names;
+  bool quoted = false;  // such cells may contain newlines, and are never file names
+  std::size_t row = 0;
+  for (std::size_t i = 0; i < csv.size(); ++i) {
+    if (csv[i] == '"') quoted = !quoted;
+    if (csv[i] != '\n' || quoted) continue;
+    const std::string_view line = csv.substr(row, i - row);
+    names.emplace(line.substr(0, line.find(',')));
+    row = i + 1;
+  }
+  return names;
+}
+
+bool is_result_in_folder(const std::filesystem::path& folder, const std::string& name) {
+  return name.find('/') == std::string::npos && name.ends_with(".json") &&
+         is_result_json(file_text_or_empty(folder / name));
+}
+
 std::string result_config_hash(const std::filesystem::path& file) {
   return read_result_header_string(file, "config_hash");
 }
@@ -124,18 +130,22 @@ ResultFolder::~ResultFolder() {
   if (!begun_ && file_text_or_empty(journal_->path()).empty()) ::unlink(journal_->path().c_str());
 }
 
+void ResultFolder::copy_earlier_sweep() {
+  const std::lock_guard lock{mutex_};
+  if (!begun_) keep_finished_sweep(folder_);
+}
+
 void ResultFolder::clear_earlier_sweep() {
   const std::lock_guard lock{mutex_};
   if (begun_) return;
-  earlier_ = result_files_in_index(file_text_or_empty(folder_ / "index.csv"));
+  earlier_ = result_files_in_index(folder_);
   std::string journal;
   for (const auto* names : {&earlier_, &results_}) {
     for (const std::string& name : *names) journal += name + "\n";
   }
   collect_result_names_from_journal(folder_, earlier_);
   write_all(journal_->descriptor(), journal, journal_->path());
-  for (const char* name : {"index.csv", "points.csv", "summary.json"})
-    ::unlink((folder_ / name).c_str());
+  for (const char* name : kSweepSummaryFiles) ::unlink((folder_ / name).c_str());
   for (const std::string& name : results_) {
     if (earlier_.contains(name) && !kept_.contains(name)) remove_result(name);
   }
@@ -154,14 +164,11 @@ void ResultFolder::add_results(const std::set<std::string>& result_file_names) {
 }
 
 void ResultFolder::remove_result(const std::string& name) const {
-  const std::filesystem::path path = folder_ / name;
-  // The name comes from an index that may have been edited, so remove only result files in this
-  // folder.
-  if (name.find('/') != std::string::npos || !name.ends_with(".json")) return;
-  if (is_result_json(file_text_or_empty(path))) ::unlink(path.c_str());
+  if (is_result_in_folder(folder_, name)) ::unlink((folder_ / name).c_str());
 }
 
 void ResultFolder::write(const std::string& name, std::string_view text) {
+  copy_earlier_sweep();
   // Earlier results are removed only once the new text is on disk, so they survive a full disk.
   write_atomically(folder_ / name, text, [this] { clear_earlier_sweep(); });
 }
@@ -173,13 +180,17 @@ void ResultFolder::finish(std::string_view index_csv_text, std::string_view poin
     throw RunError(fmt::format("{}: no new result was written; its files are from an earlier sweep",
                                folder_.string()));
   }
+  if (file_text_or_empty(folder_ / "summary.json") != summary_json_text) copy_earlier_sweep();
   write_atomically(folder_ / "index.csv", index_csv_text, [this] { clear_earlier_sweep(); });
   write_atomically(folder_ / "points.csv", points_csv_text);
+  if (is_summary_of_selection(summary_json_text))
+    keep_unselected_results(folder_, results_, earlier_);
   write_atomically(folder_ / "summary.json", summary_json_text);
   earlier_.merge(discarded_);
   for (const std::string& name : earlier_) {
     if (!results_.contains(name)) remove_result(name);
   }
+  has_replaced_other_settings_ = remove_superseded_results(folder_);
   ::unlink(journal_->path().c_str());
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <filesystem>
 #include <mutex>
 #include <optional>
@@ -13,10 +14,18 @@ namespace shardsim {
 
 struct ConfigFile;
 
+/// The files that a finished sweep has beside its results. The first marks it as finished.
+inline constexpr std::array kSweepSummaryFiles{"summary.json", "index.csv", "points.csv"};
+
 /// A short file name for a run, from its swept values: "003_ring_r2".
 std::string point_name(const ConfigFile& config, std::size_t sweep_point_index);
 /// The name of the run's result file in the folder of its sweep.
 std::string result_name(const ConfigFile& config, std::size_t sweep_point_index);
+
+/// The result files that the folder's index.csv lists.
+std::set<std::string> result_files_in_index(const std::filesystem::path& folder);
+/// Whether a name, which may come from an edited index, is that of a result in this very folder.
+bool is_result_in_folder(const std::filesystem::path& folder, const std::string& name);
 
 /// A result file's config_hash(), which covers the model version. Empty if there is no result.
 std::string result_config_hash(const std::filesystem::path& file);
@@ -34,12 +43,13 @@ std::string scenario_name_in_folder(const std::filesystem::path& folder,
 bool has_unfinished_sweep(const std::filesystem::path& folder);
 
 /// The result folder of a sweep, locked against other sweeps. When the sweep has finished, the
-/// results of earlier sweeps are gone, and all other files are untouched.
+/// results of earlier sweeps are gone or in subfolders (see kept_results.h), and all other files
+/// are untouched.
 ///
-/// The folder does not change until the first new result is on disk. Then `index.csv`,
-/// `points.csv`, `summary.json` and the earlier results that this sweep will replace are removed.
-/// Other earlier results are removed at the end. A killed sweep therefore never leaves another
-/// sweep's index. A hidden journal lists the results that the next sweep must remove.
+/// The earlier sweep does not change until it is copied and the first new result is on disk. Then
+/// `index.csv`, `points.csv`, `summary.json` and the earlier results that this sweep will replace
+/// are removed. Other earlier results are removed at the end. A killed sweep therefore never leaves
+/// another sweep's index. A hidden journal lists the results that the next sweep must remove.
 class ResultFolder {
  public:
   /// `results` are the files that write() will write; add_results() adds more. Throws RunError if
@@ -63,8 +73,11 @@ class ResultFolder {
   /// the folder has the index of an earlier one.
   void finish(std::string_view index_csv_text, std::string_view points_csv_text,
               std::string_view summary_json_text);
+  /// Whether finish() has removed results of a sweep with other settings.
+  bool has_replaced_other_settings() const { return has_replaced_other_settings_; }
 
  private:
+  void copy_earlier_sweep();
   void clear_earlier_sweep();
   void remove_result(const std::string& name) const;
 
@@ -74,6 +87,7 @@ class ResultFolder {
   std::optional<LockedFile> journal_;
   std::mutex mutex_;
   bool begun_{};
+  bool has_replaced_other_settings_{};
   std::set<std::string> earlier_;  ///< results that earlier sweeps may have left in the folder
   std::set<std::string> kept_;     ///< earlier results that are also results of this sweep
   std::set<std::string> discarded_;

@@ -10,6 +10,7 @@
 #include "sim/records/whole_file.h"
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/config/config_file.h"
+#include "sim/tools/runs/kept_results.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/runs/stored_results.h"
 
@@ -43,23 +44,33 @@ class StoredRuns {
     return result;
   }
 
-  /// Whether the folder has a result of the same config, seed and model version. Results contain no
-  /// tables, so runs that need tables are repeated.
-  bool is_cached(std::size_t run) {
-    if (store_.fresh || !store_.csv.empty()) return false;
-    if (!store_.reuse_plugin_runs && uses_plugin_in_run(run)) return false;
-    const std::string hash = result_config_hash(store_.folder / result_name(config_, run));
-    return !hash.empty() && hash == with_scenario_of_run(run, [](Scenario& s) {
-                              return config_hash(resolved_config(s), s.content_hash());
-                            });
+  /// The stored result of the same config, seed and model version; empty if there is none. Results
+  /// contain no tables, so runs that need tables are repeated.
+  std::filesystem::path cached_file(std::size_t run) {
+    if (store_.fresh || !store_.csv.empty()) return {};
+    const bool uses_plugin = uses_plugin_in_run(run);
+    if (uses_plugin && !store_.reuse_plugin_runs) return {};
+    const std::string file = result_name(config_, run);
+    const std::string stored_hash = result_config_hash(store_.folder / file);
+    const bool may_be_kept = store_.kept && !uses_plugin && store_.kept->has_point_of(file);
+    if (stored_hash.empty() && !may_be_kept) return {};
+    const std::string hash = with_scenario_of_run(
+        run, [](Scenario& s) { return config_hash(resolved_config(s), s.content_hash()); });
+    if (hash == stored_hash) return store_.folder / file;
+    return may_be_kept ? store_.kept->find(file, hash) : std::filesystem::path{};
   }
 
-  void load_or_execute_run(std::size_t run, bool cached,
+  void load_or_execute_run(std::size_t run, const std::filesystem::path& cached,
                            const std::function<void(const RunProgress&)>& progress,
                            RunRecord& record) {
     const std::string file = result_name(config_, run);
-    if (cached) record = load_cached_run(store_.folder / file, store_.keep);
-    record.replaced = cached && !record.cached;
+    record.file = file;  // for the error if the copy fails
+    if (!cached.empty()) {
+      if (cached != store_.folder / file)
+        write(file, result_text_for_folder(cached, store_.folder));
+      record = load_cached_run(store_.folder / file, store_.keep);
+      record.replaced = !record.cached;
+    }
     record.point = config_.points[run].values;
     record.seed = config_.points[run].seed;
     record.file = file;
@@ -67,6 +78,7 @@ class StoredRuns {
     if (store_.read_only) throw RunError("there is no complete result of this point");
     // If the run fails, the result of an earlier version of the plug-in must not pass for its own.
     if (uses_plugin_in_run(run) && !result_config_hash(store_.folder / file).empty()) {
+      keep_earlier_sweep();
       std::error_code ignored;
       std::filesystem::remove(store_.folder / file, ignored);
     }
@@ -84,15 +96,23 @@ class StoredRuns {
     result.throughput = record.throughput;
     result.given = config_.points[run].given;
     result.config_folder = config_.folder_from(store_.folder);
-    if (store_.owner != nullptr) {
-      store_.owner->write(file, result_text(result));
-    } else {
-      write_atomically(store_.folder / file, result_text(result));
-    }
+    write(file, result_text(result));
     write_tables(store_.csv / point_name(config_, run), result.tables);
   }
 
  private:
+  void write(const std::string& file, const std::string& text) {
+    if (store_.owner != nullptr) return store_.owner->write(file, text);
+    keep_earlier_sweep();
+    write_atomically(store_.folder / file, text);
+  }
+
+  void keep_earlier_sweep() {
+    const std::lock_guard lock{mutex_};
+    if (!has_kept_earlier_sweep_) keep_finished_sweep(store_.folder);
+    has_kept_earlier_sweep_ = true;
+  }
+
   bool uses_plugin_in_run(std::size_t run) const {
     return uses_any_plugin(config_.points[run].config, *config_.registries);
   }
@@ -114,6 +134,7 @@ class StoredRuns {
   const ConfigFile& config_;
   const ResultStore& store_;
   std::mutex mutex_;
+  bool has_kept_earlier_sweep_{};
   std::multimap<std::size_t, Scenario> idle_;  ///< scenarios that no thread is using, by point
 };
 
@@ -138,7 +159,7 @@ std::vector<std::size_t> starting_order(const ConfigFile& config, std::span<cons
 }
 
 bool has_stored_result(const ConfigFile& config, std::size_t run, const ResultStore& store) {
-  return StoredRuns{config, store}.is_cached(run);
+  return !StoredRuns{config, store}.cached_file(run).empty();
 }
 
 std::function<void(const RunnerProgress&)> adapt_fraction_done_callback(
@@ -231,19 +252,26 @@ std::vector<const RunRecord*> Runner::run(const std::vector<RunRequest>& request
 std::vector<RunRecord> Runner::run(const ConfigFile& config, std::span<const std::size_t> runs,
                                    const ResultStore& store) {
   StoredRuns stored{config, store};
-  std::vector<bool> cached;
+  std::vector<std::filesystem::path> cached;
   std::set<std::string> files;
   for (const std::size_t run : runs) {
-    cached.push_back(stored.is_cached(run));
+    cached.push_back(stored.cached_file(run));
     const std::string& file = *files.insert(result_name(config, run)).first;
-    if (cached.back() && store.owner != nullptr) store.owner->keep(file);
+    if (cached.back() == store.folder / file && store.owner != nullptr) store.owner->keep(file);
+  }
+  // Long file names are truncated, so a run's file may be one that another run is about to replace.
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    const std::string name = cached[i].filename().string();
+    if (cached[i] == store.folder / name && files.contains(name) &&
+        name != result_name(config, runs[i]))
+      cached[i].clear();
   }
   if (store.owner != nullptr) store.owner->add_results(files);
   const std::vector<std::size_t> order =
       starting_order(config, runs, store, effective_thread_count(options_.jobs));
   std::vector<double> weights;
   for (const std::size_t i : order)
-    weights.push_back(cached[i] ? 0 : cost_of_run(config, runs[i], store).total_s());
+    weights.push_back(cached[i].empty() ? cost_of_run(config, runs[i], store).total_s() : 0);
   const double total = std::accumulate(weights.begin(), weights.end(), 0.0);
   for (double& w : weights) w = total > 0 ? w / total * static_cast<double>(runs.size()) : 1;
   const auto execute = [&](std::size_t task, RunRecord& record, const auto& progress) {

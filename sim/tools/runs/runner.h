@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <functional>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <span>
@@ -23,6 +24,7 @@
 namespace shardsim {
 
 struct ConfigFile;
+class KeptResults;
 class ResultFolder;
 
 struct RunnerProgress {
@@ -83,6 +85,7 @@ struct ResultStore {
   bool reuse_plugin_runs{};
   /// One per point, for the order of the runs and the progress; empty if unknown.
   std::vector<PointCost> point_costs{};
+  std::shared_ptr<const KeptResults> kept{};  ///< further results to reuse; may be null
 };
 
 /// The indices into `runs` in the order in which they start: the most expensive first, so that the

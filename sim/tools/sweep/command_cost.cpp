@@ -15,6 +15,7 @@
 #include "sim/scenario/machine.h"
 #include "sim/scenario/shared_pilot.h"
 #include "sim/tools/config/schema_cost.h"
+#include "sim/tools/runs/kept_results.h"
 #include "sim/tools/search/advise.h"
 #include "sim/tools/search/breakeven.h"
 #include "sim/tools/search/capacity.h"
@@ -106,7 +107,9 @@ ExpectedTime time_of_passes(const ConfigFile& config, std::span<const double> ea
   if (!all.is_long() || !std::filesystem::exists(options.folder, unknown)) return all;
   ConfigFile runs = passes > 1 ? config.repeated(passes) : config;
   if (options.run_length) set_run_length(runs, *options.run_length);
-  const ResultStore store{.folder = options.folder, .csv = options.csv};
+  const ResultStore store{.folder = options.folder,
+                          .csv = options.csv,
+                          .kept = std::make_shared<KeptResults>(options.folder)};
   std::vector<bool> stored;
   for (std::size_t run = 0; run < runs.runs(); ++run)
     stored.push_back(has_stored_result(runs, run, store));

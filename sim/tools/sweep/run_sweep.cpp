@@ -11,6 +11,7 @@
 #include "sim/scenario/run_estimate.h"
 #include "sim/tools/assessment/uneven_domains_warning.h"
 #include "sim/tools/config/schema_cost.h"
+#include "sim/tools/runs/kept_results.h"
 #include "sim/tools/runs/result_folder.h"
 #include "sim/tools/search/limit_search.h"
 #include "sim/tools/sweep/challenge_runs.h"
@@ -67,7 +68,8 @@ ResultStore make_result_store(const ConfigFile& config, const SweepOptions& opti
           .keep = std::move(keep),
           .first_run = options.first_run,
           .reuse_plugin_runs = options.merge || options.reuse_plugin_runs,
-          .point_costs = options.point_costs};
+          .point_costs = options.point_costs,
+          .kept = std::make_shared<KeptResults>(options.folder)};
 }
 
 /// Executes the runs of a part, by default all. `folder` is null if it is shared. The progress
@@ -91,6 +93,7 @@ void check_expectations_and_write_summary(const ConfigFile& config, SweepResult&
     const RankedSweep ranked{config, sweep, to_warnings(options.doubts)};
     folder.finish(index_csv(config, sweep, assessed_csv_metrics(ranked)), per_design_csv(ranked),
                   summary_json(ranked));
+    sweep.replaced_other_settings = folder.has_replaced_other_settings();
   } catch (const RunError& e) {
     sweep.error = e.what();
   }

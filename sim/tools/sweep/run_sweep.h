@@ -59,6 +59,7 @@ struct SweepResult {
   bool settled{};  ///< more seeds would change nothing; set by execute_sweep_until_settled()
   std::optional<RunLength> run_length{};  ///< the length of the runs, if the sweep chose it
   double budget{kRequestBudget};          ///< what shorter runs had left of SweepOptions::budget
+  bool replaced_other_settings{};  ///< the folder had results of other settings, which are gone
 };
 
 /// Runs all points of a config. Each result is written into the folder at once, and `index.csv`,

@@ -1,0 +1,239 @@
+#include "sim/tools/runs/kept_results.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <utility>
+#include <vector>
+
+#include "sim/config/json_value.h"
+#include "sim/config/text.h"
+#include "sim/records/whole_file.h"
+#include "sim/tools/config/program_files.h"
+#include "sim/tools/runs/result_folder.h"
+#include "sim/tools/runs/stored_results.h"
+#include "sim/tools/values/result_members.h"
+#include "sim/tools/values/selection.h"
+
+namespace shardsim {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* kEarlierSweep = "earlier_sweep";
+constexpr const char* kWholeSweep = "whole_sweep";
+constexpr const char* kOtherCells = "other_cells";
+constexpr const char* kKeptMarker = ".shardsim-kept";
+constexpr std::string_view kUnfinishedCopyPrefix = ".shardsim-copy-";
+
+/// Where the subfolder is, or would be.
+fs::path kept_subfolder(const fs::path& folder, const char* name) {
+  fs::path path = folder / name;
+  std::error_code unknown;
+  while (fs::exists(path, unknown) && !fs::exists(path / kKeptMarker, unknown)) path += "_";
+  return path;
+}
+
+std::set<std::string> entry_names_in(const fs::path& folder) {
+  std::set<std::string> names;
+  std::error_code error;
+  for (fs::directory_iterator at{folder, error}, end; !error && at != end; at.increment(error))
+    names.insert(at->path().filename().string());
+  return names;
+}
+
+/// The files that are named like the results of a sweep.
+std::set<std::string> numbered_results_in(const fs::path& folder) {
+  std::set<std::string> names = entry_names_in(folder);
+  std::erase_if(names, [](const std::string& name) {
+    return leading_digits(name).empty() || !name.ends_with(".json");
+  });
+  return names;
+}
+
+std::string without_point_number(const std::string& result_name) {
+  return result_name.substr(leading_digits(result_name).size());
+}
+
+std::set<std::string> config_hashes_in(const fs::path& folder) {
+  std::set<std::string> hashes;
+  for (const std::string& name : numbered_results_in(folder))
+    hashes.insert(result_config_hash(folder / name));
+  return hashes;
+}
+
+std::string summary_text_in(const fs::path& folder) {
+  return file_text_or_empty(folder / "summary.json");
+}
+
+/// The options in a summary that select points, or else the others.
+std::set<std::string> options_in_summary(std::string_view summary, bool selecting) {
+  std::set<std::string> options;
+  for (const auto& entry :
+       nlohmann::ordered_json::parse(member_text(summary, "set").value_or("[]"), nullptr, false)) {
+    if (!entry.is_string()) continue;
+    const auto option = entry.get<std::string>();
+    if (is_within(to_json_pointer(option.substr(0, option.find('='))), "/select") == selecting)
+      options.insert(option);
+  }
+  return options;
+}
+
+/// Leaves the files that the user has put there.
+void remove_kept_subfolder(const fs::path& path) {
+  std::error_code ignored;
+  for (const char* name : kSweepSummaryFiles) fs::remove(path / name, ignored);
+  for (const std::string& name : numbered_results_in(path)) {
+    if (is_result_in_folder(path, name)) fs::remove(path / name, ignored);
+  }
+  fs::remove(path / kKeptMarker, ignored);
+  fs::remove(path, ignored);
+}
+
+fs::path create_folder_for_copy(const fs::path& parent) {
+  for (int number = 0;; ++number) {
+    fs::path path = parent / fmt::format("{}{}", kUnfinishedCopyPrefix, number);
+    std::error_code error;
+    if (fs::create_directory(path, error)) return path;
+    if (error && error != std::errc::file_exists) throw make_write_error(path, error.value());
+  }
+}
+
+void copy_sweep_files(const fs::path& from, const fs::path& to) {
+  write_atomically(to / kKeptMarker, "");
+  for (const std::string& name : result_files_in_index(from)) {
+    if (is_result_in_folder(from, name))
+      write_atomically(to / name, result_text_for_folder(from / name, to));
+  }
+  for (const char* name : kSweepSummaryFiles) {
+    if (const std::string text = file_text_or_empty(from / name); !text.empty())
+      write_atomically(to / name, text);
+  }
+}
+
+}  // namespace
+
+KeptResults::KeptResults(const fs::path& folder) {
+  for (const fs::path& place :
+       {kept_subfolder(folder, kWholeSweep), kept_subfolder(folder, kOtherCells), folder,
+        kept_subfolder(folder, kEarlierSweep)}) {
+    for (const std::string& name : numbered_results_in(place))
+      by_point_.emplace(without_point_number(name), place / name);
+  }
+}
+
+bool KeptResults::has_point_of(const std::string& result_name) const {
+  return by_point_.contains(without_point_number(result_name));
+}
+
+fs::path KeptResults::find(const std::string& result_name, const std::string& config_hash) const {
+  for (auto [at, end] = by_point_.equal_range(without_point_number(result_name)); at != end; ++at) {
+    if (result_config_hash(at->second) == config_hash) return at->second;
+  }
+  return {};
+}
+
+std::string result_text_for_folder(const fs::path& file, const fs::path& folder) {
+  std::string text = file_text_or_empty(file);
+  const auto stored = member_text(member_text(text, "run").value_or("{}"), "config_folder");
+  if (!stored || !stored->starts_with('"')) return text;
+  const auto resolved = [](const fs::path& path) {
+    std::error_code unknown;
+    return fs::weakly_canonical(fs::absolute(path, unknown), unknown);
+  };
+  const fs::path relative = resolved(file.parent_path() / value_text(std::string{*stored}))
+                                .lexically_relative(resolved(folder));
+  return text.replace(static_cast<std::size_t>(stored->data() - text.data()), stored->size(),
+                      compact_json_text(JsonValue::of_string(relative.generic_string())));
+}
+
+void keep_finished_sweep(const fs::path& folder) {
+  const std::string summary = summary_text_in(folder);
+  const auto earlier = [&] { return kept_subfolder(folder, kEarlierSweep); };
+  std::error_code error;
+  if (summary.empty()) return;
+  if (fs::exists(earlier(), error)) {
+    if (summary_text_in(earlier()) == summary) return;
+    remove_kept_subfolder(earlier());  // the folder's sweep was killed just as it finished
+  }
+  const fs::path copy = create_folder_for_copy(folder);
+  try {
+    copy_sweep_files(folder, copy);
+  } catch (const RunError&) {
+    remove_kept_subfolder(copy);
+    throw;
+  }
+  // Of several processes, the first to rename has copied before any wrote a result.
+  fs::rename(copy, earlier(), error);
+  if (!error) return;
+  remove_kept_subfolder(copy);
+  if (summary_text_in(earlier()) != summary) throw make_write_error(earlier(), error.value());
+}
+
+fs::path whole_sweep_in(const fs::path& folder) {
+  const fs::path whole = kept_subfolder(folder, kWholeSweep);
+  return is_sweep_folder(whole) ? whole : fs::path{};
+}
+
+bool have_same_settings(const fs::path& sweep, const fs::path& other) {
+  const auto settings = [](const fs::path& folder) {
+    const std::string summary = summary_text_in(folder);
+    auto config = nlohmann::ordered_json::parse(member_text(summary, "config").value_or("{}"),
+                                                nullptr, false);
+    for (const char* dropped_by_selection : {"expect", "answer"}) {
+      if (config.is_object()) config.erase(dropped_by_selection);
+    }
+    return std::pair{config, options_in_summary(summary, false)};
+  };
+  return settings(sweep) == settings(other);
+}
+
+bool is_summary_of_selection(std::string_view summary) {
+  return !options_in_summary(summary, true).empty();
+}
+
+void keep_unselected_results(const fs::path& folder, const std::set<std::string>& results,
+                             const std::set<std::string>& earlier) {
+  const fs::path finished = kept_subfolder(folder, kEarlierSweep);
+  if (is_sweep_folder(finished) && !is_summary_of_selection(summary_text_in(finished))) {
+    remove_kept_subfolder(kept_subfolder(folder, kWholeSweep));
+    std::error_code error;
+    fs::rename(finished, kept_subfolder(folder, kWholeSweep), error);
+    if (error) throw make_write_error(folder / kWholeSweep, error.value());
+  }
+  const std::set<std::string> in_whole = config_hashes_in(kept_subfolder(folder, kWholeSweep));
+  std::set<std::string> selected;
+  for (const std::string& name : results) selected.insert(without_point_number(name));
+  const fs::path cells = kept_subfolder(folder, kOtherCells);
+  for (const std::string& name : earlier) {
+    if (selected.contains(without_point_number(name)) || !is_result_in_folder(folder, name) ||
+        in_whole.contains(result_config_hash(folder / name)))
+      continue;
+    write_atomically(cells / kKeptMarker, "");
+    write_atomically(cells / name, result_text_for_folder(folder / name, cells));
+  }
+}
+
+bool remove_superseded_results(const fs::path& folder) {
+  std::vector<fs::path> superseded{kept_subfolder(folder, kEarlierSweep)};
+  std::vector<fs::path> remaining{folder};
+  const bool is_selection = is_summary_of_selection(summary_text_in(folder));
+  for (const char* name : {kWholeSweep, kOtherCells})
+    (is_selection ? remaining : superseded).push_back(kept_subfolder(folder, name));
+  const bool loses_results = std::ranges::any_of(superseded, [&](const fs::path& sweep) {
+    if (!is_sweep_folder(sweep) || have_same_settings(sweep, folder)) return false;
+    std::set<std::string> hashes;
+    for (const fs::path& place : remaining) hashes.merge(config_hashes_in(place));
+    return !std::ranges::includes(hashes, config_hashes_in(sweep));
+  });
+  for (const fs::path& path : superseded) remove_kept_subfolder(path);
+  for (const std::string& name : entry_names_in(folder)) {
+    std::error_code ignored;
+    if (name.starts_with(kUnfinishedCopyPrefix)) fs::remove_all(folder / name, ignored);
+  }
+  return loses_results;
+}
+
+}  // namespace shardsim
