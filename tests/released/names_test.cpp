@@ -23,6 +23,7 @@
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/help/settings.h"
 #include "sim/tools/runs/result_file.h"
+#include "sim/tools/runs/result_folder.h"
 #include "tests/cli/built_in.h"
 #include "tests/support/paths.h"
 
@@ -32,8 +33,8 @@ namespace {
 const std::filesystem::path kSource{kSourceDir};
 const std::filesystem::path kLists = kSource / "tests/released";
 /// The released commits, oldest first. A folder of that name holds the configs that changed later.
-constexpr std::array kReleases{"732291e",  "7c5b7a2",  "c4addbc",  "8abc132",
-                               "2cbf60eb", "ebdfeffc", "ad73d66d", "792d08a5"};
+constexpr std::array kReleases{"732291e",  "7c5b7a2",  "c4addbc",  "8abc132", "2cbf60eb",
+                               "ebdfeffc", "ad73d66d", "792d08a5", "3dd73272"};
 
 std::vector<std::string> lines_of_file(const std::filesystem::path& file) {
   std::vector<std::string> lines;
@@ -142,6 +143,24 @@ TEST(ReleasedConfigs, AreAccepted) {
       ADD_FAILURE() << path
                     << " was accepted by the released version and is refused now: " << e.what();
     }
+  }
+}
+
+TEST(ReleasedProblems, KeepTheirDesignsChallengesAndFileNames) {
+  std::map<std::string, std::set<std::string>> cells;  // by system
+  for (const std::string& line : lines_of_file(kLists / "problems.txt")) {
+    const auto [system, cell] = split_first_word(line);
+    if (!cells.contains(system)) {
+      const ConfigFile config =
+          load_config(kSource / "configs" / system / (system + ".json"), {}, built_in());
+      for (std::size_t i = 0; i < config.runs(); ++i) {
+        cells[system].insert(fmt::format("{} {} | {}", result_name(config, i),
+                                         setting_text(config.points[i], "/name"),
+                                         config.points[i].challenge));
+      }
+    }
+    EXPECT_TRUE(cells[system].contains(cell))
+        << line << ": users select this cell and read its file";
   }
 }
 

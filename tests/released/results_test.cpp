@@ -144,27 +144,12 @@ std::vector<std::string> metrics_placed_by_verdict(const std::string& kind) {
   return {};
 }
 
-/// The parameter names a config in results/ad73d66d. A release's files.txt has a line for each file
-/// that it wrote for the config: its path and, for a table, its header.
-class ReleasedOutput : public testing::TestWithParam<const char*> {};
-INSTANTIATE_TEST_SUITE_P(Of, ReleasedOutput,
-                         testing::Values("analytics", "conditions", "events", "feed", "mitigations",
-                                         "named_designs", "one_seed", "orders", "replica_sets",
-                                         "replications", "sharding_plans", "shown_and_expected",
-                                         "single_run", "single_study", "study", "time_series",
-                                         "video"),
-                         [](const auto& kind) { return std::string{kind.param}; });
-
-TEST_P(ReleasedOutput, KeepsItsFileNamesAndColumnOrder) {
-  const std::string kind = GetParam();
-  const InFreshFolder folder{"output_" + kind};
-  const std::string config = stored("ad73d66d") / (kind + ".json");
-  const Spoken s =
-      say({"run", config, kind.starts_with("single_") ? "--csv" : "--out", kind, "-q"});
-  ASSERT_EQ(s.status, 0) << s.err;
+/// Each released header must be the start of today's. The `moved` metrics need only remain.
+void expect_files_of_release(const char* release, const std::string& kind,
+                             const std::vector<std::string>& moved) {
+  SCOPED_TRACE(release);
   int tables = 0;
-  std::istringstream files{read_whole(stored("ad73d66d/files.txt")) +
-                           read_whole(stored("792d08a5/files.txt"))};
+  std::istringstream files{read_whole(stored(release) / "files.txt")};
   for (std::string line; std::getline(files, line);) {
     if (!line.starts_with(kind + "/")) continue;
     const std::string file = line.substr(0, line.find(' '));
@@ -173,13 +158,40 @@ TEST_P(ReleasedOutput, KeepsItsFileNamesAndColumnOrder) {
     const std::string before = line.substr(file.size() + 1);
     const std::string csv = read_whole(file);
     EXPECT_EQ(lacking_columns(before, csv), std::vector<std::string>{}) << file;
-    const std::string released = header_without(before, metrics_placed_by_verdict(kind));
-    const std::string header =
-        header_without(csv.substr(0, csv.find('\n')), metrics_placed_by_verdict(kind));
+    const std::string released = header_without(before, moved);
+    const std::string header = header_without(csv.substr(0, csv.find('\n')), moved);
     EXPECT_EQ(header.substr(0, released.size()), released) << file << ": append new columns";
     ++tables;
   }
-  EXPECT_GE(tables, 4);
+  EXPECT_GE(tables, 2);
+}
+
+/// The parameter names a config in results/ad73d66d or results/3dd73272. A release's files.txt has
+/// a line for each file that it wrote for the config: its path and, for a table, its header.
+class ReleasedOutput : public testing::TestWithParam<const char*> {};
+INSTANTIATE_TEST_SUITE_P(Of, ReleasedOutput,
+                         testing::Values("analytics", "conditions", "events", "feed", "mitigations",
+                                         "named_designs", "one_seed", "orders", "replica_sets",
+                                         "replications", "sharding_plans", "shown_and_expected",
+                                         "single_run", "single_study", "study", "time_series",
+                                         "video", "join", "lost_data", "slo", "scorecard_analytics",
+                                         "scorecard_feed", "scorecard_kv_store", "scorecard_orders",
+                                         "scorecard_time_series", "scorecard_video"),
+                         [](const auto& kind) { return std::string{kind.param}; });
+
+TEST_P(ReleasedOutput, KeepsItsFileNamesAndColumnOrder) {
+  const std::string kind = GetParam();
+  const InFreshFolder folder{"output_" + kind};
+  std::string config = stored("ad73d66d") / (kind + ".json");
+  const bool is_older = std::filesystem::exists(config);
+  if (!is_older) config = stored("3dd73272") / (kind + ".json");
+  const Spoken s =
+      say({"run", config, kind.starts_with("single_") ? "--csv" : "--out", kind, "-q"});
+  ASSERT_EQ(s.status, 0) << s.err;
+  expect_files_of_release("3dd73272", kind, {});
+  if (!is_older) return;
+  for (const char* release : {"ad73d66d", "792d08a5"})
+    expect_files_of_release(release, kind, metrics_placed_by_verdict(kind));
 }
 
 TEST(ReleasedSweepFolders, RerunProducesTheSameSweepPoints) {
