@@ -7,10 +7,13 @@ find_package(benchmark REQUIRED)
 include(GoogleTest)
 
 # A folder's tests have the label unit, unless the folder is listed here. Suites whose name ends in
-# Slow, and the tests in slow.txt, have the label slow. The thread sanitizer runs the tests labeled threads.
-file(STRINGS slow.txt slow REGEX "^[^#]")
-list(JOIN slow ":" slow)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS slow.txt not_sanitized.txt)
+# Slow, and the tests in slow.txt, have the label slow, and those in medium.txt the label medium. The thread
+# sanitizer runs the tests labeled threads.
+foreach(label medium slow)
+  file(STRINGS ${label}.txt ${label} REGEX "^[^#]")
+  list(JOIN ${label} ":" ${label})
+endforeach()
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS medium.txt slow.txt not_sanitized.txt)
 set(label_oracles oracle)
 set(label_source tidy)
 foreach(kind cli determinism threads)
@@ -126,13 +129,15 @@ foreach(folder IN LISTS folders)
       PROPERTIES LABELS ${label} TIMEOUT ${timeout_s}
                  ENVIRONMENT_MODIFICATION ${rapidcheck})
   endfunction()
-  discover("-*Slow.*:${slow}" ${label} 300)
+  discover("-*Slow.*:${slow}:${medium}" ${label} 300)
+  discover("${medium}-*Slow.*:${slow}" medium 300)
   discover("*Slow.*:${slow}" slow 900)
 endforeach()
 
 list(TRANSFORM folders REPLACE "^.+$" "$<TARGET_FILE:\\0_test>" OUTPUT_VARIABLE test_programs)
 add_test(NAME lists.NameExistingTests COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_lists ${test_programs})
-set_tests_properties(lists.NameExistingTests PROPERTIES LABELS tidy)
+add_test(NAME stages.AreSelectedAndResumed COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/source/check_stages)
+set_tests_properties(lists.NameExistingTests stages.AreSelectedAndResumed PROPERTIES LABELS tidy)
 
 target_compile_definitions(released_test PRIVATE SHARDSIM_ALLOW_OLD_NAMES)
 add_test(NAME released.OldNamesAreErrorsOnlyInOurOwnBuild
@@ -179,11 +184,11 @@ target_link_libraries(random_test PRIVATE swarm_runs)
 add_dependencies(tests_unit swarm)
 add_dependencies(tests_slow swarm)
 add_test(NAME swarm.Runs20 COMMAND swarm --seeds 20 --jobs 1)
-set_tests_properties(swarm.Runs20 PROPERTIES LABELS unit TIMEOUT 300)
+set_tests_properties(swarm.Runs20 PROPERTIES LABELS "unit;medium" TIMEOUT 300)
 add_test(NAME swarm.Runs1000 COMMAND swarm --seeds 1000)
 set_tests_properties(swarm.Runs1000 PROPERTIES LABELS slow TIMEOUT 1800 RUN_SERIAL ON)
 add_test(NAME swarm.Metrics20 COMMAND swarm --metrics --seeds 20 --jobs 1)
-set_tests_properties(swarm.Metrics20 PROPERTIES LABELS unit TIMEOUT 300)
+set_tests_properties(swarm.Metrics20 PROPERTIES LABELS "unit;medium" TIMEOUT 300)
 add_test(NAME swarm.Metrics1000 COMMAND swarm --metrics --seeds 1000)
 set_tests_properties(swarm.Metrics1000 PROPERTIES LABELS slow TIMEOUT 1800 RUN_SERIAL ON)
 add_test(NAME swarm.Commands COMMAND swarm --commands --seeds 12 --jobs 1)
@@ -202,7 +207,7 @@ if(TARGET shardsim_cli)
   add_test(NAME random.RelationsHoldOnAllSystems COMMAND ${relations} --searches 0)
   add_test(NAME random.RelationsHoldForMaxThroughput COMMAND ${relations} --searches 1 --adaptive 0 --seeds 0 12)
   set_tests_properties(cli.EveryCommandMakesEveryStatement random.RelationsHoldOnAllSystems
-                       random.RelationsHoldForMaxThroughput PROPERTIES LABELS property TIMEOUT 600)
+                       random.RelationsHoldForMaxThroughput PROPERTIES LABELS "property;medium" TIMEOUT 600)
   add_test(NAME oracles.MaxThroughputHoldsInLongRuns COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/reality/max_throughput.py
                                                              $<TARGET_FILE:shardsim_cli> --seeds 0 1 2 3 7 11 29 84 1006 1021 1059 2019 10000 10002)
   set_tests_properties(oracles.MaxThroughputHoldsInLongRuns PROPERTIES LABELS slow TIMEOUT 600)
