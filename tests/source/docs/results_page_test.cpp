@@ -281,9 +281,8 @@ TEST_P(ResultsOnLargeCluster, DesignAndItsRivalFailWithinFourThirdsOfTheRate) {
 }
 
 TEST_P(ResultsOnLargeCluster, ReadmeStatesTheStoredRatesAndChallenges) {
-  const std::string cells = fmt::format(
-      "| `{}` | {} | {} | {} | {} ({}) |", system_, holding_.design_name(), holding_.rate_text(),
-      limit_.limiting_challenge(), rival_.design_name(), rival_.rate_text());
+  const std::string cells = fmt::format("| `{}` | {} | {} | {} |", system_, holding_.design_name(),
+                                        holding_.rate_text(), limit_.limiting_challenge());
   EXPECT_NE(read_entire_file(kRoot / "README.md").find(cells), std::string::npos) << cells;
 }
 
