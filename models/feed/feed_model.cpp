@@ -4,8 +4,11 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
+#include <mutex>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -70,8 +73,17 @@ class FeedModel final : public ModelByRows<Feed, FeedConfig>,
   std::optional<double> mean_followers(std::uint64_t users, double top_share,
                                        double exponent) const override {
     if (config_.graph.on) return {};
-    const auto graph = make_power_law_follower_graph({exponent, top_share}, users);
-    return static_cast<double>(graph->followers_of_first(users)) / static_cast<double>(users);
+    // Every point and trial solves for the same exponent, and each step builds a graph.
+    static std::mutex mutex;
+    static std::map<std::tuple<std::uint64_t, double, double>, double> known;
+    const std::lock_guard lock{mutex};
+    const std::tuple key{users, top_share, exponent};
+    if (!known.contains(key)) {
+      const auto graph = make_power_law_follower_graph({exponent, top_share}, users);
+      known[key] =
+          static_cast<double>(graph->followers_of_first(users)) / static_cast<double>(users);
+    }
+    return known[key];
   }
   std::string content_hash() const override {
     return config_.graph.on ? hash_of_file(graph_file_path(), config_.graph.file) : std::string{};

@@ -150,6 +150,14 @@ class PowerLawFollowerGraph final : public SocialGraph {
   std::uint64_t first_user_with_fewer_followers(std::uint64_t start_user,
                                                 std::uint64_t follower_count) const {
     if (follower_count == 0) return users_;
+    if (followers_at_rank(start_user + 1) < follower_count) return start_user + 1;
+    // The inverse of the power law is right unless rounding has crossed an integer.
+    const auto guess = static_cast<std::uint64_t>(
+        std::clamp(std::pow(static_cast<double>(follower_count) / max_followers_, 1 / power_),
+                   static_cast<double>(start_user + 1), static_cast<double>(users_)));
+    if (followers_at_rank(guess - 1) >= follower_count &&
+        (guess == users_ || followers_at_rank(guess) < follower_count))
+      return guess;
     std::uint64_t upper = users_;
     for (std::uint64_t step = 1; start_user + step < users_; step *= 2) {
       if (followers_at_rank(start_user + step) >= follower_count) continue;
