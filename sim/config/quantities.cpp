@@ -9,6 +9,7 @@
 #include <limits>
 #include <utility>
 
+#include "sim/config/spellings.h"
 #include "sim/config/text.h"
 
 namespace shardsim {
@@ -43,24 +44,28 @@ std::int64_t consume_leading_exponent(std::string_view& text) {
   return negative ? -value : value;
 }
 
-constexpr std::array<Unit, 9> kTimeUnits{{{"ns", 1},
-                                          {"us", 1'000},
-                                          {"ms", 1'000'000},
-                                          {"s", 1'000'000'000},
-                                          {"min", 60'000'000'000},
-                                          {"h", 3'600'000'000'000},
-                                          {"d", 86'400'000'000'000},
-                                          {"m", 60'000'000'000},
-                                          {"µs", 1'000}}};
-constexpr std::array<Unit, 9> kSizeUnits{{{"B", 1},
-                                          {"KiB", 1024},
-                                          {"MiB", 1'048'576},
-                                          {"GiB", 1'073'741'824},
-                                          {"TiB", 1'099'511'627'776},
-                                          {"KB", 1'000},
-                                          {"MB", 1'000'000},
-                                          {"GB", 1'000'000'000},
-                                          {"TB", 1'000'000'000'000}}};
+constexpr std::array<Unit, 11> kTimeUnits{{{"ns", 1},
+                                           {"us", 1'000},
+                                           {"ms", 1'000'000},
+                                           {"s", 1'000'000'000},
+                                           {"min", 60'000'000'000},
+                                           {"h", 3'600'000'000'000},
+                                           {"d", 86'400'000'000'000},
+                                           {"m", 60'000'000'000},
+                                           {"µs", 1'000},
+                                           {"w", 604'800'000'000'000},
+                                           {"y", 31'536'000'000'000'000}}};
+constexpr std::array<Unit, 11> kSizeUnits{{{"B", 1},
+                                           {"KiB", 1024},
+                                           {"MiB", 1'048'576},
+                                           {"GiB", 1'073'741'824},
+                                           {"TiB", 1'099'511'627'776},
+                                           {"KB", 1'000},
+                                           {"MB", 1'000'000},
+                                           {"GB", 1'000'000'000},
+                                           {"TB", 1'000'000'000'000},
+                                           {"PiB", 1'125'899'906'842'624},
+                                           {"PB", 1'000'000'000'000'000}}};
 constexpr std::array<Unit, 10> kCountUnits{{{"", 1},
                                             {"k", 1'000},
                                             {"M", 1'000'000},
@@ -71,29 +76,20 @@ constexpr std::array<Unit, 10> kCountUnits{{{"", 1},
                                             {"million", 1'000'000},
                                             {"billion", 1'000'000'000},
                                             {"trillion", 1'000'000'000'000}}};
-constexpr std::array<Unit, 9> kBitUnits{{{"bit/s", 1},
-                                         {"kbit/s", 1'000},
-                                         {"Mbit/s", 1'000'000},
-                                         {"Gbit/s", 1'000'000'000},
-                                         {"Tbit/s", 1'000'000'000'000},
-                                         {"B/s", 8},
-                                         {"KB/s", 8'000},
-                                         {"MB/s", 8'000'000},
-                                         {"GB/s", 8'000'000'000}}};
+constexpr std::array<Unit, 12> kBitUnits{{{"bit/s", 1},
+                                          {"kbit/s", 1'000},
+                                          {"Mbit/s", 1'000'000},
+                                          {"Gbit/s", 1'000'000'000},
+                                          {"Tbit/s", 1'000'000'000'000},
+                                          {"B/s", 8},
+                                          {"KB/s", 8'000},
+                                          {"MB/s", 8'000'000},
+                                          {"GB/s", 8'000'000'000},
+                                          {"KiB/s", 8'192},
+                                          {"MiB/s", 8'388'608},
+                                          {"GiB/s", 8'589'934'592}}};
 constexpr std::array<Unit, 5> kPerUnits{
     {{"/s", 1}, {"/min", 60}, {"/h", 3'600}, {"/d", 86'400}, {"/day", 86'400}}};
-
-/// Common spellings of units, in lowercase, each with the unit to suggest.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 26> kSpelledOut{
-    {{"nanoseconds", "ns"}, {"usec", "us"},    {"microseconds", "us"},
-     {"msec", "ms"},        {"millis", "ms"},  {"milliseconds", "ms"},
-     {"sec", "s"},          {"secs", "s"},     {"second", "s"},
-     {"seconds", "s"},      {"mins", "min"},   {"minute", "min"},
-     {"minutes", "min"},    {"hr", "h"},       {"hour", "h"},
-     {"hours", "h"},        {"day", "d"},      {"days", "d"},
-     {"byte", "B"},         {"bytes", "B"},    {"k", "KiB"},
-     {"m", "MiB"},          {"g", "GiB"},      {"kbps", "kbit/s"},
-     {"mbps", "Mbit/s"},    {"gbps", "Gbit/s"}}};
 
 constexpr std::string_view kExpectedReal = "a number such as 0.99, 1000 or \"10k\"";
 constexpr std::string_view kExpectedInteger = "a whole number such as 1000, \"10k\" or \"1G\"";
@@ -126,14 +122,14 @@ Problem size_too_large_error(const JsonValue& json_value) {
           .instead = "at most 8388607TiB"};
 }
 
-/// Parses a number and its unit from `text`, which is `json_value.text` without the suffix
-/// `stripped_suffix`; suggestions append that suffix again. `unit_is_optional` allows a number
-/// without a unit; zero never needs one.
+/// Parses a number and its unit from `text`, which is a part of `json_value.text`.
+/// `unit_is_optional` allows a number without a unit; zero never needs one.
 Parsed<Amount> parse_number_and_unit(const JsonValue& json_value, std::string_view text,
                                      const Units& units, bool unit_is_optional,
-                                     std::string_view expected_type,
-                                     std::string_view stripped_suffix = {}) {
-  const std::string_view all = text;
+                                     std::string_view expected_type) {
+  const auto compound = &units == &kTimes ? compound_duration_in_last_unit(text) : std::nullopt;
+  const std::string all = compound.value_or(without_thousands_separators(text));
+  text = all;
   const auto number = json_value.is_number() || json_value.is_string()
                           ? consume_leading_decimal(text)
                           : std::nullopt;
@@ -143,12 +139,12 @@ Parsed<Amount> parse_number_and_unit(const JsonValue& json_value, std::string_vi
   if (text.empty() && (unit_is_optional || number->digits.empty()))
     return {.value = Amount{*number, base}};
   if (!text.empty()) {
-    if (const Unit* unit = find_unit(units, text)) return {.value = Amount{*number, unit}};
+    if (const Unit* unit = unit_of_spelling(units, text)) return {.value = Amount{*number, unit}};
     if (const Unit* suggestion = suggested_unit(units, text)) {
       return {.wrong = wrong_type_error(
                   json_value, expected_type,
-                  fmt::format("did you mean \"{}{}{}\"?", all.substr(0, all.size() - text.size()),
-                              suggestion->name, stripped_suffix))};
+                  fmt::format("did you mean \"{}{}\"?", all.substr(0, all.size() - text.size()),
+                              suggestion->name))};
     }
   }
   return {.wrong = wrong_type_error(json_value, expected_type)};
@@ -296,6 +292,7 @@ Scaled multiply_exactly(const Decimal& d, std::uint64_t factor) {
   if (d.digits.size() > kMaxDecimalDigits) return {.kind = ScaledKind::fraction};
   Digits value = 0;
   for (const char c : d.digits) value = value * 10 + static_cast<unsigned>(c - '0');
+  if (value > ~Digits{0} / factor) return {.kind = ScaledKind::fraction};
   value *= factor;
   for (std::int64_t e = d.exponent; e < 0; ++e) {
     if (value % 10 != 0) {
@@ -348,22 +345,18 @@ const Unit* suggested_unit(const Units& units, std::string_view name) {
   const auto at = std::ranges::find_if(
       units.all, [&](const Unit& u) { return equal_ignoring_case(u.name, name); });
   if (at != units.all.end()) return &*at;
-  for (const auto& [theirs, ours] : kSpelledOut) {
-    const Unit* unit = equal_ignoring_case(theirs, name) ? find_unit(units, ours) : nullptr;
-    if (unit != nullptr) return unit;
-  }
-  return nullptr;
+  if (const Unit* unit = unit_of_spelling(units, lower_case(name))) return unit;
+  return unit_of_spelling(units, std::string{name} + "iB");  // "4k" may also be 4KB
 }
 
 Parsed<double> parse_real(const JsonValue& json_value) {
-  Parsed<double> read = parse_real_with_unit(json_value, kCounts, true, kExpectedReal);
-  if (read.value || !json_value.text.ends_with('%')) return read;
-  const auto part =
-      parse_real(JsonValue::of_string(json_value.text.substr(0, json_value.text.size() - 1)));
-  if (part.value) {
-    read.wrong.instead = fmt::format("did you mean {}?", text_of_real(*part.value / 100));
+  std::string_view rest = json_value.text;
+  if (std::optional<Decimal> number = consume_leading_decimal(rest);
+      number && is_listed(trimmed(rest), "% x")) {
+    if (rest.ends_with('%')) number->exponent -= 2;
+    return value_in_base_unit(json_value, {*number, kCountUnits.data()});
   }
-  return read;
+  return parse_real_with_unit(json_value, kCounts, true, kExpectedReal);
 }
 
 Parsed<std::uint64_t> parse_count(const JsonValue& json_value) {
@@ -417,6 +410,9 @@ Parsed<Bytes> parse_bytes(const JsonValue& json_value) {
   if (!a.value) return {.wrong = a.wrong};
   const Scaled n = multiply_exactly(a.value->number, a.value->unit->factor);
   if (n.kind == Scaled::Kind::fraction) {
+    // Printed sizes, such as "2.86 GiB", are rounded already.
+    const double bytes = parse_byte_count(json_value).value.value_or(0);
+    if (bytes >= 1024 && a.value->unit->factor > 1) return {.value = Bytes{std::llround(bytes)}};
     return {.wrong = wrong_type_error(json_value, "a whole number of bytes")};
   }
   if (n.kind == Scaled::Kind::too_large || n.magnitude > kMaxSignedMagnitude) {
@@ -426,36 +422,22 @@ Parsed<Bytes> parse_bytes(const JsonValue& json_value) {
 }
 
 Parsed<Bytes> parse_bytes_per_second(const JsonValue& json_value) {
-  JsonValue size = json_value;
-  if (size.text.ends_with("B/s")) size.text.resize(size.text.size() - 2);
-  return parse_bytes(size);
+  const RateParts parts = split_rate_text(json_value.text);
+  if (parts.per_s == 1 && parts.amount.ends_with('B'))
+    return parse_bytes(JsonValue::of_string(std::string{parts.amount}));
+  const double bits = parse_bandwidth(json_value).value.value_or(Bandwidth{0}).bits_per_second;
+  if (bits >= 8 && bits < 0x1p63) return {.value = Bytes{std::llround(bits / 8)}};
+  return parse_bytes(json_value);
 }
 
 Parsed<Rate> parse_rate(const JsonValue& json_value) {
-  std::string_view text = json_value.text;
-  const Unit* per = &kRateDenominators.front();
-  std::string_view ending;
-  for (const Unit& u : kRateDenominators) {
-    if (!text.ends_with(u.name)) continue;
-    text.remove_suffix(u.name.size());
-    ending = u.name;
-    per = &u;
-    break;
-  }
-  for (const std::string_view of : {"qps", "rps", "tps", "ops/s", "req/s", "requests/s"}) {
-    if (!json_value.text.ends_with(of)) continue;
-    std::string_view number =
-        std::string_view{json_value.text}.substr(0, json_value.text.size() - of.size());
-    while (number.ends_with(' ')) number.remove_suffix(1);
-    return {.wrong = wrong_type_error(json_value, kExpectedRate,
-                                      fmt::format("did you mean \"{}/s\"?", number))};
-  }
+  const RateParts parts = split_rate_text(json_value.text);
   const Parsed<Amount> a =
-      parse_number_and_unit(json_value, text, kCounts, true, kExpectedRate, ending);
+      parse_number_and_unit(json_value, parts.amount, kCounts, true, kExpectedRate);
   if (!a.value) return {.wrong = a.wrong};
   const Parsed<double> p = value_in_base_unit(json_value, *a.value);
   if (!p.value) return {.wrong = p.wrong};
-  return {.value = Rate{*p.value / static_cast<double>(per->factor)}};
+  return {.value = Rate{*p.value / parts.per_s}};
 }
 
 Parsed<Bandwidth> parse_bandwidth(const JsonValue& json_value) {
@@ -531,9 +513,10 @@ std::optional<double> parse_percent(std::string_view text) {
 
 std::optional<PlainNumber> parse_any_quantity(const JsonValue& json_value) {
   if (const auto size = parse_byte_count(json_value); size.value) return PlainNumber{*size.value};
-  if (const auto x = parse_real(json_value); x.value) return PlainNumber{*x.value};
   if (const auto ns = parse_nanoseconds(json_value); ns.value)
     return PlainNumber{*ns.value / 1e9, true};
+  if (const auto x = parse_real_with_unit(json_value, kCounts, true, kExpectedReal); x.value)
+    return PlainNumber{*x.value};
   if (const auto b = parse_bandwidth(json_value); b.value)
     return PlainNumber{b.value->bits_per_second};
   if (const auto rate = parse_rate(json_value); rate.value)

@@ -34,8 +34,7 @@ struct Scaled {
   std::uint64_t magnitude{};  ///< the exact product; valid only if `kind` is `whole`
 };
 
-/// Computes |d| * factor exactly; results above 2^64 - 1 are `too_large`. Requires 0 < factor <
-/// 2^47.
+/// Computes |d| * factor exactly; results above 2^64 - 1 are `too_large`. Requires 0 < factor.
 Scaled multiply_exactly(const Decimal& d, std::uint64_t factor);
 
 /// Converts an exact decimal to the nearest double; infinite on overflow.
@@ -79,8 +78,8 @@ struct Parsed {
   Problem wrong{};
 };
 
-// These parse a number or a string with a unit. Integer quantities are never rounded or truncated:
-// a value that cannot be stored exactly is an error.
+// These parse a number or a string with a unit, also in the spellings of spellings.h. An integer
+// quantity that cannot be stored exactly is an error, except that sizes from 1 KiB on are rounded.
 Parsed<double> parse_real(const JsonValue& json_value);  ///< 0.99, "1.5k", "2M", "1G"
 Parsed<std::uint64_t> parse_count(
     const JsonValue& json_value);                              ///< 1000, "10k", "1G"; integer >= 0
@@ -111,8 +110,8 @@ struct PlainNumber {
   double value{};
   bool time{};  ///< the quantity is a duration
 };
-/// Parses a quantity of any type. The unit determines the type; "B", the only unit that types
-/// share, means bytes here. Returns nullopt for other text.
+/// Parses a quantity of any type. The unit determines the type; of the units that types
+/// share, "B" means bytes here and "m" minutes. Returns nullopt for other text.
 std::optional<PlainNumber> parse_any_quantity(const JsonValue& json_value);
 
 // These format a value in its most readable unit. The text parses back to exactly the same value.

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/config/json_text.h"
+#include "sim/config/text.h"
 #include "sim/plugins/plugin_names.h"
 #include "sim/tools/config/config_file.h"
 #include "sim/tools/config/find_configs.h"
@@ -51,6 +52,11 @@ std::pair<std::string, JsonValue> parse_swept_values(const std::string& option_t
     if (!quoted && (c == ']' || c == '}')) --depth;
     if (i < option_text.size() && (c != ',' || quoted || depth > 0)) continue;
     list.elements.push_back(option_value(option_text.substr(from, i - from), "--over"));
+    if (list.elements.size() > 1 && list.elements.back().text.starts_with("000") &&
+        leading_digits(list.elements.back().text).size() == 3) {
+      throw UsageError(fmt::format(
+          "--over {}: commas separate the values here; write 1,500,000 as 1.5M", option_text));
+    }
     from = i + 1;
   }
   return {"/sweep/grid/" + escape_pointer_segment(to_json_pointer(option_text.substr(0, equals))),

@@ -26,6 +26,7 @@ bool is_count_or_rate_setting(std::string_view setting, const Registries& regist
 
 std::optional<PlainNumber> parse_setting_quantity(const JsonValue& value, std::string_view setting,
                                                   const Registries& registries) {
+  if (setting.ends_with("/name")) return {};  // such as "90 days"
   const std::optional<PlainNumber> any = parse_any_quantity(value);
   const std::optional<Rate> count = parse_rate(value).value;  // a rate needs no denominator
   const bool ambiguous = any && count && any->value != count->per_second;

@@ -13,6 +13,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/config/readable.h"
+
 namespace shardsim {
 namespace {
 
@@ -88,9 +90,9 @@ TEST(Durations, InvalidInputGivesError) {
            "time"},
           {"\"1e-400s\"",
            "\"1e-400s\" is not a whole number of nanoseconds, the resolution of simulated time"},
-          {"\"5MS\"",
-           "\"5MS\" is not a duration such as \"200us\", \"5ms\", \"60s\", \"2min\" or \"1h\"; did "
-           "you mean \"5ms\"?"},
+          {"\"5M\"",
+           "\"5M\" is not a duration such as \"200us\", \"5ms\", \"60s\", \"2min\" or \"1h\"; did "
+           "you mean \"5m\"?"},
       },
       &parse_duration);
 }
@@ -108,8 +110,8 @@ TEST(Sizes, ValidByteSizesParseExactlyAndInvalidOnesGiveErrors) {
           {"\"0.3KiB\"", "\"0.3KiB\" is not a whole number of bytes"},
           {"\"8388608TiB\"", "\"8388608TiB\" is too large; at most 8388607TiB"},
           {"\"1 pint\"", "\"1 pint\" is not a size such as 1024, \"4KiB\" or \"1GiB\""},
-          {"\"4kib\"",
-           "\"4kib\" is not a size such as 1024, \"4KiB\" or \"1GiB\"; did you mean \"4KiB\"?"},
+          {"\"4k\"",
+           "\"4k\" is not a size such as 1024, \"4KiB\" or \"1GiB\"; did you mean \"4KiB\"?"},
           {"[1]", "[1] is not a size such as 1024, \"4KiB\" or \"1GiB\""},
       },
       &parse_bytes);
@@ -130,8 +132,6 @@ TEST(Counts, ValidCountsParseExactlyAndInvalidOnesGiveErrors) {
           {"-1", "-1 is not a whole number such as 1000, \"10k\" or \"1G\""},
           {"1.9", "1.9 is not a whole number such as 1000, \"10k\" or \"1G\""},
           {"\"0.5\"", "\"0.5\" is not a whole number such as 1000, \"10k\" or \"1G\""},
-          {"\"10K\"",
-           "\"10K\" is not a whole number such as 1000, \"10k\" or \"1G\"; did you mean \"10k\"?"},
       },
       &parse_count);
 }
@@ -159,7 +159,6 @@ TEST(Reals, ValidNumbersParseAndInvalidOnesGiveErrors) {
           {"\"nan\"", "\"nan\" is not a number such as 0.99, 1000 or \"10k\""},
           {"\"1e308k\"", "\"1e308k\" is too large for a number; at most 1.8e308"},
           {"\"1e-400\"", "\"1e-400\" is too small; it underflows to 0"},
-          {"\"50%\"", "\"50%\" is not a number such as 0.99, 1000 or \"10k\"; did you mean 0.5?"},
       },
       &parse_real);
 }
@@ -177,9 +176,6 @@ TEST(Rates, ValidRatesParseAndInvalidOnesGiveErrors) {
           {"\"5 a day\"", "\"5 a day\" is not a rate such as 1000, \"200k/s\" or \"10/min\""},
           {"\"/s\"", "\"/s\" is not a rate such as 1000, \"200k/s\" or \"10/min\""},
           {"\"5/s/min\"", "\"5/s/min\" is not a rate such as 1000, \"200k/s\" or \"10/min\""},
-          {"\"200K/s\"",
-           "\"200K/s\" is not a rate such as 1000, \"200k/s\" or \"10/min\"; did you mean "
-           "\"200k/s\"?"},
       },
       &parse_rate);
 }
@@ -191,9 +187,9 @@ TEST(Bandwidths, ValidBandwidthsParseAndInvalidOnesGiveErrors) {
   expect_errors(
       {
           {"1000", "1000 is not a bandwidth such as \"10Gbit/s\", \"100Mbit/s\" or \"1GB/s\""},
-          {"\"10gbit/s\"",
-           "\"10gbit/s\" is not a bandwidth such as \"10Gbit/s\", \"100Mbit/s\" or \"1GB/s\"; did "
-           "you mean \"10Gbit/s\"?"},
+          {"\"10gb/s\"",
+           "\"10gb/s\" is not a bandwidth such as \"10Gbit/s\", \"100Mbit/s\" or \"1GB/s\"; did "
+           "you mean \"10GB/s\"?"},
       },
       &parse_bandwidth);
 }
@@ -399,6 +395,48 @@ RC_GTEST_PROP(Decimals, DecimalScalingMatchesExactIntegerArithmetic, ()) {
   if (is_whole && fits) RC_ASSERT(s.magnitude == static_cast<std::uint64_t>(product / ten));
   if (fits && !is_whole) RC_ASSERT(s.kind == Scaled::Kind::fraction);
   if (!fits) RC_ASSERT(s.kind == Scaled::Kind::too_large);
+}
+
+TEST(Spellings, WithOneMeaningAreAccepted) {
+  for (const char* count : {"1500K", "1,500,000", "1.5m", "1.5 Million"})
+    EXPECT_EQ(parse_count(text(count)).value, 1'500'000U) << count;
+  for (const char* rate :
+       {"50K/sec", "50.0k ops/s", "50,000 QPS", "180M/hour", "3M requests per minute"})
+    EXPECT_EQ(parse_rate(text(rate)).value, Rate{50'000}) << rate;
+  for (const char* year : {"1y", "365 days", "52w 1d", "8759h 60m"})
+    EXPECT_EQ(parse_duration(text(year)).value, std::chrono::hours{365 * 24}) << year;
+  for (const char* size : {"2tb", "2 terabytes", "0.002PB"})
+    EXPECT_EQ(parse_bytes(text(size)).value, Bytes{2'000'000'000'000}) << size;
+  for (const char* throttle : {"25 MB/s", "25MB/sec", "200Mbps"})
+    EXPECT_EQ(parse_bytes_per_second(text(throttle)).value, Bytes{25'000'000}) << throttle;
+  EXPECT_EQ(parse_real(text("0.7%")).value, 0.007);
+  EXPECT_EQ(parse_real(text("1.35x")).value, 1.35);
+  EXPECT_TRUE(parse_any_quantity(text("6m")).value_or(PlainNumber{}).time);
+}
+
+TEST(Spellings, WithTwoMeaningsAreRefused) {
+  for (const char* count : {"1,5", "0,500", "1,50,000", "1500,000", "40%"})
+    EXPECT_FALSE(parse_count(text(count)).value) << count;
+  for (const char* duration : {"6M", "6 months", "1y 6m", "5s 1h"})
+    EXPECT_FALSE(parse_duration(text(duration)).value) << duration;
+  for (const char* throttle : {"4G", "2Tb", "100Mb/s", "100mb/s", "100MBPS", "1GB/h"})
+    EXPECT_FALSE(parse_bytes_per_second(text(throttle)).value) << throttle;
+  EXPECT_FALSE(parse_rate(text("5/m")).value);
+}
+
+TEST(Spellings, PrintedQuantitiesReadBackWithinTheirRounding) {
+  for (int power = 3; power <= 10; ++power) {
+    const double x = std::pow(7, power);
+    const auto bytes =
+        parse_bytes(JsonValue::of_string(readable_bytes(x * x))).value.value_or(Bytes{0});
+    EXPECT_NEAR(static_cast<double>(bytes.count) / (x * x), 1, 0.005) << x;
+    EXPECT_NEAR(parse_real(JsonValue::of_string(readable_count(x))).value.value_or(0) / x, 1, 0.005)
+        << x;
+    EXPECT_NEAR(
+        seconds(
+            parse_duration(JsonValue::of_string(readable_seconds(x))).value.value_or(Duration{0})),
+        x, 60);
+  }
 }
 
 }  // namespace
