@@ -145,6 +145,24 @@ std::vector<ChallengeBound> stored_challenge_bounds(const nlohmann::ordered_json
   return bounds;
 }
 
+/// A balancer's own moves are part of its design. Their stored causes name no node.
+bool streams_for_nodes_between(const nlohmann::ordered_json& metrics, double from_s, double to_s) {
+  if (!metrics.contains("rebalance") || !metrics["rebalance"].contains("operations")) return false;
+  for (auto operation : metrics["rebalance"]["operations"]) {
+    if (!operation.is_object() || !operation["cause"].is_string() ||
+        !operation["start_s"].is_number() ||
+        operation["cause"].get<std::string>().find("node") == std::string::npos)
+      continue;
+    const auto start_s = operation["start_s"].get<double>();
+    const double end_s = operation["duration_s"].is_number()
+                             ? start_s + operation["duration_s"].get<double>()
+                             : to_s;
+    if (std::max(start_s, from_s) < std::min(end_s, to_s) && operation["moved_bytes"] != 0)
+      return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 std::string_view challenge_failure_name(ChallengeFailure failure) {
@@ -225,7 +243,9 @@ std::optional<ChallengeOutcome> challenge_outcome_of(const nlohmann::ordered_jso
       .errors_before = number("error_before_fraction"),
       .peak_utilization = number("peak_utilization"),
       .peak_resource = text("peak_resource"),
-      .bounds = stored_challenge_bounds(*stored)};
+      .bounds = stored_challenge_bounds(*stored),
+      .is_streaming =
+          streams_for_nodes_between(metrics, number("window_start_s"), number("window_end_s"))};
 }
 
 }  // namespace shardsim

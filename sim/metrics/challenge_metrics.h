@@ -102,7 +102,8 @@ struct ChallengeOutcome {
   double peak_utilization{};
   std::string peak_resource{};  ///< ResourceDescription::name
   std::vector<ChallengeBound>
-      bounds{};  ///< those with a value; results store no label or dimension
+      bounds{};         ///< those with a value; results store no label or dimension
+  bool is_streaming{};  ///< a join, leave or rebuild moves data in the window
 };
 
 /// Reads a result's `metrics`; nullopt if the run had no challenge.

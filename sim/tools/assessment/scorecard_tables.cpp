@@ -144,17 +144,23 @@ class ScorecardTables {
 };
 
 /// Names the challenges whose cells show a cluster that is still rebalancing.
-std::string unfinished_migrations_note(const Ranking& ranking) {
+std::string streaming_note(const Ranking& ranking) {
   std::vector<std::string> challenges;
-  for (const PointRuns& point : ranking.points) {
-    const std::string* name = selected_value(point.values, kChallengeName);
-    if (name != nullptr && point.mean(kUnfinishedMigrations) > 0 && point.mean(kChallengeMoved) > 0)
-      append_unique(challenges, *name);
+  bool shows_finished_move = false;
+  for (const Scorecard& card : ranking.scorecards) {
+    for (std::size_t c = 0; c < card.challenges.size(); ++c) {
+      for (const ScoredDesign& design : card.designs) {
+        const ScorecardCell& cell = design.cells[c];
+        if (cell.is_streaming) append_unique(challenges, '"' + card.challenges[c] + '"');
+        shows_finished_move |=
+            cell.run != nullptr && !cell.is_streaming && cell.run->metrics[kChallengeMoved] > 0;
+      }
+    }
   }
   if (challenges.empty()) return {};
   return fmt::format(
-      "Data is still moving in {}; --set store.rebalance.instant=true shows the load after that",
-      join_with_and(challenges));
+      "Data is still moving in {}, so headroom is not judged there{}", join_with_and(challenges),
+      shows_finished_move ? "" : "; --set store.rebalance.instant=true shows the load after that");
 }
 
 /// Explains the cells, and the marks that occur in them.
@@ -171,7 +177,7 @@ Document scorecard_legend(const Ranking& ranking) {
   }
   Document doc;
   doc.blank_line().note(ScorecardText{ranking, ranking.scorecards[0]}.legend());
-  doc.note(unfinished_migrations_note(ranking));
+  doc.note(streaming_note(ranking));
   if (most_errors > 0) {
     doc.note(fmt::format("* after up to {} errors while the design adapts (--verbose has each)",
                          format_percent(most_errors)));

@@ -30,7 +30,8 @@ ScorecardCell with_cause_of_failure(ScorecardCell cell, const ProblemNotes& note
 /// Adds the cell of one seed to that of the earlier seeds.
 void keep_worst_seed(ScorecardCell& cell, ScorecardCell seed) {
   const auto severity = [](const ScorecardCell& c) {
-    return std::tuple{c.state, c.loses_data, c.holds() ? 0 : c.errors, c.utilization};
+    return std::tuple{c.state, c.loses_data, c.holds() ? 0 : c.errors, !c.has_headroom(),
+                      c.utilization};
   };
   seed.failed_seeds = cell.failed_seeds += seed.failed_seeds;
   seed.errors_before = cell.errors_before = std::max(cell.errors_before, seed.errors_before);
@@ -68,7 +69,10 @@ void find_limiting_challenge(ScoredDesign& design) {
   const std::vector<ScorecardCell>& cells = design.cells;
   auto limiting = std::ranges::find_if_not(cells, &ScorecardCell::holds);
   design.holds = limiting == cells.end();
-  if (design.holds) limiting = std::ranges::max_element(cells, {}, &ScorecardCell::utilization);
+  const auto load = [](const ScorecardCell& c) {
+    return std::pair{!c.is_streaming, c.utilization};
+  };
+  if (design.holds) limiting = std::ranges::max_element(cells, {}, load);
   design.limiting = static_cast<std::size_t>(limiting - cells.begin());
 }
 
@@ -118,7 +122,8 @@ ScorecardCell judge_challenge_run(const RunRecord& run) {
                      .errors_before = outcome->errors_before,
                      .loses_data = verdict.failure == ChallengeFailure::data_loss,
                      .brief_reason = verdict.holds() ? "" : verdict.cell,
-                     .reason = verdict.reason};
+                     .reason = verdict.reason,
+                     .is_streaming = outcome->is_streaming};
   cell.failed_seeds = cell.holds() ? 0 : 1;
   return cell;
 }

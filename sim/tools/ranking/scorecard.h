@@ -57,9 +57,13 @@ struct ScorecardCell {
   std::string reason{};        ///< all that fails, in full
   /// Set if it fails with capacity to spare, while its failover outlasts the time to adapt.
   std::string cause{};
+  /// A join, leave or rebuild may take all spare capacity, so such a cell needs no headroom.
+  bool is_streaming{};
 
   bool holds() const { return state == State::holds; }
-  bool has_headroom() const { return holds() && utilization <= 1 - kWantedHeadroom; }
+  bool has_headroom() const {
+    return holds() && (is_streaming || utilization <= 1 - kWantedHeadroom);
+  }
 };
 
 struct ScoredDesign {
@@ -67,6 +71,7 @@ struct ScoredDesign {
   std::vector<ScorecardCell> cells{};  ///< for each of Scorecard::challenges
   bool holds{};                        ///< in every challenge
   /// The index of its first failed challenge or, if it holds, of that with the least headroom.
+  /// A streaming cell is that one only if all are.
   std::size_t limiting{};
   bool is_baseline{};  ///< see RankingCriteria::baseline
 

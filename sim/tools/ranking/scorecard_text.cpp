@@ -26,6 +26,8 @@ double whole_percent_used(const ScorecardCell& cell) {
 /// "62% headroom"
 std::string headroom_text(const ScorecardCell& cell) {
   const double percent = 100 - whole_percent_used(cell);
+  if (cell.is_streaming)
+    return fmt::format("{}% to spare while data moves", std::max(percent, 0.0));
   return percent > 0 ? fmt::format("{}% headroom", percent) : "no headroom";
 }
 
@@ -73,7 +75,8 @@ nlohmann::ordered_json scored_design_json(const Ranking& ranking, const Scorecar
                          {"utilization", json_of_number(cell.utilization)},
                          {"resource", cell.resource},
                          {"errors", cell.errors},
-                         {"errors_before", cell.errors_before}});
+                         {"errors_before", cell.errors_before},
+                         {"streaming", cell.is_streaming}});
   }
   return {{"name", text.name(index)},
           {"values", selection_json(design.values)},
@@ -319,7 +322,7 @@ std::vector<std::string> ScorecardText::verdict() const {
   } else if (card_.result != Scorecard::Result::none_holds) {
     lines = {recommendation(), adapting_line(), other_designs_line(), reason_line()};
     const ScoredDesign& design = card_.designs[card_.chosen];
-    if (whole_percent_used(design.cells[design.limiting]) >= 100)
+    if (!design.has_headroom() && whole_percent_used(design.cells[design.limiting]) >= 100)
       lines.emplace_back(
           "Caution: at 100%, an overload of a few percent may grow too slowly to show; a longer "
           "challenge.window narrows that margin");

@@ -282,6 +282,7 @@ Advice advise_on(const ConfigFile& config, const AdviseOptions& options) {
                      .metrics = MetricValues{metrics.emplace(result.metrics), names},
                      .requests = static_cast<double>(result.requests),
                      .events = static_cast<double>(result.events)};
+    if (judge_challenge_run(record).is_streaming) advice.objective.pop_back();  // the headroom
     if (advice.carries) advice.objective = default_slo_for_goal(advice.goal, record.metrics);
     criteria.complete_run("", config, 0, run, record);
     return record;
